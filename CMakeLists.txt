@@ -18,9 +18,9 @@ set(STOPLINE_SANITIZE "" CACHE STRING "Sanitizers (not in what is preloaded): ad
 
 # Every target links this interface; nothing else sets warning flags.
 add_library(stopline_warnings INTERFACE)
-target_compile_options(stopline_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor
-    $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual> $<$<BOOL:${STOPLINE_WARNINGS_AS_ERRORS}>:-Werror>)
-target_compile_options(stopline_warnings INTERFACE $<$<COMPILE_LANGUAGE:C>:-Wno-non-virtual-dtor>)
+target_compile_options(stopline_warnings INTERFACE -Wall -Wextra -Wpedantic -Wshadow
+    "$<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor;-Woverloaded-virtual>"
+    $<$<BOOL:${STOPLINE_WARNINGS_AS_ERRORS}>:-Werror>)
 
 # For our own programs and libraries, never for what is loaded into the user's process.
 add_library(stopline_sanitizers INTERFACE)
