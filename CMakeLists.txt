@@ -32,27 +32,27 @@ if(STOPLINE_SANITIZE)
     endif()
 endif()
 
-# Headers that most files of a target include, precompiled: shorter builds. A file still names what it needs, which a build
-# without this shows (the presets other than dev).
-option(STOPLINE_PRECOMPILED_HEADERS "Precompile headers of Qt and of the standard library" OFF)
-function(stopline_precompile target)
-    if(STOPLINE_PRECOMPILED_HEADERS)
-        target_precompile_headers(${target} PRIVATE ${ARGN})
-        if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-            target_compile_options(${target} PRIVATE -fpch-preprocess) # for ccache
-        endif()
-    endif()
-endfunction()
-
 find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Qt6 6.4 REQUIRED COMPONENTS Core Network Gui Widgets)
 set(CMAKE_AUTOMOC OFF) # each Qt target switches it on: tracelib and the agent know no Qt
 add_library(stopline_qt INTERFACE)
-target_compile_definitions(stopline_qt INTERFACE QT_NO_CAST_FROM_ASCII QT_NO_FOREACH QT_DISABLE_DEPRECATED_BEFORE=0x060400)
+target_compile_definitions(stopline_qt INTERFACE QT_NO_CAST_FROM_ASCII QT_NO_FOREACH QT_DISABLE_DEPRECATED_BEFORE=0x060400
+    STOPLINE_VERSION="${PROJECT_VERSION}")
+
+include_directories(${PROJECT_SOURCE_DIR})
+include(resources/cmake/components.cmake)
+set(STOPLINE_STANDARD_HEADERS <algorithm> <array> <chrono> <deque> <functional> <map> <memory> <optional> <set> <span>
+    <string> <unordered_map> <variant> <vector>)
+set(STOPLINE_CORE_HEADERS ${STOPLINE_STANDARD_HEADERS} <QCoreApplication> <QDir> <QElapsedTimer> <QHash> <QObject>
+    <QPointer> <QProcess> <QRegularExpression> <QString> <QTimer> <QVariant>)
+set(STOPLINE_WIDGET_HEADERS ${STOPLINE_CORE_HEADERS} <QAction> <QApplication> <QDockWidget> <QKeyEvent> <QLabel>
+    <QPainter> <QTreeView>)
+stopline_header_set(core HEADERS ${STOPLINE_CORE_HEADERS} LIBRARIES Qt6::Core stopline_qt)
+stopline_header_set(widgets HEADERS ${STOPLINE_WIDGET_HEADERS} LIBRARIES Qt6::Widgets stopline_qt)
 
 if(STOPLINE_TESTS)
-    # A hundred programs are linked, each with most of the libraries: gold takes half the time.
+    # Many programs are linked, each with most of the libraries: gold takes half the time.
     include(CheckLinkerFlag)
     check_linker_flag(CXX -fuse-ld=gold STOPLINE_HAS_GOLD)
     if(STOPLINE_HAS_GOLD AND NOT STOPLINE_SANITIZE)

@@ -1,11 +1,11 @@
 // Entry point: reads the command line and becomes the window or the batch runner.
-#include "batch.h"
-#include "command_line.h"
-#include "quit_on_signal.h"
-#include "record_main.h"
-#include "recording_mains.h"
-#include "script_files.h"
-#include "window_main.h"
+#include "app/script/batch.h"
+#include "app/cli/command_line.h"
+#include "app/cli/quit_on_signal.h"
+#include "app/commands/record_main.h"
+#include "app/commands/recording_mains.h"
+#include "app/script/script_files.h"
+#include "app/window/window_main.h"
 
 #include <QCoreApplication>
 

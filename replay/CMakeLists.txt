@@ -1,30 +1,26 @@
-include(timeline.cmake)
-include(source_lines.cmake)
-include(recordings.cmake)
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(LIBDW REQUIRED IMPORTED_TARGET libdw libelf)
 
-add_library(stopline_words STATIC chance_words.cpp chance_words.h completion_words.cpp completion_words.h signals.cpp signals.h
-    words.cpp words.h)
-target_link_libraries(stopline_words PUBLIC stopline_timeline Qt6::Core PRIVATE stopline_warnings stopline_sanitizers stopline_qt)
+stopline_component(stopline_source_lines symbols QT core USES stopline_trace_format PRIVATE PkgConfig::LIBDW)
+stopline_component(stopline_timeline timeline USES stopline_trace_reader ALONE data_order.cpp)
+stopline_component(stopline_races races USES stopline_timeline)
+stopline_component(stopline_order order USES stopline_races)
+stopline_component(stopline_words describe QT core USES stopline_races ALONE difference_words.cpp)
+stopline_component(stopline_recordings recording QT core USES stopline_order stopline_words stopline_source_lines)
+stopline_component(stopline_export export QT core USES stopline_recordings)
+stopline_component(stopline_job job QT core USES stopline_recordings stopline_link stopline_launcher)
+stopline_component(stopline_rewind rewind QT core USES stopline_job)
+stopline_component(stopline_session session QT core USES stopline_rewind ALONE session_logs.cpp)
+stopline_library_name(stopline_replay stopline_session stopline_export stopline_qt)
 
-add_library(stopline_replay STATIC
-    approach.cpp approach.h approach_between.cpp approach_watch.cpp
-    first_ranks.cpp first_ranks.h
-    frame_values.cpp frame_values.h
-    input_tee.cpp input_tee.h
-    job.cpp job.h
-    launch_plan.cpp launch_plan.h
-    rank_control.cpp rank_process.cpp rank_process.h rank_stops.cpp
-    recording_job.cpp recording_job.h recording_job_end.cpp recording_job_rank.h
-    session.cpp session.h session_impl.h session_parts.h
-    execution_comparison.cpp execution_comparison.h
-    session_breakpoints.cpp session_control.cpp session_departure.cpp session_ends.cpp session_executions.cpp session_files.cpp session_follow.cpp session_follow.h session_job.cpp session_logs.cpp session_logs.h session_look.cpp session_messages.cpp session_point.cpp
-    session_prepare.cpp session_races.cpp session_ranks.cpp session_recording.cpp session_replay.cpp session_start.cpp
-    session_stops.cpp session_targets.cpp session_text.cpp session_travel.cpp session_variables.cpp
-)
-set_target_properties(stopline_replay PROPERTIES AUTOMOC ON)
-target_compile_definitions(stopline_replay PRIVATE STOPLINE_VERSION="${PROJECT_VERSION}")
-target_link_libraries(stopline_replay
-    PUBLIC stopline_words stopline_timeline stopline_source_lines stopline_recordings stopline_gdbmi Qt6::Core Qt6::Network
-    PRIVATE stopline_warnings stopline_sanitizers stopline_qt
-)
-stopline_precompile(stopline_replay <algorithm> <functional> <map> <memory> <optional> <string> <unordered_map> <vector> <QByteArray> <QObject> <QPointer> <QString> <QTimer> <QVector>)
+option(STOPLINE_OTF2 "Export to OTF2 where libopen-trace-format2-dev is there" ON)
+if(STOPLINE_OTF2)
+    pkg_check_modules(OTF2 IMPORTED_TARGET otf2)
+endif()
+if(STOPLINE_OTF2 AND OTF2_FOUND)
+    target_compile_definitions(stopline_export PRIVATE STOPLINE_HAS_OTF2)
+    target_link_libraries(stopline_export PRIVATE PkgConfig::OTF2)
+else()
+    set_source_files_properties(export/otf2_definitions.cpp PROPERTIES HEADER_FILE_ONLY ON)
+    message(STATUS "OTF2 not found (libopen-trace-format2-dev): `stopline export --format otf2` says so")
+endif()

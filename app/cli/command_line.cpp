@@ -1,8 +1,8 @@
-#include "command_line.h"
+#include "app/cli/command_line.h"
 
-#include "batch_language.h"
-#include "launch_options.h"
-#include "subcommands.h"
+#include "app/script/batch_language.h"
+#include "app/cli/launch_options.h"
+#include "app/cli/subcommands.h"
 
 #include <QCommandLineParser>
 #include <QFileInfo>

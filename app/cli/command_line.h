@@ -2,7 +2,7 @@
 // args`.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QString>
 #include <QStringList>

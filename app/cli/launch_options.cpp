@@ -1,7 +1,7 @@
-#include "launch_options.h"
+#include "app/cli/launch_options.h"
 
-#include "../tracelib/mapping.h"
-#include "command_line.h"
+#include "tracelib/format/mapping.h"
+#include "app/cli/command_line.h"
 
 #include <QFileInfo>
 #include <QProcess>

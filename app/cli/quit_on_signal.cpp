@@ -1,6 +1,6 @@
-#include "quit_on_signal.h"
+#include "app/cli/quit_on_signal.h"
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QPointer>
 #include <QSocketNotifier>

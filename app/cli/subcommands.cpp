@@ -1,6 +1,6 @@
-#include "subcommands.h"
+#include "app/cli/subcommands.h"
 
-#include "launch_options.h"
+#include "app/cli/launch_options.h"
 
 #include <QCommandLineParser>
 #include <QFileInfo>

@@ -1,7 +1,7 @@
 // The command lines of `stopline record`, `info` and `export`. (`open` takes the window's options before it.)
 #pragma once
 
-#include "command_line.h"
+#include "app/cli/command_line.h"
 
 #include <QStringList>
 

@@ -1,8 +1,8 @@
-#include "breakpoints_dock.h"
+#include "app/panels/breakpoints_dock.h"
 
-#include "breakpoints_model.h"
-#include "key_bindings.h"
-#include "note_view.h"
+#include "app/panels/breakpoints_model.h"
+#include "app/widgets/key_bindings.h"
+#include "app/widgets/note_view.h"
 
 #include <QAction>
 #include <QHeaderView>

@@ -1,7 +1,7 @@
 // List of breakpoints, and a field to add one by function or line.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QDockWidget>
 

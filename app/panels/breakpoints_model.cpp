@@ -1,8 +1,8 @@
-#include "breakpoints_model.h"
+#include "app/panels/breakpoints_model.h"
 
-#include "icons.h"
-#include "theme.h"
-#include "../replay/words.h"
+#include "app/widgets/icons.h"
+#include "app/widgets/theme.h"
+#include "replay/describe/words.h"
 
 #include <QFileInfo>
 #include <QGuiApplication>

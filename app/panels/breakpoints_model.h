@@ -1,7 +1,7 @@
 // The breakpoints of a session as a table.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QAbstractTableModel>
 

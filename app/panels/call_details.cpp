@@ -1,10 +1,10 @@
-#include "call_details.h"
+#include "app/panels/call_details.h"
 
-#include "../tracelib/functions.h"
-#include "text.h"
-#include "theme.h"
-#include "../replay/completion_words.h"
-#include "../replay/words.h"
+#include "tracelib/format/functions.h"
+#include "app/script/text.h"
+#include "app/widgets/theme.h"
+#include "replay/describe/completion_words.h"
+#include "replay/describe/words.h"
 
 #include <QStringList>
 

@@ -1,7 +1,7 @@
 // All that the recording knows of one call, as rich text with links.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QPalette>
 #include <QString>

@@ -1,7 +1,7 @@
-#include "call_dock.h"
+#include "app/panels/call_dock.h"
 
-#include "call_details.h"
-#include "look.h"
+#include "app/panels/call_details.h"
+#include "app/widgets/look.h"
 
 #include <QEvent>
 #include <QTextBrowser>

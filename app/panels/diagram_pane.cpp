@@ -1,9 +1,9 @@
-#include "diagram_pane.h"
+#include "app/panels/diagram_pane.h"
 
-#include "../viewer/diagram_widget.h"
-#include "actions.h"
-#include "look.h"
-#include "text.h"
+#include "viewer/widget/diagram_widget.h"
+#include "app/widgets/actions.h"
+#include "app/widgets/look.h"
+#include "app/script/text.h"
 
 #include <QEvent>
 #include <QLabel>

@@ -1,7 +1,7 @@
 // The diagram with its own tool bar, fed from the session.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QWidget>
 

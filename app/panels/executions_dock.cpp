@@ -1,9 +1,9 @@
-#include "executions_dock.h"
+#include "app/panels/executions_dock.h"
 
-#include "look.h"
-#include "race_text.h"
-#include "wrapping_delegate.h"
-#include "../replay/words.h"
+#include "app/widgets/look.h"
+#include "app/script/race_text.h"
+#include "app/widgets/wrapping_delegate.h"
+#include "replay/describe/words.h"
 
 #include <QAction>
 #include <QEvent>

@@ -1,7 +1,7 @@
 // The executions that are kept beside the one on show, and where they differ from it.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QDockWidget>
 #include <QTimer>

@@ -1,9 +1,9 @@
-#include "focus_selector.h"
+#include "app/panels/focus_selector.h"
 
-#include "actions.h"
-#include "look.h"
-#include "text.h"
-#include "../replay/words.h"
+#include "app/widgets/actions.h"
+#include "app/widgets/look.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <QApplication>
 #include <QEvent>

@@ -1,7 +1,7 @@
 // Beside the run buttons: whom they act on.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QWidget>
 

@@ -1,8 +1,8 @@
-#include "history_dock.h"
+#include "app/panels/history_dock.h"
 
-#include "history_model.h"
-#include "key_bindings.h"
-#include "note_view.h"
+#include "app/panels/history_model.h"
+#include "app/widgets/key_bindings.h"
+#include "app/widgets/note_view.h"
 
 #include <QEvent>
 #include <QHeaderView>

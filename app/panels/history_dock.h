@@ -1,7 +1,7 @@
 // The control history: what undo would take back.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QDockWidget>
 

@@ -1,8 +1,8 @@
-#include "history_model.h"
+#include "app/panels/history_model.h"
 
-#include "key_bindings.h"
-#include "text.h"
-#include "../replay/words.h"
+#include "app/widgets/key_bindings.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <QFont>
 #include <QGuiApplication>

@@ -1,7 +1,7 @@
 // The commands that can be undone, and what redo would do.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QAbstractTableModel>
 

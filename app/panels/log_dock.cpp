@@ -1,9 +1,9 @@
-#include "log_dock.h"
+#include "app/panels/log_dock.h"
 
-#include "log_model.h"
-#include "note_view.h"
-#include "text.h"
-#include "../replay/words.h"
+#include "app/panels/log_model.h"
+#include "app/widgets/note_view.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <QHeaderView>
 

@@ -1,7 +1,7 @@
 // Panel of the debugger's own messages.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QDockWidget>
 

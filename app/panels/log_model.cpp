@@ -1,7 +1,7 @@
-#include "log_model.h"
+#include "app/panels/log_model.h"
 
-#include "icons.h"
-#include "text.h"
+#include "app/widgets/icons.h"
+#include "app/script/text.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // Messages of the debugger itself, newest last.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QAbstractTableModel>
 #include <QTime>

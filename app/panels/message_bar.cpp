@@ -1,8 +1,8 @@
-#include "message_bar.h"
+#include "app/panels/message_bar.h"
 
-#include "icons.h"
-#include "text.h"
-#include "theme.h"
+#include "app/widgets/icons.h"
+#include "app/script/text.h"
+#include "app/widgets/theme.h"
 
 #include <QApplication>
 #include <QEvent>

@@ -1,8 +1,8 @@
-#include "open_messages_dock.h"
+#include "app/panels/open_messages_dock.h"
 
-#include "look.h"
-#include "note_view.h"
-#include "open_messages_model.h"
+#include "app/widgets/look.h"
+#include "app/widgets/note_view.h"
+#include "app/panels/open_messages_model.h"
 
 #include <QHeaderView>
 #include <QLabel>

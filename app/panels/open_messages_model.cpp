@@ -1,7 +1,7 @@
-#include "open_messages_model.h"
+#include "app/panels/open_messages_model.h"
 
-#include "text.h"
-#include "../replay/words.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <QGuiApplication>
 #include <QPalette>

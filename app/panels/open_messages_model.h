@@ -1,7 +1,7 @@
 // Messages that have been sent and not received, or waited for and not sent.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QAbstractTableModel>
 #include <QTimer>

@@ -1,8 +1,8 @@
-#include "output_dock.h"
+#include "app/panels/output_dock.h"
 
-#include "text.h"
-#include "theme.h"
-#include "../replay/words.h"
+#include "app/script/text.h"
+#include "app/widgets/theme.h"
+#include "replay/describe/words.h"
 
 #include <QCheckBox>
 #include <QEvent>

@@ -1,7 +1,7 @@
 // Output of the ranks, tagged and filtered, and a line of input.
 #pragma once
 
-#include "output_log.h"
+#include "app/panels/output_log.h"
 
 #include <QDockWidget>
 #include <QSet>

@@ -1,4 +1,4 @@
-#include "output_log.h"
+#include "app/panels/output_log.h"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
-#include "../tracelib/types.h"
+#include "tracelib/format/types.h"
 #endif
 
 #include <QByteArray>

@@ -1,11 +1,11 @@
-#include "races_dock.h"
+#include "app/panels/races_dock.h"
 
-#include "actions.h"
-#include "key_bindings.h"
-#include "look.h"
-#include "note_view.h"
-#include "races_model.h"
-#include "../replay/chance_words.h"
+#include "app/widgets/actions.h"
+#include "app/widgets/key_bindings.h"
+#include "app/widgets/look.h"
+#include "app/widgets/note_view.h"
+#include "app/panels/races_model.h"
+#include "replay/describe/chance_words.h"
 
 #include <QHeaderView>
 #include <QToolBar>

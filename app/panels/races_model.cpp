@@ -1,8 +1,8 @@
-#include "races_model.h"
+#include "app/panels/races_model.h"
 
-#include "race_text.h"
-#include "text.h"
-#include "../replay/words.h"
+#include "app/script/race_text.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <QHash>
 

@@ -1,8 +1,8 @@
-#include "rank_strip.h"
+#include "app/panels/rank_strip.h"
 
-#include "text.h"
-#include "theme.h"
-#include "../replay/words.h"
+#include "app/script/text.h"
+#include "app/widgets/theme.h"
+#include "replay/describe/words.h"
 
 #include <QHelpEvent>
 #include <QMap>

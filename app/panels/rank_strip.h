@@ -1,7 +1,7 @@
 // The strip above everything: every rank's state, and the shown rank large with its call and line.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QVector>
 #include <QWidget>

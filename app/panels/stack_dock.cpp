@@ -1,11 +1,11 @@
-#include "stack_dock.h"
+#include "app/panels/stack_dock.h"
 
-#include "key_bindings.h"
-#include "look.h"
-#include "note_view.h"
-#include "stack_model.h"
-#include "text.h"
-#include "../replay/words.h"
+#include "app/widgets/key_bindings.h"
+#include "app/widgets/look.h"
+#include "app/widgets/note_view.h"
+#include "app/panels/stack_model.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <QAction>
 #include <QHeaderView>

@@ -1,6 +1,6 @@
-#include "stack_model.h"
+#include "app/panels/stack_model.h"
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QFileInfo>
 #include <QFont>

@@ -1,7 +1,7 @@
 // The frames of one rank as a table.
 #pragma once
 
-#include "../gdbmi/gdb_session.h"
+#include "gdbmi/gdb/gdb_session.h"
 
 #include <QAbstractTableModel>
 #include <QVector>

@@ -1,7 +1,7 @@
-#include "status_line.h"
+#include "app/panels/status_line.h"
 
-#include "text.h"
-#include "../replay/words.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <QAction>
 #include <QLabel>

@@ -1,7 +1,7 @@
 // The status bar: where the shown rank is, which stop, how much is recorded, whether the gdbs are well.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QObject>
 

@@ -1,11 +1,11 @@
-#include "variables_dock.h"
+#include "app/panels/variables_dock.h"
 
-#include "column_share.h"
-#include "look.h"
-#include "note_view.h"
-#include "variables_model.h"
-#include "watch_memory.h"
-#include "../replay/words.h"
+#include "app/widgets/column_share.h"
+#include "app/widgets/look.h"
+#include "app/widgets/note_view.h"
+#include "app/panels/variables_model.h"
+#include "app/panels/watch_memory.h"
+#include "replay/describe/words.h"
 
 #include <QAction>
 #include <QItemSelectionModel>

@@ -1,6 +1,6 @@
-#include "variables_model.h"
+#include "app/panels/variables_model.h"
 
-#include "theme.h"
+#include "app/widgets/theme.h"
 
 #include <QFont>
 #include <QGuiApplication>

@@ -1,8 +1,8 @@
 // Arguments and local variables of the selected frame, and watched expressions, with what is in them.
 #pragma once
 
-#include "../gdbmi/gdb_session.h"
-#include "variable_node.h"
+#include "gdbmi/gdb/gdb_session.h"
+#include "app/script/variable_node.h"
 
 #include <QAbstractItemModel>
 #include <QHash>

@@ -1,5 +1,5 @@
 // What is inside of variables: asked for when a row is opened, brought up to date at every stop.
-#include "variables_model.h"
+#include "app/panels/variables_model.h"
 
 #include <algorithm>
 #include <functional>

@@ -1,4 +1,4 @@
-#include "watch_memory.h"
+#include "app/panels/watch_memory.h"
 
 #include <QJsonArray>
 #include <QJsonDocument>

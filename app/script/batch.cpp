@@ -1,7 +1,7 @@
-#include "batch.h"
+#include "app/script/batch.h"
 
-#include "text.h"
-#include "../replay/words.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <QDeadlineTimer>
 #include <QEventLoop>

@@ -2,9 +2,9 @@
 // window.
 #pragma once
 
-#include "../replay/completion_words.h"
-#include "../replay/session.h"
-#include "batch_language.h"
+#include "replay/describe/completion_words.h"
+#include "replay/session/session.h"
+#include "app/script/batch_language.h"
 
 #include <QObject>
 #include <QSet>

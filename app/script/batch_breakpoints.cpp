@@ -1,6 +1,6 @@
 // Verbs about breakpoints.
-#include "batch.h"
-#include "../replay/words.h"
+#include "app/script/batch.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 

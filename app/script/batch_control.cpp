@@ -1,7 +1,7 @@
 // Verbs that move ranks.
-#include "batch.h"
+#include "app/script/batch.h"
 
-#include "text.h"
+#include "app/script/text.h"
 
 #include <algorithm>
 

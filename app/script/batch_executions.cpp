@@ -1,8 +1,8 @@
 // Executions beside the one on show.
-#include "batch.h"
+#include "app/script/batch.h"
 
-#include "race_text.h"
-#include "../replay/words.h"
+#include "app/script/race_text.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 

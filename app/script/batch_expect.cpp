@@ -1,8 +1,8 @@
 // `expect`: compares what is with what the script says.
-#include "batch.h"
+#include "app/script/batch.h"
 
-#include "text.h"
-#include "../replay/words.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <QDeadlineTimer>
 

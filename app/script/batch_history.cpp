@@ -1,11 +1,11 @@
 // Verbs about what has happened: events, messages, point, frontiers, history of commands.
-#include "batch.h"
+#include "app/script/batch.h"
 
-#include "text.h"
+#include "app/script/text.h"
 
-#include "../tracelib/functions.h"
-#include "../replay/completion_words.h"
-#include "../replay/words.h"
+#include "tracelib/format/functions.h"
+#include "replay/describe/completion_words.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 #include <memory>

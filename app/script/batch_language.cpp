@@ -1,4 +1,4 @@
-#include "batch_language.h"
+#include "app/script/batch_language.h"
 
 #include <array>
 #include <limits>

@@ -1,9 +1,9 @@
 // Verbs that look at ranks: where, print, locals, stack, output.
-#include "batch.h"
+#include "app/script/batch.h"
 
-#include "text.h"
-#include "variable_node.h"
-#include "../replay/words.h"
+#include "app/script/text.h"
+#include "app/script/variable_node.h"
+#include "replay/describe/words.h"
 
 #include <QFileInfo>
 #include <QRegularExpression>

@@ -1,10 +1,10 @@
 // What raced, and why.
-#include "batch.h"
+#include "app/script/batch.h"
 
-#include "race_text.h"
+#include "app/script/race_text.h"
 
-#include "../replay/chance_words.h"
-#include "../replay/races.h"
+#include "replay/describe/chance_words.h"
+#include "replay/races/races.h"
 
 #include <algorithm>
 #include <optional>

@@ -1,8 +1,8 @@
 // Waiting for ranks.
-#include "batch.h"
+#include "app/script/batch.h"
 
-#include "text.h"
-#include "../replay/words.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 #include <memory>

@@ -1,7 +1,7 @@
-#include "race_text.h"
+#include "app/script/race_text.h"
 
-#include "../replay/words.h"
-#include "../tracelib/functions.h"
+#include "replay/describe/words.h"
+#include "tracelib/format/functions.h"
 
 namespace stopline::app {
 

@@ -1,4 +1,4 @@
-#include "script_files.h"
+#include "app/script/script_files.h"
 
 namespace stopline::app {
 

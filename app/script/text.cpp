@@ -1,8 +1,8 @@
-#include "text.h"
+#include "app/script/text.h"
 
-#include "../tracelib/functions.h"
-#include "../replay/completion_words.h"
-#include "../replay/words.h"
+#include "tracelib/format/functions.h"
+#include "replay/describe/completion_words.h"
+#include "replay/describe/words.h"
 
 #include <QFileInfo>
 #include <QLocale>

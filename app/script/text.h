@@ -1,8 +1,8 @@
 // How ranks, places, locations and messages are written, in the window and in batch output alike.
 #pragma once
 
-#include "../replay/session.h"
-#include "../replay/words.h"
+#include "replay/session/session.h"
+#include "replay/describe/words.h"
 
 #include <QString>
 #include <QVector>

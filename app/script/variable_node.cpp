@@ -1,4 +1,4 @@
-#include "variable_node.h"
+#include "app/script/variable_node.h"
 
 #include <algorithm>
 

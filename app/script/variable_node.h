@@ -1,7 +1,7 @@
 // One row of the Variables panel with what hangs below it. Inside of VariablesModel.
 #pragma once
 
-#include "../gdbmi/gdb_session.h"
+#include "gdbmi/gdb/gdb_session.h"
 
 #include <QString>
 

@@ -1,7 +1,7 @@
-#include "find_bar.h"
+#include "app/source/find_bar.h"
 
-#include "source_editor.h"
-#include "theme.h"
+#include "app/source/source_editor.h"
+#include "app/widgets/theme.h"
 
 #include <QEvent>
 #include <QHBoxLayout>

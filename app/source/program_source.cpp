@@ -1,4 +1,4 @@
-#include "program_source.h"
+#include "app/source/program_source.h"
 
 #include <QDir>
 #include <QFileInfo>

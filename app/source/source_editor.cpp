@@ -1,7 +1,7 @@
-#include "source_editor.h"
+#include "app/source/source_editor.h"
 
-#include "icons.h"
-#include "theme.h"
+#include "app/widgets/icons.h"
+#include "app/widgets/theme.h"
 
 #include <Qsci/qscilexercpp.h>
 #include <Qsci/qscilexerfortran.h>

@@ -1,4 +1,4 @@
-#include "source_finder.h"
+#include "app/source/source_finder.h"
 
 #include <QDir>
 #include <QFileInfo>

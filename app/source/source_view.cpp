@@ -1,8 +1,8 @@
-#include "source_view.h"
+#include "app/source/source_view.h"
 
-#include "find_bar.h"
-#include "look.h"
-#include "source_watch.h"
+#include "app/source/find_bar.h"
+#include "app/widgets/look.h"
+#include "app/source/source_watch.h"
 
 #include <QFileDialog>
 #include <QFileInfo>

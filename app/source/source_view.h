@@ -1,9 +1,9 @@
 // The source files in tabs, following the shown rank.
 #pragma once
 
-#include "../replay/session.h"
-#include "source_editor.h"
-#include "source_finder.h"
+#include "replay/session/session.h"
+#include "app/source/source_editor.h"
+#include "app/source/source_finder.h"
 
 #include <QHash>
 #include <QPointer>

@@ -1,13 +1,13 @@
 // What is beside the lines of the open files: ranks, breakpoints, and whether the lines are still the
 // program's.
-#include "source_view.h"
+#include "app/source/source_view.h"
 
-#include "icons.h"
-#include "key_bindings.h"
-#include "look.h"
-#include "source_watch.h"
-#include "text.h"
-#include "../replay/words.h"
+#include "app/widgets/icons.h"
+#include "app/widgets/key_bindings.h"
+#include "app/widgets/look.h"
+#include "app/source/source_watch.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <QFileInfo>
 #include <QTabWidget>

@@ -1,4 +1,4 @@
-#include "source_watch.h"
+#include "app/source/source_watch.h"
 
 #include <QFile>
 #include <QFileInfo>

@@ -1,9 +1,9 @@
-#include "actions.h"
+#include "app/widgets/actions.h"
 
-#include "icons.h"
-#include "key_bindings.h"
-#include "text.h"
-#include "../replay/words.h"
+#include "app/widgets/icons.h"
+#include "app/widgets/key_bindings.h"
+#include "app/script/text.h"
+#include "replay/describe/words.h"
 
 #include <QActionGroup>
 #include <QWidget>

@@ -2,7 +2,7 @@
 // cannot.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QAction>
 #include <QObject>

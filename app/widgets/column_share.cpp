@@ -1,6 +1,6 @@
-#include "column_share.h"
+#include "app/widgets/column_share.h"
 
-#include "theme.h"
+#include "app/widgets/theme.h"
 
 #include <QAbstractItemModel>
 #include <QEvent>

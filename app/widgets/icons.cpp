@@ -1,6 +1,6 @@
-#include "icons.h"
+#include "app/widgets/icons.h"
 
-#include "theme.h"
+#include "app/widgets/theme.h"
 
 #include <QApplication>
 #include <QBuffer>

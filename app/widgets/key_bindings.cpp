@@ -1,4 +1,4 @@
-#include "key_bindings.h"
+#include "app/widgets/key_bindings.h"
 
 #include <QAction>
 #include <QCoreApplication>

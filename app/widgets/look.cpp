@@ -1,4 +1,4 @@
-#include "look.h"
+#include "app/widgets/look.h"
 
 #include <QPointer>
 

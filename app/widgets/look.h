@@ -2,7 +2,7 @@
 // these.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QHash>
 #include <QObject>

@@ -1,4 +1,4 @@
-#include "note_view.h"
+#include "app/widgets/note_view.h"
 
 #include <QHeaderView>
 #include <QPainter>

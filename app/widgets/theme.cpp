@@ -1,4 +1,4 @@
-#include "theme.h"
+#include "app/widgets/theme.h"
 
 #include <QApplication>
 #include <QFontDatabase>

@@ -1,8 +1,8 @@
 // Colours of the window: light and dark, and what the state of a rank looks like.
 #pragma once
 
-#include "../replay/session.h"
-#include "command_line.h"
+#include "replay/session/session.h"
+#include "app/cli/command_line.h"
 
 #include <QColor>
 #include <QFont>

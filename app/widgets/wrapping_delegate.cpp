@@ -1,4 +1,4 @@
-#include "wrapping_delegate.h"
+#include "app/widgets/wrapping_delegate.h"
 
 #include <QHeaderView>
 #include <QTreeView>

@@ -1,6 +1,6 @@
-#include "guide.h"
+#include "app/window/guide.h"
 
-#include "icons.h"
+#include "app/widgets/icons.h"
 
 #include <QDesktopServices>
 #include <QFile>

@@ -1,6 +1,6 @@
-#include "journey_words.h"
+#include "app/window/journey_words.h"
 
-#include "text.h"
+#include "app/script/text.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // What going back and forth has done, in a sentence for the status bar and the log.
 #pragma once
 
-#include "../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QObject>
 

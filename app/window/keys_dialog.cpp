@@ -1,6 +1,6 @@
-#include "keys_dialog.h"
+#include "app/window/keys_dialog.h"
 
-#include "key_bindings.h"
+#include "app/widgets/key_bindings.h"
 
 #include <QAction>
 #include <QComboBox>

@@ -1,8 +1,8 @@
-#include "launch_dialog.h"
+#include "app/window/launch_dialog.h"
 
-#include "command_line.h"
-#include "launch_memory.h"
-#include "theme.h"
+#include "app/cli/command_line.h"
+#include "app/window/launch_memory.h"
+#include "app/widgets/theme.h"
 
 #include <QCheckBox>
 #include <QComboBox>

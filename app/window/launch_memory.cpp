@@ -1,4 +1,4 @@
-#include "launch_memory.h"
+#include "app/window/launch_memory.h"
 
 #include <QJsonArray>
 #include <QJsonDocument>

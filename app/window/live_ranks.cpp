@@ -1,4 +1,4 @@
-#include "live_ranks.h"
+#include "app/window/live_ranks.h"
 
 namespace stopline::app {
 

@@ -1,8 +1,8 @@
 // The window: builds docks and actions and connects them. What they do is in their own files.
 #pragma once
 
-#include "../replay/session.h"
-#include "command_line.h"
+#include "replay/session/session.h"
+#include "app/cli/command_line.h"
 
 #include <QHash>
 #include <QMainWindow>

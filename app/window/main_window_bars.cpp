@@ -1,16 +1,16 @@
 // Tool bars and menus of the window.
-#include "main_window.h"
+#include "app/window/main_window.h"
 
-#include "../viewer/diagram_widget.h"
-#include "actions.h"
-#include "diagram_pane.h"
-#include "focus_selector.h"
-#include "keys_dialog.h"
-#include "look.h"
-#include "message_bar.h"
-#include "rank_strip.h"
-#include "source_view.h"
-#include "theme.h"
+#include "viewer/widget/diagram_widget.h"
+#include "app/widgets/actions.h"
+#include "app/panels/diagram_pane.h"
+#include "app/panels/focus_selector.h"
+#include "app/window/keys_dialog.h"
+#include "app/widgets/look.h"
+#include "app/panels/message_bar.h"
+#include "app/panels/rank_strip.h"
+#include "app/source/source_view.h"
+#include "app/widgets/theme.h"
 
 #include <QActionGroup>
 #include <QDockWidget>

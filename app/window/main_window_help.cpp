@@ -1,11 +1,11 @@
 // The Help menu of the window.
-#include "main_window.h"
+#include "app/window/main_window.h"
 
-#include "../viewer/diagram_widget.h"
-#include "../viewer/help_overlay.h"
-#include "diagram_pane.h"
-#include "guide.h"
-#include "icons.h"
+#include "viewer/widget/diagram_widget.h"
+#include "viewer/widget/help_overlay.h"
+#include "app/panels/diagram_pane.h"
+#include "app/window/guide.h"
+#include "app/widgets/icons.h"
 
 #include <QMenuBar>
 #include <QMessageBox>

@@ -1,9 +1,9 @@
 // Sizes, places and colours of the window, and what is remembered of them.
-#include "main_window.h"
+#include "app/window/main_window.h"
 
-#include "output_dock.h"
-#include "source_view.h"
-#include "theme.h"
+#include "app/panels/output_dock.h"
+#include "app/source/source_view.h"
+#include "app/widgets/theme.h"
 
 #include <QActionGroup>
 #include <QSettings>

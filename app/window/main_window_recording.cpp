@@ -1,8 +1,8 @@
 // The window's part in showing recordings.
-#include "main_window.h"
+#include "app/window/main_window.h"
 
-#include "message_bar.h"
-#include "source_view.h"
+#include "app/panels/message_bar.h"
+#include "app/source/source_view.h"
 
 #include <QDir>
 #include <QFileDialog>

@@ -1,10 +1,10 @@
-#include "window_main.h"
+#include "app/window/window_main.h"
 
-#include "main_window.h"
-#include "quit_on_signal.h"
-#include "script_files.h"
-#include "theme.h"
-#include "window_script.h"
+#include "app/window/main_window.h"
+#include "app/cli/quit_on_signal.h"
+#include "app/script/script_files.h"
+#include "app/widgets/theme.h"
+#include "app/window/window_script.h"
 
 #include <QApplication>
 #include <QSettings>

@@ -1,7 +1,7 @@
 // Runs the window until it is closed.
 #pragma once
 
-#include "command_line.h"
+#include "app/cli/command_line.h"
 
 namespace stopline::app {
 

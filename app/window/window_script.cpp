@@ -1,10 +1,10 @@
-#include "window_script.h"
+#include "app/window/window_script.h"
 
-#include "../viewer/diagram_widget.h"
-#include "actions.h"
-#include "diagram_pane.h"
-#include "look.h"
-#include "main_window.h"
+#include "viewer/widget/diagram_widget.h"
+#include "app/widgets/actions.h"
+#include "app/panels/diagram_pane.h"
+#include "app/widgets/look.h"
+#include "app/window/main_window.h"
 
 #include <QDeadlineTimer>
 #include <QDir>

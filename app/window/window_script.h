@@ -1,7 +1,7 @@
 // Runs a script inside the real window, with pictures.
 #pragma once
 
-#include "batch.h"
+#include "app/script/batch.h"
 
 #include <QObject>
 

@@ -1,6 +1,6 @@
-#include "agent_connection.h"
+#include "gdbmi/agent/agent_connection.h"
 
-#include "agent_hold.h"
+#include "gdbmi/host/agent_hold.h"
 
 #include <cerrno>
 #include <cstring>

@@ -1,7 +1,7 @@
 // The agent's connection to the window: frames in, a queue of frames out.
 #pragma once
 
-#include "agent_frames.h"
+#include "gdbmi/protocol/agent_frames.h"
 
 #include <deque>
 #include <string>

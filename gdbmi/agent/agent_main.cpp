@@ -1,7 +1,7 @@
 // stopline-agent: started by the MPI launcher in place of each rank's program, which it then starts itself.
-#include "../tracelib/mapping.h"
-#include "agent_process.h"
-#include "agent_session.h"
+#include "tracelib/format/mapping.h"
+#include "gdbmi/host/agent_process.h"
+#include "gdbmi/agent/agent_session.h"
 
 #include <cerrno>
 #include <csignal>

@@ -1,4 +1,4 @@
-#include "agent_modules.h"
+#include "gdbmi/agent/agent_modules.h"
 
 #include <algorithm>
 #include <array>

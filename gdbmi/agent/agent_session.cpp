@@ -1,4 +1,4 @@
-#include "agent_session.h"
+#include "gdbmi/agent/agent_session.h"
 
 #include <algorithm>
 #include <array>

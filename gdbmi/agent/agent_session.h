@@ -1,12 +1,12 @@
 // The life of one rank as its agent sees it: the loop between window, gdb, rank and launcher.
 #pragma once
 
-#include "agent_connection.h"
-#include "agent_hold.h"
-#include "agent_mapping.h"
-#include "agent_modules.h"
-#include "agent_process.h"
-#include "agent_spawn.h"
+#include "gdbmi/agent/agent_connection.h"
+#include "gdbmi/host/agent_hold.h"
+#include "gdbmi/host/agent_mapping.h"
+#include "gdbmi/agent/agent_modules.h"
+#include "gdbmi/host/agent_process.h"
+#include "gdbmi/agent/agent_spawn.h"
 
 #include <csignal>
 #include <cstdint>

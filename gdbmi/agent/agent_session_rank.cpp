@@ -1,5 +1,5 @@
 // The session's dealings with its two processes: the rank and gdb.
-#include "agent_session.h"
+#include "gdbmi/agent/agent_session.h"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // The session of a rank that is recorded without gdb: the agent keeps out of its way.
-#include "agent_session.h"
+#include "gdbmi/agent/agent_session.h"
 
 #include <csignal>
 #include <fcntl.h>

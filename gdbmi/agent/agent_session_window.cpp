@@ -1,5 +1,5 @@
 // What the window asks for.
-#include "agent_session.h"
+#include "gdbmi/agent/agent_session.h"
 
 #include <climits>
 #include <csignal>

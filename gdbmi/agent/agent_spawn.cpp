@@ -1,8 +1,8 @@
-#include "agent_spawn.h"
+#include "gdbmi/agent/agent_spawn.h"
 
-#include "../tracelib/mapping.h"
-#include "agent_process.h"
-#include "agent_protocol.h"
+#include "tracelib/format/mapping.h"
+#include "gdbmi/host/agent_process.h"
+#include "gdbmi/protocol/agent_protocol.h"
 
 #include <cerrno>
 #include <cstdlib>

@@ -1,7 +1,7 @@
 // Starting the rank and its gdb as children of the agent.
 #pragma once
 
-#include "agent_program.h"
+#include "gdbmi/host/agent_program.h"
 
 #include <csignal>
 #include <optional>

@@ -1,6 +1,6 @@
-#include "gdb_commands.h"
+#include "gdbmi/gdb/gdb_commands.h"
 
-#include "gdb_values.h"
+#include "gdbmi/gdb/gdb_values.h"
 
 #include <QLoggingCategory>
 #include <QPointer>

@@ -4,8 +4,8 @@
 // trip costs about 50 us. An urgent request (interrupt) is sent at once, behind the outstanding one.
 #pragma once
 
-#include "mi_record.h"
-#include "result.h"
+#include "gdbmi/mi/mi_record.h"
+#include "gdbmi/mi/result.h"
 
 #include <QByteArray>
 #include <QElapsedTimer>

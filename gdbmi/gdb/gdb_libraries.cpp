@@ -1,6 +1,6 @@
-#include "gdb_libraries.h"
+#include "gdbmi/gdb/gdb_libraries.h"
 
-#include "gdb_values.h"
+#include "gdbmi/gdb/gdb_values.h"
 
 #include <QFileInfo>
 

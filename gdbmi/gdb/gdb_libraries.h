@@ -1,8 +1,8 @@
 // The shared libraries of a process as gdb announces them, and which of them are the user's own.
 #pragma once
 
-#include "gdb_session.h"
-#include "mi_record.h"
+#include "gdbmi/gdb/gdb_session.h"
+#include "gdbmi/mi/mi_record.h"
 
 #include <QByteArray>
 #include <QSet>

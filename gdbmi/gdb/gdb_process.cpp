@@ -1,4 +1,4 @@
-#include "gdb_process.h"
+#include "gdbmi/gdb/gdb_process.h"
 
 namespace stopline::mi {
 

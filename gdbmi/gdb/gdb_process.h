@@ -2,7 +2,7 @@
 // rank.
 #pragma once
 
-#include "gdb_session.h"
+#include "gdbmi/gdb/gdb_session.h"
 
 #include <QProcess>
 #include <QString>

@@ -1,5 +1,5 @@
-#include "gdb_session_impl.h"
-#include "gdb_values.h"
+#include "gdbmi/gdb/gdb_session_impl.h"
+#include "gdbmi/gdb/gdb_values.h"
 
 #include <QLoggingCategory>
 

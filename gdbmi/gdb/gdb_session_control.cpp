@@ -1,6 +1,6 @@
 // Start, attach, resume, breakpoints.
-#include "gdb_session_impl.h"
-#include "gdb_values.h"
+#include "gdbmi/gdb/gdb_session_impl.h"
+#include "gdbmi/gdb/gdb_values.h"
 
 #include <QLoggingCategory>
 

@@ -1,6 +1,6 @@
 // Variables, values, threads.
-#include "gdb_session_impl.h"
-#include "gdb_values.h"
+#include "gdbmi/gdb/gdb_session_impl.h"
+#include "gdbmi/gdb/gdb_values.h"
 
 #include <algorithm>
 #include <utility>

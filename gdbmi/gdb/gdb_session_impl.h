@@ -1,11 +1,11 @@
 // Inside of GdbSession: shared by its .cpp files only.
 #pragma once
 
-#include "gdb_commands.h"
-#include "gdb_libraries.h"
-#include "gdb_session.h"
-#include "mi_parser.h"
-#include "transcript.h"
+#include "gdbmi/gdb/gdb_commands.h"
+#include "gdbmi/gdb/gdb_libraries.h"
+#include "gdbmi/gdb/gdb_session.h"
+#include "gdbmi/mi/mi_parser.h"
+#include "gdbmi/gdb/transcript.h"
 
 #include <QByteArrayList>
 #include <QElapsedTimer>

@@ -1,6 +1,6 @@
 // Values with parts, by gdb's variable objects: structures, arrays, what pointers point to.
-#include "gdb_session_impl.h"
-#include "gdb_values.h"
+#include "gdbmi/gdb/gdb_session_impl.h"
+#include "gdbmi/gdb/gdb_values.h"
 
 #include <QSet>
 

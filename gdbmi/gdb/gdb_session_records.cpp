@@ -1,6 +1,6 @@
 // What gdb says: its records as they come, stops, notices.
-#include "gdb_session_impl.h"
-#include "gdb_values.h"
+#include "gdbmi/gdb/gdb_session_impl.h"
+#include "gdbmi/gdb/gdb_values.h"
 
 #include <QLoggingCategory>
 

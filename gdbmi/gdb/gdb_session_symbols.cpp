@@ -1,7 +1,7 @@
 // Symbols of libraries, and the stack, which needs them; gdb's printers for C++'s library, which come with
 // them.
-#include "gdb_session_impl.h"
-#include "gdb_values.h"
+#include "gdbmi/gdb/gdb_session_impl.h"
+#include "gdbmi/gdb/gdb_values.h"
 
 #include <QLoggingCategory>
 #include <QSet>

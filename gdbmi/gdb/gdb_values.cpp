@@ -1,4 +1,4 @@
-#include "gdb_values.h"
+#include "gdbmi/gdb/gdb_values.h"
 
 #include <array>
 #include <charconv>

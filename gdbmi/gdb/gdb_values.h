@@ -1,8 +1,8 @@
 // MI values to the types of gdb_session.h. Strings of gdb end here.
 #pragma once
 
-#include "gdb_session.h"
-#include "mi_record.h"
+#include "gdbmi/gdb/gdb_session.h"
+#include "gdbmi/mi/mi_record.h"
 
 #include <QString>
 #include <QVector>

@@ -1,4 +1,4 @@
-#include "transcript.h"
+#include "gdbmi/gdb/transcript.h"
 
 namespace stopline::mi {
 

@@ -4,7 +4,7 @@
 // else.
 #pragma once
 
-#include "gdb_session.h"
+#include "gdbmi/gdb/gdb_session.h"
 
 #include <QByteArray>
 #include <QFile>

@@ -1,4 +1,4 @@
-#include "agent_guard.h"
+#include "gdbmi/host/agent_guard.h"
 
 #include <algorithm>
 #include <cstring>

@@ -2,7 +2,7 @@
 // well.
 #pragma once
 
-#include "../tracelib/mapping.h"
+#include "tracelib/format/mapping.h"
 
 #include <array>
 #include <cerrno>

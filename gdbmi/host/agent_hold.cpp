@@ -1,4 +1,4 @@
-#include "agent_hold.h"
+#include "gdbmi/host/agent_hold.h"
 
 #include <array>
 #include <ctime>

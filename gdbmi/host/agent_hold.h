@@ -2,7 +2,7 @@
 // the time without a detour through the window.
 #pragma once
 
-#include "agent_mapping.h"
+#include "gdbmi/host/agent_mapping.h"
 
 #include <cstdint>
 #include <functional>

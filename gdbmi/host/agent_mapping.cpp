@@ -1,6 +1,6 @@
-#include "agent_mapping.h"
+#include "gdbmi/host/agent_mapping.h"
 
-#include "../tracelib/values.h"
+#include "tracelib/format/values.h"
 
 #include <algorithm>
 #include <cerrno>

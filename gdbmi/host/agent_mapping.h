@@ -1,11 +1,11 @@
 // The agent's side of a rank's shared mapping.
 #pragma once
 
-#include "../tracelib/mapping.h"
-#include "../tracelib/ring_copy.h"
-#include "agent_frames.h"
-#include "agent_guard.h"
-#include "agent_program.h"
+#include "tracelib/format/mapping.h"
+#include "tracelib/format/ring_copy.h"
+#include "gdbmi/protocol/agent_frames.h"
+#include "gdbmi/host/agent_guard.h"
+#include "gdbmi/host/agent_program.h"
 
 #include <cstdint>
 #include <optional>

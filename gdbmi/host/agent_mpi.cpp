@@ -1,6 +1,6 @@
-#include "agent_mpi.h"
+#include "gdbmi/host/agent_mpi.h"
 
-#include "agent_elf.h"
+#include "gdbmi/host/agent_elf.h"
 
 #include <algorithm>
 #include <cstdlib>

@@ -1,4 +1,4 @@
-#include "agent_process.h"
+#include "gdbmi/host/agent_process.h"
 
 #include <array>
 #include <cerrno>

@@ -1,6 +1,6 @@
-#include "agent_program.h"
+#include "gdbmi/host/agent_program.h"
 
-#include "agent_elf.h"
+#include "gdbmi/host/agent_elf.h"
 
 #include <cerrno>
 #include <charconv>

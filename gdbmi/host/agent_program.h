@@ -1,7 +1,7 @@
 // What the agent can say about the program before it starts it, and about the environment the launcher gave.
 #pragma once
 
-#include "agent_mpi.h"
+#include "gdbmi/host/agent_mpi.h"
 
 #include <optional>
 #include <string>

@@ -1,7 +1,7 @@
-#include "launcher.h"
+#include "gdbmi/launcher/launcher.h"
 
-#include "agent_protocol.h"
-#include "launcher_options.h"
+#include "gdbmi/protocol/agent_protocol.h"
+#include "gdbmi/launcher/launcher_options.h"
 
 #include <QFileInfo>
 #include <QProcess>

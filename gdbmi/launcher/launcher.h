@@ -1,7 +1,7 @@
 // Command lines of MPI launchers: where the program begins, and how the agent gets in front of it.
 #pragma once
 
-#include "result.h"
+#include "gdbmi/mi/result.h"
 
 #include <QString>
 #include <QStringList>

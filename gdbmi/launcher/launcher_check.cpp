@@ -1,4 +1,4 @@
-#include "launcher_check.h"
+#include "gdbmi/launcher/launcher_check.h"
 
 #include <QFile>
 #include <QFileInfo>

@@ -1,7 +1,7 @@
 // What stands in the way of a job, said before or as soon as it fails.
 #pragma once
 
-#include "launcher.h"
+#include "gdbmi/launcher/launcher.h"
 
 #include <QProcessEnvironment>
 #include <QString>

@@ -1,4 +1,4 @@
-#include "launcher_options.h"
+#include "gdbmi/launcher/launcher_options.h"
 
 #include <QHash>
 

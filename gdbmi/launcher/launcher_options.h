@@ -1,7 +1,7 @@
 // The options of MPI launchers and how many words each takes after itself.
 #pragma once
 
-#include "launcher.h"
+#include "gdbmi/launcher/launcher.h"
 
 namespace stopline::agent {
 

@@ -1,6 +1,6 @@
-#include "agent_link_impl.h"
+#include "gdbmi/link/agent_link_impl.h"
 
-#include "agent_process.h"
+#include "gdbmi/host/agent_process.h"
 
 #include <QFile>
 #include <QPointer>

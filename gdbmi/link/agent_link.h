@@ -2,12 +2,12 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
-#include "../tracelib/mapping.h"
-#include "../tracelib/reader.h"
-#include "../tracelib/types.h"
+#include "tracelib/format/mapping.h"
+#include "tracelib/reader/reader.h"
+#include "tracelib/format/types.h"
 #endif
-#include "agent_protocol.h"
-#include "gdb_session.h"
+#include "gdbmi/protocol/agent_protocol.h"
+#include "gdbmi/gdb/gdb_session.h"
 
 #include <QByteArray>
 #include <QObject>

@@ -1,9 +1,9 @@
 // What the link and the server that makes it share; private to both.
 #pragma once
 
-#include "agent_frames.h"
-#include "agent_link.h"
-#include "agent_mapping.h"
+#include "gdbmi/protocol/agent_frames.h"
+#include "gdbmi/link/agent_link.h"
+#include "gdbmi/host/agent_mapping.h"
 
 #include <QTcpSocket>
 

@@ -1,5 +1,5 @@
 // The door: who may connect, and what it takes.
-#include "agent_link_impl.h"
+#include "gdbmi/link/agent_link_impl.h"
 
 #include <QFile>
 #include <QHostAddress>

@@ -1,4 +1,4 @@
-#include "mi_parser.h"
+#include "gdbmi/mi/mi_parser.h"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 // Bytes of GDB/MI to records: one linear pass, no regular expressions, no recursion without a bound.
 #pragma once
 
-#include "mi_record.h"
+#include "gdbmi/mi/mi_record.h"
 
 #include <cstddef>
 #include <string>

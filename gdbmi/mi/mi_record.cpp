@@ -1,4 +1,4 @@
-#include "mi_record.h"
+#include "gdbmi/mi/mi_record.h"
 
 #include <charconv>
 #include <limits>

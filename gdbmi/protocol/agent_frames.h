@@ -1,7 +1,7 @@
 // Frames of the agent protocol as bytes. Shared by the agent and the window; no Qt.
 #pragma once
 
-#include "agent_protocol.h"
+#include "gdbmi/protocol/agent_protocol.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,6 @@
-#include "agent_protocol.h"
+#include "gdbmi/protocol/agent_protocol.h"
 
-#include "agent_frames.h"
+#include "gdbmi/protocol/agent_frames.h"
 
 #include <bit>
 #include <charconv>

@@ -1,6 +1,6 @@
-#include "call_words.h"
+#include "replay/describe/call_words.h"
 
-#include "words.h"
+#include "replay/describe/words.h"
 
 namespace stopline::replay {
 

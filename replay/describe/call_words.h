@@ -1,7 +1,7 @@
 // Calls in words: session, summaries and exports say the same.
 #pragma once
 
-#include "../tracelib/event.h"
+#include "tracelib/format/event.h"
 
 #include <QString>
 

@@ -1,4 +1,4 @@
-#include "chance_words.h"
+#include "replay/describe/chance_words.h"
 
 #include <QStringList>
 

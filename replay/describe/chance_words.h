@@ -1,7 +1,7 @@
 // Calls that may end otherwise in another run, in words.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <QString>
 

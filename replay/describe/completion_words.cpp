@@ -1,7 +1,7 @@
-#include "completion_words.h"
+#include "replay/describe/completion_words.h"
 
-#include "request_names.h"
-#include "words.h"
+#include "replay/timeline/request_names.h"
+#include "replay/describe/words.h"
 
 #include <QStringList>
 

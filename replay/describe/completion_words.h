@@ -1,7 +1,7 @@
 // Which requests a call has completed, in words: events as text, the diagram and the window say the same.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <QString>
 

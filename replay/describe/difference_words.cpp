@@ -1,8 +1,8 @@
-#include "difference_words.h"
+#include "replay/describe/difference_words.h"
 
-#include "call_words.h"
-#include "request_names.h"
-#include "words.h"
+#include "replay/describe/call_words.h"
+#include "replay/timeline/request_names.h"
+#include "replay/describe/words.h"
 
 #include <QStringList>
 

@@ -1,7 +1,7 @@
 // What is not the same of two events that read the same in detailsText(), in words.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <QString>
 

@@ -1,4 +1,4 @@
-#include "signals.h"
+#include "replay/describe/signals.h"
 
 #include <csignal>
 #include <cstring>

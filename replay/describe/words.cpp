@@ -1,4 +1,4 @@
-#include "words.h"
+#include "replay/describe/words.h"
 
 #include <QStringList>
 

@@ -1,8 +1,8 @@
 // Sets of ranks sizes and errors as they are written everywhere: messages, window and batch output.
 #pragma once
 
-#include "../tracelib/errors.h"
-#include "jobs.h"
+#include "tracelib/format/errors.h"
+#include "replay/timeline/jobs.h"
 
 #include <QString>
 #include <QVector>

@@ -1,7 +1,7 @@
-#include "export_chrome.h"
+#include "replay/export/export_chrome.h"
 
-#include "call_words.h"
-#include "words.h"
+#include "replay/describe/call_words.h"
+#include "replay/describe/words.h"
 
 #include <QDateTime>
 #include <QFileInfo>

@@ -1,7 +1,7 @@
 // A recording as JSON of Chrome's trace event format, for Perfetto (ui.perfetto.dev) and chrome://tracing.
 #pragma once
 
-#include "loaded_recording.h"
+#include "replay/recording/loaded_recording.h"
 
 #include <QIODevice>
 #include <QString>

@@ -1,8 +1,8 @@
-#include "export_otf2.h"
+#include "replay/export/export_otf2.h"
 
 #ifdef STOPLINE_HAS_OTF2
 
-#include "otf2_definitions.h"
+#include "replay/export/otf2_definitions.h"
 
 #include <QFile>
 #include <QFileInfo>

@@ -1,7 +1,7 @@
 // A recording as an OTF2 archive, for Vampir, Scalasca, Score-P's tools and otf2-print.
 #pragma once
 
-#include "loaded_recording.h"
+#include "replay/recording/loaded_recording.h"
 
 #include <QString>
 

@@ -1,4 +1,4 @@
-#include "otf2_definitions.h"
+#include "replay/export/otf2_definitions.h"
 
 #include <QString>
 

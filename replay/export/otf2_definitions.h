@@ -1,7 +1,7 @@
 // The definitions of an OTF2 archive, numbered as its events ask for them. Only where the library is there.
 #pragma once
 
-#include "loaded_recording.h"
+#include "replay/recording/loaded_recording.h"
 
 #include <otf2/otf2.h>
 

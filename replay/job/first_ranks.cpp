@@ -1,6 +1,6 @@
-#include "first_ranks.h"
+#include "replay/job/first_ranks.h"
 
-#include "rank_process.h"
+#include "replay/job/rank_process.h"
 
 #include <algorithm>
 #include <utility>

@@ -2,7 +2,7 @@
 // time in which the gdbs of the others could join them.
 #pragma once
 
-#include "../tracelib/types.h"
+#include "tracelib/format/types.h"
 
 #include <QPointer>
 #include <QTimer>

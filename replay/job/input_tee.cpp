@@ -1,4 +1,4 @@
-#include "input_tee.h"
+#include "replay/job/input_tee.h"
 
 #include <algorithm>
 #include <array>

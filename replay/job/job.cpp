@@ -1,7 +1,7 @@
-#include "job.h"
+#include "replay/job/job.h"
 
-#include "launch_plan.h"
-#include "words.h"
+#include "replay/job/launch_plan.h"
+#include "replay/describe/words.h"
 
 #include <QCoreApplication>
 #include <QFile>

@@ -1,9 +1,9 @@
 // One execution of the job: the launcher's process, the agents that connect, one RankProcess a rank.
 #pragma once
 
-#include "../gdbmi/agent_link.h"
-#include "jobs.h"
-#include "rank_process.h"
+#include "gdbmi/link/agent_link.h"
+#include "replay/timeline/jobs.h"
+#include "replay/job/rank_process.h"
 
 #include <QObject>
 #include <QProcess>

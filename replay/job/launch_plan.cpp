@@ -1,7 +1,7 @@
-#include "launch_plan.h"
+#include "replay/job/launch_plan.h"
 
-#include "../gdbmi/launcher.h"
-#include "../gdbmi/launcher_check.h"
+#include "gdbmi/launcher/launcher.h"
+#include "gdbmi/launcher/launcher_check.h"
 
 #include <QDir>
 #include <QMap>

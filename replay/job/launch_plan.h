@@ -1,7 +1,7 @@
 // From what the user asked for to the launcher's command line with the agent before every program.
 #pragma once
 
-#include "job.h"
+#include "replay/job/job.h"
 
 #include <QString>
 #include <QStringList>

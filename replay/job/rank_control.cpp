@@ -1,6 +1,6 @@
 // What a rank is told to do: run, step, pause, end.
-#include "rank_process.h"
-#include "words.h"
+#include "replay/job/rank_process.h"
+#include "replay/describe/words.h"
 
 #include <QTimer>
 

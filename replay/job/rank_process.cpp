@@ -1,9 +1,9 @@
-#include "rank_process.h"
+#include "replay/job/rank_process.h"
 
-#include "../gdbmi/agent_guard.h"
-#include "../gdbmi/launcher_check.h"
-#include "signals.h"
-#include "words.h"
+#include "gdbmi/host/agent_guard.h"
+#include "gdbmi/launcher/launcher_check.h"
+#include "replay/describe/signals.h"
+#include "replay/describe/words.h"
 
 #include <QLoggingCategory>
 #include <QTimer>

@@ -1,9 +1,9 @@
 // One incarnation of one rank: its agent, its gdb, and the state machine that joins them.
 #pragma once
 
-#include "../gdbmi/agent_link.h"
-#include "../gdbmi/gdb_session.h"
-#include "session.h"
+#include "gdbmi/link/agent_link.h"
+#include "gdbmi/gdb/gdb_session.h"
+#include "replay/session/session.h"
 
 #include <QElapsedTimer>
 #include <QObject>

@@ -1,8 +1,8 @@
 // Stops of a rank: what gdb says of them, and what they mean to the user.
-#include "rank_process.h"
+#include "replay/job/rank_process.h"
 
-#include "../gdbmi/agent_guard.h"
-#include "../tracelib/errors.h"
+#include "gdbmi/host/agent_guard.h"
+#include "tracelib/format/errors.h"
 
 #include <QPointer>
 

@@ -1,9 +1,9 @@
-#include "recording_job.h"
+#include "replay/job/recording_job.h"
 
-#include "launch_plan.h"
-#include "recording_job_rank.h"
-#include "recording_sites.h"
-#include "words.h"
+#include "replay/job/launch_plan.h"
+#include "replay/job/recording_job_rank.h"
+#include "replay/recording/recording_sites.h"
+#include "replay/describe/words.h"
 
 #include <QDateTime>
 #include <QDir>

@@ -1,10 +1,10 @@
 // Runs a job without any debugger and writes what its ranks record into a file.
 #pragma once
 
-#include "../gdbmi/agent_link.h"
-#include "input_tee.h"
-#include "job.h"
-#include "recording_writer.h"
+#include "gdbmi/link/agent_link.h"
+#include "replay/job/input_tee.h"
+#include "replay/job/job.h"
+#include "replay/recording/recording_writer.h"
 
 #include <QElapsedTimer>
 #include <QObject>

@@ -1,8 +1,8 @@
 // How a recorded job has gone, and the end of its file.
-#include "loaded_recording.h"
-#include "recording_job_rank.h"
-#include "recording_sites.h"
-#include "words.h"
+#include "replay/recording/loaded_recording.h"
+#include "replay/job/recording_job_rank.h"
+#include "replay/recording/recording_sites.h"
+#include "replay/describe/words.h"
 
 #include <QFile>
 

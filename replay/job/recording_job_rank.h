@@ -1,7 +1,7 @@
 // A rank of a job that is recorded. Inside of RecordingJob.
 #pragma once
 
-#include "recording_job.h"
+#include "replay/job/recording_job.h"
 
 #include <QPointer>
 

@@ -1,7 +1,7 @@
-#include "chosen_order.h"
+#include "replay/order/chosen_order.h"
 
-#include "recording_compare.h"
-#include "unforced.h"
+#include "replay/timeline/recording_compare.h"
+#include "replay/order/unforced.h"
 
 #include <algorithm>
 

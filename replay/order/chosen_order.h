@@ -2,8 +2,8 @@
 // which are left to MPI. Inside of the order log.
 #pragma once
 
-#include "race_choice.h"
-#include "request_posts.h"
+#include "replay/races/race_choice.h"
+#include "replay/timeline/request_posts.h"
 
 #include <cstdint>
 #include <map>

@@ -1,10 +1,10 @@
-#include "order_controls.h"
+#include "replay/order/order_controls.h"
 
-#include "causality.h"
-#include "data_order.h"
-#include "order_log_entries.h"
+#include "replay/timeline/causality.h"
+#include "replay/timeline/data_order.h"
+#include "replay/order/order_log_entries.h"
 
-#include "../tracelib/order.h"
+#include "tracelib/format/order.h"
 
 #include <algorithm>
 #include <map>

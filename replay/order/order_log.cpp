@@ -1,9 +1,9 @@
-#include "order_log.h"
+#include "replay/order/order_log.h"
 
-#include "chosen_order.h"
-#include "order_log_entries.h"
-#include "order_marks.h"
-#include "request_posts.h"
+#include "replay/order/chosen_order.h"
+#include "replay/order/order_log_entries.h"
+#include "replay/order/order_marks.h"
+#include "replay/timeline/request_posts.h"
 
 #include <algorithm>
 #include <map>

@@ -1,12 +1,12 @@
 // The order log of a rank, made from the recording: what its next execution has to do where MPI alone would decide.
 #pragma once
 
-#include "found_races.h"
-#include "race_choice.h"
-#include "timeline.h"
-#include "unforced.h"
+#include "replay/races/found_races.h"
+#include "replay/races/race_choice.h"
+#include "replay/timeline/timeline.h"
+#include "replay/order/unforced.h"
 
-#include "../tracelib/order.h"
+#include "tracelib/format/order.h"
 
 #include <atomic>
 #include <cstddef>

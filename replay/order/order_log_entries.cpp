@@ -1,4 +1,4 @@
-#include "order_log_entries.h"
+#include "replay/order/order_log_entries.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,7 +1,7 @@
 // Inside of order_log.cpp: the entries of an order log while they are being collected.
 #pragma once
 
-#include "order_log.h"
+#include "replay/order/order_log.h"
 
 #include <unordered_map>
 

@@ -1,7 +1,7 @@
-#include "order_marks.h"
+#include "replay/order/order_marks.h"
 
-#include "causality.h"
-#include "races_impl.h"
+#include "replay/timeline/causality.h"
+#include "replay/races/races_impl.h"
 
 #include <algorithm>
 #include <utility>

@@ -30,8 +30,8 @@
 // marks.
 #pragma once
 
-#include "order_controls.h"
-#include "order_log.h"
+#include "replay/order/order_controls.h"
+#include "replay/order/order_log.h"
 
 #include <cstdint>
 #include <map>

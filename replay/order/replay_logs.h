@@ -2,9 +2,9 @@
 // so it is made aside, and kept for as long as the recording is the same.
 #pragma once
 
-#include "order_log.h"
-#include "order_marks.h"
-#include "replay_by.h"
+#include "replay/order/order_log.h"
+#include "replay/order/order_marks.h"
+#include "replay/order/replay_by.h"
 
 #include <atomic>
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "unforced.h"
+#include "replay/order/unforced.h"
 
 #include <algorithm>
 

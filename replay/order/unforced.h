@@ -1,7 +1,7 @@
 // What a replay cannot make the ranks of a program do again.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,4 +1,4 @@
-#include "found_races.h"
+#include "replay/races/found_races.h"
 
 #include <algorithm>
 

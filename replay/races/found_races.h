@@ -2,8 +2,8 @@
 // noted them.
 #pragma once
 
-#include "../tracelib/types.h"
-#include "../tracelib/values.h"
+#include "tracelib/format/types.h"
+#include "tracelib/format/values.h"
 
 #include <cstddef>
 #include <cstdint>

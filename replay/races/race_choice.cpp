@@ -1,8 +1,8 @@
-#include "race_choice.h"
+#include "replay/races/race_choice.h"
 
-#include "../tracelib/functions.h"
-#include "jobs.h"
-#include "matcher.h"
+#include "tracelib/format/functions.h"
+#include "replay/timeline/jobs.h"
+#include "replay/timeline/matcher.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // Taking another message first: an execution that is the recorded one but for what one race gets.
 #pragma once
 
-#include "races.h"
+#include "replay/races/races.h"
 
 #include <cstdint>
 #include <string>

@@ -1,6 +1,6 @@
-#include "race_windows.h"
+#include "replay/races/race_windows.h"
 
-#include "causality.h"
+#include "replay/timeline/causality.h"
 
 #include <algorithm>
 

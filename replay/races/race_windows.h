@@ -12,7 +12,7 @@
 // is the same interval.
 #pragma once
 
-#include "data_order.h"
+#include "replay/timeline/data_order.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,5 +1,5 @@
 // How many messages each window could have got, and which.
-#include "race_windows.h"
+#include "replay/races/race_windows.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
-#include "races.h"
+#include "replay/races/races.h"
 
-#include "race_windows.h"
-#include "races_impl.h"
-#include "timeline_impl.h"
+#include "replay/races/race_windows.h"
+#include "replay/races/races_impl.h"
+#include "replay/timeline/timeline_impl.h"
 
 #include <algorithm>
 

@@ -40,7 +40,7 @@
 // cancelled.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <atomic>
 #include <cstdint>

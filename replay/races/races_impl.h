@@ -1,8 +1,8 @@
 // Inside of RaceAnalysis.
 #pragma once
 
-#include "race_windows.h"
-#include "races.h"
+#include "replay/races/race_windows.h"
+#include "replay/races/races.h"
 
 #include <optional>
 #include <vector>

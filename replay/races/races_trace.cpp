@@ -1,7 +1,7 @@
 // What a trace has to hold so that a re-execution is the same.
-#include "races_impl.h"
+#include "replay/races/races_impl.h"
 
-#include "causality.h"
+#include "replay/timeline/causality.h"
 
 #include <algorithm>
 #include <map>

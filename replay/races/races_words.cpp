@@ -1,8 +1,8 @@
-#include "races.h"
+#include "replay/races/races.h"
 
-#include "jobs.h"
+#include "replay/timeline/jobs.h"
 
-#include "../tracelib/functions.h"
+#include "tracelib/format/functions.h"
 
 namespace stopline::replay {
 

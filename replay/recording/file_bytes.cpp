@@ -1,6 +1,6 @@
-#include "file_bytes.h"
+#include "replay/recording/file_bytes.h"
 
-#include "recording_file.h"
+#include "replay/recording/recording_file.h"
 
 #include <zlib.h>
 

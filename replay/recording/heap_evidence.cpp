@@ -1,6 +1,6 @@
-#include "heap_evidence.h"
+#include "replay/recording/heap_evidence.h"
 
-#include "../tracelib/values.h"
+#include "tracelib/format/values.h"
 
 namespace stopline::replay {
 

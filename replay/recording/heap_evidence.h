@@ -2,7 +2,7 @@
 // program's memory is (tracelib/preload/heap.h).
 #pragma once
 
-#include "../tracelib/types.h"
+#include "tracelib/format/types.h"
 
 #include <QByteArray>
 #include <QString>

@@ -1,9 +1,9 @@
-#include "loaded_recording.h"
+#include "replay/recording/loaded_recording.h"
 
-#include "../tracelib/history_advance.h"
-#include "history_share.h"
-#include "signals.h"
-#include "words.h"
+#include "tracelib/reader/history_advance.h"
+#include "replay/recording/history_share.h"
+#include "replay/describe/signals.h"
+#include "replay/describe/words.h"
 
 #include <QFile>
 #include <QFileInfo>

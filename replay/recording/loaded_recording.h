@@ -1,10 +1,10 @@
 // A recording from a file, ready to be looked at: timeline, call sites, how the ranks ended.
 #pragma once
 
-#include "recording.h"
-#include "recording_reader.h"
-#include "recording_sites.h"
-#include "recording_tally.h"
+#include "replay/recording/recording.h"
+#include "replay/recording/recording_reader.h"
+#include "replay/recording/recording_sites.h"
+#include "replay/recording/recording_tally.h"
 
 #include <QString>
 #include <QStringList>

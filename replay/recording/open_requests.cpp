@@ -1,4 +1,4 @@
-#include "open_requests.h"
+#include "replay/recording/open_requests.h"
 
 namespace stopline::replay {
 

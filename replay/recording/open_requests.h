@@ -1,7 +1,7 @@
 // Requests that are still out at the end of a recording.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <cstdint>
 #include <map>

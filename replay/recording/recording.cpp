@@ -1,6 +1,6 @@
-#include "recording.h"
+#include "replay/recording/recording.h"
 
-#include "recording_feed.h"
+#include "replay/recording/recording_feed.h"
 
 #include <algorithm>
 #include <array>

@@ -1,10 +1,10 @@
 // The recording of a job: feeds what the ranks' mappings hold into the timeline, and compares what is executed again.
 #pragma once
 
-#include "../tracelib/reader.h"
-#include "order_log.h"
-#include "replay_by.h"
-#include "timeline.h"
+#include "tracelib/reader/reader.h"
+#include "replay/order/order_log.h"
+#include "replay/order/replay_by.h"
+#include "replay/timeline/timeline.h"
 
 #include <QString>
 

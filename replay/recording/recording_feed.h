@@ -1,10 +1,10 @@
 // What is known of a rank while its events are compared with the recording or appended to it. Inside of the recording.
 #pragma once
 
-#include "../tracelib/history_start.h"
-#include "recording.h"
-#include "recording_compare.h"
-#include "request_names.h"
+#include "tracelib/format/history_start.h"
+#include "replay/recording/recording.h"
+#include "replay/timeline/recording_compare.h"
+#include "replay/timeline/request_names.h"
 
 #include <memory>
 #include <string>

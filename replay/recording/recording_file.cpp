@@ -1,6 +1,6 @@
-#include "recording_file.h"
+#include "replay/recording/recording_file.h"
 
-#include "../tracelib/decode.h"
+#include "tracelib/reader/decode.h"
 
 #include <algorithm>
 #include <array>

@@ -33,7 +33,7 @@
 // Fields are lines "name value\n"; in values newline is \n and backslash is \\.
 #pragma once
 
-#include "../tracelib/reader.h"
+#include "tracelib/reader/reader.h"
 
 #include <cstdint>
 #include <map>

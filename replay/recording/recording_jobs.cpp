@@ -1,6 +1,6 @@
 // Rows: of the members of communicators, and of the jobs in a file.
-#include "recording.h"
-#include "recording_reader.h"
+#include "replay/recording/recording.h"
+#include "replay/recording/recording_reader.h"
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
 // The order logs of a recording's ranks: what the next execution has to follow to be the recorded one.
 
-#include "recording.h"
+#include "replay/recording/recording.h"
 
-#include "recording_feed.h"
-#include "replay_logs.h"
+#include "replay/recording/recording_feed.h"
+#include "replay/order/replay_logs.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,7 +1,7 @@
-#include "recording_reader.h"
+#include "replay/recording/recording_reader.h"
 
-#include "../tracelib/history_start.h"
-#include "file_bytes.h"
+#include "tracelib/format/history_start.h"
+#include "replay/recording/file_bytes.h"
 
 #include <zlib.h>
 

@@ -1,8 +1,8 @@
 // Reads the file of a recording (see recording_file.h); every input is taken as hostile.
 #pragma once
 
-#include "jobs.h"
-#include "recording_file.h"
+#include "replay/timeline/jobs.h"
+#include "replay/recording/recording_file.h"
 
 #include <cstdint>
 #include <string>

@@ -1,8 +1,8 @@
-#include "recording_sites.h"
+#include "replay/recording/recording_sites.h"
 
-#include "../tracelib/decode.h"
-#include "../tracelib/signatures.h"
-#include "debug_file.h"
+#include "tracelib/reader/decode.h"
+#include "tracelib/format/signatures.h"
+#include "replay/symbols/debug_file.h"
 
 #include <algorithm>
 #include <cstring>

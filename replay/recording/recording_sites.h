@@ -2,7 +2,7 @@
 // there.
 #pragma once
 
-#include "recording_reader.h"
+#include "replay/recording/recording_reader.h"
 
 #include <mutex>
 #include <set>

@@ -1,10 +1,10 @@
 // Timelines that replace the one before: of another execution, or of ranks whose first events are missing, as they were
 // overwritten before they were read or are more than are to be kept.
-#include "history_share.h"
-#include "recording_feed.h"
-#include "request_posts.h"
+#include "replay/recording/history_share.h"
+#include "replay/recording/recording_feed.h"
+#include "replay/timeline/request_posts.h"
 
-#include "../tracelib/history_advance.h"
+#include "tracelib/reader/history_advance.h"
 
 #include <algorithm>
 #include <limits>

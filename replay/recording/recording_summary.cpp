@@ -1,10 +1,10 @@
-#include "recording_summary.h"
+#include "replay/recording/recording_summary.h"
 
-#include "call_words.h"
-#include "recording_summary_parts.h"
-#include "wait_circles.h"
-#include "wait_mismatches.h"
-#include "words.h"
+#include "replay/describe/call_words.h"
+#include "replay/recording/recording_summary_parts.h"
+#include "replay/timeline/wait_circles.h"
+#include "replay/timeline/wait_mismatches.h"
+#include "replay/describe/words.h"
 
 #include <QDateTime>
 #include <QFileInfo>

@@ -1,7 +1,7 @@
 // What a recording holds, in numbers and as text.
 #pragma once
 
-#include "loaded_recording.h"
+#include "replay/recording/loaded_recording.h"
 
 #include <QString>
 #include <QStringList>

@@ -1,8 +1,8 @@
 // Parts of the summary of a recording. Inside of it.
 #pragma once
 
-#include "timeline.h"
-#include "words.h"
+#include "replay/timeline/timeline.h"
+#include "replay/describe/words.h"
 
 #include <QString>
 #include <QStringList>

@@ -1,11 +1,11 @@
-#include "recording_summary_parts.h"
+#include "replay/recording/recording_summary_parts.h"
 
-#include "call_words.h"
-#include "chance_words.h"
-#include "found_races.h"
-#include "order_log.h"
-#include "races.h"
-#include "recording_reader.h"
+#include "replay/describe/call_words.h"
+#include "replay/describe/chance_words.h"
+#include "replay/races/found_races.h"
+#include "replay/order/order_log.h"
+#include "replay/races/races.h"
+#include "replay/recording/recording_reader.h"
 
 #include <algorithm>
 #include <array>

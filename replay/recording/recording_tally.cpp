@@ -1,6 +1,6 @@
-#include "recording_tally.h"
+#include "replay/recording/recording_tally.h"
 
-#include "file_bytes.h"
+#include "replay/recording/file_bytes.h"
 
 #include <algorithm>
 #include <cstring>

@@ -1,8 +1,8 @@
 // What all events of a recording come to, counted as they are read: nothing of it grows with their number.
 #pragma once
 
-#include "open_requests.h"
-#include "recording_reader.h"
+#include "replay/recording/open_requests.h"
+#include "replay/recording/recording_reader.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,6 @@
-#include "recording_writer.h"
+#include "replay/recording/recording_writer.h"
 
-#include "../tracelib/history_start.h"
+#include "tracelib/format/history_start.h"
 
 #include <zlib.h>
 

@@ -1,7 +1,7 @@
 // Writes the file of a recording while the job runs (see recording_file.h for the format).
 #pragma once
 
-#include "recording_file.h"
+#include "replay/recording/recording_file.h"
 
 #include <map>
 #include <memory>

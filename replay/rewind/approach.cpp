@@ -1,6 +1,6 @@
-#include "approach.h"
+#include "replay/rewind/approach.h"
 
-#include "words.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 

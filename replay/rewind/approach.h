@@ -1,9 +1,9 @@
 // Bringing every rank to its place: the one mechanism behind go, undo, redo, rollback and forward.
 #pragma once
 
-#include "frame_values.h"
-#include "rank_process.h"
-#include "recording.h"
+#include "replay/rewind/frame_values.h"
+#include "replay/job/rank_process.h"
+#include "replay/recording/recording.h"
 
 #include <QElapsedTimer>
 #include <QObject>

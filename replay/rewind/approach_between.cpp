@@ -1,6 +1,6 @@
 // The last leg: from the event to a place between two events.
-#include "approach.h"
-#include "words.h"
+#include "replay/rewind/approach.h"
+#include "replay/describe/words.h"
 
 namespace stopline::replay {
 

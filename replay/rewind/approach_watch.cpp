@@ -1,6 +1,6 @@
 // Watching ranks on their way: where they are, and who waits for whom.
-#include "approach.h"
-#include "words.h"
+#include "replay/rewind/approach.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "frame_values.h"
+#include "replay/rewind/frame_values.h"
 
 #include <memory>
 #include <utility>

@@ -1,7 +1,7 @@
 // What tells one visit of a code address from another: the plain values that the program's own frames hold there.
 #pragma once
 
-#include "rank_process.h"
+#include "replay/job/rank_process.h"
 
 #include <QPointer>
 

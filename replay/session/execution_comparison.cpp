@@ -1,8 +1,8 @@
-#include "execution_comparison.h"
+#include "replay/session/execution_comparison.h"
 
-#include "call_words.h"
-#include "difference_words.h"
-#include "recording_compare.h"
+#include "replay/describe/call_words.h"
+#include "replay/describe/difference_words.h"
+#include "replay/timeline/recording_compare.h"
 
 #include <algorithm>
 #include <utility>

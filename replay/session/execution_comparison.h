@@ -1,9 +1,9 @@
 // Two executions, call by call.
 #pragma once
 
-#include "request_names.h"
-#include "session.h"
-#include "timeline.h"
+#include "replay/timeline/request_names.h"
+#include "replay/session/session.h"
+#include "replay/timeline/timeline.h"
 
 #include <QString>
 

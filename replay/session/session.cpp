@@ -1,5 +1,5 @@
-#include "launch_plan.h"
-#include "session_impl.h"
+#include "replay/job/launch_plan.h"
+#include "replay/session/session_impl.h"
 
 #include <algorithm>
 

@@ -2,12 +2,12 @@
 // is a method here, and everything they show comes from here. Nothing blocks; results come by signals or handlers.
 #pragma once
 
-#include "../gdbmi/gdb_session.h"
-#include "../tracelib/event.h"
-#include "place.h"
-#include "races.h"
-#include "replay_by.h"
-#include "timeline.h"
+#include "gdbmi/gdb/gdb_session.h"
+#include "tracelib/format/event.h"
+#include "replay/timeline/place.h"
+#include "replay/races/races.h"
+#include "replay/order/replay_by.h"
+#include "replay/timeline/timeline.h"
 
 #include <QObject>
 #include <QProcessEnvironment>

@@ -1,6 +1,6 @@
 // The breakpoints of the user: in every gdb, with hits that survive going back.
-#include "session_impl.h"
-#include "words.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // Run control and breakpoints.
-#include "call_words.h"
-#include "session_impl.h"
-#include "words.h"
+#include "replay/describe/call_words.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/words.h"
 
 #include <QDir>
 #include <QFileInfo>

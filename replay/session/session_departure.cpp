@@ -1,9 +1,9 @@
 // An execution that turns out not to be the recorded one: it does something else, or waits for what does not come.
-#include "difference_words.h"
-#include "heap_evidence.h"
-#include "order_marks.h"
-#include "session_impl.h"
-#include "words.h"
+#include "replay/describe/difference_words.h"
+#include "replay/recording/heap_evidence.h"
+#include "replay/order/order_marks.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 

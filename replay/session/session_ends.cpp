@@ -1,6 +1,6 @@
 // Ends: of ranks that leave without MPI_Finalize, and what came of a whole execution.
-#include "session_impl.h"
-#include "words.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/words.h"
 
 #include <QTimer>
 

@@ -1,8 +1,8 @@
 // Executions that are kept beside the one on show: each shares its beginning with another, from which it has departed or
 // been made to differ by a choice.
-#include "execution_comparison.h"
-#include "session_impl.h"
-#include "words.h"
+#include "replay/session/execution_comparison.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 #include <functional>

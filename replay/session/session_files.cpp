@@ -1,7 +1,7 @@
 // What the program wrote and was given, and the files on its command line, compared with the run before.
-#include "debug_file.h"
-#include "session_impl.h"
-#include "words.h"
+#include "replay/symbols/debug_file.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/words.h"
 
 #include <QDateTime>
 #include <QDir>

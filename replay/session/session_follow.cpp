@@ -1,6 +1,6 @@
-#include "session_follow.h"
+#include "replay/session/session_follow.h"
 
-#include "session_impl.h"
+#include "replay/session/session_impl.h"
 
 #include <utility>
 

@@ -1,8 +1,8 @@
 // Reads the traces of ranks that run, without stopping them and without blocking the window.
 #pragma once
 
-#include "rank_process.h"
-#include "session.h"
+#include "replay/job/rank_process.h"
+#include "replay/session/session.h"
 
 #include <QElapsedTimer>
 #include <QObject>

@@ -1,20 +1,20 @@
 // Inside of Session: its parts, and the functions that session*.cpp share. Not for others to include.
 #pragma once
 
-#include "approach.h"
-#include "call_words.h"
-#include "first_ranks.h"
-#include "job.h"
-#include "loaded_recording.h"
-#include "order_marks.h"
-#include "race_choice.h"
-#include "recording.h"
-#include "replay_logs.h"
-#include "session.h"
-#include "session_follow.h"
-#include "session_parts.h"
-#include "source_lines.h"
-#include "standstill.h"
+#include "replay/rewind/approach.h"
+#include "replay/describe/call_words.h"
+#include "replay/job/first_ranks.h"
+#include "replay/job/job.h"
+#include "replay/recording/loaded_recording.h"
+#include "replay/order/order_marks.h"
+#include "replay/races/race_choice.h"
+#include "replay/recording/recording.h"
+#include "replay/order/replay_logs.h"
+#include "replay/session/session.h"
+#include "replay/session/session_follow.h"
+#include "replay/session/session_parts.h"
+#include "replay/symbols/source_lines.h"
+#include "replay/timeline/standstill.h"
 
 #include <QPointer>
 #include <QTimer>

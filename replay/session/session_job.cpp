@@ -1,7 +1,7 @@
 // The life of a job: its start, its end.
-#include "session_impl.h"
-#include "signals.h"
-#include "words.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/signals.h"
+#include "replay/describe/words.h"
 
 #include <csignal>
 

@@ -1,5 +1,5 @@
 // What another execution of the recording follows, before it starts.
-#include "session_logs.h"
+#include "replay/session/session_logs.h"
 
 #include <algorithm>
 #include <utility>

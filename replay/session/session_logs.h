@@ -1,7 +1,7 @@
 // The order logs of an execution that is about to start, while they are made. Inside of Session.
 #pragma once
 
-#include "session_impl.h"
+#include "replay/session/session_impl.h"
 
 #include <QElapsedTimer>
 

@@ -1,5 +1,5 @@
 // Looking at stopped ranks: stacks, variables, expressions.
-#include "session_impl.h"
+#include "replay/session/session_impl.h"
 
 namespace stopline::replay {
 

@@ -1,10 +1,10 @@
 // Parts of Session::Impl that know nothing of it.
 #pragma once
 
-#include "order_controls.h"
-#include "rank_process.h"
-#include "replay_logs.h"
-#include "session.h"
+#include "replay/order/order_controls.h"
+#include "replay/job/rank_process.h"
+#include "replay/order/replay_logs.h"
+#include "replay/session/session.h"
 
 #include <QByteArray>
 #include <QElapsedTimer>

@@ -1,5 +1,5 @@
 // The point, its frontiers, the stopline, and what the history shows.
-#include "session_impl.h"
+#include "replay/session/session_impl.h"
 
 namespace stopline::replay {
 

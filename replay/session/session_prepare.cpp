@@ -1,5 +1,5 @@
 // Commands that ask gdb something before ranks go on: whether there is anything to step out to, where a line's code is.
-#include "session_impl.h"
+#include "replay/session/session_impl.h"
 
 #include <utility>
 

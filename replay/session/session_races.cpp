@@ -1,10 +1,10 @@
 // Races: found as the recording grows, stopped at, and made to go the other way.
-#include "session_impl.h"
-#include "race_choice.h"
-#include "words.h"
+#include "replay/session/session_impl.h"
+#include "replay/races/race_choice.h"
+#include "replay/describe/words.h"
 
-#include "../tracelib/mapping.h"
-#include "../tracelib/values.h"
+#include "tracelib/format/mapping.h"
+#include "tracelib/format/values.h"
 
 #include <algorithm>
 

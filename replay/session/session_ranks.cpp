@@ -1,6 +1,6 @@
 // Ranks of a job as they come: who listens to them, and what is done before they go.
-#include "session_impl.h"
-#include "words.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/words.h"
 
 namespace stopline::replay {
 

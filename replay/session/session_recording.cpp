@@ -1,5 +1,5 @@
 // A recording from a file in place of a job.
-#include "session_impl.h"
+#include "replay/session/session_impl.h"
 
 #include <QFileInfo>
 

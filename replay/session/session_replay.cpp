@@ -1,10 +1,10 @@
 // The recorded execution once more: replaying it from its start, and what is said of how far it was the same.
-#include "heap_evidence.h"
-#include "order_marks.h"
-#include "session_impl.h"
-#include "words.h"
+#include "replay/recording/heap_evidence.h"
+#include "replay/order/order_marks.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/words.h"
 
-#include "../tracelib/values.h"
+#include "tracelib/format/values.h"
 
 #include <QMap>
 

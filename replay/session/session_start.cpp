@@ -1,6 +1,6 @@
 // Histories that start late: what cannot be gone to, and what is dropped when there is too much.
-#include "session_impl.h"
-#include "words.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/words.h"
 
 #include <utility>
 

@@ -1,10 +1,10 @@
 // Stops and ends of ranks: where they stand, what is told of it.
-#include "session_impl.h"
+#include "replay/session/session_impl.h"
 
-#include "../gdbmi/agent_guard.h"
-#include "../tracelib/functions.h"
-#include "../tracelib/mapping.h"
-#include "words.h"
+#include "gdbmi/host/agent_guard.h"
+#include "tracelib/format/functions.h"
+#include "tracelib/format/mapping.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 #include <cerrno>

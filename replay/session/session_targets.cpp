@@ -1,7 +1,7 @@
 // Targets: how to come back to where ranks stand, and what of it can be stood at together.
-#include "frame_values.h"
-#include "session_impl.h"
-#include "signals.h"
+#include "replay/rewind/frame_values.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/signals.h"
 
 #include <QTimer>
 

@@ -1,6 +1,6 @@
 // Words for states, verbs, calls and frames.
-#include "session_impl.h"
-#include "words.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 

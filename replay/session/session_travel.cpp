@@ -1,6 +1,6 @@
 // Go, undo, redo, rollback, forward: where to go, and what is kept to come back.
-#include "session_impl.h"
-#include "words.h"
+#include "replay/session/session_impl.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,5 +1,5 @@
 // Looking into values, and at ranks that run.
-#include "session_impl.h"
+#include "replay/session/session_impl.h"
 
 namespace stopline::replay {
 

@@ -1,7 +1,7 @@
-#include "debug_file.h"
+#include "replay/symbols/debug_file.h"
 
-#include "dwarf_lines.h"
-#include "function_names.h"
+#include "replay/symbols/dwarf_lines.h"
+#include "replay/symbols/function_names.h"
 
 #include <elfutils/libdw.h>
 #include <elfutils/libdwelf.h>

@@ -2,7 +2,7 @@
 // that run it.
 #pragma once
 
-#include "source_lines.h"
+#include "replay/symbols/source_lines.h"
 
 #include <cstdint>
 #include <memory>

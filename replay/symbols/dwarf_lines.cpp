@@ -1,6 +1,6 @@
-#include "dwarf_lines.h"
+#include "replay/symbols/dwarf_lines.h"
 
-#include "function_names.h"
+#include "replay/symbols/function_names.h"
 
 #include <QDir>
 

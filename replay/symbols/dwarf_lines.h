@@ -1,7 +1,7 @@
 // Source lines and function names from the DWARF debug information of one file. Not thread-safe.
 #pragma once
 
-#include "source_lines.h"
+#include "replay/symbols/source_lines.h"
 
 #include <elfutils/libdw.h>
 

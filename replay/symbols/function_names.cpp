@@ -1,4 +1,4 @@
-#include "function_names.h"
+#include "replay/symbols/function_names.h"
 
 #include <cstdlib>
 #include <cxxabi.h>

@@ -1,6 +1,6 @@
-#include "source_lines.h"
+#include "replay/symbols/source_lines.h"
 
-#include "debug_file.h"
+#include "replay/symbols/debug_file.h"
 
 #include <fcntl.h>
 #include <unistd.h>

@@ -1,7 +1,7 @@
 // Code addresses to source lines, from the debug information of the program and its libraries (libdw), without gdb.
 #pragma once
 
-#include "../tracelib/types.h"
+#include "tracelib/format/types.h"
 
 #include <QString>
 

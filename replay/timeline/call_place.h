@@ -1,7 +1,7 @@
 // Where a call is in the source, for a sentence about it. No Qt.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <functional>
 #include <string>

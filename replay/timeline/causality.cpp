@@ -1,6 +1,6 @@
-#include "causality_edges.h"
+#include "replay/timeline/causality_edges.h"
 
-#include "../tracelib/function_forms.h"
+#include "tracelib/format/function_forms.h"
 
 #include <algorithm>
 

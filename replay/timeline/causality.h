@@ -26,7 +26,7 @@
 // Counts of zero are not told apart from unknown ones, so they leave no edge out.
 #pragma once
 
-#include "timeline_data.h"
+#include "replay/timeline/timeline_data.h"
 
 #include <cstdint>
 #include <deque>

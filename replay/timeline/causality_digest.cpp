@@ -1,6 +1,6 @@
-#include "causality_digest.h"
+#include "replay/timeline/causality_digest.h"
 
-#include "causality_edges.h"
+#include "replay/timeline/causality_edges.h"
 
 #include <algorithm>
 

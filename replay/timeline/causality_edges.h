@@ -1,7 +1,7 @@
 // The edges of a call, for whoever walks them. Inside of the timeline.
 #pragma once
 
-#include "causality.h"
+#include "replay/timeline/causality.h"
 
 #include <algorithm>
 

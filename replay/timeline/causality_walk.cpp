@@ -1,7 +1,7 @@
 // Walks over the recording that follow the edges of calls: forwards to what is needed, backwards from what is
 // forbidden.
-#include "causality_digest.h"
-#include "causality_edges.h"
+#include "replay/timeline/causality_digest.h"
+#include "replay/timeline/causality_edges.h"
 
 #include <algorithm>
 

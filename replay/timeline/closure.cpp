@@ -1,4 +1,4 @@
-#include "closure.h"
+#include "replay/timeline/closure.h"
 
 #include <algorithm>
 

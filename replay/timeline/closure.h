@@ -23,7 +23,7 @@
 // its last event; closed downwards, but not below what p's own place needs: there the rank stays inside.
 #pragma once
 
-#include "causality.h"
+#include "replay/timeline/causality.h"
 
 namespace stopline::replay {
 

@@ -1,8 +1,8 @@
-#include "data_order.h"
+#include "replay/timeline/data_order.h"
 
-#include "../tracelib/function_forms.h"
-#include "causality.h"
-#include "matcher.h"
+#include "tracelib/format/function_forms.h"
+#include "replay/timeline/causality.h"
+#include "replay/timeline/matcher.h"
 
 #include <algorithm>
 

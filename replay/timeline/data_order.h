@@ -33,7 +33,7 @@
 // recorded yet is left there until the next update.
 #pragma once
 
-#include "timeline_data.h"
+#include "replay/timeline/timeline_data.h"
 
 #include <cstdint>
 #include <deque>

@@ -1,10 +1,10 @@
 // Which members of a collective give data to which.
-#include "data_order.h"
+#include "replay/timeline/data_order.h"
 
-#include "causality_edges.h"
+#include "replay/timeline/causality_edges.h"
 
-#include "../tracelib/data_flow.h"
-#include "../tracelib/function_forms.h"
+#include "tracelib/format/data_flow.h"
+#include "tracelib/format/function_forms.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // What the end of a call waits for, gets to know, and decides.
-#include "data_order.h"
+#include "replay/timeline/data_order.h"
 
-#include "causality.h"
+#include "replay/timeline/causality.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "jobs.h"
+#include "replay/timeline/jobs.h"
 
 #include <algorithm>
 #include <charconv>

@@ -1,7 +1,7 @@
 // Which rank of which job each row is. No Qt.
 #pragma once
 
-#include "../tracelib/types.h"
+#include "tracelib/format/types.h"
 
 #include <cstdint>
 #include <optional>

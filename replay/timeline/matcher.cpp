@@ -1,6 +1,6 @@
-#include "matcher.h"
+#include "replay/timeline/matcher.h"
 
-#include "../tracelib/function_forms.h"
+#include "tracelib/format/function_forms.h"
 
 #include <algorithm>
 

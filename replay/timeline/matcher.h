@@ -19,7 +19,7 @@
 // and its completion that took messages of the same sender and tag.
 #pragma once
 
-#include "timeline_data.h"
+#include "replay/timeline/timeline_data.h"
 
 namespace stopline::replay {
 

@@ -1,6 +1,6 @@
-#include "matcher_collectives.h"
+#include "replay/timeline/matcher_collectives.h"
 
-#include "../tracelib/function_forms.h"
+#include "tracelib/format/function_forms.h"
 
 #include <algorithm>
 

@@ -8,7 +8,7 @@
 // rank's unfinished constructor of that kind is taken to be it until its own end says otherwise.
 #pragma once
 
-#include "timeline_data.h"
+#include "replay/timeline/timeline_data.h"
 
 namespace stopline::replay {
 

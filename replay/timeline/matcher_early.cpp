@@ -1,7 +1,7 @@
 // Messages and collectives of which a part lies before the start of the history of its rank, and what has to be computed
 // anew when an edge comes or goes.
-#include "matcher.h"
-#include "matcher_collectives.h"
+#include "replay/timeline/matcher.h"
+#include "replay/timeline/matcher_collectives.h"
 
 #include <algorithm>
 #include <limits>

@@ -1,5 +1,5 @@
 // The pairing inside a channel and the public message records.
-#include "matcher.h"
+#include "replay/timeline/matcher.h"
 
 #include <algorithm>
 #include <limits>

@@ -1,6 +1,6 @@
-#include "one_sided.h"
+#include "replay/timeline/one_sided.h"
 
-#include "causality.h"
+#include "replay/timeline/causality.h"
 
 #include <algorithm>
 

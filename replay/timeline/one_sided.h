@@ -15,7 +15,7 @@
 // a rank waits for a lock, the ranks that hold one are known all the same (holderOf()).
 #pragma once
 
-#include "timeline_data.h"
+#include "replay/timeline/timeline_data.h"
 
 #include <map>
 #include <optional>

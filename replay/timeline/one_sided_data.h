@@ -1,8 +1,8 @@
 // What the timeline stores of one-sided communication. Part of timeline_data.h.
 #pragma once
 
-#include "timeline.h"
-#include "timeline_events.h"
+#include "replay/timeline/timeline.h"
+#include "replay/timeline/timeline_events.h"
 
 #include <cstdint>
 

@@ -1,7 +1,7 @@
 // Places, points, cuts: where ranks are and where they are to be. See DESIGN section 1 and 6 for the words.
 #pragma once
 
-#include "../tracelib/types.h"
+#include "tracelib/format/types.h"
 
 #include <cstdint>
 #include <string>

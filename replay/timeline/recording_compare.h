@@ -1,7 +1,7 @@
 // What two executions of an event have to have in common. Inside of the recording.
 #pragma once
 
-#include "../tracelib/event.h"
+#include "tracelib/format/event.h"
 
 #include <utility>
 #include <vector>

@@ -1,6 +1,6 @@
-#include "request_names.h"
+#include "replay/timeline/request_names.h"
 
-#include "recording_compare.h"
+#include "replay/timeline/recording_compare.h"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 // the other one's name until both are complete.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <cstdint>
 #include <functional>

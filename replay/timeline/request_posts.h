@@ -1,7 +1,7 @@
 // When the requests of a rank were posted, for walks over its events. Inside of the library.
 #pragma once
 
-#include "../tracelib/event.h"
+#include "tracelib/format/event.h"
 
 #include <cstddef>
 #include <cstdint>

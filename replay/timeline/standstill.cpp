@@ -1,4 +1,4 @@
-#include "standstill.h"
+#include "replay/timeline/standstill.h"
 
 #include <algorithm>
 

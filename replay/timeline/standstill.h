@@ -1,7 +1,7 @@
 // A rank of a re-execution that waits for what, in the recording, it got: whether that can still come, and if not, why.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <optional>
 #include <string>

@@ -1,5 +1,5 @@
-#include "data_order.h"
-#include "timeline_impl.h"
+#include "replay/timeline/data_order.h"
+#include "replay/timeline/timeline_impl.h"
 
 #include <algorithm>
 

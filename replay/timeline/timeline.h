@@ -2,9 +2,9 @@
 // Standard C++ only; grows incrementally; never throws on incomplete or contradictory traces.
 #pragma once
 
-#include "../tracelib/event.h"
-#include "jobs.h"
-#include "place.h"
+#include "tracelib/format/event.h"
+#include "replay/timeline/jobs.h"
+#include "replay/timeline/place.h"
 
 #include <functional>
 #include <memory>

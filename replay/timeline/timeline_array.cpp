@@ -1,4 +1,4 @@
-#include "timeline_array.h"
+#include "replay/timeline/timeline_array.h"
 
 #include <sys/mman.h>
 

@@ -1,6 +1,6 @@
-#include "timeline_axis.h"
+#include "replay/timeline/timeline_axis.h"
 
-#include "../tracelib/mapping.h"
+#include "tracelib/format/mapping.h"
 
 #include <algorithm>
 #include <limits>

@@ -1,5 +1,5 @@
 // Calls whose outcome is chance where no message races.
-#include "timeline_impl.h"
+#include "replay/timeline/timeline_impl.h"
 
 #include <algorithm>
 #include <map>

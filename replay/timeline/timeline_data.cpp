@@ -1,4 +1,4 @@
-#include "timeline_data.h"
+#include "replay/timeline/timeline_data.h"
 
 #include <algorithm>
 

@@ -1,12 +1,12 @@
 // What the timeline stores; filled by the recorder, the matcher and the collective table, read by causality.
 #pragma once
 
-#include "../tracelib/history_start.h"
-#include "causality_digest.h"
-#include "one_sided_data.h"
-#include "timeline.h"
-#include "timeline_array.h"
-#include "timeline_events.h"
+#include "tracelib/format/history_start.h"
+#include "replay/timeline/causality_digest.h"
+#include "replay/timeline/one_sided_data.h"
+#include "replay/timeline/timeline.h"
+#include "replay/timeline/timeline_array.h"
+#include "replay/timeline/timeline_events.h"
 
 #include <algorithm>
 #include <cstdint>

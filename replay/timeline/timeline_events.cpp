@@ -1,4 +1,4 @@
-#include "timeline_events.h"
+#include "replay/timeline/timeline_events.h"
 
 #include <algorithm>
 

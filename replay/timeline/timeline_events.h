@@ -1,8 +1,8 @@
 // The events of one rank in a compact form: 24 bytes a call while begins and ends alternate.
 #pragma once
 
-#include "timeline.h"
-#include "timeline_array.h"
+#include "replay/timeline/timeline.h"
+#include "replay/timeline/timeline_array.h"
 
 #include <algorithm>
 #include <cstdint>

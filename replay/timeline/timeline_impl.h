@@ -1,13 +1,13 @@
 // Inside of the timeline.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
-#include "closure.h"
-#include "one_sided.h"
-#include "timeline_axis.h"
-#include "timeline_reason.h"
-#include "timeline_recorder.h"
+#include "replay/timeline/closure.h"
+#include "replay/timeline/one_sided.h"
+#include "replay/timeline/timeline_axis.h"
+#include "replay/timeline/timeline_reason.h"
+#include "replay/timeline/timeline_recorder.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // What a call has to do with others: messages, collectives, transfers.
-#include "timeline_impl.h"
+#include "replay/timeline/timeline_impl.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
-#include "timeline_reason.h"
+#include "replay/timeline/timeline_reason.h"
 
-#include "one_sided.h"
-#include "waits.h"
+#include "replay/timeline/one_sided.h"
+#include "replay/timeline/waits.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // Why a rank cannot leave the call it is in, in words.
 #pragma once
 
-#include "causality.h"
+#include "replay/timeline/causality.h"
 
 #include <optional>
 #include <string>

@@ -1,4 +1,4 @@
-#include "timeline_recorder.h"
+#include "replay/timeline/timeline_recorder.h"
 
 #include <algorithm>
 #include <utility>

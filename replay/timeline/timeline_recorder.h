@@ -1,9 +1,9 @@
 // Turns events into messages and collectives: decides by the class of a call what its begin and its end mean.
 #pragma once
 
-#include "matcher.h"
-#include "matcher_collectives.h"
-#include "one_sided.h"
+#include "replay/timeline/matcher.h"
+#include "replay/timeline/matcher_collectives.h"
+#include "replay/timeline/one_sided.h"
 
 namespace stopline::replay {
 

@@ -1,5 +1,5 @@
 // Calls that MPI has refused.
-#include "timeline_recorder.h"
+#include "replay/timeline/timeline_recorder.h"
 
 #include <utility>
 #include <vector>

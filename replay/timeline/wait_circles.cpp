@@ -1,9 +1,9 @@
-#include "wait_circles.h"
+#include "replay/timeline/wait_circles.h"
 
-#include "call_place.h"
-#include "jobs.h"
-#include "timeline_impl.h"
-#include "waits.h"
+#include "replay/timeline/call_place.h"
+#include "replay/timeline/jobs.h"
+#include "replay/timeline/timeline_impl.h"
+#include "replay/timeline/waits.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // Ranks that wait for each other, so that none of them can go on.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,7 +1,7 @@
-#include "wait_mismatches.h"
+#include "replay/timeline/wait_mismatches.h"
 
-#include "call_place.h"
-#include "jobs.h"
+#include "replay/timeline/call_place.h"
+#include "replay/timeline/jobs.h"
 
 #include <algorithm>
 

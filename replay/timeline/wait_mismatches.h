@@ -1,7 +1,7 @@
 // Collectives of one communicator that do not fit together.
 #pragma once
 
-#include "timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <functional>
 #include <optional>

@@ -1,8 +1,8 @@
-#include "waits.h"
+#include "replay/timeline/waits.h"
 
-#include "one_sided.h"
+#include "replay/timeline/one_sided.h"
 
-#include "../tracelib/function_forms.h"
+#include "tracelib/format/function_forms.h"
 
 #include <algorithm>
 

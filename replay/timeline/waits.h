@@ -1,8 +1,8 @@
 // What a call that has not returned waits for, rank by rank. Inside of the timeline.
 #pragma once
 
-#include "timeline_impl.h"
-#include "wait_circles.h"
+#include "replay/timeline/timeline_impl.h"
+#include "replay/timeline/wait_circles.h"
 
 #include <cstdint>
 #include <functional>

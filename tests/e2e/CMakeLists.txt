@@ -19,7 +19,7 @@ set(twice sh -c "\"$0\" \"$@\" || exec \"$0\" \"$@\"")
 # stopline_script_test(NAME SCRIPT RANKS n PROGRAM words… [ENVIRONMENT …] [ERRORS regex…] [EXIT n] [LABELS …])
 function(stopline_script_test name script)
     cmake_parse_arguments(ARG "" "RANKS;EXIT" "PROGRAM;LAUNCH;ENVIRONMENT;ERRORS;LABELS" ${ARGN})
-    set(command ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/run_script.py --stopline $<TARGET_FILE:stopline>
+    set(command ${Python3_EXECUTABLE} ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/run_script.py --stopline $<TARGET_FILE:stopline>
         --script ${CMAKE_CURRENT_SOURCE_DIR}/scripts/${script}.script)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/scripts/${script}.expected)
         list(APPEND command --expected ${CMAKE_CURRENT_SOURCE_DIR}/scripts/${script}.expected)
@@ -179,6 +179,13 @@ add_test(NAME e2e.random_points.long COMMAND random_points ${programs}/random_mp
 set_tests_properties(e2e.random_points.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 3000 LABELS long ENVIRONMENT "${root_environment}")
 
 include(racing.cmake)
+
+# Each subfolder holds the tests of one feature, with their programs and scripts.
+file(GLOB features CONFIGURE_DEPENDS */CMakeLists.txt)
+foreach(feature IN LISTS features)
+    cmake_path(GET feature PARENT_PATH folder)
+    add_subdirectory(${folder})
+endforeach()
 
 # Whatever is killed, nothing stays behind.
 foreach(after 0.2 0.5 1.2)

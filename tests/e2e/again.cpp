@@ -1,10 +1,10 @@
 // What a program takes from outside, and what it sends, in an execution and in the next one.
 //
 // usage: again PROGRAM_DIRECTORY seeds|pids|data|differs|killed|shot|recorded|input
-#include "session_support.h"
+#include "tests/e2e/session_support.h"
 
-#include "../../replay/recording_job.h"
-#include "../../tracelib/mapping.h"
+#include "replay/job/recording_job.h"
+#include "tracelib/format/mapping.h"
 
 #include <QCoreApplication>
 #include <QFile>

@@ -1,7 +1,7 @@
 // A replay in which a recorded message cannot come: it is said which and why, and the job goes on all the same.
 //
 // usage: awaited PROGRAM   (tests/programs/awaits)
-#include "session_support.h"
+#include "tests/e2e/session_support.h"
 
 #include <QCoreApplication>
 #include <QTemporaryDir>

@@ -2,10 +2,10 @@
 // more than in the recorded execution.
 //
 // usage: buffered PROGRAM   (tests/programs/paced)
-#include "session_support.h"
+#include "tests/e2e/session_support.h"
 
-#include "../../replay/order_marks.h"
-#include "../programs/paced.h"
+#include "replay/order/order_marks.h"
+#include "tests/programs/paced.h"
 
 #include <QCoreApplication>
 #include <QFile>

@@ -2,9 +2,9 @@
 // is said of addresses then.
 //
 // usage: byaddress PROGRAM shown|hidden|sent|plain [LAUNCHER]
-#include "session_support.h"
+#include "tests/e2e/session_support.h"
 
-#include "../../tracelib/mapping.h"
+#include "tracelib/format/mapping.h"
 
 #include <QCoreApplication>
 #include <QFile>

@@ -2,7 +2,7 @@
 // once and replayed where it is with others, and the other way round: all comes out the same.
 //
 // usage: copies PROGRAM [LAUNCHER]
-#include "session_support.h"
+#include "tests/e2e/session_support.h"
 
 #include <QCoreApplication>
 #include <QFile>

@@ -2,9 +2,9 @@
 // also by Kill and by the session's end, and the next time it is there.
 //
 // usage: prepared PROGRAM [ARGUMENT...]
-#include "session_support.h"
+#include "tests/e2e/session_support.h"
 
-#include "../../replay/order_marks.h"
+#include "replay/order/order_marks.h"
 
 #include <QCoreApplication>
 

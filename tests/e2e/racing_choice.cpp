@@ -6,11 +6,11 @@
 // of these executions what does not depend on the race must be as recorded, the race must get the chosen message, and
 // all ranks must end well. The first execution must then still be there, and be replayed identically. A seed without a
 // race counts for nothing; when no race at all was found the test fails.
-#include "session_support.h"
+#include "tests/e2e/session_support.h"
 
-#include "../../replay/call_words.h"
-#include "../../replay/order_log.h"
-#include "../../replay/race_choice.h"
+#include "replay/describe/call_words.h"
+#include "replay/order/order_log.h"
+#include "replay/races/race_choice.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>

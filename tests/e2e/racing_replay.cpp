@@ -9,9 +9,9 @@
 // that is not the same bit for bit fail. So does a job of which fewer than half of the seeds would come out
 // differently: it would prove nothing. With --by-tag the messages that raced are marked, instead of forcing all
 // receives to their sources; so does then a job in which no message is marked, or nothing is left to MPI.
-#include "session_support.h"
+#include "tests/e2e/session_support.h"
 
-#include "../../replay/order_marks.h"
+#include "replay/order/order_marks.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>

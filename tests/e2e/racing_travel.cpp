@@ -7,7 +7,7 @@
 // (Roll back), and from there to where it was (Undo). At each of them all ranks must be at their places, and
 // the variables of rank 0 must be those of the message that the recording says it received there. `run again`
 // at the end says how often the order of a plain new run was another one, which nothing but chance decides.
-#include "session_support.h"
+#include "tests/e2e/session_support.h"
 
 #include <QCoreApplication>
 

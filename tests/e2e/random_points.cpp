@@ -5,7 +5,7 @@
 // For each seed the program is run to its end once. Then POINTS random calls are picked, before or after, past or
 // future frontier in turn, and the job is taken there by the session that the window uses. A rank that is not at the
 // place of the line, a departure, or a rank left running fails.
-#include "session_support.h"
+#include "tests/e2e/session_support.h"
 
 #include <QCoreApplication>
 

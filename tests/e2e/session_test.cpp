@@ -1,8 +1,8 @@
 // Commands that come before the last one has begun, as a double click gives them.
 //
 // usage: session_test LONGRUN
-#include "../../replay/session.h"
-#include "../bench/event_loop.h"
+#include "replay/session/session.h"
+#include "tests/bench/event_loop.h"
 
 #include <QCoreApplication>
 

@@ -1,7 +1,7 @@
 // How the ranks of a job set out: together, unless one does not come.
 //
 // usage: start_test LONGRUN
-#include "session_support.h"
+#include "tests/e2e/session_support.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>

@@ -1,8 +1,8 @@
 // A mapping that has been left behind as a file, read as the agent would read it.
 #pragma once
 
-#include "../../tracelib/mapping.h"
-#include "../../tracelib/reader.h"
+#include "tracelib/format/mapping.h"
+#include "tracelib/reader/reader.h"
 
 #include <algorithm>
 #include <cerrno>

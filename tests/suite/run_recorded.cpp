@@ -6,7 +6,7 @@
 //        run_recorded --read FILE...
 //            says of each recording how many events it holds and what is wrong with it, nothing if all is
 //            well
-#include "mapping_file.h"
+#include "tests/suite/mapping_file.h"
 
 #include <cerrno>
 #include <cstdio>

@@ -1,4 +1,4 @@
-#include "block_ring.h"
+#include "tracelib/format/block_ring.h"
 
 #include <cerrno>
 

@@ -1,8 +1,8 @@
 // The ring of compressed blocks in a mapping, writing side. No allocation, no exceptions.
 #pragma once
 
-#include "history_tracker.h"
-#include "mapping.h"
+#include "tracelib/format/history_tracker.h"
+#include "tracelib/format/mapping.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // Numbers from bytes that may be damaged or hostile. Usable from the preloaded library.
 #pragma once
 
-#include "codec.h"
+#include "tracelib/format/codec.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "codec.h"
+#include "tracelib/format/codec.h"
 
 namespace stopline::trace {
 

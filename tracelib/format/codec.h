@@ -2,8 +2,8 @@
 // exceptions. The one encoder of the preloaded libraries and of every test.
 #pragma once
 
-#include "event.h"
-#include "mapping.h"
+#include "tracelib/format/event.h"
+#include "tracelib/format/mapping.h"
 
 #include <array>
 #include <bit>

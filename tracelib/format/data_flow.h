@@ -3,7 +3,7 @@
 // for the analysis of a recording (replay/data_order.h) and for ranks that look for races while they run.
 #pragma once
 
-#include "functions.h"
+#include "tracelib/format/functions.h"
 
 #include <cstdint>
 

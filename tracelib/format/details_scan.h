@@ -2,9 +2,9 @@
 // preloaded library, which may not allocate. Every input is taken as hostile.
 #pragma once
 
-#include "byte_reader.h"
-#include "codec.h"
-#include "event.h"
+#include "tracelib/format/byte_reader.h"
+#include "tracelib/format/codec.h"
+#include "tracelib/format/event.h"
 
 #include <limits>
 

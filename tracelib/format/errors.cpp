@@ -1,4 +1,4 @@
-#include "errors.h"
+#include "tracelib/format/errors.h"
 
 #include <array>
 
@@ -9,7 +9,7 @@ namespace {
 constexpr std::array kNames = {
     std::string_view("MPI_SUCCESS"),
 #define STOPLINE_ERROR(name, mpiName) std::string_view("MPI_ERR_" #mpiName),
-#include "errors.def"
+#include "tracelib/format/errors.def"
 #undef STOPLINE_ERROR
 };
 static_assert(kNames.size() == static_cast<std::size_t>(ErrorClass::Unlisted));

@@ -10,7 +10,7 @@ namespace stopline::trace {
 enum class ErrorClass : std::int32_t {
     Success = 0,
 #define STOPLINE_ERROR(name, mpiName) name,
-#include "errors.def"
+#include "tracelib/format/errors.def"
 #undef STOPLINE_ERROR
     Unlisted, ///< a class that MPI-3.1 does not name: of a later version, or made by MPI_Add_error_class
 };

@@ -1,9 +1,9 @@
 // What one event says, decoded: the common currency of the reader, the timeline and the tests.
 #pragma once
 
-#include "errors.h"
-#include "functions.h"
-#include "types.h"
+#include "tracelib/format/errors.h"
+#include "tracelib/format/functions.h"
+#include "tracelib/format/types.h"
 
 #include <cstdint>
 #include <limits>

@@ -1,7 +1,7 @@
 // Forms of one MPI function: for large counts, persistent.
 #pragma once
 
-#include "functions.h"
+#include "tracelib/format/functions.h"
 
 namespace stopline::trace {
 
@@ -18,7 +18,7 @@ namespace stopline::trace {
     case FunctionId::name##_c:                                                                               \
         plain = FunctionId::name;                                                                            \
         break;
-#include "functions_mpi4.def"
+#include "tracelib/format/functions_mpi4.def"
 #undef STOPLINE_FUNCTION
     default:
         return function;

@@ -1,4 +1,4 @@
-#include "functions.h"
+#include "tracelib/format/functions.h"
 
 #include <array>
 
@@ -13,8 +13,8 @@ struct Row {
 
 constexpr std::array<Row, static_cast<std::size_t>(FunctionId::Count)> kRows = {{ // its length not deduced: clang allows 256 at most
 #define STOPLINE_FUNCTION(name, class_, ...) Row{"MPI_" #name, CallClass::class_},
-#include "functions.def"
-#include "functions_mpi4.def"
+#include "tracelib/format/functions.def"
+#include "tracelib/format/functions_mpi4.def"
 #undef STOPLINE_FUNCTION
 }};
 static_assert(!kRows.back().name.empty()); // a row for each

@@ -67,9 +67,9 @@ enum class CallClass : std::uint8_t {
 /// Number of a traced function. Values are part of the trace format only within one version of it.
 enum class FunctionId : std::uint16_t {
 #define STOPLINE_FUNCTION(name, class_, ...) name,
-#include "functions.def"
+#include "tracelib/format/functions.def"
 #ifndef Q_MOC_RUN // Qt's moc stumbles over two files in one enumeration
-#include "functions_mpi4.def"
+#include "tracelib/format/functions_mpi4.def"
 #endif
 #undef STOPLINE_FUNCTION
     Count

@@ -1,7 +1,7 @@
 // What classes of calls mean for a HistoryStart. Inside of it.
 #pragma once
 
-#include "history_tracker.h"
+#include "tracelib/format/history_tracker.h"
 
 namespace stopline::trace {
 

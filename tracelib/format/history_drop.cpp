@@ -1,6 +1,6 @@
 // Takes the events of a dropped block, fast for those that only add one to a count.
-#include "details_scan.h"
-#include "history_calls.h"
+#include "tracelib/format/details_scan.h"
+#include "tracelib/format/history_calls.h"
 
 #include <zlib.h>
 

@@ -1,7 +1,7 @@
-#include "history_tracker.h"
+#include "tracelib/format/history_tracker.h"
 
-#include "details_scan.h"
-#include "history_calls.h"
+#include "tracelib/format/details_scan.h"
+#include "tracelib/format/history_calls.h"
 
 #include <limits>
 

@@ -3,7 +3,7 @@
 // mean what they would mean with the others before them.
 #pragma once
 
-#include "mapping.h"
+#include "tracelib/format/mapping.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -2,11 +2,11 @@
 // blocks that it leaves out. No allocation, no exceptions: usable from the preloaded library.
 #pragma once
 
-#include "byte_reader.h"
-#include "codec.h"
-#include "history_start.h"
-#include "packer.h"
-#include "signatures.h"
+#include "tracelib/format/byte_reader.h"
+#include "tracelib/format/codec.h"
+#include "tracelib/format/history_start.h"
+#include "tracelib/format/packer.h"
+#include "tracelib/format/signatures.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -2,7 +2,7 @@
 // time, also after the rank has died. All offsets are bytes from the start of the mapping.
 #pragma once
 
-#include "types.h"
+#include "tracelib/format/types.h"
 
 #include <atomic>
 #include <cstddef>

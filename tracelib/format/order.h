@@ -8,7 +8,7 @@
 //   then, by kind, varints as said there.
 #pragma once
 
-#include "byte_reader.h"
+#include "tracelib/format/byte_reader.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -11,7 +11,7 @@
 //   times:  time code, or kExactTime and a varint, of each event that missed it
 #pragma once
 
-#include "codec.h"
+#include "tracelib/format/codec.h"
 
 #include <cstddef>
 #include <cstdint>

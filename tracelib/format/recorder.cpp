@@ -1,4 +1,4 @@
-#include "recorder.h"
+#include "tracelib/format/recorder.h"
 
 #include <zlib.h>
 

@@ -2,10 +2,10 @@
 // tests.
 #pragma once
 
-#include "block_ring.h"
-#include "mapping.h"
-#include "packer.h"
-#include "signatures.h"
+#include "tracelib/format/block_ring.h"
+#include "tracelib/format/mapping.h"
+#include "tracelib/format/packer.h"
+#include "tracelib/format/signatures.h"
 
 #include <cstddef>
 #include <cstdint>

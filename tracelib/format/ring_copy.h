@@ -2,8 +2,8 @@
 // old. Every word may have been written by the program itself.
 #pragma once
 
-#include "history_start.h"
-#include "mapping.h"
+#include "tracelib/format/history_start.h"
+#include "tracelib/format/mapping.h"
 
 #include <algorithm>
 #include <cstddef>

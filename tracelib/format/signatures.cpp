@@ -1,4 +1,4 @@
-#include "signatures.h"
+#include "tracelib/format/signatures.h"
 
 #include <new>
 

@@ -2,8 +2,8 @@
 // encoding, and for a call that does the same as the time before no hashing of them either.
 #pragma once
 
-#include "codec.h"
-#include "mapping.h"
+#include "tracelib/format/codec.h"
+#include "tracelib/format/mapping.h"
 
 #include <algorithm>
 #include <cstddef>

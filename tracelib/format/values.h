@@ -9,7 +9,7 @@
 // executions that differ in them alone are of one length.
 #pragma once
 
-#include "byte_reader.h"
+#include "tracelib/format/byte_reader.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -11,7 +11,7 @@ function(stopline_preload_module dialect)
     cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "INCLUDES;TABLES;SOURCES")
     set(entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect}.cpp)
     set(trampolines ${CMAKE_CURRENT_BINARY_DIR}/trampolines_${dialect}.S)
-    list(TRANSFORM arg_TABLES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/../)
+    list(TRANSFORM arg_TABLES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/../format/)
     add_custom_command(OUTPUT ${entries} ${trampolines}
         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/generate_entries.py
             ${dialect} ${arg_TABLES} ${entries} ${trampolines}
@@ -25,44 +25,44 @@ function(stopline_preload_module dialect)
         ${entries}
         ${trampolines}
         ${arg_SOURCES}
-        ../block_ring.cpp
-        ../codec.cpp
-        ../errors.cpp
-        ../functions.cpp
-        ../history_drop.cpp
-        ../history_start.cpp
-        ../recorder.cpp
-        ../signatures.cpp
+        ../format/block_ring.cpp
+        ../format/codec.cpp
+        ../format/errors.cpp
+        ../format/functions.cpp
+        ../format/history_drop.cpp
+        ../format/history_start.cpp
+        ../format/recorder.cpp
+        ../format/signatures.cpp
         clock.cpp
         comms.cpp
         comms_jobs.cpp
         ends.cpp
-        controls.cpp
-        forced.cpp
-        forced_receives.cpp
+        order/controls.cpp
+        order/forced.cpp
+        order/forced_receives.cpp
         fortran.cpp
         frame.cpp
         freed.cpp
-        heap.cpp
+        inputs/heap.cpp
         hold.cpp
-        jitter.cpp
-        marked.cpp
-        online.cpp
-        online_check.cpp
-        online_collectives.cpp
-        online_match.cpp
+        order/jitter.cpp
+        order/marked.cpp
+        order/online.cpp
+        order/online_check.cpp
+        order/online_collectives.cpp
+        order/online_match.cpp
         real.cpp
         requests.cpp
-        sent.cpp
+        inputs/sent.cpp
         spawn.cpp
         session.cpp
-        values.cpp
-        values_random.cpp
-        values_sent.cpp
-        wrappers_collective.cpp
-        wrappers_init.cpp
-        wrappers_wait.cpp
-        wrappers_window.cpp)
+        inputs/values.cpp
+        inputs/values_random.cpp
+        inputs/values_sent.cpp
+        wrappers/wrappers_collective.cpp
+        wrappers/wrappers_init.cpp
+        wrappers/wrappers_wait.cpp
+        wrappers/wrappers_window.cpp)
     target_include_directories(${target} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
     target_include_directories(${target} SYSTEM PRIVATE ${arg_INCLUDES} ${ZLIB_INCLUDE_DIRS})
     target_compile_definitions(${target} PRIVATE _GNU_SOURCE STOPLINE_DIALECT_${name})

@@ -3,8 +3,8 @@
 // Safe means: the kernel itself uses the counter as its clock, or its host does for it and the counter never stops or changes
 // its rate, and only one thread calls MPI (the state below has no lock). The rate is measured anew every few milliseconds from the kernel's clock, so that a
 // correction of that clock is followed, and the counter is given up for good when it disagrees.
-#include "rank.h"
-#include "values.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/inputs/values.h"
 
 #include <cerrno>
 #include <cstring>

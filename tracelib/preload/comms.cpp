@@ -1,9 +1,9 @@
-#include "comms.h"
+#include "tracelib/preload/comms.h"
 
-#include "online.h"
-#include "rank.h"
+#include "tracelib/preload/order/online.h"
+#include "tracelib/preload/rank.h"
 
-#include "../recorder.h"
+#include "tracelib/format/recorder.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,10 +1,10 @@
 // The communicators of a rank: handle -> index in the recording, and their derived ids (DESIGN section 5).
 #pragma once
 
-#include "pool.h"
-#include "real.h"
+#include "tracelib/preload/pool.h"
+#include "tracelib/preload/real.h"
 
-#include "../event.h"
+#include "tracelib/format/event.h"
 
 namespace stopline::trace {
 class Recorder;

@@ -1,9 +1,9 @@
 // Which processes of other jobs the members of communicators are.
-#include "comms.h"
+#include "tracelib/preload/comms.h"
 
-#include "rank.h"
+#include "tracelib/preload/rank.h"
 
-#include "../recorder.h"
+#include "tracelib/format/recorder.h"
 
 #include <algorithm>
 #include <cstdio>

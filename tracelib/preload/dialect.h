@@ -2,9 +2,9 @@
 #pragma once
 
 #ifdef STOPLINE_DIALECT_MPICH
-#include "dialect_mpich.h"
+#include "tracelib/preload/dialect_mpich.h"
 #else
-#include "dialect_openmpi.h"
+#include "tracelib/preload/dialect_openmpi.h"
 #endif
 
 #include <type_traits>

@@ -9,7 +9,7 @@
 #error "this dialect is for MPICH's mpi.h"
 #endif
 
-#include "../types.h"
+#include "tracelib/format/types.h"
 
 #include <cstdint>
 #include <cstring>

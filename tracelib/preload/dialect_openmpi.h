@@ -10,7 +10,7 @@
 #error "this dialect is for Open MPI's mpi.h"
 #endif
 
-#include "../types.h"
+#include "tracelib/format/types.h"
 
 #include <cstdint>
 #include <cstring>

@@ -1,7 +1,7 @@
 // Ways in which a rank ends without MPI_Finalize: they stop first, if a debugger is there, and then go on as
 // always. Those after a fatal MPI error are each MPI's own: ends_openmpi.cpp, ends_mpich.cpp.
-#include "rank.h"
-#include "real.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/real.h"
 
 #include <cstdlib>
 #include <unistd.h>

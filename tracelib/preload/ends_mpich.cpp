@@ -1,7 +1,7 @@
 // MPICH's way out after an error, through its function that calls the error handler of a communicator or
 // window: where that handler is to end the job, the rank stops first. And nobody hears of errors in what the
 // wrappers ask MPI for their own purposes: the user's own call is to report what is wrong with its arguments.
-#include "frame.h"
+#include "tracelib/preload/frame.h"
 
 using namespace stopline::preload;
 

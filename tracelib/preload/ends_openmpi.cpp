@@ -1,9 +1,9 @@
 // Open MPI's ways out after a fatal error (ends_openmpi_x86_64.S) stop the rank first. And nobody hears of
 // errors in what the wrappers ask MPI for their own purposes: the user's own call is to report what is wrong
 // with its arguments.
-#include "frame.h"
-#include "rank.h"
-#include "real.h"
+#include "tracelib/preload/frame.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/real.h"
 
 #include <cstdlib>
 

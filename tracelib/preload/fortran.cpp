@@ -1,5 +1,5 @@
 // Behind the Fortran entry points: the next definition of each, and whose call a C entry point sees.
-#include "frame.h"
+#include "tracelib/preload/frame.h"
 
 #include <cerrno>
 #include <cstddef>

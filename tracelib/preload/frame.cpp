@@ -1,4 +1,4 @@
-#include "frame.h"
+#include "tracelib/preload/frame.h"
 
 #include <cerrno>
 #include <sys/syscall.h>
@@ -29,7 +29,7 @@ trace::ErrorClass errorClass(int code) {
 #define STOPLINE_ERROR(name, mpiName)                                                                        \
     case MPI_ERR_##mpiName:                                                                                  \
         return trace::ErrorClass::name;
-#include "../errors.def"
+#include "tracelib/format/errors.def"
 #undef STOPLINE_ERROR
     default:
         return trace::ErrorClass::Unlisted;

@@ -1,12 +1,12 @@
 // One traced call from its begin to its end: what all classes of calls have in common.
 #pragma once
 
-#include "controls.h"
-#include "forced.h"
-#include "heap.h"
-#include "online.h"
-#include "rank.h"
-#include "real.h"
+#include "tracelib/preload/order/controls.h"
+#include "tracelib/preload/order/forced.h"
+#include "tracelib/preload/inputs/heap.h"
+#include "tracelib/preload/order/online.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/real.h"
 
 #include <type_traits>
 

@@ -1,5 +1,5 @@
-#include "frame.h"
-#include "real.h"
+#include "tracelib/preload/frame.h"
+#include "tracelib/preload/real.h"
 
 #include <algorithm>
 

@@ -180,7 +180,7 @@ def entry(row, class_roles):
 def write_entries(rows, path):
     with open(path, "w", encoding="utf-8") as out:
         out.write("// Made by generate_entries.py from functions.def and the files beside it.\n")
-        out.write('#include "wrappers.h"\n\n')
+        out.write('#include "tracelib/preload/wrappers/wrappers.h"\n\n')
         out.write('#define STOPLINE_EXPORT extern "C" __attribute__((visibility("default")))\n')
         out.write("#define STOPLINE_SITE callSite(__builtin_return_address(0))\n")
         out.write("#define STOPLINE_NEED(name)                                             \\\n"

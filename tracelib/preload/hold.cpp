@@ -1,7 +1,7 @@
 // Holding at a threshold while MPI goes on (DESIGN section 4), and stopping before a rank ends.
-#include "rank.h"
-#include "real.h"
-#include "sent.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/real.h"
+#include "tracelib/preload/inputs/sent.h"
 
 #include <cerrno>
 #include <cstring>

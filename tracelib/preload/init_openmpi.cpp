@@ -1,7 +1,7 @@
 // In MPI_Init of Open MPI each rank asks ten thousand times a second whether the last one has come. Under a debugger the last
 // one comes late, as its gdb looks at every library that MPI loads; and where ranks share a processor, those that ask take
 // from it what the gdbs need (64 ranks on 2 cores: half a minute).
-#include "rank.h"
+#include "tracelib/preload/rank.h"
 
 #include <algorithm>
 #include <ctime>

@@ -2,11 +2,11 @@
 // memory.
 #pragma once
 
-#include "comms.h"
-#include "requests.h"
+#include "tracelib/preload/comms.h"
+#include "tracelib/preload/requests.h"
 
-#include "../mapping.h"
-#include "../recorder.h"
+#include "tracelib/format/mapping.h"
+#include "tracelib/format/recorder.h"
 
 #include <atomic>
 #include <cstdint>

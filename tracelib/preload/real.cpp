@@ -1,4 +1,4 @@
-#include "real.h"
+#include "tracelib/preload/real.h"
 
 #include <cerrno>
 #include <cstring>
@@ -83,9 +83,9 @@ bool findReal() {
     findLibrary();
 #define STOPLINE_FUNCTION(name, class_, ...)                                                                 \
     real.name = reinterpret_cast<decltype(real.name)>(nextDefinition("PMPI_" #name));
-#include "../functions.def"
+#include "tracelib/format/functions.def"
 #if STOPLINE_HAS_MPI4
-#include "../functions_mpi4.def"
+#include "tracelib/format/functions_mpi4.def"
 #endif
 #undef STOPLINE_FUNCTION
 #define STOPLINE_HELPER(name)                                                                                \

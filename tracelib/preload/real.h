@@ -1,9 +1,9 @@
 // The functions of the MPI library itself.
 #pragma once
 
-#include "dialect.h"
+#include "tracelib/preload/dialect.h"
 
-#include "../function_forms.h"
+#include "tracelib/format/function_forms.h"
 
 namespace stopline::preload {
 
@@ -44,9 +44,9 @@ namespace stopline::preload {
 /// One pointer a function, all found at once: null before, and where the MPI library lacks the function.
 struct RealTable {
 #define STOPLINE_FUNCTION(name, class_, ...) decltype(&PMPI_##name) name;
-#include "../functions.def"
+#include "tracelib/format/functions.def"
 #if STOPLINE_HAS_MPI4
-#include "../functions_mpi4.def"
+#include "tracelib/format/functions_mpi4.def"
 #endif
 #undef STOPLINE_FUNCTION
 #define STOPLINE_HELPER(name) decltype(&PMPI_##name) name;

@@ -1,4 +1,4 @@
-#include "requests.h"
+#include "tracelib/preload/requests.h"
 
 namespace stopline::preload {
 

@@ -8,10 +8,10 @@
 // the event says that it may have been another. Who compares two runs goes by that, see replay/request_names.h.
 #pragma once
 
-#include "dialect.h"
-#include "pool.h"
+#include "tracelib/preload/dialect.h"
+#include "tracelib/preload/pool.h"
 
-#include "../codec.h"
+#include "tracelib/format/codec.h"
 
 #include <atomic>
 #include <span>

@@ -1,9 +1,9 @@
 // Working memory of one call: on the stack for short lists, otherwise pages that the thread keeps.
 #pragma once
 
-#include "pool.h"
+#include "tracelib/preload/pool.h"
 
-#include "../types.h"
+#include "tracelib/format/types.h"
 
 namespace stopline::preload {
 

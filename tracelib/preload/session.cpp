@@ -1,8 +1,8 @@
 // From the constructor to the claim: which process is the rank, and where it waits for its debugger.
-#include "forced.h"
-#include "rank.h"
-#include "real.h"
-#include "values.h"
+#include "tracelib/preload/order/forced.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/real.h"
+#include "tracelib/preload/inputs/values.h"
 
 #include <cerrno>
 #include <climits>

@@ -1,6 +1,6 @@
-#include "spawn.h"
+#include "tracelib/preload/spawn.h"
 
-#include "wrappers.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 #include <cerrno>
 #include <climits>

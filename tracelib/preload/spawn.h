@@ -1,7 +1,7 @@
 // Processes that are spawned start under agents of their own, as this rank did.
 #pragma once
 
-#include "real.h"
+#include "tracelib/preload/real.h"
 
 #include <cstddef>
 

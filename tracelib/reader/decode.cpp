@@ -1,7 +1,7 @@
-#include "decode.h"
+#include "tracelib/reader/decode.h"
 
-#include "details_scan.h"
-#include "reader.h"
+#include "tracelib/format/details_scan.h"
+#include "tracelib/reader/reader.h"
 
 namespace stopline::trace {
 

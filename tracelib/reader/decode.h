@@ -1,8 +1,8 @@
 // The byte formats of the recording, reading side: every input is taken as hostile.
 #pragma once
 
-#include "byte_reader.h"
-#include "event.h"
+#include "tracelib/format/byte_reader.h"
+#include "tracelib/format/event.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,9 +1,9 @@
 // Leaves out the first events of a recording that is being read, and keeps what has to be known of them.
 #pragma once
 
-#include "event.h"
-#include "history_start.h"
-#include "reader.h"
+#include "tracelib/format/event.h"
+#include "tracelib/format/history_start.h"
+#include "tracelib/reader/reader.h"
 
 #include <cstdint>
 #include <memory>

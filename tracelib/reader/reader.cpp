@@ -1,8 +1,8 @@
-#include "reader.h"
+#include "tracelib/reader/reader.h"
 
-#include "codec.h"
-#include "history_start.h"
-#include "unpacker.h"
+#include "tracelib/format/codec.h"
+#include "tracelib/format/history_start.h"
+#include "tracelib/reader/unpacker.h"
 
 #include <algorithm>
 #include <cstring>

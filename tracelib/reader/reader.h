@@ -1,8 +1,8 @@
 // Reader of a rank's recording, incremental and safe against truncated or hostile bytes.
 #pragma once
 
-#include "event.h"
-#include "mapping.h"
+#include "tracelib/format/event.h"
+#include "tracelib/format/mapping.h"
 
 #include <algorithm>
 #include <cstddef>

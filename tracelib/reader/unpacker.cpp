@@ -1,4 +1,4 @@
-#include "unpacker.h"
+#include "tracelib/reader/unpacker.h"
 
 #include <zlib.h>
 

@@ -2,8 +2,8 @@
 // input is taken as hostile.
 #pragma once
 
-#include "decode.h"
-#include "packer.h"
+#include "tracelib/reader/decode.h"
+#include "tracelib/format/packer.h"
 
 #include <cstdint>
 #include <memory>

@@ -2,11 +2,11 @@
 // view, painted as often as needed, looked at by tests. No painting types but points.
 #pragma once
 
-#include "../replay/place.h"
-#include "axis_view.h"
-#include "call_style.h"
-#include "diagram_widget.h"
-#include "row_layout.h"
+#include "replay/timeline/place.h"
+#include "viewer/model/axis_view.h"
+#include "viewer/model/call_style.h"
+#include "viewer/widget/diagram_widget.h"
+#include "viewer/geometry/row_layout.h"
 
 #include <QPointF>
 

@@ -1,4 +1,4 @@
-#include "geometry_builder.h"
+#include "viewer/geometry/geometry_builder.h"
 
 #include <algorithm>
 #include <cmath>

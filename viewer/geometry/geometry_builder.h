@@ -1,8 +1,8 @@
 // Builds the geometry of a view from the model. One builder per build; no state survives.
 #pragma once
 
-#include "diagram_model.h"
-#include "geometry.h"
+#include "viewer/model/diagram_model.h"
+#include "viewer/geometry/geometry.h"
 
 #include <span>
 

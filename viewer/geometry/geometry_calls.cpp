@@ -1,5 +1,5 @@
 // The calls of a row: boxes where they are wide enough, cells of a strip where several share a pixel.
-#include "geometry_builder.h"
+#include "viewer/geometry/geometry_builder.h"
 
 #include <algorithm>
 

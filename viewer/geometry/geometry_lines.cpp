@@ -1,5 +1,5 @@
 // Collectives, frontiers, the stopline and the point.
-#include "geometry_builder.h"
+#include "viewer/geometry/geometry_builder.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,5 +1,5 @@
 // Messages: single lines below the cap, ribbons above it, and always what is pending or unmatched.
-#include "geometry_builder.h"
+#include "viewer/geometry/geometry_builder.h"
 
 #include <algorithm>
 #include <array>

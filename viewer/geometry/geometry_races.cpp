@@ -1,5 +1,5 @@
 // Races: rings where their messages arrive, and what could have come instead.
-#include "geometry_builder.h"
+#include "viewer/geometry/geometry_builder.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,4 +1,4 @@
-#include "aggregate.h"
+#include "viewer/model/aggregate.h"
 
 #include <algorithm>
 #include <bit>

@@ -1,7 +1,7 @@
 // Summaries of runs of calls: what one pixel shows when many calls fall on it. Pure, no Qt.
 #pragma once
 
-#include "call_style.h"
+#include "viewer/model/call_style.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "call_bins.h"
+#include "viewer/model/call_bins.h"
 
 #include <algorithm>
 

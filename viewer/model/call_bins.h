@@ -2,7 +2,7 @@
 // wide view is built from without looking at its calls one by one. Pure, no Qt.
 #pragma once
 
-#include "aggregate.h"
+#include "viewer/model/aggregate.h"
 
 #include <optional>
 

@@ -1,4 +1,4 @@
-#include "call_style.h"
+#include "viewer/model/call_style.h"
 
 namespace stopline::viewer {
 

@@ -1,7 +1,7 @@
 // How calls are classed for the eye: colour class and severity. Pure, no Qt.
 #pragma once
 
-#include "../tracelib/event.h"
+#include "tracelib/format/event.h"
 
 #include <cstdint>
 

@@ -1,9 +1,9 @@
-#include "call_text.h"
+#include "viewer/model/call_text.h"
 
-#include "../replay/completion_words.h"
-#include "../replay/words.h"
-#include "call_style.h"
-#include "ruler.h"
+#include "replay/describe/completion_words.h"
+#include "replay/describe/words.h"
+#include "viewer/model/call_style.h"
+#include "viewer/model/ruler.h"
 
 #include <QStringList>
 

@@ -1,7 +1,7 @@
 // Calls and messages in words: box labels, tooltips, the text that assistive technology reads.
 #pragma once
 
-#include "../replay/timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <QFontMetrics>
 #include <QString>

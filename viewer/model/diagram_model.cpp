@@ -1,4 +1,4 @@
-#include "diagram_model.h"
+#include "viewer/model/diagram_model.h"
 
 #include <algorithm>
 #include <cstdlib>

@@ -2,13 +2,13 @@
 // messages on both axes, summaries, the side lists of what is always drawn. Grows incrementally.
 #pragma once
 
-#include "../replay/timeline.h"
-#include "../tracelib/mapping.h"
-#include "aggregate.h"
-#include "axis_view.h"
-#include "call_bins.h"
-#include "diagram_widget.h"
-#include "race_index.h"
+#include "replay/timeline/timeline.h"
+#include "tracelib/format/mapping.h"
+#include "viewer/model/aggregate.h"
+#include "viewer/model/axis_view.h"
+#include "viewer/model/call_bins.h"
+#include "viewer/widget/diagram_widget.h"
+#include "viewer/model/race_index.h"
 
 #include <optional>
 #include <span>

@@ -1,4 +1,4 @@
-#include "navigation.h"
+#include "viewer/model/navigation.h"
 
 namespace stopline::viewer {
 

@@ -1,7 +1,7 @@
 // From one call to another by keyboard.
 #pragma once
 
-#include "diagram_model.h"
+#include "viewer/model/diagram_model.h"
 
 #include <optional>
 

@@ -1,4 +1,4 @@
-#include "race_index.h"
+#include "viewer/model/race_index.h"
 
 #include <algorithm>
 #include <tuple>

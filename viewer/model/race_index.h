@@ -2,8 +2,8 @@
 // belong to a call. Pure.
 #pragma once
 
-#include "aggregate.h"
-#include "diagram_widget.h"
+#include "viewer/model/aggregate.h"
+#include "viewer/widget/diagram_widget.h"
 
 #include <cstdint>
 #include <optional>

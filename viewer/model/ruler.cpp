@@ -1,4 +1,4 @@
-#include "ruler.h"
+#include "viewer/model/ruler.h"
 
 #include <array>
 #include <cstdlib>

@@ -1,7 +1,7 @@
 // Ticks and numbers of the ruler, and times and sizes in words. Pure.
 #pragma once
 
-#include "axis_view.h"
+#include "viewer/model/axis_view.h"
 
 #include <QString>
 

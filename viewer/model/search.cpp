@@ -1,7 +1,7 @@
-#include "search.h"
+#include "viewer/model/search.h"
 
-#include "call_text.h"
-#include "diagram_model.h"
+#include "viewer/model/call_text.h"
+#include "viewer/model/diagram_model.h"
 
 #include <QStringList>
 

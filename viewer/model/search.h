@@ -1,7 +1,7 @@
 // The search bar's queries: words that a call must satisfy, all of them.
 #pragma once
 
-#include "../replay/timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <QString>
 

@@ -1,5 +1,5 @@
 // What stands in the boxes of calls: beside whatever crosses them.
-#include "diagram_painter.h"
+#include "viewer/paint/diagram_painter.h"
 
 #include <QFontMetrics>
 #include <QPainter>

@@ -1,5 +1,5 @@
 // Frontiers, the stopline with its handles, the point.
-#include "diagram_painter.h"
+#include "viewer/paint/diagram_painter.h"
 
 #include <QFontMetrics>
 #include <QPainter>

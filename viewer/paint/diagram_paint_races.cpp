@@ -1,5 +1,5 @@
 // Races: their rings, how many messages could have come instead, and from where.
-#include "diagram_painter.h"
+#include "viewer/paint/diagram_painter.h"
 
 #include <QFontMetrics>
 #include <QPaintEngine>

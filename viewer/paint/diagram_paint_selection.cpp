@@ -1,6 +1,6 @@
 // The selected call, what belongs to it, and their labels.
-#include "diagram_painter.h"
-#include "paint_shapes.h"
+#include "viewer/paint/diagram_painter.h"
+#include "viewer/paint/paint_shapes.h"
 
 #include <QFontMetrics>
 #include <QPainter>

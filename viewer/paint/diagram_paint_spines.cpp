@@ -1,5 +1,5 @@
 // Collectives as spines through their members.
-#include "diagram_painter.h"
+#include "viewer/paint/diagram_painter.h"
 
 #include <QPainter>
 

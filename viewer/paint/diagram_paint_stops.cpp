@@ -1,6 +1,6 @@
 // Stops: posts and their caps.
-#include "diagram_painter.h"
-#include "paint_shapes.h"
+#include "viewer/paint/diagram_painter.h"
+#include "viewer/paint/paint_shapes.h"
 
 #include <QPainter>
 

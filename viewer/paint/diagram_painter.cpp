@@ -1,6 +1,6 @@
-#include "diagram_painter.h"
+#include "viewer/paint/diagram_painter.h"
 
-#include "paint_shapes.h"
+#include "viewer/paint/paint_shapes.h"
 
 #include <QFontMetrics>
 #include <QPaintEngine>

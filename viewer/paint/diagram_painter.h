@@ -1,10 +1,10 @@
 // Paints the geometry of the plot. Holds caches only; the same geometry painted twice gives the same picture.
 #pragma once
 
-#include "geometry.h"
-#include "palette.h"
-#include "row_raster.h"
-#include "stamps.h"
+#include "viewer/geometry/geometry.h"
+#include "viewer/paint/palette.h"
+#include "viewer/paint/row_raster.h"
+#include "viewer/paint/stamps.h"
 
 #include <QFont>
 #include <QHash>

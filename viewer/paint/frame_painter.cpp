@@ -1,7 +1,7 @@
-#include "frame_painter.h"
+#include "viewer/paint/frame_painter.h"
 
-#include "diagram_painter.h"
-#include "../replay/words.h"
+#include "viewer/paint/diagram_painter.h"
+#include "replay/describe/words.h"
 
 #include <QFontMetrics>
 #include <QPainter>

@@ -1,10 +1,10 @@
 // What surrounds the plot: row labels, ruler, stop numbers, overview, corner text.
 #pragma once
 
-#include "geometry.h"
-#include "overview.h"
-#include "palette.h"
-#include "ruler.h"
+#include "viewer/geometry/geometry.h"
+#include "viewer/paint/overview.h"
+#include "viewer/paint/palette.h"
+#include "viewer/model/ruler.h"
 
 #include <QFont>
 #include <QRect>

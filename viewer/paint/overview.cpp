@@ -1,4 +1,4 @@
-#include "overview.h"
+#include "viewer/paint/overview.h"
 
 #include <algorithm>
 

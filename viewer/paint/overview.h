@@ -1,8 +1,8 @@
 // The strip that shows the whole run in little, with its stops and a lens on the part in view.
 #pragma once
 
-#include "diagram_model.h"
-#include "palette.h"
+#include "viewer/model/diagram_model.h"
+#include "viewer/paint/palette.h"
 
 #include <QImage>
 #include <QRect>

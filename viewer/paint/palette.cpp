@@ -1,4 +1,4 @@
-#include "palette.h"
+#include "viewer/paint/palette.h"
 
 #include <cmath>
 

@@ -2,7 +2,7 @@
 // test).
 #pragma once
 
-#include "call_style.h"
+#include "viewer/model/call_style.h"
 
 #include <QColor>
 #include <QPalette>

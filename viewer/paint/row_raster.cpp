@@ -1,4 +1,4 @@
-#include "row_raster.h"
+#include "viewer/paint/row_raster.h"
 
 #include <QPainter>
 

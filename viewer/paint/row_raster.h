@@ -2,8 +2,8 @@
 // thousands of primitives of QPainter.
 #pragma once
 
-#include "geometry.h"
-#include "palette.h"
+#include "viewer/geometry/geometry.h"
+#include "viewer/paint/palette.h"
 
 #include <QImage>
 

@@ -1,10 +1,10 @@
 // The keyboard verbs as actions, the search bar, export.
-#include "diagram_impl.h"
+#include "viewer/widget/diagram_impl.h"
 
-#include "../replay/words.h"
-#include "call_text.h"
-#include "navigation.h"
-#include "search.h"
+#include "replay/describe/words.h"
+#include "viewer/model/call_text.h"
+#include "viewer/model/navigation.h"
+#include "viewer/model/search.h"
 
 #include <QAction>
 #include <QEvent>

@@ -1,9 +1,9 @@
 // What lies under the pointer: the call, its outline and tooltip, the text for the status bar.
-#include "diagram_impl.h"
+#include "viewer/widget/diagram_impl.h"
 
-#include "call_text.h"
-#include "ruler.h"
-#include "../replay/words.h"
+#include "viewer/model/call_text.h"
+#include "viewer/model/ruler.h"
+#include "replay/describe/words.h"
 
 #include <QToolTip>
 

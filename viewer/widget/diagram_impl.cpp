@@ -1,8 +1,8 @@
 // View state and what is stale.
-#include "diagram_impl.h"
+#include "viewer/widget/diagram_impl.h"
 
-#include "call_text.h"
-#include "geometry_builder.h"
+#include "viewer/model/call_text.h"
+#include "viewer/geometry/geometry_builder.h"
 
 #include <QLoggingCategory>
 

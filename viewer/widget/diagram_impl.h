@@ -2,13 +2,13 @@
 // own.
 #pragma once
 
-#include "diagram_model.h"
-#include "diagram_painter.h"
-#include "diagram_widget.h"
-#include "frame_painter.h"
-#include "geometry.h"
-#include "help_overlay.h"
-#include "palette.h"
+#include "viewer/model/diagram_model.h"
+#include "viewer/paint/diagram_painter.h"
+#include "viewer/widget/diagram_widget.h"
+#include "viewer/paint/frame_painter.h"
+#include "viewer/geometry/geometry.h"
+#include "viewer/widget/help_overlay.h"
+#include "viewer/paint/palette.h"
 
 #include <QElapsedTimer>
 #include <QPixmap>

@@ -1,5 +1,5 @@
 // Wheel, mouse buttons, drags and gestures.
-#include "diagram_impl.h"
+#include "viewer/widget/diagram_impl.h"
 
 #include <QApplication>
 #include <QMouseEvent>

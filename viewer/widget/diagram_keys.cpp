@@ -1,5 +1,5 @@
 // Plain keys; those with a name of their own are actions (diagram_actions.cpp).
-#include "diagram_impl.h"
+#include "viewer/widget/diagram_impl.h"
 
 #include <QAction>
 #include <QGuiApplication>

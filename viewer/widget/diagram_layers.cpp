@@ -1,7 +1,7 @@
 // Painting: what is kept as a picture, and what lies over it from moment to moment.
-#include "diagram_impl.h"
+#include "viewer/widget/diagram_impl.h"
 
-#include "ruler.h"
+#include "viewer/model/ruler.h"
 
 #include <QLoggingCategory>
 #include <QPainter>

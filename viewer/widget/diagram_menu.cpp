@@ -1,8 +1,8 @@
 // The context menu of the diagram.
-#include "diagram_impl.h"
+#include "viewer/widget/diagram_impl.h"
 
-#include "call_text.h"
-#include "../replay/words.h"
+#include "viewer/model/call_text.h"
+#include "replay/describe/words.h"
 
 #include <QContextMenuEvent>
 #include <QMenu>

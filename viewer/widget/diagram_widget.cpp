@@ -1,6 +1,6 @@
-#include "diagram_widget.h"
+#include "viewer/widget/diagram_widget.h"
 
-#include "diagram_impl.h"
+#include "viewer/widget/diagram_impl.h"
 
 #include <QEvent>
 #include <QPaintEvent>

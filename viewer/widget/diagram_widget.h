@@ -2,8 +2,8 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
-#include "../replay/place.h"
-#include "../replay/timeline.h"
+#include "replay/timeline/place.h"
+#include "replay/timeline/timeline.h"
 #endif
 
 #include <QWidget>

@@ -1,6 +1,6 @@
-#include "help_overlay.h"
+#include "viewer/widget/help_overlay.h"
 
-#include "diagram_painter.h"
+#include "viewer/paint/diagram_painter.h"
 
 #include <QFontMetrics>
 #include <QMouseEvent>

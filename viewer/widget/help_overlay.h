@@ -2,7 +2,7 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // as in diagram_widget.h
-#include "palette.h"
+#include "viewer/paint/palette.h"
 #endif
 
 #include <QWidget>

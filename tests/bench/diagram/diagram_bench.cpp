@@ -1,10 +1,10 @@
 // From new events to pixels: how long a million events take to be taken in, built and painted.
 // Usage: bench_diagram [events] [ranks]
-#include "../../../viewer/diagram_model.h"
-#include "../../../viewer/diagram_widget.h"
-#include "../../../viewer/geometry.h"
-#include "../../../viewer/palette.h"
-#include "../../unit/viewer/synthetic.h"
+#include "viewer/model/diagram_model.h"
+#include "viewer/widget/diagram_widget.h"
+#include "viewer/geometry/geometry.h"
+#include "viewer/paint/palette.h"
+#include "tests/unit/viewer/support/synthetic.h"
 
 #include <QApplication>
 #include <QImage>

@@ -1,6 +1,6 @@
 // Bytes of MI parsed in a second: what a stop brings (frames, variables), one long string, and a flood of
 // short lines.
-#include "../../../gdbmi/mi_parser.h"
+#include "gdbmi/mi/mi_parser.h"
 
 #include <algorithm>
 #include <chrono>

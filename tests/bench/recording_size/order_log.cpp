@@ -5,10 +5,10 @@
 // Prints one line of words for each file: its name, then name=value. Order logs are not stored: they are made
 // from the trace for a replay. `trace` is what the file holds of the ranks that have an entry: dictionary,
 // communicators, events.
-#include "../../../replay/loaded_recording.h"
-#include "../../../replay/replay_logs.h"
-#include "../../../tracelib/order.h"
-#include "../measure.h"
+#include "replay/recording/loaded_recording.h"
+#include "replay/order/replay_logs.h"
+#include "tracelib/format/order.h"
+#include "tests/bench/measure.h"
 
 #include <cstdio>
 #include <cstdlib>

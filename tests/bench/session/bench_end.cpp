@@ -2,8 +2,8 @@
 // that its ranks have done is read then.
 //
 // usage: bench_end RANKS PROGRAM [ARGUMENT...]
-#include "../../../replay/session.h"
-#include "../event_loop.h"
+#include "replay/session/session.h"
+#include "tests/bench/event_loop.h"
 
 #include <QCoreApplication>
 

@@ -5,4 +5,4 @@ target_link_libraries(bench_bounded PRIVATE stopline_replay stopline_qt stopline
 add_executable(bench_pause bench_pause.cpp)
 target_link_libraries(bench_pause PRIVATE stopline_replay stopline_qt stopline_warnings stopline_sanitizers)
 add_executable(bench_races bench_races.cpp halo.h)
-target_link_libraries(bench_races PRIVATE stopline_timeline stopline_warnings stopline_sanitizers)
+target_link_libraries(bench_races PRIVATE stopline_order stopline_warnings stopline_sanitizers)

@@ -1,9 +1,9 @@
 // Memory and time to take in a recording of many events when only the latest ones are shown.
 // Usage: bench_bounded [events [most events shown, 0: all]], by default 50 million and 20 million.
-#include "halo.h"
+#include "tests/bench/timeline/halo.h"
 
-#include "../../../replay/recording.h"
-#include "../../../tracelib/history_advance.h"
+#include "replay/recording/recording.h"
+#include "tracelib/reader/history_advance.h"
 
 #include <chrono>
 #include <cstdio>

@@ -2,9 +2,9 @@
 // and for how long the event loop stands still meanwhile.
 //
 // usage: bench_pause LONGRUN [EVENTS A RANK [REPEATS]]
-#include "../../../replay/session.h"
-#include "../event_loop.h"
-#include "../measure.h"
+#include "replay/session/session.h"
+#include "tests/bench/event_loop.h"
+#include "tests/bench/measure.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>

@@ -4,10 +4,10 @@
 // timeline.
 //
 // usage: bench_races [EVENTS]
-#include "halo.h"
+#include "tests/bench/timeline/halo.h"
 
-#include "../../../replay/order_marks.h"
-#include "../../../replay/races.h"
+#include "replay/order/order_marks.h"
+#include "replay/races/races.h"
 
 #include <algorithm>
 #include <cstdio>

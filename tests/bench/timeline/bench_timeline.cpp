@@ -3,9 +3,9 @@
 // vectors, unmatched.
 //
 // usage: bench_timeline [EVENTS]
-#include "halo.h" // before Qt, which takes a word of it for its own
+#include "tests/bench/timeline/halo.h" // before Qt, which takes a word of it for its own
 
-#include "../../../replay/recording.h"
+#include "replay/recording/recording.h"
 
 #include <algorithm>
 #include <cstdio>

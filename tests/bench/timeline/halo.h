@@ -2,10 +2,10 @@
 // recordings.
 #pragma once
 
-#include "../../../replay/timeline.h"
-#include "../../../tracelib/reader.h"
-#include "../../../tracelib/recorder.h"
-#include "../measure.h"
+#include "replay/timeline/timeline.h"
+#include "tracelib/reader/reader.h"
+#include "tracelib/format/recorder.h"
+#include "tests/bench/measure.h"
 
 #include <cerrno>
 #include <cstddef>

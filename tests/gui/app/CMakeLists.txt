@@ -2,9 +2,9 @@ find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 
 # The window's session, played by a script: linked before anything could ask for the real one.
 add_library(stopline_scripted_session STATIC scripted_history.cpp scripted_races.cpp scripted_recording.cpp scripted_session.cpp
-    scripted_session.h scripted_session_impl.h ../../../replay/session.h)
+    scripted_session.h scripted_session_impl.h ../../../replay/session/session.h)
 set_target_properties(stopline_scripted_session PROPERTIES AUTOMOC ON)
-target_link_libraries(stopline_scripted_session PUBLIC Qt6::Core stopline_timeline
+target_link_libraries(stopline_scripted_session PUBLIC Qt6::Core stopline_races
                       PRIVATE stopline_warnings stopline_sanitizers stopline_qt)
 
 function(stopline_window_test name source library)

@@ -1,8 +1,8 @@
 // What all tests of the script runner begin with.
 #pragma once
 
-#include "../../../app/batch.h"
-#include "scripted_session.h"
+#include "app/script/batch.h"
+#include "tests/gui/app/scripted_session.h"
 
 #include <QTest>
 #include <QTimer>

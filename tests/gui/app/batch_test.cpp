@@ -1,5 +1,5 @@
 // The script runner on a scripted session: verbs, what they print, exit codes.
-#include "batch_fixture.h"
+#include "tests/gui/app/batch_fixture.h"
 
 class BatchTest : public BatchFixture {
     Q_OBJECT

@@ -1,5 +1,5 @@
 // Waits of the script runner: none takes a stop for the next one, each is bounded.
-#include "batch_fixture.h"
+#include "tests/gui/app/batch_fixture.h"
 
 class BatchWaitTest : public BatchFixture {
     Q_OBJECT

@@ -1,10 +1,10 @@
 // How the columns of the Variables panel share its width.
-#include "../../../app/column_share.h"
-#include "../../../app/look.h"
-#include "../../../app/variables_dock.h"
-#include "../../../app/variables_model.h"
-#include "own_settings.h"
-#include "scripted_session.h"
+#include "app/widgets/column_share.h"
+#include "app/widgets/look.h"
+#include "app/panels/variables_dock.h"
+#include "app/panels/variables_model.h"
+#include "tests/gui/app/own_settings.h"
+#include "tests/gui/app/scripted_session.h"
 
 #include <QHeaderView>
 #include <QScrollBar>

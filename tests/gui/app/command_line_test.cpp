@@ -1,7 +1,7 @@
 // Command line and script language: what belongs to whom, and what is said of mistakes.
-#include "../../../app/batch_language.h"
-#include "../../../app/command_line.h"
-#include "../../../app/text.h"
+#include "app/script/batch_language.h"
+#include "app/cli/command_line.h"
+#include "app/script/text.h"
 
 #include <QTemporaryDir>
 #include <QTest>

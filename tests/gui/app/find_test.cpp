@@ -1,8 +1,8 @@
 // Searching the source: the bar, its keys, and what the same key does in the diagram.
-#include "../../../app/diagram_pane.h"
-#include "../../../app/source_view.h"
-#include "../../../viewer/diagram_widget.h"
-#include "window_fixture.h"
+#include "app/panels/diagram_pane.h"
+#include "app/source/source_view.h"
+#include "viewer/widget/diagram_widget.h"
+#include "tests/gui/app/window_fixture.h"
 
 #include <QFrame>
 #include <QLabel>

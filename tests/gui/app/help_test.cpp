@@ -1,10 +1,10 @@
 // What the window says of itself: the Help menu, the ticked style, lasting names of commands.
-#include "../../../app/batch_language.h"
-#include "../../../app/diagram_pane.h"
-#include "../../../app/guide.h"
-#include "../../../viewer/diagram_widget.h"
-#include "../../../viewer/help_overlay.h"
-#include "window_fixture.h"
+#include "app/script/batch_language.h"
+#include "app/panels/diagram_pane.h"
+#include "app/window/guide.h"
+#include "viewer/widget/diagram_widget.h"
+#include "viewer/widget/help_overlay.h"
+#include "tests/gui/app/window_fixture.h"
 
 #include <QDockWidget>
 #include <QMenu>

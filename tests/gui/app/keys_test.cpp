@@ -1,8 +1,8 @@
 // Keys of the window's commands: schemes, the user's own, where they act.
-#include "../../../app/key_bindings.h"
-#include "../../../app/keys_dialog.h"
-#include "../../../viewer/diagram_widget.h"
-#include "window_fixture.h"
+#include "app/widgets/key_bindings.h"
+#include "app/window/keys_dialog.h"
+#include "viewer/widget/diagram_widget.h"
+#include "tests/gui/app/window_fixture.h"
 
 #include <QComboBox>
 #include <QKeySequenceEdit>

@@ -1,6 +1,6 @@
 // The launch dialog, and what a new launch does to the window.
-#include "../../../app/launch_dialog.h"
-#include "window_fixture.h"
+#include "app/window/launch_dialog.h"
+#include "tests/gui/app/window_fixture.h"
 
 #include <QDialogButtonBox>
 #include <QPushButton>

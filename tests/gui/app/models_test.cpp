@@ -1,16 +1,16 @@
 // Every model behaves as item models must, and says what it is asked.
-#include "../../../app/breakpoints_model.h"
-#include "../../../app/call_details.h"
-#include "../../../app/history_model.h"
-#include "../../../app/launch_memory.h"
-#include "../../../app/log_model.h"
-#include "../../../app/open_messages_model.h"
-#include "../../../app/output_log.h"
-#include "../../../app/source_finder.h"
-#include "../../../app/stack_model.h"
-#include "../../../app/text.h"
-#include "own_settings.h"
-#include "scripted_session.h"
+#include "app/panels/breakpoints_model.h"
+#include "app/panels/call_details.h"
+#include "app/panels/history_model.h"
+#include "app/window/launch_memory.h"
+#include "app/panels/log_model.h"
+#include "app/panels/open_messages_model.h"
+#include "app/panels/output_log.h"
+#include "app/source/source_finder.h"
+#include "app/panels/stack_model.h"
+#include "app/script/text.h"
+#include "tests/gui/app/own_settings.h"
+#include "tests/gui/app/scripted_session.h"
 
 #include <QAbstractItemModelTester>
 #include <QDir>

@@ -1,7 +1,7 @@
 // A recording in the window: its name, and what can not be done without a job.
-#include "window_fixture.h"
+#include "tests/gui/app/window_fixture.h"
 
-#include "../../../app/source_view.h"
+#include "app/source/source_view.h"
 
 #include <QMenuBar>
 

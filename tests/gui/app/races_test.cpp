@@ -1,13 +1,13 @@
 // The list of races, what can be done with them, and the executions that come of it.
-#include "../../../app/call_details.h"
-#include "../../../app/executions_dock.h"
-#include "../../../app/message_bar.h"
-#include "../../../app/note_view.h"
-#include "../../../app/races_dock.h"
-#include "../../../app/races_model.h"
-#include "../../../viewer/diagram_widget.h"
-#include "../../../viewer/geometry.h"
-#include "window_fixture.h"
+#include "app/panels/call_details.h"
+#include "app/panels/executions_dock.h"
+#include "app/panels/message_bar.h"
+#include "app/widgets/note_view.h"
+#include "app/panels/races_dock.h"
+#include "app/panels/races_model.h"
+#include "viewer/widget/diagram_widget.h"
+#include "viewer/geometry/geometry.h"
+#include "tests/gui/app/window_fixture.h"
 
 #include <QAbstractItemModelTester>
 #include <QTreeWidget>

@@ -1,9 +1,9 @@
 // The strip of ranks: what it shows, whom the focus is on, which rank is shown.
-#include "../../../app/focus_selector.h"
-#include "../../../app/live_ranks.h"
-#include "../../../app/status_line.h"
-#include "../../../app/text.h"
-#include "window_fixture.h"
+#include "app/panels/focus_selector.h"
+#include "app/window/live_ranks.h"
+#include "app/panels/status_line.h"
+#include "app/script/text.h"
+#include "tests/gui/app/window_fixture.h"
 
 #include <QHelpEvent>
 #include <QLocale>

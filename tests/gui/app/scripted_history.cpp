@@ -1,5 +1,5 @@
 // What a scripted session says of messages, places, commands and output.
-#include "scripted_session_impl.h"
+#include "tests/gui/app/scripted_session_impl.h"
 
 #include <utility>
 

@@ -1,5 +1,5 @@
 // What a scripted session says of races and of executions.
-#include "scripted_session_impl.h"
+#include "tests/gui/app/scripted_session_impl.h"
 
 namespace stopline::replay {
 

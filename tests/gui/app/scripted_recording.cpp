@@ -1,5 +1,5 @@
 // Ranks that stand somewhere and a small recording, for scripted sessions.
-#include "scripted_session.h"
+#include "tests/gui/app/scripted_session.h"
 
 namespace stopline::replay {
 

@@ -1,4 +1,4 @@
-#include "scripted_session_impl.h"
+#include "tests/gui/app/scripted_session_impl.h"
 
 #include <QCoreApplication>
 

@@ -2,7 +2,7 @@
 // of the real one, so that 64 ranks cost nothing and every state can be had at once.
 #pragma once
 
-#include "../../../replay/session.h"
+#include "replay/session/session.h"
 
 #include <QMap>
 #include <QStringList>

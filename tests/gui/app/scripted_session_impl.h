@@ -1,7 +1,7 @@
 // Inside of a scripted session, for the files that make it up.
 #pragma once
 
-#include "scripted_session.h"
+#include "tests/gui/app/scripted_session.h"
 
 namespace stopline::replay {
 

@@ -1,8 +1,8 @@
 // Source files that change while they are on show, and where they come from.
-#include "../../../app/log_dock.h"
-#include "../../../app/log_model.h"
-#include "../../../app/source_view.h"
-#include "window_fixture.h"
+#include "app/panels/log_dock.h"
+#include "app/panels/log_model.h"
+#include "app/source/source_view.h"
+#include "tests/gui/app/window_fixture.h"
 
 #include <QDateTime>
 #include <QSplitter>

@@ -1,8 +1,8 @@
 // Colours, icons and pictures of the window, light and dark.
-#include "../../../app/icons.h"
-#include "../../../app/output_dock.h"
-#include "../../../app/source_view.h"
-#include "window_fixture.h"
+#include "app/widgets/icons.h"
+#include "app/panels/output_dock.h"
+#include "app/source/source_view.h"
+#include "tests/gui/app/window_fixture.h"
 
 #include <QDir>
 #include <QImage>

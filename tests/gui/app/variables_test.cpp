@@ -1,9 +1,9 @@
 // Variables as trees: the model by itself, and the dock with a session behind it.
-#include "../../../app/look.h"
-#include "../../../app/variables_dock.h"
-#include "../../../app/variables_model.h"
-#include "own_settings.h"
-#include "scripted_session.h"
+#include "app/widgets/look.h"
+#include "app/panels/variables_dock.h"
+#include "app/panels/variables_model.h"
+#include "tests/gui/app/own_settings.h"
+#include "tests/gui/app/scripted_session.h"
 
 #include <QAbstractItemModelTester>
 #include <QSettings>

@@ -1,10 +1,10 @@
 // Watched expressions: typed in, opened at once, kept with their program.
-#include "../../../app/look.h"
-#include "../../../app/variables_dock.h"
-#include "../../../app/variables_model.h"
-#include "../../../app/watch_memory.h"
-#include "own_settings.h"
-#include "scripted_session.h"
+#include "app/widgets/look.h"
+#include "app/panels/variables_dock.h"
+#include "app/panels/variables_model.h"
+#include "app/panels/watch_memory.h"
+#include "tests/gui/app/own_settings.h"
+#include "tests/gui/app/scripted_session.h"
 
 #include <QAbstractItemModelTester>
 #include <QLineEdit>

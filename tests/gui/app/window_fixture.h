@@ -1,13 +1,13 @@
 // What all tests of the window begin with.
 #pragma once
 
-#include "../../../app/actions.h"
-#include "../../../app/look.h"
-#include "../../../app/main_window.h"
-#include "../../../app/message_bar.h"
-#include "../../../app/rank_strip.h"
-#include "../../../app/theme.h"
-#include "scripted_session.h"
+#include "app/widgets/actions.h"
+#include "app/widgets/look.h"
+#include "app/window/main_window.h"
+#include "app/panels/message_bar.h"
+#include "app/panels/rank_strip.h"
+#include "app/widgets/theme.h"
+#include "tests/gui/app/scripted_session.h"
 
 #include <QFile>
 #include <QSettings>

@@ -1,6 +1,6 @@
 // Texts of calls and messages: never over a block, never under the marks that cross a row.
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
-#include "../../../viewer/diagram_painter.h"
+#include "viewer/paint/diagram_painter.h"
 #endif
 
 #include <QImage>

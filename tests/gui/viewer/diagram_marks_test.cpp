@@ -1,6 +1,6 @@
 // The marks of the diagram where they belong, in the colours they should have: what is built and what is
 // painted.
-#include "widget_fixture.h"
+#include "tests/gui/viewer/widget_fixture.h"
 
 using namespace stopline;
 using namespace stopline::viewer;

@@ -1,7 +1,7 @@
 // What the pointer brings up: tooltips, the context menu, the overview.
-#include "widget_fixture.h"
+#include "tests/gui/viewer/widget_fixture.h"
 
-#include "../../../viewer/overview.h"
+#include "viewer/paint/overview.h"
 
 #include <QMenu>
 #include <QPointer>

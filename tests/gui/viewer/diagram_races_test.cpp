@@ -1,6 +1,6 @@
 // Races in the diagram: their rings as they are painted, and how they are reached.
-#include "../../../viewer/help_overlay.h"
-#include "widget_fixture.h"
+#include "viewer/widget/help_overlay.h"
+#include "tests/gui/viewer/widget_fixture.h"
 
 #include <QAction>
 #include <QFileInfo>

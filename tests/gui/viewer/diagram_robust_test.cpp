@@ -1,5 +1,5 @@
 // Nothing makes the widget fall over.
-#include "widget_fixture.h"
+#include "tests/gui/viewer/widget_fixture.h"
 
 #include <QAction>
 

@@ -1,6 +1,6 @@
 // Renders sample scenes of the diagram into a folder, to be looked at.
-#include "../../../viewer/diagram_widget.h"
-#include "../../unit/viewer/synthetic.h"
+#include "viewer/widget/diagram_widget.h"
+#include "tests/unit/viewer/support/synthetic.h"
 
 #include <QApplication>
 #include <QDir>

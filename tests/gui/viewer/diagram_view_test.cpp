@@ -1,5 +1,5 @@
 // Zoom, pan, the view stack, axes, rows, following the end.
-#include "widget_fixture.h"
+#include "tests/gui/viewer/widget_fixture.h"
 
 #include <QSignalSpy>
 

@@ -1,5 +1,5 @@
 // The widget as a user meets it: selection, keys, signals, search, actions, export.
-#include "widget_fixture.h"
+#include "tests/gui/viewer/widget_fixture.h"
 
 #include <QAction>
 #include <QLineEdit>

@@ -1,9 +1,9 @@
 // Pictures of races in the diagram, to be looked at: race_samples FOLDER [RECORDING].
-#include "../../../replay/loaded_recording.h"
-#include "../../../replay/races.h"
-#include "../../../viewer/diagram_widget.h"
-#include "../../../viewer/geometry.h"
-#include "../../unit/viewer/synthetic.h"
+#include "replay/recording/loaded_recording.h"
+#include "replay/races/races.h"
+#include "viewer/widget/diagram_widget.h"
+#include "viewer/geometry/geometry.h"
+#include "tests/unit/viewer/support/synthetic.h"
 
 #include <QApplication>
 #include <QDir>

@@ -1,10 +1,10 @@
 // A widget on screen with a story behind it, shared by the tests of the diagram.
 #pragma once
 
-#include "../../../viewer/diagram_widget.h"
-#include "../../../viewer/geometry.h"
-#include "../../../viewer/palette.h"
-#include "../../unit/viewer/synthetic.h"
+#include "viewer/widget/diagram_widget.h"
+#include "viewer/geometry/geometry.h"
+#include "viewer/paint/palette.h"
+#include "tests/unit/viewer/support/synthetic.h"
 
 #include <QApplication>
 #include <QContextMenuEvent>

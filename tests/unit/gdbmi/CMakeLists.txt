@@ -28,14 +28,12 @@ set(definitions
     TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/data"
     $<$<TARGET_EXISTS:gdbmi_fields>:HAVE_FORTRAN>)
 
-add_executable(gdbmi_tests main.cpp gdb_fixture.h failure_test.cpp libraries_test.cpp parser_mutation_test.cpp
-    parser_test.cpp parts_test.cpp scenes.cpp scenes.h session_test.cpp transcript_test.cpp)
+stopline_unit_tests(gdbmi_tests FOLDERS mi gdb protocol host link launcher agent LABELS gdbmi
+    SOURCES gdb/scenes.cpp agent/window.cpp LIBRARIES stopline_gdbmi stopline_trace_reader)
 target_compile_definitions(gdbmi_tests PRIVATE ${definitions})
-target_link_libraries(gdbmi_tests PRIVATE stopline_gdbmi stopline_warnings stopline_sanitizers GTest::gtest)
 add_dependencies(gdbmi_tests ${programs})
-gtest_discover_tests(gdbmi_tests DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 300)
 
-add_executable(record_transcripts EXCLUDE_FROM_ALL gdb_fixture.h record_transcripts.cpp scenes.cpp scenes.h)
+add_executable(record_transcripts EXCLUDE_FROM_ALL gdb/gdb_fixture.h gdb/record_transcripts.cpp gdb/scenes.cpp gdb/scenes.h)
 target_compile_definitions(record_transcripts PRIVATE ${definitions})
 target_link_libraries(record_transcripts PRIVATE stopline_gdbmi stopline_warnings stopline_sanitizers GTest::gtest)
 add_dependencies(record_transcripts ${programs})
@@ -45,7 +43,7 @@ if(STOPLINE_FUZZ)
     if(NOT CMAKE_CXX_COMPILER_ID MATCHES Clang)
         message(FATAL_ERROR "STOPLINE_FUZZ needs clang: -DCMAKE_CXX_COMPILER=clang++")
     endif()
-    add_executable(fuzz_mi_parser fuzz_parser.cpp ../../../gdbmi/mi_parser.cpp)
+    add_executable(fuzz_mi_parser mi/fuzz_parser.cpp ../../../gdbmi/mi/mi_parser.cpp)
     target_compile_options(fuzz_mi_parser PRIVATE -fsanitize=fuzzer,address,undefined)
     target_link_options(fuzz_mi_parser PRIVATE -fsanitize=fuzzer,address,undefined)
     target_link_libraries(fuzz_mi_parser PRIVATE stopline_warnings)

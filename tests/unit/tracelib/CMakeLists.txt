@@ -3,14 +3,11 @@ find_package(MPI REQUIRED COMPONENTS C)
 find_program(STOPLINE_MPIFORT NAMES mpifort.openmpi mpifort REQUIRED)
 find_program(STOPLINE_MPIRUN NAMES mpirun.openmpi mpirun REQUIRED)
 
-add_executable(tracelib_unit_test blocks_test.cpp codec_test.cpp values_test.cpp functions_test.cpp reader_test.cpp requests_test.cpp ring_test.cpp ring_release_test.cpp
-    ../../../tracelib/preload/requests.cpp)
-target_include_directories(tracelib_unit_test SYSTEM PRIVATE ${MPI_C_INCLUDE_DIRS})
-target_link_libraries(tracelib_unit_test PRIVATE stopline_trace_reader stopline_warnings stopline_sanitizers
-    GTest::gtest GTest::gtest_main)
-gtest_discover_tests(tracelib_unit_test DISCOVERY_TIMEOUT 60)
+stopline_unit_tests(tracelib_tests FOLDERS format reader LABELS tracelib
+    SOURCES preload/requests_test.cpp ${PROJECT_SOURCE_DIR}/tracelib/preload/requests.cpp LIBRARIES stopline_trace_reader)
+target_include_directories(tracelib_tests SYSTEM PRIVATE ${MPI_C_INCLUDE_DIRS})
 
-add_executable(map_run map_run.cpp event_text.h event_text.cpp)
+add_executable(map_run preload/map_run.cpp preload/event_text.h preload/event_text.cpp)
 target_compile_definitions(map_run PRIVATE STOPLINE_PRELOAD="$<TARGET_FILE:stopline_mpi_openmpi>")
 target_link_libraries(map_run PRIVATE stopline_trace_reader stopline_warnings stopline_sanitizers)
 
@@ -65,8 +62,8 @@ function(stopline_trace_test target)
     cmake_parse_arguments(PARSE_ARGV 1 arg "" "DIALECT;FOLDER;MPIRUN;PREFIX" "INCLUDES;SOURCES")
     list(JOIN arg_INCLUDES ":" header_dirs)
     string(TOUPPER ${arg_DIALECT} name)
-    add_executable(${target} run_test.cpp run_ends_test.cpp run_other_test.cpp run_support.cpp exports_test.cpp
-        table_test.cpp ${arg_SOURCES})
+    add_executable(${target} preload/run_test.cpp preload/run_ends_test.cpp preload/run_other_test.cpp preload/run_support.cpp preload/exports_test.cpp
+        preload/table_test.cpp ${arg_SOURCES})
     target_include_directories(${target} SYSTEM PRIVATE ${arg_INCLUDES})
     target_compile_definitions(${target} PRIVATE
         STOPLINE_${name}
@@ -90,7 +87,7 @@ stopline_trace_programs(${folder} outputs CC ${MPI_C_COMPILER} FORT ${STOPLINE_M
     C ${c_programs} FORTRAN ${fortran_programs})
 add_custom_target(trace_programs ALL DEPENDS ${outputs})
 stopline_trace_test(tracelib_run_test DIALECT openmpi INCLUDES ${MPI_C_INCLUDE_DIRS} FOLDER ${folder}
-    MPIRUN ${STOPLINE_MPIRUN} SOURCES run_languages_test.cpp)
+    MPIRUN ${STOPLINE_MPIRUN} SOURCES preload/run_languages_test.cpp)
 add_dependencies(tracelib_run_test trace_programs)
 
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPICC_MPICH AND STOPLINE_MPIFORT_MPICH AND STOPLINE_MPIRUN_MPICH)
@@ -99,7 +96,7 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPICC_MPICH AND STOPLINE_MPIFORT_MPICH
         C ${c_programs} mpi4 questions FORTRAN ${fortran_programs})
     add_custom_target(trace_programs_mpich ALL DEPENDS ${outputs})
     stopline_trace_test(tracelib_run_mpich_test DIALECT mpich INCLUDES ${STOPLINE_MPICH_INCLUDE} FOLDER ${folder}
-        MPIRUN ${STOPLINE_MPIRUN_MPICH} PREFIX Mpich. SOURCES run_mpi4_test.cpp)
+        MPIRUN ${STOPLINE_MPIRUN_MPICH} PREFIX Mpich. SOURCES preload/run_mpi4_test.cpp)
     add_dependencies(tracelib_run_mpich_test trace_programs_mpich)
 else()
     message(STATUS "No MPICH (Debian: mpich, libmpich-dev): its library is not tested")
@@ -113,7 +110,7 @@ if(STOPLINE_FUZZ)
         list(TRANSFORM files PREPEND ${folder}/ REGEX "^[^/$]")
         list(APPEND reader_sources ${files})
     endforeach()
-    add_executable(fuzz_reader fuzz_reader.cpp ${reader_sources})
+    add_executable(fuzz_reader reader/fuzz_reader.cpp ${reader_sources})
     target_compile_options(fuzz_reader PRIVATE -fsanitize=fuzzer,address,undefined)
     target_link_options(fuzz_reader PRIVATE -fsanitize=fuzzer,address,undefined)
     target_link_libraries(fuzz_reader PRIVATE ZLIB::ZLIB stopline_warnings)

@@ -1,9 +1,9 @@
-#include "heap.h"
+#include "tracelib/preload/inputs/heap.h"
 
-#include "forced.h"
-#include "rank.h"
-#include "sent.h"
-#include "values.h"
+#include "tracelib/preload/order/forced.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/inputs/sent.h"
+#include "tracelib/preload/inputs/values.h"
 
 #include <cerrno>
 #include <ctime>

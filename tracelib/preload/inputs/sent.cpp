@@ -1,8 +1,8 @@
-#include "sent.h"
+#include "tracelib/preload/inputs/sent.h"
 
-#include "heap.h"
-#include "values_impl.h"
-#include "wrappers.h"
+#include "tracelib/preload/inputs/heap.h"
+#include "tracelib/preload/inputs/values_impl.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 #include <bit>
 #include <climits>

@@ -2,10 +2,10 @@
 // a re-execution follows. Only the main thread's, in the order of its calls.
 #pragma once
 
-#include "dialect.h"
-#include "pool.h"
+#include "tracelib/preload/dialect.h"
+#include "tracelib/preload/pool.h"
 
-#include "../functions.h"
+#include "tracelib/format/functions.h"
 
 #include <atomic>
 #include <cstddef>

@@ -1,9 +1,9 @@
-#include "values_impl.h"
+#include "tracelib/preload/inputs/values_impl.h"
 
-#include "heap.h"
-#include "rank.h"
-#include "real.h"
-#include "sent.h"
+#include "tracelib/preload/inputs/heap.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/real.h"
+#include "tracelib/preload/inputs/sent.h"
 
 #include <bit>
 #include <cerrno>

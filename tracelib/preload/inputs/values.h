@@ -1,8 +1,8 @@
 // Times and random bytes that the program asks for: noted, and given back in a re-execution.
 #pragma once
 
-#include "../mapping.h"
-#include "../values.h"
+#include "tracelib/format/mapping.h"
+#include "tracelib/format/values.h"
 
 #include <ctime>
 

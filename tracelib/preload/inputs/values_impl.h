@@ -1,7 +1,7 @@
 // Inside of values.h: how what the program takes from outside is noted and given back.
 #pragma once
 
-#include "values.h"
+#include "tracelib/preload/inputs/values.h"
 
 #include <cstddef>
 #include <cstdint>

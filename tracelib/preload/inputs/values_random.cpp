@@ -1,6 +1,6 @@
 // Where programs get random bytes from, each noted and given back: the functions of libc, std::random_device, and the
 // devices, read through descriptors and through streams.
-#include "values_impl.h"
+#include "tracelib/preload/inputs/values_impl.h"
 
 #include <cerrno>
 #include <cstdarg>

@@ -1,7 +1,7 @@
 // What the rank sends beside what it sent in the execution that is followed: hashes in the log of values.
-#include "rank.h"
-#include "sent.h"
-#include "values_impl.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/inputs/sent.h"
+#include "tracelib/preload/inputs/values_impl.h"
 
 namespace stopline::preload {
 

@@ -1,6 +1,6 @@
-#include "controls.h"
+#include "tracelib/preload/order/controls.h"
 
-#include "wrappers.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 namespace stopline::preload {
 

@@ -8,10 +8,10 @@
 // caught up.
 #pragma once
 
-#include "pool.h"
-#include "real.h"
+#include "tracelib/preload/pool.h"
+#include "tracelib/preload/real.h"
 
-#include "../order.h"
+#include "tracelib/format/order.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,6 @@
-#include "forced.h"
+#include "tracelib/preload/order/forced.h"
 
-#include "wrappers.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 #include <climits>
 #include <sched.h>

@@ -3,13 +3,13 @@
 // the same order, polls fail as often as they did and then succeed, what was cancelled gets no message.
 #pragma once
 
-#include "dialect.h"
-#include "pool.h"
-#include "rank.h"
-#include "scratch.h"
+#include "tracelib/preload/dialect.h"
+#include "tracelib/preload/pool.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/scratch.h"
 
-#include "../codec.h"
-#include "../order.h"
+#include "tracelib/format/codec.h"
+#include "tracelib/format/order.h"
 
 #include <atomic>
 #include <cstddef>

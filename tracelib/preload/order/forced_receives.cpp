@@ -1,6 +1,6 @@
 // Persistent receives of a re-execution, and those of ours that stand for them.
-#include "forced.h"
-#include "wrappers.h"
+#include "tracelib/preload/order/forced.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 #include <climits>
 

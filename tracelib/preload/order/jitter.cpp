@@ -1,5 +1,5 @@
 // Delays before calls, by a seed: makes messages overtake each other that seldom do.
-#include "rank.h"
+#include "tracelib/preload/rank.h"
 
 #include <cerrno>
 #include <ctime>

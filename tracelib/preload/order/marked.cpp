@@ -1,6 +1,6 @@
-#include "marked.h"
+#include "tracelib/preload/order/marked.h"
 
-#include "wrappers.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 namespace stopline::preload {
 

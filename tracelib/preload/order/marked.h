@@ -22,10 +22,10 @@
 // at once, so the making of twins is collective without a word between the ranks.
 #pragma once
 
-#include "pool.h"
-#include "real.h"
+#include "tracelib/preload/pool.h"
+#include "tracelib/preload/real.h"
 
-#include "../order.h"
+#include "tracelib/format/order.h"
 
 #include <cstddef>
 #include <cstdint>

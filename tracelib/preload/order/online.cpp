@@ -1,8 +1,8 @@
-#include "online.h"
+#include "tracelib/preload/order/online.h"
 
-#include "rank.h"
-#include "real.h"
-#include "values.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/real.h"
+#include "tracelib/preload/inputs/values.h"
 
 #include <algorithm>
 #include <cerrno>

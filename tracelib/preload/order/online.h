@@ -16,11 +16,11 @@
 // instance, in static memory, guarded by RankLock. When a second thread of any rank calls MPI it gives up.
 #pragma once
 
-#include "online_shared.h"
-#include "pool.h"
+#include "tracelib/preload/order/online_shared.h"
+#include "tracelib/preload/pool.h"
 
-#include "../codec.h"
-#include "../values.h"
+#include "tracelib/format/codec.h"
+#include "tracelib/format/values.h"
 
 namespace stopline::preload {
 

@@ -1,8 +1,8 @@
 // Which earlier receives and probes could have got a message.
-#include "online.h"
+#include "tracelib/preload/order/online.h"
 
-#include "rank.h"
-#include "values.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/inputs/values.h"
 
 #include <algorithm>
 #include <type_traits>

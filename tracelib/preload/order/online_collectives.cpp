@@ -1,11 +1,11 @@
 // Timestamps through collectives: from members that give data to members that get some, by the table of
 // replay/data_order.h.
-#include "online.h"
+#include "tracelib/preload/order/online.h"
 
-#include "rank.h"
+#include "tracelib/preload/rank.h"
 
-#include "../data_flow.h"
-#include "../function_forms.h"
+#include "tracelib/format/data_flow.h"
+#include "tracelib/format/function_forms.h"
 
 namespace stopline::preload {
 

@@ -1,8 +1,8 @@
 // Which message a receive has got, and when receives and probes are decided.
-#include "online.h"
+#include "tracelib/preload/order/online.h"
 
-#include "rank.h"
-#include "real.h"
+#include "tracelib/preload/rank.h"
+#include "tracelib/preload/real.h"
 
 #include <algorithm>
 #include <sched.h>

@@ -1,7 +1,7 @@
 // What a wrapper is given: the arguments of a call by their role. Part of wrappers.h.
 #pragma once
 
-#include "frame.h"
+#include "tracelib/preload/frame.h"
 
 namespace stopline::preload {
 

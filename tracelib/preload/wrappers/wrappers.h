@@ -2,12 +2,12 @@
 // real call as a function object; it takes the status (or statuses) to use where the function has one.
 #pragma once
 
-#include "forced.h"
-#include "frame.h"
-#include "heap.h"
-#include "marked.h"
-#include "sent.h"
-#include "wrapper_args.h"
+#include "tracelib/preload/order/forced.h"
+#include "tracelib/preload/frame.h"
+#include "tracelib/preload/inputs/heap.h"
+#include "tracelib/preload/order/marked.h"
+#include "tracelib/preload/inputs/sent.h"
+#include "tracelib/preload/wrappers/wrapper_args.h"
 
 #include <climits>
 
@@ -312,10 +312,10 @@ int tracedAbort(const Args& a, CodeAddress site, Call call) {
 
 } // namespace stopline::preload
 
-#include "wrappers_both.h"
-#include "wrappers_collective.h"
-#include "wrappers_file.h"
-#include "wrappers_init.h"
-#include "wrappers_matched.h"
-#include "wrappers_wait.h"
-#include "wrappers_window.h"
+#include "tracelib/preload/wrappers/wrappers_both.h"
+#include "tracelib/preload/wrappers/wrappers_collective.h"
+#include "tracelib/preload/wrappers/wrappers_file.h"
+#include "tracelib/preload/wrappers/wrappers_init.h"
+#include "tracelib/preload/wrappers/wrappers_matched.h"
+#include "tracelib/preload/wrappers/wrappers_wait.h"
+#include "tracelib/preload/wrappers/wrappers_window.h"

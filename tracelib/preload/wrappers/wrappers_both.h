@@ -1,7 +1,7 @@
 // Calls that send and receive. Part of wrappers.h.
 #pragma once
 
-#include "wrappers.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 namespace stopline::preload {
 

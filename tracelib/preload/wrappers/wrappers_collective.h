@@ -1,8 +1,8 @@
 // Collectives, constructors of communicators. Part of wrappers.h.
 #pragma once
 
-#include "spawn.h"
-#include "wrappers.h"
+#include "tracelib/preload/spawn.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 namespace stopline::preload {
 

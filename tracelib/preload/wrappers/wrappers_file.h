@@ -1,7 +1,7 @@
 // MPI-IO. Part of wrappers.h.
 #pragma once
 
-#include "wrappers.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 namespace stopline::preload {
 

@@ -1,7 +1,7 @@
 // The begin and the end of MPI. Part of wrappers.h.
 #pragma once
 
-#include "wrappers.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 namespace stopline::preload {
 

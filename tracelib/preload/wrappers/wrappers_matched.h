@@ -1,7 +1,7 @@
 // Probes, and messages that a matched probe has taken out. Part of wrappers.h.
 #pragma once
 
-#include "wrappers.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 namespace stopline::preload {
 

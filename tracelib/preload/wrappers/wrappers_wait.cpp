@@ -1,4 +1,4 @@
-#include "wrappers.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 namespace stopline::preload {
 

@@ -1,8 +1,8 @@
 // Calls on requests that exist: Wait, Test, Start, Request_free, Cancel. Part of wrappers.h.
 #pragma once
 
-#include "scratch.h"
-#include "wrappers.h"
+#include "tracelib/preload/scratch.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 namespace stopline::preload {
 

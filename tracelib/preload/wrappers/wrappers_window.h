@@ -1,8 +1,8 @@
 // One-sided communication: windows, what is done through them, and its synchronisation. Part of wrappers.h.
 #pragma once
 
-#include "scratch.h"
-#include "wrappers.h"
+#include "tracelib/preload/scratch.h"
+#include "tracelib/preload/wrappers/wrappers.h"
 
 namespace stopline::preload {
 

@@ -33,20 +33,7 @@ add_custom_command(OUTPUT ${linked}/static ${linked}/without
     DEPENDS linked.c VERBATIM)
 add_custom_target(agent_linked_programs DEPENDS ${linked_programs} ${linked}/static ${linked}/without)
 
-function(stopline_agent_test name)
-    add_executable(${name} ${ARGN} test_main.cpp)
-    target_link_libraries(${name} PRIVATE stopline_gdbmi stopline_warnings stopline_sanitizers stopline_qt
-        GTest::gtest Threads::Threads)
-    target_compile_definitions(${name} PRIVATE
-        AGENT_PROGRAM="$<TARGET_FILE:stopline-agent>" RANK_PROGRAM="${rank_program}"
-        FAKE_LIBRARIES="${CMAKE_CURRENT_BINARY_DIR}/fake" LINKED_PROGRAMS="${linked}")
-    add_dependencies(${name} stopline-agent agent_rank_program agent_fake_recorder agent_linked_programs)
-    gtest_discover_tests(${name} DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 300)
-endfunction()
-
-set(agent_sources agent_guard agent_hold agent_mapping agent_mpi agent_process agent_program)
-list(TRANSFORM agent_sources PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/../../../../gdbmi/)
-list(TRANSFORM agent_sources APPEND .cpp)
-stopline_agent_test(agent_unit_test protocol_test.cpp guard_test.cpp hold_test.cpp mpi_test.cpp process_test.cpp server_test.cpp launcher_test.cpp ${agent_sources})
-stopline_agent_test(agent_job_test job_test.cpp kill_test.cpp window.cpp window.h)
-target_link_libraries(agent_unit_test PRIVATE stopline_trace_reader) # writes what the library would
+target_compile_definitions(gdbmi_tests PRIVATE
+    AGENT_PROGRAM="$<TARGET_FILE:stopline-agent>" RANK_PROGRAM="${rank_program}"
+    FAKE_LIBRARIES="${CMAKE_CURRENT_BINARY_DIR}/fake" LINKED_PROGRAMS="${linked}")
+add_dependencies(gdbmi_tests stopline-agent agent_rank_program agent_fake_recorder agent_linked_programs)

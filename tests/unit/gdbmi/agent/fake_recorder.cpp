@@ -1,5 +1,5 @@
 // Stands in for the recording library: claims the mapping, waits at the gate, and leaves a few bytes to pull.
-#include "../../../../tracelib/mapping.h"
+#include "tracelib/format/mapping.h"
 
 #include <climits>
 #include <cstdlib>

@@ -1,5 +1,5 @@
 // The agent under a real mpirun: the program sees what it would see without it.
-#include "window.h"
+#include "tests/unit/gdbmi/agent/window.h"
 
 #include <QDir>
 #include <QFile>

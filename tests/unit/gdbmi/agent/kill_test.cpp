@@ -1,5 +1,5 @@
 // Whatever is killed, nothing is left behind, and the death of a rank is told at once.
-#include "window.h"
+#include "tests/unit/gdbmi/agent/window.h"
 
 #include <array>
 #include <csignal>

@@ -1,4 +1,4 @@
-#include "window.h"
+#include "tests/unit/gdbmi/agent/window.h"
 
 #include <QCoreApplication>
 #include <QDir>

@@ -1,5 +1,5 @@
 // gdbs that die, hang or talk rubbish, programs that are killed: each request is answered exactly once.
-#include "gdb_fixture.h"
+#include "tests/unit/gdbmi/gdb/gdb_fixture.h"
 
 #include <csignal>
 

@@ -1,8 +1,8 @@
 // A program under a real gdb, for the tests of the session.
 #pragma once
 
-#include "../../../gdbmi/gdb_process.h"
-#include "../../../gdbmi/gdb_session.h"
+#include "gdbmi/gdb/gdb_process.h"
+#include "gdbmi/gdb/gdb_session.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // Which libraries are the user's, and the patterns given to gdb.
-#include "../../../gdbmi/gdb_libraries.h"
+#include "gdbmi/gdb/gdb_libraries.h"
 
-#include "../../../gdbmi/mi_parser.h"
+#include "gdbmi/mi/mi_parser.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Values with parts, and conditions that cannot be evaluated, against a real gdb.
-#include "gdb_fixture.h"
+#include "tests/unit/gdbmi/gdb/gdb_fixture.h"
 
 #include <QMap>
 

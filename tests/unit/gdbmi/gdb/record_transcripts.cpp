@@ -1,8 +1,8 @@
 // Records the scenes with the gdb of this machine, as data for the tests of parser and session:
 //     record_transcripts DIRECTORY
 // Run it again when the requests of the session or the scenes change, and read the difference.
-#include "gdb_fixture.h"
-#include "scenes.h"
+#include "tests/unit/gdbmi/gdb/gdb_fixture.h"
+#include "tests/unit/gdbmi/gdb/scenes.h"
 
 #include <QCoreApplication>
 #include <QDir>

@@ -1,6 +1,6 @@
-#include "scenes.h"
+#include "tests/unit/gdbmi/gdb/scenes.h"
 
-#include "gdb_fixture.h"
+#include "tests/unit/gdbmi/gdb/gdb_fixture.h"
 
 namespace stopline::mi {
 

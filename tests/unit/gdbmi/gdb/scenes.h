@@ -2,7 +2,7 @@
 // tests.
 #pragma once
 
-#include "../../../gdbmi/gdb_session.h"
+#include "gdbmi/gdb/gdb_session.h"
 
 #include <QString>
 #include <QStringList>

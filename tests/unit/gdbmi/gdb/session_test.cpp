@@ -1,5 +1,5 @@
 // The session against a real gdb: attach, stack, breakpoints, stepping, values.
-#include "gdb_fixture.h"
+#include "tests/unit/gdbmi/gdb/gdb_fixture.h"
 
 #include <QFile>
 #include <QMap>

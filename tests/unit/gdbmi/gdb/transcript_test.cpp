@@ -1,8 +1,8 @@
 // The session on recorded conversations: no gdb needed, the same every time.
-#include "../../../gdbmi/transcript.h"
+#include "gdbmi/gdb/transcript.h"
 
-#include "gdb_fixture.h"
-#include "scenes.h"
+#include "tests/unit/gdbmi/gdb/gdb_fixture.h"
+#include "tests/unit/gdbmi/gdb/scenes.h"
 
 #include <QFile>
 #include <QRegularExpression>

@@ -1,7 +1,7 @@
 // Which MPI a program is linked with, and what is said of it.
-#include "../../../../gdbmi/agent_elf.h"
-#include "../../../../gdbmi/agent_mpi.h"
-#include "../../../../gdbmi/agent_program.h"
+#include "gdbmi/host/agent_elf.h"
+#include "gdbmi/host/agent_mpi.h"
+#include "gdbmi/host/agent_program.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-#include "../../../../gdbmi/launcher.h"
-#include "../../../../gdbmi/launcher_check.h"
+#include "gdbmi/launcher/launcher.h"
+#include "gdbmi/launcher/launcher_check.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The parser on recorded conversations, whole and damaged.
-#include "../../../gdbmi/mi_parser.h"
+#include "gdbmi/mi/mi_parser.h"
 
 #include <gtest/gtest.h>
 

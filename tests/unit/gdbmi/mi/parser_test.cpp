@@ -1,5 +1,5 @@
 // The MI parser, from the grammar.
-#include "../../../gdbmi/mi_parser.h"
+#include "gdbmi/mi/mi_parser.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "../../../../gdbmi/agent_frames.h"
+#include "gdbmi/protocol/agent_frames.h"
 
 #include <cstring>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // Calls that may come out otherwise though nothing races.
-#include "script.h"
+#include "tests/unit/replay/support/script.h"
 
-#include "../../../replay/chance_words.h"
+#include "replay/describe/chance_words.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // Which requests a call has completed, in words.
-#include "script.h"
+#include "tests/unit/replay/support/script.h"
 
-#include "../../../replay/completion_words.h"
+#include "replay/describe/completion_words.h"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
 // What differs between two events that read the same, in words.
-#include "../../bench/timeline/halo.h"
+#include "tests/bench/timeline/halo.h"
 
-#include "../../../replay/difference_words.h"
-#include "../../../replay/recording.h"
+#include "replay/describe/difference_words.h"
+#include "replay/recording/recording.h"
 
 #include <gtest/gtest.h>
 

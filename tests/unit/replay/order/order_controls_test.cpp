@@ -1,7 +1,7 @@
 // Control messages of a replay by tag: where the recorded execution had the order that they make, and nowhere else.
-#include "races_text.h"
+#include "tests/unit/replay/races/races_text.h"
 
-#include "../../../replay/order_marks.h"
+#include "replay/order/order_marks.h"
 
 #include <limits>
 

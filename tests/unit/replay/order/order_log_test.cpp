@@ -1,8 +1,8 @@
 // What the next execution of a rank has to follow.
-#include "order_text.h"
-#include "script.h"
+#include "tests/unit/replay/order/order_text.h"
+#include "tests/unit/replay/support/script.h"
 
-#include "../../../replay/order_log.h"
+#include "replay/order/order_log.h"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
 // What the next execution of a rank has to follow when messages that raced are marked.
-#include "order_text.h"
-#include "races_text.h"
+#include "tests/unit/replay/order/order_text.h"
+#include "tests/unit/replay/races/races_text.h"
 
-#include "../../../replay/order_marks.h"
+#include "replay/order/order_marks.h"
 
 namespace stopline::replay::test {
 namespace {

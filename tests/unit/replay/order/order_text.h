@@ -1,8 +1,8 @@
 // An order log as text.
 #pragma once
 
-#include "../../../replay/order_log.h"
-#include "../../../tracelib/order.h"
+#include "replay/order/order_log.h"
+#include "tracelib/format/order.h"
 
 #include <cstdint>
 #include <string>

@@ -1,5 +1,5 @@
 // What ranks note of the races that they find, read again.
-#include "../../../replay/found_races.h"
+#include "replay/races/found_races.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The same where the requests of receives were freed: no call tells what these got, but by chance.
-#include "race_choice_text.h"
+#include "tests/unit/replay/races/race_choice_text.h"
 
 #include <string>
 

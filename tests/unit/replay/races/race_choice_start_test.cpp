@@ -1,5 +1,5 @@
 // The same where one MPI_Startall posts several receives.
-#include "race_choice_text.h"
+#include "tests/unit/replay/races/race_choice_text.h"
 
 #include <string>
 #include <utility>

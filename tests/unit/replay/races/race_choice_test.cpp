@@ -1,5 +1,5 @@
 // Which events an execution shares with the one whose race it decides otherwise, and what it has to follow.
-#include "race_choice_text.h"
+#include "tests/unit/replay/races/race_choice_text.h"
 
 #include <string>
 #include <vector>

@@ -1,10 +1,10 @@
 // Choices as text, and short ways to make them.
 #pragma once
 
-#include "races_text.h"
+#include "tests/unit/replay/races/races_text.h"
 
-#include "../../../replay/order_log.h"
-#include "../../../replay/race_choice.h"
+#include "replay/order/order_log.h"
+#include "replay/races/race_choice.h"
 
 #include <string>
 

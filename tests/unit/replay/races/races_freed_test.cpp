@@ -1,6 +1,6 @@
 // Receives whose requests are freed while they are active: nothing waits for them, and nothing follows from
 // them.
-#include "races_text.h"
+#include "tests/unit/replay/races/races_text.h"
 
 #include <algorithm>
 

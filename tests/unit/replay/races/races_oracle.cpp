@@ -1,4 +1,4 @@
-#include "races_oracle.h"
+#include "tests/unit/replay/races/races_oracle.h"
 
 #include <algorithm>
 

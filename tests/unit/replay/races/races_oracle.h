@@ -5,8 +5,8 @@
 // it. Shares no code with the timeline or the race analysis.
 #pragma once
 
-#include "../../../replay/order_marks.h"
-#include "script.h"
+#include "replay/order/order_marks.h"
+#include "tests/unit/replay/support/script.h"
 
 #include <map>
 #include <random>

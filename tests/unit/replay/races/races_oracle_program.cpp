@@ -1,5 +1,5 @@
 // Random small programs, their steps, and their traces.
-#include "races_oracle.h"
+#include "tests/unit/replay/races/races_oracle.h"
 
 namespace stopline::replay::test {
 

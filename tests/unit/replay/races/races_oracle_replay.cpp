@@ -1,5 +1,5 @@
 // Re-executions with marked messages, in all the ways in which they can run.
-#include "races_oracle.h"
+#include "tests/unit/replay/races/races_oracle.h"
 
 namespace stopline::replay::test {
 

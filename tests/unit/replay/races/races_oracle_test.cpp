@@ -1,6 +1,6 @@
 // The race analysis against all the ways in which small programs could have run.
-#include "../../../replay/races.h"
-#include "races_oracle.h"
+#include "replay/races/races.h"
+#include "tests/unit/replay/races/races_oracle.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // The figures of Netzer & Miller 1992 and Meehan 1994.
-#include "races_text.h"
+#include "tests/unit/replay/races/races_text.h"
 
 namespace stopline::replay::test {
 namespace {

@@ -1,6 +1,6 @@
 // Random programs of all kinds of calls: races found bit by bit are those found at once.
-#include "races_text.h"
-#include "simulator.h"
+#include "tests/unit/replay/races/races_text.h"
+#include "tests/unit/replay/support/simulator.h"
 
 #include <algorithm>
 

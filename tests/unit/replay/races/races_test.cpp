@@ -1,5 +1,5 @@
 // Races of receives and probes by the rules of MPI, on small programs.
-#include "races_text.h"
+#include "tests/unit/replay/races/races_text.h"
 
 namespace stopline::replay::test {
 namespace {

@@ -1,8 +1,8 @@
 // Races as text, and a short way to write programs that have some.
 #pragma once
 
-#include "../../../replay/races.h"
-#include "script.h"
+#include "replay/races/races.h"
+#include "tests/unit/replay/support/script.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // Requests that a rank has made and not had back.
-#include "script.h"
+#include "tests/unit/replay/support/script.h"
 
-#include "../../../replay/open_requests.h"
+#include "replay/recording/open_requests.h"
 
 #include <gtest/gtest.h>
 

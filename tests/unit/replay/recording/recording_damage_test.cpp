@@ -1,5 +1,5 @@
 // Files that are cut off, damaged, hostile or cannot be written: what is sound stays, what is wrong is named.
-#include "recording_fixture.h"
+#include "tests/unit/replay/recording/recording_fixture.h"
 
 #include <QFile>
 

@@ -1,7 +1,7 @@
 // The file of a recording: what is written is read back.
-#include "recording_fixture.h"
+#include "tests/unit/replay/recording/recording_fixture.h"
 
-#include "../../../replay/recording_summary.h"
+#include "replay/recording/recording_summary.h"
 
 #include <QFile>
 

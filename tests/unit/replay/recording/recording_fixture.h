@@ -1,10 +1,10 @@
 // A recording file of four ranks, as a recorder writes it, for the tests of its reader and writer.
 #pragma once
 
-#include "../../bench/timeline/halo.h" // before Qt, which takes a word of it for its own
+#include "tests/bench/timeline/halo.h" // before Qt, which takes a word of it for its own
 
-#include "../../../replay/loaded_recording.h"
-#include "../../../replay/recording_writer.h"
+#include "replay/recording/loaded_recording.h"
+#include "replay/recording/recording_writer.h"
 
 #include <gtest/gtest.h>
 

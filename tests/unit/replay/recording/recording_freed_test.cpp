@@ -1,7 +1,7 @@
 // Receives whose request was freed while it was active: an execution sees them complete at calls of its own.
-#include "../../bench/timeline/halo.h"
+#include "tests/bench/timeline/halo.h"
 
-#include "../../../replay/recording.h"
+#include "replay/recording/recording.h"
 
 #include <gtest/gtest.h>
 

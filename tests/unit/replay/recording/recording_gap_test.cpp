@@ -1,8 +1,8 @@
 // A recording of which events were overwritten before they could be read.
-#include "../../bench/timeline/halo.h"
+#include "tests/bench/timeline/halo.h"
 
-#include "../../../replay/recording.h"
-#include "../../../tracelib/history_advance.h"
+#include "replay/recording/recording.h"
+#include "tracelib/reader/history_advance.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // What `stopline info` says of races.
-#include "recording_fixture.h"
+#include "tests/unit/replay/recording/recording_fixture.h"
 
-#include "../../../replay/recording_summary.h"
+#include "replay/recording/recording_summary.h"
 
 namespace stopline::replay::test {
 namespace {

@@ -1,10 +1,10 @@
 // What the ranks' mappings hold comes into the timeline whole, in one go or in pieces.
-#include "../../bench/timeline/halo.h"
+#include "tests/bench/timeline/halo.h"
 
-#include "../../../replay/history_share.h"
-#include "../../../replay/recording.h"
-#include "../../../replay/replay_logs.h"
-#include "../../../tracelib/history_advance.h"
+#include "replay/recording/history_share.h"
+#include "replay/recording/recording.h"
+#include "replay/order/replay_logs.h"
+#include "tracelib/reader/history_advance.h"
 
 #include <gtest/gtest.h>
 

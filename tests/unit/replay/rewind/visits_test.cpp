@@ -1,5 +1,5 @@
 // Finding a place between two events again.
-#include "../../../replay/frame_values.h"
+#include "replay/rewind/frame_values.h"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
 // Two executions of a rank, whose code may be elsewhere in each.
-#include "../../bench/timeline/halo.h"
+#include "tests/bench/timeline/halo.h"
 
-#include "../../../replay/execution_comparison.h"
-#include "../../../replay/recording.h"
+#include "replay/session/execution_comparison.h"
+#include "replay/recording/recording.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Cuts: everything by trying all edges until nothing changes.
-#include "brute.h"
+#include "tests/unit/replay/support/brute.h"
 
 #include <algorithm>
 

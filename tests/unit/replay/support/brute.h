@@ -3,7 +3,7 @@
 // vocabulary of its header.
 #pragma once
 
-#include "trace.h"
+#include "tests/unit/replay/support/trace.h"
 
 #include <compare>
 #include <optional>

@@ -1,5 +1,5 @@
 // Messages, collectives and edges from what brute_read.cpp has read.
-#include "brute.h"
+#include "tests/unit/replay/support/brute.h"
 
 #include <algorithm>
 #include <map>

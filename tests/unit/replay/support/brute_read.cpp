@@ -1,5 +1,5 @@
 // From events to messages, collectives and edges.
-#include "brute.h"
+#include "tests/unit/replay/support/brute.h"
 
 #include <algorithm>
 #include <map>

@@ -1,5 +1,5 @@
 // Messages, and the order of steps.
-#include "program_generator.h"
+#include "tests/unit/replay/support/program_generator.h"
 
 namespace stopline::replay::test {
 

@@ -1,7 +1,7 @@
 // Random MPI programs without control flow: each rank has a list of calls.
 #pragma once
 
-#include "trace.h"
+#include "tests/unit/replay/support/trace.h"
 
 #include <cstdint>
 #include <random>

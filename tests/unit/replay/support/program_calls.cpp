@@ -1,5 +1,5 @@
 // Exchanges, collectives, waiting, and odd things.
-#include "program_generator.h"
+#include "tests/unit/replay/support/program_generator.h"
 
 namespace stopline::replay::test {
 

@@ -1,7 +1,7 @@
 // What makes the random programs: a step at a time, all ranks in turn. Only for program*.cpp.
 #pragma once
 
-#include "program.h"
+#include "tests/unit/replay/support/program.h"
 
 #include <algorithm>
 #include <deque>

@@ -1,4 +1,4 @@
-#include "script.h"
+#include "tests/unit/replay/support/script.h"
 
 #include <algorithm>
 

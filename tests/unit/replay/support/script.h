@@ -1,7 +1,7 @@
 // Writes traces call by call, as a rank of a program would make them.
 #pragma once
 
-#include "trace.h"
+#include "tests/unit/replay/support/trace.h"
 
 #include <algorithm>
 #include <initializer_list>

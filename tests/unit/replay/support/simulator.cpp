@@ -1,4 +1,4 @@
-#include "simulator_state.h"
+#include "tests/unit/replay/support/simulator_state.h"
 
 #include <algorithm>
 

@@ -3,9 +3,9 @@
 // with thresholds and with every nondeterministic outcome forced to what it was.
 #pragma once
 
-#include "program.h"
+#include "tests/unit/replay/support/program.h"
 
-#include "../../../replay/timeline.h"
+#include "replay/timeline/timeline.h"
 
 #include <cstdint>
 #include <functional>

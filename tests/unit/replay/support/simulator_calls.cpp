@@ -1,5 +1,5 @@
 // What the simulated calls do.
-#include "simulator_state.h"
+#include "tests/unit/replay/support/simulator_state.h"
 
 #include <algorithm>
 

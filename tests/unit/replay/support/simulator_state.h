@@ -1,7 +1,7 @@
 // Inside of the simulator.
 #pragma once
 
-#include "simulator.h"
+#include "tests/unit/replay/support/simulator.h"
 
 #include <deque>
 #include <map>

@@ -1,4 +1,4 @@
-#include "trace.h"
+#include "tests/unit/replay/support/trace.h"
 
 #include <algorithm>
 

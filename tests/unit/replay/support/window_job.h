@@ -1,7 +1,7 @@
 // Jobs whose ranks share a window or a file.
 #pragma once
 
-#include "script.h"
+#include "tests/unit/replay/support/script.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -55,10 +55,6 @@ derived(mismatched sh -c
     sh ${CMAKE_OBJCOPY})
 add_custom_target(source_lines_programs DEPENDS ${outputs} ${folder}/uses_library)
 
-add_executable(source_lines_test source_lines_test.cpp function_names_test.cpp)
-target_link_libraries(source_lines_test PRIVATE stopline_source_lines GTest::gtest_main Threads::Threads
-    stopline_warnings stopline_sanitizers stopline_qt)
-target_compile_definitions(source_lines_test PRIVATE STOPLINE_LOOKUP_PROGRAMS="${folder}"
-    STOPLINE_LOOKUP_SOURCES="${source}")
-add_dependencies(source_lines_test source_lines_programs)
-gtest_discover_tests(source_lines_test DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 120)
+set_property(SOURCE ${CMAKE_CURRENT_SOURCE_DIR}/source_lines_test.cpp TARGET_DIRECTORY replay_tests
+    PROPERTY COMPILE_DEFINITIONS STOPLINE_LOOKUP_PROGRAMS="${folder}" STOPLINE_LOOKUP_SOURCES="${source}")
+add_dependencies(replay_tests source_lines_programs)

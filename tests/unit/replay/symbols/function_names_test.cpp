@@ -1,4 +1,4 @@
-#include "../../../replay/function_names.h"
+#include "replay/symbols/function_names.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "../../../replay/source_lines.h"
+#include "replay/symbols/source_lines.h"
 
 #include <gtest/gtest.h>
 

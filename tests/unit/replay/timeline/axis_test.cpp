@@ -1,6 +1,6 @@
 // The time axis: spans in which ranks were held, and times that are rounded.
-#include "program.h"
-#include "script.h"
+#include "tests/unit/replay/support/program.h"
+#include "tests/unit/replay/support/script.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Frontiers and closure on small programs, with the exact places.
-#include "script.h"
+#include "tests/unit/replay/support/script.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // Traces that contradict themselves.
-#include "../../../replay/races.h"
-#include "program.h"
-#include "script.h"
+#include "replay/races/races.h"
+#include "tests/unit/replay/support/program.h"
+#include "tests/unit/replay/support/script.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // Spawned jobs: their rows and names, and what their ranks and the spawn need of each other.
-#include "../../../replay/jobs.h"
-#include "../../../replay/timeline.h"
+#include "replay/timeline/jobs.h"
+#include "replay/timeline/timeline.h"
 
 #include <gtest/gtest.h>
 

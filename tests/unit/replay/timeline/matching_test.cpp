@@ -1,5 +1,5 @@
 // Matching of messages and collectives on small programs.
-#include "script.h"
+#include "tests/unit/replay/support/script.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // What MPI 4.0 adds: both ways in one request, persistent collectives, forms for large counts.
-#include "script.h"
+#include "tests/unit/replay/support/script.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Windows and files: transfers, what synchronises them, and what depends on what.
-#include "window_job.h"
+#include "tests/unit/replay/support/window_job.h"
 
 #include <gtest/gtest.h>
 

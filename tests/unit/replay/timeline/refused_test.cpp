@@ -1,5 +1,5 @@
 // Calls that end with an error: what MPI refused never was, what was cut off did happen.
-#include "script.h"
+#include "tests/unit/replay/support/script.h"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
 // Requests that have one handle: which of them a call names is chance, and no difference between executions.
-#include "../../bench/timeline/halo.h"
+#include "tests/bench/timeline/halo.h"
 
-#include "../../../replay/recording.h"
-#include "../../../replay/request_names.h"
+#include "replay/recording/recording.h"
+#include "replay/timeline/request_names.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Requests that are cancelled or freed, and several communicators: what matches and what depends on what.
-#include "script.h"
+#include "tests/unit/replay/support/script.h"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
 // Histories that lack their first events, against the same histories with them: what is kept means the same.
-#include "script.h"
-#include "simulator.h"
+#include "tests/unit/replay/support/script.h"
+#include "tests/unit/replay/support/simulator.h"
 
-#include "../../../tracelib/history_tracker.h"
-#include "../../../tracelib/reader.h"
+#include "tracelib/format/history_tracker.h"
+#include "tracelib/reader/reader.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // The timeline against its brute-force twin and against simulated execution, on random traces.
-#include "brute.h"
-#include "script.h"
-#include "simulator.h"
+#include "tests/unit/replay/support/brute.h"
+#include "tests/unit/replay/support/script.h"
+#include "tests/unit/replay/support/simulator.h"
 
 #include <gtest/gtest.h>
 

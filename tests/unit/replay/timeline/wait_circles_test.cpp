@@ -1,5 +1,5 @@
 // Ranks that wait for each other.
-#include "wait_texts.h"
+#include "tests/unit/replay/timeline/wait_texts.h"
 
 #include <gtest/gtest.h>
 

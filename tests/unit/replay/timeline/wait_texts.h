@@ -1,9 +1,9 @@
 // Ranks that wait, and what is said of them.
 #pragma once
 
-#include "window_job.h"
+#include "tests/unit/replay/support/window_job.h"
 
-#include "../../../replay/wait_circles.h"
+#include "replay/timeline/wait_circles.h"
 
 #include <string>
 #include <vector>

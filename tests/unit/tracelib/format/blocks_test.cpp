@@ -1,5 +1,5 @@
 // What the recorder leaves out of blocks because it can be guessed, comes back.
-#include "image.h"
+#include "tests/unit/tracelib/format/image.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
-#include "../../../tracelib/codec.h"
-#include "../../../tracelib/decode.h"
-#include "../../../tracelib/reader.h"
+#include "tracelib/format/codec.h"
+#include "tracelib/reader/decode.h"
+#include "tracelib/reader/reader.h"
 
 #include <gtest/gtest.h>
 

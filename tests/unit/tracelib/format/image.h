@@ -1,9 +1,9 @@
 // Recordings made in memory, for the tests of recorder and reader.
 #pragma once
 
-#include "../../../tracelib/reader.h"
-#include "../../../tracelib/recorder.h"
-#include "../../../tracelib/ring_copy.h"
+#include "tracelib/reader/reader.h"
+#include "tracelib/format/recorder.h"
+#include "tracelib/format/ring_copy.h"
 
 #include <cerrno>
 #include <cstdlib>

@@ -1,5 +1,5 @@
 // Images that let go of the blocks that have been read.
-#include "image.h"
+#include "tests/unit/tracelib/format/image.h"
 
 #include <gtest/gtest.h>
 

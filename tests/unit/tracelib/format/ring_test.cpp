@@ -1,7 +1,7 @@
 // A mapping that keeps a bounded part of the blocks: what is read of it, and what is known of what is gone.
-#include "image.h"
+#include "tests/unit/tracelib/format/image.h"
 
-#include "../../../tracelib/history_start.h"
+#include "tracelib/format/history_start.h"
 
 #include <gtest/gtest.h>
 

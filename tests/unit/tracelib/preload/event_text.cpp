@@ -1,4 +1,4 @@
-#include "event_text.h"
+#include "tests/unit/tracelib/preload/event_text.h"
 
 using namespace stopline;
 using namespace stopline::trace;

@@ -1,7 +1,7 @@
 // Recorded events as the lines that tests compare.
 #pragma once
 
-#include "../../../tracelib/reader.h"
+#include "tracelib/reader/reader.h"
 
 #include <cstdint>
 #include <string>

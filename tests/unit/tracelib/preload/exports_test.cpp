@@ -1,6 +1,6 @@
 // What the library shows to the process.
-#include "../../../tracelib/functions.h"
-#include "../../../tracelib/recorder.h"
+#include "tracelib/format/functions.h"
+#include "tracelib/format/recorder.h"
 
 #include <gtest/gtest.h>
 
@@ -40,9 +40,9 @@ std::string lower(std::string text) {
 
 const std::set<std::string> kTracedNames = {
 #define STOPLINE_FUNCTION(name, class_, ...) "MPI_" #name,
-#include "../../../tracelib/functions.def"
+#include "tracelib/format/functions.def"
 #ifdef STOPLINE_MPICH
-#include "../../../tracelib/functions_mpi4.def"
+#include "tracelib/format/functions_mpi4.def"
 #endif
 #undef STOPLINE_FUNCTION
 };

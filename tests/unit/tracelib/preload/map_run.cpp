@@ -13,11 +13,11 @@
 //   --values PREFIX      what the rank takes from outside to PREFIX.<rank>
 //   --given PREFIX       and this, of another run, is given to it
 //   --also BITS          AlsoNoted
-#include "event_text.h"
+#include "tests/unit/tracelib/preload/event_text.h"
 
-#include "../../../tracelib/codec.h"
-#include "../../../tracelib/reader.h"
-#include "../../../tracelib/values.h"
+#include "tracelib/format/codec.h"
+#include "tracelib/reader/reader.h"
+#include "tracelib/format/values.h"
 
 #include <cerrno>
 #include <chrono>

@@ -1,4 +1,4 @@
-#include "../../../tracelib/preload/requests.h"
+#include "tracelib/preload/requests.h"
 
 #include <gtest/gtest.h>
 

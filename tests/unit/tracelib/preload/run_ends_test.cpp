@@ -1,5 +1,5 @@
 // Ends of programs without a debugger: everything is as without the library.
-#include "run_support.h"
+#include "tests/unit/tracelib/preload/run_support.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Programs in Fortran and Python, started in the ways in which people start them.
-#include "run_support.h"
+#include "tests/unit/tracelib/preload/run_support.h"
 
 #include <gtest/gtest.h>
 

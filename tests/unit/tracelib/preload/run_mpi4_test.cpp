@@ -1,5 +1,5 @@
 // What MPI 4.0 adds, on an MPI that has it; and what only an MPI whose handles are numbers can be asked.
-#include "run_support.h"
+#include "tests/unit/tracelib/preload/run_support.h"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // The preloaded library under real mpirun: windows, files, topologies, dynamic processes, and what a program
 // sees of it.
-#include "run_support.h"
+#include "tests/unit/tracelib/preload/run_support.h"
 
 #include <gtest/gtest.h>
 

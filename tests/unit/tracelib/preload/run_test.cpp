@@ -1,5 +1,5 @@
 // The preloaded library under real mpirun, without a debugger: exact events of every kind of call.
-#include "run_support.h"
+#include "tests/unit/tracelib/preload/run_support.h"
 
 #include <gtest/gtest.h>
 

@@ -6,7 +6,7 @@
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 #include <mpi.h>
 
-#include "../../../tracelib/functions.h"
+#include "tracelib/format/functions.h"
 
 #include <gtest/gtest.h>
 
@@ -24,39 +24,39 @@ namespace {
 #define STOPLINE_FUNCTION(name, class_, ...)                                                                 \
     static_assert(std::is_same_v<decltype(MPI_##name), int(__VA_ARGS__)>, #name);                            \
     static_assert(std::is_same_v<decltype(PMPI_##name), int(__VA_ARGS__)>, #name);
-#include "../../../tracelib/functions.def"
+#include "tracelib/format/functions.def"
 #ifdef STOPLINE_MPICH
 #define STOPLINE_PERSISTENT(name, class_)
 #define STOPLINE_LARGE(name, class_)
-#include "../../../tracelib/functions_mpi4.def"
+#include "tracelib/format/functions_mpi4.def"
 #endif
 #undef STOPLINE_FUNCTION
 #define STOPLINE_LOCAL(result, name, ...)                                                                    \
     static_assert(std::is_same_v<decltype(MPI_##name), result(__VA_ARGS__)>, #name);
-#include "../../../tracelib/functions_local.def"
+#include "tracelib/format/functions_local.def"
 #ifdef STOPLINE_MPICH
-#include "../../../tracelib/functions_local_mpi4.def"
+#include "tracelib/format/functions_local_mpi4.def"
 #else
-#include "../../../tracelib/functions_handles.def"
+#include "tracelib/format/functions_handles.def"
 #endif
 #undef STOPLINE_LOCAL
 
 const std::set<std::string> kTracedNames = {
 #define STOPLINE_FUNCTION(name, class_, ...) "MPI_" #name,
-#include "../../../tracelib/functions.def"
+#include "tracelib/format/functions.def"
 #ifdef STOPLINE_MPICH
-#include "../../../tracelib/functions_mpi4.def"
+#include "tracelib/format/functions_mpi4.def"
 #endif
 #undef STOPLINE_FUNCTION
 };
 
 const std::set<std::string> kLocalNames = {
 #define STOPLINE_LOCAL(result, name, ...) "MPI_" #name,
-#include "../../../tracelib/functions_local.def"
+#include "tracelib/format/functions_local.def"
 #ifdef STOPLINE_MPICH
-#include "../../../tracelib/functions_local_mpi4.def"
+#include "tracelib/format/functions_local_mpi4.def"
 #else
-#include "../../../tracelib/functions_handles.def"
+#include "tracelib/format/functions_handles.def"
 #endif
 #undef STOPLINE_LOCAL
 };

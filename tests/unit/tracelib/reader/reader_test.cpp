@@ -1,4 +1,4 @@
-#include "image.h"
+#include "tests/unit/tracelib/format/image.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // Collectives, lines, the point, stops, selection, picking.
-#include "../../../viewer/geometry_builder.h"
-#include "../../../viewer/overview.h"
-#include "synthetic.h"
+#include "viewer/geometry/geometry_builder.h"
+#include "viewer/paint/overview.h"
+#include "tests/unit/viewer/support/synthetic.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Rings of races: where they lie, how they give way to each other, what could have come instead.
-#include "raced.h"
+#include "tests/unit/viewer/support/raced.h"
 
 #include <gtest/gtest.h>
 

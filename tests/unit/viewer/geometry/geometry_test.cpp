@@ -1,6 +1,6 @@
 // Rows, calls and messages with exact pixels.
-#include "../../../viewer/geometry_builder.h"
-#include "synthetic.h"
+#include "viewer/geometry/geometry_builder.h"
+#include "tests/unit/viewer/support/synthetic.h"
 
 #include <gtest/gtest.h>
 

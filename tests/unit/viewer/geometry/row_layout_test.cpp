@@ -1,4 +1,4 @@
-#include "../../../viewer/row_layout.h"
+#include "viewer/geometry/row_layout.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "../../../viewer/aggregate.h"
+#include "viewer/model/aggregate.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "../../../viewer/axis_view.h"
+#include "viewer/model/axis_view.h"
 
 #include <gtest/gtest.h>
 

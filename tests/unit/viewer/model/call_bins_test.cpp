@@ -1,7 +1,7 @@
 // Bins of doubling width: no call is lost or counted twice, however they came in.
-#include "../../../viewer/call_bins.h"
-#include "../../../viewer/geometry_builder.h"
-#include "synthetic.h"
+#include "viewer/model/call_bins.h"
+#include "viewer/geometry/geometry_builder.h"
+#include "tests/unit/viewer/support/synthetic.h"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // The races of the ranks: what is known of them, how they are found.
-#include "../../../viewer/call_text.h"
-#include "../../../viewer/search.h"
-#include "raced.h"
+#include "viewer/model/call_text.h"
+#include "viewer/model/search.h"
+#include "tests/unit/viewer/support/raced.h"
 
 #include <gtest/gtest.h>
 

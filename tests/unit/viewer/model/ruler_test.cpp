@@ -1,4 +1,4 @@
-#include "../../../viewer/ruler.h"
+#include "viewer/model/ruler.h"
 
 #include <gtest/gtest.h>
 

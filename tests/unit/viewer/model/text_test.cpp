@@ -1,8 +1,8 @@
-#include "../../../viewer/call_text.h"
-#include "../../../viewer/diagram_model.h"
-#include "../../../viewer/navigation.h"
-#include "../../../viewer/search.h"
-#include "synthetic.h"
+#include "viewer/model/call_text.h"
+#include "viewer/model/diagram_model.h"
+#include "viewer/model/navigation.h"
+#include "viewer/model/search.h"
+#include "tests/unit/viewer/support/synthetic.h"
 
 #include <gtest/gtest.h>
 

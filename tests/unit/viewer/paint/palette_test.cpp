@@ -1,6 +1,6 @@
 // The classes stay apart for people who see colours differently (simulation: Machado, Oliveira and Fernandes
 // 2009, severity 1.0; distance: CIE 1976).
-#include "../../../viewer/palette.h"
+#include "viewer/paint/palette.h"
 
 #include <gtest/gtest.h>
 

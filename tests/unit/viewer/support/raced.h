@@ -1,8 +1,8 @@
 // Stories of receives that race, for the tests of their marks.
 #pragma once
 
-#include "../../../viewer/geometry_builder.h"
-#include "synthetic.h"
+#include "viewer/geometry/geometry_builder.h"
+#include "tests/unit/viewer/support/synthetic.h"
 
 #include <algorithm>
 #include <random>

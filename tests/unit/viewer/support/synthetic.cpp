@@ -1,4 +1,4 @@
-#include "synthetic.h"
+#include "tests/unit/viewer/support/synthetic.h"
 
 #include <numeric>
 

@@ -1,8 +1,8 @@
-#include "record_main.h"
+#include "app/commands/record_main.h"
 
-#include "batch.h"
+#include "app/script/batch.h"
 
-#include "../replay/recording_job.h"
+#include "replay/job/recording_job.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>

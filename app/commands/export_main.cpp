@@ -1,8 +1,8 @@
-#include "batch.h"
-#include "recording_mains.h"
+#include "app/script/batch.h"
+#include "app/commands/recording_mains.h"
 
-#include "../replay/export_chrome.h"
-#include "../replay/export_otf2.h"
+#include "replay/export/export_chrome.h"
+#include "replay/export/export_otf2.h"
 
 #include <QSaveFile>
 

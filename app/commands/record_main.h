@@ -1,7 +1,7 @@
 // `stopline record`: runs a job without a debugger, writes its recording.
 #pragma once
 
-#include "command_line.h"
+#include "app/cli/command_line.h"
 
 namespace stopline::app {
 

@@ -1,7 +1,7 @@
 // `stopline info` and `stopline export`.
 #pragma once
 
-#include "command_line.h"
+#include "app/cli/command_line.h"
 
 namespace stopline::app {
 

@@ -1,7 +1,7 @@
-#include "batch.h"
-#include "recording_mains.h"
+#include "app/script/batch.h"
+#include "app/commands/recording_mains.h"
 
-#include "../replay/recording_summary.h"
+#include "replay/recording/recording_summary.h"
 
 #include <cstdio>
 

@@ -1,0 +1,59 @@
+# One source folder is one static library. See resources/docs/architecture.md for the folder map.
+include_guard(GLOBAL)
+
+option(STOPLINE_PRECOMPILED_HEADERS "Precompile the headers of Qt and of the standard library" ON)
+option(STOPLINE_UNITY_BUILD "Compile each folder as one translation unit" ON)
+
+# stopline_header_set(<name> HEADERS <header>... [LIBRARIES <target>...])
+# Precompiles headers once for all targets that call stopline_precompile(<target> <name>).
+function(stopline_header_set name)
+    cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "HEADERS;LIBRARIES")
+    add_library(stopline_headers_${name} INTERFACE)
+    target_link_libraries(stopline_headers_${name} INTERFACE ${arg_LIBRARIES} stopline_warnings stopline_sanitizers)
+    if(NOT STOPLINE_PRECOMPILED_HEADERS)
+        return()
+    endif()
+    # ccache needs -fpch-preprocess. Executables default to -fPIE, which GCC rejects with a header built for -fPIC.
+    target_compile_options(stopline_headers_${name} INTERFACE -fPIC $<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
+    file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/empty.cpp CONTENT "")
+    add_library(stopline_pch_${name} OBJECT EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/empty.cpp)
+    target_link_libraries(stopline_pch_${name} PRIVATE stopline_headers_${name})
+    target_precompile_headers(stopline_pch_${name} PRIVATE ${arg_HEADERS})
+endfunction()
+
+function(stopline_precompile target name)
+    target_link_libraries(${target} PRIVATE stopline_headers_${name})
+    if(STOPLINE_PRECOMPILED_HEADERS)
+        target_precompile_headers(${target} REUSE_FROM stopline_pch_${name})
+    endif()
+endfunction()
+
+# stopline_component(<target> <folder> [QT core|widgets] [USES <target>...] [PRIVATE <target>...] [ALONE <file>...])
+# Builds every source file of the folder. USES names the components whose headers the folder may include.
+# ALONE names files that stay out of the unity build, because their file-local names clash with another file's.
+function(stopline_component target folder)
+    cmake_parse_arguments(PARSE_ARGV 2 arg "" "QT" "USES;PRIVATE;ALONE")
+    file(GLOB sources CONFIGURE_DEPENDS ${folder}/*.cpp ${folder}/*.h)
+    add_library(${target} STATIC ${sources})
+    target_link_libraries(${target} PUBLIC ${arg_USES} PRIVATE ${arg_PRIVATE} stopline_warnings stopline_sanitizers)
+    set_target_properties(${target} PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 0)
+    # GCC takes the files of a unity build for headers, where a member of a file-local type would be a mistake.
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+    list(TRANSFORM arg_ALONE PREPEND ${folder}/)
+    set_property(SOURCE ${arg_ALONE} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
+    if(arg_QT)
+        set_target_properties(${target} PROPERTIES AUTOMOC ON AUTOGEN_ORIGIN_DEPENDS OFF)
+        target_link_libraries(${target} PUBLIC Qt6::Core)
+        stopline_precompile(${target} ${arg_QT})
+    endif()
+    # The layering test reads these declarations.
+    file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${folder})
+    list(JOIN arg_USES " " uses)
+    set_property(GLOBAL APPEND_STRING PROPERTY STOPLINE_COMPONENTS "${target} ${path} ${uses}\n")
+endfunction()
+
+# stopline_library_name(<name> <target>...): one name for linking several components.
+function(stopline_library_name name)
+    add_library(${name} INTERFACE)
+    target_link_libraries(${name} INTERFACE ${ARGN})
+endfunction()
