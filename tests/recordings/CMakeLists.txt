@@ -1,0 +1,8 @@
+# One folder per released format. Each .info file is the output of `stopline info` of the release that wrote the sample.
+file(GLOB samples CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} */*.stopline)
+foreach(sample IN LISTS samples)
+    string(REGEX REPLACE "(.*)/(.*)[.]stopline" "released.\\1.\\2" name ${sample})
+    add_test(NAME ${name} COMMAND Python3::Interpreter released_test.py $<TARGET_FILE:stopline> ${sample}
+        WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+    set_tests_properties(${name} PROPERTIES LABELS recording TIMEOUT 120)
+endforeach()

@@ -1,0 +1,55 @@
+"""Rejects includes that go against the dependencies declared in CMake, or that do not start at the repository root.
+
+usage: layering_test.py ROOT COMPONENTS_FILE
+"""
+import re
+import sys
+import unittest
+from pathlib import Path
+
+ROOT = Path(sys.argv[1])
+ROWS = [line.split() for line in Path(sys.argv[2]).read_text().splitlines() if line]
+FOLDER = {row[0]: row[1] for row in ROWS}
+USES = {row[1]: [FOLDER[name] for name in row[2:] if name in FOLDER] for row in ROWS}
+TOP_LEVEL = ["tracelib", "gdbmi", "replay", "viewer", "app"]
+
+
+def reachable(folder):
+    return {folder}.union(*map(reachable, USES[folder]))
+
+
+def allowed(source, header):
+    source, header = Path(source), Path(header)
+    if header.parts[0] not in TOP_LEVEL or ".." in header.parts:
+        return False
+    if TOP_LEVEL.index(header.parts[0]) > TOP_LEVEL.index(source.parts[0]):
+        return False
+    # Only the executable links app/ with the session, so app/ declares just its inner dependencies.
+    declared = str(source.parent) in USES and source.parts[0] in ("replay", header.parts[0])
+    return not declared or str(header.parent) in reachable(str(source.parent))
+
+
+class Layering(unittest.TestCase):
+    def test_rule(self):
+        self.assertTrue(allowed("replay/session/a.cpp", "replay/timeline/b.h"))
+        for header in ("replay/session/b.h", "gdbmi/gdb/b.h", "app/cli/b.h", "b.h", "../races/b.h"):
+            self.assertFalse(allowed("replay/timeline/a.cpp", header), header)
+
+    def test_every_replay_folder_is_a_component(self):
+        folders = {str(path.parent.relative_to(ROOT)) for path in ROOT.glob("replay/**/*.cpp")}
+        self.assertEqual(folders - set(USES), set())
+
+    def test_includes(self):
+        sources = [path for top in TOP_LEVEL for path in (ROOT / top).rglob("*") if path.suffix in (".h", ".cpp")]
+        self.assertTrue(sources)
+        wrong = [f"{path.relative_to(ROOT)} includes {header}" for path in sources
+                 for header in re.findall(r'^#include "([^"]+\.(?:h|def))"', path.read_text(), re.MULTILINE)
+                 if not allowed(path.relative_to(ROOT), header)]
+        self.assertFalse(wrong, "\n" + "\n".join(wrong))
+
+    def test_lint_exemptions_name_existing_files(self):
+        names = (ROOT / ".ci/lint-exempt.txt").read_text().splitlines()
+        self.assertEqual([name for name in names if not name.startswith("#") and not (ROOT / name).exists()], [])
+
+
+unittest.main(argv=sys.argv[:1])
