@@ -60,7 +60,6 @@ if(STOPLINE_TESTS)
     endif()
     enable_testing()
     find_package(GTest REQUIRED)
-    include(GoogleTest)
 endif()
 
 add_subdirectory(tracelib)

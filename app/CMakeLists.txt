@@ -9,7 +9,7 @@ stopline_component(stopline_commands commands QT core USES stopline_app_core sto
 stopline_component(stopline_widgets widgets QT widgets USES stopline_app_core Qt6::Widgets)
 stopline_component(stopline_source source QT widgets USES stopline_widgets ${QSCINTILLA_LIBRARY})
 stopline_component(stopline_panels panels QT widgets USES stopline_widgets stopline_viewer)
-stopline_component(stopline_app window QT widgets USES stopline_panels stopline_source)
+stopline_component(stopline_app window QT widgets USES stopline_panels stopline_source ALONE window_main.cpp)
 target_include_directories(stopline_source SYSTEM PUBLIC ${QSCINTILLA_INCLUDE_DIR})
 target_sources(stopline_widgets PRIVATE ../resources/stopline.qrc)
 set_target_properties(stopline_widgets PROPERTIES AUTORCC ON)

@@ -1,25 +1,37 @@
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/long.cmake)
+
 add_subdirectory(programs)
 add_subdirectory(suite)
-add_subdirectory(bench)
+add_subdirectory(bench EXCLUDE_FROM_ALL) # `ninja tests/bench/all` builds them
 
 # Test code runs briefly, so optimising it would cost more time than it saves.
 add_compile_options($<$<COMPILE_LANGUAGE:CXX>:-O0>)
 stopline_header_set(gtest HEADERS ${STOPLINE_CORE_HEADERS} <random> <gtest/gtest.h>
     LIBRARIES GTest::gtest Qt6::Core stopline_qt)
 
-# stopline_unit_tests(<target> FOLDERS <folder>... LABELS <label>... [PREFIX <of test names>] [SOURCES <file>...]
-#                     LIBRARIES <target>...)
+# Registers the tests of a GoogleTest executable, with a prefix before their names.
+function(stopline_discover_tests target prefix)
+    set(list ${CMAKE_CURRENT_BINARY_DIR}/${target}_list.cmake)
+    add_custom_command(TARGET ${target} POST_BUILD BYPRODUCTS ${list} VERBATIM
+        COMMAND ${CMAKE_COMMAND} -D PROGRAM=$<TARGET_FILE:${target}> -D OUTPUT=${list} -D PREFIX=${prefix}
+            -P ${PROJECT_SOURCE_DIR}/tests/unit/discover.cmake)
+    file(WRITE ${list}.include "include(\"${list}\" OPTIONAL)\n")
+    set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${list}.include)
+endfunction()
+
+# stopline_unit_tests(<target> FOLDERS <folder>... [PREFIX <of test names>] [SOURCES <file>...] LIBRARIES <target>...)
 # Links the *_test.cpp files of the folders into one executable.
 function(stopline_unit_tests target)
-    cmake_parse_arguments(PARSE_ARGV 1 arg "" "PREFIX" "FOLDERS;LABELS;SOURCES;LIBRARIES")
+    cmake_parse_arguments(PARSE_ARGV 1 arg "" "PREFIX" "FOLDERS;SOURCES;LIBRARIES")
     list(TRANSFORM arg_FOLDERS APPEND /*_test.cpp)
     file(GLOB sources CONFIGURE_DEPENDS ${arg_FOLDERS})
     add_executable(${target} ${sources} ${arg_SOURCES} ${PROJECT_SOURCE_DIR}/tests/unit/main.cpp)
     target_link_libraries(${target} PRIVATE ${arg_LIBRARIES})
     stopline_precompile(${target} gtest)
-    gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 TEST_PREFIX "${arg_PREFIX}" PROPERTIES TIMEOUT 300)
+    stopline_discover_tests(${target} "${arg_PREFIX}")
 endfunction()
 
-foreach(folder unit/tracelib unit/gdbmi unit/replay unit/viewer gui e2e)
+foreach(folder unit/tracelib unit/gdbmi unit/replay unit/viewer gui e2e recordings structure labels)
     add_subdirectory(${folder})
 endforeach()

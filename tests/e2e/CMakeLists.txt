@@ -12,8 +12,15 @@ set(programs ${CMAKE_BINARY_DIR}/tests/programs)
 set(MPI_SHARED_MEMORY OMPI_MCA_btl=self,vader)
 set(MPI_TCP OMPI_MCA_btl=self,tcp OMPI_MCA_btl_tcp_if_include=lo)
 
-# For programs with MPI_THREAD_MULTIPLE: Open MPI 4.1.4 loses a wake-up there now and then, without anything of ours as well (2 of
-# 29 plain runs of one hung). A second try is allowed.
+# A test program that drives a Session itself, from <name>.cpp.
+function(stopline_session_driver name)
+    add_executable(${name} ${name}.cpp)
+    target_link_libraries(${name} PRIVATE stopline_replay)
+    stopline_precompile(${name} gtest)
+endfunction()
+
+# The only retry in the tests. Open MPI 4.1.4 sometimes loses a wake-up under MPI_THREAD_MULTIPLE: without Stopline,
+# 2 of 29 runs of such a test program hung.
 set(twice sh -c "\"$0\" \"$@\" || exec \"$0\" \"$@\"")
 
 # stopline_script_test(NAME SCRIPT RANKS n PROGRAM words… [ENVIRONMENT …] [ERRORS regex…] [EXIT n] [LABELS …])
@@ -158,21 +165,15 @@ add_test(NAME e2e.settings COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_
 set_tests_properties(e2e.app_run e2e.settings PROPERTIES TIMEOUT 300 LABELS e2e)
 
 # What a script cannot do: commands given before the last one has begun.
-add_executable(session_test session_test.cpp)
-target_link_libraries(session_test PRIVATE stopline_replay GTest::gtest stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(session_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-add_executable(start_test start_test.cpp)
-target_link_libraries(start_test PRIVATE stopline_replay GTest::gtest stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(start_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(session_test)
+stopline_session_driver(start_test)
 set(root_environment "OMPI_ALLOW_RUN_AS_ROOT=1;OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1;OMPI_MCA_mpi_yield_when_idle=1")
 add_test(NAME e2e.session COMMAND session_test ${programs}/longrun)
 add_test(NAME e2e.start COMMAND start_test ${programs}/longrun)
 set_tests_properties(e2e.session e2e.start PROPERTIES RESOURCE_LOCK mpi TIMEOUT 300 LABELS e2e ENVIRONMENT "${root_environment}")
 
 # Random points of random programs, executed.
-add_executable(random_points random_points.cpp)
-target_link_libraries(random_points PRIVATE stopline_replay stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(random_points PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(random_points)
 add_test(NAME e2e.random_points COMMAND random_points ${programs}/random_mpi 1 4 4)
 set_tests_properties(e2e.random_points PROPERTIES TIMEOUT 600 LABELS e2e ENVIRONMENT "${root_environment}")
 add_test(NAME e2e.random_points.long COMMAND random_points ${programs}/random_mpi 100 20 10)

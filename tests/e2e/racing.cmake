@@ -1,7 +1,5 @@
 # Messages that race: what is recorded once comes out the same again.
-add_executable(racing_replay racing_replay.cpp)
-target_link_libraries(racing_replay PRIVATE stopline_replay stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(racing_replay PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(racing_replay)
 add_test(NAME e2e.racing_replay COMMAND racing_replay ${programs}/racing 1 20 2)
 set_tests_properties(e2e.racing_replay PROPERTIES TIMEOUT 600 LABELS e2e ENVIRONMENT "${root_environment}")
 add_test(NAME e2e.racing_replay.long COMMAND racing_replay ${programs}/racing 1000 500 5 4 25)
@@ -24,41 +22,31 @@ foreach(how racing_replay racing_replay.tag)
 endforeach()
 
 # Sends that are complete at once share a handle, and which ones are is chance.
-add_executable(copies copies.cpp)
-target_link_libraries(copies PRIVATE stopline_replay stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(copies PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(copies)
 add_test(NAME e2e.copies COMMAND copies ${programs}/copies)
 set_tests_properties(e2e.copies PROPERTIES TIMEOUT 600 LABELS e2e ENVIRONMENT "${root_environment}")
 
 # A replay in which what a receive got cannot come again.
-add_executable(awaited awaited.cpp)
-target_link_libraries(awaited PRIVATE stopline_replay stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(awaited PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(awaited)
 add_test(NAME e2e.awaited COMMAND awaited ${programs}/awaits)
 set_tests_properties(e2e.awaited PROPERTIES TIMEOUT 300 LABELS e2e ENVIRONMENT "${root_environment}")
 
 # What comes from outside, and what is sent, in an execution and in the next one.
-add_executable(again again.cpp)
-target_link_libraries(again PRIVATE stopline_replay stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(again PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(again)
 foreach(what seeds pids data differs killed shot recorded input)
     add_test(NAME e2e.again.${what} COMMAND again ${programs} ${what})
     set_tests_properties(e2e.again.${what} PROPERTIES TIMEOUT 500 LABELS e2e ENVIRONMENT "${root_environment}")
 endforeach()
 
 # Going back among racing receives, and what a plain new run does instead.
-add_executable(racing_travel racing_travel.cpp)
-target_link_libraries(racing_travel PRIVATE stopline_replay stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(racing_travel PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(racing_travel)
 add_test(NAME e2e.racing_travel COMMAND racing_travel ${programs}/wildcard 3)
 set_tests_properties(e2e.racing_travel PROPERTIES TIMEOUT 600 LABELS e2e ENVIRONMENT "${root_environment}")
 add_test(NAME e2e.racing_travel.long COMMAND racing_travel ${programs}/wildcard 50)
 set_tests_properties(e2e.racing_travel.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 3600 LABELS long ENVIRONMENT "${root_environment}")
 
 # Other messages for the races: what does not depend on them is as it was.
-add_executable(racing_choice racing_choice.cpp)
-target_link_libraries(racing_choice PRIVATE stopline_replay stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(racing_choice PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(racing_choice)
 add_test(NAME e2e.racing_choice COMMAND racing_choice ${programs}/racing 1 3 2)
 set_tests_properties(e2e.racing_choice PROPERTIES TIMEOUT 600 LABELS e2e ENVIRONMENT "${root_environment}")
 add_test(NAME e2e.racing_choice.long COMMAND racing_choice ${programs}/racing 1000 100 4)
@@ -73,16 +61,12 @@ add_test(NAME e2e.racing_replay.tag-bounded.long COMMAND racing_replay --by-tag-
 set_tests_properties(e2e.racing_replay.tag-bounded.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 7200 LABELS long ENVIRONMENT "${root_environment}")
 
 # What MPI must buffer of marked messages, without and with control messages.
-add_executable(buffered buffered.cpp)
-target_link_libraries(buffered PRIVATE stopline_replay stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(buffered PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(buffered)
 add_test(NAME e2e.buffered COMMAND buffered ${programs}/paced)
 set_tests_properties(e2e.buffered PROPERTIES TIMEOUT 300 LABELS e2e ENVIRONMENT "${root_environment}")
 
 # What an execution follows is made before it starts.
-add_executable(prepared prepared.cpp)
-target_link_libraries(prepared PRIVATE stopline_replay stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(prepared PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(prepared)
 add_test(NAME e2e.prepared COMMAND prepared ${programs}/wildcard 4)
 set_tests_properties(e2e.prepared PROPERTIES TIMEOUT 300 LABELS e2e ENVIRONMENT "${root_environment}")
 
@@ -103,14 +87,10 @@ foreach(how tag tag-bounded)
 endforeach()
 
 # Races found while a job runs against those found in its recording.
-add_executable(race_oracle race_oracle.cpp)
-target_link_libraries(race_oracle PRIVATE stopline_recordings stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(race_oracle PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(race_oracle)
 
 # What a departure says of addresses.
-add_executable(byaddress byaddress.cpp)
-target_link_libraries(byaddress PRIVATE stopline_replay stopline_qt stopline_warnings stopline_sanitizers)
-set_target_properties(byaddress PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+stopline_session_driver(byaddress)
 foreach(how shown hidden sent)
     add_test(NAME e2e.byaddress.${how} COMMAND byaddress ${programs}/byaddress ${how})
     set_tests_properties(e2e.byaddress.${how} PROPERTIES TIMEOUT 300 LABELS e2e ENVIRONMENT "${root_environment}")

@@ -1,4 +1,5 @@
 // The script runner on a scripted session: verbs, what they print, exit codes.
+#include "tests/gui/suite.h"
 #include "tests/gui/app/batch_fixture.h"
 
 class BatchTest : public BatchFixture {
@@ -269,5 +270,5 @@ class BatchTest : public BatchFixture {
     }
 };
 
-QTEST_GUILESS_MAIN(BatchTest)
+STOPLINE_SUITE(BatchTest)
 #include "batch_test.moc"

@@ -1,4 +1,5 @@
 // Waits of the script runner: none takes a stop for the next one, each is bounded.
+#include "tests/gui/suite.h"
 #include "tests/gui/app/batch_fixture.h"
 
 class BatchWaitTest : public BatchFixture {
@@ -198,5 +199,5 @@ class BatchWaitTest : public BatchFixture {
     }
 };
 
-QTEST_GUILESS_MAIN(BatchWaitTest)
+STOPLINE_SUITE(BatchWaitTest)
 #include "batch_wait_test.moc"

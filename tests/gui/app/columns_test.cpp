@@ -1,4 +1,5 @@
 // How the columns of the Variables panel share its width.
+#include "tests/gui/suite.h"
 #include "app/widgets/column_share.h"
 #include "app/widgets/look.h"
 #include "app/panels/variables_dock.h"
@@ -71,5 +72,5 @@ class ColumnsTest : public QObject {
     }
 };
 
-QTEST_MAIN(ColumnsTest)
+STOPLINE_SUITE(ColumnsTest)
 #include "columns_test.moc"

@@ -1,4 +1,5 @@
 // Command line and script language: what belongs to whom, and what is said of mistakes.
+#include "tests/gui/suite.h"
 #include "app/script/batch_language.h"
 #include "app/cli/command_line.h"
 #include "app/script/text.h"
@@ -278,5 +279,5 @@ class CommandLineTest : public QObject {
     }
 };
 
-QTEST_GUILESS_MAIN(CommandLineTest)
+STOPLINE_SUITE(CommandLineTest)
 #include "command_line_test.moc"

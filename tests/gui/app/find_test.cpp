@@ -1,4 +1,5 @@
 // Searching the source: the bar, its keys, and what the same key does in the diagram.
+#include "tests/gui/suite.h"
 #include "app/panels/diagram_pane.h"
 #include "app/source/source_view.h"
 #include "viewer/widget/diagram_widget.h"
@@ -191,5 +192,5 @@ class FindTest : public WindowFixture {
     }
 };
 
-QTEST_MAIN(FindTest)
+STOPLINE_SUITE(FindTest)
 #include "find_test.moc"

@@ -1,4 +1,5 @@
 // What the window says of itself: the Help menu, the ticked style, lasting names of commands.
+#include "tests/gui/suite.h"
 #include "app/script/batch_language.h"
 #include "app/panels/diagram_pane.h"
 #include "app/window/guide.h"
@@ -152,5 +153,5 @@ class HelpTest : public WindowFixture {
     }
 };
 
-QTEST_MAIN(HelpTest)
+STOPLINE_SUITE(HelpTest)
 #include "help_test.moc"

@@ -1,4 +1,5 @@
 // What the window says when ranks have been taken back or forth.
+#include "tests/gui/suite.h"
 #include "app/panels/log_dock.h"
 #include "app/panels/log_model.h"
 #include "tests/gui/app/window_fixture.h"
@@ -131,5 +132,5 @@ class JourneyTest : public WindowFixture {
     }
 };
 
-QTEST_MAIN(JourneyTest)
+STOPLINE_SUITE(JourneyTest)
 #include "journey_test.moc"

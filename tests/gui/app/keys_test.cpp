@@ -1,4 +1,5 @@
 // Keys of the window's commands: schemes, the user's own, where they act.
+#include "tests/gui/suite.h"
 #include "app/widgets/key_bindings.h"
 #include "app/window/keys_dialog.h"
 #include "viewer/widget/diagram_widget.h"
@@ -207,5 +208,5 @@ class KeysTest : public WindowFixture {
     }
 };
 
-QTEST_MAIN(KeysTest)
+STOPLINE_SUITE(KeysTest)
 #include "keys_test.moc"

@@ -1,4 +1,5 @@
 // The launch dialog, and what a new launch does to the window.
+#include "tests/gui/suite.h"
 #include "app/window/launch_dialog.h"
 #include "tests/gui/app/window_fixture.h"
 
@@ -95,5 +96,5 @@ class LaunchTest : public WindowFixture {
     }
 };
 
-QTEST_MAIN(LaunchTest)
+STOPLINE_SUITE(LaunchTest)
 #include "launch_test.moc"

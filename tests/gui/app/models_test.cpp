@@ -1,4 +1,5 @@
 // Every model behaves as item models must, and says what it is asked.
+#include "tests/gui/suite.h"
 #include "app/panels/breakpoints_model.h"
 #include "app/panels/call_details.h"
 #include "app/panels/history_model.h"
@@ -343,5 +344,5 @@ class ModelsTest : public QObject {
     }
 };
 
-QTEST_MAIN(ModelsTest)
+STOPLINE_SUITE(ModelsTest)
 #include "models_test.moc"

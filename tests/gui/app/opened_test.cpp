@@ -1,4 +1,5 @@
 // A recording in the window: its name, and what can not be done without a job.
+#include "tests/gui/suite.h"
 #include "tests/gui/app/window_fixture.h"
 
 #include "app/source/source_view.h"
@@ -70,5 +71,5 @@ class OpenedTest : public WindowFixture {
     }
 };
 
-QTEST_MAIN(OpenedTest)
+STOPLINE_SUITE(OpenedTest)
 #include "opened_test.moc"

@@ -1,4 +1,5 @@
 // The list of races, what can be done with them, and the executions that come of it.
+#include "tests/gui/suite.h"
 #include "app/panels/call_details.h"
 #include "app/panels/executions_dock.h"
 #include "app/panels/message_bar.h"
@@ -217,5 +218,5 @@ class RacesTest : public WindowFixture {
     }
 };
 
-QTEST_MAIN(RacesTest)
+STOPLINE_SUITE(RacesTest)
 #include "races_test.moc"

@@ -1,4 +1,5 @@
 // The strip of ranks: what it shows, whom the focus is on, which rank is shown.
+#include "tests/gui/suite.h"
 #include "app/panels/focus_selector.h"
 #include "app/window/live_ranks.h"
 #include "app/panels/status_line.h"
@@ -324,5 +325,5 @@ class RanksTest : public WindowFixture {
     }
 };
 
-QTEST_MAIN(RanksTest)
+STOPLINE_SUITE(RanksTest)
 #include "ranks_test.moc"

@@ -1,4 +1,5 @@
 // Values that are on their way: what the Variables panel shows until they are there.
+#include "tests/gui/suite.h"
 #include "app/widgets/look.h"
 #include "app/panels/variables_dock.h"
 #include "app/panels/variables_model.h"
@@ -124,5 +125,5 @@ class ReadingTest : public QObject {
     }
 };
 
-QTEST_MAIN(ReadingTest)
+STOPLINE_SUITE(ReadingTest)
 #include "reading_test.moc"

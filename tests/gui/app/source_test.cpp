@@ -1,4 +1,5 @@
 // Source files that change while they are on show, and where they come from.
+#include "tests/gui/suite.h"
 #include "app/panels/log_dock.h"
 #include "app/panels/log_model.h"
 #include "app/source/source_view.h"
@@ -291,5 +292,5 @@ class SourceTest : public WindowFixture {
     }
 };
 
-QTEST_MAIN(SourceTest)
+STOPLINE_SUITE(SourceTest)
 #include "source_test.moc"

@@ -1,4 +1,5 @@
 // Colours, icons and pictures of the window, light and dark.
+#include "tests/gui/suite.h"
 #include "app/widgets/icons.h"
 #include "app/panels/output_dock.h"
 #include "app/source/source_view.h"
@@ -194,5 +195,5 @@ class StyleTest : public WindowFixture {
     }
 };
 
-QTEST_MAIN(StyleTest)
+STOPLINE_SUITE(StyleTest)
 #include "style_test.moc"

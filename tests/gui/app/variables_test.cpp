@@ -1,4 +1,5 @@
 // Variables as trees: the model by itself, and the dock with a session behind it.
+#include "tests/gui/suite.h"
 #include "app/widgets/look.h"
 #include "app/panels/variables_dock.h"
 #include "app/panels/variables_model.h"
@@ -390,5 +391,5 @@ class VariablesTest : public QObject {
     }
 };
 
-QTEST_MAIN(VariablesTest)
+STOPLINE_SUITE(VariablesTest)
 #include "variables_test.moc"

@@ -1,4 +1,5 @@
 // Watched expressions: typed in, opened at once, kept with their program.
+#include "tests/gui/suite.h"
 #include "app/widgets/look.h"
 #include "app/panels/variables_dock.h"
 #include "app/panels/variables_model.h"
@@ -165,5 +166,5 @@ class WatchesTest : public QObject {
     }
 };
 
-QTEST_MAIN(WatchesTest)
+STOPLINE_SUITE(WatchesTest)
 #include "watches_test.moc"

@@ -1,4 +1,5 @@
 // The window with no job, with 4 and with 64 ranks; keys, reasons, margins, memory.
+#include "tests/gui/suite.h"
 #include "app/widgets/actions.h"
 #include "app/panels/breakpoints_dock.h"
 #include "app/panels/call_dock.h"
@@ -366,5 +367,5 @@ class WindowTest : public WindowFixture {
     }
 };
 
-QTEST_MAIN(WindowTest)
+STOPLINE_SUITE(WindowTest)
 #include "window_test.moc"

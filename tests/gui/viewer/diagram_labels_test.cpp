@@ -1,5 +1,6 @@
 // Texts of calls and messages: never over a block, never under the marks that cross a row.
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
+#include "tests/gui/suite.h"
 #include "viewer/paint/diagram_painter.h"
 #endif
 
@@ -45,7 +46,7 @@ class DiagramLabelsTest : public QObject {
     }
 
     static QImage painted(const Geometry& g, bool boxLabels, bool messageLabels) {
-        DiagramPainter painter(Palette(Palette::Theme::Light));
+        DiagramPainter painter{Palette(Palette::Theme::Light)};
         if (boxLabels) {
             painter.setBoxLabel([](replay::CallRef, int width) {
                 const QFontMetrics metrics{QFont()};
@@ -196,5 +197,5 @@ class DiagramLabelsTest : public QObject {
     }
 };
 
-QTEST_MAIN(DiagramLabelsTest)
+STOPLINE_SUITE(DiagramLabelsTest)
 #include "diagram_labels_test.moc"

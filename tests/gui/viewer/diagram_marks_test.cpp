@@ -1,5 +1,6 @@
 // The marks of the diagram where they belong, in the colours they should have: what is built and what is
 // painted.
+#include "tests/gui/suite.h"
 #include "tests/gui/viewer/widget_fixture.h"
 
 using namespace stopline;
@@ -322,5 +323,5 @@ class DiagramMarksTest : public QObject {
     }
 };
 
-QTEST_MAIN(DiagramMarksTest)
+STOPLINE_SUITE(DiagramMarksTest)
 #include "diagram_marks_test.moc"

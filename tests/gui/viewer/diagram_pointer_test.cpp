@@ -1,4 +1,5 @@
 // What the pointer brings up: tooltips, the context menu, the overview.
+#include "tests/gui/suite.h"
 #include "tests/gui/viewer/widget_fixture.h"
 
 #include "viewer/paint/overview.h"
@@ -284,5 +285,5 @@ class DiagramPointerTest : public QObject {
     QPointer<QMenu> m_menu;
 };
 
-QTEST_MAIN(DiagramPointerTest)
+STOPLINE_SUITE(DiagramPointerTest)
 #include "diagram_pointer_test.moc"

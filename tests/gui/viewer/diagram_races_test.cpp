@@ -1,4 +1,5 @@
 // Races in the diagram: their rings as they are painted, and how they are reached.
+#include "tests/gui/suite.h"
 #include "viewer/widget/help_overlay.h"
 #include "tests/gui/viewer/widget_fixture.h"
 
@@ -297,5 +298,5 @@ class DiagramRacesTest : public QObject {
     }
 };
 
-QTEST_MAIN(DiagramRacesTest)
+STOPLINE_SUITE(DiagramRacesTest)
 #include "diagram_races_test.moc"

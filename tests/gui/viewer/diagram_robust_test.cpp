@@ -1,4 +1,5 @@
 // Nothing makes the widget fall over.
+#include "tests/gui/suite.h"
 #include "tests/gui/viewer/widget_fixture.h"
 
 #include <QAction>
@@ -133,5 +134,5 @@ class DiagramRobustTest : public QObject {
     }
 };
 
-QTEST_MAIN(DiagramRobustTest)
+STOPLINE_SUITE(DiagramRobustTest)
 #include "diagram_robust_test.moc"

@@ -1,4 +1,5 @@
 // Zoom, pan, the view stack, axes, rows, following the end.
+#include "tests/gui/suite.h"
 #include "tests/gui/viewer/widget_fixture.h"
 
 #include <QSignalSpy>
@@ -182,5 +183,5 @@ class DiagramViewTest : public QObject {
     std::unique_ptr<WidgetFixture> m_fixture;
 };
 
-QTEST_MAIN(DiagramViewTest)
+STOPLINE_SUITE(DiagramViewTest)
 #include "diagram_view_test.moc"

@@ -1,4 +1,5 @@
 // The widget as a user meets it: selection, keys, signals, search, actions, export.
+#include "tests/gui/suite.h"
 #include "tests/gui/viewer/widget_fixture.h"
 
 #include <QAction>
@@ -176,5 +177,5 @@ class DiagramWidgetTest : public QObject {
     std::unique_ptr<WidgetFixture> m_fixture;
 };
 
-QTEST_MAIN(DiagramWidgetTest)
+STOPLINE_SUITE(DiagramWidgetTest)
 #include "diagram_widget_test.moc"

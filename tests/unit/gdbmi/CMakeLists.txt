@@ -28,7 +28,7 @@ set(definitions
     TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/data"
     $<$<TARGET_EXISTS:gdbmi_fields>:HAVE_FORTRAN>)
 
-stopline_unit_tests(gdbmi_tests FOLDERS mi gdb protocol host link launcher agent LABELS gdbmi
+stopline_unit_tests(gdbmi_tests FOLDERS mi gdb protocol host link launcher agent
     SOURCES gdb/scenes.cpp agent/window.cpp LIBRARIES stopline_gdbmi stopline_trace_reader)
 target_compile_definitions(gdbmi_tests PRIVATE ${definitions})
 add_dependencies(gdbmi_tests ${programs})

@@ -4,7 +4,7 @@ target_link_libraries(stopline_timeline_testing PUBLIC stopline_order PRIVATE st
 # The simulator and the brute-force oracles do most of the work of the property tests.
 target_compile_options(stopline_timeline_testing PRIVATE -O1)
 
-stopline_unit_tests(replay_tests LABELS replay
+stopline_unit_tests(replay_tests
     FOLDERS symbols timeline races order describe findings recording export job rewind session
     SOURCES races/races_oracle.cpp races/races_oracle_program.cpp races/races_oracle_replay.cpp
     LIBRARIES stopline_replay stopline_timeline_testing)

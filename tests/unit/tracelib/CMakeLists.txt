@@ -3,7 +3,7 @@ find_package(MPI REQUIRED COMPONENTS C)
 find_program(STOPLINE_MPIFORT NAMES mpifort.openmpi mpifort REQUIRED)
 find_program(STOPLINE_MPIRUN NAMES mpirun.openmpi mpirun REQUIRED)
 
-stopline_unit_tests(tracelib_tests FOLDERS format reader LABELS tracelib
+stopline_unit_tests(tracelib_tests FOLDERS format reader
     SOURCES preload/requests_test.cpp ${PROJECT_SOURCE_DIR}/tracelib/preload/requests.cpp LIBRARIES stopline_trace_reader)
 target_include_directories(tracelib_tests SYSTEM PRIVATE ${MPI_C_INCLUDE_DIRS})
 
@@ -78,8 +78,8 @@ function(stopline_trace_test target)
     target_link_libraries(${target} PRIVATE stopline_trace_reader stopline_warnings stopline_sanitizers
         GTest::gtest GTest::gtest_main)
     add_dependencies(${target} map_run stopline_mpi_${arg_DIALECT})
-    gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 TEST_PREFIX "${arg_PREFIX}"
-        PROPERTIES TIMEOUT 180 RUN_SERIAL TRUE)
+    stopline_precompile(${target} gtest)
+    stopline_discover_tests(${target} "${arg_PREFIX}")
 endfunction()
 
 set(folder ${CMAKE_BINARY_DIR}/tests/trace)
@@ -104,7 +104,7 @@ endif()
 
 if(STOPLINE_FUZZ)
     # Everything of it with the fuzzer's instrumentation, not the libraries that the tests use.
-    foreach(library stopline_trace_reader stopline_timeline)
+    foreach(library stopline_trace_format stopline_trace_reader stopline_timeline stopline_races)
         get_target_property(files ${library} SOURCES)
         get_target_property(folder ${library} SOURCE_DIR)
         list(TRANSFORM files PREPEND ${folder}/ REGEX "^[^/$]")

@@ -1,0 +1,33 @@
+# Repetitions of what other tests cover. They get the label `long`, and run under `tests/run --long` only.
+set(STOPLINE_REPETITIONS
+    # The second MPI.
+    "^Mpich[.]" "^e2e.mpich[.]"
+    # The other replay modes.
+    "^e2e[.].*[.]tag"
+    # Transports, sizes and variants.
+    "^e2e.(story|frontiers.large|gives_up|cut|overwrite|byaddress|kill|bad.never_started)[.]"
+    "^e2e.(particles|search|table|racing_replay.threads)$"
+    "^e2e.record.(races_seeds|races_replayed|races_limits|random)$"
+    # Checks of the test programs and comparison tools, not of Stopline.
+    "^programs.plain" "^suite[.]")
+# The smoke set of each kind stays in the default run.
+set(STOPLINE_SMOKE_SET
+    "^Mpich.(Exports|.*Table|Mpi4)" "^e2e.mpich.(story|fortran08|mpi_error|under_open_mpi|kill.window|nobody.tag)$"
+    "^e2e.wildcard.tag$"
+    "^e2e.(story.8.shm|story.65536.tcp|frontiers.large.shm|gives_up.freed_persistent|cut.both)$"
+    "^e2e.(overwrite.random|byaddress.shown)$"
+    "^e2e.kill.(window.running|gdb.stopped|rank.running|agent.last|mpirun.last|window.starting.0.5)$")
+
+# CTest calls this while it reads the tests. Labels that are set there add to the earlier ones.
+function(stopline_mark_long name)
+    foreach(pattern IN LISTS STOPLINE_SMOKE_SET)
+        if(name MATCHES "${pattern}")
+            return()
+        endif()
+    endforeach()
+    foreach(pattern IN LISTS STOPLINE_REPETITIONS)
+        if(name MATCHES "${pattern}")
+            set_tests_properties(${name} PROPERTIES LABELS long)
+        endif()
+    endforeach()
+endfunction()
