@@ -10,7 +10,7 @@ stopline_component(stopline_recordings recording QT core USES stopline_order sto
 stopline_component(stopline_export export QT core USES stopline_recordings)
 stopline_component(stopline_job job QT core USES stopline_recordings stopline_link stopline_launcher)
 stopline_component(stopline_rewind rewind QT core USES stopline_job)
-stopline_component(stopline_session session QT core USES stopline_rewind ALONE session_logs.cpp)
+stopline_component(stopline_session session QT core USES stopline_rewind ALONE session.cpp)
 stopline_library_name(stopline_replay stopline_session stopline_export stopline_qt)
 
 option(STOPLINE_OTF2 "Export to OTF2 where libopen-trace-format2-dev is there" ON)

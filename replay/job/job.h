@@ -3,6 +3,7 @@
 
 #include "gdbmi/link/agent_link.h"
 #include "replay/timeline/jobs.h"
+#include "replay/job/launch_spec.h"
 #include "replay/job/rank_process.h"
 
 #include <QObject>

@@ -1,5 +1,6 @@
 // What a rank is told to do: run, step, pause, end.
 #include "replay/job/rank_process.h"
+#include "replay/job/user_frames.h"
 #include "replay/describe/words.h"
 
 #include <QTimer>
@@ -115,7 +116,7 @@ void RankProcess::finishToUser(Plan then) {
         if (ended()) {
             return;
         }
-        const mi::Frame* frame = frames ? Session::userFrame(frames.value()) : nullptr;
+        const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
         const int user = frame != nullptr ? frame->level : -1;
         m_callLine = frame != nullptr ? frame->line : m_callLine;
         if (m_link->status().atGate) {
@@ -145,7 +146,7 @@ void RankProcess::step(Verb how) {
         if (ended()) {
             return;
         }
-        const mi::Frame* frame = frames ? Session::userFrame(frames.value()) : nullptr;
+        const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
         resume(mi::Resume::Finish, frame != nullptr ? frame->level : 0);
     });
 }

@@ -3,7 +3,7 @@
 
 #include "gdbmi/link/agent_link.h"
 #include "gdbmi/gdb/gdb_session.h"
-#include "replay/session/session.h"
+#include "replay/job/rank_view.h"
 
 #include <QElapsedTimer>
 #include <QObject>

@@ -1,4 +1,5 @@
 #include "replay/rewind/frame_values.h"
+#include "replay/job/user_frames.h"
 
 #include <memory>
 #include <utility>
@@ -41,7 +42,7 @@ std::shared_ptr<Reading> begin(RankProcess* rank, const QVector<mi::Frame>& fram
     auto job = std::make_shared<Reading>();
     job->rank = rank;
     for (const mi::Frame& frame : frames) {
-        if (frame.line > 0 && !Session::isInternalFrame(frame) && job->levels.size() < kFrames) {
+        if (frame.line > 0 && !isLibraryFrame(frame) && job->levels.size() < kFrames) {
             job->levels << frame.level;
         }
     }

@@ -23,8 +23,8 @@ SameSite sameSite(const SourceLocation& one, const SourceLocation& two) {
 RankComparison::RankComparison(const Timeline& a, const Timeline& b, RankId rank, CompareSites compareSites, SiteText siteText)
     : m_a(a), m_b(b), m_rank(rank), m_compareSites(std::move(compareSites)), m_siteText(std::move(siteText)) {}
 
-Session::ExecutionDifference RankComparison::find() {
-    Session::ExecutionDifference found;
+ExecutionDifference RankComparison::find() {
+    ExecutionDifference found;
     found.rank = m_rank;
     const EventIndex lastA = m_a.lastEvent(m_rank);
     const EventIndex lastB = m_b.lastEvent(m_rank);

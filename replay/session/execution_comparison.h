@@ -2,7 +2,7 @@
 #pragma once
 
 #include "replay/timeline/request_names.h"
-#include "replay/session/session.h"
+#include "replay/session/session_types.h"
 #include "replay/timeline/timeline.h"
 
 #include <QString>
@@ -29,7 +29,7 @@ class RankComparison {
     RankComparison(const Timeline& a, const Timeline& b, RankId rank, CompareSites compareSites, SiteText siteText);
 
     /// How far they are equal, and what each does then.
-    [[nodiscard]] Session::ExecutionDifference find();
+    [[nodiscard]] ExecutionDifference find();
 
   private:
     /// Two sites of which nothing else is known may be one as long as neither has been another one's.

@@ -7,6 +7,8 @@
 #include "replay/timeline/place.h"
 #include "replay/races/races.h"
 #include "replay/order/replay_by.h"
+#include "replay/job/launch_spec.h"
+#include "replay/session/session_types.h"
 #include "replay/timeline/timeline.h"
 
 #include <QObject>
@@ -23,147 +25,18 @@
 
 namespace stopline::replay {
 
-/// What to start. Either `command` (a launcher's own command line, `mpirun -n 4 … ./app args`), or the other fields.
-struct LaunchSpec {
-    QStringList command;
-    QString program;
-    QStringList arguments;
-    int ranks = 4;
-    QString launcher = QStringLiteral("mpirun");
-    QStringList launcherArguments;
-    QString workingDirectory;              ///< empty: the window's
-    QVector<std::pair<QString, QString>> environment; ///< added to, or replacing, the window's
-    QString inputFile;                     ///< given to the launcher's stdin; empty: none
-    quint32 alsoNoted = 0; ///< trace::AlsoNoted bits: what is recorded besides, to be given back or compared
-    quint64 keepBytes = 0; ///< of compressed events, by each rank, after which the oldest go; 0: 1 GiB
-};
-/// Most events of all ranks together that are shown, if nothing else is said: about 3 GB.
-inline constexpr quint64 kDefaultHistoryEvents = 40'000'000;
-
 struct OrderMarks;
-enum class RankPhase {
-    NotStarted,
-    Starting, ///< process made, gdb not joined yet
-    Running,  ///< user code or MPI
-    Holding,  ///< at its threshold, keeps MPI progressing, waits for the others
-    Stopped,  ///< by gdb; see StopWhy
-    Exited,
-    Failed,   ///< its gdb or agent could not be made to work; `detail` says what and the remedy
-    Lost,     ///< the connection to its agent ended
-};
-
-enum class StopWhy {
-    None, Paused, Breakpoint, Watchpoint, Step, Signal, Stopline, RolledBack, Forwarded, Start, Abort, MpiError, ExitNoFinalize,
-    Departure
-};
-
-struct SourceLocation {
-    QString file;     ///< absolute where known
-    int line = 0;     ///< 0: unknown
-    QString function;
-    QString module;   ///< of a call without a line: name of the library or program that it is in
-    [[nodiscard]] bool known() const { return line > 0; }
-};
-
-/// All that is shown of a rank. A copy: valid as long as you keep it.
-struct RankView {
-    RankId rank{0};
-    RankPhase phase = RankPhase::NotStarted;
-    StopWhy why = StopWhy::None;
-    QString detail;           ///< "SIGSEGV, Segmentation fault", "exit code 3", an error text
-    Place place;              ///< last known; while running as of the last look
-    bool insideMpi = false;
-    QString callName;         ///< "MPI_Recv" when inside or before a call, else empty
-    SourceLocation location;  ///< user's frame; from the trace while it is inside MPI and not unwound
-    int userFrame = -1;       ///< level of the user's innermost frame in the stack; -1 unknown
-    qint64 pid = 0;
-    qint64 gdbPid = 0;
-    int exitCode = -1;        ///< valid when Exited and not signalled
-    int exitSignal = 0;
-    bool endedWithJob = false; ///< exitSignal is no doing of its own: it still lived when its job was ended
-    bool silent = false;      ///< its gdb or its agent owes an answer for some seconds
-};
-
-/// One letter for the rank strip and the diagram: N S R H P(aused) B(reakpoint) W T(step) ! (signal, abort, error)
-/// L(stopline) X(exited) F(ailed) ?(lost).
-[[nodiscard]] QChar stateLetter(const RankView& view);
-/// "stopped at breakpoint", "running", "waiting in MPI", "exited with code 1", … (conventions section 5.3)
-[[nodiscard]] QString stateText(const RankView& view);
-
-/// Whom run control acts on: all ranks, one, or a chosen few.
-struct Focus {
-    std::optional<RankId> rank;  ///< the one it is on; nullopt: all ranks, or those of `group`
-    QVector<RankId> group = {};  ///< two or more, ascending, while it is on a chosen few; else empty
-    /// On these, in any order; on all when there are none.
-    [[nodiscard]] static Focus of(QVector<RankId> ranks) {
-        std::sort(ranks.begin(), ranks.end());
-        ranks.erase(std::unique(ranks.begin(), ranks.end()), ranks.end());
-        Focus focus;
-        if (ranks.size() == 1) {
-            focus.rank = ranks.first();
-        } else {
-            focus.group = std::move(ranks);
-        }
-        return focus;
-    }
-    [[nodiscard]] bool all() const { return !rank && group.isEmpty(); }
-    [[nodiscard]] bool contains(RankId one) const { return rank ? *rank == one : group.isEmpty() || group.contains(one); }
-    friend bool operator==(const Focus&, const Focus&) = default;
-};
-
-/// "rank 3", "ranks 0-3,7".
-[[nodiscard]] QString rankListText(const QVector<RankId>& ranks);
-
-enum class Verb {
-    Run, Continue, Pause, StepOver, StepInto, StepOut, RunTo, Kill, Restart, Replay, Go, Undo, Redo, Rollback, Forward
-};
-[[nodiscard]] QString verbName(Verb verb); ///< "Continue", "Step over", …
-
-/// A command of the control history.
-struct HistoryEntry {
-    Verb verb = Verb::Run;
-    Focus focus;
-    Cut before; ///< event 0 everywhere: not started
-    Cut after;  ///< filled in at the next stop or command
-    QString note; ///< for the user, e.g. where undo ended up if not exactly there
-};
-
-struct UserBreakpoint {
-    int id = 0;
-    QString location; ///< as given: file:line or function
-    QString condition;
-    bool enabled = true;
-    std::optional<RankId> onlyRank;
-    // From gdb, the first rank that has it:
-    QString file;
-    int line = 0;
-    bool pending = true;
-    QString refused; ///< why the gdb of a rank will not have it; empty: none has refused it
-    int hits = 0; ///< sum over ranks, continuing over re-executions
-};
-
-enum class Severity { Info, Warning, Error };
-
-/// The first difference between a re-execution and the recording.
-struct Departure {
-    RankId rank{0};
-    EventIndex event{0};
-    QString recorded;  ///< call as recorded
-    QString executed;  ///< call as executed
-    SourceLocation where;
-    QString memory; ///< "the heap is not where it was: …"; empty where no buffer is known to be elsewhere
-    /// `memory` as the last part of a sentence: "; the heap …", or empty.
-    [[nodiscard]] QString memoryPart() const { return memory.isEmpty() ? QString() : QStringLiteral("; ") + memory; }
-};
-
-/// Line that the user sees and can go to.
-enum class Frontier { Past, Future };
+class SessionParts;
 
 class Session : public QObject {
     Q_OBJECT
   public:
     explicit Session(QObject* parent = nullptr);
     ~Session() override;
+
+    /// The classes behind this facade (session_parts.h). Give a new panel or verb the part that it needs.
+    [[nodiscard]] SessionParts& parts() { return *m_parts; }
+    [[nodiscard]] const SessionParts& parts() const { return *m_parts; }
 
     // --- The job ---
     void setLaunch(const LaunchSpec& spec); ///< for the next Run or Restart
@@ -214,13 +87,7 @@ class Session : public QObject {
     /// Kill, then the recorded execution again from its start, with the breakpoints as they are now: every rank's MPI
     /// decides as it did. Behind the end of the recording the job goes on live.
     void replay();
-    /// How far the present execution has been compared with the recording.
-    struct Comparison {
-        bool again = false;  ///< it is not the first of this recording
-        bool equal = true;   ///< as far as it has been compared
-        QVector<EventIndex> compared; ///< last event found equal, by rank; empty before there are ranks
-        QVector<RankId> live;         ///< have gone on behind the end of the recording
-    };
+    using Comparison = stopline::replay::ReplayComparison;
     [[nodiscard]] Comparison comparison() const;
     /// Empty when the verb can be used now, else why not (for a disabled action's tooltip).
     [[nodiscard]] QString whyNot(Verb verb) const;
@@ -257,14 +124,7 @@ class Session : public QObject {
 
     // --- History of messages ---
     [[nodiscard]] const Timeline& timeline() const; ///< the address stays until timelineReplaced()
-    /// A message of which one half has been made and not the other.
-    struct OpenMessage {
-        Message message;   ///< without the halves that this execution has not made
-        bool made = true; ///< false: open in the recording, and this execution has made neither half again
-        QString held{};   ///< "held for the message from rank 2, event 7": of a receive that was chosen to get it; else empty
-        QString gone{};   ///< "rank 1 killed by SIGKILL (Killed)": where the missing half would be of a rank that has ended; else empty
-        friend bool operator==(const OpenMessage&, const OpenMessage&) = default;
-    };
+    using OpenMessage = stopline::replay::OpenMessage;
     /// As the ranks stand now: also what was received in the recording and has not been again. First what this execution
     /// has made, receives that wait before messages that nobody has received, by rank and event.
     [[nodiscard]] std::vector<OpenMessage> openMessages() const;
@@ -303,12 +163,7 @@ class Session : public QObject {
     [[nodiscard]] std::optional<HistoryEntry> nextRedo() const;
     [[nodiscard]] std::optional<Departure> departure() const; ///< of the present execution
 
-    /// Numbered stops of the job so far, for the diagram: places and reasons by rank.
-    struct StopSummary {
-        int number = 0;
-        Cut places;
-        QVector<StopWhy> why; ///< None: was not stopped by this stop
-    };
+    using StopSummary = stopline::replay::StopSummary;
     [[nodiscard]] const QVector<StopSummary>& stops() const;
 
     // --- Races ---
@@ -334,24 +189,11 @@ class Session : public QObject {
     void takeInstead(CallRef call, CallRef send, MaybeCall insteadOf = {});
 
     // --- Executions beside the one on show: it has departed from them, or a choice was made ---
-    struct Execution {
-        int number = 1;    ///< in the order in which they were made
-        int from = 0;      ///< number of the one with which it shares its beginning; 0: none
-        QString text;      ///< by what it differs from the one that it was made of; empty for the first
-        quint64 events = 0;
-        bool shown = true;
-        QString outcome{}; ///< how it ended, or what its ranks do: "rank 0 exited with code 1", "still running"
-    };
+    using Execution = stopline::replay::ExecutionSummary;
     [[nodiscard]] QVector<Execution> executions() const; ///< by number; at least the one on show
     /// Shows another one in place of the present one, which is kept; its job is ended.
     void showExecution(int number);
-    /// Where a rank is not the same in two executions.
-    struct ExecutionDifference {
-        RankId rank{0};
-        EventIndex same{0}; ///< last event that is the same
-        QString first;      ///< what follows in the one; empty: it ends there
-        QString second;     ///< in the other
-    };
+    using ExecutionDifference = stopline::replay::ExecutionDifference;
     /// By rank: how the kept execution with this number (first) and the one on show (second) differ. Empty if there is none.
     [[nodiscard]] QVector<ExecutionDifference> differences(int number) const;
 
@@ -384,9 +226,7 @@ class Session : public QObject {
     void jobEnded(const QString& summary);
 
   private:
-    friend class TraceFollower;
-    struct Impl;
-    std::unique_ptr<Impl> m_impl;
+    std::unique_ptr<SessionParts> m_parts;
 };
 
 /// "rank 2's MPI_Recv at event 17 (tasks.c:41) raced: 2 other messages could have come"

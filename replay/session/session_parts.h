@@ -1,94 +1,138 @@
-// Parts of Session::Impl that know nothing of it.
 #pragma once
 
-#include "replay/order/order_controls.h"
-#include "replay/job/rank_process.h"
-#include "replay/order/replay_logs.h"
-#include "replay/session/session.h"
-
-#include <QByteArray>
-#include <QElapsedTimer>
-#include <QString>
-#include <QVector>
-
-#include <cstdint>
-#include <functional>
-#include <map>
-#include <memory>
-#include <optional>
-#include <set>
-#include <utility>
-#include <vector>
+#include "replay/job/rank_table.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/arrival_handler.h"
+#include "replay/session/breakpoint_table.h"
+#include "replay/session/command_history.h"
+#include "replay/session/command_tracker.h"
+#include "replay/session/current_recording.h"
+#include "replay/session/cut_planner.h"
+#include "replay/session/departure_handler.h"
+#include "replay/session/departure_monitor.h"
+#include "replay/session/early_exits.h"
+#include "replay/session/execution_outcome.h"
+#include "replay/session/execution_snapshots.h"
+#include "replay/session/execution_store.h"
+#include "replay/session/execution_switcher.h"
+#include "replay/session/history_trimmer.h"
+#include "replay/session/job_commands.h"
+#include "replay/session/job_control.h"
+#include "replay/session/launch_files.h"
+#include "replay/session/launch_settings.h"
+#include "replay/session/notices.h"
+#include "replay/session/pending_messages.h"
+#include "replay/session/program_io.h"
+#include "replay/session/race_chooser.h"
+#include "replay/session/race_explorer.h"
+#include "replay/session/race_finder.h"
+#include "replay/session/rank_focus.h"
+#include "replay/session/rank_router.h"
+#include "replay/session/rank_starter.h"
+#include "replay/session/rank_targets.h"
+#include "replay/session/rank_views.h"
+#include "replay/session/recorded_values.h"
+#include "replay/session/recording_importer.h"
+#include "replay/session/recording_opener.h"
+#include "replay/session/recording_setup.h"
+#include "replay/session/replay_order.h"
+#include "replay/session/rewind_operation.h"
+#include "replay/session/run_control.h"
+#include "replay/session/run_to_line.h"
+#include "replay/session/session_events.h"
+#include "replay/session/source_locator.h"
+#include "replay/session/stop_handler.h"
+#include "replay/session/stop_locator.h"
+#include "replay/session/stopline_selection.h"
+#include "replay/session/trace_follower.h"
+#include "replay/session/trace_intake.h"
+#include "replay/session/travel_commands.h"
+#include "replay/session/undo_commands.h"
+#include "replay/session/variable_inspector.h"
+#include "replay/session/verb_rules.h"
 
 namespace stopline::replay {
 
-/// A command with what undo needs of it.
-struct Command {
-    HistoryEntry shown;
-    std::vector<Target> before;
-    std::map<int, int> hits; ///< of the breakpoints, by id, before the command
-    int execution = 0;       ///< where `before` is of another execution than the one on show, its number
-    bool stood = true;       ///< there was a job there to be brought back
-};
-
-/// A user breakpoint and its number in each rank's gdb.
-struct BreakpointState {
-    UserBreakpoint shown;
-    std::map<int, int> numbers;     ///< by rank
-    std::map<int, QString> refused; ///< ranks whose gdb will not have it, and why
-    std::map<int, int> hits;        ///< by rank, this execution
-    std::map<int, EventIndex> since; ///< by rank: behind which event it was set; nothing for one that was set at the start
-};
-
-/// Where ranks have been sent by Run to, until each of them has stopped or ended.
-struct RunToOrder {
-    QString location;
-    std::map<int, int> numbers; ///< of the temporary breakpoint, by rank
-    QVector<RankId> ended;      ///< these never came there
-    bool moved = false;         ///< gdb has taken another line, which has been said
-};
-
-/// Calls `done` when it has been called as often as begin() was, and once more for the caller that hands out the work.
-class Countdown {
+/// Constructs the parts of a session and connects their signals. No part refers to this class. A part calls
+/// only parts declared before it, and reaches later ones by signals.
+class SessionParts {
   public:
-    explicit Countdown(std::function<void()> done) : m_shared(std::make_shared<Shared>(1, std::move(done))) {}
-    /// One more piece of work; its end is a call of a copy of this.
-    void begin() const { ++m_shared->first; }
-    void operator()() const {
-        if (--m_shared->first == 0) {
-            m_shared->second();
-        }
-    }
+    SessionParts();
+    ~SessionParts();
+    /// Ends all processes. This may still emit events.
+    void shutDown();
+
+    SessionEvents events;
+    RankTable ranks;
+    RewindControl rewind;
+    Notices notices{events};
+    LaunchSettings launch;
+    RankFocus focus{events, ranks};
+    CurrentRecording recording;
+    RecordingOpener opener;
+    SourceLocator sources{notices, recording, opener};
+    ProgramIo io{events, ranks, notices};
+    LaunchFiles launchFiles{notices};
+    BreakpointTable breakpoints{events, ranks, rewind, notices, launch};
+    RankTargets targets{ranks, rewind, breakpoints};
+    StopLocator locator{ranks, notices, recording, sources};
+    RankViews views{ranks, rewind, recording, opener, sources, targets, locator};
+    EarlyExits exits{ranks, notices, views};
+    CommandHistory history{events};
+    StoplineSelection selection{events, recording};
+    ReplayOrder order{events, notices, recording};
+    RecordedValues values;
+    DepartureMonitor departures{ranks, rewind, notices, recording, sources, order, values};
+    ExecutionStore executions{events, recording, sources};
+    ExecutionOutcome outcome{ranks, views, departures, executions};
+    ExecutionSnapshots snapshots{ranks, launch, recording, sources, io, values, departures};
+    TraceIntake intake{notices, launch, recording, departures};
+    TraceFollower follower{events, ranks, rewind, recording, departures, intake};
+    HistoryTrimmer trimmer{events, ranks, notices, recording, selection, executions, snapshots, follower};
+    CutPlanner planner{ranks, recording, targets, views, exits, executions};
+    CommandTracker tracker{events, ranks, focus, breakpoints, locator, views, history, planner};
+    RunToLine runToLine{notices};
+    VariableInspector inspector{ranks};
+    PendingMessages messages{ranks, recording, sources, views, executions, outcome};
+    RankStarter starter{ranks, rewind, breakpoints, tracker};
+    StopHandler stopHandler{events,  ranks, rewind,   notices, targets,
+                            locator, exits, follower, tracker, runToLine};
+    RankRouter router{events, ranks, notices, sources, io, breakpoints, follower, starter, stopHandler};
+    RecordingSetup setup{events,  ranks,   rewind,    focus, recording, sources,
+                         targets, history, selection, order, executions};
+    RecordingImporter importer{events, ranks, notices,     launch, recording,
+                               opener, io,    launchFiles, values, setup};
+    JobControl jobControl{events, ranks, rewind, notices, launch, io, order, outcome, follower, importer};
+    VerbRules rules{ranks, rewind, launch, focus, recording, opener, history, selection, order, planner};
+    ArrivalHandler arrivals{ranks, breakpoints, targets, locator};
+    RewindOperation operation{events, rewind,     notices, launchFiles, targets,    history,
+                              order,  departures, planner, tracker,     jobControl, arrivals};
+    ExecutionSwitcher switcher{events,  ranks,     recording, views, history,  executions,
+                               outcome, snapshots, follower,  setup, importer, jobControl};
+    DepartureHandler departureHandler{events,      ranks,      rewind,   notices,
+                                      launchFiles, departures, follower, switcher};
+    TravelCommands travel{notices, focus, views, history, selection, planner, tracker, rules, operation};
+    UndoCommands undoCommands{events,  ranks,   notices, breakpoints, history,  executions,
+                              planner, tracker, rules,   operation,   switcher, travel};
+    JobCommands jobCommands{ranks,   rewind, notices,    order, outcome,
+                            tracker, setup,  jobControl, rules, operation};
+    RunControl runControl{events,  ranks,     rewind,  notices, focus,    targets,
+                          tracker, runToLine, starter, rules,   operation};
+    RaceFinder raceFinder{events, recording, sources, order};
+    RaceExplorer raceExplorer{events,    ranks,    notices, focus,  recording,   opener,     views,
+                              selection, follower, rules,   travel, jobCommands, runControl, raceFinder};
+    RaceChooser raceChooser{events,  ranks,      notices, recording, history,  executions,
+                            tracker, jobControl, rules,   operation, switcher, undoCommands};
 
   private:
-    using Shared = std::pair<int, std::function<void()>>;
-    std::shared_ptr<Shared> m_shared;
-};
-
-/// What a recorded execution was given and what it wrote and sent, besides its messages.
-struct Besides {
-    std::map<int, QByteArray> values;                                    ///< by rank: times and random bytes (tracelib/values.h)
-    std::map<std::pair<int, int>, QByteArray> streams;                   ///< by rank and stream
-    std::map<std::pair<int, std::uint64_t>, std::uint64_t> sent;         ///< by rank and count of what it had sent: hash
-};
-
-/// What the execution that was started last follows, and how far it has done so. A new one begins with a new one of these.
-struct Rerun {
-    std::shared_ptr<const ReplayLogs> logs; ///< null: it follows none, or they are not made yet
-    std::vector<ControlMessage> controls;   ///< likewise, without those that would keep ranks from their places
-    std::map<int, QByteArray> givenValues;  ///< by rank: as Besides::values were given to it
-    std::optional<Departure> departure;
-    QVector<EventIndex> comparedAtDeparture; ///< by rank: what had been found equal by then
-    struct Still { ///< since when a rank has been where it is
-        EventIndex event{0};
-        bool inCall = false;
-        QElapsedTimer since;
-    };
-    std::map<int, Still> still; ///< by rank, while it goes over recorded ground
-    // What has been said of it.
-    std::set<std::pair<int, std::uint64_t>> standstillSaid; ///< rank and event
-    std::set<std::pair<int, int>> streamsDiffer;            ///< rank and stream
-    bool liveSaid = false; ///< that ranks have gone on behind the recording's end
+    void addRewinders();
+    void connectJob();
+    void connectRanks();
+    void connectRecording();
+    /// Any other command ends a search for the next race.
+    void connectRaceSearch();
+    /// Resets the per-job state of all parts.
+    void beginJob(const JobStart& how);
 };
 
 } // namespace stopline::replay

@@ -1,43 +1,43 @@
 // What a scripted session says of messages, places, commands and output.
-#include "tests/gui/app/scripted_session_impl.h"
+#include "tests/gui/app/scripted_session.h"
 
 #include <utility>
 
 namespace stopline::replay {
 
 const Timeline& Session::timeline() const {
-    return *m_impl->timeline;
+    return *scriptOf(*this).timeline;
 }
 std::vector<Session::OpenMessage> Session::openMessages() const {
     std::vector<OpenMessage> open;
-    for (const MessageIndex index : m_impl->timeline->openMessages()) {
-        const Message& message = m_impl->timeline->messages()[index.value()];
-        const auto gone = m_impl->gone.find((message.send ? message.receiver : message.sender).value());
-        open.push_back({message, true, {}, gone != m_impl->gone.end() ? gone->second : QString()});
+    for (const MessageIndex index : scriptOf(*this).timeline->openMessages()) {
+        const Message& message = scriptOf(*this).timeline->messages()[index.value()];
+        const auto gone = scriptOf(*this).gone.find((message.send ? message.receiver : message.sender).value());
+        open.push_back({message, true, {}, gone != scriptOf(*this).gone.end() ? gone->second : QString()});
     }
     return open;
 }
 QStringList Session::deadlocks() const {
-    return m_impl->deadlocks;
+    return scriptOf(*this).deadlocks;
 }
 QString Session::heldFor(CallRef call) const {
-    const auto held = m_impl->held.find(call);
-    return held == m_impl->held.end() ? QString() : held->second;
+    const auto held = scriptOf(*this).held.find(call);
+    return held == scriptOf(*this).held.end() ? QString() : held->second;
 }
 void Session::refreshTimeline(std::function<void()> done) {
-    m_impl->calls << QStringLiteral("refresh");
+    scriptOf(*this).calls << QStringLiteral("refresh");
     if (done) {
         done();
     }
 }
 void Session::setFollowing(bool on) {
-    if (on != m_impl->following) {
-        m_impl->calls << (on ? QStringLiteral("follow") : QStringLiteral("follow no more"));
+    if (on != scriptOf(*this).following) {
+        scriptOf(*this).calls << (on ? QStringLiteral("follow") : QStringLiteral("follow no more"));
     }
-    m_impl->following = on;
+    scriptOf(*this).following = on;
 }
 bool Session::following() const {
-    return m_impl->following;
+    return scriptOf(*this).following;
 }
 
 SourceLocation Session::sourceOf(CallRef call) const {
@@ -45,94 +45,94 @@ SourceLocation Session::sourceOf(CallRef call) const {
 }
 
 QString Session::callText(CallRef call) const {
-    const Call& data = m_impl->timeline->call(call);
-    const auto name = trace::functionName(m_impl->timeline->details(call.rank, data.beginDetails).function);
+    const Call& data = scriptOf(*this).timeline->call(call);
+    const auto name = trace::functionName(scriptOf(*this).timeline->details(call.rank, data.beginDetails).function);
     return QString::fromUtf8(name.data(), static_cast<qsizetype>(name.size()));
 }
 
 void Session::setPoint(std::optional<Point> point) {
-    m_impl->point = point;
-    m_impl->past = point ? std::optional(m_impl->timeline->pastFrontier(*point)) : std::nullopt;
-    m_impl->future = point ? std::optional(m_impl->timeline->futureFrontier(*point)) : std::nullopt;
+    scriptOf(*this).point = point;
+    scriptOf(*this).past = point ? std::optional(scriptOf(*this).timeline->pastFrontier(*point)) : std::nullopt;
+    scriptOf(*this).future = point ? std::optional(scriptOf(*this).timeline->futureFrontier(*point)) : std::nullopt;
     emit stoplineChanged();
     emit verbsChanged();
 }
 
 std::optional<Point> Session::point() const {
-    return m_impl->point;
+    return scriptOf(*this).point;
 }
 std::optional<Line> Session::frontier(Frontier which) const {
-    return which == Frontier::Past ? m_impl->past : m_impl->future;
+    return which == Frontier::Past ? scriptOf(*this).past : scriptOf(*this).future;
 }
 
 void Session::setStopline(Frontier which) {
-    m_impl->calls << (which == Frontier::Past ? QStringLiteral("stopline past")
+    scriptOf(*this).calls << (which == Frontier::Past ? QStringLiteral("stopline past")
                                               : QStringLiteral("stopline future"));
-    m_impl->stopline = frontier(which);
+    scriptOf(*this).stopline = frontier(which);
     emit stoplineChanged();
 }
 
 void Session::setStopline(const Line& line) {
-    m_impl->stopline = line;
+    scriptOf(*this).stopline = line;
     emit stoplineChanged();
 }
 
 std::optional<Line> Session::stopline() const {
-    return m_impl->stopline;
+    return scriptOf(*this).stopline;
 }
 
 void Session::go() {
-    m_impl->calls << QStringLiteral("go");
-    if (m_impl->finishesOperations) {
-        emit operationFinished(m_impl->operationOk, m_impl->operationText);
+    scriptOf(*this).calls << QStringLiteral("go");
+    if (scriptOf(*this).finishesOperations) {
+        emit operationFinished(scriptOf(*this).operationOk, scriptOf(*this).operationText);
     }
 }
 
 void Session::undo() {
-    m_impl->calls << QStringLiteral("undo");
-    if (m_impl->finishesOperations) {
-        emit operationFinished(m_impl->operationOk, m_impl->operationText);
+    scriptOf(*this).calls << QStringLiteral("undo");
+    if (scriptOf(*this).finishesOperations) {
+        emit operationFinished(scriptOf(*this).operationOk, scriptOf(*this).operationText);
     }
 }
 
 void Session::redo() {
-    m_impl->calls << QStringLiteral("redo");
+    scriptOf(*this).calls << QStringLiteral("redo");
 }
 void Session::rollback() {
-    m_impl->calls << QStringLiteral("rollback");
+    scriptOf(*this).calls << QStringLiteral("rollback");
 }
 void Session::forward() {
-    m_impl->calls << QStringLiteral("forward");
+    scriptOf(*this).calls << QStringLiteral("forward");
 }
 std::optional<Cut> Session::undoTarget() const {
-    return m_impl->undo ? std::optional(m_impl->undo->before) : std::nullopt;
+    return scriptOf(*this).undo ? std::optional(scriptOf(*this).undo->before) : std::nullopt;
 }
 std::optional<Cut> Session::rollbackTarget() const {
     return std::nullopt;
 }
 QVector<HistoryEntry> Session::history() const {
-    return m_impl->history;
+    return scriptOf(*this).history;
 }
 std::optional<HistoryEntry> Session::nextUndo() const {
-    return m_impl->undo;
+    return scriptOf(*this).undo;
 }
 std::optional<HistoryEntry> Session::nextRedo() const {
-    return m_impl->redo;
+    return scriptOf(*this).redo;
 }
 std::optional<Departure> Session::departure() const {
     return std::nullopt;
 }
 const QVector<Session::StopSummary>& Session::stops() const {
-    return m_impl->stops;
+    return scriptOf(*this).stops;
 }
 
 QByteArray Session::output(RankId rank) const {
-    const auto found = m_impl->output.find(rank.value());
-    return found == m_impl->output.end() ? QByteArray() : found->second;
+    const auto found = scriptOf(*this).output.find(rank.value());
+    return found == scriptOf(*this).output.end() ? QByteArray() : found->second;
 }
 
 void Session::writeInput(const QByteArray& bytes) {
-    m_impl->input += bytes;
+    scriptOf(*this).input += bytes;
 }
 
 } // namespace stopline::replay

@@ -1,11 +1,11 @@
 // What a scripted session says of races and of executions.
-#include "tests/gui/app/scripted_session_impl.h"
+#include "tests/gui/app/scripted_session.h"
 
 namespace stopline::replay {
 
 const RaceAnalysis& Session::races() const {
-    m_impl->analysis.update(*m_impl->timeline);
-    return m_impl->analysis;
+    scriptOf(*this).analysis.update(*scriptOf(*this).timeline);
+    return scriptOf(*this).analysis;
 }
 
 void Session::lookForRaces() {
@@ -13,8 +13,8 @@ void Session::lookForRaces() {
 }
 
 const std::vector<Race>& Session::foundRaces() const {
-    m_impl->found = races().races();
-    return m_impl->found;
+    scriptOf(*this).found = races().races();
+    return scriptOf(*this).found;
 }
 
 QString Session::noRacesText() const {
@@ -22,7 +22,7 @@ QString Session::noRacesText() const {
 }
 
 QString Session::whyNotNextRace() const {
-    return m_impl->noNextRace;
+    return scriptOf(*this).noNextRace;
 }
 
 bool Session::runsToNextRace() const {
@@ -30,7 +30,7 @@ bool Session::runsToNextRace() const {
 }
 
 void Session::stopAtNextRace() {
-    m_impl->calls << QStringLiteral("next race");
+    scriptOf(*this).calls << QStringLiteral("next race");
     const std::vector<Race> all = races().races();
     if (!all.empty()) {
         emit raceReached(all.front().call);
@@ -38,25 +38,25 @@ void Session::stopAtNextRace() {
 }
 
 void Session::takeInstead(CallRef call, CallRef send, MaybeCall) {
-    m_impl->calls << QStringLiteral("take %1.%2 %3.%4")
+    scriptOf(*this).calls << QStringLiteral("take %1.%2 %3.%4")
                          .arg(call.rank.value())
                          .arg(call.call.value())
                          .arg(send.rank.value())
                          .arg(send.call.value());
-    m_impl->countLaunch();
+    scriptOf(*this).countLaunch();
 }
 
 QVector<Session::Execution> Session::executions() const {
-    return m_impl->executions;
+    return scriptOf(*this).executions;
 }
 
 void Session::showExecution(int number) {
-    m_impl->calls << QStringLiteral("execution %1").arg(number);
+    scriptOf(*this).calls << QStringLiteral("execution %1").arg(number);
     emit operationFinished(true, {});
 }
 
 QVector<Session::ExecutionDifference> Session::differences(int number) const {
-    return m_impl->differences.value(number);
+    return scriptOf(*this).differences.value(number);
 }
 
 } // namespace stopline::replay

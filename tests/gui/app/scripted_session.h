@@ -1,5 +1,6 @@
 // A session that does what a test says: the same class, another implementation. Window tests link it instead
 // of the real one, so that 64 ranks cost nothing and every state can be had at once.
+// parts() gives real parts without a job; they know nothing of the script.
 #pragma once
 
 #include "replay/session/session.h"
@@ -60,7 +61,7 @@ struct Scripted {
     QString operationText;
 };
 
-[[nodiscard]] Scripted& scriptOf(Session& session);
+[[nodiscard]] Scripted& scriptOf(const Session& session);
 
 /// Ranks standing at lines of one file, all stopped by Pause.
 void standAt(Session& session, const QString& file, const std::vector<int>& lines);

@@ -38,7 +38,7 @@ std::string compared(const std::vector<std::uint64_t>& one, const std::vector<st
     const auto b = barriers(other);
     RankComparison comparison(a->timeline(), b->timeline(), RankId{0}, [known](CodeAddress, CodeAddress) { return known; },
                               [](CodeAddress) { return QString(); });
-    const Session::ExecutionDifference found = comparison.find();
+    const ExecutionDifference found = comparison.find();
     std::string text = std::to_string(found.same.value());
     if (!found.first.isEmpty() || !found.second.isEmpty()) {
         text += ' ' + found.first.toStdString() + '/' + found.second.toStdString();

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <QString>
+#include <QStringList>
+#include <QVector>
+
+#include <utility>
+
+namespace stopline::replay {
+
+/// What to start. Either `command` (a launcher's own command line, `mpirun -n 4 … ./app args`), or the other
+/// fields.
+struct LaunchSpec {
+    QStringList command;
+    QString program;
+    QStringList arguments;
+    int ranks = 4;
+    QString launcher = QStringLiteral("mpirun");
+    QStringList launcherArguments;
+    QString workingDirectory;                         ///< empty: the window's
+    QVector<std::pair<QString, QString>> environment; ///< added to, or replacing, the window's
+    QString inputFile;                                ///< given to the launcher's stdin; empty: none
+    quint32 alsoNoted = 0; ///< trace::AlsoNoted bits: what is recorded besides, to be given back or compared
+    quint64 keepBytes = 0; ///< of compressed events, by each rank, after which the oldest go; 0: 1 GiB
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,83 @@
+#include "replay/rewind/re_execution.h"
+
+#include "replay/job/countdown.h"
+#include "replay/rewind/cuts.h"
+
+#include <QPointer>
+
+#include <cstdint>
+
+namespace stopline::replay {
+
+void ReExecution::start(const RewindRequest& request) {
+    const bool continues = canContinue(request);
+    m_approach = new Approach(m_services.recording(), request.to, this);
+    connect(m_approach, &Approach::progressed, this, &Rewinder::progressed);
+    connect(m_approach, &Approach::silent, this, &Rewinder::silent);
+    connect(m_approach, &Approach::finished, this, &ReExecution::onFinished);
+    emit started();
+    if (continues) {
+        continueJob(request);
+        return;
+    }
+    m_services.restartJob(request.to, [this, approach = QPointer<Approach>(m_approach)](
+                                          RankId rank, agent::RankConfig& config) {
+        if (approach && approach == m_approach) {
+            approach->configure(rank, config);
+        }
+    });
+}
+
+bool ReExecution::canContinue(const RewindRequest& request) const {
+    if (!request.allStopped || !m_ranks.alive() || !m_ranks.complete() || m_ranks.inPast()) {
+        return false;
+    }
+    for (std::size_t i = 0; i < request.to.size(); ++i) {
+        const RankProcess* rank = m_ranks.live(RankId(std::int32_t(i)));
+        // A rank without a process is spawned on the way, or later.
+        if (rank != nullptr && !canRunForward(rank->view(), request.from[i], request.to[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void ReExecution::continueJob(const RewindRequest& request) {
+    std::vector<bool> stays;
+    for (std::size_t i = 0; i < request.to.size(); ++i) {
+        const Target& to = request.to[i];
+        const bool findable = to.runOn.kind == RunOn::Kind::Address || to.runOn.kind == RunOn::Kind::Start;
+        const RankProcess* rank = m_ranks.live(RankId(std::int32_t(i)));
+        stays.push_back(rank != nullptr && findable && request.from[i] == to &&
+                        rank->view().place == to.place);
+    }
+    const Countdown cleared([this, stays, approach = QPointer<Approach>(m_approach)] {
+        if (approach) {
+            approach->continueFrom(m_ranks.processes(), stays);
+        }
+    });
+    for (RankProcess* rank : m_ranks.processes()) {
+        cleared.begin();
+        m_services.clearBreakpoints(rank, cleared);
+    }
+    cleared();
+}
+
+void ReExecution::onFinished(const Approach::Outcome& result) {
+    Approach* approach = std::exchange(m_approach, nullptr);
+    approach->deleteLater();
+    RewindOutcome outcome;
+    outcome.ok = result.ok;
+    outcome.text = result.text;
+    if (result.again) {
+        outcome.retry = result.retry;
+    }
+    for (std::size_t i = 0; i < approach->targets().size(); ++i) {
+        const RankId rank{std::int32_t(i)};
+        outcome.arrivals.push_back(
+            {approach->targets()[i], approach->exactlyThere(rank), approach->passes(rank)});
+    }
+    emit finished(outcome);
+}
+
+} // namespace stopline::replay

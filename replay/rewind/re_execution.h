@@ -1,0 +1,55 @@
+#pragma once
+
+#include "replay/job/job.h"
+#include "replay/job/rank_process.h"
+#include "replay/job/rank_table.h"
+#include "replay/recording/recording.h"
+#include "replay/rewind/approach.h"
+#include "replay/rewind/rewinder.h"
+
+#include <QString>
+
+#include <functional>
+#include <utility>
+#include <vector>
+
+namespace stopline::replay {
+
+/// Reaches a cut by running the real program: the live job continues if the cut lies ahead of it, and is
+/// started again otherwise.
+class ReExecution : public Rewinder {
+
+  public:
+    struct Services {
+        std::function<const Recording&()> recording;
+        /// Replaces the job by one that replays the recording; `configure` sets each rank's threshold.
+        std::function<void(const std::vector<Target>& targets, Job::Configure configure)> restartJob;
+        std::function<void(RankProcess* rank, std::function<void()> done)> clearBreakpoints;
+    };
+    ReExecution(const RankTable& ranks, Services services)
+        : m_ranks(ranks), m_services(std::move(services)) {}
+
+    [[nodiscard]] QString whyNot(const RewindRequest&) const override { return {}; }
+    void start(const RewindRequest& request) override;
+    void cancel(const QString& why) override { m_approach->cancel(why); }
+    void abandon() override { delete std::exchange(m_approach, nullptr); }
+    [[nodiscard]] QString progress() const override { return m_approach->progress(); }
+
+    void addRanks(int count) override { m_approach->addRanks(count); }
+    void add(RankProcess* rank) override { m_approach->add(rank); }
+    void joined(RankProcess* rank) override { m_approach->joined(rank); }
+    void arrived(RankProcess* rank) override { m_approach->arrived(rank); }
+    void stopped(RankProcess* rank) override { m_approach->stopped(rank); }
+    void ended(RankProcess* rank) override { m_approach->ended(rank); }
+
+  private:
+    [[nodiscard]] bool canContinue(const RewindRequest& request) const;
+    void continueJob(const RewindRequest& request);
+    void onFinished(const Approach::Outcome& result);
+
+    const RankTable& m_ranks;
+    Services m_services;
+    Approach* m_approach = nullptr; ///< a child; null between rewinds
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,78 @@
+#include "replay/session/command_tracker.h"
+
+#include "replay/job/rank_process.h"
+#include "replay/job/rank_table.h"
+#include "replay/session/breakpoint_table.h"
+#include "replay/session/cut_planner.h"
+#include "replay/session/rank_focus.h"
+#include "replay/session/rank_views.h"
+#include "replay/session/session_events.h"
+#include "replay/session/stop_locator.h"
+
+#include <QVector>
+
+#include <algorithm>
+#include <utility>
+
+namespace stopline::replay {
+
+CommandTracker::CommandTracker(SessionEvents& events, const RankTable& ranks, const RankFocus& focus,
+                               const BreakpointTable& breakpoints, const StopLocator& locator,
+                               const RankViews& views, CommandHistory& history, const CutPlanner& planner)
+    : m_events(events), m_ranks(ranks), m_focus(focus), m_breakpoints(breakpoints), m_locator(locator),
+      m_views(views), m_history(history), m_planner(planner) {}
+
+Command CommandTracker::describe(Verb verb) const {
+    Command command;
+    command.shown.verb = verb;
+    command.shown.focus = m_focus.get();
+    command.shown.before = m_views.places();
+    command.before = m_planner.present();
+    command.hits = m_breakpoints.hitCounts();
+    return command;
+}
+
+void CommandTracker::begin(Verb verb) {
+    Command command = describe(verb);
+    if (verb == Verb::Run || !m_ranks.alive()) { // undo leads back to "not started"
+        command.before.assign(std::size_t(m_ranks.count()), {});
+        command.shown.before.assign(std::size_t(m_ranks.count()), {});
+    }
+    m_history.begin(std::move(command));
+}
+
+std::shared_ptr<bool> CommandTracker::suspend() {
+    auto flag = std::make_shared<bool>(true);
+    m_preparing = flag;
+    return flag;
+}
+
+void CommandTracker::noteStop() {
+    if (const auto under = m_preparing.lock(); under && *under) {
+        return;
+    }
+    const auto all = m_focus.processes();
+    const bool settled =
+        std::all_of(all.begin(), all.end(), [this](RankProcess* r) { return m_locator.settled(r); });
+    if (!settled || all.empty() || !m_ranks.complete()) {
+        return;
+    }
+    m_history.finish(m_views.places());
+    listStop();
+    // The stop of one rank also shows what the others have done meanwhile.
+    emit commandFinished();
+    emit m_events.verbsChanged();
+    emit m_events.stopped();
+    emit stopShown();
+}
+
+void CommandTracker::listStop() {
+    QVector<StopWhy> why;
+    for (int i = 0; i < m_ranks.count(); ++i) {
+        const RankView view = m_views.view(RankId(i));
+        why.push_back(view.phase == RankPhase::Stopped ? view.why : StopWhy::None);
+    }
+    m_history.addStop(m_views.places(), std::move(why));
+}
+
+} // namespace stopline::replay

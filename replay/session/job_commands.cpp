@@ -1,0 +1,84 @@
+#include "replay/session/job_commands.h"
+
+#include "replay/job/rank_table.h"
+#include "replay/job/rank_view.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/command_tracker.h"
+#include "replay/session/execution_outcome.h"
+#include "replay/session/job_control.h"
+#include "replay/session/notices.h"
+#include "replay/session/recording_setup.h"
+#include "replay/session/replay_order.h"
+#include "replay/session/rewind_operation.h"
+#include "replay/session/session_types.h"
+#include "replay/session/verb_rules.h"
+
+#include <QString>
+
+namespace stopline::replay {
+
+JobCommands::JobCommands(RankTable& ranks, RewindControl& rewind, Notices& notices, ReplayOrder& order,
+                         ExecutionOutcome& outcome, CommandTracker& tracker, RecordingSetup& setup,
+                         JobControl& jobControl, const VerbRules& rules, RewindOperation& operation)
+    : m_ranks(ranks), m_rewind(rewind), m_notices(notices), m_order(order), m_outcome(outcome),
+      m_tracker(tracker), m_setup(setup), m_jobControl(jobControl), m_rules(rules), m_operation(operation) {}
+
+void JobCommands::run() {
+    if (!m_rules.whyNot(Verb::Run).isEmpty()) {
+        m_notices.say(Severity::Warning, m_rules.whyNot(Verb::Run), {});
+        return;
+    }
+    startFresh();
+}
+
+void JobCommands::restart() {
+    m_operation.cancelSurvey(tr("the job was started again"));
+    if (!m_rules.whyNot(Verb::Restart).isEmpty() && !m_rewind.moving()) {
+        m_notices.say(Severity::Warning, m_rules.whyNot(Verb::Restart), {});
+        return;
+    }
+    m_operation.abandon();
+    startFresh();
+}
+
+void JobCommands::replay() {
+    m_operation.cancelSurvey(tr("the job was started again"));
+    if (const QString why = m_rules.whyNot(Verb::Replay); !why.isEmpty()) {
+        m_notices.refuse(why);
+        return;
+    }
+    m_operation.survey([this] {
+        m_tracker.begin(Verb::Replay);
+        JobStart how;
+        how.replay = true;
+        how.ready = [this] {
+            m_order.sayUnforced();
+            m_order.sayMarks();
+        };
+        m_jobControl.start(how);
+    });
+}
+
+void JobCommands::kill() {
+    if (!m_ranks.alive()) {
+        return;
+    }
+    m_order.cancel();
+    m_outcome.noteKill();
+    emit killing();
+    m_operation.cancelSurvey(tr("the job was killed"));
+    m_rewind.cancel(tr("the job was killed"));
+    m_ranks.returnAllToLive();
+    if (m_ranks.job()) {
+        m_ranks.job()->kill(
+            LastSteps::Read); // where it stands is what they want to see who kill a job that hangs
+    }
+}
+
+void JobCommands::startFresh() {
+    m_setup.beginFresh();
+    m_jobControl.start({});
+    m_tracker.begin(Verb::Run);
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,177 @@
+#include "replay/session/job_control.h"
+
+#include "replay/job/countdown.h"
+#include "replay/job/launch_plan.h"
+#include "replay/job/rank_table.h"
+#include "replay/job/rank_view.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/execution_outcome.h"
+#include "replay/session/launch_settings.h"
+#include "replay/session/notices.h"
+#include "replay/session/program_io.h"
+#include "replay/session/recording_importer.h"
+#include "replay/session/replay_order.h"
+#include "replay/session/session_events.h"
+#include "replay/session/session_types.h"
+#include "replay/session/trace_follower.h"
+
+#include <QByteArray>
+#include <QPointer>
+
+namespace stopline::replay {
+
+JobControl::JobControl(SessionEvents& events, RankTable& ranks, RewindControl& rewind, Notices& notices,
+                       const LaunchSettings& launch, ProgramIo& io, ReplayOrder& order,
+                       ExecutionOutcome& outcome, TraceFollower& follower, RecordingImporter& importer)
+    : m_events(events), m_ranks(ranks), m_rewind(rewind), m_notices(notices), m_launch(launch), m_io(io),
+      m_order(order), m_outcome(outcome), m_follower(follower), m_importer(importer) {}
+
+void JobControl::start(const JobStart& how) {
+    const QPointer<Job> old = m_ranks.job();
+    emit aboutToStart();
+    end();
+    m_importer.prepareReplay();
+    RankView view;
+    view.phase = RankPhase::Starting;
+    m_ranks.setLastViews(std::vector<RankView>(std::size_t(m_ranks.firstCount()), view));
+    ++m_launches;
+    m_order.reset();
+    emit starting(how);
+    const auto configure = [this, adjust = how.configure](RankId rank, agent::RankConfig& config) {
+        config.gate = trace::Gate::Constructor;
+        if (adjust) {
+            adjust(rank, config);
+        }
+        emit configuring(rank, config);
+    };
+    auto* job = new Job(how.replay ? m_launch.recorded() : m_launch.next(), m_launch.installation(),
+                        Incarnation(m_launches), m_ranks.jobs(), configure, this);
+    m_ranks.setJob(job);
+    listenTo(job);
+    const Countdown due([this, job] {
+        if (m_ranks.job() == job) {
+            job->start();
+            m_io.repeatInput(*job);
+        }
+    });
+    if (old) {
+        // Ranks of two jobs must not overlap: they would use the same files and sockets.
+        due.begin();
+        connect(old, &Job::ranksGone, job, due);
+    }
+    if (how.replay) {
+        due.begin();
+        m_order.prepare(how.targets, [ready = how.ready, due] {
+            if (ready) {
+                ready();
+            }
+            due();
+        });
+    }
+    due();
+    emit m_events.ranksChanged();
+    emit m_events.verbsChanged();
+}
+
+void JobControl::end() {
+    m_ranks.returnAllToLive();
+    if (!m_ranks.job()) {
+        return;
+    }
+    m_order.cancel();
+    emit ending();
+    m_follower.forget();
+    Job* old = m_ranks.job();
+    const bool lived = m_ranks.anyoneLives();
+    m_ranks.releaseJob();
+    if (!lived) {
+        m_outcome.noteEnd();
+    }
+    if (old->over()) {
+        old->deleteLater();
+        return;
+    }
+    // Its over_() deletes it; nothing of it is listened to any more.
+    old->kill(LastSteps::Leave);
+}
+
+void JobControl::clear() {
+    end();
+    m_ranks.setLastViews({});
+    m_io.clearOutput();
+    emit m_events.ranksChanged();
+    emit m_events.verbsChanged();
+}
+
+void JobControl::shutDown() {
+    end();
+    if (m_launches > 0) {
+        qDeleteAll(findChildren<Job*>(Qt::FindDirectChildrenOnly));
+        removeLaunchersParent();
+    }
+}
+
+void JobControl::listenTo(Job* started) {
+    connect(started, &Job::sized, this, [this, started](int count) {
+        if (m_ranks.job() != started) {
+            return;
+        }
+        if (m_ranks.firstCount() != count && m_rewind.moving()) {
+            m_rewind.cancel(QStringLiteral("the job now has %1 ranks; the recording has %2")
+                                .arg(count)
+                                .arg(m_ranks.firstCount()));
+            return;
+        }
+        emit sized(count);
+    });
+    connect(started, &Job::spawned, this, [this, started](JobKey key, int count, const Spawner& spawner) {
+        if (m_ranks.job() == started) {
+            emit spawned(key, count, spawner);
+        }
+    });
+    connect(started, &Job::rankAdded, this, [this, started](RankProcess* rank) {
+        if (m_ranks.job() == started) {
+            emit rankAdded(rank);
+        }
+    });
+    connect(started, &Job::launcherOutput, this, [this, started](int stream, const QByteArray& bytes) {
+        if (m_ranks.job() == started) {
+            m_io.addLauncherOutput(stream, bytes);
+        }
+    });
+    connect(started, &Job::failed, this, [this, started](const QString& text, const QString& remedy) {
+        if (m_ranks.job() == started) {
+            m_notices.say(Severity::Error, text, remedy);
+            m_rewind.cancel(text);
+        }
+    });
+    connect(started, &Job::over_, this, [this, started](const QString& summary) {
+        if (m_ranks.job() != started) {
+            started->deleteLater();
+            return;
+        }
+        m_follower.whenTaken(
+            [this, summary, guarded = QPointer<Job>(started)] { // what the last ranks did belongs to it
+                if (guarded) {
+                    if (m_ranks.job() == guarded) {
+                        onOver(summary);
+                    }
+                    guarded->deleteLater();
+                }
+            });
+    });
+}
+
+void JobControl::onOver(const QString& summary) {
+    m_order.cancel();
+    m_ranks.releaseEndedJob();
+    m_outcome.noteEnd();
+    emit over();
+    m_rewind.cancel(QStringLiteral("the job has ended: %1").arg(summary));
+    emit m_events.ranksChanged();
+    emit m_events.verbsChanged();
+    emit m_events.jobEnded(summary);
+    emit m_events.stopped();
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,40 @@
+#pragma once
+
+#include "replay/job/launch_spec.h"
+#include "replay/recording/loaded_recording.h"
+
+#include <QString>
+#include <QStringList>
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace stopline::replay {
+
+class Notices;
+
+/// Detects changes to the program and to the files on its command line since the recording.
+class LaunchFiles {
+
+  public:
+    explicit LaunchFiles(Notices& notices);
+
+    void note(const LaunchSpec& launch);
+    /// Takes the build ids from a recording file instead.
+    void noteBuilds(const LoadedRecording& loaded);
+    void warnOfChanges();
+    /// Refuses the operation, once, if a program has been rebuilt.
+    bool refusesProgram();
+    [[nodiscard]] QStringList rebuilt() const { return {m_rebuilt.begin(), m_rebuilt.end()}; }
+
+  private:
+    Notices& m_notices;
+
+    std::map<QString, std::pair<qint64, qint64>> m_files; ///< size and modification time
+    std::map<QString, std::string> m_builds;              ///< build ids, as recorded or accepted
+    std::set<QString> m_rebuilt;
+};
+
+} // namespace stopline::replay

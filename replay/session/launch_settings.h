@@ -1,0 +1,24 @@
+#pragma once
+
+#include "replay/job/job.h"
+#include "replay/job/launch_spec.h"
+
+namespace stopline::replay {
+
+/// What the next run starts, and what the recorded run started.
+class LaunchSettings {
+
+  public:
+    [[nodiscard]] const Installation& installation() const { return m_installation; }
+    [[nodiscard]] const LaunchSpec& next() const { return m_next; }
+    void setNext(const LaunchSpec& spec) { m_next = spec; }
+    [[nodiscard]] const LaunchSpec& recorded() const { return m_recorded; }
+    void setRecorded(const LaunchSpec& spec) { m_recorded = spec; }
+
+  private:
+    Installation m_installation = Installation::find();
+    LaunchSpec m_next;
+    LaunchSpec m_recorded;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,46 @@
+#include "replay/session/notices.h"
+
+#include "replay/session/session_events.h"
+
+#include <utility>
+
+namespace stopline::replay {
+
+Notices::Notices(SessionEvents& events) : m_events(events) {}
+
+void Notices::say(Severity severity, const QString& text, const QString& remedy) {
+    emit m_events.message(severity, text, remedy);
+}
+
+void Notices::refuse(const QString& why, const QString& remedy) {
+    emit m_events.message(Severity::Warning, why, remedy);
+    emit m_events.operationFinished(false, why);
+}
+
+bool Notices::firstTime(const QString& key) {
+    return m_seenInJob.insert(key).second;
+}
+
+bool Notices::firstTimeInRecording(const QString& key) {
+    return m_seenInRecording.insert(key).second;
+}
+
+void Notices::beginJob(bool replay) {
+    m_seenInJob.clear();
+    if (!replay) {
+        m_seenInRecording.clear();
+    }
+}
+
+void Notices::sayOfExecution(Severity severity, const QString& text, const QString& remedy) {
+    m_saidOfExecution << text;
+    say(severity, text, remedy);
+}
+
+void Notices::withdraw() {
+    for (const QString& text : std::exchange(m_saidOfExecution, {})) {
+        emit m_events.messageGone(text);
+    }
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,46 @@
+#pragma once
+
+#include <QElapsedTimer>
+#include <QObject>
+#include <QString>
+#include <QTimer>
+
+#include "replay/order/replay_logs.h"
+#include "replay/recording/recording.h"
+
+#include <functional>
+#include <memory>
+#include <thread>
+
+namespace stopline::replay {
+
+/// Builds the order logs of a recording on a worker thread. The recording must not change meanwhile.
+/// Destruction cancels and waits.
+class OrderLogBuilder : public QObject {
+    Q_OBJECT
+  public:
+    using Done = std::function<void(const std::shared_ptr<const ReplayLogs>&)>;
+    /// Calls `done` once, from the event loop.
+    OrderLogBuilder(Recording& recording, ReplayBy how, Done done);
+    ~OrderLogBuilder() override;
+    /// Empty at first.
+    [[nodiscard]] QString progress() const;
+  signals:
+    void progressed();
+
+  private:
+    /// Runs in slices on the main thread, because the window reads the races meanwhile.
+    void lookForRaces();
+    void make();
+
+    Recording& m_source;
+    ReplayBy m_how;
+    Done m_done;
+    LogsProgress m_progress;
+    bool m_racesKnown = false;
+    QElapsedTimer m_since;
+    QTimer m_tick;
+    std::thread m_thread;
+};
+
+} // namespace stopline::replay

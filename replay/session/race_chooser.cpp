@@ -1,0 +1,131 @@
+#include "replay/session/race_chooser.h"
+
+#include "replay/describe/call_words.h"
+#include "replay/describe/words.h"
+#include "replay/job/rank_table.h"
+#include "replay/job/rank_view.h"
+#include "replay/races/races.h"
+#include "replay/session/command_history.h"
+#include "replay/session/command_tracker.h"
+#include "replay/session/current_recording.h"
+#include "replay/session/execution_store.h"
+#include "replay/session/execution_switcher.h"
+#include "replay/session/job_control.h"
+#include "replay/session/notices.h"
+#include "replay/session/rewind_operation.h"
+#include "replay/session/session_events.h"
+#include "replay/session/session_types.h"
+#include "replay/session/undo_commands.h"
+#include "replay/session/verb_rules.h"
+
+#include <QObject>
+#include <QString>
+
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace stopline::replay {
+
+RaceChooser::RaceChooser(SessionEvents& events, const RankTable& ranks, Notices& notices,
+                         const CurrentRecording& recording, CommandHistory& history,
+                         const ExecutionStore& executions, const CommandTracker& tracker,
+                         JobControl& jobControl, const VerbRules& rules, RewindOperation& operation,
+                         ExecutionSwitcher& switcher, UndoCommands& undoCommands)
+    : m_events(events), m_ranks(ranks), m_notices(notices), m_recording(recording), m_history(history),
+      m_executions(executions), m_tracker(tracker), m_jobControl(jobControl), m_rules(rules),
+      m_operation(operation), m_switcher(switcher), m_undoCommands(undoCommands) {}
+
+void RaceChooser::takeInstead(CallRef call, CallRef send, MaybeCall insteadOf) {
+    m_operation.cancelSurvey(QObject::tr("the job was started again"));
+    if (m_rules.blocked(Verb::Replay)) {
+        m_notices.refuse(m_rules.whyNot(Verb::Replay));
+        return;
+    }
+    std::optional<Choice> choice;
+    std::string why = "no such race is known";
+    for (const Race& race : m_recording.get().races().racesOf(call)) {
+        if (choice || (insteadOf && race.send != insteadOf)) {
+            continue;
+        }
+        if (race.send && *race.send == send) {
+            why = "it is the one that came";
+        }
+        for (const Alternative& one : m_recording.get().races().alternatives(race)) {
+            if (one.send != send) {
+                continue;
+            }
+            why.clear();
+            if (Choice made = choiceOf(m_recording.timeline(), race, one, why); why.empty()) {
+                choice = std::move(made);
+            }
+        }
+    }
+    if (!choice) {
+        m_notices.refuse(
+            QObject::tr("This message cannot be taken instead: %1").arg(QString::fromStdString(why)));
+        return;
+    }
+    const ChosenMessage wanted{call.rank, m_recording.timeline().call(call).begin, send.rank,
+                               m_recording.timeline().call(send).begin, choice->race.send};
+    if (const KeptExecution* kept = m_executions.madeBy(wanted)) {
+        m_notices.say(
+            Severity::Warning,
+            QObject::tr("Execution %1 took that message there already: it is shown, and nothing is run.")
+                .arg(kept->head.number),
+            QObject::tr("Replay run executes it again."));
+        m_undoCommands.showExecution(kept->head.number);
+        return;
+    }
+    m_operation.survey([this, choice = *choice] { start(choice); });
+}
+
+void RaceChooser::start(const Choice& choice) {
+    const Timeline& timeline = m_recording.timeline();
+    const Call taken = timeline.call(choice.race.call);
+    const EventIndex raceBegin = taken.begin;
+    const QString who =
+        QStringLiteral("rank %1's %2 at event %3")
+            .arg(rankText(choice.race.call.rank),
+                 functionText(timeline.details(choice.race.call.rank, taken.beginDetails).function))
+            .arg(taken.begin.value());
+    const bool probe = choice.race.kind == RaceKind::Probe || choice.race.kind == RaceKind::FailedProbe;
+    QString text =
+        QStringLiteral("%1 %2 rank %3's message")
+            .arg(who, probe ? QStringLiteral("sees") : QStringLiteral("takes"), rankText(choice.sender));
+    if (m_recording.get().races().racesOf(choice.race.call).size() > 1 && choice.race.send) { // which of them
+        text += QStringLiteral(" instead of rank %1's of event %2")
+                    .arg(rankText(choice.race.send->rank))
+                    .arg(timeline.call(*choice.race.send).begin.value());
+    }
+    const bool sentLater = choice.sendBegin > choice.upTo[std::size_t(choice.sender.value())];
+    Command made = m_tracker.describe(Verb::Run);
+    made.stood = m_ranks.anyoneLives();
+    made.execution = m_executions.shown().number;
+    m_switcher.branch(choice, text);
+    m_notices.say(Severity::Info, QStringLiteral("Execution %1: %2 instead of what it got. What does not "
+                                                 "depend on it is replayed, the rest runs live.")
+                                      .arg(m_executions.shown().number)
+                                      .arg(text));
+    if (sentLater) {
+        m_notices.sayOfExecution(
+            Severity::Warning,
+            QStringLiteral("Rank %1 sent that message only after something that MPI itself held it back with "
+                           "until the %2 was over.")
+                .arg(rankText(choice.sender), probe ? QStringLiteral("probe") : QStringLiteral("receive")),
+            QStringLiteral("MPI does not promise to do so, but if this one does, the message never comes: "
+                           "Pause shows who waits, "
+                           "and Executions lead back."));
+    }
+    JobStart how;
+    how.replay = true;
+    m_jobControl.start(how);
+    made.shown.note = text;
+    m_history.begin(std::move(made));
+    if (const auto race = m_recording.timeline().callAt(choice.race.call.rank, raceBegin)) {
+        emit m_events.raceReached(*race); // what it got before is not shown any more
+    }
+    emit m_events.executionsChanged(); // last: the whole of the new one is what is looked at
+}
+
+} // namespace stopline::replay

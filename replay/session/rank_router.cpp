@@ -1,0 +1,101 @@
+#include "replay/session/rank_router.h"
+
+#include "gdbmi/gdb/gdb_session.h"
+#include "replay/job/rank_table.h"
+#include "replay/session/breakpoint_table.h"
+#include "replay/session/notices.h"
+#include "replay/session/program_io.h"
+#include "replay/session/rank_starter.h"
+#include "replay/session/session_events.h"
+#include "replay/session/session_types.h"
+#include "replay/session/source_locator.h"
+#include "replay/session/stop_handler.h"
+#include "replay/session/trace_follower.h"
+
+#include <QByteArray>
+#include <QString>
+
+#include <functional>
+#include <utility>
+
+namespace stopline::replay {
+
+RankRouter::RankRouter(SessionEvents& events, const RankTable& ranks, Notices& notices,
+                       SourceLocator& sources, ProgramIo& io, BreakpointTable& breakpoints,
+                       TraceFollower& follower, RankStarter& starter, StopHandler& stopHandler)
+    : m_events(events), m_ranks(ranks), m_notices(notices), m_sources(sources), m_io(io),
+      m_breakpoints(breakpoints), m_follower(follower), m_starter(starter), m_stopHandler(stopHandler) {}
+
+void RankRouter::addLive(RankProcess* rank) {
+    m_sources.setProgram(rank->rank(), rank->link()->hello().program);
+    m_starter.onAdded(rank);
+    watch(rank);
+    emit m_events.rankChanged(rank->rank());
+}
+
+void RankRouter::onCurrentChanged(RankId rank) {
+    if (RankProcess* process = m_ranks.current(rank)) {
+        watch(process);
+    }
+    emit m_events.rankChanged(rank);
+    emit m_events.verbsChanged();
+}
+
+void RankRouter::watch(RankProcess* rank) {
+    if (!m_watched.insert(rank).second) {
+        return;
+    }
+    connect(rank, &QObject::destroyed, this, [this, rank] { m_watched.erase(rank); });
+    // Ranks of a job that has been replaced still say that they end; nobody listens to them any more.
+    auto listen = [this, rank](auto signal, auto what) {
+        connect(rank, signal, this, [this, rank, what] {
+            if (m_ranks.current(rank->rank()) == rank) {
+                what();
+            }
+        });
+    };
+    listen(&RankProcess::phaseChanged, [this, rank] {
+        emit m_events.rankChanged(rank->rank());
+        emit m_events.verbsChanged();
+        m_starter.onPhaseChanged();
+    });
+    listen(&RankProcess::joined, [this, rank] {
+        m_sources.loadLines(rank);
+        m_starter.onJoined(rank);
+    });
+    listen(&RankProcess::arrived, [this, rank] { m_stopHandler.onArrived(rank); });
+    listen(&RankProcess::stoppedNow, [this, rank] { m_stopHandler.onStopped(rank); });
+    listen(&RankProcess::ended_, [this, rank] { m_stopHandler.onEnded(rank); });
+    connect(rank, &RankProcess::programReplaced, this, [this, rank](const QString& path, bool recorded) {
+        if (m_ranks.current(rank->rank()) == rank) {
+            m_sources.onProgramReplaced(rank->rank(), path, recorded);
+        }
+    });
+    listen(&RankProcess::rejoined, [this, rank] { m_sources.loadLines(rank); });
+    rank->setTaker([this, rank](std::function<void()> done) {
+        if (m_ranks.live(rank->rank()) == rank) {
+            m_follower.takeIn(rank, std::move(done));
+        } else {
+            done();
+        }
+    });
+    connect(rank, &RankProcess::fault, this, [this, rank](const QString& text, const QString& remedy) {
+        // What is wrong with the program or the machine is wrong for every rank, and said once.
+        if (m_ranks.current(rank->rank()) == rank && m_notices.firstTime(text)) {
+            m_notices.say(Severity::Error, text, remedy);
+        }
+    });
+    connect(rank->gdb(), &mi::GdbSession::conditionFailed, this,
+            [this, rank](int number, const QString& why) {
+                if (m_ranks.current(rank->rank()) == rank) {
+                    m_breakpoints.onConditionFailed(rank, number, why);
+                }
+            });
+    connect(rank->link(), &agent::AgentLink::output, this, [this, rank](int stream, const QByteArray& bytes) {
+        if (m_ranks.live(rank->rank()) == rank) {
+            m_io.addOutput(rank->rank(), stream, bytes);
+        }
+    });
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,79 @@
+#include "replay/session/rank_starter.h"
+
+#include "replay/job/rank_table.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/breakpoint_table.h"
+#include "replay/session/command_tracker.h"
+
+#include <QPointer>
+
+namespace stopline::replay {
+
+RankStarter::RankStarter(const RankTable& ranks, const RewindControl& rewind, BreakpointTable& breakpoints,
+                         CommandTracker& tracker)
+    : m_ranks(ranks), m_rewind(rewind), m_breakpoints(breakpoints), m_tracker(tracker) {}
+
+void RankStarter::setStopAtStart(bool stop) {
+    m_stopAtStart = stop;
+}
+
+void RankStarter::beginJob(bool forRewind) {
+    m_firstToGo.reset();
+    m_pauseComing = false;
+    m_forJourney = forRewind;
+}
+
+void RankStarter::onAdded(RankProcess* rank) {
+    if (m_rewind.moving()) {
+        m_rewind.active()->add(rank);
+    } else if (m_pauseComing) {
+        rank->pause();
+    }
+    m_firstToGo.onCome();
+}
+
+void RankStarter::onJoined(RankProcess* rank) {
+    if (m_rewind.moving()) {
+        m_rewind.active()->joined(rank);
+        return;
+    }
+    if (m_forJourney) { // which was cancelled before this one had come: nobody has asked for a run
+        rank->keep();
+        m_tracker.noteStop();
+        return;
+    }
+    rank->gdb()->loadUserLibraries([](const Status&) {}); // first, so that breakpoints in them bind
+    m_breakpoints.applyTo(rank, [this, guarded = QPointer<RankProcess>(rank)] {
+        if (!guarded || guarded->ended()) {
+            return;
+        }
+        if (guarded->stopped()) {
+            return; // paused meanwhile
+        }
+        // Who asks for a start is to see the beginning of the run; what is spawned in it stops where there
+        // are breakpoints.
+        const bool first = guarded->rank().value() < m_ranks.firstCount();
+        if (!m_breakpoints.holdsAtStart(guarded) && !(m_stopAtStart && first)) {
+            if (first) {
+                m_firstToGo.add(guarded);
+            } else {
+                guarded->letGo();
+            }
+        } else if (guarded->link()->status().mpiLinked) {
+            guarded->runToMain();
+        } else { // one that loads MPI late has long been in main: it is known from MPI_Init on
+            guarded->look([this, guarded] {
+                if (guarded && !guarded->ended() && !guarded->stopped()) {
+                    guarded->keep();
+                    m_tracker.noteStop();
+                }
+            });
+        }
+    });
+}
+
+FirstRanks RankStarter::makeFirstRanks() const {
+    return {[this] { return m_ranks.firstCount(); }, [this](RankId rank) { return m_ranks.live(rank); }};
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,155 @@
+#include "replay/session/recording_importer.h"
+
+#include "replay/job/launch_spec.h"
+#include "replay/job/rank_table.h"
+#include "replay/job/rank_view.h"
+#include "replay/session/current_recording.h"
+#include "replay/session/launch_files.h"
+#include "replay/session/launch_settings.h"
+#include "replay/session/notices.h"
+#include "replay/session/program_io.h"
+#include "replay/session/recorded_values.h"
+#include "replay/session/recording_opener.h"
+#include "replay/session/recording_setup.h"
+#include "replay/session/session_events.h"
+#include "replay/session/session_types.h"
+#include "replay/timeline/timeline.h"
+
+#include <QByteArray>
+#include <QFileInfo>
+
+#include <algorithm>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <sys/wait.h>
+#include <utility>
+#include <vector>
+
+namespace stopline::replay {
+
+RecordingImporter::RecordingImporter(SessionEvents& events, RankTable& ranks, Notices& notices,
+                                     LaunchSettings& launch, CurrentRecording& recording,
+                                     RecordingOpener& opener, ProgramIo& io, LaunchFiles& launchFiles,
+                                     RecordedValues& values, RecordingSetup& setup)
+    : m_events(events), m_ranks(ranks), m_notices(notices), m_launch(launch), m_recording(recording),
+      m_opener(opener), m_io(io), m_launchFiles(launchFiles), m_values(values), m_setup(setup) {}
+
+void RecordingImporter::open(const QString& file) {
+    if (m_ranks.alive()) {
+        const QString why = tr("there is a job: kill it before a recording is opened");
+        m_notices.say(Severity::Warning, why, {});
+        emit m_events.operationFinished(false, why);
+        return;
+    }
+    leave();
+    m_opener.read(file, m_recording.historyEvents(),
+                  [this](std::unique_ptr<LoadedRecording> loaded, const QString& error) {
+                      onOpened(std::move(loaded), error);
+                  });
+    emit m_events.operationChanged();
+    emit m_events.verbsChanged();
+}
+
+void RecordingImporter::leave() {
+    const bool wasShown = m_opener.opened() != nullptr;
+    m_opener.close();
+    if (wasShown) {
+        m_setup.resize(0);
+        emit m_events.verbsChanged();
+    }
+}
+
+void RecordingImporter::prepareReplay() {
+    if (m_opener.opened() == nullptr) {
+        return;
+    }
+    const LoadedRecording& loaded = m_opener.beginReplay();
+    LaunchSpec launch;
+    for (const std::string& word : loaded.file.command) {
+        launch.command << QString::fromStdString(word);
+    }
+    launch.workingDirectory = QString::fromStdString(loaded.file.directory);
+    launch.alsoNoted = loaded.file.noted;
+    m_launch.setRecorded(launch);
+    m_launch.setNext(launch);
+    m_io.setInput(QByteArray::fromStdString(loaded.file.input), loaded.file.inputEnded);
+    m_values.clear();
+    std::vector<FoundRaces> found;
+    for (std::size_t i = 0; i < loaded.file.ranks.size(); ++i) {
+        m_values.set(RankId(std::int32_t(i)), QByteArray::fromStdString(loaded.file.ranks[i].values));
+        found.push_back(foundRacesOf(std::as_bytes(std::span(loaded.file.ranks[i].values))));
+    }
+    if (areComplete(found)) {
+        std::size_t raced = 0;
+        for (const FoundRaces& one : found) {
+            raced += one.raced.size();
+        }
+        m_notices.say(Severity::Info, QStringLiteral("The ranks found out while they ran which receives and "
+                                                     "probes raced (%1): replays are told of the messages of "
+                                                     "those alone.")
+                                          .arg(raced));
+        m_recording.edit().setFoundRaces(std::move(found));
+    } else if (const auto limited =
+                   std::find_if(found.begin(), found.end(),
+                                [](const FoundRaces& one) { return one.looked && !one.complete; });
+               limited != found.end()) {
+        m_notices.say(Severity::Info, QStringLiteral("The ranks could not find out while they ran which "
+                                                     "receives raced (%1): replays are told of the "
+                                                     "messages of all.")
+                                          .arg(QString::fromUtf8(limitText(limited->limit))));
+    }
+    m_recording.edit().setSitesMoved();
+    emit replayPrepared();
+}
+
+void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong) {
+    if (!wrong.isEmpty()) {
+        m_notices.say(Severity::Error, wrong);
+        emit m_events.operationChanged();
+        emit m_events.verbsChanged();
+        emit m_events.operationFinished(false, wrong);
+        return;
+    }
+    emit installing();
+    m_setup.install(loaded->file.jobs(), std::move(loaded->recording));
+    m_launchFiles.noteBuilds(*loaded);
+    m_opener.show(std::move(loaded));
+    std::vector<RankView> views(static_cast<std::size_t>(m_ranks.count()));
+    const Timeline& timeline = m_recording.timeline();
+    for (std::size_t i = 0; i < views.size(); ++i) {
+        const RecordedRank& from = m_opener.opened()->file.ranks[i];
+        RankView& view = views[i];
+        view.rank = RankId(std::int32_t(i));
+        view.phase = RankPhase::Exited;
+        if (from.waitStatus == -1 || WIFSIGNALED(from.waitStatus)) {
+            view.exitSignal = from.waitStatus == -1 ? -1 : WTERMSIG(from.waitStatus);
+            view.detail = endText(from);
+        } else {
+            view.exitCode = WEXITSTATUS(from.waitStatus);
+        }
+        const EventIndex last = timeline.lastEvent(view.rank);
+        view.insideMpi =
+            m_opener.opened()->ranks[i].insideCall && last.value() > 0 && timeline.isBegin(view.rank, last);
+        view.place = {last, view.insideMpi};
+    }
+    m_ranks.setLastViews(std::move(views));
+    for (const QString& problem : m_opener.opened()->problems) {
+        m_notices.say(Severity::Warning, problem, QStringLiteral("What is sound is shown."));
+    }
+    for (const QString& note : m_opener.opened()->notes) {
+        m_notices.say(Severity::Warning, note);
+    }
+    emit m_events.timelineReplaced();
+    emit m_events.timelineChanged();
+    emit m_events.ranksChanged();
+    emit m_events.operationChanged();
+    emit m_events.verbsChanged();
+    emit m_events.operationFinished(
+        true, QStringLiteral("%1: %2 %3")
+                  .arg(QFileInfo(m_opener.opened()->path).fileName())
+                  .arg(m_ranks.count())
+                  .arg(m_ranks.count() == 1 ? QStringLiteral("rank") : QStringLiteral("ranks")));
+}
+
+} // namespace stopline::replay

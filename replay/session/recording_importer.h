@@ -1,0 +1,54 @@
+#pragma once
+
+#include <QObject>
+#include <QString>
+
+#include "replay/recording/loaded_recording.h"
+
+#include <memory>
+
+namespace stopline::replay {
+
+class CurrentRecording;
+class LaunchFiles;
+class LaunchSettings;
+class Notices;
+class ProgramIo;
+class RankTable;
+class RecordedValues;
+class RecordingOpener;
+class RecordingSetup;
+class SessionEvents;
+
+/// Shows a recording file in place of a job, and prepares its replay.
+class RecordingImporter : public QObject {
+    Q_OBJECT
+  public:
+    RecordingImporter(SessionEvents& events, RankTable& ranks, Notices& notices, LaunchSettings& launch,
+                      CurrentRecording& recording, RecordingOpener& opener, ProgramIo& io,
+                      LaunchFiles& launchFiles, RecordedValues& values, RecordingSetup& setup);
+
+    void open(const QString& file);
+    void leave();
+    /// If a file is shown, takes its command, input and values for the job that is about to start.
+    void prepareReplay();
+  signals:
+    void installing(); ///< the recording is about to be replaced by the file's
+    void replayPrepared();
+
+  private:
+    void onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong);
+
+    SessionEvents& m_events;
+    RankTable& m_ranks;
+    Notices& m_notices;
+    LaunchSettings& m_launch;
+    CurrentRecording& m_recording;
+    RecordingOpener& m_opener;
+    ProgramIo& m_io;
+    LaunchFiles& m_launchFiles;
+    RecordedValues& m_values;
+    RecordingSetup& m_setup;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,156 @@
+#include "replay/session/replay_order.h"
+
+#include "replay/describe/call_words.h"
+#include "replay/describe/words.h"
+#include "replay/session/current_recording.h"
+#include "replay/session/notices.h"
+#include "replay/session/session_events.h"
+#include "replay/timeline/timeline.h"
+
+#include <QByteArray>
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+namespace stopline::replay {
+
+ReplayOrder::ReplayOrder(SessionEvents& events, Notices& notices, CurrentRecording& recording)
+    : m_events(events), m_notices(notices), m_recording(recording) {}
+
+void ReplayOrder::setReplayBy(ReplayBy how) {
+    m_replayBy = how;
+}
+
+void ReplayOrder::prepare(const std::vector<Target>& goal, std::function<void()> then) {
+    std::vector<std::uint64_t> places;
+    places.reserve(goal.size());
+    for (const Target& target : goal) {
+        places.push_back(target.place.event.value());
+    }
+    const auto ready = [this, places = std::move(places),
+                        then = std::move(then)](const std::shared_ptr<const ReplayLogs>& logs) {
+        m_logs = logs;
+        if (const OrderMarks* marks = logs->marks.get()) {
+            m_controls = marks->controls;
+            if (!places.empty() && !m_controls.empty()) {
+                std::vector<std::uint64_t> last(std::max(places.size(), logs->ranks.size()),
+                                                ~std::uint64_t{0});
+                std::copy(places.begin(), places.end(), last.begin());
+                leaveOutBeyond(m_controls, last);
+            }
+        }
+        then();
+    };
+    if (const std::shared_ptr<const ReplayLogs> known = m_recording.get().replayLogs(m_replayBy)) {
+        ready(known);
+        return;
+    }
+    m_builder = std::make_unique<OrderLogBuilder>(
+        m_recording.edit(), m_replayBy, [this, ready](const std::shared_ptr<const ReplayLogs>& logs) {
+            const bool told = !progress().isEmpty();
+            m_builder.release()->deleteLater(); // it is calling this function
+            m_recording.edit().keepReplayLogs(logs);
+            emit recordingReleased();
+            ready(logs);
+            if (told) {
+                emit m_events.operationChanged();
+            }
+            emit m_events.verbsChanged();
+        });
+    connect(m_builder.get(), &OrderLogBuilder::progressed, &m_events, &SessionEvents::operationChanged);
+    emit m_events.verbsChanged();
+}
+
+QString ReplayOrder::progress() const {
+    return m_builder != nullptr ? m_builder->progress() : QString();
+}
+
+void ReplayOrder::cancel() {
+    m_builder.reset();
+    emit recordingReleased();
+}
+
+void ReplayOrder::reset() {
+    m_logs.reset();
+    m_controls.clear();
+}
+
+bool ReplayOrder::configure(RankId rank, agent::RankConfig& config) const {
+    const auto index = std::size_t(rank.value());
+    if (m_logs == nullptr || index >= m_logs->ranks.size()) {
+        return false;
+    }
+    const std::vector<std::byte> log = withControls(m_logs->ranks[index].bytes, m_controls, rank);
+    config.order = QByteArray(reinterpret_cast<const char*>(log.data()), qsizetype(log.size()));
+    return true;
+}
+
+const OrderMarks* ReplayOrder::marks() const {
+    return m_logs != nullptr ? m_logs->marks.get() : nullptr;
+}
+
+void ReplayOrder::sayMarks() {
+    if (const OrderMarks* marks = this->marks()) {
+        m_notices.say(
+            Severity::Info,
+            QStringLiteral("Replayed by tag: of %1 messages %2 are marked, as others could have come before "
+                           "them; of %3 receives and probes of any source %4 are left to MPI.")
+                    .arg(marks->messages)
+                    .arg(marks->marked)
+                    .arg(marks->windows)
+                    .arg(marks->open) +
+                (m_controls.empty()
+                     ? QString()
+                     : QStringLiteral(" Control messages that bound buffering: %1.").arg(m_controls.size())));
+    }
+}
+
+void ReplayOrder::sayUnforced() {
+    for (int i = 0; i < int(m_logs->ranks.size()); ++i) {
+        const QString from = unforcedFrom(RankId(i));
+        if (from.isEmpty()) {
+            continue;
+        }
+        const QString text = QStringLiteral("Another execution may differ from ") + from;
+        if (m_unforcedSaid.insert(text).second) {
+            m_notices.say(Severity::Info, text,
+                          QStringLiteral("A difference is found and said when it happens."));
+        }
+        return;
+    }
+}
+
+QString ReplayOrder::unforcedBefore(const Departure& found) const {
+    const auto index = std::size_t(found.rank.value());
+    if (m_logs == nullptr) {
+        return {};
+    }
+    if (index < m_logs->ranks.size() && m_logs->ranks[index].unforced) {
+        return found.event >= m_logs->ranks[index].unforced->event ? unforcedFrom(found.rank) : QString();
+    }
+    for (int i = 0; i < int(m_logs->ranks.size()); ++i) { // what others did may have come to it
+        if (const QString from = unforcedFrom(RankId(i)); !from.isEmpty()) {
+            return from;
+        }
+    }
+    return {};
+}
+
+QString ReplayOrder::unforcedFrom(RankId rank) const {
+    const auto index = std::size_t(rank.value());
+    if (m_logs == nullptr || index >= m_logs->ranks.size() || !m_logs->ranks[index].unforced) {
+        return {};
+    }
+    const Unforced& unforced = *m_logs->ranks[index].unforced;
+    const Timeline& timeline = m_recording.timeline();
+    const auto call = timeline.callAt(rank, unforced.event);
+    return QStringLiteral("%1 of rank %2 (event %3) on: %4.")
+        .arg(call ? functionText(timeline.details(rank, timeline.call(*call).beginDetails).function)
+                  : QString())
+        .arg(rankText(rank))
+        .arg(unforced.event.value())
+        .arg(QString::fromUtf8(unforcedReason(unforced.why)));
+}
+
+} // namespace stopline::replay

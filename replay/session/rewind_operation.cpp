@@ -1,0 +1,168 @@
+#include "replay/session/rewind_operation.h"
+
+#include "replay/describe/words.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/arrival_handler.h"
+#include "replay/session/command_history.h"
+#include "replay/session/command_tracker.h"
+#include "replay/session/cut_planner.h"
+#include "replay/session/departure_monitor.h"
+#include "replay/session/job_control.h"
+#include "replay/session/launch_files.h"
+#include "replay/session/notices.h"
+#include "replay/session/rank_targets.h"
+#include "replay/session/replay_order.h"
+#include "replay/session/session_events.h"
+#include "replay/session/session_types.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace stopline::replay {
+
+RewindOperation::RewindOperation(SessionEvents& events, RewindControl& rewind, Notices& notices,
+                                 LaunchFiles& launchFiles, RankTargets& targets, CommandHistory& history,
+                                 ReplayOrder& order, DepartureMonitor& departures, const CutPlanner& planner,
+                                 CommandTracker& tracker, JobControl& jobControl, ArrivalHandler& arrivals)
+    : m_events(events), m_rewind(rewind), m_notices(notices), m_launchFiles(launchFiles), m_targets(targets),
+      m_history(history), m_order(order), m_departures(departures), m_planner(planner), m_tracker(tracker),
+      m_jobControl(jobControl), m_arrivals(arrivals) {
+    connect(&m_rewind, &RewindControl::started, this, [this] {
+        emit m_events.operationChanged();
+        emit m_events.verbsChanged();
+    });
+    connect(&m_rewind, &RewindControl::progressed, &m_events, &SessionEvents::operationChanged);
+    connect(&m_rewind, &RewindControl::silent, this, [this](RankId rank) {
+        m_notices.say(Severity::Warning,
+                      QStringLiteral("Rank %1 is not there yet: its agent or its gdb does not answer.")
+                          .arg(rankText(rank)),
+                      QStringLiteral("Wait, or Cancel and go again, or Kill."));
+    });
+    connect(&m_rewind, &RewindControl::finished, this, &RewindOperation::onMoved);
+}
+
+void RewindOperation::survey(std::function<void()> then) {
+    if (m_launchFiles.refusesProgram()) {
+        return;
+    }
+    m_targets.refresh(m_rewind.survey(std::move(then)));
+    emit m_events.verbsChanged();
+}
+
+void RewindOperation::cancelSurvey(const QString& why) {
+    if (!m_rewind.cancelSurvey()) {
+        return;
+    }
+    emit m_events.verbsChanged();
+    emit m_events.operationFinished(false, why);
+}
+
+void RewindOperation::start(Verb verb, std::vector<Target> to, std::function<void(bool)> done) {
+    m_verb = verb;
+    m_done = std::move(done);
+    m_note.clear();
+    m_history.close();
+    moveTo(m_planner.closed(std::move(to)));
+}
+
+void RewindOperation::cancel() {
+    if (m_order.preparing()) {
+        cancelBeforeLaunch();
+        return;
+    }
+    cancelSurvey(tr("cancelled; the ranks stay where they are"));
+    m_rewind.cancel(tr("cancelled; the ranks stay where they are"));
+}
+
+void RewindOperation::abandon() {
+    m_rewind.reset();
+    m_done = nullptr;
+    emit m_events.operationChanged();
+}
+
+QString RewindOperation::progress() const {
+    if (m_rewind.state() == RewindControl::State::Arriving) {
+        return tr("%1: looking around").arg(verbName(m_verb));
+    }
+    if (const QString text = m_order.progress(); !text.isEmpty()) {
+        return tr("%1: %2").arg(verbName(m_rewind.moving() ? m_verb : Verb::Replay), text);
+    }
+    if (!m_rewind.moving()) {
+        return {};
+    }
+    return tr("%1: %2").arg(verbName(m_verb), m_rewind.active()->progress());
+}
+
+void RewindOperation::moveTo(std::vector<Target> to) {
+    emit aboutToMove();
+    const bool nowhere = std::all_of(to.begin(), to.end(), [](const Target& t) {
+        return t.place.event.value() == 0 && t.runOn.kind == RunOn::Kind::None;
+    });
+    if (nowhere) {
+        notStarted();
+        if (m_done) {
+            std::exchange(m_done, nullptr)(true);
+        }
+        emit m_events.operationFinished(true, QStringLiteral("not started"));
+        emit m_events.stopped();
+        return;
+    }
+    m_rewind.start(m_planner.request(std::move(to)));
+}
+
+void RewindOperation::onMoved(const RewindOutcome& outcome) {
+    const bool departed = m_departures.departure().has_value();
+    if (outcome.retry && !departed) {
+        m_note = outcome.text;
+        moveTo(*outcome.retry);
+        return;
+    }
+    QString text = outcome.text;
+    if (!m_note.isEmpty()) {
+        text = text.isEmpty() ? m_note : m_note + QStringLiteral("; ") + text;
+    }
+    m_arrivals.settle(outcome.arrivals, departed,
+                      [this, ok = outcome.ok && !departed, text, verb = m_verb] { finish(ok, text, verb); });
+}
+
+void RewindOperation::finish(bool ok, const QString& text, Verb verb) {
+    m_rewind.reset();
+    if (m_done) {
+        std::exchange(m_done, nullptr)(ok);
+    }
+    m_tracker.listStop();
+    emit m_events.operationChanged();
+    emit m_events.verbsChanged();
+    emit m_events.historyChanged();
+    if (ok) {
+        m_departures.sayCompared();
+    }
+    if (!ok && !m_departures.departure()) {
+        m_notices.say(Severity::Warning,
+                      QStringLiteral("%1: not every rank is at its place: %2").arg(verbName(verb), text));
+    }
+    emit m_events.operationFinished(ok, text);
+    emit m_events.stopped();
+}
+
+void RewindOperation::cancelBeforeLaunch() {
+    m_order.cancel();
+    notStarted();
+    if (m_done) {
+        std::exchange(m_done, nullptr)(false);
+    }
+    m_history.close();
+    emit m_events.operationChanged();
+    emit m_events.verbsChanged();
+    emit m_events.historyChanged();
+    emit m_events.operationFinished(false, QStringLiteral("cancelled; the job has not been started"));
+    emit m_events.stopped();
+}
+
+void RewindOperation::notStarted() {
+    m_rewind.reset();
+    m_targets.clear();
+    m_jobControl.clear();
+}
+
+} // namespace stopline::replay

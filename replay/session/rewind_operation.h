@@ -1,0 +1,76 @@
+#pragma once
+
+#include <QObject>
+#include <QString>
+
+#include "replay/job/rank_process.h"
+#include "replay/job/rank_view.h"
+#include "replay/rewind/rewinder.h"
+
+#include <functional>
+#include <vector>
+
+namespace stopline::replay {
+
+class ArrivalHandler;
+class CommandHistory;
+class CommandTracker;
+class CutPlanner;
+class DepartureMonitor;
+class JobControl;
+class LaunchFiles;
+class Notices;
+class RankTargets;
+class ReplayOrder;
+class RewindControl;
+class SessionEvents;
+
+/// Takes a rewind through its states as one operation that the user can watch and cancel.
+class RewindOperation : public QObject {
+    Q_OBJECT
+  public:
+    RewindOperation(SessionEvents& events, RewindControl& rewind, Notices& notices, LaunchFiles& launchFiles,
+                    RankTargets& targets, CommandHistory& history, ReplayOrder& order,
+                    DepartureMonitor& departures, const CutPlanner& planner, CommandTracker& tracker,
+                    JobControl& jobControl, ArrivalHandler& arrivals);
+
+    /// Every rewind and replay starts here. Calls `then` once the ranks' places are known, unless it is
+    /// refused or cancelled.
+    void survey(std::function<void()> then);
+    void cancelSurvey(const QString& why);
+    /// Brings the ranks to the closure of `to`. `done` learns whether they arrived, before the user does.
+    void start(Verb verb, std::vector<Target> to, std::function<void(bool)> done);
+    void cancel();
+    /// Drops the rewind without a result, because the job is being replaced.
+    void abandon();
+    /// Empty if nothing is under way.
+    [[nodiscard]] QString progress() const;
+  signals:
+    void aboutToMove();
+
+  private:
+    void moveTo(std::vector<Target> to);
+    void onMoved(const RewindOutcome& outcome);
+    void finish(bool ok, const QString& text, Verb verb);
+    void cancelBeforeLaunch();
+    void notStarted();
+
+    SessionEvents& m_events;
+    RewindControl& m_rewind;
+    Notices& m_notices;
+    LaunchFiles& m_launchFiles;
+    RankTargets& m_targets;
+    CommandHistory& m_history;
+    ReplayOrder& m_order;
+    DepartureMonitor& m_departures;
+    const CutPlanner& m_planner;
+    CommandTracker& m_tracker;
+    JobControl& m_jobControl;
+    ArrivalHandler& m_arrivals;
+
+    Verb m_verb = Verb::Go;
+    QString m_note; ///< why the first attempt was repeated
+    std::function<void(bool)> m_done;
+};
+
+} // namespace stopline::replay

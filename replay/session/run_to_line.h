@@ -1,0 +1,42 @@
+#pragma once
+
+#include "replay/job/rank_process.h"
+#include "replay/session/session_types.h"
+
+#include <QObject>
+#include <QString>
+#include <QVector>
+
+#include <functional>
+#include <map>
+
+namespace stopline::replay {
+
+class Notices;
+
+/// The temporary breakpoints of Run to cursor, until each rank has stopped or ended.
+class RunToLine : public QObject {
+
+  public:
+    explicit RunToLine(Notices& notices);
+
+    void reset(const QString& location = {});
+    /// Sets the breakpoint in one rank. `wanted` is the line of `location`.
+    void prepare(RankProcess* rank, const QString& location, int wanted,
+                 const std::function<void(const Refusal&)>& answer);
+    void resume(RankProcess* rank);
+    /// A rank that was sent somewhere has stopped, there or elsewhere, or has ended.
+    void leave(RankProcess* rank);
+
+  private:
+    void reportEnded();
+
+    Notices& m_notices;
+
+    QString m_location;
+    std::map<int, int> m_numbers; ///< gdb's breakpoint number, by rank
+    QVector<RankId> m_ended;      ///< ended before reaching the line
+    bool m_moved = false;         ///< the user has been told that gdb chose another line
+};
+
+} // namespace stopline::replay

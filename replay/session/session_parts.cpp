@@ -1,0 +1,139 @@
+#include "replay/session/session_parts.h"
+
+#include "replay/job/job.h"
+#include "replay/job/rank_process.h"
+#include "replay/recording/recording.h"
+#include "replay/rewind/re_execution.h"
+#include "replay/session/session_types.h"
+
+#include <QObject>
+#include <QString>
+
+#include <functional>
+#include <utility>
+#include <vector>
+
+namespace stopline::replay {
+
+SessionParts::SessionParts() {
+    addRewinders();
+    connectJob();
+    connectRanks();
+    connectRecording();
+    connectRaceSearch();
+}
+
+SessionParts::~SessionParts() {
+    shutDown();
+}
+
+void SessionParts::shutDown() {
+    rewind.reset();
+    jobControl.shutDown();
+}
+
+void SessionParts::addRewinders() {
+    ReExecution::Services services;
+    services.recording = [this]() -> const Recording& { return recording.get(); };
+    services.restartJob = [this](const std::vector<Target>& to, Job::Configure configure) {
+        jobControl.start({true, to, std::move(configure), {}});
+    };
+    services.clearBreakpoints = [this](RankProcess* rank, std::function<void()> done) {
+        breakpoints.clearFrom(rank, std::move(done));
+    };
+    rewind.add(std::make_unique<ReExecution>(ranks, std::move(services)));
+}
+
+void SessionParts::beginJob(const JobStart& how) {
+    starter.beginJob(!how.targets.empty());
+    targets.beginJob();
+    locator.beginJob();
+    notices.beginJob(how.replay);
+    runToLine.reset();
+    departures.reset(how.replay);
+    executions.setOutcome({});
+    exits.beginJob();
+    if (how.replay) {
+        launchFiles.warnOfChanges();
+    } else {
+        values.clear();
+        launchFiles.note(launch.next());
+    }
+    io.beginJob(how.replay);
+    breakpoints.beginJob();
+    follower.forget();
+    if (how.replay) {
+        trimmer.flush(); // the order logs are built from the trimmed timeline
+    }
+    recording.edit().beginExecution();
+    follower.setComparing(how.replay);
+}
+
+void SessionParts::connectJob() {
+    QObject::connect(&jobControl, &JobControl::starting, [this](const JobStart& how) { beginJob(how); });
+    QObject::connect(&jobControl, &JobControl::configuring, [this](RankId rank, agent::RankConfig& config) {
+        if (order.configure(rank, config)) {
+            departures.giveValues(rank, config);
+        }
+    });
+    QObject::connect(&jobControl, &JobControl::sized, [this](int count) {
+        setup.resize(count);
+        breakpoints.warnOfMissingRanks();
+    });
+    QObject::connect(&jobControl, &JobControl::spawned, &setup, &RecordingSetup::addJob);
+    QObject::connect(&jobControl, &JobControl::rankAdded, &router, &RankRouter::addLive);
+    QObject::connect(&jobControl, &JobControl::ending, [this] { starter.endJob(); });
+    QObject::connect(&jobControl, &JobControl::over, [this] {
+        trimmer.flush();
+        departures.sayCompared();
+        history.close();
+    });
+}
+
+void SessionParts::connectRanks() {
+    QObject::connect(&ranks, &RankTable::currentChanged, [this](RankId rank, RankProcess* previous) {
+        breakpoints.leaveProcess(rank, previous);
+        locator.forget(rank);
+        router.onCurrentChanged(rank);
+    });
+    QObject::connect(&stopHandler, &StopHandler::stopping, [this](RankProcess* rank) {
+        breakpoints.countHit(rank);
+        departures.checkValues(rank);
+    });
+    QObject::connect(&stopHandler, &StopHandler::ending, &trimmer, &HistoryTrimmer::flush);
+    QObject::connect(&tracker, &CommandTracker::commandFinished, [this] { follower.refresh([] {}); });
+    QObject::connect(&tracker, &CommandTracker::stopShown, &targets, &RankTargets::askDetails);
+}
+
+void SessionParts::connectRecording() {
+    QObject::connect(&intake, &TraceIntake::pieceTaken, &trimmer, &HistoryTrimmer::check);
+    QObject::connect(&departures, &DepartureMonitor::departed,
+                     [this](const Departure& found, const QString& text, const QString& remedy) {
+                         departureHandler.handle(found, text, remedy);
+                     });
+    QObject::connect(&setup, &RecordingSetup::discarding, [this] {
+        order.cancel();
+        follower.forget();
+        notices.withdraw();
+        launch.setRecorded(launch.next());
+        opener.close();
+        breakpoints.setHitCounts({});
+    });
+    QObject::connect(&setup, &RecordingSetup::switched, [this] {
+        notices.withdraw();
+        departures.reset(false);
+    });
+    QObject::connect(&importer, &RecordingImporter::installing, &follower, &TraceFollower::forget);
+    QObject::connect(&importer, &RecordingImporter::replayPrepared,
+                     [this] { executions.setEnd(outcome.ofRanks()); });
+}
+
+void SessionParts::connectRaceSearch() {
+    QObject::connect(&jobControl, &JobControl::aboutToStart, &raceExplorer, &RaceExplorer::endSearch);
+    QObject::connect(&jobCommands, &JobCommands::killing, &raceExplorer, &RaceExplorer::endSearch);
+    QObject::connect(&runControl, &RunControl::pausing, &raceExplorer, &RaceExplorer::endSearch);
+    QObject::connect(&operation, &RewindOperation::aboutToMove, &raceExplorer, &RaceExplorer::endSearch);
+    QObject::connect(&switcher, &ExecutionSwitcher::aboutToSwitch, &raceExplorer, &RaceExplorer::endSearch);
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,99 @@
+#include "replay/session/stop_handler.h"
+
+#include "replay/describe/words.h"
+#include "replay/job/rank_table.h"
+#include "replay/job/rank_view.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/command_tracker.h"
+#include "replay/session/early_exits.h"
+#include "replay/session/notices.h"
+#include "replay/session/rank_targets.h"
+#include "replay/session/run_to_line.h"
+#include "replay/session/session_events.h"
+#include "replay/session/session_types.h"
+#include "replay/session/stop_locator.h"
+#include "replay/session/trace_follower.h"
+
+#include <QPointer>
+
+namespace stopline::replay {
+
+StopHandler::StopHandler(SessionEvents& events, const RankTable& ranks, const RewindControl& rewind,
+                         Notices& notices, RankTargets& targets, StopLocator& locator, EarlyExits& exits,
+                         TraceFollower& follower, CommandTracker& tracker, RunToLine& runToLine)
+    : m_events(events), m_ranks(ranks), m_rewind(rewind), m_notices(notices), m_targets(targets),
+      m_locator(locator), m_exits(exits), m_follower(follower), m_tracker(tracker), m_runToLine(runToLine) {}
+
+void StopHandler::onArrived(RankProcess* rank) {
+    rank->look([this, guarded = QPointer<RankProcess>(rank)] {
+        if (!guarded || m_ranks.current(guarded->rank()) != guarded) {
+            return;
+        }
+        if (m_rewind.moving()) {
+            m_rewind.active()->arrived(guarded);
+        } else {
+            guarded->release();
+        }
+    });
+}
+
+void StopHandler::onStopped(RankProcess* rank) {
+    emit stopping(rank);
+    m_runToLine.leave(rank);
+    m_locator.locate(rank, [this, rank] { onLocated(rank); });
+}
+
+void StopHandler::onEnded(RankProcess* rank) {
+    emit ending(rank);
+    m_locator.forget(rank->rank());
+    m_runToLine.leave(rank);
+    m_targets.remember(rank);
+    emit m_events.rankChanged(rank->rank());
+    emit m_events.verbsChanged();
+    const RankView& view = rank->view();
+    const bool byItself = view.phase == RankPhase::Exited && view.exitSignal == 0;
+    if (byItself && view.place.event.value() == 0 && !m_rewind.moving()) {
+        m_notices.say(
+            Severity::Warning,
+            QStringLiteral("Rank %1 %2 without calling MPI_Init.")
+                .arg(rankText(rank->rank()))
+                .arg(stateText(view)),
+            rank->link()->status().mpiLinked
+                ? QStringLiteral("Nothing was recorded: look at its output for why it stopped early.")
+                : QStringLiteral(
+                      "The program is not linked with MPI, or statically: Stopline records calls of a shared "
+                      "MPI library only."));
+    }
+    if (m_rewind.moving()) {
+        m_rewind.active()->ended(rank);
+        return;
+    }
+    m_exits.onLeft(rank);
+    m_tracker.noteStop();
+}
+
+void StopHandler::onLocated(RankProcess* rank) {
+    m_targets.remember(rank);
+    emit m_events.rankChanged(rank->rank());
+    emit m_events.verbsChanged();
+    if (m_rewind.moving()) {
+        m_rewind.active()->stopped(rank);
+        return;
+    }
+    const StopWhy why = rank->view().why;
+    if (m_exits.bringsDown(rank)) {
+        // The job has come to its end here: keep everything as it is at this moment, to be looked at.
+        for (RankProcess* other : m_ranks.processes()) {
+            if (other != rank && !other->stopped()) {
+                other->pause();
+            }
+        }
+    }
+    if (why == StopWhy::ExitNoFinalize) {
+        m_exits.onLeaving(rank);
+    }
+    m_follower.lookSoon();
+    m_tracker.noteStop();
+}
+
+} // namespace stopline::replay

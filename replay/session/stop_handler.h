@@ -1,0 +1,52 @@
+#pragma once
+
+#include <QObject>
+
+#include "replay/job/rank_process.h"
+
+namespace stopline::replay {
+
+class CommandTracker;
+class EarlyExits;
+class Notices;
+class RankTable;
+class RankTargets;
+class RewindControl;
+class RunToLine;
+class SessionEvents;
+class StopLocator;
+class TraceFollower;
+
+/// Processes the stops and exits of the ranks' current processes.
+class StopHandler : public QObject {
+    Q_OBJECT
+  public:
+    StopHandler(SessionEvents& events, const RankTable& ranks, const RewindControl& rewind, Notices& notices,
+                RankTargets& targets, StopLocator& locator, EarlyExits& exits, TraceFollower& follower,
+                CommandTracker& tracker, RunToLine& runToLine);
+
+    /// The rank holds at its threshold.
+    void onArrived(RankProcess* rank);
+    void onStopped(RankProcess* rank);
+    void onEnded(RankProcess* rank);
+  signals:
+    /// Emitted before the stop or exit is shown.
+    void stopping(stopline::replay::RankProcess* rank);
+    void ending(stopline::replay::RankProcess* rank);
+
+  private:
+    void onLocated(RankProcess* rank);
+
+    SessionEvents& m_events;
+    const RankTable& m_ranks;
+    const RewindControl& m_rewind;
+    Notices& m_notices;
+    RankTargets& m_targets;
+    StopLocator& m_locator;
+    EarlyExits& m_exits;
+    TraceFollower& m_follower;
+    CommandTracker& m_tracker;
+    RunToLine& m_runToLine;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,94 @@
+#include "replay/session/travel_commands.h"
+
+#include "replay/rewind/cuts.h"
+#include "replay/session/command_history.h"
+#include "replay/session/command_tracker.h"
+#include "replay/session/cut_planner.h"
+#include "replay/session/notices.h"
+#include "replay/session/rank_focus.h"
+#include "replay/session/rank_views.h"
+#include "replay/session/rewind_operation.h"
+#include "replay/session/stopline_selection.h"
+#include "replay/session/verb_rules.h"
+
+#include <QString>
+
+#include <utility>
+
+namespace stopline::replay {
+
+TravelCommands::TravelCommands(Notices& notices, RankFocus& focus, const RankViews& views,
+                               CommandHistory& history, const StoplineSelection& selection,
+                               const CutPlanner& planner, CommandTracker& tracker, const VerbRules& rules,
+                               RewindOperation& operation)
+    : m_notices(notices), m_focus(focus), m_views(views), m_history(history), m_selection(selection),
+      m_planner(planner), m_tracker(tracker), m_rules(rules), m_operation(operation) {}
+
+void TravelCommands::go() {
+    const QString why = m_rules.whyNot(Verb::Go);
+    const std::optional<Line> line = m_selection.stopline();
+    if (!why.isEmpty() || !line) {
+        m_notices.refuse(why);
+        return;
+    }
+    if (refusesPlaces(targetsOf(line->cut))) {
+        return;
+    }
+    if (const auto rank = m_selection.stoplineRank(); rank && m_focus.get().contains(*rank)) {
+        m_focus.setShown(*rank);
+    }
+    m_operation.survey([this, to = targetsOf(line->cut)] { travelTo(Verb::Go, to); });
+}
+
+void TravelCommands::rollback() {
+    oneCall(Verb::Rollback);
+}
+
+void TravelCommands::forward() {
+    oneCall(Verb::Forward);
+}
+
+std::optional<Cut> TravelCommands::rollbackTarget() const {
+    return m_planner.oneCall(Verb::Rollback, m_focus.subject());
+}
+
+bool TravelCommands::refusesPlaces(const std::vector<Target>& to) {
+    const QString why = m_planner.whyNot(to);
+    if (!why.isEmpty()) {
+        m_notices.refuse(why);
+    }
+    return !why.isEmpty();
+}
+
+void TravelCommands::travelTo(Verb verb, std::vector<Target> to) {
+    m_tracker.begin(verb);
+    m_operation.start(verb, std::move(to), [this](bool) { m_history.setLastResult(m_views.places()); });
+}
+
+void TravelCommands::oneCall(Verb verb) {
+    if (m_rules.blocked(verb)) { // whether there is such a call is known when it is known where the ranks are
+        m_notices.refuse(m_rules.whyNot(verb));
+        return;
+    }
+    m_operation.survey([this, verb] {
+        const std::optional<Cut> goal = m_planner.oneCall(verb, m_focus.subject());
+        if (!goal) {
+            m_notices.refuse(m_rules.whyNot(verb));
+            return;
+        }
+        std::vector<Target> to = targetsOf(*goal);
+        const std::vector<Target> now = m_planner.present();
+        for (std::size_t i = 0; i < to.size(); ++i) {
+            if (to[i].place == now[i].place) {
+                to[i] = now[i]; // stays exactly where it is
+            } else {
+                to[i].why = verb == Verb::Rollback ? StopWhy::RolledBack : StopWhy::Forwarded;
+            }
+        }
+        if (!refusesPlaces(to)) {
+            travelTo(verb, to);
+        }
+    });
+}
+
+} // namespace stopline::replay

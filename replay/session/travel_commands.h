@@ -1,0 +1,53 @@
+#pragma once
+
+#include "replay/job/rank_process.h"
+#include "replay/job/rank_view.h"
+#include "replay/timeline/timeline.h"
+
+#include <optional>
+#include <vector>
+
+namespace stopline::replay {
+
+class CommandHistory;
+class CommandTracker;
+class CutPlanner;
+class Notices;
+class RankFocus;
+class RankViews;
+class RewindOperation;
+class StoplineSelection;
+class VerbRules;
+
+/// Go to stopline, Roll back and Forward.
+class TravelCommands {
+
+  public:
+    TravelCommands(Notices& notices, RankFocus& focus, const RankViews& views, CommandHistory& history,
+                   const StoplineSelection& selection, const CutPlanner& planner, CommandTracker& tracker,
+                   const VerbRules& rules, RewindOperation& operation);
+
+    void go();
+    void rollback();
+    void forward();
+    [[nodiscard]] std::optional<Cut> rollbackTarget() const;
+    /// Refuses the operation if the targets cannot be reached.
+    bool refusesPlaces(const std::vector<Target>& to);
+    /// Starts a rewind that can be undone. Call it at the end of a survey.
+    void travelTo(Verb verb, std::vector<Target> to);
+
+  private:
+    void oneCall(Verb verb);
+
+    Notices& m_notices;
+    RankFocus& m_focus;
+    const RankViews& m_views;
+    CommandHistory& m_history;
+    const StoplineSelection& m_selection;
+    const CutPlanner& m_planner;
+    CommandTracker& m_tracker;
+    const VerbRules& m_rules;
+    RewindOperation& m_operation;
+};
+
+} // namespace stopline::replay
