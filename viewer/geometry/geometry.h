@@ -5,7 +5,7 @@
 #include "replay/timeline/place.h"
 #include "viewer/model/axis_view.h"
 #include "viewer/model/call_style.h"
-#include "viewer/widget/diagram_widget.h"
+#include "viewer/model/diagram_types.h"
 #include "viewer/geometry/row_layout.h"
 
 #include <QPointF>

@@ -7,7 +7,7 @@
 #include "viewer/model/aggregate.h"
 #include "viewer/model/axis_view.h"
 #include "viewer/model/call_bins.h"
-#include "viewer/widget/diagram_widget.h"
+#include "viewer/model/diagram_types.h"
 #include "viewer/model/race_index.h"
 
 #include <optional>

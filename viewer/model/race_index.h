@@ -3,7 +3,7 @@
 #pragma once
 
 #include "viewer/model/aggregate.h"
-#include "viewer/widget/diagram_widget.h"
+#include "viewer/model/diagram_types.h"
 
 #include <cstdint>
 #include <optional>

@@ -4,6 +4,7 @@
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
 #include "replay/timeline/place.h"
 #include "replay/timeline/timeline.h"
+#include "viewer/model/diagram_types.h"
 #endif
 
 #include <QWidget>
@@ -19,36 +20,6 @@
 namespace stopline::viewer {
 
 struct Geometry;
-
-enum class Axis { Time, Events };
-
-/// Why a rank stands where it stands; decides the cap of its stop post and the letter of its row label.
-enum class StopMark { None, Pause, Breakpoint, Step, Signal, Stopline, Error };
-
-/// What a row shows besides its events.
-struct RowState {
-    replay::Place place; ///< where the rank is now (execution); may be before the end of the recording
-    StopMark mark = StopMark::None;
-    bool running = false; ///< the row is open to the right
-    bool ended = false;
-    QString stateLetter;     ///< one letter, as in the rank strip
-    QString label;           ///< short, e.g. the function stopped in
-    EventIndex freshFrom{0}; ///< events after this one are new since the last stop
-};
-
-/// One stop of the job, for the posts.
-struct StopPost {
-    int number = 0;
-    replay::Cut places;
-    std::vector<StopMark> marks; ///< by rank; None where this stop did not stop the rank
-};
-
-/// A receive or probe that could have got another message than it did.
-struct RaceMark {
-    replay::CallRef call;   ///< posts the receive (or blocks in it), or probes
-    replay::MaybeCall done; ///< at whose end the outcome was known; empty: at the end of `call`
-    std::uint32_t alternatives = 0; ///< other messages that it could have had, at least 1
-};
 
 /// Viewport-sized widget painted with QPainter. Reads the timeline, never owns it: whoever owns it calls
 /// timelineChanged() after it has grown, setTimeline(nullptr) before it goes.
