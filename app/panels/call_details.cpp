@@ -1,5 +1,8 @@
 #include "app/panels/call_details.h"
 
+#include "replay/describe/argument_words.h"
+#include "replay/describe/call_words.h"
+#include "replay/describe/time_words.h"
 #include "tracelib/format/functions.h"
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
@@ -17,63 +20,6 @@ namespace stopline::app {
 using namespace replay;
 
 namespace {
-
-QString nameOf(trace::FunctionId function) {
-    const auto text = trace::functionName(function);
-    return QString::fromUtf8(text.data(), static_cast<qsizetype>(text.size()));
-}
-
-QString peerText(std::int32_t peer) {
-    switch (peer) {
-    case kAnySource:
-        return QStringLiteral("MPI_ANY_SOURCE");
-    case kProcNull:
-        return QStringLiteral("MPI_PROC_NULL");
-    case kRootInter:
-        return QStringLiteral("MPI_ROOT");
-    default:
-        return QStringLiteral("rank %1").arg(peer);
-    }
-}
-
-QString tagText(std::int32_t tag) {
-    return tag == kAnyTag ? QStringLiteral("MPI_ANY_TAG") : QString::number(tag);
-}
-
-QString durationText(TimeNs ns) {
-    const double value = static_cast<double>(ns);
-    if (ns < 10'000) {
-        return QStringLiteral("%1 ns").arg(ns);
-    }
-    if (ns < 10'000'000) {
-        return QStringLiteral("%1 µs").arg(value / 1e3, 0, 'f', 1);
-    }
-    return ns < 10'000'000'000 ? QStringLiteral("%1 ms").arg(value / 1e6, 0, 'f', 1)
-                               : QStringLiteral("%1 s").arg(value / 1e9, 0, 'f', 1);
-}
-
-QString commText(const Timeline& timeline, RankId rank, CommIndex index) {
-    if (index == kNoComm) {
-        return {};
-    }
-    if (index == kCommWorld) {
-        return QStringLiteral("MPI_COMM_WORLD");
-    }
-    if (index == kCommSelf) {
-        return QStringLiteral("MPI_COMM_SELF");
-    }
-    const trace::CommInfo& info = timeline.comm(rank, index);
-    QVector<int> members(info.members.begin(), info.members.end());
-    const QString what = info.kind == trace::CommKind::Window ? QStringLiteral("window")
-                         : info.kind == trace::CommKind::File ? QStringLiteral("file")
-                                                              : QStringLiteral("communicator");
-    QString text = QStringLiteral("%1 %2 of ranks %3").arg(what).arg(index.value()).arg(rankSetText(members));
-    if (!info.remote.empty()) {
-        text += QStringLiteral(" with ranks %1")
-                    .arg(rankSetText(QVector<int>(info.remote.begin(), info.remote.end())));
-    }
-    return text;
-}
 
 /// Collects the rows of the table.
 class Table {
@@ -115,7 +61,7 @@ QString messageHtml(const Session& session, const Message& message, CallRef self
                                                  : rankText(message.sender),
                       message.receiver.value() < 0 ? QStringLiteral("?")
                                                    : rankText(message.receiver),
-                      tagText(message.tag), bytesText(message.bytes));
+                      tagArgumentText(message.tag), bytesText(message.bytes));
     if (message.wildcardSource || message.wildcardTag) {
         parts << QStringLiteral("received by wildcard");
     }
@@ -291,17 +237,17 @@ QString callDetailsHtml(const Session& session, CallRef ref, const QPalette& pal
     }
     if (begin.sendPeer != kNoPeer) {
         const bool message = begin.sendTag != kNoTag; // else one-sided: a window's rank
-        table.row(message ? QStringLiteral("to") : QStringLiteral("at"), peerText(begin.sendPeer));
-        table.row(QStringLiteral("tag"), begin.sendTag == kNoTag ? QString() : tagText(begin.sendTag));
+        table.row(message ? QStringLiteral("to") : QStringLiteral("at"), peerArgumentText(begin.sendPeer));
+        table.row(QStringLiteral("tag"), begin.sendTag == kNoTag ? QString() : tagArgumentText(begin.sendTag));
     }
     if (begin.recvPeer != kNoPeer) {
-        table.row(QStringLiteral("from"), peerText(begin.recvPeer));
-        table.row(QStringLiteral("tag"), begin.recvTag == kNoTag ? QString() : tagText(begin.recvTag));
+        table.row(QStringLiteral("from"), peerArgumentText(begin.recvPeer));
+        table.row(QStringLiteral("tag"), begin.recvTag == kNoTag ? QString() : tagArgumentText(begin.recvTag));
     }
     if (begin.root != kNoPeer) {
-        table.row(QStringLiteral("root"), peerText(begin.root));
+        table.row(QStringLiteral("root"), peerArgumentText(begin.root));
     }
-    const QString comm = commText(timeline, ref.rank, begin.comm);
+    const QString comm = commMembersText(timeline, ref.rank, begin.comm);
     table.row(QStringLiteral("in"), comm.toHtmlEscaped());
     const bool moves = timeline.transferOf(ref).has_value();
     if (begin.sendBytes > 0 || (begin.sendPeer != kNoPeer && begin.sendTag != kNoTag)) {
@@ -322,15 +268,15 @@ QString callDetailsHtml(const Session& session, CallRef ref, const QPalette& pal
         const trace::EventDetails& end = timeline.details(ref.rank, call.endDetails);
         const TimeNs took = call.endTime - call.beginTime;
         table.row(QStringLiteral("raced"), racesHtml(session, ref, dark));
-        table.row(QStringLiteral("took"), took > 0 ? durationText(took) + QStringLiteral(" (approx.)")
+        table.row(QStringLiteral("took"), took > 0 ? fineDurationText(took) + QStringLiteral(" (approx.)")
                                                    : QStringLiteral("too short to tell"));
         if (end.status.source >= 0) {
             table.row(QStringLiteral("got"), QStringLiteral("%1 from %2, tag %3")
                                                  .arg(bytesText(end.status.bytes),
-                                                      peerText(end.status.source), tagText(end.status.tag)));
+                                                      peerArgumentText(end.status.source), tagArgumentText(end.status.tag)));
         }
         CompletionNames names = completionNames(timeline, ref.rank);
-        names.peer = [](CommIndex, std::int32_t peer) { return peerText(peer); };
+        names.peer = [](CommIndex, std::int32_t peer) { return peerArgumentText(peer); };
         names.errors = false; // below, in red
         table.row(QStringLiteral("result"), completedText(timeline, ref.rank, call.end, names).toHtmlEscaped());
         if (!end.flag) {
@@ -352,7 +298,7 @@ QString callDetailsHtml(const Session& session, CallRef ref, const QPalette& pal
         if (failed > 12) {
             table.row(QString(), QStringLiteral("… and %1 more failed").arg(failed - 12));
         }
-        table.row(QStringLiteral("made"), commText(timeline, ref.rank, end.newComm).toHtmlEscaped());
+        table.row(QStringLiteral("made"), commMembersText(timeline, ref.rank, end.newComm).toHtmlEscaped());
     }
     if (call.pollFailures > 0) {
         table.row(QStringLiteral("polled"),
@@ -376,7 +322,7 @@ QString callDetailsHtml(const Session& session, CallRef ref, const QPalette& pal
                   collectiveHtml(session, timeline.collectives()[index->value()], ref, dark));
     }
     return QStringLiteral("<p style='margin:0 0 4px 0'><b>%1</b></p>%2")
-        .arg(nameOf(begin.function), table.html());
+        .arg(functionText(begin.function), table.html());
 }
 
 } // namespace stopline::app

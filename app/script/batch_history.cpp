@@ -19,11 +19,6 @@ using namespace std::chrono_literals;
 
 namespace {
 
-QString name(trace::FunctionId function) {
-    const auto text = trace::functionName(function);
-    return QString::fromUtf8(text.data(), static_cast<qsizetype>(text.size()));
-}
-
 QString cutText(const Timeline& timeline, const Cut& cut, bool started = true) {
     QStringList parts;
     for (std::size_t rank = 0; rank < cut.size(); ++rank) {
@@ -74,7 +69,7 @@ QString BatchRunner::eventText(RankId rank, EventIndex event, const CompletionNa
         return where.isEmpty() ? text : text + QStringLiteral("  ") + where;
     }
     const trace::EventDetails& end = timeline.details(rank, timeline.eventDetails(rank, event));
-    QString text = QStringLiteral("%1 end   %2").arg(event.value()).arg(name(end.function));
+    QString text = QStringLiteral("%1 end   %2").arg(event.value()).arg(functionText(end.function));
     if (end.status.source >= 0) {
         text += QStringLiteral(" from %1 tag %2 %3")
                     .arg(end.status.source)
@@ -260,7 +255,7 @@ void transfers(const Timeline& timeline, QStringList& out) {
             const Call& data = timeline.call(call);
             return QStringLiteral("[%1] %2 %3").arg(rankText(call.rank))
                 .arg(end && data.end.value() != 0 ? data.end.value() : data.begin.value())
-                .arg(name(timeline.details(call.rank, data.beginDetails).function));
+                .arg(functionText(timeline.details(call.rank, data.beginDetails).function));
         };
         QString text = place(transfer.call, false) + QStringLiteral(" -> %1").arg(rankText(transfer.target));
         text += transfer.bytesOut > 0 ? QStringLiteral("  puts ") + bytesText(transfer.bytesOut) : QString();

@@ -1,5 +1,6 @@
 #include "app/script/race_text.h"
 
+#include "replay/describe/call_words.h"
 #include "replay/describe/words.h"
 #include "tracelib/format/functions.h"
 
@@ -16,8 +17,7 @@ bool isProbe(const Race& race) {
 } // namespace
 
 QString callName(const Timeline& timeline, CallRef call) {
-    const auto name = trace::functionName(timeline.details(call.rank, timeline.call(call).beginDetails).function);
-    return QString::fromUtf8(name.data(), static_cast<qsizetype>(name.size()));
+    return functionText(timeline, call);
 }
 
 QString outcomeText(const Timeline& timeline, const Race& race) {

@@ -1,7 +1,5 @@
 #include "app/script/text.h"
 
-#include "tracelib/format/functions.h"
-#include "replay/describe/completion_words.h"
 #include "replay/describe/words.h"
 
 #include <QFileInfo>
@@ -99,21 +97,6 @@ QString locationText(const SourceLocation& location, bool fullPath) {
         .arg(location.line);
 }
 
-bool hasCall(const Timeline& timeline, CallRef call) {
-    return call.rank.value() >= 0 && call.rank.value() < timeline.rankCount() &&
-           call.call.value() < timeline.callCount(call.rank);
-}
-
-QString placeText(const Timeline& timeline, RankId rank, const Place& place) {
-    if (place.event.value() == 0) {
-        return QStringLiteral("before MPI_Init");
-    }
-    if (rank.value() < 0 || rank.value() >= timeline.rankCount() || place.event > timeline.lastEvent(rank)) {
-        return QStringLiteral("event %1").arg(place.event.value());
-    }
-    return QString::fromStdString(timeline.describe(rank, place)) + chosenText(timeline, rank, place.event);
-}
-
 QString placeText(const Timeline& timeline, const RankView& view) {
     return view.phase == RankPhase::NotStarted ? QStringLiteral("not started")
                                                : placeText(timeline, view.rank, view.place);
@@ -139,32 +122,6 @@ QString liveStateText(const RankView& view) {
     return fullStateText(view);
 }
 
-QString messageStateText(const Timeline& timeline, const Message& message) {
-    if (const auto rank = timeline.halfLostBy(message)) {
-        const QString known = message.state == MessageState::Unreceived ? QStringLiteral("sent")
-                              : message.done                            ? QStringLiteral("received")
-                                                                        : QStringLiteral("receive waits");
-        return rank->value() < 0 ? QStringLiteral("%1; a recording broke off").arg(known)
-                                 : QStringLiteral("%1; the recording of rank %2 broke off").arg(known).arg(rankText(*rank));
-    }
-    switch (message.state) {
-    case MessageState::Matched:
-        return QStringLiteral("received");
-    case MessageState::Posted:
-        return QStringLiteral("receive posted, not complete");
-    case MessageState::Unreceived:
-        return QStringLiteral("sent, not received");
-    case MessageState::Unsent:
-        return QStringLiteral("receive waits, not sent");
-    case MessageState::Cancelled:
-        return QStringLiteral("cancelled");
-    case MessageState::Early:
-        return message.send ? QStringLiteral("received before the start of the history")
-                            : QStringLiteral("sent before the start of the history");
-    }
-    return {};
-}
-
 QString messageStateText(const Session& session, const Message& message) {
     const QString held = message.state == MessageState::Unsent && message.post ? session.heldFor(*message.post) : QString();
     return held.isEmpty() ? messageStateText(session.timeline(), message) : held;
@@ -176,11 +133,10 @@ QString callPlaceText(const Session& session, CallRef call) {
         return QStringLiteral("rank %1").arg(rankText(call.rank));
     }
     const Call& data = timeline.call(call);
-    const auto name = trace::functionName(timeline.details(call.rank, data.beginDetails).function);
     QString text = QStringLiteral("rank %1 event %2 %3")
                        .arg(rankText(call.rank))
                        .arg(data.begin.value())
-                       .arg(QString::fromUtf8(name.data(), static_cast<qsizetype>(name.size())));
+                       .arg(functionText(timeline, call));
     const QString where = locationText(session.sourceOf(call));
     return where.isEmpty() ? text : text + QStringLiteral(" at ") + where;
 }

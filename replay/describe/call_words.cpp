@@ -1,5 +1,7 @@
 #include "replay/describe/call_words.h"
 
+#include "replay/describe/completion_words.h"
+#include "replay/describe/argument_words.h"
 #include "replay/describe/words.h"
 
 namespace stopline::replay {
@@ -22,10 +24,6 @@ QString peerText(std::int32_t peer) {
     default:
         return QString::number(peer);
     }
-}
-
-QString tagText(std::int32_t tag) {
-    return tag == kAnyTag ? QStringLiteral("any tag") : QStringLiteral("tag %1").arg(tag);
 }
 
 } // namespace
@@ -73,6 +71,33 @@ QString detailsText(const trace::EventDetails& details) {
         }
     }
     return text;
+}
+
+bool hasCall(const Timeline& timeline, CallRef call) {
+    return call.rank.value() >= 0 && call.rank.value() < timeline.rankCount() &&
+           call.call.value() < timeline.callCount(call.rank);
+}
+
+QString functionText(const Timeline& timeline, CallRef call) {
+    return functionText(timeline.details(call.rank, timeline.call(call).beginDetails).function);
+}
+
+QString rankEventText(const Timeline& timeline, CallRef ref, bool end) {
+    const Call& call = timeline.call(ref);
+    const EventIndex event = end && call.end != EventIndex{0} ? call.end : call.begin;
+    return QStringLiteral("rank %1 event %2 (%3)").arg(rankText(ref.rank))
+        .arg(event.value())
+        .arg(functionText(timeline, ref));
+}
+
+QString placeText(const Timeline& timeline, RankId rank, const Place& place) {
+    if (place.event.value() == 0) {
+        return QStringLiteral("before MPI_Init");
+    }
+    if (rank.value() < 0 || rank.value() >= timeline.rankCount() || place.event > timeline.lastEvent(rank)) {
+        return QStringLiteral("event %1").arg(place.event.value());
+    }
+    return QString::fromStdString(timeline.describe(rank, place)) + chosenText(timeline, rank, place.event);
 }
 
 } // namespace stopline::replay

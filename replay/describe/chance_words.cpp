@@ -1,5 +1,7 @@
 #include "replay/describe/chance_words.h"
 
+#include "replay/describe/call_words.h"
+
 #include <QStringList>
 
 namespace stopline::replay {
@@ -11,13 +13,12 @@ QString chanceText(const Timeline& timeline, std::optional<RankId> rank) {
     }
     QStringList parts;
     for (const auto& [function, calls] : chance.uses) {
-        const std::string_view name = trace::functionName(function);
         const QString noun = !parts.isEmpty() ? QString()
                              : calls == 1     ? QStringLiteral("call ")
                                               : QStringLiteral("calls ");
         parts << QStringLiteral("%1 %2of %3")
                      .arg(calls)
-                     .arg(noun, QString::fromLatin1(name.data(), qsizetype(name.size())));
+                     .arg(noun, functionText(function));
     }
     const QString last = parts.takeLast();
     return QStringLiteral("also without a race, %1 may come out otherwise in another run, by what is "

@@ -1,5 +1,6 @@
 #include "replay/describe/completion_words.h"
 
+#include "replay/describe/call_words.h"
 #include "replay/timeline/request_names.h"
 #include "replay/describe/words.h"
 
@@ -17,11 +18,6 @@ using trace::FunctionId;
 
 constexpr std::size_t kMostWhole = 4; ///< completions that are told with their messages
 constexpr qsizetype kMostPlaces = 12; ///< runs of places in the list, and requests that failed
-
-QString nameOf(FunctionId function) {
-    const std::string_view name = trace::functionName(function);
-    return QString::fromLatin1(name.data(), qsizetype(name.size()));
-}
 
 bool choosesSome(FunctionId function) {
     return function == FunctionId::Waitany || function == FunctionId::Testany ||
@@ -158,7 +154,7 @@ class Words {
             by ? &m_timeline.details(m_rank, m_timeline.eventDetails(m_rank, *by)) : nullptr;
         QString text =
             made != nullptr
-                ? QStringLiteral("%1 of event %2").arg(nameOf(made->function)).arg(by->value())
+                ? QStringLiteral("%1 of event %2").arg(functionText(made->function)).arg(by->value())
                 : QStringLiteral("a request made before the start of the history, or by no recorded call");
         // MPI gives one handle to sends that are complete at once.
         text += m_end.shared && made != nullptr && mayShareHandle(*made)

@@ -1,5 +1,6 @@
 #include "replay/describe/difference_words.h"
 
+#include "replay/describe/argument_words.h"
 #include "replay/describe/call_words.h"
 #include "replay/timeline/request_names.h"
 #include "replay/describe/words.h"
@@ -11,13 +12,6 @@
 namespace stopline::replay {
 
 namespace {
-
-QString commText(CommIndex comm) {
-    return comm == kCommWorld  ? QStringLiteral("MPI_COMM_WORLD")
-           : comm == kCommSelf ? QStringLiteral("MPI_COMM_SELF")
-           : comm == kNoComm   ? QStringLiteral("none")
-                               : QStringLiteral("communicator %1").arg(comm.value());
-}
 
 /// Two sizes that differ, as texts that do.
 struct Sizes {

@@ -1,31 +1,10 @@
 #include "viewer/model/ruler.h"
 
-#include <array>
 #include <cstdlib>
 
 using namespace Qt::StringLiterals;
 
 namespace stopline::viewer {
-
-namespace {
-
-struct TimeUnit {
-    std::int64_t nanoseconds;
-    const char16_t* name;
-};
-constexpr std::array<TimeUnit, 4> kTimeUnits{
-    {{1'000'000'000, u"s"}, {1'000'000, u"ms"}, {1'000, u"µs"}, {1, u"ns"}}};
-
-const TimeUnit& unitFor(std::int64_t largest) {
-    for (const TimeUnit& unit : kTimeUnits) {
-        if (largest >= unit.nanoseconds) {
-            return unit;
-        }
-    }
-    return kTimeUnits.back();
-}
-
-} // namespace
 
 std::int64_t niceStep(double wanted) {
     std::int64_t power = 1;
@@ -40,16 +19,6 @@ std::int64_t niceStep(double wanted) {
         }
         power *= 10;
     }
-}
-
-QString timeLabel(std::int64_t nanoseconds, std::int64_t step, std::int64_t largest) {
-    const TimeUnit& unit = unitFor(largest);
-    int decimals = 0;
-    for (std::int64_t fine = unit.nanoseconds; fine > step && decimals < 9; fine /= 10) {
-        ++decimals;
-    }
-    return QString::number(double(nanoseconds) / double(unit.nanoseconds), 'f', decimals) + u' ' +
-           QString::fromUtf16(unit.name);
 }
 
 std::vector<RulerTick> timeTicks(const AxisView& view, double spacing) {
@@ -74,14 +43,6 @@ std::vector<RulerTick> eventTicks(const AxisView& view, double spacing) {
         ticks.push_back({unit, view.toPixel(unit), QString::number(event)});
     }
     return ticks;
-}
-
-QString durationText(std::int64_t nanoseconds) {
-    const TimeUnit& unit = unitFor(std::abs(nanoseconds));
-    const double value = double(nanoseconds) / double(unit.nanoseconds);
-    const double size = std::abs(value);
-    const int decimals = unit.nanoseconds == 1 || size >= 100 ? 0 : size >= 10 ? 1 : 2;
-    return QString::number(value, 'f', decimals) + u' ' + QString::fromUtf16(unit.name);
 }
 
 QString countText(std::uint64_t count) {

@@ -1,6 +1,7 @@
 // Ticks and numbers of the ruler, and times and sizes in words. Pure.
 #pragma once
 
+#include "replay/describe/time_words.h"
 #include "viewer/model/axis_view.h"
 
 #include <QString>
@@ -8,6 +9,10 @@
 #include <vector>
 
 namespace stopline::viewer {
+
+// Defined in replay/describe.
+using replay::durationText;
+using replay::timeLabel;
 
 struct RulerTick {
     std::int64_t unit = 0;
@@ -24,10 +29,6 @@ struct RulerTick {
 /// The same for event numbers, never closer than one event, none below event 1.
 [[nodiscard]] std::vector<RulerTick> eventTicks(const AxisView& view, double spacing);
 
-/// "3.2 ms": three significant digits, unit chosen by size.
-[[nodiscard]] QString durationText(std::int64_t nanoseconds);
-/// A time with the precision that `step` needs: "5.20 s" for a step of 10 ms.
-[[nodiscard]] QString timeLabel(std::int64_t nanoseconds, std::int64_t step, std::int64_t largest);
 /// "41 000" with thin groups, as the corner text shows counts.
 [[nodiscard]] QString countText(std::uint64_t count);
 
