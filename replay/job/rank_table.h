@@ -57,6 +57,7 @@ class RankTable : public QObject {
     [[nodiscard]] const std::vector<RankView>& lastViews() const { return m_lastViews; }
     /// Ranks beyond the end of `views` are shown as not started.
     void setLastViews(std::vector<RankView> views);
+
   signals:
     /// The rank has moved to or from a past process. `previous` may be null.
     void currentChanged(stopline::RankId rank, stopline::replay::RankProcess* previous);

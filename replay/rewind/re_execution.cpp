@@ -20,12 +20,7 @@ void ReExecution::start(const RewindRequest& request) {
         continueJob(request);
         return;
     }
-    m_services.restartJob(request.to, [this, approach = QPointer<Approach>(m_approach)](
-                                          RankId rank, agent::RankConfig& config) {
-        if (approach && approach == m_approach) {
-            approach->configure(rank, config);
-        }
-    });
+    m_services.restartJob(request.to);
 }
 
 bool ReExecution::canContinue(const RewindRequest& request) const {

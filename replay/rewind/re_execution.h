@@ -1,6 +1,5 @@
 #pragma once
 
-#include "replay/job/job.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
 #include "replay/recording/recording.h"
@@ -22,8 +21,8 @@ class ReExecution : public Rewinder {
   public:
     struct Services {
         std::function<const Recording&()> recording;
-        /// Replaces the job by one that replays the recording; `configure` sets each rank's threshold.
-        std::function<void(const std::vector<Target>& targets, Job::Configure configure)> restartJob;
+        /// Replaces the job by one that replays the recording.
+        std::function<void(const std::vector<Target>& targets)> restartJob;
         std::function<void(RankProcess* rank, std::function<void()> done)> clearBreakpoints;
     };
     ReExecution(const RankTable& ranks, Services services)
@@ -36,6 +35,11 @@ class ReExecution : public Rewinder {
     [[nodiscard]] QString progress() const override { return m_approach->progress(); }
 
     void addRanks(int count) override { m_approach->addRanks(count); }
+    void configure(RankId rank, agent::RankConfig& config) const override {
+        if (std::size_t(rank.value()) < m_approach->targets().size()) {
+            m_approach->configure(rank, config);
+        }
+    }
     void add(RankProcess* rank) override { m_approach->add(rank); }
     void joined(RankProcess* rank) override { m_approach->joined(rank); }
     void arrived(RankProcess* rank) override { m_approach->arrived(rank); }

@@ -44,6 +44,7 @@ class RewindControl : public QObject {
     void cancel(const QString& why);
     /// Returns to Idle from any state, without finished().
     void reset();
+
   signals:
     void started();
     void progressed();

@@ -48,6 +48,8 @@ class Rewinder : public QObject {
 
     /// The job has spawned ranks that the recording lacks, and now has `count`.
     virtual void addRanks(int count) = 0;
+    /// Sets the gate and threshold of a live process that is about to start.
+    virtual void configure(RankId rank, agent::RankConfig& config) const = 0;
     /// A live process has connected.
     virtual void add(RankProcess* rank) = 0;
     // The signals of each rank's current process; see RankProcess.
@@ -55,6 +57,7 @@ class Rewinder : public QObject {
     virtual void arrived(RankProcess* rank) = 0;
     virtual void stopped(RankProcess* rank) = 0;
     virtual void ended(RankProcess* rank) = 0;
+
   signals:
     void started();
     void progressed();

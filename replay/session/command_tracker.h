@@ -35,9 +35,11 @@ class CommandTracker : public QObject {
     void noteStop();
     /// Adds where all ranks stand to the list of stops.
     void listStop();
+
   signals:
     void commandFinished(); ///< before SessionEvents::stopped()
     void stopShown();       ///< after it
+
   private:
     SessionEvents& m_events;
     const RankTable& m_ranks;

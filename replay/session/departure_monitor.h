@@ -61,6 +61,7 @@ class DepartureMonitor : public QObject {
     void sayLive();
     /// Reports how far a replay was identical.
     void sayCompared();
+
   signals:
     /// Emitted from the event loop, so receivers may replace the timeline.
     void departed(const stopline::replay::Departure& found, const QString& text, const QString& remedy);

@@ -36,6 +36,7 @@ class ExecutionSwitcher : public QObject {
     void branch(const Choice& choice, const QString& text);
     /// Makes what the job has executed the recording. The job stays.
     void branchAt(const Departure& found);
+
   signals:
     void aboutToSwitch();
 

@@ -27,6 +27,7 @@ class JobCommands : public QObject {
     void restart();
     void replay();
     void kill();
+
   signals:
     void killing();
 

@@ -37,10 +37,10 @@ void JobControl::start(const JobStart& how) {
     ++m_launches;
     m_order.reset();
     emit starting(how);
-    const auto configure = [this, adjust = how.configure](RankId rank, agent::RankConfig& config) {
+    const auto configure = [this](RankId rank, agent::RankConfig& config) {
         config.gate = trace::Gate::Constructor;
-        if (adjust) {
-            adjust(rank, config);
+        if (m_rewind.moving()) {
+            m_rewind.active()->configure(rank, config);
         }
         emit configuring(rank, config);
     };

@@ -26,7 +26,6 @@ class TraceFollower;
 struct JobStart {
     bool replay = false;         ///< follow the recording instead of making a new one
     std::vector<Target> targets; ///< of the rewind that starts the job; otherwise empty
-    Job::Configure configure;    ///< optional: adjusts each rank's configuration
     std::function<void()> ready; ///< optional: called when the order logs of a replay are built
 };
 
@@ -47,6 +46,7 @@ class JobControl : public QObject {
     /// Ends all jobs and waits for them. Call it while the other parts still exist.
     void shutDown();
     [[nodiscard]] std::uint32_t launches() const { return m_launches; }
+
   signals:
     void aboutToStart(); ///< the old job still exists
     /// The old job has been told to end and the new one does not exist yet: reset per-job state now.
@@ -58,6 +58,7 @@ class JobControl : public QObject {
     void rankAdded(stopline::replay::RankProcess* rank);
     void ending(); ///< end() is about to kill the job
     void over();   ///< the job has ended and its traces are read; the user has not been told yet
+
   private:
     void listenTo(Job* started);
     void onOver(const QString& summary);

@@ -25,6 +25,7 @@ class OrderLogBuilder : public QObject {
     ~OrderLogBuilder() override;
     /// Empty at first.
     [[nodiscard]] QString progress() const;
+
   signals:
     void progressed();
 

@@ -27,6 +27,7 @@ class RaceFinder : public QObject {
     void findSoon();
     [[nodiscard]] QString noRacesText() const;
     [[nodiscard]] QString describe(const Race& race) const;
+
   signals:
     void finished();
 

@@ -32,6 +32,7 @@ class RecordingImporter : public QObject {
     void leave();
     /// If a file is shown, takes its command, input and values for the job that is about to start.
     void prepareReplay();
+
   signals:
     void installing(); ///< the recording is about to be replaced by the file's
     void replayPrepared();

@@ -41,9 +41,11 @@ class RecordingSetup : public QObject {
     void onBranched();
     /// Call after another execution's recording has been put on show.
     void onSwitched();
+
   signals:
     void discarding(); ///< a new run is about to discard all executions
     void switched();   ///< another execution is on show, and has not been announced yet
+
   private:
     SessionEvents& m_events;
     RankTable& m_ranks;

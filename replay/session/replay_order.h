@@ -44,6 +44,7 @@ class ReplayOrder : public QObject {
     void sayUnforced();
     /// The unforced calls that may have caused a departure; empty if there are none.
     [[nodiscard]] QString unforcedBefore(const Departure& found) const;
+
   signals:
     /// The recording may be changed again.
     void recordingReleased();

@@ -45,6 +45,7 @@ class RewindOperation : public QObject {
     void abandon();
     /// Empty if nothing is under way.
     [[nodiscard]] QString progress() const;
+
   signals:
     void aboutToMove();
 

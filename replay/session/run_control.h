@@ -37,6 +37,7 @@ class RunControl : public QObject {
     void stepInto();
     void stepOut();
     void runTo(const QString& file, int line);
+
   signals:
     void pausing();
 

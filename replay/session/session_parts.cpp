@@ -1,6 +1,5 @@
 #include "replay/session/session_parts.h"
 
-#include "replay/job/job.h"
 #include "replay/job/rank_process.h"
 #include "replay/recording/recording.h"
 #include "replay/rewind/re_execution.h"
@@ -35,9 +34,7 @@ void SessionParts::shutDown() {
 void SessionParts::addRewinders() {
     ReExecution::Services services;
     services.recording = [this]() -> const Recording& { return recording.get(); };
-    services.restartJob = [this](const std::vector<Target>& to, Job::Configure configure) {
-        jobControl.start({true, to, std::move(configure), {}});
-    };
+    services.restartJob = [this](const std::vector<Target>& to) { jobControl.start({true, to, {}}); };
     services.clearBreakpoints = [this](RankProcess* rank, std::function<void()> done) {
         breakpoints.clearFrom(rank, std::move(done));
     };

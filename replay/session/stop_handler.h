@@ -29,6 +29,7 @@ class StopHandler : public QObject {
     void onArrived(RankProcess* rank);
     void onStopped(RankProcess* rank);
     void onEnded(RankProcess* rank);
+
   signals:
     /// Emitted before the stop or exit is shown.
     void stopping(stopline::replay::RankProcess* rank);

@@ -48,6 +48,7 @@ class TraceFollower : public QObject {
     void whenTaken(std::function<void()> done);
     /// Drops fetches for a recording that is being replaced. Requests of takeIn() carry over.
     void forget();
+
   signals:
     void watched();
 

@@ -25,6 +25,7 @@ class TraceIntake : public QObject {
     /// Takes in a piece of what the rank's image holds; `grown` is set when the timeline has grown. Returns
     /// whether that was all of it.
     bool take(RankProcess* rank, std::size_t most, std::chrono::microseconds budget, bool& grown);
+
   signals:
     void pieceTaken(stopline::RankId rank);
 
