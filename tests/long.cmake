@@ -7,7 +7,9 @@ set(STOPLINE_REPETITIONS
     # Transports, sizes and variants.
     "^e2e.(story|frontiers.large|gives_up|cut|overwrite|byaddress|kill|bad.never_started)[.]"
     "^e2e.(particles|search|table|racing_replay.threads)$"
-    "^e2e.record.(races_seeds|races_replayed|races_limits|random)$"
+    "^e2e.record.(races_seeds|races_replayed|races_limits|random|terminate|kill_mpirun|until_fail_well|again_(input|data|seeds))$"
+    "^e2e.again.(pids|killed|differs|data|seeds)$" "^e2e.(racing_choice|racing_replay|racing_travel|random_points)$"
+    "^Ranks/Kill[.].*/Stopped$"
     # Checks of the test programs and comparison tools, not of Stopline.
     "^programs.plain" "^suite[.]")
 # The smoke set of each kind stays in the default run.

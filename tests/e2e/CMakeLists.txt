@@ -181,6 +181,15 @@ set_tests_properties(e2e.random_points.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT
 
 include(racing.cmake)
 
+# The first seeds of the random tests. ../long.cmake moves the others to --long.
+add_test(NAME e2e.random_points.smoke COMMAND random_points ${programs}/random_mpi 1 1 3)
+add_test(NAME e2e.racing_replay.smoke COMMAND racing_replay ${programs}/racing 1 5 1)
+add_test(NAME e2e.racing_travel.smoke COMMAND racing_travel ${programs}/wildcard 1)
+add_test(NAME e2e.racing_choice.smoke COMMAND racing_choice ${programs}/racing 1 1 1)
+foreach(name random_points racing_replay racing_travel racing_choice)
+    set_tests_properties(e2e.${name}.smoke PROPERTIES TIMEOUT 300 LABELS e2e ENVIRONMENT "${root_environment}")
+endforeach()
+
 # Each subfolder holds the tests of one feature, with their programs and scripts.
 file(GLOB features CONFIGURE_DEPENDS */CMakeLists.txt)
 foreach(feature IN LISTS features)

@@ -65,8 +65,8 @@ def main():
         lines += ["replay", *stays, *outputs, "quit"]
         arguments = [str(ROUNDS), "1000", "stay"]
     else:
-        noticed = {"rank": "expect ranks contains killed within 30", "gdb": "expect ranks contains failed within 30"}
-        lines += [noticed.get(options.victim, "sleep 3"), "ranks", "quit"]
+        one_rank = options.victim in ("rank", "gdb")
+        lines += ["expect ranks contains killed within 30" if one_rank else "wait exited", "ranks", "quit"]
     with tempfile.NamedTemporaryFile("w", suffix=".script", delete=False) as f:
         f.write("\n".join(lines) + "\n")
     launcher = ["--launcher", options.launcher] if options.launcher else []
