@@ -19,7 +19,7 @@ BreakpointsDock::BreakpointsDock(Session* session, QWidget* parent)
     setObjectName(QStringLiteral("breakpoints"));
     m_view->setModel(m_model);
     m_view->setNote(
-        tr("Click the margin of the source, or toggle one at its cursor%1, or type a place below.")
+        tr("Click the source margin, toggle a breakpoint at the cursor%1, or type a location below.")
             .arg(keyNote(QStringLiteral("toggleBreakpoint"))));
     m_view->header()->resizeSection(BreakpointsModel::Location, 220);
     m_entry->setPlaceholderText(tr("solver.c:118, or a function; then: if n > 3"));

@@ -79,8 +79,9 @@ QVariant BreakpointsModel::data(const QModelIndex& index, int role) const {
         return icon(QStringLiteral("warning"));
     }
     if (role == Qt::ToolTipRole && !b->refused.isEmpty()) {
-        return tr("%1\ngdb does not set it: %2\nA new run is held before main until it is corrected or "
-                  "removed.")
+        return tr("%1\n"
+                  "gdb rejected the breakpoint: %2\n"
+                  "A new run stops before main until you correct or remove it.")
             .arg(b->pending ? b->location : QStringLiteral("%1:%2").arg(b->file).arg(b->line), b->refused);
     }
     if (role == Qt::ToolTipRole) {

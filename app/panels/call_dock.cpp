@@ -14,7 +14,7 @@ CallDock::CallDock(Look* look, QWidget* parent)
     m_view->setFrameShape(QFrame::NoFrame);
     m_view->setOpenLinks(false);
     m_view->setPlaceholderText(
-        tr("Click a call in the diagram: everything the recording knows of it appears here."));
+        tr("Select a call in the diagram to see its details."));
     setWidget(m_view);
     connect(m_view, &QTextBrowser::anchorClicked, this, [this](const QUrl& url) {
         if (const auto call = callOfLink(url.toString())) {

@@ -66,7 +66,7 @@ ExecutionsDock::ExecutionsDock(Look* look, QWidget* parent)
     setWidget(body);
     m_list->addAction(m_show);
     m_list->setContextMenuPolicy(Qt::ActionsContextMenu);
-    m_show->setToolTip(tr("End the job and show this execution; Replay run, or Go to stopline, executes it again"));
+    m_show->setToolTip(tr("End the job and show this execution. Replay run or Go to stopline runs it again."));
     m_soon.setSingleShot(true);
     m_soon.setInterval(kCompareMs);
     connect(&m_soon, &QTimer::timeout, this, &ExecutionsDock::compare);
@@ -189,8 +189,9 @@ void ExecutionsDock::compare() {
         note->setFirstColumnSpanned(true);
         note->setFlags(Qt::NoItemFlags);
         note->setText(0, all.size() > 1
-                             ? tr("Choose another execution than the one on show (bold): where they differ stands here, rank by rank.")
-                             : tr("One execution so far. A departure, or another message taken in a race, makes another one; this one is kept."));
+                             ? tr("Select another execution to compare it with the current one (bold), rank by rank.")
+                             : tr("One execution so far. A replay that diverges, or a different race outcome, adds "
+                                  "another."));
     }
 }
 

@@ -64,7 +64,7 @@ OpenMessagesDock::OpenMessagesDock(Look* look, QWidget* parent)
     m_view->setSortingEnabled(true);
     m_view->header()->setSortIndicatorClearable(true); // back to the model's own order
     m_view->sortByColumn(-1, Qt::AscendingOrder);
-    m_view->setNote(tr("No open messages: all that was sent has been received, and no receive waits."));
+    m_view->setNote(tr("No open messages: every message has been received, and no receive is pending."));
     for (const int column : {OpenMessagesModel::From, OpenMessagesModel::To, OpenMessagesModel::Tag}) {
         m_view->header()->setSectionResizeMode(column, QHeaderView::ResizeToContents);
     }

@@ -27,7 +27,7 @@ OutputDock::OutputDock(replay::Session* session, QWidget* parent)
     m_view->setLineWrapMode(QPlainTextEdit::NoWrap);
     m_view->setMaximumBlockCount(OutputLog::kMostLines);
     m_view->setFrameShape(QFrame::NoFrame);
-    m_view->setPlaceholderText(tr("What the ranks write appears here, tagged with the rank: [2] hello"));
+    m_view->setPlaceholderText(tr("Program output appears here, prefixed with the rank: [2] hello"));
     m_ranks->setPlaceholderText(tr("all ranks, or 0-3,7"));
     m_ranks->setClearButtonEnabled(true);
     m_ranks->setMaximumWidth(150);
@@ -36,7 +36,7 @@ OutputDock::OutputDock(replay::Session* session, QWidget* parent)
     m_text->setObjectName(QStringLiteral("outputText"));
     m_stdout->setChecked(true);
     m_stderr->setChecked(true);
-    m_input->setPlaceholderText(tr("input for the job (rank 0 reads it) — Enter sends the line"));
+    m_input->setPlaceholderText(tr("Standard input of rank 0. Press Enter to send the line."));
 
     auto* bar = new QHBoxLayout;
     bar->setContentsMargins(6, 2, 6, 2);

@@ -119,7 +119,7 @@ void RacesDock::updateNote() {
     for (int i = 0; i < session.timeline().rankCount() && !recorded; ++i) {
         recorded = session.timeline().lastEvent(RankId(i)).value() > 0;
     }
-    QString note = tr("Receives and probes of any source that could have got another message than they did are listed here.");
+    QString note = tr("This panel lists wildcard receives and probes that could have matched another message.");
     if (recorded) {
         note = session.noRacesText();
         note[0] = note[0].toUpper();

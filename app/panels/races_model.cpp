@@ -239,7 +239,7 @@ QVariant RacesModel::headerData(int section, Qt::Orientation orientation, int ro
     }
     switch (section) {
     case Where:
-        return tr("Receive or probe of any source");
+        return tr("Wildcard receive or probe");
     case Got:
         return tr("Outcome");
     case Others:

@@ -353,8 +353,8 @@ bool RankStrip::event(QEvent* event) {
         text += QStringLiteral("\n") + view.callName;
     }
     if (!block) {
-        text += QStringLiteral("\n") + tr("Click: show this rank. Double click: give it the focus. Ctrl or Shift and "
-                                          "click: choose the ranks of the focus.");
+        text += QStringLiteral("\n") + tr("Click to show this rank, double-click to focus it. Ctrl+click or Shift+click "
+                                          "selects several ranks.");
     }
     const QRect area = block ? QRect(0, 0, m_tileArea.left() - kMargin, height()) : tileRect(rank);
     QToolTip::showText(help->globalPos(), text, this, area);

@@ -20,13 +20,13 @@ struct VerbInfo {
 
 constexpr std::array kVerbs{
     VerbInfo{"run", ScriptVerb::Run, 0, 0, true, false, "run",
-             "start the job; returns at once, or, if there are breakpoints, when all ranks have them"},
+             "start the job; waits only until all ranks have their breakpoints"},
     VerbInfo{"start", ScriptVerb::Start, 0, 0, true, false, "start",
-             "start it and wait until all ranks stand before main"},
+             "start the job and wait until all ranks stop before main"},
     VerbInfo{"open", ScriptVerb::Open, 1, 1, true, false, "open FILE",
-             "show a recording of `stopline record` in place of a job, and wait until it has been read"},
+             "open a recording and wait until it is loaded"},
     VerbInfo{"continue", ScriptVerb::Continue, 0, 0, false, false, "continue",
-             "the focus runs on; returns at once"},
+             "continue the focused ranks; does not wait"},
     VerbInfo{"pause", ScriptVerb::Pause, 0, 0, true, false, "pause",
              "stop the focus and wait until it has stopped"},
     VerbInfo{"step", ScriptVerb::Step, 0, 1, true, false, "step [over|into|out]", "one source line; waits"},
@@ -34,27 +34,27 @@ constexpr std::array kVerbs{
     VerbInfo{"kill", ScriptVerb::Kill, 0, 0, true, false, "kill", "end all ranks; waits"},
     VerbInfo{"restart", ScriptVerb::Restart, 0, 0, true, false, "restart", "kill and run again, as `run`"},
     VerbInfo{"replay", ScriptVerb::Replay, 0, 0, true, false, "replay",
-             "kill and run again as recorded: MPI decides as it did; as `run`"},
+             "restart with the recorded message order; waits like `run`"},
     VerbInfo{"compared", ScriptVerb::Compared, 0, 0, false, false, "compared",
-             "how far this execution has been the recorded one, rank by rank"},
+             "print, per rank, how far the replay matches the recording"},
     VerbInfo{"focus", ScriptVerb::Focus, 1, 1, false, false, "focus RANKS",
-             "what the run-control verbs act on"},
+             "select the ranks for run control"},
     VerbInfo{"show", ScriptVerb::Show, 1, 1, false, false, "show RANK",
-             "the rank shown large, without changing the focus"},
+             "select the shown rank without changing the focus"},
 
     VerbInfo{"break", ScriptVerb::Break, 1, -1, true, false, "break LOCATION [rank N] [if CONDITION]",
              "breakpoint on all ranks or one; prints its number when every rank has it or says that it is\n"
              "        pending"},
     VerbInfo{"delete", ScriptVerb::Delete, 1, 1, false, false, "delete ID|all", "remove a breakpoint"},
-    VerbInfo{"enable", ScriptVerb::Enable, 1, 1, true, false, "enable ID", "switch a breakpoint on"},
-    VerbInfo{"disable", ScriptVerb::Disable, 1, 1, false, false, "disable ID", "switch it off"},
-    VerbInfo{"breakpoints", ScriptVerb::Breakpoints, 0, 0, false, false, "breakpoints", "list them"},
+    VerbInfo{"enable", ScriptVerb::Enable, 1, 1, true, false, "enable ID", "enable a breakpoint"},
+    VerbInfo{"disable", ScriptVerb::Disable, 1, 1, false, false, "disable ID", "disable a breakpoint"},
+    VerbInfo{"breakpoints", ScriptVerb::Breakpoints, 0, 0, false, false, "breakpoints", "list the breakpoints"},
 
     VerbInfo{"ranks", ScriptVerb::Ranks, 0, 0, false, false, "ranks", "state, place and line of every rank"},
     VerbInfo{"where", ScriptVerb::Where, 0, 1, false, false, "where [RANKS]",
              "line and function of the user's frame"},
     VerbInfo{"print", ScriptVerb::Print, 1, -1, true, false, "print EXPRESSION [rank RANKS]",
-             "its value in the user's frame"},
+             "evaluate an expression in the program's innermost frame"},
     VerbInfo{"parts", ScriptVerb::Parts, 1, -1, true, false, "parts EXPRESSION [rank RANKS]",
              "members of a structure, elements of an array: at most 200"},
     VerbInfo{"locals", ScriptVerb::Locals, 0, 1, true, false, "locals [RANKS]",
@@ -63,54 +63,52 @@ constexpr std::array kVerbs{
              "frames, innermost first; MPI's own only with --verbose"},
     VerbInfo{"gdb", ScriptVerb::Gdb, 2, -1, true, false, "gdb RANK COMMAND", "a command for the rank's gdb"},
     VerbInfo{"output", ScriptVerb::Output, 0, 1, false, false, "output [RANKS]",
-             "what the ranks have written; `launcher` for mpirun's own"},
+             "print the ranks' output; `launcher` prints mpirun's own"},
     VerbInfo{"input", ScriptVerb::Input, 0, -1, false, false, "input TEXT",
              "a line for the job's standard input"},
 
     VerbInfo{"events", ScriptVerb::Events, 1, 3, false, false, "events RANK [FROM [TO]]",
              "the recorded events of a rank"},
     VerbInfo{"messages", ScriptVerb::Messages, 0, 1, false, false, "messages [all]",
-             "open messages as the ranks stand now (later: recorded, not made again), or all of the recording"},
+             "list unmatched messages at the current places (\"later\": not yet replayed), or all messages"},
     VerbInfo{"races", ScriptVerb::Races, 0, 1, false, false, "races [RANK]",
-             "receives and probes of any source that could have got another message, of all ranks or of one: what they got,\n"
-             "        the messages that they could have got instead, and why"},
+             "list racing wildcard receives and probes, each with its match and its alternatives"},
     VerbInfo{"nextrace", ScriptVerb::NextRace, 0, 0, true, false, "nextrace",
-             "stop the focus before the next race that is recorded of it; where none is, run until one is found; waits"},
+             "stop before the next race of the focused ranks, running on if none is recorded; waits"},
     VerbInfo{"take", ScriptVerb::Take, 4, 7, true, false, "take RANK EVENT SENDER EVENT [instead SENDER EVENT]",
-             "execute again, but the race of this call gets this send's message first, of several the one that got the other; as `run`"},
+             "replay, matching this receive with the given send; `instead` selects one receive of an\n"
+             "        MPI_Startall by its recorded match; waits like `run`"},
     VerbInfo{"executions", ScriptVerb::Executions, 0, 0, false, false, "executions",
-             "the executions that are kept: the one on show, what it departed from, choices"},
+             "list the kept executions and their outcomes"},
     VerbInfo{"execution", ScriptVerb::Execution, 1, 1, true, false, "execution N",
-             "end the job and show this one; replay and go execute it again"},
+             "end the job and switch to execution N"},
     VerbInfo{"differ", ScriptVerb::Differ, 1, 1, false, false, "differ N",
-             "rank by rank, up to where execution N and the one on show are the same, and how they go on"},
+             "print each rank's first difference between execution N and the current one"},
     VerbInfo{"transfers", ScriptVerb::Transfers, 0, 0, false, false, "transfers",
-             "what one-sided calls move, rank by rank: which call opened the target's memory, with which it is complete\n"
-             "        at the rank itself and at the target, after which the target may rely on it"},
+             "list one-sided transfers with the calls that open and complete them"},
     VerbInfo{"times", ScriptVerb::Times, 0, 0, false, false, "times",
-             "how long each rank's events and held spans are on the time axis, in seconds; messages that go "
-             "backwards on it"},
+             "print each rank's time span and held spans in seconds, and count backward messages"},
     VerbInfo{"point", ScriptVerb::Point, 3, 4, false, false, "point RANK EVENT|call N before|after",
-             "pick a call; `frontier` prints what belongs to it"},
+             "set the point before or after a call"},
     VerbInfo{"frontier", ScriptVerb::Frontier, 1, 1, false, false, "frontier past|future",
              "the frontier of the point, rank by rank"},
     VerbInfo{"stopline", ScriptVerb::Stopline, 0, 1, false, false, "stopline [past|future]",
              "make a frontier the stopline; print it"},
     VerbInfo{"clear", ScriptVerb::Clear, 0, 0, false, false, "clear", "forget point and frontiers"},
     VerbInfo{"refresh", ScriptVerb::Refresh, 0, 0, true, false, "refresh",
-             "read what ranks that run have done so far, without stopping them; waits"},
+             "update the history without stopping the ranks; waits"},
     VerbInfo{"follow", ScriptVerb::Follow, 1, 1, false, false, "follow on|off",
-             "do that twice a second, as long as ranks run"},
+             "refresh twice a second while the ranks run"},
 
     VerbInfo{"go", ScriptVerb::Go, 0, 0, true, false, "go", "take all ranks to the stopline; waits"},
-    VerbInfo{"undo", ScriptVerb::Undo, 0, 0, true, false, "undo", "back to before the last command; waits"},
-    VerbInfo{"redo", ScriptVerb::Redo, 0, 0, true, false, "redo", "the other way; waits"},
+    VerbInfo{"undo", ScriptVerb::Undo, 0, 0, true, false, "undo", "return to the places before the last command; waits"},
+    VerbInfo{"redo", ScriptVerb::Redo, 0, 0, true, false, "redo", "repeat the command that was undone; waits"},
     VerbInfo{"rollback", ScriptVerb::Rollback, 0, 0, true, false, "rollback",
-             "the shown rank one call back; waits"},
+             "move the shown rank back one call; waits"},
     VerbInfo{"forward", ScriptVerb::Forward, 0, 0, true, false, "forward",
-             "the shown rank one call on; waits"},
+             "move the shown rank forward one call; waits"},
     VerbInfo{"cancel", ScriptVerb::Cancel, 0, 0, true, false, "cancel",
-             "end the operation under way; waits, and prints where the ranks stand then"},
+             "cancel the current operation and print the ranks' places; waits"},
     VerbInfo{"history", ScriptVerb::History, 0, 0, false, false, "history",
              "the commands that can be undone"},
     VerbInfo{"stops", ScriptVerb::Stops, 0, 0, false, false, "stops",
@@ -118,17 +116,16 @@ constexpr std::array kVerbs{
 
     VerbInfo{"wait", ScriptVerb::Wait, 0, 3, true, false,
              "wait [stopped [RANKS]|running [RANKS]|exited [RANKS]|events RANK N]",
-             "until the focus, or these ranks, have stopped, …; alone: stopped or ended. Fails when no rank has been\n"
-             "        started"},
+             "wait for a condition, by default until the focused ranks stop or exit; fails if no rank started"},
     VerbInfo{"expect", ScriptVerb::Expect, 2, -1, true, false,
              "expect [not] where RANK FILE:LINE\n"
              "  expect [not] place RANK before|after|inside N (or: before MPI_Init, not started)\n"
              "  expect [not] state RANK WORDS\n"
              "  expect [not] print EXPRESSION [rank RANKS] = VALUE\n"
              "  expect [not] VERB … contains TEXT",
-             "fails when it is not so; with `within`, after trying that long"},
+             "fail unless the condition holds; `within` waits for it"},
     VerbInfo{"sleep", ScriptVerb::Sleep, 1, 1, false, false, "sleep SECONDS", "let the job run that long"},
-    VerbInfo{"echo", ScriptVerb::Echo, 0, -1, false, false, "echo TEXT", "print it"},
+    VerbInfo{"echo", ScriptVerb::Echo, 0, -1, false, false, "echo TEXT", "print the text"},
     VerbInfo{"quit", ScriptVerb::Quit, 0, 1, false, false, "quit [CODE]",
              "kill the job and exit with CODE (0)"},
 
@@ -256,12 +253,11 @@ Script parseScript(const QString& text, bool inWindow) {
 
 QString scriptHelp() {
     QString text = QStringLiteral(
-        "Scripts of Stopline: one verb a line; # begins a comment; a line that begins with - may fail.\n"
-        "\"within SECONDS\" at the end bounds a verb that waits (default 60 s, --wait changes it).\n"
-        "RANKS is all, 3 or 0-3,7; where none is given, the focus is meant.\n"
-        "Exit codes: 0 all went well, 1 a verb failed, 2 the script is wrong, 3 a wait ran out; `quit CODE` "
-        "gives CODE.\n"
-        "A job that never started is a failure, unless the line with `run` may fail.\n"
+        "A script has one verb per line. # starts a comment. A line that starts with - may fail.\n"
+        "\"within SECONDS\" at the end of a line limits its wait (default 60 s, or --wait).\n"
+        "RANKS is all, 3 or 0-3,7. The default is the focus.\n"
+        "Exit codes: 0 success, 1 a verb failed, 2 invalid script, 3 a wait timed out. `quit CODE` exits with CODE.\n"
+        "A job that does not start fails the script, unless its `run` line may fail.\n"
         "Addresses are printed as 0x… and files by their base names, unless --verbose is given.\n\n");
     for (const VerbInfo& info : kVerbs) {
         text += QStringLiteral("  %1\n        %2%3\n")

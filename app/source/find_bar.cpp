@@ -33,7 +33,7 @@ QToolButton* button(QWidget* parent, const QString& text, const QString& help) {
 
 FindBar::FindBar(QWidget* parent)
     : QFrame(parent), m_text(new QLineEdit(this)),
-      m_case(button(this, QStringLiteral("Aa"), tr("Capital and small letters differ"))),
+      m_case(button(this, QStringLiteral("Aa"), tr("Match case"))),
       m_note(new QLabel(this)) {
     setObjectName(QStringLiteral("findBar"));
     m_text->setObjectName(QStringLiteral("findText"));
@@ -43,8 +43,8 @@ FindBar::FindBar(QWidget* parent)
     m_text->setClearButtonEnabled(true);
     m_text->installEventFilter(this);
     m_case->setCheckable(true);
-    auto* before = button(this, QStringLiteral("↑"), tr("The hit before (Shift+Enter)"));
-    auto* after = button(this, QStringLiteral("↓"), tr("The next hit (Enter)"));
+    auto* before = button(this, QStringLiteral("↑"), tr("Previous match (Shift+Enter)"));
+    auto* after = button(this, QStringLiteral("↓"), tr("Next match (Enter)"));
     auto* shut = button(this, QStringLiteral("✕"), tr("Close (Esc)"));
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(6, 3, 6, 3);

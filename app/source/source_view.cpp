@@ -241,8 +241,7 @@ void SourceView::showMissing(const SourceLocation& location) {
     m_missingLocation = location;
     m_missing->setText(
         tr("<p><b>The source file is not where the debug information says.</b></p><p><code>%1</code>, line "
-           "%2%3</p>"
-           "<p>If you have it elsewhere, point at it once: files beside it are then found as well.</p>")
+           "%2%3</p><p>Locate the file once, and Stopline also finds the files near it.</p>")
             .arg(location.file.toHtmlEscaped())
             .arg(location.line)
             .arg(location.function.isEmpty() ? QString()

@@ -129,7 +129,7 @@ void SourceView::sayIfOutdated(const SourceEditor* editor) {
             .arg(QFileInfo(file).fileName(), QFileInfo(m_watch->moduleOf(shown, file)).fileName());
     m_outdatedSaid.insert(file, text);
     emit problem(text, m_watch->builtAgain(shown, file)
-                           ? tr("It has been built again: Restart%1 runs the new program.")
+                           ? tr("It has been rebuilt. Restart%1 runs the new program.")
                                  .arg(keyNote(QStringLiteral("restart")))
                            : tr("Rebuild and Restart%1.").arg(keyNote(QStringLiteral("restart"))));
 }

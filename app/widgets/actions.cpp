@@ -24,71 +24,68 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
     launch = add(tr("&New launch…"), QStringLiteral("launch"), key("Ctrl+N"),
                  tr("Choose the program, the number of ranks and how they are started"));
     openRecording = add(tr("Open &recording…"), {}, key("Ctrl+Shift+O"),
-                        tr("Show what `stopline record` has written, without a job"));
+                        tr("Open a file written by `stopline record`"));
     openSource = add(tr("&Open source file…"), QStringLiteral("open-source"), key("Ctrl+O"),
                      tr("Show a source file, for example to set breakpoints before the first run"));
     quit = add(tr("&Quit"), {}, key("Ctrl+Q"), tr("End the job and close the window"));
 
     runOrContinue =
-        add(tr("&Run"), QStringLiteral("run"), key("F5"), tr("Start the job, or let the focus run on"));
+        add(tr("&Run"), QStringLiteral("run"), key("F5"), tr("Start the job, or continue the focused ranks"));
     pause = add(tr("&Pause"), QStringLiteral("pause"), key("F6"),
-                tr("Stop the focus where it is, also inside MPI"));
+                tr("Stop the focused ranks, even inside MPI"));
     stepOver = add(tr("Step &over"), QStringLiteral("step-over"), key("F10"),
                    tr("Run to the next line of this function"));
     stepInto = add(tr("Step &into"), QStringLiteral("step-into"), key("F11"),
-                   tr("Run to the next line, also into a function that is called (never into MPI)"));
+                   tr("Run to the next line and enter called functions, except MPI's"));
     stepOut = add(tr("Step o&ut"), QStringLiteral("step-out"), key("Shift+F11"),
                   tr("Run until this function has returned"));
     runToCursor = add(tr("Run to &cursor"), QStringLiteral("run-to"), key("Ctrl+F10"),
-                      tr("Run until the line of the cursor in the source view is reached"));
+                      tr("Run to the line at the cursor"));
     toggleBreakpoint = add(tr("Toggle &breakpoint"), QStringLiteral("breakpoint"), key("F9"),
                            tr("Set or remove a breakpoint on all ranks at the line of the cursor"));
     kill = add(tr("&Kill"), QStringLiteral("kill"), key("Shift+F5"), tr("End all ranks of the job"));
     restart = add(tr("R&estart"), QStringLiteral("restart"), key("Ctrl+Shift+F5"),
                   tr("Kill the job and run it again; breakpoints stay"));
     replay = add(tr("Replay ru&n"), QStringLiteral("replay"), key("Ctrl+R"),
-                 tr("Kill the job and run it again exactly as recorded: every receive, probe and test gets what it got; "
-                    "breakpoints as they are now"));
+                 tr("Restart the job with the recorded message order and the current breakpoints"));
     stopAtStart = add(tr("Stop before &main"), {}, {}, tr("The next Run stops every rank before main"));
     stopAtStart->setCheckable(true);
     connect(stopAtStart, &QAction::toggled, session, &Session::setStopAtStart);
 
     undo = add(tr("&Undo"), QStringLiteral("undo"), key("Ctrl+Z"),
-               tr("Take all ranks back to where they stood before the last command"));
-    redo = add(tr("Re&do"), QStringLiteral("redo"), key("Ctrl+Shift+Z"), tr("Do again what was undone"));
+               tr("Return all ranks to their places before the last command"));
+    redo = add(tr("Re&do"), QStringLiteral("redo"), key("Ctrl+Shift+Z"), tr("Repeat the command that was undone"));
     rollback = add(tr("Roll &back one call"), QStringLiteral("rollback"), key("Alt+Left"),
-                   tr("Take the shown rank one MPI call back, the others only as far as they must"));
+                   tr("Move the shown rank back one MPI call. Other ranks move only if they depend on it"));
     forward = add(tr("&Forward one call"), QStringLiteral("forward"), key("Alt+Right"),
-                  tr("Take the shown rank one recorded MPI call on"));
+                  tr("Move the shown rank forward one recorded MPI call"));
     pointBefore =
         add(tr("Point &before selected call"), QStringLiteral("point-before"), {},
-            tr("Pick the place before the selected call (B in the diagram); shows what had to happen "
-               "before it and what depends on it"));
+            tr("Set the point before the selected call and show its frontiers (B in the diagram)"));
     pointAfter = add(tr("Point &after selected call"), QStringLiteral("point-after"), {},
-                     tr("Pick the place after the selected call (Shift+B in the diagram)"));
+                     tr("Set the point after the selected call and show its frontiers (Shift+B in the diagram)"));
     pastFrontier =
         add(tr("&Past frontier"), QStringLiteral("past"), {},
-            tr("Where the ranks were when all that the point needs had just happened (P in the diagram)"));
+            tr("The earliest places that include every cause of the point (P in the diagram)"));
     futureFrontier = add(tr("F&uture frontier"), QStringLiteral("future"), {},
                          tr("The last places that do not depend on the point (N in the diagram)"));
     pastFrontier->setCheckable(true);
     futureFrontier->setCheckable(true);
     stoplineHere =
         add(tr("&Set stopline"), QStringLiteral("set-stopline"), key("F4"),
-            tr("Make the shown frontier of the point, or of the selected call, the stopline: one place for "
-               "every rank to be taken to"));
+            tr("Set the stopline, one place per rank, to the shown frontier"));
     go = add(tr("&Go to stopline"), QStringLiteral("go"), key("Ctrl+F5"),
-             tr("Run the job again and stop every rank at its place on the stopline"));
+             tr("Bring every rank to its place on the stopline"));
     cancel = add(tr("&Cancel"), QStringLiteral("cancel"), key("Shift+Esc"),
                  tr("End the operation; the ranks stay where they are"));
     connect(cancel, &QAction::triggered, session, &Session::cancel);
 
     nextRace = add(tr("Next ra&ce"), QStringLiteral("next-race"), key("Ctrl+E"),
-                   tr("Stop before the next receive or probe that could have got another message: of those recorded, or, where "
-                      "there is none, run until one is found"));
+                   tr("Stop before the next wildcard receive or probe that races. If none is recorded, run until one "
+                      "occurs"));
     takeInstead = add(tr("&Take this message first"), QStringLiteral("take-instead"), {},
-                      tr("Run again with the message that is chosen in the list of races in place of the one that came: what does "
-                         "not depend on it is as recorded, the rest runs live. This execution is kept"));
+                      tr("Replay with the message selected in the Races panel in place of the recorded match. The "
+                         "current execution is kept"));
     connect(nextRace, &QAction::triggered, this, [this] {
         emit commandGiven(Verb::Go);
         m_session->stopAtNextRace();
@@ -104,8 +101,7 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
     scopeRank = add(tr("Focus: &one rank"), {}, key("Ctrl+3"),
                     tr("Continue, Pause and Step act on the shown rank only"));
     scopeGroup = add(tr("Focus: c&hosen ranks"), {}, key("Ctrl+2"),
-                     tr("Continue, Pause and Step act on the ranks chosen with Ctrl or Shift and a click in "
-                        "the strip of ranks"));
+                     tr("Continue, Pause and Step act on the ranks selected in the rank strip"));
     auto* scope = new QActionGroup(this);
     for (QAction* action : {scopeAll, scopeGroup, scopeRank}) {
         action->setCheckable(true);
@@ -117,10 +113,10 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
             [session] { session->setFocus({session->shownRank()}); });
 
     find = add(tr("Fin&d in source…"), {}, key("Ctrl+F"),
-               tr("Search the source file on show; in the diagram: its calls"));
-    findNext = add(tr("Find ne&xt"), {}, key("F3"), tr("The next place in the source with what was searched for"));
+               tr("Search the source file, or the calls if the diagram has the keyboard focus"));
+    findNext = add(tr("Find ne&xt"), {}, key("F3"), tr("Go to the next match in the source"));
     findPrevious = add(tr("Find pre&vious"), {}, key("Shift+F3"),
-                       tr("The place before with what was searched for"));
+                       tr("Go to the previous match in the source"));
     cycleSplitter = add(tr("&Source and diagram sizes"), {}, key("F8"),
                         tr("More diagram, more source, source alone, diagram alone"));
     axisTime = add(tr("&Time axis"), QStringLiteral("axis-time"), {},
@@ -142,9 +138,9 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
         add(tr("Zoom o&ut"), QStringLiteral("zoom-out"), {}, tr("Zoom the diagram out (Ctrl+wheel, S)"));
 
     refresh = add(tr("Re&fresh"), QStringLiteral("refresh"), key("Ctrl+Shift+R"),
-                  tr("Bring the diagram up to date with ranks that run, without stopping them"));
+                  tr("Update the diagram without stopping the ranks"));
     follow = add(tr("Follo&w"), QStringLiteral("follow"), {},
-                 tr("Keep the diagram up to date while ranks run, twice a second, without stopping them"));
+                 tr("Update the diagram twice a second while the ranks run"));
     follow->setCheckable(true);
     connect(refresh, &QAction::triggered, session, [session] { session->refreshTimeline(); });
     connect(follow, &QAction::toggled, session, &Session::setFollowing);
@@ -345,12 +341,12 @@ void Actions::update() {
     setWhyNot(futureFrontier, point || m_callSelected ? QString() : noCall);
     setWhyNot(stoplineHere, point || m_callSelected ? QString() : noCall);
     setWhyNot(refresh, m_session->allStopped() || !m_session->openedRecording().isEmpty()
-                           ? tr("No rank runs: the diagram shows all that has happened.")
+                           ? tr("No rank is running, so the diagram is up to date.")
                            : QString());
     setWhyNot(nextRace, m_session->whyNotNextRace());
-    setWhyNot(takeInstead, !m_alternativeChosen ? tr("Choose a message that could have come, below a race, in the list of races.")
+    setWhyNot(takeInstead, !m_alternativeChosen ? tr("Select an alternative message in the Races panel first.")
                                                 : m_session->whyNot(Verb::Replay));
-    setWhyNot(cancel, m_session->operation().isEmpty() ? tr("Nothing is under way.") : QString());
+    setWhyNot(cancel, m_session->operation().isEmpty() ? tr("No operation is in progress.") : QString());
     const QString noRanks =
         m_session->rankCount() > 0 ? QString() : tr("There are no ranks yet: run the program.");
     for (QAction* action : {nextRank, previousRank, chooseRank, scopeRank}) {
@@ -364,7 +360,7 @@ void Actions::update() {
     }
     scopeGroup->setText(m_group.all() ? tr("Focus: c&hosen ranks") : tr("Focus: %1").arg(focusText(m_group)));
     setWhyNot(scopeGroup, m_group.all()
-                              ? tr("Choose ranks first: Ctrl or Shift and a click in the strip of ranks.")
+                              ? tr("Select ranks first, with Ctrl+click or Shift+click in the rank strip.")
                               : QString());
     follow->setChecked(m_session->following());
     scopeAll->setChecked(focus.all());

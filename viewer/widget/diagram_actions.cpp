@@ -134,7 +134,7 @@ std::vector<std::pair<QString, QString>> DiagramWidget::Impl::helpLines() const 
         {u"Ctrl+wheel, W, S"_s, u"zoom at the pointer"_s},
         {u"Shift+wheel, A, D"_s, u"move along the axis"_s},
         {u"middle drag, Space+drag"_s, u"move"_s},
-        {u"Alt+wheel"_s, u"height of the rows"_s},
+        {u"Alt+wheel"_s, u"row height"_s},
         {u"drag"_s, u"select a range"_s},
         {u"Shift+drag"_s, u"measure"_s},
         {u"Esc"_s, u"clear range, search, selection"_s},

@@ -114,14 +114,14 @@ std::vector<LegendEntry> legend() {
     entries.push_back(boxEntry(u"failed call"_s, CallStyle::Error));
     entries.push_back(boxEntry(u"other MPI"_s, CallStyle::Other));
     entries.push_back(boxEntry(u"not finished"_s, CallStyle::Receive, true));
-    entries.push_back(boxEntry(u"recorded, not executed again"_s, CallStyle::Send, false, true));
+    entries.push_back(boxEntry(u"recorded, not yet replayed"_s, CallStyle::Send, false, true));
     entries.push_back(messageEntry(u"message"_s, MessageShape::Matched));
     entries.push_back(messageEntry(u"sent, not received"_s, MessageShape::Sent));
     entries.push_back(messageEntry(u"awaited, not sent"_s, MessageShape::Awaited));
-    entries.push_back(messageEntry(u"receive from any source"_s, MessageShape::WildcardStub));
+    entries.push_back(messageEntry(u"wildcard receive"_s, MessageShape::WildcardStub));
     entries.push_back(messageEntry(u"will never match"_s, MessageShape::UnmatchedSend));
     entries.push_back(messageEntry(u"backwards (clocks differ)"_s, MessageShape::Backwards));
-    entries.push_back(raceEntry(u"race: another could have come"_s, false));
+    entries.push_back(raceEntry(u"receive that raced"_s, false));
     entries.push_back(raceEntry(u"several races"_s, true));
     entries.push_back(ghostEntry(u"could have come instead"_s));
     entries.push_back(pointEntry(u"point before a call"_s, false));
@@ -129,7 +129,7 @@ std::vector<LegendEntry> legend() {
     entries.push_back(lineEntry(u"past frontier"_s, LineKind::Past));
     entries.push_back(lineEntry(u"future frontier"_s, LineKind::Future));
     entries.push_back(lineEntry(u"stopline (hollow: inside a call)"_s, LineKind::Stopline));
-    entries.push_back(lineEntry(u"where an undo would go"_s, LineKind::Ghost));
+    entries.push_back(lineEntry(u"undo target"_s, LineKind::Ghost));
     entries.push_back(stopEntry(u"stopped: breakpoint"_s, StopMark::Breakpoint));
     entries.push_back(stopEntry(u"stopped: pause"_s, StopMark::Pause));
     entries.push_back(stopEntry(u"stopped: step"_s, StopMark::Step));
