@@ -12,6 +12,10 @@ endif()
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
+# Below the prefix: the agent, the MPI modules and the demos. bin/stopline finds them relative to itself.
+set(STOPLINE_PRIVATE_DIR lib/stopline)
+
+option(STOPLINE_GUI "Build the window (needs Qt Widgets and QScintilla)" ON)
 option(STOPLINE_TESTS "Build the tests and benchmarks" ON)
 option(STOPLINE_WARNINGS_AS_ERRORS "Treat compiler warnings as errors" OFF)
 set(STOPLINE_SANITIZE "" CACHE STRING "Sanitizers (not in what is preloaded): address,undefined or thread")
@@ -34,7 +38,7 @@ endif()
 
 find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
-find_package(Qt6 6.4 REQUIRED COMPONENTS Core Network Gui Widgets)
+find_package(Qt6 6.4 REQUIRED COMPONENTS Core Network)
 set(CMAKE_AUTOMOC OFF) # each Qt target switches it on: tracelib and the agent know no Qt
 add_library(stopline_qt INTERFACE)
 target_compile_definitions(stopline_qt INTERFACE QT_NO_CAST_FROM_ASCII QT_NO_FOREACH QT_DISABLE_DEPRECATED_BEFORE=0x060400
@@ -49,7 +53,16 @@ set(STOPLINE_CORE_HEADERS ${STOPLINE_STANDARD_HEADERS} <QCoreApplication> <QDir>
 set(STOPLINE_WIDGET_HEADERS ${STOPLINE_CORE_HEADERS} <QAction> <QApplication> <QDockWidget> <QKeyEvent> <QLabel>
     <QPainter> <QTreeView>)
 stopline_header_set(core HEADERS ${STOPLINE_CORE_HEADERS} LIBRARIES Qt6::Core stopline_qt)
-stopline_header_set(widgets HEADERS ${STOPLINE_WIDGET_HEADERS} LIBRARIES Qt6::Widgets stopline_qt)
+if(STOPLINE_GUI)
+    find_package(Qt6 6.4 REQUIRED COMPONENTS Gui Widgets)
+    stopline_header_set(widgets HEADERS ${STOPLINE_WIDGET_HEADERS} LIBRARIES Qt6::Widgets stopline_qt)
+endif()
+
+add_subdirectory(tracelib)
+if(STOPLINE_TESTS AND NOT (STOPLINE_GUI AND TARGET stopline_mpi_openmpi))
+    message(STATUS "The tests are not built: they need the window and Open MPI")
+    set(STOPLINE_TESTS OFF)
+endif()
 
 if(STOPLINE_TESTS)
     # Many programs are linked, each with most of the libraries: gold takes half the time.
@@ -62,14 +75,14 @@ if(STOPLINE_TESTS)
     find_package(GTest REQUIRED)
 endif()
 
-add_subdirectory(tracelib)
 add_subdirectory(gdbmi)
 add_subdirectory(replay)
-add_subdirectory(viewer)
-add_subdirectory(app)
-if(EXISTS ${CMAKE_SOURCE_DIR}/resources/CMakeLists.txt)
-    add_subdirectory(resources)
+if(STOPLINE_GUI)
+    add_subdirectory(viewer)
 endif()
+add_subdirectory(app)
+add_subdirectory(resources)
+add_subdirectory(resources/packaging)
 if(STOPLINE_TESTS)
     add_subdirectory(tests)
 endif()

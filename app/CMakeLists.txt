@@ -1,10 +1,23 @@
-find_path(QSCINTILLA_INCLUDE_DIR Qsci/qsciscintilla.h PATH_SUFFIXES qt6 REQUIRED)
-find_library(QSCINTILLA_LIBRARY NAMES qscintilla2_qt6 REQUIRED)
-
 # Only the executable links the session: the window's tests replace it with a scripted one.
 stopline_component(stopline_script script QT core USES stopline_words)
 stopline_component(stopline_app_core cli QT core USES stopline_script)
 stopline_component(stopline_commands commands QT core USES stopline_app_core stopline_job stopline_export)
+
+add_executable(stopline main.cpp)
+target_link_libraries(stopline PRIVATE $<$<BOOL:${STOPLINE_GUI}>:stopline_app> stopline_commands stopline_replay)
+target_compile_definitions(stopline PRIVATE STOPLINE_GUI=$<BOOL:${STOPLINE_GUI}>)
+stopline_precompile(stopline core)
+
+if(NOT STOPLINE_GUI)
+    return()
+endif()
+
+find_path(QSCINTILLA_INCLUDE_DIR Qsci/qsciscintilla.h PATH_SUFFIXES qt6)
+find_library(QSCINTILLA_LIBRARY NAMES qscintilla2_qt6)
+if(NOT QSCINTILLA_INCLUDE_DIR OR NOT QSCINTILLA_LIBRARY)
+    message(FATAL_ERROR "The window needs QScintilla for Qt 6 (Debian: libqscintilla2-qt6-dev). Install it, or build "
+        "without the window: cmake --preset nogui")
+endif()
 
 stopline_component(stopline_widgets widgets QT widgets USES stopline_app_core Qt6::Widgets)
 stopline_component(stopline_source source QT widgets USES stopline_widgets ${QSCINTILLA_LIBRARY})
@@ -14,11 +27,6 @@ target_include_directories(stopline_source SYSTEM PUBLIC ${QSCINTILLA_INCLUDE_DI
 target_sources(stopline_widgets PRIVATE ../resources/stopline.qrc)
 set_target_properties(stopline_widgets PROPERTIES AUTORCC ON)
 
-add_executable(stopline main.cpp)
-target_link_libraries(stopline PRIVATE stopline_app stopline_commands stopline_replay)
-stopline_precompile(stopline core)
-
-include(GNUInstallDirs)
-install(TARGETS stopline RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
-install(FILES ../resources/packaging/org.stopline.Stopline.desktop DESTINATION ${CMAKE_INSTALL_DATADIR}/applications)
-install(FILES ../resources/icons/stopline.svg DESTINATION ${CMAKE_INSTALL_DATADIR}/icons/hicolor/scalable/apps)
+# The Help menu shows the manual.
+file(GLOB manual CONFIGURE_DEPENDS ../README.md ../resources/docs/*.md ../resources/screenshots/*.png)
+qt_add_resources(stopline_app manual PREFIX / BASE ${PROJECT_SOURCE_DIR} FILES ${manual})

@@ -2,6 +2,7 @@
 #include "app/script/batch.h"
 #include "app/cli/command_line.h"
 #include "app/cli/quit_on_signal.h"
+#include "app/commands/doctor_main.h"
 #include "app/commands/record_main.h"
 #include "app/commands/recording_mains.h"
 #include "app/script/script_files.h"
@@ -58,6 +59,8 @@ int runWithoutWindow(const app::CommandLine& line, char** argv) {
         return app::runInfo(line);
     case app::RunMode::Export:
         return app::runExport(line);
+    case app::RunMode::Doctor:
+        return app::runDoctor(line, STOPLINE_GUI != 0);
     default:
         return runBatch(line);
     }
@@ -80,12 +83,18 @@ int main(int argc, char* argv[]) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(line.text));
         return app::kScriptWrong;
     case app::RunMode::Batch:
+    case app::RunMode::Doctor:
     case app::RunMode::Record:
     case app::RunMode::Info:
     case app::RunMode::Export:
         return runWithoutWindow(line, argv);
     case app::RunMode::Window:
+#if STOPLINE_GUI
         return app::runWindow(argv[0], line);
+#else
+        std::fputs("stopline: this build has no window. Use --batch, record, info or export, or build with -DSTOPLINE_GUI=ON.\n", stderr);
+        return app::kScriptWrong;
+#endif
     }
     return app::kScriptWrong;
 }

@@ -2,10 +2,14 @@
 # The options of this project's own targets (build type, sanitizers) must not reach them.
 include_guard(GLOBAL)
 
-# With several MPIs installed the names alone may be another one's.
-find_program(STOPLINE_MPICC NAMES mpicc.openmpi mpicc)
-find_program(STOPLINE_MPICXX NAMES mpicxx.openmpi mpicxx mpic++)
-find_program(STOPLINE_MPIFORT NAMES mpifort.openmpi mpifort mpif90)
+# The tests expect Open MPI. Otherwise the demos use the MPI on PATH, whose mpirun will start them.
+set(family)
+if(STOPLINE_TESTS)
+    set(family .openmpi)
+endif()
+find_program(STOPLINE_MPICC NAMES mpicc${family} mpicc)
+find_program(STOPLINE_MPICXX NAMES mpicxx${family} mpicxx mpic++)
+find_program(STOPLINE_MPIFORT NAMES mpifort${family} mpifort mpif90)
 
 # stopline_mpi_program(<output file> COMPILER <wrapper> SOURCES <file>... [DEPENDS <file>...] [OPTIONS <option>...]
 #                      [LIBRARIES <option>...])

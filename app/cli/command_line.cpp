@@ -16,26 +16,25 @@ struct Options {
     LaunchOptions launch;
     QCommandLineOption run{QStringLiteral("run"), QStringLiteral("Start the job at once.")};
     QCommandLineOption stopAtStart{QStringLiteral("stop-at-start"),
-                                   QStringLiteral("Run stops every rank before main.")};
+                                   QStringLiteral("Stop every rank before main.")};
     QCommandLineOption batch{
         QStringLiteral("batch"),
-        QStringLiteral("Perform a script without a window; - reads it from standard input. "
-                       "`--batch --help` explains the language."),
+        QStringLiteral("Run a script without a window; - reads standard input. `--batch --help` lists the verbs."),
         QStringLiteral("file")};
     QCommandLineOption wait{QStringLiteral("wait"),
-                            QStringLiteral("Scripts: seconds after which a wait fails (default 60)."),
+                            QStringLiteral("Time limit of each wait in a script (default 60)."),
                             QStringLiteral("seconds")};
     QCommandLineOption verbose{
         QStringLiteral("verbose"),
-        QStringLiteral("Scripts: print pids, addresses, full paths and notes as well.")};
+        QStringLiteral("Include pids, addresses, full paths and notes in script output.")};
     QCommandLineOption sessionScript{
         QStringLiteral("session-script"),
-        QStringLiteral("Perform a script inside the real window, then close it."), QStringLiteral("file")};
+        QStringLiteral("Run a script in the window, then close it."), QStringLiteral("file")};
     QCommandLineOption screenshots{QStringLiteral("screenshots"),
-                                   QStringLiteral("With --session-script: where `screenshot NAME` saves."),
+                                   QStringLiteral("Directory for the `screenshot` verb of --session-script."),
                                    QStringLiteral("directory")};
     QCommandLineOption transcript{QStringLiteral("transcript"),
-                                  QStringLiteral("Scripts: write the text to this file as well."),
+                                  QStringLiteral("Copy script output to this file."),
                                   QStringLiteral("file")};
     QCommandLineOption screenshot{QStringLiteral("screenshot"),
                                   QStringLiteral("Save a picture of the window as it opens, then quit."),
@@ -44,13 +43,13 @@ struct Options {
                              QStringLiteral("name")};
     QCommandLineOption historyEvents{
         QStringLiteral("history-events"),
-        QStringLiteral("Most events of all ranks together that are shown (default 40000000); the oldest are left out then. 0: all."),
+        QStringLiteral("Maximum number of events to keep, over all ranks (default 40000000; 0 keeps all). The oldest are "
+                       "dropped."),
         QStringLiteral("count")};
     QCommandLineOption replayBy{
         QStringLiteral("replay-by"),
-        QStringLiteral("How a recording is executed again: each receive of any source is given the source that it had (default), or "
-                       "only the messages that raced are tagged, and kept for the receives that they had; bounded: with control "
-                       "messages, so that no more of them wait than did in the recording."),
+        QStringLiteral("How replay reproduces wildcard matches. source (default) forces the recorded source. tag marks "
+                       "only the messages that raced. tag-bounded also limits how many of them MPI buffers."),
         QStringLiteral("source|tag|tag-bounded")};
     QCommandLineOption help{{QStringLiteral("h"), QStringLiteral("help")}, QStringLiteral("Show this text.")};
     QCommandLineOption version{QStringLiteral("version"), QStringLiteral("Show the version.")};
@@ -94,13 +93,16 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     const Options options;
     QCommandLineParser parser;
     parser.setApplicationDescription(
-        QStringLiteral("Stopline, a debugger for MPI programs with a memory of what happened.\n\n"
-                       "  stopline -n 4 ./app args                 4 ranks, started by mpirun\n"
-                       "  stopline mpirun -n 4 --bind-to none ./app  the launcher's own command line\n"
-                       "  stopline --batch script -n 4 ./app       the same without a window\n"
-                       "  stopline record -o run.stopline mpirun -n 4 ./app  run without any debugger, keep what happened\n"
-                       "  stopline open run.stopline               look at it; also: info, export\n\n"
-                       "Everything after the program belongs to the program."));
+        QStringLiteral("Stopline is a debugger for MPI programs that can go back to any message.\n\n"
+                       "  stopline -n 4 ./app args              debug 4 ranks, started by mpirun\n"
+                       "  stopline mpirun -n 4 ./app args       use the launcher's own command line\n"
+                       "  stopline --batch script -n 4 ./app    run a script without a window\n"
+                       "  stopline record -n 4 ./app            record without gdb, into run.stopline\n"
+                       "  stopline open run.stopline            view and replay a recording\n"
+                       "  stopline info run.stopline            summarise a recording\n"
+                       "  stopline export --help                convert a recording for other tools\n"
+                       "  stopline doctor -n 4 ./app            check the installation and the job\n\n"
+                       "Arguments after the program are passed to the program."));
     parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);
     parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
     parser.addOptions(options.all());
@@ -110,7 +112,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     parser.addPositionalArgument(QStringLiteral("args"), QStringLiteral("Its arguments."),
                                  QStringLiteral("[args…]]"));
 
-    const bool parsed = parser.parse(QStringList{QStringLiteral("stopline")} + arguments);
+    const bool parsed = parseOptions(parser, QStringList{QStringLiteral("stopline")} + arguments);
     // `--batch --help` reads as "a script called --help": nobody has one.
     if (parser.value(options.batch) == QLatin1StringView("--help") ||
         (parser.isSet(options.help) && parser.isSet(options.batch))) {

@@ -17,6 +17,7 @@ enum class RunMode {
     Record,  ///< record: run a job without a debugger, into `recordFile`
     Info,    ///< info: print what `openFile` holds
     Export,  ///< export: `openFile` in `exportFormat` to `exportTo`
+    Doctor,  ///< doctor: check the installation and `launch`
     Print,   ///< `text` is all there is to do: help, version, the batch language
     Invalid, ///< `text` says what is wrong and the remedy
 };

@@ -6,6 +6,7 @@
 #include <QFileInfo>
 #include <QProcess>
 
+#include <QRegularExpression>
 #include <optional>
 
 namespace stopline::app {
@@ -26,6 +27,19 @@ std::optional<quint64> bytesOf(const QString& text) {
 }
 
 } // namespace
+
+bool parseOptions(QCommandLineParser& parser, QStringList arguments) {
+    if (parser.parse(arguments)) {
+        return true;
+    }
+    const auto count = QRegularExpression(QStringLiteral("^np?([0-9]+)$")).match(parser.unknownOptionNames().value(0));
+    const qsizetype at = count.hasMatch() ? arguments.indexOf(u'-' + count.captured()) : -1;
+    if (at < 0) {
+        return false;
+    }
+    arguments[at] = QStringLiteral("-n=") + count.captured(1);
+    return parser.parse(arguments);
+}
 
 QString LaunchOptions::read(const QCommandLineParser& parser, replay::LaunchSpec& launch) const {
     const QStringList words = parser.positionalArguments();

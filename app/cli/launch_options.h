@@ -10,6 +10,9 @@
 
 namespace stopline::app {
 
+/// As QCommandLineParser::parse(), but also accepts "-n4" for "-n 4".
+[[nodiscard]] bool parseOptions(QCommandLineParser& parser, QStringList arguments);
+
 struct LaunchOptions {
     QCommandLineOption ranks{{QStringLiteral("n"), QStringLiteral("np"), QStringLiteral("ranks")},
                              QStringLiteral("Number of ranks (default 4)."),
@@ -32,16 +35,16 @@ struct LaunchOptions {
                              QStringLiteral("file")};
 
     QCommandLineOption keep{QStringLiteral("keep"),
-                            QStringLiteral("Most that a rank keeps of its compressed events before it was read, as 256K, "
-                                           "64M, 2G (default 1G); then the oldest go."),
+                            QStringLiteral("Trace buffer size per rank, such as 256K or 2G (default 1G). The oldest "
+                                           "events are dropped when it fills."),
                             QStringLiteral("size")};
 
     QCommandLineOption values{QStringLiteral("values"),
-                              QStringLiteral("What is recorded besides times and random bytes, and given back when the recording is "
-                                             "executed again: getpid."),
+                              QStringLiteral("Further inputs to record and replay, besides clocks and random bytes: "
+                                             "getpid."),
                               QStringLiteral("names")};
     QCommandLineOption checkData{QStringLiteral("check-data"),
-                                 QStringLiteral("Hash what is sent; another execution is stopped where it sends other data.")};
+                                 QStringLiteral("Hash sent data, and stop a replay that sends different data.")};
 
     [[nodiscard]] QList<QCommandLineOption> all() const {
         return {ranks, launcher, launcherArgs, directory, environment, input, keep, values, checkData};

@@ -26,7 +26,7 @@ std::optional<CommandLine> parse(QCommandLineParser& parser, const QString& name
     const QCommandLineOption help({QStringLiteral("h"), QStringLiteral("help")},
                                   QStringLiteral("Show this text."));
     parser.addOption(help);
-    if (!parser.parse(arguments)) {
+    if (!parseOptions(parser, arguments)) {
         return only(RunMode::Invalid,
                     parser.errorText() +
                         QStringLiteral(" `stopline %1 --help` lists the options.").arg(name));
@@ -45,35 +45,34 @@ CommandLine parseRecord(const QStringList& arguments) {
                                     QStringLiteral("file"), QStringLiteral("run.stopline"));
     QCommandLineParser parser;
     parser.setApplicationDescription(QStringLiteral(
-        "Runs a job without any debugger and writes what all its ranks did into one file.\n\n"
+        "Runs a job without gdb and records the MPI calls of all ranks in one file.\n\n"
         "  stopline record -o run.stopline mpirun -n 16 ./app args\n"
-        "  stopline record -o run.stopline -n 16 ./app args\n\n"
-        "Output, input and exit code are those of the job. Ctrl+C ends it and writes the file.\n\n"
         "  stopline record --until-fail 500 --jitter random -n 4 ./app\n\n"
-        "runs the job until a rank exits with a code other than 0, dies or hangs, and keeps the recording of that run. "
-        "Ctrl+C ends the search and keeps that of the run under way."));
+        "Input, output and exit code are the job's. Ctrl+C ends the job and writes the file."));
     parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);
     parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
     const QCommandLineOption untilFail(QStringLiteral("until-fail"),
-                                       QStringLiteral("Run again and again until one run fails, at most so often."),
+                                       QStringLiteral("Repeat the job up to this many times, until a rank fails or "
+                                                      "hangs. Keep the recording of that run."),
                                        QStringLiteral("runs"));
     const QCommandLineOption hang(QStringLiteral("hang"),
-                                  QStringLiteral("With --until-fail: a run without any MPI call for so long hangs (default 60)."),
+                                  QStringLiteral("With --until-fail, treat this time without an MPI call as a hang "
+                                                 "(default 60)."),
                                   QStringLiteral("seconds"), QStringLiteral("60"));
     const QCommandLineOption jitter(QStringLiteral("jitter"),
-                                    QStringLiteral("Delay one call in eight at random, by 1 µs to 4 ms (half a millisecond on average), so that "
-                                                   "rare orders of messages happen. A number is the seed; each further run takes the next one."),
+                                    QStringLiteral("Delay one call in eight by 1 µs to 4 ms (half a millisecond on "
+                                                   "average) to provoke rare message orders. Each further run uses the "
+                                                   "next seed."),
                                     QStringLiteral("seed|random"));
     const QCommandLineOption order(
         QStringLiteral("order"),
-        QStringLiteral("What a replay is told of the messages that receives of any source got: that of all (default), or only that of "
-                       "those that raced, which is found while the job runs, by timestamps that its ranks share. Their ranks must "
-                       "be on one host."),
+        QStringLiteral("Wildcard matches that replay enforces: all (default), or only those found to race during the "
+                       "run. racing needs all ranks on one host."),
         QStringLiteral("all|racing"), QStringLiteral("all"));
     const QCommandLineOption fixedAddresses(
         QStringLiteral("fixed-addresses"),
-        QStringLiteral("Memory of the job at the same addresses each time, as in a replay. Without it the system chooses, as it "
-                       "does for the plain command; then an order that addresses decide is another one in the replay."));
+        QStringLiteral("Disable address randomisation, as a replay does. Use this if the program's behaviour depends on "
+                       "addresses."));
     parser.addOption(output);
     parser.addOptions({untilFail, hang, jitter, order, fixedAddresses});
     parser.addOptions(launch.all());
@@ -132,14 +131,36 @@ CommandLine parseRecord(const QStringList& arguments) {
     return result;
 }
 
+CommandLine parseDoctor(const QStringList& arguments) {
+    const LaunchOptions launch;
+    QCommandLineParser parser;
+    parser.setApplicationDescription(QStringLiteral(
+        "Checks gdb, the launcher, the MPI library and its module, debug information, ptrace permission, slots, shared\n"
+        "memory and the display. The program is not started. The exit code is 1 if there is a problem.\n\n"
+        "  stopline doctor\n"
+        "  stopline doctor mpirun -n 16 ./app"));
+    parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);
+    parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
+    parser.addOptions(launch.all());
+    parser.addPositionalArgument(QStringLiteral("command"), QStringLiteral("Program or launcher command to check."),
+                                 QStringLiteral("[command…]"));
+    if (const auto done = parse(parser, QStringLiteral("doctor"), arguments)) {
+        return *done;
+    }
+    CommandLine result;
+    result.mode = RunMode::Doctor;
+    const QString wrong = launch.read(parser, result.launch);
+    return wrong.isEmpty() ? result : only(RunMode::Invalid, wrong);
+}
+
 CommandLine parseInfo(const QStringList& arguments) {
     QCommandLineParser parser;
-    parser.setApplicationDescription(QStringLiteral("Prints what a recording holds."));
+    parser.setApplicationDescription(QStringLiteral("Prints a summary of a recording."));
     parser.addPositionalArgument(QStringLiteral("file"),
-                                 QStringLiteral("Recording, as `stopline record` writes it."));
+                                 QStringLiteral("File written by `stopline record`."));
     const QCommandLineOption most(QStringLiteral("history-events"),
-                                  QStringLiteral("Most events of all ranks together in which unmatched messages and races are looked "
-                                                 "for, the latest (default %1); all are counted. 0: all.")
+                                  QStringLiteral("Number of most recent events to search for unmatched messages and "
+                                                 "races (default %1; 0 searches all).")
                                       .arg(kInfoEvents),
                                   QStringLiteral("number"));
     parser.addOption(most);
@@ -177,7 +198,7 @@ CommandLine parseExport(const QStringList& arguments) {
     parser.addOption(format);
     parser.addOption(output);
     parser.addPositionalArgument(QStringLiteral("file"),
-                                 QStringLiteral("Recording, as `stopline record` writes it."));
+                                 QStringLiteral("File written by `stopline record`."));
     if (const auto done = parse(parser, QStringLiteral("export"), arguments)) {
         return *done;
     }
@@ -206,6 +227,9 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
     const QString name = arguments.value(0);
     if (name == QLatin1StringView("record")) {
         return parseRecord(arguments);
+    }
+    if (name == QLatin1StringView("doctor")) {
+        return parseDoctor(arguments);
     }
     if (name == QLatin1StringView("info")) {
         return parseInfo(arguments);

@@ -1,42 +1,92 @@
 #include "app/window/guide.h"
 
-#include "app/widgets/icons.h"
-
-#include <QDesktopServices>
 #include <QFile>
+#include <QHBoxLayout>
+#include <QListWidget>
 #include <QRegularExpression>
 #include <QTextBrowser>
-#include <QVBoxLayout>
 
 namespace stopline::app {
 
-QString guideText() {
-    registerResources();
-    QFile file(QStringLiteral(":/README.md"));
-    if (!file.open(QIODevice::ReadOnly)) {
-        return {};
-    }
-    static const QRegularExpression picture(QStringLiteral("!\\[([^\\]]*)\\]\\([^)]*\\)"));
-    return QString::fromUtf8(file.readAll()).replace(picture, QStringLiteral("*(Picture: \\1)*"));
+namespace {
+
+struct GuidePage {
+    QString title;
+    QString path; ///< From the repository root, which is also the root of the resources.
+};
+
+QString pageText(const QString& path) {
+    QFile file(QStringLiteral(":/") + path);
+    return file.open(QIODevice::ReadOnly) ? QString::fromUtf8(file.readAll()) : QString();
 }
 
-Guide::Guide(QWidget* parent) : QDialog(parent), m_view(new QTextBrowser(this)) {
+/// The README, then the pages in the order of its table.
+QList<GuidePage> guidePages() {
+    QList<GuidePage> pages{{Guide::tr("Overview"), QStringLiteral("README.md")}};
+    const QRegularExpression row(QStringLiteral(R"(\n\| \[([^\]]+)\]\((resources/docs/[^)]+)\))"));
+    const QString readme = pageText(pages.first().path);
+    for (const auto& match : row.globalMatch(readme)) {
+        pages.append({match.captured(1), match.captured(2)});
+    }
+    return pages;
+}
+
+/// Scales screenshots to the width of the page.
+class PageView : public QTextBrowser {
+  public:
+    using QTextBrowser::QTextBrowser;
+
+    QVariant loadResource(int type, const QUrl& name) override {
+        const QVariant resource = QTextBrowser::loadResource(type, name);
+        if (type != QTextDocument::ImageResource) {
+            return resource;
+        }
+        const int pixels = qRound(fontMetrics().averageCharWidth() * 100 * devicePixelRatio());
+        QImage image = QImage::fromData(resource.toByteArray()).scaledToWidth(pixels, Qt::SmoothTransformation);
+        image.setDevicePixelRatio(devicePixelRatio());
+        return image;
+    }
+};
+
+} // namespace
+
+QString guideText() {
+    QString text;
+    for (const GuidePage& page : guidePages()) {
+        text += pageText(page.path) + u'\n';
+    }
+    static const QRegularExpression picture(QStringLiteral("!\\[([^\\]]*)\\]\\([^)]*\\)"));
+    return text.replace(picture, QStringLiteral("*(Picture: \\1)*"));
+}
+
+Guide::Guide(QWidget* parent) : QDialog(parent), m_view(new PageView(this)) {
     setWindowTitle(tr("Stopline: user guide"));
     setWindowFlag(Qt::WindowMaximizeButtonHint);
     m_view->setObjectName(QStringLiteral("guide"));
     m_view->setFrameShape(QFrame::NoFrame);
-    m_view->setOpenLinks(false); // files of the checkout, which need not be there
+    m_view->setOpenExternalLinks(true);
     m_view->document()->setDocumentMargin(16);
-    m_view->setMarkdown(guideText());
-    connect(m_view, &QTextBrowser::anchorClicked, this, [](const QUrl& link) {
-        if (link.scheme() == QLatin1StringView("https")) {
-            QDesktopServices::openUrl(link);
-        }
+
+    auto* contents = new QListWidget(this);
+    contents->setAccessibleName(tr("Pages"));
+    QList<QUrl> addresses;
+    for (const GuidePage& page : guidePages()) {
+        contents->addItem(page.title);
+        addresses << QUrl(QStringLiteral("qrc:/") + page.path);
+    }
+    contents->setFixedWidth(contents->sizeHintForColumn(0) + 4 * fontMetrics().averageCharWidth());
+    connect(contents, &QListWidget::currentRowChanged, this, [this, addresses](int row) { m_view->setSource(addresses.value(row)); });
+    connect(m_view, &QTextBrowser::sourceChanged, contents, [contents, addresses](const QUrl& address) {
+        const QSignalBlocker quiet(contents);
+        contents->setCurrentRow(int(addresses.indexOf(address.adjusted(QUrl::RemoveFragment))));
     });
-    auto* layout = new QVBoxLayout(this);
+    contents->setCurrentRow(0);
+
+    auto* layout = new QHBoxLayout(this);
     layout->setContentsMargins(0, 0, 0, 0);
+    layout->addWidget(contents);
     layout->addWidget(m_view);
-    resize(fontMetrics().averageCharWidth() * 110, fontMetrics().lineSpacing() * 46);
+    resize(contents->width() + fontMetrics().averageCharWidth() * 120, fontMetrics().lineSpacing() * 46);
 }
 
 } // namespace stopline::app

@@ -1,4 +1,4 @@
-// The user guide in a window of its own: the README that the program was built with.
+// The user guide in a window of its own: the README and the pages of the manual.
 #pragma once
 
 #include <QDialog>
@@ -17,7 +17,7 @@ class Guide : public QDialog {
     QTextBrowser* m_view;
 };
 
-/// The guide as Markdown; its pictures are named in words, as they are not part of the program.
+/// All pages as Markdown, with captions in place of pictures.
 [[nodiscard]] QString guideText();
 
 } // namespace stopline::app

@@ -48,7 +48,7 @@ KeysDialog::KeysDialog(KeyBindings* bindings, QWidget* parent) : QDialog(parent)
     m_edit = new QKeySequenceEdit;
     m_edit->setObjectName(QStringLiteral("keyEdit"));
     m_none = new QPushButton(tr("&No key"));
-    m_reset = new QPushButton(tr("&Key of the scheme"));
+    m_reset = new QPushButton(tr("&Default key"));
     for (QPushButton* button : {m_none, m_reset}) {
         button->setAutoDefault(false); // Return is a key like any other here
     }
@@ -153,8 +153,8 @@ void KeysDialog::showChosen() {
                                                m_list->indexOfTopLevelItem(m_list->currentItem()))));
     if (m_note->text().isEmpty()) {
         m_note->setText(
-            tr("Choose a command and press its new key. In the diagram its own keys come first (? there "
-               "lists them)."));
+            tr("Select a command and press its new key. In the diagram, the diagram's own keys take precedence (press ? "
+               "to list them)."));
     }
 }
 

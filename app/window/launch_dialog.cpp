@@ -40,7 +40,7 @@ LaunchDialog::LaunchDialog(QWidget* parent)
     m_launcher->addItems({QStringLiteral("mpirun"), QStringLiteral("mpiexec"), QStringLiteral("srun")});
     m_program->setPlaceholderText(tr("./my_app, compiled with mpicc -g; or: mpirun -n 2 ./a : -n 2 ./b"));
     m_directory->setPlaceholderText(QDir::currentPath());
-    m_environment->setPlaceholderText(tr("OMP_NUM_THREADS=1, one a line"));
+    m_environment->setPlaceholderText(tr("OMP_NUM_THREADS=1, one per line"));
     m_environment->setTabChangesFocus(true);
     m_environment->setFixedHeight(fontMetrics().height() * 4);
     m_launcherArguments->setPlaceholderText(QStringLiteral("--bind-to none"));
@@ -49,7 +49,7 @@ LaunchDialog::LaunchDialog(QWidget* parent)
     m_preview->setWordWrap(true);
     m_preview->setTextInteractionFlags(Qt::TextSelectableByMouse);
     m_buttons->button(QDialogButtonBox::Ok)->setDefault(true);
-    m_keep->setToolTip(tr("Close the dialog; the next Run uses what is set here"));
+    m_keep->setToolTip(tr("Keep these settings for the next Run"));
     setJobExists(false);
 
     const auto withBrowse = [this](QLineEdit* edit, bool directory) {

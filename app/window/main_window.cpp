@@ -274,9 +274,8 @@ void MainWindow::updateStrip() {
     const bool program = !m_session->launch().program.isEmpty() || !m_session->launch().command.isEmpty();
     m_source->setNotice(
         !m_session->openedRecording().isEmpty()
-            ? tr("<p><b>Select a call in the diagram: its source line appears here.</b></p>"
-                 "<p>%1 is a recording. Replay run%2 executes it again, as it was; so do Go to stopline and "
-                 "Roll back, as far as to their place.</p>")
+            ? tr("<p><b>Select a call in the diagram to see its source line.</b></p><p>%1 is a recording. Replay run%2 "
+                 "runs it again to its end. Go to stopline and Roll back run it to an earlier place.</p>")
                   .arg(QFileInfo(m_session->openedRecording()).fileName().toHtmlEscaped(),
                        keyNote(QStringLiteral("replay")))
         : program
@@ -351,7 +350,7 @@ void MainWindow::closeEvent(QCloseEvent* event) {
         return;
     }
     auto* box = new QMessageBox(QMessageBox::Question, tr("Close Stopline"),
-                                tr("The job is still there. End it and close?"), QMessageBox::Cancel, this);
+                                tr("The job has not ended. Kill it and close the window?"), QMessageBox::Cancel, this);
     box->setAttribute(Qt::WA_DeleteOnClose);
     QPushButton* end = box->addButton(tr("End the job"), QMessageBox::AcceptRole);
     connect(box, &QMessageBox::buttonClicked, this, [this, end](QAbstractButton* clicked) {

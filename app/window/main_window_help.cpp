@@ -31,8 +31,8 @@ void MainWindow::buildHelpMenu() {
         m_diagram->diagram()->setFocus(Qt::OtherFocusReason); // where Esc closes it
     };
     help->addAction(tr("User &guide"), this, &MainWindow::showGuide);
-    help->addAction(tr("&Keys of the diagram (? there)"), this, [overlay] { overlay(Content::Keys); });
-    help->addAction(tr("&Legend of the diagram"), this, [overlay] { overlay(Content::Legend); });
+    help->addAction(tr("Diagram &keys"), this, [overlay] { overlay(Content::Keys); });
+    help->addAction(tr("Diagram &legend"), this, [overlay] { overlay(Content::Legend); });
     help->addSeparator();
     help->addAction(tr("&About Stopline"), this, [this] {
         auto* box = new QMessageBox(

@@ -1,5 +1,7 @@
 #include "gdbmi/agent/agent_session.h"
 
+#include "gdbmi/host/preload_plan.h"
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -62,17 +64,12 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
         exitCode = problem->code == "program-missing" ? 127 : 126;
         return problem;
     }
-    const std::string mpi = recordedMpi(program.mpi);
-    const std::string library = textField(config, "library") + "/libstopline-mpi-" + mpi + ".so";
-    if (::access(library.c_str(), R_OK) != 0) {
-        return FaultText{
-            "library-missing",
-            "The recording library \"" + library + "\" is missing: " + std::strerror(errno) + ".",
-            "Stopline's installation is incomplete on this host, or was built without support for this "
-            "MPI (" +
-                mpi + ")."};
+    PreloadPlan preload;
+    if (auto problem = planPreload(program, textField(config, "library"), preload)) {
+        return problem;
     }
-    if (const auto notice = mpiNotice(program.mpi, m_setup.arguments.front())) {
+    const std::string library = preloadName(preload.module);
+    if (const auto notice = mpiNotice(preload.mpi, m_setup.arguments.front())) {
         fault(*notice);
     }
     if (auto problem = m_mapping.create(textField(config, "mapdir"), m_setup.rank, unsignedField(config, "keep", 0))) {
@@ -94,6 +91,8 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
 
     RankStart start{m_setup.arguments, m_mapping.environmentPath(), library,
                     unsignedField(config, "randomize", 0) != 0, false, m_setup.signalMask, m_setup.spawned};
+    start.path = program.path;
+    start.variables = {m_segments.environmentEntry(), sanitizerOptions(unsignedField(config, "record", 0) == 0)};
     if (unsignedField(config, "record", 0) != 0) {
         return startRecorded(std::move(start), exitCode);
     }
@@ -281,6 +280,7 @@ int Session::leave() {
         reapChildren();
     }
     checkRank();
+    m_segments.remove();
     const bool last = m_leaving == Leaving::WindowGone; // else it may be starting the next job
     if (launcherGone()) {
         removeLauncherFiles(shared, last);

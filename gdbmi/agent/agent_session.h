@@ -7,6 +7,7 @@
 #include "gdbmi/agent/agent_modules.h"
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/agent/agent_spawn.h"
+#include "gdbmi/host/mpi_segments.h"
 
 #include <csignal>
 #include <cstdint>
@@ -91,6 +92,7 @@ class Session {
 
     Connection& m_window;
     SessionSetup m_setup;
+    MpiSegments m_segments;
     Mapping m_mapping;
     HoldClock m_hold{m_mapping};
     Leaving m_leaving = Leaving::No;

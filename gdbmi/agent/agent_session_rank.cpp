@@ -285,6 +285,7 @@ void Session::killAll() {
     const bool endedWell = m_rankEnded && m_rankStatus == 0;
     killGdb();
     killRank();
+    m_segments.remove();
     killOwnGroup();
     if (!endedWell) {
         killDescendants();

@@ -5,9 +5,11 @@
 #include "gdbmi/protocol/agent_protocol.h"
 
 #include <cerrno>
+#include <algorithm>
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <filesystem>
 #include <poll.h>
 #include <string_view>
 #include <sys/ioctl.h>
@@ -62,6 +64,10 @@ std::vector<std::string> rankEnvironment(const RankStart& start) {
         } else {
             result.emplace_back(text);
         }
+    }
+    for (const std::string& variable : start.variables) {
+        std::erase_if(result, [&](const std::string& old) { return hasName(old, variable.substr(0, variable.find('='))); });
+        result.push_back(variable);
     }
     result.push_back(std::string(trace::kMapVariable) + "=" + start.mapPath);
     if (!start.spawned.empty()) {
@@ -168,12 +174,20 @@ void dieWithParent(pid_t parent) {
         ::_exit(127);
     }
     ::sigprocmask(SIG_SETMASK, &start.signalMask, nullptr);
-    ::execvpe(arguments[0], arguments, environment);
+    ::execvpe(start.path.empty() ? arguments[0] : start.path.c_str(), arguments, environment);
     tell(ChildStep::Exec);
     ::_exit(127);
 }
 
 } // namespace
+
+std::string sanitizerOptions(bool debugged) {
+    // The runtime otherwise refuses to load after our module. Under gdb a report must raise a signal to stop the rank,
+    // and the leak check cannot run. Both forms have one length, so a replay has the stack addresses of its recording.
+    const char* own = std::getenv("ASAN_OPTIONS");
+    return std::string("ASAN_OPTIONS=verify_asan_link_order=0:") +
+           (debugged ? "abort_on_error=1:detect_leaks=0:" : std::string(32, ':')) + (own != nullptr ? own : "");
+}
 
 std::optional<FaultText> startRank(const RankStart& start, StartedRank& rank) {
     const std::string& program = start.arguments.front();
@@ -280,10 +294,15 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
         return FaultText{"gdb-start", std::string("gdb could not be started: pipe: ") + std::strerror(error),
                          ""};
     }
-    const std::vector<std::string> texts = {path,      "--nx",
+    std::vector<std::string> texts = {path,      "--nx",
                                             "--quiet", "--interpreter=mi3",
                                             "-iex",    "set auto-load no",
                                             "-iex",    "set debug-file-directory /nonexistent"};
+    std::error_code ignored;
+    const auto printers = std::filesystem::read_symlink("/proc/self/exe", ignored).replace_filename("stl_printers.py");
+    if (std::filesystem::exists(printers, ignored)) {
+        texts.insert(texts.end(), {"-ix", printers});
+    }
     std::vector<std::string> environment;
     for (char** entry = environ; *entry != nullptr; ++entry) {
         const std::string_view text = *entry;

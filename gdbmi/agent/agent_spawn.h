@@ -25,7 +25,12 @@ struct RankStart {
     bool ownOutput = false;             ///< true: what it writes goes where the agent's own output goes
     sigset_t signalMask{};              ///< as the launcher gave it
     std::string spawned;                ///< for STOPLINE_SPAWNED; empty: none
+    std::string path{};                 ///< of the program
+    std::vector<std::string> variables{}; ///< NAME=VALUE, in place of the inherited values
 };
+
+/// The ASAN_OPTIONS entry for a rank. The user's own options come last, and so take precedence.
+[[nodiscard]] std::string sanitizerOptions(bool debugged);
 
 struct StartedRank {
     pid_t pid = -1;

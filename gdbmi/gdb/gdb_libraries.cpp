@@ -2,10 +2,9 @@
 
 #include "gdbmi/gdb/gdb_values.h"
 
-#include <QFileInfo>
+#include <QRegularExpression>
 
 #include <algorithm>
-#include <array>
 
 namespace stopline::mi {
 
@@ -33,23 +32,22 @@ bool isSystemPath(const QString& path) {
     return false;
 }
 
-/// Parts of Open MPI, MPICH and what they bring along.
-bool isMpiName(const QString& file) {
-    static constexpr std::array<QLatin1StringView, 14> kPrefixes{
-        QLatin1StringView("libmpi.so"),    QLatin1StringView("libmpi_"),    QLatin1StringView("libmpich"),
-        QLatin1StringView("libmpicxx"),    QLatin1StringView("libmpifort"), QLatin1StringView("libopen-pal"),
-        QLatin1StringView("libopen-rte"),  QLatin1StringView("libmca_"),    QLatin1StringView("mca_"),
-        QLatin1StringView("libompitrace"), QLatin1StringView("libpmix"),    QLatin1StringView("libprrte"),
-        QLatin1StringView("libompi_dbg_"), QLatin1StringView("libpmi")};
-    return std::any_of(kPrefixes.begin(), kPrefixes.end(),
-                       [&](QLatin1StringView prefix) { return file.startsWith(prefix); });
-}
-
-bool isOurs(const QString& file) {
-    return file.startsWith(QLatin1StringView("libstopline-"));
-}
-
 } // namespace
+
+bool isRuntimeLibrary(const QString& path) {
+    // By name, because the user's libraries share a directory with these in a conda or Spack environment.
+    static const QRegularExpression names(QStringLiteral(
+        "^(libstopline-|mca_|pmix_mca_|libmca_|libompi|libuc[cmpst]_|libevent_|libnl-|libpmi[x2]?[._]|"
+        "libmpi_(mpifh|usempi|cxx|abi)|libmpich|"
+        "lib(mpi|mpicxx|mpifort|open-pal|open-rte|prrte|hwloc|fabric|uc[cmpst]|ibverbs|rdmacm|efa|mlx5|psm2|numa|"
+        "stdc[+][+]|gcc_s|gfortran|quadmath|gomp|atomic|[alt]san|ubsan|xml2|icu(uc|data)|iconv|lzma|z|udev)[.]so)"));
+    return isSystemPath(path) || names.match(path.section(u'/', -1)).hasMatch();
+}
+
+bool isSanitizerFrame(const Frame& frame) {
+    static const QRegularExpression names(QStringLiteral("^__+(asan|lsan|tsan|ubsan|sanitizer|interceptor)(_|::)"));
+    return names.match(frame.function).hasMatch() || frame.file.contains(QLatin1StringView("/libsanitizer/"));
+}
 
 // Bytes that mean something in a regular expression, and all that are not ASCII, match as "any": exact enough
 // for a path, and without a question of how many backslashes survive the command line of gdb.
@@ -86,7 +84,6 @@ bool isCxxLibrary(const QString& path) {
 
 void LibraryList::clear() {
     m_libraries.clear();
-    m_mpiDirectories.clear();
 }
 
 const Library* LibraryList::find(const QString& path) const {
@@ -102,10 +99,6 @@ void LibraryList::loaded(const Record& notification) {
     }
     unloaded(notification);
     m_libraries.append({path, notification["symbols-loaded"].text() == "1"});
-    const QFileInfo file(path);
-    if (isMpiName(file.fileName()) && !isSystemPath(path)) {
-        m_mpiDirectories.insert(file.path());
-    }
 }
 
 void LibraryList::unloaded(const Record& notification) {
@@ -131,14 +124,7 @@ bool LibraryList::knows(const QString& path) const {
 }
 
 bool LibraryList::isUsers(const QString& path) const {
-    const QFileInfo file(path);
-    if (isSystemPath(path) || isMpiName(file.fileName()) || isOurs(file.fileName())) {
-        return false;
-    }
-    // An MPI in a directory of its own: what lies beside and below libmpi.so is its.
-    return std::none_of(m_mpiDirectories.begin(), m_mpiDirectories.end(), [&](const QString& directory) {
-        return path.startsWith(directory + QLatin1Char('/'));
-    });
+    return !isRuntimeLibrary(path);
 }
 
 QStringList LibraryList::usersWithoutSymbols() const {

@@ -5,7 +5,6 @@
 #include "gdbmi/mi/mi_record.h"
 
 #include <QByteArray>
-#include <QSet>
 #include <QString>
 #include <QStringList>
 #include <QVector>
@@ -16,6 +15,11 @@ namespace stopline::mi {
 [[nodiscard]] QByteArray libraryPattern(const QString& path);
 /// A basic regular expression that no path in a system directory matches and all others do: for -catch-load.
 [[nodiscard]] QByteArray notSystemPattern();
+
+/// A library of the system, of MPI, of the compiler or of Stopline.
+[[nodiscard]] bool isRuntimeLibrary(const QString& path);
+/// Sanitizer runtimes often have line information, or are linked statically.
+[[nodiscard]] bool isSanitizerFrame(const Frame& frame);
 
 /// GNU's library of C++.
 [[nodiscard]] bool isCxxLibrary(const QString& path);
@@ -42,7 +46,6 @@ class LibraryList {
     [[nodiscard]] const Library* find(const QString& path) const;
 
     QVector<Library> m_libraries;
-    QSet<QString> m_mpiDirectories; ///< that hold a library of an MPI, outside the system's
 };
 
 } // namespace stopline::mi

@@ -1,5 +1,6 @@
 #include "gdbmi/host/agent_mapping.h"
 
+#include "gdbmi/host/agent_process.h"
 #include "tracelib/format/values.h"
 
 #include <algorithm>
@@ -160,10 +161,7 @@ bool Mapping::attach(const std::string& path, std::uint64_t device, std::uint64_
 }
 
 std::string Mapping::environmentPath() const {
-    // Extra slashes mean nothing in a path, but keep its length.
-    std::string pid = std::to_string(::getpid());
-    pid.insert(0, pid.size() < 10 ? 10 - pid.size() : 0, '/');
-    return "/proc/" + pid + "/fd/" + std::to_string(m_fd);
+    return descriptorPath(m_fd);
 }
 
 std::size_t Mapping::fileBytes() const {

@@ -17,26 +17,6 @@ std::string versionOf(const std::string& name) {
     return at == std::string::npos ? std::string() : name.substr(at + 4);
 }
 
-/// MPI by the name of a library; nothing for any other library.
-std::optional<LinkedMpi> mpiOfLibrary(const std::string& name) {
-    if (!name.starts_with("libmpi") && !name.starts_with("libpmpi")) {
-        return std::nullopt;
-    }
-    const std::string version = versionOf(name);
-    // Open MPI 3 to 5 have libmpi.so.40; MPICH has libmpich.so.12 in Debian, elsewhere, as those that keep
-    // its ABI, libmpi.so.12; their Fortran and C++ libraries have the same versions.
-    if (name.starts_with("libmpich") || (version == "12" && !name.starts_with("libmpi_abi"))) {
-        return LinkedMpi{"mpich", name, false};
-    }
-    if (version == "40" && (name.starts_with("libmpi.so") || name.starts_with("libmpi_"))) {
-        return LinkedMpi{"openmpi", name, false};
-    }
-    if (name.starts_with("libmpi.so") || name.starts_with("libmpi_") || name.starts_with("libmpifort")) {
-        return LinkedMpi{{}, name, false};
-    }
-    return std::nullopt; // libmpirun_helper.so and the like
-}
-
 std::vector<ElfW(Phdr)> segmentsOf(const FileBytes& file, const ElfW(Ehdr) & header) {
     std::vector<ElfW(Phdr)> segments;
     for (unsigned i = 0; i < header.e_phnum && i < 256; ++i) {
@@ -139,6 +119,37 @@ std::string displayName(const std::string& dialect) {
 
 } // namespace
 
+std::optional<LinkedMpi> mpiOfLibrary(const std::string& name) {
+    if (!name.starts_with("libmpi") && !name.starts_with("libpmpi")) {
+        return std::nullopt;
+    }
+    const std::string version = versionOf(name);
+    // Open MPI 3 to 5 have libmpi.so.40; MPICH has libmpich.so.12 in Debian, elsewhere, as those that keep
+    // its ABI, libmpi.so.12; their Fortran and C++ libraries have the same versions.
+    if (name.starts_with("libmpich") || (version == "12" && !name.starts_with("libmpi_abi"))) {
+        return LinkedMpi{"mpich", name, false};
+    }
+    if (version == "40" && (name.starts_with("libmpi.so") || name.starts_with("libmpi_"))) {
+        return LinkedMpi{"openmpi", name, false};
+    }
+    if (name.starts_with("libmpi.so") || name.starts_with("libmpi_") || name.starts_with("libmpifort")) {
+        return LinkedMpi{{}, name, false};
+    }
+    return std::nullopt; // libmpirun_helper.so and the like
+}
+
+std::string interpreterOf(const FileBytes& file) {
+    ElfW(Ehdr) header{};
+    if (file.read(0, header)) {
+        for (const ElfW(Phdr) & segment : segmentsOf(file, header)) {
+            if (segment.p_type == PT_INTERP) {
+                return file.text(segment.p_offset);
+            }
+        }
+    }
+    return {};
+}
+
 LinkedMpi findMpi(const FileBytes& file) {
     ElfW(Ehdr) header{};
     if (!file.read(0, header) || header.e_phentsize != sizeof(ElfW(Phdr))) {
@@ -161,7 +172,7 @@ std::string recordedMpi(const LinkedMpi& mpi) {
     if (isSet("OMPI_COMM_WORLD_RANK")) {
         return "openmpi";
     }
-    return isSet("PMI_RANK") ? "mpich" : "openmpi";
+    return isSet("PMI_RANK") || isSet("PMI_ID") ? "mpich" : "openmpi";
 }
 
 std::optional<FaultText> mpiNotice(const LinkedMpi& mpi, const std::string& program) {
@@ -191,15 +202,6 @@ std::optional<FaultText> mpiNotice(const LinkedMpi& mpi, const std::string& prog
                              "'s launcher starts it: each process will be a job of one rank.",
                          mpich ? "Start it with MPICH's launcher (Debian: --launcher mpirun.mpich)."
                                : "Start it with Open MPI's launcher (Debian: --launcher mpirun.openmpi)."};
-    }
-    // Up to version 4 Open MPI's launcher tells a rank its job this way.
-    if (mpi.dialect == "openmpi" && byOpenMpi && !isSet("OMPI_MCA_ess_base_jobid")) {
-        return FaultText{
-            "mpi-newer",
-            "Open MPI 5 or later starts this job. Stopline's recording library is made for Open MPI 4: calls "
-            "that it does not have are not recorded.",
-            "These are persistent collectives (MPI_Bcast_init ...), messages in parts (MPI_Psend_init ...) "
-            "and sessions; a program that uses none of them needs nothing."};
     }
     return std::nullopt;
 }

@@ -22,6 +22,11 @@ struct LinkedMpi {
     bool isStatic = false; ///< MPI is part of the program itself
 };
 
+/// MPI by the name of a library; nothing for any other library.
+[[nodiscard]] std::optional<LinkedMpi> mpiOfLibrary(const std::string& name);
+/// The path of a binary's dynamic loader; empty for a static one.
+[[nodiscard]] std::string interpreterOf(const FileBytes& file);
+
 /// Reads the libraries that a binary of this host's class names and, where none is MPI, whether it defines
 /// MPI_Init.
 [[nodiscard]] LinkedMpi findMpi(const FileBytes& file);

@@ -91,8 +91,8 @@ struct PidfdInfo {
 static_assert(sizeof(PidfdInfo) == 64);
 constexpr std::uint64_t kPidfdInfoExit = 1U << 3;
 
-constexpr std::array<std::string_view, 5> kSharedFilePrefixes = {"vader_segment.", "sm_segment.", "osc_rdma.",
-                                                                 "osc_sm.", "coll_sm."};
+constexpr std::array<std::string_view, 6> kSharedFilePrefixes = {"vader_segment.", "sm_segment.", "osc_rdma.",
+                                                                 "osc_sm.", "coll_sm.", "mpich_shm_"};
 
 bool isMpiSharedFile(std::string_view path) {
     constexpr std::string_view directory = "/dev/shm/";
@@ -132,7 +132,9 @@ void removeSessionDirectory(bool last) {
     const std::string parent = directory.parent_path().filename().string();
     const std::string leaf = directory.filename().string();
     struct stat info {};
-    if ((!parent.starts_with("ompi.") && !parent.starts_with("prte.")) ||
+    const bool shared = parent.starts_with("ompi.") || parent.starts_with("prte.");
+    const bool alone = leaf.starts_with("ompi.") && leaf.find_first_not_of("0123456789", 5) == std::string::npos; // Open MPI 5
+    if ((!shared && !alone) ||
         leaf.find('.') == std::string::npos || leaf.starts_with(".")) {
         return;
     }
@@ -156,7 +158,7 @@ void removeSessionDirectory(bool last) {
         const unsigned long family = std::strtoul(job, nullptr, 10) >> 16U;
         std::filesystem::remove_all(directory.parent_path() / ("jf." + std::to_string(family)), ignored);
     }
-    if (last) {
+    if (last && shared) {
         ::rmdir(directory.parent_path().c_str());
     }
 }
@@ -169,6 +171,13 @@ int openPidfd(pid_t pid) {
 
 void killByPidfd(int pidfd) {
     ::syscall(SYS_pidfd_send_signal, pidfd, SIGKILL, nullptr, 0);
+}
+
+std::string descriptorPath(int fd) {
+    // Extra slashes mean nothing in a path, but keep its length.
+    std::string pid = std::to_string(::getpid());
+    pid.insert(0, pid.size() < 10 ? 10 - pid.size() : 0, '/');
+    return "/proc/" + pid + "/fd/" + std::to_string(fd);
 }
 
 bool hasEnded(pid_t pid) {

@@ -13,6 +13,9 @@ namespace stopline::agent {
 [[nodiscard]] int openPidfd(pid_t pid);
 void killByPidfd(int pidfd); ///< SIGKILL; async-signal-safe
 
+/// A path by which other processes open a descriptor of this one. Its length does not depend on the pid.
+[[nodiscard]] std::string descriptorPath(int fd);
+
 /// True when the process is gone or every one of its threads has ended. A traced process stays a zombie until
 /// its debugger asks, and its leader alone may have ended while other threads run.
 [[nodiscard]] bool hasEnded(pid_t pid);

@@ -61,8 +61,9 @@ std::string machineName(unsigned machine) {
 
 LauncherPlace launcherPlace() {
     LauncherPlace place;
-    place.rank = firstNumber({"OMPI_COMM_WORLD_RANK", "PMIX_RANK", "PMI_RANK", "SLURM_PROCID"}, -1);
-    place.size = firstNumber({"OMPI_COMM_WORLD_SIZE", "PMI_SIZE", "SLURM_STEP_NUM_TASKS", "SLURM_NTASKS"}, 0);
+    place.rank = firstNumber({"OMPI_COMM_WORLD_RANK", "PMIX_RANK", "PMI_RANK", "PMI_ID", "SLURM_PROCID"}, -1);
+    place.size = firstNumber({"OMPI_COMM_WORLD_SIZE", "PMI_SIZE", "STOPLINE_SIZE", "SLURM_STEP_NUM_TASKS", "SLURM_NTASKS",
+                              "MPI_LOCALNRANKS"}, 0);
     place.local = firstNumber({"OMPI_COMM_WORLD_LOCAL_RANK", "MPI_LOCALRANKID", "SLURM_LOCALID"}, -1);
     return place;
 }
@@ -93,15 +94,17 @@ std::string findExecutable(const std::string& name) {
 std::optional<FaultText> checkProgram(const std::string& name, ProgramInfo& info) {
     info = {};
     info.path = findExecutable(name);
+    if (info.path.empty() && name.find('/') == std::string::npos) {
+        info.path = findExecutable("./" + name); // as mpirun and srun do
+    }
     if (info.path.empty()) {
         struct stat found {};
         if (name.find('/') == std::string::npos || ::stat(name.c_str(), &found) != 0) {
             const bool inPath = name.find('/') == std::string::npos;
             return FaultText{
                 "program-missing",
-                "The program \"" + name + "\" does not exist" + (inPath ? " in any directory of PATH." : "."),
-                inPath ? "Give its path, for example ./" + name + ", if it is in the working directory."
-                       : "Check the path and the working directory."};
+                "The program \"" + name + "\" does not exist" + (inPath ? " in any directory of PATH. It is not in the working directory either." : "."),
+                "Check the path and the working directory."};
         }
         if (S_ISDIR(found.st_mode)) {
             return FaultText{"program-not-executable", "\"" + name + "\" is a directory, not a program.",

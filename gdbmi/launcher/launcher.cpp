@@ -36,6 +36,12 @@ Result<AppContext> parseContext(const QStringList& words, qsizetype& at, Launche
         if (option == QLatin1StringView("--")) {
             break;
         }
+        static const QRegularExpression attachedCount(QStringLiteral("^(-np?)([0-9]+)$"));
+        if (const auto count = attachedCount.match(option); count.hasMatch() && kind != LauncherKind::Srun) {
+            context.ranks = count.captured(2).toInt();
+            context.options << count.captured(1) << count.captured(2); // not every mpirun takes them as one word
+            continue;
+        }
         const OptionInfo info = optionInfo(kind, option);
         if (info.values < 0) {
             const auto marker = std::find(words.begin() + at, words.begin() + end, QStringLiteral("--"));
@@ -89,6 +95,11 @@ QStringList exportingOptions(const LauncherCommand& command, const AppContext& c
                     << QLatin1StringView(kTokenVariable);
         }
     } else if (command.kind == LauncherKind::Mpich) {
+        for (const QString& option : command.contexts.first().options) {
+            if (isOneOf(option, {"pmi-port"}) && command.ranks() > 0) { // hydra then sets no PMI_SIZE
+                options << QStringLiteral("-env") << QStringLiteral("STOPLINE_SIZE") << QString::number(command.ranks());
+            }
+        }
         bool none = false;
         for (qsizetype i = 0; i < options.size(); ++i) {
             if (isOneOf(options.at(i), {"envlist", "genvlist"}) && i + 1 < options.size()) {

@@ -61,7 +61,10 @@ const Table& openMpi5() {
         {1, "c n np", OptionRole::Ranks},
         {1, "H host hostfile machinefile default-hostfile", OptionRole::Hosts},
         {1, "app", OptionRole::Programs},
-        {2, "mca gmca omca gomca prtemca pmixmca gpmixmca gprtemca"},
+        {2, "mca gmca omca gomca prtemca pmixmca gpmixmca gprtemca append-env prepend-env"},
+        {1, "add-host add-hostfile", OptionRole::Hosts},
+        {1, "app-pmix-prefix gpu-support keepalive pmix-prefix set-env singleton unset-env"},
+        {0, "do-not-resolve hetero-nodes no-app-prefix no-ready-msg set-cwd-to-session-dir set-sid system-server"},
         {1,
          "N am amca arch bind-to cpu-list cpu-set cpus-per-proc cpus-per-rank display display-topo dvm "
          "dvm-uri file "
@@ -95,6 +98,8 @@ const Table& mpich() {
         {1, "f host hostfile hostlist hosts machine machinefile", OptionRole::Hosts},
         {1, "configfile", OptionRole::Programs},
         {2, "env genv"},
+        {1, "memory-alloc-kinds rankmap"},
+        {0, "hybrid-hosts"},
         {1,
          "arch bind-to binding bootstrap bootstrap-exec demux envlist errfile errfile-pattern file genvlist "
          "genvexcl gpu-subdevs-per-proc gpus-per-proc grr gtool iface launcher launcher-exec localhost "

@@ -4,6 +4,7 @@
 #include "replay/describe/words.h"
 
 #include <QCoreApplication>
+#include <QDir>
 #include <QFile>
 #include <QFileInfo>
 #include <QLoggingCategory>
@@ -32,10 +33,12 @@ Installation Installation::find() {
     auto fromEnvironment = [](const char* name, const QString& otherwise) {
         return qEnvironmentVariable(name, otherwise);
     };
-    found.agent = fromEnvironment("STOPLINE_AGENT", here + QStringLiteral("/stopline-agent"));
+    const QString agent = QStringLiteral("/stopline-agent");
+    const QString own = QFileInfo::exists(here + agent) ? here : QDir::cleanPath(here + QStringLiteral("/../lib/stopline"));
+    found.agent = fromEnvironment("STOPLINE_AGENT", own + agent);
     found.libraryDirectory = QFileInfo(found.agent).absolutePath();
-    if (!QFileInfo::exists(found.libraryDirectory + QStringLiteral("/libstopline-mpi-openmpi.so"))) {
-        found.libraryDirectory = here + QStringLiteral("/../lib/stopline");
+    if (QDir(found.libraryDirectory).entryList({QStringLiteral("libstopline-mpi-*.so")}).isEmpty()) {
+        found.libraryDirectory = own;
     }
     found.libraryDirectory = fromEnvironment("STOPLINE_LIBRARIES", found.libraryDirectory);
     found.gdb = fromEnvironment("STOPLINE_GDB", found.gdb);

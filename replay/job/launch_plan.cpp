@@ -35,8 +35,7 @@ agent::LauncherKind kindOf(const QString& launcher) {
 
 } // namespace
 
-LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation) {
-    LaunchPlan plan;
+LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation) {
     const QString launcher = spec.command.isEmpty() ? spec.launcher : spec.command.first();
     const agent::LauncherKind kind = kindOf(launcher);
     agent::LaunchEnvironment surroundings = agent::currentEnvironment(launcher, kind);
@@ -55,12 +54,22 @@ LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation) 
             surroundings.launcherOptions += context.options;
         }
     }
-    for (const agent::Obstacle& obstacle : agent::checkEnvironment(surroundings)) {
-        if (obstacle.fatal) {
+    return {command, agent::checkEnvironment(surroundings)};
+}
+
+LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation) {
+    LaunchPlan plan;
+    const auto [command, obstacles] = checkLaunch(spec, installation);
+    for (const agent::Obstacle& obstacle : obstacles) {
+        if (obstacle.fatal && plan.error.isEmpty()) {
             plan.error = obstacle.text;
             plan.remedy = obstacle.remedy;
-            return plan;
+        } else if (obstacle.fatal) {
+            plan.remedy += QStringLiteral(" Also: %1 %2").arg(obstacle.text, obstacle.remedy);
         }
+    }
+    if (!plan.error.isEmpty()) {
+        return plan;
     }
     if (!command) {
         plan.error = command.error().text;
@@ -100,6 +109,10 @@ void removeLauncherDirectory(qint64 launcherPid) {
     if (session.exists()) {
         session.removeRecursively();
     }
+    const QFileInfo ofOpenMpi5(QStringLiteral("%1/ompi.%2").arg(QDir::tempPath()).arg(launcherPid));
+    if (ofOpenMpi5.isDir() && !ofOpenMpi5.isSymLink() && ofOpenMpi5.ownerId() == ::geteuid()) {
+        QDir(ofOpenMpi5.filePath()).removeRecursively();
+    }
 }
 
 void removeLaunchersParent() {
@@ -113,7 +126,7 @@ std::pair<QString, QString> explainLauncherFailure(const QString& errors, int ex
     const QString said = errors.trimmed();
     return {said.isEmpty() ? QStringLiteral("The launcher ended with code %1 before all ranks had started.").arg(exitCode)
                            : QStringLiteral("The launcher ended with code %1 before all ranks had started. It said: %2").arg(exitCode).arg(said),
-            QStringLiteral("The same command without Stopline should show the same.")};
+            QStringLiteral("The same command without Stopline should show the same. `stopline doctor` checks the installation.")};
 }
 
 } // namespace stopline::replay

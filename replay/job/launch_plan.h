@@ -1,6 +1,7 @@
 // From what the user asked for to the launcher's command line with the agent before every program.
 #pragma once
 
+#include "gdbmi/launcher/launcher_check.h"
 #include "replay/job/job.h"
 
 #include <QString>
@@ -18,6 +19,13 @@ struct LaunchPlan {
     bool otherHosts = false; ///< the command line names hosts: agents may come from elsewhere
 };
 
+struct LaunchCheck {
+    Result<agent::LauncherCommand> command;
+    QVector<agent::Obstacle> obstacles;
+};
+
+/// The launcher's command line, and the problems that can be found without starting the job.
+[[nodiscard]] LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation);
 [[nodiscard]] LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation);
 
 /// Sets a launcher's environment, directory and input as asked for, with what its agents need to find `server`. It is told

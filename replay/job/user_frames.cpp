@@ -1,5 +1,7 @@
 #include "replay/job/user_frames.h"
 
+#include "gdbmi/gdb/gdb_libraries.h"
+
 #include <QString>
 
 #include <algorithm>
@@ -10,18 +12,9 @@ bool isLibraryFrame(const mi::Frame& frame) {
     if (frame.function.startsWith(u"stopline_") || frame.function == u"??") {
         return true;
     }
-    auto inside = [](const QString& path) {
-        if (path.isEmpty()) {
-            return false;
-        }
-        const QString name = path.section(u'/', -1);
-        return name.startsWith(u"libstopline-") || name.startsWith(u"libmpi") ||
-               name.startsWith(u"libopen-") || name.startsWith(u"mca_") || path.startsWith(u"/lib/") ||
-               path.startsWith(u"/lib64/") || path.startsWith(u"/lib32/") || path.startsWith(u"/usr/lib");
-    };
     // Frames of libraries without debug information have no file; those of system libraries are never the
     // user's.
-    return inside(frame.from);
+    return mi::isRuntimeLibrary(frame.from) || mi::isSanitizerFrame(frame);
 }
 
 const mi::Frame* innermostUserFrame(const QVector<mi::Frame>& frames) {

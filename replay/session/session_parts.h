@@ -95,8 +95,8 @@ class SessionParts {
     VariableInspector inspector{ranks};
     PendingMessages messages{ranks, recording, sources, views, executions, outcome};
     RankStarter starter{ranks, rewind, breakpoints, tracker};
-    StopHandler stopHandler{events,  ranks, rewind,   notices, targets,
-                            locator, exits, follower, tracker, runToLine};
+    StopHandler stopHandler{events, ranks,    rewind,  notices,   targets, locator,
+                            exits,  follower, tracker, runToLine, io};
     RankRouter router{events, ranks, notices, sources, io, breakpoints, follower, starter, stopHandler};
     RecordingSetup setup{events,  ranks,   rewind,    focus, recording, sources,
                          targets, history, selection, order, executions};

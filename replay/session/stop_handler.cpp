@@ -7,6 +7,7 @@
 #include "replay/session/command_tracker.h"
 #include "replay/session/early_exits.h"
 #include "replay/session/notices.h"
+#include "replay/session/program_io.h"
 #include "replay/session/rank_targets.h"
 #include "replay/session/run_to_line.h"
 #include "replay/session/session_events.h"
@@ -20,9 +21,11 @@ namespace stopline::replay {
 
 StopHandler::StopHandler(SessionEvents& events, const RankTable& ranks, const RewindControl& rewind,
                          Notices& notices, RankTargets& targets, StopLocator& locator, EarlyExits& exits,
-                         TraceFollower& follower, CommandTracker& tracker, RunToLine& runToLine)
+                         TraceFollower& follower, CommandTracker& tracker, RunToLine& runToLine,
+                         const ProgramIo& io)
     : m_events(events), m_ranks(ranks), m_rewind(rewind), m_notices(notices), m_targets(targets),
-      m_locator(locator), m_exits(exits), m_follower(follower), m_tracker(tracker), m_runToLine(runToLine) {}
+      m_locator(locator), m_exits(exits), m_follower(follower), m_tracker(tracker), m_runToLine(runToLine),
+      m_io(io) {}
 
 void StopHandler::onArrived(RankProcess* rank) {
     rank->look([this, guarded = QPointer<RankProcess>(rank)] {
@@ -43,6 +46,21 @@ void StopHandler::onStopped(RankProcess* rank) {
     m_locator.locate(rank, [this, rank] { onLocated(rank); });
 }
 
+QString StopHandler::whyMpiWasNotCalled(RankProcess* rank) const {
+    // The dynamic loader, a shell and an interpreter all print their reason last.
+    const QString last =
+        QString::fromLocal8Bit(m_io.output(rank->rank()).right(1000)).trimmed().section(u'\n', -1);
+    const bool failed = rank->view().exitCode != 0;
+    if (rank->link()->status().mpiLinked || (failed && last.isEmpty())) {
+        return QStringLiteral("Nothing was recorded: look at its output for why it stopped early.");
+    }
+    if (failed) {
+        return QStringLiteral("It failed before MPI was loaded. Its last output: %1").arg(last);
+    }
+    return QStringLiteral("The program is not linked with MPI, or statically: Stopline records calls of a "
+                          "shared MPI library only.");
+}
+
 void StopHandler::onEnded(RankProcess* rank) {
     emit ending(rank);
     m_locator.forget(rank->rank());
@@ -53,16 +71,11 @@ void StopHandler::onEnded(RankProcess* rank) {
     const RankView& view = rank->view();
     const bool byItself = view.phase == RankPhase::Exited && view.exitSignal == 0;
     if (byItself && view.place.event.value() == 0 && !m_rewind.moving()) {
-        m_notices.say(
-            Severity::Warning,
-            QStringLiteral("Rank %1 %2 without calling MPI_Init.")
-                .arg(rankText(rank->rank()))
-                .arg(stateText(view)),
-            rank->link()->status().mpiLinked
-                ? QStringLiteral("Nothing was recorded: look at its output for why it stopped early.")
-                : QStringLiteral(
-                      "The program is not linked with MPI, or statically: Stopline records calls of a shared "
-                      "MPI library only."));
+        m_notices.say(Severity::Warning,
+                      QStringLiteral("Rank %1 %2 without calling MPI_Init.")
+                          .arg(rankText(rank->rank()))
+                          .arg(stateText(view)),
+                      whyMpiWasNotCalled(rank));
     }
     if (m_rewind.moving()) {
         m_rewind.active()->ended(rank);

@@ -9,6 +9,7 @@ namespace stopline::replay {
 class CommandTracker;
 class EarlyExits;
 class Notices;
+class ProgramIo;
 class RankTable;
 class RankTargets;
 class RewindControl;
@@ -23,7 +24,7 @@ class StopHandler : public QObject {
   public:
     StopHandler(SessionEvents& events, const RankTable& ranks, const RewindControl& rewind, Notices& notices,
                 RankTargets& targets, StopLocator& locator, EarlyExits& exits, TraceFollower& follower,
-                CommandTracker& tracker, RunToLine& runToLine);
+                CommandTracker& tracker, RunToLine& runToLine, const ProgramIo& io);
 
     /// The rank holds at its threshold.
     void onArrived(RankProcess* rank);
@@ -36,6 +37,7 @@ class StopHandler : public QObject {
     void ending(stopline::replay::RankProcess* rank);
 
   private:
+    [[nodiscard]] QString whyMpiWasNotCalled(RankProcess* rank) const;
     void onLocated(RankProcess* rank);
 
     SessionEvents& m_events;
@@ -48,6 +50,7 @@ class StopHandler : public QObject {
     TraceFollower& m_follower;
     CommandTracker& m_tracker;
     RunToLine& m_runToLine;
+    const ProgramIo& m_io;
 };
 
 } // namespace stopline::replay

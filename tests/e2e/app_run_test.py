@@ -31,6 +31,7 @@ CASES = [
 ]
 # The same without one.
 HEADLESS = [
+    ("doctor -n 2 ./my_app", f"{STOPLINE} doctor -n 2 ./my_app"),
     ("", f"headless {ROOT}/resources/demo/rows.session {DEMO}"),
     ("--style dark", f"headless {ROOT}/resources/demo/rows.session --style dark {DEMO}"),
     ("-n 8", f"headless {ROOT}/resources/demo/headless.session -n 8 {DEMO}"),

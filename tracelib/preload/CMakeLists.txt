@@ -1,18 +1,17 @@
 # What is loaded into the user's program: one module for each MPI implementation, since their mpi.h differ.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-find_program(MPI_C_COMPILER NAMES mpicc.openmpi mpicc) # with several MPIs installed, mpicc may be another one's
-find_package(MPI REQUIRED COMPONENTS C)
+include(find_mpi.cmake)
 find_library(STOPLINE_STATIC_ZLIB NAMES libz.a REQUIRED)
 enable_language(ASM)
 
-# stopline_preload_module(<dialect> INCLUDES <folder>... TABLES <file>... [SOURCES <file>...])
+# stopline_preload_module(<dialect> INCLUDES <folder>... TABLES <file>... [SOURCES <file>...] [GENERATES <file>...])
 # Adds the target stopline_mpi_<dialect>: libstopline-mpi-<dialect>.so.
 function(stopline_preload_module dialect)
-    cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "INCLUDES;TABLES;SOURCES")
+    cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "INCLUDES;TABLES;SOURCES;GENERATES")
     set(entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect}.cpp)
     set(trampolines ${CMAKE_CURRENT_BINARY_DIR}/trampolines_${dialect}.S)
     list(TRANSFORM arg_TABLES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/../format/)
-    add_custom_command(OUTPUT ${entries} ${trampolines}
+    add_custom_command(OUTPUT ${entries} ${trampolines} ${arg_GENERATES}
         COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/generate_entries.py
             ${dialect} ${arg_TABLES} ${entries} ${trampolines}
         DEPENDS generate_entries.py ${arg_TABLES}
@@ -54,6 +53,7 @@ function(stopline_preload_module dialect)
         real.cpp
         requests.cpp
         inputs/sent.cpp
+        segments.cpp
         spawn.cpp
         session.cpp
         inputs/values.cpp
@@ -63,7 +63,7 @@ function(stopline_preload_module dialect)
         wrappers/wrappers_init.cpp
         wrappers/wrappers_wait.cpp
         wrappers/wrappers_window.cpp)
-    target_include_directories(${target} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
+    target_include_directories(${target} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR})
     target_include_directories(${target} SYSTEM PRIVATE ${arg_INCLUDES} ${ZLIB_INCLUDE_DIRS})
     target_compile_definitions(${target} PRIVATE _GNU_SOURCE STOPLINE_DIALECT_${name})
     # It lives in other people's processes: no C++ runtime, nothing visible by accident, no line tables (so that `step`
@@ -71,25 +71,40 @@ function(stopline_preload_module dialect)
     target_compile_options(${target} PRIVATE $<$<COMPILE_LANGUAGE:CXX>:-O2 -g0 -fno-exceptions -fno-rtti
         -fno-threadsafe-statics -fvisibility=hidden -fno-omit-frame-pointer -fasynchronous-unwind-tables -fno-sanitize=all>)
     target_compile_options(${target} PRIVATE $<$<COMPILE_LANGUAGE:ASM>:-g0>)
+    stopline_link_module(${dialect})
+endfunction()
+
+function(stopline_link_module dialect)
+    set(target stopline_mpi_${dialect})
     target_link_libraries(${target} PRIVATE stopline_warnings ${STOPLINE_STATIC_ZLIB})
     target_link_options(${target} PRIVATE -Wl,--exclude-libs,ALL -Wl,-z,defs -Wl,-z,relro)
     set_target_properties(${target} PROPERTIES
         OUTPUT_NAME stopline-mpi-${dialect}
         PREFIX lib
         LINKER_LANGUAGE C)
+    install(TARGETS ${target} DESTINATION ${STOPLINE_PRIVATE_DIR})
 endfunction()
 
-stopline_preload_module(openmpi
-    INCLUDES ${MPI_C_INCLUDE_DIRS}
-    TABLES functions.def
-    SOURCES ends_openmpi.cpp ends_openmpi_x86_64.S init_openmpi.cpp)
+if(STOPLINE_OPENMPI_INCLUDE)
+    stopline_preload_module(openmpi
+        INCLUDES ${STOPLINE_OPENMPI_INCLUDE}
+        TABLES functions.def functions_mpi4.def
+        GENERATES openmpi_mpi4.inc openmpi4.map
+        SOURCES ends_openmpi.cpp ends_openmpi_x86_64.S init_openmpi.cpp)
+    target_link_options(stopline_mpi_openmpi PRIVATE "-Wl,--version-script=${CMAKE_CURRENT_BINARY_DIR}/openmpi4.map")
+    # The same code, with the MPI 4 functions visible.
+    add_library(stopline_mpi_openmpi5 MODULE $<TARGET_OBJECTS:stopline_mpi_openmpi>)
+    add_dependencies(stopline_mpi_openmpi5 stopline_mpi_openmpi)
+    stopline_link_module(openmpi5)
+else()
+    message(STATUS "Open MPI not found: stopline-add-mpi can add its module later")
+endif()
 
-include(${CMAKE_SOURCE_DIR}/resources/mpich.cmake)
 if(STOPLINE_MPICH_INCLUDE)
     stopline_preload_module(mpich
         INCLUDES ${STOPLINE_MPICH_INCLUDE}
         TABLES functions.def functions_mpi4.def
         SOURCES ends_mpich.cpp)
 else()
-    message(STATUS "MPICH's mpi.h not found (Debian: libmpich-dev): programs that are linked to MPICH cannot be recorded")
+    message(STATUS "MPICH not found: stopline-add-mpi can add its module later")
 endif()

@@ -16,7 +16,16 @@
 #include <cstring>
 
 /// Whether functions_mpi4.def is there.
-#define STOPLINE_HAS_MPI4 0
+#ifdef STOPLINE_DIALECT_OPENMPI
+#define STOPLINE_HAS_MPI4 1
+// The headers of either version give the modules for both Open MPI 4 and 5.
+#if OMPI_MAJOR_VERSION < 5
+using MPI_Session = struct ompi_instance_t*;
+#endif
+#include "openmpi_mpi4.inc"
+#else
+#define STOPLINE_HAS_MPI4 0 // unit tests, which have no generated files
+#endif
 
 namespace stopline::preload {
 

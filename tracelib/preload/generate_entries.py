@@ -7,6 +7,7 @@ entries.cpp: the C entry points MPI_X and PMPI_X. trampolines.S: the Fortran ent
 gives them; they note their caller and jump to the next definition.
 """
 
+import os
 import re
 import sys
 
@@ -65,6 +66,8 @@ BY_VALUE = {
 # What the wrapper puts in the place of these, for the call alone.
 REPLACED = {"command": "spawn.commands[0]", "argv": "spawn.argvs[0]",
             "array_of_commands": "spawn.commands", "array_of_argv": "spawn.argvs"}
+# Arguments whose type differs between versions of mpi.h (see real.h).
+VARYING = {"array_of_partitions": "PartitionList"}
 
 
 class Row:
@@ -74,7 +77,7 @@ class Row:
         self.arguments = arguments  # (type, name)
 
     def prototype(self):
-        return ", ".join(f"{kind} {name}" for kind, name in self.arguments) or "void"
+        return ", ".join(f"{VARYING.get(name, kind)} {name}" for kind, name in self.arguments) or "void"
 
 
 def read_row(path, body):
@@ -236,11 +239,26 @@ def write_trampolines(rows, dialect, path):
         out.write("#endif\n    .section .note.GNU-stack, \"\", @progbits\n")
 
 
+def write_open_mpi4(rows: "list[Row]", folder: str) -> None:
+    """Declares the MPI 4 functions that mpi.h lacks, and lists the symbols that the module for Open MPI 4 hides."""
+    with open(os.path.join(folder, "openmpi_mpi4.inc"), "w", encoding="utf-8") as out:
+        for row in rows:
+            since = 6 if row.name.endswith("_c") else 5
+            kinds = ", ".join(kind for kind, _ in row.arguments)
+            out.write(f'#if OMPI_MAJOR_VERSION < {since}\nextern "C" int PMPI_{row.name}({kinds});\n#endif\n')
+    names = [name for row in rows for name in (f"MPI_{row.name}", f"PMPI_{row.name}", *fortran_names("openmpi", row.name))]
+    with open(os.path.join(folder, "openmpi4.map"), "w", encoding="utf-8") as out:
+        out.write("{ local:\n" + "".join(f"{name};\n" for name in names) + "};\n")
+
+
 def main():
     if len(sys.argv) < 5 or sys.argv[1] not in FORTRAN:
         sys.exit(__doc__)
     dialect, *tables, entries, trampolines = sys.argv[1:]
     rows = read_rows(tables)
+    if dialect == "openmpi":
+        write_open_mpi4(rows[len(read_rows(tables[:1])):], os.path.dirname(entries))
+        rows = [row for row in rows if not row.name.endswith("_c")]  # Open MPI 5 has no large counts
     write_entries(rows, entries)
     write_trampolines(rows, dialect, trampolines)
 

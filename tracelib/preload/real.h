@@ -54,6 +54,13 @@ struct RealTable {
 #undef STOPLINE_HELPER
 };
 
+#if STOPLINE_HAS_MPI4
+/// The list of MPI_Pready_list is const since MPICH 4.2.
+template <typename List>
+List partitionListOf(int (*)(int, List, MPI_Request));
+using PartitionList = decltype(partitionListOf(&PMPI_Pready_list));
+#endif
+
 extern RealTable real;
 extern Predefined predefined;
 

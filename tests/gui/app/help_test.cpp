@@ -8,6 +8,8 @@
 #include "tests/gui/app/window_fixture.h"
 
 #include <QDockWidget>
+#include <QDir>
+#include <QListWidget>
 #include <QMenu>
 #include <QMenuBar>
 #include <QMessageBox>
@@ -74,18 +76,18 @@ class HelpTest : public WindowFixture {
         auto* diagram = m_window->diagramPane()->diagram();
         auto* overlay = diagram->findChild<viewer::HelpOverlay*>();
         m_window->findChild<QSplitter*>(QStringLiteral("centre"))->setSizes({1000, 0}); // the source alone
-        menuAction(QStringLiteral("Help"), QStringLiteral("Keys of the diagram (? there)"))->trigger();
+        menuAction(QStringLiteral("Help"), QStringLiteral("Diagram keys"))->trigger();
         QVERIFY(m_window->findChild<QSplitter*>(QStringLiteral("centre"))->sizes().at(1) > 0);
         QVERIFY(overlay->isVisible());
         QCOMPARE(overlay->content(), viewer::HelpOverlay::Content::Keys);
-        menuAction(QStringLiteral("Help"), QStringLiteral("Legend of the diagram"))->trigger();
+        menuAction(QStringLiteral("Help"), QStringLiteral("Diagram legend"))->trigger();
         QVERIFY(overlay->isVisible());
         QCOMPARE(overlay->content(), viewer::HelpOverlay::Content::Legend);
         QTest::keyClick(diagram, Qt::Key_Escape);
         QVERIFY(!overlay->isVisible());
     }
 
-    void theGuideIsTheReadme() {
+    void theGuideIsTheManual() {
         open();
         menuAction(QStringLiteral("Help"), QStringLiteral("User guide"))->trigger();
         auto* guide = m_window->findChild<Guide*>();
@@ -93,8 +95,12 @@ class HelpTest : public WindowFixture {
         QVERIFY(guide->view()->isReadOnly());
         const QString text = guide->view()->toPlainText();
         QVERIFY(text.startsWith(QStringLiteral("Stopline\n")));
-        QVERIFY(text.contains(QStringLiteral("future frontier")));
-        QVERIFY(text.contains(QStringLiteral("(Picture: The stopline)")));
+        auto* pages = guide->findChild<QListWidget*>();
+        QCOMPARE(pages->count(), QDir(QStringLiteral(":/resources/docs")).count() + 1);
+        pages->setCurrentItem(pages->findItems(QStringLiteral("Tutorial"), Qt::MatchExactly).value(0));
+        QVERIFY(guide->view()->toPlainText().contains(QStringLiteral("future frontier")));
+        const QUrl picture(QStringLiteral("../screenshots/2-stopline.png"));
+        QVERIFY(!guide->view()->loadResource(QTextDocument::ImageResource, picture).value<QImage>().isNull());
         QVERIFY(!guideText().contains(QStringLiteral("![")));
         menuAction(QStringLiteral("Help"), QStringLiteral("User guide"))->trigger();
         QCOMPARE(m_window->findChildren<Guide*>().size(), 1); // the same again
@@ -104,7 +110,7 @@ class HelpTest : public WindowFixture {
     void theGuideHasEveryKeyOfTheDiagram() {
         open();
         const QString guide = guideText();
-        const qsizetype begin = guide.indexOf(QStringLiteral("| in the diagram |"));
+        const qsizetype begin = guide.indexOf(QStringLiteral("| In the diagram |"));
         QVERIFY(begin >= 0);
         const QString table = guide.mid(begin, guide.indexOf(QStringLiteral("\n\n"), begin) - begin);
         int seen = 0;

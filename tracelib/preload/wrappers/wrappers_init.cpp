@@ -1,5 +1,7 @@
 #include "tracelib/preload/wrappers/wrappers.h"
 
+#include "tracelib/preload/segments.h"
+
 #include <cerrno>
 #include <cstdlib>
 
@@ -37,6 +39,7 @@ bool startRecording() {
     if (!ours) {
         return false;
     }
+    listSegments(trace::kMappedBeforeInit);
     rank.phase = Phase::Starting;
     rank.recording.store(true, std::memory_order_release);
     return true;
@@ -49,6 +52,7 @@ void noteSession() {
 }
 
 void becomeLive() {
+    listSegments(trace::kMappedAfterInit);
     int number = -1;
     int size = 0;
     int level = MPI_THREAD_SINGLE;

@@ -40,7 +40,7 @@ TEST(Libraries, SystemMpiAndOursAreNotTheUsers) {
         EXPECT_FALSE(list.isUsers(QString::fromUtf8(path))) << path;
     }
     for (const char* path : {"/home/u/lib/libphysics.so", "/usr/local/lib/libmine.so", "/library/x.so",
-                             "./y.so", "/opt/ompi-tools/libt.so"}) {
+                             "./y.so", "/opt/ompi-tools/libt.so", "/opt/ompi/lib/libsolver.so", "/opt/ompi/lib/libmpi_utils.so"}) {
         EXPECT_TRUE(list.isUsers(QString::fromUtf8(path))) << path;
     }
 }

@@ -128,7 +128,7 @@ TEST(AgentMpi, SaysWhatWillNotBeRecordedAndWhy) {
     }
     {
         const Environment launcher{{"OMPI_COMM_WORLD_RANK", "0"}};
-        EXPECT_EQ(noticeOf("libmpi.so.40"), "mpi-newer");
+        EXPECT_EQ(noticeOf("libmpi.so.40"), "");
         EXPECT_EQ(noticeOf("without"), "");
     }
     const Environment nobody{}; // Slurm, say

@@ -1,0 +1,139 @@
+#include "gdbmi/host/preload_plan.h"
+
+#include "gdbmi/host/agent_elf.h"
+#include "gdbmi/host/agent_process.h"
+
+#include <array>
+#include <cstdlib>
+#include <filesystem>
+#include <spawn.h>
+#include <sstream>
+#include <sys/wait.h>
+
+namespace stopline::agent {
+namespace {
+
+/// Empty for a static program, or if the loader cannot be started.
+std::string loaderListing(const std::string& program) {
+    std::string loader = interpreterOf(FileBytes(program));
+    std::error_code error;
+    std::string path = std::filesystem::canonical(program, error); // $ORIGIN is the real directory
+    std::array<int, 2> ends{};
+    // Only glibc's loader knows the variable below. Another one would run the program.
+    if (loader.find("/ld-linux") == std::string::npos || error || ::pipe2(ends.data(), O_CLOEXEC) != 0) {
+        return {};
+    }
+    std::string listOnly = "LD_TRACE_LOADED_OBJECTS=1";
+    std::vector<char*> environment{listOnly.data()};
+    for (char** entry = environ; *entry != nullptr; ++entry) {
+        environment.push_back(*entry);
+    }
+    environment.push_back(nullptr);
+    const std::array<char*, 3> arguments{loader.data(), path.data(), nullptr};
+    posix_spawn_file_actions_t actions;
+    ::posix_spawn_file_actions_init(&actions);
+    ::posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO);
+    ::posix_spawn_file_actions_adddup2(&actions, ends[1], STDERR_FILENO);
+    pid_t pid = 0;
+    const int failed =
+        ::posix_spawn(&pid, loader.c_str(), &actions, nullptr, arguments.data(), environment.data());
+    ::posix_spawn_file_actions_destroy(&actions);
+    ::close(ends[1]);
+    std::string listing;
+    std::array<char, 4096> buffer{};
+    for (ssize_t got = 0; (got = ::read(ends[0], buffer.data(), buffer.size())) > 0;) {
+        listing.append(buffer.data(), static_cast<std::size_t>(got));
+    }
+    ::close(ends[0]);
+    if (failed == 0) {
+        ::waitpid(pid, nullptr, 0);
+    }
+    return listing;
+}
+
+/// Open MPI 4 and 5 share an ABI. The module for 4 hides the MPI 4 functions, since programs such as mpi4py
+/// test at run time whether they exist.
+bool usesOpenMpi5(const std::vector<SharedLibrary>& libraries) {
+    constexpr std::string_view kPortability = "libopen-pal.so."; // version 40 in Open MPI 4, 80 in 5
+    for (const SharedLibrary& library : libraries) {
+        if (library.name.starts_with(kPortability)) {
+            return std::strtol(library.name.c_str() + kPortability.size(), nullptr, 10) >= 80;
+        }
+    }
+    const char* launcherVersion = std::getenv("OMPI_VERSION");
+    return launcherVersion != nullptr && std::strtol(launcherVersion, nullptr, 10) >= 5;
+}
+
+std::string addedModulesDirectory() {
+    const char* data = std::getenv("XDG_DATA_HOME");
+    if (data != nullptr && *data != '\0') {
+        return std::string(data) + "/stopline/" STOPLINE_VERSION;
+    }
+    const char* home = std::getenv("HOME");
+    return std::string(home != nullptr ? home : "") + "/.local/share/stopline/" STOPLINE_VERSION;
+}
+
+} // namespace
+
+std::vector<SharedLibrary> parseLoaderListing(std::string_view listing) {
+    constexpr std::string_view kArrow = " => ";
+    std::vector<SharedLibrary> libraries;
+    std::istringstream lines{std::string(listing)};
+    for (std::string line; std::getline(lines, line);) {
+        const std::size_t arrow = line.find(kArrow);
+        if (line.starts_with('\t') && arrow != std::string::npos) {
+            const std::string target = line.substr(arrow + kArrow.size());
+            libraries.push_back({line.substr(1, arrow - 1),
+                                 target == "not found" ? "" : target.substr(0, target.rfind(" (0x"))});
+        }
+    }
+    return libraries;
+}
+
+std::optional<FaultText> planPreload(const ProgramInfo& program, const std::string& directory,
+                                     PreloadPlan& plan) {
+    plan = {program.mpi, {}, {}};
+    const std::vector<SharedLibrary> libraries =
+        parseLoaderListing(program.elf ? loaderListing(program.path) : "");
+    for (const SharedLibrary& library : libraries) {
+        if (library.path.empty()) {
+            return FaultText{
+                "program-library",
+                "\"" + program.path + "\" cannot be loaded: the shared library " + library.name +
+                    " was not found.",
+                "Load the module or environment that provides it, or add its directory to LD_LIBRARY_PATH."};
+        }
+        if (const auto mpi = mpiOfLibrary(library.name);
+            mpi && !mpi->dialect.empty() && plan.mpiPath.empty()) {
+            plan.mpi = *mpi;
+            plan.mpiPath = library.path;
+        }
+    }
+    std::string name = recordedMpi(plan.mpi);
+    if (name == "openmpi" && usesOpenMpi5(libraries)) {
+        name = "openmpi5";
+    }
+    const std::string file = "/libstopline-mpi-" + name + ".so";
+    for (const std::string& candidate : {directory, addedModulesDirectory()}) {
+        plan.module = candidate + file;
+        if (::access(plan.module.c_str(), R_OK) == 0) {
+            return std::nullopt;
+        }
+    }
+    return FaultText{
+        "library-missing",
+        "The recording library \"" + directory + file +
+            "\" is missing: Stopline has no module for this MPI on this host.",
+        "Build it with `stopline-add-mpi MPICC`, where MPICC is the mpicc of the program's MPI."};
+}
+
+std::string preloadName(const std::string& module) {
+    if (module.find_first_of(" :$") == std::string::npos) {
+        return module;
+    }
+    const std::filesystem::path path(module);
+    const int directory = ::open(path.parent_path().c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC);
+    return descriptorPath(directory) + "/" + path.filename().string();
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,256 @@
+#include "replay/job/doctor.h"
+
+#include "gdbmi/host/agent_mapping.h"
+#include "gdbmi/host/preload_plan.h"
+#include "gdbmi/launcher/launcher_check.h"
+#include "replay/describe/words.h"
+#include "replay/job/launch_plan.h"
+
+#include <QDir>
+#include <QProcess>
+#include <QRegularExpression>
+#include <QStorageInfo>
+
+#include <sys/prctl.h>
+#include <unistd.h>
+
+namespace stopline::replay {
+namespace {
+
+using namespace Qt::StringLiterals;
+
+class Doctor {
+  public:
+    Doctor(const Installation& installation, const std::function<void(const Diagnosis&)>& report)
+        : m_installation(installation), m_report(report) {}
+
+    void examine(LaunchSpec spec) {
+        const bool hasProgram = !spec.command.isEmpty() || !spec.program.isEmpty();
+        if (!hasProgram) {
+            spec.program = u"true"_s;
+            spec.ranks = 1;
+        }
+        const LaunchCheck launch = checkLaunch(spec, m_installation);
+        for (const agent::Obstacle& obstacle : launch.obstacles) {
+            const QString subject =
+                obstacle.code == u"root" ? u"launcher"_s : obstacle.code.section(u'-', 0, 0);
+            say(Level::Problem, subject, obstacle.text, obstacle.remedy);
+        }
+        if (passed(u"gdb")) {
+            checkGdb();
+        }
+        if (passed(u"gdb") && passed(u"ptrace")) {
+            checkAttach();
+        }
+        if (!launch.command) {
+            say(Level::Problem, u"launcher"_s, launch.command.error().text,
+                u"Correct the job's command line."_s);
+        } else if (passed(u"launcher")) {
+            checkLauncher(launch.command.value());
+        }
+        if (launch.command && hasProgram) {
+            for (const agent::AppContext& context : launch.command.value().contexts) {
+                checkProgram(context.program.first());
+            }
+        } else {
+            say(Level::Skipped, u"program"_s,
+                u"Add the job's command to check it: stopline doctor -n 4 ./app"_s);
+            checkMpi({});
+        }
+        checkSharedMemory(launch.command ? std::max(launch.command.value().ranks(), 1) : 1);
+    }
+
+  private:
+    using Level = Diagnosis::Level;
+    static constexpr int kPatienceSeconds = 30;
+
+    struct Trial {
+        int code = -1;
+        QString output;
+    };
+
+    static Trial attempt(const QString& program, const QStringList& arguments) {
+        QProcess process;
+        process.setProcessChannelMode(QProcess::MergedChannels);
+        process.setStandardInputFile(QProcess::nullDevice());
+        process.start(program, arguments);
+        if (!process.waitForStarted()) {
+            return {-1, process.errorString()};
+        }
+        if (!process.waitForFinished(kPatienceSeconds * 1000)) {
+            process.terminate();
+            process.waitForFinished(3000);
+            return {-1, u"no answer within %1 s"_s.arg(kPatienceSeconds)};
+        }
+        return {process.exitCode(), QString::fromLocal8Bit(process.readAll()).trimmed()};
+    }
+
+    [[nodiscard]] Trial gdb(const QStringList& arguments) const {
+        return attempt(m_installation.gdb,
+                       QStringList{u"-nx"_s, u"-batch"_s, u"-iex"_s, u"set auto-solib-add off"_s, u"-iex"_s,
+                                   u"set auto-load no"_s} +
+                           arguments);
+    }
+
+    void say(Level level, const QString& subject, const QString& text, const QString& remedy = {}) {
+        if (level == Level::Problem) {
+            m_failed << subject;
+        }
+        m_report({level, subject, text, remedy});
+    }
+
+    void say(const QString& subject, const agent::FaultText& fault) {
+        say(Level::Problem, subject, QString::fromStdString(fault.text),
+            QString::fromStdString(fault.remedy));
+    }
+
+    [[nodiscard]] bool passed(QStringView subject) const { return !m_failed.contains(subject); }
+
+    void checkGdb() {
+        constexpr int kFirstWithMi3 = 9;
+        const Trial trial = gdb({u"-ex"_s, u"show version"_s, u"-ex"_s, u"python import gdb.printing"_s});
+        const auto version = QRegularExpression(uR"(GNU gdb (?:\(.*\))?\D*(\d+)\..*)"_s).match(trial.output);
+        const QString remedy =
+            u"Install a current gdb (Debian or conda-forge: gdb), or name one in STOPLINE_GDB."_s;
+        if (!version.hasMatch()) {
+            say(Level::Problem, u"gdb"_s,
+                u"\"%1\" does not run as gdb. %2"_s.arg(m_installation.gdb, trial.output), remedy);
+        } else if (version.captured(1).toInt() < kFirstWithMi3) {
+            say(Level::Problem, u"gdb"_s,
+                u"%1 is too old: it lacks GDB/MI version 3."_s.arg(version.captured()), remedy);
+        } else if (trial.code != 0) {
+            say(Level::Warning, u"gdb"_s,
+                u"%1 has no working Python, so C++ containers print raw."_s.arg(version.captured()), remedy);
+        } else {
+            say(Level::Ok, u"gdb"_s, version.captured());
+        }
+    }
+
+    /// The test process is gdb's sibling, as a rank is.
+    void checkAttach() {
+        QProcess target;
+        target.setChildProcessModifier([] { ::prctl(PR_SET_PTRACER, ::getppid(), 0, 0, 0); });
+        target.start(u"/bin/sh"_s, {u"-c"_s, u"read line"_s});
+        target.waitForStarted();
+        const Trial trial = gdb({u"-ex"_s, u"attach %1"_s.arg(target.processId())});
+        target.kill();
+        target.waitForFinished();
+        if (trial.code == 0) {
+            say(Level::Ok, u"ptrace"_s, u"gdb can attach to a process."_s);
+        } else if (const auto obstacle = agent::explainAttachFailure(trial.output, -1)) {
+            say(Level::Problem, u"ptrace"_s, obstacle->text, obstacle->remedy);
+        } else {
+            say(Level::Problem, u"ptrace"_s, u"gdb failed to attach: %1"_s.arg(trial.output),
+                u"Name another gdb in STOPLINE_GDB."_s);
+        }
+    }
+
+    /// Starts `env` in place of each program. That tests the options and slots, and shows a rank's
+    /// environment.
+    void checkLauncher(agent::LauncherCommand command) {
+        say(Level::Ok, u"launcher"_s,
+            QString::fromStdString(agent::findExecutable(command.launcher.toStdString())));
+        if (command.kind == agent::LauncherKind::Srun && !qEnvironmentVariableIsSet("SLURM_JOB_ID")) {
+            say(Level::Skipped, u"slots"_s, u"srun would queue a job. Run the check inside an allocation."_s);
+            return;
+        }
+        for (agent::AppContext& context : command.contexts) {
+            context.program = QStringList{u"env"_s};
+        }
+        Trial trial = attempt(command.launcher, agent::withoutAgent(command).mid(1));
+        if (trial.code != 0) {
+            const auto [text, remedy] = explainLauncherFailure(
+                trial.output.remove(QRegularExpression(uR"((?m)^\w+=.*\n?)"_s)), trial.code);
+            say(Level::Problem, u"slots"_s, text, remedy);
+            return;
+        }
+        say(Level::Ok, u"slots"_s, u"The launcher starts the requested processes."_s);
+        // The agent's checks recognise the launcher by these variables.
+        const QRegularExpression marks(
+            uR"(\b(OMPI_COMM_WORLD_RANK|OMPI_VERSION|PMI_RANK|HYDI_CONTROL_FD|LD_LIBRARY_PATH)=(.*))"_s);
+        for (const auto& match : marks.globalMatch(trial.output)) {
+            qputenv(qPrintable(match.captured(1)), match.captured(2).toLocal8Bit());
+        }
+    }
+
+    void checkProgram(const QString& name) {
+        agent::ProgramInfo program;
+        if (const auto fault = agent::checkProgram(name.toStdString(), program)) {
+            say(u"program"_s, *fault);
+            return;
+        }
+        const QString path = QString::fromStdString(program.path);
+        say(Level::Ok, u"program"_s, path);
+        checkMpi(program);
+        if (!program.elf || !passed(u"gdb")) {
+            say(Level::Skipped, u"debug information"_s,
+                program.elf ? u"The check needs gdb."_s : u"%1 is a script."_s.arg(path));
+        } else if (gdb({u"-ex"_s, u"info line main"_s, u"--se=%1"_s.arg(path)})
+                       .output.contains(QRegularExpression(uR"(Line \d+ of)"_s))) {
+            say(Level::Ok, u"debug information"_s, u"%1 has line information."_s.arg(path));
+        } else {
+            say(Level::Warning, u"debug information"_s, u"%1 has no line information."_s.arg(path),
+                u"Compile it with -g to see source lines and variables; messages and stoplines work without."_s);
+        }
+    }
+
+    void checkMpi(const agent::ProgramInfo& program) {
+        agent::PreloadPlan plan;
+        const auto fault = agent::planPreload(program, m_installation.libraryDirectory.toStdString(), plan);
+        if (fault && plan.module.empty()) {
+            say(u"libraries"_s, *fault);
+            return;
+        }
+        if (const auto notice = agent::mpiNotice(plan.mpi, program.path)) {
+            say(u"MPI library"_s, *notice);
+        } else if (!plan.mpiPath.empty()) {
+            say(Level::Ok, u"MPI library"_s, QString::fromStdString(plan.mpiPath));
+        } else if (program.elf) {
+            say(Level::Warning, u"MPI library"_s, u"The program is not linked with MPI."_s,
+                u"Build it with mpicc, unless it loads MPI later, as Python does."_s);
+        }
+        if (fault) {
+            say(u"MPI module"_s, *fault);
+        } else {
+            say(Level::Ok, u"MPI module"_s, QString::fromStdString(plan.module));
+        }
+    }
+
+    void checkSharedMemory(int ranks) {
+        constexpr qint64 kSegmentBytes = qint64{4} << 20; // Open MPI 4's default per rank
+        const QString subject = u"shared memory"_s;
+        const QString directory = u"/dev/shm"_s;
+        const qint64 available =
+            QFileInfo(directory).isWritable() ? QStorageInfo(directory).bytesAvailable() : 0;
+        const QString text =
+            u"%1 has %2 available."_s.arg(directory, bytesText(std::max<qint64>(available, 0)));
+        if (const auto fault = agent::Mapping().create(m_installation.mapDirectory.toStdString(), 0)) {
+            say(subject, *fault);
+        } else if (available < ranks * kSegmentBytes) {
+            say(Level::Warning, subject,
+                text + u" MPI needs about %1 for this job."_s.arg(bytesText(ranks * kSegmentBytes)),
+                u"Remove the files of old jobs there. In a container, raise --shm-size."_s);
+        } else {
+            say(Level::Ok, subject, text);
+        }
+    }
+
+    const Installation& m_installation;
+    const std::function<void(const Diagnosis&)>& m_report;
+    QStringList m_failed;
+};
+
+} // namespace
+
+void diagnose(const LaunchSpec& spec, const Installation& installation,
+              const std::function<void(const Diagnosis&)>& report) {
+    for (const auto& [name, value] : spec.environment) {
+        qputenv(qPrintable(name), value.toLocal8Bit());
+    }
+    if (!spec.workingDirectory.isEmpty()) {
+        QDir::setCurrent(spec.workingDirectory);
+    }
+    Doctor(installation, report).examine(spec);
+}
+
+} // namespace stopline::replay

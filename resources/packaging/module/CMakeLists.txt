@@ -1,0 +1,11 @@
+# Builds the MPI modules alone, for stopline-add-mpi. STOPLINE_SOURCES is the folder that holds tracelib.
+cmake_minimum_required(VERSION 3.25)
+project(StoplineModule LANGUAGES C CXX ASM)
+
+set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_EXTENSIONS OFF)
+set(STOPLINE_PRIVATE_DIR .)
+find_package(ZLIB REQUIRED)
+add_library(stopline_warnings INTERFACE)
+include_directories(${STOPLINE_SOURCES})
+add_subdirectory(${STOPLINE_SOURCES}/tracelib/preload preload)

@@ -1,0 +1,114 @@
+"""Installation, `doctor`, and jobs that are started in unusual ways. The argument names one test."""
+import re
+import shutil
+import unittest
+
+from support import BUILD, PROGRAMS, ROOT, Case
+
+RING = BUILD / "demo/ring"
+MPICH_RING = BUILD / "tests/programs_mpich/ring"
+
+
+class Tests(Case):
+    def test_moved_prefix(self):
+        prefix = self.install("my tools: é")
+        self.story("-n", 4, prefix / "lib/stopline/demo/rows")
+        self.call(self.stopline, "record", "-n", 2, prefix / "lib/stopline/demo/ring")
+        self.assertIn("1  24 events, 12 calls", self.call(self.stopline, "info", "run.stopline"))
+        for name in ("man/man1/stopline.1", "doc/stopline/resources/docs/tutorial.md", "../lib/stopline/demo/rows.c",
+                     "mime/packages/org.stopline.Stopline.xml", "metainfo/org.stopline.Stopline.metainfo.xml",
+                     "bash-completion/completions/stopline"):
+            self.assertTrue((prefix / "share" / name).is_file(), name)
+        self.assertEqual(self.call("desktop-file-validate", *prefix.glob("share/applications/*")), "")
+
+    def test_completion(self):
+        shell = ('source "$0"; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); '
+                 '_stopline "$1" "${COMP_WORDS[-1]}" "${COMP_WORDS[-2]}"; echo "${COMPREPLY[*]}"')
+        for typed, offered in (("doc", "doctor"), ("--stop-", "--stop-at-start"), ("record --unt", "--until-fail"),
+                               ("export --format o", "otf2"), ("-n 2 ./a", "")):
+            self.assertEqual(self.call("bash", "-c", shell, ROOT / "resources/packaging/completion.bash",
+                                       self.stopline, *typed.split()).strip(), offered)
+
+    def test_manual_links(self):
+        for page in [ROOT / "README.md", *ROOT.glob("resources/docs/*.md")]:
+            text = page.read_text()
+            for target in re.findall(r"\]\(([^):#]+)[#)]", text):
+                self.assertTrue((page.parent / target).exists(), f"{page.name}: {target}")
+            for path in re.findall(r"`((?:app|gdbmi|replay|resources|tests|tracelib|viewer)/[\w/.-]+\.\w+)`", text):
+                self.assertTrue((ROOT / path).exists(), f"{page.name}: {path}")
+
+    def test_app_run_needs_no_packages(self):
+        """With an MPI on PATH and a package installer that fails, app/run still builds and starts."""
+        tools = self.folder / "tools"
+        stubs = {"app/ensure_packages": 'echo "install $*"; exit 1', "tools/cmake": 'echo "cmake $1"',
+                 "tools/mpicc": ":", "build/release/bin/stopline": 'echo "started $*"'}
+        for name, text in stubs.items():
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.folder / name).write_text(f"#!/bin/sh\n{text}\n")
+            (self.folder / name).chmod(0o755)
+        self.environment["PATH"] = f"{tools}:{self.environment['PATH']}"
+        printed = self.call(shutil.copy(ROOT / "app/run", self.folder / "app"), "--version")
+        self.assertEqual(printed.splitlines()[-2:], ["cmake --build", "started --version"])
+        self.assertNotIn("packages-mpi", printed)
+
+    def test_doctor(self):
+        printed = self.call(self.stopline, "doctor", "-n2", RING)
+        self.assertEqual(re.findall(r"^ok +(.*?):", printed, re.MULTILINE),
+                         ["gdb", "ptrace", "launcher", "slots", "program", "MPI library", "MPI module",
+                          "debug information", "shared memory"])
+        self.assertIn("warning  display: Neither DISPLAY", printed)
+        self.assertIn("0 problems found.", self.call(self.stopline, "doctor"))
+        self.call("strip", "-g", "-o", "stripped", RING)
+        self.assertIn("./stripped has no line information", self.call(self.stopline, "doctor", "./stripped"))
+        self.assertRegex(self.call(self.stopline, "doctor", MPICH_RING, code=1), "linked with MPICH.*Open MPI's")
+        self.assertIn("problem  ptrace: gdb was not allowed",
+                      self.call(BUILD / "bin/without_ptrace", self.stopline, "doctor", code=1))
+
+    def same_findings(self, subjects, *job):
+        findings = re.findall(r"^problem +(.*?): (.*)\n +Remedy: (.*)",
+                              self.call(self.stopline, "doctor", *job, code=1), re.MULTILINE)
+        self.assertEqual([subject for subject, _, _ in findings], subjects)
+        launch = self.script("run; wait", *job, code=1)
+        for _, text, remedy in findings:
+            self.assertIn(text, launch)
+            self.assertIn(remedy, launch)
+        return launch
+
+    def test_failed_launch_matches_doctor(self):
+        self.environment.pop("OMPI_MCA_rmaps_base_oversubscribe", None)
+        self.same_findings(["slots"], "mpirun", "--host", "localhost:1", "-n", 2, RING)
+        self.environment["STOPLINE_LIBRARIES"] = str(self.folder)
+        self.assertIn("stopline-add-mpi", self.same_findings(["MPI module"], "-n", 1, RING))
+        self.environment.update(STOPLINE_LIBRARIES=str(BUILD / "bin"), STOPLINE_GDB="absent-gdb")
+        self.same_findings(["launcher", "gdb"], "--launcher", "absent-mpirun", RING)
+
+    def test_missing_library(self):
+        self.build_solver("mpicc.openmpi", self.folder)
+        (self.folder / "libsolver.so").unlink()
+        launch = self.same_findings(["libraries"], "-n", 1, "./app")
+        self.assertIn("the shared library libsolver.so was not found", launch)
+        wrapped = self.script("run; wait exited", "-n", 1, "env", "./app")
+        self.assertIn("error while loading shared libraries: libsolver.so", wrapped)
+        self.assertNotIn("not linked with MPI", launch + wrapped)
+
+    def test_library_beside_mpi(self):
+        """libstdc++ is static here, so gdb loads no printers by itself."""
+        mpi = re.search(r"libmpi.so.40 => (\S+)", self.call("ldd", RING))[1]
+        shutil.copy(mpi, self.folder)
+        self.build_solver("mpicc.openmpi", self.folder, "-static-libstdc++")
+        self.expect_solver_breakpoint("-n", 1, "./app")
+
+    def test_launcher_forms(self):
+        shutil.copy(RING, self.folder / "local_ring")
+        for job in (["mpirun", "-n2", "local_ring"], ["mpirun.mpich", "-pmi-port", "-n", 2, MPICH_RING]):
+            self.script("run; wait exited; expect place 1 after 24; expect state all exited", *job)
+
+    def test_address_sanitizer(self):
+        self.call("mpicc.openmpi", "-g", "-fsanitize=address", PROGRAMS / "overflow.c", "-o", "app")
+        self.script("run; wait stopped 1; expect where 1 overflow.c:13; expect print last rank 1 = 4; "
+                    "expect output 1 contains heap-buffer-overflow within 10; -pause; focus 1; rollback; "
+                    "expect where 1 overflow.c:12", "-n", 2, "./app", "overflow")
+        self.assertEqual(self.script("run; wait exited; ranks", "-n", 2, "./app").count("] exited with code 0"), 2)
+
+
+unittest.main()

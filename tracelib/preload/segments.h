@@ -1,0 +1,11 @@
+// Tells the agent which shared-memory files the rank has mapped.
+#pragma once
+
+#include "tracelib/format/segment_list.h"
+
+namespace stopline::preload {
+
+/// `mark` is trace::kMappedBeforeInit or trace::kMappedAfterInit. Allocates nothing and keeps errno.
+void listSegments(char mark);
+
+} // namespace stopline::preload
