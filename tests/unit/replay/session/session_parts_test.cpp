@@ -1,0 +1,188 @@
+#include "tests/bench/timeline/halo.h"
+
+#include "gdbmi/protocol/agent_frames.h"
+#include "replay/rewind/cuts.h"
+#include "replay/session/session_parts.h"
+#include "tests/unit/replay/rewind/fake_rewinder.h"
+#include "tests/unit/replay/session/session_fixture.h"
+
+#include <QTcpSocket>
+
+namespace stopline::replay::test {
+namespace {
+
+/// Rank 0 receives from any source twice; ranks 1 and 2 each send one message.
+trace::RankImage racingRank(std::int32_t rank) {
+    std::vector<trace::EventDetails> events;
+    const auto add = [&events](const trace::EventDetails& begin, std::int32_t source) {
+        trace::EventDetails end;
+        end.kind = trace::EventKind::End;
+        end.function = begin.function;
+        if (source != kNoPeer) {
+            end.status.source = source;
+            end.status.tag = 0;
+        }
+        events.insert(events.end(), {begin, end});
+    };
+    trace::EventDetails call;
+    call.function = trace::FunctionId::Init;
+    add(call, kNoPeer);
+    call.comm = kCommWorld;
+    if (rank == 0) {
+        call.function = trace::FunctionId::Recv;
+        call.recvPeer = kAnySource;
+        call.recvTag = 0;
+        add(call, 1);
+        add(call, 2);
+    } else {
+        call.function = trace::FunctionId::Send;
+        call.sendPeer = 0;
+        call.sendTag = 0;
+        add(call, kNoPeer);
+    }
+    return bench::recording(events, rank, 3, 1);
+}
+
+/// The connected parts after that run has ended. A fake rewinder stands in for the job.
+class ConnectedParts : public testing::Test {
+  protected:
+    ConnectedParts() {
+        parts.setup.resize(3);
+        std::vector<RankView> views;
+        for (std::int32_t rank = 0; rank < 3; ++rank) {
+            QString error;
+            parts.recording.edit().feed(RankId(rank), racingRank(rank), error);
+            EXPECT_EQ(error, QString());
+            RankView& view = views.emplace_back();
+            view.phase = RankPhase::Exited;
+            view.exitCode = 0;
+            view.place.event = parts.recording.timeline().lastEvent(RankId(rank));
+        }
+        parts.ranks.setLastViews(views);
+    }
+
+    bool finished() {
+        return eventually([this] { return !parts.rules.busy(); });
+    }
+
+    /// A process whose agent says Hello over loopback and nothing more.
+    RankProcess* silentProcess(RankId rank) {
+        EXPECT_EQ(server.listen(), QString());
+        RankProcess* process = nullptr;
+        const QObject scope;
+        QObject::connect(&server, &agent::AgentServer::agentConnected, &scope,
+                         [&](agent::AgentLink* link) { process = new RankProcess(rank, link, {}, &server); });
+        auto* socket = new QTcpSocket(&server);
+        socket->connectToHost(QHostAddress::LocalHost, server.connectAddress().section(u':', 1).toUShort());
+        const agent::Fields hello{{"token", server.token().toStdString()},
+                                  {"version", std::to_string(agent::kProtocolVersion)},
+                                  {"rank", std::to_string(rank.value())}};
+        socket->write(QByteArray::fromStdString(
+            agent::encodeFrame(agent::Channel::Hello, {}, agent::encodeFields(hello))));
+        EXPECT_TRUE(eventually([&] { return process != nullptr; }));
+        return process;
+    }
+
+    agent::AgentServer server;
+    SessionParts parts;
+    UserLog user{parts.events};
+    FakeRewinder& rewinder = FakeRewinder::addTo(parts.rewind);
+};
+
+TEST_F(ConnectedParts, RollbackOfASendTakesTheReceiverAlong) {
+    parts.focus.setShown(RankId(2));
+    parts.travel.rollback();
+    EXPECT_EQ(placesOf(rewinder.requests.at(0).to), cutAt({5, 4, 3}));
+    EXPECT_EQ(parts.operation.progress(), u"Roll back: halfway"_s);
+    EXPECT_EQ(parts.rules.whyNot(Verb::Undo), u"the job is on its way to a place; cancel that first"_s);
+    rewinder.succeed();
+    EXPECT_EQ(parts.operation.progress(), u"Roll back: looking around"_s);
+    ASSERT_TRUE(finished());
+    EXPECT_EQ(user.results, QStringList{u"ok: "_s});
+    EXPECT_EQ(parts.history.entries().at(0).verb, Verb::Rollback);
+    EXPECT_EQ(parts.jobControl.launches(), 0U);
+}
+
+TEST_F(ConnectedParts, StoplineIsClosedBeforeTheRewinderSeesIt) {
+    parts.selection.setStopline(Line{cutAt({6, 2, 4}), {}});
+    parts.travel.go();
+    EXPECT_EQ(placesOf(rewinder.requests.at(0).to), cutAt({3, 2, 4}));
+}
+
+TEST_F(ConnectedParts, RepeatedRewindReportsBothNotes) {
+    parts.travel.rollback();
+    emit rewinder.finished({false, u"overshot"_s, {}, targetsOf(cutAt({2, 2, 2}))});
+    EXPECT_EQ(placesOf(rewinder.requests.at(1).to), cutAt({2, 2, 2}));
+    emit rewinder.finished({true, u"near"_s, {}, {}});
+    ASSERT_TRUE(finished());
+    EXPECT_EQ(user.results, QStringList{u"ok: overshot; near"_s});
+}
+
+TEST_F(ConnectedParts, PauseCancelsARewind) {
+    parts.travel.rollback();
+    parts.runControl.pause();
+    emit rewinder.finished({false, rewinder.cancelled, {}, {}});
+    ASSERT_TRUE(finished());
+    EXPECT_EQ(user.results, QStringList{u"failed: cancelled; the ranks stay where they are"_s});
+}
+
+TEST_F(ConnectedParts, UndoOfRunEndsTheJobAndRedoReturns) {
+    parts.tracker.begin(Verb::Run);
+    parts.io.addOutput(RankId(0), 1, "result");
+    parts.undoCommands.undo();
+    EXPECT_EQ(user.results, QStringList{u"ok: not started"_s});
+    EXPECT_EQ(parts.views.places(), cutAt({0, 0, 0}));
+    EXPECT_TRUE(parts.io.output(RankId(0)).isEmpty());
+    parts.undoCommands.redo();
+    EXPECT_EQ(placesOf(rewinder.requests.at(0).to), cutAt({6, 4, 4}));
+}
+
+TEST_F(ConnectedParts, NextRaceGoesBeforeTheRacingReceive) {
+    ASSERT_TRUE(eventually([this] { return !parts.raceFinder.found().empty(); }));
+    parts.raceExplorer.stopAtNextRace();
+    EXPECT_EQ(
+        user.messages,
+        QStringList{u"Next race: rank 0's MPI_Recv at event 3 raced: another message could have come."_s});
+    EXPECT_EQ(placesOf(rewinder.requests.at(0).to).at(0).event, EventIndex(3));
+}
+
+TEST_F(ConnectedParts, DepartureBranchesAndKeepsTheRecordedExecution) {
+    parts.io.addOutput(RankId(0), 1, "recorded");
+    parts.outcome.noteEnd();
+    emit parts.jobControl.starting({true, {}, {}});
+    QString error;
+    const auto difference = parts.recording.edit().feed(RankId(0), racingRank(1), error);
+    ASSERT_TRUE(difference);
+    parts.departures.onDifference(difference.value_or(Difference{}));
+    ASSERT_TRUE(eventually([this] { return !user.results.isEmpty(); }));
+    EXPECT_FALSE(parts.departures.comparison().equal);
+    EXPECT_EQ(parts.executions.shown().text, u"departed at event 3 of rank 0"_s);
+    parts.undoCommands.showExecution(1);
+    EXPECT_EQ(parts.outcome.text(), u"ended well; left at event 3 of rank 0"_s);
+    EXPECT_EQ(parts.views.places(), cutAt({6, 4, 4}));
+    EXPECT_EQ(parts.io.output(RankId(0)), "recorded");
+    EXPECT_FALSE(parts.departures.departure());
+}
+
+TEST_F(ConnectedParts, OnlyTheCurrentProcessOfARankIsHeard) {
+    const RankId rank(1);
+    RankProcess* first = silentProcess(rank);
+    RankProcess* second = silentProcess(rank);
+    ASSERT_TRUE(first && second);
+    parts.travel.rollback();
+    for (RankProcess* current : {first, second, first}) {
+        parts.ranks.enterPast(current);
+        emit first->joined();
+        emit second->joined();
+    }
+    EXPECT_EQ(rewinder.joinedRanks, (std::vector{first, second, first}));
+    EXPECT_EQ(parts.views.view(rank).phase, RankPhase::Starting);
+    emit first->link()->output(1, "printed again");
+    EXPECT_TRUE(parts.io.output(rank).isEmpty());
+    parts.jobControl.end();
+    EXPECT_FALSE(parts.ranks.inPast());
+    EXPECT_EQ(parts.views.view(rank).phase, RankPhase::Exited);
+}
+
+} // namespace
+} // namespace stopline::replay::test
