@@ -38,7 +38,7 @@ QString ExecutionOutcome::text() const {
     if (!m_executions.shown().outcome.isEmpty()) {
         return m_executions.shown().outcome;
     }
-    const QString ranksDo = ofRanks();
+    QString ranksDo = ofRanks();
     if (m_executions.shown().end.isEmpty()) {
         return ranksDo;
     }
@@ -60,12 +60,10 @@ QString ExecutionOutcome::ofRanks() const {
     bool anyRuns = false;
     for (int i = 0; i < m_ranks.count(); ++i) {
         const RankView view = m_views.view(RankId(i));
-        if (stoppedByFailure(view)) {
-            add(view.rank, stateText(view));
-        } else if (view.phase == RankPhase::Exited && (view.exitSignal != 0 || view.exitCode != 0) &&
-                   !view.endedWithJob) {
-            add(view.rank, stateText(view));
-        } else if (isOver(view) && view.phase != RankPhase::Exited) {
+        const bool endedBadly = view.phase == RankPhase::Exited
+                                    ? (view.exitSignal != 0 || view.exitCode != 0) && !view.endedWithJob
+                                    : isOver(view);
+        if (stoppedByFailure(view) || endedBadly) {
             add(view.rank, stateText(view));
         }
         anyEnded = anyEnded || view.phase == RankPhase::Exited;
