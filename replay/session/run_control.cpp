@@ -60,14 +60,14 @@ void RunControl::stepInto() {
 void RunControl::stepOut() {
     resumeCommand(
         Verb::StepOut, [](RankProcess* rank) { rank->step(Verb::StepOut); },
-        [this](RankProcess* rank, auto answer) { prepareStepOut(rank, answer); });
+        [this](RankProcess* rank, const auto& answer) { prepareStepOut(rank, answer); });
 }
 
 void RunControl::runTo(const QString& file, int line) {
     const QString location = QStringLiteral("%1:%2").arg(file).arg(line);
     resumeCommand(
         Verb::RunTo, [this](RankProcess* rank) { m_runToLine.resume(rank); },
-        [this, location, line, begun = std::make_shared<bool>(false)](RankProcess* rank, auto answer) {
+        [this, location, line, begun = std::make_shared<bool>(false)](RankProcess* rank, const auto& answer) {
             if (!std::exchange(*begun, true)) {
                 m_runToLine.reset(location);
             }
