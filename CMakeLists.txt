@@ -11,6 +11,7 @@ endif()
 # One directory for every program and module: the window finds its agent and libraries beside itself.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
 # Below the prefix: the agent, the MPI modules and the demos. bin/stopline finds them relative to itself.
 set(STOPLINE_PRIVATE_DIR lib/stopline)
