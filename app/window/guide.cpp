@@ -5,6 +5,7 @@
 #include <QListWidget>
 #include <QRegularExpression>
 #include <QTextBrowser>
+#include <QTextTable>
 
 namespace stopline::app {
 
@@ -31,7 +32,7 @@ QList<GuidePage> guidePages() {
     return pages;
 }
 
-/// Scales screenshots to the width of the page.
+/// Scales screenshots to the width of the page, and gives tables plain borders.
 class PageView : public QTextBrowser {
   public:
     using QTextBrowser::QTextBrowser;
@@ -45,6 +46,22 @@ class PageView : public QTextBrowser {
         QImage image = QImage::fromData(resource.toByteArray()).scaledToWidth(pixels, Qt::SmoothTransformation);
         image.setDevicePixelRatio(devicePixelRatio());
         return image;
+    }
+
+  protected:
+    void doSetSource(const QUrl& name, QTextDocument::ResourceType type) override {
+        QTextBrowser::doSetSource(name, type);
+        for (QTextFrame* frame : document()->rootFrame()->childFrames()) {
+            if (auto* table = qobject_cast<QTextTable*>(frame)) {
+                QTextTableFormat format = table->format();
+                format.setBorderCollapse(true);
+                format.setBorderBrush(palette().mid());
+                format.setCellPadding(4);
+                format.setTopMargin(8);
+                format.setBottomMargin(12);
+                table->setFormat(format);
+            }
+        }
     }
 };
 
