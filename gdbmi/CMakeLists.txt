@@ -12,7 +12,7 @@ file(GLOB agent_sources CONFIGURE_DEPENDS agent/*.cpp agent/*.h)
 add_executable(stopline-agent ${agent_sources})
 set_target_properties(stopline-agent PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 0)
 set_property(SOURCE agent/agent_modules.cpp PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
-target_link_libraries(stopline-agent PRIVATE stopline_host stopline_warnings stopline_sanitizers)
+target_link_libraries(stopline-agent PRIVATE stopline_files stopline_host stopline_warnings stopline_sanitizers)
 # It runs on compute nodes too: ask for as little as possible there.
 if(NOT STOPLINE_SANITIZE)
     target_link_options(stopline-agent PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed)

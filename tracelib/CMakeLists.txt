@@ -1,5 +1,7 @@
 stopline_component(stopline_trace_format format USES ZLIB::ZLIB ALONE codec.cpp)
 stopline_component(stopline_trace_reader reader USES stopline_trace_format)
+stopline_component(stopline_files files)
+target_include_directories(stopline_files PUBLIC ${PROJECT_SOURCE_DIR})
 target_include_directories(stopline_trace_format PUBLIC ${PROJECT_SOURCE_DIR})
 
 add_subdirectory(preload)

@@ -1,5 +1,6 @@
 #include "app/commands/record_main.h"
 
+#include "replay/files/journal_archive.h"
 #include "app/script/batch.h"
 
 #include "replay/job/recording_job.h"
@@ -150,11 +151,13 @@ int runUntilFail(const CommandLine& line) {
         }
         if (!end.interrupted && end.failure.isEmpty()) {
             QFile::remove(trial);
+            replay::removeLargeOriginals(trial);
             continue;
         }
         const bool other = QFile::exists(line.recordFile);
         if (!end.recorded) {
             QFile::remove(trial);
+            replay::removeLargeOriginals(trial);
             say(QStringLiteral("Run %1: no rank has called MPI: nothing is recorded%2.")
                     .arg(run)
                     .arg(other ? QStringLiteral(", and %1 stays as it was").arg(line.recordFile) : QString()));
@@ -165,6 +168,8 @@ int runUntilFail(const CommandLine& line) {
         }
         if (!QFile::rename(trial, line.recordFile)) {
             say(QStringLiteral("The recording could not be given its name %1; it is %2.").arg(line.recordFile, trial));
+        } else {
+            replay::moveLargeOriginals(trial, line.recordFile);
         }
         if (end.interrupted) {
             say(QStringLiteral("Interrupted in run %1 of %2%3: its recording is kept. stopline open %4 shows how far it was.")

@@ -4,6 +4,8 @@
 #include "app/script/text.h"
 #include "replay/describe/words.h"
 
+#include <QDeadlineTimer>
+
 #include <algorithm>
 #include <memory>
 
@@ -203,8 +205,27 @@ BatchRunner::Outcome BatchRunner::wait(const ScriptLine& line) {
             return running ? phase == RankPhase::Running : hasEnded(phase);
         });
     };
-    if (!waitFor(done, limit(line))) {
+    // A stopped rank that was killed from outside is reported a moment later.
+    constexpr int kGraceMs = 500;
+    QDeadlineTimer grace(kGraceMs);
+    const auto allStopped = [&] {
+        const QVector<RankId> all = withoutUnspawned(*m_session, allRanks());
+        const bool still = std::all_of(all.begin(), all.end(), [this](RankId rank) {
+            const RankView view = m_session->rank(rank);
+            // Launchers send these signals shortly before they kill a job.
+            const bool doomed = view.detail.startsWith(u"SIGTERM") || view.detail.startsWith(u"SIGCONT");
+            return hasEnded(view.phase) || (view.phase == RankPhase::Stopped && !doomed && !m_resuming.contains(rank.value()));
+        });
+        if (running || !still || all.isEmpty() || !m_session->operation().isEmpty()) {
+            grace.setRemainingTime(kGraceMs);
+        }
+        return grace.hasExpired();
+    };
+    if (!waitFor([&] { return done() || allStopped(); }, limit(line))) {
         return timedOut(line);
+    }
+    if (!done()) {
+        return {Verdict::Failed, QStringLiteral("all ranks are stopped, so none will exit; `ranks` shows why")};
     }
     if (running && !m_session->jobExists()) {
         return {Verdict::Failed, QStringLiteral("the job has ended")};

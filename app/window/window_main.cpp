@@ -1,5 +1,6 @@
 #include "app/window/window_main.h"
 
+#include "app/window/file_question.h"
 #include "app/window/main_window.h"
 #include "app/cli/quit_on_signal.h"
 #include "app/script/script_files.h"
@@ -115,6 +116,9 @@ int runWindow(char* programName, const CommandLine& line) {
     quitOnSignals(&session);
     MainWindow window(&session, unattended ? MainWindow::Memory::None : MainWindow::Memory::Keep);
     window.setAskBeforeClose(!unattended);
+    if (!unattended) {
+        askAboutUnprotectedFiles(session, &window);
+    }
     if (line.hasProgram()) {
         window.setLaunch(line.launch);
     }

@@ -1,5 +1,6 @@
 // stopline-agent: started by the MPI launcher in place of each rank's program, which it then starts itself.
 #include "tracelib/format/mapping.h"
+#include "tracelib/files/store_lease.h"
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/agent/agent_session.h"
 
@@ -126,6 +127,27 @@ bool waitForConfig(Connection& window, pid_t launcher, Frame& frame, SessionSetu
     }
 }
 
+/// Joins the job's file store and names it in the environment that the rank inherits.
+std::unique_ptr<stopline::files::StoreLease> joinFileStore(const Fields& config, Connection& window) {
+    namespace files = stopline::files;
+    ::unsetenv(files::kFilesVariable);
+    std::optional<files::Settings> settings = files::Settings::decode(textField(config, "files"));
+    if (!settings) {
+        return nullptr;
+    }
+    settings->host.assign(unsignedField(config, "remote", 0) != 0 ? hostName() : std::string());
+    auto lease = files::StoreLease::join(*settings);
+    if (lease) {
+        ::setenv(files::kFilesVariable, settings->encode().c_str(), 1);
+    } else {
+        window.send(Channel::Fault,
+                    Fields{{"code", "files-unprotected"},
+                           {"text", "Files are not protected on host " + hostName() + ": it cannot see " + settings->root.c_str() + "."},
+                           {"remedy", "Set STOPLINE_FILE_STORE to a directory that all hosts share."}});
+    }
+    return lease;
+}
+
 } // namespace
 
 int main(int argc, char** argv) {
@@ -208,6 +230,9 @@ int main(int argc, char** argv) {
     setup.arguments.assign(argv + 1, argv + argc);
     setup.spawned = spawned;
     Session session(window, std::move(setup));
+    auto fileStore = joinFileStore(config, window);
+    const int exitCode = session.run(config);
+    fileStore.reset();
     // Nothing is destroyed: the thread that waits for the mapping's state still looks at it.
-    ::_exit(session.run(config));
+    ::_exit(exitCode);
 }

@@ -3,6 +3,7 @@
 #include "gdbmi/host/agent_process.h"
 
 #include <QFile>
+#include <QSysInfo>
 #include <QPointer>
 #include <QTimer>
 
@@ -96,6 +97,8 @@ void AgentLink::configure(const RankConfig& config) {
                         {"keep", std::to_string(config.keepBytes)},
                         {"randomize", config.randomizeAddresses ? "1" : "0"},
                         {"noted", std::to_string(config.alsoNoted)},
+                        {"files", config.files.toStdString()},
+                        {"remote", hello().host == QSysInfo::machineHostName() ? "0" : "1"},
                         {"jitter", std::to_string(config.jitter)},
                         {"races", config.findRaces ? "1" : "0"},
                         {"record", config.record ? "1" : "0"}});

@@ -64,6 +64,7 @@ struct RankConfig {
     bool randomizeAddresses = false;
     QByteArray order;    ///< log of what MPI is to decide as it did (tracelib/order.h); empty: nothing
     QByteArray values;   ///< log of times and random bytes that the rank is given (tracelib/values.h); empty: it gets what is true
+    QByteArray files;    ///< files::Settings of this run; empty: files are not protected
     quint32 alsoNoted = 0; ///< trace::AlsoNoted bits
     quint64 jitter = 0;  ///< seed of random delays before calls; 0: none
     bool findRaces = false; ///< while it runs: which receives raced stands among the values it notes

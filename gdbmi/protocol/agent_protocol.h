@@ -66,7 +66,8 @@ struct TraceHeader {
 /// (empty: memory), randomize (0: address layout fixed), tolerance (ns, empty: default), jitter (seed of
 /// delays before calls, 0: none), races (1: to be found while the rank runs), noted (trace::AlsoNoted bits), keep (bytes of compressed events that a rank keeps, 0: default), record (1: no gdb,
 /// output and
-/// signals go past the agent, and a rank that has ended is kept until `finish`).
+/// signals go past the agent, and a rank that has ended is kept until `finish`), files (files::Settings; empty: no
+/// file protection), remote (1: the agent is not on the debugger's host).
 ///
 /// State fields: pid (of the rank, 0 none yet), state (RankState), event, inside, poll, hold, reason
 /// (StopReason), code, gate (1 while waiting at it), stopfunction, librarybase, mpi (1 linked), world, size,

@@ -22,7 +22,9 @@ void RankProcess::takePlace() {
     const bool hold = header->inHold.load() != 0;
     m_insideCall = header->insideCall.load() != 0;
     m_view.place.event = EventIndex(header->eventCount.load());
-    m_view.place.inside = !hold && (m_insideCall || header->pollOpen.load() != 0);
+    // A fatal error stops the rank in the middle of its call, not at an event.
+    const bool failed = static_cast<trace::StopReason>(header->stopReason.load()) == trace::StopReason::MpiError;
+    m_view.place.inside = (!hold || failed) && (m_insideCall || header->pollOpen.load() != 0);
     m_view.insideMpi = m_insideCall && !hold;
 }
 

@@ -1,5 +1,6 @@
 #include "replay/job/recording_job.h"
 
+#include "replay/files/store_setup.h"
 #include "replay/job/launch_plan.h"
 #include "replay/job/recording_job_rank.h"
 #include "replay/recording/recording_sites.h"
@@ -92,6 +93,11 @@ QString RecordingJob::start() {
     if (const QString wrong = m_server.listen(plan.otherHosts); !wrong.isEmpty()) {
         m_writer.discard();
         return wrong;
+    }
+    CreatedStore store = createFileStore(m_spec.workingDirectory);
+    m_files = std::move(store.lease);
+    if (!store.problem.isEmpty()) {
+        emit said(store.problem);
     }
     m_launcher.setProcessChannelMode(QProcess::ForwardedChannels);
     if (m_spec.inputFile.isEmpty()) {
@@ -191,6 +197,7 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
     config.alsoNoted = m_spec.alsoNoted;
     config.randomizeAddresses = !m_fixedAddresses;
     config.record = true;
+    config.files = m_files ? QByteArray(m_files->settings().encode().c_str()) : QByteArray();
     config.jitter = m_jitter;
     config.findRaces = m_findRaces;
     link->configure(config);
@@ -303,6 +310,7 @@ QString RecordingJob::endedBy(const Rank& rank) const {
 void RecordingJob::complete(Rank& rank, int waitStatus) {
     rank.complete = true;
     rank.waitStatus = waitStatus;
+    noteFailure(rank);
     keep(rank, true);
     if (!rank.link.isNull() && !rank.link->values().isEmpty()) {
         add(ChunkType::Values, rank.number, rank.link->values().toStdString());

@@ -15,6 +15,10 @@
 #include <memory>
 #include <vector>
 
+namespace stopline::files {
+class StoreLease;
+}
+
 namespace stopline::replay {
 
 /// The launcher has our standard input, output and error. What the ranks record is fetched every second, so
@@ -71,6 +75,8 @@ class RecordingJob : public QObject {
     void checkComplete();
     void writeFile();
     void writeJob();
+    bool writeFileJournal();
+    void noteFailure(const Rank& rank);
     [[nodiscard]] std::string sites() const;
     [[nodiscard]] Rank* rankOf(std::int32_t number) const;
 
@@ -103,6 +109,10 @@ class RecordingJob : public QObject {
     };
     std::vector<Chunk> m_unwritten; ///< what did not fit when it came
     QString m_endedBy;
+    std::unique_ptr<files::StoreLease> m_files; ///< null: files are not recorded
+    std::int32_t m_firstFailed = -1;
+    QString m_firstFailure;
+    int m_failureWeight = 0;
     bool m_over = false;
     QStringList m_faultsSaid;
 };

@@ -1,5 +1,9 @@
 // How a recorded job has gone, and the end of its file.
 #include "replay/recording/loaded_recording.h"
+#include "replay/describe/end_words.h"
+#include "replay/files/file_check.h"
+#include "replay/files/journal_archive.h"
+#include "replay/files/store_setup.h"
 #include "replay/job/recording_job_rank.h"
 #include "replay/recording/recording_sites.h"
 #include "replay/describe/words.h"
@@ -29,26 +33,41 @@ quint64 RecordingJob::eventsSeen() const {
 }
 
 QString RecordingJob::failure() const {
-    // The launcher ends the others when one has failed: those say nothing.
-    const auto weight = [](int status) {
-        return status == -1                                                                        ? 1
-               : WIFSIGNALED(status) && WTERMSIG(status) != SIGTERM && WTERMSIG(status) != SIGKILL ? 4
-               : WIFEXITED(status) && WEXITSTATUS(status) != 0                                     ? 3
-               : WIFSIGNALED(status)                                                               ? 2
-                                                                                                   : 0;
-    };
-    const Rank* worst = nullptr;
-    for (const auto& rank : m_ranks) {
-        if (rank != nullptr && rank->complete && weight(rank->waitStatus) > (worst == nullptr ? 0 : weight(worst->waitStatus))) {
-            worst = rank.get();
+    return m_firstFailed < 0 ? QString() : QStringLiteral("rank %1 %2").arg(rankText(RankId{m_firstFailed}), m_firstFailure);
+}
+
+/// The launcher ends the other ranks after the first failure. So the first rank that ends badly is the cause, unless
+/// it was killed from outside and another rank has a failure of its own.
+void RecordingJob::noteFailure(const Rank& rank) {
+    const std::optional<RankEnd> own =
+        rank.link.isNull() ? std::nullopt : rankEndOf(rank.link->values().toStdString(), rank.waitStatus, rank.link->status().event);
+    // Ranks also exit with an error code when MPI tells them that the job is ending.
+    const bool ownCause = own && own->kind != RankEnd::Kind::Exit;
+    const int weight = ownCause ? 4 : own ? (own->isFailure() ? 3 : 0) : rank.waitStatus != -1 ? 2 : 1;
+    if (weight > m_failureWeight) {
+        RecordedRank ended;
+        ended.waitStatus = rank.waitStatus;
+        m_failureWeight = weight;
+        m_firstFailed = rank.number;
+        m_firstFailure = own ? rankEndText(*own) : endText(ended);
+    }
+}
+
+bool RecordingJob::writeFileJournal() {
+    if (!m_files) {
+        return true;
+    }
+    const files::Store store = m_files->ofRun(0);
+    findUnseenWrites(store, m_spec.workingDirectory, m_started, fileTimeNow());
+    const QByteArray archive = packJournal(store, m_file);
+    m_files.reset();
+    constexpr qsizetype kPiece = kMaxChunkBytes / 2;
+    for (qsizetype at = 0; at < archive.size(); at += kPiece) {
+        if (!m_writer.add(ChunkType::Files, -1, archive.mid(at, kPiece).toStdString())) {
+            return false;
         }
     }
-    if (worst == nullptr) {
-        return {};
-    }
-    RecordedRank ended;
-    ended.waitStatus = worst->waitStatus;
-    return QStringLiteral("rank %1 %2").arg(rankText(RankId{worst->number})).arg(endText(ended));
+    return true;
 }
 
 std::string RecordingJob::sites() const {
@@ -117,10 +136,12 @@ void RecordingJob::writeFile() {
     }
     const int fault = m_writer.fault();
     whole = m_writer.add(ChunkType::Sites, -1, sites()) && whole;
+    whole = writeFileJournal() && whole;
     const std::string lost = whole ? std::string() : std::strerror(fault != 0 ? fault : m_writer.fault());
     m_writer.add(ChunkType::End, -1,
                  encodeFileFields(
-                     {{"took", std::to_string(took)}, {"code", std::to_string(m_exitCode)}, {"lost", lost}}));
+                     {{"took", std::to_string(took)}, {"code", std::to_string(m_exitCode)}, {"lost", lost},
+                      {"failed", std::to_string(m_endedBy.isEmpty() ? m_firstFailed : -1)}}));
     const std::string wrong = m_writer.finish();
     if (!wrong.empty()) {
         emit said(QStringLiteral("%1 cannot be given its name %2: %3.")

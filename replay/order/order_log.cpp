@@ -1,5 +1,6 @@
 #include "replay/order/order_log.h"
 
+#include "replay/timeline/rank_end.h"
 #include "replay/order/chosen_order.h"
 #include "replay/order/order_log_entries.h"
 #include "replay/order/order_marks.h"
@@ -95,6 +96,10 @@ class Builder {
             takeBegin(call, begin);
             if (call.end.value() != 0) {
                 takeEnd(call, begin, m_timeline.details(m_rank, call.endDetails));
+            } else if (const RankEnd* end = m_timeline.endOf(m_rank); !m_chosen && end != nullptr && end->failedCall == call.begin) {
+                Call failed = call;
+                failed.pollFailures = openFailures;
+                takeEnd(failed, begin, *end->result);
             } else if (trace::isPoll(trace::functionClass(begin.function))) {
                 m_entries[call.begin.value()] = {OrderKind::Poll, {openFailures, std::uint64_t(PollOutcome::Open)}};
             }

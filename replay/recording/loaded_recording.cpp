@@ -1,5 +1,6 @@
 #include "replay/recording/loaded_recording.h"
 
+#include "replay/timeline/rank_end.h"
 #include "tracelib/reader/history_advance.h"
 #include "replay/recording/history_share.h"
 #include "replay/describe/signals.h"
@@ -158,6 +159,9 @@ bool takeRank(std::size_t index, LoadedRecording& loaded, std::uint64_t most) {
                             .arg(out.missing + 1);
     }
     loaded.recording->noteEnd(rank, out.unreceived > 0 || !error.isEmpty() || out.recordingOff != 0);
+    if (const auto end = rankEndOf(from.values, from.waitStatus, EventIndex{out.events})) {
+        loaded.recording->setEnd(rank, *end);
+    }
     if (!error.isEmpty()) {
         problem(QStringLiteral("%1; what it did after event %2 is missing").arg(error).arg(last));
     } else if (out.recordingOff != 0) {

@@ -25,6 +25,9 @@ void RequestTracker::add(EventIndex event, const trace::EventDetails& details) {
             }
             if (what == trace::CallClass::Start) {
                 one->second.on = true;
+                one->second.made.cancelled = false;
+            } else if (what == trace::CallClass::Cancel) {
+                one->second.made.cancelled = true;
             } else if (what == trace::CallClass::RequestFree) {
                 m_requests.erase(one);
             }
@@ -65,7 +68,7 @@ std::vector<OpenRequest> openRequests(const Timeline& timeline, RankId rank) {
     }
     std::vector<OpenRequest> open;
     for (const RequestTracker::Open& one : tracker.open()) {
-        open.push_back({*timeline.callAt(rank, one.madeBy), one.persistent});
+        open.push_back({*timeline.callAt(rank, one.madeBy), one.persistent, one.cancelled});
     }
     return open;
 }

@@ -16,6 +16,7 @@ class RequestTracker {
         EventIndex madeBy{0};       ///< begin of the call
         trace::EventDetails begin;  ///< of it
         bool persistent = false;
+        bool cancelled = false; ///< MPI_Cancel has been called for it
     };
     /// Takes in the next event of the rank.
     void add(EventIndex event, const trace::EventDetails& details);
@@ -39,6 +40,7 @@ struct OpenRequest {
     CallRef madeBy;
     bool persistent =
         false; ///< started and not complete; whether one that is not on has been freed is not recorded
+    bool cancelled = false;
 };
 /// Of one rank, in the order of the calls that made them. Cost: one pass over its events.
 [[nodiscard]] std::vector<OpenRequest> openRequests(const Timeline& timeline, RankId rank);

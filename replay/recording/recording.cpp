@@ -1,5 +1,6 @@
 #include "replay/recording/recording.h"
 
+#include "replay/timeline/rank_end.h"
 #include "replay/recording/recording_feed.h"
 
 #include <algorithm>
@@ -327,6 +328,11 @@ Recording::Taken Recording::take(RankId rank, std::chrono::microseconds budget) 
         std::size_t to = std::min(all, feed.consumed + kPiece);
         const std::uint64_t recorded = m_timeline->lastEvent(rank).value();
         if (first + feed.consumed > recorded) {
+            if (m_timeline->endOf(rank) != nullptr && feed.recordedBefore.value() == recorded) {
+                feed.different = true;
+                const DetailsId executed = translate(feed, feed.reader.events()[feed.consumed].details);
+                return {true, Difference{rank, EventIndex(recorded + 1), {}, m_timeline->details(rank, executed), false, false, true}};
+            }
             append(feed, to);
         } else {
             to = std::min<std::size_t>(to, recorded + 1 - first);
@@ -364,6 +370,13 @@ void Recording::noteEnd(RankId rank, bool brokenOff) {
     // What a former execution has recorded beyond this one's end stays known, and so does where that broke off.
     if (!replaying(rank)) {
         m_timeline->setBrokenOff(rank, brokenOff);
+    }
+}
+
+void Recording::setEnd(RankId rank, const RankEnd& end) {
+    m_timeline->setEnd(rank, end);
+    if (end.result) {
+        m_logs.reset();
     }
 }
 

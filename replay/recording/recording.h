@@ -28,6 +28,7 @@ struct Difference {
     trace::EventDetails executed; ///< its requests by the names that they have in the recording
     bool communicator = false; ///< the communicators differ, not the events
     bool sitesMayBeOne = false; ///< the call sites differ as code is elsewhere now, and may be one
+    bool passedEnd = false;     ///< the recorded rank ended before this event; see Timeline::endOf()
 };
 
 class Recording {
@@ -64,6 +65,8 @@ class Recording {
     [[nodiscard]] Taken take(RankId rank, std::chrono::microseconds budget);
     /// Whether the rank, as far as this execution has been read, has done more than it could record.
     void noteEnd(RankId rank, bool brokenOff);
+    /// The rank has ended by its own doing. Later executions must end in the same way.
+    void setEnd(RankId rank, const RankEnd& end);
     /// Events of a rank have been overwritten before they could be read, or there are more of them than are to be kept:
     /// startAnew() is due. Until then what is new of that rank is kept aside.
     [[nodiscard]] bool startDue() const;

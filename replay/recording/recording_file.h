@@ -29,7 +29,7 @@
 //   Exit       fields: status (of the rank's process as waitpid gives it; -1 unknown), faults (what was said
 //   of the rank), by (what ended it, where that was not the program) Sites      resolved call sites: see encodeSites() End        fields: took (ns from the
 //   launcher's start to its end), code (exit code of the job), lost (what could not
-//              be written; empty: nothing)
+//              be written; empty: nothing), failed (the rank that failed first; -1: none)
 // Fields are lines "name value\n"; in values newline is \n and backslash is \\.
 #pragma once
 
@@ -75,6 +75,7 @@ enum class ChunkType : std::uint32_t {
     Values = 13, ///< times and random bytes that the rank asked for (tracelib/values.h), whole
     Start = 14,
     Input = 15, ///< of the job: 'e' where its standard input had ended, else '-', then what it held
+    Files = 16, ///< of the job: the file journal (replay/files/journal_archive.h), in pieces
 };
 /// "blocks", "call sites": for messages; "type 99" for an unknown one.
 [[nodiscard]] std::string chunkName(std::uint32_t type);

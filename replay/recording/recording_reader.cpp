@@ -299,6 +299,10 @@ class Parser {
             }
             return;
         }
+        if (type == ChunkType::Files) {
+            m_file.fileJournal += bytes;
+            return;
+        }
         if (type == ChunkType::Input && !bytes.empty()) {
             m_file.inputKnown = true;
             m_file.inputEnded = bytes.front() == 'e';
@@ -313,6 +317,7 @@ class Parser {
             m_file.finished = true;
             m_file.took = fileNumber(fields, "took", 0);
             m_file.exitCode = static_cast<int>(fileNumber(fields, "code", -1));
+            m_file.firstFailed = static_cast<std::int32_t>(fileNumber(fields, "failed", -1));
             m_file.lost = fileField(fields, "lost");
             return;
         }

@@ -59,6 +59,8 @@ struct RecordingFile {
     std::string input;        ///< standard input that the job was given
     bool inputKnown = false;  ///< false: it was not recorded
     bool inputEnded = false;  ///< the job has seen its end
+    std::string fileJournal;  ///< see ChunkType::Files; empty: files were not recorded
+    std::int32_t firstFailed = -1; ///< the rank that failed first; -1: none, or not recorded
     std::string lost;         ///< what could not be written; empty: nothing
     bool finished = false;    ///< it has its last chunk
     std::uint64_t chunks = 0; ///< sound ones

@@ -1,5 +1,6 @@
 #include "replay/recording/recording_summary.h"
 
+#include "replay/describe/end_words.h"
 #include "replay/describe/call_words.h"
 #include "replay/recording/recording_summary_parts.h"
 #include "replay/timeline/wait_circles.h"
@@ -42,6 +43,7 @@ class Summary {
     QStringList lines() {
         head();
         ranks();
+        failures();
         calls();
         sizes();
         messages();
@@ -170,6 +172,35 @@ class Summary {
         }
     }
 
+    void failures() {
+        QStringList texts;
+        for (int i = 0; i < m_loaded.file.rankCount(); ++i) {
+            const RankId rank{i};
+            const RankEnd* end = m_timeline.endOf(rank);
+            const bool first = i == m_loaded.file.firstFailed;
+            if (!first && (end == nullptr || end->kind == RankEnd::Kind::Exit)) {
+                continue;
+            }
+            QString text = QStringLiteral("rank %1 %2").arg(
+                rankText(rank), end != nullptr ? rankEndText(*end) : endText(m_loaded.file.ranks[static_cast<std::size_t>(i)]));
+            if (end != nullptr && end->failedCall.value() != 0) {
+                text += QStringLiteral(" in ") + callText(*m_timeline.callAt(rank, end->failedCall)).section(u' ', 2);
+            }
+            texts.insert(first ? 0 : texts.size(), first ? QStringLiteral("first: ") + text : text);
+        }
+        list(QStringLiteral("Failures"), texts);
+    }
+
+    [[nodiscard]] bool isCancelled(MaybeCall call) const {
+        if (!call) {
+            return false;
+        }
+        const auto& open = m_tallies[static_cast<std::size_t>(call->rank.value())].open;
+        const EventIndex begin = m_timeline.call(*call).begin;
+        const auto found = std::ranges::lower_bound(open, begin, {}, &RequestTracker::Open::madeBy);
+        return found != open.end() && found->madeBy == begin && found->cancelled;
+    }
+
     [[nodiscard]] bool hasFinalized(RankId rank) const {
         const Call last = m_timeline.call({rank, CallIndex{m_timeline.callCount(rank) - 1}});
         return m_timeline.details(rank, last.beginDetails).function == trace::FunctionId::Finalize;
@@ -248,7 +279,9 @@ class Summary {
             }
             QString text = QStringLiteral("%1 -> %2  %3")
                                .arg(end(message.sender), end(message.receiver),
-                                    kStates[static_cast<std::size_t>(message.state)]);
+                                    isCancelled(message.post)   ? QStringLiteral("receive cancelled, not waited for")
+                                    : isCancelled(message.send) ? QStringLiteral("send cancelled, not waited for")
+                                                                : kStates[static_cast<std::size_t>(message.state)]);
             if (message.send) {
                 text += QStringLiteral("  by ") + callText(*message.send);
             }
@@ -279,7 +312,8 @@ class Summary {
             for (const RequestTracker::Open& request : m_tallies[static_cast<std::size_t>(i)].open) {
                 any = true;
                 item(callText(RankId{i}, request.madeBy, request.begin) +
-                     (request.persistent ? QStringLiteral("  (persistent, started)") : QString()));
+                     (request.persistent ? QStringLiteral("  (persistent, started)") : QString()) +
+                     (request.cancelled ? QStringLiteral("  (cancelled)") : QString()));
             }
         }
         if (!any) {

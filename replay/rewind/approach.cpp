@@ -1,5 +1,6 @@
 #include "replay/rewind/approach.h"
 
+#include "replay/describe/signals.h"
 #include "replay/describe/words.h"
 
 #include <algorithm>
@@ -214,6 +215,12 @@ void Approach::stopped(RankProcess* rank) {
         there(rank);
     } else if (place && (view.why == StopWhy::Stopline || view.why == StopWhy::Paused)) {
         there(rank);
+    } else if (view.why == StopWhy::Signal && isOwnFault(signalOfName(rank->lastStop().signalName))) {
+        // MPI goes on delivering messages while a rank is held, so a freed receive buffer can crash it there.
+        m_broken = true;
+        elsewhere(rank, QStringLiteral("rank %1 crashed %2%3: %4")
+                            .arg(rankText(rank->rank()), rank->link()->status().inHold ? QStringLiteral("while it was held ") : QString(),
+                                 QString::fromStdString(m_recording.timeline().describe(rank->rank(), view.place)), view.detail));
     } else if (!traveller.reason.isEmpty()) {
         elsewhere(rank, traveller.reason);
     } else {

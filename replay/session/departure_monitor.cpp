@@ -2,6 +2,7 @@
 
 #include "replay/describe/call_words.h"
 #include "replay/describe/difference_words.h"
+#include "replay/describe/end_words.h"
 #include "replay/describe/words.h"
 #include "replay/job/rank_table.h"
 #include "replay/order/order_marks.h"
@@ -132,6 +133,10 @@ void DepartureMonitor::onDifference(const Difference& difference) {
         difference.communicator ? QStringLiteral("another communicator") : detailsText(difference.recorded);
     found.executed = difference.communicator ? QStringLiteral("a communicator of other members")
                                              : detailsText(difference.executed);
+    if (difference.passedEnd) {
+        found.recorded =
+            QStringLiteral("the rank's end (%1)").arg(rankEndText(*m_recording.timeline().endOf(found.rank)));
+    }
     if (!difference.communicator && found.recorded == found.executed) {
         const auto site = [&](CodeAddress address) {
             return lineText(m_sources.siteOf(difference.rank, address));
@@ -147,8 +152,8 @@ void DepartureMonitor::onDifference(const Difference& difference) {
     const HeapEvidence heap =
         heapEvidence(m_givenValues[found.rank.value()],
                      rank != nullptr ? rank->link()->values() : QByteArray(), found.event);
-    found.memory = movedText(heap);
     const QString unforced = m_order.unforcedBefore(found);
+    found.memory = unforced.isEmpty() ? movedText(heap) : QString();
     const QString cause =
         unforced.isEmpty() ? causesText(heap,
                                         QStringLiteral("What MPI decides was replayed: so %1a file, a time "

@@ -126,6 +126,11 @@ QString ExecutionOutcome::goneText(RankId rank) const {
 void ExecutionOutcome::noteEnd() {
     const bool anyEnded = std::any_of(m_ranks.lastViews().begin(), m_ranks.lastViews().end(),
                                       [](const RankView& view) { return isOver(view); });
+    // A replay that has not gone beyond the recording adds nothing to its outcome.
+    const ReplayComparison compared = m_departures.comparison();
+    if (compared.again && compared.live.isEmpty() && !m_executions.shown().end.isEmpty()) {
+        return;
+    }
     if (m_executions.shown().outcome.isEmpty() && anyEnded) { // else the user has ended it
         m_executions.setEnd(ofRanks());
     }

@@ -6,6 +6,7 @@
 #include "replay/job/rank_view.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/execution_outcome.h"
+#include "replay/session/job_files.h"
 #include "replay/session/launch_settings.h"
 #include "replay/session/notices.h"
 #include "replay/session/program_io.h"
@@ -22,9 +23,10 @@ namespace stopline::replay {
 
 JobControl::JobControl(SessionEvents& events, RankTable& ranks, RewindControl& rewind, Notices& notices,
                        const LaunchSettings& launch, ProgramIo& io, ReplayOrder& order,
-                       ExecutionOutcome& outcome, TraceFollower& follower, RecordingImporter& importer)
+                       ExecutionOutcome& outcome, TraceFollower& follower, RecordingImporter& importer,
+                       JobFiles& files)
     : m_events(events), m_ranks(ranks), m_rewind(rewind), m_notices(notices), m_launch(launch), m_io(io),
-      m_order(order), m_outcome(outcome), m_follower(follower), m_importer(importer) {}
+      m_order(order), m_outcome(outcome), m_follower(follower), m_importer(importer), m_files(files) {}
 
 void JobControl::start(const JobStart& how) {
     const QPointer<Job> old = m_ranks.job();
@@ -39,6 +41,7 @@ void JobControl::start(const JobStart& how) {
     emit starting(how);
     const auto configure = [this](RankId rank, agent::RankConfig& config) {
         config.gate = trace::Gate::Constructor;
+        config.files = m_files.settings();
         if (m_rewind.moving()) {
             m_rewind.active()->configure(rank, config);
         }
@@ -48,12 +51,18 @@ void JobControl::start(const JobStart& how) {
                         Incarnation(m_launches), m_ranks.jobs(), configure, this);
     m_ranks.setJob(job);
     listenTo(job);
-    const Countdown due([this, job] {
-        if (m_ranks.job() == job) {
-            job->start();
-            m_io.repeatInput(*job);
+    const auto launch = [this, guarded = QPointer<Job>(job)] {
+        if (guarded && m_ranks.job() == guarded && !guarded->killed()) {
+            guarded->start();
+            m_io.repeatInput(*guarded);
         }
-    });
+    };
+    const Countdown due(
+        [this, job, launch, replay = how.replay, directory = m_launch.next().workingDirectory] {
+            if (m_ranks.job() == job) {
+                m_files.beginJob(replay, directory, launch);
+            }
+        });
     if (old) {
         // Ranks of two jobs must not overlap: they would use the same files and sockets.
         due.begin();
@@ -166,6 +175,7 @@ void JobControl::onOver(const QString& summary) {
     m_order.cancel();
     m_ranks.releaseEndedJob();
     m_outcome.noteEnd();
+    m_files.endJob();
     emit over();
     m_rewind.cancel(QStringLiteral("the job has ended: %1").arg(summary));
     emit m_events.ranksChanged();

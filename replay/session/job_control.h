@@ -12,6 +12,7 @@
 
 namespace stopline::replay {
 
+class JobFiles;
 class ExecutionOutcome;
 class LaunchSettings;
 class Notices;
@@ -35,7 +36,7 @@ class JobControl : public QObject {
   public:
     JobControl(SessionEvents& events, RankTable& ranks, RewindControl& rewind, Notices& notices,
                const LaunchSettings& launch, ProgramIo& io, ReplayOrder& order, ExecutionOutcome& outcome,
-               TraceFollower& follower, RecordingImporter& importer);
+               TraceFollower& follower, RecordingImporter& importer, JobFiles& files);
 
     /// Ends the present job, if any, and starts another.
     void start(const JobStart& how);
@@ -73,6 +74,7 @@ class JobControl : public QObject {
     ExecutionOutcome& m_outcome;
     TraceFollower& m_follower;
     RecordingImporter& m_importer;
+    JobFiles& m_files;
 
     std::uint32_t m_launches = 0;
 };

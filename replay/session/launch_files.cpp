@@ -17,6 +17,7 @@ void LaunchFiles::note(const LaunchSpec& launch) {
     m_files.clear();
     m_builds.clear();
     m_rebuilt.clear();
+    m_journaledInputs.clear();
     const QDir folder(launch.workingDirectory.isEmpty() ? QDir::currentPath() : launch.workingDirectory);
     QStringList names = launch.command + launch.arguments;
     names << launch.program << launch.inputFile;
@@ -37,9 +38,23 @@ void LaunchFiles::noteBuilds(const LoadedRecording& loaded) {
     m_files.clear();
     m_builds.clear();
     m_rebuilt.clear();
+    m_journaledInputs.clear();
     for (const CallSites::Code& code : loaded.sites.callers()) {
         if (!code.build.empty()) {
             m_builds[QString::fromStdString(code.path)] = code.build;
+        }
+    }
+}
+
+void LaunchFiles::noteAccesses(const QStringList& changedInputs, const QStringList& outputs) {
+    std::erase_if(m_files, [&](const auto& file) {
+        const QString path =
+            QFileInfo::exists(file.first) ? QFileInfo(file.first).canonicalFilePath() : file.first;
+        return outputs.contains(path) || (changedInputs.contains(path) && !m_journaledInputs.contains(path));
+    });
+    for (const QString& path : changedInputs) {
+        if (m_journaledInputs.insert(path).second) {
+            m_files[path] = {-1, -1}; // differs from every file
         }
     }
 }

@@ -24,6 +24,8 @@ class LaunchFiles {
     void note(const LaunchSpec& launch);
     /// Takes the build ids from a recording file instead.
     void noteBuilds(const LoadedRecording& loaded);
+    /// Adds the findings of the file journal. A file that the job itself changes is not reported.
+    void noteAccesses(const QStringList& changedInputs, const QStringList& outputs);
     void warnOfChanges();
     /// Refuses the operation, once, if a program has been rebuilt.
     bool refusesProgram();
@@ -35,6 +37,7 @@ class LaunchFiles {
     std::map<QString, std::pair<qint64, qint64>> m_files; ///< size and modification time
     std::map<QString, std::string> m_builds;              ///< build ids, as recorded or accepted
     std::set<QString> m_rebuilt;
+    std::set<QString> m_journaledInputs; ///< canonical paths
 };
 
 } // namespace stopline::replay

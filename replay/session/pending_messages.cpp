@@ -2,6 +2,7 @@
 
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
+#include "replay/recording/open_requests.h"
 #include "replay/session/current_recording.h"
 #include "replay/session/execution_outcome.h"
 #include "replay/session/execution_store.h"
@@ -62,6 +63,27 @@ bool isOpen(const Message& message) {
            message.state != MessageState::Early;
 }
 
+/// Whether a cancel succeeded is known only after a wait, so such a message stays open.
+void markCancelled(const Timeline& timeline, const MadeEvents& made, std::vector<OpenMessage>& open) {
+    for (std::int32_t i = 0; made.allMade() && !open.empty() && i < timeline.rankCount(); ++i) {
+        const auto uses = timeline.chanceCalls(RankId(i)).uses;
+        constexpr std::uint32_t kMostCalls = 100'000; // the window waits for one pass over them
+        if (timeline.callCount(RankId(i)) > kMostCalls || std::ranges::none_of(uses, [](const auto& use) {
+                return use.function == trace::FunctionId::Cancel;
+            })) {
+            continue;
+        }
+        for (const OpenRequest& request : openRequests(timeline, RankId(i))) {
+            for (OpenMessage& one : open) {
+                if (request.cancelled && (one.message.post == MaybeCall(request.madeBy) ||
+                                          one.message.send == MaybeCall(request.madeBy))) {
+                    one.message.state = MessageState::Cancelled;
+                }
+            }
+        }
+    }
+}
+
 } // namespace
 
 PendingMessages::PendingMessages(const RankTable& ranks, const CurrentRecording& recording,
@@ -120,6 +142,7 @@ std::vector<OpenMessage> PendingMessages::list() const {
             }
         }
     }
+    markCancelled(timeline, made, open);
     const auto order = [&timeline](const OpenMessage& one) {
         const int kind = one.message.state == MessageState::Unsent       ? 0
                          : one.message.state == MessageState::Unreceived ? 1

@@ -73,6 +73,7 @@ void RankTargets::remember(RankProcess* rank) {
     }
     keepStarted(target);
     m_targets[index] = target;
+    emit remembered(rank->rank(), target, false);
     if (target.runOn.kind == RunOn::Kind::Address) {
         m_remembering[int(index)] = {rank, ++m_rememberSerial, false};
     } else {
@@ -101,6 +102,16 @@ void RankTargets::rememberArrival(RankProcess* rank, const RankArrival& arrival)
             rank->view().why; // else what it stood there for: not every hold is a stopline of the user's
     }
     keepStarted(m_targets[index]);
+    emit remembered(rank->rank(), m_targets[index], true);
+}
+
+void RankTargets::identifyBy(RankId rank, const QString& condition) {
+    RunOn& runOn = m_targets.at(std::size_t(rank.value())).runOn;
+    runOn.condition = condition;
+    runOn.ordinal = 1;
+    runOn.values.clear();
+    m_remembering.erase(rank.value());
+    checkRemembered();
 }
 
 void RankTargets::askDetails() {
@@ -176,6 +187,7 @@ void RankTargets::askPlaceOf(RankProcess* rank, std::size_t index, int serial) {
                 return;
             }
             runOn.depth = int(frames.value().size());
+            emit depthFound(guarded->rank(), runOn.depth);
             if (m_targets[index].why == StopWhy::Start || m_breakpoints.allVisitsWereStops(guarded)) {
                 done(); // main begins once, with variables that hold anything; of stops, their number says
                         // which one it was

@@ -21,7 +21,7 @@ class RewindControl;
 
 /// Remembers, for each rank, how to return to the exact position of its last stop.
 class RankTargets : public QObject {
-
+    Q_OBJECT
   public:
     RankTargets(const RankTable& ranks, const RewindControl& rewind, const BreakpointTable& breakpoints);
 
@@ -39,6 +39,13 @@ class RankTargets : public QObject {
     void beginJob();
     void clear();
     void addRanks();
+    /// The rank's present stop is the first visit of its address at which `condition` holds.
+    void identifyBy(RankId rank, const QString& condition);
+
+  signals:
+    void remembered(stopline::RankId rank, const stopline::replay::Target& target, bool byRewind);
+    /// The number of frames at the stop that was remembered last.
+    void depthFound(stopline::RankId rank, int depth);
 
   private:
     using Visit = std::tuple<int, std::uint64_t, quint64, QString>; ///< rank, event, address, condition

@@ -111,7 +111,7 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
         emit m_events.operationFinished(false, wrong);
         return;
     }
-    emit installing();
+    emit installing(*loaded);
     m_setup.install(loaded->file.jobs(), std::move(loaded->recording));
     m_launchFiles.noteBuilds(*loaded);
     m_opener.show(std::move(loaded));

@@ -34,7 +34,8 @@ class RecordingImporter : public QObject {
     void prepareReplay();
 
   signals:
-    void installing(); ///< the recording is about to be replaced by the file's
+    /// The recording is about to be replaced by the file's.
+    void installing(const stopline::replay::LoadedRecording& loaded);
     void replayPrepared();
 
   private:

@@ -106,7 +106,23 @@ void ReplayOrder::sayMarks() {
     }
 }
 
+void ReplayOrder::sayThreads() {
+    QVector<RankId> threaded;
+    for (int i = 0; i < m_recording.timeline().rankCount(); ++i) {
+        if (m_recording.timeline().hasThreads(RankId(i))) {
+            threaded << RankId(i);
+        }
+    }
+    const QString text = QStringLiteral("Several threads call MPI on %1. Their order is not replayed, so the "
+                                        "replay may depart from the recording.")
+                             .arg(rankListText(threaded));
+    if (!threaded.isEmpty() && m_unforcedSaid.insert(text).second) {
+        m_notices.say(Severity::Warning, text);
+    }
+}
+
 void ReplayOrder::sayUnforced() {
+    sayThreads();
     for (int i = 0; i < int(m_logs->ranks.size()); ++i) {
         const QString from = unforcedFrom(RankId(i));
         if (from.isEmpty()) {
@@ -127,7 +143,11 @@ QString ReplayOrder::unforcedBefore(const Departure& found) const {
         return {};
     }
     if (index < m_logs->ranks.size() && m_logs->ranks[index].unforced) {
-        return found.event >= m_logs->ranks[index].unforced->event ? unforcedFrom(found.rank) : QString();
+        // The second thread may come earlier than it did in the recording.
+        return m_recording.timeline().hasThreads(found.rank) ||
+                       found.event >= m_logs->ranks[index].unforced->event
+                   ? unforcedFrom(found.rank)
+                   : QString();
     }
     for (int i = 0; i < int(m_logs->ranks.size()); ++i) { // what others did may have come to it
         if (const QString from = unforcedFrom(RankId(i)); !from.isEmpty()) {

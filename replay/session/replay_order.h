@@ -42,6 +42,8 @@ class ReplayOrder : public QObject {
     void sayMarks();
     /// Tells the user, once, which calls a replay cannot force.
     void sayUnforced();
+    /// Warns, once, of ranks that call MPI from several threads.
+    void sayThreads();
     /// The unforced calls that may have caused a departure; empty if there are none.
     [[nodiscard]] QString unforcedBefore(const Departure& found) const;
 

@@ -8,6 +8,7 @@
 #include "replay/session/cut_planner.h"
 #include "replay/session/departure_monitor.h"
 #include "replay/session/job_control.h"
+#include "replay/session/job_files.h"
 #include "replay/session/launch_files.h"
 #include "replay/session/notices.h"
 #include "replay/session/rank_targets.h"
@@ -23,10 +24,11 @@ namespace stopline::replay {
 RewindOperation::RewindOperation(SessionEvents& events, RewindControl& rewind, Notices& notices,
                                  LaunchFiles& launchFiles, RankTargets& targets, CommandHistory& history,
                                  ReplayOrder& order, DepartureMonitor& departures, const CutPlanner& planner,
-                                 CommandTracker& tracker, JobControl& jobControl, ArrivalHandler& arrivals)
+                                 CommandTracker& tracker, JobControl& jobControl, ArrivalHandler& arrivals,
+                                 JobFiles& files)
     : m_events(events), m_rewind(rewind), m_notices(notices), m_launchFiles(launchFiles), m_targets(targets),
       m_history(history), m_order(order), m_departures(departures), m_planner(planner), m_tracker(tracker),
-      m_jobControl(jobControl), m_arrivals(arrivals) {
+      m_jobControl(jobControl), m_arrivals(arrivals), m_files(files) {
     connect(&m_rewind, &RewindControl::started, this, [this] {
         emit m_events.operationChanged();
         emit m_events.verbsChanged();
@@ -45,7 +47,13 @@ void RewindOperation::survey(std::function<void()> then) {
     if (m_launchFiles.refusesProgram()) {
         return;
     }
-    m_targets.refresh(m_rewind.survey(std::move(then)));
+    m_files.confirm([this, surveyed = m_rewind.survey(std::move(then))](bool confirmed) {
+        if (confirmed) {
+            m_targets.refresh(surveyed);
+        } else {
+            cancelSurvey(tr("cancelled; the ranks stay where they are"));
+        }
+    });
     emit m_events.verbsChanged();
 }
 

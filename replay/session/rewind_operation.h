@@ -12,6 +12,7 @@
 
 namespace stopline::replay {
 
+class JobFiles;
 class ArrivalHandler;
 class CommandHistory;
 class CommandTracker;
@@ -32,7 +33,7 @@ class RewindOperation : public QObject {
     RewindOperation(SessionEvents& events, RewindControl& rewind, Notices& notices, LaunchFiles& launchFiles,
                     RankTargets& targets, CommandHistory& history, ReplayOrder& order,
                     DepartureMonitor& departures, const CutPlanner& planner, CommandTracker& tracker,
-                    JobControl& jobControl, ArrivalHandler& arrivals);
+                    JobControl& jobControl, ArrivalHandler& arrivals, JobFiles& files);
 
     /// Every rewind and replay starts here. Calls `then` once the ranks' places are known, unless it is
     /// refused or cancelled.
@@ -68,6 +69,7 @@ class RewindOperation : public QObject {
     CommandTracker& m_tracker;
     JobControl& m_jobControl;
     ArrivalHandler& m_arrivals;
+    JobFiles& m_files;
 
     Verb m_verb = Verb::Go;
     QString m_note; ///< why the first attempt was repeated

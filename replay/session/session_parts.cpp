@@ -29,12 +29,15 @@ SessionParts::~SessionParts() {
 void SessionParts::shutDown() {
     rewind.reset();
     jobControl.shutDown();
+    jobFiles.close();
 }
 
 void SessionParts::addRewinders() {
     ReExecution::Services services;
     services.recording = [this]() -> const Recording& { return recording.get(); };
-    services.restartJob = [this](const std::vector<Target>& to) { jobControl.start({true, to, {}}); };
+    services.restartJob = [this](const std::vector<Target>& to) {
+        jobControl.start({true, to, [this] { order.sayThreads(); }});
+    };
     services.clearBreakpoints = [this](RankProcess* rank, std::function<void()> done) {
         breakpoints.clearFrom(rank, std::move(done));
     };
@@ -50,6 +53,7 @@ void SessionParts::beginJob(const JobStart& how) {
     departures.reset(how.replay);
     executions.setOutcome({});
     exits.beginJob();
+    assignments.beginJob(how.replay);
     if (how.replay) {
         launchFiles.warnOfChanges();
     } else {
@@ -69,6 +73,7 @@ void SessionParts::beginJob(const JobStart& how) {
 void SessionParts::connectJob() {
     QObject::connect(&jobControl, &JobControl::starting, [this](const JobStart& how) { beginJob(how); });
     QObject::connect(&jobControl, &JobControl::configuring, [this](RankId rank, agent::RankConfig& config) {
+        assignments.configure(rank, config);
         if (order.configure(rank, config)) {
             departures.giveValues(rank, config);
         }
@@ -78,6 +83,8 @@ void SessionParts::connectJob() {
         breakpoints.warnOfMissingRanks();
     });
     QObject::connect(&jobControl, &JobControl::spawned, &setup, &RecordingSetup::addJob);
+    QObject::connect(&jobControl, &JobControl::rankAdded, &assignments, &AssignmentLog::watch);
+    QObject::connect(&jobControl, &JobControl::rankAdded, &jobFiles, &JobFiles::watch);
     QObject::connect(&jobControl, &JobControl::rankAdded, &router, &RankRouter::addLive);
     QObject::connect(&jobControl, &JobControl::ending, [this] { starter.endJob(); });
     QObject::connect(&jobControl, &JobControl::over, [this] {
@@ -88,6 +95,7 @@ void SessionParts::connectJob() {
 }
 
 void SessionParts::connectRanks() {
+    QObject::connect(&inspector, &VariableInspector::assigned, &assignments, &AssignmentLog::add);
     QObject::connect(&ranks, &RankTable::currentChanged, [this](RankId rank, RankProcess* previous) {
         breakpoints.leaveProcess(rank, previous);
         locator.forget(rank);
@@ -96,8 +104,10 @@ void SessionParts::connectRanks() {
     QObject::connect(&stopHandler, &StopHandler::stopping, [this](RankProcess* rank) {
         breakpoints.countHit(rank);
         departures.checkValues(rank);
+        ends.check(rank);
     });
     QObject::connect(&stopHandler, &StopHandler::ending, &trimmer, &HistoryTrimmer::flush);
+    QObject::connect(&stopHandler, &StopHandler::ending, [this](RankProcess* rank) { ends.check(rank); });
     QObject::connect(&tracker, &CommandTracker::commandFinished, [this] { follower.refresh([] {}); });
     QObject::connect(&tracker, &CommandTracker::stopShown, &targets, &RankTargets::askDetails);
 }
@@ -107,6 +117,10 @@ void SessionParts::connectRecording() {
     QObject::connect(&departures, &DepartureMonitor::departed,
                      [this](const Departure& found, const QString& text, const QString& remedy) {
                          departureHandler.handle(found, text, remedy);
+                         assignments.onBranched();
+                         for (const RankProcess* rank : ranks.liveProcesses()) {
+                             ends.check(rank);
+                         }
                      });
     QObject::connect(&setup, &RecordingSetup::discarding, [this] {
         order.cancel();
@@ -121,6 +135,10 @@ void SessionParts::connectRecording() {
         departures.reset(false);
     });
     QObject::connect(&importer, &RecordingImporter::installing, &follower, &TraceFollower::forget);
+    QObject::connect(&importer, &RecordingImporter::installing, [this](const LoadedRecording& loaded) {
+        jobFiles.useRecording(loaded);
+        assignments.beginJob(false);
+    });
     QObject::connect(&importer, &RecordingImporter::replayPrepared,
                      [this] { executions.setEnd(outcome.ofRanks()); });
 }

@@ -3,6 +3,7 @@
 #include "replay/job/rank_table.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/arrival_handler.h"
+#include "replay/session/assignment_log.h"
 #include "replay/session/breakpoint_table.h"
 #include "replay/session/command_history.h"
 #include "replay/session/command_tracker.h"
@@ -11,6 +12,7 @@
 #include "replay/session/departure_handler.h"
 #include "replay/session/departure_monitor.h"
 #include "replay/session/early_exits.h"
+#include "replay/session/end_monitor.h"
 #include "replay/session/execution_outcome.h"
 #include "replay/session/execution_snapshots.h"
 #include "replay/session/execution_store.h"
@@ -18,6 +20,7 @@
 #include "replay/session/history_trimmer.h"
 #include "replay/session/job_commands.h"
 #include "replay/session/job_control.h"
+#include "replay/session/job_files.h"
 #include "replay/session/launch_files.h"
 #include "replay/session/launch_settings.h"
 #include "replay/session/notices.h"
@@ -73,6 +76,7 @@ class SessionParts {
     SourceLocator sources{notices, recording, opener};
     ProgramIo io{events, ranks, notices};
     LaunchFiles launchFiles{notices};
+    JobFiles jobFiles{ranks, notices, launchFiles};
     BreakpointTable breakpoints{events, ranks, rewind, notices, launch};
     RankTargets targets{ranks, rewind, breakpoints};
     StopLocator locator{ranks, notices, recording, sources};
@@ -84,6 +88,8 @@ class SessionParts {
     RecordedValues values;
     DepartureMonitor departures{ranks, rewind, notices, recording, sources, order, values};
     ExecutionStore executions{events, recording, sources};
+    AssignmentLog assignments{notices, targets, executions};
+    EndMonitor ends{ranks, recording, departures};
     ExecutionOutcome outcome{ranks, views, departures, executions};
     ExecutionSnapshots snapshots{ranks, launch, recording, sources, io, values, departures};
     TraceIntake intake{notices, launch, recording, departures};
@@ -102,11 +108,12 @@ class SessionParts {
                          targets, history, selection, order, executions};
     RecordingImporter importer{events, ranks, notices,     launch, recording,
                                opener, io,    launchFiles, values, setup};
-    JobControl jobControl{events, ranks, rewind, notices, launch, io, order, outcome, follower, importer};
+    JobControl jobControl{events, ranks,   rewind,   notices,  launch,  io,
+                          order,  outcome, follower, importer, jobFiles};
     VerbRules rules{ranks, rewind, launch, focus, recording, opener, history, selection, order, planner};
     ArrivalHandler arrivals{ranks, breakpoints, targets, locator};
-    RewindOperation operation{events, rewind,     notices, launchFiles, targets,    history,
-                              order,  departures, planner, tracker,     jobControl, arrivals};
+    RewindOperation operation{events,     rewind,  notices, launchFiles, targets,  history, order,
+                              departures, planner, tracker, jobControl,  arrivals, jobFiles};
     ExecutionSwitcher switcher{events,  ranks,     recording, views, history,  executions,
                                outcome, snapshots, follower,  setup, importer, jobControl};
     DepartureHandler departureHandler{events,      ranks,      rewind,   notices,

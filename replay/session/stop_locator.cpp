@@ -84,7 +84,8 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     const bool known = view.place.event.value() > 0 && view.place.event <= timeline.lastEvent(rank->rank());
     const bool inLibrary = view.why == StopWhy::Stopline || view.insideMpi || view.why == StopWhy::Abort ||
                            view.why == StopWhy::MpiError;
-    if (known && inLibrary && rank->insideCall()) { // an error may come from a call that is not recorded
+    // An error may come from a call that is not recorded, and the last event may be another thread's.
+    if (known && inLibrary && rank->insideCall() && !timeline.hasThreads(rank->rank())) {
         const trace::EventDetails& details =
             timeline.details(rank->rank(), timeline.eventDetails(rank->rank(), view.place.event));
         const SourceLocation site = m_sources.siteOf(rank->rank(), details.site);

@@ -2,6 +2,7 @@
 
 #include "replay/job/rank_table.h"
 #include "replay/job/user_frames.h"
+#include "replay/session/assignment_log.h"
 
 #include <QPointer>
 
@@ -35,6 +36,29 @@ void refuse(QObject* context, const ResultHandler<T>& handler, ErrorCode code, c
 } // namespace
 
 VariableInspector::VariableInspector(const RankTable& ranks) : m_ranks(ranks) {}
+
+template <typename T>
+ResultHandler<T> VariableInspector::loggingAssignment(RankProcess* rank, int frame, const QString& expression,
+                                                      ResultHandler<T> handler) {
+    if (!AssignmentLog::isAssignment(expression) || !rank->stopped()) {
+        return handler;
+    }
+    return [this, guarded = QPointer<RankProcess>(rank), frame, expression,
+            handler](const Result<T>& result) {
+        if (!result || !guarded) {
+            handler(result);
+            return;
+        }
+        guarded->gdb()->stack(guarded->thread(), 256, [=, this](const Result<QVector<mi::Frame>>& frames) {
+            const auto isInner = [frame](const mi::Frame& one) { return one.level < frame && one.line > 0; };
+            if (guarded) {
+                emit assigned(*guarded, expression,
+                              frames ? int(std::ranges::count_if(frames.value(), isInner)) : 0);
+            }
+            handler(result);
+        });
+    };
+}
 
 void VariableInspector::stack(RankId rank, ResultHandler<QVector<mi::Frame>> handler) {
     RankProcess* process = m_ranks.current(rank);
@@ -71,6 +95,7 @@ void VariableInspector::evaluate(RankId rank, int frame, const QString& expressi
         refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
         return;
     }
+    handler = loggingAssignment<QString>(process, frame, expression, std::move(handler));
     if (frame >= 0) {
         process->gdb()->evaluate(expression, process->thread(), frame, std::move(handler));
         return;
@@ -91,17 +116,19 @@ void VariableInspector::openValue(RankId rank, int frame, const QString& express
         refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
         return;
     }
-    const auto open = [guarded = QPointer<RankProcess>(process), expression, handler](int level) {
+    const auto open = [guarded = QPointer<RankProcess>(process), expression,
+                       logged =
+                           loggingAssignment<mi::ValueTree>(process, frame, expression, handler)](int level) {
         if (!guarded || !guarded->stopped()) {
-            handler(Error{ErrorCode::NotStopped, tr("the rank is not stopped")});
+            logged(Error{ErrorCode::NotStopped, tr("the rank is not stopped")});
             return;
         }
         guarded->gdb()->openValue(expression, guarded->thread(), level,
-                                  [guarded, handler](Result<mi::ValueTree> answer) {
+                                  [guarded, logged](Result<mi::ValueTree> answer) {
                                       if (answer && guarded) {
                                           answer.value().handle = handleOf(*guarded, answer.value().handle);
                                       }
-                                      handler(answer);
+                                      logged(answer);
                                   });
     };
     if (frame >= 0) {
@@ -165,7 +192,9 @@ void VariableInspector::gdbCommand(RankId rank, const QString& command, ResultHa
         refuse(this, handler, ErrorCode::Unavailable, tr("the rank has no gdb"));
         return;
     }
-    process->gdb()->console(command, std::move(handler));
+    process->gdb()->console(
+        command,
+        loggingAssignment<QString>(process, 0, AssignmentLog::expressionOf(command), std::move(handler)));
 }
 
 void VariableInspector::findUserFrame(RankProcess* rank, const std::function<void(int)>& handler) {

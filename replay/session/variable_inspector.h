@@ -17,7 +17,7 @@ class RankTable;
 /// Stacks, variables and expressions of a stopped rank. A negative `frame` means the user's innermost one.
 /// Handlers are called from the event loop.
 class VariableInspector : public QObject {
-
+    Q_OBJECT
   public:
     explicit VariableInspector(const RankTable& ranks);
 
@@ -32,7 +32,15 @@ class VariableInspector : public QObject {
     void closeValue(RankId rank, const QString& handle);
     void gdbCommand(RankId rank, const QString& command, ResultHandler<QString> handler);
 
+  signals:
+    /// The arguments are those of AssignmentLog::add().
+    void assigned(const stopline::replay::RankProcess& rank, const QString& expression, int frame);
+
   private:
+    /// Makes `handler` emit assigned() first, if the expression is an assignment and succeeds.
+    template <typename T>
+    ResultHandler<T> loggingAssignment(RankProcess* rank, int frame, const QString& expression,
+                                       ResultHandler<T> handler);
     /// Unwinds to the user's innermost frame, once a stop; 0 where there is none.
     static void findUserFrame(RankProcess* rank, const std::function<void(int)>& handler);
 

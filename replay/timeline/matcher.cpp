@@ -233,6 +233,21 @@ void Matcher::sendDone(std::uint32_t half, std::uint32_t call, bool cancelled) {
     }
 }
 
+void Matcher::resolveWildcard(std::uint32_t half, const trace::Status& status) {
+    const RecvHalf& recv = m_data.recvs[half];
+    if (recv.channel == kNone && !recv.cancelled) {
+        const std::int32_t rank = recv.rank;
+        const EventDetails& d = m_data.rank(rank).details[recv.details];
+        const std::int32_t from =
+            m_data.worldRank(rank, d.comm, d.recvPeer == kAnySource ? status.source : d.recvPeer);
+        const std::int32_t tag = d.recvTag == kAnyTag ? status.tag : d.recvTag;
+        const std::uint32_t comm = m_data.commEntry(rank, d.comm);
+        if (from >= 0 && tag >= 0 && comm != kNone) {
+            join(half, channel(comm, from, rank, tag));
+        }
+    }
+}
+
 void Matcher::recvDone(std::uint32_t half, std::uint32_t call, const trace::Status& status) {
     if (m_data.recvs[half].done != kNone) {
         return;
@@ -247,17 +262,7 @@ void Matcher::recvDone(std::uint32_t half, std::uint32_t call, const trace::Stat
         leaveRecv(half);
         return;
     }
-    const RecvHalf& recv = m_data.recvs[half];
-    if (recv.channel == kNone) {
-        const EventDetails& d = m_data.rank(rank).details[recv.details];
-        const std::int32_t from =
-            m_data.worldRank(rank, d.comm, d.recvPeer == kAnySource ? status.source : d.recvPeer);
-        const std::int32_t tag = d.recvTag == kAnyTag ? status.tag : d.recvTag;
-        const std::uint32_t comm = m_data.commEntry(rank, d.comm);
-        if (from >= 0 && tag >= 0 && comm != kNone) {
-            join(half, channel(comm, from, rank, tag));
-        }
-    }
+    resolveWildcard(half, status);
     const std::uint32_t message = m_data.recvs[half].message;
     Message& record = m_data.messages[message];
     record.done = m_data.ref(rank, call);

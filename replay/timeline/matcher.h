@@ -35,6 +35,8 @@ class Matcher {
     /// The end of `call` shows the send or receive complete. Does nothing when that was seen before.
     void sendDone(std::uint32_t half, std::uint32_t call, bool cancelled);
     void recvDone(std::uint32_t half, std::uint32_t call, const trace::Status& status);
+    /// Gives a wildcard receive the source and tag of `status`, without completing it.
+    void resolveWildcard(std::uint32_t half, const trace::Status& status);
     /// MPI has refused what a call was to send or receive: it never was.
     void withdrawSend(std::uint32_t half);
     void withdrawRecv(std::uint32_t half);

@@ -63,6 +63,38 @@ void Timeline::setBrokenOff(RankId rank, bool brokenOff) {
     }
 }
 
+void Timeline::setEnd(RankId rank, RankEnd end) {
+    if (!m_impl->has(rank) || endOf(rank) != nullptr || end.event != lastEvent(rank)) {
+        return;
+    }
+    for (std::uint32_t index = callCount(rank); end.result && index-- > 0;) {
+        const Call last = call({rank, CallIndex{index}});
+        const trace::EventDetails& begin = details(rank, last.beginDetails);
+        if (begin.thread != end.result->thread) {
+            continue;
+        }
+        if (last.end.value() == 0) {
+            end.failedCall = last.begin;
+            if (!trace::isPoll(trace::functionClass(end.result->function))) { // another poll may end a merged poll
+                end.result->function = begin.function;
+            }
+            m_impl->recorder.fail(rank.value(), index, *end.result);
+        }
+        break;
+    }
+    m_impl->ends.emplace(rank, std::move(end));
+}
+
+bool Timeline::hasThreads(RankId rank) const {
+    return m_impl->has(rank) && std::ranges::any_of(m_impl->data.rank(rank.value()).cache,
+                                                    [](const DetailsCache& details) { return details.begin && details.thread != 0; });
+}
+
+const RankEnd* Timeline::endOf(RankId rank) const {
+    const auto found = m_impl->ends.find(rank);
+    return found == m_impl->ends.end() ? nullptr : &found->second;
+}
+
 void Timeline::setUnread(RankId rank, EventIndex from) {
     if (m_impl->has(rank)) {
         m_impl->data.rank(rank.value()).unreadFrom = from.value();

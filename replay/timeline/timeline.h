@@ -148,6 +148,7 @@ struct Transfer {
 };
 using TransferIndex = Strong<struct TransferIndexTag, std::uint32_t>;
 
+struct RankEnd;
 struct WaitCircle;
 
 /// Settings that decide which sends need a receiver to return.
@@ -199,6 +200,9 @@ class Timeline {
     void setJoined(RankId rank, EventIndex event);
     /// The rank has done more than has been recorded of it (its recording broke off), or no longer.
     void setBrokenOff(RankId rank, bool brokenOff);
+    /// Notes how the rank ended, unless that is known. A call that failed fatally stays unfinished: its wildcard
+    /// receives are matched, or its messages are withdrawn if MPI rejected it.
+    void setEnd(RankId rank, RankEnd end);
     /// The ranks of another job, behind those there are. Its first row must be rankCount().
     void addJob(const JobRanks& job);
 
@@ -245,6 +249,10 @@ class Timeline {
     [[nodiscard]] std::vector<MessageIndex> openMessages() const;
 
     [[nodiscard]] bool brokenOff(RankId rank) const;
+    /// More than one thread of the rank has called MPI.
+    [[nodiscard]] bool hasThreads(RankId rank) const;
+    /// Null unless the rank has ended by its own doing.
+    [[nodiscard]] const RankEnd* endOf(RankId rank) const;
     /// The rank whose lost events may hold the half that this message lacks, -1 where all ranks may.
     [[nodiscard]] std::optional<RankId> halfLostBy(const Message& message) const;
 

@@ -5,11 +5,13 @@
 
 #include "replay/timeline/closure.h"
 #include "replay/timeline/one_sided.h"
+#include "replay/timeline/rank_end.h"
 #include "replay/timeline/timeline_axis.h"
 #include "replay/timeline/timeline_reason.h"
 #include "replay/timeline/timeline_recorder.h"
 
 #include <algorithm>
+#include <map>
 
 namespace stopline::replay {
 
@@ -35,6 +37,7 @@ struct Timeline::Impl {
     TimelineData data;
     Recorder recorder;
     TimeAxis axis;
+    std::map<RankId, RankEnd> ends;
 };
 
 } // namespace stopline::replay

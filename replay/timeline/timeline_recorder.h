@@ -16,6 +16,8 @@ class Recorder {
     void setStart(std::int32_t rank, const trace::HistoryStart& start);
     void addEvent(std::int32_t rank, DetailsId details, TimeNs time, std::uint64_t pollFailures);
     void addEvents(std::int32_t rank, std::span<const NewEvent> events);
+    /// The call has failed fatally with this result, and will never end.
+    void fail(std::int32_t rank, std::uint32_t call, const trace::EventDetails& result);
 
   private:
     void begin(std::int32_t rank, std::uint32_t call, std::uint32_t details);

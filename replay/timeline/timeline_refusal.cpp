@@ -6,6 +6,24 @@
 
 namespace stopline::replay {
 
+void Recorder::fail(std::int32_t rank, std::uint32_t call, const trace::EventDetails& result) {
+    if (trace::isRefusal(result.error) && !isGroupConstructor(result.function)) {
+        refuse(rank, call);
+        return;
+    }
+    std::uint32_t posted = kNone;
+    m_data.eachLink(rank, call, [&](Role role, std::uint32_t id) { posted = role == Role::Post ? id : posted; });
+    if (posted != kNone) {
+        m_matcher.resolveWildcard(posted, result.status);
+    }
+    for (const trace::Completion& completion : result.completions) {
+        const Request* made = request(rank, completion.request);
+        if (made != nullptr && made->target != kNone && (made->kind == RequestKind::Recv || made->kind == RequestKind::RecvInit)) {
+            m_matcher.resolveWildcard(made->target, completion.status);
+        }
+    }
+}
+
 void Recorder::refuse(std::int32_t rank, std::uint32_t call) {
     RankData& data = m_data.rank(rank);
     std::vector<std::pair<Role, std::uint32_t>> made;

@@ -97,6 +97,7 @@ endforeach()
 stopline_script_test(wildcard wildcard RANKS 4 PROGRAM ${programs}/wildcard)
 stopline_script_test(clocks clocks RANKS 4 PROGRAM ${programs}/clocks)
 stopline_script_test(departs departs RANKS 4 PROGRAM ${programs}/departs ${CMAKE_CURRENT_BINARY_DIR}/departs.starts
+    ENVIRONMENT STOPLINE_FILE_STORE=off # it counts its runs in a file
     ERRORS "departs from the recording: rank [01], event .* .departs.c:(29|31).: recorded MPI_Barrier, now MPI_(Send to 1|Recv from 0) tag")
 stopline_script_test(data_of_all data_of_all LAUNCH --check-data -n 3 ${programs}/pids
     ERRORS "What rank [012] sends is not what it sent in the recording: it differs at event 7 .pids.c:14.")

@@ -137,6 +137,7 @@ class Test {
 } // namespace
 
 int main(int argc, char** argv) {
+    qputenv("STOPLINE_FILE_STORE", "off"); // the program counts its runs in a file
     QCoreApplication application(argc, argv);
     if (QCoreApplication::arguments().size() != 2) {
         out << "usage: awaited PROGRAM" << Qt::endl;

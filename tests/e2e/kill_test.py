@@ -66,6 +66,8 @@ def main():
         arguments = [str(ROUNDS), "1000", "stay"]
     else:
         one_rank = options.victim in ("rank", "gdb")
+        if options.stopped and not one_rank:
+            lines.append("expect not ranks contains paused within 30")
         lines += ["expect ranks contains killed within 30" if one_rank else "wait exited", "ranks", "quit"]
     with tempfile.NamedTemporaryFile("w", suffix=".script", delete=False) as f:
         f.write("\n".join(lines) + "\n")

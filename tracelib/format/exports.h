@@ -12,6 +12,10 @@
 //   open open64 openat openat64 __open_2 __open64_2 read __read_chk close fopen fopen64 fdopen fileno
 //   std::random_device::_M_getval()
 //                          libc and libstdc++: what the program is told of the world outside is noted, and told again
+//   the functions of preload/files/libc_*.cpp
+//                          libc: changes to files are journaled, or redirected in a replay
+//   timespec_get and the functions of preload/inputs/timed_waits.cpp
+//                          libc and libstdc++: deadlines follow the replayed clocks
 //   ompi_mpi_errors_are_fatal_{comm,win,file}_handler ompi_mpi_abort
 //                          Open MPI: a rank stops before a fatal MPI error ends the job
 //   ompi_errhandler_invoke Open MPI: errors in our own questions are not the program's

@@ -36,7 +36,18 @@ enum class ValueKind : std::uint8_t {
     Base = 19,   ///< where the library has been loaded: elsewhere in each execution, if the system chooses addresses
     Heap = 20,   ///< hash of what malloc tells of the state of its heap, wherever that is
     Buffer = 21, ///< where a buffer of the call lies that is neither on the stack nor static
+    // Why the rank ends (preload/fatal_end.h). Each value holds two 32-bit numbers, the low one first.
+    FatalCall = 22,    ///< thread of the call that failed, and its FunctionId or -1
+    FatalRequest = 23, ///< a request that the call completed: RequestRef::back and position in the call's list
+    FatalStatus = 24,  ///< source and tag of the call or request before it
+    Fatal = 25,        ///< MappingHeader::stopCode and StopReason; it follows the three kinds above
+    // These two enclose the values of a program that has not loaded MPI yet.
+    EarlyBegin = 26, ///< hash of the command line
+    EarlyEnd = 27,
 };
+[[nodiscard]] constexpr bool describesFatalEnd(ValueKind kind) {
+    return kind >= ValueKind::FatalCall && kind <= ValueKind::Fatal;
+}
 /// Kinds whose value is written as it is.
 [[nodiscard]] constexpr bool isWrittenWhole(ValueKind kind) {
     return kind == ValueKind::Base || kind == ValueKind::Heap || kind == ValueKind::Buffer;

@@ -36,6 +36,20 @@ function(stopline_preload_module dialect)
         comms.cpp
         comms_jobs.cpp
         ends.cpp
+        fatal_end.cpp
+        ../files/journal.cpp
+        ../files/store.cpp
+        ../files/system.cpp
+        files/descriptors.cpp
+        files/libc_descriptors.cpp
+        files/libc_directories.cpp
+        files/libc_paths.cpp
+        files/listing.cpp
+        files/operations.cpp
+        files/past.cpp
+        files/view.cpp
+        inputs/clock_shift.cpp
+        inputs/timed_waits.cpp
         order/controls.cpp
         order/forced.cpp
         order/forced_receives.cpp
@@ -63,7 +77,7 @@ function(stopline_preload_module dialect)
         wrappers/wrappers_init.cpp
         wrappers/wrappers_wait.cpp
         wrappers/wrappers_window.cpp)
-    target_include_directories(${target} PRIVATE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR})
+    target_include_directories(${target} PRIVATE $<$<COMPILE_LANGUAGE:ASM>:${CMAKE_CURRENT_SOURCE_DIR}> ${CMAKE_CURRENT_BINARY_DIR})
     target_include_directories(${target} SYSTEM PRIVATE ${arg_INCLUDES} ${ZLIB_INCLUDE_DIRS})
     target_compile_definitions(${target} PRIVATE _GNU_SOURCE STOPLINE_DIALECT_${name})
     # It lives in other people's processes: no C++ runtime, nothing visible by accident, no line tables (so that `step`

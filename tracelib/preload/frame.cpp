@@ -1,5 +1,6 @@
 #include "tracelib/preload/frame.h"
 
+#include <bit>
 #include <cerrno>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -44,34 +45,40 @@ void addFreedNow(DetailsView& d) {
 }
 
 std::uint64_t Frame::closePoll(const DetailsView& details, TimeNs execution) {
-    const std::uint64_t failures = rank.poll.failures;
-    rank.poll.open.store(false, std::memory_order_relaxed);
+    const unsigned slot = details.thread % kPollSlots;
+    const std::uint64_t failures = rank.polls[slot].failures;
+    rank.openPolls.store(openPolls() & ~(std::uint64_t{1} << slot), std::memory_order_relaxed);
     if (forced.concernsPoll()) {
         forced.poll.on = false;
     }
     const std::uint64_t number = rank.recorder.append(details, execution, failures);
     tell(details, number);
-    rank.header->pollOpen.store(0, std::memory_order_relaxed);
+    rank.header->pollOpen.store(openPolls() != 0 ? 1 : 0, std::memory_order_relaxed);
     rank.header->pollFailures.store(0, std::memory_order_relaxed);
     return number;
+}
+
+std::uint64_t Frame::abandonPoll(unsigned slot) {
+    // Described as the poll that was begun, not by the last one that failed: how often is a matter of chance.
+    DetailsView d;
+    d.kind = EventKind::End;
+    d.function = rank.polls[slot].function;
+    d.thread = rank.polls[slot].thread;
+    d.site = rank.polls[slot].site;
+    d.flag = false;
+    return closePoll(d, executionTime(clockNow()));
 }
 
 void Frame::endOpenPollNow() {
     std::uint64_t number = 0;
     {
         const RankLock lock;
-        if (!pollIsOpen()) {
+        if (openPolls() == 0) {
             return;
         }
-        // Described as the poll that was begun, not by the last one that failed: how often is a matter of
-        // chance.
-        DetailsView d;
-        d.kind = EventKind::End;
-        d.function = rank.poll.function;
-        d.thread = rank.poll.thread;
-        d.site = rank.poll.site;
-        d.flag = false;
-        number = closePoll(d, executionTime(clockNow()));
+        while (openPolls() != 0) {
+            number = abandonPoll(static_cast<unsigned>(std::countr_zero(openPolls())));
+        }
     }
     if (forced.concerns(number)) [[unlikely]] {
         forced.await(number);

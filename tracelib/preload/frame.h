@@ -262,8 +262,7 @@ class Frame {
         if (!pollIsOpen()) {
             const std::uint64_t number = [&] {
                 const RankLock lock;
-                // Another thread may have one by now: then this is one of its tries, as if seen above.
-                return pollIsOpen() ? rank.recorder.lastEvent() : openPoll(fill);
+                return openPoll(fill);
             }();
             holdIfWanted(number);
         }
@@ -277,7 +276,7 @@ class Frame {
         if (!pollIsOpen()) { // another thread's call has ended it meanwhile
             openPoll(fill);
         }
-        rank.header->pollFailures.store(++rank.poll.failures, std::memory_order_relaxed);
+        rank.header->pollFailures.store(++ownPoll().failures, std::memory_order_relaxed);
         leaveMpi();
     }
 
@@ -328,16 +327,19 @@ class Frame {
 
     template <typename Fill>
     std::uint64_t openPoll(Fill fill) {
+        if (slotIsOpen()) [[unlikely]] {
+            abandonPoll(pollSlot());
+        }
         DetailsView d = details(EventKind::Begin);
         fill(d);
-        rank.poll.function = m_function;
-        rank.poll.thread = thread.ordinal;
-        rank.poll.site = m_site;
-        rank.poll.failures = 0;
-        rank.poll.comm = d.comm;
-        rank.poll.source = d.recvPeer;
-        rank.poll.tag = d.recvTag;
-        rank.poll.open.store(true, std::memory_order_relaxed);
+        ownPoll().function = m_function;
+        ownPoll().thread.store(thread.ordinal, std::memory_order_relaxed);
+        ownPoll().site = m_site;
+        ownPoll().failures = 0;
+        ownPoll().comm = d.comm;
+        ownPoll().source = d.recvPeer;
+        ownPoll().tag = d.recvTag;
+        rank.openPolls.store(openPolls() | std::uint64_t{1} << pollSlot(), std::memory_order_relaxed);
         const std::uint64_t number = rank.recorder.append(d, executionTime(clockNow()));
         rank.header->pollFailures.store(0, std::memory_order_relaxed);
         rank.header->pollOpen.store(1, std::memory_order_relaxed);
@@ -348,9 +350,14 @@ class Frame {
         return number;
     }
     static std::uint64_t closePoll(const DetailsView& details, TimeNs execution);
-    [[nodiscard]] static bool pollIsOpen() { return rank.poll.open.load(std::memory_order_relaxed); }
+    /// Ends a poll that has not succeeded, under the lock.
+    static std::uint64_t abandonPoll(unsigned slot);
+    [[nodiscard]] static std::uint64_t openPolls() { return rank.openPolls.load(std::memory_order_relaxed); }
+    [[nodiscard]] static bool slotIsOpen() { return (openPolls() >> pollSlot() & 1U) != 0; }
+    [[nodiscard]] static bool pollIsOpen() { return slotIsOpen() && ownPoll().thread == thread.ordinal; }
+    /// A call that is no poll ends the polls of all threads.
     static void endOpenPoll() {
-        if (pollIsOpen()) [[unlikely]] {
+        if (openPolls() != 0) [[unlikely]] {
             endOpenPollNow();
         }
     }

@@ -1,5 +1,6 @@
 // Holding at a threshold while MPI goes on (DESIGN section 4), and stopping before a rank ends.
 #include "tracelib/preload/rank.h"
+#include "tracelib/preload/fatal_end.h"
 #include "tracelib/preload/real.h"
 #include "tracelib/preload/inputs/sent.h"
 
@@ -10,6 +11,12 @@
 
 /// gdb's breakpoint. Must stay a real function with a real call before and behind it.
 extern "C" __attribute__((noinline, noipa, used)) void stopline_stop_here() {
+    asm volatile("" ::: "memory");
+}
+
+volatile std::uint64_t stopline_watched_event = UINT64_MAX;
+
+extern "C" __attribute__((noinline, noipa, used)) void stopline_event_reached() {
     asm volatile("" ::: "memory");
 }
 
@@ -154,6 +161,7 @@ void stopBeforeEnd(StopReason reason, std::int32_t code) {
         return;
     }
     thread.stoppedForEnd = true;
+    noteFatalEnd(reason, code);
     const bool gateUsed = rank.header->gateOpen.load(std::memory_order_acquire) != 0 &&
                           rank.header->gate.load(std::memory_order_acquire) != 0;
     if (!gateUsed && !debuggerIsThere()) {

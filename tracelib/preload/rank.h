@@ -11,6 +11,10 @@
 #include <atomic>
 #include <cstdint>
 
+/// To repeat an assignment, gdb sets this event number and a breakpoint in the function, which is called from then on.
+extern "C" __attribute__((visibility("hidden"))) volatile std::uint64_t stopline_watched_event;
+extern "C" void stopline_event_reached();
+
 namespace stopline::preload {
 
 using trace::DetailsView;
@@ -25,6 +29,8 @@ enum class Phase : std::uint8_t {
     Finalized,
 };
 
+class PendingResult;
+
 /// What a thread needs. Initial-exec and without constructors: no call to find it; named for the assembly.
 struct ThreadState {
     std::uint32_t depth; ///< > 0 inside a traced call: what MPI itself calls is not traced
@@ -34,6 +40,7 @@ struct ThreadState {
     bool asking;                 ///< MPI is asked for our own purposes: nobody is to hear of its errors
     std::uint64_t fortranCaller; ///< return address noted by a Fortran entry point, 0 for none
     std::uint64_t fortranCallerBefore; ///< by the one before it, whose inside may be what the last one was called from
+    const PendingResult* pendingResult; ///< see fatal_end.h
 };
 extern __thread ThreadState thread asm("stoplineThread") __attribute__((tls_model("initial-exec")));
 
@@ -47,11 +54,10 @@ class Asking {
     Asking& operator=(const Asking&) = delete;
 };
 
-/// The poll whose begin has been recorded and whose end has not.
+/// A thread's poll whose begin has been recorded and whose end has not.
 struct OpenPoll {
-    std::atomic<bool> open; ///< looked at without the lock, changed and decided on under it
     FunctionId function;
-    std::uint16_t thread;
+    std::atomic<std::uint16_t> thread;
     CodeAddress site;
     std::uint64_t failures;
     // What its begin has asked for: of a probe, else nothing.
@@ -59,6 +65,8 @@ struct OpenPoll {
     std::int32_t source;
     std::int32_t tag;
 };
+
+inline constexpr unsigned kPollSlots = 64;
 
 struct Rank {
     trace::MappingHeader* header; ///< null: not traced
@@ -72,7 +80,8 @@ struct Rank {
     std::uint32_t requests; ///< serials given
     std::uint32_t messages; ///< matched messages so far
     std::uint64_t jitter;   ///< state of the generator of delays; 0: calls are not delayed
-    OpenPoll poll;
+    std::atomic<std::uint64_t> openPolls; ///< one bit a slot; read without the lock, changed under it
+    OpenPoll polls[kPollSlots];
     trace::Recorder recorder;
     CommTable comms;
     RequestTable requestTable;
@@ -80,6 +89,14 @@ struct Rank {
     FreedRequests freed;
 };
 extern Rank rank;
+
+/// Threads beyond the number of slots share them, and end each other's polls.
+inline unsigned pollSlot() {
+    return thread.ordinal % kPollSlots;
+}
+inline OpenPoll& ownPoll() {
+    return rank.polls[pollSlot()];
+}
 
 /// Guards everything in `rank` where threads may be several. Never held over a call into MPI that can block.
 class RankLock {
@@ -120,6 +137,9 @@ void complain(const char* what, int error);
 void holdAt(std::uint64_t event);
 /// Called after an event has been recorded, outside the lock: holds if it was the threshold.
 inline void holdIfWanted(std::uint64_t event) {
+    if (event >= stopline_watched_event) [[unlikely]] {
+        stopline_event_reached();
+    }
     if (event >= rank.header->threshold.load(std::memory_order_acquire)) [[unlikely]] {
         holdAt(event);
     }

@@ -303,10 +303,13 @@ bool claim() {
 __attribute__((constructor)) static void load() {
     const int savedErrno = errno;
     findClocks();
-    // A process that is not linked with MPI may come to it later, as python does; until then it is left alone.
+    // A process that is not linked with MPI may come to it later, as python does; until then only its inputs are noted.
     if (notePath() && mpiIsLinked() && claim()) {
         rank.header->mpiLinked.store(1, std::memory_order_release);
         waitAtGate(Gate::Constructor);
+    } else if (MappingHeader* header = mpiIsLinked() ? nullptr : openMapping()) {
+        openEarlyValues(*header, openOfAgent);
+        munmap(header, mapBytes);
     }
     errno = savedErrno;
 }

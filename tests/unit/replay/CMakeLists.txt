@@ -5,7 +5,10 @@ target_link_libraries(stopline_timeline_testing PUBLIC stopline_order PRIVATE st
 target_compile_options(stopline_timeline_testing PRIVATE -O1)
 
 stopline_unit_tests(replay_tests
-    FOLDERS symbols timeline races order describe findings recording export job rewind session
+    FOLDERS symbols timeline races order describe findings recording export files job rewind session
     SOURCES races/races_oracle.cpp races/races_oracle_program.cpp races/races_oracle_replay.cpp
     LIBRARIES stopline_replay stopline_timeline_testing)
+add_dependencies(replay_tests stopline_mpi_openmpi)
+set_property(SOURCE files/file_store_test.cpp PROPERTY COMPILE_DEFINITIONS
+    STOPLINE_PRELOAD="$<TARGET_FILE:stopline_mpi_openmpi>" RANDOM_FILE_OPERATIONS="${CMAKE_CURRENT_SOURCE_DIR}/files/random_operations.py")
 add_subdirectory(symbols)

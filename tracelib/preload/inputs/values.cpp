@@ -10,6 +10,7 @@
 #include <cstring>
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -56,20 +57,50 @@ bool isMpisOwn(const char* path) {
 
 /// Whether the code at this return address is the program's, its libraries included.
 bool isPrograms(const void* address) {
-    struct Known {
-        const void* address;
-        bool programs;
-    };
-    static Known known[256];
-    Known& entry = known[(reinterpret_cast<std::uintptr_t>(address) >> 2U) % 256];
-    if (entry.address != address) {
+    // An entry is an address and the answer in one word, because several threads ask.
+    static constinit std::atomic<std::uintptr_t> known[256] = {};
+    const auto key = reinterpret_cast<std::uintptr_t>(address);
+    std::atomic<std::uintptr_t>& slot = known[(key >> 2U) % 256];
+    std::uintptr_t entry = slot.load(std::memory_order_relaxed);
+    if (entry >> 1U != key) {
         const int savedErrno = errno;
         Dl_info info{};
-        entry.programs = dladdr(const_cast<void*>(address), &info) == 0 || info.dli_fname == nullptr || !isMpisOwn(info.dli_fname);
-        entry.address = address;
+        const bool programs = dladdr(const_cast<void*>(address), &info) == 0 || info.dli_fname == nullptr || !isMpisOwn(info.dli_fname);
+        entry = key << 1U | (programs ? 1U : 0U);
+        slot.store(entry, std::memory_order_relaxed);
         errno = savedErrno;
     }
-    return entry.programs;
+    return (entry & 1U) != 0;
+}
+
+/// Room for the values of a process that has not loaded MPI yet. Further ones are not recorded.
+constexpr std::size_t kEarlyBytes = std::size_t{512} << 10;
+
+/// Tells the future rank from the other processes of a wrapper script.
+std::int64_t commandLineHash() {
+    std::byte line[1024];
+    const int fd = open("/proc/self/cmdline", O_RDONLY | O_CLOEXEC);
+    const ssize_t bytes = read(fd, line, sizeof line);
+    close(fd);
+    return static_cast<std::int64_t>(trace::hashBytes(line, bytes > 0 ? static_cast<std::size_t>(bytes) : 0));
+}
+
+/// The log that this execution is to be given; empty if there is none.
+trace::ValueReader mapGiven(const trace::MappingHeader& header, int (*openFile)(std::int32_t number, int flags)) {
+    const std::uint64_t bytes = header.givenBytes.load(std::memory_order_acquire);
+    const int from = bytes != 0 ? openFile(header.givenDescriptor.load(std::memory_order_relaxed), O_RDONLY) : -1;
+    if (from < 0) {
+        return {};
+    }
+    void* log = mmap(nullptr, bytes, PROT_READ, MAP_SHARED, from, 0);
+    close(from);
+    return log == MAP_FAILED ? trace::ValueReader() : trace::ValueReader(static_cast<const std::byte*>(log), bytes);
+}
+
+void skipEarlyValuesUntil(ValueKind kind) {
+    while (following.log.kind() != kind && following.log.kind() != ValueKind::EarlyEnd && following.log.kind() != ValueKind::None) {
+        following.log.next();
+    }
 }
 
 void stopNoting() {
@@ -108,7 +139,7 @@ constinit Following following{};
 /// What an earlier execution has found out about itself is not for this one.
 void Following::passFindings() {
     while (log.kind() == ValueKind::Raced || log.kind() == ValueKind::Guarded || log.kind() == ValueKind::RacesEnd ||
-           trace::isWrittenWhole(log.kind())) {
+           trace::isWrittenWhole(log.kind()) || trace::describesFatalEnd(log.kind())) {
         log.next();
     }
 }
@@ -123,15 +154,25 @@ bool isMainThread() {
 }
 
 bool valuesConcernHere() {
-    return valueState.noting && !valueState.busy && thread.depth == 0 && rank.owner && isMainThread();
+    return ((valueState.noting && rank.owner) || valueState.early) && !valueState.busy && thread.depth == 0 && isMainThread();
 }
 
 bool valuesConcern(const void* caller) {
     return valuesConcernHere() && isPrograms(caller);
 }
 
+bool usesShiftedClocks(const void* caller) {
+    return clocksAreShifted() && thread.depth == 0 && !(valueState.busy && isMainThread()) && isPrograms(caller);
+}
+
 void noteValue(ValueKind kind, std::int64_t value, const std::byte* random) {
     const std::size_t extra = kind == ValueKind::Random && value > 0 ? static_cast<std::size_t>(value) : 0;
+    if (valueState.early) {
+        if (extra <= trace::kMaxRandomBytes && values.used + trace::ValueWriter::kItemBytes + extra <= kEarlyBytes) {
+            values.used += writer.put(values.out + values.used, kind, 0, value, random);
+        }
+        return;
+    }
     if (extra > trace::kMaxRandomBytes || !makeRoom(trace::ValueWriter::kItemBytes + extra)) {
         stopNoting();
         return;
@@ -143,6 +184,13 @@ void noteValue(ValueKind kind, std::int64_t value, const std::byte* random) {
 bool isGiven(ValueKind kind) {
     if (!following.on) {
         return false;
+    }
+    if (valueState.early) {
+        // An interpreter's start-up may read clocks a varying number of times. That must not cost the seeds.
+        if (kind == ValueKind::Random) {
+            skipEarlyValuesUntil(kind);
+        }
+        return following.log.kind() == kind;
     }
     passHashes();
     if (following.log.kind() != kind || following.log.event() != rank.recorder.lastEvent()) {
@@ -176,7 +224,7 @@ ssize_t randomBytes(void* buffer, std::size_t length, ssize_t (*ask)(void* conte
 }
 
 bool pidsConcern(const void* caller) {
-    if (!valuesConcern(caller)) {
+    if (valueState.early || !valuesConcern(caller)) {
         return false;
     }
     if (values.pids) {
@@ -191,6 +239,17 @@ bool pidsConcern(const void* caller) {
 
 namespace {
 constexpr std::int64_t kNsPerSecond = 1'000'000'000;
+
+/// Reads a clock for the code at `caller`.
+template <typename Now>
+std::int64_t clockValue(ValueKind kind, const void* caller, Now now) {
+    if (valuesConcern(caller)) {
+        return valueOf(kind, now);
+    }
+    // A thread that reads before the first replayed value keeps the system's clock, see toProgramClock().
+    const bool unshiftedYet = following.on && !clocksAreShifted();
+    return unshiftedYet || usesShiftedClocks(caller) ? toProgramClock(kind, now()) : now();
+}
 } // namespace
 
 void findClocks() {
@@ -206,7 +265,27 @@ int realClock(clockid_t clock, timespec* time) {
     return nextClock != nullptr ? nextClock(clock, time) : static_cast<int>(syscall(SYS_clock_gettime, clock, time));
 }
 
+void openEarlyValues(const trace::MappingHeader& header, int (*openFile)(std::int32_t number, int flags)) {
+    if (header.valuesWanted.load(std::memory_order_acquire) == 0 || header.eventCount.load(std::memory_order_acquire) != 0) {
+        return;
+    }
+    void* buffer = mmap(nullptr, kEarlyBytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (buffer == MAP_FAILED) {
+        return;
+    }
+    const std::int64_t identity = commandLineHash();
+    values.out = static_cast<std::byte*>(buffer);
+    valueState.early = true;
+    pthread_atfork(nullptr, nullptr, [] { valueState.early = false; });
+    noteValue(ValueKind::EarlyBegin, identity);
+    following.log = mapGiven(header, openFile);
+    following.on = following.log.kind() == ValueKind::EarlyBegin && following.log.value() == identity;
+    following.log.next();
+}
+
 void openValues(trace::MappingHeader& header, int (*openFile)(std::int32_t number, int flags)) {
+    valueState.early = false;
+    following.on = false;
     if (header.valuesWanted.load(std::memory_order_acquire) == 0) {
         return;
     }
@@ -222,24 +301,26 @@ void openValues(trace::MappingHeader& header, int (*openFile)(std::int32_t numbe
     if (fd >= 0) {
         void* base = mmap(nullptr, trace::kValueBytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_NORESERVE, fd, 0);
         close(fd);
-        if (base != MAP_FAILED) {
-            values.out = static_cast<std::byte*>(base);
+        if (base != MAP_FAILED && makeRoom(trace::ValueWriter::kItemBytes)) {
+            if (std::byte* early = std::exchange(values.out, static_cast<std::byte*>(base))) {
+                std::memcpy(values.out, early, values.used);
+                munmap(early, kEarlyBytes);
+                noteValue(ValueKind::EarlyEnd, 0);
+            }
             valueState.noting = true;
             sent.setOn(hashes);
             sent.hashes = hashes;
             heap.start();
         }
     }
-    const std::uint64_t bytes = header.givenBytes.load(std::memory_order_acquire);
-    const int from = bytes != 0 && valueState.noting ? openFile(header.givenDescriptor.load(std::memory_order_relaxed), O_RDONLY) : -1;
-    if (from >= 0) {
-        void* log = mmap(nullptr, bytes, PROT_READ, MAP_SHARED, from, 0);
-        close(from);
-        if (log != MAP_FAILED) {
-            following.log = trace::ValueReader(static_cast<const std::byte*>(log), bytes);
-            following.passFindings();
-            following.on = true;
+    if (valueState.noting) {
+        following.log = mapGiven(header, openFile);
+        following.on = following.log.kind() != ValueKind::None;
+        if (following.log.kind() == ValueKind::EarlyBegin) {
+            skipEarlyValuesUntil(ValueKind::EarlyEnd);
+            following.log.next();
         }
+        following.passFindings();
     }
     errno = savedErrno;
 }
@@ -257,10 +338,11 @@ bool findingsAreNoted() {
 }
 
 double valueOfWtime(double (*now)()) {
+    const auto bits = [now] { return std::bit_cast<std::int64_t>(now()); };
     if (!valuesConcernHere()) {
-        return now();
+        return thread.depth != 0 ? now() : std::bit_cast<double>(toProgramClock(ValueKind::Wtime, bits()));
     }
-    return std::bit_cast<double>(valueOf(ValueKind::Wtime, [now] { return std::bit_cast<std::int64_t>(now()); }));
+    return std::bit_cast<double>(valueOf(ValueKind::Wtime, bits));
 }
 
 } // namespace stopline::preload
@@ -269,12 +351,12 @@ using namespace stopline::preload;
 using stopline::trace::ValueKind;
 
 STOPLINE_EXPORT int clock_gettime(clockid_t clock, timespec* time) noexcept {
-    if (time == nullptr || clock < 0 || clock > 7 || !valuesConcern(__builtin_return_address(0))) {
+    const ValueKind kind = kindOfClock(clock);
+    if (time == nullptr || kind == ValueKind::None || thread.depth != 0) {
         return realClock(clock, time);
     }
-    const auto kind = static_cast<ValueKind>(static_cast<int>(ValueKind::Clock) + clock);
     int result = 0;
-    const std::int64_t ns = valueOf(kind, [&] {
+    const std::int64_t ns = clockValue(kind, __builtin_return_address(0), [&] {
         result = realClock(clock, time);
         return result == 0 ? time->tv_sec * kNsPerSecond + time->tv_nsec : -1;
     });
@@ -286,13 +368,23 @@ STOPLINE_EXPORT int clock_gettime(clockid_t clock, timespec* time) noexcept {
     return 0;
 }
 
+/// Not recorded, but shifted like the other clocks, because deadlines are computed from it.
+STOPLINE_EXPORT int timespec_get(timespec* time, int base) noexcept {
+    const int result = STOPLINE_NEXT(timespec_get)(time, base);
+    if (result == TIME_UTC && usesShiftedClocks(__builtin_return_address(0))) {
+        const std::int64_t ns = toProgramClock(kindOfClock(CLOCK_REALTIME), time->tv_sec * kNsPerSecond + time->tv_nsec);
+        *time = {ns / kNsPerSecond, ns % kNsPerSecond};
+    }
+    return result;
+}
+
 STOPLINE_EXPORT time_t time(time_t* result) noexcept {
     const auto now = [] {
         timespec time{};
         realClock(CLOCK_REALTIME_COARSE, &time); // as libc's own: it must not be ahead of what files are stamped with
         return static_cast<std::int64_t>(time.tv_sec);
     };
-    const std::int64_t seconds = valuesConcern(__builtin_return_address(0)) ? valueOf(ValueKind::Time, now) : now();
+    const std::int64_t seconds = clockValue(ValueKind::Time, __builtin_return_address(0), now);
     if (result != nullptr) {
         *result = static_cast<time_t>(seconds);
     }
@@ -303,10 +395,10 @@ STOPLINE_EXPORT int gettimeofday(timeval* time, void* zone) noexcept {
     const auto ask = [&] {
         return nextDay != nullptr ? nextDay(time, zone) : static_cast<int>(syscall(SYS_gettimeofday, time, zone));
     };
-    if (time == nullptr || !valuesConcern(__builtin_return_address(0))) {
+    if (mayBeNull(time) == nullptr || thread.depth != 0) {
         return ask();
     }
-    const std::int64_t us = valueOf(ValueKind::Day, [&] {
+    const std::int64_t us = clockValue(ValueKind::Day, __builtin_return_address(0), [&] {
         ask();
         return time->tv_sec * std::int64_t{1'000'000} + time->tv_usec;
     });
@@ -331,7 +423,7 @@ STOPLINE_EXPORT std::clock_t clock() noexcept {
                    ? static_cast<std::int64_t>(time.tv_sec) * CLOCKS_PER_SEC + time.tv_nsec / (kNsPerSecond / CLOCKS_PER_SEC)
                    : -1;
     };
-    return static_cast<std::clock_t>(valuesConcern(__builtin_return_address(0)) ? valueOf(ValueKind::Processor, now) : now());
+    return static_cast<std::clock_t>(clockValue(ValueKind::Processor, __builtin_return_address(0), now));
 }
 
 STOPLINE_EXPORT double MPI_Wtime() {

@@ -1,18 +1,20 @@
 // Inside of values.h: how what the program takes from outside is noted and given back.
 #pragma once
 
+#include "tracelib/preload/inputs/clock_shift.h"
 #include "tracelib/preload/inputs/values.h"
+#include "tracelib/preload/interpose.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <sys/types.h>
-
-#define STOPLINE_EXPORT extern "C" __attribute__((visibility("default")))
+#include <utility>
 
 namespace stopline::preload {
 
 struct ValueState {
     bool noting;
+    bool early; ///< MPI is not loaded yet, so this process may or may not become the rank
     bool busy; ///< a signal handler that asks meanwhile gets what is true
 };
 extern ValueState valueState;
@@ -39,6 +41,8 @@ bool valuesConcernHere();
 bool valuesConcern(const void* caller);
 /// The same of getpid, which is noted on request.
 bool pidsConcern(const void* caller);
+/// True if the code at `caller` reads clocks that a replay has shifted, in any thread.
+bool usesShiftedClocks(const void* caller);
 
 /// Notes a value. The log ends where it does not fit: what comes behind could not be given back in its order.
 void noteValue(trace::ValueKind kind, std::int64_t value, const std::byte* random = nullptr);
@@ -51,7 +55,15 @@ std::int64_t takeGiven();
 template <typename Now>
 std::int64_t valueOf(trace::ValueKind kind, Now now) {
     valueState.busy = true;
-    const std::int64_t value = isGiven(kind) ? takeGiven() : now();
+    std::int64_t value = now();
+    if (isGiven(kind)) {
+        const std::int64_t system = std::exchange(value, takeGiven());
+        if (isClock(kind)) {
+            noteReplayedClock(kind, value, system);
+        }
+    } else if (isClock(kind)) {
+        value = toProgramClock(kind, value);
+    }
     noteValue(kind, value);
     valueState.busy = false;
     return value;

@@ -2,6 +2,9 @@
 // devices, read through descriptors and through streams.
 #include "tracelib/preload/inputs/values_impl.h"
 
+#include "tracelib/preload/files/descriptors.h"
+#include "tracelib/preload/files/operations.h"
+
 #include <cerrno>
 #include <cstdarg>
 #include <cstdio>
@@ -33,10 +36,6 @@ Next<int(int, const char*, int, ...)> nextOpenAt64{"openat64", nullptr};
 Next<ssize_t(int, void*, size_t)> nextRead{"read", nullptr};
 Next<ssize_t(int, void*, size_t, size_t)> nextReadChecked{"__read_chk", nullptr};
 Next<int(int)> nextClose{"close", nullptr};
-Next<FILE*(const char*, const char*)> nextFopen{"fopen", nullptr};
-Next<FILE*(const char*, const char*)> nextFopen64{"fopen64", nullptr};
-Next<FILE*(int, const char*)> nextFdopen{"fdopen", nullptr};
-Next<int(FILE*)> nextFileno{"fileno", nullptr};
 
 /// Descriptors of the random devices that the program has opened, and the streams that read them. One that does not fit is
 /// left alone: what it reads is true each time. Entries are made by the main thread alone; any thread may close one.
@@ -95,6 +94,7 @@ ssize_t readDevice(int fd, void* buffer, size_t length) {
 }
 
 int forget(int fd) {
+    files::setWatch(fd, files::Watch::None);
     if (Device* device = fd > 0 ? deviceOf(fd) : nullptr; device != nullptr) {
         device->stream = nullptr;
         device->fd = 0;
@@ -121,12 +121,13 @@ FILE* streamOf(int fd, const char* mode) {
 }
 
 FILE* openedStream(FILE* (*next)(const char*, const char*), const char* path, const char* mode, const void* caller) {
-    if (next == nullptr) {
-        errno = ENOSYS;
-        return nullptr;
-    }
-    if (!isDevice(path) || mode == nullptr || mode[0] != 'r' || !valuesConcern(caller)) {
-        return next(path, mode);
+    if (!isDevice(path) || mode[0] != 'r' || !valuesConcern(caller)) {
+        FILE* file = nullptr;
+        files::openStream(path, mode, caller, [&](const char* used) {
+            file = next(used, mode);
+            return file != nullptr ? fileno_unlocked(file) : -1;
+        });
+        return file;
     }
     const int fd = static_cast<int>(syscall(SYS_openat, AT_FDCWD, path, std::strchr(mode, '+') != nullptr ? O_RDWR : O_RDONLY));
     if (fd < 0) {
@@ -158,10 +159,6 @@ void findRandom() {
     nextRead.find();
     nextReadChecked.find();
     nextClose.find();
-    nextFopen.find();
-    nextFopen64.find();
-    nextFdopen.find();
-    nextFileno.find();
 }
 
 } // namespace stopline::preload
@@ -267,10 +264,14 @@ namespace {
         va_end(list);                                                                                        \
     }
 int trueOpen(int (*next)(const char*, int, ...), const char* path, int flags, mode_t mode) {
-    return next != nullptr ? next(path, flags, mode) : static_cast<int>(syscall(SYS_openat, AT_FDCWD, path, flags, mode));
+    return files::openFile({AT_FDCWD, path}, flags, files::Access::Seen, [&](const char* used, int usedFlags) {
+        return next != nullptr ? next(used, usedFlags, mode) : syscall(SYS_openat, AT_FDCWD, used, usedFlags, mode);
+    });
 }
 int trueOpenAt(int (*next)(int, const char*, int, ...), int directory, const char* path, int flags, mode_t mode) {
-    return next != nullptr ? next(directory, path, flags, mode) : static_cast<int>(syscall(SYS_openat, directory, path, flags, mode));
+    return files::openFile({directory, path}, flags, files::Access::Seen, [&](const char* used, int usedFlags) {
+        return next != nullptr ? next(directory, used, usedFlags, mode) : syscall(SYS_openat, directory, used, usedFlags, mode);
+    });
 }
 } // namespace
 
@@ -299,9 +300,11 @@ STOPLINE_EXPORT int __open64_2(const char* path, int flags) {
 }
 
 STOPLINE_EXPORT ssize_t read(int fd, void* buffer, size_t length) {
+    files::beforeRead(fd);
     return isOpenDevice(fd) ? readDevice(fd, buffer, length) : trueRead(fd, buffer, length);
 }
 STOPLINE_EXPORT ssize_t __read_chk(int fd, void* buffer, size_t length, size_t size) {
+    files::beforeRead(fd);
     if (nextReadChecked.function != nullptr && (length > size || !isOpenDevice(fd))) {
         return nextReadChecked.function(fd, buffer, length, size); // which ends the program where it must
     }
@@ -313,20 +316,17 @@ STOPLINE_EXPORT int close(int fd) {
 }
 
 STOPLINE_EXPORT FILE* fopen(const char* path, const char* mode) {
-    return openedStream(nextFopen.function, path, mode, __builtin_return_address(0));
+    return openedStream(STOPLINE_NEXT(fopen), path, mode, __builtin_return_address(0));
 }
 STOPLINE_EXPORT FILE* fopen64(const char* path, const char* mode) {
-    return openedStream(nextFopen64.function, path, mode, __builtin_return_address(0));
+    return openedStream(STOPLINE_NEXT(fopen64), path, mode, __builtin_return_address(0));
 }
 STOPLINE_EXPORT FILE* fdopen(int fd, const char* mode) noexcept {
     if (isOpenDevice(fd)) {
         return streamOf(fd, mode);
     }
-    if (nextFdopen.function == nullptr) {
-        errno = ENOSYS;
-        return nullptr;
-    }
-    return nextFdopen.function(fd, mode);
+    files::beforeUnseenAccess(fd);
+    return STOPLINE_NEXT(fdopen)(fd, mode);
 }
 STOPLINE_EXPORT int fileno(FILE* stream) noexcept {
     for (int i = 0; i < deviceCount; ++i) {
@@ -334,7 +334,7 @@ STOPLINE_EXPORT int fileno(FILE* stream) noexcept {
             return devices[i].fd;
         }
     }
-    return nextFileno.function != nullptr ? nextFileno.function(stream) : -1;
+    return STOPLINE_NEXT(fileno)(stream);
 }
 
 STOPLINE_EXPORT pid_t getpid() noexcept {

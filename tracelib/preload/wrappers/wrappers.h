@@ -2,6 +2,7 @@
 // real call as a function object; it takes the status (or statuses) to use where the function has one.
 #pragma once
 
+#include "tracelib/preload/fatal_end.h"
 #include "tracelib/preload/order/forced.h"
 #include "tracelib/preload/frame.h"
 #include "tracelib/preload/inputs/heap.h"
@@ -83,6 +84,8 @@ template <FunctionId F, typename Fill, typename Call>
 int received(Frame& frame, const Args& a, const Facts& facts, Fill fill, Call call) {
     constexpr FunctionId kPlain = trace::plainFunction(F);
     StatusPlace status(a.status);
+    const auto matched = [&](DetailsView& d, int) { d.status = traceStatus(*status.place()); };
+    const PendingResult pending(F, matched);
     frame.begin(facts, fill);
     if (sent.on()) [[unlikely]] {
         addExchanged<F>(a);

@@ -34,7 +34,7 @@ void fillProbed(DetailsView& d, const Args& a, const MPI_Status& status, int cod
 template <FunctionId F>
 void fillPolled(DetailsView& d, const Args& a, const MPI_Status& status, int code) {
     fillProbe(d, a);
-    if (d.comm == rank.poll.comm && d.recvPeer == rank.poll.source && d.recvTag == rank.poll.tag) {
+    if (d.comm == ownPoll().comm && d.recvPeer == ownPoll().source && d.recvTag == ownPoll().tag) {
         d.comm = kNoComm;
         d.recvPeer = kNoPeer;
         d.recvTag = kNoTag;
@@ -85,7 +85,7 @@ int tracedMprobe(const Args& a, CodeAddress site, Call call) {
 inline void tellProbe(DetailsView& d, const Args& a) {
     DetailsView asked;
     fillProbe(asked, a);
-    if (asked.comm != rank.poll.comm || asked.recvPeer != rank.poll.source || asked.recvTag != rank.poll.tag) {
+    if (asked.comm != ownPoll().comm || asked.recvPeer != ownPoll().source || asked.recvTag != ownPoll().tag) {
         fillProbe(d, a);
     }
 }

@@ -101,11 +101,25 @@ StatusArray statusesOf(const Args& a) {
                        a.requests != nullptr && a.count > 0 ? static_cast<std::size_t>(a.count) : 1);
 }
 
+/// For PendingResult: the requests that a call has completed when it fails fatally.
+template <FunctionId F>
+auto completedAtFailure(Operands& operands, const Args& a, StatusArray& statuses) {
+    return [&](DetailsView& d, int code) {
+        if (trace::functionClass(F) == CallClass::Test) {
+            operands.find();
+        }
+        const bool many = shapeOf(F) == Shape::All || shapeOf(F) == Shape::Some;
+        operands.complete(d, shapeOf(F), a, statuses.place(), many ? MPI_ERR_IN_STATUS : code, false);
+    };
+}
+
 template <FunctionId F, typename Call>
 int tracedWait(const Args& a, CodeAddress site, Call call) {
     Frame frame(F, site);
     Operands operands = operandsOf(a);
     StatusArray statuses = statusesOf<F>(a);
+    const auto completed = completedAtFailure<F>(operands, a, statuses);
+    const PendingResult pending(F, completed);
     return performed(
         frame,
         [&](DetailsView& d) {
@@ -130,6 +144,8 @@ int tracedTest(const Args& a, CodeAddress site, Call call) {
     Frame frame(F, site);
     Operands operands = operandsOf(a);
     StatusArray statuses = statusesOf<F>(a);
+    const auto completed = completedAtFailure<F>(operands, a, statuses);
+    const PendingResult pending(F, completed);
     return polled(
         frame,
         [&](DetailsView& d) {

@@ -108,6 +108,28 @@ TEST(Exports, OnlyWhatIsDocumented) {
                                      "arc4random_buf", "arc4random_uniform", "getpid", "open", "open64", "openat",
                                      "openat64", "__open_2", "__open64_2", "read", "__read_chk", "close", "fopen",
                                      "fopen64", "fdopen", "fileno", "_ZNSt13random_device9_M_getvalEv"};
+    // File protection and timed waits.
+    allowed.insert({
+        "_ZNSt28__atomic_futex_unsigned_base19_M_futex_wait_untilEPjjbNSt6chrono8durationIlSt5ratioILl1ELl1EEEENS2_IlS3_ILl1ELl1000000000EEEE",
+        "_ZNSt28__atomic_futex_unsigned_base26_M_futex_wait_until_steadyEPjjbNSt6chrono8durationIlSt5ratioILl1ELl1EEEENS2_IlS3_ILl1ELl1000000000EEEE",
+        "__fxstatat", "__fxstatat64", "__lxstat", "__lxstat64", "__openat64_2", "__openat_2", "__realpath_chk",
+        "__xstat", "__xstat64", "access", "aio_write", "aio_write64", "chdir", "chmod", "chown", "clock_nanosleep",
+        "closedir", "cnd_timedwait", "copy_file_range", "creat", "creat64", "dprintf", "dup", "dup2", "dup3",
+        "eaccess", "euidaccess", "execv", "execve", "faccessat", "fallocate", "fallocate64", "fchmodat", "fchownat",
+        "fclose", "fcntl", "fcntl64", "fdopendir", "fflush", "freopen", "freopen64", "fstatat", "fstatat64",
+        "ftruncate", "ftruncate64", "getcwd", "getxattr", "glob", "glob64", "lchown", "lgetxattr", "link", "linkat",
+        "listxattr", "llistxattr", "lstat", "lstat64", "mkdir", "mkdirat", "mkdtemp", "mkostemp", "mkostemp64",
+        "mkostemps", "mkostemps64", "mkstemp", "mkstemp64", "mkstemps", "mkstemps64", "mmap", "mmap64",
+        "mtx_timedlock", "opendir", "posix_fallocate", "posix_fallocate64", "posix_spawn_file_actions_addopen",
+        "pread", "pread64", "preadv", "preadv64", "pthread_cond_clockwait", "pthread_cond_timedwait",
+        "pthread_mutex_clocklock", "pthread_mutex_timedlock", "pthread_rwlock_clockrdlock",
+        "pthread_rwlock_clockwrlock", "pthread_rwlock_timedrdlock", "pthread_rwlock_timedwrlock",
+        "pthread_timedjoin_np", "pwrite", "pwrite64", "pwritev", "pwritev2", "pwritev64", "pwritev64v2", "readdir",
+        "readdir64", "readlink", "readlinkat", "readv", "realpath", "remove", "rename", "renameat", "renameat2",
+        "rewinddir", "rmdir", "scandir", "scandir64", "seekdir", "sem_clockwait", "sem_timedwait", "sendfile",
+        "sendfile64", "setxattr", "stat", "stat64", "statfs", "statfs64", "statvfs", "statvfs64", "statx", "symlink",
+        "symlinkat", "telldir", "timespec_get", "truncate", "truncate64", "unlink", "unlinkat", "utime", "utimensat",
+        "utimes", "vdprintf", "write", "writev"});
     allowed.insert(kOfThisMpi.begin(), kOfThisMpi.end());
     for (const std::string& name : kTracedNames) {
         allowed.insert(name);

@@ -1,0 +1,23 @@
+// Finds the files that a replay will not see as the recorded run saw them.
+#pragma once
+
+#include "tracelib/files/store.h"
+
+#include <QStringList>
+
+namespace stopline::replay {
+
+struct FileFindings {
+    QStringList unprotected;   ///< sentences that name a file and the reason
+    QStringList changedInputs; ///< paths
+    QStringList outputs;       ///< paths that the job has changed
+};
+
+/// Compares the journal with the files as they are now. It reads the disk: keep it off the window's thread.
+[[nodiscard]] FileFindings checkFiles(const files::Store& store);
+
+/// Journals as problems the files in `directory` and its subdirectories that changed between the two times
+/// (ns since 1970) although the job was not seen to change them. It examines a bounded number of files.
+void findUnseenWrites(const files::Store& store, const QString& directory, qint64 fromNs, qint64 toNs);
+
+} // namespace stopline::replay

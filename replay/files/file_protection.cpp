@@ -1,0 +1,116 @@
+#include "replay/files/file_protection.h"
+
+#include "replay/files/file_check.h"
+#include "replay/files/journal_archive.h"
+#include "replay/files/store_setup.h"
+
+#include <QCoreApplication>
+#include <QFile>
+
+namespace stopline::replay {
+
+FileProtection::FileProtection(std::function<void(const QString&)> warn) : m_warn(std::move(warn)) {
+    m_worker.setMaxThreadCount(1);
+}
+
+FileProtection::~FileProtection() {
+    m_worker.waitForDone();
+}
+
+void FileProtection::post(std::function<void()> call) {
+    QMetaObject::invokeMethod(this, std::move(call), Qt::QueuedConnection);
+}
+
+void FileProtection::open(const QString& directory) {
+    m_worker.start([this, directory] {
+        endRunNow();
+        m_lease.reset();
+        CreatedStore created = createFileStore(directory);
+        m_lease = std::move(created.lease);
+        m_directory = directory;
+        m_whyUnprotected = m_lease ? QString() : created.problem;
+        m_run = 0;
+        if (m_lease && !created.problem.isEmpty()) {
+            post([this, text = created.problem] { m_warn(text); });
+        }
+    });
+}
+
+void FileProtection::load(const QByteArray& archive, const QString& recording) {
+    m_worker.start([this, archive, recording] {
+        if (m_lease) {
+            unpackJournal(archive, recording, m_lease->ofRun(0));
+        }
+    });
+}
+
+void FileProtection::beginRun(bool replay, const std::function<void(const QByteArray&)>& then) {
+    m_worker.start([this, replay, then] {
+        endRunNow();
+        m_run += replay ? 1 : 0;
+        if (m_lease && !m_lease->beginRun(m_run) && replay) {
+            post([this, reason = qt_error_string(errno)] {
+                m_warn(QStringLiteral(
+                           "The replay cannot write files: %1. Free some disk space and go back again.")
+                           .arg(reason));
+            });
+        }
+        post([then, variable = m_lease ? QByteArray(m_lease->ofRun(m_run).settings().encode().c_str())
+                                       : QByteArray()] { then(variable); });
+    });
+}
+
+void FileProtection::publish(const std::function<void()>& then) {
+    m_worker.start([this, then] {
+        if (m_lease) {
+            m_lease->markFurthest(m_run);
+            files::Publisher::publish(m_lease->ofRun(m_run), files::Publisher::Pass::Interim);
+        }
+        post(then);
+    });
+}
+
+void FileProtection::noteFinished() {
+    m_worker.start([this] {
+        if (m_lease) {
+            m_lease->ofRun(m_run).setFlag(files::Layer::ofRun(m_run).finished());
+        }
+    });
+}
+
+void FileProtection::endRun() {
+    m_worker.start([this] { endRunNow(); });
+}
+
+void FileProtection::endRunNow() {
+    if (!m_lease || m_run == 0) {
+        return;
+    }
+    for (const std::string& warning : m_lease->endRun(m_run).warnings) {
+        post([this, text = QFile::decodeName(warning.c_str())] { m_warn(text); });
+    }
+}
+
+void FileProtection::check(qint64 fromNs, qint64 toNs, const std::function<void(const FileFindings&)>& then) {
+    m_worker.start([this, fromNs, toNs, then] {
+        FileFindings found;
+        if (m_lease) {
+            if (fromNs < toNs) {
+                findUnseenWrites(m_lease->ofRun(m_run), m_directory, fromNs, toNs);
+            }
+            found = checkFiles(m_lease->ofRun(m_run));
+        } else if (!m_whyUnprotected.isEmpty()) {
+            found.unprotected << m_whyUnprotected;
+        }
+        post([then, found] { then(found); });
+    });
+}
+
+void FileProtection::close() {
+    m_worker.waitForDone();
+    endRunNow();
+    m_lease.reset();
+    QCoreApplication::sendPostedEvents(this, QEvent::MetaCall); // the last warnings
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <QObject>
+#include <QStringList>
+#include <QThreadPool>
+
+#include <functional>
+#include <memory>
+
+namespace stopline::files {
+class StoreLease;
+}
+
+namespace stopline::replay {
+
+struct FileFindings;
+
+/// The debugger's side of the file store. Requests run in order on a worker thread, because they may copy
+/// large files. Callbacks come from the event loop.
+class FileProtection : public QObject {
+  public:
+    explicit FileProtection(std::function<void(const QString&)> warn);
+    ~FileProtection() override;
+
+    /// Closes the present store and creates one for a job in `directory`.
+    void open(const QString& directory);
+    /// Loads the journal of a recording into the new store.
+    void load(const QByteArray& archive, const QString& recording);
+    /// Ends the present run and prepares the next. `then` gets the ranks' STOPLINE_FILES; empty: no
+    /// protection.
+    void beginRun(bool replay, const std::function<void(const QByteArray&)>& then);
+    /// Declares the present replay the furthest execution, and publishes its files so far.
+    void publish(const std::function<void()>& then);
+    /// The present replay has done everything that earlier executions did, so their other files are stale.
+    void noteFinished();
+    /// Call when the run's processes are gone.
+    void endRun();
+    /// The job ran between these times; see findUnseenWrites().
+    void check(qint64 fromNs, qint64 toNs, const std::function<void(const FileFindings&)>& then);
+    /// Ends the run, removes the store and waits for that.
+    void close();
+
+  private:
+    void post(std::function<void()> call);
+    void endRunNow();
+
+    std::function<void(const QString&)> m_warn;
+    // Only the worker uses the next four members.
+    std::unique_ptr<files::StoreLease> m_lease;
+    QString m_directory;
+    QString m_whyUnprotected;
+    std::uint64_t m_run = 0;
+    QThreadPool m_worker;
+};
+
+} // namespace stopline::replay

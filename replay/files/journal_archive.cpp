@@ -1,0 +1,138 @@
+// An archive is a CBOR map. "complete" is the journal's flag, and "entries" is an array of [table, host,
+// path, value]. The value is an array of the FileState's numbers. In the table of saved contents it is those
+// bytes, or the name of a file in the directory of large originals.
+#include "replay/files/journal_archive.h"
+
+#include <QCborArray>
+#include <QCborMap>
+#include <QDir>
+#include <QFile>
+#include <QUuid>
+
+#include <algorithm>
+#include <array>
+
+namespace stopline::replay {
+
+namespace {
+
+constexpr std::array kArchivedTables{files::kOriginals, files::kInputs, files::kProblems, files::kSaved};
+constexpr qint64 kEmbeddedBytes = qint64{8} << 20;
+
+QDir largeOriginalsOf(const QString& recording) {
+    return {recording + QStringLiteral(".files"), QStringLiteral("*.original")};
+}
+
+QByteArray toByteArray(std::string_view text) {
+    return {text.data(), std::ssize(text)};
+}
+
+files::Store seenFromHost(const files::Store& store, std::string_view host) {
+    files::Settings settings = store.settings();
+    settings.host.assign(host);
+    return files::Store(settings);
+}
+
+QCborArray packState(const files::FileState& state) {
+    return {qint64{state.mode},       static_cast<qint64>(state.size),
+            qint64{state.modifiedNs}, static_cast<qint64>(state.inode),
+            qint64{state.flags},      qint64{state.sample}};
+}
+
+files::FileState unpackState(const QCborArray& numbers) {
+    files::FileState state;
+    state.mode = static_cast<std::uint32_t>(numbers.at(0).toInteger());
+    state.size = static_cast<std::uint64_t>(numbers.at(1).toInteger());
+    state.modifiedNs = numbers.at(2).toInteger();
+    state.inode = static_cast<std::uint64_t>(numbers.at(3).toInteger());
+    state.flags = static_cast<std::uint32_t>(numbers.at(4).toInteger());
+    state.sample = static_cast<std::uint32_t>(numbers.at(5).toInteger());
+    return state;
+}
+
+QCborValue packContents(const char* saved, const QDir& large, qint64& room) {
+    QFile file(QFile::decodeName(saved));
+    if (file.size() <= room && file.open(QIODevice::ReadOnly)) {
+        room -= file.size();
+        return file.readAll();
+    }
+    // The unique name keeps a recording from using another one's originals. If the move fails, a replay says
+    // so.
+    const QString name = QUuid::createUuid().toString(QUuid::Id128) + QStringLiteral(".original");
+    QDir().mkdir(large.path());
+    file.rename(large.filePath(name));
+    return name;
+}
+
+bool unpackContents(const QCborValue& value, const QDir& large, const char* saved) {
+    if (value.isString()) {
+        return !value.toString().contains(u'/') &&
+               files::sys::makeSymlink(
+                   QFile::encodeName(large.absoluteFilePath(value.toString())).constData(), saved);
+    }
+    QFile file(QFile::decodeName(saved));
+    const QByteArray bytes = value.toByteArray();
+    return file.open(QIODevice::NewOnly) && file.write(bytes) == bytes.size() && file.flush();
+}
+
+bool unpackEntry(const QCborArray& entry, const QDir& large, const files::Store& local) {
+    const std::string table = entry.at(0).toByteArray().toStdString();
+    const std::string path = entry.at(2).toByteArray().toStdString();
+    if (std::ranges::find(kArchivedTables, table) == kArchivedTables.end() || !path.starts_with('/')) {
+        return false;
+    }
+    const files::Store store = seenFromHost(local, entry.at(1).toByteArray().toStdString());
+    if (table != files::kSaved) {
+        return store.add(table, path, unpackState(entry.at(3).toArray())).has_value();
+    }
+    return store.prepare(table, path) && unpackContents(entry.at(3), large, store.entry(table, path).c_str());
+}
+
+} // namespace
+
+QByteArray packJournal(const files::Store& store, const QString& recording) {
+    removeLargeOriginals(recording);
+    QCborArray entries;
+    qint64 room = kEmbeddedBytes;
+    for (const std::string_view table : kArchivedTables) {
+        store.forEach(table, [&](std::string_view host, const files::Path& path) {
+            const files::Store there = seenFromHost(store, host);
+            const QCborValue value =
+                table == files::kSaved
+                    ? packContents(there.entry(table, path).c_str(), largeOriginalsOf(recording), room)
+                    : packState(there.get(table, path).value_or(files::FileState{}));
+            entries.append(QCborArray{toByteArray(table), toByteArray(host), toByteArray(path), value});
+        });
+    }
+    const QCborMap archive{{QStringLiteral("complete"), store.flag(files::kJournalComplete)},
+                           {QStringLiteral("entries"), entries}};
+    return archive.toCborValue().toCbor();
+}
+
+void unpackJournal(const QByteArray& archive, const QString& recording, const files::Store& store) {
+    QCborParserError parsed;
+    const QCborMap map = QCborValue::fromCbor(archive, &parsed).toMap();
+    const QCborArray entries = map.value(QStringLiteral("entries")).toArray();
+    bool complete = parsed.error == QCborError::NoError && map.value(QStringLiteral("complete")).toBool();
+    for (const auto& entry : entries) {
+        complete = unpackEntry(entry.toArray(), largeOriginalsOf(recording), store) && complete;
+    }
+    if (!complete) {
+        store.clearFlag(files::kJournalComplete);
+    }
+}
+
+void removeLargeOriginals(const QString& recording) {
+    QDir large = largeOriginalsOf(recording);
+    for (const QString& name : large.entryList(QDir::Files)) {
+        large.remove(name);
+    }
+    QDir().rmdir(large.path());
+}
+
+void moveLargeOriginals(const QString& fromRecording, const QString& toRecording) {
+    removeLargeOriginals(toRecording);
+    QDir().rename(largeOriginalsOf(fromRecording).path(), largeOriginalsOf(toRecording).path());
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,22 @@
+// The file journal as part of a recording. Small originals are embedded; large ones go to a directory beside
+// it.
+#pragma once
+
+#include "tracelib/files/store.h"
+
+#include <QByteArray>
+#include <QString>
+
+namespace stopline::replay {
+
+/// Moves large originals from the store to "<recording>.files", whose earlier contents it replaces.
+[[nodiscard]] QByteArray packJournal(const files::Store& store, const QString& recording);
+/// Fills an empty store. A damaged archive leaves the journal marked as incomplete. Nothing outside the store
+/// changes.
+void unpackJournal(const QByteArray& archive, const QString& recording, const files::Store& store);
+
+/// For a recording that is removed or renamed.
+void removeLargeOriginals(const QString& recording);
+void moveLargeOriginals(const QString& fromRecording, const QString& toRecording);
+
+} // namespace stopline::replay

@@ -1,0 +1,64 @@
+#include "replay/files/store_setup.h"
+
+#include <QDateTime>
+#include <QDir>
+#include <QFile>
+#include <QRegularExpression>
+#include <QStandardPaths>
+
+namespace stopline::replay {
+
+namespace {
+
+std::optional<std::uint64_t> parseCopyLimit(const QString& text) {
+    static const QRegularExpression kSize(QStringLiteral("^(\\d{1,6})([KMGT])$"));
+    const QRegularExpressionMatch match = kSize.match(text.toUpper());
+    if (!match.hasMatch()) {
+        return std::nullopt;
+    }
+    return match.captured(1).toULongLong() << 10 * (1 + QStringLiteral("KMGT").indexOf(match.captured(2)));
+}
+
+} // namespace
+
+CreatedStore createFileStore(const QString& workingDirectory) {
+    const QString chosen = qEnvironmentVariable("STOPLINE_FILE_STORE");
+    if (chosen == u"off") {
+        return {};
+    }
+    QStringList problems;
+    const QString limitText = qEnvironmentVariable("STOPLINE_FILE_LIMIT");
+    const std::optional<std::uint64_t> limit = parseCopyLimit(limitText);
+    if (!limit && !limitText.isEmpty()) {
+        problems << QStringLiteral(
+                        "STOPLINE_FILE_LIMIT=%1 is not a size such as 500M or 20G. The limit is 1G.")
+                        .arg(limitText);
+    }
+    QStringList places{chosen, QDir(workingDirectory).absolutePath(),
+                       QStandardPaths::writableLocation(QStandardPaths::GenericCacheLocation),
+                       QDir::tempPath()};
+    places.removeAll(QString());
+    for (const QString& place : places) {
+        const std::string directory = QFile::encodeName(QDir(place).absolutePath()).toStdString();
+        files::StoreLease::recoverAbandoned(directory);
+        if (auto lease = files::StoreLease::create(directory, limit.value_or(files::kDefaultCopyLimit))) {
+            return {std::move(lease), problems.join(u' ')};
+        }
+        if (place == chosen) {
+            problems << QStringLiteral("STOPLINE_FILE_STORE=%1 cannot be used: %2.")
+                            .arg(place, qt_error_string(errno));
+        }
+    }
+    problems
+        << QStringLiteral(
+               "Files are not protected: no directory could be created in %1. Set STOPLINE_FILE_STORE to a "
+               "writable directory.")
+               .arg(places.join(QStringLiteral(", ")));
+    return {nullptr, problems.join(u' ')};
+}
+
+qint64 fileTimeNow() {
+    return (QDateTime::currentMSecsSinceEpoch() + 1) * 1'000'000;
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,74 @@
+#pragma once
+
+#include "replay/job/rank_process.h"
+
+#include <QObject>
+
+#include <map>
+#include <optional>
+#include <vector>
+
+namespace stopline::replay {
+
+class ExecutionStore;
+class Notices;
+class RankTargets;
+
+/// Remembers the user's assignments to the program's variables, and has gdb repeat them in each re-execution.
+///
+/// A place between two events is the list of stops since the event. Each stop was the first time after the
+/// one before that the rank came to its address with its condition true, so the list identifies one round of
+/// a loop.
+class AssignmentLog : public QObject {
+  public:
+    AssignmentLog(Notices& notices, RankTargets& targets, const ExecutionStore& executions);
+
+    [[nodiscard]] static bool isAssignment(const QString& expression);
+    /// The expression that a gdb command evaluates; empty if there is none.
+    [[nodiscard]] static QString expressionOf(const QString& command);
+
+    /// The user has evaluated an assignment. `frame` counts only frames with line information.
+    void add(const RankProcess& rank, const QString& expression, int frame);
+    /// True if the rank's state at or just after `event` may depend on an assignment.
+    [[nodiscard]] bool precedes(RankId rank, EventIndex event) const;
+
+    void beginJob(bool replay);
+    void configure(RankId rank, agent::RankConfig& config) const;
+    /// Call before anything else listens to the rank.
+    void watch(RankProcess* rank);
+    /// The job has departed, and is now another execution.
+    void onBranched();
+
+  private:
+    struct Route {
+        EventIndex event{0};
+        std::vector<RunOn> stops; ///< `ordinal` counts from the stop before
+        bool repeatable = true;
+    };
+    struct Assignment {
+        int number = 0;
+        RankId rank;
+        QString expression;
+        int frame = 0;
+        Route route;
+        QString place;
+        int madeInJob = 0;
+        int appliedInJob = 0;
+    };
+    [[nodiscard]] const std::vector<Assignment>& shown() const;
+    void noteStop(RankId rank, const Target& target, bool byRewind);
+    void install(RankProcess* rank);
+    /// An empty `error` means that the assignment has been repeated.
+    void report(int number, const QString& error);
+
+    Notices& m_notices;
+    RankTargets& m_targets;
+    const ExecutionStore& m_executions;
+    std::map<int, std::vector<Assignment>> m_byExecution{{0, {}}};
+    int m_execution = 0; ///< of the present job
+    int m_job = 0;
+    int m_lastNumber = 0;
+    std::map<RankId, Route> m_routes;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,75 @@
+#pragma once
+
+#include "replay/files/file_protection.h"
+#include "replay/files/run_progress.h"
+
+#include <QTimer>
+
+#include <set>
+
+namespace stopline::replay {
+
+class LaunchFiles;
+class Notices;
+class RankProcess;
+class RankTable;
+struct LoadedRecording;
+
+/// Protects the user's files across the jobs of a session, and decides which execution's files are the real
+/// ones.
+class JobFiles : public QObject {
+  public:
+    /// Shows a question and calls `answer` once.
+    using Asker = std::function<void(const QString& text, std::function<void(bool)> answer)>;
+
+    JobFiles(const RankTable& ranks, Notices& notices, LaunchFiles& launchFiles);
+
+    /// Without an asker, unprotected files cause a warning.
+    void setAsker(Asker asker) { m_asker = std::move(asker); }
+    /// Replays of a recording file never publish.
+    void useRecording(const LoadedRecording& loaded);
+    /// Reports changed inputs and unprotected files, each once. `then` learns whether to go back.
+    void confirm(const std::function<void(bool)>& then);
+
+    /// Call when the ranks of the previous job are gone. The job may start when `then` is called.
+    void beginJob(bool replay, const QString& directory, const std::function<void()>& then);
+    /// For RankConfig::files.
+    [[nodiscard]] const QByteArray& settings() const { return m_settings; }
+    void watch(RankProcess* rank);
+    void endJob();
+    void close();
+
+  private:
+    struct Run {
+        RunProgress progress;
+        std::set<int> succeeded; ///< ranks that exited with code 0
+        bool publishes = false;  ///< a replay of this session's own job
+        qint64 beginNs = 0;
+        qint64 lastActiveNs = 0;
+    };
+    struct Unloaded {
+        QString directory;
+        QString path;
+        QByteArray journal;
+    };
+    void warn(const QString& text);
+    void loadRecording();
+    void report(const FileFindings& found, const std::function<void(bool)>& then);
+    void noteStatus(const RankProcess& rank);
+    void publish();
+
+    const RankTable& m_ranks;
+    Notices& m_notices;
+    LaunchFiles& m_launchFiles;
+    FileProtection m_protection;
+    Asker m_asker;
+    QByteArray m_settings;
+    std::optional<Unloaded> m_unloaded; ///< merely viewing a recording creates no store
+    std::shared_ptr<Run> m_run;
+    std::shared_ptr<Run> m_furthest; ///< null for a recording file
+    std::set<QString> m_accepted;
+    QTimer m_nextPublish;
+    bool m_closed = false;
+};
+
+} // namespace stopline::replay

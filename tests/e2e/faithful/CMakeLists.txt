@@ -1,0 +1,61 @@
+# Going back neither damages files nor changes what the program does.
+include(${CMAKE_SOURCE_DIR}/resources/mpi_programs.cmake)
+include(${CMAKE_SOURCE_DIR}/resources/mpich.cmake)
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(HDF5 QUIET hdf5-openmpi)
+
+set(built)
+macro(faithful_program mpi compiler source)
+    get_filename_component(name ${source} NAME_WE)
+    stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${mpi}/${name} COMPILER ${compiler} SOURCES programs/${source} ${ARGN})
+    list(APPEND built ${CMAKE_CURRENT_BINARY_DIR}/${mpi}/${name})
+endmacro()
+
+# faithful_tests(<mpi> <launcher> <topic> <labels> <case>[:<argument>...]...)
+function(faithful_tests mpi launcher topic labels)
+    foreach(case IN LISTS ARGN)
+        string(REPLACE ":" ";" words ${case})
+        string(REPLACE ":" "." name e2e.${topic}.${mpi}.${case})
+        add_test(NAME ${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${topic}_test.py
+            $<TARGET_FILE:stopline> ${CMAKE_CURRENT_BINARY_DIR}/${mpi} ${launcher} ${words})
+        set_tests_properties(${name} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77 LABELS "e2e;faithful;${labels}")
+    endforeach()
+endfunction()
+
+foreach(program assigned cancel_no_wait fails remainder_truncated restart_file result_truncated root_returns_early
+        wtime_backwards)
+    faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c)
+endforeach()
+foreach(program threads_blame_heap threads_poll threads_share_collective)
+    faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c OPTIONS -fopenmp)
+endforeach()
+foreach(program irecv_into_strided_row receive_other_than_probed units)
+    faithful_program(openmpi ${STOPLINE_MPIFORT} ${program}.f90)
+endforeach()
+if(HDF5_FOUND)
+    list(APPEND HDF5_CFLAGS -DWITH_HDF5)
+endif()
+faithful_program(openmpi ${STOPLINE_MPICXX} streams.cpp OPTIONS -DOMPI_SKIP_MPICXX ${HDF5_CFLAGS} LIBRARIES ${HDF5_LDFLAGS})
+faithful_program(openmpi ${STOPLINE_MPICXX} timed_waits.cpp OPTIONS -DOMPI_SKIP_MPICXX)
+
+faithful_tests(openmpi ${MPIRUN_OPENMPI} files ""
+    restart:rerun restart:auto language:streams.cpp:rerun language:units.f90:rerun python:rerun quit_in_the_past:rerun
+    opened_result opened_restart warnings killed:8 full_disk)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} files long
+    language:streams.cpp:auto language:units.f90:auto python:auto quit_in_the_past:auto opened_without_journal killed:2)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs "" wtime timed_waits python_random assignment:auto)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs long
+    assignment:rerun assignment_at_stopline assignment_in_fortran assignment_dropped)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} failures ""
+    wildcard:recv inside_failed_call:auto other_exit_code first_failure cancelled thread_polls thread_order)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} failures long
+    wildcard:waitall wildcard:test other_than_probed inside_failed_call:rerun rejected_call crash_while_held thread_line
+    wait_for_stopped_ranks)
+
+if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
+    faithful_program(mpich ${STOPLINE_MPICC_MPICH} fails.c)
+    faithful_program(mpich ${STOPLINE_MPICXX_MPICH} streams.cpp OPTIONS -DMPICH_SKIP_MPICXX)
+    faithful_tests(mpich ${STOPLINE_MPIRUN_MPICH} files long language:streams.cpp:rerun)
+    faithful_tests(mpich ${STOPLINE_MPIRUN_MPICH} failures long wildcard:recv wildcard:waitall wildcard:test)
+endif()
+add_custom_target(faithful_programs ALL DEPENDS ${built})

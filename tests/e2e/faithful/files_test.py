@@ -1,0 +1,125 @@
+"""The guarantees of resources/docs/files.md."""
+import os
+import shutil
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from support import FINISH, OPEN, STOPLINE, batch, expect, job, line_of, main, record, rewinding, run, tree
+
+RESTART = Path("restart.dat")
+AT_BARRIER = f"break {line_of('restart_file.c', 'MPI_Barrier')}"
+BACK_FROM_5 = f"{AT_BARRIER} if step == 5; run; wait; rollback; expect print state rank 0 = 104"
+
+
+def fresh_inputs():
+    for path in Path().iterdir():
+        shutil.rmtree(path) if path.is_dir() else path.unlink()
+    for name, text in (("restart.dat", "100\n"), ("shared.bin", "aA"), ("log", "earlier\n"), ("stale", "x")):
+        Path(name).write_text(text)
+
+
+def like_plain_run(script, launch, mode):
+    fresh_inputs()
+    run(launch)
+    plain = tree()
+    fresh_inputs()
+    assert "not protected" not in batch(script, rewinding(mode) + launch)
+    assert tree() == plain, f"{tree()}\n{plain}"
+
+
+def restart(mode):
+    like_plain_run(f"{BACK_FROM_5}; {FINISH}", job(2, "restart_file"), mode)
+    assert RESTART.read_text() == "110\n"
+
+
+def language(source, mode):
+    stop = f"break {line_of(source)} if step =="
+    like_plain_run(f"{stop} 1; run; wait; rollback; delete all; {stop} 3; continue; wait; rollback; "
+                   f"expect print step rank 0 = 3; {FINISH}", job(2, Path(source).stem), mode)
+
+
+def python(mode):
+    like_plain_run(f"run; wait exited; point 0 call 4 after; stopline past; go; {FINISH}", job(2, "py_files.py"), mode)
+
+
+def quit_in_the_past(mode):
+    RESTART.write_text("100\n")
+    batch(f"{BACK_FROM_5}; delete all; {AT_BARRIER} if step == 8; continue; wait; undo; expect print state rank 0 = 104",
+          rewinding(mode) + job(2, "restart_file"))
+    assert tree() == {"restart.dat": b"108\n"}, tree()
+
+
+def opened_result():
+    record(job(2, "result_truncated"))
+    before = tree()
+    assert len(before["result.dat"]) == 20
+    batch("point 0 call 3 after; stopline past; go; quit", OPEN)
+    assert tree() == before
+
+
+def opened_restart():
+    RESTART.write_text("100\n")
+    record(job(2, "restart_file", "restart.dat"))
+    RESTART.write_text("7\n")
+    before = tree()
+    out = batch("replay; wait exited; expect output 0 contains final 110; expect compared contains identical", OPEN)
+    assert "has changed" not in out and tree() == before
+
+
+def opened_without_journal():
+    """As a recording of release 0.1."""
+    RESTART.write_text("100\n")
+    run([STOPLINE, "record", "-o", "run.stopline", *job(2, "restart_file")], STOPLINE_FILE_STORE="off")
+    before = tree()
+    batch("replay; wait exited; expect output 0 contains final 120", OPEN)
+    assert tree() == before
+
+
+def warnings():
+    Path("input").write_text("1")
+    launch = job(1, "fails", "unprotected")
+    record(launch[:3] + ["sh", "-c", 'cat input; exec "$0" "$1"'] + launch[3:])
+    Path("input").write_text("22")
+    expect(batch("replay; wait exited", OPEN), "^warning: /dev/full is not protected: it is a device",
+           "^warning: .*/raw.dat is not protected: .* did not see", "^warning: .*/input has changed since")
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + 30
+    while not condition():
+        assert time.monotonic() < deadline, os.listdir()
+        time.sleep(0.05)
+
+
+def killed(step):
+    RESTART.write_text("100\n")
+    script = f"{BACK_FROM_5}; delete all; {AT_BARRIER} if step == {step}; replay; wait; echo READY; sleep 60"
+    expected = f"{100 + max(5, int(step))}\n"
+    with subprocess.Popen([STOPLINE, "--batch", "-", *rewinding("rerun"), *job(2, "restart_file")], stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE, text=True) as process:
+        try:
+            process.stdin.write(script.replace("; ", "\n"))
+            process.stdin.close()
+            assert "READY\n" in process.stdout
+            wait_until(lambda: RESTART.read_text() == expected)
+        finally:
+            process.kill()
+    wait_until(lambda: os.listdir() == ["restart.dat"])
+    assert RESTART.read_text() == expected
+
+
+def full_disk():
+    if subprocess.run(["unshare", "-rm", "true"]).returncode != 0:
+        print("skipped: mount namespaces are not available")
+        sys.exit(77)
+    # The disk fills up while the replay stands before its first write.
+    script = ("run\nwait exited\npoint 0 call 3 after\nstopline past\ngo\n"
+              "gdb 0 shell head -c 2000000 /dev/zero >filler 2>/dev/null\ncontinue\nwait exited\n")
+    out = run(["unshare", "-rm", "sh", "-ec", 'mount -t tmpfs -o size=1m tmpfs "$PWD"; cd "$PWD"; "$@"; wc -l result.dat', "sh",
+               STOPLINE, "--batch", "-", *rewinding("rerun"), *job(2, "result_truncated")], script)
+    expect(out, "^10 result.dat$", "The disk was full during the replay")
+
+
+main(globals())

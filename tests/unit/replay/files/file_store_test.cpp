@@ -1,0 +1,224 @@
+// Runs ordinary programs with the preload library, and compares them with plain runs.
+#include "replay/files/file_check.h"
+#include "replay/files/journal_archive.h"
+#include "replay/files/run_progress.h"
+#include "tracelib/files/store_lease.h"
+
+#include <QProcess>
+#include <QTemporaryDir>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <random>
+
+namespace {
+
+using namespace stopline;
+
+class FileStore : public testing::Test {
+  protected:
+    void SetUp() override { reset(); }
+    void reset(std::uint64_t limit = files::kDefaultCopyLimit) {
+        m_lease.reset();
+        m_folder = std::make_unique<QTemporaryDir>();
+        m_lease = files::StoreLease::create(m_folder->path().toStdString(), limit);
+    }
+    std::string shell(const std::string& command,
+                      const std::optional<files::Settings>& settings = std::nullopt) const {
+        QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
+        if (settings) {
+            environment.insert(QStringLiteral("LD_PRELOAD"), QStringLiteral(STOPLINE_PRELOAD));
+            environment.insert(QString::fromLatin1(files::kFilesVariable),
+                               QString::fromUtf8(settings->encode().c_str()));
+        }
+        QProcess process;
+        process.setProcessEnvironment(environment);
+        process.setWorkingDirectory(m_folder->path());
+        process.setProcessChannelMode(QProcess::MergedChannels);
+        process.start(QStringLiteral("/bin/sh"), {QStringLiteral("-ec"), QString::fromStdString(command)});
+        EXPECT_TRUE(process.waitForFinished());
+        std::string output = process.readAll().toStdString();
+        EXPECT_EQ(process.exitCode(), 0) << command << "\n" << output;
+        return output;
+    }
+    std::string run(std::uint64_t number, const std::string& command) const {
+        EXPECT_TRUE(m_lease->beginRun(number));
+        return shell(command, m_lease->ofRun(number).settings());
+    }
+    files::PublishReport publish(std::uint64_t number) const {
+        m_lease->markFurthest(number);
+        return m_lease->endRun(number);
+    }
+    [[nodiscard]] std::string tree() const {
+        return shell(
+            "find . -name '.stopline*' -prune -o -printf '%p %M %l\\n' -type f -exec cksum {} + | sort");
+    }
+    [[nodiscard]] std::string path(const std::string& name) const {
+        return m_folder->path().toStdString() + "/" + name;
+    }
+    [[nodiscard]] files::Store store() const { return m_lease->ofRun(0); }
+
+    /// The first run does `first`. Replays that do `further` and then `whole` must behave like a plain run.
+    void compareWithPlainRun(const std::string& setup, const std::string& first, const std::string& further,
+                             const std::string& whole) {
+        reset();
+        m_lease.reset();
+        shell(setup);
+        const std::string output = shell(whole);
+        const std::string result = tree();
+        reset();
+        shell(setup);
+        const std::string beginning = run(0, first);
+        EXPECT_EQ(beginning, output.substr(0, beginning.size()));
+        const std::string furthest = tree();
+        run(1, further);
+        EXPECT_EQ(tree(), furthest);
+        EXPECT_EQ(publish(1).warnings, std::vector<std::string>());
+        EXPECT_EQ(run(2, whole), output);
+        EXPECT_EQ(publish(2).warnings, std::vector<std::string>());
+        EXPECT_EQ(tree(), result);
+    }
+
+    std::unique_ptr<QTemporaryDir> m_folder;
+    std::unique_ptr<files::StoreLease> m_lease;
+};
+
+TEST_F(FileStore, RandomOperationsMatchAPlainRun) {
+    const int seeds = std::max(12, qEnvironmentVariableIntValue("STOPLINE_TEST_SEEDS"));
+    for (int seed = 1; seed <= seeds && !HasFailure(); ++seed) {
+        SCOPED_TRACE(seed);
+        const std::string program =
+            "/usr/bin/python3 -S " RANDOM_FILE_OPERATIONS " " + std::to_string(seed) + " ";
+        compareWithPlainRun("mkdir -p d/e; seq 9 >a; seq 200000 >b; seq 5 >d/a; seq 900 >d/e/c; ln -s d/a f",
+                            program + std::to_string(seed * 13 % 100), program + "120", program + "250");
+    }
+}
+
+TEST_F(FileStore, ShellToolsMatchAPlainRun) {
+    const std::string first =
+        "cat log; echo more >>log; mv out out.old; mkdir -p out/x/y; cp -a out.old/1 out/x; ls out*;";
+    const std::string whole =
+        first + "sed -i s/1/2/ out/x/1; rm -r out.old; gzip -n log; t=$(mktemp ./tXXXXXX); mv $t z;"
+                "cd out/x; echo 'echo hello' >s; chmod +x s; ./s; cat ../x/[1s]; find ../.. | sort";
+    compareWithPlainRun("echo old >log; mkdir out; echo 1 >out/1", first, first, whole);
+}
+
+TEST_F(FileStore, OnlyContentsThatAReplayNeedsAreCopied) {
+    shell("for f in input log output state; do seq 9 >$f; done");
+    run(0, "cat input state log; echo 1 >>log; echo 1 >output; echo 1 >state; /usr/bin/python3 -S -c \""
+           "open('input', 'r+').read(); f = open('log', 'r+'); f.seek(0, 2); f.write('2'); f.close()\"");
+    std::vector<std::string> saved;
+    store().forEach(files::kSaved,
+                    [&](std::string_view, const files::Path& file) { saved.emplace_back(file.view()); });
+    EXPECT_EQ(saved, std::vector{path("state")});
+}
+
+TEST_F(FileStore, ChangedInputsAreNamedAndOutputsAreNot) {
+    shell("echo 1 >input; echo 1 >same; echo 1 >state");
+    run(0, "cat input same state; echo 2 >state; echo 3 >output");
+    shell("echo 22 | tee input state output");
+    const replay::FileFindings found = replay::checkFiles(store());
+    EXPECT_EQ(found.changedInputs.join(u' ').toStdString(), path("input"));
+    EXPECT_TRUE(found.unprotected.isEmpty());
+}
+
+TEST_F(FileStore, AFileOverTheLimitIsNamedAndNeverReplaced) {
+    reset(4);
+    shell("echo 123456 >big");
+    run(0, "printf a 1<>big");
+    EXPECT_TRUE(
+        replay::checkFiles(store()).unprotected.value(0).contains(u"/big is not protected: it was larger"));
+    run(1, "printf bbbbbbbb 1<>big");
+    EXPECT_EQ(publish(1).warnings.size(), 1U);
+    EXPECT_EQ(shell("cat big big.stopline-replay"), "a23456\nbbbbbbbb");
+}
+
+TEST_F(FileStore, AnEditDuringTheReplaySurvives) {
+    run(0, "echo first >out");
+    run(1, "echo replay >out");
+    shell("echo edited by hand >out");
+    EXPECT_EQ(publish(1).warnings.size(), 1U);
+    EXPECT_EQ(shell("cat out out.stopline-replay"), "edited by hand\nreplay\n");
+}
+
+TEST_F(FileStore, AFinishedReplayRemovesFilesOfEarlierRunsOnly) {
+    run(0, "echo 1 >out.1");
+    shell("echo mine >notes");
+    run(1, "echo 2 >out.2");
+    store().setFlag(files::Layer::ofRun(1).finished());
+    publish(1);
+    EXPECT_EQ(shell("ls"), "notes\nout.2\n");
+}
+
+TEST_F(FileStore, TheLastLeasePublishesAndRemovesTheStore) {
+    run(1, "echo new >out");
+    m_lease->markFurthest(1);
+    auto agent = files::StoreLease::join(m_lease->ofRun(1).settings());
+    m_lease.reset();
+    files::StoreLease::recoverAbandoned(path(""));
+    EXPECT_EQ(shell("ls"), "");
+    agent.reset();
+    EXPECT_EQ(shell("ls -A; cat out"), "out\nnew\n");
+}
+
+TEST_F(FileStore, EachHostHasItsOwnTemporaryFiles) {
+    const QTemporaryDir local(QStringLiteral("/var/tmp/stopline-XXXXXX"));
+    const std::string file = local.path().toStdString() + "/scratch";
+    files::Settings remote = m_lease->ofRun(1).settings();
+    remote.host.assign("node2");
+    run(1, "echo 1 >shared");
+    shell("echo 2 >>shared; echo remote >" + file, remote);
+    EXPECT_EQ(shell("test ! -e " + file + "; cat shared", m_lease->ofRun(1).settings()), "1\n2\n");
+    m_lease->markFurthest(1);
+    files::StoreLease::join(remote).reset(); // that host's agent leaves
+    EXPECT_TRUE(publish(1).complete);
+    EXPECT_EQ(shell("cat shared " + file), "1\n2\nremote\n");
+}
+
+TEST_F(FileStore, AnArchiveRestoresSmallAndLargeOriginals) {
+    shell("echo 1 >small; seq 1500000 >large");
+    const std::string command = "cksum small large; echo 2 | tee small large";
+    const std::string output = run(0, command);
+    const QString recording = QString::fromStdString(path("run.stopline"));
+    const QByteArray archive = replay::packJournal(store(), recording);
+    EXPECT_LT(archive.size(), 2000);
+    m_lease = files::StoreLease::create(path(""), files::kDefaultCopyLimit);
+    replay::unpackJournal(archive, recording, store());
+    EXPECT_EQ(run(1, command), output);
+    replay::removeLargeOriginals(recording);
+    EXPECT_TRUE(replay::checkFiles(store()).unprotected.value(0).contains(u"/large is not protected"));
+}
+
+TEST_F(FileStore, DamagedArchivesChangeNothingOutsideTheStore) {
+    shell("echo 1 >a");
+    run(0, "cat a; echo 2 >a; mkdir d; echo 3 >d/b");
+    const QString recording = QString::fromStdString(path("run.stopline"));
+    const QByteArray archive = replay::packJournal(store(), recording);
+    const std::string before = tree();
+    std::mt19937 random(1);
+    int incomplete = 0;
+    for (int round = 0; round < 200; ++round) {
+        QByteArray damaged = archive;
+        damaged[static_cast<qsizetype>(random()) % damaged.size()] = static_cast<char>(random());
+        m_lease = files::StoreLease::create(path(""), files::kDefaultCopyLimit);
+        replay::unpackJournal(damaged, recording, store());
+        incomplete += replay::checkFiles(store()).unprotected.isEmpty() ? 0 : 1;
+    }
+    EXPECT_GT(incomplete, 20);
+    EXPECT_EQ(tree(), before);
+}
+
+TEST(RunProgress, ARunIsFurtherOnlyIfNoRankIsBehind) {
+    replay::RunProgress first;
+    first.note(0, 10, true);
+    first.note(1, 8, false);
+    replay::RunProgress second;
+    second.note(0, 10, false);
+    second.note(1, 20, false);
+    EXPECT_FALSE(second.passes(first));
+    second.note(0, 10, true);
+    EXPECT_TRUE(second.passes(first));
+    EXPECT_FALSE(first.passes(first));
+}
+
+} // namespace

@@ -1,0 +1,185 @@
+#include "tracelib/files/journal.h"
+
+#include <algorithm>
+#include <array>
+
+namespace stopline::files {
+
+namespace {
+
+/// A removed file of this size is kept by a hard link. Smaller ones are copied, which is safe even if the
+/// program goes on writing to the unlinked file.
+constexpr std::uint64_t kLinkFromBytes = std::uint64_t{1} << 20U;
+
+/// A descriptor for reading a file: the given one, or else a new one.
+class Source {
+  public:
+    Source(const Path& path, int given)
+        : m_own(given < 0 ? path.c_str() : "", O_RDONLY | O_NONBLOCK), m_given(given) {}
+    [[nodiscard]] int fd() const { return m_given < 0 ? m_own.fd() : m_given; }
+
+  private:
+    sys::File m_own;
+    int m_given;
+};
+
+bool writeLinkTarget(const Path& link, int to) {
+    Path target;
+    return sys::readLink(link.c_str(), target) &&
+           syscall(SYS_write, to, target.c_str(), target.size()) == static_cast<long>(target.size());
+}
+
+} // namespace
+
+bool isSystemFile(std::string_view path) {
+    constexpr std::array<std::string_view, 9> kSystem = {"/usr/lib",
+                                                         "/usr/lib64",
+                                                         "/usr/share/locale",
+                                                         "/usr/share/zoneinfo",
+                                                         "/usr/bin",
+                                                         "/usr/local/lib",
+                                                         "/lib",
+                                                         "/lib64",
+                                                         "/etc"};
+    return std::ranges::any_of(kSystem,
+                               [path](std::string_view directory) { return isWithin(path, directory); }) ||
+           path.find("/site-packages/") != std::string_view::npos ||
+           path.find("/__pycache__/") != std::string_view::npos;
+}
+
+void Journal::noteInput(const Path& path, const FileState& state) const {
+    if (!m_store.add(kInputs, path, state)) {
+        m_store.clearFlag(kJournalComplete);
+    }
+}
+
+void Journal::noteProblem(const Path& path, Problem problem) const {
+    FileState state;
+    state.flags = static_cast<std::uint32_t>(problem);
+    if (!m_store.add(kProblems, path, state)) {
+        m_store.clearFlag(kJournalComplete);
+    }
+}
+
+void Journal::noteCreated(const Path& path, std::uint32_t writer) const {
+    FileState absent;
+    absent.writer = writer;
+    if (!m_store.add(kOriginals, path, absent)) {
+        m_store.clearFlag(kJournalComplete);
+    }
+}
+
+FileState Journal::beforeChange(const Path& path, Change change, std::uint32_t writer, int readable) const {
+    // Every process adds the entry before it changes the file, so the state in the winning entry is the
+    // original.
+    FileState now = FileState::of(path.c_str());
+    now.writer = writer;
+    if (S_ISREG(now.mode) && now.size != 0) {
+        if (change != Change::Truncate && change != Change::Remove) {
+            now.sample =
+                m_store.has(kOriginals, path) ? 0 : sys::sampleHash(Source(path, readable).fd(), now.size);
+        } else if (!isSystemFile(path) && !m_store.has(kInputs, path)) {
+            now.flags = FileState::kDiscarded;
+        }
+    }
+    const std::optional<FileState> original = m_store.add(kOriginals, path, now);
+    if (!original) {
+        m_store.clearFlag(kJournalComplete);
+        return now;
+    }
+    // An operation that was to discard the contents may have failed, and a later one may need them.
+    const bool discarded = original->flags == FileState::kDiscarded &&
+                           (now.flags == FileState::kDiscarded || !now.sameVersion(*original));
+    const bool hasContents = original->size != 0 && (S_ISREG(original->mode) || S_ISLNK(original->mode));
+    const auto settled = [&] { return m_store.has(kSaved, path) || m_store.has(kProblems, path); };
+    if (change == Change::Keep || discarded || !hasContents || settled()) {
+        return *original;
+    }
+    const sys::Lock lock(m_store.lockFor(path).c_str());
+    if (!settled()) {
+        if (const Problem problem = save(path, *original, change, readable);
+            problem != Problem::None && !settled()) {
+            noteProblem(path, problem);
+        }
+    }
+    return *original;
+}
+
+Problem Journal::save(const Path& path, const FileState& original, Change change, int readable) const {
+    if (!m_store.prepare(kSaved, path)) {
+        return Problem::NoSpace;
+    }
+    const StorePath saved = m_store.entry(kSaved, path);
+    const bool tooLarge = original.size > m_store.settings().copyLimit;
+    const bool unlinks = change == Change::Remove || change == Change::Publish;
+    if (sys::Status status; unlinks && (tooLarge || original.size >= kLinkFromBytes) &&
+                            sys::status(path.c_str(), status) && S_ISREG(status.st_mode) &&
+                            status.st_nlink == 1 && sys::makeLink(path.c_str(), saved.c_str())) {
+        return Problem::None;
+    }
+    if (tooLarge) {
+        return Problem::TooLarge;
+    }
+    if (sys::freeBytes(m_store.settings().root.c_str()) / 2 < original.size) {
+        return Problem::NoSpace; // the copy must not take the space that the program is about to use
+    }
+    const StorePath temporary = m_store.temporary();
+    const sys::File copy(temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL);
+    const bool done =
+        copy &&
+        (S_ISLNK(original.mode) ? writeLinkTarget(path, copy.fd())
+                                : sys::copyBytes(Source(path, readable).fd(), copy.fd(), original.size)) &&
+        sys::moveUnlessPresent(temporary.c_str(), saved.c_str());
+    const Problem problem = done                                 ? Problem::None
+                            : errno == ENOSPC || errno == EDQUOT ? Problem::NoSpace
+                                                                 : Problem::Unreadable;
+    sys::erase(temporary.c_str());
+    return problem;
+}
+
+bool Journal::findContents(const Path& path, const FileState& original, Path& source) const {
+    const auto holdsContents = [&] {
+        const sys::File file(source.c_str(), O_RDONLY | O_NONBLOCK);
+        const std::uint32_t sample = sys::sampleHash(file.fd(), original.size);
+        return sample != 0 && (original.sample == 0 || sample == original.sample);
+    };
+    if (original.size == 0) {
+        source.assign("/dev/null");
+        return true;
+    }
+    if (m_store.has(kSaved, path)) {
+        source.assign(m_store.entry(kSaved, path));
+        return holdsContents();
+    }
+    source.assign(path);
+    return FileState::of(path.c_str()).sameVersion(original) ||
+           (original.sample != 0 && !m_store.has(kProblems, path) && holdsContents());
+}
+
+bool Journal::readTarget(const Path& path, Path& target) const {
+    const sys::File saved(m_store.entry(kSaved, path).c_str(), O_RDONLY);
+    if (!saved) {
+        return sys::readLink(path.c_str(), target);
+    }
+    return target.fill([&](char* to, std::size_t room) { return syscall(SYS_read, saved.fd(), to, room); });
+}
+
+bool createCopy(const char* from, const char* to, const FileState& state) {
+    const sys::File copy(to, O_WRONLY | O_CREAT | O_EXCL);
+    if (!copy) {
+        return false;
+    }
+    const bool filled =
+        from == nullptr ? syscall(SYS_ftruncate, copy.fd(), state.size) == 0
+                        : sys::copyBytes(sys::File(from, O_RDONLY | O_NONBLOCK).fd(), copy.fd(), state.size);
+    if (!filled) {
+        const int error = errno;
+        sys::erase(to);
+        errno = error;
+        return false;
+    }
+    sys::setAttributes(copy.fd(), state.mode, state.modifiedNs);
+    return true;
+}
+
+} // namespace stopline::files

@@ -1,0 +1,128 @@
+#include "tracelib/files/store_lease.h"
+
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+
+namespace stopline::files {
+
+namespace {
+
+/// A flag that is removed when the store holds the only copy of some file.
+constexpr std::string_view kDisposable = "disposable";
+
+/// The name includes the host, because some cluster file systems lock only within one host.
+StorePath leaseFile(const Store& store) {
+    char host[HOST_NAME_MAX + 1] = {};
+    gethostname(host, sizeof host - 1);
+    return store.at("lease-") << host;
+}
+
+} // namespace
+
+StoreLease::StoreLease(const Settings& settings)
+    : m_store(settings), m_lock(leaseFile(m_store).c_str(), O_RDWR) {
+    flock(m_lock.fd(), LOCK_SH);
+}
+
+std::unique_ptr<StoreLease> StoreLease::create(const std::string& directory, std::uint64_t copyLimit) {
+    std::error_code error;
+    std::string root = (std::filesystem::canonical(directory, error) / kStorePrefix).string() + "XXXXXX";
+    errno = error ? error.value() : ENAMETOOLONG;
+    if (error || root.size() > kMaxStoreRoot || mkdtemp(root.data()) == nullptr) {
+        return nullptr;
+    }
+    Settings settings;
+    settings.copyLimit = copyLimit;
+    settings.root.assign(root);
+    const Store store(settings);
+    const bool hasLeaseFile = static_cast<bool>(sys::File(leaseFile(store).c_str(), O_RDWR | O_CREAT));
+    std::unique_ptr<StoreLease> lease(new StoreLease(settings));
+    if (!hasLeaseFile || !sys::makeDirectory(store.at(kDirectories).c_str()) ||
+        !store.setFlag(kJournalComplete) || !store.setFlag(kDisposable)) {
+        const int cause = errno;
+        lease.reset();
+        sys::eraseTree(settings.root);
+        errno = cause;
+        return nullptr;
+    }
+    std::ofstream(store.at(".gitignore").c_str()) << "*\n";
+    lease->m_creator = true;
+    return lease;
+}
+
+std::unique_ptr<StoreLease> StoreLease::join(const Settings& settings) {
+    return std::unique_ptr<StoreLease>(Store(settings).flag(kDirectories) ? new StoreLease(settings)
+                                                                          : nullptr);
+}
+
+void StoreLease::recoverAbandoned(const std::string& directory) {
+    sys::forEachName(directory.c_str(), [&](std::string_view name) {
+        if (!name.starts_with(kStorePrefix)) {
+            return;
+        }
+        Settings settings;
+        (settings.root << directory).descend(name);
+        sys::Status status;
+        if (sys::status(settings.root.c_str(), status) && S_ISDIR(status.st_mode) &&
+            status.st_uid == geteuid() && Store(settings).flag(kDisposable)) {
+            const StoreLease last(settings);
+        }
+    });
+}
+
+StoreLease::~StoreLease() {
+    if (!settings().host.view().empty()) {
+        Publisher::publish(m_store, Publisher::Pass::Final);
+        return;
+    }
+    flock(m_lock.fd(), LOCK_UN);
+    // Without working locks only the creator knows that the store is no longer needed.
+    if (flock(m_lock.fd(), LOCK_EX | LOCK_NB) != 0 && (errno == EWOULDBLOCK || !m_creator)) {
+        return;
+    }
+    sys::forEachName(settings().root.c_str(), [this](std::string_view name) {
+        if (takeField(name, '-') == "run") {
+            endRun(takeHex(name, '-'));
+        }
+    });
+    if (m_store.flag(kDisposable)) {
+        m_lock.close(); // NFS keeps a directory that holds an open file
+        sys::eraseTree(settings().root);
+    }
+}
+
+Store StoreLease::ofRun(std::uint64_t run) const {
+    Settings chosen = settings();
+    chosen.run = run;
+    return Store(chosen);
+}
+
+bool StoreLease::beginRun(std::uint64_t run) const {
+    const Layer layer = Layer::ofRun(run);
+    return sys::makeDirectory(m_store.at(layer.name()).c_str()) && m_store.setFlag(layer.intact()) &&
+           m_store.setFlag(layer.behind());
+}
+
+void StoreLease::markFurthest(std::uint64_t run) const {
+    const Layer layer = Layer::ofRun(run);
+    sys::move(m_store.at(layer.behind()).c_str(), m_store.at(layer.furthest()).c_str());
+}
+
+PublishReport StoreLease::endRun(std::uint64_t run) const {
+    const Layer layer = Layer::ofRun(run);
+    const Name kept = Name(layer.name()).descend("kept");
+    PublishReport report = Publisher::publish(ofRun(run), Publisher::Pass::Final);
+    if (!report.complete) {
+        m_store.clearFlag(kDisposable);
+        sys::move(m_store.at(layer.furthest()).c_str(), m_store.at(kept).c_str());
+    } else if (!m_store.flag(kept)) {
+        // The flag goes first: in a half-removed layer, files would look as if the program had deleted them.
+        const sys::Lock lock(m_store.at("lock-publish").c_str());
+        m_store.clearFlag(layer.furthest());
+        sys::eraseTree(m_store.at(layer.name()));
+    }
+    return report;
+}
+
+} // namespace stopline::files

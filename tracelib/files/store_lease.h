@@ -1,0 +1,43 @@
+// The lifetime of a store. The debugger and its local agents each hold a lease. The last one to leave
+// publishes pending files and removes the store, so that killing the debugger loses nothing and leaves
+// nothing behind.
+#pragma once
+
+#include "tracelib/files/publisher.h"
+
+#include <memory>
+
+namespace stopline::files {
+
+class StoreLease {
+  public:
+    /// Creates a store in `directory`. Returns null and sets errno on failure.
+    static std::unique_ptr<StoreLease> create(const std::string& directory, std::uint64_t copyLimit);
+    /// Returns null if this host cannot see the store.
+    static std::unique_ptr<StoreLease> join(const Settings& settings);
+    /// Finishes the stores in `directory` whose debugger and agents on this host were all killed.
+    static void recoverAbandoned(const std::string& directory);
+
+    /// On another host than the debugger's, this publishes that host's local files.
+    ~StoreLease();
+    StoreLease(const StoreLease&) = delete;
+    StoreLease& operator=(const StoreLease&) = delete;
+
+    [[nodiscard]] const Settings& settings() const { return m_store.settings(); }
+    /// The store as one run sees it.
+    [[nodiscard]] Store ofRun(std::uint64_t run) const;
+    /// Creates the layer of a run. Returns false and sets errno on failure.
+    [[nodiscard]] bool beginRun(std::uint64_t run) const;
+    void markFurthest(std::uint64_t run) const;
+    /// Publishes a run whose processes have ended, if it is the furthest, and removes its layer.
+    PublishReport endRun(std::uint64_t run) const;
+
+  private:
+    explicit StoreLease(const Settings& settings);
+
+    Store m_store;
+    sys::File m_lock;
+    bool m_creator = false;
+};
+
+} // namespace stopline::files

@@ -1,0 +1,54 @@
+// The program's operations on paths. Each takes the libc call as a callback and gives it the path to use.
+#pragma once
+
+#include "tracelib/preload/files/view.h"
+
+#include <cstdio>
+
+namespace stopline::preload::files {
+
+/// A reference to a callable that returns a negative number on failure.
+template <typename... Arguments>
+class Call {
+  public:
+    template <typename Function>
+    Call(const Function& function)
+        : m_function(&function), m_invoke([](const void* target, Arguments... arguments) -> long {
+              return (*static_cast<const Function*>(target))(arguments...);
+          }) {}
+    long operator()(Arguments... arguments) const { return m_invoke(m_function, arguments...); }
+
+  private:
+    const void* m_function;
+    long (*m_invoke)(const void*, Arguments...);
+};
+
+/// A path relative to a directory descriptor. Substituted paths are absolute, so the descriptor may stay.
+struct At {
+    int directory;
+    const char* path;
+};
+
+/// Reads a file's attributes or executes it.
+long inspect(At at, Follow follow, Call<const char*> call);
+/// Changes an existing file or its attributes.
+int modify(At at, Follow follow, Change change, Call<const char*> call);
+/// Creates a directory or a symbolic link.
+int createEntry(At at, Call<const char*> call);
+
+enum class Removes : std::uint8_t { File, Directory, Either };
+int removeEntry(At at, Removes removes, Call<const char*> call);
+int renameEntry(At from, At to, unsigned flags, Call<const char*, const char*> call);
+int linkEntry(At from, At to, Follow follow, Call<const char*, const char*> call);
+
+/// Whether reads and writes of a descriptor pass through interposed functions. Those of stdio do not.
+enum class Access : std::uint8_t { Seen, SeenWithFixedFlags, Unseen };
+/// `call(path, flags)` returns the descriptor.
+int openFile(At at, int flags, Access access, Call<const char*, int> call);
+/// `call(path)` opens the stream and returns its descriptor. `caller` is the return address of fopen.
+int openStream(const char* path, const char* mode, const void* caller, Call<const char*> call);
+/// mkstemp and mkdtemp. The first run uses `viaLibc`; other executions choose a name and use
+/// `createExclusively`.
+int createTemporary(char* pattern, int suffixLength, Call<> viaLibc, Call<> createExclusively);
+
+} // namespace stopline::preload::files

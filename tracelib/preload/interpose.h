@@ -1,0 +1,43 @@
+// Defining a libc function in the preload library, and calling the definition that it hides.
+#pragma once
+
+#include <atomic>
+#include <cerrno>
+#include <dlfcn.h>
+
+#define STOPLINE_EXPORT extern "C" __attribute__((visibility("default")))
+
+namespace stopline::preload {
+
+/// Looks a function up on first use, because constructors of other libraries run before ours.
+inline void* findNext(std::atomic<void*>& cache, const char* name) {
+    void* function = cache.load(std::memory_order_relaxed);
+    if (function == nullptr) [[unlikely]] {
+        const int savedErrno = errno;
+        function = dlsym(RTLD_NEXT, name);
+        cache.store(function, std::memory_order_relaxed);
+        errno = savedErrno;
+    }
+    return function;
+}
+
+/// Hides a pointer's origin. libc declares many parameters as never null, which would delete our checks.
+template <typename Type>
+Type* mayBeNull(Type* pointer) {
+    asm("" : "+r"(pointer));
+    return pointer;
+}
+
+} // namespace stopline::preload
+
+/// The next definition of a function after this library's.
+#define STOPLINE_NEXT(name)                                                                                  \
+    (reinterpret_cast<decltype(&::name)>([] {                                                                \
+        static constinit std::atomic<void*> cache{nullptr};                                                  \
+        return ::stopline::preload::findNext(cache, #name);                                                  \
+    }()))
+
+/// Exports a function of this file under a second name. On 64-bit Linux the "64" variants are the same
+/// functions.
+#define STOPLINE_ALIAS(alias, name)                                                                          \
+    asm(".globl " #alias "\n.type " #alias ", @function\n.set " #alias ", " #name)
