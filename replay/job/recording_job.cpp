@@ -96,6 +96,9 @@ QString RecordingJob::start() {
     }
     CreatedStore store = createFileStore(m_spec.workingDirectory);
     m_files = std::move(store.lease);
+    if (m_files && !m_files->beginRun(0)) {
+        m_files->ofRun(0).clearFlag(files::kJournalComplete);
+    }
     if (!store.problem.isEmpty()) {
         emit said(store.problem);
     }

@@ -132,15 +132,17 @@ void JobFiles::noteStatus(const RankProcess& rank) {
     m_run->lastActiveNs = fileTimeNow();
     m_run->progress.note(rank.rank().value(), std::max(status.event, view.place.event).value(),
                          end.has_value());
+    const bool finished = end && !end->isFailure() && m_run->succeeded.insert(rank.rank().value()).second &&
+                          std::ssize(m_run->succeeded) == m_ranks.count();
     if (!m_run->publishes) {
         return;
     }
-    const bool finished = end && !end->isFailure() && m_run->succeeded.insert(rank.rank().value()).second &&
-                          std::ssize(m_run->succeeded) == m_ranks.count();
     if (finished && m_run->progress.reaches(m_furthest->progress)) {
         m_protection.noteFinished();
     }
-    if (finished || (m_run != m_furthest && m_run->progress.passes(m_furthest->progress))) {
+    // A branch may make more calls than a finished run, but its partial files must not replace complete ones.
+    const bool canPass = m_run != m_furthest && std::ssize(m_furthest->succeeded) != m_ranks.count();
+    if (finished || (canPass && m_run->progress.passes(m_furthest->progress))) {
         m_furthest = m_run;
         publish();
     }

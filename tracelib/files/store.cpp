@@ -128,8 +128,21 @@ std::optional<FileState> Store::add(std::string_view table, std::string_view pat
                                     const FileState& state) const {
     const StateText text = encodeState(state);
     const StorePath link = entry(table, path);
-    if (sys::makeSymlink(text.c_str(), link.c_str()) ||
-        (errno == ENOENT && prepare(table, path) && sys::makeSymlink(text.c_str(), link.c_str()))) {
+    const auto create = [&] {
+        // Most entries say that a file was absent. Hard links to one model spare an inode for each.
+        if (!state.exists()) {
+            const StorePath model = at("model-") << text;
+            if (sys::makeLink(model.c_str(), link.c_str())) {
+                return true;
+            }
+            if (errno == EEXIST) {
+                return false;
+            }
+            sys::makeSymlink(text.c_str(), model.c_str());
+        }
+        return sys::makeSymlink(text.c_str(), link.c_str());
+    };
+    if (create() || (errno == ENOENT && prepare(table, path) && create())) {
         return state;
     }
     return errno == EEXIST ? get(table, path) : std::nullopt;

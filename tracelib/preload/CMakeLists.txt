@@ -37,6 +37,7 @@ function(stopline_preload_module dialect)
         comms_jobs.cpp
         ends.cpp
         fatal_end.cpp
+        interpose.cpp
         ../files/journal.cpp
         ../files/store.cpp
         ../files/system.cpp

@@ -21,6 +21,12 @@ inline void* findNext(std::atomic<void*>& cache, const char* name) {
     return function;
 }
 
+/// One use of STOPLINE_NEXT. The linker gathers them, so that interpose.cpp can resolve all at load.
+struct alignas(16) NextFunction {
+    std::atomic<void*> address;
+    const char* name;
+};
+
 /// Hides a pointer's origin. libc declares many parameters as never null, which would delete our checks.
 template <typename Type>
 Type* mayBeNull(Type* pointer) {
@@ -33,8 +39,10 @@ Type* mayBeNull(Type* pointer) {
 /// The next definition of a function after this library's.
 #define STOPLINE_NEXT(name)                                                                                  \
     (reinterpret_cast<decltype(&::name)>([] {                                                                \
-        static constinit std::atomic<void*> cache{nullptr};                                                  \
-        return ::stopline::preload::findNext(cache, #name);                                                  \
+        __attribute__((section("stopline_next"),                                                             \
+                       used)) static constinit ::stopline::preload::NextFunction nextFunction{nullptr,       \
+                                                                                              #name};        \
+        return ::stopline::preload::findNext(nextFunction.address, #name);                                   \
     }()))
 
 /// Exports a function of this file under a second name. On 64-bit Linux the "64" variants are the same

@@ -1,6 +1,6 @@
 /* The cost of the file journal for a program that does nothing but output. Run it under `stopline record`.
- * Disk timings vary between runs by more than that cost. So one process writes each file twice, through Stopline's
- * functions and directly through libc's, and prints the median ratio. */
+ * Disk timings vary between runs by more than that cost. So one process writes each file twice, through
+ * Stopline's functions and directly through libc's, and prints the median ratio. */
 #include <dlfcn.h>
 #include <mpi.h>
 #include <stdio.h>
@@ -22,7 +22,8 @@ struct Workload {
     int text;
 };
 
-static double writeFile(const struct Library* library, const char* name, const char* mode, const struct Workload* work) {
+static double writeFile(const struct Library* library, const char* name, const char* mode,
+                        const struct Workload* work) {
     static char block[16 * 1024];
     const double begin = MPI_Wtime();
     FILE* file = library->open(name, mode);
@@ -50,7 +51,8 @@ static double median(double* values) {
     return values[ROUNDS / 2];
 }
 
-static void measure(const struct Library* plain, const struct Library* recorded, const struct Workload* work) {
+static void measure(const struct Library* plain, const struct Library* recorded,
+                    const struct Workload* work) {
     static int files;
     double ratios[ROUNDS], extra[ROUNDS];
     for (int round = 0; round < ROUNDS; round++) {
@@ -68,14 +70,15 @@ static void measure(const struct Library* plain, const struct Library* recorded,
         ratios[round] = seconds[1] / seconds[0];
         extra[round] = seconds[1] - seconds[0];
     }
-    printf("%-26s %5d KiB  recorded / plain %.3f  %+6.0f us per file\n", work->title, work->kibibytes, median(ratios), median(extra) * 1e6);
+    printf("%-26s %5d KiB  recorded / plain %.3f  %+6.0f us per file\n", work->title, work->kibibytes,
+           median(ratios), median(extra) * 1e6);
 }
 
 int main(int argc, char** argv) {
     static const struct Workload workloads[] = {
-        {"new text files", "w", 1024, 0, 1},       {"new binary files", "w", 16384, 0, 0},
+        {"new text files", "w", 1024, 0, 1},         {"new binary files", "w", 16384, 0, 0},
         {"replace earlier output", "w", 1024, 1, 1}, {"append to earlier output", "a", 1024, 1, 1},
-        {"small binary files", "w", 16, 0, 0},     {"update in place", "r+", 1024, 1, 0}};
+        {"small binary files", "w", 16, 0, 0},       {"update in place", "r+", 1024, 1, 0}};
     MPI_Init(&argc, &argv);
     void* libc = dlopen("libc.so.6", RTLD_LAZY);
     const struct Library plain = {dlsym(libc, "fopen"), dlsym(libc, "fclose"), dlsym(libc, "remove")};
