@@ -119,6 +119,20 @@ int openOfAgent(std::int32_t number, int flags) {
     return length > 0 && static_cast<std::size_t>(length) < sizeof path ? open(path, flags | O_CLOEXEC) : -1;
 }
 
+/// Prints nothing and leaves the mapping alone: most such processes never load MPI.
+void noteEarlyValues() {
+    const int fd = open(mapPath, O_RDONLY | O_CLOEXEC);
+    if (fd < 0) {
+        return;
+    }
+    MappingHeader header{};
+    const bool whole = pread(fd, &header, sizeof header, 0) == sizeof header;
+    close(fd);
+    if (whole && header.magic == trace::kMappingMagic && header.formatVersion == trace::kFormatVersion) {
+        openEarlyValues(header, openOfAgent);
+    }
+}
+
 /// Follows the order log that the agent has put beside the mapping, if there is one.
 void openOrder(const MappingHeader& header) {
     const std::uint64_t bytes = header.orderBytes.load(std::memory_order_acquire);
@@ -307,9 +321,8 @@ __attribute__((constructor)) static void load() {
     if (notePath() && mpiIsLinked() && claim()) {
         rank.header->mpiLinked.store(1, std::memory_order_release);
         waitAtGate(Gate::Constructor);
-    } else if (MappingHeader* header = mpiIsLinked() ? nullptr : openMapping()) {
-        openEarlyValues(*header, openOfAgent);
-        munmap(header, mapBytes);
+    } else if (mapPath[0] != '\0' && !mpiIsLinked()) {
+        noteEarlyValues();
     }
     errno = savedErrno;
 }

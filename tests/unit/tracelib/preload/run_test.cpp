@@ -106,19 +106,12 @@ TEST(Calls, ThreadsAreNumberedAndNothingIsLost) {
         std::map<std::string, std::string> open; // by thread: function of the call that is on
         std::map<std::string, int> begins;
         std::set<std::string> completed;
-        bool polling = false;
         for (const std::string& line : dump.events) {
             const std::size_t at = line.find("thread=");
             const std::string thread = at == std::string::npos ? "0" : line.substr(at + 7, 1);
             const std::string function = field(line, 2);
             if (field(line, 1) == "B") {
                 ++begins[function];
-            }
-            // A failed poll is ended by whichever thread calls next, and there is one at a time.
-            if (function == "Iprobe") {
-                EXPECT_EQ(polling, field(line, 1) == "E") << line;
-                polling = !polling;
-                continue;
             }
             if (field(line, 1) == "B") {
                 EXPECT_EQ(open[thread], "") << line;
