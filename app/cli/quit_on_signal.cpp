@@ -1,5 +1,6 @@
 #include "app/cli/quit_on_signal.h"
 
+#include "replay/session/session_parts.h"
 #include "replay/session/session.h"
 
 #include <QPointer>
@@ -27,7 +28,10 @@ void onSignal(int number) {
     }
 }
 
-[[noreturn]] void leave(int number) {
+[[noreturn]] void leave(replay::Session* session, int number) {
+    if (session != nullptr) {
+        session->parts().jobFiles.close();
+    }
     std::fflush(nullptr);
     ::_exit(128 + number);
 }
@@ -45,10 +49,10 @@ void quitOnSignals(replay::Session* session) {
             return;
         }
         if (session.isNull() || !session->jobExists()) {
-            leave(number);
+            leave(session, number);
         }
-        QObject::connect(session, &replay::Session::jobEnded, session, [number] { leave(number); });
-        QTimer::singleShot(kPatienceMs, session, [number] { leave(number); });
+        QObject::connect(session, &replay::Session::jobEnded, session, [session, number] { leave(session, number); });
+        QTimer::singleShot(kPatienceMs, session, [session, number] { leave(session, number); });
         session->kill();
     });
     for (const int number : {SIGTERM, SIGHUP, SIGINT}) {

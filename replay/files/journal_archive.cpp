@@ -24,7 +24,7 @@ QDir largeOriginalsOf(const QString& recording) {
 }
 
 QByteArray toByteArray(std::string_view text) {
-    return {text.data(), std::ssize(text)};
+    return QByteArray::fromStdString(std::string(text));
 }
 
 files::Store seenFromHost(const files::Store& store, std::string_view host) {

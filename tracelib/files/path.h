@@ -91,7 +91,9 @@ inline std::uint64_t takeHex(std::string_view& text, char separator) {
 
 inline std::string_view parentOf(std::string_view path) {
     const std::size_t slash = path.rfind('/');
-    return slash == 0 || slash == std::string_view::npos ? "/" : std::string_view(path.data(), slash);
+    return slash == 0 || slash == std::string_view::npos
+               ? "/"
+               : std::string_view(path.begin(), path.begin() + slash);
 }
 
 inline std::string_view nameOf(std::string_view path) {

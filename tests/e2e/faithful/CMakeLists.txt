@@ -40,9 +40,10 @@ faithful_program(openmpi ${STOPLINE_MPICXX} timed_waits.cpp OPTIONS -DOMPI_SKIP_
 
 faithful_tests(openmpi ${MPIRUN_OPENMPI} files ""
     restart:rerun restart:auto language:streams.cpp:rerun language:units.f90:rerun python:rerun quit_in_the_past:rerun
-    opened_result opened_restart warnings killed:8 full_disk)
+    opened_result opened_restart warnings killed:8:9 full_disk)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} files long
-    language:streams.cpp:auto language:units.f90:auto python:auto quit_in_the_past:auto opened_without_journal killed:2)
+    language:streams.cpp:auto language:units.f90:auto python:auto quit_in_the_past:auto opened_without_journal
+    killed:2:9 killed:8:15)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs "" wtime timed_waits python_random assignment:auto)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs long
     assignment:rerun assignment_at_stopline assignment_in_fortran assignment_dropped)

@@ -20,7 +20,8 @@ def other_than_probed():
 
 
 def inside_failed_call(mode):
-    batch("run; wait; expect place 0 inside 7; show 0; rollback; expect place 0 before 7; expect print from rank 0 = 3; "
+    batch("run; wait; expect place 0 inside 7; show 0; rollback; expect place 0 before 7; "
+          "expect print from rank 0 = 3; "
           "undo; expect place 0 inside 7", rewinding(mode) + job(4, "remainder_truncated"))
 
 
@@ -33,7 +34,8 @@ def rejected_call():
 
 def other_exit_code():
     record(job(1, "fails", "code"), code=3)
-    out = batch("replay; wait exited; expect executions contains departed within 20; executions", OPEN, OTHER="1", code=None)
+    out = batch("replay; wait exited; expect executions contains departed within 20; executions", OPEN, OTHER="1",
+                code=None)
     expect(out, "rank 0 exited with code 0 at event 4; recorded: exited with code 3", r"^\W*1 .*code 3")
 
 

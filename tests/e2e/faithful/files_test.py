@@ -46,7 +46,8 @@ def python(mode):
 
 def quit_in_the_past(mode):
     RESTART.write_text("100\n")
-    batch(f"{BACK_FROM_5}; delete all; {AT_BARRIER} if step == 8; continue; wait; undo; expect print state rank 0 = 104",
+    batch(f"{BACK_FROM_5}; delete all; {AT_BARRIER} if step == 8; continue; wait; undo; "
+          "expect print state rank 0 = 104",
           rewinding(mode) + job(2, "restart_file"))
     assert tree() == {"restart.dat": b"108\n"}, tree()
 
@@ -93,11 +94,12 @@ def wait_until(condition):
         time.sleep(0.05)
 
 
-def killed(step):
+def killed(step, number):
     RESTART.write_text("100\n")
     script = f"{BACK_FROM_5}; delete all; {AT_BARRIER} if step == {step}; replay; wait; echo READY; sleep 60"
     expected = f"{100 + max(5, int(step))}\n"
-    with subprocess.Popen([STOPLINE, "--batch", "-", *rewinding("rerun"), *job(2, "restart_file")], stdin=subprocess.PIPE,
+    with subprocess.Popen([STOPLINE, "--batch", "-", *rewinding("rerun"), *job(2, "restart_file")],
+                          stdin=subprocess.PIPE,
                           stdout=subprocess.PIPE, text=True) as process:
         try:
             process.stdin.write(script.replace("; ", "\n"))
@@ -105,7 +107,7 @@ def killed(step):
             assert "READY\n" in process.stdout
             wait_until(lambda: RESTART.read_text() == expected)
         finally:
-            process.kill()
+            process.send_signal(int(number))
     wait_until(lambda: os.listdir() == ["restart.dat"])
     assert RESTART.read_text() == expected
 
@@ -117,7 +119,8 @@ def full_disk():
     # The disk fills up while the replay stands before its first write.
     script = ("run\nwait exited\npoint 0 call 3 after\nstopline past\ngo\n"
               "gdb 0 shell head -c 2000000 /dev/zero >filler 2>/dev/null\ncontinue\nwait exited\n")
-    out = run(["unshare", "-rm", "sh", "-ec", 'mount -t tmpfs -o size=1m tmpfs "$PWD"; cd "$PWD"; "$@"; wc -l result.dat', "sh",
+    out = run(["unshare", "-rm", "sh", "-ec",
+               'mount -t tmpfs -o size=1m tmpfs "$PWD"; cd "$PWD"; "$@"; wc -l result.dat', "sh",
                STOPLINE, "--batch", "-", *rewinding("rerun"), *job(2, "result_truncated")], script)
     expect(out, "^10 result.dat$", "The disk was full during the replay")
 

@@ -18,7 +18,8 @@ def timed_waits():
 
 
 def python_random():
-    out = batch("run; wait exited; output; replay; wait exited; output", job(2, "py_random.py"), PYTHONHASHSEED="random")
+    out = batch("run; wait exited; output; replay; wait exited; output", job(2, "py_random.py"),
+                PYTHONHASHSEED="random")
     first, second = re.findall(r"sum .*", out)
     assert first == second
 
@@ -26,7 +27,8 @@ def python_random():
 def assignment(mode):
     # The second assignment falsifies the breakpoint's condition. The third is made one round later.
     batch(f"break {line_of('assigned.c')} if i == 3; run; wait; print u[100]=12345; print i=6; step; undo; "
-          "expect print i = 6; expect print u[100] = 12345; step; step; step; gdb 0 set var u[100]=1; step; step; undo; "
+          "expect print i = 6; expect print u[100] = 12345; step; step; step; "
+          "gdb 0 set var u[100]=1; step; step; undo; "
           f"expect print sum = 12346; {FINISH}; expect output contains sum 12348", rewinding(mode) + job(1, "assigned"))
 
 
@@ -39,12 +41,14 @@ def assignment_at_stopline():
 def assignment_in_fortran():
     for name in ("restart.dat", "shared.bin", "stale"):
         Path(name).write_text("100\n")
-    batch(f"break {line_of('units.f90')} if step == 1; run; wait; rollback; print state=7; step; print state=state+2; step; undo; "
+    batch(f"break {line_of('units.f90')} if step == 1; run; wait; rollback; print state=7; step; "
+          "print state=state+2; step; undo; "
           "expect print state = 9", rewinding("rerun") + job(1, "units"))
 
 
 def assignment_dropped():
-    out = batch("run; expect output contains sum 0 within 60; pause; print u[1]=5; replay; wait events 0 6", job(1, "assigned", "spin"))
+    out = batch("run; expect output contains sum 0 within 60; pause; print u[1]=5; replay; wait events 0 6",
+                job(1, "assigned", "spin"))
     expect(out, r"^warning: The assignment `u\[1\]=5` on rank 0 at assigned.c:\d+ was dropped")
 
 

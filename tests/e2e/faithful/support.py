@@ -27,7 +27,8 @@ def line_of(source, text="STOP"):
 
 
 def run(command, text="", code=0, **environment):
-    result = subprocess.run(command, input=text, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=150,
+    result = subprocess.run(command, input=text, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                            timeout=150,
                             env={**os.environ, **environment})
     print(result.stdout, flush=True)
     assert code is None or result.returncode == code, f"exit code {result.returncode}"

@@ -65,7 +65,7 @@ bool appendEntry(dirent**& list, std::size_t& count, const dirent& entry) {
     void* copy = std::calloc(1, sizeof entry);
     if (copy != nullptr) {
         list[count++] = static_cast<dirent*>(
-            std::memcpy(copy, &entry, offsetof(dirent, d_name) + std::strlen(entry.d_name)));
+            std::memcpy(copy, &entry, offsetof(dirent, d_name) + std::strlen(entry.d_name) + 1));
     }
     return copy != nullptr;
 }

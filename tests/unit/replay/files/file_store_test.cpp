@@ -195,7 +195,7 @@ TEST_F(FileStore, DamagedArchivesChangeNothingOutsideTheStore) {
     const QString recording = QString::fromStdString(path("run.stopline"));
     const QByteArray archive = replay::packJournal(store(), recording);
     const std::string before = tree();
-    std::mt19937 random(1);
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): the test must repeat
     int incomplete = 0;
     for (int round = 0; round < 200; ++round) {
         QByteArray damaged = archive;
