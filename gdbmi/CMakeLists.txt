@@ -1,10 +1,11 @@
 stopline_component(stopline_mi mi QT core)
 stopline_component(stopline_gdb gdb QT core USES stopline_mi ALONE gdb_session_data.cpp gdb_session_parts.cpp)
-stopline_component(stopline_protocol protocol USES stopline_trace_format)
+find_package(OpenSSL 1.1.1 REQUIRED)
+stopline_component(stopline_protocol protocol USES stopline_trace_format OpenSSL::SSL)
 # A rank's process, program file and mapping. The agent uses them, and so does the debugger after an agent has died.
 stopline_component(stopline_host host USES stopline_protocol Threads::Threads)
 target_compile_definitions(stopline_host PRIVATE STOPLINE_VERSION="${PROJECT_VERSION}")
-stopline_component(stopline_link link QT core USES stopline_gdb stopline_host Qt6::Network)
+stopline_component(stopline_link link QT core USES stopline_trace_reader stopline_gdb stopline_host Qt6::Network)
 stopline_component(stopline_launcher launcher QT core USES stopline_mi stopline_protocol)
 stopline_library_name(stopline_gdbmi stopline_link stopline_launcher stopline_qt)
 

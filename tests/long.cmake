@@ -10,12 +10,14 @@ set(STOPLINE_REPETITIONS
     "^e2e.record.(races_seeds|races_replayed|races_limits|random|terminate|kill_mpirun|until_fail_well|again_(input|data|seeds))$"
     "^e2e.again.(pids|killed|differs|data|seeds)$" "^e2e.(racing_choice|racing_replay|racing_travel|random_points)$"
     "^Ranks/Kill[.].*/Stopped$"
+    # Other launchers and faults on several hosts.
+    "^e2e.cluster[.]"
     # Checks of the test programs and comparison tools, not of Stopline.
     "^programs.plain" "^suite[.]")
 # The smoke set of each kind stays in the default run.
 set(STOPLINE_SMOKE_SET
     "^Mpich.(Exports|.*Table|Mpi4)" "^e2e.mpich.(story|fortran08|mpi_error|under_open_mpi|kill.window|nobody.tag)$"
-    "^e2e.wildcard.tag$"
+    "^e2e.wildcard.tag$" "^e2e.cluster.open_mpi$"
     "^e2e.(story.8.shm|story.65536.tcp|frontiers.large.shm|gives_up.freed_persistent|cut.both)$"
     "^e2e.(overwrite.random|byaddress.shown)$"
     "^e2e.kill.(window.running|gdb.stopped|rank.running|agent.last|mpirun.last|window.starting.0.5)$")

@@ -68,6 +68,7 @@ QString LaunchOptions::read(const QCommandLineParser& parser, replay::LaunchSpec
             launch.alsoNoted |= trace::kNotePid;
         }
     }
+    launch.listen = parser.value(listen);
     launch.workingDirectory = parser.value(directory);
     if (!launch.workingDirectory.isEmpty() && !QFileInfo(launch.workingDirectory).isDir()) {
         return QStringLiteral("The working directory %1 does not exist.").arg(launch.workingDirectory);

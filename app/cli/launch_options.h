@@ -30,6 +30,10 @@ struct LaunchOptions {
     QCommandLineOption environment{QStringLiteral("env"),
                                    QStringLiteral("Environment variable of the job; may be repeated."),
                                    QStringLiteral("NAME=VALUE")};
+    QCommandLineOption listen{QStringLiteral("listen"),
+                              QStringLiteral("Address, interface or host name at which ranks on other hosts reach Stopline. By "
+                                             "default they try all its addresses."),
+                              QStringLiteral("address[:port]")};
     QCommandLineOption input{QStringLiteral("input"),
                              QStringLiteral("File that the job reads as standard input."),
                              QStringLiteral("file")};
@@ -47,7 +51,7 @@ struct LaunchOptions {
                                  QStringLiteral("Hash sent data, and stop a replay that sends different data.")};
 
     [[nodiscard]] QList<QCommandLineOption> all() const {
-        return {ranks, launcher, launcherArgs, directory, environment, input, keep, values, checkData};
+        return {ranks, launcher, launcherArgs, directory, environment, listen, input, keep, values, checkData};
     }
 
     /// Fills in what is to be launched, with the parser's positional arguments as the program or the

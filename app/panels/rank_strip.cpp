@@ -182,7 +182,7 @@ void RankStrip::paintShownRank(QPainter& painter, const QRect& area) const {
                          metrics.elidedText(words, Qt::ElideRight, width));
         y += line + 2;
     };
-    text(bold, p.color(QPalette::Text), tr("Rank %1  %2").arg(number, liveStateText(view)));
+    text(bold, p.color(QPalette::Text), tr("Rank %1  %2").arg(view.host.isEmpty() ? number : tr("%1 on %2").arg(number, view.host.section(u'.', 0, 0)), liveStateText(view)));
     QString where = locationText(view.location);
     if (const QString function = shortFunction(view.location.function); !function.isEmpty()) {
         where = where.isEmpty() ? function : tr("%1  in %2").arg(where, function);
@@ -351,6 +351,9 @@ bool RankStrip::event(QEvent* event) {
     }
     if (!view.callName.isEmpty()) {
         text += QStringLiteral("\n") + view.callName;
+    }
+    if (!view.host.isEmpty()) {
+        text += tr("\nHost: %1").arg(view.host);
     }
     if (!block) {
         text += QStringLiteral("\n") + tr("Click to show this rank, double-click to focus it. Ctrl+click or Shift+click "

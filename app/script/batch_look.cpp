@@ -122,6 +122,9 @@ QString BatchRunner::rankLine(RankId rank) const {
     } else if (!m_session->openedRecording().isEmpty() && view.phase == RankPhase::Exited) {
         text += lastLineText(view);
     }
+    if (!view.host.isEmpty()) {
+        text += QStringLiteral("  on ") + view.host;
+    }
     if (m_options.verbose && view.pid > 0) {
         text += QStringLiteral("  pid %1 gdb %2").arg(view.pid).arg(view.gdbPid);
     }

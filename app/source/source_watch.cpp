@@ -117,7 +117,7 @@ void SourceWatch::noteProcesses() {
 void SourceWatch::learn(RankId rank, const QString& file, quint64 address) {
     const auto process = m_processes.find(rank.value());
     if (process == m_processes.end() || process->pid != m_session->rank(rank).pid ||
-        process->libraries.contains(file)) {
+        process->libraries.contains(file) || !m_session->rank(rank).host.isEmpty()) {
         return;
     }
     QString module = fileAt(process->pid, address);

@@ -24,7 +24,9 @@ int connectOne(const addrinfo& target, int timeoutMs, std::string& error) {
     int problem = 0;
     if (::connect(fd, target.ai_addr, target.ai_addrlen) != 0) {
         problem = errno;
-        if (problem == EINPROGRESS) {
+        if (problem == EINPROGRESS && timeoutMs == 0) {
+            problem = 0;
+        } else if (problem == EINPROGRESS) {
             pollfd wait{fd, POLLOUT, 0};
             socklen_t size = sizeof problem;
             const int ready = ::poll(&wait, 1, timeoutMs);
@@ -84,8 +86,15 @@ void Connection::send(Channel channel, std::string_view body) {
         return;
     }
     std::string frame = encodeFrame(channel, m_address, body);
-    m_queued += frame.size();
-    m_queue.push_back(std::move(frame));
+    enqueue(m_tls ? m_tls->encrypt(frame) : std::move(frame));
+}
+
+void Connection::enqueue(std::string bytes) {
+    if (bytes.empty()) {
+        return;
+    }
+    m_queued += bytes.size();
+    m_queue.push_back(std::move(bytes));
     flush();
 }
 
@@ -129,7 +138,8 @@ bool Connection::receive() {
     while (m_open) {
         const ssize_t got = ::recv(m_fd, buffer, sizeof buffer, 0);
         if (got > 0) {
-            m_reader.append(std::string_view(buffer, static_cast<std::size_t>(got)));
+            const std::string_view bytes(buffer, static_cast<std::size_t>(got));
+            m_reader.append(m_tls ? m_tls->decrypt(bytes) : bytes);
             if (static_cast<std::size_t>(got) < sizeof buffer) {
                 break;
             }
@@ -140,6 +150,10 @@ bool Connection::receive() {
         } else {
             m_open = false;
         }
+    }
+    if (m_tls) {
+        enqueue(m_tls->encrypt());
+        m_open = m_open && m_tls->error().empty();
     }
     return m_open && m_reader.error().empty();
 }

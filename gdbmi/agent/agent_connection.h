@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/protocol/agent_frames.h"
+#include "gdbmi/protocol/tls_channel.h"
 
 #include <deque>
 #include <string>
@@ -9,17 +10,19 @@
 namespace stopline::agent {
 
 /// Connects to "host:port" (IPv6 in brackets). Returns a non-blocking socket, or -1 with `error` set.
+/// With a timeout of 0 the socket may still be connecting.
 [[nodiscard]] int connectTo(const std::string& address, int timeoutMs, std::string& error);
 
 class Connection {
   public:
-    explicit Connection(int fd) : m_fd(fd) {}
+    explicit Connection(int fd, std::unique_ptr<TlsChannel> tls = {}) : m_fd(fd), m_tls(std::move(tls)) {}
     ~Connection();
     Connection(const Connection&) = delete;
     Connection& operator=(const Connection&) = delete;
 
     void setAddress(const FrameAddress& address) { m_address = address; }
     [[nodiscard]] int fd() const { return m_fd; }
+    [[nodiscard]] bool authenticated() const { return m_tls && m_tls->established(); }
     [[nodiscard]] bool open() const { return m_open; }
     [[nodiscard]] std::size_t queued() const { return m_queued; }
 
@@ -34,7 +37,10 @@ class Connection {
     bool next(Frame& frame) { return m_reader.next(frame); }
 
   private:
+    void enqueue(std::string bytes);
+
     int m_fd;
+    std::unique_ptr<TlsChannel> m_tls; ///< null on loopback
     bool m_open = true;
     FrameAddress m_address;
     FrameReader m_reader;

@@ -1,5 +1,7 @@
 // stopline-agent: started by the MPI launcher in place of each rank's program, which it then starts itself.
 #include "tracelib/format/mapping.h"
+#include "gdbmi/agent/remote_dial.h"
+#include "gdbmi/protocol/link_timeout.h"
 #include "tracelib/files/store_lease.h"
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/agent/agent_session.h"
@@ -20,7 +22,6 @@ namespace {
 
 using namespace stopline::agent;
 
-constexpr int kConnectMs = 10'000;
 constexpr int kConfigMs = 30'000;
 
 int complain(const std::string& text) {
@@ -176,27 +177,32 @@ int main(int argc, char** argv) {
     }
     if (address == nullptr || token == nullptr) {
         return complain(std::string(kConnectVariable) + " and " + kTokenVariable +
-                        " are not set: the launcher did not pass Stopline's environment on to this host");
+                        " are not set: the launcher did not pass Stopline's environment on to this host (" +
+                        hostName() + "). Give --listen :0 to declare that the job spans several hosts.");
     }
     if (place.rank < 0) {
         return complain(
             "the launcher gave no rank (OMPI_COMM_WORLD_RANK, PMIX_RANK, PMI_RANK, SLURM_PROCID)");
     }
     std::string problem;
-    const int fd = connectTo(address, kConnectMs, problem);
-    if (fd < 0 && !spawned.empty()) {
+    const std::unique_ptr<Connection> connection = dialDebugger(address, token, problem);
+    if (!connection && !spawned.empty()) {
         becomeProgram(argv + 1, before);
     }
-    if (fd < 0) {
+    if (!connection) {
         return giveUp("rank " + std::to_string(place.rank) + " on " + hostName() +
-                          " cannot reach Stopline at " + address + ": " + problem,
+                          kUnreachableText + problem +
+                          ". Give --listen ADDRESS[:PORT] with an address and port that this host can reach, or start "
+                          "Stopline on a node of the job.",
                       launcher);
     }
-    Connection window(fd);
+    Connection& window = *connection;
+    const auto offset = window.authenticated() ? measureClockOffset(window) : std::nullopt;
     FrameAddress self{0, static_cast<std::uint32_t>(place.rank), 1};
     window.setAddress(self);
     window.send(Channel::Hello, Fields{{"version", std::to_string(kProtocolVersion)},
                                        {"token", token},
+                                       {"offset", offset ? std::to_string(*offset) : ""},
                                        {"rank", std::to_string(place.rank)},
                                        {"size", std::to_string(place.size)},
                                        {"local", std::to_string(place.local)},
@@ -219,6 +225,10 @@ int main(int argc, char** argv) {
         return giveUp("rank " + std::to_string(place.rank) + ": " + problem, launcher);
     }
     const Fields config = decodeFields(frame.body);
+    if (const std::int64_t outage = numberField(config, "outage", 0); outage > 0) {
+        limitOutage(window.fd(), std::chrono::seconds(outage));
+        setup.remote = true;
+    }
     self.job = frame.header.job;
     self.incarnation = static_cast<std::uint32_t>(unsignedField(config, "incarnation", 1));
     window.setAddress(self);

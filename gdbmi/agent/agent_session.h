@@ -28,6 +28,7 @@ enum class Leaving {
 };
 
 struct SessionSetup {
+    bool remote = false; ///< the debugger cannot read this host's /proc
     int rank = 0;
     pid_t launcher = 0;    ///< our parent at the start
     int signalFd = -1;     ///< TERM, INT, HUP, QUIT, CHLD and what else must not end the agent

@@ -48,7 +48,7 @@ void Session::passOn(int signal) {
 
 /// Tells where the rank's code is, if that is new. Only the process that records is looked at.
 void Session::sendModules() {
-    if (!m_record || m_rankEnded) {
+    if (!(m_record || m_setup.remote) || m_rankEnded) {
         return;
     }
     const std::uint64_t length = m_mapping.header().dictionaryLength.load(std::memory_order_acquire);

@@ -84,7 +84,8 @@ void GdbSession::Impl::stackAnswered(const std::shared_ptr<StackJob>& job, const
         frames.append(toFrame(value));
     }
     const auto blind = std::find_if(frames.begin(), frames.end(), [&](const Frame& frame) {
-        return frame.function == QLatin1StringView("??") && !frame.from.isEmpty() &&
+        // During MPI_Init gdb is not told of new libraries. Asking for one with an empty path updates its list.
+        return frame.function == QLatin1StringView("??") &&
                !libraries.symbolsLoaded(frame.from) && !job->tried.contains(frame.from);
     });
     if (blind == frames.end() || ++job->rounds > kMostRounds) {

@@ -234,7 +234,7 @@ bool isLauncherName(const QString& word) {
 }
 
 LauncherKind kindFromVersion(const QString& versionText) {
-    static const QRegularExpression openMpi(QStringLiteral("\\(Open MPI\\) v?(\\d+)\\."));
+    static const QRegularExpression openMpi(QStringLiteral("\\((?:Open MPI|OpenRTE)\\) v?(\\d+)\\."));
     if (const auto match = openMpi.match(versionText); match.hasMatch()) {
         return match.captured(1).toInt() >= 5 ? LauncherKind::OpenMpi5 : LauncherKind::OpenMpi4;
     }

@@ -1,7 +1,9 @@
 #include "gdbmi/launcher/launcher_check.h"
+#include "gdbmi/protocol/agent_protocol.h"
 
 #include <QFile>
 #include <QFileInfo>
+#include <QRegularExpression>
 #include <QStandardPaths>
 
 #include <unistd.h>
@@ -136,6 +138,16 @@ std::optional<Obstacle> explainLauncherOutput(const QString& output) {
                         QStringLiteral("See its own message above."), true};
     }
     return std::nullopt;
+}
+
+std::optional<Obstacle> explainUnreachable(const QString& output) {
+    static const QRegularExpression line(
+        QStringLiteral("stopline-agent: (rank .*%1.*[.]) (Give .*)\n").arg(QLatin1StringView(kUnreachableText)));
+    const auto match = line.match(output);
+    if (!match.hasMatch()) {
+        return std::nullopt;
+    }
+    return Obstacle{QStringLiteral("unreachable"), QStringLiteral("The agent of ") + match.captured(1), match.captured(2), true};
 }
 
 std::optional<Obstacle> explainAttachFailure(const QString& gdbError, int yamaScope) {

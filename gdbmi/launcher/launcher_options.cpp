@@ -29,14 +29,14 @@ Table makeTable(std::initializer_list<Entry> entries) {
 const Table& openMpi4() {
     static const Table table = makeTable({
         {1, "c n np", OptionRole::Ranks},
-        {1, "H host hostfile machinefile default-hostfile", OptionRole::Hosts},
+        {1, "H host hostfile machinefile default-hostfile rankfile rf", OptionRole::Hosts},
         {1, "app", OptionRole::Programs},
         {2, "mca gmca"},
         {1, "N am amca bind-to cf cartofile cpu-list cpu-set cpus-per-proc cpus-per-rank debugger hnp "
             "launch-agent "
             "map-by max-restarts max-vm-size npernode npersocket ompi-server output-filename path "
             "personality ppr "
-            "prefix preload-files rank-by rankfile report-events report-pid report-uri rf stdin timeout tune "
+            "prefix preload-files rank-by report-events report-pid report-uri stdin timeout tune "
             "wd wdir "
             "x xml-file xterm cpu-type server-wait-time tmpdir"},
         {0,
@@ -59,7 +59,7 @@ const Table& openMpi4() {
 const Table& openMpi5() {
     static const Table table = makeTable({
         {1, "c n np", OptionRole::Ranks},
-        {1, "H host hostfile machinefile default-hostfile", OptionRole::Hosts},
+        {1, "H host hostfile machinefile default-hostfile rankfile rf", OptionRole::Hosts},
         {1, "app", OptionRole::Programs},
         {2, "mca gmca omca gomca prtemca pmixmca gpmixmca gprtemca append-env prepend-env"},
         {1, "add-host add-hostfile", OptionRole::Hosts},
@@ -71,7 +71,7 @@ const Table& openMpi5() {
          "forward-signals initial-errhandler launch-agent map-by max-restarts max-vm-size memory-alloc-kinds "
          "npernode npersocket output output-directory output-filename path personality ppr prefix "
          "preload-files "
-         "pset rank-by rankfile report-pid report-uri runtime-options rtos spawn-timeout stdin "
+         "pset rank-by report-pid report-uri runtime-options rtos spawn-timeout stdin "
          "stream-buffering "
          "timeout tmpdir tune wd wdir with-ft x xterm"},
         {0,

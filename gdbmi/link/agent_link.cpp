@@ -1,6 +1,8 @@
 #include "gdbmi/link/agent_link_impl.h"
 
 #include "gdbmi/host/agent_process.h"
+#include "gdbmi/protocol/link_timeout.h"
+#include "tracelib/reader/clock_shift.h"
 
 #include <QFile>
 #include <QSysInfo>
@@ -93,6 +95,7 @@ void AgentLink::configure(const RankConfig& config) {
                         {"incarnation", std::to_string(config.incarnation.value())},
                         {"library", QFile::encodeName(config.libraryDirectory).toStdString()},
                         {"gdb", QFile::encodeName(config.gdbProgram).toStdString()},
+                        {"outage", std::to_string(hello().remote ? linkTimeout().count() : 0)},
                         {"mapdir", QFile::encodeName(config.mapDirectory).toStdString()},
                         {"keep", std::to_string(config.keepBytes)},
                         {"randomize", config.randomizeAddresses ? "1" : "0"},
@@ -163,7 +166,12 @@ void AgentLink::Impl::askForTrace() {
 void AgentLink::Impl::receive() {
     const QPointer<AgentLink> guard(link);
     if (socket->isOpen()) { // what came with the end of the connection has been read before it was closed
-        reader.append(bytesView(socket->readAll()));
+        const QByteArray bytes = socket->readAll();
+        reader.append(tls ? tls->decrypt(bytesView(bytes)) : bytesView(bytes));
+    }
+    if (tls && !tls->error().empty()) {
+        end(QStringLiteral("The link to rank %1 on %2 failed (%3).").arg(name, hello.host, QString::fromStdString(tls->error())));
+        return;
     }
     Frame frame;
     while (!closed && reader.next(frame)) {
@@ -246,7 +254,7 @@ void AgentLink::Impl::handleState(const Fields& fields) {
 
 void AgentLink::Impl::handleModules(const Fields& fields) {
     modules = textField(fields, "modules");
-    if (ownMapping == nullptr && mappingWanted) {
+    if (ownMapping == nullptr && mappingWanted && !hello.remote) {
         // A path of another host, or of another container, leads to another file or to none.
         auto own = std::make_unique<Mapping>();
         if (own->attach(textField(fields, "map"), unsignedField(fields, "device", 0), unsignedField(fields, "inode", 0))) {
@@ -265,7 +273,7 @@ void AgentLink::readOrphan(std::function<void(Orphan)> then) {
 }
 
 void AgentLink::Impl::readOrphan(int waitedMs, std::function<void(Orphan)> then) {
-    const bool dead = status.ended || status.pid <= 0 || hasEnded(static_cast<pid_t>(status.pid));
+    const bool dead = status.ended || status.pid <= 0 || hello.remote || hasEnded(static_cast<pid_t>(status.pid));
     if (!dead && mappingWanted && waitedMs < kDyingMs) {
         QTimer::singleShot(kDyingStepMs, link,
                            [this, waitedMs, then = std::move(then)] { readOrphan(waitedMs + kDyingStepMs, then); });
@@ -344,6 +352,7 @@ bool AgentLink::Impl::takeTrace(std::string_view body, bool& complete) {
     append(image.dictionary, dictionary);
     append(image.comms, comms);
     append(image.stops, stops);
+    trace::shiftClock(image, hello.clockOffsetNs, header.stopsFrom);
     if (!start.empty()) { // the rank was faster than we: what came between is gone
         image.blocks.clear();
         image.blocksFrom = header.blocksFrom;

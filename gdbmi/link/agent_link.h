@@ -50,7 +50,8 @@ struct Hello {
     int size = 0; ///< of MPI_COMM_WORLD as the launcher's environment says; 0 unknown
     QString host, program, directory;
     qint64 agentPid = 0;
-    qint64 clockOffsetNs = 0; ///< add to the agent's CLOCK_MONOTONIC to get ours
+    bool remote = false; ///< on another host, where pids mean other processes
+    qint64 clockOffsetNs = 0; ///< add to the agent's CLOCK_MONOTONIC to get ours; image() has it added
 };
 
 struct RankConfig {
@@ -132,6 +133,8 @@ class AgentLink : public QObject {
     std::unique_ptr<Impl> m_impl;
 };
 
+struct ListenAddress;
+
 /// Listens on loopback (or on all addresses if asked) and hands out links of agents that know the token.
 class AgentServer : public QObject {
     Q_OBJECT
@@ -140,6 +143,8 @@ class AgentServer : public QObject {
     ~AgentServer() override;
     /// Empty on success, else what is wrong. Makes a new token; connections with an older one are dropped.
     QString listen(bool allAddresses = false);
+    /// The same at a given address. Off loopback, connections use TLS.
+    QString listen(const ListenAddress& where);
     [[nodiscard]] QString connectAddress() const; ///< for STOPLINE_CONNECT
     [[nodiscard]] QString token() const;
     /// Makes the token invalid and a new one valid, for the next launch.

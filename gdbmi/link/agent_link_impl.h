@@ -4,6 +4,7 @@
 #include "gdbmi/protocol/agent_frames.h"
 #include "gdbmi/link/agent_link.h"
 #include "gdbmi/host/agent_mapping.h"
+#include "gdbmi/protocol/tls_channel.h"
 
 #include <QTcpSocket>
 
@@ -19,6 +20,13 @@ namespace stopline::agent {
 
 [[nodiscard]] inline std::string_view bytesView(const QByteArray& bytes) {
     return {bytes.constData(), static_cast<std::size_t>(bytes.size())};
+}
+
+inline void writeTo(QTcpSocket& socket, TlsChannel* tls, std::string bytes) {
+    if (tls != nullptr) {
+        bytes = tls->encrypt(bytes);
+    }
+    socket.write(bytes.data(), static_cast<qint64>(bytes.size()));
 }
 
 /// MI as frames of the link's connection.
@@ -42,6 +50,7 @@ class LinkTransport : public mi::MiTransport {
 struct AgentLink::Impl {
     AgentLink* link = nullptr;
     QTcpSocket* socket = nullptr;
+    std::shared_ptr<TlsChannel> tls; ///< null on loopback
     FrameReader reader;
     FrameAddress address;
     Hello hello;
@@ -59,8 +68,7 @@ struct AgentLink::Impl {
 
     void send(Channel channel, std::string_view body) {
         if (!closed && socket->state() == QAbstractSocket::ConnectedState) {
-            const std::string frame = encodeFrame(channel, address, body);
-            socket->write(frame.data(), static_cast<qint64>(frame.size()));
+            writeTo(*socket, tls.get(), encodeFrame(channel, address, body));
         }
     }
     void send(Channel channel, const Fields& fields) { send(channel, encodeFields(fields)); }

@@ -1,12 +1,14 @@
 // The door: who may connect, and what it takes.
 #include "gdbmi/link/agent_link_impl.h"
 
+#include "gdbmi/link/listen_address.h"
+#include "gdbmi/protocol/link_timeout.h"
+
 #include <QFile>
 #include <QHostAddress>
-#include <QHostInfo>
-#include <QNetworkInterface>
 #include <QPointer>
 #include <QRandomGenerator>
+#include <QSysInfo>
 #include <QTcpServer>
 #include <QTimer>
 
@@ -20,6 +22,8 @@ namespace {
 constexpr std::uint32_t kHelloLimit = 64 * 1024;
 constexpr int kHelloTimeoutMs = 5000;
 constexpr int kMaxStrangers = 512;
+/// Further connections wait in the kernel, so that all agents of a large job can come at once.
+constexpr int kBacklog = 4096;
 
 qint64 monotonicNow() {
     timespec now{};
@@ -40,7 +44,10 @@ struct AgentServer::Impl {
     QByteArray token;
     QString address;
     int strangers = 0;
+    bool encrypted = false;
 
+    void acceptPending();
+    void strangerLeft();
     void accept(QTcpSocket* socket);
     void reject(QTcpSocket* socket, const QString& why);
     /// Empty, or why this Hello does not open the door.
@@ -50,33 +57,24 @@ struct AgentServer::Impl {
 AgentServer::AgentServer(QObject* parent) : QObject(parent), m_impl(std::make_unique<Impl>()) {
     m_impl->server = this;
     renewToken();
-    connect(&m_impl->listener, &QTcpServer::newConnection, this, [this] {
-        while (QTcpSocket* socket = m_impl->listener.nextPendingConnection()) {
-            m_impl->accept(socket);
-        }
-    });
+    connect(&m_impl->listener, &QTcpServer::newConnection, this, [this] { m_impl->acceptPending(); });
 }
 
 AgentServer::~AgentServer() = default;
 
 QString AgentServer::listen(bool allAddresses) {
+    return listen(ListenAddress{allAddresses ? QHostAddress::Any : QHostAddress::LocalHost});
+}
+
+QString AgentServer::listen(const ListenAddress& where) {
     close();
     renewToken();
-    const QHostAddress address(allAddresses ? QHostAddress::Any : QHostAddress::LocalHost);
-    if (!m_impl->listener.listen(address)) {
+    m_impl->listener.setListenBacklogSize(kBacklog);
+    if (!m_impl->listener.listen(where.address, where.port)) {
         return QStringLiteral("Cannot listen for the ranks' agents: %1.").arg(m_impl->listener.errorString());
     }
-    m_impl->listener.setMaxPendingConnections(kMaxStrangers);
-    QString host = QStringLiteral("127.0.0.1");
-    if (allAddresses) {
-        const QList<QHostAddress> own = QNetworkInterface::allAddresses();
-        const auto found = std::find_if(own.begin(), own.end(), [](const QHostAddress& candidate) {
-            return candidate.protocol() == QAbstractSocket::IPv4Protocol && !candidate.isLoopback() &&
-                   !candidate.isLinkLocal();
-        });
-        host = found != own.end() ? found->toString() : QHostInfo::localHostName();
-    }
-    m_impl->address = host + u':' + QString::number(m_impl->listener.serverPort());
+    m_impl->encrypted = !where.isLocal();
+    m_impl->address = where.announcement(m_impl->listener.serverPort());
     return {};
 }
 
@@ -103,7 +101,7 @@ void AgentServer::Impl::reject(QTcpSocket* socket, const QString& why) {
     socket->disconnect(server);
     socket->abort();
     socket->deleteLater();
-    --strangers;
+    strangerLeft();
     emit server->rejected(why);
 }
 
@@ -125,11 +123,28 @@ QString AgentServer::Impl::check(const Frame& frame, const Fields& fields) const
     return {};
 }
 
-void AgentServer::Impl::accept(QTcpSocket* socket) {
-    if (++strangers > kMaxStrangers) {
-        reject(socket, QStringLiteral("Connection dropped: too many that have not shown the token."));
-        return;
+// The listener stops accepting when its own short queue is full.
+void AgentServer::Impl::acceptPending() {
+    while (strangers < kMaxStrangers && listener.hasPendingConnections()) {
+        accept(listener.nextPendingConnection());
     }
+    if (listener.hasPendingConnections()) {
+        for (QTcpSocket* queued : listener.findChildren<QTcpSocket*>()) {
+            queued->setReadBufferSize(kHelloLimit);
+        }
+    }
+}
+
+void AgentServer::Impl::strangerLeft() {
+    --strangers;
+    if (listener.hasPendingConnections()) {
+        QTimer::singleShot(0, server, [this] { acceptPending(); });
+    }
+}
+
+void AgentServer::Impl::accept(QTcpSocket* socket) {
+    ++strangers;
+    socket->setReadBufferSize(kHelloLimit);
     socket->setParent(server);
     socket->setSocketOption(QAbstractSocket::LowDelayOption, 1);
     const QString peer = socket->peerAddress().toString();
@@ -142,10 +157,27 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
     QObject::connect(socket, &QTcpSocket::disconnected, server, [this, socket, peer] {
         reject(socket, QStringLiteral("Connection from %1 ended before it showed the token.").arg(peer));
     });
-    const auto read = [this, socket, peer, timer, reader] {
-        reader->append(bytesView(socket->read(kHelloLimit + sizeof(FrameHeader))));
+    const auto tls = encrypted ? std::make_shared<TlsChannel>(TlsChannel::Side::Debugger, token.toStdString()) : nullptr;
+    const auto received = std::make_shared<qsizetype>(0);
+    const auto read = [this, socket, peer, timer, reader, tls, received] {
+        const QByteArray bytes = socket->readAll();
+        *received += bytes.size();
+        reader->append(tls ? tls->decrypt(bytesView(bytes)) : bytesView(bytes));
+        if (*received > 2 * qsizetype{kHelloLimit} || (tls && !tls->error().empty())) {
+            reject(socket, QStringLiteral("Connection from %1 dropped: it did not authenticate.").arg(peer));
+            return;
+        }
         Frame frame;
-        if (!reader->next(frame)) {
+        bool whole = reader->next(frame);
+        if (tls) {
+            std::string answers;
+            for (; whole && frame.channel() == kClockChannel; whole = reader->next(frame)) {
+                answers += encodeFrame(kClockChannel, {}, encodeFields({{"clock", std::to_string(monotonicNow())}}));
+                timer->start();
+            }
+            writeTo(*socket, tls.get(), answers);
+        }
+        if (!whole) {
             if (!reader->error().empty()) {
                 reject(socket, QStringLiteral("Connection from %1 dropped: %2.")
                                    .arg(peer, QString::fromStdString(reader->error())));
@@ -158,13 +190,15 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
             return;
         }
         delete timer;
-        --strangers;
+        strangerLeft();
         auto* link = new AgentLink;
         link->setParent(server);
         socket->disconnect(server);
         socket->setParent(link);
         AgentLink::Impl& impl = *link->m_impl;
         impl.socket = socket;
+        impl.tls = tls;
+        socket->setReadBufferSize(0);
         impl.reader = std::move(*reader);
         impl.reader.setLimit(kMaxFrameBytes);
         impl.hello.rank = static_cast<std::int32_t>(numberField(fields, "rank", -1));
@@ -179,6 +213,11 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
         impl.hello.agentPid = numberField(fields, "pid", 0);
         impl.hello.clockOffsetNs =
             fieldText(fields, "boot") == ownBootId() ? 0 : monotonicNow() - numberField(fields, "clock", 0);
+        impl.hello.remote = tls && (impl.hello.host != QSysInfo::machineHostName() || fieldText(fields, "boot") != ownBootId());
+        if (impl.hello.remote) {
+            impl.hello.clockOffsetNs = numberField(fields, "offset", impl.hello.clockOffsetNs);
+            limitOutage(int(socket->socketDescriptor()), linkTimeout());
+        }
         impl.address.rank = static_cast<std::uint32_t>(impl.hello.rank);
         QObject::connect(socket, &QTcpSocket::readyRead, link, [link] { link->m_impl->receive(); });
         QObject::connect(socket, &QTcpSocket::disconnected, link, [link] {
@@ -188,7 +227,9 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
             const QPointer<AgentLink> stillThere(link);
             link->m_impl->receive();
             if (!stillThere.isNull()) {
-                link->m_impl->end(QStringLiteral("The agent of rank %1 on %2 has ended.")
+                const bool silent = link->hello().remote && link->m_impl->socket->error() != QTcpSocket::RemoteHostClosedError;
+                link->m_impl->end((silent ? QStringLiteral("The host %2 of rank %1 no longer answers.")
+                                          : QStringLiteral("The agent of rank %1 on %2 has ended."))
                                       .arg(link->m_impl->name)
                                       .arg(link->m_impl->hello.host));
             }

@@ -18,6 +18,11 @@ inline constexpr std::uint32_t kMaxFrameBytes = 64u << 20;
 /// Environment of the agent; removed from the rank's.
 inline constexpr const char* kConnectVariable = "STOPLINE_CONNECT"; ///< host:port, IPv6 in brackets
 inline constexpr const char* kTokenVariable = "STOPLINE_TOKEN";     ///< one-time token of this launch
+/// Between hosts, kConnectVariable has this prefix and several addresses, and the token is the key for TLS.
+inline constexpr const char* kTlsPrefix = "tls/";
+inline constexpr char kAddressSeparator = '+';
+/// An agent that cannot connect prints a line with this text, which the debugger finds in the launcher's output.
+inline constexpr const char* kUnreachableText = " cannot reach Stopline at ";
 
 enum class Channel : std::uint8_t {
     Hello = 1,   ///< agent: fields version, token, rank, size, local, host, pid, program, directory, spawned
@@ -37,6 +42,10 @@ enum class Channel : std::uint8_t {
                   ///< Window, before Config: what the rank is given. Agent, before Trace: what it has noted beyond `values` of Pull
     Order = 11,   ///< window, before Config: part of the order log that the rank is to follow (tracelib/order.h)
 };
+
+/// Over TLS and before Hello, the window answers an empty frame of this channel with the field clock. Hello then has the
+/// field offset.
+inline constexpr Channel kClockChannel = Channel::State;
 
 struct FrameHeader {
     std::uint16_t magic;

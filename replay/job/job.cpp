@@ -9,6 +9,7 @@
 #include <QFileInfo>
 #include <QLoggingCategory>
 #include <QPointer>
+#include <QStandardPaths>
 #include <QTimer>
 
 #include <algorithm>
@@ -59,6 +60,7 @@ Job::Job(const LaunchSpec& spec, const Installation& installation, Incarnation i
         const QByteArray bytes = m_launcher.readAllStandardError();
         m_errors = (m_errors + bytes).right(kKeptErrors);
         emit launcherOutput(2, bytes);
+        checkUnreachable();
     });
     connect(&m_launcher, &QProcess::finished, this, [this] { onLauncherFinished(); });
     connect(&m_launcher, &QProcess::errorOccurred, this, [this](QProcess::ProcessError error) {
@@ -69,6 +71,18 @@ Job::Job(const LaunchSpec& spec, const Installation& installation, Incarnation i
             onLauncherFinished();
         }
     });
+}
+
+/// Not every launcher ends the job when one of its processes fails, and the other ranks would wait in MPI_Init.
+void Job::checkUnreachable() {
+    if (m_failed || m_killed || complete()) {
+        return;
+    }
+    if (const auto obstacle = agent::explainUnreachable(QString::fromLocal8Bit(m_errors))) {
+        m_failed = true;
+        emit failed(obstacle->text, obstacle->remedy);
+        kill(LastSteps::Leave);
+    }
 }
 
 void Job::removeSessionDirectory() {
@@ -99,15 +113,14 @@ Job::~Job() {
 }
 
 void Job::start() {
-    if (const QString error = m_server.listen(); !error.isEmpty()) {
-        m_failed = true;
-        QMetaObject::invokeMethod(this, [this, error] {
-            emit failed(tr("Cannot listen for the agents: %1").arg(error), {});
-            onLauncherFinished();
-        }, Qt::QueuedConnection);
-        return;
+    LaunchPlan plan = planLaunch(m_spec, m_installation);
+    if (plan.error.isEmpty()) {
+        plan.error = m_server.listen(plan.listen);
+        plan.remedy = tr("Give --listen an address of this host and a free port.");
     }
-    const LaunchPlan plan = planLaunch(m_spec, m_installation);
+    if (const QString gdb = QStandardPaths::findExecutable(m_installation.gdb); plan.otherHosts && !gdb.isEmpty()) {
+        m_installation.gdb = gdb; // other hosts have another PATH
+    }
     if (!plan.error.isEmpty()) {
         m_failed = true;
         QMetaObject::invokeMethod(this, [this, plan] {

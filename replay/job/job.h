@@ -72,6 +72,7 @@ class Job : public QObject {
     void finishAgents();
     void checkOver();
     void checkGone();
+    void checkUnreachable();
     void removeSessionDirectory();
 
     LaunchSpec m_spec;

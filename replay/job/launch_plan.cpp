@@ -1,5 +1,6 @@
 #include "replay/job/launch_plan.h"
 
+#include "gdbmi/launcher/job_hosts.h"
 #include "gdbmi/launcher/launcher.h"
 #include "gdbmi/launcher/launcher_check.h"
 
@@ -10,6 +11,7 @@
 
 #include <csignal>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 namespace stopline::replay {
@@ -33,6 +35,23 @@ agent::LauncherKind kindOf(const QString& launcher) {
     return kind;
 }
 
+QProcessEnvironment jobEnvironment(const LaunchSpec& spec) {
+    QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
+    for (const auto& [name, value] : spec.environment) {
+        environment.insert(name, value);
+    }
+    return environment;
+}
+
+/// Each rank takes descriptors in this process. Returns the former limit.
+rlimit raiseDescriptorLimit() {
+    rlimit before{};
+    ::getrlimit(RLIMIT_NOFILE, &before);
+    const rlimit raised{before.rlim_max, before.rlim_max};
+    ::setrlimit(RLIMIT_NOFILE, &raised);
+    return before;
+}
+
 } // namespace
 
 LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation) {
@@ -41,10 +60,7 @@ LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation
     agent::LaunchEnvironment surroundings = agent::currentEnvironment(launcher, kind);
     surroundings.gdb = installation.gdb;
     surroundings.agent = installation.agent;
-    surroundings.environment = QProcessEnvironment::systemEnvironment();
-    for (const auto& [name, value] : spec.environment) {
-        surroundings.environment.insert(name, value);
-    }
+    surroundings.environment = jobEnvironment(spec);
     const Result<agent::LauncherCommand> command =
         spec.command.isEmpty()
             ? agent::buildCommand(launcher, kind, spec.ranks, spec.launcherArguments, QStringList(spec.program) + spec.arguments)
@@ -75,18 +91,31 @@ LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation) 
         plan.error = command.error().text;
         return plan;
     }
-    plan.otherHosts = agent::namesHosts(command.value());
-    const QStringList words = agent::withAgent(command.value(), installation.agent, plan.otherHosts);
+    const QProcessEnvironment environment = jobEnvironment(spec);
+    const QString listen = spec.listen.isEmpty() ? environment.value(QStringLiteral("STOPLINE_LISTEN")) : spec.listen;
+    if (!listen.isEmpty() || agent::usesOtherHosts(command.value(), environment, spec.workingDirectory)) {
+        const auto where = agent::ListenAddress::parse(listen);
+        if (!where) {
+            plan.error = where.error().text;
+            return plan;
+        }
+        plan.listen = where.value();
+    }
+    plan.otherHosts = !plan.listen.isLocal();
+    QStringList names;
+    for (const auto& variable : spec.environment) {
+        names << variable.first;
+    }
+    const bool forwards = plan.otherHosts || !listen.isEmpty() || command.value().kind == agent::LauncherKind::Srun;
+    const QStringList words =
+        agent::withAgent(forwards ? agent::forwarding(command.value(), names, environment) : command.value(), installation.agent);
     plan.program = words.first();
     plan.arguments = words.mid(1);
     return plan;
 }
 
 void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::AgentServer& server) {
-    QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
-    for (const auto& [name, value] : spec.environment) {
-        environment.insert(name, value);
-    }
+    QProcessEnvironment environment = jobEnvironment(spec);
     environment.insert(QString::fromLatin1(agent::kConnectVariable), server.connectAddress());
     environment.insert(QString::fromLatin1(agent::kTokenVariable), server.token());
     launcher.setProcessEnvironment(environment);
@@ -96,7 +125,11 @@ void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::Ag
     if (!spec.inputFile.isEmpty()) {
         launcher.setStandardInputFile(spec.inputFile);
     }
-    launcher.setChildProcessModifier([] { ::prctl(PR_SET_PDEATHSIG, SIGTERM); });
+    static const rlimit usersLimit = raiseDescriptorLimit();
+    launcher.setChildProcessModifier([] {
+        ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+        ::setrlimit(RLIMIT_NOFILE, &usersLimit);
+    });
 }
 
 /// Where Open MPI has the session directories of all of this user's jobs.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/launcher/launcher_check.h"
+#include "gdbmi/link/listen_address.h"
 #include "replay/job/job.h"
 
 #include <QString>
@@ -16,7 +17,8 @@ struct LaunchPlan {
     QStringList arguments;
     QString error; ///< empty: can be started
     QString remedy;
-    bool otherHosts = false; ///< the command line names hosts: agents may come from elsewhere
+    bool otherHosts = false; ///< agents may come from elsewhere
+    agent::ListenAddress listen;
 };
 
 struct LaunchCheck {

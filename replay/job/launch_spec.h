@@ -22,6 +22,7 @@ struct LaunchSpec {
     QString inputFile;                                ///< given to the launcher's stdin; empty: none
     quint32 alsoNoted = 0; ///< trace::AlsoNoted bits: what is recorded besides, to be given back or compared
     quint64 keepBytes = 0; ///< of compressed events, by each rank, after which the oldest go; 0: 1 GiB
+    QString listen{};      ///< ADDRESS[:PORT] for the agents; empty: chosen by the hosts of the job
 };
 
 } // namespace stopline::replay

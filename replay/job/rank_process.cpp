@@ -2,6 +2,7 @@
 
 #include "gdbmi/host/agent_guard.h"
 #include "gdbmi/launcher/launcher_check.h"
+#include "gdbmi/protocol/link_timeout.h"
 #include "replay/describe/signals.h"
 #include "replay/describe/words.h"
 
@@ -59,6 +60,10 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
     m_view.rank = rank;
     m_view.phase = RankPhase::Starting;
     m_gdb = new mi::GdbSession(link->gdb(), this);
+    if (link->hello().remote) {
+        m_view.host = link->hello().host;
+        m_gdb->setDeadline(agent::linkTimeout() + std::chrono::seconds(20)); // a request outlasts an outage
+    }
     if (const QString folder = qEnvironmentVariable("STOPLINE_TRANSCRIPTS"); !folder.isEmpty()) {
         m_gdb->recordTranscript(QStringLiteral("%1/rank%2.%3.mi").arg(folder).arg(rankText(rank)).arg(
             config.incarnation.value()));
@@ -133,7 +138,7 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
             if (!ended() && !m_killing && m_link->connected()) {
                 emit fault(QStringLiteral("gdb of rank %1 could not be started: %2").arg(rankText(m_rank)).arg(
                                status.error().text),
-                           QStringLiteral("Install gdb, or name one with --gdb."));
+                           QStringLiteral("Install gdb, or name one in STOPLINE_GDB."));
             }
             return;
         }

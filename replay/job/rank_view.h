@@ -62,6 +62,7 @@ struct RankView {
     int exitSignal = 0;
     bool endedWithJob = false; ///< exitSignal is no doing of its own: it still lived when its job was ended
     bool silent = false;       ///< its gdb or its agent owes an answer for some seconds
+    QString host{};            ///< empty: the debugger's own
 };
 
 /// One letter for the rank strip and the diagram: N S R H P(aused) B(reakpoint) W T(step) ! (signal, abort,

@@ -90,7 +90,7 @@ QString RecordingJob::start() {
         return QStringLiteral("The recording cannot be written: %1. Name another file with -o.")
             .arg(QFile::decodeName(QByteArray::fromStdString(wrong)));
     }
-    if (const QString wrong = m_server.listen(plan.otherHosts); !wrong.isEmpty()) {
+    if (const QString wrong = m_server.listen(plan.listen); !wrong.isEmpty()) {
         m_writer.discard();
         return wrong;
     }
@@ -173,7 +173,7 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
                           {"host", bytesOf(hello.host)},
                           {"program", bytesOf(hello.program)},
                           {"directory", bytesOf(hello.directory)},
-                          {"clock", std::to_string(hello.clockOffsetNs)}}));
+                          {"clock", "0"}})); // the link has applied the offset
     connect(link, &agent::AgentLink::statusChanged, this,
             [this, &rank](const agent::RankStatus&, const agent::RankStatus& now) {
                 if (now.ended) {

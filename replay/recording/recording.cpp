@@ -11,7 +11,10 @@
 
 namespace stopline::replay {
 
-Recording::Recording(std::int32_t ranks) : m_jobs(ranks), m_timeline(std::make_unique<Timeline>(ranks)) {
+/// Clocks of other hosts are aligned once, to within half a round trip, and may drift afterwards.
+constexpr TransportRules kRecordedRules{.timeTolerance = 50'000'000};
+
+Recording::Recording(std::int32_t ranks) : m_jobs(ranks), m_timeline(std::make_unique<Timeline>(ranks, kRecordedRules)) {
     addJobs(m_jobs);
 }
 

@@ -2,6 +2,7 @@
 
 #include "tracelib/format/history_start.h"
 #include "replay/recording/file_bytes.h"
+#include "tracelib/reader/clock_shift.h"
 
 #include <zlib.h>
 
@@ -366,23 +367,8 @@ std::string readRecordingFile(const std::string& path, RecordingFile& file, Bloc
 }
 
 void rebaseClocks(RecordingFile& file) {
-    const auto move = [](std::vector<std::byte>& bytes, std::size_t at, TimeNs by) {
-        if (at + sizeof(TimeNs) <= bytes.size()) {
-            std::uint64_t value = 0; // may wrap where the file is hostile
-            std::memcpy(&value, bytes.data() + at, sizeof value);
-            value += static_cast<std::uint64_t>(by);
-            std::memcpy(bytes.data() + at, &value, sizeof value);
-        }
-    };
     for (RecordedRank& rank : file.ranks) {
-        if (rank.clockOffset == 0) {
-            continue;
-        }
-        move(rank.image.header, offsetof(trace::MappingHeader, originNs), rank.clockOffset);
-        for (std::size_t at = 0; at < rank.image.stops.size(); at += sizeof(trace::MappedStop)) {
-            move(rank.image.stops, at + offsetof(trace::MappedStop, beginNs), rank.clockOffset);
-            move(rank.image.stops, at + offsetof(trace::MappedStop, endNs), rank.clockOffset);
-        }
+        trace::shiftClock(rank.image, rank.clockOffset);
         rank.clockOffset = 0;
     }
 }

@@ -32,9 +32,8 @@ SourceLocation SourceLocator::siteOf(RankId rank, CodeAddress address) const {
             return location;
         }
     }
-    const auto program = m_programOf.find(rank.value());
-    if (program != m_programOf.end()) {
-        const auto lines = m_symbols.find(program->second);
+    if (m_programOf.contains(rank.value())) {
+        const auto lines = m_symbols.find(layoutOf(rank));
         if (lines != m_symbols.end() && lines->second && lines->second->loaded()) {
             const SourceLine found = lines->second->ofReturnAddress(address);
             location.file = found.file;
@@ -57,13 +56,26 @@ SourceLocation SourceLocator::sourceOf(CallRef call) const {
 }
 
 void SourceLocator::loadLines(RankProcess* rank) {
-    auto& lines = m_symbols[m_programOf[rank->rank().value()]];
+    m_hostOf[rank->rank().value()] = rank->view().host;
+    auto& lines = m_symbols[layoutOf(rank->rank())];
     if (!lines) {
         lines = std::make_shared<SourceLines>();
     }
-    if (!lines->loaded()) {
-        lines->loadProcess(rank->view().pid);
+    if (lines->loaded()) {
+        return;
     }
+    if (rank->view().host.isEmpty()) {
+        lines->loadProcess(rank->view().pid);
+        return;
+    }
+    for (const CodeModule& module : parseModules(rank->link()->modules())) {
+        lines->addModule(module.begin, module.end, module.offset, module.path, module.build);
+    }
+}
+
+QString SourceLocator::layoutOf(RankId rank) const {
+    const auto host = m_hostOf.find(rank.value());
+    return (host == m_hostOf.end() ? QString() : host->second) + u':' + program(rank);
 }
 
 QString SourceLocator::program(RankId rank) const {

@@ -38,11 +38,15 @@ class SourceLocator {
     void forgetSymbols();
 
   private:
+    /// The key of m_symbols. Ranks of one program on one host have their code at the same addresses.
+    [[nodiscard]] QString layoutOf(RankId rank) const;
+
     Notices& m_notices;
     const CurrentRecording& m_recording;
     const RecordingOpener& m_opener;
 
     std::map<QString, std::shared_ptr<SourceLines>> m_symbols;               ///< by program
+    std::map<int, QString> m_hostOf;                                         ///< by rank
     std::map<int, QString> m_programOf;                                      ///< by rank
     mutable std::map<std::pair<int, std::uint64_t>, SourceLocation> m_sites; ///< by rank and address
 };

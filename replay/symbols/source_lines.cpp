@@ -127,6 +127,14 @@ QString SourceLines::loadProcess(qint64 pid) {
     return {};
 }
 
+void SourceLines::addModule(std::uint64_t begin, std::uint64_t end, std::uint64_t offset, const std::string& path,
+                            const std::string& build) {
+    if (auto file = DebugFile::atPath(path); file && buildIdOfFile(path) == build) {
+        const std::unique_lock writing(m_impl->lock);
+        m_impl->modules.insert(std::ranges::upper_bound(m_impl->modules, begin, {}, &Module::begin), {begin, end, offset, file});
+    }
+}
+
 SourceLine SourceLines::ofReturnAddress(CodeAddress address) const {
     if (address.value() == 0) {
         return {};

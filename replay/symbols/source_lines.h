@@ -25,6 +25,8 @@ class SourceLines {
     /// Takes the modules from /proc/<pid>/maps. Empty, or why that failed. Replaces what was known before; modules that
     /// are the same file at the same address keep their cache.
     QString loadProcess(qint64 pid);
+    /// Adds code that a process on another host has mapped, if this host has the same build of the file at `path`.
+    void addModule(std::uint64_t begin, std::uint64_t end, std::uint64_t offset, const std::string& path, const std::string& build);
     /// Line of the call whose return address this is (that is, of the byte before it).
     [[nodiscard]] SourceLine ofReturnAddress(CodeAddress address) const;
     [[nodiscard]] bool loaded() const;

@@ -65,6 +65,7 @@ function(stopline_preload_module dialect)
         order/online_check.cpp
         order/online_collectives.cpp
         order/online_match.cpp
+        loader_events.cpp
         real.cpp
         requests.cpp
         inputs/sent.cpp

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tracelib/preload/wrappers/wrappers.h"
+#include "tracelib/preload/loader_events.h"
 
 namespace stopline::preload {
 
@@ -16,7 +17,9 @@ int tracedInit(const Args&, CodeAddress site, Call call) {
     Frame frame(F, site);
     frame.begin([](DetailsView&) {}, trace::Gate::Init);
     const bool twins = forced.concerns(frame.event()) && forced.makesTwin(frame.event());
+    muteLoaderEvents();
     const int code = call();
+    unmuteLoaderEvents();
     frame.finished();
     if (code == MPI_SUCCESS) {
         becomeLive();

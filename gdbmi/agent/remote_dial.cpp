@@ -1,0 +1,133 @@
+#include "gdbmi/agent/remote_dial.h"
+
+#include "gdbmi/host/agent_hold.h"
+
+#include <cstring>
+#include <deque>
+#include <limits>
+#include <poll.h>
+#include <sstream>
+#include <sys/socket.h>
+#include <vector>
+
+namespace stopline::agent {
+namespace {
+
+constexpr int kLocalConnectMs = 10'000;
+constexpr int kNextAddressMs = 100;
+constexpr std::int64_t kReachNs = 5'000'000'000;
+/// The debugger may be busy with a thousand other agents.
+constexpr std::int64_t kHandshakeNs = 20'000'000'000;
+
+/// The attempt to reach one address.
+class DialAttempt {
+  public:
+    DialAttempt(std::string address, const std::string& secret) : m_address(std::move(address)) {
+        if (const int fd = connectTo(m_address, 0, m_failure); fd >= 0) {
+            m_failure.clear();
+            m_connection = std::make_unique<Connection>(
+                fd, std::make_unique<TlsChannel>(TlsChannel::Side::Agent, secret));
+        }
+    }
+
+    [[nodiscard]] bool failed() const { return !m_failure.empty(); }
+    [[nodiscard]] std::string failure() const { return m_address + " (" + m_failure + ")"; }
+    [[nodiscard]] pollfd wait() const {
+        return {failed() ? -1 : m_connection->fd(), static_cast<short>(m_reached ? POLLIN : POLLOUT), 0};
+    }
+
+    /// Returns the connection once it is authenticated.
+    std::unique_ptr<Connection> advance(bool ready) {
+        if (failed()) {
+            return nullptr;
+        }
+        if (ready) {
+            int problem = 0;
+            socklen_t size = sizeof problem;
+            ::getsockopt(m_connection->fd(), SOL_SOCKET, SO_ERROR, &problem, &size);
+            if (problem != 0 && !m_reached) {
+                m_failure = std::strerror(problem);
+            } else if (!m_connection->receive()) {
+                m_failure = "authentication failed: the listener does not share this job's secret";
+            } else if (m_connection->authenticated()) {
+                return std::move(m_connection);
+            }
+            m_reached = true;
+        }
+        if (!failed() && monotonicNs() - m_start > (m_reached ? kHandshakeNs : kReachNs)) {
+            m_failure = "no answer";
+        }
+        return nullptr;
+    }
+
+  private:
+    std::string m_address;
+    std::string m_failure;
+    std::unique_ptr<Connection> m_connection;
+    std::int64_t m_start = monotonicNs();
+    bool m_reached = false;
+};
+
+} // namespace
+
+std::unique_ptr<Connection> dialDebugger(const std::string& addresses, const std::string& secret,
+                                         std::string& error) {
+    if (!addresses.starts_with(kTlsPrefix)) {
+        const int fd = connectTo(addresses, kLocalConnectMs, error);
+        error = addresses + ": " + error;
+        return fd < 0 ? nullptr : std::make_unique<Connection>(fd);
+    }
+    std::istringstream untried(addresses.substr(std::strlen(kTlsPrefix)));
+    std::deque<DialAttempt> attempts;
+    // The next address is tried when the earlier ones have failed or stay silent, without giving them up.
+    for (bool idle = true, pending = true; pending || untried;) {
+        if (std::string address; (idle || !pending) && std::getline(untried, address, kAddressSeparator)) {
+            attempts.emplace_back(address, secret);
+        }
+        std::vector<pollfd> waits;
+        waits.reserve(attempts.size());
+        for (const DialAttempt& attempt : attempts) {
+            waits.push_back(attempt.wait());
+        }
+        idle = ::poll(waits.data(), waits.size(), kNextAddressMs) == 0;
+        pending = false;
+        for (std::size_t i = 0; i < attempts.size(); ++i) {
+            if (auto connection = attempts[i].advance(waits[i].revents != 0)) {
+                return connection;
+            }
+            pending = pending || !attempts[i].failed();
+        }
+    }
+    error.clear();
+    for (const DialAttempt& attempt : attempts) {
+        error += (error.empty() ? "" : ", ") + attempt.failure();
+    }
+    return nullptr;
+}
+
+std::optional<std::int64_t> measureClockOffset(Connection& debugger) {
+    // The error is at most half of the round trip, so the shortest of several counts.
+    constexpr int kRounds = 16;
+    constexpr std::int64_t kBudgetNs = 1'000'000'000;
+    const std::int64_t start = monotonicNs();
+    std::int64_t shortest = std::numeric_limits<std::int64_t>::max();
+    std::optional<std::int64_t> offset;
+    for (int round = 0; round < kRounds && monotonicNs() - start < kBudgetNs; ++round) {
+        const std::int64_t sent = monotonicNs();
+        debugger.send(kClockChannel, std::string_view());
+        Frame answer;
+        while (!debugger.next(answer)) {
+            pollfd wait{debugger.fd(), POLLIN, 0};
+            if (::poll(&wait, 1, kHandshakeNs / 1'000'000) <= 0 || !debugger.receive()) {
+                return offset;
+            }
+        }
+        if (const std::int64_t trip = monotonicNs() - sent; trip < shortest) {
+            shortest = trip;
+            offset = numberField(decodeFields(answer.body), "clock", 0) - (sent + trip / 2);
+        }
+    }
+    return offset;
+}
+
+} // namespace stopline::agent

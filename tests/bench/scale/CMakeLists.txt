@@ -1,0 +1,3 @@
+add_executable(bench_agents bench_agents.cpp)
+target_link_libraries(bench_agents PRIVATE stopline_replay)
+stopline_precompile(bench_agents core)

@@ -1,0 +1,1 @@
+stopline_python_tests(cluster TIMEOUT 400)

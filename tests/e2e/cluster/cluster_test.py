@@ -1,0 +1,194 @@
+"""Jobs on several hosts. The argument names one test."""
+import os
+import re
+import socket
+import subprocess
+import time
+import unittest
+from pathlib import Path
+
+from hosts import ADDRESSES, NODES, SHARED, UNREACHABLE, Cluster, become_front, wait_until
+
+BUILD = Path(os.environ["STOPLINE_TEST_BUILD"])
+HERE = Path(__file__).resolve().parent
+STOPLINE = BUILD / "bin/stopline"
+ROWS = [BUILD / "demo/rows", 8, 8]
+HANG = "run; wait events 0 29; wait events 1 11; wait events 2 11; wait events 3 11"
+STORY = (f"{HANG}; pause; expect messages contains into rank 3 event 11 MPI_Recv at rows.c:45; times; "
+         "point 0 7 after; stopline future; go; expect print middle rank 0 = 4; focus 0; rollback; ranks; "
+         "undo; expect place 0 after 8")
+ROLLED_BACK = """[0] rolled back  before 7 MPI_Send  rows.c:36 deal_rows  on node1
+[1] rolled back  before 7 MPI_Recv  rows.c:45 take_rows  on node1
+[2] stopped at stopline  before 3 MPI_Recv  rows.c:45 take_rows  on node2
+[3] stopped at stopline  before 3 MPI_Recv  rows.c:45 take_rows  on node2
+"""
+MPIEXEC = ["mpiexec.openmpi", "--hostfile", "hosts", "-n", 4]
+
+
+def until(mark):
+    """Verbs that announce a mark, and wait until the test creates a file of that name."""
+    return f"echo {mark}; expect gdb 0 python print(__import__('os').path.exists('{mark}')) contains True within 90"
+
+
+class Tests(unittest.TestCase):
+    def setUp(self):
+        self.cluster = Cluster([HERE.parents[2], BUILD])
+        os.chdir(SHARED)
+        Path("hosts").write_text("node1 slots=2\nnode2 slots=2\n")
+        os.environ.pop("TMPDIR", None)
+        os.environ.update(OMPI_MCA_plm_rsh_agent=str(self.cluster.ssh), OMPI_MCA_plm_rsh_no_tree_spawn="1",
+                          OMPI_MCA_btl_tcp_if_include="cluster", OMPI_MCA_oob_tcp_if_include="cluster",
+                          OMPI_MCA_pml="ob1", OMPI_MCA_btl="self,vader,tcp", OMPI_MCA_routed="direct",
+                          OMPI_MCA_hwloc_base_binding_policy="none", OMPI_MCA_rtc="^hwloc", UCX_TLS="tcp,self")
+
+    def start(self, *command):
+        with open("printed", "w") as printed:
+            self.process = subprocess.Popen(list(map(str, command)), stdin=subprocess.DEVNULL, stdout=printed,
+                                            stderr=printed)
+
+    def start_script(self, verbs, *job, inside=()):
+        Path("script").write_text(verbs.replace("; ", "\n") + "\n")
+        self.start(*inside, STOPLINE, "--batch", "script", *job)
+
+    def reach(self, mark):
+        wait_until(lambda: f"\n{mark}\n" in Path("printed").read_text() or self.process.poll() is not None, mark)
+        self.assertIsNone(self.process.poll(), Path("printed").read_text())
+
+    def finish(self, code=0):
+        self.process.wait(200)
+        printed = Path("printed").read_text()
+        self.assertEqual(self.process.returncode, code, printed)
+        return printed
+
+    def expect_clean(self, nodes=NODES):
+        for name in nodes:
+            wait_until(lambda: not self.cluster.leftovers(name), f"gone: {self.cluster.leftovers(name)}", 30)
+
+    def story(self, *job, inside=(), ways=("checkpoint", "rerun")):
+        for way in ways:
+            os.environ["STOPLINE_REWIND"] = way
+            self.start_script(STORY, *job, inside=inside)
+            printed = self.finish()
+            self.assertIn(ROLLED_BACK, printed)
+            self.expect_one_clock(printed, 12)
+            self.expect_clean()
+
+    def expect_one_clock(self, printed, messages):
+        """The nodes' clocks are 1000 s apart."""
+        self.assertIn(f"messages received: {messages}, of these before they were sent: 0", printed)
+        self.assertEqual([float(start) < 500 for start in re.findall(r"events from (\S+)", printed)], [True] * 4)
+
+    def test_open_mpi(self):
+        self.story(*MPIEXEC, *ROWS)
+
+    def test_mpich(self):
+        self.story("mpirun.mpich", "-launcher", "rsh", "-launcher-exec", self.cluster.ssh, "-hosts", "node1:2,node2:2",
+                   "-n", 4, BUILD / "tests/programs_mpich/rows", 8, 8)
+
+    def test_srun(self):
+        os.environ.update(self.cluster.start_slurm())
+        self.story("srun", "-N", 2, "-n", 4, *ROWS)
+        os.environ["SLURM_EXPORT_ENV"] = "NONE"
+        self.story("--env", "OMPI_MCA_pml=ob1", "--env", "OMPI_MCA_btl=self,tcp", "--env",
+                   "OMPI_MCA_mpi_yield_when_idle=1", "srun", "-N", 2, "-n", 4, *ROWS, ways=["checkpoint"])
+
+    def test_salloc(self):
+        os.environ.update(self.cluster.start_slurm())
+        del os.environ["OMPI_MCA_plm_rsh_agent"]
+        self.story("-n", 4, *ROWS, inside=["salloc", "-N", 2, "-n", 4])
+
+    def test_sbatch_cancelled(self):
+        os.environ.update(self.cluster.start_slurm())
+        job = subprocess.check_output(
+            ["sbatch", "--parsable", "-N2", "-n4", "-o", "out", "--wrap",
+             f"'{STOPLINE}' record srun '{BUILD}/tests/programs/longrun' 10 10 stay"], text=True).strip()
+        wait_until(lambda: Path("out").exists() and Path("out").read_text().count("stays") == 4, "all ranks wait")
+        subprocess.check_call(["scancel", job])
+        wait_until(Path("run.stopline").exists, "the recording is written")
+        self.start(STOPLINE, "info", "run.stopline")
+        printed = self.finish()
+        self.assertIn("node1  ranks 0-1\n  node2  ranks 2-3", printed)
+        self.assertRegex(printed, r"MPI_Wait +40  10 on ranks 0-3")
+
+    def test_record(self):
+        self.start(STOPLINE, "record", *MPIEXEC, BUILD / "demo/ring")
+        self.assertEqual(self.finish(), "token = 30 after 5 rounds\n")
+        self.start_script("times; show 3; rollback; expect ranks contains on node2", "open", "run.stopline")
+        self.expect_one_clock(self.finish(), 20)
+
+    def test_files(self):
+        """Each rank appends to a shared file and to one in its node's /tmp."""
+        subprocess.check_call(["mpicc.openmpi", "-g", HERE / "appends.c", "-o", "appends"])
+        for way in ("checkpoint", "rerun"):
+            os.environ["STOPLINE_REWIND"] = way
+            self.start_script("break appends.c:22 if step == 2; run; wait; rollback; rollback; delete all; "
+                              "continue; wait exited", *MPIEXEC, "./appends", way, f"/tmp/{way}")
+            self.finish()
+            self.assertEqual(Path(way).read_text(), "0000111122223333")
+            self.assertEqual([self.cluster.on(name, f"cat /tmp/{way}") for name in NODES], ["00112233"] * 2)
+
+    def test_unreachable(self):
+        self.start_script("run; wait within 20", "--listen", f"{UNREACHABLE}:7000", *MPIEXEC, *ROWS)
+        self.assertRegex(self.finish(1), rf"error: The agent of rank \d on node\d cannot reach Stopline at "
+                                         rf"{UNREACHABLE}:7000 \(Network is unreachable\).*--listen")
+
+    def test_outage(self):
+        self.start_script(f"{HANG}; pause; {until('unplugged')}; print rows rank 3 within 90; show 3; rollback",
+                          *MPIEXEC, *ROWS)
+        self.reach("unplugged")
+        self.cluster.plug("node2", False)
+        Path("unplugged").touch()
+        time.sleep(30)  # the outage itself
+        self.cluster.plug("node2", True)
+        self.assertIn("[3] rows = 8", self.finish())
+
+    def test_dead_node(self):
+        os.environ.update(self.cluster.start_slurm(), STOPLINE_LINK_TIMEOUT="3")
+        self.start_script(f"{HANG}; pause; echo paused; expect state 2-3 lost within 30; ranks; "
+                          "expect print rows rank 0-1 = 8; expect stack 1 contains take_rows",
+                          "srun", "-N", 2, "-n", 4, *ROWS)
+        self.reach("paused")
+        self.cluster.power_off("node2")
+        self.assertIn("The host node2 of rank 3 no longer answers", self.finish())
+        self.expect_clean(["node1"])
+
+    def test_debugger_disappears(self):
+        """node2 is cut off, so only its own timeout tells it."""
+        os.environ["STOPLINE_LINK_TIMEOUT"] = "3"
+        self.start_script(f"{HANG}; pause; {until('paused')}", *MPIEXEC, *ROWS)
+        self.reach("paused")
+        self.cluster.plug("node2", False)
+        self.expect_clean(["node2"])
+        self.process.kill()
+        self.expect_clean()
+
+    def agent_with(self, secret, port):
+        return self.cluster.on("node2", f"PMI_RANK=0 STOPLINE_CONNECT=tls/{ADDRESSES['front']}:{port} "
+                                        f"STOPLINE_TOKEN={secret} '{BUILD}/bin/stopline-agent' true 2>&1; true")
+
+    def test_secret(self):
+        self.start_script(f"{HANG}; pause; {until('paused')}; expect print rows rank 3 = 8",
+                          "--listen", "cluster:7000", *MPIEXEC, *ROWS)
+        self.reach("paused")
+        launcher = int(subprocess.check_output(["pgrep", "-P", str(self.process.pid), "mpiexec"]))
+        secret = re.search(r"STOPLINE_TOKEN=(\w{64})", Path(f"/proc/{launcher}/environ").read_text())[1]
+        self.assertNotIn(secret, subprocess.check_output(["ps", "-eww", "-o", "args"], text=True))
+        self.assertIn("authentication failed", self.agent_with("0" * 64, 7000))
+        for greeting in (b"", b"SL plain text"):
+            with socket.create_connection((ADDRESSES["front"], 7000), timeout=20) as stranger:
+                stranger.sendall(greeting)
+                self.assertEqual(stranger.recv(1), b"")
+        # A listener with a certificate of its own, but without the secret.
+        subprocess.run("openssl req -x509 -newkey ed25519 -nodes -subj /CN=front -keyout key -out certificate".split(),
+                       check=True, capture_output=True)
+        with subprocess.Popen("openssl s_server -key key -cert certificate -accept 7001 -naccept 1".split(),
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as impostor:
+            wait_until(lambda: b":7001" in subprocess.check_output(["ss", "-ltn"]), "the listener is up")
+            self.assertIn("authentication failed", self.agent_with(secret, 7001))
+            self.assertNotIn(secret.encode(), impostor.communicate(timeout=20)[0])
+        Path("paused").touch()
+        self.finish()
+
+
+become_front()
+unittest.main(warnings="ignore")
