@@ -139,6 +139,7 @@ int Session::run(const Fields& config) {
     startStateThread();
     if (!m_record) {
         tellModules({});
+        sendModules(); // the rank may have reached its gate before the state thread began
     }
     sendState();
     loop();

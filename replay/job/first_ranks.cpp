@@ -61,7 +61,7 @@ bool FirstRanks::isHere(const RankProcess* rank) const {
 }
 
 bool FirstRanks::misses(bool atGate) const {
-    for (int i = 0; i < m_count(); ++i) {
+    for (int i = m_count() - 1; i >= 0; --i) { // the last ranks usually come last
         const RankProcess* rank = m_process(RankId(i));
         const bool starts = rank != nullptr && rank->view().phase == RankPhase::Starting && !isHere(rank);
         if (atGate ? starts && rank->link()->status().atGate : starts || rank == nullptr) {

@@ -51,10 +51,19 @@ void CommandTracker::noteStop() {
     if (const auto under = m_preparing.lock(); under && *under) {
         return;
     }
+    // Every rank's stop comes here. Asking the last straggler first keeps the total linear.
+    if (RankProcess* last = m_ranks.current(m_straggler);
+        last != nullptr && m_focus.get().contains(m_straggler) && !m_locator.settled(last)) {
+        return;
+    }
     const auto all = m_focus.processes();
-    const bool settled =
-        std::all_of(all.begin(), all.end(), [this](RankProcess* r) { return m_locator.settled(r); });
-    if (!settled || all.empty() || !m_ranks.complete()) {
+    const auto moving =
+        std::find_if(all.rbegin(), all.rend(), [this](RankProcess* r) { return !m_locator.settled(r); });
+    if (moving != all.rend()) {
+        m_straggler = (*moving)->rank();
+        return;
+    }
+    if (all.empty() || !m_ranks.complete()) {
         return;
     }
     m_history.finish(m_views.places());

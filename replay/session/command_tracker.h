@@ -51,6 +51,7 @@ class CommandTracker : public QObject {
     const CutPlanner& m_planner;
 
     std::weak_ptr<bool> m_preparing;
+    RankId m_straggler{0};
 };
 
 } // namespace stopline::replay

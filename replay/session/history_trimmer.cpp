@@ -58,7 +58,8 @@ void HistoryTrimmer::flush() {
 }
 
 void HistoryTrimmer::schedule() {
-    if (m_startingAnew || !m_recording.get().startDue()) {
+    // flush() decides, once for many ranks: the decision takes time in proportion to their number.
+    if (m_startingAnew) {
         return;
     }
     m_startingAnew = true;

@@ -72,6 +72,11 @@ void RankRouter::watch(RankProcess* rank) {
         }
     });
     listen(&RankProcess::rejoined, [this, rank] { m_sources.loadLines(rank); });
+    connect(rank->link(), &agent::AgentLink::modulesTold, this, [this, rank] {
+        if (m_ranks.live(rank->rank()) == rank && !rank->view().host.isEmpty()) {
+            m_sources.loadLines(rank);
+        }
+    });
     rank->setTaker([this, rank](std::function<void()> done) {
         if (m_ranks.live(rank->rank()) == rank) {
             m_follower.takeIn(rank, std::move(done));

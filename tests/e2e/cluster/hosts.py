@@ -46,7 +46,7 @@ class Cluster:
     def __init__(self, visible):
         """The folders `visible` are shared by all hosts, even if they are below /tmp."""
         shell(f"mount -t tmpfs tmpfs /run; mkdir {SHARED}")
-        private = "mount -t tmpfs tmpfs /tmp; mount -t tmpfs tmpfs /dev/shm"
+        private = "mount -t tmpfs tmpfs /tmp; mount -t tmpfs tmpfs /dev/shm; mount -t sysfs sysfs /sys"
         for number, folder in enumerate(path for path in visible if path.is_relative_to("/tmp")):
             shell(f"mkdir /run/{number}; mount --bind '{folder}' /run/{number}")
             private += f"; mkdir -p '{folder}'; mount --bind /run/{number} '{folder}'"
