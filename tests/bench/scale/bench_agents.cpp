@@ -2,12 +2,12 @@
 // The program is also its own launcher, and then plays all agents and their gdbs.
 #include "gdbmi/link/agent_link_impl.h"
 #include "replay/session/session.h"
-#include "tests/bench/event_loop.h"
 #include "tests/bench/measure.h"
 #include "tests/bench/timeline/halo.h"
 
 #include <QCoreApplication>
 
+#include <QTimer>
 #include <cstdio>
 #include <sys/resource.h>
 
@@ -118,13 +118,15 @@ int measure(int ranks) {
     launch.launcher = launch.program = QCoreApplication::applicationFilePath();
     launch.ranks = ranks;
     session.setLaunch(launch);
-    int stops = 0;
-    QObject::connect(&session, &replay::Session::stopped, [&stops] { ++stops; });
+    // No polling: each turn of the event loop looks at every socket.
+    QEventLoop loop;
+    QObject::connect(&session, &replay::Session::stopped, &loop, &QEventLoop::quit);
+    QTimer::singleShot(std::chrono::minutes(3), &loop, [&loop] { loop.exit(1); });
     std::vector<double> seconds;
     for (int stop = 0; stop < kStops; ++stop) {
         const double start = bench::now();
         stop == 0 ? session.run() : session.continueRun();
-        if (!bench::waitFor([&] { return stops > stop; }, 60)) {
+        if (loop.exec() != 0) {
             std::fprintf(stderr, "stop %d did not come; rank 0 is %s\n", stop,
                          qPrintable(stateText(session.rank(RankId(0)))));
             return 1;

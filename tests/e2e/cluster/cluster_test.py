@@ -107,7 +107,7 @@ class Tests(unittest.TestCase):
         wait_until(Path("run.stopline").exists, "the recording is written")
         self.start(STOPLINE, "info", "run.stopline")
         printed = self.finish()
-        self.assertIn("node1  ranks 0-1\n  node2  ranks 2-3", printed)
+        self.assertIn("node1  ranks 0,1\n  node2  ranks 2,3", printed)
         self.assertRegex(printed, r"MPI_Wait +40  10 on ranks 0-3")
 
     def test_record(self):
