@@ -106,11 +106,16 @@ void FileProtection::check(qint64 fromNs, qint64 toNs, const std::function<void(
     });
 }
 
+void FileProtection::flush() {
+    m_worker.waitForDone();
+    QCoreApplication::sendPostedEvents(this, QEvent::MetaCall);
+}
+
 void FileProtection::close() {
     m_worker.waitForDone();
     endRunNow();
     m_lease.reset();
-    QCoreApplication::sendPostedEvents(this, QEvent::MetaCall); // the last warnings
+    flush(); // the last warnings
 }
 
 } // namespace stopline::replay

@@ -37,6 +37,8 @@ class FileProtection : public QObject {
     void endRun();
     /// The job ran between these times; see findUnseenWrites().
     void check(qint64 fromNs, qint64 toNs, const std::function<void(const FileFindings&)>& then);
+    /// Waits for all requests and calls their callbacks.
+    void flush();
     /// Ends the run, removes the store and waits for that.
     void close();
 

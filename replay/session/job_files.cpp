@@ -64,6 +64,9 @@ void JobFiles::confirm(const std::function<void(bool)>& then) {
                                report(found, then);
                            }
                        });
+    if (!m_asker) {
+        m_protection.flush(); // the next line of a script expects that the operation has begun
+    }
 }
 
 void JobFiles::report(const FileFindings& found, const std::function<void(bool)>& then) {
