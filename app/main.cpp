@@ -5,8 +5,10 @@
 #include "app/commands/doctor_main.h"
 #include "app/commands/record_main.h"
 #include "app/commands/recording_mains.h"
+#include "app/commands/replay_main.h"
 #include "app/script/script_files.h"
 #include "app/window/window_main.h"
+#include "replay/session/session_parts.h"
 
 #include <QCoreApplication>
 
@@ -34,6 +36,8 @@ int runBatch(const app::CommandLine& line) {
     session.setStopAtStart(line.stopAtStart);
     session.setHistoryEvents(line.historyEvents);
     session.setReplayBy(line.replayBy);
+    session.parts().pasts.setSettings(line.rewind);
+    session.parts().importer.setAlone(line.alone);
     app::BatchOptions options;
     options.verbose = line.verbose;
     options.wait = line.wait;
@@ -55,6 +59,8 @@ int runWithoutWindow(const app::CommandLine& line, char** argv) {
     switch (line.mode) {
     case app::RunMode::Record:
         return app::runRecord(line);
+    case app::RunMode::Replay:
+        return app::runReplay(line);
     case app::RunMode::Info:
         return app::runInfo(line);
     case app::RunMode::Export:
@@ -83,6 +89,7 @@ int main(int argc, char* argv[]) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(line.text));
         return app::kScriptWrong;
     case app::RunMode::Batch:
+    case app::RunMode::Replay:
     case app::RunMode::Doctor:
     case app::RunMode::Record:
     case app::RunMode::Info:

@@ -3,6 +3,7 @@
 #include "app/script/batch_language.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/subcommands.h"
+#include "app/cli/rewind_options.h"
 
 #include <QCommandLineParser>
 #include <QFileInfo>
@@ -55,7 +56,7 @@ struct Options {
     QCommandLineOption version{QStringLiteral("version"), QStringLiteral("Show the version.")};
 
     [[nodiscard]] QList<QCommandLineOption> all() const {
-        return launch.all() + QList<QCommandLineOption>{run,         stopAtStart, batch,      wait,  verbose, sessionScript,
+        return launch.all() + rewindOptions() + aloneOptions() + QList<QCommandLineOption>{run,         stopAtStart, batch,      wait,  verbose, sessionScript,
                                                         screenshots, transcript,  screenshot, style, historyEvents, replayBy, help, version};
     }
 };
@@ -99,6 +100,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
                        "  stopline --batch script -n 4 ./app    run a script without a window\n"
                        "  stopline record -n 4 ./app            record without gdb, into run.stopline\n"
                        "  stopline open run.stopline            view and replay a recording\n"
+                       "  stopline replay run.stopline --rank 3 run one rank alone, from its data log\n"
                        "  stopline info run.stopline            summarise a recording\n"
                        "  stopline export --help                convert a recording for other tools\n"
                        "  stopline doctor -n 4 ./app            check the installation and the job\n\n"
@@ -112,7 +114,11 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     parser.addPositionalArgument(QStringLiteral("args"), QStringLiteral("Its arguments."),
                                  QStringLiteral("[args…]]"));
 
-    const bool parsed = parseOptions(parser, QStringList{QStringLiteral("stopline")} + arguments);
+    bool parsed = parseOptions(parser, QStringList{QStringLiteral("stopline")} + arguments);
+    if (parsed && parser.positionalArguments().value(0) == u"open") { // no program follows that could own the options
+        parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsOptions);
+        parsed = parseOptions(parser, QStringList{QStringLiteral("stopline")} + arguments);
+    }
     // `--batch --help` reads as "a script called --help": nobody has one.
     if (parser.value(options.batch) == QLatin1StringView("--help") ||
         (parser.isSet(options.help) && parser.isSet(options.batch))) {
@@ -140,6 +146,12 @@ CommandLine parseCommandLine(const QStringList& arguments) {
         result.openFile = words.at(1);
     } else if (const QString wrong = options.launch.read(parser, result.launch); !wrong.isEmpty()) {
         return invalid(wrong);
+    }
+    if (const QString wrong = readAloneOptions(parser, result.alone); !wrong.isEmpty()) {
+        return invalid(wrong);
+    }
+    if (result.alone.rank >= 0 && result.openFile.isEmpty()) {
+        return invalid(QStringLiteral("--rank needs a recording: stopline open run.stopline --rank 3"));
     }
     if (parser.isSet(options.batch) && parser.isSet(options.sessionScript)) {
         return invalid(
@@ -176,6 +188,9 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     } else {
         return invalid(QStringLiteral("%1 is source, tag or tag-bounded, not `%2`.")
                            .arg(given ? QStringLiteral("--replay-by") : QStringLiteral("STOPLINE_REPLAY_BY"), how));
+    }
+    if (const QString wrong = readRewindOptions(parser, result.rewind); !wrong.isEmpty()) {
+        return invalid(wrong);
     }
     if (parser.isSet(options.style)) {
         const QString name = parser.value(options.style);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "replay/session/session.h"
+#include "replay/rewind/rewind_settings.h"
 
 #include <QString>
 #include <QStringList>
@@ -15,6 +16,7 @@ enum class RunMode {
     Window,
     Batch,   ///< --batch: no window, no display needed
     Record,  ///< record: run a job without a debugger, into `recordFile`
+    Replay,  ///< replay: run one rank of `openFile` alone, or record it again with a data log
     Info,    ///< info: print what `openFile` holds
     Export,  ///< export: `openFile` in `exportFormat` to `exportTo`
     Doctor,  ///< doctor: check the installation and `launch`
@@ -48,6 +50,9 @@ struct CommandLine {
     bool runAtOnce = false;
     quint64 historyEvents = replay::kDefaultHistoryEvents; ///< see Session::setHistoryEvents()
     replay::ReplayBy replayBy = replay::ReplayBy::Source;  ///< see Session::setReplayBy()
+    replay::RewindSettings rewind;
+    replay::AloneOptions alone; ///< of open and replay
+    bool recordData = false;    ///< of record and replay: --data=all
     std::chrono::seconds wait{60}; ///< default bound of every wait in a script
 
     [[nodiscard]] bool hasProgram() const { return !launch.program.isEmpty() || !launch.command.isEmpty(); }

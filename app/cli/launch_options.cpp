@@ -11,9 +11,6 @@
 
 namespace stopline::app {
 
-namespace {
-
-/// "256K", "64M", "2G" or plain bytes.
 std::optional<quint64> bytesOf(const QString& text) {
     static const QString kUnits = QStringLiteral("KMG");
     const qsizetype unit = text.isEmpty() ? -1 : kUnits.indexOf(text.back().toUpper());
@@ -25,8 +22,6 @@ std::optional<quint64> bytesOf(const QString& text) {
     }
     return count << shift;
 }
-
-} // namespace
 
 bool parseOptions(QCommandLineParser& parser, QStringList arguments) {
     if (parser.parse(arguments)) {

@@ -1,9 +1,11 @@
 #include "app/cli/subcommands.h"
 
 #include "app/cli/launch_options.h"
+#include "app/cli/rewind_options.h"
 
 #include <QCommandLineParser>
 #include <QFileInfo>
+#include <QProcess>
 #include <QRandomGenerator>
 
 namespace stopline::app {
@@ -36,6 +38,55 @@ std::optional<CommandLine> parse(QCommandLineParser& parser, const QString& name
                                                               QStringLiteral("stopline %1").arg(name)));
     }
     return std::nullopt;
+}
+
+QCommandLineOption dataOption() {
+    return {QStringLiteral("data"), QStringLiteral("all stores the contents of all messages, so that one rank can run alone."),
+            QStringLiteral("none|all"), QStringLiteral("none")};
+}
+
+QString readDataOption(const QCommandLineParser& parser, CommandLine& line) {
+    const QString value = parser.value(dataOption());
+    line.recordData = value == u"all";
+    return line.recordData || value == u"none" ? QString()
+                                               : QStringLiteral("In a recording, --data is none or all, not `%1`.").arg(value);
+}
+
+CommandLine parseReplay(const QStringList& arguments) {
+    const QCommandLineOption output({QStringLiteral("o"), QStringLiteral("output")},
+                                    QStringLiteral("With --data=all, the new recording."), QStringLiteral("file"));
+    const QCommandLineOption under(QStringLiteral("under"), QStringLiteral("With --rank, run the program under this tool."),
+                                   QStringLiteral("command"));
+    QCommandLineParser parser;
+    parser.setApplicationDescription(QStringLiteral(
+        "Runs one rank of a recording alone, or replays the whole job to add a data log.\n\n"
+        "  stopline replay run.stopline --rank 3\n"
+        "  stopline replay run.stopline --rank 3 --under 'valgrind -q'\n"
+        "  stopline replay run.stopline --data=all -o full.stopline"));
+    parser.addOptions(aloneOptions() + QList{under, dataOption(), output});
+    parser.addPositionalArgument(QStringLiteral("file"), QStringLiteral("File written by `stopline record`."));
+    if (const auto done = parse(parser, QStringLiteral("replay"), arguments)) {
+        return *done;
+    }
+    CommandLine result;
+    result.mode = RunMode::Replay;
+    result.openFile = parser.positionalArguments().value(0);
+    result.recordFile = parser.value(output);
+    result.alone.wrapper = QProcess::splitCommand(parser.value(under));
+    for (const QString& wrong : {readDataOption(parser, result), readAloneOptions(parser, result.alone)}) {
+        if (!wrong.isEmpty()) {
+            return only(RunMode::Invalid, wrong);
+        }
+    }
+    const bool oneRank = result.alone.rank >= 0 && !result.recordData && !parser.isSet(output);
+    const bool addsData = result.alone.rank < 0 && result.recordData && !result.recordFile.isEmpty() && !parser.isSet(under);
+    if (parser.positionalArguments().size() != 1 || (!oneRank && !addsData)) {
+        return only(RunMode::Invalid, QStringLiteral("replay needs one recording, and either --rank N or --data=all -o FILE."));
+    }
+    if (addsData && QFileInfo::exists(result.recordFile) && QFileInfo(result.recordFile) == QFileInfo(result.openFile)) {
+        return only(RunMode::Invalid, QStringLiteral("-o must name another file than the recording."));
+    }
+    return result;
 }
 
 CommandLine parseRecord(const QStringList& arguments) {
@@ -74,7 +125,7 @@ CommandLine parseRecord(const QStringList& arguments) {
         QStringLiteral("Disable address randomisation, as a replay does. Use this if the program's behaviour depends on "
                        "addresses."));
     parser.addOption(output);
-    parser.addOptions({untilFail, hang, jitter, order, fixedAddresses});
+    parser.addOptions({untilFail, hang, jitter, order, fixedAddresses, dataOption()});
     parser.addOptions(launch.all());
     parser.addPositionalArgument(QStringLiteral("program"),
                                  QStringLiteral("Program to run, or an MPI launcher."));
@@ -87,6 +138,9 @@ CommandLine parseRecord(const QStringList& arguments) {
     result.mode = RunMode::Record;
     result.recordFile = parser.value(output);
     if (const QString wrong = launch.read(parser, result.launch); !wrong.isEmpty()) {
+        return only(RunMode::Invalid, wrong);
+    }
+    if (const QString wrong = readDataOption(parser, result); !wrong.isEmpty()) {
         return only(RunMode::Invalid, wrong);
     }
     result.fixedAddresses = parser.isSet(fixedAddresses);
@@ -227,6 +281,9 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
     const QString name = arguments.value(0);
     if (name == QLatin1StringView("record")) {
         return parseRecord(arguments);
+    }
+    if (name == QLatin1StringView("replay")) {
+        return parseReplay(arguments);
     }
     if (name == QLatin1StringView("doctor")) {
         return parseDoctor(arguments);

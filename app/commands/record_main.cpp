@@ -72,11 +72,11 @@ void passSignals(replay::RecordingJob* job, bool* interrupted) {
     }
 }
 
+} // namespace
+
 void say(const QString& text) {
     std::fprintf(stderr, "stopline: %s\n", qPrintable(text));
 }
-
-} // namespace
 
 namespace {
 
@@ -90,7 +90,7 @@ struct RunEnd {
     QString failure;
 };
 
-RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter) {
+RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, const PrepareJob& prepare = {}) {
     RunEnd end;
     replay::RecordingJob job(line.launch, replay::Installation::find(), file);
     QObject::connect(&job, &replay::RecordingJob::said, &say);
@@ -102,6 +102,10 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter) {
     job.setJitter(jitter);
     job.setFindRaces(line.findRaces);
     job.setFixedAddresses(line.fixedAddresses);
+    job.setStoreData(line.recordData);
+    if (prepare) {
+        prepare(job);
+    }
     if (const QString wrong = job.start(); !wrong.isEmpty()) {
         say(wrong);
         end.code = kScriptWrong;
@@ -190,6 +194,10 @@ int runUntilFail(const CommandLine& line) {
 }
 
 } // namespace
+
+int recordOnce(const CommandLine& line, const PrepareJob& prepare) {
+    return runOnce(line, line.recordFile, 0, prepare).code;
+}
 
 int runRecord(const CommandLine& line) {
     if (line.untilFail > 0) {

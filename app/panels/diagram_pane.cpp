@@ -4,6 +4,7 @@
 #include "app/widgets/actions.h"
 #include "app/widgets/look.h"
 #include "app/script/text.h"
+#include "replay/session/session_parts.h"
 
 #include <QEvent>
 #include <QLabel>
@@ -123,6 +124,7 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
     connect(m_session, &Session::stoplineChanged, this, &DiagramPane::updateLines);
     connect(m_session, &Session::ranksChanged, this, &DiagramPane::scheduleRows);
     connect(m_session, &Session::rankChanged, this, &DiagramPane::scheduleRows);
+    connect(&m_session->parts().checkpoints, &CheckpointKeeper::changed, this, &DiagramPane::scheduleRows);
     connect(m_session, &Session::stopped, this, &DiagramPane::updateStops);
     connect(m_session, &Session::historyChanged, this, &DiagramPane::updateStops);
     connect(m_session, &Session::operationFinished, this, &DiagramPane::updateStops);
@@ -311,6 +313,10 @@ void DiagramPane::updateRows() {
                     view.phase == RankPhase::Lost;
         row.stateLetter = QString(stateLetter(view));
         row.label = view.location.function.isEmpty() ? view.callName : shortFunction(view.location.function);
+        if (const RankProcess* live = m_session->parts().ranks.live(RankId{i})) {
+            row.checkpoints = m_session->parts().checkpoints.checkpointEvents(RankId{i});
+            row.logEnd = live->view().place;
+        }
         if (stops.size() >= 2) {
             const Cut& before = stops.at(stops.size() - 2).places;
             if (static_cast<std::size_t>(i) < before.size()) {

@@ -165,7 +165,7 @@ void VariablesDock::reload() {
     const QString function = QStringLiteral("%1 %2").arg(frame.function, frame.fullName);
     const QString scope =
         QStringLiteral("%1 %2 %3").arg(rankText(rank)).arg(m_look->frames().size() - level).arg(function);
-    const qint64 process = m_look->session()->rank(rank).gdbPid;
+    const qint64 process = m_look->session()->rank(rank).pid;
     if (scope != m_scope) {
         clearValues(); // under the new title they would be taken for this frame's
     }

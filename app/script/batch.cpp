@@ -197,8 +197,12 @@ BatchRunner::Outcome BatchRunner::perform(const ScriptLine& line, Lines& out) {
     case ScriptVerb::Redo:
     case ScriptVerb::Rollback:
     case ScriptVerb::Forward:
+    case ScriptVerb::Present:
     case ScriptVerb::Cancel:
         return timeTravel(line, out);
+    case ScriptVerb::Checkpoints:
+    case ScriptVerb::Domino:
+        return checkpoints(line, out);
     case ScriptVerb::Wait:
         return wait(line);
     case ScriptVerb::Expect:

@@ -83,6 +83,7 @@ class BatchRunner : public QObject {
     // batch_control.cpp
     Outcome control(const ScriptLine& line, Lines& out);
     Outcome timeTravel(const ScriptLine& line, Lines& out);
+    Outcome checkpoints(const ScriptLine& line, Lines& out);
     Outcome cancel(const ScriptLine& line, Lines& out);
     Outcome open(const ScriptLine& line, const QString& file);
     void expectResume(replay::Verb verb);

@@ -2,6 +2,8 @@
 #include "app/script/batch.h"
 
 #include "app/script/text.h"
+#include "replay/session/session_parts.h"
+#include "replay/describe/words.h"
 
 #include <algorithm>
 
@@ -195,13 +197,20 @@ BatchRunner::Outcome BatchRunner::timeTravel(const ScriptLine& line, Lines& out)
     case ScriptVerb::Rollback:
         verb = Verb::Rollback;
         break;
+    case ScriptVerb::Present:
+        verb = Verb::Present;
+        break;
     case ScriptVerb::Forward:
         verb = Verb::Forward;
         break;
     default:
         break;
     }
-    if (const QString why = m_session->whyNot(verb); !why.isEmpty()) {
+    const bool alone = !line.rest.isEmpty();
+    if (alone && line.rest != u"alone") {
+        return {Verdict::Failed, QStringLiteral("usage: go [alone]")};
+    }
+    if (const QString why = alone ? m_session->parts().travel.whyNotAlone() : m_session->whyNot(verb); !why.isEmpty()) {
         return {Verdict::Failed, why};
     }
     m_operationDone = false;
@@ -220,8 +229,11 @@ BatchRunner::Outcome BatchRunner::timeTravel(const ScriptLine& line, Lines& out)
     case Verb::Forward:
         m_session->forward();
         break;
+    case Verb::Present:
+        m_session->parts().travel.present();
+        break;
     default:
-        m_session->go();
+        alone ? m_session->parts().travel.goAlone() : m_session->go();
         break;
     }
     if (!waitFor([this] { return m_operationDone; }, limit(line))) {
@@ -235,6 +247,30 @@ BatchRunner::Outcome BatchRunner::timeTravel(const ScriptLine& line, Lines& out)
         out << m_operationText;
     }
     return {};
+}
+
+BatchRunner::Outcome BatchRunner::checkpoints(const ScriptLine& line, Lines& out) {
+    CheckpointKeeper& keeper = m_session->parts().checkpoints;
+    const auto fresh = std::make_shared<bool>(false);
+    keeper.refresh([fresh] { *fresh = true; });
+    if (!waitFor([fresh] { return *fresh; }, limit(line))) {
+        return timedOut(line);
+    }
+    QString error;
+    if (line.verb == ScriptVerb::Checkpoints) {
+        for (const RankId rank : line.rest.isEmpty() ? focusRanks() : ranks(line.rest, error).value_or(QVector<RankId>())) {
+            out << QStringLiteral("[%1] %2").arg(rankText(rank), keeper.summary(rank));
+        }
+    } else if (keeper.domino() == nullptr || !m_session->jobExists()) {
+        error = QStringLiteral("needs a job that runs with --data=domino");
+    } else if (line.words.isEmpty()) {
+        const DominoLog::Counts kept = keeper.domino()->kept();
+        const DominoLog::Counts all = keeper.domino()->received();
+        out << QStringLiteral("kept %1 of %2 messages (%3 of %4)").arg(kept.messages).arg(all.messages).arg(bytesText(kept.bytes), bytesText(all.bytes));
+    } else if (const auto call = callOf(line.words.first(), line.words.value(1), error)) {
+        out << keeper.dependenceSet(call->rank, EventIndex(line.words.at(1).toULongLong()));
+    }
+    return error.isEmpty() ? Outcome{} : Outcome{Verdict::Failed, error};
 }
 
 /// Returns when the operation has ended and everybody stands, so that what comes next can be used.

@@ -3,6 +3,7 @@
 
 #include "app/script/text.h"
 #include "replay/describe/words.h"
+#include "replay/session/session_parts.h"
 
 #include <QDeadlineTimer>
 
@@ -21,10 +22,10 @@ bool hasEnded(RankPhase phase) {
     return phase == RankPhase::Exited || phase == RankPhase::Failed || phase == RankPhase::Lost;
 }
 
-/// Nobody waits for ranks that have yet to be spawned again.
-QVector<RankId> withoutUnspawned(const Session& session, QVector<RankId> ranks) {
+/// Nobody waits for ranks that have yet to be spawned again, or for the peers of one that runs alone.
+QVector<RankId> withoutUnspawned(Session& session, QVector<RankId> ranks) {
     ranks.removeIf([&session](RankId rank) {
-        return session.rank(rank).phase == RankPhase::NotStarted && rankText(rank).contains(u':');
+        return session.rank(rank).phase == RankPhase::NotStarted && (rankText(rank).contains(u':') || session.parts().ranks.alone().value_or(rank) != rank);
     });
     return ranks;
 }

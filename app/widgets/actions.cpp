@@ -4,6 +4,7 @@
 #include "app/widgets/key_bindings.h"
 #include "app/script/text.h"
 #include "replay/describe/words.h"
+#include "replay/session/session_parts.h"
 
 #include <QActionGroup>
 #include <QWidget>
@@ -59,6 +60,17 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
                    tr("Move the shown rank back one MPI call. Other ranks move only if they depend on it"));
     forward = add(tr("&Forward one call"), QStringLiteral("forward"), key("Alt+Right"),
                   tr("Move the shown rank forward one recorded MPI call"));
+    present = add(tr("&Return to the present"), QStringLiteral("present"), key("Alt+End"),
+                  tr("Leave the past and show the live job where it waits"));
+    goAlone = add(tr("Go to point a&lone"), {}, {}, tr("Move only the rank of the point to the point. The other ranks stay"));
+    connect(present, &QAction::triggered, this, [this] {
+        emit commandGiven(Verb::Present);
+        m_session->parts().travel.present();
+    });
+    connect(goAlone, &QAction::triggered, this, [this] {
+        emit commandGiven(Verb::Go);
+        m_session->parts().travel.goAlone();
+    });
     pointBefore =
         add(tr("Point &before selected call"), QStringLiteral("point-before"), {},
             tr("Set the point before the selected call and show its frontiers (B in the diagram)"));
@@ -216,6 +228,8 @@ void Actions::nameAll() {
         {redo, "redo"},
         {rollback, "rollback"},
         {forward, "forward"},
+        {present, "present"},
+        {goAlone, "goAlone"},
         {pointBefore, "pointBefore"},
         {pointAfter, "pointAfter"},
         {pastFrontier, "pastFrontier"},
@@ -343,6 +357,8 @@ void Actions::update() {
     setWhyNot(refresh, m_session->allStopped() || !m_session->openedRecording().isEmpty()
                            ? tr("No rank is running, so the diagram is up to date.")
                            : QString());
+    setWhyNot(present, m_session->whyNot(Verb::Present));
+    setWhyNot(goAlone, m_session->parts().travel.whyNotAlone());
     setWhyNot(nextRace, m_session->whyNotNextRace());
     setWhyNot(takeInstead, !m_alternativeChosen ? tr("Select an alternative message in the Races panel first.")
                                                 : m_session->whyNot(Verb::Replay));

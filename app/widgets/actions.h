@@ -45,6 +45,8 @@ class Actions : public QObject {
     QAction* redo;
     QAction* rollback;
     QAction* forward;
+    QAction* present;
+    QAction* goAlone;
     QAction* pointBefore; ///< owner: diagram
     QAction* pointAfter;  ///< owner: diagram
     QAction* pastFrontier;

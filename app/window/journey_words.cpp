@@ -45,6 +45,7 @@ void JourneyWords::begin(Verb verb) {
         break;
     case Verb::Rollback:
     case Verb::Forward:
+    case Verb::Present:
     case Verb::Go:
         break;
     default:
@@ -87,6 +88,7 @@ QString JourneyWords::end() {
                    : verb == Verb::Redo     ? tr("Done again")
                    : verb == Verb::Rollback ? tr("Rolled back")
                    : verb == Verb::Forward  ? tr("Gone forward")
+                   : verb == Verb::Present  ? tr("In the present")
                                             : tr("At the stopline");
     if (!m_command.isEmpty()) {
         text += QStringLiteral(" (%1)").arg(m_command);

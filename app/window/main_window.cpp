@@ -30,6 +30,7 @@
 
 #include "viewer/widget/diagram_widget.h"
 #include "replay/describe/words.h"
+#include "app/panels/past_banner.h"
 
 #include <QApplication>
 #include <QCloseEvent>
@@ -93,6 +94,7 @@ void MainWindow::buildCentre() {
     m_splitter->setStretchFactor(0, 1);
     m_splitter->setStretchFactor(1, 1);
     layout->addWidget(m_bar);
+    layout->addWidget(new PastBanner(m_session, m_actions->present, centre));
     layout->addWidget(m_splitter, 1);
     setCentralWidget(centre);
     connect(m_diagram, &DiagramPane::hovered, this,

@@ -6,6 +6,7 @@
 #include "app/script/script_files.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
+#include "replay/session/session_parts.h"
 
 #include <QApplication>
 #include <QSettings>
@@ -113,6 +114,8 @@ int runWindow(char* programName, const CommandLine& line) {
     session.setStopAtStart(line.stopAtStart);
     session.setHistoryEvents(line.historyEvents);
     session.setReplayBy(line.replayBy);
+    session.parts().pasts.setSettings(line.rewind);
+    session.parts().importer.setAlone(line.alone);
     quitOnSignals(&session);
     MainWindow window(&session, unattended ? MainWindow::Memory::None : MainWindow::Memory::Keep);
     window.setAskBeforeClose(!unattended);

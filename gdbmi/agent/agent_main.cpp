@@ -15,6 +15,7 @@
 #include <poll.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
+#include <sched.h>
 #include <unistd.h>
 #include <utility>
 
@@ -149,6 +150,25 @@ std::unique_ptr<stopline::files::StoreLease> joinFileStore(const Fields& config,
     return lease;
 }
 
+/// The greeting has a size limit, so a very long command line is left out.
+std::string commandField(char** words) {
+    constexpr std::size_t kMostBytes = 24'000;
+    std::string command;
+    for (; *words != nullptr; ++words) {
+        command.append(*words).push_back('\0');
+    }
+    return command.size() <= kMostBytes ? command : std::string();
+}
+
+/// Sums depend on the number of threads, which depends on how the launcher has bound the rank.
+std::string openMpThreads() {
+    if (const char* chosen = std::getenv("OMP_NUM_THREADS")) {
+        return chosen;
+    }
+    cpu_set_t processors;
+    return ::sched_getaffinity(0, sizeof processors, &processors) == 0 ? std::to_string(CPU_COUNT(&processors)) : "";
+}
+
 } // namespace
 
 int main(int argc, char** argv) {
@@ -209,6 +229,8 @@ int main(int argc, char** argv) {
                                        {"host", hostName()},
                                        {"pid", std::to_string(::getpid())},
                                        {"program", argv[1]},
+                                       {"command", commandField(argv + 1)},
+                                       {"threads", openMpThreads()},
                                        {"spawned", spawned.substr(0, spawned.find_last_of(' '))},
                                        {"directory", workingDirectory()},
                                        {"boot", bootId()},

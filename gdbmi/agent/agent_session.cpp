@@ -88,6 +88,7 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
     }
     std::string().swap(m_setup.order);
     std::string().swap(m_setup.values);
+    m_rewind = RewindService::create(m_window, m_mapping, config, m_setup.signalMask);
 
     RankStart start{m_setup.arguments, m_mapping.environmentPath(), library,
                     unsignedField(config, "randomize", 0) != 0, false, m_setup.signalMask, m_setup.spawned};
@@ -173,6 +174,9 @@ bool Session::outputsOpen() const {
 }
 
 int Session::timeoutMs() const {
+    if (m_rewind && m_rewind->needsQuickUpdates()) {
+        return 3;
+    }
     if (m_rankEnded && !m_endTold) {
         return 5;
     }
@@ -202,6 +206,9 @@ void Session::loop() {
         const auto gdbErrors = add(m_gdb.errors, POLLIN);
         const auto child = add(m_childFdReadable ? -1 : m_childFd, POLLIN);
         const auto mpi = add(m_mpiFdReadable ? -1 : m_mpiFd, POLLIN);
+        if (m_rewind) {
+            waits.push_back(m_rewind->wait());
+        }
         const auto firstOutput = waits.size();
         for (const OutputPipe& output : m_outputs) {
             add(output.fd, m_window.queued() < kOutputQueueLimit ? POLLIN : 0);
@@ -242,6 +249,9 @@ void Session::loop() {
             readWindow();
         }
         reapChildren();
+        if (m_rewind) {
+            m_rewind->update();
+        }
         checkRank();
         sendState();
         if (m_leaving == Leaving::No && !m_window.open()) {
@@ -301,6 +311,7 @@ int Session::leave() {
         sendState();
         m_window.flushFor(forced ? 300 : 2000);
     }
+    m_rewind.reset();
     if (m_leaving == Leaving::Terminated) {
         return 128 + SIGTERM;
     }

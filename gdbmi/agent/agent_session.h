@@ -8,6 +8,7 @@
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/agent/agent_spawn.h"
 #include "gdbmi/host/mpi_segments.h"
+#include "gdbmi/agent/rewind_service.h"
 
 #include <csignal>
 #include <cstdint>
@@ -96,6 +97,7 @@ class Session {
     MpiSegments m_segments;
     Mapping m_mapping;
     HoldClock m_hold{m_mapping};
+    std::unique_ptr<RewindService> m_rewind; ///< null without a data log
     Leaving m_leaving = Leaving::No;
 
     // Recording without gdb.

@@ -235,6 +235,8 @@ void Session::reapChildren() {
             gdbEnded(status);
         } else if (pid == m_mpiPid) {
             m_mpiStatus = status;
+        } else if (m_rewind) {
+            m_rewind->reaped(pid, status);
         } // else an orphan of the rank: nobody asks how it ended
     }
 }
@@ -351,6 +353,7 @@ void Session::sendState() {
     fields["build"] = number(header.libraryBuild);
     std::string text = encodeFields(fields);
     const std::string progress =
+        encodeFields(m_rewind ? m_rewind->progress() : Fields()) +
         encodeFields({{"event", number(header.eventCount.load(std::memory_order_acquire))},
                       {"inside", flag(header.insideCall.load(std::memory_order_acquire) != 0)},
                       {"poll", flag(header.pollOpen.load(std::memory_order_acquire) != 0)}});

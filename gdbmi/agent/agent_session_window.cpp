@@ -29,6 +29,9 @@ void Session::readWindow() {
     }
     Frame frame;
     while (m_window.next(frame)) {
+        if (m_rewind) {
+            m_rewind->handle(frame, m_rankEnded ? 0 : rankPid());
+        }
         switch (frame.channel()) {
         case Channel::Mi:
             toGdb(frame.body);

@@ -196,7 +196,7 @@ bool MappingGuard::takeStaging(const Words& words, std::string&& staging, bool w
         const std::uint32_t ids = word(before.stagedIds);
         const std::uint32_t times = word(before.stagedTimes);
         if (word(now.stagedIds) < ids || word(now.stagedTimes) < times ||
-            word(now.stagedFirst) < word(before.stagedFirst) ||
+            (known && word(now.stagedFirst) < word(before.stagedFirst)) ||
             std::memcmp(staging.data(), m_staging.data(), ids) != 0 ||
             std::memcmp(staging.data() + trace::kStagingBytes - times,
                         m_staging.data() + trace::kStagingBytes - times, times) != 0) {

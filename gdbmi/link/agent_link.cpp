@@ -41,6 +41,7 @@ RankStatus statusFrom(const Fields& fields) {
     status.endedWithJob = flag("withjob");
     status.gdbPid = numberField(fields, "gdb", 0);
     status.recordingOff = static_cast<int>(numberField(fields, "recordingoff", 0));
+    status.replay = ReplayStatus::from(fields);
     return status;
 }
 
@@ -81,7 +82,40 @@ void AgentLink::releaseBlocks(std::uint64_t upTo) {
     trace::releaseBlocks(m_impl->image, upTo);
 }
 
+const RewindState& AgentLink::rewindState() const {
+    return m_impl->rewind;
+}
+
+AgentLink* AgentLink::openPast(EventIndex event, quint64 stop) {
+    auto* link = new AgentLink;
+    Impl& past = *link->m_impl;
+    past.carrier = this;
+    past.hello = m_impl->hello;
+    past.name = m_impl->name;
+    past.mappingWanted = false;
+    past.address.incarnation = ++m_impl->pastCount;
+    past.pastConfig = {{"event", std::to_string(event.value())}, {"stop", std::to_string(stop)}};
+    m_impl->past = link;
+    return link;
+}
+
+void AgentLink::markStop(quint64 stop) {
+    requestRewind({{"do", "stop"}, {"number", std::to_string(stop)}});
+}
+
+void AgentLink::requestRewind(const Fields& command) {
+    m_impl->send(Channel::Rewind, command);
+}
+
+void AgentLink::sendData(DataHeader header, std::string_view bytes) {
+    m_impl->send(Channel::Data, encodeData(header, bytes));
+}
+
 void AgentLink::configure(const RankConfig& config) {
+    if (!m_impl->pastConfig.empty()) {
+        m_impl->send(Channel::Config, m_impl->pastConfig);
+        return;
+    }
     m_impl->address.incarnation = config.incarnation.value();
     constexpr qsizetype kPart = kMaxFrameBytes / 4;
     for (const auto& [channel, log] : {std::pair(Channel::Order, &config.order), std::pair(Channel::Values, &config.values)}) {
@@ -90,6 +124,7 @@ void AgentLink::configure(const RankConfig& config) {
         }
     }
     m_impl->send(Channel::Config,
+                 encodeFields(config.data.fields()) + encodeFields(
                  Fields{{"gate", std::to_string(static_cast<unsigned>(config.gate))},
                         {"threshold", std::to_string(config.threshold.value())},
                         {"incarnation", std::to_string(config.incarnation.value())},
@@ -104,7 +139,7 @@ void AgentLink::configure(const RankConfig& config) {
                         {"remote", hello().host == QSysInfo::machineHostName() ? "0" : "1"},
                         {"jitter", std::to_string(config.jitter)},
                         {"races", config.findRaces ? "1" : "0"},
-                        {"record", config.record ? "1" : "0"}});
+                        {"record", config.record ? "1" : "0"}}));
 }
 
 void AgentLink::setName(const QString& name) {
@@ -208,6 +243,16 @@ void AgentLink::Impl::handle(const Frame& frame) {
     case Channel::Modules:
         handleModules(decodeFields(frame.body));
         break;
+    case Channel::Rewind:
+        rewind.update(decodeFields(frame.body));
+        emit link->rewindStateChanged();
+        break;
+    case Channel::Past:
+        handlePast(frame.body);
+        break;
+    case Channel::Data:
+        handleData(frame.body);
+        break;
     case Channel::Fault: {
         const Fields fields = decodeFields(frame.body);
         emit link->fault(fieldText(fields, "code"), fieldText(fields, "text"), fieldText(fields, "remedy"));
@@ -235,6 +280,27 @@ void AgentLink::Impl::handle(const Frame& frame) {
     }
     default:
         break;
+    }
+}
+
+void AgentLink::Impl::handlePast(std::string_view bytes) {
+    FrameReader inner;
+    inner.append(bytes);
+    if (Frame frame; inner.next(frame) && past && frame.header.incarnation == pastCount) {
+        past->m_impl->handle(frame);
+    }
+}
+
+void AgentLink::Impl::handleData(std::string_view body) {
+    DataHeader header{};
+    if (!takeDataHeader(body, header)) {
+        return;
+    }
+    if (header.kind == DataHeader::Kind::Checkpoints) {
+        rewind.checkpoints = decodeEntries<trace::CheckpointInfo>(body);
+        emit link->rewindStateChanged();
+    } else {
+        emit link->dataReceived(header, QByteArray(body.data(), static_cast<qsizetype>(body.size())));
     }
 }
 
@@ -371,7 +437,10 @@ void AgentLink::Impl::end(const QString& why) {
         return;
     }
     closed = true;
-    socket->abort();
+    rewind.checkpoints.clear();
+    if (socket != nullptr) {
+        socket->abort();
+    }
     const QPointer<AgentLink> guard(link);
     const auto waiting = std::move(pulls);
     pulls.clear();

@@ -2,6 +2,7 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
+#include "gdbmi/link/rewind_state.h"
 #include "tracelib/format/mapping.h"
 #include "tracelib/reader/reader.h"
 #include "tracelib/format/types.h"
@@ -41,6 +42,7 @@ struct RankStatus {
     bool endedWithJob = false; ///< it lived when the launcher ended the job; valid when ended
     qint64 gdbPid = 0;
     int recordingOff = 0; ///< errno
+    ReplayStatus replay;
 };
 
 struct Hello {
@@ -49,6 +51,8 @@ struct Hello {
     QString spawner; ///< where the job was spawned, see trace::kSpawnedVariable; empty: the launcher has started it
     int size = 0; ///< of MPI_COMM_WORLD as the launcher's environment says; 0 unknown
     QString host, program, directory;
+    std::string command; ///< words that each end with a null byte; empty if it is very long
+    std::string threads; ///< OpenMP's default thread count on the rank's processors
     qint64 agentPid = 0;
     bool remote = false; ///< on another host, where pids mean other processes
     qint64 clockOffsetNs = 0; ///< add to the agent's CLOCK_MONOTONIC to get ours; image() has it added
@@ -70,6 +74,7 @@ struct RankConfig {
     quint64 jitter = 0;  ///< seed of random delays before calls; 0: none
     bool findRaces = false; ///< while it runs: which receives raced stands among the values it notes
     bool record = false; ///< no gdb, and the agent keeps out of the rank's way (see Config in agent_protocol.h)
+    DataConfig data;
 };
 
 /// What an agent that has gone leaves of its rank.
@@ -119,7 +124,18 @@ class AgentLink : public QObject {
     /// readOrphan() gives no Read and does not wait.
     void forgetMapping();
 
+    [[nodiscard]] const RewindState& rewindState() const;
+    /// A link to a new past process, which replaces the previous one. configure() starts it: it holds at the marked
+    /// stop or, if that is 0 or has no checkpoint, at the event. The caller owns the link.
+    [[nodiscard]] AgentLink* openPast(EventIndex event, quint64 stop);
+    /// Call it before the user's command resumes the process, so that it can be restored at this stop.
+    void markStop(quint64 stop);
+    void requestRewind(const Fields& command); ///< see rewind_protocol.h
+    void sendData(DataHeader header, std::string_view bytes);
+
   signals:
+    void rewindStateChanged();
+    void dataReceived(stopline::agent::DataHeader header, const QByteArray& bytes);
     void modulesTold(); ///< modules() has changed
     void statusChanged(const stopline::agent::RankStatus& before, const stopline::agent::RankStatus& now);
     void output(int stream, const QByteArray& bytes); ///< stream 1 or 2

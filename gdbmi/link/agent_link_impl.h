@@ -6,6 +6,7 @@
 #include "gdbmi/host/agent_mapping.h"
 #include "gdbmi/protocol/tls_channel.h"
 
+#include <QPointer>
 #include <QTcpSocket>
 
 #include <deque>
@@ -65,9 +66,16 @@ struct AgentLink::Impl {
     std::unique_ptr<Mapping> ownMapping; ///< of a rank on this host: for the case that its agent is killed
     bool mappingWanted = true;
     bool closed = false;
+    RewindState rewind;
+    QPointer<AgentLink> past;    ///< the latest link from openPast()
+    QPointer<AgentLink> carrier; ///< of a past link, which has no socket
+    std::uint32_t pastCount = 0;
+    Fields pastConfig;
 
     void send(Channel channel, std::string_view body) {
-        if (!closed && socket->state() == QAbstractSocket::ConnectedState) {
+        if (!closed && carrier) {
+            carrier->m_impl->send(Channel::Past, encodeFrame(channel, address, body));
+        } else if (!closed && socket != nullptr && socket->state() == QAbstractSocket::ConnectedState) {
             writeTo(*socket, tls.get(), encodeFrame(channel, address, body));
         }
     }
@@ -77,6 +85,8 @@ struct AgentLink::Impl {
     void receive();
     void handle(const Frame& frame);
     void handleState(const Fields& fields);
+    void handlePast(std::string_view bytes);
+    void handleData(std::string_view body);
     void handleModules(const Fields& fields);
     bool takeTrace(std::string_view body, bool& complete);
     void readOrphan(int waitedMs, std::function<void(Orphan)> then);

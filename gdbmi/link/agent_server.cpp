@@ -209,6 +209,8 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
         impl.hello.size = static_cast<int>(numberField(fields, "size", 0));
         impl.hello.host = fieldText(fields, "host");
         impl.hello.program = fieldText(fields, "program");
+        impl.hello.command = textField(fields, "command");
+        impl.hello.threads = textField(fields, "threads");
         impl.hello.directory = fieldText(fields, "directory");
         impl.hello.agentPid = numberField(fields, "pid", 0);
         impl.hello.clockOffsetNs =

@@ -41,6 +41,9 @@ enum class Channel : std::uint8_t {
     Values = 12,  ///< both ways: part of a log of times and random bytes (tracelib/values.h), each behind the one before it.
                   ///< Window, before Config: what the rank is given. Agent, before Trace: what it has noted beyond `values` of Pull
     Order = 11,   ///< window, before Config: part of the order log that the rank is to follow (tracelib/order.h)
+    Rewind = 13,  ///< both ways: fields, see rewind_protocol.h
+    Past = 14,    ///< both ways: a frame of a past process
+    Data = 15,    ///< both ways: DataHeader, then bytes
 };
 
 /// Over TLS and before Hello, the window answers an empty frame of this channel with the field clock. Hello then has the

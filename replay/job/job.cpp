@@ -1,6 +1,7 @@
 #include "replay/job/job.h"
 
 #include "replay/job/launch_plan.h"
+#include "replay/job/stored_rank.h"
 #include "replay/describe/words.h"
 
 #include <QCoreApplication>
@@ -155,7 +156,7 @@ RankProcess* Job::rank(RankId rank) const {
 bool Job::all(const JobRanks& job, bool (*holds)(const RankProcess*)) const {
     for (int i = job.first; i < job.first + job.size; ++i) {
         const RankProcess* one = rank(RankId(i));
-        if (one == nullptr || !holds(one)) {
+        if (one == nullptr ? !m_spec.alone : !holds(one)) {
             return false;
         }
     }
@@ -210,6 +211,9 @@ void Job::onAgent(agent::AgentLink* link) {
     config.keepBytes = m_spec.keepBytes;
     config.alsoNoted = m_spec.alsoNoted;
     m_configure(row, config);
+    if (m_spec.alone) {
+        m_spec.alone->configure(config);
+    }
     auto* rank = new RankProcess(row, link, config, this);
     m_ranks[std::size_t(row.value())] = rank;
     connect(rank, &RankProcess::ended_, this, [this, row] { rankEnded(row); });

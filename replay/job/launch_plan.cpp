@@ -75,6 +75,11 @@ LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation
 
 LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation) {
     LaunchPlan plan;
+    if (spec.alone) {
+        plan.program = installation.agent;
+        plan.arguments = spec.command;
+        return plan;
+    }
     const auto [command, obstacles] = checkLaunch(spec, installation);
     for (const agent::Obstacle& obstacle : obstacles) {
         if (obstacle.fatal && plan.error.isEmpty()) {

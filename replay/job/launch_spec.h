@@ -4,9 +4,20 @@
 #include <QStringList>
 #include <QVector>
 
+#include <memory>
 #include <utility>
 
 namespace stopline::replay {
+
+class StoredRank;
+
+/// Which rank of a recording runs alone, and how.
+struct AloneOptions {
+    int rank = -1;       ///< -1: the whole job runs
+    QString program;     ///< replaces the recorded path
+    QStringList wrapper; ///< goes before the program, such as valgrind
+    bool ignoreSends = false;
+};
 
 /// What to start. Either `command` (a launcher's own command line, `mpirun -n 4 … ./app args`), or the other
 /// fields.
@@ -23,6 +34,7 @@ struct LaunchSpec {
     quint32 alsoNoted = 0; ///< trace::AlsoNoted bits: what is recorded besides, to be given back or compared
     quint64 keepBytes = 0; ///< of compressed events, by each rank, after which the oldest go; 0: 1 GiB
     QString listen{};      ///< ADDRESS[:PORT] for the agents; empty: chosen by the hosts of the job
+    std::shared_ptr<const StoredRank> alone{}; ///< if set, `command` is this rank's, and there is no launcher
 };
 
 } // namespace stopline::replay

@@ -12,6 +12,7 @@ namespace stopline::replay {
 
 namespace {
 constexpr int kStopPatienceMs = 3000; ///< then whoever has not told of a stop is named
+constexpr int kStepFrames = 256;
 constexpr int kAnswerMs = 1000;       ///< for the agent to answer within, at the end of that
 }
 
@@ -112,13 +113,14 @@ void RankProcess::runToFirst(const QString& function, std::function<void()> othe
 }
 
 void RankProcess::finishToUser(Plan then) {
-    m_gdb->stack(m_thread, 64, [this, then](Result<QVector<mi::Frame>> frames) {
+    m_gdb->stack(m_thread, kStepFrames, [this, then](Result<QVector<mi::Frame>> frames) {
         if (ended()) {
             return;
         }
         const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
         const int user = frame != nullptr ? frame->level : -1;
         m_callLine = frame != nullptr ? frame->line : m_callLine;
+        m_stepDepth = frames ? int(frames.value().size()) - std::max(user, 0) : 0;
         if (m_link->status().atGate) {
             m_link->openGate();
         }
@@ -142,17 +144,62 @@ void RankProcess::step(Verb how) {
         finishToUser(how == Verb::StepOver ? Plan::FinishThenNext : Plan::FinishThenStep);
         return;
     }
-    m_gdb->stack(m_thread, 64, [this](Result<QVector<mi::Frame>> frames) {
+    m_gdb->stack(m_thread, kStepFrames, [this](Result<QVector<mi::Frame>> frames) {
         if (ended()) {
             return;
         }
         const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
+        m_stepDepth = frames ? int(frames.value().size()) - (frame != nullptr ? frame->level : 0) : 0;
         resume(mi::Resume::Finish, frame != nullptr ? frame->level : 0);
     });
 }
 
+void RankProcess::finishStepOf(const RankProcess& other, Verb how) {
+    if (how == Verb::StepInto) {
+        finishToUser(Plan::FinishThenStep);
+        return;
+    }
+    m_callLine = other.m_callLine;
+    m_gdb->stack(m_thread, kStepFrames, [this, how, depth = other.m_stepDepth](Result<QVector<mi::Frame>> frames) {
+        const int level = frames ? int(frames.value().size()) - depth : 0;
+        if (ended()) {
+            return;
+        }
+        if (level <= 0) {
+            finishToUser(Plan::FinishThenNext);
+        } else if (how == Verb::StepOut) {
+            resume(mi::Resume::Finish, level);
+        } else {
+            m_plan = Plan::FinishThenNext;
+            resume(mi::Resume::Finish, level - 1);
+        }
+    });
+}
+
+quint64 newStopNumber() {
+    static quint64 last = 0;
+    return ++last;
+}
+
+void RankProcess::markStop(const Target& stop) {
+    // A pending signal comes first, and only the main thread can return to its stop.
+    const bool restorable = !stoppedByFailure(m_view) && m_thread == 1 && stop.place == m_view.place &&
+                            (stop.runOn.kind == RunOn::Kind::Address || m_link->status().replay.inCall);
+    m_link->markStop(restorable ? stop.stop : 0);
+}
+
+void RankProcess::becomePast(const Place& place) {
+    m_view.past = true;
+    m_view.place = place;
+}
+
+void RankProcess::showInsideCall() {
+    m_view.place.inside = m_view.insideMpi = true;
+    setWhy(StopWhy::Paused);
+}
+
 void RankProcess::runTo(int breakpoint) {
-    if (!stopped()) {
+    if (m_gdb->state() != mi::GdbState::Stopped) {
         return;
     }
     m_runToBreakpoint = breakpoint;

@@ -70,6 +70,9 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
     }
     connect(m_gdb, &mi::GdbSession::stopped, this, &RankProcess::onStopped);
     connect(m_gdb, &mi::GdbSession::exited, this, [this](const mi::StopEvent& event) {
+        if (m_view.past) {
+            return; // the rank has not ended; the agent reports the end of the replay
+        }
         m_lastStop = event;
         // The agent's word follows and has the true wait status, but gdb is first to know of a traced process.
         const int status = event.cause == mi::StopCause::ExitedSignalled ? 0 : (event.exitCode & 0xff) << 8;

@@ -39,6 +39,7 @@ struct RunOn {
     /// Plain values of the innermost frames of the user's at that place: tells the rounds of a loop apart. Empty: not
     /// compared.
     FrameValues values;
+    bool counted = false; ///< every visit since the event was a stop, so `ordinal` is exact
     friend bool operator==(const RunOn&, const RunOn&) = default;
 };
 
@@ -47,8 +48,13 @@ struct Target {
     Place place;
     RunOn runOn;
     StopWhy why = StopWhy::Stopline; ///< why it stood there, to be shown again
+    quint64 stop = 0;   ///< names the checkpoint taken when the rank left this stop; 0: none
+    bool alone = false; ///< part of a cut that only past processes can hold, because it need not be closed
     friend bool operator==(const Target&, const Target&) = default;
 };
+
+/// For Target::stop.
+[[nodiscard]] quint64 newStopNumber();
 
 /// What becomes of that which a rank that is killed did since it was last looked at.
 enum class LastSteps {
@@ -119,6 +125,18 @@ class RankProcess : public QObject {
     /// Says of a rank that has been joined, and that nobody has let go or kept yet, that others have not come.
     void waitForOthers();
 
+    /// Call it before a command resumes the rank from `stop`.
+    void markStop(const Target& stop);
+    [[nodiscard]] bool pausing() const { return m_pauseWanted; }
+    /// This is a past process on its way to `place`.
+    void becomePast(const Place& place);
+    /// A past process never waits in MPI. It holds at the begin of the call instead.
+    void showInsideCall();
+    /// Hides a stop that is not the end of the user's command.
+    void showRunning() { setPhase(RankPhase::Running); }
+    /// Completes the step that `other` began; both are in the same MPI call.
+    void finishStepOf(const RankProcess& other, Verb how);
+
   signals:
     void phaseChanged();
     void joined();   ///< gdb is attached, the rank waits at its gate: letGo() or keep()
@@ -180,6 +198,7 @@ class RankProcess : public QObject {
     int m_startBreakpoint = 0;
     Taker m_taker;
     Plan m_plan = Plan::None;
+    int m_stepDepth = 0; ///< of the frame in which the last step began, counted from the outermost one
     int m_callLine = 0; ///< of the call that the plan finishes
     mi::Resume m_lastResume = mi::Resume::Continue;
     int m_lastFrame = -1;

@@ -15,7 +15,7 @@ namespace stopline::replay {
 
 void RankProcess::takePlace() {
     const std::vector<std::byte>& bytes = m_link->image().header;
-    if (bytes.size() < sizeof(trace::MappingHeader)) {
+    if (bytes.size() < sizeof(trace::MappingHeader) || (m_view.past && stopped())) {
         return;
     }
     const auto* header = reinterpret_cast<const trace::MappingHeader*>(bytes.data());

@@ -53,6 +53,10 @@ class RankTable : public QObject {
     void returnAllToLive();
     [[nodiscard]] bool inPast() const;
 
+    /// The only rank that has a process, if one rank of a recording runs alone.
+    [[nodiscard]] std::optional<RankId> alone() const { return m_alone; }
+    void setAlone(std::optional<RankId> rank) { m_alone = rank; }
+
     /// What is shown of ranks that have no process.
     [[nodiscard]] const std::vector<RankView>& lastViews() const { return m_lastViews; }
     /// Ranks beyond the end of `views` are shown as not started.
@@ -63,6 +67,7 @@ class RankTable : public QObject {
     void currentChanged(stopline::RankId rank, stopline::replay::RankProcess* previous);
 
   private:
+    std::optional<RankId> m_alone;
     JobTable m_jobs;
     QPointer<Job> m_job;
     std::map<RankId, QPointer<RankProcess>> m_past;

@@ -137,6 +137,8 @@ QString verbName(Verb verb) {
         return QStringLiteral("Redo");
     case Verb::Rollback:
         return QStringLiteral("Roll back");
+    case Verb::Present:
+        return QStringLiteral("Return to the present");
     case Verb::Forward:
         return QStringLiteral("Forward");
     }

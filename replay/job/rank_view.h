@@ -63,6 +63,7 @@ struct RankView {
     bool endedWithJob = false; ///< exitSignal is no doing of its own: it still lived when its job was ended
     bool silent = false;       ///< its gdb or its agent owes an answer for some seconds
     QString host{};            ///< empty: the debugger's own
+    bool past = false;         ///< a past process plays the rank, and the live one waits
 };
 
 /// One letter for the rank strip and the diagram: N S R H P(aused) B(reakpoint) W T(step) ! (signal, abort,
@@ -89,7 +90,8 @@ enum class Verb {
     Undo,
     Redo,
     Rollback,
-    Forward
+    Forward,
+    Present
 };
 [[nodiscard]] QString verbName(Verb verb); ///< "Continue", "Step over", …
 

@@ -81,6 +81,11 @@ RecordingJob::RecordingJob(const LaunchSpec& spec, const Installation& installat
 
 RecordingJob::~RecordingJob() = default;
 
+void RecordingJob::setReplay(std::unique_ptr<files::StoreLease> files, Job::Configure configure) {
+    m_files = std::move(files);
+    m_configureReplay = std::move(configure);
+}
+
 QString RecordingJob::start() {
     const LaunchPlan plan = planLaunch(m_spec, m_installation);
     if (!plan.error.isEmpty()) {
@@ -94,7 +99,7 @@ QString RecordingJob::start() {
         m_writer.discard();
         return wrong;
     }
-    CreatedStore store = createFileStore(m_spec.workingDirectory);
+    CreatedStore store = m_configureReplay ? CreatedStore{std::move(m_files), {}} : createFileStore(m_spec.workingDirectory);
     m_files = std::move(store.lease);
     if (m_files && !m_files->beginRun(0)) {
         m_files->ofRun(0).clearFlag(files::kJournalComplete);
@@ -172,6 +177,8 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
                           {"spawner", hello.spawner.toStdString()},
                           {"host", bytesOf(hello.host)},
                           {"program", bytesOf(hello.program)},
+                          {"command", m_storeData ? hello.command : ""},
+                          {"threads", m_storeData ? hello.threads : ""},
                           {"directory", bytesOf(hello.directory)},
                           {"clock", "0"}})); // the link has applied the offset
     connect(link, &agent::AgentLink::statusChanged, this,
@@ -203,7 +210,36 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
     config.files = m_files ? QByteArray(m_files->settings().encode().c_str()) : QByteArray();
     config.jitter = m_jitter;
     config.findRaces = m_findRaces;
+    config.data.use = m_storeData ? agent::DataUse::Store : agent::DataUse::Off;
+    if (m_configureReplay) {
+        m_configureReplay(RankId(number), config);
+    }
+    connect(link, &agent::AgentLink::dataReceived, this, [this, &rank](agent::DataHeader header, const QByteArray& bytes) {
+        keepData(rank, header, {bytes.constData(), std::size_t(bytes.size())});
+    });
     link->configure(config);
+}
+
+void RecordingJob::keepData(Rank& rank, agent::DataHeader header, std::string_view bytes) {
+    using Kind = agent::DataHeader::Kind;
+    if ((header.kind == Kind::Calls || header.kind == Kind::Contents) && !rank.dataLost) {
+        const ChunkType type = header.kind == Kind::Calls ? ChunkType::DataCalls : ChunkType::DataContents;
+        rank.dataLost = !m_writer.add(type, rank.number, bytes, header.value);
+        if (rank.dataLost) {
+            sayFault(tr("%1: %2. The job goes on, but its data log is cut short.").arg(m_file, qt_error_string(m_writer.fault())));
+        }
+    } else if (header.kind == Kind::End && bytes.size() == sizeof(trace::LogPosition)) {
+        const trace::LogPosition end = agent::decodeEntries<trace::LogPosition>(bytes).front();
+        add(ChunkType::DataEnd, rank.number,
+            encodeFileFields({{"version", std::to_string(trace::kDataLogVersion)},
+                              {"calls", std::to_string(end.calls)},
+                              {"bytes0", std::to_string(end.bytes[0])},
+                              {"bytes1", std::to_string(end.bytes[1])},
+                              {"limit", std::to_string(header.value)}}));
+        if (const auto limit = static_cast<trace::DataLimit>(header.value); limit != trace::DataLimit::None) {
+            sayFault(tr("The data log ends early, because a rank %1.").arg(rank.link->rewindState().explain(limit)));
+        }
+    }
 }
 
 /// What is wrong with the program or the machine is wrong for every rank, and said once.

@@ -40,6 +40,10 @@ class RecordingJob : public QObject {
     void setFindRaces(bool find) { m_findRaces = find; }
     /// The job's memory is at the same addresses each time, as in a replay; else the system chooses, as without us. Before start().
     void setFixedAddresses(bool fixed) { m_fixedAddresses = fixed; }
+    /// Stores each rank's data log too. Before start().
+    void setStoreData(bool store) { m_storeData = store; }
+    /// The job replays a recording, whose file journal is in `files`. Before start().
+    void setReplay(std::unique_ptr<files::StoreLease> files, Job::Configure configure);
     /// Events that all ranks have recorded so far, as last fetched.
     [[nodiscard]] quint64 eventsSeen() const;
     /// How the rank ended that is most likely the cause of a job that ended badly; empty when every rank ended well.
@@ -67,6 +71,7 @@ class RecordingJob : public QObject {
     void onClosed(Rank& rank);
     void keep(Rank& rank, bool last);
     void add(ChunkType type, std::int32_t rank, std::string bytes);
+    void keepData(Rank& rank, agent::DataHeader header, std::string_view bytes);
     void sayNoRoom();
     void complete(Rank& rank, int waitStatus);
     [[nodiscard]] QString endedBy(const Rank& rank) const;
@@ -100,6 +105,8 @@ class RecordingJob : public QObject {
     bool m_startFailed = false;
     quint64 m_jitter = 0;
     bool m_findRaces = false;
+    bool m_storeData = false;
+    Job::Configure m_configureReplay;
     bool m_fixedAddresses = false;
     bool m_faultSaid = false;
     struct Chunk {

@@ -18,6 +18,7 @@ struct RecordingJob::Rank {
     std::string modules;
     std::string faults;
     std::set<std::uint64_t> sites; ///< addresses of calls of which only blocks have told that are written and let go of
+    bool dataLost = false; ///< a piece of its data log did not fit, so later ones are of no use
     bool fetching = false;
     bool ending = false;    ///< its end has been seen
     int waitStatus = 0;     ///< once it is complete; -1: not known

@@ -24,10 +24,10 @@ std::uint32_t crc(std::string_view bytes) {
         crc32_z(crc32_z(0, nullptr, 0), reinterpret_cast<const Bytef*>(bytes.data()), bytes.size()));
 }
 
-std::vector<std::string> lines(const std::string& text) {
+std::vector<std::string> lines(const std::string& text, char end = '\n') {
     std::vector<std::string> all;
     std::istringstream in(text);
-    for (std::string line; std::getline(in, line);) {
+    for (std::string line; std::getline(in, line, end);) {
         all.push_back(line);
     }
     return all;
@@ -202,6 +202,10 @@ class Parser {
             takeJob(type, header, bytes);
             return;
         }
+        if (type >= ChunkType::DataCalls && type <= ChunkType::DataEnd) {
+            takeData(header, bytes);
+            return;
+        }
         if ((header.type < static_cast<std::uint32_t>(ChunkType::Rank) ||
              header.type > static_cast<std::uint32_t>(ChunkType::Exit)) &&
             type != ChunkType::Values && type != ChunkType::Start) {
@@ -213,6 +217,8 @@ class Parser {
             const FileFields fields = decodeFileFields(bytes);
             one.host = fileField(fields, "host");
             one.program = fileField(fields, "program");
+            one.command = lines(fileField(fields, "command"), '\0');
+            one.threads = fileField(fields, "threads");
             one.directory = fileField(fields, "directory");
             one.job = std::strtoull(fileField(fields, "job").c_str(), nullptr, 16);
             one.rank = static_cast<std::int32_t>(std::clamp<std::int64_t>(fileNumber(fields, "rank", header.rank), 0, kMaxFileRank));
@@ -273,6 +279,24 @@ class Parser {
         default:
             break;
         }
+    }
+
+    void takeData(const ChunkHeader& header, std::string_view bytes) {
+        StoredDataLog& log = rank(header.rank).data;
+        const std::size_t stream = header.type - static_cast<std::uint32_t>(ChunkType::DataCalls);
+        if (stream < trace::kDataStreams) {
+            if (header.position == log.bytes.at(stream)) {
+                log.pieces.at(stream).push_back(m_piece);
+                log.bytes.at(stream) += bytes.size();
+            }
+            return;
+        }
+        const FileFields fields = decodeFileFields(bytes);
+        const auto number = [&fields](const char* field) { return static_cast<std::uint64_t>(fileNumber(fields, field, 0)); };
+        log.version = static_cast<std::uint32_t>(number("version"));
+        log.limit = static_cast<trace::DataLimit>(number("limit"));
+        log.damaged = number("bytes0") != log.bytes[0] || number("bytes1") != log.bytes[1];
+        log.calls = log.damaged ? log.calls : number("calls");
     }
 
     /// A piece of a stream, if the one before it is there.

@@ -3,7 +3,9 @@
 
 #include "replay/timeline/jobs.h"
 #include "replay/recording/recording_file.h"
+#include "tracelib/format/checkpoint_info.h"
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -18,10 +20,23 @@ struct BlockPiece {
     std::uint32_t codec = 0; ///< ChunkCodec
 };
 
+/// Where a rank's data log is in a file.
+struct StoredDataLog {
+    std::uint32_t version = 0; ///< 0: there is none
+    std::array<std::vector<BlockPiece>, trace::kDataStreams> pieces;
+    std::array<std::uint64_t, trace::kDataStreams> bytes{};
+    std::uint64_t calls = 0; ///< that the pieces cover
+    trace::DataLimit limit = trace::DataLimit::None;
+    bool damaged = false; ///< later pieces are missing
+};
+
 /// What a file says of one rank.
 struct RecordedRank {
     std::string host;
     std::string program;
+    std::vector<std::string> command; ///< the program and its arguments; stored with a data log, as the next two
+    std::string threads;              ///< its OpenMP thread count
+    StoredDataLog data;
     std::string directory;
     JobKey job = kFirstJob;
     std::int32_t rank = 0; ///< in its job

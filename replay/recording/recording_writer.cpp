@@ -154,12 +154,13 @@ bool RecordingWriter::add(ChunkType type, std::int32_t rank, std::string_view by
     header.rawBytes = static_cast<std::uint32_t>(bytes.size());
     std::string packed;
     std::string_view stored = bytes;
-    if (type != ChunkType::Blocks && bytes.size() >= kWorthCompressing) {
+    // Message contents are large and mostly floating-point numbers: zlib would be slow and gain little.
+    if (type != ChunkType::Blocks && type != ChunkType::DataContents && bytes.size() >= kWorthCompressing) {
         uLongf size = compressBound(static_cast<uLong>(bytes.size()));
         packed.resize(size);
         if (compress2(reinterpret_cast<Bytef*>(packed.data()), &size,
                       reinterpret_cast<const Bytef*>(bytes.data()), static_cast<uLong>(bytes.size()),
-                      6) == Z_OK &&
+                      type == ChunkType::DataCalls ? 1 : 6) == Z_OK &&
             size < bytes.size()) {
             header.codec = static_cast<std::uint32_t>(ChunkCodec::Zlib);
             stored = std::string_view(packed.data(), size);

@@ -80,6 +80,12 @@ void Approach::configure(RankId rank, agent::RankConfig& config) const {
     config.gate = early ? trace::Gate::Constructor : trace::Gate::InitEnd;
 }
 
+void Approach::expectOnly(RankId rank) {
+    for (std::size_t i = 0; i < m_travellers.size(); ++i) {
+        m_travellers[i].leg = i == std::size_t(rank.value()) ? Leg::Absent : Leg::There;
+    }
+}
+
 void Approach::add(RankProcess* rank) {
     of(rank).process = rank;
     of(rank).still.start();

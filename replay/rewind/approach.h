@@ -34,10 +34,15 @@ class Approach : public QObject {
     /// Gate and threshold of a rank of a new job.
     void configure(RankId rank, agent::RankConfig& config) const;
     /// A rank of a new job has been made; it will join.
+    /// No other rank will come.
+    void expectOnly(RankId rank);
     void add(RankProcess* rank);
     /// Goes on from where the ranks of a live job stand, all stopped, none past its target.
     /// `stays`: those, by rank, that stand between two events just where they are to be.
     void continueFrom(const std::vector<RankProcess*>& ranks, const std::vector<bool>& stays);
+
+    /// Brings ranks that stand at their events to their places between events. The others stay where they are.
+    void runOnFrom(const std::vector<RankProcess*>& ranks);
 
     /// There are more ranks than the recording knows: so many.
     void addRanks(int count);

@@ -9,6 +9,18 @@ namespace {
 constexpr qint64 kSearchMs = 5000;
 } // namespace
 
+void Approach::runOnFrom(const std::vector<RankProcess*>& ranks) {
+    m_released = true;
+    for (Traveller& traveller : m_travellers) {
+        traveller.leg = Leg::There;
+    }
+    for (RankProcess* rank : ranks) {
+        of(rank).process = rank;
+        targetOf(rank->rank()).runOn.kind == RunOn::Kind::Start ? runToMain(rank) : runOn(rank);
+    }
+    finishIfDone();
+}
+
 void Approach::runOn(RankProcess* rank) {
     Traveller& traveller = of(rank);
     traveller.leg = Leg::RunningOn;
@@ -27,6 +39,9 @@ void Approach::runToMain(RankProcess* rank) {
     traveller.approximate = true;
     m_starts << rank->rank();
     openGates();
+    if (rank->stopped()) {
+        rank->showRunning();
+    }
     rank->runToMain([this, self = QPointer<Approach>(this), rank] {
         if (self) {
             rank->keep();

@@ -9,9 +9,25 @@
 
 namespace stopline::replay {
 
+QString ReExecution::whyNot(const RewindRequest& request) const {
+    return m_services.mayRestart() || canContinue(request) ? QString() : tr("--rewind checkpoint does not re-execute the job");
+}
+
 void ReExecution::start(const RewindRequest& request) {
+    if (std::ranges::any_of(request.to, &Target::alone) && !canContinue(request)) {
+        RewindRequest closed = request;
+        for (Target& target : closed.to) {
+            target.alone = false;
+        }
+        closed.to = m_services.close(closed.to);
+        start(closed);
+        return;
+    }
     const bool continues = canContinue(request);
     m_approach = new Approach(m_services.recording(), request.to, this);
+    if (const auto only = m_ranks.alone()) {
+        m_approach->expectOnly(*only);
+    }
     connect(m_approach, &Approach::progressed, this, &Rewinder::progressed);
     connect(m_approach, &Approach::silent, this, &Rewinder::silent);
     connect(m_approach, &Approach::finished, this, &ReExecution::onFinished);

@@ -24,11 +24,14 @@ class ReExecution : public Rewinder {
         /// Replaces the job by one that replays the recording.
         std::function<void(const std::vector<Target>& targets)> restartJob;
         std::function<void(RankProcess* rank, std::function<void()> done)> clearBreakpoints;
+        std::function<std::vector<Target>(std::vector<Target> targets)> close;
+        std::function<bool()> mayRestart = [] { return true; };
     };
     ReExecution(const RankTable& ranks, Services services)
         : m_ranks(ranks), m_services(std::move(services)) {}
 
-    [[nodiscard]] QString whyNot(const RewindRequest&) const override { return {}; }
+    [[nodiscard]] QString whyNot(const RewindRequest& request) const override;
+    [[nodiscard]] bool canContinue(const RewindRequest& request) const;
     void start(const RewindRequest& request) override;
     void cancel(const QString& why) override { m_approach->cancel(why); }
     void abandon() override { delete std::exchange(m_approach, nullptr); }
@@ -47,7 +50,6 @@ class ReExecution : public Rewinder {
     void ended(RankProcess* rank) override { m_approach->ended(rank); }
 
   private:
-    [[nodiscard]] bool canContinue(const RewindRequest& request) const;
     void continueJob(const RewindRequest& request);
     void onFinished(const Approach::Outcome& result);
 

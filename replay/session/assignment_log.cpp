@@ -96,6 +96,7 @@ void AssignmentLog::add(const RankProcess& rank, const QString& expression, int 
         // The values and the condition that identified this stop may just have changed.
         m_targets.identifyBy(rank.rank(), assignedFlag(m_lastNumber));
     }
+    emit applied(rank.rank());
 }
 
 bool AssignmentLog::precedes(RankId rank, EventIndex event) const {
@@ -190,6 +191,7 @@ void AssignmentLog::report(int number, const QString& error) {
                                 .arg(one->expression, rankText(one->rank), one->place);
     if (error.isEmpty()) {
         one->appliedInJob = m_job;
+        emit applied(one->rank);
         m_notices.say(Severity::Info, subject + QStringLiteral(" was applied again."));
     } else {
         all.erase(one);

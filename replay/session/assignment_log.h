@@ -20,6 +20,7 @@ class RankTargets;
 /// one before that the rank came to its address with its condition true, so the list identifies one round of
 /// a loop.
 class AssignmentLog : public QObject {
+    Q_OBJECT
   public:
     AssignmentLog(Notices& notices, RankTargets& targets, const ExecutionStore& executions);
 
@@ -38,6 +39,10 @@ class AssignmentLog : public QObject {
     void watch(RankProcess* rank);
     /// The job has departed, and is now another execution.
     void onBranched();
+
+  signals:
+    /// An assignment has been made or repeated in the rank's current process.
+    void applied(stopline::RankId rank);
 
   private:
     struct Route {

@@ -50,17 +50,30 @@ std::vector<Target> CutPlanner::present() const {
             keepStarted(target);
         }
     }
+    const bool alone = m_ranks.inPast() && !m_recording.timeline().isClosed(placesOf(now));
+    for (Target& target : now) {
+        target.alone = alone;
+    }
     return now;
 }
 
 std::vector<Target> CutPlanner::closed(std::vector<Target> to) const {
+    if (const auto only = m_ranks.alone()) {
+        std::vector<Target> one(to.size());
+        Target& target = one.at(std::size_t(only->value())) = to.at(std::size_t(only->value()));
+        target.alone = false;
+        return one;
+    }
+    if (std::ranges::any_of(to, &Target::alone)) {
+        return to;
+    }
     return closeTargets(m_recording.timeline(), std::move(to), [this](RankId rank, EventIndex event) {
         return !m_executions.heldText(rank, event).isEmpty();
     });
 }
 
 QString CutPlanner::whyNot(const std::vector<Target>& to) const {
-    return whyUnreachable(m_recording.timeline(), placesOf(closed(to)));
+    return m_ranks.alone() ? QString() : whyUnreachable(m_recording.timeline(), placesOf(closed(to)));
 }
 
 std::optional<Cut> CutPlanner::oneCall(Verb verb, RankId rank) const {
@@ -68,9 +81,21 @@ std::optional<Cut> CutPlanner::oneCall(Verb verb, RankId rank) const {
     if (rank.value() >= timeline.rankCount()) {
         return std::nullopt;
     }
-    const auto line = verb == Verb::Rollback ? timeline.rollback(m_views.places(), rank)
-                                             : timeline.forward(m_views.places(), rank);
+    Cut places = m_views.places();
+    if (const auto only = m_ranks.alone()) {
+        rank = *only;
+        for (int i = 0; verb == Verb::Rollback && i < timeline.rankCount(); ++i) {
+            if (RankId(i) != rank) { // the data log has all that the absent peers ever sent
+                places[std::size_t(i)] = {timeline.lastEvent(RankId(i)), false};
+            }
+        }
+    }
+    const auto line = verb == Verb::Rollback ? timeline.rollback(places, rank) : timeline.forward(places, rank);
     return line ? std::optional<Cut>(line->cut) : std::nullopt;
+}
+
+Place CutPlanner::placeOf(const Point& point) const {
+    return m_recording.timeline().placeOf(point);
 }
 
 RewindRequest CutPlanner::request(std::vector<Target> to) const {

@@ -36,6 +36,8 @@ class CutPlanner {
     [[nodiscard]] std::optional<Cut> oneCall(Verb verb, RankId rank) const;
     [[nodiscard]] RewindRequest request(std::vector<Target> to) const;
 
+    [[nodiscard]] Place placeOf(const Point& point) const;
+
   private:
     /// A signal from outside ended ranks, rather than the launcher after a failure.
     [[nodiscard]] bool killedFromOutside() const;

@@ -34,7 +34,10 @@ void JobControl::start(const JobStart& how) {
     end();
     m_importer.prepareReplay();
     RankView view;
-    view.phase = RankPhase::Starting;
+    if (!how.replay) {
+        m_ranks.setAlone(std::nullopt);
+    }
+    view.phase = m_ranks.alone() ? RankPhase::NotStarted : RankPhase::Starting;
     m_ranks.setLastViews(std::vector<RankView>(std::size_t(m_ranks.firstCount()), view));
     ++m_launches;
     m_order.reset();

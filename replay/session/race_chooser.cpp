@@ -42,6 +42,10 @@ void RaceChooser::takeInstead(CallRef call, CallRef send, MaybeCall insteadOf) {
         m_notices.refuse(m_rules.whyNot(Verb::Replay));
         return;
     }
+    if (m_ranks.alone()) {
+        m_notices.refuse(QObject::tr("a rank that runs alone cannot take another message; open the recording without --rank"));
+        return;
+    }
     std::optional<Choice> choice;
     std::string why = "no such race is known";
     for (const Race& race : m_recording.get().races().racesOf(call)) {

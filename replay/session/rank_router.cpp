@@ -78,7 +78,7 @@ void RankRouter::watch(RankProcess* rank) {
         }
     });
     rank->setTaker([this, rank](std::function<void()> done) {
-        if (m_ranks.live(rank->rank()) == rank) {
+        if (m_ranks.live(rank->rank()) == rank && !m_ranks.alone()) {
             m_follower.takeIn(rank, std::move(done));
         } else {
             done();

@@ -54,7 +54,7 @@ void RankStarter::onJoined(RankProcess* rank) {
         // are breakpoints.
         const bool first = guarded->rank().value() < m_ranks.firstCount();
         if (!m_breakpoints.holdsAtStart(guarded) && !(m_stopAtStart && first)) {
-            if (first) {
+            if (first && !m_ranks.alone()) {
                 m_firstToGo.add(guarded);
             } else {
                 guarded->letGo();

@@ -33,6 +33,7 @@ void RankTargets::remember(RankProcess* rank) {
     Target target;
     target.place = view.place;
     target.why = view.why;
+    target.stop = newStopNumber();
     if (view.phase == RankPhase::Exited) {
         // An end by a signal is the signal's stop and one step more; it runs to its end again.
         target.runOn.kind = RunOn::Kind::Exit;
@@ -66,6 +67,7 @@ void RankTargets::remember(RankProcess* rank) {
         target.runOn.kind = RunOn::Kind::Address;
         target.runOn.address = rank->stopAddress();
         target.runOn.condition = m_breakpoints.conditionHit(rank);
+        target.runOn.counted = m_breakpoints.allVisitsWereStops(rank);
         target.runOn.ordinal = ++m_visits[visitOf(int(index), target)];
         break;
     default:
@@ -95,6 +97,7 @@ void RankTargets::rememberArrival(RankProcess* rank, const RankArrival& arrival)
         return;
     }
     m_targets[index] = target;
+    m_targets[index].alone = false;
     if (target.runOn.kind == RunOn::Kind::Address) {
         m_targets[index].runOn.ordinal = arrival.passes;
     } else if (target.runOn.kind == RunOn::Kind::None && rank->view().why != StopWhy::Stopline) {
@@ -142,6 +145,13 @@ void RankTargets::refresh(std::function<void()> then) {
 void RankTargets::beginJob() {
     m_visits.clear();
     m_remembering.clear();
+    QMetaObject::invokeMethod(
+        this, [this] { checkRemembered(); }, Qt::QueuedConnection);
+}
+
+void RankTargets::leaveProcess(RankId rank) {
+    std::erase_if(m_visits, [rank](const auto& visit) { return std::get<0>(visit.first) == rank.value(); });
+    m_remembering.erase(rank.value());
     QMetaObject::invokeMethod(
         this, [this] { checkRemembered(); }, Qt::QueuedConnection);
 }

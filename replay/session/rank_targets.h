@@ -37,6 +37,8 @@ class RankTargets : public QObject {
     /// Calls `then` once the positions of all ranks are known, including those that run.
     void refresh(std::function<void()> then);
     void beginJob();
+    /// Another process plays the rank from now on.
+    void leaveProcess(RankId rank);
     void clear();
     void addRanks();
     /// The rank's present stop is the first visit of its address at which `condition` holds.

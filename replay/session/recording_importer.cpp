@@ -3,6 +3,7 @@
 #include "replay/job/launch_spec.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
+#include "replay/job/stored_rank.h"
 #include "replay/session/current_recording.h"
 #include "replay/session/launch_files.h"
 #include "replay/session/launch_settings.h"
@@ -44,7 +45,11 @@ void RecordingImporter::open(const QString& file) {
     }
     leave();
     m_opener.read(file, m_recording.historyEvents(),
-                  [this](std::unique_ptr<LoadedRecording> loaded, const QString& error) {
+                  [this](std::unique_ptr<LoadedRecording> loaded, QString error) {
+                      const AloneOptions alone = std::exchange(m_nextAlone, {});
+                      if (error.isEmpty() && alone.rank >= 0) {
+                          m_stored = StoredRank::unpack(loaded->path, loaded->file, alone, error);
+                      }
                       onOpened(std::move(loaded), error);
                   });
     emit m_events.operationChanged();
@@ -54,6 +59,7 @@ void RecordingImporter::open(const QString& file) {
 void RecordingImporter::leave() {
     const bool wasShown = m_opener.opened() != nullptr;
     m_opener.close();
+    m_stored.reset();
     if (wasShown) {
         m_setup.resize(0);
         emit m_events.verbsChanged();
@@ -71,7 +77,7 @@ void RecordingImporter::prepareReplay() {
     }
     launch.workingDirectory = QString::fromStdString(loaded.file.directory);
     launch.alsoNoted = loaded.file.noted;
-    m_launch.setRecorded(launch);
+    m_launch.setRecorded(m_stored ? std::exchange(m_stored, nullptr)->launch() : launch);
     m_launch.setNext(launch);
     m_io.setInput(QByteArray::fromStdString(loaded.file.input), loaded.file.inputEnded);
     m_values.clear();
@@ -139,6 +145,14 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
     }
     for (const QString& note : m_opener.opened()->notes) {
         m_notices.say(Severity::Warning, note);
+    }
+    m_ranks.setAlone(m_stored ? std::optional(m_stored->rank()) : std::nullopt);
+    if (m_stored) {
+        m_notices.say(Severity::Info, tr("Replay and Go run rank %1 alone, from its data log.").arg(m_stored->rank().value()));
+        if (!m_stored->warning().isEmpty()) {
+            m_notices.say(Severity::Warning, m_stored->warning());
+        }
+        emit openedAlone(m_stored->rank());
     }
     emit m_events.timelineReplaced();
     emit m_events.timelineChanged();

@@ -3,6 +3,7 @@
 #include <QObject>
 #include <QString>
 
+#include "replay/job/launch_spec.h"
 #include "replay/recording/loaded_recording.h"
 
 #include <memory>
@@ -28,6 +29,8 @@ class RecordingImporter : public QObject {
                       CurrentRecording& recording, RecordingOpener& opener, ProgramIo& io,
                       LaunchFiles& launchFiles, RecordedValues& values, RecordingSetup& setup);
 
+    /// Applies to the next file that is opened.
+    void setAlone(const AloneOptions& options) { m_nextAlone = options; }
     void open(const QString& file);
     void leave();
     /// If a file is shown, takes its command, input and values for the job that is about to start.
@@ -37,6 +40,7 @@ class RecordingImporter : public QObject {
     /// The recording is about to be replaced by the file's.
     void installing(const stopline::replay::LoadedRecording& loaded);
     void replayPrepared();
+    void openedAlone(stopline::RankId rank);
 
   private:
     void onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong);
@@ -51,6 +55,8 @@ class RecordingImporter : public QObject {
     LaunchFiles& m_launchFiles;
     RecordedValues& m_values;
     RecordingSetup& m_setup;
+    AloneOptions m_nextAlone;
+    std::shared_ptr<const StoredRank> m_stored;
 };
 
 } // namespace stopline::replay

@@ -7,6 +7,7 @@
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/command_tracker.h"
 #include "replay/session/notices.h"
+#include "replay/session/past_runner.h"
 #include "replay/session/rank_focus.h"
 #include "replay/session/rank_starter.h"
 #include "replay/session/rank_targets.h"
@@ -27,10 +28,10 @@ namespace stopline::replay {
 RunControl::RunControl(SessionEvents& events, const RankTable& ranks, const RewindControl& rewind,
                        Notices& notices, const RankFocus& focus, RankTargets& targets,
                        CommandTracker& tracker, RunToLine& runToLine, RankStarter& starter,
-                       const VerbRules& rules, RewindOperation& operation)
+                       const VerbRules& rules, RewindOperation& operation, PastRunner& past)
     : m_events(events), m_ranks(ranks), m_rewind(rewind), m_notices(notices), m_focus(focus),
       m_targets(targets), m_tracker(tracker), m_runToLine(runToLine), m_starter(starter), m_rules(rules),
-      m_operation(operation) {}
+      m_operation(operation), m_past(past) {}
 
 void RunControl::continueRun() {
     resumeCommand(Verb::Continue, [](RankProcess* rank) { rank->letGo(); });
@@ -80,10 +81,14 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
         m_notices.say(Severity::Warning, why, {});
         return;
     }
+    const std::function<void()> repeat = [this, verb, resume, prepare] { resumeCommand(verb, resume, prepare); };
+    if (m_past.rerunsFirst(verb, repeat)) {
+        return;
+    }
     m_starter.onResume();
     // Until its ranks have been let go they look as if they had come to their next stop already.
     auto under = m_tracker.suspend();
-    m_targets.refresh([this, verb, resume = std::move(resume), prepare, under] {
+    m_targets.refresh([this, verb, resume = std::move(resume), prepare, under, repeat] {
         if (!m_rules.whyNot(verb).isEmpty()) {
             *under = false;
             return; // the job has ended meanwhile
@@ -91,7 +96,7 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
         auto ready = std::make_shared<std::vector<QPointer<RankProcess>>>();
         auto refused = std::make_shared<std::map<Refusal, QVector<RankId>>>();
         // All of them together: what one does on its way may be what another waits for.
-        const Countdown all([this, verb, resume, under, ready, refused] {
+        const Countdown all([this, verb, resume, under, ready, refused, repeat] {
             *under = false;
             for (const auto& [why, whom] : *refused) {
                 m_notices.say(Severity::Warning,
@@ -105,6 +110,7 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
             m_starter.setPauseNewRanks(false);
             for (const auto& rank : *ready) {
                 if (rank && rank->stopped()) {
+                    m_past.leaveStop(rank, verb, repeat);
                     resume(rank);
                 }
             }

@@ -13,6 +13,7 @@ namespace stopline::replay {
 
 class CommandTracker;
 class Notices;
+class PastRunner;
 class RankFocus;
 class RankStarter;
 class RankTable;
@@ -29,7 +30,7 @@ class RunControl : public QObject {
   public:
     RunControl(SessionEvents& events, const RankTable& ranks, const RewindControl& rewind, Notices& notices,
                const RankFocus& focus, RankTargets& targets, CommandTracker& tracker, RunToLine& runToLine,
-               RankStarter& starter, const VerbRules& rules, RewindOperation& operation);
+               RankStarter& starter, const VerbRules& rules, RewindOperation& operation, PastRunner& past);
 
     void continueRun();
     void pause();
@@ -59,6 +60,7 @@ class RunControl : public QObject {
     RankStarter& m_starter;
     const VerbRules& m_rules;
     RewindOperation& m_operation;
+    PastRunner& m_past;
 };
 
 } // namespace stopline::replay

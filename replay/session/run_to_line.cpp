@@ -54,6 +54,15 @@ void RunToLine::resume(RankProcess* rank) {
     rank->runTo(m_numbers[rank->rank().value()]);
 }
 
+void RunToLine::takeOver(RankProcess* live) {
+    m_moved = true; // the past process has reported that
+    prepare(live, m_location, 0, [this, guarded = QPointer<RankProcess>(live)](const Refusal&) {
+        if (guarded) {
+            resume(guarded);
+        }
+    });
+}
+
 void RunToLine::leave(RankProcess* rank) {
     const auto it = m_numbers.find(rank->rank().value());
     if (it == m_numbers.end()) {

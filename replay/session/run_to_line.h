@@ -25,6 +25,8 @@ class RunToLine : public QObject {
     void prepare(RankProcess* rank, const QString& location, int wanted,
                  const std::function<void(const Refusal&)>& answer);
     void resume(RankProcess* rank);
+    /// Resumes a live process in place of the past process that was on its way to the line.
+    void takeOver(RankProcess* live);
     /// A rank that was sent somewhere has stopped, there or elsewhere, or has ended.
     void leave(RankProcess* rank);
 

@@ -2,7 +2,7 @@
 
 #include "replay/job/rank_process.h"
 #include "replay/recording/recording.h"
-#include "replay/rewind/re_execution.h"
+#include "replay/rewind/checkpoint_rewinder.h"
 #include "replay/session/session_types.h"
 
 #include <QObject>
@@ -36,21 +36,27 @@ void SessionParts::addRewinders() {
     ReExecution::Services services;
     services.recording = [this]() -> const Recording& { return recording.get(); };
     services.restartJob = [this](const std::vector<Target>& to) {
+        checkpoints.announceRestart(to);
         jobControl.start({true, to, [this] { order.sayThreads(); }});
     };
+    services.close = [this](std::vector<Target> to) { return planner.closed(std::move(to)); };
+    services.mayRestart = [this] { return pasts.settings().mode != RewindMode::Checkpoint || !ranks.anyoneLives(); };
     services.clearBreakpoints = [this](RankProcess* rank, std::function<void()> done) {
         breakpoints.clearFrom(rank, std::move(done));
     };
-    rewind.add(std::make_unique<ReExecution>(ranks, std::move(services)));
+    rewind.add(std::make_unique<ReExecution>(ranks, services));
+    rewind.add(std::make_unique<CheckpointRewinder>(ranks, pasts, std::move(services)));
 }
 
 void SessionParts::beginJob(const JobStart& how) {
     starter.beginJob(!how.targets.empty());
     targets.beginJob();
     locator.beginJob();
+    checkpoints.beginJob();
     notices.beginJob(how.replay);
     runToLine.reset();
-    departures.reset(how.replay);
+    const bool compared = how.replay && !ranks.alone(); // a rank that runs alone compares itself with its log
+    departures.reset(compared);
     executions.setOutcome({});
     exits.beginJob();
     assignments.beginJob(how.replay);
@@ -67,13 +73,14 @@ void SessionParts::beginJob(const JobStart& how) {
         trimmer.flush(); // the order logs are built from the trimmed timeline
     }
     recording.edit().beginExecution();
-    follower.setComparing(how.replay);
+    follower.setComparing(compared);
 }
 
 void SessionParts::connectJob() {
     QObject::connect(&jobControl, &JobControl::starting, [this](const JobStart& how) { beginJob(how); });
     QObject::connect(&jobControl, &JobControl::configuring, [this](RankId rank, agent::RankConfig& config) {
         assignments.configure(rank, config);
+        checkpoints.configure(config);
         if (order.configure(rank, config)) {
             departures.giveValues(rank, config);
         }
@@ -86,6 +93,10 @@ void SessionParts::connectJob() {
     QObject::connect(&jobControl, &JobControl::rankAdded, &assignments, &AssignmentLog::watch);
     QObject::connect(&jobControl, &JobControl::rankAdded, &jobFiles, &JobFiles::watch);
     QObject::connect(&jobControl, &JobControl::rankAdded, &router, &RankRouter::addLive);
+    QObject::connect(&jobControl, &JobControl::rankAdded, &checkpoints, &CheckpointKeeper::watch);
+    QObject::connect(&assignments, &AssignmentLog::applied, [this](RankId rank) {
+        pasts.distrust(QObject::tr("a variable has been assigned to"), pasts.mustRerun() || pasts.process(rank) != nullptr);
+    });
     QObject::connect(&jobControl, &JobControl::ending, [this] { starter.endJob(); });
     QObject::connect(&jobControl, &JobControl::over, [this] {
         trimmer.flush();
@@ -98,6 +109,7 @@ void SessionParts::connectRanks() {
     QObject::connect(&inspector, &VariableInspector::assigned, &assignments, &AssignmentLog::add);
     QObject::connect(&ranks, &RankTable::currentChanged, [this](RankId rank, RankProcess* previous) {
         breakpoints.leaveProcess(rank, previous);
+        targets.leaveProcess(rank);
         locator.forget(rank);
         router.onCurrentChanged(rank);
     });
@@ -139,6 +151,7 @@ void SessionParts::connectRecording() {
         jobFiles.useRecording(loaded);
         assignments.beginJob(false);
     });
+    QObject::connect(&importer, &RecordingImporter::openedAlone, [this](RankId rank) { focus.setShown(rank); });
     QObject::connect(&importer, &RecordingImporter::replayPrepared,
                      [this] { executions.setEnd(outcome.ofRanks()); });
 }

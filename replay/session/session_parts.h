@@ -5,6 +5,7 @@
 #include "replay/session/arrival_handler.h"
 #include "replay/session/assignment_log.h"
 #include "replay/session/breakpoint_table.h"
+#include "replay/session/checkpoint_keeper.h"
 #include "replay/session/command_history.h"
 #include "replay/session/command_tracker.h"
 #include "replay/session/current_recording.h"
@@ -24,6 +25,7 @@
 #include "replay/session/launch_files.h"
 #include "replay/session/launch_settings.h"
 #include "replay/session/notices.h"
+#include "replay/session/past_runner.h"
 #include "replay/session/pending_messages.h"
 #include "replay/session/program_io.h"
 #include "replay/session/race_chooser.h"
@@ -67,6 +69,7 @@ class SessionParts {
 
     SessionEvents events;
     RankTable ranks;
+    PastProcesses pasts{ranks};
     RewindControl rewind;
     Notices notices{events};
     LaunchSettings launch;
@@ -95,6 +98,7 @@ class SessionParts {
     TraceIntake intake{notices, launch, recording, departures};
     TraceFollower follower{events, ranks, rewind, recording, departures, intake};
     HistoryTrimmer trimmer{events, ranks, notices, recording, selection, executions, snapshots, follower};
+    CheckpointKeeper checkpoints{events, ranks, rewind, pasts, notices, focus, recording, follower};
     CutPlanner planner{ranks, recording, targets, views, exits, executions};
     CommandTracker tracker{events, ranks, focus, breakpoints, locator, views, history, planner};
     RunToLine runToLine{notices};
@@ -118,13 +122,14 @@ class SessionParts {
                                outcome, snapshots, follower,  setup, importer, jobControl};
     DepartureHandler departureHandler{events,      ranks,      rewind,   notices,
                                       launchFiles, departures, follower, switcher};
-    TravelCommands travel{notices, focus, views, history, selection, planner, tracker, rules, operation};
+    TravelCommands travel{notices, focus, views, history, selection, planner, tracker, rules, operation, pasts};
     UndoCommands undoCommands{events,  ranks,   notices, breakpoints, history,  executions,
                               planner, tracker, rules,   operation,   switcher, travel};
     JobCommands jobCommands{ranks,   rewind, notices,    order, outcome,
                             tracker, setup,  jobControl, rules, operation};
+    PastRunner pastRunner{ranks, rewind, pasts, notices, breakpoints, targets, history, planner, runToLine, stopHandler, operation};
     RunControl runControl{events,  ranks,     rewind,  notices, focus,    targets,
-                          tracker, runToLine, starter, rules,   operation};
+                          tracker, runToLine, starter, rules, operation, pastRunner};
     RaceFinder raceFinder{events, recording, sources, order};
     RaceExplorer raceExplorer{events,    ranks,    notices, focus,  recording,   opener,     views,
                               selection, follower, rules,   travel, jobCommands, runControl, raceFinder};

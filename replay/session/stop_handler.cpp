@@ -85,8 +85,21 @@ void StopHandler::onEnded(RankProcess* rank) {
     m_tracker.noteStop();
 }
 
+void StopHandler::showAgain(RankProcess* rank, const RankArrival& stop) {
+    m_locator.locate(rank, [this, rank, stop] {
+        m_targets.rememberArrival(rank, stop);
+        show(rank);
+    });
+}
+
 void StopHandler::onLocated(RankProcess* rank) {
     m_targets.remember(rank);
+    if (m_rewind.moving() || !m_interceptor || !m_interceptor(rank)) {
+        show(rank);
+    }
+}
+
+void StopHandler::show(RankProcess* rank) {
     emit m_events.rankChanged(rank->rank());
     emit m_events.verbsChanged();
     if (m_rewind.moving()) {

@@ -6,6 +6,7 @@
 
 namespace stopline::replay {
 
+struct RankArrival;
 class CommandTracker;
 class EarlyExits;
 class Notices;
@@ -30,6 +31,10 @@ class StopHandler : public QObject {
     void onArrived(RankProcess* rank);
     void onStopped(RankProcess* rank);
     void onEnded(RankProcess* rank);
+    /// Ends the command at a stop at which the process has been waiting.
+    void showAgain(RankProcess* rank, const RankArrival& stop);
+    /// Asked before a stop ends a command. True hides the stop.
+    void setInterceptor(std::function<bool(RankProcess*)> interceptor) { m_interceptor = std::move(interceptor); }
 
   signals:
     /// Emitted before the stop or exit is shown.
@@ -39,6 +44,7 @@ class StopHandler : public QObject {
   private:
     [[nodiscard]] QString whyMpiWasNotCalled(RankProcess* rank) const;
     void onLocated(RankProcess* rank);
+    void show(RankProcess* rank);
 
     SessionEvents& m_events;
     const RankTable& m_ranks;
@@ -50,6 +56,7 @@ class StopHandler : public QObject {
     TraceFollower& m_follower;
     CommandTracker& m_tracker;
     RunToLine& m_runToLine;
+    std::function<bool(RankProcess*)> m_interceptor;
     const ProgramIo& m_io;
 };
 

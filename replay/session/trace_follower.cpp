@@ -165,7 +165,7 @@ bool TraceFollower::fetch(const std::function<bool(RankProcess*)>& which) {
                 return;
             }
             --m_fetching;
-            if (ok && guarded && m_ranks.live(guarded->rank()) == guarded) {
+            if (ok && guarded && m_ranks.live(guarded->rank()) == guarded && !m_ranks.alone()) {
                 m_pending[guarded->rank().value()].rank = guarded;
             }
             takeSoon();

@@ -1,6 +1,7 @@
 #include "replay/session/travel_commands.h"
 
 #include "replay/rewind/cuts.h"
+#include "replay/rewind/past_processes.h"
 #include "replay/session/command_history.h"
 #include "replay/session/command_tracker.h"
 #include "replay/session/cut_planner.h"
@@ -20,9 +21,9 @@ namespace stopline::replay {
 TravelCommands::TravelCommands(Notices& notices, RankFocus& focus, const RankViews& views,
                                CommandHistory& history, const StoplineSelection& selection,
                                const CutPlanner& planner, CommandTracker& tracker, const VerbRules& rules,
-                               RewindOperation& operation)
+                               RewindOperation& operation, const PastProcesses& pasts)
     : m_notices(notices), m_focus(focus), m_views(views), m_history(history), m_selection(selection),
-      m_planner(planner), m_tracker(tracker), m_rules(rules), m_operation(operation) {}
+      m_planner(planner), m_tracker(tracker), m_rules(rules), m_operation(operation), m_pasts(pasts) {}
 
 void TravelCommands::go() {
     const QString why = m_rules.whyNot(Verb::Go);
@@ -46,6 +47,54 @@ void TravelCommands::rollback() {
 
 void TravelCommands::forward() {
     oneCall(Verb::Forward);
+}
+
+void TravelCommands::present() {
+    if (const QString why = m_rules.whyNot(Verb::Present); !why.isEmpty()) {
+        m_notices.refuse(why);
+        return;
+    }
+    m_operation.survey([this] {
+        std::vector<Target> to = m_planner.present();
+        for (std::size_t i = 0; i < to.size(); ++i) {
+            if (const RankArrival* live = m_pasts.present(RankId(int(i)))) {
+                to[i] = live->target;
+            }
+            to[i].alone = true;
+        }
+        travelTo(Verb::Present, to);
+    });
+}
+
+QString TravelCommands::whyNotAlone() const {
+    const std::optional<Point> point = m_selection.point();
+    if (m_rules.blocked(Verb::Go)) {
+        return m_rules.whyNot(Verb::Go);
+    }
+    if (!point) {
+        return QObject::tr("no point is set: pick one in the diagram");
+    }
+    if (const QString why = m_pasts.whyUnusable(); !why.isEmpty()) {
+        return QObject::tr("a rank moves alone only from a checkpoint, but %1").arg(why);
+    }
+    const RankArrival* present = m_pasts.present(point->call.rank);
+    const Place reached = present != nullptr ? present->target.place : m_views.view(point->call.rank).place;
+    return m_planner.placeOf(*point) <= reached ? QString() : QObject::tr("the live job has not reached that point yet");
+}
+
+void TravelCommands::goAlone() {
+    if (const QString why = whyNotAlone(); !why.isEmpty()) {
+        m_notices.refuse(why);
+        return;
+    }
+    m_operation.survey([this, point = *m_selection.point()] {
+        std::vector<Target> to = m_planner.present();
+        to[std::size_t(point.call.rank.value())] = {m_planner.placeOf(point), {}, StopWhy::Stopline, 0, true};
+        if (m_focus.get().contains(point.call.rank)) {
+            m_focus.setShown(point.call.rank);
+        }
+        travelTo(Verb::Go, to);
+    });
 }
 
 std::optional<Cut> TravelCommands::rollbackTarget() const {

@@ -13,6 +13,7 @@ class CommandHistory;
 class CommandTracker;
 class CutPlanner;
 class Notices;
+class PastProcesses;
 class RankFocus;
 class RankViews;
 class RewindOperation;
@@ -25,11 +26,16 @@ class TravelCommands {
   public:
     TravelCommands(Notices& notices, RankFocus& focus, const RankViews& views, CommandHistory& history,
                    const StoplineSelection& selection, const CutPlanner& planner, CommandTracker& tracker,
-                   const VerbRules& rules, RewindOperation& operation);
+                   const VerbRules& rules, RewindOperation& operation, const PastProcesses& pasts);
 
     void go();
     void rollback();
     void forward();
+    /// Returns all ranks to their live processes.
+    void present();
+    /// Moves only the point's rank to the point.
+    void goAlone();
+    [[nodiscard]] QString whyNotAlone() const;
     [[nodiscard]] std::optional<Cut> rollbackTarget() const;
     /// Refuses the operation if the targets cannot be reached.
     bool refusesPlaces(const std::vector<Target>& to);
@@ -48,6 +54,7 @@ class TravelCommands {
     CommandTracker& m_tracker;
     const VerbRules& m_rules;
     RewindOperation& m_operation;
+    const PastProcesses& m_pasts;
 };
 
 } // namespace stopline::replay

@@ -127,6 +127,8 @@ QString VerbRules::whyNot(Verb verb) const {
     case Verb::Go:
         return m_selection.stopline() ? QString()
                                       : QStringLiteral("no stopline is set: pick a point in the diagram");
+    case Verb::Present:
+        return m_ranks.inPast() ? QString() : QStringLiteral("no rank is in the past");
     case Verb::Undo:
         return m_history.done().empty() ? QStringLiteral("there is nothing to undo") : QString();
     case Verb::Redo:

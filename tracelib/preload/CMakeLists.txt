@@ -10,11 +10,14 @@ function(stopline_preload_module dialect)
     cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "INCLUDES;TABLES;SOURCES;GENERATES")
     set(entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect}.cpp)
     set(trampolines ${CMAKE_CURRENT_BINARY_DIR}/trampolines_${dialect}.S)
+    set(local_entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect}_local.cpp)
+    file(GLOB local_tables ../format/functions_local*.def ../format/functions_handles.def)
+    file(GLOB replay_sources CONFIGURE_DEPENDS checkpoint/*.cpp datalog/*.cpp)
     list(TRANSFORM arg_TABLES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/../format/)
-    add_custom_command(OUTPUT ${entries} ${trampolines} ${arg_GENERATES}
-        COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/generate_entries.py
+    add_custom_command(OUTPUT ${entries} ${local_entries} ${trampolines} ${arg_GENERATES}
+        COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_entries.py
             ${dialect} ${arg_TABLES} ${entries} ${trampolines}
-        DEPENDS generate_entries.py ${arg_TABLES}
+        DEPENDS generate_entries.py call_specs.py datalog/call.h ${local_tables} ${arg_TABLES}
         VERBATIM)
     set_source_files_properties(${trampolines} PROPERTIES OBJECT_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/trampoline_x86_64.inc)
 
@@ -24,8 +27,11 @@ function(stopline_preload_module dialect)
         ${entries}
         ${trampolines}
         ${arg_SOURCES}
+        ${local_entries}
+        ${replay_sources}
         ../format/block_ring.cpp
         ../format/codec.cpp
+        ../format/data_log.cpp
         ../format/errors.cpp
         ../format/functions.cpp
         ../format/history_drop.cpp

@@ -11,6 +11,8 @@ import os
 import re
 import sys
 
+import call_specs
+
 # Role of an argument (its name) and the type it must have to be one: the member of Args it goes to.
 ROLES = {
     ("buf", "const void*"): "buf",
@@ -154,7 +156,8 @@ def roles_of_classes(rows):
 
 def entry(row, class_roles):
     status = next((name for _, name in row.arguments if name in ("status", "statuses")), None)
-    lines = [f"STOPLINE_EXPORT int MPI_{row.name}({row.prototype()}) {{"]
+    events = "Poll" if row.call_class in ("Test", "Iprobe", "Improbe", "WinTest") else "Call"
+    lines = [call_specs.spec(row.name, row.arguments, events), f"STOPLINE_EXPORT int MPI_{row.name}({row.prototype()}) {{"]
     plain = ", ".join(name for _, name in row.arguments)
     lines.append(f"    STOPLINE_NEED({row.name})")
     if row.call_class == "Init":
@@ -165,6 +168,7 @@ def entry(row, class_roles):
             lines.append("        noteSession();")
     lines.append(f"        return real.{row.name}({plain});")
     lines.append("    }")
+    lines += call_specs.begin_lines(row.name, row.arguments)
     lines.append("    Args a;")
     roles = roles_of(row)
     for member in sorted(class_roles):
@@ -173,8 +177,9 @@ def entry(row, class_roles):
     inner = ", ".join("statusPlace" if name == status else REPLACED.get(name, name) if spawns else name
                       for _, name in row.arguments)
     head = "[&](MPI_Status* statusPlace)" if status else "[&](const SpawnWords& spawn)" if spawns else "[&]"
-    lines.append(f"    return traced{row.call_class}<FunctionId::{row.name}>(a, STOPLINE_SITE, "
+    lines.append(f"    const int returned = traced{row.call_class}<FunctionId::{row.name}>(a, STOPLINE_SITE, "
                  f"{head} {{ return real.{row.name}({inner}); }});")
+    lines += call_specs.END_LINES
     lines.append("}")
     lines.append(f'STOPLINE_EXPORT int PMPI_{row.name}({row.prototype()}) __attribute__((alias("MPI_{row.name}")));')
     return "\n".join(lines)
@@ -183,6 +188,7 @@ def entry(row, class_roles):
 def write_entries(rows, path):
     with open(path, "w", encoding="utf-8") as out:
         out.write("// Made by generate_entries.py from functions.def and the files beside it.\n")
+        out.write('#include "tracelib/preload/checkpoint/replay_layer.h"\n')
         out.write('#include "tracelib/preload/wrappers/wrappers.h"\n\n')
         out.write('#define STOPLINE_EXPORT extern "C" __attribute__((visibility("default")))\n')
         out.write("#define STOPLINE_SITE callSite(__builtin_return_address(0))\n")
@@ -261,6 +267,7 @@ def main():
         rows = [row for row in rows if not row.name.endswith("_c")]  # Open MPI 5 has no large counts
     write_entries(rows, entries)
     write_trampolines(rows, dialect, trampolines)
+    call_specs.write_local_entries(dialect, [row.name for row in rows], entries.replace(".cpp", "_local.cpp"))
 
 
 if __name__ == "__main__":

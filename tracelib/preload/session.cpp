@@ -1,4 +1,5 @@
 // From the constructor to the claim: which process is the rank, and where it waits for its debugger.
+#include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/order/forced.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/real.h"
@@ -311,6 +312,12 @@ bool claim() {
     openValues(header, openOfAgent);
     rank.jitter = header.jitter.load(std::memory_order_relaxed);
     setState(RankState::Running);
+    replayLayer.open(openOfAgent);
+    if (rank.header == &header && replayLayer.replays()) {
+        // A rank that runs alone writes neither. valgrind's leak check would take minutes over the parts beyond the files' ends.
+        mprotect(reinterpret_cast<std::byte*>(&header) + trace::kBlockOffset, trace::blockBytesFor(rank.header->blockBytes), PROT_NONE);
+        hideValueLog();
+    }
     return true;
 }
 
@@ -328,6 +335,7 @@ __attribute__((constructor)) static void load() {
 }
 
 __attribute__((destructor)) static void unload() {
+    replayLayer.beforeExit();
     if (rank.header != nullptr && rank.owner && getpid() == rank.pid) {
         setState(RankState::Exiting);
     }

@@ -68,6 +68,8 @@ struct RowMarks {
     std::optional<int> dimX; ///< from here to lastX is recorded, not executed again
     std::optional<int> freshX0;
     int freshX1 = 0;
+    std::vector<int> checkpointXs;
+    int logEndX = 0;
     bool focused = false;
     bool zebra = false;
 };

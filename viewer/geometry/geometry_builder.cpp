@@ -117,6 +117,15 @@ RowMarks GeometryBuilder::rowMarks(int row, const BarLane& lane) const {
         marks.dimX = column(*from);
     }
     const EventIndex last = m_model.timeline()->lastEvent(RankId{row});
+    for (const EventIndex event : state->checkpoints) {
+        if (event <= last && !all.empty()) {
+            const EventIndex known = std::max(event, m_model.timeline()->firstEvent(RankId{row}));
+            marks.checkpointXs.push_back(column(m_model.position(row, known, m_scene.axis)));
+        }
+    }
+    if (!marks.checkpointXs.empty()) {
+        marks.logEndX = state->logEnd.event >= last ? marks.lastX : column(m_model.position(row, state->logEnd, m_scene.axis));
+    }
     const EventIndex shown = std::min(last, state->place.event);
     if (state->freshFrom > EventIndex{0} && state->freshFrom < shown) {
         marks.freshX0 = column(m_model.position(row, state->freshFrom, m_scene.axis));

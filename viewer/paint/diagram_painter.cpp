@@ -42,6 +42,9 @@ void DiagramPainter::paint(QPainter& painter, const Geometry& geometry) {
     paintBoxes(painter, geometry);
     paintSpines(painter, geometry);
     paintMessages(painter, geometry);
+    for (const RowMarks& row : geometry.rows) {
+        drawCheckpoints(painter, m_palette, row);
+    }
     paintRaces(painter, geometry);
     paintLines(painter, geometry);
     paintStops(painter, geometry);
@@ -91,6 +94,21 @@ void DiagramPainter::paintRows(QPainter& painter, const Geometry& geometry) {
             fresh.setAlphaF(0.65F);
             painter.fillRect(*row.freshX0, row.top, 1, row.height, fresh);
         }
+    }
+}
+
+void DiagramPainter::drawCheckpoints(QPainter& painter, const Palette& palette, const RowMarks& row) {
+    const int size = std::min(row.height / 5, 5);
+    if (row.checkpointXs.empty() || size == 0) {
+        return;
+    }
+    const int bottom = row.top + row.height - 2;
+    const int first = row.checkpointXs.front();
+    painter.fillRect(first, bottom, std::max(row.logEndX - first, 0), size > 2 ? 2 : 1, palette.checkpoint);
+    painter.setPen(Qt::NoPen);
+    painter.setBrush(palette.checkpoint);
+    for (const int x : row.checkpointXs) {
+        painter.drawPolygon(QPolygon({{x - size, bottom}, {x, bottom - size - 1}, {x + size, bottom}}));
     }
 }
 

@@ -49,6 +49,7 @@ class DiagramPainter {
     /// Glyphs shared with the legend.
     static void drawStopCap(QPainter& painter, const Palette& palette, StopMark mark, QPointF at,
                             double size);
+    static void drawCheckpoints(QPainter& painter, const Palette& palette, const RowMarks& row);
     static void drawPoint(QPainter& painter, const Palette& palette, const PointGeometry& point);
     void drawBox(QPainter& painter, const Box& box);
     void drawMessage(QPainter& painter, const MessageLine& line);

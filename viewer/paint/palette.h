@@ -52,6 +52,7 @@ class Palette {
     QColor selection;
     QColor fresh;
     QColor hatch;
+    QColor checkpoint{0x00, 0x9e, 0x73}; ///< reads on both backgrounds
 
   private:
     Theme m_theme;

@@ -104,6 +104,17 @@ LegendEntry ghostEntry(const QString& text) {
         }};
 }
 
+LegendEntry checkpointEntry(const QString& text) {
+    return {text, [](QPainter& painter, DiagramPainter&, const Palette& palette, const QRect& area) {
+                RowMarks row;
+                row.top = area.top() - area.height() / 4;
+                row.height = area.height();
+                row.checkpointXs = {area.left() + 6, area.center().x()};
+                row.logEndX = area.right();
+                DiagramPainter::drawCheckpoints(painter, palette, row);
+            }};
+}
+
 std::vector<LegendEntry> legend() {
     std::vector<LegendEntry> entries;
     entries.push_back(boxEntry(u"send side"_s, CallStyle::Send));
@@ -130,6 +141,7 @@ std::vector<LegendEntry> legend() {
     entries.push_back(lineEntry(u"future frontier"_s, LineKind::Future));
     entries.push_back(lineEntry(u"stopline (hollow: inside a call)"_s, LineKind::Stopline));
     entries.push_back(lineEntry(u"undo target"_s, LineKind::Ghost));
+    entries.push_back(checkpointEntry(u"checkpoints, instant range"_s));
     entries.push_back(stopEntry(u"stopped: breakpoint"_s, StopMark::Breakpoint));
     entries.push_back(stopEntry(u"stopped: pause"_s, StopMark::Pause));
     entries.push_back(stopEntry(u"stopped: step"_s, StopMark::Step));

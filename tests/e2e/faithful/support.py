@@ -18,7 +18,7 @@ def job(ranks, program, *arguments):
 
 
 def rewinding(mode):
-    return []
+    return ["--rewind", mode]
 
 
 def line_of(source, text="STOP"):

@@ -1,5 +1,6 @@
 #include "tracelib/preload/inputs/values_impl.h"
 
+#include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/inputs/heap.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/real.h"
@@ -30,6 +31,7 @@ std::clock_t (*nextProcessor)();
 
 struct Values {
     bool pids; ///< getpid is noted, as the user wants
+    bool logged; ///< the present value goes into the data log too
     std::byte* out;
     std::uint64_t used;
     std::uint64_t fileBytes;
@@ -104,6 +106,7 @@ void skipEarlyValuesUntil(ValueKind kind) {
 }
 
 void stopNoting() {
+    replayLayer.endLog(trace::DataLimit::Values);
     valueState.noting = false;
     following.on = false;
     following.header->valuesWanted.store(2, std::memory_order_relaxed);
@@ -166,6 +169,9 @@ bool usesShiftedClocks(const void* caller) {
 }
 
 void noteValue(ValueKind kind, std::int64_t value, const std::byte* random) {
+    if (replayLayer.replays()) {
+        return;
+    }
     const std::size_t extra = kind == ValueKind::Random && value > 0 ? static_cast<std::size_t>(value) : 0;
     if (valueState.early) {
         if (extra <= trace::kMaxRandomBytes && values.used + trace::ValueWriter::kItemBytes + extra <= kEarlyBytes) {
@@ -206,9 +212,32 @@ std::int64_t takeGiven() {
     return value;
 }
 
+bool replayValue(ValueKind kind, std::int64_t& value, std::span<std::byte> bytes) {
+    values.logged = replayLayer.concerns(Events::None);
+    if (!values.logged || !replayLayer.beginValue(static_cast<std::uint32_t>(kind), bytes)) {
+        return replayLayer.replays();
+    }
+    const std::int64_t system = std::exchange(value, static_cast<std::int64_t>(replayLayer.result()));
+    if (isClock(kind)) {
+        noteReplayedClock(kind, value, system);
+    }
+    return true;
+}
+
+void logValue(ValueKind kind, std::int64_t value, std::span<const std::byte> bytes) {
+    noteValue(kind, value, bytes.data());
+    if (values.logged) {
+        replayLayer.endValue(static_cast<std::uint32_t>(kind), value, bytes);
+    }
+}
+
 ssize_t randomBytes(void* buffer, std::size_t length, ssize_t (*ask)(void* context, void* buffer, std::size_t length), void* context) {
     ssize_t got = 0;
     valueState.busy = true;
+    if (replayValue(ValueKind::Random, got, {static_cast<std::byte*>(buffer), length})) {
+        valueState.busy = false;
+        return got;
+    }
     if (isGiven(ValueKind::Random) && following.log.value() <= static_cast<std::int64_t>(length)) {
         const std::byte* bytes = following.log.bytes();
         got = static_cast<ssize_t>(takeGiven());
@@ -218,7 +247,7 @@ ssize_t randomBytes(void* buffer, std::size_t length, ssize_t (*ask)(void* conte
     } else {
         got = ask(context, buffer, length);
     }
-    noteValue(ValueKind::Random, got, static_cast<const std::byte*>(buffer));
+    logValue(ValueKind::Random, got, {static_cast<const std::byte*>(buffer), got > 0 ? static_cast<std::size_t>(got) : 0});
     valueState.busy = false;
     return got;
 }
@@ -325,6 +354,12 @@ void openValues(trace::MappingHeader& header, int (*openFile)(std::int32_t numbe
     errno = savedErrno;
 }
 
+void hideValueLog() {
+    if (valueState.noting) {
+        mprotect(values.out, trace::kValueBytes, PROT_NONE);
+    }
+}
+
 void noteFinding(ValueKind kind, std::int64_t value) {
     if (valueState.noting && rank.owner && isMainThread()) {
         valueState.busy = true;
@@ -338,6 +373,9 @@ bool findingsAreNoted() {
 }
 
 double valueOfWtime(double (*now)()) {
+    if (replayLayer.replays()) { // MPI may never have been initialised
+        now = [] { return static_cast<double>(clockNow()) / kNsPerSecond; };
+    }
     const auto bits = [now] { return std::bit_cast<std::int64_t>(now()); };
     if (!valuesConcernHere()) {
         return thread.depth != 0 ? now() : std::bit_cast<double>(toProgramClock(ValueKind::Wtime, bits()));

@@ -23,4 +23,7 @@ bool findingsAreNoted();
 /// MPI_Wtime: `now` is MPI's own.
 double valueOfWtime(double (*now)());
 
+/// Makes the log inaccessible, in a process that replays the data log instead.
+void hideValueLog();
+
 } // namespace stopline::preload

@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <sys/types.h>
 #include <utility>
 
@@ -51,11 +52,19 @@ void noteValue(trace::ValueKind kind, std::int64_t value, const std::byte* rando
 bool isGiven(trace::ValueKind kind);
 std::int64_t takeGiven();
 
+/// Where the data log is replayed: sets `value` and `bytes` from it. Otherwise false, and logValue() must follow.
+bool replayValue(trace::ValueKind kind, std::int64_t& value, std::span<std::byte> bytes = {});
+void logValue(trace::ValueKind kind, std::int64_t value, std::span<const std::byte> bytes = {});
+
 /// The value of an integer kind: the recorded one or, where there is none, `now()`.
 template <typename Now>
 std::int64_t valueOf(trace::ValueKind kind, Now now) {
     valueState.busy = true;
     std::int64_t value = now();
+    if (replayValue(kind, value)) {
+        valueState.busy = false;
+        return value;
+    }
     if (isGiven(kind)) {
         const std::int64_t system = std::exchange(value, takeGiven());
         if (isClock(kind)) {
@@ -64,7 +73,7 @@ std::int64_t valueOf(trace::ValueKind kind, Now now) {
     } else if (isClock(kind)) {
         value = toProgramClock(kind, value);
     }
-    noteValue(kind, value);
+    logValue(kind, value);
     valueState.busy = false;
     return value;
 }

@@ -1,5 +1,6 @@
 // Where programs get random bytes from, each noted and given back: the functions of libc, std::random_device, and the
 // devices, read through descriptors and through streams.
+#include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/inputs/values_impl.h"
 
 #include "tracelib/preload/files/descriptors.h"
@@ -338,6 +339,7 @@ STOPLINE_EXPORT int fileno(FILE* stream) noexcept {
 }
 
 STOPLINE_EXPORT pid_t getpid() noexcept {
-    const auto now = [] { return static_cast<std::int64_t>(syscall(SYS_getpid)); };
+    // A past process goes on with the number of the rank that it was forked from.
+    const auto now = []() -> std::int64_t { return replayLayer.replays() && rank.owner ? rank.pid : syscall(SYS_getpid); };
     return static_cast<pid_t>(pidsConcern(__builtin_return_address(0)) ? valueOf(ValueKind::Pid, now) : now());
 }

@@ -1,6 +1,7 @@
 #include "tracelib/preload/wrappers/wrappers.h"
 
 #include "tracelib/preload/segments.h"
+#include "tracelib/preload/checkpoint/replay_layer.h"
 
 #include <cerrno>
 #include <cstdlib>
@@ -12,6 +13,7 @@ namespace {
 /// Return from main calls exit inside libc, past our own: this runs first of all handlers that are older than
 /// MPI_Init.
 void onExit(int code, void*) {
+    replayLayer.beforeExit();
     if (rank.phase == Phase::Live) {
         stopBeforeEnd(trace::StopReason::ExitNoFinalize, code);
     }
@@ -39,7 +41,9 @@ bool startRecording() {
     if (!ours) {
         return false;
     }
-    listSegments(trace::kMappedBeforeInit);
+    if (!replayLayer.replays()) {
+        listSegments(trace::kMappedBeforeInit);
+    }
     rank.phase = Phase::Starting;
     rank.recording.store(true, std::memory_order_release);
     return true;

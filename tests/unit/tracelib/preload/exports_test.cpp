@@ -137,6 +137,12 @@ TEST(Exports, OnlyWhatIsDocumented) {
         allowed.insert("P" + name);
         allowed.merge(fortranNames(name));
     }
+#define STOPLINE_LOCAL(result, name, ...) "MPI_" #name, "PMPI_" #name,
+    allowed.insert({
+#include "tracelib/format/functions_local.def"
+#include "tracelib/format/functions_local_mpi4.def"
+    });
+#undef STOPLINE_LOCAL
     const std::set<std::string> defined = definedIn(STOPLINE_PRELOAD);
     for (const std::string& name : defined) {
         EXPECT_TRUE(allowed.count(name) == 1 || name.rfind("stopline_", 0) == 0) << name;

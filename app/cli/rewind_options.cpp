@@ -1,0 +1,101 @@
+#include "app/cli/rewind_options.h"
+
+#include "app/cli/launch_options.h"
+
+#include <QFileInfo>
+#include <QRegularExpression>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+QList<QCommandLineOption> rewindOptions() {
+    return {
+        {u"rewind"_s,
+         u"How to go back: from checkpoints where possible (auto, the default), from checkpoints only, or by re-executing the job."_s,
+         u"auto|checkpoint|rerun"_s},
+        {u"data"_s,
+         u"Messages kept in the data log: all (default), or only those that cannot be regenerated cheaply."_s,
+         u"all|domino"_s, u"all"_s},
+        {u"checkpoint-interval"_s,
+         u"Shortest time between checkpoints (default 100ms), or their distance in events: 2s, 500events."_s,
+         u"interval"_s},
+        {u"checkpoint-memory"_s,
+         u"Memory for checkpoints per host (default: a quarter of the host's or the cgroup's)."_s, u"size"_s},
+        {u"log-size"_s,
+         u"Disk space for data logs per host (default 8G). The oldest history is dropped when it fills."_s,
+         u"size"_s},
+        {u"log-directory"_s, u"Directory for data logs on each host (default $TMPDIR or /var/tmp)."_s,
+         u"directory"_s}};
+}
+
+QString readRewindOptions(const QCommandLineParser& parser, replay::RewindSettings& settings) {
+    const bool given = parser.isSet(u"rewind"_s);
+    const QString name =
+        given ? parser.value(u"rewind"_s) : qEnvironmentVariable("STOPLINE_REWIND", u"auto"_s);
+    const auto mode = replay::rewindModeOf(name);
+    if (!mode) {
+        return u"%1 is auto, checkpoint or rerun, not `%2`."_s.arg(
+            given ? u"--rewind"_s : u"STOPLINE_REWIND"_s, name);
+    }
+    settings.mode = *mode;
+    const QString data = parser.value(u"data"_s);
+    settings.domino = data == u"domino";
+    if (!settings.domino && data != u"all") {
+        return u"--data is all or domino, not `%1`."_s.arg(data);
+    }
+    if (settings.domino && *mode == replay::RewindMode::Rerun) {
+        return u"--data=domino needs checkpoints; use it with --rewind auto or checkpoint."_s;
+    }
+    if (parser.isSet(u"checkpoint-interval"_s)) {
+        const QString text = parser.value(u"checkpoint-interval"_s);
+        const auto parts = QRegularExpression(u"^([1-9][0-9]{0,8})(ms|s|events)$"_s).match(text);
+        const int count = parts.captured(1).toInt();
+        if (!parts.hasMatch()) {
+            return u"--checkpoint-interval needs a value such as 200ms, 5s or 1000events, not `%1`."_s.arg(
+                text);
+        }
+        if (parts.captured(2) == u"events") {
+            settings.everyEvents = quint64(count);
+        } else {
+            settings.interval = std::chrono::milliseconds(count) * (parts.captured(2) == u"s" ? 1000 : 1);
+        }
+    }
+    for (const auto& [option, bytes] : {std::pair(u"checkpoint-memory"_s, &settings.memoryBytes),
+                                        std::pair(u"log-size"_s, &settings.logBytes)}) {
+        *bytes = bytesOf(parser.value(option)).value_or(0);
+        if (parser.isSet(option) && *bytes < quint64{1} << 20) {
+            return u"--%1 needs a size of at least 1M, such as 512M or 4G, not `%2`."_s.arg(
+                option, parser.value(option));
+        }
+    }
+    if (parser.isSet(u"log-directory"_s)) {
+        settings.logDirectory = QFileInfo(parser.value(u"log-directory"_s)).absoluteFilePath();
+    }
+    return {};
+}
+
+QList<QCommandLineOption> aloneOptions() {
+    return {{u"rank"_s, u"Run only this rank of the recording, from its data log."_s, u"number"_s},
+            {u"executable"_s, u"With --rank, run this file instead of the recorded path."_s, u"file"_s},
+            {u"ignore-sends"_s, u"With --rank, go on when the rank sends other data than recorded."_s}};
+}
+
+QString readAloneOptions(const QCommandLineParser& parser, replay::AloneOptions& options) {
+    options.ignoreSends = parser.isSet(u"ignore-sends"_s);
+    if (parser.isSet(u"executable"_s)) {
+        options.program = QFileInfo(parser.value(u"executable"_s)).absoluteFilePath();
+    }
+    if (!parser.isSet(u"rank"_s)) {
+        return options.ignoreSends || !options.program.isEmpty()
+                   ? u"--executable and --ignore-sends need --rank."_s
+                   : QString();
+    }
+    bool ok = false;
+    options.rank = parser.value(u"rank"_s).toInt(&ok);
+    return ok && options.rank >= 0
+               ? QString()
+               : u"--rank needs a rank's number, not `%1`."_s.arg(parser.value(u"rank"_s));
+}
+
+} // namespace stopline::app

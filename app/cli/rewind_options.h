@@ -1,0 +1,19 @@
+// Options for checkpoints and the data log of a debugging run.
+#pragma once
+
+#include "replay/job/launch_spec.h"
+#include "replay/rewind/rewind_settings.h"
+
+#include <QCommandLineParser>
+
+namespace stopline::app {
+
+[[nodiscard]] QList<QCommandLineOption> rewindOptions();
+/// Returns an error message, or an empty string.
+[[nodiscard]] QString readRewindOptions(const QCommandLineParser& parser, replay::RewindSettings& settings);
+
+/// Options for one rank of a recording.
+[[nodiscard]] QList<QCommandLineOption> aloneOptions();
+[[nodiscard]] QString readAloneOptions(const QCommandLineParser& parser, replay::AloneOptions& options);
+
+} // namespace stopline::app

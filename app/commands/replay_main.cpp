@@ -1,0 +1,137 @@
+#include "app/commands/replay_main.h"
+
+#include "app/commands/record_main.h"
+#include "app/script/batch.h"
+#include "replay/files/journal_archive.h"
+#include "replay/files/store_setup.h"
+#include "replay/job/alone_run.h"
+#include "replay/job/recording_job.h"
+#include "replay/order/order_log.h"
+#include "replay/recording/loaded_recording.h"
+
+#include <QCoreApplication>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+/// A replay reads the files as the recorded job found them, and writes to a layer that is thrown away.
+std::unique_ptr<files::StoreLease> privateFiles(const QString& path, const replay::RecordingFile& file,
+                                                const QString& directory) {
+    replay::CreatedStore store = replay::createFileStore(directory);
+    if (!store.problem.isEmpty()) {
+        say(store.problem);
+    }
+    if (store.lease && !file.fileJournal.empty()) {
+        replay::unpackJournal(QByteArray::fromStdString(file.fileJournal), path, store.lease->ofRun(0));
+    }
+    if (store.lease && !store.lease->beginRun(1)) {
+        say(u"Files are not protected: %1."_s.arg(qt_error_string()));
+        return nullptr;
+    }
+    return std::move(store.lease);
+}
+
+QByteArray layerSettings(const files::StoreLease* lease) {
+    return lease != nullptr ? QByteArray(lease->ofRun(1).settings().encode().c_str()) : QByteArray();
+}
+
+int replayOneRank(const CommandLine& line) {
+    replay::RecordingFile file;
+    const std::string unreadable = replay::readRecordingFile(QFile::encodeName(line.openFile).toStdString(),
+                                                             file, replay::BlocksIn::File);
+    if (!unreadable.empty()) {
+        say(u"%1 cannot be opened: %2."_s.arg(line.openFile, QString::fromStdString(unreadable)));
+        return kScriptFailed;
+    }
+    for (const replay::FileProblem& problem : file.problems) {
+        if (problem.rank < 0 || problem.rank == line.alone.rank) {
+            say(u"%1: %2."_s.arg(line.openFile, QString::fromStdString(problem.text)));
+        }
+    }
+    QString error;
+    const auto rank = replay::StoredRank::unpack(line.openFile, file, line.alone, error);
+    if (!rank) {
+        say(error);
+        return kScriptFailed;
+    }
+    if (!rank->warning().isEmpty()) {
+        say(rank->warning());
+    }
+    const auto lease = privateFiles(line.openFile, file, rank->launch().workingDirectory);
+    replay::AloneRun run(rank, layerSettings(lease.get()));
+    QObject::connect(&run, &replay::AloneRun::said, &say);
+    QObject::connect(&run, &replay::AloneRun::finished, &QCoreApplication::exit);
+    error = run.start(QByteArray::fromStdString(file.input));
+    if (!error.isEmpty()) {
+        say(error);
+        return kScriptFailed;
+    }
+    return QCoreApplication::exec();
+}
+
+/// Ranks that the launcher killed may have come further, or less far.
+void compareEnds(const replay::LoadedRecording& original, const QString& path) {
+    constexpr std::uint64_t kFewEvents = 1000;
+    replay::LoadedRecording copy;
+    if (!replay::loadRecording(path, copy, nullptr, kFewEvents).isEmpty()) {
+        return;
+    }
+    for (std::size_t i = 0; i < std::min(original.ranks.size(), copy.ranks.size()); ++i) {
+        const int status = original.file.ranks[i].waitStatus;
+        const bool endedByItself = status == 0 || std::int32_t(i) == original.file.firstFailed;
+        if (endedByItself &&
+            (status != copy.file.ranks[i].waitStatus || original.ranks[i].events != copy.ranks[i].events)) {
+            say(u"Rank %1 did not end as in %2, so %3 holds a different execution."_s.arg(i).arg(
+                original.path, path));
+            return;
+        }
+    }
+}
+
+int addDataLog(CommandLine line) {
+    replay::LoadedRecording loaded;
+    QTemporaryFile input;
+    QString error = replay::loadRecording(line.openFile, loaded);
+    if (!input.open() || input.write(QByteArray::fromStdString(loaded.file.input)) < 0 || !input.flush()) {
+        error = u"The job's input cannot be unpacked: %1."_s.arg(input.errorString());
+    }
+    if (!error.isEmpty()) {
+        say(error);
+        return kScriptFailed;
+    }
+    for (const QString& text : loaded.problems + loaded.notes) {
+        say(text);
+    }
+    for (const std::string& word : loaded.file.command) {
+        line.launch.command << QString::fromStdString(word);
+    }
+    line.launch.workingDirectory = QString::fromStdString(loaded.file.directory);
+    line.launch.alsoNoted = loaded.file.noted;
+    line.launch.inputFile = replay::descriptorPath(input);
+    line.fixedAddresses = true;
+    auto lease = privateFiles(line.openFile, loaded.file, line.launch.workingDirectory);
+    const auto configure = [&loaded, layer = layerSettings(lease.get())](RankId rank,
+                                                                         agent::RankConfig& config) {
+        config.files = layer;
+        if (rank.value() < loaded.file.rankCount()) {
+            const std::vector<std::byte> log = replay::orderLogOf(loaded.recording->timeline(), rank).bytes;
+            config.order = QByteArrayView(log).toByteArray();
+            config.values = QByteArray::fromStdString(loaded.file.ranks[std::size_t(rank.value())].values);
+        }
+    };
+    const int exitCode =
+        recordOnce(line, [&](replay::RecordingJob& job) { job.setReplay(std::move(lease), configure); });
+    compareEnds(loaded, line.recordFile);
+    return exitCode;
+}
+
+} // namespace
+
+int runReplay(const CommandLine& line) {
+    return line.recordData ? addDataLog(line) : replayOneRank(line);
+}
+
+} // namespace stopline::app

@@ -1,0 +1,185 @@
+#include "gdbmi/agent/data_log_files.h"
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+namespace stopline::agent {
+
+using trace::StreamRing;
+
+namespace {
+
+/// The part of a chunk from position `from` on.
+std::pair<std::uint64_t, std::string_view> chunkContents(const StreamRing& ring, std::size_t number,
+                                                         std::uint64_t from) {
+    const std::uint64_t position = ring.chunks[number].position.load();
+    const std::size_t used = std::min<std::size_t>(ring.chunks[number].used.load(), StreamRing::kChunkBytes);
+    const std::size_t skipped = std::min<std::uint64_t>(from - std::min(from, position), used);
+    return {position + skipped, {reinterpret_cast<const char*>(ring.data[number]) + skipped, used - skipped}};
+}
+
+} // namespace
+
+DataLogFiles::~DataLogFiles() {
+    for (const int file : m_files) {
+        ::close(file);
+    }
+}
+
+void DataLogFiles::fail(int error) {
+    m_control.diskError.store(error);
+    m_control.limit.store(trace::DataLimit::Disk);
+}
+
+void DataLogFiles::adopt(std::size_t stream, int file) {
+    m_control.streams[stream].descriptor = m_files[stream] = file;
+    if (file < 0) {
+        fail(errno);
+    }
+}
+
+void DataLogFiles::create(const std::string& directory) {
+    for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
+        std::string path = directory + "/stopline-data-XXXXXX";
+        adopt(stream, ::mkostemp(path.data(), O_CLOEXEC));
+        if (m_files[stream] >= 0) {
+            ::unlink(path.c_str());
+        }
+    }
+}
+
+void DataLogFiles::openStored(std::size_t stream, const std::string& path) {
+    adopt(stream, ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    m_control.replay.end.bytes[stream] =
+        static_cast<std::uint64_t>(std::max<off_t>(::lseek(m_files[stream], 0, SEEK_END), 0));
+}
+
+void DataLogFiles::write(std::size_t stream, std::uint64_t position, std::string_view bytes) {
+    if (rlimit limit{}; ::getrlimit(RLIMIT_FSIZE, &limit) == 0 && position + bytes.size() > limit.rlim_cur) {
+        fail(EFBIG);
+    }
+    while (!bytes.empty() && m_control.limit.load() != trace::DataLimit::Disk) {
+        const ssize_t written =
+            ::pwrite(m_files[stream], bytes.data(), bytes.size(), static_cast<off_t>(position));
+        if (written <= 0) {
+            fail(written == 0 ? ENOSPC : errno);
+            return;
+        }
+        bytes.remove_prefix(static_cast<std::size_t>(written));
+        position += static_cast<std::uint64_t>(written);
+    }
+}
+
+void DataLogFiles::spill() {
+    for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
+        StreamRing& ring = m_control.streams[stream];
+        for (std::size_t i = 0; i < StreamRing::kChunks; ++i) {
+            if (ring.chunks[i].state.load() == StreamRing::ChunkState::Full) {
+                const auto [position, bytes] = chunkContents(ring, i, m_flushed.bytes[stream]);
+                write(stream, position, bytes);
+                ring.chunks[i].state.store(StreamRing::ChunkState::Free);
+            }
+        }
+    }
+}
+
+trace::LogPosition DataLogFiles::end() const {
+    if (m_control.alone != 0) {
+        trace::LogPosition position = m_control.replay.end;
+        position.calls = m_control.replay.calls.load();
+        return position;
+    }
+    return {m_control.calls.load(), {m_control.streams[0].length.load(), m_control.streams[1].length.load()}};
+}
+
+trace::LogPosition DataLogFiles::flush() {
+    const trace::LogPosition reached = end();
+    for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
+        const StreamRing& ring = m_control.streams[stream];
+        for (std::size_t i = 0; i < StreamRing::kChunks; ++i) {
+            if (ring.chunks[i].state.load() != StreamRing::ChunkState::Filling) {
+                continue;
+            }
+            // If a running rank reuses the chunk meanwhile, it has written the old contents itself.
+            const std::uint64_t before = ring.chunks[i].position.load();
+            const auto [position, bytes] = chunkContents(ring, i, m_flushed.bytes[stream]);
+            const std::string copy(bytes);
+            if (ring.chunks[i].position.load() == before) {
+                write(stream, position, copy);
+            }
+        }
+    }
+    spill();
+    if (m_control.limit.load() != trace::DataLimit::Disk) {
+        m_flushed = reached;
+    }
+    return m_flushed;
+}
+
+std::string DataLogFiles::read(std::size_t stream, ContentRange range) const {
+    std::string bytes(range.bytes, '\0');
+    const ssize_t got =
+        ::pread(m_files[stream], bytes.data(), bytes.size(), static_cast<off_t>(range.position));
+    bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+    return bytes;
+}
+
+void DataLogFiles::discard(std::size_t stream, ContentRange range) {
+    if (::fallocate(m_files[stream], FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+                    static_cast<off_t>(range.position), static_cast<off_t>(range.bytes)) != 0 &&
+        errno == EOPNOTSUPP && m_control.interval != 0) {
+        fail(errno); // the log could not be kept within its budget
+    }
+}
+
+void DataLogFiles::discardBefore(const trace::LogPosition& position) {
+    for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
+        if (position.bytes[stream] > m_first.bytes[stream]) {
+            m_first.bytes[stream] = position.bytes[stream];
+            discard(stream, {0, position.bytes[stream]});
+        }
+    }
+}
+
+std::uint64_t DataLogFiles::diskBytes() const {
+    std::uint64_t bytes = 0;
+    for (const int file : m_files) {
+        struct stat status {};
+        ::fstat(file, &status);
+        bytes += static_cast<std::uint64_t>(status.st_blocks) * 512;
+    }
+    return bytes;
+}
+
+std::vector<LoggedMessage> DataLogFiles::takeMessages() {
+    const std::uint64_t size = flush().bytes[trace::kCallStream];
+    void* memory = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, m_files[trace::kCallStream], 0);
+    std::vector<LoggedMessage> messages;
+    if (memory == MAP_FAILED) {
+        return messages;
+    }
+    const std::span calls(static_cast<const std::byte*>(memory), size);
+    m_listed = std::min(std::max(m_listed, m_first.bytes[trace::kCallStream]), size);
+    while (const trace::CallRecord* record = trace::validRecord(calls.subspan(m_listed))) {
+        m_listed += record->bytes;
+        trace::forEachEffect(trace::effectsOf(*record), [&](const trace::Effect& effect) {
+            const bool isSent = effect.kind == trace::EffectKind::Sent;
+            if (isSent || effect.kind == trace::EffectKind::Received) {
+                const trace::Payload& payload = trace::payloadOf(effect);
+                messages.push_back({record->event,
+                                    payload.hash,
+                                    {isSent ? LoggedMessage::kSent : payload.position, effect.value}});
+            }
+        });
+    }
+    ::munmap(memory, size);
+    return messages;
+}
+
+} // namespace stopline::agent

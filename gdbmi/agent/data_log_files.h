@@ -1,0 +1,48 @@
+// The agent's end of a rank's data log: two unnamed, sparse files, filled from the memory rings.
+#pragma once
+
+#include "gdbmi/protocol/rewind_protocol.h"
+#include "tracelib/format/checkpoint_control.h"
+
+namespace stopline::agent {
+
+/// A file error ends the log, see DataControl::limit.
+class DataLogFiles {
+  public:
+    explicit DataLogFiles(trace::DataControl& control) : m_control(control) {}
+    ~DataLogFiles();
+    DataLogFiles(const DataLogFiles&) = delete;
+    DataLogFiles& operator=(const DataLogFiles&) = delete;
+
+    void create(const std::string& directory);
+    /// Takes one stream of a stored log instead.
+    void openStored(std::size_t stream, const std::string& path);
+
+    /// Writes the full chunks.
+    void spill();
+    /// Writes everything, and returns the position up to which the files can be replayed.
+    trace::LogPosition flush();
+    [[nodiscard]] trace::LogPosition end() const;
+
+    [[nodiscard]] std::string read(std::size_t stream, ContentRange range) const;
+    void write(std::size_t stream, std::uint64_t position, std::string_view bytes);
+    void discard(std::size_t stream, ContentRange range);
+    void discardBefore(const trace::LogPosition& position);
+    [[nodiscard]] std::uint64_t diskBytes() const;
+
+    /// The sends and point-to-point receives logged since the last call.
+    std::vector<LoggedMessage> takeMessages();
+
+  private:
+    void adopt(std::size_t stream, int file);
+    void fail(int error);
+
+    trace::DataControl& m_control;
+    int m_files[trace::kDataStreams] = {-1, -1};
+    trace::LogPosition m_first;
+    /// A flushed part of a chunk is not written again, because its messages may have been dropped since.
+    trace::LogPosition m_flushed;
+    std::uint64_t m_listed = 0;
+};
+
+} // namespace stopline::agent

@@ -1,0 +1,87 @@
+#include "gdbmi/agent/past_gdb.h"
+
+#include <array>
+#include <filesystem>
+#include <sys/socket.h>
+#include <unistd.h>
+
+namespace stopline::agent {
+
+bool PastGdb::warmUp(pid_t process) {
+    if (m_process.pid > 0) {
+        return true;
+    }
+    if (startGdb(m_program, m_signalMask, m_process)) {
+        return false;
+    }
+    send("handle SIGSYS nostop noprint pass\n"); // raised by the filter of a past process
+    // Attaching finds the program in any case, so a path that would need quoting is left to that.
+    std::error_code error;
+    const std::string program =
+        std::filesystem::read_symlink("/proc/" + std::to_string(process) + "/exe", error);
+    if (!error && program.find_first_of("\"'\\\n\r\t $~") == std::string::npos) {
+        send("-file-exec-and-symbols " + program + "\n");
+    }
+    return true;
+}
+
+void PastGdb::reset() {
+    constexpr unsigned kFirstToken = 900'000'000; // above the debugger's own
+    const std::string token = std::to_string(kFirstToken + ++m_resets);
+    m_marker = "\n" + token + "^done\n";
+    send("-interpreter-exec console kill\n-break-delete\n" + token + "-gdb-set confirm off\n");
+}
+
+void PastGdb::stop() {
+    if (m_process.pid > 0) {
+        ::kill(m_process.pid, SIGKILL);
+        reaped(m_process.pid);
+    }
+}
+
+bool PastGdb::reaped(pid_t pid) {
+    if (pid != m_process.pid) {
+        return false;
+    }
+    ::close(m_process.mi);
+    ::close(m_process.errors);
+    m_process = {};
+    m_queue.clear();
+    return true;
+}
+
+void PastGdb::send(std::string_view bytes) {
+    if (m_process.mi >= 0 && !m_queue.append(bytes).empty()) {
+        const ssize_t sent = ::send(m_process.mi, m_queue.data(), m_queue.size(), MSG_NOSIGNAL);
+        m_queue.erase(0, static_cast<std::size_t>(std::max<ssize_t>(sent, 0)));
+    }
+}
+
+pollfd PastGdb::wait() const {
+    return {m_process.mi, static_cast<short>(m_queue.empty() ? POLLIN : POLLIN | POLLOUT), 0};
+}
+
+std::string PastGdb::receive() {
+    if (m_process.mi < 0) {
+        return {};
+    }
+    send({});
+    std::array<char, 65536> buffer;
+    while (::read(m_process.errors, buffer.data(), buffer.size()) > 0) {
+    }
+    const ssize_t got = ::read(m_process.mi, buffer.data(), buffer.size());
+    std::string bytes(buffer.data(), static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+    if (m_marker.empty()) {
+        return bytes;
+    }
+    const std::size_t at = m_discarded.append(bytes).find(m_marker);
+    if (at == std::string::npos) {
+        return {};
+    }
+    bytes = m_discarded.substr(at + m_marker.size());
+    m_marker.clear();
+    m_discarded.clear();
+    return bytes;
+}
+
+} // namespace stopline::agent

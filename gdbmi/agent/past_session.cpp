@@ -1,0 +1,93 @@
+#include "gdbmi/agent/past_session.h"
+
+#include "gdbmi/host/agent_hold.h"
+
+namespace stopline::agent {
+
+PastSession::PastSession(Connection& window, std::uint32_t number, PastGdb& gdb,
+                         std::unique_ptr<ReplayProcess> process, PastWay way)
+    : m_window(window), m_number(number), m_gdb(gdb), m_process(std::move(process)), m_way(way) {}
+
+void PastSession::send(Channel channel, std::string_view body) {
+    m_window.send(Channel::Past, encodeFrame(channel, {0, 0, m_number}, body));
+}
+
+bool PastSession::isSeeking() const {
+    const trace::MappingHeader& header = m_process->header();
+    const bool hasHeld = header.stopCount.load() != trace::kMaxStops;
+    return m_process->ended() == trace::PastEnd::None &&
+           header.state.load() != static_cast<std::uint32_t>(trace::RankState::Stopping) &&
+           (!hasHeld || header.inHold.load() != 0 || header.threshold.load() != kNoThreshold.value());
+}
+
+void PastSession::handle(const Frame& frame) {
+    if (frame.channel() == Channel::Mi) {
+        m_gdb.send(frame.body);
+    } else if (frame.channel() == Channel::Command) {
+        obey(decodeFields(frame.body));
+    } else if (frame.channel() == Channel::Pull) {
+        TraceHeader answer{};
+        answer.id = unsignedField(decodeFields(frame.body), "id", 0);
+        answer.headerBytes = sizeof(trace::MappingHeader);
+        send(Channel::Trace,
+             std::string(reinterpret_cast<const char*>(&answer), sizeof answer)
+                 .append(reinterpret_cast<const char*>(&m_process->header()), answer.headerBytes));
+    }
+}
+
+void PastSession::obey(const Fields& command) {
+    const std::string what = textField(command, "do");
+    if (what == "threshold") {
+        m_process->header().threshold = unsignedField(command, "value", kNoThreshold.value());
+    } else if (what == "release") {
+        storeAndWake(m_process->header().release, 1);
+    } else if (what == "stop" && m_process->pid() > 0) {
+        ::syscall(SYS_tgkill, m_process->pid(), m_process->pid(), SIGSTOP);
+    } else if (what == "poll") {
+        m_lastState.clear();
+    }
+}
+
+void PastSession::update() {
+    constexpr std::int64_t kCheckIntervalNs = 100'000'000;
+    const std::string output = m_gdb.receive();
+    const bool checks = monotonicNs() > m_lastCheck + kCheckIntervalNs;
+    if (checks) {
+        m_lastCheck = monotonicNs();
+        m_process->checkProgress();
+    }
+    const trace::MappingHeader& header = m_process->header();
+    const trace::ReplayControl& replay = m_process->replay();
+    const trace::PastEnd ended = m_process->ended();
+    const auto text = [](const auto& word) { return std::to_string(word.load()); };
+    // It counts as alive until the debugger discards it: its end is not the end of the rank.
+    std::string state = encodeFields({{"pid", text(header.pid)},
+                                      {"state", text(header.state)},
+                                      {"hold", text(header.inHold)},
+                                      {"reason", text(header.stopReason)},
+                                      {"stopfunction", text(header.stopFunction)},
+                                      {"librarybase", text(header.libraryBase)},
+                                      {"mpi", text(header.mpiLinked)},
+                                      {"world", text(header.worldRank)},
+                                      {"size", text(header.worldSize)},
+                                      {"alive", "1"},
+                                      {"gdb", std::to_string(m_gdb.pid())},
+                                      {"way", std::to_string(static_cast<int>(m_way))},
+                                      {"missing", text(replay.awaited)},
+                                      {"ended", std::to_string(static_cast<int>(ended))},
+                                      {"why", ended == trace::PastEnd::None ? "" : reasonOf(replay)}});
+    std::string progress = encodeFields({{"event", text(header.eventCount)},
+                                         {"poll", text(header.pollOpen)},
+                                         {"calls", text(replay.calls)},
+                                         {"incall", text(replay.inCall)}});
+    if (state != m_lastState || (progress != m_lastProgress && (checks || !output.empty()))) {
+        send(Channel::State, state + progress);
+        m_lastState = std::move(state);
+        m_lastProgress = std::move(progress);
+    }
+    if (!output.empty()) {
+        send(Channel::Mi, output);
+    }
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,41 @@
+// Serves the past process that the user looks at, in the way Session serves the live rank.
+#pragma once
+
+#include "gdbmi/agent/agent_connection.h"
+#include "gdbmi/agent/checkpoint_set.h"
+#include "gdbmi/agent/past_gdb.h"
+
+#include <memory>
+
+namespace stopline::agent {
+
+class PastSession {
+  public:
+    /// `number` addresses its frames.
+    PastSession(Connection& window, std::uint32_t number, PastGdb& gdb,
+                std::unique_ptr<ReplayProcess> process, PastWay way);
+
+    [[nodiscard]] std::uint32_t number() const { return m_number; }
+    [[nodiscard]] ReplayProcess& process() const { return *m_process; }
+    /// The process may reach its threshold at any moment.
+    [[nodiscard]] bool isSeeking() const;
+
+    void handle(const Frame& frame);
+    /// Reports the state, then relays gdb's output.
+    void update();
+
+  private:
+    void obey(const Fields& command);
+    void send(Channel channel, std::string_view body);
+
+    Connection& m_window;
+    std::uint32_t m_number;
+    PastGdb& m_gdb;
+    std::unique_ptr<ReplayProcess> m_process;
+    PastWay m_way;
+    std::string m_lastState;
+    std::string m_lastProgress;
+    std::int64_t m_lastCheck = 0;
+};
+
+} // namespace stopline::agent

@@ -1,0 +1,115 @@
+#include "gdbmi/agent/replay_process.h"
+
+#include "gdbmi/host/agent_hold.h"
+#include "gdbmi/host/agent_process.h"
+
+#include <csignal>
+#include <cstdio>
+#include <fstream>
+#include <sys/wait.h>
+
+namespace stopline::agent {
+
+namespace {
+
+constexpr std::int64_t kForkPatienceNs = 10'000'000'000;
+constexpr std::int64_t kStallNs = 3'000'000'000;
+
+} // namespace
+
+std::string reasonOf(const trace::ReplayControl& replay) {
+    return {replay.reason, ::strnlen(replay.reason, sizeof replay.reason)};
+}
+
+long blockingCall(pid_t thread) {
+    long number = 0;
+    return std::ifstream("/proc/" + std::to_string(thread) + "/syscall") >> number ? number : -1;
+}
+
+ReplayProcess::ReplayProcess(const trace::MappingHeader& live, const trace::LogPosition& end) {
+    if (!valid()) {
+        return;
+    }
+    trace::MappingHeader& own = header();
+    own.magic = trace::kMappingMagic;
+    own.formatVersion = trace::kFormatVersion;
+    own.headerBytes = sizeof own;
+    own.state = static_cast<std::uint32_t>(trace::RankState::Running);
+    own.threshold = kNoThreshold.value();
+    own.stopCount = trace::kMaxStops; // there is no room for stop records
+    own.stopFunction = live.stopFunction.load();
+    own.libraryBase = live.libraryBase.load();
+    own.mpiLinked = live.mpiLinked.load();
+    own.worldRank = live.worldRank.load();
+    own.worldSize = live.worldSize.load();
+    replay().end = end;
+}
+
+ReplayProcess::~ReplayProcess() {
+    if (m_pid > 0) {
+        ::kill(m_pid, SIGKILL);
+    }
+}
+
+bool ReplayProcess::start(trace::CheckpointSlot& checkpoint) {
+    const auto request = static_cast<std::uint32_t>(m_control.descriptor());
+    header().eventCount = checkpoint.info.event;
+    storeAndWake(checkpoint.request, request);
+    m_progressTime = monotonicNs();
+    while (checkpoint.request.load() != 0) {
+        if (hasEnded(checkpoint.pid.load()) || monotonicNs() > m_progressTime + kForkPatienceNs) {
+            return false;
+        }
+        const timespec pause{0, 20'000'000};
+        ::syscall(SYS_futex, &checkpoint.request, FUTEX_WAIT, request, &pause, nullptr, 0);
+    }
+    if (const pid_t child = header().pid.load(); child > 0 && isDescendant(child)) {
+        m_pid = child;
+    } else {
+        fail("cannot be forked from its checkpoint: the host is out of memory or processes");
+    }
+    return true;
+}
+
+void ReplayProcess::fail(const std::string& reason) const {
+    if (ended() == trace::PastEnd::None) {
+        std::snprintf(replay().reason, sizeof replay().reason, "%s", reason.c_str());
+        replay().ended = trace::PastEnd::Failed;
+    }
+}
+
+void ReplayProcess::reaped(pid_t pid, int status) {
+    if (pid == m_pid) {
+        m_pid = 0;
+        if (WIFSIGNALED(status) && WTERMSIG(status) == SIGSYS) { // posix_spawn blocks the filter's signal
+            fail("starts another program, or makes a system call while it blocks all signals");
+        }
+        fail(WIFSIGNALED(status) ? "lost its past process to signal " + std::to_string(WTERMSIG(status))
+                                 : "exited early in the replay");
+    }
+}
+
+void ReplayProcess::checkProgress() {
+    if (m_pid <= 0) {
+        return;
+    }
+    const bool traced = tracerOf(m_pid) != 0;
+    if (traced && hasEnded(m_pid)) {
+        reaped(m_pid, zombieStatus(m_pid)); // gdb does not notice the death of a stopped process
+        return;
+    }
+    clockid_t clock{};
+    timespec used{};
+    if (::clock_getcpuclockid(m_pid, &clock) == 0) {
+        ::clock_gettime(clock, &used);
+    }
+    const std::int64_t cpuTime = used.tv_sec * 1'000'000'000 + used.tv_nsec;
+    if (cpuTime != m_cpuTime || traced || blockingCall(m_pid) != SYS_futex) {
+        m_cpuTime = cpuTime;
+        m_progressTime = monotonicNs();
+    } else if (monotonicNs() > m_progressTime + kStallNs) {
+        fail("waits for a thread that its checkpoint lacks");
+    }
+}
+
+} // namespace stopline::agent

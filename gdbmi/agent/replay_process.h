@@ -1,0 +1,48 @@
+// One past process: its control block and its life.
+#pragma once
+
+#include "gdbmi/agent/shared_block.h"
+#include "tracelib/format/checkpoint_control.h"
+
+#include <string>
+
+namespace stopline::agent {
+
+class ReplayProcess {
+  public:
+    /// `live` is the header of the live rank, and `end` the end of its log.
+    ReplayProcess(const trace::MappingHeader& live, const trace::LogPosition& end);
+    /// Kills the process.
+    ~ReplayProcess();
+    ReplayProcess(const ReplayProcess&) = delete;
+    ReplayProcess& operator=(const ReplayProcess&) = delete;
+
+    /// False without memory; nothing else may be called then.
+    [[nodiscard]] bool valid() const { return m_control.valid(); }
+    [[nodiscard]] trace::MappingHeader& header() const { return m_control->header; }
+    [[nodiscard]] trace::ReplayControl& replay() const { return m_control->replay; }
+
+    /// Has the checkpoint fork the process, and waits for that. False if the checkpoint is unusable.
+    bool start(trace::CheckpointSlot& checkpoint);
+    /// Ends the replay with a reason that completes "rank N ...", unless it has ended.
+    void fail(const std::string& reason) const;
+    void reaped(pid_t pid, int status);
+    /// Fails a replay that has died, or whose threads all wait for each other.
+    void checkProgress();
+
+    [[nodiscard]] pid_t pid() const { return m_pid; }
+    [[nodiscard]] trace::PastEnd ended() const { return replay().ended.load(); }
+
+  private:
+    SharedBlock<trace::PastControl> m_control{"stopline-past"};
+    pid_t m_pid = 0;
+    std::int64_t m_cpuTime = 0;
+    std::int64_t m_progressTime = 0;
+};
+
+/// The reason in a control block, which the program may have overwritten.
+[[nodiscard]] std::string reasonOf(const trace::ReplayControl& replay);
+/// The system call in which a thread waits; -1 if it runs or was stopped outside one.
+[[nodiscard]] long blockingCall(pid_t thread);
+
+} // namespace stopline::agent

@@ -1,0 +1,74 @@
+// Keeps a rank's data log and checkpoints within their budgets, and starts replays for the debugger.
+#pragma once
+
+#include "gdbmi/agent/data_log_files.h"
+#include "gdbmi/agent/past_session.h"
+#include "gdbmi/agent/regenerator.h"
+#include "gdbmi/host/agent_mapping.h"
+
+#include <list>
+
+namespace stopline::agent {
+
+class RewindService {
+  public:
+    /// Null if the configuration asks for no data log, or memory is short. Call it before the rank starts.
+    static std::unique_ptr<RewindService> create(Connection& window, Mapping& mapping, const Fields& config,
+                                                 const sigset_t& signalMask);
+    /// Ends all checkpoints and replays.
+    ~RewindService();
+    RewindService(const RewindService&) = delete;
+    RewindService& operator=(const RewindService&) = delete;
+
+    /// Sees every frame before the session does. `live` is the live rank, or 0 after its end.
+    void handle(const Frame& frame, pid_t live);
+    void update();
+    void reaped(pid_t pid, int status);
+    [[nodiscard]] pollfd wait() const { return m_gdb.wait(); }
+    [[nodiscard]] bool needsQuickUpdates() const { return m_past && m_past->isSeeking(); }
+    /// State fields of the live rank.
+    [[nodiscard]] Fields progress() const;
+
+  private:
+    using Control = SharedBlock<trace::DataControl>;
+    RewindService(Connection& window, Mapping& mapping, std::unique_ptr<Control> control,
+                  const Fields& config, const sigset_t& signalMask);
+
+    void setBudgets(const Fields& config);
+    void enforceBudgets();
+    void report();
+    void obey(const Fields& command, pid_t live);
+    void handlePast(std::string_view bytes, pid_t live);
+    void handleData(std::string_view body);
+    std::unique_ptr<ReplayProcess> prepareReplay();
+    void startShadow(std::uint64_t event);
+    void listMessages();
+    void sendLog();
+    void sendData(DataHeader header, std::string_view bytes) {
+        m_window.send(Channel::Data, encodeData(header, bytes));
+    }
+
+    Connection& m_window;
+    Mapping& m_mapping;
+    std::unique_ptr<Control> m_block;
+    trace::DataControl& m_control;
+    DataUse m_use;
+    std::string m_directory;
+    DataLogFiles m_files;
+    CheckpointSet m_checkpoints;
+    PastGdb m_gdb;
+    std::unique_ptr<PastSession> m_past;
+    std::unique_ptr<ReplayProcess> m_shadow;
+    std::list<Regenerator> m_regenerators;
+
+    std::uint64_t m_localRanks = 1;
+    std::uint64_t m_memoryBudget = 0; ///< this rank's share, as the next one
+    std::uint64_t m_diskBudget = 0;
+    RetentionLimits m_limits;
+    std::int64_t m_lastMemoryCheck = 0;
+    trace::LogPosition m_sent;
+    Fields m_lastReport;
+    std::string m_lastCheckpoints;
+};
+
+} // namespace stopline::agent

@@ -1,0 +1,40 @@
+// Which checkpoints to keep, and which one to start from.
+#pragma once
+
+#include "tracelib/format/checkpoint_info.h"
+
+#include <optional>
+#include <string>
+
+namespace stopline::agent {
+
+struct RetentionLimits {
+    std::size_t periodic = 24;
+    std::size_t stops = 16;
+    std::size_t replayed = 8;
+    std::uint64_t memoryBytes = 0;
+    std::uint64_t firstLogByte = 0; ///< of both streams together; older checkpoints have no log any more
+    std::uint64_t pinnedEvent = 0;  ///< periodic checkpoints before it are not thinned out for their number
+};
+
+/// The next checkpoint to end, if a limit is exceeded. `checkpoints` are in the order in which they were
+/// taken.
+[[nodiscard]] std::optional<std::size_t> chooseVictim(std::span<const trace::CheckpointInfo> checkpoints,
+                                                      const RetentionLimits& limits);
+
+/// The latest checkpoint from which a replay can hold at `event`.
+[[nodiscard]] std::optional<std::size_t> nearestCheckpoint(std::span<const trace::CheckpointInfo> checkpoints,
+                                                           std::uint64_t event);
+/// The first event at which a replay from this checkpoint can hold.
+[[nodiscard]] std::uint64_t firstReachableEvent(const trace::CheckpointInfo& checkpoint);
+
+/// Memory of this host, narrowed by the limits of this process's cgroup and its ancestors.
+struct HostMemory {
+    std::uint64_t total = 0;
+    std::uint64_t available = 0;
+
+    /// `root` is prefixed to the paths in /proc and /sys.
+    static HostMemory read(const std::string& root = {});
+};
+
+} // namespace stopline::agent

@@ -1,0 +1,95 @@
+// The part of the agent protocol that concerns data logs, checkpoints and past processes.
+//
+// Config fields: data (DataUse), interval (ns), every (events), memory and disk (bytes per host, 0: default),
+// logdir, and for DataUse::Alone: calls, stream0 and stream1 (paths), ignoresends.
+//
+// Commands on Channel::Rewind: stop (number: the rank is about to leave this stop), hold (call), warm (start
+// the gdb), shadow (event), messages (list the new ones, and keep the checkpoints so far), regenerate (from,
+// to: events), cancel (all regenerations). The agent sends: limit and refusal (trace::DataLimit), error
+// (errno), logdir, logbytes, memory and disk (its budgets), and for a rank that runs alone ended
+// (trace::PastEnd) and why.
+//
+// Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has
+// the fields event and stop. Its State has these further fields: way (PastWay), ended, why, missing.
+#pragma once
+
+#include <cstdint>
+#include <cstring>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stopline::agent {
+
+enum class DataUse : std::uint8_t {
+    Off,
+    Rewind, ///< log and checkpoints stay with the agent
+    Domino, ///< the same, and the debugger drops messages that can be regenerated
+    Store,  ///< no checkpoints; each Pull is preceded by the new part of the log
+    Alone,  ///< the rank replays a stored log
+};
+
+/// Where a past process holds first.
+enum class PastWay : std::uint8_t {
+    Event, ///< at the event
+    Stop,  ///< in the signal handler that returns to the stop
+    Call,  ///< in the call in which the rank was stopped
+};
+
+/// Start of a frame on Channel::Data.
+struct DataHeader {
+    enum class Kind : std::uint64_t {
+        Calls,    ///< agent: bytes of the call stream at position `value`
+        Contents, ///< both ways: bytes of the content stream at position `value`
+        End,      ///< agent: a trace::LogPosition up to which the log was sent; `value` is a trace::DataLimit
+        Checkpoints,     ///< agent: all trace::CheckpointInfo
+        Messages,        ///< agent: LoggedMessage entries; `value` is 1 in the last frame of an answer
+        Drop,            ///< window: ContentRange entries to discard
+        Regenerated,     ///< agent: the bytes of a send whose hash is `value`
+        RegenerationEnd, ///< agent: one is over, and the bytes say why it failed
+    };
+    Kind kind;
+    std::uint64_t value;
+};
+
+struct ContentRange {
+    std::uint64_t position;
+    std::uint64_t bytes;
+};
+
+struct LoggedMessage {
+    static constexpr std::uint64_t kSent = ~std::uint64_t{0};
+    std::uint64_t event; ///< the end of the call that sent or delivered it
+    std::uint64_t hash;
+    ContentRange contents; ///< position kSent for a send
+};
+
+/// Larger messages are not regenerated, because they travel in one frame.
+inline constexpr std::uint64_t kMostRegeneratedBytes = std::uint64_t{32} << 20;
+
+[[nodiscard]] inline std::string encodeData(DataHeader header, std::string_view bytes) {
+    return std::string(reinterpret_cast<const char*>(&header), sizeof header).append(bytes);
+}
+/// Removes the header from `body`. False if it is too short.
+[[nodiscard]] inline bool takeDataHeader(std::string_view& body, DataHeader& header) {
+    if (body.size() < sizeof header) {
+        return false;
+    }
+    std::memcpy(&header, body.data(), sizeof header);
+    body.remove_prefix(sizeof header);
+    return true;
+}
+
+template <typename Entry>
+[[nodiscard]] std::string_view entryBytes(std::span<const Entry> entries) {
+    return {reinterpret_cast<const char*>(entries.data()), entries.size_bytes()};
+}
+template <typename Entry>
+[[nodiscard]] std::vector<Entry> decodeEntries(std::string_view bytes) {
+    std::vector<Entry> entries(bytes.size() / sizeof(Entry));
+    bytes.copy(reinterpret_cast<char*>(entries.data()), entries.size() * sizeof(Entry));
+    return entries;
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,42 @@
+#pragma once
+
+#include "gdbmi/link/agent_link.h"
+#include "replay/job/launch_spec.h"
+#include "replay/recording/recording_reader.h"
+
+#include <QTemporaryFile>
+
+#include <array>
+
+namespace stopline::replay {
+
+/// One rank of a recording with its data log unpacked, ready to run without launcher and peers.
+class StoredRank : public std::enable_shared_from_this<StoredRank> {
+  public:
+    /// Returns null and sets `error` if the recording has no usable log of the rank.
+    static std::shared_ptr<const StoredRank> unpack(const QString& path, const RecordingFile& file,
+                                                    const AloneOptions& options, QString& error);
+
+    [[nodiscard]] RankId rank() const { return RankId(m_options.rank); }
+    [[nodiscard]] quint64 calls() const { return m_calls; }
+    [[nodiscard]] LaunchSpec launch() const;
+    void configure(agent::RankConfig& config) const;
+    /// Why the log ends before the rank did; empty if it is complete.
+    [[nodiscard]] const QString& warning() const { return m_warning; }
+
+  private:
+    [[nodiscard]] QString unpackStreams(const QString& path, const StoredDataLog& log);
+    [[nodiscard]] QString prepareLaunch(const RecordingFile& file, const RecordedRank& rank);
+
+    AloneOptions m_options;
+    LaunchSpec m_launch;
+    std::array<QTemporaryFile, trace::kDataStreams> m_streams;
+    quint64 m_calls = 0;
+    QByteArray m_values;
+    QString m_warning;
+};
+
+/// A path by which other processes open a temporary file. The file stays unnamed, so kill -9 leaves nothing.
+[[nodiscard]] QString descriptorPath(const QTemporaryFile& file);
+
+} // namespace stopline::replay

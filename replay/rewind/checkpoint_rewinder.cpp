@@ -1,0 +1,410 @@
+#include "replay/rewind/checkpoint_rewinder.h"
+
+#include "gdbmi/host/checkpoint_policy.h"
+#include "replay/describe/words.h"
+#include "replay/rewind/cuts.h"
+
+namespace stopline::replay {
+
+namespace {
+
+constexpr int kPausePatienceMs = 5000;
+
+enum class Relation { Behind, Present, Ahead };
+
+/// Where a target lies relative to the live process.
+Relation relationOf(const Target& target, const RankProcess& live, const Target& present) {
+    using Kind = RunOn::Kind;
+    const RankView& view = live.view();
+    const Kind kind = target.runOn.kind;
+    if (kind == Kind::Exit) {
+        return live.ended() ? Relation::Present : Relation::Ahead;
+    }
+    if (target.place != view.place) {
+        return target.place < view.place ? Relation::Behind : Relation::Ahead;
+    }
+    if (target.stop != 0 && target.stop == present.stop) {
+        return Relation::Present;
+    }
+    if (kind == Kind::Signal || kind == Kind::Abort) {
+        return stoppedByFailure(view) ? Relation::Present : Relation::Ahead;
+    }
+    const bool atEvent = live.link()->status().replay.inCall && !stoppedByFailure(view) &&
+                         (view.insideMpi || live.link()->status().inHold);
+    return atEvent && (kind == Kind::None || kind == Kind::Inside) ? Relation::Present : Relation::Behind;
+}
+
+bool isSameStop(const Target& one, const Target& other) {
+    return one.place == other.place && one.runOn == other.runOn &&
+           (one.stop == other.stop || (one.runOn.kind == RunOn::Kind::None && !one.place.inside));
+}
+
+QString whyNoCheckpoint(const RankProcess& live, const Target& target) {
+    const agent::RewindState& state = live.link()->rewindState();
+    const QString rank = QStringLiteral("rank %1 ").arg(rankText(live.rank()));
+    if (target.runOn.kind == RunOn::Kind::Signal || target.runOn.kind == RunOn::Kind::Abort) {
+        return rank + QObject::tr("has to fail again");
+    }
+    const bool isStart = target.place.event.value() == 0 && target.runOn.kind == RunOn::Kind::None;
+    if (isStart || (target.place.event.value() < 2 && !live.link()->status().mpiLinked)) {
+        return rank + QObject::tr("has to start again");
+    }
+    const bool atStop = target.stop != 0 &&
+                        std::ranges::count(state.checkpoints, target.stop, &trace::CheckpointInfo::stop) != 0;
+    return atStop || agent::nearestCheckpoint(state.checkpoints, target.place.event.value())
+               ? QString()
+               : rank + state.explain(state.refusal);
+}
+
+} // namespace
+
+CheckpointRewinder::CheckpointRewinder(RankTable& ranks, PastProcesses& pasts, ReExecution::Services services)
+    : m_ranks(ranks), m_pasts(pasts), m_services(std::move(services)), m_forward(ranks, m_services) {
+    connect(&m_forward, &Rewinder::progressed, this, &Rewinder::progressed);
+    connect(&m_forward, &Rewinder::silent, this, &Rewinder::silent);
+    connect(&m_forward, &Rewinder::finished, this, &CheckpointRewinder::onAdvanced);
+    connect(&pasts, &PastProcesses::replayEnded, this,
+            [this](RankId rank, trace::PastEnd how, const QString& why) {
+                if (m_stage == Stage::Restoring || m_stage == Stage::RunningOn) {
+                    stateOf(rank).restored = true;
+                    giveUp(how == trace::PastEnd::Present ? tr("the data log ends where %1").arg(why) : why);
+                }
+            });
+}
+
+RankArrival CheckpointRewinder::presentOf(const RankProcess& live, const RewindRequest& request) const {
+    if (const RankArrival* present = m_pasts.present(live.rank())) {
+        return *present;
+    }
+    const Target& last = request.from[std::size_t(live.rank().value())];
+    const bool known = (live.stopped() || live.ended()) && last.place == live.view().place;
+    return known ? RankArrival{last, true, last.runOn.ordinal} : unrememberedStop(live);
+}
+
+QString CheckpointRewinder::whyNot(const RewindRequest& request) const {
+    const QString unusable = m_pasts.whyUnusable();
+    if (!unusable.isEmpty() && !m_ranks.inPast()) {
+        return unusable;
+    }
+    for (const RankProcess* live : m_ranks.liveProcesses()) {
+        const Target& target = request.to[std::size_t(live->rank().value())];
+        const Relation relation = relationOf(target, *live, presentOf(*live, request).target);
+        if (relation != Relation::Present && !unusable.isEmpty()) {
+            return unusable;
+        }
+        if (QString why = relation == Relation::Behind ? whyNoCheckpoint(*live, target) : QString();
+            !why.isEmpty()) {
+            return why;
+        }
+    }
+    return m_pasts.mustRerun() ? unusable : QString();
+}
+
+void CheckpointRewinder::enter(Stage stage) {
+    m_stage = stage;
+    m_stageContext = std::make_unique<QObject>();
+    m_awaited.clear();
+    if (m_approach) {
+        m_approach->disconnect(this);
+        std::exchange(m_approach, nullptr)->deleteLater();
+    }
+}
+
+void CheckpointRewinder::start(const RewindRequest& request) {
+    m_request = request;
+    m_note.clear();
+    m_cancelled = false;
+    m_states.assign(request.to.size(), {});
+    enter(Stage::Pausing);
+    emit started();
+    for (RankProcess* live : m_ranks.liveProcesses()) {
+        stateOf(live->rank()).present = presentOf(*live, request);
+        if (live->stopped() || live->ended()) {
+            continue;
+        }
+        m_awaited.insert(live->rank());
+        const auto paused = [this, live] {
+            m_awaited.erase(live->rank());
+            stateOf(live->rank()).present = unrememberedStop(*live);
+            m_pasts.setPresent(live->rank(), stateOf(live->rank()).present);
+            checkPaused();
+        };
+        connect(live, &RankProcess::stoppedNow, m_stageContext.get(), paused);
+        connect(live, &RankProcess::ended_, m_stageContext.get(), paused);
+        live->pause();
+    }
+    QTimer::singleShot(kPausePatienceMs, this, [this, stage = QPointer(m_stageContext.get())] {
+        if (stage) {
+            giveUp(tr("the job does not stop"));
+        }
+    });
+    checkPaused();
+}
+
+void CheckpointRewinder::checkPaused() {
+    QTimer::singleShot(0, this, [this, stage = QPointer(m_stageContext.get())] {
+        if (stage && m_awaited.empty()) {
+            advance();
+        }
+    });
+}
+
+/// The later of two closed cuts, rank by rank, is closed too, so the live job can run there.
+void CheckpointRewinder::advance() {
+    RewindRequest forward{m_request.to, m_request.to, true};
+    bool moves = false;
+    for (const RankProcess* live : m_ranks.liveProcesses()) {
+        const auto i = std::size_t(live->rank().value());
+        forward.from[i] = m_states[i].present.target;
+        if (relationOf(m_request.to[i], *live, forward.from[i]) == Relation::Ahead) {
+            moves = true;
+        } else {
+            forward.to[i] = forward.from[i];
+        }
+    }
+    if (!moves) {
+        restore();
+        return;
+    }
+    for (const RankProcess* live : m_ranks.liveProcesses()) {
+        returnToLive(live->rank());
+    }
+    if (!m_forward.canContinue(forward)) {
+        giveUp(tr("the live job cannot run on to that place"));
+        return;
+    }
+    enter(Stage::Advancing);
+    m_forward.start(forward);
+}
+
+void CheckpointRewinder::onAdvanced(const RewindOutcome& outcome) {
+    RewindOutcome result = outcome;
+    // A rank that waited inside a call may have got its message on the way. A checkpoint brings it back.
+    const bool farEnough =
+        !m_cancelled && std::ranges::all_of(m_ranks.liveProcesses(), [&](const RankProcess* live) {
+            const RankArrival& arrival = outcome.arrivals[std::size_t(live->rank().value())];
+            const Place waited = stateOf(live->rank()).present.target.place;
+            return arrival.exact || (waited.inside && arrival.target.place == waited &&
+                                     live->view().place > waited && live->view().why == StopWhy::Stopline);
+        });
+    for (std::size_t i = 0; i < m_states.size(); ++i) {
+        if (outcome.arrivals[i].target == m_states[i].present.target && outcome.arrivals[i].exact) {
+            result.arrivals[i] = m_states[i].present;
+            if (result.retry) {
+                (*result.retry)[i] = m_request.to[i];
+            }
+        }
+        m_states[i].present = result.arrivals[i];
+    }
+    m_note = outcome.ok ? outcome.text : QString();
+    if ((outcome.ok || farEnough) && !outcome.retry) {
+        for (const RankProcess* live : m_ranks.liveProcesses()) {
+            if (RankArrival& present = stateOf(live->rank()).present;
+                present.target.place != live->view().place) {
+                present = unrememberedStop(*live);
+            }
+        }
+        restore();
+    } else {
+        enter(Stage::Idle);
+        emit finished(result);
+    }
+}
+
+void CheckpointRewinder::returnToLive(RankId rank) {
+    stateOf(rank).arrival = stateOf(rank).present;
+    m_ranks.returnToLive(rank);
+}
+
+void CheckpointRewinder::restore() {
+    enter(Stage::Restoring);
+    for (RankProcess* live : m_ranks.liveProcesses()) {
+        const RankId rank = live->rank();
+        RankState& state = stateOf(rank);
+        const Target& target = targetOf(rank);
+        const RankProcess* past = m_pasts.process(rank);
+        state.arrival = {target, true, target.runOn.ordinal};
+        state.arrival.target.alone = false;
+        if (relationOf(target, *live, state.present.target) != Relation::Behind) {
+            returnToLive(rank);
+            state.arrival.target.why = target.why;
+        } else if (past == nullptr || !past->stopped() ||
+                   past->link()->status().replay.ended != trace::PastEnd::None ||
+                   !isSameStop(m_request.from[std::size_t(rank.value())], target)) {
+            state.restored = true;
+            m_awaited.insert(rank);
+            m_pasts.start(rank, target, state.present);
+        }
+    }
+    emit progressed();
+    if (m_awaited.empty()) {
+        runOn();
+    }
+}
+
+void CheckpointRewinder::joined(RankProcess* rank) {
+    if (m_stage == Stage::Restoring) {
+        rank->release();
+        rank->letGo();
+    }
+}
+
+void CheckpointRewinder::arrived(RankProcess* rank) {
+    if (m_stage == Stage::Advancing) {
+        m_forward.arrived(rank);
+    } else if (m_approach) {
+        m_approach->arrived(rank);
+    } else if (!rank->view().past) {
+        rank->release();
+    }
+}
+
+void CheckpointRewinder::stopped(RankProcess* rank) {
+    if (m_stage == Stage::Advancing) {
+        if (rank->stopped()) {
+            m_forward.stopped(rank);
+        }
+    } else if (m_approach) {
+        m_approach->stopped(rank);
+    } else if (m_stage == Stage::Restoring && m_awaited.erase(rank->rank()) != 0) {
+        if (rank->view().why != StopWhy::Stopline ||
+            rank->view().place.event != targetOf(rank->rank()).place.event) {
+            giveUp(tr("the replay of rank %1 did not reach its place: %2")
+                       .arg(rankText(rank->rank()), stateText(rank->view())));
+        } else if (m_awaited.empty()) {
+            runOn();
+        } else {
+            emit progressed();
+        }
+    }
+}
+
+void CheckpointRewinder::ended(RankProcess* rank) {
+    if (m_stage == Stage::Advancing) {
+        m_forward.ended(rank);
+    } else if (rank->view().past) {
+        giveUp(tr("gdb could not join the past process of rank %1").arg(rankText(rank->rank())));
+    }
+}
+
+void CheckpointRewinder::runOn() {
+    enter(Stage::RunningOn);
+    std::vector<Target> targets = m_request.to;
+    std::vector<RankProcess*> running;
+    for (RankProcess* rank : m_ranks.processes()) {
+        if (!stateOf(rank->rank()).restored) {
+            continue;
+        }
+        Target& target = targets[std::size_t(rank->rank().value())];
+        const agent::PastWay way = rank->link()->status().replay.way;
+        const RunOn::Kind kind = target.runOn.kind;
+        if (way == agent::PastWay::Call || (kind != RunOn::Kind::Address && kind != RunOn::Kind::Start)) {
+            if (target.place.inside) {
+                rank->showInsideCall();
+            }
+            continue;
+        }
+        if (way == agent::PastWay::Stop) { // it only has to return from the signal handler
+            target.runOn.ordinal = 1;
+            target.runOn.condition.clear();
+            target.runOn.values.clear();
+        }
+        running.push_back(rank);
+    }
+    m_approach = new Approach(m_services.recording(), std::move(targets), this);
+    connect(m_approach, &Approach::finished, this, &CheckpointRewinder::onRanOn);
+    m_approach->runOnFrom(running);
+}
+
+void CheckpointRewinder::onRanOn(const Approach::Outcome& result) {
+    if (!result.ok && !result.again) {
+        giveUp(result.text);
+        return;
+    }
+    RewindOutcome outcome;
+    outcome.ok = result.ok;
+    outcome.text = result.text.isEmpty() ? m_note : result.text;
+    std::vector<Target> retry = m_request.to;
+    for (const RankProcess* rank : m_ranks.processes()) {
+        const auto i = std::size_t(rank->rank().value());
+        if (!m_states[i].restored) {
+            continue;
+        }
+        m_states[i].arrival.exact = m_approach->exactlyThere(rank->rank());
+        if (rank->link()->status().replay.way == agent::PastWay::Event) {
+            m_states[i].arrival.passes = m_approach->passes(rank->rank());
+        }
+        if (result.again && !m_states[i].arrival.exact) {
+            retry[i] = result.retry[i];
+            retry[i].stop = 0;
+        }
+    }
+    if (result.again) {
+        // The session's idea of where the ranks are is out of date, so the next attempt is made here.
+        m_note = outcome.text;
+        for (std::size_t i = 0; i < retry.size(); ++i) {
+            m_request.from[i] = m_states[i].arrival.exact ? retry[i] : Target{{kNoThreshold, false}, {}};
+            m_states[i].restored = false;
+        }
+        m_request.to = retry;
+        restore();
+        return;
+    }
+    finish(outcome);
+}
+
+void CheckpointRewinder::giveUp(const QString& why) {
+    if (!m_services.mayRestart()) {
+        stopShort(why);
+        return;
+    }
+    abandon();
+    emit declined(why);
+}
+
+/// A past process that has not arrived is of no use, so all ranks return to the present.
+void CheckpointRewinder::stopShort(const QString& why) {
+    abandon();
+    for (const RankProcess* live : m_ranks.liveProcesses()) {
+        returnToLive(live->rank());
+    }
+    RewindOutcome outcome;
+    outcome.text = why;
+    finish(outcome);
+}
+
+void CheckpointRewinder::cancel(const QString& why) {
+    if (m_stage == Stage::Advancing) {
+        m_cancelled = true;
+        m_forward.cancel(why);
+    } else {
+        stopShort(why.section(u';', 0, 0) + tr("; the ranks are in the present"));
+    }
+}
+
+void CheckpointRewinder::abandon() {
+    m_forward.abandon();
+    enter(Stage::Idle);
+}
+
+void CheckpointRewinder::finish(RewindOutcome outcome) {
+    enter(Stage::Idle);
+    for (const RankState& state : m_states) {
+        outcome.arrivals.push_back(state.arrival);
+    }
+    emit finished(outcome);
+}
+
+QString CheckpointRewinder::progress() const {
+    if (m_stage == Stage::Advancing) {
+        return m_forward.progress();
+    }
+    if (m_stage == Stage::Pausing) {
+        return tr("stopping the job");
+    }
+    return tr("%1 of %2 ranks there, from checkpoints")
+        .arg(m_states.size() - m_awaited.size())
+        .arg(m_states.size());
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,109 @@
+#include "replay/rewind/past_processes.h"
+
+#include "replay/describe/words.h"
+
+#include <QTimer>
+
+namespace stopline::replay {
+
+RankArrival unrememberedStop(const RankProcess& process) {
+    RankArrival arrival;
+    arrival.target.place = process.view().place;
+    arrival.target.why = process.view().why;
+    arrival.target.stop = newStopNumber();
+    return arrival;
+}
+
+PastProcesses::PastProcesses(RankTable& ranks) : m_ranks(ranks) {
+    connect(&ranks, &RankTable::currentChanged, this, [this](RankId rank, RankProcess* previous) {
+        if (previous == nullptr || !previous->view().past) {
+            return;
+        }
+        if (process(rank) == previous) {
+            m_entries.erase(rank);
+        }
+        previous->kill(LastSteps::Leave);
+        previous->deleteLater();
+    });
+}
+
+RankProcess* PastProcesses::start(RankId rank, const Target& target, const RankArrival& present) {
+    agent::AgentLink* live = m_ranks.live(rank)->link();
+    agent::RankConfig config;
+    config.incarnation = Incarnation(0);
+    auto* past = new RankProcess(rank, live->openPast(target.place.event, target.stop), config, this);
+    past->becomePast(target.place);
+    connect(past->link(), &agent::AgentLink::statusChanged, past,
+            [this, past](const agent::RankStatus& before, const agent::RankStatus& now) {
+                onStatus(past, before.replay, now.replay);
+            });
+    connect(live, &agent::AgentLink::closed, past, [this, past] {
+        endLater(past, trace::PastEnd::Failed, tr("lost its checkpoints when its job ended"));
+    });
+    m_entries[rank] = {past, present};
+    m_ranks.enterPast(past);
+    return past;
+}
+
+void PastProcesses::onStatus(RankProcess* past, const agent::ReplayStatus& before,
+                             const agent::ReplayStatus& now) {
+    if (now.ended != before.ended) {
+        endLater(past, now.ended, now.why);
+    } else if (now.missing != 0 && now.missing != before.missing) {
+        emit contentsMissing(past->rank(), now.missing - 1);
+    }
+}
+
+void PastProcesses::endLater(RankProcess* past, trace::PastEnd how, const QString& why) {
+    QTimer::singleShot(0, past, [this, past, how, why] {
+        if (process(past->rank()) == past) {
+            emit replayEnded(past->rank(), how, tr("rank %1 %2").arg(rankText(past->rank()), why));
+        }
+    });
+}
+
+RankProcess* PastProcesses::process(RankId rank) const {
+    const auto entry = m_entries.find(rank);
+    return entry == m_entries.end() ? nullptr : entry->second.process.data();
+}
+
+const RankArrival* PastProcesses::present(RankId rank) const {
+    const auto entry = m_entries.find(rank);
+    return entry == m_entries.end() ? nullptr : &entry->second.present;
+}
+
+void PastProcesses::setPresent(RankId rank, const RankArrival& present) {
+    if (const auto entry = m_entries.find(rank); entry != m_entries.end()) {
+        entry->second.present = present;
+    }
+}
+
+QString PastProcesses::whyUnusable() const {
+    if (m_settings.mode == RewindMode::Rerun) {
+        return tr("checkpoints are switched off");
+    }
+    const std::vector<RankProcess*> all = m_ranks.liveProcesses();
+    if (m_ranks.killed() || std::ranges::all_of(all, &RankProcess::ended)) {
+        return tr("checkpoints exist only while the job lives");
+    }
+    for (const RankProcess* live : all) {
+        const agent::RewindState& state = live->link()->rewindState();
+        const RankView& view = live->view();
+        if (state.limit != trace::DataLimit::None) {
+            return tr("rank %1 %2").arg(rankText(live->rank()), state.explain(state.limit));
+        }
+        // The job could not go on from the present.
+        if (!live->link()->connected() || view.phase == RankPhase::Failed || view.exitSignal != 0) {
+            return tr("rank %1 has been killed").arg(rankText(live->rank()));
+        }
+        if (live->link()->status().recordingOff != 0) {
+            return tr("the recording of rank %1 has ended").arg(rankText(live->rank()));
+        }
+        if (!m_ranks.complete() || view.phase == RankPhase::Starting) {
+            return tr("the job is still starting");
+        }
+    }
+    return m_distrust;
+}
+
+} // namespace stopline::replay

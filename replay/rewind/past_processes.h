@@ -1,0 +1,64 @@
+#pragma once
+
+#include "replay/job/rank_table.h"
+#include "replay/rewind/rewind_settings.h"
+#include "replay/rewind/rewinder.h"
+
+#include <map>
+
+namespace stopline::replay {
+
+/// Owns the past processes, and remembers where their live processes wait.
+class PastProcesses : public QObject {
+    Q_OBJECT
+  public:
+    explicit PastProcesses(RankTable& ranks);
+
+    [[nodiscard]] const RewindSettings& settings() const { return m_settings; }
+    void setSettings(const RewindSettings& settings) { m_settings = settings; }
+
+    /// Forks a past process and makes it current. `present` is where the live process is.
+    RankProcess* start(RankId rank, const Target& target, const RankArrival& present);
+    /// Null if the rank is not in the past, as the next one.
+    [[nodiscard]] RankProcess* process(RankId rank) const;
+    [[nodiscard]] const RankArrival* present(RankId rank) const;
+    /// The live process has moved on unseen.
+    void setPresent(RankId rank, const RankArrival& present);
+
+    /// Stops the use of this job's checkpoints; an empty reason allows it again. `rerun`: the ranks cannot
+    /// even go on from where they are.
+    void distrust(const QString& why, bool rerun) {
+        m_distrust = why;
+        m_mustRerun = rerun;
+    }
+    [[nodiscard]] bool mustRerun() const { return m_mustRerun && m_ranks.inPast(); }
+    /// Emits replayEnded() from the event loop, because a receiver may replace the job. `why` completes "rank
+    /// N ...".
+    void endLater(RankProcess* past, trace::PastEnd how, const QString& why);
+    /// Why no rank of this job can use checkpoints; empty if they can.
+    [[nodiscard]] QString whyUnusable() const;
+
+  signals:
+    /// The replay of a current past process cannot go on. `why` is a sentence without a full stop.
+    void replayEnded(stopline::RankId rank, stopline::trace::PastEnd how, const QString& why);
+    /// A past process waits for a message that domino logging has dropped.
+    void contentsMissing(stopline::RankId rank, quint64 position);
+
+  private:
+    struct Entry {
+        QPointer<RankProcess> process;
+        RankArrival present;
+    };
+    void onStatus(RankProcess* past, const agent::ReplayStatus& before, const agent::ReplayStatus& now);
+
+    RankTable& m_ranks;
+    RewindSettings m_settings;
+    std::map<RankId, Entry> m_entries;
+    QString m_distrust;
+    bool m_mustRerun = false;
+};
+
+/// Describes a stop of which only the place is known.
+[[nodiscard]] RankArrival unrememberedStop(const RankProcess& process);
+
+} // namespace stopline::replay

@@ -1,0 +1,190 @@
+#include "replay/session/checkpoint_keeper.h"
+
+#include "replay/describe/words.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/current_recording.h"
+#include "replay/session/notices.h"
+#include "replay/session/rank_focus.h"
+#include "replay/session/session_events.h"
+#include "replay/session/trace_follower.h"
+
+namespace stopline::replay {
+
+namespace {
+
+constexpr int kIdleMs = 300;
+constexpr int kPruneMs = 2000;
+/// Each prepared rank has a second gdb, so in a larger job only the shown rank is prepared.
+constexpr std::size_t kMostPreparedRanks = 8;
+
+} // namespace
+
+CheckpointKeeper::CheckpointKeeper(SessionEvents& events, const RankTable& ranks, const RewindControl& rewind,
+                                   PastProcesses& pasts, Notices& notices, const RankFocus& focus,
+                                   const CurrentRecording& recording, TraceFollower& follower)
+    : m_ranks(ranks), m_rewind(rewind), m_pasts(pasts), m_notices(notices), m_focus(focus),
+      m_recording(recording), m_follower(follower) {
+    for (QTimer* timer : {&m_idle, &m_prune, &m_changed}) {
+        timer->setSingleShot(true);
+    }
+    connect(&m_idle, &QTimer::timeout, this, &CheckpointKeeper::prepareRewind);
+    connect(&m_prune, &QTimer::timeout, this, &CheckpointKeeper::pruneAndWait);
+    connect(&m_changed, &QTimer::timeout, this, &CheckpointKeeper::changed);
+    for (const auto signal : {&SessionEvents::stopped, &SessionEvents::focusChanged}) {
+        connect(&events, signal, this, [this] { m_idle.start(kIdleMs); });
+    }
+}
+
+void CheckpointKeeper::beginJob() {
+    m_pasts.distrust({}, false);
+    m_domino.reset();
+    if (m_pasts.settings().domino && !m_ranks.alone()) {
+        m_domino = std::make_unique<DominoLog>(
+            m_ranks, m_pasts, [this]() -> const Timeline& { return m_recording.timeline(); });
+        m_prune.start(kPruneMs);
+    }
+}
+
+void CheckpointKeeper::configure(agent::RankConfig& config) const {
+    const RewindSettings& settings = m_pasts.settings();
+    if (settings.mode == RewindMode::Rerun) {
+        return;
+    }
+    config.data.use = settings.domino ? agent::DataUse::Domino : agent::DataUse::Rewind;
+    config.data.intervalNs = std::chrono::nanoseconds(settings.interval).count();
+    config.data.everyEvents = settings.everyEvents;
+    config.data.memoryBytes = settings.memoryBytes;
+    config.data.diskBytes = settings.logBytes;
+    config.data.directory = settings.logDirectory;
+}
+
+void CheckpointKeeper::watch(RankProcess* live) {
+    if (m_domino) {
+        m_domino->watch(live);
+    }
+    connect(live->link(), &agent::AgentLink::rewindStateChanged, this, [this, live] {
+        const agent::RewindState& state = live->link()->rewindState();
+        if (state.limit == trace::DataLimit::Disk && m_notices.firstTime(QStringLiteral("data log"))) {
+            m_notices.say(Severity::Warning,
+                          tr("Rank %1 %2.").arg(rankText(live->rank()), state.explain(state.limit)),
+                          tr("The job goes on. Going back will re-execute it."));
+        }
+        if (state.alone.ended != trace::PastEnd::None && m_notices.firstTime(state.alone.why)) {
+            m_notices.say(Severity::Warning, state.alone.endText(rankText(live->rank())));
+        }
+        if (!m_changed.isActive()) {
+            m_changed.start(kIdleMs);
+        }
+    });
+}
+
+void CheckpointKeeper::announceRestart(const std::vector<Target>& targets) {
+    if (m_pasts.settings().mode == RewindMode::Rerun || m_rewind.fallbackReasons().isEmpty()) {
+        return;
+    }
+    TimeNs expected = 0;
+    for (std::size_t i = 0; i < targets.size(); ++i) {
+        if (const auto call = m_recording.timeline().callAt(RankId(int(i)), targets[i].place.event)) {
+            expected = std::max(expected, m_recording.timeline().call(*call).beginTime);
+        }
+    }
+    // Without a live job, re-execution is no surprise.
+    m_notices.say(
+        m_ranks.anyoneLives() && expected > 0 ? Severity::Warning : Severity::Info,
+        tr("Re-executing the job (about %1 s), because %2.")
+            .arg(QString::number(expected / 1'000'000'000 + 1), m_rewind.fallbackReasons().first()));
+}
+
+/// Starts the gdbs for past processes, and shadow replays that lay checkpoints just before the ranks' places.
+void CheckpointKeeper::prepareRewind() {
+    if (m_rewind.state() != RewindControl::State::Idle || !m_pasts.whyUnusable().isEmpty()) {
+        return;
+    }
+    for (const RankProcess* rank : m_ranks.processes()) {
+        if (rank->stopped() &&
+            (m_ranks.processes().size() <= kMostPreparedRanks || rank->rank() == m_focus.shown())) {
+            agent::AgentLink* link = m_ranks.live(rank->rank())->link();
+            link->requestRewind({{"do", "warm"}});
+            if (!m_domino) {
+                link->requestRewind(
+                    {{"do", "shadow"}, {"event", std::to_string(rank->view().place.event.value())}});
+            }
+        }
+    }
+}
+
+void CheckpointKeeper::refresh(const std::function<void()>& done) {
+    m_follower.refresh([this, done] {
+        if (m_domino) {
+            m_domino->prune([this, done] { m_follower.refresh(done); });
+        } else {
+            done();
+        }
+    });
+}
+
+/// Pruning looks at all messages so far, so it comes less often as they grow in number.
+void CheckpointKeeper::pruneAndWait() {
+    constexpr quint64 kEventsPerMs = 200;
+    if (!m_domino || m_ranks.job() == nullptr) {
+        return;
+    }
+    quint64 events = 0;
+    for (const RankProcess* live : m_ranks.liveProcesses()) {
+        events += live->link()->status().event.value();
+    }
+    if (m_rewind.state() == RewindControl::State::Idle && std::exchange(m_prunedEvents, events) != events) {
+        refresh([] {});
+    }
+    m_prune.start(kPruneMs + int(events / kEventsPerMs));
+}
+
+std::vector<EventIndex> CheckpointKeeper::checkpointEvents(RankId rank) const {
+    std::set<EventIndex> events;
+    if (const RankProcess* live = m_ranks.live(rank); live != nullptr && m_pasts.whyUnusable().isEmpty()) {
+        for (const trace::CheckpointInfo& one : live->link()->rewindState().checkpoints) {
+            events.emplace(one.event);
+        }
+    }
+    return {events.begin(), events.end()};
+}
+
+QString CheckpointKeeper::summary(RankId rank) const {
+    const RankProcess* live = m_ranks.live(rank);
+    if (const QString why = m_pasts.whyUnusable(); !why.isEmpty() || live == nullptr) {
+        return tr("no checkpoints: %1").arg(why.isEmpty() ? tr("the rank has no process") : why);
+    }
+    const agent::RewindState& state = live->link()->rewindState();
+    if (state.checkpoints.empty()) {
+        return tr("no checkpoints: rank %1 %2").arg(rankText(rank), state.explain(state.refusal));
+    }
+    QStringList events;
+    for (const EventIndex event : checkpointEvents(rank)) {
+        events << QString::number(event.value());
+    }
+    quint64 memory = 0;
+    for (const trace::CheckpointInfo& one : state.checkpoints) {
+        memory += one.bytes;
+    }
+    return tr("%1; checkpoints at events %2; memory at most %3 of %4; log %5 of %6")
+        .arg(m_pasts.process(rank) != nullptr ? tr("in the past") : tr("in the present"), events.join(u' '),
+             bytesText(memory), bytesText(state.memoryBudget), bytesText(state.logBytes),
+             bytesText(state.diskBudget));
+}
+
+QStringList CheckpointKeeper::dependenceSet(RankId rank, EventIndex event) const {
+    const DominoGraph graph = m_domino->graph();
+    const CheckpointInterval own = graph.intervalOf(rank.value(), event.value());
+    auto intervals = graph.dependences(own).lastSends;
+    intervals[own] = std::min(graph.lastEvent(own), m_recording.timeline().lastEvent(rank).value());
+    QStringList lines;
+    for (const auto& [interval, last] : intervals) {
+        lines << tr("rank %1 events %2-%3")
+                     .arg(rankText(RankId(interval.rank)))
+                     .arg(graph.firstEvent(interval))
+                     .arg(last);
+    }
+    return lines;
+}
+
+} // namespace stopline::replay

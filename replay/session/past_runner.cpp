@@ -1,0 +1,188 @@
+#include "replay/session/past_runner.h"
+
+#include "replay/describe/words.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/breakpoint_table.h"
+#include "replay/session/command_history.h"
+#include "replay/session/cut_planner.h"
+#include "replay/session/notices.h"
+#include "replay/session/rank_targets.h"
+#include "replay/session/rewind_operation.h"
+#include "replay/session/run_to_line.h"
+#include "replay/session/stop_handler.h"
+
+namespace stopline::replay {
+
+PastRunner::PastRunner(RankTable& ranks, const RewindControl& rewind, PastProcesses& pasts, Notices& notices,
+                       BreakpointTable& breakpoints, RankTargets& targets, CommandHistory& history,
+                       const CutPlanner& planner, RunToLine& runToLine, StopHandler& stopHandler,
+                       RewindOperation& operation)
+    : m_ranks(ranks), m_rewind(rewind), m_pasts(pasts), m_notices(notices), m_breakpoints(breakpoints),
+      m_targets(targets), m_history(history), m_planner(planner), m_runToLine(runToLine),
+      m_stopHandler(stopHandler), m_operation(operation) {
+    connect(&pasts, &PastProcesses::replayEnded, this, &PastRunner::onReplayEnded);
+    stopHandler.setInterceptor([this](RankProcess* rank) { return interceptStop(rank); });
+}
+
+bool PastRunner::rerunsFirst(Verb verb, const std::function<void()>& repeat) {
+    if (!m_pasts.mustRerun()) {
+        return false;
+    }
+    rerun(verb, m_planner.present(), repeat);
+    return true;
+}
+
+void PastRunner::rerun(Verb verb, std::vector<Target> to, const std::function<void()>& repeat) {
+    m_operation.survey([this, verb, targets = std::move(to), repeat] {
+        m_operation.start(verb, targets, [repeat](bool arrived) {
+            if (arrived) {
+                repeat();
+            }
+        });
+    });
+}
+
+void PastRunner::leaveStop(RankProcess* rank, Verb verb, std::function<void()> repeat) {
+    m_verbs[rank->rank()] = verb;
+    m_repeat = std::move(repeat);
+    const auto index = std::size_t(rank->rank().value());
+    rank->markStop(index < m_targets.all().size() ? m_targets.all()[index] : Target());
+}
+
+void PastRunner::onReplayEnded(RankId rank, trace::PastEnd how, const QString& why) {
+    RankProcess* past = m_pasts.process(rank);
+    if (m_rewind.moving() || past == nullptr) {
+        return;
+    }
+    const RankProcess* live = m_ranks.live(rank);
+    // A Continue without breakpoints would show nothing of the rest of the past.
+    const auto concerns = [rank](const UserBreakpoint& one) {
+        return one.enabled && one.onlyRank.value_or(rank) == rank;
+    };
+    const bool unseen = !past->stopped() && m_verbs[rank] == Verb::Continue &&
+                        std::ranges::none_of(m_breakpoints.list(), concerns);
+    if (how != trace::PastEnd::Present && !unseen) {
+        fail(past, why);
+    } else if (live == nullptr || !live->stopped() || stoppedByFailure(live->view())) {
+        showPresent(rank);
+    } else {
+        catchUp(past);
+    }
+}
+
+void PastRunner::catchUp(RankProcess* past) {
+    RankProcess* live = m_ranks.live(past->rank());
+    live->markStop(m_pasts.present(past->rank())->target);
+    if (live->link()->status().replay.inCall ||
+        past->link()->status().replay.ended != trace::PastEnd::Present) {
+        takeOver(past);
+        return;
+    }
+    const auto onStop = [this, past, live] {
+        if (m_rewind.moving() || m_pasts.process(past->rank()) != past) {
+            return;
+        }
+        m_pasts.setPresent(past->rank(), unrememberedStop(*live));
+        if (live->stopped() && live->view().why == StopWhy::Stopline) {
+            takeOver(past);
+        } else {
+            showPresent(past->rank());
+        }
+    };
+    // Queued, so that the router does not take the same signal for one of the current process.
+    connect(live, &RankProcess::stoppedNow, past, onStop, Qt::QueuedConnection);
+    connect(live, &RankProcess::ended_, past, onStop, Qt::QueuedConnection);
+    connect(live, &RankProcess::arrived, past, [live] { live->release(); });
+    const auto holdAt = [live](quint64 call) {
+        live->link()->requestRewind({{"do", "hold"}, {"call", std::to_string(call)}});
+    };
+    connect(past, &QObject::destroyed, live, [holdAt] { holdAt(0); });
+    holdAt(live->link()->status().replay.calls + 1);
+    live->letGo();
+}
+
+void PastRunner::takeOver(RankProcess* past) {
+    const RankId rank = past->rank();
+    RankProcess* live = m_ranks.live(rank);
+    if (past->stopped() || past->pausing()) {
+        live->setWhy(StopWhy::Paused);
+        m_pasts.setPresent(rank, unrememberedStop(*live));
+        showPresent(rank);
+        return;
+    }
+    // gdb performs requests in order, so the breakpoints are in before the process runs.
+    const Verb verb = m_verbs[rank];
+    live->showRunning();
+    m_ranks.returnToLive(rank);
+    m_breakpoints.applyTo(live, [] {});
+    if (verb == Verb::Continue) {
+        live->letGo();
+    } else if (verb == Verb::RunTo) {
+        m_runToLine.takeOver(live);
+    } else {
+        live->finishStepOf(*past, verb);
+    }
+}
+
+void PastRunner::showPresent(RankId rank) {
+    const RankArrival present = *m_pasts.present(rank);
+    m_runToLine.leave(m_pasts.process(rank));
+    m_ranks.returnToLive(rank);
+    RankProcess* live = m_ranks.live(rank);
+    if (live != nullptr && live->ended()) {
+        m_stopHandler.onEnded(live);
+    } else if (live != nullptr) {
+        m_breakpoints.applyTo(live, [] {});
+        if (live->stopped()) {
+            m_stopHandler.showAgain(live, present);
+        }
+    }
+}
+
+bool PastRunner::interceptStop(RankProcess* rank) {
+    RankProcess* live = m_ranks.live(rank->rank());
+    if (!rank->view().past || live == nullptr) {
+        return false;
+    }
+    if (!live->stopped() && !live->ended()) { // the user's Pause came while the live process was catching up
+        rank->showRunning();
+        live->pause();
+        return true;
+    }
+    const RunOn& here = m_targets.all()[std::size_t(rank->rank().value())].runOn;
+    const RunOn& present = m_pasts.present(rank->rank())->target.runOn;
+    const bool sameCode =
+        rank->link()->status().replay.calls == live->link()->status().replay.calls && live->stopped();
+    const bool sameVisit = here.counted && present.counted && here.address == present.address &&
+                           here.ordinal == present.ordinal && here.condition == present.condition;
+    const bool signalled = rank->view().why == StopWhy::Signal;
+    if (sameCode && (signalled ? live->view().detail == rank->view().detail : sameVisit)) {
+        showPresent(rank->rank());
+        return true;
+    }
+    if (signalled) {
+        rank->showRunning();
+        m_pasts.endLater(rank, trace::PastEnd::Failed,
+                         tr("got %1 in the replay").arg(rank->lastStop().signalName));
+    }
+    return signalled;
+}
+
+void PastRunner::fail(RankProcess* past, const QString& why) {
+    if (m_rewind.state() == RewindControl::State::Surveying) {
+        return; // the rewind that follows replaces this process
+    }
+    if (past->stopped() || m_pasts.settings().mode != RewindMode::Auto || m_history.done().empty() ||
+        !m_repeat) {
+        m_notices.say(Severity::Warning, tr("The replay has ended, because %1.").arg(why),
+                      tr("Rank %1 is back in the present.").arg(rankText(past->rank())));
+        showPresent(past->rank());
+        return;
+    }
+    m_pasts.distrust(why, true);
+    const Command command = m_history.undo(Command(m_history.done().back()));
+    m_breakpoints.setHitCounts(command.hits);
+    rerun(command.shown.verb, command.before, m_repeat);
+}
+
+} // namespace stopline::replay

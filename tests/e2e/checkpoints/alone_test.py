@@ -1,0 +1,94 @@
+"""One rank of a recording, without launcher and peers."""
+import re
+import shutil
+import signal
+import unittest
+
+from checkpoint_case import MPI, PYTHON_RING, RING, Case, before_send, job, line
+
+
+class Tests(Case):
+    def record(self, *command: object, data: str = "all") -> list[str]:
+        """Returns each rank's output."""
+        return sorted(re.findall(r"rank \d sum \d+\n", self.stopline("record", "--data", data, *job(*command, ranks=3))))
+
+    def replay(self, rank: int, *options: object, code: int = 0) -> str:
+        return self.stopline("replay", "run.stopline", "--rank", rank, *options, code=code)
+
+    def test_output(self) -> None:
+        for command in ((f"{RING}_f08",), (RING, 20, 40_000)):
+            recorded = self.record(*command)
+            (self.folder / "steps.txt").write_text("kept")
+            self.assertEqual([self.replay(rank) for rank in range(3)], recorded)
+            self.assertEqual((self.folder / "steps.txt").read_text(), "kept")
+
+    def test_python(self) -> None:
+        self.need_mpi4py()
+        self.assertEqual(self.record(*PYTHON_RING)[2], self.replay(2))
+
+    def test_moved(self) -> None:
+        """As on another machine, the recorded directory and program path do not exist."""
+        home = self.folder
+        self.folder = home / "first"
+        self.folder.mkdir()
+        recorded = self.record(shutil.copy(RING, self.folder), 20, 10)
+        self.folder = self.folder.rename(home / "second")
+        self.environment["PATH"] = "/nowhere"
+        self.assertEqual(self.replay(0, "--executable", "ring"), recorded[0])
+        self.folder = home
+
+    @unittest.skipUnless(shutil.which("valgrind"), "no valgrind")
+    def test_valgrind(self) -> None:
+        recorded = self.record(RING, 20, 10, "overrun")
+        output = self.replay(1, "--under", "valgrind --error-exitcode=9", code=9)
+        for text in (recorded[1], line("OVERRUN"), "ERROR SUMMARY: 1 errors"):
+            self.assertIn(text, output)
+
+    def test_crash(self) -> None:
+        self.stopline("record", "--data=all", *job(RING, 20, 10, "crash"), code=139 if MPI == "openmpi" else 11)
+        self.assertIn("SIGSEGV", self.replay(1, code=128 + signal.SIGSEGV))
+        self.script(f"replay; wait; expect where 1 {line('CRASH')}; rollback", "open", "run.stopline", "--rank", 1)
+
+    def test_debug(self) -> None:
+        recorded = self.record(RING, 20, 10)
+        output = self.script(f"{before_send(9, 2)}; stopline past; go; expect print step rank 2 = 9; "
+                             f"expect state 0 not started; break {line('LATE')}; continue; wait; rollback; "
+                             "expect print step rank 2 = 19; expect checkpoints 2 contains in the past; forward; "
+                             "delete all; continue; wait exited 2; output", "open", "run.stopline", "--rank", 2)
+        self.assertIn(recorded[2], output)
+        self.assertNotIn("warning", output)
+
+    def test_added_log(self) -> None:
+        recorded = self.record(RING, 20, 10, data="none")
+        self.assertIn("has no data log", self.replay(1, code=1))
+        self.assertNotIn("stopline:", self.stopline("replay", "run.stopline", "--data=all", "-o", "full.stopline"))
+        self.assertEqual(self.stopline("replay", "full.stopline", "--rank", 1), recorded[1])
+
+    def test_departure(self) -> None:
+        self.record(RING, 20, 10, "environment")
+        self.environment["RING_OTHER"] = "1"
+        self.assertRegex(self.replay(1, code=1), "Rank 1 diverged at event 47: MPI_Send sends other data")
+        self.assertIn("rank 1 sum", self.replay(1, "--ignore-sends"))
+
+    def test_damaged(self) -> None:
+        self.stopline("record", "--data=all", *job(RING, 20, 10_000, ranks=1))
+        file = self.folder / "run.stopline"
+        contents = bytearray(file.read_bytes())
+        contents[len(contents) // 2] ^= 1
+        for damaged in (contents, contents[:len(contents) // 2]):
+            file.write_bytes(damaged)
+            self.assertRegex(self.replay(0, code=1), "damaged|cut off")
+
+    def test_bad_requests(self) -> None:
+        self.assertIn("cannot be opened", self.replay(0, code=1))
+        self.record(RING, 2, 1)
+        self.assertIn("has no rank 3", self.replay(3, code=1))
+        self.assertIn("missing", self.replay(0, "--executable", "missing", code=1))
+        for words in ("replay run.stopline", "replay run.stopline --rank x", "--rank 1 app", "record --data=domino app",
+                      "replay run.stopline --data=all -o run.stopline", "--rewind never app", "--log-size 1 app",
+                      "--checkpoint-interval 5 app"):
+            self.stopline(*words.split(), code=2)
+
+
+if __name__ == "__main__":
+    unittest.main()

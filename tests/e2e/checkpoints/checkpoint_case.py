@@ -1,0 +1,95 @@
+"""Runs stopline in a temporary folder, and checks that no process is left."""
+import contextlib
+import os
+import re
+import subprocess
+import tempfile
+import time
+import unittest
+from collections.abc import Callable
+from pathlib import Path
+
+SOURCES = Path(__file__).resolve().parent / "programs"
+BUILD = Path(os.environ["STOPLINE_TEST_BUILD"])
+MPI = os.environ.get("TEST_MPI", "openmpi")
+STOPLINE = BUILD / "bin/stopline"
+RING = BUILD / "tests/e2e/checkpoints" / MPI / "ring"
+PYTHON_RING = ("/usr/bin/python3", SOURCES / "ring.py")
+NO_RERUN = ("--rewind", "checkpoint")
+
+
+def line(marker: str, source: str = "ring.c") -> str:
+    lines = (SOURCES / source).read_text().splitlines()
+    return f"{source}:{next(i for i, text in enumerate(lines, 1) if re.search(rf'[*!] {marker}', text))}"
+
+
+def job(*command: object, ranks: int = 2) -> tuple[object, ...]:
+    return (os.environ.get("TEST_LAUNCHER", "mpirun"), "-n", ranks, *command)
+
+
+def before_send(step: int, rank: int = 0) -> str:
+    """The verb that picks a point of the ring programs."""
+    return f"point {rank} {5 + 6 * step} before"
+
+
+def go_to(step: int) -> str:
+    return f"{before_send(step)}; stopline past; go; expect print step rank 0 = {step}"
+
+
+def values(output: str, expression: str) -> list[str]:
+    return re.findall(rf"^\[0\] {re.escape(expression)} = (.*)", output, re.M)
+
+
+TO_END = f"break {line('LATE')}; run; wait"
+FINISH = "focus all; delete all; continue; wait exited; expect state 0 exited; output"
+
+
+class Case(unittest.TestCase):
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+        self.environment = dict(os.environ, CHECKPOINT_TEST=folder.name, OMP_NUM_THREADS="1", STOPLINE_REWIND="auto")
+
+    def tearDown(self) -> None:
+        deadline = time.monotonic() + 15
+        while self.processes() and time.monotonic() < deadline:
+            time.sleep(0.05)
+        self.assertEqual(self.processes(), {})
+
+    def processes(self) -> dict[int, str]:
+        """The names of the processes that this test has started."""
+        found = {}
+        for entry in Path("/proc").glob("[0-9]*"):
+            with contextlib.suppress(OSError):
+                if f"CHECKPOINT_TEST={self.folder}\0".encode() in (entry / "environ").read_bytes():
+                    found[int(entry.name)] = (entry / "comm").read_text().strip()
+        return found
+
+    def need_mpi4py(self) -> None:
+        if MPI != "openmpi" or subprocess.run([PYTHON_RING[0], "-c", "import mpi4py"], check=False).returncode:
+            self.skipTest("no mpi4py for this MPI")
+
+    def stopline(self, *arguments: object, code: int | None = 0, meanwhile: Callable[[], None] | None = None) -> str:
+        """Calls `meanwhile` when a script begins to sleep."""
+        output = ""
+        with subprocess.Popen([STOPLINE, *map(str, arguments)], cwd=self.folder, env=self.environment, text=True,
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
+            for text in process.stdout or ():
+                output += text
+                if meanwhile and text.startswith("> sleep"):
+                    meanwhile()
+        if code is not None:
+            self.assertEqual(process.returncode, code, f"{arguments}\n{output}")
+        return output
+
+    def script(self, verbs: str, *arguments: object, code: int = 0, meanwhile: Callable[[], None] | None = None) -> str:
+        (self.folder / "script").write_text(verbs.replace("; ", "\n") + "\n")
+        return self.stopline("--wait", 20, "--batch", "script", *arguments, code=code, meanwhile=meanwhile)
+
+    def expect_true_past(self, output: str, live: str) -> None:
+        """The past's `sum` is what the live job had stored in the expression `live`."""
+        self.assertEqual(values(output, "sum")[0], values(output, live)[0], output)
+
+    def expect_steps_written_once(self, steps: int) -> None:
+        self.assertEqual((self.folder / "steps.txt").read_text().split(), [str(i) for i in range(steps)])

@@ -1,0 +1,114 @@
+"""What checkpoints cannot do is detected, explained, and done by re-execution."""
+import contextlib
+import os
+import signal
+import subprocess
+import unittest
+from collections.abc import Callable
+from pathlib import Path
+
+from checkpoint_case import FINISH, NO_RERUN, RING, TO_END, Case, go_to, job
+
+RARELY = ("--checkpoint-interval", "100s")
+
+
+class Tests(Case):
+    def falls_back(self, reason: str, *arguments: object, start: str = TO_END,
+                   meanwhile: Callable[[], None] | None = None) -> None:
+        output = self.script(f"{start}; print sums[8]; sleep {2 if meanwhile else 0}; {go_to(8)}; print sum; {FINISH}",
+                             *RARELY, *arguments, meanwhile=meanwhile)
+        self.assertRegex(output, rf"Re-executing the job \(about \d+ s\), because .*{reason}")
+        self.expect_true_past(output, "sums[8]")
+
+    def kill(self, name: str, newest: int = 1000) -> None:
+        for pid in sorted(pid for pid, own in self.processes().items() if own.startswith(name))[-newest:]:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+
+    def killed_in_the_past(self, name: str, newest: int = 1) -> None:
+        output = self.script(f"{TO_END}; print sums[8]; {go_to(12)}; sleep 8; {go_to(8)}; print sum",
+                             *job(RING, 20, 10), meanwhile=lambda: self.kill(name, newest))
+        self.assertRegex(output, "warning: |error: ")
+        self.expect_true_past(output, "sums[8]")
+
+    def test_window(self) -> None:
+        output = self.script(f"{TO_END}; rollback; expect print step rank 0 = 19", *job(RING, 20, 10, "window"))
+        self.assertIn("because rank 0 uses one-sided communication", output)
+
+    def test_refusal(self) -> None:
+        output = self.script(f"{TO_END}; -rollback; expect print step = 20", *NO_RERUN, *job(RING, 20, 10, "window"))
+        self.assertIn("one-sided", output)
+
+    def test_child_process(self) -> None:
+        self.falls_back("starts another program", *job(RING, 20, 10, "system"))
+
+    def test_input(self) -> None:
+        self.falls_back("reads standard input", *job(RING, 20, 10, "input"), start=TO_END.replace("run", "run; input x"))
+
+    def test_raw_system_call(self) -> None:
+        self.falls_back("changes raw.txt", *job(RING, 20, 10, "raw"))
+
+    def test_shared_memory(self) -> None:
+        self.falls_back("shared memory", *job(RING, 20, 10, "shared"))
+
+    def test_memory_budget(self) -> None:
+        self.falls_back("--checkpoint-memory", "--checkpoint-memory", "1M", *job(RING, 20, 10))
+
+    def test_log_budget(self) -> None:
+        self.falls_back("that far back", "--log-size", "16M", "--checkpoint-interval", "30events",
+                        *job(RING, 200, 30_000), start=f"{TO_END}; rollback; expect checkpoints 0 contains in the past")
+
+    def test_full_disk(self) -> None:
+        small = self.folder / "small"
+        small.mkdir()
+        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", small], check=False).returncode:
+            self.skipTest("mounting is not allowed")
+        self.addCleanup(subprocess.run, ["umount", small])
+        self.falls_back("No space left", "--log-directory", small, "--log-size", "1G", *job(RING, 40, 30_000))
+
+    def test_damaged_log(self) -> None:
+        logs = self.folder / "logs"
+        logs.mkdir()
+
+        def damage() -> None:
+            for pid in (pid for pid, name in self.processes().items() if name == "stopline-agent"):
+                for link in Path(f"/proc/{pid}/fd").iterdir():
+                    with contextlib.suppress(FileNotFoundError):
+                        if link.readlink().parent == logs:
+                            link.write_bytes(b"?" * link.stat().st_size)
+
+        self.falls_back("damaged data log", "--log-directory", logs, *job(RING, 20, 10), meanwhile=damage,
+                        start=f"{TO_END}; rollback")
+
+    def test_changing_the_past(self) -> None:
+        output = self.script(f"{TO_END}; {go_to(8)}; print spins = 77 rank 0; continue; wait; expect print step = 20; "
+                             "expect print spins rank 0 = 77", *job(RING, 20, 10))
+        self.assertIn("because a variable has been assigned to", output)
+
+    def test_killed_checkpoints(self) -> None:
+        self.falls_back("no checkpoint", *job(RING, 20, 10), meanwhile=lambda: self.kill("stopline-ckpt"))
+
+    def test_killed_past_process(self) -> None:
+        self.killed_in_the_past("ring")
+
+    def test_killed_ranks(self) -> None:
+        self.killed_in_the_past("ring", 4)
+
+    def test_killed_gdb(self) -> None:
+        self.killed_in_the_past("gdb")
+
+    def test_killed_agent(self) -> None:
+        self.killed_in_the_past("stopline-agent")
+
+    def test_killed_launcher(self) -> None:
+        self.killed_in_the_past("mpirun")
+
+    def test_killed_debugger(self) -> None:
+        def kill() -> None:
+            os.kill(next(pid for pid, name in self.processes().items() if name == "stopline"), signal.SIGKILL)
+
+        self.script(f"{TO_END}; {go_to(8)}; sleep 30", *job(RING, 20, 10), meanwhile=kill, code=-signal.SIGKILL)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,46 @@
+#include "tracelib/format/data_log.h"
+
+#include <algorithm>
+
+// Inlined, because the preloaded library depends on libc alone.
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+namespace stopline::trace {
+
+std::uint64_t contentHash(const void* bytes, std::size_t size) {
+    return XXH3_64bits(bytes, size);
+}
+
+std::uint32_t recordChecksum(const CallRecord& record) {
+    const auto* start = reinterpret_cast<const std::byte*>(&record);
+    return static_cast<std::uint32_t>(
+        contentHash(start + sizeof record.checksum, record.bytes - sizeof record.checksum));
+}
+
+const CallRecord* validRecord(std::span<const std::byte> bytes) {
+    const auto* record = reinterpret_cast<const CallRecord*>(bytes.data());
+    if (bytes.size() < sizeof *record || record->bytes < sizeof *record || record->bytes > bytes.size() ||
+        record->checksum != recordChecksum(*record)) {
+        return nullptr;
+    }
+    for (std::span<const std::byte> rest = effectsOf(*record); !rest.empty();) {
+        if (rest.size() < sizeof(Effect)) {
+            return nullptr;
+        }
+        const auto& effect = *reinterpret_cast<const Effect*>(rest.data());
+        if (effect.kind > EffectKind::Produced ||
+            (effect.kind == EffectKind::Store && effect.value > rest.size()) ||
+            effectBytes(effect) > rest.size()) {
+            return nullptr;
+        }
+        const auto isEmpty = [](const Run& run) { return run.bytes <= 0 || run.count <= 0; };
+        if (hasPayload(effect.kind) && std::ranges::any_of(runsOf(effect), isEmpty)) {
+            return nullptr;
+        }
+        rest = rest.subspan(effectBytes(effect));
+    }
+    return record;
+}
+
+} // namespace stopline::trace

@@ -1,0 +1,216 @@
+"""Describes MPI functions to the data log: makes the CallSpec of datalog/call.h from a prototype."""
+
+import pathlib
+import re
+import sys
+import zlib
+
+Arguments = list[tuple[str, str]]  # type, name
+
+HANDLES = {f"MPI_{kind}" for kind in "Comm Datatype Errhandler File Group Info Message Op Request Session Win".split()}
+INTEGERS = {"int", "MPI_Fint", "MPI_Count", "MPI_Offset", "MPI_Aint"}
+
+# Local functions without a wrapper. The tool interface and the pure functions work without the log. Windows and
+# sessions end the log when they are made. The functions that MPI 3.0 removed are not declared.
+UNWRAPPED = (r"T_.*|Aint_.*|Pcontrol|Wtime|Wtick|Win_(?!c2f|f2c).*|Session_.*|Group_from_session_pset|Status_.*f08.*|"
+             r"Address|Errhandler_(create|get|set)|Type_(extent|hindexed|hvector|lb|ub|struct)")
+
+# The first pattern that matches a function's name, in lower case and without _c, decides.
+LIMITS = {
+    r"win_(create|allocate).*": "OneSided",
+    r"comm_(spawn.*|accept|connect|join)": "Processes",
+    r"grequest_start|parrived|register_datarep|session_init|request_get_status_.*|(comm|session)_.*_buffer": "Function",
+}
+ACTIONS = {
+    r"[ip]?[bsr]?send(recv)?(_replace|_init)?|[ip]?m?recv(_init)?": "Message",
+    r"i?bcast(_init)?": "Bcast",
+    r"i?gatherv?(_init)?": "Gather",
+    r"i?scatterv?(_init)?": "Scatter",
+    r"i?allgatherv?(_init)?": "Allgather",
+    r"i?alltoall[vw]?(_init)?": "Alltoall",
+    r"i?reduce(_init)?": "Reduce",
+    r"i?(allreduce|scan)(_init)?": "Allreduce",
+    r"i?exscan(_init)?": "Exscan",
+    r"i?reduce_scatter.*": "ReduceScatter",
+    r"i?neighbor_allgather.*": "NeighborGather",
+    r"i?neighbor_alltoall.*": "NeighborAlltoall",
+    r"file_read.*_end": "EndFileRead",
+    r"file_i?read.*|unpack(_external)?|reduce_local": "Fill",
+    r"pack(_external)?": "Pack",
+    r"init(_thread)?": "Init",
+    r"finalize": "Finalize",
+    r"start(all)?": "Start",
+    r"(wait|test)(all|any|some)?|request_get_status": "Complete",
+    r"request_free": "FreeRequest",
+    r"attr_put|.*_set_attr": "SetAttribute",
+    r"attr_get|.*_get_attr": "GetAttribute",
+    r"attr_delete|.*_delete_attr|comm_i?dup.*|type_dup": "UseAttributes",
+    r"comm_free|comm_disconnect|type_free": "FreeObject",
+    r"buffer_attach": "AttachBuffer",
+    r"buffer_detach": "DetachBuffer",
+    r".*_create_errhandler": "CreateErrorHandler",
+    r".*_call_errhandler": "CallErrorHandler",
+    r"get_address": "GetAddress",
+    r"alloc_mem": "Allocate",
+    r"free_mem": "Deallocate",
+    r"request_f2c": "RequestFromFortran",
+}
+
+# Roles by argument name, with a star for a pointer.
+ROLES = {
+    "sendbuf*": "SendBuffer", "sendcount": "SendCount", "sendcounts*": "SendCounts", "sdispls*": "SendOffsets",
+    "sendtype": "SendType", "sendtypes*": "SendTypes",
+    "recvbuf*": "RecvBuffer", "recvcount": "RecvCount", "recvcounts*": "RecvCounts", "rdispls*": "RecvOffsets",
+    "recvtype": "RecvType", "recvtypes*": "RecvTypes",
+    "outbuf*": "RecvBuffer", "inoutbuf*": "RecvBuffer", "outcount": "RecvCount",
+    "count": "Count SendCount RecvCount", "datatype": "SendType RecvType", "displs*": "SendOffsets RecvOffsets",
+    "partitions": "Partitions", "source": "Source", "dest": "Dest", "root": "Root", "comm": "Comm", "fh": "File",
+    "request*": "Request", "requests*": "Requests", "request": "RequestValue",
+    "flag*": "Flag", "index*": "Index", "outcount*": "OutCount", "indices*": "Indices", "position*": "Position",
+    "array_of_displacements*": "Displacements",
+}
+
+# Output arrays, and the arguments that can hold their length.
+LENGTHS = {
+    "coords": ["maxdims"], "dims": ["maxdims", "ndims"], "periods": ["maxdims"], "ranks2": ["n"],
+    "sources": ["maxindegree"], "sourceweights": ["maxindegree"],
+    "destinations": ["maxoutdegree"], "destweights": ["maxoutdegree"],
+    "index": ["maxindex"], "edges": ["maxedges"], "neighbors": ["maxneighbors"],
+    "array_of_integers": ["max_integers"], "array_of_addresses": ["max_addresses"],
+    "array_of_large_counts": ["max_large_counts"], "array_of_datatypes": ["max_datatypes"],
+}
+# Inputs that are not declared const, and outputs that the logger or the replayer handles itself.
+NOT_OUTPUTS = {"argc", "array_of_partitions", "array_of_errcodes", "indices", "requests", "address"}
+
+
+def read_role_names() -> list[str]:
+    header = (pathlib.Path(__file__).parent / "datalog" / "call.h").read_text(encoding="utf-8")
+    return re.findall(r"\w+", header.split("enum class Role : std::uint8_t {")[1].split("Last")[0])
+
+
+ROLE_NAMES = read_role_names()
+
+
+def function_id(name: str) -> int:
+    return zlib.crc32(name.encode())
+
+
+def look_up(table: dict[str, str], name: str) -> str:
+    plain = name.lower().removesuffix("_c")
+    return next((value for pattern, value in table.items() if re.fullmatch(pattern, plain)), "None")
+
+
+def roles_of(name: str, arguments: Arguments) -> list[int]:
+    found = {}
+    for number, (kind, argument) in enumerate(arguments):
+        roles = ROLES.get(argument + ("*" if kind.endswith("*") else ""), "")
+        if argument == "buf":
+            both = "replace" in name or "bcast" in name.lower()
+            roles = "SendBuffer RecvBuffer" if both else "SendBuffer" if "const" in kind else "RecvBuffer"
+        elif kind == "MPI_Status*":
+            roles = "Statuses" if argument == "statuses" else "Status"
+        found.update({role: number for role in roles.split()})
+    return [found.get(role, -1) for role in ROLE_NAMES]
+
+
+def outputs_of(name: str, arguments: Arguments) -> list[str]:
+    names = [argument for _, argument in arguments]
+    uses_requests = look_up(ACTIONS, name) in ("Start", "Complete", "FreeRequest") or name == "Cancel"
+    outputs = []
+    for number, (kind, argument) in enumerate(arguments):
+        target = kind.removesuffix("*")
+        if target == kind or argument in NOT_OUTPUTS or (argument == "request" and uses_requests):
+            continue
+        form = "Handle" if target in HANDLES else "Plain" if target in INTEGERS else "Text" if target == "char" else ""
+        if not form:
+            continue
+        length = next((names.index(other) for other in LENGTHS.get(argument, []) if other in names), -1)
+        if argument.startswith("array_of") and length < 0 and look_up(LIMITS, name) == "None":
+            sys.exit(f"{name}: the length of {argument} is unknown; add it to LENGTHS in call_specs.py")
+        size = "MPI_Status" if argument == "f_status" else target
+        outputs.append(f"{{Output::Kind::{form}, {number}, sizeof({size}), {length}}}")
+    return outputs
+
+
+def timing_of(name: str, arguments: Arguments) -> str:
+    if "_init" in name:
+        return "Persistent"
+    if "_begin" in name:
+        return "FileEnd"
+    return "Request" if ("MPI_Request*", "request") in arguments else "Now"
+
+
+def spec(name: str, arguments: Arguments, events: str, result: str = "int") -> str:
+    """The definition of kSpec_<name>."""
+    integers = sum(1 << i for i, (kind, _) in enumerate(arguments) if kind in INTEGERS)
+    wide = sum(1 << i for i, (kind, _) in enumerate(arguments) if re.search(r"MPI_(Aint|Count)\*", kind))
+    returns = "Code" if result == "int" else "Handle" if result in HANDLES else "Integer"
+    return (f'constexpr CallSpec kSpec_{name}{{"MPI_{name}", {function_id(name)}U, Events::{events}, '
+            f"Action::{look_up(ACTIONS, name)}, Timing::{timing_of(name, arguments)}, "
+            f"stopline::trace::DataLimit::{look_up(LIMITS, name)}, Returns::{returns}, {integers}, {wide}, "
+            f"{{{', '.join(map(str, roles_of(name, arguments)))}}}, {{{', '.join(outputs_of(name, arguments))}}}}};")
+
+
+def begin_lines(name: str, arguments: Arguments, result: str = "int") -> list[str]:
+    """The part of an entry point that precedes the call. It returns if the call is replayed."""
+    words = "".join(f", {argument}" for _, argument in arguments)
+    lines = [f"    const bool logged = replayLayer.concerns(kSpec_{name}.events);",
+             f"    if (logged && replayLayer.begin(kSpec_{name}, __builtin_return_address(0){words})) {{",
+             f"        return fromWord<{result}>(replayLayer.result());",
+             "    }"]
+    return lines + [f"    {argument} = logged ? replayLayer.statuses() : {argument};"
+                    for kind, argument in arguments if kind == "MPI_Status*"]
+
+
+END_LINES = ["    if (logged) {", "        replayLayer.end(toWord(returned));", "    }", "    return returned;"]
+
+
+def read_local_functions(table: str) -> list[tuple[str, str, Arguments]]:
+    """Result type, name and arguments of the functions of a table that get a wrapper."""
+    text = re.sub(r"//.*", "", (pathlib.Path(__file__).parent.parent / "format" / table).read_text(encoding="utf-8"))
+    text = text.replace("int (*ranges)[3]", "RankRange* ranges")
+    functions = []
+    for body in re.findall(r"STOPLINE_LOCAL\(([^)]*)\)", text):
+        result, name, *fields = [" ".join(field.split()) for field in body.split(",")]
+        if not re.fullmatch(UNWRAPPED, name):
+            functions.append((result, name, [(field.rpartition(" ")[0], field.rpartition(" ")[2]) for field in fields]))
+    return functions
+
+
+def local_entry(result: str, name: str, arguments: Arguments) -> str:
+    """Entry points of a local function. Assembler names keep them apart from the macros and attributes of mpi.h."""
+    prototype = ", ".join(f"{'void*' if '_function' in kind else kind} {argument}" for kind, argument in arguments)
+    lines = [spec(name, arguments, "None", result),
+             f'STOPLINE_EXPORT {result} local{name}({prototype}) asm("MPI_{name}");',
+             f'STOPLINE_EXPORT {result} profiled{name}({prototype}) asm("PMPI_{name}") '
+             f'__attribute__((alias("MPI_{name}")));',
+             f"{result} local{name}({prototype}) {{",
+             "    static void* next;",
+             f'    if (next == nullptr && (next = nextLocalFunction("PMPI_{name}")) == nullptr) {{',
+             f"        return {'MPI_ERR_UNSUPPORTED_OPERATION' if result == 'int' else '{}'};",
+             "    }",
+             *begin_lines(name, arguments, result)]
+    if name == "Type_free":
+        lines.append("    typeLayouts.invalidate();")
+    names = ", ".join(argument for _, argument in arguments)
+    lines.append(f"    const auto returned = reinterpret_cast<decltype(&local{name})>(next)({names});")
+    return "\n".join(lines + END_LINES + ["}"])
+
+
+def name_table(names: list[str]) -> str:
+    cases = "".join(f'    case {function_id(name)}U: return "MPI_{name}";\n' for name in names)
+    return ("const char* stopline::preload::loggedFunctionName(std::uint32_t id) {\n"
+            f"    switch (id) {{\n{cases}    default: return nullptr;\n    }}\n}}\n")
+
+
+def write_local_entries(dialect: str, traced: list[str], path: str) -> None:
+    functions = read_local_functions("functions_local.def")
+    functions += read_local_functions("functions_local_mpi4.def" if dialect == "mpich" else "functions_handles.def")
+    parts = ["// Made by call_specs.py from functions_local.def and the files beside it.",
+             '#include "tracelib/preload/checkpoint/replay_layer.h"',
+             '#include "tracelib/preload/datalog/datatypes.h"',
+             '#define STOPLINE_EXPORT extern "C" __attribute__((visibility("default")))',
+             "using namespace stopline::preload;",
+             *(local_entry(*function) for function in functions),
+             name_table(traced + [name for _, name, _ in functions])]
+    pathlib.Path(path).write_text("\n\n".join(parts), encoding="utf-8")

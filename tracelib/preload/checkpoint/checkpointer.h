@@ -1,0 +1,30 @@
+// Takes checkpoints. A checkpoint is a frozen fork, a child of the agent, that forks a past process on
+// request.
+#pragma once
+
+#include "tracelib/preload/checkpoint/threads.h"
+
+namespace stopline::preload {
+
+class Checkpointer {
+  public:
+    /// Returns null in the caller. Returns again, with its control block, in each past process. That process
+    /// has one thread and blocked signals until resume().
+    trace::PastControl* take(trace::DataControl& control, trace::CheckpointInfo info);
+    /// Returns null, or why the past process cannot run.
+    const char* resume(std::atomic<std::uint32_t>* threadGate, void (*missingFile)(const char* path));
+
+    [[nodiscard]] ProgramThreads& threads() { return m_threads; }
+    /// The process's private memory in bytes.
+    static std::uint64_t privateBytes();
+
+  private:
+    static long forkForAgent(long agent);
+    trace::PastControl* serve(trace::DataControl& control, trace::CheckpointSlot& slot);
+
+    ProgramThreads m_threads;
+    std::uint64_t m_signalMask = 0;
+    char m_name[16] = {};
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,70 @@
+#include "tracelib/preload/checkpoint/descriptors.h"
+
+#include "tracelib/preload/datalog/kernel.h"
+
+#include <cstdio>
+#include <fcntl.h>
+#include <string_view>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+namespace stopline::preload {
+
+namespace {
+
+/// /dev/null, /dev/zero and the random devices.
+bool isMemoryDevice(const struct stat& status) {
+    return S_ISCHR(status.st_mode) && major(status.st_rdev) == 1;
+}
+
+/// Shared memory and kernel files look like regular files, but get no private copy.
+bool isOrdinaryFile(int number, const struct stat& status) {
+    char link[32];
+    char target[16] = {};
+    std::snprintf(link, sizeof link, "/proc/self/fd/%d", number);
+    kernel(SYS_readlinkat, AT_FDCWD, link, target, sizeof target - 1);
+    const std::string_view path = target;
+    return number > STDERR_FILENO && (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) &&
+           !path.starts_with("/dev/") && !path.starts_with("/memfd:") && !path.starts_with("/proc/") &&
+           !path.starts_with("/sys/");
+}
+
+bool replaceDescriptor(int number, long by) {
+    const int flags = kernel(SYS_fcntl, number, F_GETFD) == FD_CLOEXEC ? O_CLOEXEC : 0;
+    const bool done = by >= 0 && kernel(SYS_dup3, by, number, flags) >= 0;
+    kernel(SYS_close, by);
+    return done;
+}
+
+} // namespace
+
+bool detachDescriptors() {
+    const long self = kernel(SYS_getpid);
+    NumberedEntries list("/proc/self/fd");
+    for (int number = list.next(); number >= 0; number = list.next()) {
+        struct stat status {};
+        if (number == list.descriptor() || kernel(SYS_fstat, number, &status) != 0 ||
+            isMemoryDevice(status)) {
+            continue;
+        }
+        long own = -1;
+        if (isOrdinaryFile(number, status)) {
+            own = reopenDescriptor(self, number, kernel(SYS_fcntl, number, F_GETFL) & (O_ACCMODE | O_APPEND));
+            kernel(SYS_lseek, own, kernel(SYS_lseek, number, 0, SEEK_CUR), SEEK_SET);
+        }
+        if (!replaceDescriptor(number,
+                               own >= 0 ? own : kernel(SYS_openat, AT_FDCWD, "/dev/null", O_WRONLY))) {
+            return false;
+        }
+    }
+    return list.descriptor() >= 0;
+}
+
+bool isDisconnected(long descriptor) {
+    struct stat status {};
+    return kernel(SYS_fstat, descriptor, &status) == 0 && isMemoryDevice(status) &&
+           (kernel(SYS_fcntl, descriptor, F_GETFL) & O_ACCMODE) == O_WRONLY;
+}
+
+} // namespace stopline::preload

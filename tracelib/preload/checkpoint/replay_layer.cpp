@@ -1,0 +1,246 @@
+#include "tracelib/preload/checkpoint/replay_layer.h"
+
+#include "tracelib/preload/inputs/sent.h"
+#include "tracelib/preload/inputs/values_impl.h"
+
+#include <cstdio>
+#include <cstdlib>
+#include <fcntl.h>
+
+namespace stopline::preload {
+
+using trace::CheckpointKind;
+using trace::DataLimit;
+using trace::PastEnd;
+
+constinit ReplayLayer replayLayer{};
+
+namespace {
+
+/// Checkpoints forced by calls that cannot be replayed, between two periodic ones.
+constexpr unsigned kMostGapCheckpoints = 8;
+
+void onMissingFile(const char* path) {
+    replayLayer.replayer().end(PastEnd::Failed, "reads %s, which has changed since", path);
+}
+
+} // namespace
+
+void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
+    std::int32_t descriptor = 0;
+    std::memcpy(&descriptor, reinterpret_cast<const std::byte*>(rank.header) + trace::kDataDescriptorOffset,
+                sizeof descriptor);
+    const int file = descriptor > 0 ? openFile(descriptor, O_RDWR) : -1;
+    if (file < 0) {
+        return;
+    }
+    m_control = static_cast<trace::DataControl*>(mapAside(file, sizeof *m_control, PROT_READ | PROT_WRITE));
+    kernel(SYS_close, file);
+    if (m_control == nullptr || m_control->version != trace::kDataLogVersion) {
+        return;
+    }
+    m_thread = &thread;
+    if (m_control->claimed.exchange(1) != 0 && m_control->alone == 0) {
+        m_control->limit.store(DataLimit::Exec);
+        return;
+    }
+    if (m_control->alone != 0) {
+        startReplay(m_control->replay);
+    } else {
+        m_logger.open(*m_control, m_state);
+        m_mode = Mode::Log;
+    }
+    if (m_control->interval != 0) {
+        struct sigaction action {};
+        action.sa_sigaction = onSignal;
+        action.sa_flags = SA_SIGINFO | SA_RESTART;
+        sigfillset(&action.sa_mask);
+        sigaction(trace::kCheckpointSignal, &action, nullptr);
+        setInCall(true);
+        checkpoint(CheckpointKind::AtEvent);
+        setInCall(false);
+    }
+}
+
+void ReplayLayer::setInCall(bool inCall) {
+    // The checkpoint signal can come between any two instructions, and m_inCall keeps it from switching
+    // modes.
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    m_inCall.store(true, std::memory_order_relaxed);
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    (replays() ? m_replay->inCall : m_control->inCall).store(inCall ? 1 : 0, std::memory_order_relaxed);
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    m_inCall.store(inCall, std::memory_order_relaxed);
+}
+
+void ReplayLayer::endLog(DataLimit limit) {
+    if (m_mode == Mode::Log) {
+        m_logger.end(limit);
+    }
+}
+
+/// Local calls of other threads go to MPI, whose state a checkpoint has.
+void ReplayLayer::calledByOtherThread(Events events) {
+    if (events != Events::None && replays()) {
+        m_replayer.end(PastEnd::Failed, "calls MPI from several threads");
+    } else if (events != Events::None) {
+        m_logger.end(DataLimit::Threads);
+    }
+}
+
+void ReplayLayer::enterCall() {
+    setInCall(true);
+    const bool isLive = !replays() || m_replay == &m_control->replay;
+    if (isLive && m_control->holdAtCall.load(std::memory_order_relaxed) == m_state.position.calls + 1)
+        [[unlikely]] {
+        rank.header->threshold.store(m_state.event);
+        holdIfWanted(m_state.event);
+    }
+}
+
+bool ReplayLayer::beginCall() {
+    const int savedErrno = errno;
+    enterCall();
+    const CallSpec& spec = *m_call.spec;
+    if (spec.limit != DataLimit::None) [[unlikely]] {
+        endLog(spec.limit);
+    }
+    if (spec.events != Events::None && m_control->interval != 0 && checkpointIsDue()) [[unlikely]] {
+        m_gapCheckpoints = 0;
+        checkpoint(CheckpointKind::BeforeCall);
+    }
+    const bool replayed = replays();
+    if (replayed) {
+        m_result = m_replayer.perform(m_call);
+        setInCall(false);
+    } else {
+        if (spec.action == Action::Init) [[unlikely]] {
+            m_checkpointer.threads().beforeMpiInit();
+        }
+        m_logger.before(m_call);
+    }
+    errno = savedErrno;
+    return replayed;
+}
+
+void ReplayLayer::end(Word result) {
+    const int savedErrno = errno;
+    const bool replayable = m_logger.after(m_call, result);
+    if (m_logger.ended()) [[unlikely]] {
+        m_mode = Mode::Off;
+    } else if (m_call.spec->action == Action::Init) [[unlikely]] {
+        m_checkpointer.threads().afterMpiInit(*m_control);
+        checkpoint(CheckpointKind::AtEvent);
+    } else if (!replayable && m_gapCheckpoints++ < kMostGapCheckpoints) [[unlikely]] {
+        checkpoint(m_call.spec->events == Events::None ? CheckpointKind::AfterLocalCall
+                                                       : CheckpointKind::AtEvent);
+    }
+    setInCall(false);
+    errno = savedErrno;
+}
+
+bool ReplayLayer::beginValue(std::uint32_t kind, std::span<std::byte> buffer) {
+    enterCall();
+    if (!replays()) {
+        return false;
+    }
+    m_result = m_replayer.value(kind, buffer);
+    setInCall(false);
+    return true;
+}
+
+void ReplayLayer::endValue(std::uint32_t kind, std::int64_t value, std::span<const std::byte> bytes) {
+    if (!m_logger.ended()) {
+        m_logger.value(kind, value, bytes);
+    }
+    setInCall(false);
+}
+
+TimeNs ReplayLayer::now() const {
+    return replays() ? m_replayOrigin + kernelTime(CLOCK_THREAD_CPUTIME_ID) : executionTime(clockNow());
+}
+
+bool ReplayLayer::checkpointIsDue() {
+    if (!replays()) {
+        return m_state.event > 0 && m_schedule.isDue(*m_control, m_state.event, now());
+    }
+    if (m_replay->laysCheckpoints != 0) {
+        return m_schedule.isDueBefore(m_replay->lastEvent, m_state.event, now());
+    }
+    return m_control->alone != 0 && m_schedule.isDue(*m_control, m_state.event, now());
+}
+
+void ReplayLayer::checkpoint(CheckpointKind kind) {
+    struct sigaction current {};
+    sigaction(trace::kCheckpointSignal, nullptr, &current);
+    if (current.sa_sigaction != onSignal) {
+        m_control->interval = 0; // also when the program has taken the signal over
+    }
+    if (m_control->interval == 0 || (!replays() && m_logger.ended())) {
+        return;
+    }
+    trace::CheckpointInfo info;
+    info.kind = kind;
+    info.replayed = replays() ? 1 : 0;
+    info.event = m_state.event;
+    info.stop = kind == CheckpointKind::AtStop ? m_control->stop.load() : 0;
+    info.position = m_state.position;
+    info.time = now();
+    const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
+    if (trace::PastControl* past = m_checkpointer.take(*m_control, info)) {
+        becomePast(*past, info);
+    } else if (kind != CheckpointKind::AtStop) {
+        m_schedule.taken(info.event, now(), kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin);
+    }
+}
+
+void ReplayLayer::startReplay(trace::ReplayControl& control) {
+    m_mode = Mode::Replay;
+    m_replay = &control;
+    rank.phase = m_state.event == 0 ? Phase::Outside : Phase::Ending; // nothing may ask MPI for progress
+    sent.setOn(false);
+    sent.hashes = false;
+    following.on = false;
+    rank.header->stagedFirst.store(0); // events are counted, but not staged
+    m_replayer.open(*m_control, control, m_state);
+}
+
+void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointInfo& info) {
+    rank.header = &past.header;
+    past.header.eventCount.store(m_state.event);
+    past.header.pollOpen.store(m_state.pollOpen ? 1 : 0);
+    startReplay(past.replay);
+    setInCall(true);
+    m_replayOrigin = info.time;
+    m_schedule.taken(info.event, info.time, 0);
+    // To show a stop exactly, the other threads must stay where they were until the user goes on.
+    const bool staysHere = past.header.threshold.load() <= m_state.event;
+    const bool showsStop = staysHere && info.kind == CheckpointKind::AtStop;
+    if (const char* problem =
+            m_checkpointer.resume(showsStop ? &past.replay.interactive : nullptr, onMissingFile)) {
+        m_replayer.end(PastEnd::Failed, "%s", problem);
+    }
+    holdIfWanted(m_state.event);
+}
+
+void ReplayLayer::onSignal(int, siginfo_t*, void*) {
+    const int savedErrno = errno;
+    ReplayLayer& self = replayLayer;
+    if (&thread != self.m_thread) {
+        self.m_checkpointer.threads().park();
+    } else if (self.concerns(Events::None)) {
+        self.setInCall(true);
+        self.checkpoint(CheckpointKind::AtStop);
+        self.setInCall(false);
+    }
+    errno = savedErrno;
+}
+
+void ReplayLayer::beforeExit() {
+    // MPI's own exit handlers must not run in a past process: they would wait for threads that it lacks.
+    if (replays() && m_control->alone == 0 && m_replayer.atEndOfLog()) {
+        m_replayer.end(PastEnd::Present, "exits");
+    }
+}
+
+} // namespace stopline::preload

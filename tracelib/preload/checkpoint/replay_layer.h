@@ -1,0 +1,88 @@
+// The layer between the program and the traced wrappers. In the live rank it logs calls and takes
+// checkpoints. In a past process, or a rank that runs alone, it performs the calls from the log.
+#pragma once
+
+#include "tracelib/preload/checkpoint/checkpointer.h"
+#include "tracelib/preload/checkpoint/schedule.h"
+#include "tracelib/preload/datalog/call_logger.h"
+#include "tracelib/preload/datalog/call_replayer.h"
+#include "tracelib/preload/rank.h"
+
+#include <csignal>
+
+namespace stopline::preload {
+
+/// One instance, in static memory. It serves the thread that claimed the mapping.
+class ReplayLayer {
+  public:
+    /// Starts as the agent asks. `openFile` opens a descriptor of the agent.
+    void open(int (*openFile)(std::int32_t number, int flags));
+
+    /// True if the entry point must go through begin().
+    [[nodiscard]] bool concerns(Events events) {
+        if (m_mode == Mode::Off || thread.depth != 0 || !rank.owner) {
+            return false;
+        }
+        if (&thread != m_thread) [[unlikely]] {
+            calledByOtherThread(events);
+            return false;
+        }
+        return !m_inCall;
+    }
+    /// True: the call was replayed and has result(). False: the caller performs it and calls end().
+    template <typename... Arguments>
+    bool begin(const CallSpec& spec, const void* site, Arguments... arguments) {
+        static_assert(sizeof...(arguments) <= trace::kArgumentBases);
+        m_call.spec = &spec;
+        m_call.site = toWord(site);
+        [[maybe_unused]] Word* word = m_call.words;
+        ((*word++ = toWord(arguments)), ...);
+        return beginCall();
+    }
+    [[nodiscard]] Word result() const { return m_result; }
+    [[nodiscard]] MPI_Status* statuses() const { return m_logger.statuses(); }
+    void end(Word result);
+
+    /// The same for a clock reading or random bytes, of a trace::ValueKind.
+    bool beginValue(std::uint32_t kind, std::span<std::byte> buffer);
+    void endValue(std::uint32_t kind, std::int64_t value, std::span<const std::byte> bytes);
+
+    void endLog(trace::DataLimit limit);
+    /// Called by the library's exit handlers.
+    void beforeExit();
+    [[nodiscard]] bool replays() const { return m_mode == Mode::Replay; }
+    [[nodiscard]] bool skipsSleep() const { return &thread == m_thread && m_replay->interactive.load() == 0; }
+    [[nodiscard]] CallReplayer& replayer() { return m_replayer; }
+
+  private:
+    enum class Mode : std::uint8_t { Off, Log, Replay };
+
+    void enterCall();
+    bool beginCall();
+    void setInCall(bool inCall);
+    void calledByOtherThread(Events events);
+    [[nodiscard]] TimeNs now() const;
+    [[nodiscard]] bool checkpointIsDue();
+    void checkpoint(trace::CheckpointKind kind);
+    void startReplay(trace::ReplayControl& control);
+    void becomePast(trace::PastControl& past, const trace::CheckpointInfo& info);
+    static void onSignal(int number, siginfo_t* info, void* context);
+
+    Mode m_mode = Mode::Off;
+    std::atomic<bool> m_inCall{false};
+    const ThreadState* m_thread = nullptr;
+    trace::DataControl* m_control = nullptr;
+    trace::ReplayControl* m_replay = nullptr;
+    LoggedCall m_call{};
+    Word m_result = 0;
+    TimeNs m_replayOrigin = 0;
+    unsigned m_gapCheckpoints = 0;
+    LogState m_state;
+    CallLogger m_logger;
+    CallReplayer m_replayer;
+    Checkpointer m_checkpointer;
+    CheckpointSchedule m_schedule;
+};
+extern ReplayLayer replayLayer;
+
+} // namespace stopline::preload

@@ -1,0 +1,32 @@
+// Decides when the next periodic checkpoint is due.
+#pragma once
+
+#include "tracelib/format/checkpoint_control.h"
+
+namespace stopline::preload {
+
+class CheckpointSchedule {
+  public:
+    /// For the live rank: as often as the interval allows, but only at a small share of the run time.
+    bool isDue(const trace::DataControl& control, std::uint64_t event, TimeNs now) {
+        if (control.everyEvents != 0) {
+            return event >= m_event + control.everyEvents;
+        }
+        return now >= m_next && hasPaidOff(control, now);
+    }
+    /// For a replay on its way to `goal`: each time the remaining distance has halved.
+    [[nodiscard]] bool isDueBefore(std::uint64_t goal, std::uint64_t event, TimeNs now) const;
+    /// `cost` is the time that the fork took.
+    void taken(std::uint64_t event, TimeNs now, TimeNs cost);
+
+  private:
+    bool hasPaidOff(const trace::DataControl& control, TimeNs now);
+
+    std::uint64_t m_event = 0;
+    TimeNs m_time = 0;
+    TimeNs m_next = 0;
+    TimeNs m_cost = 0;
+    std::int64_t m_faults = 0;
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,485 @@
+#include "tracelib/preload/datalog/call_logger.h"
+
+#include "tracelib/preload/datalog/transfers.h"
+#include "tracelib/preload/rank.h"
+
+#include <algorithm>
+
+namespace stopline::preload {
+
+using trace::CallRecord;
+using trace::DataLimit;
+
+namespace {
+
+/// Lower addresses are null or sentinels such as MPI_UNWEIGHTED.
+constexpr Word kFirstAddress = 4096;
+
+Role requestRole(const LoggedCall& call) {
+    return call.has(Role::Requests) ? Role::Requests : Role::Request;
+}
+
+Role statusRole(const LoggedCall& call) {
+    return call.has(Role::Statuses) ? Role::Statuses : Role::Status;
+}
+
+bool saysNo(const LoggedCall& call) {
+    return call.has(Role::Flag) && *call.get<const int*>(Role::Flag) == 0;
+}
+
+bool movesData(Action action) {
+    return action >= Action::Message && action <= Action::Pack;
+}
+
+bool isPredefinedAttribute(Word key) {
+    const Word keys[] = {MPI_TAG_UB, MPI_HOST,          MPI_IO,          MPI_WTIME_IS_GLOBAL,
+                         MPI_APPNUM, MPI_UNIVERSE_SIZE, MPI_LASTUSEDCODE};
+    return std::ranges::find(keys, key) != std::end(keys);
+}
+
+} // namespace
+
+void CallLogger::open(trace::DataControl& control, LogState& state) {
+    m_control = &control;
+    m_state = &state;
+    for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
+        m_streams[i].open(control.streams[i], control.agent);
+    }
+}
+
+void CallLogger::end(DataLimit limit) {
+    DataLimit none = DataLimit::None;
+    m_control->limit.compare_exchange_strong(none, limit);
+}
+
+void CallLogger::beginRecord() {
+    const CallRecord header{};
+    m_record.clear();
+    m_record.append(&header, sizeof header);
+    m_replayable = true;
+}
+
+void CallLogger::write(std::size_t stream, const std::byte* bytes, std::size_t size) {
+    if (const int error = m_streams[stream].append(bytes, size); error != 0) {
+        m_control->diskError.store(error);
+        end(DataLimit::Disk);
+    }
+}
+
+void CallLogger::commit(std::uint32_t function, std::uint64_t key) {
+    const std::span<std::byte> bytes = m_record.bytes();
+    if (m_record.failed() || bytes.size() > UINT32_MAX) {
+        end(DataLimit::Memory);
+    }
+    const std::span<const std::byte> effects = bytes.subspan(sizeof(CallRecord));
+    const std::uint64_t event = rank.recorder.lastEvent();
+    const bool eventless = event == m_state->event;
+    const RepeatedCalls::Entry* last = eventless ? m_state->repeated.find(key) : nullptr;
+    ++m_state->position.calls;
+    m_state->event = event;
+    if (last == nullptr || last->size != effects.size() ||
+        std::memcmp(last->effects, effects.data(), last->size) != 0) {
+        auto& record = *reinterpret_cast<CallRecord*>(bytes.data());
+        record = {0,        static_cast<std::uint32_t>(bytes.size()), m_state->position.calls, event,
+                  function, static_cast<std::uint32_t>(key)};
+        record.checksum = trace::recordChecksum(record);
+        write(trace::kCallStream, bytes.data(), bytes.size());
+        if (eventless) {
+            m_state->repeated.store(key, effects);
+        }
+    }
+    if (ended()) {
+        return;
+    }
+    for (const std::size_t i : {trace::kContentStream, trace::kCallStream}) {
+        m_state->position.bytes[i] = m_streams[i].length();
+        m_control->streams[i].length.store(m_streams[i].length(), std::memory_order_release);
+    }
+    m_control->calls.store(m_state->position.calls, std::memory_order_release);
+}
+
+void CallLogger::value(std::uint32_t kind, std::int64_t result, std::span<const std::byte> bytes) {
+    beginRecord();
+    m_record.add(EffectKind::Result, 0, 0, static_cast<std::uint64_t>(result));
+    if (!bytes.empty()) {
+        m_record.add(EffectKind::Store, 0, 0, bytes.size());
+        m_record.append(bytes.data(), bytes.size());
+    }
+    commit(kind, kind + 1);
+}
+
+void CallLogger::before(const LoggedCall& call) {
+    beginRecord();
+    const Action action = call.spec->action;
+    const auto count =
+        static_cast<std::size_t>(call.has(Role::Requests) ? std::max<Word>(call.get(Role::Count), 0) : 1);
+    m_statuses = call.get<MPI_Status*>(statusRole(call));
+    m_requestCount = 0;
+    if (action == Action::None) {
+        return;
+    }
+    if (!m_requests.reserve(count) || !m_ownStatuses.reserve(count)) {
+        end(DataLimit::Memory);
+        return;
+    }
+    if (isIgnored(m_statuses)) {
+        m_statuses = m_ownStatuses.data();
+    }
+    if (action == Action::Start || action == Action::Complete || action == Action::FreeRequest) {
+        m_requests[0] = call.get<MPI_Request>(Role::RequestValue);
+        if (const auto* requests = call.get<const MPI_Request*>(requestRole(call))) {
+            std::copy_n(requests, m_requestCount = count, m_requests.data());
+        }
+    } else if (action == Action::Pack && call.get(Role::Position) != 0) {
+        m_before = call.element(Role::Position, 0);
+    } else if (action == Action::FreeObject && call.words[0] != 0) {
+        MPI_Comm object{}; // or a datatype, which has the same representation
+        std::memcpy(&object, fromWord<const void*>(call.words[0]), sizeof(MPI_Comm));
+        m_before = toWord(object);
+    } else {
+        hashInPlaceData(call, m_record);
+    }
+}
+
+bool CallLogger::after(const LoggedCall& call, Word result) {
+    if (ended()) {
+        return true;
+    }
+    const CallSpec& spec = *call.spec;
+    if (spec.returns == Returns::Handle) {
+        m_record.add(EffectKind::ResultHandle, 0, 0, encodeHandle(result));
+    } else if (result != 0) {
+        m_record.add(EffectKind::Result, 0, 0, static_cast<std::uint64_t>(result));
+    }
+    if (spec.returns == Returns::Code && result != MPI_SUCCESS) [[unlikely]] {
+        logError(call);
+    } else {
+        act(call);
+        logOutputs(call);
+    }
+    m_state->pollOpen = rank.header->pollOpen.load(std::memory_order_relaxed) != 0;
+    if (spec.events == Events::Poll && m_state->pollOpen) {
+        m_record.add(EffectKind::PollFailed);
+    } else if (spec.events == Events::None && rank.recorder.lastEvent() != m_state->event) {
+        interrupt(EffectKind::Gap); // a callback has communicated
+    }
+    commit(spec.id, call.key());
+    return m_replayable;
+}
+
+void CallLogger::interrupt(EffectKind kind) {
+    m_record.add(kind);
+    m_replayable = false;
+}
+
+/// MPI does not define the state of buffers after an error, and an error handler is program code.
+void CallLogger::logError(const LoggedCall& call) {
+    if (call.spec->action != Action::None || m_hasErrorHandlers) {
+        interrupt(EffectKind::Gap);
+    }
+    for (const Output& output : call.spec->outputs) {
+        if (output.kind == Output::Kind::Handle && output.count < 0 &&
+            call.words[output.argument] >= kFirstAddress) {
+            storeHandle(call, output.argument, 0, output.bytes);
+        }
+    }
+    for (std::size_t i = 0; i < m_requestCount; ++i) {
+        const std::uint32_t number = m_pending.find(keyOf(m_requests[i]));
+        if (number != 0 && call.get<const MPI_Request*>(requestRole(call))[i] == predefined.requestNull) {
+            m_pending.remove(number);
+        }
+    }
+}
+
+void CallLogger::act(const LoggedCall& call) {
+    switch (call.spec->action) {
+    case Action::Pack:
+        return logPacked(call);
+    case Action::Start:
+        return start(call);
+    case Action::Complete:
+        return complete(call);
+    case Action::FreeRequest:
+        return freeRequest();
+    case Action::EndFileRead:
+        return deliver(call, keyOf(call.get<MPI_File>(Role::File)), *m_statuses);
+    case Action::SetAttribute:
+        keepPointer(call, 2);
+        if (std::count(m_attributed.data(), m_attributed.data() + m_attributedCount, call.words[0]) == 0 &&
+            m_attributed.reserve(m_attributedCount + 1)) {
+            m_attributed[m_attributedCount++] = call.words[0];
+        }
+        return;
+    case Action::GetAttribute:
+        if (!saysNo(call) && isPredefinedAttribute(call.words[1])) {
+            m_record.add(EffectKind::StoreInteger, 2, 0,
+                         static_cast<std::uint64_t>(**fromWord<int**>(call.words[2])));
+        } else if (!saysNo(call)) {
+            returnPointer(call, 2);
+        }
+        return;
+    case Action::UseAttributes:
+        return useAttributes(call.words[0], false);
+    case Action::FreeObject:
+        return useAttributes(m_before, true);
+    case Action::Finalize:
+        return useAttributes(toWord(predefined.self), true);
+    case Action::AttachBuffer:
+        return keepPointer(call, 0);
+    case Action::DetachBuffer:
+        return returnPointer(call, 0);
+    case Action::CreateErrorHandler:
+        m_hasErrorHandlers = true;
+        return;
+    case Action::CallErrorHandler:
+        return interrupt(EffectKind::Gap);
+    default:
+        if (movesData(call.spec->action)) {
+            transfer(call);
+        }
+    }
+}
+
+void CallLogger::store(const LoggedCall& call, std::uint32_t argument, std::size_t offset,
+                       std::size_t bytes) {
+    if (bytes > 0) {
+        m_record.add(EffectKind::Store, argument, toWord(offset), bytes);
+        m_record.append(fromWord<const char*>(call.words[argument]) + offset, bytes);
+    }
+}
+
+void CallLogger::storeHandle(const LoggedCall& call, std::uint32_t argument, std::size_t index,
+                             std::size_t bytes) {
+    if (bytes != sizeof(Word)) {
+        store(call, argument, index * bytes, bytes);
+        return;
+    }
+    Word handle = 0;
+    std::memcpy(&handle, fromWord<const char*>(call.words[argument]) + index * bytes, sizeof handle);
+    m_record.add(EffectKind::StoreHandle, argument, toWord(index * bytes), encodeHandle(handle));
+}
+
+void CallLogger::logOutputs(const LoggedCall& call) {
+    const bool no = saysNo(call);
+    for (const Output& output : call.spec->outputs) {
+        if (output.kind == Output::Kind::None) {
+            break;
+        }
+        const auto count =
+            static_cast<std::size_t>(output.count < 0 ? 1 : std::max<Word>(call.words[output.count], 0));
+        if (call.words[output.argument] < kFirstAddress) {
+            continue;
+        }
+        if (output.kind == Output::Kind::Plain) {
+            store(call, output.argument, 0, count * output.bytes);
+        } else if (output.kind == Output::Kind::Handle) {
+            for (std::size_t i = 0; i < count; ++i) {
+                storeHandle(call, output.argument, i, output.bytes);
+            }
+        } else if (!no) {
+            store(call, output.argument, 0,
+                  std::strlen(fromWord<const char*>(call.words[output.argument])) + 1);
+        }
+    }
+    for (std::size_t i = 0; i < m_requestCount; ++i) {
+        if (call.get<const MPI_Request*>(requestRole(call))[i] != m_requests[i]) {
+            storeHandle(call, call.argument(requestRole(call)), i, sizeof(MPI_Request));
+        }
+    }
+    std::size_t statusCount = call.has(Role::Statuses) ? m_requestCount : 1;
+    if (call.has(Role::OutCount)) {
+        statusCount = static_cast<std::size_t>(std::max(*call.get<const int*>(Role::OutCount), 0));
+        store(call, call.argument(Role::Indices), 0, statusCount * sizeof(int));
+    }
+    if (!no && call.get(statusRole(call)) >= kFirstAddress) {
+        store(call, call.argument(statusRole(call)), 0, statusCount * sizeof(MPI_Status));
+    }
+}
+
+void CallLogger::remember(const LoggedCall& call, std::uint32_t argument, std::uint32_t base) {
+    m_record.add(EffectKind::Remember, argument, 0, base);
+    if (!m_state->remember(base, call.words[argument])) {
+        end(DataLimit::Memory);
+    }
+}
+
+void CallLogger::logPayload(const LoggedCall& call, const Effect& described, std::uint64_t receivedBytes) {
+    const std::uint64_t size =
+        described.kind == EffectKind::Received ? std::min(described.value, receivedBytes) : described.value;
+    if (size == 0 || ended()) {
+        return;
+    }
+    const std::size_t at = m_record.bytes().size();
+    m_record.append(&described, trace::effectBytes(described));
+    if (m_record.failed()) {
+        return;
+    }
+    auto* effect = reinterpret_cast<Effect*>(m_record.bytes().data() + at);
+    effect->value = size;
+    const std::byte* bytes = m_state->packed(*effect, m_state->base(call, effect->base));
+    if (bytes == nullptr) {
+        end(DataLimit::Memory);
+        return;
+    }
+    auto* payload = reinterpret_cast<trace::Payload*>(effect + 1);
+    payload->hash = trace::contentHash(bytes, size);
+    if (effect->kind != EffectKind::Sent) {
+        payload->position = m_streams[trace::kContentStream].length();
+        write(trace::kContentStream, bytes, size);
+    }
+}
+
+void CallLogger::logPacked(const LoggedCall& call) {
+    store(call, call.argument(Role::RecvBuffer), static_cast<std::size_t>(m_before),
+          static_cast<std::size_t>(call.element(Role::Position, 0) - m_before));
+}
+
+void CallLogger::transfer(const LoggedCall& call) {
+    m_transfers.clear();
+    if (!describeTransfers(call, m_transfers) || m_transfers.failed()) {
+        end(DataLimit::Datatype);
+        return;
+    }
+    const Timing timing = call.spec->timing;
+    std::uint32_t number = 0;
+    std::uint32_t lastBase = 0;
+    trace::forEachEffect(m_transfers.bytes(), [&](const Effect& effect) {
+        const bool isSent = effect.kind == EffectKind::Sent;
+        if (timing == Timing::Now || (isSent && timing != Timing::Persistent)) {
+            logPayload(call, effect, effect.kind == EffectKind::Received ? statusBytes(*m_statuses) : kWhole);
+            return;
+        }
+        if (number == 0) {
+            number = m_pending.add(timing == Timing::FileEnd
+                                       ? keyOf(call.get<MPI_File>(Role::File))
+                                       : keyOf(*call.get<const MPI_Request*>(Role::Request)));
+        }
+        PendingTransfers::Entry& entry = m_pending[number];
+        entry.persistent = timing == Timing::Persistent;
+        entry.active = !entry.persistent;
+        const std::uint32_t base = trace::kArgumentBases + kKeptPointers + 2 * number + (isSent ? 1 : 0);
+        if (base != lastBase) {
+            remember(call, effect.base, lastBase = base);
+        }
+        entry.effects.add(effect.kind, base, effect.offset, effect.value, effect.runs);
+        entry.effects.append(&effect + 1, trace::effectBytes(effect) - sizeof effect);
+        if (number == 0 || entry.effects.failed()) {
+            end(DataLimit::Memory);
+        }
+    });
+}
+
+void CallLogger::start(const LoggedCall& call) {
+    for (std::size_t i = 0; i < m_requestCount; ++i) {
+        // Open MPI can give a started request another handle, even one that an earlier request has just left.
+        std::uint32_t number = m_pending.find(keyOf(m_requests[i]));
+        while (number != 0 && m_pending[number].active) {
+            number = m_pending.find(keyOf(m_requests[i]), number);
+        }
+        if (number == 0) {
+            continue;
+        }
+        m_pending.rename(number, keyOf(call.get<const MPI_Request*>(requestRole(call))[i]));
+        m_pending[number].active = true;
+        trace::forEachEffect(m_pending[number].effects.bytes(), [&](const Effect& effect) {
+            if (effect.kind == EffectKind::Sent) {
+                logPayload(call, effect, kWhole);
+            }
+        });
+    }
+}
+
+void CallLogger::complete(const LoggedCall& call) {
+    if (saysNo(call)) {
+        return;
+    }
+    const auto one = [&](Word index, Word status) {
+        if (index >= 0) { // not MPI_UNDEFINED
+            deliver(call, keyOf(m_requests.data()[index]), m_statuses[status]);
+        }
+    };
+    if (call.has(Role::Index)) {
+        one(*call.get<const int*>(Role::Index), 0);
+    } else if (call.has(Role::OutCount)) {
+        for (int i = 0; i < *call.get<const int*>(Role::OutCount); ++i) {
+            one(call.element(Role::Indices, i), i);
+        }
+    } else {
+        for (Word i = 0; i < (call.has(Role::Requests) ? call.get(Role::Count) : 1); ++i) {
+            one(i, i);
+        }
+    }
+}
+
+void CallLogger::deliver(const LoggedCall& call, HandleKey handle, const MPI_Status& status) {
+    for (std::uint32_t number = m_pending.find(handle); number != 0;) {
+        const std::uint32_t next = m_pending.find(handle, number);
+        PendingTransfers::Entry& entry = m_pending[number];
+        trace::forEachEffect(entry.effects.bytes(), [&](const Effect& effect) {
+            if (entry.active && effect.kind != EffectKind::Sent) {
+                logPayload(call, effect, statusCancelled(status) ? 0 : statusBytes(status));
+            }
+        });
+        entry.active = false;
+        if (!entry.persistent) {
+            m_pending.remove(number);
+        }
+        number = next;
+    }
+}
+
+void CallLogger::freeRequest() {
+    const std::uint32_t number = m_pending.find(keyOf(m_requests[0]));
+    if (number == 0) {
+        return;
+    }
+    trace::forEachEffect(m_pending[number].effects.bytes(), [&](const Effect& effect) {
+        if (m_pending[number].active && effect.kind != EffectKind::Sent) {
+            end(DataLimit::FreedReceive); // its data arrives at an unknown time
+        }
+    });
+    m_pending.remove(number);
+}
+
+/// 0 if the pointer is not kept.
+std::uint32_t CallLogger::keptBase(const LoggedCall& call, Word pointer) {
+    for (std::uint32_t age = 1; age <= std::min(m_nextKept, kKeptPointers); ++age) {
+        const std::uint32_t base = trace::kArgumentBases + (m_nextKept - age) % kKeptPointers;
+        if (m_state->base(call, base) == pointer) {
+            return base;
+        }
+    }
+    return 0;
+}
+
+void CallLogger::keepPointer(const LoggedCall& call, std::uint32_t argument) {
+    const std::uint32_t base = keptBase(call, call.words[argument]);
+    remember(call, argument, base != 0 ? base : trace::kArgumentBases + m_nextKept++ % kKeptPointers);
+}
+
+void CallLogger::returnPointer(const LoggedCall& call, std::uint32_t argument) {
+    const Word pointer = toWord(*fromWord<void**>(call.words[argument]));
+    if (const std::uint32_t base = keptBase(call, pointer); base != 0) {
+        m_record.add(EffectKind::StorePointer, argument, 0, base);
+        return;
+    }
+    store(call, argument, 0, sizeof pointer);
+    if (pointer >= kFirstAddress) {
+        // A copy callback made it. It is valid in checkpoints from now on.
+        interrupt(EffectKind::Gap);
+        m_state->remember(trace::kArgumentBases + m_nextKept++ % kKeptPointers, pointer);
+    }
+}
+
+void CallLogger::useAttributes(Word object, bool frees) {
+    Word* const last = m_attributed.data() + m_attributedCount;
+    Word* const found = std::find(m_attributed.data(), last, object);
+    if (found != last) {
+        interrupt(EffectKind::Callbacks);
+        if (frees) {
+            *found = m_attributed[--m_attributedCount];
+        }
+    }
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,78 @@
+// Writes the effects of the live rank's calls to the data log.
+#pragma once
+
+#include "tracelib/preload/datalog/pending_transfers.h"
+#include "tracelib/preload/datalog/stream_writer.h"
+
+namespace stopline::preload {
+
+class CallLogger {
+  public:
+    void open(trace::DataControl& control, LogState& state);
+
+    void before(const LoggedCall& call);
+    /// The status or statuses to pass to MPI: the length of a message is needed even if the program ignores
+    /// it.
+    [[nodiscard]] MPI_Status* statuses() const { return m_statuses; }
+    /// Returns false if a replay cannot pass this call.
+    bool after(const LoggedCall& call, Word result);
+    /// Logs a clock reading or random bytes.
+    void value(std::uint32_t kind, std::int64_t result, std::span<const std::byte> bytes);
+
+    /// Ends the log. Any thread may call this.
+    void end(trace::DataLimit limit);
+    [[nodiscard]] bool ended() const {
+        return m_control->limit.load(std::memory_order_relaxed) != trace::DataLimit::None;
+    }
+
+  private:
+    /// Pointers that MPI keeps and returns later: attribute values and the attached buffer.
+    static constexpr std::uint32_t kKeptPointers = 240;
+    static constexpr std::uint64_t kWhole = ~std::uint64_t{0};
+
+    void beginRecord();
+    void commit(std::uint32_t function, std::uint64_t key);
+    void write(std::size_t stream, const std::byte* bytes, std::size_t size);
+
+    void act(const LoggedCall& call);
+    void logOutputs(const LoggedCall& call);
+    void logError(const LoggedCall& call);
+    void store(const LoggedCall& call, std::uint32_t argument, std::size_t offset, std::size_t bytes);
+    void storeHandle(const LoggedCall& call, std::uint32_t argument, std::size_t index, std::size_t bytes);
+    void remember(const LoggedCall& call, std::uint32_t argument, std::uint32_t base);
+    void interrupt(EffectKind kind);
+
+    void transfer(const LoggedCall& call);
+    void logPayload(const LoggedCall& call, const Effect& described, std::uint64_t receivedBytes);
+    void logPacked(const LoggedCall& call);
+    void start(const LoggedCall& call);
+    void complete(const LoggedCall& call);
+    void deliver(const LoggedCall& call, HandleKey handle, const MPI_Status& status);
+    void freeRequest();
+
+    std::uint32_t keptBase(const LoggedCall& call, Word pointer);
+    void keepPointer(const LoggedCall& call, std::uint32_t argument);
+    void returnPointer(const LoggedCall& call, std::uint32_t argument);
+    void useAttributes(Word object, bool frees);
+
+    trace::DataControl* m_control = nullptr;
+    LogState* m_state = nullptr;
+    StreamWriter m_streams[trace::kDataStreams];
+    PendingTransfers m_pending;
+    std::uint32_t m_nextKept = 0;
+    Pool<Word, 16> m_attributed; ///< objects that have attributes
+    std::size_t m_attributedCount = 0;
+    bool m_hasErrorHandlers = false;
+
+    // Of the call in progress.
+    EffectList m_record;
+    EffectList m_transfers;
+    Pool<MPI_Request, 16> m_requests; ///< as they were before the call
+    std::size_t m_requestCount = 0;
+    Pool<MPI_Status, 16> m_ownStatuses;
+    MPI_Status* m_statuses = nullptr;
+    Word m_before = 0; ///< the packing position, or the handle being freed
+    bool m_replayable = false;
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,334 @@
+#include "tracelib/preload/datalog/call_replayer.h"
+
+#include "tracelib/preload/rank.h"
+
+#include <algorithm>
+#include <cinttypes>
+#include <csignal>
+#include <cstdarg>
+#include <cstdio>
+#include <cstdlib>
+#include <fcntl.h>
+
+namespace stopline::preload {
+
+using trace::PastEnd;
+
+namespace {
+
+constexpr const char* kValueFunction = "a clock or random number function";
+
+void sleepInReplay(long nanoseconds) {
+    const timespec time{0, nanoseconds};
+    kernel(SYS_nanosleep, &time, 0);
+}
+
+} // namespace
+
+void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control, LogState& state) {
+    m_data = &data;
+    m_control = &control;
+    m_state = &state;
+    m_next = nullptr;
+    m_sendsLength = 0;
+    control.calls.store(state.position.calls);
+    for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
+        kernel(SYS_munmap, m_streams[i].data(), m_streams[i].size());
+        const long file = reopenDescriptor(data.agent, data.streams[i].descriptor, O_RDONLY | O_CLOEXEC);
+        const std::uint64_t size = control.end.bytes[i];
+        const void* bytes = file < 0 ? nullptr : mapAside(file, std::max<std::uint64_t>(size, 1), PROT_READ);
+        if (bytes == nullptr) {
+            end(PastEnd::Failed, "cannot map its data log");
+        }
+        if (kernel(SYS_lseek, file, 0, SEEK_END) < toWord(size) || state.position.bytes[i] > size) {
+            damaged();
+        }
+        kernel(SYS_close, file);
+        m_streams[i] = {static_cast<const std::byte*>(bytes), size};
+    }
+}
+
+void CallReplayer::end(PastEnd how, const char* format, ...) {
+    std::va_list arguments;
+    va_start(arguments, format);
+    std::vsnprintf(m_control->reason, sizeof m_control->reason, format, arguments);
+    va_end(arguments);
+    m_control->ended.store(how, std::memory_order_release);
+    kernel(SYS_kill, m_data->agent, SIGCHLD);
+    if (m_control == &m_data->replay) {
+        // A rank that runs alone stays for its debugger. Otherwise it exits, so that a memory checker
+        // reports.
+        std::fflush(nullptr);
+        while (debuggerIsThere()) {
+            rank.header->threshold.store(0);
+            holdIfWanted(m_state->event);
+        }
+        kernel(SYS_exit_group, 0);
+    }
+    while (true) {
+        sleepInReplay(999'999'999);
+    }
+}
+
+void CallReplayer::damaged() {
+    end(PastEnd::Failed, "has a damaged data log after event %" PRIu64, m_state->event);
+}
+
+std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint32_t function,
+                                                     std::uint64_t key) {
+    std::uint64_t& position = m_state->position.bytes[trace::kCallStream];
+    const std::uint64_t serial = m_state->position.calls + 1;
+    if (const auto rest = m_streams[trace::kCallStream].subspan(position);
+        m_next == nullptr && !rest.empty()) {
+        m_next = trace::validRecord(rest);
+        if (m_next == nullptr || m_next->call < serial) {
+            damaged();
+        }
+    }
+    const char* recorded = "another call";
+    m_eventAfter = m_state->event;
+    if (m_next == nullptr || m_next->call > serial) {
+        if (const RepeatedCalls::Entry* entry = m_state->repeated.find(key)) {
+            return {entry->effects, entry->size};
+        }
+    } else if (m_next->function != function) {
+        const char* other = loggedFunctionName(m_next->function);
+        recorded = other != nullptr ? other : kValueFunction;
+    } else if (m_next->arguments != static_cast<std::uint32_t>(key)) {
+        recorded = "other arguments or another call site";
+    } else {
+        const std::span<const std::byte> effects = trace::effectsOf(*m_next);
+        m_eventAfter = m_next->event;
+        if (m_eventAfter == m_state->event) {
+            m_state->repeated.store(key, effects);
+        }
+        position += m_next->bytes;
+        m_next = nullptr;
+        return effects;
+    }
+    end(PastEnd::Failed, "diverged after event %" PRIu64 ": it calls %s, and the log has %s", m_state->event,
+        name, recorded);
+}
+
+void CallReplayer::countEvent() {
+    rank.header->pollOpen.store(m_state->pollOpen ? 1 : 0, std::memory_order_relaxed);
+    rank.header->eventCount.store(++m_state->event, std::memory_order_release);
+    if (m_state->event == m_control->lastEvent) {
+        end(PastEnd::Present, "reached its last event");
+    }
+    holdIfWanted(m_state->event);
+}
+
+void CallReplayer::enterCall() {
+    if (m_state->position.calls + 1 == m_control->holdAtCall) {
+        rank.header->threshold.store(m_control->holdEvent);
+        holdIfWanted(m_state->event);
+    }
+}
+
+void CallReplayer::finishCall() {
+    m_control->calls.store(++m_state->position.calls, std::memory_order_release);
+}
+
+std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer) {
+    enterCall();
+    if (atEndOfLog()) {
+        end(PastEnd::Present, "calls %s", kValueFunction);
+    }
+    std::int64_t result = 0;
+    trace::forEachEffect(nextEffects(kValueFunction, kind, kind + 1), [&](const Effect& effect) {
+        if (effect.kind == EffectKind::Result) {
+            result = toWord(effect.value);
+        } else if (effect.kind == EffectKind::Store && effect.value <= buffer.size()) {
+            std::copy_n(reinterpret_cast<const std::byte*>(&effect + 1), effect.value, buffer.data());
+        } else {
+            end(PastEnd::Failed, "diverged after event %" PRIu64 ": it asks for fewer random bytes",
+                m_state->event);
+        }
+    });
+    finishCall();
+    return result;
+}
+
+Word CallReplayer::perform(const LoggedCall& call) {
+    const CallSpec& spec = *call.spec;
+    enterCall();
+    // The live rank may be inside this call. Then its begin can be reached, but not its end.
+    const bool logged = !atEndOfLog();
+    const std::span<const std::byte> effects =
+        logged ? nextEffects(spec.name, spec.id, call.key()) : std::span<const std::byte>();
+    if (spec.events == Events::Call && m_state->pollOpen) {
+        m_state->pollOpen = false;
+        countEvent();
+    }
+    bool ends = spec.events != Events::None;
+    trace::forEachEffect(effects, [&](const Effect& effect) {
+        if (effect.kind == EffectKind::Sent) {
+            checkSent(call, effect);
+        }
+        ends = ends && effect.kind != EffectKind::PollFailed;
+    });
+    if (spec.events != Events::None && !m_state->pollOpen) {
+        m_state->pollOpen = spec.events == Events::Poll;
+        countEvent();
+    }
+    if (!logged) {
+        end(PastEnd::Present, "calls %s", spec.name);
+    }
+    Word result = 0;
+    trace::forEachEffect(effects, [&](const Effect& effect) { apply(call, effect, result); });
+    if (result == MPI_SUCCESS) {
+        emulate(call);
+    }
+    if (m_state->event + (ends ? 1 : 0) != m_eventAfter) {
+        damaged();
+    }
+    if (ends) {
+        m_state->pollOpen = false;
+        countEvent();
+    }
+    finishCall();
+    return result;
+}
+
+void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
+    if (m_control->ignoresSends != 0) {
+        return;
+    }
+    const std::byte* bytes = m_state->packed(effect, m_state->base(call, effect.base));
+    const std::uint64_t hash = trace::payloadOf(effect).hash;
+    if (bytes == nullptr || trace::contentHash(bytes, effect.value) != hash) {
+        end(PastEnd::Failed, "diverged at event %" PRIu64 ": %s sends other data than in the recorded run",
+            m_state->event + 1, call.spec->name);
+    }
+    if (m_control->sendsDescriptor != 0) {
+        const trace::SentMessage message{hash, effect.value};
+        const long file = reopenDescriptor(m_data->agent, m_control->sendsDescriptor, O_WRONLY | O_CLOEXEC);
+        if (writeFully(file, &message, sizeof message, m_sendsLength) != 0 ||
+            writeFully(file, bytes, effect.value, m_sendsLength + sizeof message) != 0) {
+            end(PastEnd::Failed, "has no memory for the messages that it regenerates");
+        }
+        kernel(SYS_close, file);
+        m_sendsLength += sizeof message + effect.value;
+        kernel(SYS_kill, m_data->agent, SIGCHLD);
+    }
+}
+
+void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& result) {
+    auto* const target = fromWord<void*>(m_state->base(call, effect.base) + effect.offset);
+    const auto storeWord = [target](Word word) { std::memcpy(target, &word, sizeof word); };
+    switch (effect.kind) {
+    case EffectKind::Result:
+        result = toWord(effect.value);
+        return;
+    case EffectKind::ResultHandle:
+        result = handle(call, effect.value);
+        return;
+    case EffectKind::Store:
+        std::memcpy(target, &effect + 1, effect.value);
+        return;
+    case EffectKind::StoreHandle:
+        return storeWord(handle(call, effect.value));
+    case EffectKind::Remember:
+        if (!m_state->remember(effect.value, toWord(target))) {
+            damaged();
+        }
+        return;
+    case EffectKind::StorePointer:
+        return storeWord(m_state->base(call, effect.value));
+    case EffectKind::StoreInteger: {
+        int& attribute = m_attributes[static_cast<std::size_t>(call.words[1]) % std::size(m_attributes)];
+        attribute = static_cast<int>(effect.value);
+        return storeWord(toWord(&attribute));
+    }
+    case EffectKind::Callbacks:
+        if (m_data->alone != 0) {
+            return; // there is no other way on, and the hashes of the sends still check the result
+        }
+        [[fallthrough]];
+    case EffectKind::Gap:
+        end(PastEnd::Gap,
+            "cannot replay %s at event %" PRIu64 ", which failed or ran a callback of the program",
+            call.spec->name, m_state->event);
+    case EffectKind::Received:
+    case EffectKind::Produced:
+        return deliver(call, effect);
+    case EffectKind::PollFailed:
+    case EffectKind::Sent:
+        return;
+    }
+}
+
+void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
+    const trace::Payload& payload = trace::payloadOf(effect);
+    const std::span<const std::byte> contents = m_streams[trace::kContentStream];
+    if (payload.position > contents.size() || effect.value > contents.size() - payload.position) {
+        damaged();
+    }
+    const std::byte* bytes = contents.data() + payload.position;
+    while (true) {
+        const std::uint32_t restored = m_data->restored.load(std::memory_order_acquire);
+        if (trace::contentHash(bytes, effect.value) == payload.hash) {
+            break;
+        }
+        if (m_control->awaitsContents == 0 || effect.kind != EffectKind::Received) {
+            damaged();
+        }
+        if (m_control->awaited.exchange(payload.position + 1) == 0) {
+            kernel(SYS_kill, m_data->agent, SIGCHLD);
+        }
+        futexWait(m_data->restored, restored, 100'000'000);
+    }
+    m_control->awaited.store(0, std::memory_order_relaxed);
+    const Word start = m_state->base(call, effect.base);
+    trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t size) {
+        std::memcpy(fromWord<void*>(start + offset), bytes, size);
+        bytes += size;
+    });
+    m_state->position.bytes[trace::kContentStream] = payload.position + effect.value;
+}
+
+/// Handles keep their recorded values, but no object stands behind a new one. Open MPI's Fortran layer reads
+/// the Fortran number from a request object, so it gets an object in which every field is that number.
+Word CallReplayer::handle(const LoggedCall& call, std::uint64_t encoded) {
+    constexpr Word kFields = 64;
+    constexpr Word kRequests = Word{1} << 20;
+    if (call.spec->action != Action::RequestFromFortran || isPredefinedHandle(encoded) || encoded == 0) {
+        return decodeHandle(encoded);
+    }
+    if (m_fortranRequests == nullptr) {
+        m_fortranRequests =
+            static_cast<int*>(mapAside(-1, kRequests * kFields * sizeof(int), PROT_READ | PROT_WRITE));
+    }
+    const Word number = call.words[0];
+    if (m_fortranRequests == nullptr || number < 0 || number >= kRequests) {
+        end(PastEnd::Failed, "has too many Fortran requests");
+    }
+    int* object = m_fortranRequests + number * kFields;
+    std::fill_n(object, kFields, static_cast<int>(number));
+    return toWord(object);
+}
+
+/// Results that are addresses of this process cannot come from the log.
+void CallReplayer::emulate(const LoggedCall& call) {
+    if (call.spec->action == Action::GetAddress) {
+        *fromWord<MPI_Aint*>(call.words[1]) = call.words[0];
+    } else if (call.spec->action == Action::Allocate) {
+        void* memory = std::malloc(static_cast<std::size_t>(call.words[0]));
+        if (memory == nullptr || !m_allocated.reserve(m_allocatedCount + 1)) {
+            end(PastEnd::Failed, "has no memory for MPI_Alloc_mem");
+        }
+        *fromWord<void**>(call.words[2]) = m_allocated[m_allocatedCount++] = memory;
+    } else if (call.spec->action == Action::Deallocate) {
+        void** const last = m_allocated.data() + m_allocatedCount;
+        if (void** found = std::find(m_allocated.data(), last, fromWord<void*>(call.words[0]));
+            found != last) {
+            std::free(*found);
+            *found = m_allocated[--m_allocatedCount];
+        }
+    } else if (call.spec->action == Action::Finalize) {
+        rank.recording.store(false, std::memory_order_relaxed);
+    }
+}
+
+} // namespace stopline::preload

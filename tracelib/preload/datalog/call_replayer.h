@@ -1,0 +1,46 @@
+// Performs a rank's calls from the data log. MPI is never called, and events are counted but not recorded.
+#pragma once
+
+#include "tracelib/preload/datalog/effects.h"
+
+namespace stopline::preload {
+
+class CallReplayer {
+  public:
+    /// Continues at the position in `state`.
+    void open(trace::DataControl& data, trace::ReplayControl& control, LogState& state);
+
+    Word perform(const LoggedCall& call);
+    /// Replays a clock reading, or random bytes into `buffer`.
+    std::int64_t value(std::uint32_t kind, std::span<std::byte> buffer);
+    [[nodiscard]] bool atEndOfLog() const { return m_state->position.calls >= m_control->end.calls; }
+
+    /// Publishes the end of the replay and waits to be killed. The text completes "rank N ...".
+    [[noreturn]] __attribute__((format(printf, 3, 4))) void end(trace::PastEnd how, const char* format, ...);
+
+  private:
+    std::span<const std::byte> nextEffects(const char* name, std::uint32_t function, std::uint64_t key);
+    void countEvent();
+    void enterCall();
+    void finishCall();
+    void checkSent(const LoggedCall& call, const Effect& effect);
+    void apply(const LoggedCall& call, const Effect& effect, Word& result);
+    void deliver(const LoggedCall& call, const Effect& effect);
+    Word handle(const LoggedCall& call, std::uint64_t encoded);
+    void emulate(const LoggedCall& call);
+    [[noreturn]] void damaged();
+
+    trace::DataControl* m_data = nullptr;
+    trace::ReplayControl* m_control = nullptr;
+    LogState* m_state = nullptr;
+    std::span<const std::byte> m_streams[trace::kDataStreams];
+    const trace::CallRecord* m_next = nullptr; ///< validated, not used yet
+    std::uint64_t m_eventAfter = 0;            ///< of the call in progress
+    std::uint64_t m_sendsLength = 0;
+    int m_attributes[16] = {};
+    int* m_fortranRequests = nullptr;
+    Pool<void*, 16> m_allocated; ///< for MPI_Alloc_mem
+    std::size_t m_allocatedCount = 0;
+};
+
+} // namespace stopline::preload

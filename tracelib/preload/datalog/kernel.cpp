@@ -1,0 +1,116 @@
+#include "tracelib/preload/datalog/kernel.h"
+
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <ctime>
+#include <dirent.h>
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#ifdef __x86_64__
+asm(R"(
+    .pushsection .text
+    .globl stoplineSystemCall, stoplineSystemCallReturn
+    .hidden stoplineSystemCall, stoplineSystemCallReturn
+    .type stoplineSystemCall, @function
+stoplineSystemCall:
+    .cfi_startproc
+    movq %rdi, %rax
+    movq %rsi, %rdi
+    movq %rdx, %rsi
+    movq %rcx, %rdx
+    movq %r8, %r10
+    movq %r9, %r8
+    movq 8(%rsp), %r9
+    syscall
+stoplineSystemCallReturn:
+    ret
+    .cfi_endproc
+    .size stoplineSystemCall, . - stoplineSystemCall
+    .popsection
+)");
+#else
+long stoplineSystemCall(long number, long a, long b, long c, long d, long e, long f) {
+    const int savedErrno = errno;
+    const long result = syscall(number, a, b, c, d, e, f);
+    const int error = errno;
+    errno = savedErrno;
+    return result == -1 ? -error : result;
+}
+#endif
+
+extern "C" __attribute__((weak, visibility("default"))) void threadSanitizerInit() asm("__tsan_init");
+
+namespace stopline::preload {
+
+long reopenDescriptor(long pid, long descriptor, long flags) {
+    char path[64];
+    std::snprintf(path, sizeof path, "/proc/%ld/fd/%ld", pid, descriptor);
+    return kernel(SYS_openat, AT_FDCWD, path, flags);
+}
+
+void* mapAside(long descriptor, std::size_t bytes, int protection) {
+    constexpr std::size_t kAlignment = std::size_t{1} << 21;
+    // ThreadSanitizer allows only some address ranges; its hooks are present if the program uses it.
+    static Word next = &threadSanitizerInit == nullptr ? Word{0x2000} << 32 : 0;
+    const int flags = descriptor < 0 ? MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE : MAP_SHARED;
+    const long address = kernel(SYS_mmap, next, bytes, protection, flags, descriptor, 0);
+    if (next != 0) {
+        next += toWord((bytes / kAlignment + 2) * kAlignment);
+    }
+    return address < 0 ? nullptr : fromWord<void*>(address);
+}
+
+int writeFully(long descriptor, const void* bytes, std::size_t size, std::uint64_t position) {
+    for (std::size_t done = 0; done < size;) {
+        const long written = kernel(SYS_pwrite64, descriptor, static_cast<const char*>(bytes) + done,
+                                    size - done, position + done);
+        if (written > 0) {
+            done += static_cast<std::size_t>(written);
+        } else if (written != -EINTR) {
+            return written == 0 ? ENOSPC : static_cast<int>(-written);
+        }
+    }
+    return 0;
+}
+
+void readText(const char* path, char* text, std::size_t capacity) {
+    const long descriptor = kernel(SYS_openat, AT_FDCWD, path, O_RDONLY | O_CLOEXEC);
+    const long size = kernel(SYS_read, descriptor, text, capacity - 1);
+    kernel(SYS_close, descriptor);
+    text[size > 0 ? size : 0] = '\0';
+}
+
+std::int64_t kernelTime(int clock) {
+    timespec now{};
+    kernel(SYS_clock_gettime, clock, &now);
+    return now.tv_sec * 1'000'000'000 + now.tv_nsec;
+}
+
+NumberedEntries::NumberedEntries(const char* path)
+    : m_descriptor(kernel(SYS_openat, AT_FDCWD, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)) {}
+
+NumberedEntries::~NumberedEntries() {
+    kernel(SYS_close, m_descriptor);
+}
+
+int NumberedEntries::next() {
+    while (true) {
+        if (m_used >= m_size) {
+            m_used = 0;
+            m_size = kernel(SYS_getdents64, m_descriptor, m_buffer, sizeof m_buffer);
+            if (m_size <= 0) {
+                return -1;
+            }
+        }
+        const auto* entry = reinterpret_cast<const dirent64*>(m_buffer + m_used);
+        m_used += entry->d_reclen;
+        if (entry->d_name[0] != '.') {
+            return static_cast<int>(std::strtol(entry->d_name, nullptr, 10));
+        }
+    }
+}
+
+} // namespace stopline::preload
