@@ -25,12 +25,14 @@ def like_plain_run(script, launch, mode):
     run(launch)
     plain = tree()
     fresh_inputs()
-    assert "not protected" not in batch(script, rewinding(mode) + launch)
+    out = batch(script, rewinding(mode) + launch)
+    assert "not protected" not in out and "no private copy" not in out
     assert tree() == plain, f"{tree()}\n{plain}"
+    return out
 
 
 def restart(mode):
-    like_plain_run(f"{BACK_FROM_5}; {FINISH}", job(2, "restart_file"), mode)
+    assert "Re-executing" not in like_plain_run(f"{BACK_FROM_5}; {FINISH}", job(2, "restart_file"), mode)
     assert RESTART.read_text() == "110\n"
 
 

@@ -270,7 +270,8 @@ int View::makePrivate(const Path& path, const Node& node, bool withContents) con
     if (done && node.exists() && node.place != Node::Place::Private) {
         const StorePath own = privatePath(path);
         // A past process is alone in its layer, and must not wait for a stopped live rank.
-        const sys::Lock lock(isPast() ? "" : m_store.lockFor(path).c_str());
+        const sys::Lock lock(
+            (isPast() ? m_store.at(m_own.name()).descend("lock") : m_store.lockFor(path)).c_str());
         if (findIn(m_own, path)) {
             return 0;
         }
