@@ -308,7 +308,8 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
         const std::string_view text = *entry;
         if (!hasName(text, "LD_PRELOAD") && !hasName(text, kConnectVariable) &&
             !hasName(text, kTokenVariable) && !hasName(text, "PYTHONDONTWRITEBYTECODE") &&
-            !hasName(text, "PYTHONPYCACHEPREFIX")) {
+            !hasName(text, "PYTHONPYCACHEPREFIX") &&
+            !hasName(text, "PYTHONUNBUFFERED")) { // it makes gdb write its output byte by byte
             environment.emplace_back(text);
         }
     }

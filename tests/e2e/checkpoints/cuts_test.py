@@ -28,10 +28,10 @@ class Tests(Case):
         frontier = draw.choice(["past", "future"])
         command = job(PROGRAMS / "random_mpi", seed, ranks=3)
         self.stopline("record", *command)
-        events = self.script(f"events {rank}", "open", "run.stopline").count("MPI_")
+        calls = self.script(f"events {rank}", "open", "run.stopline").count(" begin MPI_")
         # Ascending cuts let re-execution run forward instead of starting again.
         points = [f"{rank} call {call} {draw.choice(['before', 'after'])}"
-                  for call in sorted(draw.sample(range(2, events // 2 - 1), cuts))]
+                  for call in sorted(draw.sample(range(1, calls - 1), cuts))]
         expected = states(self.script(visits(points, frontier), "--rewind", "rerun", "open", "run.stopline"))
         self.assertEqual(len(expected), cuts)
         draw.shuffle(points)
@@ -55,7 +55,7 @@ class Tests(Case):
             recorded = self.stopline("record", "--data=all", *job(PROGRAMS / "racing", seed, 1, 4, ranks=3))
             output = self.stopline("replay", "run.stopline", "--rank", seed % 3, code=None)
             with self.subTest(seed=seed):
-                if not re.search("frees a receive|cannot be replayed", output):
+                if not re.search("frees a receive|cannot replay", output):
                     self.assertIn(output or "no output", recorded)
 
 

@@ -27,7 +27,7 @@ class Tests(Case):
 
     def test_fortran(self) -> None:
         output = self.script(f"break {line('LATE', 'ring.f90')}; run; wait; print sums(12); {go_to(12)}; print sum; "
-                             f"{FINISH}", *OFTEN, *job(f"{RING}_f08"))
+                             f"{go_to(1)}; {FINISH}", *OFTEN, *job(f"{RING}_f08"))
         self.expect_true_past(output, "sums(12)")
 
     def test_python(self) -> None:

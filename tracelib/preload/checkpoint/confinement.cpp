@@ -151,6 +151,10 @@ class TrappedCall {
             m_words[0] = kernel(SYS_getpid);
             return perform();
         case SYS_openat:
+            if ((integer(2) & O_CREAT) == 0 &&
+                kernel(SYS_faccessat, m_words[0], m_words[1], F_OK) == -ENOENT) {
+                return -ENOENT; // Fortran asks for write access when it probes for a file
+            }
             return (integer(2) & O_TMPFILE) == O_TMPFILE ? perform() : changeFile();
         default:
             return changeFile();

@@ -8,6 +8,7 @@ program ring
   call MPI_Init()
   call MPI_Comm_rank(MPI_COMM_WORLD, rank)
   call MPI_Comm_size(MPI_COMM_WORLD, ranks)
+  open(10, file='missing.flag', status='old', iostat=sum)
   sum = 0
   do step = 0, 19
     sums(step) = sum ! STEP
