@@ -299,7 +299,7 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
                                             "-iex",    "set auto-load no",
                                             "-iex",    "set debug-file-directory /nonexistent"};
     std::error_code ignored;
-    const auto printers = std::filesystem::read_symlink("/proc/self/exe", ignored).replace_filename("stl_printers.py");
+    const auto printers = std::filesystem::read_symlink("/proc/self/exe", ignored).replace_filename("stopline_init.py");
     if (std::filesystem::exists(printers, ignored)) {
         texts.insert(texts.end(), {"-ix", printers});
     }

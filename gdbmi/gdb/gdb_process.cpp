@@ -1,4 +1,5 @@
 #include "gdbmi/gdb/gdb_process.h"
+#include <unistd.h>
 
 namespace stopline::mi {
 
@@ -57,7 +58,14 @@ QStringList GdbProcess::arguments() {
 }
 
 void GdbProcess::start(const QString& program, const QStringList& arguments) {
+    m_process.setChildProcessModifier([] { ::setsid(); }); // the terminal's Ctrl+C is not for gdb
     m_process.start(program, arguments);
+}
+
+void GdbProcess::finish() {
+    m_process.disconnect(this);
+    closeInput();
+    m_process.waitForFinished(10000);
 }
 
 void GdbProcess::send(const QByteArray& bytes) {

@@ -22,6 +22,10 @@ class GdbProcess : public MiTransport {
     void start(const QString& program = QStringLiteral("gdb"),
                const QStringList& arguments = GdbProcess::arguments());
     void send(const QByteArray& bytes) override;
+    /// gdb detaches and exits at the end of its input.
+    void closeInput() { m_process.closeWriteChannel(); }
+    /// Closes the input and waits for gdb to exit.
+    void finish();
     [[nodiscard]] qint64 pid() const { return m_process.processId(); }
 
   private:

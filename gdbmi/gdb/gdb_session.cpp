@@ -252,6 +252,14 @@ QVector<Library> GdbSession::libraries() const {
     return m_impl->libraries.all();
 }
 
+void GdbSession::post(Command command) {
+    m_impl->queue.post(std::move(command));
+}
+
+void GdbSession::loadCxxLibrary() {
+    m_impl->loadPrinters();
+}
+
 void GdbSession::quit() {
     m_impl->quitting = true;
     m_impl->request(Command{.text = "-gdb-exit", .kind = Command::Kind::Urgent}, {});

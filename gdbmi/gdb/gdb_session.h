@@ -27,6 +27,8 @@ class MiTransport : public QObject {
     void closed(const QString& why);
 };
 
+struct Command;
+
 struct Frame {
     int level = 0;
     quint64 address = 0;
@@ -88,6 +90,7 @@ struct StopEvent {
     int threadId = 0;         ///< gdb's thread number that stopped; 0 if none given
     int exitCode = 0;
     QString returnValue;      ///< of FunctionFinished, as gdb prints it; empty if none
+    QString oldValue, newValue; ///< of WatchpointTrigger
     QString newProgram;       ///< of Exec: path of the program that runs from now on
     Frame frame;              ///< innermost frame as gdb reports it; function empty if none given
 };
@@ -211,6 +214,12 @@ class GdbSession : public QObject {
     /// Value of a register expression of the selected thread, e.g. "$pc", as a number.
     void readNumber(const QString& expression, int threadId, int frame, Handler<quint64> handler);
     void writeMemory(quint64 address, const QByteArray& bytes, Handler<Unit> handler);
+    /// Queues a command that does not resume the program. See gdb_requests.h.
+    void post(Command command);
+    /// Loads the symbols and printers of libstdc++, once.
+    void loadCxxLibrary();
+    /// Makes attach() open this core file in place of a process.
+    void useCore(const QString& program, const QString& core);
 
   signals:
     void stateChanged(stopline::mi::GdbState state);
@@ -226,6 +235,8 @@ class GdbSession : public QObject {
     /// held; this comes just before stopped().
     void conditionFailed(int number, const QString& why);
     void consoleOutput(const QString& text);
+    /// A logpoint was passed. `id` is the number given to the helper "breakpoints.define".
+    void logged(int id, const QString& text);
     /// The connection to gdb has ended, also after quit(): `why` names what was pending. state() is Dead.
     void died(const QString& why);
     /// A request has had no answer for the watchdog's time: `why` names it. gdb may still come back.

@@ -139,8 +139,28 @@ void GdbSession::setSignals(const QVector<SignalPolicy>& policies, Handler<Unit>
     }
 }
 
+void GdbSession::useCore(const QString& program, const QString& core) {
+    m_impl->coreProgram = program;
+    m_impl->coreFile = core;
+}
+
+void GdbSession::Impl::openCore(GdbSession::Handler<Unit> handler) {
+    request(Command{.text = "-file-exec-and-symbols " + quoted(coreProgram), .deadline = longDeadline()}, {});
+    request(Command{.text = consoleCommand("core-file " + coreFile.toUtf8()), .deadline = longDeadline()},
+            [this, then = std::move(handler)](const Status& status) {
+                if (status) {
+                    setState(GdbState::Stopped);
+                }
+                then(status);
+            });
+}
+
 void GdbSession::attach(qint64 pid, Handler<Unit> handler) {
     Impl& d = *m_impl;
+    if (!d.coreFile.isEmpty()) {
+        d.openCore(std::move(handler));
+        return;
+    }
     if (d.attachPhase != Impl::AttachPhase::None) {
         d.failLater([handler = std::move(handler)] {
             handler(Error{ErrorCode::Unavailable, tr("gdb is attaching to a program already.")});

@@ -101,10 +101,13 @@ void GdbSession::evaluate(const QString& expression, int threadId, int frame, Ha
                             quoted(expression),
                     .needsStopped = true,
                     .mayCallFunctions = true};
-    command.handler = [handler = std::move(handler)](const Result<Answer>& answer) {
-        if (handler) {
-            handler(answer ? Result<QString>(toText(answer.value().record["value"].text()))
-                           : Result<QString>(answer.error()));
+    command.handler = [this, expression, threadId, frame, handler = std::move(handler)](const Result<Answer>& answer) {
+        const QString value = answer ? toText(answer.value().record["value"].text()) : QString();
+        if (value.startsWith(u"@0x") && !value.contains(u' ')) {
+            // Of a reference gdb gives only the address. __typeof__ does not repeat the expression's side effects.
+            evaluate(QStringLiteral("*(__typeof__(&(%1)))%2").arg(expression, value.mid(1)), threadId, frame, handler);
+        } else if (handler) {
+            handler(answer ? Result<QString>(value) : Result<QString>(answer.error()));
         }
     };
     m_impl->queue.post(std::move(command));

@@ -70,6 +70,7 @@ struct GdbSession::Impl {
     void closed(const QString& why);
     void finishAttach(const Status& status);
     void watchAttach();
+    void openCore(GdbSession::Handler<Unit> handler);
     /// For what everything waits for, and what reads symbols: on a machine with many more ranks than processors a gdb may
     /// be long at it.
     [[nodiscard]] std::chrono::milliseconds longDeadline() const { return 6 * queue.deadline(); }
@@ -117,6 +118,7 @@ struct GdbSession::Impl {
     AttachPhase attachPhase = AttachPhase::None;
     GdbSession::Handler<Unit> attachHandler;
     QTimer attachTimer;
+    QString coreProgram, coreFile;
     QElapsedTimer attachedSince;    ///< gdb's word that it is attached, while the stop is waited for
     bool attachAnnounced = false;   ///< that it takes long
 

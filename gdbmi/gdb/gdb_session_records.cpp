@@ -3,6 +3,8 @@
 #include "gdbmi/gdb/gdb_values.h"
 
 #include <QLoggingCategory>
+#include <QJsonArray>
+#include <QJsonDocument>
 
 #include <utility>
 
@@ -83,6 +85,11 @@ void GdbSession::Impl::handle(Record&& record) {
     }
     case RecordType::LogStream:
         qCDebug(gdbmiLog) << "gdb:" << record.text.c_str();
+        if (constexpr std::string_view mark = "stopline-log "; record.text.starts_with(mark)) {
+            const QJsonArray entry = QJsonDocument::fromJson(record.text.c_str() + mark.size()).array();
+            emit q->logged(entry.at(0).toInt(), entry.at(1).toString());
+            break;
+        }
         conditionComplaint.take(record.text);
         if (state == GdbState::Running && saidSinceResume.size() < kMostSaid) {
             saidSinceResume += record.text;

@@ -111,6 +111,8 @@ StopEvent toStopEvent(const Record& record) {
     event.threadId = record["thread-id"].toInt();
     event.exitCode = exitCodeOf(record["exit-code"].text());
     event.returnValue = toText(record["return-value"].text());
+    event.oldValue = toText(record["value"]["old"].text());
+    event.newValue = toText(record["value"]["new"].text());
     event.newProgram = toText(record["new-exec"].text());
     event.frame = toFrame(record["frame"]);
     return event;

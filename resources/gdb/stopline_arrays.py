@@ -1,0 +1,217 @@
+"""Describes where the elements of an array or slice are. Stopline reads the memory itself."""
+import os
+import re
+from typing import Any, Dict, List, NamedTuple, Optional, Tuple
+
+import gdb  # type: ignore
+
+from stopline_fortran import evaluate, in_fortran
+
+_MAX_ROWS = 100000
+
+
+class Axis(NamedTuple):
+    first: int
+    length: int
+    step: int
+    stride: int  # bytes
+    fixed: bool  # a single index, not a range
+
+
+# The address of each separately allocated block, the axes in source order, and the element type.
+Shape = Tuple[List[int], List[Axis], Any]
+
+
+def _split(text: str, separator: str) -> List[str]:
+    """Splits outside brackets. A :: between two names is a scope."""
+    parts, depth = [""], 0
+    for token in re.findall(r"[A-Za-z_]\w*(?:::[A-Za-z_]\w*)*|.", text):
+        depth += (token in "([") - (token in ")]")
+        if token == separator and depth == 0:
+            parts.append("")
+        else:
+            parts[-1] += token
+    return [part.strip() for part in parts]
+
+
+def _last_group(text: str, brackets: str) -> Tuple[str, Optional[str]]:
+    depth = 0
+    if text.endswith(brackets[1]):
+        for at in range(len(text) - 1, 0, -1):
+            depth += (text[at] == brackets[1]) - (text[at] == brackets[0])
+            if depth == 0:
+                return text[:at].rstrip(), text[at + 1:-1]
+    return text, None
+
+
+def _select(subscript: str, lower: int, upper: Optional[int], stride: int, fortran: bool) -> Axis:
+    given = [int(evaluate(part)) if part else None for part in _split(subscript, ":")]
+    if len(given) > 3 or given == [None]:
+        raise ValueError(f"`{subscript}` is neither an index nor FROM:TO:STEP.")
+    first, last, step = (given + [None, None])[:3]
+    first = lower if first is None else first
+    step = 1 if step is None else step
+    if len(given) == 1:
+        last = first
+    elif last is None:
+        last = upper
+    elif not fortran:
+        last -= 1
+    if last is None:
+        raise ValueError(f"The length is unknown. Give a range, as in {'x(1:n)' if fortran else 'p[0:n]'}.")
+    if step < 1:
+        raise ValueError("The step must be positive.")
+    if upper is not None and (first < lower or last > upper):
+        raise ValueError(f"`{subscript}` is outside the bounds {lower} to {upper}.")
+    return Axis(first, max(0, (last - first) // step + 1), step, stride * step, len(given) == 1)
+
+
+def _address(value: Any) -> int:
+    if value.address is None:
+        raise ValueError("The value is not in memory. If it was optimised out, compile with -O0.")
+    return int(value.address)
+
+
+def _fortran_shape(text: str) -> Shape:
+    base, group = _last_group(text, "()")
+    value = evaluate(base)
+    if value.type.code == gdb.TYPE_CODE_PTR:
+        value = value.dereference()
+    kind, address = value.type.strip_typedefs(), _address(value)
+    if kind.code != gdb.TYPE_CODE_ARRAY:
+        raise ValueError(f"{base} is not an array.")
+    if address == 0:
+        raise ValueError(f"{base} is not allocated.")
+    declared = str(kind).rsplit("(", 1)[1].split(",")
+    subscripts = [":"] * len(declared) if group is None else _split(group, ",")
+    if len(subscripts) != len(declared):
+        raise ValueError(f"{base} has {len(declared)} dimensions.")
+    assumed_size = any("*" in bound for bound in declared)
+    bounds = []
+    for _ in declared:  # gdb starts with the last dimension
+        lower, upper = kind.range()
+        stride = 0
+        if not assumed_size and upper >= lower:
+            stride = _address(value[min(lower + 1, upper)]) - _address(value[lower])
+            value = value[lower]
+        address -= min(stride, 0) * (upper - lower)  # gdb's address is the lowest, not the first element's
+        bounds.append((lower, upper, stride))
+        kind = kind.target().strip_typedefs()
+    axes, packed = [], kind.sizeof
+    for subscript, bound, (lower, upper, stride) in zip(subscripts, declared, reversed(bounds)):
+        stride = packed if assumed_size else stride
+        axis = _select(subscript, lower, None if "*" in bound else upper, stride, True)
+        axes.append(axis)
+        if "*" in bound and len(axes) < len(declared) and (axis.fixed or axis.first != lower or axis.step != 1):
+            raise ValueError(f"The bounds of {base} are unknown. Give its leading dimensions whole, as in (1:n,3).")
+        address += (axis.first - lower) * stride
+        packed *= axis.length if "*" in bound else upper - lower + 1
+    return [address], axes, kind
+
+
+def _sequence(value: Any) -> Optional[Tuple[Any, Optional[int], bool]]:
+    """A pointer to the first element, the length if known, and whether the elements are inside the value."""
+    kind = value.type.strip_typedefs()
+    name = kind.tag or ""
+    if name.startswith("std::array<"):
+        return _sequence(value["_M_elems"])
+    if name.startswith("std::vector<") and not name.startswith("std::vector<bool"):
+        start = value["_M_impl"]["_M_start"]
+        return start, int(value["_M_impl"]["_M_finish"] - start), False
+    if kind.code == gdb.TYPE_CODE_ARRAY:
+        return gdb.Value(_address(value)).cast(kind.target().pointer()), kind.range()[1] + 1 or None, True
+    return (value, None, False) if kind.code == gdb.TYPE_CODE_PTR else None
+
+
+def _c_slice(value: Any, subscripts: List[str]) -> Shape:
+    sequence = _sequence(value)
+    if sequence is None:
+        if subscripts:
+            raise ValueError(f"{value.type} is not an array, a pointer or a std::vector.")
+        return [_address(value)], [], value.type.strip_typedefs()
+    pointer, length, _ = sequence
+    first, rest = pointer.dereference(), subscripts[1:]
+    stride = first.type.sizeof
+    inner = _sequence(first) if length != 0 else None
+    columns: List[Axis] = []
+    if inner is None:  # further ranges give flat storage a shape
+        for subscript in reversed(rest):
+            columns.insert(0, _select(subscript, 0, None, stride, False))
+            if columns[0].fixed or columns[0].first != 0 or columns[0].step != 1:
+                raise ValueError("Give the rows of a flat array whole, as in p[2:5][0:columns].")
+            stride *= columns[0].length
+        length = None if length is None else length * first.type.sizeof // max(stride, 1)
+    axis = _select(subscripts[0] if subscripts else ":", 0, None if length is None else length - 1, stride, False)
+    if inner is None:
+        return [int(pointer) + axis.first * stride], [axis] + columns, first.type.strip_typedefs()
+
+    def row(index: int) -> Shape:
+        address = int(pointer) + axis.first * stride + index * axis.stride
+        return _c_slice(gdb.Value(address).cast(pointer.type).dereference(), rest)
+
+    blocks, axes, kind = row(0)
+    if inner[2] and all(one.stride for one in axes):
+        return blocks, [axis] + axes, kind
+    if axis.length * len(blocks) > _MAX_ROWS:
+        raise ValueError(f"The array has more than {_MAX_ROWS} separately allocated rows. Take a slice.")
+    for index in range(1, axis.length):
+        more, same, _ = row(index)
+        if same != axes:
+            raise ValueError("The rows differ in length. Give a range for the columns.")
+        blocks += more
+    return blocks, [axis._replace(stride=0)] + axes, kind
+
+
+def _c_shape(text: str) -> Shape:
+    repeated = _split(text, "@")
+    if len(repeated) == 2:
+        return _c_slice(evaluate(f"&({repeated[0]})"), [f"0:{repeated[1]}"])
+    subscripts: List[str] = []
+    base, group = _last_group(text, "[]")
+    while group is not None:
+        subscripts.insert(0, group)
+        base, group = _last_group(base, "[]")
+    return _c_slice(evaluate(base), subscripts)
+
+
+def _element(kind: Any) -> str:
+    if kind.code == gdb.TYPE_CODE_FLT and kind.sizeof in (4, 8):
+        return "real"
+    if kind.code in (gdb.TYPE_CODE_INT, gdb.TYPE_CODE_BOOL, gdb.TYPE_CODE_CHAR, gdb.TYPE_CODE_ENUM):
+        return "unsigned" if "unsigned" in str(kind) else "signed"
+    raise ValueError(f"Elements of type {kind} cannot be shown. Of a structure, select a member: p[0:n].x or p(:)%x.")
+
+
+def _member(kind: Any, name: str) -> Tuple[int, Any]:
+    for field in kind.fields():
+        if field.name == name and not field.bitsize:
+            return field.bitpos // 8, field.type.strip_typedefs()
+    raise ValueError(f"{kind} has no member {name}.")
+
+
+def _process() -> Dict[str, Any]:
+    """Lets a debugger in the same pid namespace read the memory directly."""
+    if "native" not in gdb.execute("maintenance print target-stack", to_string=True):
+        return {}
+    with open("/proc/sys/kernel/random/boot_id", encoding="ascii") as boot:
+        host = f"{boot.read().strip()} {os.stat('/proc/self/ns/pid').st_ino}"
+    return {"pid": gdb.selected_inferior().pid, "host": host}
+
+
+def describe(text: str) -> Dict[str, Any]:
+    fortran, text = in_fortran(), text.strip()
+    member = re.fullmatch(r"(.*[(\[].*:.*[)\]])((?:[.%]\w+)+)", text)
+    blocks, axes, kind = (_fortran_shape if fortran else _c_shape)(member[1] if member else text)
+    if not axes:
+        raise ValueError(f"{text} is not an array.")
+    for name in re.findall(r"\w+", member[2]) if member else ():
+        offset, kind = _member(kind, name.lower() if fortran else name)
+        blocks = [block + offset for block in blocks]
+    if not fortran:
+        axes.reverse()
+    label = str(kind)
+    if kind.code == gdb.TYPE_CODE_COMPLEX or (kind.tag or "").startswith("std::complex<"):
+        kind = kind.target() if kind.code == gdb.TYPE_CODE_COMPLEX else kind.template_argument(0)
+        axes.insert(0, Axis(int(fortran), 2, 1, kind.sizeof, False))
+    return {"blocks": blocks, "axes": [axis._asdict() for axis in axes], "element": _element(kind),
+            "size": kind.sizeof, "type": label, "fortran": fortran, **_process()}

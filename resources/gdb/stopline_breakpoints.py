@@ -1,0 +1,102 @@
+"""Logpoints, filters on MPI arguments, and the addresses of watchpoints."""
+import json
+import re
+from typing import Any, Dict, Iterator
+
+import gdb  # type: ignore
+
+from stopline_fortran import evaluate
+
+_ARGUMENT_REGISTERS = ("rdi", "rsi", "rdx", "rcx", "r8", "r9")
+_RED_ZONE = 128
+_rules: Dict[int, Dict[str, Any]] = {}
+
+
+def define(number: int, rule: Dict[str, Any]) -> None:
+    _rules[number] = rule
+
+
+def _arguments(mask: int) -> Iterator[int]:
+    """The int arguments whose bits are set, at the first instruction of a function."""
+    frame = gdb.newest_frame()
+    for index in range(mask.bit_length()):
+        if not mask >> index & 1:
+            continue
+        if index < len(_ARGUMENT_REGISTERS):
+            yield int(frame.read_register(_ARGUMENT_REGISTERS[index])) & 0xFFFFFFFF
+        else:
+            slot = int(frame.read_register("rsp")) + 8 * (index - len(_ARGUMENT_REGISTERS) + 1)
+            yield int.from_bytes(bytes(gdb.selected_inferior().read_memory(slot, 4)), "little")
+
+
+def _select_program_frame() -> None:
+    frame = gdb.newest_frame()
+    while frame is not None and frame.find_sal().symtab is None:
+        frame = frame.older()
+    if frame is not None:
+        frame.select()
+
+
+def _field(match: Any) -> str:
+    if match[1] is None:
+        return str(match[0][0])
+    try:
+        return str(evaluate(match[1]))
+    except (gdb.error, ValueError) as error:
+        return f"<{error}>"
+
+
+def hit(number: int, peers: int, tags: int) -> bool:
+    rule = _rules[number]
+    for wanted, mask in ((rule["peer"], peers), (rule["tag"], tags)):
+        if wanted >= 0 and wanted not in _arguments(mask):
+            return False
+    if rule["condition"]:
+        try:
+            _select_program_frame()
+            if not evaluate(rule["condition"]):
+                return False
+        except (gdb.error, ValueError) as error:
+            raise gdb.GdbError(str(error)) from error
+        finally:
+            gdb.newest_frame().select()
+    if rule["ignore"] > 0:
+        rule["ignore"] -= 1
+        return False
+    if not rule["message"]:
+        return True
+    text = re.sub(r"\{\{|\}\}|\{([^{}]+)\}", _field, rule["message"])
+    gdb.write(f"stopline-log {json.dumps([number, text])}\n", gdb.STDLOG)
+    return False
+
+
+def _c_type(kind: Any) -> str:
+    if kind.code == gdb.TYPE_CODE_FLT and kind.sizeof in (4, 8):
+        return "float" if kind.sizeof == 4 else "double"
+    if kind.code == gdb.TYPE_CODE_PTR:
+        return "void*"
+    if kind.code in (gdb.TYPE_CODE_INT, gdb.TYPE_CODE_BOOL, gdb.TYPE_CODE_ENUM) and kind.sizeof <= 8:
+        sign = "unsigned " if "unsigned" in str(kind) else ""
+        return sign + {1: "char", 2: "short", 4: "int", 8: "long"}[kind.sizeof]
+    return ""
+
+
+def locate(expression: str) -> Dict[str, Any]:
+    """The memory that a watchpoint covers, as a C expression that is valid in every frame."""
+    if re.fullmatch(r"\*\((unsigned )?(char|short|int|long|float|double)\*\)0x[0-9a-f]+", expression):
+        return {"memory": expression, "bytes": 8, "local": False}
+    value = evaluate(expression)
+    if value.address is None:
+        raise ValueError(f"{expression} is not in memory. Watch a variable, or compile with -O0.")
+    address, kind = int(value.address), value.type.strip_typedefs()
+    gdb.selected_inferior().read_memory(address, 1)
+    element = kind
+    while element.code in (gdb.TYPE_CODE_ARRAY, gdb.TYPE_CODE_COMPLEX):
+        element = element.target().strip_typedefs()
+    name = _c_type(element)
+    count = kind.sizeof // element.sizeof if name else kind.sizeof
+    frame = gdb.selected_frame()
+    caller = frame.older()
+    local = caller and int(frame.read_register("sp")) - _RED_ZONE <= address < int(caller.read_register("sp"))
+    return {"memory": f"*({name or 'unsigned char'}*){address:#x}" + (f"@{count}" if count > 1 else ""),
+            "bytes": kind.sizeof, "local": bool(local) and expression.isidentifier()}

@@ -1,0 +1,41 @@
+"""Stopline's entry points in gdb. Every rank pays for this file at start-up, so the helpers load on first use."""
+import os
+import sys
+from typing import Any
+
+import gdb  # type: ignore
+
+sys.path.append(os.path.dirname(os.path.abspath(__file__)))
+__import__("stl_printers")
+
+
+class StoplineCall(gdb.Command):  # type: ignore
+    """stopline-call MODULE.FUNCTION ARGUMENTS: calls a helper with hex-encoded JSON and prints its JSON reply."""
+
+    def __init__(self) -> None:
+        super().__init__("stopline-call", gdb.COMMAND_NONE)
+
+    def invoke(self, text: str, _from_tty: bool) -> None:
+        import json
+
+        name, arguments = text.split()
+        module, function = name.split(".")
+        try:
+            result = getattr(__import__("stopline_" + module), function)(*json.loads(bytes.fromhex(arguments)))
+        except Exception as error:
+            raise gdb.GdbError(str(error)) from error
+        gdb.write(f"\nstopline-reply {json.dumps([result])}\n")
+
+
+class StoplineHit(gdb.Function):  # type: ignore
+    """$_stopline_hit(ID, PEER_ARGUMENTS, TAG_ARGUMENTS): whether a breakpoint stops. It works in every language."""
+
+    def __init__(self) -> None:
+        super().__init__("_stopline_hit")
+
+    def invoke(self, *numbers: Any) -> int:
+        return int(__import__("stopline_breakpoints").hit(*map(int, numbers)))
+
+
+StoplineCall()
+StoplineHit()
