@@ -172,7 +172,7 @@ void AgentLink::poll() {
 }
 
 void AgentLink::pull(std::function<void(bool)> handler) {
-    if (m_impl->closed) {
+    if (m_impl->closed || m_impl->standIn) {
         QMetaObject::invokeMethod(
             this, [handler = std::move(handler)] { handler(false); }, Qt::QueuedConnection);
         return;

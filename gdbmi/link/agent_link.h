@@ -144,6 +144,7 @@ class AgentLink : public QObject {
 
   private:
     friend class AgentServer;
+    friend class DirectLink;
     AgentLink();
     struct Impl;
     std::unique_ptr<Impl> m_impl;

@@ -72,8 +72,12 @@ struct AgentLink::Impl {
     std::uint32_t pastCount = 0;
     Fields pastConfig;
 
+    std::function<void(Channel, std::string_view)> standIn; ///< of a DirectLink: takes the frames in place of the socket
+
     void send(Channel channel, std::string_view body) {
-        if (!closed && carrier) {
+        if (standIn) {
+            standIn(channel, body);
+        } else if (!closed && carrier) {
             carrier->m_impl->send(Channel::Past, encodeFrame(channel, address, body));
         } else if (!closed && socket != nullptr && socket->state() == QAbstractSocket::ConnectedState) {
             writeTo(*socket, tls.get(), encodeFrame(channel, address, body));

@@ -303,6 +303,17 @@ void RankProcess::setWhy(StopWhy why) {
     }
 }
 
+void RankProcess::setDetail(const QString& detail) {
+    if (stopped()) {
+        m_view.detail = detail;
+    }
+}
+
+void RankProcess::selectThread(int thread) {
+    m_view.thread = m_thread = thread;
+    emit phaseChanged();
+}
+
 void RankProcess::waitForOthers() {
     if (m_waiting && m_view.phase == RankPhase::Starting) {
         setPhase(RankPhase::Starting, StopWhy::None, QStringLiteral("ready, waits for the other ranks"));

@@ -5,6 +5,8 @@
 #include "gdbmi/protocol/link_timeout.h"
 #include "replay/describe/signals.h"
 #include "replay/describe/words.h"
+#include "gdbmi/gdb/gdb_requests.h"
+#include "replay/job/user_frames.h"
 
 #include <QLoggingCategory>
 #include <QTimer>
@@ -216,6 +218,12 @@ void RankProcess::onAttached() {
     m_attached = true;
     qCDebug(logRank) << "rank" << m_rank.value() << "is joined";
     m_gdb->watchExec([](Status) {});
+    if (runsPython(*m_gdb)) {
+        m_gdb->loadSymbols(QStringLiteral("libpython"), {});
+        mi::insertEntryBreakpoint(*m_gdb, QStringLiteral("PyErr_Display"), {}, [this](const Result<mi::Breakpoint>& bp) {
+            m_pythonBreakpoint = bp ? bp.value().number : 0;
+        });
+    }
     watchStopFunction([this] {
         m_waiting = true; // whoever hears joined() lets it go or keeps it
         if (m_joinWanted) {

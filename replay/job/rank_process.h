@@ -122,6 +122,10 @@ class RankProcess : public QObject {
     void setLocation(const SourceLocation& location, int userFrame);
     /// What is shown as the reason of the present stop; for a rank brought back to an earlier one.
     void setWhy(StopWhy why);
+    /// Adds to the reason of the present stop.
+    void setDetail(const QString& detail);
+    /// Makes `thread` the one that is inspected and stepped, until the next stop.
+    void selectThread(int thread);
     /// Says of a rank that has been joined, and that nobody has let go or kept yet, that others have not come.
     void waitForOthers();
 
@@ -196,6 +200,7 @@ class RankProcess : public QObject {
     quint64 m_stopAddress = 0;
     int m_runToBreakpoint = 0;
     int m_startBreakpoint = 0;
+    int m_pythonBreakpoint = 0; ///< at an uncaught Python exception
     Taker m_taker;
     Plan m_plan = Plan::None;
     int m_stepDepth = 0; ///< of the frame in which the last step began, counted from the outermost one

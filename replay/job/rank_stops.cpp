@@ -75,7 +75,7 @@ void RankProcess::onStopped(const mi::StopEvent& event) {
         }
     }
     m_lastStop = event;
-    m_thread = event.threadId > 0 ? event.threadId : 1;
+    m_view.thread = m_thread = event.threadId > 0 ? event.threadId : 1;
     m_stopAddress = event.frame.address;
     m_link->pull([this, event](bool ok) {
         if (ended()) {
@@ -243,9 +243,13 @@ void RankProcess::afterStop() {
                 why = StopWhy::Step;
             } else if (m_startBreakpoint != 0 && event.breakpoints.contains(m_startBreakpoint)) {
                 why = StopWhy::Start;
+            } else if (m_pythonBreakpoint != 0 && event.breakpoints.contains(m_pythonBreakpoint)) {
+                why = StopWhy::Abort;
+                detail = QStringLiteral("uncaught Python exception");
             }
             break;
         case mi::StopCause::WatchpointTrigger:
+        case mi::StopCause::WatchpointScope:
             why = StopWhy::Watchpoint;
             break;
         case mi::StopCause::EndSteppingRange:

@@ -47,7 +47,7 @@ void RankTable::releaseEndedJob() {
 }
 
 bool RankTable::alive() const {
-    return (m_job && !m_job->over()) || inPast();
+    return (m_job && !m_job->over()) || inPast() || isExternal();
 }
 
 bool RankTable::complete() const {
@@ -70,7 +70,15 @@ RankProcess* RankTable::current(RankId rank) const {
 }
 
 RankProcess* RankTable::live(RankId rank) const {
-    return m_job ? m_job->rank(rank) : nullptr;
+    return m_job ? m_job->rank(rank) : m_externalProcesses.value(rank).data();
+}
+
+void RankTable::setExternal(External kind, const std::vector<RankProcess*>& processes) {
+    m_external = kind;
+    m_externalProcesses.clear();
+    for (RankProcess* process : processes) {
+        m_externalProcesses[process->rank()] = process;
+    }
 }
 
 std::vector<RankProcess*> RankTable::processes() const {

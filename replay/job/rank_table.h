@@ -1,5 +1,6 @@
 #pragma once
 
+#include <QMap>
 #include <QObject>
 #include <QPointer>
 
@@ -56,6 +57,11 @@ class RankTable : public QObject {
     /// The only rank that has a process, if one rank of a recording runs alone.
     [[nodiscard]] std::optional<RankId> alone() const { return m_alone; }
     void setAlone(std::optional<RankId> rank) { m_alone = rank; }
+    /// Ranks that Stopline did not start take the place of a job. The caller owns the processes.
+    enum class External { None, Attached, Cores };
+    [[nodiscard]] External external() const { return m_external; }
+    [[nodiscard]] bool isExternal() const { return m_external != External::None; }
+    void setExternal(External kind, const std::vector<RankProcess*>& processes);
 
     /// What is shown of ranks that have no process.
     [[nodiscard]] const std::vector<RankView>& lastViews() const { return m_lastViews; }
@@ -72,6 +78,8 @@ class RankTable : public QObject {
     QPointer<Job> m_job;
     std::map<RankId, QPointer<RankProcess>> m_past;
     std::vector<RankView> m_lastViews;
+    External m_external = External::None;
+    QMap<RankId, QPointer<RankProcess>> m_externalProcesses;
 };
 
 } // namespace stopline::replay

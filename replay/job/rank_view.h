@@ -56,10 +56,12 @@ struct RankView {
     QString callName;        ///< "MPI_Recv" when inside or before a call, else empty
     SourceLocation location; ///< user's frame; from the trace while it is inside MPI and not unwound
     int userFrame = -1;      ///< level of the user's innermost frame in the stack; -1 unknown
+    int thread = 1;          ///< gdb's number of the thread that is inspected and stepped
     qint64 pid = 0;
     qint64 gdbPid = 0;
     int exitCode = -1; ///< valid when Exited and not signalled
     int exitSignal = 0;
+    bool untraced = false;     ///< attached, or a core file: `place` means nothing
     bool endedWithJob = false; ///< exitSignal is no doing of its own: it still lived when its job was ended
     bool silent = false;       ///< its gdb or its agent owes an answer for some seconds
     QString host{};            ///< empty: the debugger's own

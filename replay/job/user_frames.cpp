@@ -23,4 +23,10 @@ const mi::Frame* innermostUserFrame(const QVector<mi::Frame>& frames) {
     return user == frames.end() ? nullptr : &*user;
 }
 
+bool runsPython(const mi::GdbSession& gdb) {
+    const QVector<mi::Library> libraries = gdb.libraries();
+    return std::any_of(libraries.begin(), libraries.end(),
+                       [](const mi::Library& library) { return library.path.contains(u"/mpi4py/"); });
+}
+
 } // namespace stopline::replay

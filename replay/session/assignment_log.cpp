@@ -115,9 +115,8 @@ void AssignmentLog::beginJob(bool replay) {
     ++m_job;
     for (const Assignment& one : inherited) {
         if (!one.route.repeatable) {
-            report(
-                one.number,
-                QStringLiteral("the place of a pause, watchpoint or signal cannot be found again exactly"));
+            report(one.number, QStringLiteral("the place of a pause, watchpoint or signal cannot be found "
+                                              "again exactly, nor one after ignored hits"));
         }
     }
 }

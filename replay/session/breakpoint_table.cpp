@@ -31,43 +31,94 @@ QString refusalRemedy(const QString& error, bool conditional) {
                                  : QStringLiteral("Check the location: FILE:LINE or a function.");
 }
 
+constexpr std::size_t kLogEntries = 100'000;
+
+void deleteFromGdb(RankProcess* rank, const QVector<int>& numbers, std::function<void()> done) {
+    const Countdown deleted(std::move(done));
+    for (const int number : numbers) {
+        deleted.begin();
+        rank->gdb()->deleteBreakpoint(number, [deleted](const Status&) { deleted(); });
+    }
+    deleted();
+}
+
 } // namespace
+
+const BreakpointTable::Copy& BreakpointTable::BreakpointState::on(RankId rank) const {
+    static const Copy none;
+    const auto copy = copies.find(rank);
+    return copy == copies.end() ? none : copy->second;
+}
+
+bool BreakpointTable::BreakpointState::isSet() const {
+    return std::any_of(copies.begin(), copies.end(),
+                       [](const auto& copy) { return !copy.second.numbers.isEmpty(); });
+}
+
+bool BreakpointTable::BreakpointState::wantedOn(RankId rank) const {
+    return shown.enabled && shown.appliesTo(rank) && !spent.contains(rank);
+}
+
+bool BreakpointTable::BreakpointState::stopped(const RankProcess* rank) const {
+    const QVector<int>& numbers = on(rank->rank()).numbers;
+    return std::any_of(numbers.begin(), numbers.end(),
+                       [rank](int number) { return rank->lastStop().breakpoints.contains(number); });
+}
 
 BreakpointTable::BreakpointTable(SessionEvents& events, const RankTable& ranks, const RewindControl& rewind,
                                  Notices& notices, const LaunchSettings& launch)
     : m_events(events), m_ranks(ranks), m_rewind(rewind), m_notices(notices), m_launch(launch) {}
 
 int BreakpointTable::add(const QString& location, const QString& condition, std::optional<RankId> onlyRank) {
-    const auto refuse = [this, &location](const QString& why) {
-        m_notices.say(Severity::Warning,
-                      QObject::tr("There can be no breakpoint at %1: %2").arg(location, why), {});
-        return 0;
-    };
-    if (location.trimmed().startsWith(u'-')) { // gdb would take it for an option
-        return refuse(QObject::tr("a place is FILE:LINE, a function or *ADDRESS."));
+    BreakpointSpec spec;
+    spec.location = location;
+    spec.condition = condition;
+    if (onlyRank) {
+        spec.ranks << *onlyRank;
+    }
+    return add(spec);
+}
+
+QString BreakpointTable::whyNot(const BreakpointSpec& spec) const {
+    if (spec.location.trimmed().startsWith(u'-')) { // gdb would take it for an option
+        return QObject::tr("a place is FILE:LINE, a function or *ADDRESS.");
+    }
+    if (spec.kind == BreakpointKind::Mpi && mpiEntries(spec).isEmpty()) {
+        return QObject::tr("no traced MPI function has this name and these arguments. Name a function such "
+                           "as MPI_Send, or send, recv or message.");
     }
     // How many ranks a launcher's own command line gives is known only when they are there.
     const bool told =
         !m_ranks.alive() && m_launch.next().command.isEmpty() && !m_launch.next().program.isEmpty();
     const int count = told ? m_launch.next().ranks : m_ranks.count();
-    if (onlyRank && count > 0 && (onlyRank->value() < 0 || onlyRank->value() >= count)) {
-        return refuse(
-            count == 1 ? QObject::tr("there is no rank %1; the job has only rank 0.").arg(rankText(*onlyRank))
+    for (const RankId rank : spec.ranks) {
+        if (count > 0 && (rank.value() < 0 || rank.value() >= count)) {
+            return count == 1
+                       ? QObject::tr("there is no rank %1; the job has only rank 0.").arg(rankText(rank))
                        : QObject::tr("there is no rank %1; the job has %2 ranks, 0 to %3.")
-                             .arg(rankText(*onlyRank))
+                             .arg(rankText(rank))
                              .arg(count)
-                             .arg(count - 1));
+                             .arg(count - 1);
+        }
     }
-    BreakpointState state;
-    state.shown.id = m_nextBreakpoint++;
-    state.shown.location = location;
-    state.shown.condition = condition;
-    state.shown.onlyRank = onlyRank;
-    m_breakpoints.push_back(state);
-    const int id = state.shown.id;
+    return {};
+}
+
+int BreakpointTable::add(const BreakpointSpec& spec, const std::map<RankId, int>& frames) {
+    if (const QString why = whyNot(spec); !why.isEmpty()) {
+        m_notices.say(Severity::Warning,
+                      QObject::tr("There can be no breakpoint at %1: %2").arg(spec.location, why));
+        return 0;
+    }
+    UserBreakpoint& shown = m_breakpoints.emplace_back().shown;
+    static_cast<BreakpointSpec&>(shown) = spec;
+    const int id = shown.id = m_nextBreakpoint++;
+    if (spec.ranks.size() == 1) {
+        shown.onlyRank = spec.ranks.first();
+    }
     if (!m_rewind.moving()) { // else they are set on arrival
         for (RankProcess* rank : m_ranks.processes()) {
-            insertWhileStopped(id, rank);
+            insertWhileStopped(id, rank, frames.contains(rank->rank()) ? frames.at(rank->rank()) : -1);
         }
     }
     emit m_events.breakpointsChanged();
@@ -89,26 +140,13 @@ void BreakpointTable::setEnabled(int id, bool enabled) {
         return;
     }
     state->shown.enabled = enabled;
-    state->refused.clear();
-    if (!m_rewind.moving()) {
-        for (RankProcess* rank : m_ranks.processes()) {
-            const auto number = state->numbers.find(rank->rank().value());
-            const int known = number == state->numbers.end() ? 0 : number->second;
-            if (!enabled) {
-                state->numbers.erase(rank->rank().value());
-                if (known != 0) {
-                    rank->whileStopped(
-                        [guarded = QPointer<RankProcess>(rank), known](const std::function<void()>& done) {
-                            if (!guarded) {
-                                done();
-                                return;
-                            }
-                            guarded->gdb()->deleteBreakpoint(known, [done](const Status&) { done(); });
-                        });
-                }
-                continue;
-            }
+    auto copies = std::exchange(state->copies, {});
+    for (RankProcess* rank : m_rewind.moving() ? std::vector<RankProcess*>() : m_ranks.processes()) {
+        if (enabled) {
             insertWhileStopped(id, rank);
+        } else if (const QVector<int> numbers = copies[rank->rank()].numbers; !numbers.isEmpty()) {
+            rank->whileStopped(
+                [rank, numbers](const std::function<void()>& done) { deleteFromGdb(rank, numbers, done); });
         }
     }
     emit m_events.breakpointsChanged();
@@ -117,15 +155,20 @@ void BreakpointTable::setEnabled(int id, bool enabled) {
 QVector<UserBreakpoint> BreakpointTable::list() const {
     QVector<UserBreakpoint> all;
     for (const BreakpointState& state : m_breakpoints) {
+        if (isSpent(state)) {
+            continue;
+        }
         all.push_back(state.shown);
         QVector<RankId> ranks;
-        for (const auto& [rank, why] : state.refused) {
-            ranks << RankId(rank);
+        for (const auto& [rank, copy] : state.copies) {
+            if (!copy.refused.isEmpty()) {
+                ranks << rank;
+            }
         }
         if (!ranks.isEmpty()) {
-            const QString why = state.refused.begin()->second;
+            const QString why = state.on(ranks.first()).refused;
             all.back().refused =
-                state.numbers.empty() ? why : QStringLiteral("%1 (%2)").arg(why, rankListText(ranks));
+                !state.isSet() ? why : QStringLiteral("%1 (%2)").arg(why, rankListText(ranks));
         }
     }
     return all;
@@ -139,20 +182,26 @@ bool BreakpointTable::settled(int id) const {
     }
     const auto all = m_ranks.processes();
     return std::all_of(all.begin(), all.end(), [state](const RankProcess* rank) {
-        const bool concerned = !state->shown.onlyRank || *state->shown.onlyRank == rank->rank();
+        const bool answered = state->copies.contains(rank->rank()) && state->on(rank->rank()).request == 0;
         // A rank that has not joined gets its breakpoints then, before it goes on.
         const bool live = rank->attached() && !rank->ended() && rank->view().phase != RankPhase::Failed;
-        return !concerned || !live || state->numbers.count(rank->rank().value()) != 0 ||
-               state->refused.count(rank->rank().value()) != 0;
+        return !state->wantedOn(rank->rank()) || !live || answered;
     });
 }
 
 void BreakpointTable::beginJob() {
+    dropSpent();
     m_heldAtStart = false;
     for (BreakpointState& state : m_breakpoints) {
-        state.numbers.clear();
-        state.refused.clear();
+        state.copies.clear();
+        if (!m_rewind.moving()) {
+            state.watched.clear();
+            state.hit.clear();
+            state.spent.clear();
+            state.shown.pending = state.shown.pending || state.shown.kind == BreakpointKind::Watch;
+        }
     }
+    m_log.clear();
 }
 
 void BreakpointTable::applyTo(RankProcess* rank, std::function<void()> done) {
@@ -167,11 +216,9 @@ void BreakpointTable::applyTo(RankProcess* rank, std::function<void()> done) {
 void BreakpointTable::clearFrom(RankProcess* rank, std::function<void()> done) {
     const Countdown one(std::move(done));
     for (BreakpointState& state : m_breakpoints) {
-        const auto it = state.numbers.find(rank->rank().value());
-        if (it != state.numbers.end()) {
+        if (const auto copy = state.copies.extract(rank->rank())) {
             one.begin();
-            rank->gdb()->deleteBreakpoint(it->second, [one](const Status&) { one(); });
-            state.numbers.erase(it);
+            deleteFromGdb(rank, copy.mapped().numbers, one);
         }
     }
     one();
@@ -182,15 +229,14 @@ void BreakpointTable::leaveProcess(RankId rank, RankProcess* previous) {
         clearFrom(previous, [] {});
     }
     for (BreakpointState& state : m_breakpoints) {
-        state.numbers.erase(rank.value());
-        state.refused.erase(rank.value());
+        state.copies.erase(rank);
     }
 }
 
 bool BreakpointTable::holdsAtStart(RankProcess* rank) {
     const bool refuses =
         std::any_of(m_breakpoints.begin(), m_breakpoints.end(), [rank](const BreakpointState& state) {
-            return state.shown.enabled && state.refused.count(rank->rank().value()) != 0;
+            return state.shown.enabled && !state.on(rank->rank()).refused.isEmpty();
         });
     if (refuses && !m_heldAtStart) {
         m_heldAtStart = true;
@@ -208,11 +254,11 @@ bool BreakpointTable::holdsAtStart(RankProcess* rank) {
 
 void BreakpointTable::warnOfMissingRanks() {
     for (const BreakpointState& state : m_breakpoints) {
-        if (state.shown.onlyRank && state.shown.onlyRank->value() >= m_ranks.count()) {
+        if (!state.shown.ranks.isEmpty() && state.shown.ranks.last().value() >= m_ranks.count()) {
             m_notices.say(Severity::Warning,
                           QStringLiteral("The breakpoint at %1 is for rank %2; the job has ranks 0 to %3.")
                               .arg(state.shown.location)
-                              .arg(rankText(*state.shown.onlyRank))
+                              .arg(rankText(state.shown.ranks.last()))
                               .arg(m_ranks.count() - 1));
         }
     }
@@ -220,8 +266,7 @@ void BreakpointTable::warnOfMissingRanks() {
 
 void BreakpointTable::onConditionFailed(RankProcess* rank, int number, const QString& why) {
     for (const BreakpointState& state : m_breakpoints) {
-        const auto it = state.numbers.find(rank->rank().value());
-        if (it == state.numbers.end() || it->second != number) {
+        if (!state.on(rank->rank()).numbers.contains(number)) {
             continue;
         }
         const QString what = QStringLiteral("%1 if %2").arg(state.shown.location, state.shown.condition);
@@ -238,16 +283,58 @@ void BreakpointTable::onConditionFailed(RankProcess* rank, int number, const QSt
     }
 }
 
-void BreakpointTable::countHit(RankProcess* rank) {
-    if (rank->view().why != StopWhy::Breakpoint) {
+void BreakpointTable::onStopped(RankProcess* rank) {
+    if (m_rewind.moving()) {
         return;
     }
+    const mi::StopEvent& stop = rank->lastStop();
+    bool changed = false;
     for (BreakpointState& state : m_breakpoints) {
-        const auto it = state.numbers.find(rank->rank().value());
-        if (it != state.numbers.end() && rank->lastStop().breakpoints.contains(it->second)) {
-            ++state.shown.hits;
-            emit m_events.breakpointsChanged();
+        UserBreakpoint& shown = state.shown;
+        if (!state.stopped(rank)) {
+            if (shown.kind == BreakpointKind::Watch) {
+                insert(state, rank, [] {});
+            }
+            continue;
         }
+        const bool outOfScope = stop.cause == mi::StopCause::WatchpointScope;
+        if (outOfScope) {
+            rank->setDetail(QStringLiteral("%1 went out of scope").arg(shown.location));
+        } else if (shown.kind == BreakpointKind::Watch) {
+            rank->setDetail(
+                QStringLiteral("%1 changed from %2 to %3").arg(shown.location, stop.oldValue, stop.newValue));
+        } else if (shown.kind == BreakpointKind::Mpi) {
+            rank->setDetail(stop.frame.function.mid(stop.frame.function.startsWith(u'P') ? 1 : 0));
+        } else if (shown.kind == BreakpointKind::Throw) {
+            rank->setDetail(QStringLiteral("C++ throw"));
+        }
+        changed = true;
+        shown.hits += outOfScope ? 0 : 1;
+        state.hit.insert(rank->rank());
+        if (shown.temporary || outOfScope) {
+            state.spent.insert(rank->rank());
+            deleteFromGdb(rank, state.on(rank->rank()).numbers,
+                          [] {}); // the numbers still identify this stop
+            state.watched.erase(rank->rank());
+        }
+    }
+    if (changed) {
+
+        emit m_events.breakpointsChanged();
+    }
+}
+
+void BreakpointTable::onLogged(RankId rank, int id, const QString& text) {
+    m_log.emplace_back(rank, text);
+    if (m_log.size() > kLogEntries) {
+        m_log.pop_front();
+    }
+    // Shown with the output, but not stored with it: a replay compares the stored output.
+    emit m_events.outputAdded(rank, 1, "log: " + text.toUtf8() + '\n');
+    if (BreakpointState* state = find(id)) {
+        ++state->shown.hits;
+        state->hit.insert(rank);
+        emit m_events.breakpointsChanged();
     }
 }
 
@@ -260,9 +347,14 @@ std::map<int, int> BreakpointTable::hitCounts() const {
 }
 
 void BreakpointTable::setHitCounts(const std::map<int, int>& hits) {
+    dropSpent();
     for (BreakpointState& state : m_breakpoints) {
         const auto it = hits.find(state.shown.id);
         state.shown.hits = it == hits.end() ? 0 : it->second;
+        if (state.shown.hits == 0) {
+            state.hit.clear();
+            state.spent.clear();
+        }
     }
     emit m_events.breakpointsChanged();
 }
@@ -270,8 +362,7 @@ void BreakpointTable::setHitCounts(const std::map<int, int>& hits) {
 QString BreakpointTable::conditionHit(RankProcess* rank) const {
     QString condition;
     for (const BreakpointState& state : m_breakpoints) {
-        const auto it = state.numbers.find(rank->rank().value());
-        if (it == state.numbers.end() || !rank->lastStop().breakpoints.contains(it->second)) {
+        if (state.shown.kind != BreakpointKind::Line || !state.stopped(rank)) {
             continue;
         }
         if (state.shown.condition.isEmpty()) {
@@ -282,14 +373,30 @@ QString BreakpointTable::conditionHit(RankProcess* rank) const {
     return condition;
 }
 
-bool BreakpointTable::allVisitsWereStops(RankProcess* rank) const {
-    const int number = rank->rank().value();
-    return std::any_of(m_breakpoints.begin(), m_breakpoints.end(), [&](const BreakpointState& state) {
-        const auto it = state.numbers.find(number);
-        const auto since = state.since.find(number);
-        return it != state.numbers.end() && rank->lastStop().breakpoints.contains(it->second) &&
-               (since == state.since.end() || since->second < rank->view().place.event);
+bool BreakpointTable::skipsHits(const RankProcess* rank) const {
+    return std::ranges::any_of(m_breakpoints, [rank](const BreakpointState& state) {
+        const UserBreakpoint& shown = state.shown;
+        return state.stopped(rank) && shown.kind != BreakpointKind::Mpi &&
+               (shown.ignore > 0 || shown.kind == BreakpointKind::Watch ||
+                (shown.kind == BreakpointKind::Throw && !shown.condition.isEmpty()));
     });
+}
+
+bool BreakpointTable::allVisitsWereStops(RankProcess* rank) const {
+    return !skipsHits(rank) && std::ranges::any_of(m_breakpoints, [rank](const BreakpointState& state) {
+        const auto since = state.on(rank->rank()).since;
+        return state.stopped(rank) && (!since || *since < rank->view().place.event);
+    });
+}
+
+bool BreakpointTable::isSpent(const BreakpointState& state) const {
+    return !state.spent.empty() &&
+           std::ssize(state.spent) ==
+               (state.shown.ranks.isEmpty() ? m_ranks.count() : state.shown.ranks.size());
+}
+
+void BreakpointTable::dropSpent() {
+    std::erase_if(m_breakpoints, [this](const BreakpointState& state) { return isSpent(state); });
 }
 
 BreakpointTable::BreakpointState* BreakpointTable::find(int id) {
@@ -298,81 +405,93 @@ BreakpointTable::BreakpointState* BreakpointTable::find(int id) {
     return it == m_breakpoints.end() ? nullptr : &*it;
 }
 
-void BreakpointTable::insert(BreakpointState& state, RankProcess* rank, const std::function<void()>& done) {
-    const int number = rank->rank().value();
-    if (!state.shown.enabled || (state.shown.onlyRank && *state.shown.onlyRank != rank->rank()) ||
-        state.numbers.count(number) != 0) {
+void BreakpointTable::insert(BreakpointState& state, RankProcess* rank, const std::function<void()>& done,
+                             std::optional<int> frame) {
+    const RankId id = rank->rank();
+    if (!state.wantedOn(id) || !state.on(id).numbers.isEmpty() || state.on(id).request != 0) {
         done();
         return;
     }
-    const int id = state.shown.id;
-    rank->gdb()->insertBreakpoint(
-        state.shown.location, state.shown.condition, false,
-        [this, id, number, done, guarded = QPointer<RankProcess>(rank)](Result<mi::Breakpoint> bp) {
-            BreakpointState* now = find(id);
-            if (now == nullptr) { // removed meanwhile
-                if (bp && guarded) {
-                    guarded->gdb()->deleteBreakpoint(bp.value().number, [](const Status&) {});
-                }
-                done();
+    InsertRequest request{state.shown.id, state.shown, frame.value_or(-1), state.watched[id]};
+    if (state.hit.contains(id)) {
+        request.spec.ignore = 0;
+    }
+    for (BreakpointState& other : m_breakpoints) {
+        request.freeRegisters -= other.on(id).numbers.isEmpty() ? 0 : other.watched[id].registers;
+    }
+    const int serial = state.copies[id].request = ++m_requests;
+    const bool mayWait = state.shown.kind == BreakpointKind::Watch && !frame;
+    // The process owns its gdb, so it exists whenever gdb answers.
+    insertUserBreakpoint(
+        rank, request,
+        [this, breakpoint = request.id, rank, serial, mayWait, done](const Result<Insertion>& made) {
+            BreakpointState* now = find(breakpoint);
+            if (now == nullptr || now->on(rank->rank()).request != serial) { // withdrawn meanwhile
+                deleteFromGdb(rank, made ? made.value().numbers : QVector<int>(), done);
                 return;
             }
-            if (!bp && (bp.error().code == ErrorCode::GdbDied || bp.error().code == ErrorCode::Cancelled)) {
-                done(); // nobody has refused anything: the rank is gone, and that is told by itself
-                return;
-            }
-            if (!bp) {
-                now->refused[number] = bp.error().text;
-                const QString what =
-                    now->shown.condition.isEmpty()
-                        ? now->shown.location
-                        : QStringLiteral("%1 if %2").arg(now->shown.location, now->shown.condition);
-                emit m_events.breakpointsChanged();
-                // The same mistake in every rank is said once.
-                if (guarded && !guarded->ended() && m_notices.firstTime(what + bp.error().text)) {
-                    m_notices.say(Severity::Warning,
-                                  QStringLiteral("The breakpoint at %1 could not be set: %2")
-                                      .arg(what, bp.error().text),
-                                  refusalRemedy(bp.error().text, !now->shown.condition.isEmpty()));
-                }
-                done();
-                return;
-            }
-            if (bp.value().pending && m_notices.firstTime(QStringLiteral("pending ") + now->shown.location)) {
-                m_notices.say(Severity::Warning,
-                              QStringLiteral("There is no code at %1 yet.").arg(now->shown.location),
-                              QStringLiteral("The breakpoint is set when a library that has it is loaded; "
-                                             "else check the name and the line, and "
-                                             "that the file is compiled with -g."));
-            }
-            // The program may have been built anew since the last job: the first rank says where it is in
-            // this one.
-            const bool first = now->numbers.empty();
-            now->numbers[number] = bp.value().number;
-            now->since.erase(number);
-            if (guarded && !guarded->link()->status().atGate) {
-                now->since[number] = std::max(guarded->view().place.event, guarded->link()->status().event);
-            }
-            if (bp.value().pending) {
-                now->shown.pending = now->shown.pending || first;
-            } else if (first || now->shown.pending) {
-                now->shown.pending = false;
-                now->shown.file = bp.value().fullName.isEmpty() ? bp.value().file : bp.value().fullName;
-                now->shown.line = bp.value().line;
+            now->copies[rank->rank()] = {};
+            if (made) {
+                onInserted(*now, rank, made.value());
+            } else if (!mayWait && made.error().code != ErrorCode::GdbDied &&
+                       made.error().code != ErrorCode::Cancelled) {
+                onRefused(*now, rank, made.error().text);
             }
             emit m_events.breakpointsChanged();
             done();
         });
 }
 
-void BreakpointTable::insertWhileStopped(int id, RankProcess* rank) {
-    rank->whileStopped([this, id, guarded = QPointer<RankProcess>(rank)](const std::function<void()>& done) {
-        BreakpointState* state = find(id);
-        if (state == nullptr || !guarded) {
-            done();
-            return;
+void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, const Insertion& made) {
+    UserBreakpoint& shown = state.shown;
+    // The program may have been rebuilt since the last job: the first rank says where it is in this one.
+    const bool first = !state.isSet();
+    Copy& copy = state.copies[rank->rank()];
+    copy.numbers = made.numbers;
+    state.watched[rank->rank()] = made.memory;
+    if (!rank->link()->status().atGate) {
+        copy.since = std::max(rank->view().place.event, rank->link()->status().event);
+    }
+    if (made.first.pending) {
+        shown.pending = shown.pending || first;
+        if (m_notices.firstTime(QStringLiteral("pending ") + shown.location)) {
+            m_notices.say(
+                Severity::Warning, QStringLiteral("There is no code at %1 yet.").arg(shown.location),
+                QStringLiteral("The breakpoint is set when a library that has it is loaded; else check the "
+                               "name and the line, and that the file is compiled with -g."));
         }
-        insert(*state, guarded, done);
+    } else if (first || shown.pending) {
+        shown.pending = false;
+        shown.file = made.first.fullName.isEmpty() ? made.first.file : made.first.fullName;
+        shown.line = made.first.line;
+    }
+}
+
+void BreakpointTable::onRefused(BreakpointState& state, RankProcess* rank, const QString& why) {
+    const UserBreakpoint& shown = state.shown;
+    state.copies[rank->rank()].refused = why;
+    const QString what = shown.condition.isEmpty()
+                             ? shown.location
+                             : QStringLiteral("%1 if %2").arg(shown.location, shown.condition);
+    if (rank->ended() || !m_notices.firstTime(what + why)) {
+        return;
+    }
+    if (shown.kind == BreakpointKind::Watch) {
+        m_notices.say(Severity::Warning, QStringLiteral("Cannot watch %1: %2").arg(what, why));
+    } else {
+        m_notices.say(Severity::Warning,
+                      QStringLiteral("The breakpoint at %1 could not be set: %2").arg(what, why),
+                      refusalRemedy(why, !shown.condition.isEmpty()));
+    }
+}
+
+void BreakpointTable::insertWhileStopped(int id, RankProcess* rank, int frame) {
+    rank->whileStopped([this, id, rank, frame](const std::function<void()>& done) {
+        if (BreakpointState* state = find(id)) {
+            insert(*state, rank, done, frame);
+        } else {
+            done();
+        }
     });
 }
 

@@ -1,14 +1,17 @@
 #pragma once
 
 #include "replay/job/rank_process.h"
+#include "replay/session/breakpoint_insertion.h"
 #include "replay/session/session_types.h"
 
 #include <QString>
 #include <QVector>
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace stopline::replay {
@@ -28,6 +31,9 @@ class BreakpointTable {
 
     /// Returns the id, or 0 after telling the user why there can be no such breakpoint.
     int add(const QString& location, const QString& condition = {}, std::optional<RankId> onlyRank = {});
+    /// A watched expression is evaluated in each rank's level of `frames`, or else in the program's innermost
+    /// frame.
+    int add(const BreakpointSpec& spec, const std::map<RankId, int>& frames = {});
     void remove(int id);
     void setEnabled(int id, bool enabled);
     [[nodiscard]] QVector<UserBreakpoint> list() const;
@@ -48,7 +54,11 @@ class BreakpointTable {
     void warnOfMissingRanks();
     void onConditionFailed(RankProcess* rank, int number, const QString& why);
 
-    void countHit(RankProcess* rank);
+    /// Counts the hit, retires spent breakpoints, and sets the watchpoints that have come into scope.
+    void onStopped(RankProcess* rank);
+    void onLogged(RankId rank, int id, const QString& text);
+    /// The most recent messages of logpoints in this job.
+    [[nodiscard]] const std::deque<std::pair<RankId, QString>>& log() const { return m_log; }
     /// By breakpoint id.
     [[nodiscard]] std::map<int, int> hitCounts() const;
     void setHitCounts(const std::map<int, int>& hits);
@@ -59,17 +69,42 @@ class BreakpointTable {
     /// events began, so that it has been stopped there every time.
     [[nodiscard]] bool allVisitsWereStops(RankProcess* rank) const;
 
+    /// The breakpoint that has stopped this rank may have let it pass the same place before.
+    [[nodiscard]] bool skipsHits(const RankProcess* rank) const;
+
   private:
+    /// A breakpoint in one rank's current process.
+    struct Copy {
+        QVector<int> numbers;            ///< gdb's; empty while it is not set
+        int request = 0;                 ///< identifies the insertion under way; 0 if there is none
+        QString refused;                 ///< gdb's error
+        std::optional<EventIndex> since; ///< the event after which it was set, unless that was at the start
+    };
     struct BreakpointState {
         UserBreakpoint shown;
-        std::map<int, int> numbers;     ///< gdb's number, by rank
-        std::map<int, QString> refused; ///< gdb's error, by rank
-        std::map<int, EventIndex>
-            since; ///< the event after which it was set, by rank; absent if at the start
+        std::map<RankId, Copy> copies;
+        // These outlast a rewind:
+        std::map<RankId, WatchedMemory> watched;
+        std::set<RankId> hit;   ///< their ignore counts are used up
+        std::set<RankId> spent; ///< a temporary breakpoint was hit, or a watched variable has ended
+
+        [[nodiscard]] const Copy& on(RankId rank) const;
+        [[nodiscard]] bool isSet() const;
+        [[nodiscard]] bool wantedOn(RankId rank) const;
+        [[nodiscard]] bool stopped(const RankProcess* rank) const;
     };
+
+    [[nodiscard]] QString whyNot(const BreakpointSpec& spec) const;
+    /// On all its ranks. It is no longer listed.
+    [[nodiscard]] bool isSpent(const BreakpointState& state) const;
+    void dropSpent();
     BreakpointState* find(int id);
-    void insert(BreakpointState& state, RankProcess* rank, const std::function<void()>& done);
-    void insertWhileStopped(int id, RankProcess* rank);
+    /// `frame` is given when the user asks for it now. Otherwise a watchpoint that fails stays pending.
+    void insert(BreakpointState& state, RankProcess* rank, const std::function<void()>& done,
+                std::optional<int> frame = {});
+    void insertWhileStopped(int id, RankProcess* rank, int frame = -1);
+    void onInserted(BreakpointState& state, RankProcess* rank, const Insertion& made);
+    void onRefused(BreakpointState& state, RankProcess* rank, const QString& why);
 
     SessionEvents& m_events;
     const RankTable& m_ranks;
@@ -78,6 +113,8 @@ class BreakpointTable {
     const LaunchSettings& m_launch;
 
     std::vector<BreakpointState> m_breakpoints;
+    std::deque<std::pair<RankId, QString>> m_log;
+    int m_requests = 0;
     int m_nextBreakpoint = 1;
     bool m_heldAtStart = false;
 };

@@ -33,6 +33,9 @@ Command CommandTracker::describe(Verb verb) const {
 }
 
 void CommandTracker::begin(Verb verb) {
+    if (m_ranks.isExternal()) {
+        return; // there is nothing to undo
+    }
     Command command = describe(verb);
     if (verb == Verb::Run || !m_ranks.alive()) { // undo leads back to "not started"
         command.before.assign(std::size_t(m_ranks.count()), {});

@@ -96,6 +96,8 @@ void RankRouter::watch(RankProcess* rank) {
                     m_breakpoints.onConditionFailed(rank, number, why);
                 }
             });
+    connect(rank->gdb(), &mi::GdbSession::logged, this,
+            [this, rank](int id, const QString& text) { m_breakpoints.onLogged(rank->rank(), id, text); });
     connect(rank->link(), &agent::AgentLink::output, this, [this, rank](int stream, const QByteArray& bytes) {
         if (m_ranks.live(rank->rank()) == rank) {
             m_io.addOutput(rank->rank(), stream, bytes);

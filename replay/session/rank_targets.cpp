@@ -75,6 +75,9 @@ void RankTargets::remember(RankProcess* rank) {
     }
     keepStarted(target);
     m_targets[index] = target;
+    if (m_breakpoints.skipsHits(rank)) {
+        target.why = StopWhy::Paused; // as after a pause, the number of passes is unknown
+    }
     emit remembered(rank->rank(), target, false);
     if (target.runOn.kind == RunOn::Kind::Address) {
         m_remembering[int(index)] = {rank, ++m_rememberSerial, false};
@@ -189,7 +192,8 @@ void RankTargets::askPlaceOf(RankProcess* rank, std::size_t index, int serial) {
                 return;
             }
             RunOn& runOn = m_targets[index].runOn;
-            if (frames.value().value(0).from.section(u'/', -1).startsWith(u"libstopline-")) {
+            if (m_targets[index].why != StopWhy::Breakpoint &&
+                frames.value().value(0).from.section(u'/', -1).startsWith(u"libstopline-")) {
                 // Paused between the library's event and the program: where exactly differs from run to run.
                 runOn = {};
                 keepStarted(m_targets[index]);

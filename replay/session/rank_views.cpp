@@ -26,6 +26,7 @@ RankView RankViews::view(RankId rank) const {
         view = m_ranks.lastViews()[std::size_t(rank.value())];
     }
     view.rank = rank;
+    view.untraced = view.untraced || m_ranks.isExternal();
     if (view.phase == RankPhase::Stopped && m_locator.pending(rank)) {
         view.phase = RankPhase::Running;
     }

@@ -77,6 +77,7 @@ void SessionParts::beginJob(const JobStart& how) {
 }
 
 void SessionParts::connectJob() {
+    QObject::connect(&jobCommands, &JobCommands::killing, &external, &ExternalJob::close);
     QObject::connect(&jobControl, &JobControl::starting, [this](const JobStart& how) { beginJob(how); });
     QObject::connect(&jobControl, &JobControl::configuring, [this](RankId rank, agent::RankConfig& config) {
         assignments.configure(rank, config);
@@ -110,11 +111,13 @@ void SessionParts::connectRanks() {
     QObject::connect(&ranks, &RankTable::currentChanged, [this](RankId rank, RankProcess* previous) {
         breakpoints.leaveProcess(rank, previous);
         targets.leaveProcess(rank);
+        inspector.selectFrame(rank, std::nullopt);
         locator.forget(rank);
         router.onCurrentChanged(rank);
     });
     QObject::connect(&stopHandler, &StopHandler::stopping, [this](RankProcess* rank) {
-        breakpoints.countHit(rank);
+        inspector.selectFrame(rank->rank(), std::nullopt);
+        breakpoints.onStopped(rank);
         departures.checkValues(rank);
         ends.check(rank);
     });

@@ -18,6 +18,7 @@
 #include "replay/session/execution_snapshots.h"
 #include "replay/session/execution_store.h"
 #include "replay/session/execution_switcher.h"
+#include "replay/session/external_job.h"
 #include "replay/session/history_trimmer.h"
 #include "replay/session/job_commands.h"
 #include "replay/session/job_control.h"
@@ -32,6 +33,7 @@
 #include "replay/session/race_explorer.h"
 #include "replay/session/race_finder.h"
 #include "replay/session/rank_focus.h"
+#include "replay/session/rank_groups.h"
 #include "replay/session/rank_router.h"
 #include "replay/session/rank_starter.h"
 #include "replay/session/rank_targets.h"
@@ -74,6 +76,7 @@ class SessionParts {
     Notices notices{events};
     LaunchSettings launch;
     RankFocus focus{events, ranks};
+    RankGroups groups;
     CurrentRecording recording;
     RecordingOpener opener;
     SourceLocator sources{notices, recording, opener};
@@ -110,6 +113,7 @@ class SessionParts {
     RankRouter router{events, ranks, notices, sources, io, breakpoints, follower, starter, stopHandler};
     RecordingSetup setup{events,  ranks,   rewind,    focus, recording, sources,
                          targets, history, selection, order, executions};
+    ExternalJob external{events, ranks, notices, launch, focus, router, setup};
     RecordingImporter importer{events, ranks, notices,     launch, recording,
                                opener, io,    launchFiles, values, setup};
     JobControl jobControl{events, ranks,   rewind,   notices,  launch,  io,

@@ -3,6 +3,7 @@
 
 #include "gdbmi/gdb/gdb_session.h"
 #include "replay/job/rank_view.h"
+#include "replay/session/breakpoint_spec.h"
 #include "replay/timeline/timeline.h"
 
 #include <QString>
@@ -50,12 +51,10 @@ struct HistoryEntry {
     QString note; ///< for the user, e.g. where undo ended up if not exactly there
 };
 
-struct UserBreakpoint {
+struct UserBreakpoint : BreakpointSpec {
     int id = 0;
-    QString location; ///< as given: file:line or function
-    QString condition;
     bool enabled = true;
-    std::optional<RankId> onlyRank;
+    std::optional<RankId> onlyRank; ///< set if `ranks` has one member
     // From gdb, the first rank that has it:
     QString file;
     int line = 0;

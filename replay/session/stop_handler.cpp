@@ -68,6 +68,10 @@ void StopHandler::onEnded(RankProcess* rank) {
     m_targets.remember(rank);
     emit m_events.rankChanged(rank->rank());
     emit m_events.verbsChanged();
+    if (m_ranks.isExternal()) {
+        m_tracker.noteStop();
+        return;
+    }
     const RankView& view = rank->view();
     const bool byItself = view.phase == RankPhase::Exited && view.exitSignal == 0;
     if (byItself && view.place.event.value() == 0 && !m_rewind.moving()) {

@@ -7,6 +7,7 @@
 #include "replay/job/user_frames.h"
 #include "replay/session/current_recording.h"
 #include "replay/session/notices.h"
+#include "replay/session/python_frames.h"
 #include "replay/session/session_types.h"
 #include "replay/session/source_locator.h"
 #include "replay/timeline/timeline.h"
@@ -75,7 +76,9 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     // Where gdb gave a frame with a line the stop is in the user's code; else the trace knows the call's
     // line.
     const mi::Frame& frame = rank->lastStop().frame;
-    if (view.why != StopWhy::Stopline && !view.insideMpi && frame.line > 0 && !isLibraryFrame(frame)) {
+    const bool python = runsPython(*rank->gdb());
+    if (!python && view.why != StopWhy::Stopline && !view.insideMpi && frame.line > 0 &&
+        !isLibraryFrame(frame)) {
         rank->setLocation(locationOf(frame), 0);
         done();
         return;
@@ -85,7 +88,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     const bool inLibrary = view.why == StopWhy::Stopline || view.insideMpi || view.why == StopWhy::Abort ||
                            view.why == StopWhy::MpiError;
     // An error may come from a call that is not recorded, and the last event may be another thread's.
-    if (known && inLibrary && rank->insideCall() && !timeline.hasThreads(rank->rank())) {
+    if (!python && known && inLibrary && rank->insideCall() && !timeline.hasThreads(rank->rank())) {
         const trace::EventDetails& details =
             timeline.details(rank->rank(), timeline.eventDetails(rank->rank(), view.place.event));
         const SourceLocation site = m_sources.siteOf(rank->rank(), details.site);
@@ -96,8 +99,8 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
         }
     }
     rank->setLocation({}, -1);
-    rank->gdb()->stack(
-        rank->thread(), 64,
+    readSourceStack(
+        rank, rank->thread(), 64,
         [guarded = QPointer<RankProcess>(rank), done = std::move(done)](Result<QVector<mi::Frame>> frames) {
             if (!guarded) {
                 return;
@@ -132,8 +135,8 @@ void StopLocator::warnOfMissingLines(RankProcess* rank) {
                               : QStringLiteral("%1 has no line information where rank %2 stands.")
                                     .arg(program)
                                     .arg(rankText(rank->rank())),
-                      library ? QStringLiteral("Lines of Python are not known; a library of your own needs "
-                                               "-g. Messages and stoplines work without.")
+                      library ? QStringLiteral("Python lines need the interpreter's debug package (Debian: "
+                                               "python3-dbg). A library of your own needs -g.")
                               : QStringLiteral("Compile it with -g to see source lines and variables; "
                                                "messages and stoplines work without."));
     }

@@ -3,6 +3,8 @@
 #include "replay/job/rank_table.h"
 #include "replay/job/user_frames.h"
 #include "replay/session/assignment_log.h"
+#include "replay/session/fortran_modules.h"
+#include "replay/session/python_frames.h"
 
 #include <QPointer>
 
@@ -33,7 +35,36 @@ void refuse(QObject* context, const ResultHandler<T>& handler, ErrorCode code, c
         context, [handler, error = Error{code, why}] { handler(error); }, Qt::QueuedConnection);
 }
 
+bool isPython(mi::Scope scope) {
+    return scope.frame >= kFirstPythonLevel;
+}
+
+Error notInPython() {
+    return {ErrorCode::GdbError, QStringLiteral("Python values are shown as text only.")};
+}
+
 } // namespace
+
+template <typename T, typename Work>
+void VariableInspector::inFrame(RankId rank, int frame, const ResultHandler<T>& handler, Work work) {
+    RankProcess* process = m_ranks.current(rank);
+    if (process == nullptr || !process->stopped()) {
+        refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
+        return;
+    }
+    const auto start = [process, handler, work](int level) {
+        if (process->stopped()) {
+            work(process, mi::Scope{process->thread(), level});
+        } else {
+            handler(Error{ErrorCode::NotStopped, tr("the rank is not stopped")});
+        }
+    };
+    if (const auto selected = selectedFrame(rank); frame >= 0 || selected) {
+        start(frame >= 0 ? frame : selected->level);
+    } else {
+        findUserFrame(process, start);
+    }
+}
 
 VariableInspector::VariableInspector(const RankTable& ranks) : m_ranks(ranks) {}
 
@@ -60,82 +91,114 @@ ResultHandler<T> VariableInspector::loggingAssignment(RankProcess* rank, int fra
     };
 }
 
-void VariableInspector::stack(RankId rank, ResultHandler<QVector<mi::Frame>> handler) {
+void VariableInspector::stack(RankId rank, const ResultHandler<QVector<mi::Frame>>& handler) {
     RankProcess* process = m_ranks.current(rank);
     if (process == nullptr || !process->stopped()) {
         refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
         return;
     }
-    process->gdb()->stack(process->thread(), 256, std::move(handler));
+    readSourceStack(process, process->thread(), 256, handler);
 }
 
-void VariableInspector::variables(RankId rank, int frame, ResultHandler<QVector<mi::Variable>> handler) {
-    RankProcess* process = m_ranks.current(rank);
-    if (process == nullptr || !process->stopped()) {
-        refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
-        return;
-    }
-    if (frame >= 0) {
-        process->gdb()->variables(process->thread(), frame, std::move(handler));
-        return;
-    }
-    findUserFrame(process, [guarded = QPointer<RankProcess>(process), handler](int user) {
-        if (!guarded || !guarded->stopped()) {
-            handler(Error{ErrorCode::NotStopped, tr("the rank is not stopped")});
-            return;
+void VariableInspector::variables(RankId rank, int frame,
+                                  const ResultHandler<QVector<mi::Variable>>& handler) {
+    inFrame(rank, frame, handler, [handler](RankProcess* process, mi::Scope scope) {
+        if (isPython(scope)) {
+            readPythonVariables(process, scope.frame, handler);
+        } else {
+            process->gdb()->variables(scope.thread, scope.frame, handler);
         }
-        guarded->gdb()->variables(guarded->thread(), user, handler);
+    });
+}
+
+void VariableInspector::modules(RankId rank, int frame, const ResultHandler<QVector<mi::Variable>>& handler) {
+    inFrame(rank, frame, handler, [handler](RankProcess* process, mi::Scope scope) {
+        FortranModules::of(*process->gdb()).list(scope, handler);
     });
 }
 
 void VariableInspector::evaluate(RankId rank, int frame, const QString& expression,
-                                 ResultHandler<QString> handler) {
-    RankProcess* process = m_ranks.current(rank);
-    if (process == nullptr || !process->stopped()) {
-        refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
-        return;
-    }
-    handler = loggingAssignment<QString>(process, frame, expression, std::move(handler));
-    if (frame >= 0) {
-        process->gdb()->evaluate(expression, process->thread(), frame, std::move(handler));
-        return;
-    }
-    findUserFrame(process, [guarded = QPointer<RankProcess>(process), expression, handler](int user) {
-        if (!guarded || !guarded->stopped()) {
-            handler(Error{ErrorCode::NotStopped, tr("the rank is not stopped")});
+                                 const ResultHandler<QString>& handler) {
+    inFrame(rank, frame, handler, [this, expression, handler](RankProcess* process, mi::Scope scope) {
+        if (isPython(scope)) {
+            readPythonVariable(process, scope.frame, expression, handler);
             return;
         }
-        guarded->gdb()->evaluate(expression, guarded->thread(), user, handler);
+        FortranModules::of(*process->gdb())
+            .qualify(scope, expression, [this, process, scope, handler](const Result<QString>& qualified) {
+                if (qualified) {
+                    process->gdb()->evaluate(
+                        qualified.value(), scope.thread, scope.frame,
+                        loggingAssignment(process, scope.frame, qualified.value(), handler));
+                } else {
+                    handler(qualified);
+                }
+            });
     });
 }
 
 void VariableInspector::openValue(RankId rank, int frame, const QString& expression,
                                   const ResultHandler<mi::ValueTree>& handler) {
-    RankProcess* process = m_ranks.current(rank);
-    if (process == nullptr || !process->stopped()) {
-        refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
-        return;
-    }
-    const auto open = [guarded = QPointer<RankProcess>(process), expression,
-                       logged =
-                           loggingAssignment<mi::ValueTree>(process, frame, expression, handler)](int level) {
-        if (!guarded || !guarded->stopped()) {
-            logged(Error{ErrorCode::NotStopped, tr("the rank is not stopped")});
+    inFrame(rank, frame, handler, [this, expression, handler](RankProcess* process, mi::Scope scope) {
+        const auto opened = [process, handler](Result<mi::ValueTree> answer) {
+            if (answer) {
+                answer.value().handle = handleOf(*process, answer.value().handle);
+            }
+            handler(answer);
+        };
+        FortranModules& fortran = FortranModules::of(*process->gdb());
+        if (isPython(scope)) {
+            refuse(this, handler, notInPython().code, notInPython().text);
+        } else if (FortranModules::isModule(expression)) {
+            fortran.open(scope, expression, opened);
+        } else {
+            fortran.qualify(
+                scope, expression, [this, process, scope, opened](const Result<QString>& qualified) {
+                    if (qualified) {
+                        process->gdb()->openValue(qualified.value(), scope.thread, scope.frame,
+                                                  loggingAssignment<mi::ValueTree>(
+                                                      process, scope.frame, qualified.value(), opened));
+                    } else {
+                        opened(qualified.error());
+                    }
+                });
+        }
+    });
+}
+
+void VariableInspector::describeArray(RankId rank, int frame, const QString& expression,
+                                      const ResultHandler<QJsonValue>& handler) {
+    inFrame(rank, frame, handler, [this, expression, handler](RankProcess* process, mi::Scope scope) {
+        if (isPython(scope)) {
+            refuse(this, handler, notInPython().code, notInPython().text);
             return;
         }
-        guarded->gdb()->openValue(expression, guarded->thread(), level,
-                                  [guarded, logged](Result<mi::ValueTree> answer) {
-                                      if (answer && guarded) {
-                                          answer.value().handle = handleOf(*guarded, answer.value().handle);
-                                      }
-                                      logged(answer);
-                                  });
-    };
-    if (frame >= 0) {
-        open(frame);
+        process->gdb()->loadCxxLibrary();
+        mi::callHelper(*process->gdb(), scope, "arrays.describe", {expression}, handler);
+    });
+}
+
+void VariableInspector::console(RankId rank, const QString& command, const ResultHandler<QString>& handler) {
+    inFrame(rank, -1, handler, [this, command, handler](RankProcess* process, mi::Scope scope) {
+        process->gdb()->loadCxxLibrary();
+        mi::runConsole(
+            *process->gdb(), {scope.thread, isPython(scope) ? 0 : scope.frame}, command,
+            loggingAssignment(process, scope.frame, AssignmentLog::expressionOf(command), handler));
+    });
+}
+
+void VariableInspector::selectFrame(RankId rank, const std::optional<mi::Frame>& frame) {
+    if (frame) {
+        m_selected[rank] = *frame;
+        emit frameSelected(rank, frame->level);
     } else {
-        findUserFrame(process, open);
+        m_selected.erase(rank);
     }
+}
+
+std::optional<mi::Frame> VariableInspector::selectedFrame(RankId rank) const {
+    const auto selected = m_selected.find(rank);
+    return selected == m_selected.end() ? std::nullopt : std::optional(selected->second);
 }
 
 void VariableInspector::valueParts(RankId rank, const QString& handle, int from, int to,
@@ -147,16 +210,19 @@ void VariableInspector::valueParts(RankId rank, const QString& handle, int from,
                name ? tr("the rank is not stopped") : tr("the value is of a process that has ended"));
         return;
     }
-    process->gdb()->valueParts(
-        *name, from, to,
-        [guarded = QPointer<RankProcess>(process), handler](Result<QVector<mi::ValueTree>> answer) {
-            if (answer && guarded) {
-                for (mi::ValueTree& part : answer.value()) {
-                    part.handle = handleOf(*guarded, part.handle);
-                }
+    const auto listed = [process, handler](Result<QVector<mi::ValueTree>> answer) {
+        if (answer) {
+            for (mi::ValueTree& part : answer.value()) {
+                part.handle = handleOf(*process, part.handle);
             }
-            handler(answer);
-        });
+        }
+        handler(answer);
+    };
+    if (FortranModules::isModule(*name)) {
+        FortranModules::of(*process->gdb()).parts(*name, from, to, listed);
+    } else {
+        process->gdb()->valueParts(*name, from, to, listed);
+    }
 }
 
 void VariableInspector::updateValues(RankId rank, const ResultHandler<QVector<mi::ValueChange>>& handler) {
@@ -165,15 +231,20 @@ void VariableInspector::updateValues(RankId rank, const ResultHandler<QVector<mi
         refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
         return;
     }
-    process->gdb()->updateValues(
-        [guarded = QPointer<RankProcess>(process), handler](Result<QVector<mi::ValueChange>> answer) {
-            if (answer && guarded) {
-                for (mi::ValueChange& change : answer.value()) {
-                    change.handle = handleOf(*guarded, change.handle);
-                }
-            }
+    process->gdb()->updateValues([process, handler](const Result<QVector<mi::ValueChange>>& answer) {
+        if (!answer) {
             handler(answer);
-        });
+            return;
+        }
+        FortranModules::of(*process->gdb())
+            .update([process, handler, answer](const QVector<mi::ValueChange>& reallocated) {
+                QVector<mi::ValueChange> changes = answer.value() + reallocated;
+                for (mi::ValueChange& change : changes) {
+                    change.handle = handleOf(*process, change.handle);
+                }
+                handler(changes);
+            });
+    });
 }
 
 void VariableInspector::closeValue(RankId rank, const QString& handle) {
@@ -181,7 +252,9 @@ void VariableInspector::closeValue(RankId rank, const QString& handle) {
     if (process == nullptr || process->ended()) {
         return;
     }
-    if (const auto name = gdbNameOf(*process, handle)) {
+    if (const auto name = gdbNameOf(*process, handle); name && FortranModules::isModule(*name)) {
+        FortranModules::of(*process->gdb()).close(*name);
+    } else if (name) {
         process->gdb()->closeValue(*name);
     }
 }
@@ -198,15 +271,15 @@ void VariableInspector::gdbCommand(RankId rank, const QString& command, ResultHa
 }
 
 void VariableInspector::findUserFrame(RankProcess* rank, const std::function<void(int)>& handler) {
-    rank->gdb()->stack(rank->thread(), 64,
-                       [handler, guarded = QPointer<RankProcess>(rank)](Result<QVector<mi::Frame>> frames) {
-                           const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
-                           const int user = frame != nullptr ? frame->level : 0;
-                           if (guarded && guarded->stopped()) {
-                               guarded->setLocation(guarded->view().location, user);
-                           }
-                           handler(user);
-                       });
+    readSourceStack(rank, rank->thread(), 64,
+                    [handler, guarded = QPointer<RankProcess>(rank)](Result<QVector<mi::Frame>> frames) {
+                        const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
+                        const int user = frame != nullptr ? frame->level : 0;
+                        if (guarded && guarded->stopped()) {
+                            guarded->setLocation(guarded->view().location, user);
+                        }
+                        handler(user);
+                    });
 }
 
 } // namespace stopline::replay

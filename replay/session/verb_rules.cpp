@@ -45,6 +45,19 @@ QString noLaterCallText(const Timeline& timeline, RankId rank, const QVector<His
     return text;
 }
 
+QString whyNotExternally(RankTable::External kind, Verb verb) {
+    if (kind == RankTable::External::None || verb == Verb::Kill) {
+        return {};
+    }
+    if (kind == RankTable::External::Cores) {
+        return QStringLiteral("core files cannot run, and have no message history");
+    }
+    const bool forward = verb == Verb::Continue || verb == Verb::Pause || verb == Verb::StepOver ||
+                         verb == Verb::StepInto || verb == Verb::StepOut || verb == Verb::RunTo;
+    return forward ? QString()
+                   : QStringLiteral("an attached job has no message history and cannot be restarted");
+}
+
 } // namespace
 
 VerbRules::VerbRules(const RankTable& ranks, const RewindControl& rewind, const LaunchSettings& launch,
@@ -65,6 +78,9 @@ QString VerbRules::whyNot(Verb verb) const {
                : m_focus.get().all() ? QStringLiteral("no rank is %1").arg(state)
                                      : QStringLiteral("none of the chosen ranks is %1").arg(state);
     };
+    if (QString why = whyNotExternally(m_ranks.external(), verb); !why.isEmpty()) {
+        return why;
+    }
     if (QString why = m_opener.whyNot(verb); !why.isEmpty()) {
         return why;
     }
@@ -152,7 +168,7 @@ bool VerbRules::busy() const {
 }
 
 bool VerbRules::blocked(Verb verb) const {
-    return busy() || !m_opener.whyNot(verb).isEmpty();
+    return busy() || m_ranks.isExternal() || !m_opener.whyNot(verb).isEmpty();
 }
 
 Refusal VerbRules::outermost(const QString& function) {

@@ -1,0 +1,49 @@
+#pragma once
+
+#include "replay/inspect/array_data.h"
+#include "replay/inspect/rank_values.h"
+
+#include <QObject>
+
+#include <deque>
+
+namespace stopline::replay {
+
+class SessionParts;
+
+/// Copies an array out of stopped ranks, a few milliseconds at a time. Deleting the reader cancels it.
+class ArrayReader : public QObject {
+    Q_OBJECT
+  public:
+    /// `function` selects each rank's frame, as for evaluateAcross().
+    ArrayReader(SessionParts& parts, const QVector<RankId>& ranks, const QString& function,
+                const QString& expression);
+
+    [[nodiscard]] bool done() const { return m_done; }
+    [[nodiscard]] const Arrays& arrays() const { return m_arrays; }
+    /// The ranks that have no array, with the reason.
+    [[nodiscard]] QStringList problems() const { return answerLines(groupAnswers(m_problems)); }
+
+  signals:
+    void progressed(int percent);
+    void finished();
+
+  private:
+    struct Source {
+        std::shared_ptr<ArrayData> data;
+        qint64 pid = 0; ///< 0 if only gdb can read the memory: another host, or a core file
+    };
+    void plan(const std::map<RankId, Result<QJsonValue>>& descriptions);
+    void readWindow();
+    void takeWindow(quint64 address, const Result<QByteArray>& bytes);
+
+    SessionParts& m_parts;
+    std::deque<Source> m_sources;
+    Arrays m_arrays;
+    QVector<RankAnswer> m_problems;
+    qint64 m_totalBytes = 0;
+    qint64 m_readBytes = 0;
+    bool m_done = false;
+};
+
+} // namespace stopline::replay

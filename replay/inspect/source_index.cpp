@@ -1,0 +1,86 @@
+#include "replay/inspect/source_index.h"
+
+#include "gdbmi/gdb/gdb_libraries.h"
+#include "gdbmi/gdb/gdb_requests.h"
+#include "replay/session/session_parts.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+/// Lower is better.
+std::optional<int> matchQuality(const QString& name, const QString& pattern) {
+    const QString plain = name.section(u'(', 0, 0).section(u"::"_s, -1);
+    if (plain.startsWith(pattern)) {
+        return plain == pattern ? 0 : 1;
+    }
+    if (name.contains(pattern)) {
+        return 2;
+    }
+    qsizetype at = -1;
+    for (const QChar letter : pattern) {
+        at = plain.indexOf(letter, at + 1);
+        if (at < 0) {
+            return std::nullopt;
+        }
+    }
+    return 3;
+}
+
+} // namespace
+
+SourceIndex::SourceIndex(const SessionParts& parts, const QString& program) {
+    QStringList files{program};
+    if (const RankProcess* process = parts.ranks.current(parts.focus.shown())) {
+        for (const mi::Library& library : process->gdb()->libraries()) {
+            if (!mi::isRuntimeLibrary(library.path)) {
+                files << library.path;
+            }
+        }
+    }
+    m_pending = files.size();
+    m_gdb.initialise([](const Status&) {});
+    for (const QString& file : std::as_const(files)) {
+        mi::listFunctions(m_gdb, file, [this](const Result<QVector<mi::Frame>>& functions) {
+            if (functions) {
+                add(functions.value());
+            }
+            if (--m_pending == 0) {
+                m_gdb.quit();
+                emit finished();
+            }
+        });
+    }
+    m_process.start(parts.launch.installation().gdb);
+}
+
+void SourceIndex::add(const QVector<mi::Frame>& functions) {
+    static const QRegularExpression systemHeader(u"^/usr/(include|lib)/|/include/c[+][+]/"_s);
+    QSet<QString> files;
+    for (const mi::Frame& function : functions) {
+        if (function.line <= 0 || function.fullName.contains(systemHeader)) {
+            continue;
+        }
+        if (!files.contains(function.fullName)) {
+            files << function.fullName;
+            m_entries.append({function.fullName, 0, {}, {}});
+        }
+        m_entries.append({function.fullName, function.line, function.function, {}});
+    }
+}
+
+QVector<SourceLocation> matchSources(const QVector<SourceLocation>& entries, const QString& pattern) {
+    std::array<QVector<SourceLocation>, 4> byQuality;
+    const QString wanted = pattern.toLower();
+    for (const SourceLocation& entry : entries) {
+        const QString name = entry.known() ? entry.function : entry.file.section(u'/', -1);
+        if (const auto quality = matchQuality(name.toLower(), wanted)) {
+            byQuality.at(std::size_t(*quality)) << entry;
+        }
+    }
+    return byQuality[0] + byQuality[1] + byQuality[2] + byQuality[3];
+}
+
+} // namespace stopline::replay

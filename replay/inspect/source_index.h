@@ -1,0 +1,36 @@
+#pragma once
+
+#include "gdbmi/gdb/gdb_process.h"
+#include "replay/job/rank_view.h"
+
+namespace stopline::replay {
+
+class SessionParts;
+
+/// The source files and functions of a program and its own libraries. A gdb of its own reads them, so this
+/// works before the first run and delays no rank.
+class SourceIndex : public QObject {
+    Q_OBJECT
+  public:
+    SourceIndex(const SessionParts& parts, const QString& program);
+    [[nodiscard]] bool done() const { return m_pending == 0; }
+    /// A file has no function and line 0.
+    [[nodiscard]] const QVector<SourceLocation>& entries() const { return m_entries; }
+
+  signals:
+    void finished();
+
+  private:
+    void add(const QVector<mi::Frame>& functions);
+    mi::GdbProcess m_process;
+    mi::GdbSession m_gdb{&m_process};
+    QVector<SourceLocation> m_entries;
+    qsizetype m_pending = 0;
+};
+
+/// The entries whose name has the letters of `pattern` in order. Exact names come first, then prefixes and
+/// substrings.
+[[nodiscard]] QVector<SourceLocation> matchSources(const QVector<SourceLocation>& entries,
+                                                   const QString& pattern);
+
+} // namespace stopline::replay

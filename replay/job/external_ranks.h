@@ -1,0 +1,27 @@
+// Finds the ranks of a job that Stopline did not start.
+#pragma once
+
+#include "gdbmi/mi/result.h"
+
+#include <QStringList>
+
+#include <map>
+
+namespace stopline::replay {
+
+struct ExternalRanks {
+    struct Rank {
+        QString program;
+        qint64 pid = 0;
+        QString core;
+    };
+    std::map<int, Rank> ranks;    ///< by world rank; not empty
+    int size = 0;                 ///< of the world, as far as it is known
+    bool numberedByOrder = false; ///< the core files do not tell their ranks
+};
+
+/// The MPI processes among these processes and their descendants.
+[[nodiscard]] Result<ExternalRanks> findRunningRanks(const QList<qint64>& roots);
+[[nodiscard]] Result<ExternalRanks> findCoreRanks(const QString& program, const QStringList& cores);
+
+} // namespace stopline::replay

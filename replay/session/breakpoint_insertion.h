@@ -1,0 +1,44 @@
+// Turns one user breakpoint into breakpoints of one gdb.
+#pragma once
+
+#include "replay/job/rank_process.h"
+#include "replay/session/session_types.h"
+
+namespace stopline::replay {
+
+/// An MPI function, with one bit for each argument that is a peer or a tag.
+struct MpiEntry {
+    QString name;
+    unsigned peers = 0;
+    unsigned tags = 0;
+};
+
+/// The traced functions that an MPI breakpoint selects.
+[[nodiscard]] QVector<MpiEntry> mpiEntries(const BreakpointSpec& spec);
+
+struct WatchedMemory {
+    QString expression; ///< C with a plain address; empty for a local variable, which gdb tracks itself
+    int registers = 0;  ///< debug registers that it takes
+};
+
+inline constexpr int kDebugRegisters = 4;
+
+struct InsertRequest {
+    int id = 0;
+    BreakpointSpec spec;
+    int frame = -1;       ///< of a watched expression; negative means the program's innermost one
+    WatchedMemory memory; ///< from an earlier process of the rank, if any
+    int freeRegisters = kDebugRegisters;
+};
+
+struct Insertion {
+    QVector<int> numbers; ///< gdb's
+    mi::Breakpoint first;
+    WatchedMemory memory;
+};
+
+/// The process must be stopped.
+void insertUserBreakpoint(RankProcess* process, const InsertRequest& request,
+                          const ResultHandler<Insertion>& done);
+
+} // namespace stopline::replay
