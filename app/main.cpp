@@ -9,11 +9,13 @@
 #include "app/script/script_files.h"
 #include "app/window/window_main.h"
 #include "replay/session/session_parts.h"
+#include "app/prompt/prompt.h"
 
 #include <QCoreApplication>
 
 #include <csignal>
 #include <cstdio>
+#include <unistd.h>
 
 namespace {
 
@@ -21,7 +23,8 @@ using namespace stopline;
 
 int runBatch(const app::CommandLine& line) {
     QString error;
-    const auto text = app::readScript(line.scriptFile, error);
+    const bool prompt = line.prompt || (line.scriptFile == u"-" && ::isatty(STDIN_FILENO) != 0);
+    const auto text = prompt ? QString() : app::readScript(line.scriptFile, error);
     app::TextSink sink;
     if (!text) {
         sink.write(stderr, QStringLiteral("stopline: ") + error);
@@ -44,8 +47,14 @@ int runBatch(const app::CommandLine& line) {
     options.out = [&sink](const QString& one) { sink.write(stdout, one); };
     options.err = [&sink](const QString& one) { sink.write(stderr, one); };
     app::quitOnSignals(&session);
+    if (prompt) {
+        return app::runPrompt(session, line, sink);
+    }
     app::BatchRunner runner(&session, options);
     if (!line.openFile.isEmpty() && !runner.openRecording(line.openFile)) {
+        return app::kScriptFailed;
+    }
+    if (line.external && !runner.openExternal(*line.external)) {
         return app::kScriptFailed;
     }
     return runner.run(app::parseScript(*text, false));
@@ -99,7 +108,7 @@ int main(int argc, char* argv[]) {
 #if STOPLINE_GUI
         return app::runWindow(argv[0], line);
 #else
-        std::fputs("stopline: this build has no window. Use --batch, record, info or export, or build with -DSTOPLINE_GUI=ON.\n", stderr);
+        std::fputs("stopline: this build has no window. Use --cli, --batch, record, info or export, or build with -DSTOPLINE_GUI=ON.\n", stderr);
         return app::kScriptWrong;
 #endif
     }

@@ -18,6 +18,7 @@ struct Options {
     QCommandLineOption run{QStringLiteral("run"), QStringLiteral("Start the job at once.")};
     QCommandLineOption stopAtStart{QStringLiteral("stop-at-start"),
                                    QStringLiteral("Stop every rank before main.")};
+    QCommandLineOption cli{QStringLiteral("cli"), QStringLiteral("Debug at a prompt in this terminal, without a window.")};
     QCommandLineOption batch{
         QStringLiteral("batch"),
         QStringLiteral("Run a script without a window; - reads standard input. `--batch --help` lists the verbs."),
@@ -56,7 +57,7 @@ struct Options {
     QCommandLineOption version{QStringLiteral("version"), QStringLiteral("Show the version.")};
 
     [[nodiscard]] QList<QCommandLineOption> all() const {
-        return launch.all() + rewindOptions() + aloneOptions() + QList<QCommandLineOption>{run,         stopAtStart, batch,      wait,  verbose, sessionScript,
+        return launch.all() + rewindOptions() + aloneOptions() + QList<QCommandLineOption>{run,         stopAtStart, cli, batch,      wait,  verbose, sessionScript,
                                                         screenshots, transcript,  screenshot, style, historyEvents, replayBy, help, version};
     }
 };
@@ -73,6 +74,24 @@ CommandLine print(const QString& text) {
     result.mode = RunMode::Print;
     result.text = text;
     return result;
+}
+
+bool isExternalCommand(const QString& word) {
+    return word == u"attach" || word == u"cores";
+}
+
+/// `attach PID…` or `cores PROGRAM CORE…`
+Result<replay::ExternalRanks> readExternal(const QStringList& words) {
+    if (words.first() == u"cores") {
+        return words.size() > 2 ? replay::findCoreRanks(words.at(1), words.mid(2))
+                                : Error{ErrorCode::Unavailable, QStringLiteral("usage: stopline cores PROGRAM CORE…")};
+    }
+    QList<qint64> pids;
+    for (const QString& word : words.mid(1)) {
+        pids << std::max(0, word.toInt());
+    }
+    return !pids.isEmpty() && !pids.contains(0) ? replay::findRunningRanks(pids)
+                                                : Error{ErrorCode::Unavailable, QStringLiteral("usage: stopline attach PID…")};
 }
 
 } // namespace
@@ -97,7 +116,10 @@ CommandLine parseCommandLine(const QStringList& arguments) {
         QStringLiteral("Stopline is a debugger for MPI programs that can go back to any message.\n\n"
                        "  stopline -n 4 ./app args              debug 4 ranks, started by mpirun\n"
                        "  stopline mpirun -n 4 ./app args       use the launcher's own command line\n"
+                       "  stopline --cli -n 4 ./app             debug at a prompt in the terminal\n"
                        "  stopline --batch script -n 4 ./app    run a script without a window\n"
+                       "  stopline attach PID                   attach to the local ranks of a launcher\n"
+                       "  stopline cores ./app core.*           open core files as ranks\n"
                        "  stopline record -n 4 ./app            record without gdb, into run.stopline\n"
                        "  stopline open run.stopline            view and replay a recording\n"
                        "  stopline replay run.stopline --rank 3 run one rank alone, from its data log\n"
@@ -115,7 +137,9 @@ CommandLine parseCommandLine(const QStringList& arguments) {
                                  QStringLiteral("[args…]]"));
 
     bool parsed = parseOptions(parser, QStringList{QStringLiteral("stopline")} + arguments);
-    if (parsed && parser.positionalArguments().value(0) == u"open") { // no program follows that could own the options
+    // With -n, the word names a program.
+    const bool external = isExternalCommand(parser.positionalArguments().value(0)) && !parser.isSet(QStringLiteral("n"));
+    if (parsed && (external || parser.positionalArguments().value(0) == u"open")) { // no program follows that could own the options
         parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsOptions);
         parsed = parseOptions(parser, QStringList{QStringLiteral("stopline")} + arguments);
     }
@@ -144,6 +168,14 @@ CommandLine parseCommandLine(const QStringList& arguments) {
                                           "given with its path: ./open"));
         }
         result.openFile = words.at(1);
+    } else if (external) {
+        const auto found = readExternal(words);
+        if (!found) {
+            return invalid(found.error().text);
+        }
+        result.external = found.value();
+        result.launch.program = found.value().ranks.begin()->second.program;
+        result.launch.ranks = found.value().size;
     } else if (const QString wrong = options.launch.read(parser, result.launch); !wrong.isEmpty()) {
         return invalid(wrong);
     }
@@ -157,7 +189,11 @@ CommandLine parseCommandLine(const QStringList& arguments) {
         return invalid(
             QStringLiteral("--batch works without a window, --session-script inside one: give one of them."));
     }
-    if (parser.isSet(options.batch)) {
+    result.prompt = parser.isSet(options.cli);
+    if (result.prompt && (parser.isSet(options.batch) || parser.isSet(options.sessionScript))) {
+        return invalid(QStringLiteral("--cli reads verbs from the terminal, so it takes no script."));
+    }
+    if (result.prompt || parser.isSet(options.batch)) {
         result.mode = RunMode::Batch;
         result.scriptFile = parser.value(options.batch);
     } else {

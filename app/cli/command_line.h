@@ -4,6 +4,7 @@
 
 #include "replay/session/session.h"
 #include "replay/rewind/rewind_settings.h"
+#include "replay/job/external_ranks.h"
 
 #include <QString>
 #include <QStringList>
@@ -31,6 +32,7 @@ struct CommandLine {
     QString text;
     replay::LaunchSpec launch; ///< empty program and command: nothing given, the window asks
     QString openFile;     ///< recording to be shown, told about or exported
+    std::optional<replay::ExternalRanks> external; ///< of attach and cores
     QString recordFile;   ///< of record
     int untilFail = 0;    ///< of record: runs until one fails, at most so many; 0: one run, whatever comes of it
     int hangSeconds = 60; ///< of record: no event for so long is a failure; only with untilFail
@@ -45,6 +47,7 @@ struct CommandLine {
     QString transcript;     ///< batch: write the text here instead of to stdout
     ColourStyle style = ColourStyle::System;
     bool styleGiven = false;
+    bool prompt = false; ///< of Batch: --cli, in place of a script
     bool verbose = false;
     bool stopAtStart = false;
     bool runAtOnce = false;

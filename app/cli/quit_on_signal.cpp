@@ -33,7 +33,7 @@ void onSignal(int number) {
         session->parts().jobFiles.close();
     }
     std::fflush(nullptr);
-    ::_exit(128 + number);
+    std::quick_exit(128 + number); // the prompt restores the terminal
 }
 
 } // namespace

@@ -3,11 +3,16 @@
 #include "app/panels/breakpoints_model.h"
 #include "app/widgets/key_bindings.h"
 #include "app/widgets/note_view.h"
+#include "app/script/breakpoint_syntax.h"
+#include "app/script/selected_frame.h"
+#include "replay/session/session_parts.h"
 
 #include <QAction>
 #include <QHeaderView>
 #include <QLineEdit>
 #include <QVBoxLayout>
+#include <QMenu>
+#include <QPushButton>
 
 namespace stopline::app {
 
@@ -21,14 +26,30 @@ BreakpointsDock::BreakpointsDock(Session* session, QWidget* parent)
     m_view->setNote(
         tr("Click the source margin, toggle a breakpoint at the cursor%1, or type a location below.")
             .arg(keyNote(QStringLiteral("toggleBreakpoint"))));
-    m_view->header()->resizeSection(BreakpointsModel::Location, 220);
+    m_view->header()->resizeSection(BreakpointsModel::Location, 340);
     m_entry->setPlaceholderText(tr("solver.c:118, or a function; then: if n > 3"));
     auto* body = new QWidget(this);
     auto* layout = new QVBoxLayout(body);
     layout->setContentsMargins(0, 0, 0, 0);
     layout->setSpacing(0);
     layout->addWidget(m_view, 1);
-    layout->addWidget(m_entry);
+    auto* kinds = new QMenu(this);
+    for (const auto& kind : {std::pair{tr("Temporary breakpoint"), "tbreak LOCATION"},
+                             {tr("Breakpoint that skips hits"), "break LOCATION ignore 10"},
+                             {tr("Watchpoint"), "watch EXPRESSION rank all"},
+                             {tr("Logpoint"), "log LOCATION \"i is {i}\""},
+                             {tr("C++ throw"), "catch throw"},
+                             {tr("MPI function"), "catch FUNCTION"},
+                             {tr("Send to a peer"), "catch send peer NUMBER"},
+                             {tr("Receive with a tag"), "catch recv tag NUMBER"}}) {
+        kinds->addAction(kind.first, this, [this, kind] { draft(QString::fromLatin1(kind.second)); });
+    }
+    auto* more = new QPushButton(tr("Other kinds"), this);
+    more->setMenu(kinds);
+    auto* row = new QHBoxLayout;
+    row->addWidget(m_entry, 1);
+    row->addWidget(more);
+    layout->addLayout(row);
     setWidget(body);
 
     auto* remove = new QAction(tr("Remove"), this);
@@ -50,15 +71,29 @@ BreakpointsDock::BreakpointsDock(Session* session, QWidget* parent)
     connect(m_entry, &QLineEdit::returnPressed, this, &BreakpointsDock::addTyped);
 }
 
-void BreakpointsDock::addTyped() {
-    QString location = m_entry->text().trimmed();
-    QString condition;
-    if (const qsizetype at = location.indexOf(QLatin1StringView(" if ")); at > 0) {
-        condition = location.mid(at + 4).trimmed();
-        location = location.left(at).trimmed();
+void BreakpointsDock::draft(const QString& command) {
+    static const QRegularExpression placeholder(QStringLiteral(".*\\b([A-Z]{4,})\\b"));
+    show();
+    raise();
+    m_entry->setText(command);
+    m_entry->setFocus();
+    if (const auto match = placeholder.match(command); match.hasMatch()) {
+        m_entry->setSelection(int(match.capturedStart(1)), int(match.capturedLength(1)));
     }
-    if (!location.isEmpty()) {
-        m_session->addBreakpoint(location, condition);
+}
+
+void BreakpointsDock::addTyped() {
+    const QString text = m_entry->text().trimmed();
+    if (text.isEmpty()) {
+        return;
+    }
+    const QString verb = text.section(u' ', 0, 0);
+    const QString rest = text.section(u' ', 1);
+    const bool named = isBreakpointVerb(verb) && !rest.isEmpty() && !rest.startsWith(u"if ");
+    const auto spec = parseBreakpoint(named ? verb : QStringLiteral("break"), named ? rest : text, m_session->parts().groups);
+    if (!spec) {
+        m_session->parts().notices.say(Severity::Warning, tr("The breakpoint was not added: %1").arg(spec.error().text));
+    } else if (addBreakpointHere(*m_session, spec.value()) != 0) {
         m_entry->clear();
     }
 }

@@ -18,6 +18,9 @@ class BreakpointsDock : public QDockWidget {
     BreakpointsDock(replay::Session* session, QWidget* parent = nullptr);
     [[nodiscard]] BreakpointsModel* model() const { return m_model; }
 
+  /// Puts a command into the entry field, and selects its last upper-case word.
+    void draft(const QString& command);
+
   signals:
     void sourceWanted(const stopline::replay::SourceLocation& location);
 

@@ -3,6 +3,8 @@
 #include "app/widgets/icons.h"
 #include "app/widgets/theme.h"
 #include "replay/describe/words.h"
+#include "app/script/breakpoint_syntax.h"
+#include "replay/inspect/stack_tree.h"
 
 #include <QFileInfo>
 #include <QGuiApplication>
@@ -59,6 +61,9 @@ QVariant BreakpointsModel::data(const QModelIndex& index, int role) const {
     if (role == Qt::DisplayRole) {
         switch (index.column()) {
         case Location:
+            if (const QString title = breakpointTitle(*b); title != b->location) {
+                return title;
+            }
             // The file's name alone, so that a long path does not push the line number out of sight.
             return b->pending || b->line <= 0
                        ? (b->location.contains(u'/') ? QFileInfo(b->location).fileName() : b->location)
@@ -66,7 +71,7 @@ QVariant BreakpointsModel::data(const QModelIndex& index, int role) const {
         case Condition:
             return b->condition;
         case Ranks:
-            return b->onlyRank ? rankText(*b->onlyRank) : tr("all");
+            return b->onlyRank ? rankText(*b->onlyRank) : b->ranks.isEmpty() ? tr("all") : ranksText(b->ranks);
         case Hits:
             return !b->pending            ? QString::number(b->hits)
                    : b->refused.isEmpty() ? tr("pending")
@@ -77,6 +82,10 @@ QVariant BreakpointsModel::data(const QModelIndex& index, int role) const {
     }
     if (role == Qt::DecorationRole && index.column() == Location && !b->refused.isEmpty()) {
         return icon(QStringLiteral("warning"));
+    }
+    if (role == Qt::ToolTipRole && b->kind != BreakpointKind::Line && b->kind != BreakpointKind::Log) {
+        const bool waits = b->pending && b->refused.isEmpty() && b->kind == BreakpointKind::Watch;
+        return waits ? tr("It is set at the first stop at which its expression is valid.") : b->refused;
     }
     if (role == Qt::ToolTipRole && !b->refused.isEmpty()) {
         return tr("%1\n"

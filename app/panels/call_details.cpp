@@ -215,6 +215,9 @@ QString callDetailsHtml(const Session& session, CallRef ref, const QPalette& pal
 
     Table table(palette);
     table.row(QStringLiteral("rank"), rankText(ref.rank));
+    if (begin.thread != 0) {
+        table.row(QStringLiteral("MPI thread"), QString::number(begin.thread));
+    }
     table.row(QStringLiteral("events"),
               ended ? QStringLiteral("%1 to %2").arg(call.begin.value()).arg(call.end.value())
                     : QStringLiteral("%1, <b style='color:%2'>not finished</b>")

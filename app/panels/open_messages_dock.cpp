@@ -3,6 +3,7 @@
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
 #include "app/panels/open_messages_model.h"
+#include "replay/session/session_parts.h"
 
 #include <QHeaderView>
 #include <QLabel>
@@ -64,7 +65,13 @@ OpenMessagesDock::OpenMessagesDock(Look* look, QWidget* parent)
     m_view->setSortingEnabled(true);
     m_view->header()->setSortIndicatorClearable(true); // back to the model's own order
     m_view->sortByColumn(-1, Qt::AscendingOrder);
-    m_view->setNote(tr("No open messages: every message has been received, and no receive is pending."));
+    const auto explainEmpty = [this, look] {
+        m_view->setNote(look->session()->parts().ranks.isExternal()
+                            ? tr("There is no message history, because Stopline did not start this job.")
+                            : tr("No open messages: every message has been received, and no receive is pending."));
+    };
+    connect(look->session(), &replay::Session::ranksChanged, this, explainEmpty);
+    explainEmpty();
     for (const int column : {OpenMessagesModel::From, OpenMessagesModel::To, OpenMessagesModel::Tag}) {
         m_view->header()->setSectionResizeMode(column, QHeaderView::ResizeToContents);
     }

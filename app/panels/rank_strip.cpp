@@ -91,7 +91,7 @@ void RankStrip::layoutTiles() {
         m_gap = 4;
         const int rows = count > 16 || count * (line * 2 + m_gap) > m_tileArea.width() ? 2 : 1;
         m_columns = (count + rows - 1) / rows;
-        const int width = qMin(line * 5, (m_tileArea.width() + m_gap) / m_columns - m_gap);
+        const int width = qMin(line * 12, (m_tileArea.width() + m_gap) / m_columns - m_gap);
         m_tile = QSize(qMax(8, width), (m_tileArea.height() + m_gap) / rows - m_gap);
         return;
     }

@@ -98,7 +98,7 @@ QVariant StackModel::data(const QModelIndex& index, int role) const {
     case Qt::DisplayRole:
         switch (index.column()) {
         case Level:
-            return frame.level;
+            return row.frame;
         case Function:
             return frame.function.isEmpty() ? QStringLiteral("??") : frame.function;
         case Location:

@@ -6,6 +6,8 @@
 #include "app/panels/variables_model.h"
 #include "app/panels/watch_memory.h"
 #include "replay/describe/words.h"
+#include "app/widgets/value_actions.h"
+#include "replay/session/session_parts.h"
 
 #include <QAction>
 #include <QItemSelectionModel>
@@ -25,6 +27,20 @@ QString failureText(const Error& error) {
     const bool gone = error.code == ErrorCode::Cancelled || error.code == ErrorCode::NotStopped ||
                       error.code == ErrorCode::Unavailable;
     return gone ? QString() : error.text;
+}
+
+/// The variables of a frame. A Fortran frame also gets a row for each module.
+void readVariableRows(replay::Session* session, RankId rank, const mi::Frame& frame,
+                      const replay::ResultHandler<QVector<mi::Variable>>& handler) {
+    session->variables(rank, frame.level, [session, rank, frame, handler](const Result<QVector<mi::Variable>>& locals) {
+        if (!locals || !frame.file.section(u'.', -1).startsWith(u'f', Qt::CaseInsensitive)) {
+            handler(locals);
+            return;
+        }
+        session->parts().inspector.modules(rank, frame.level, [locals, handler](const Result<QVector<mi::Variable>>& modules) {
+            handler(modules ? locals.value() + modules.value() : locals.value());
+        });
+    });
 }
 
 } // namespace
@@ -49,7 +65,18 @@ VariablesDock::VariablesDock(Look* look, QWidget* parent)
     remove->setShortcutContext(Qt::WidgetShortcut);
     connect(remove, &QAction::triggered, this, [this] { m_model->removeWatch(m_view->currentIndex()); });
     m_view->addAction(remove);
-    m_view->setContextMenuPolicy(Qt::ActionsContextMenu);
+    m_view->setContextMenuPolicy(Qt::CustomContextMenu);
+    connect(m_view, &QWidget::customContextMenuRequested, this, [this, remove](const QPoint& point) {
+        auto* menu = new QMenu(this);
+        menu->setAttribute(Qt::WA_DeleteOnClose);
+        addValueActions(*menu, *m_look, m_model->expression(m_view->indexAt(point)));
+        if (menu->isEmpty() || m_model->isWatch(m_view->indexAt(point))) {
+            menu->addAction(remove);
+        }
+        menu->popup(m_view->viewport()->mapToGlobal(point));
+    });
+    connect(m_model, &VariablesModel::assignmentWanted, this, &VariablesDock::assign);
+    connect(look, &Look::valueEdited, this, &VariablesDock::reload);
 
     connect(m_model, &VariablesModel::watchesEdited, this, [this] {
         rememberWatches(m_program, m_model->watches());
@@ -124,6 +151,22 @@ void VariablesDock::reopen(const QModelIndex& parent, int first, int last) {
     }
 }
 
+void VariablesDock::assign(const QString& expression, const QString& value) {
+    if (m_look->frame() < 0 || m_look->stale()) {
+        return;
+    }
+    const auto done = [look = QPointer(m_look), expression](const Result<QString>& answer) {
+        if (look && answer) {
+            emit look->valueEdited();
+        } else if (look) {
+            look->session()->parts().notices.say(replay::Severity::Warning,
+                                                 tr("%1 was not changed: %2").arg(expression, answer.error().text));
+        }
+    };
+    m_look->session()->evaluate(m_look->rank(), m_look->frames().at(m_look->frame()).level,
+                                QStringLiteral("%1 = %2").arg(expression, value), done);
+}
+
 void VariablesDock::clearValues() {
     m_model->clearVariables();
     m_model->clearWatchValues();
@@ -164,14 +207,15 @@ void VariablesDock::reload() {
     // The depth tells apart the calls of a function that calls itself.
     const QString function = QStringLiteral("%1 %2").arg(frame.function, frame.fullName);
     const QString scope =
-        QStringLiteral("%1 %2 %3").arg(rankText(rank)).arg(m_look->frames().size() - level).arg(function);
+        QStringLiteral("%1 %2 %3").arg(rankText(rank)).arg(m_look->frames().size() - level).arg(function) +
+                          QStringLiteral(" thread %1").arg(m_look->session()->rank(rank).thread);
     const qint64 process = m_look->session()->rank(rank).pid;
     if (scope != m_scope) {
         clearValues(); // under the new title they would be taken for this frame's
     }
     await();
-    m_look->session()->variables(
-        rank, frame.level,
+    readVariableRows(
+        m_look->session(), rank, frame,
         [self = QPointer(this), request, rank, function, scope, process](Result<QVector<mi::Variable>> answer) {
             if (!self || self->m_request != request) {
                 return;

@@ -33,6 +33,7 @@ class VariablesDock : public QDockWidget {
   private:
     void reload();
     void clearValues();
+    void assign(const QString& expression, const QString& value);
     void await();
     void answered(const QString& note = {});
     void evaluateWatches();

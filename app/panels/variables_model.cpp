@@ -12,6 +12,20 @@ namespace stopline::app {
 using Kind = VariableNode::Kind;
 using Fetch = VariableNode::Fetch;
 
+namespace {
+
+/// The address of a reference would push its value out of sight. The tooltip has it.
+QString withoutReference(const QString& value) {
+    return value.startsWith(u"@0x") && value.contains(u' ') ? value.section(u' ', 1) : value;
+}
+
+QString editableText(const QString& value) {
+    static const QRegularExpression glyph(QStringLiteral("(?<=\\d) '.+'$"));
+    return withoutReference(value).remove(glyph);
+}
+
+} // namespace
+
 VariablesModel::VariablesModel(QObject* parent)
     : QAbstractItemModel(parent), m_root(std::make_unique<Node>()) {
     m_root->children.push_back(make(Kind::Add, tr("add watch…")));
@@ -280,10 +294,10 @@ QVariant VariablesModel::data(const QModelIndex& index, int role) const {
     const bool changed = node.changed && index.column() == Value;
     switch (role) {
     case Qt::EditRole:
-        return node.kind == Kind::Add ? QString() : index.column() == Name ? node.name : QVariant();
+        return node.kind == Kind::Add ? QString() : index.column() == Name ? node.name : editableText(node.value);
     case Qt::DisplayRole:
         return index.column() == Name        ? node.name
-               : index.column() == Value     ? node.value
+               : index.column() == Value     ? withoutReference(node.value)
                : node.kind == Kind::Watch    ? tr("watched")
                                              : shortType(node.type);
     case Qt::ToolTipRole:
@@ -319,6 +333,11 @@ QVariant VariablesModel::headerData(int section, Qt::Orientation orientation, in
 
 Qt::ItemFlags VariablesModel::flags(const QModelIndex& index) const {
     const Qt::ItemFlags result = QAbstractItemModel::flags(index);
+    if (index.column() == Value) {
+        const Node& node = *nodeOf(index);
+        const bool scalar = !node.value.isEmpty() && !node.error && (!node.expandable || node.type.endsWith(u'*'));
+        return scalar && !m_stale ? result | Qt::ItemIsEditable : result;
+    }
     if (!index.isValid() || index.column() != Name) {
         return result;
     }
@@ -331,6 +350,12 @@ bool VariablesModel::setData(const QModelIndex& index, const QVariant& value, in
         return false;
     }
     const QString expression = value.toString().trimmed();
+    if (index.column() == Value) {
+        if (!expression.isEmpty() && expression != editableText(nodeOf(index)->value)) {
+            emit assignmentWanted(expressionOf(*nodeOf(index)), expression);
+        }
+        return true;
+    }
     if (isWatch(index)) {
         if (expression.isEmpty()) {
             removeWatch(index);

@@ -38,6 +38,7 @@ class VariablesModel : public QAbstractItemModel {
     void fetchRest(const QModelIndex& more); ///< the next kPartsAtOnce of what stands above this "more…"
     /// "grid/(:,2)", the same in every stop.
     [[nodiscard]] QString path(const QModelIndex& index) const;
+    [[nodiscard]] QString expression(const QModelIndex& index) const { return expressionOf(*nodeOf(index)); }
 
     // Answers to the signals below; those to rows that are gone are dropped.
     void valueOpened(quint64 row, const mi::ValueTree& value);
@@ -59,6 +60,7 @@ class VariablesModel : public QAbstractItemModel {
 
   signals:
     void watchesEdited();
+    void assignmentWanted(const QString& expression, const QString& value);
     void openWanted(quint64 row, const QString& expression);
     void partsWanted(quint64 row, const QString& handle, int from, int to);
     void openableChanged(); ///< a row that is there can be opened now, or cannot any more

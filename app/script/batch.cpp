@@ -2,6 +2,9 @@
 
 #include "app/script/text.h"
 #include "replay/describe/words.h"
+#include "app/script/breakpoint_syntax.h"
+#include "app/script/inspect_verbs.h"
+#include "replay/session/session_parts.h"
 
 #include <QDeadlineTimer>
 #include <QEventLoop>
@@ -44,7 +47,7 @@ BatchRunner::BatchRunner(Session* session, BatchOptions options, WindowVerbs* wi
     });
     connect(session, &Session::message, this,
             [this](Severity severity, const QString& text, const QString& remedy) {
-                if (severity == Severity::Info && !m_options.verbose) {
+                if (severity == Severity::Info && !m_options.verbose && !m_options.interactive) {
                     return;
                 }
                 m_warning = text;
@@ -133,8 +136,49 @@ bool BatchRunner::openRecording(const QString& file) {
     return outcome.result == Verdict::Done;
 }
 
+bool BatchRunner::openExternal(const ExternalRanks& job) {
+    m_session->parts().external.open(job);
+    const Outcome outcome = waitStopped({}, {}, false);
+    if (outcome.result != Verdict::Done) {
+        m_options.err(QStringLiteral("error: the ranks could not be opened: %1").arg(outcome.text));
+    }
+    return outcome.result == Verdict::Done;
+}
+
 void BatchRunner::abort() {
     m_aborted = true;
+}
+
+std::optional<int> BatchRunner::runLine(const ScriptLine& line) {
+    m_aborted = false;
+    Lines out;
+    const Outcome outcome = perform(line, out);
+    for (const QString& text : out) {
+        m_options.out(text);
+    }
+    if (outcome.result == Verdict::Quit) {
+        endJob();
+        return m_quitCode;
+    }
+    if (outcome.result != Verdict::Done && !m_aborted) {
+        m_options.err(QStringLiteral("%1: %2").arg(line.name, outcome.text));
+    }
+    return std::nullopt;
+}
+
+BatchRunner::Outcome BatchRunner::inspect(const ScriptLine& line, Lines& out) {
+    const auto waitUntil = [&](const std::function<bool()>& done) { return waitFor(done, limit(line)); };
+    const auto readRanks = [this](const QString& text) {
+        QString error;
+        const auto found = ranks(text, error);
+        return found ? Result<QVector<RankId>>(*found) : VerbContext::failure(error);
+    };
+    const VerbContext context{*m_session, line, out, m_window, waitUntil, readRanks,
+                              [this](const QString& text) { return tidy(text); }};
+    const std::optional<Status> source = m_sources.perform(context);
+    const Status status = source ? *source : performInspectVerb(context);
+    const Error& error = status.error();
+    return status ? Outcome{} : Outcome{error.code == ErrorCode::TimedOut ? Verdict::TimedOut : Verdict::Failed, error.text};
 }
 
 BatchRunner::Outcome BatchRunner::perform(const ScriptLine& line, Lines& out) {
@@ -169,6 +213,8 @@ BatchRunner::Outcome BatchRunner::perform(const ScriptLine& line, Lines& out) {
     case ScriptVerb::Output:
     case ScriptVerb::Input:
         return look(line, out);
+    case ScriptVerb::Inspect:
+        return inspect(line, out);
     case ScriptVerb::Events:
     case ScriptVerb::Messages:
     case ScriptVerb::Transfers:
@@ -299,16 +345,16 @@ std::optional<QVector<RankId>> BatchRunner::ranks(const QString& text, QString& 
     if (text.isEmpty()) {
         return focusRanks();
     }
-    if (text == QLatin1StringView("all")) {
+    if (text.compare(u"all", Qt::CaseInsensitive) == 0) {
         return allRanks();
     }
     QVector<RankId> result;
-    const auto numbers = parseRankSet(text);
+    const auto numbers = parseRanks(text, m_session->parts().groups);
     if (!numbers) {
         error = QStringLiteral("`%1` is not a set of ranks like 3 or 0-3,7").arg(text);
         return std::nullopt;
     }
-    for (const int rank : *numbers) {
+    for (const int rank : rankNumbers(*numbers)) {
         if (rank >= m_session->rankCount()) {
             error = QStringLiteral("there is no rank %1: the job has %2 ranks")
                         .arg(rankText(RankId{rank}))

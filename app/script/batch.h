@@ -5,6 +5,8 @@
 #include "replay/describe/completion_words.h"
 #include "replay/session/session.h"
 #include "app/script/batch_language.h"
+#include "app/script/source_verbs.h"
+#include "replay/job/external_ranks.h"
 
 #include <QObject>
 #include <QSet>
@@ -23,11 +25,15 @@ class WindowVerbs {
     virtual QString axis(const QString& name) = 0;
     virtual QString style(const QString& name) = 0;
     virtual QString dock(const QString& name) = 0;
+    /// Shows the result of `stacks`, `across` or `array` in its panel.
+    virtual void inspect(const QString& /*verb*/, const QString& /*text*/, const QVector<RankId>& /*ranks*/) {}
+    virtual void mapSources(const QString& /*from*/, const QString& /*to*/) {}
 };
 
 struct BatchOptions {
     bool verbose = false;
     bool echoLines = true; ///< print "> verb …" before each verb
+    bool interactive = false; ///< at the prompt: print addresses and notes, and use the settings
     std::chrono::milliseconds wait{60000};
     std::function<void(const QString& line)> out; ///< results
     std::function<void(const QString& line)> err; ///< warnings, errors, failures
@@ -52,8 +58,13 @@ class BatchRunner : public QObject {
     /// Shows a recording before the script begins, and waits until it has been read. False when it could not be, which
     /// has been said.
     bool openRecording(const QString& file);
+    /// The same for attached processes or core files.
+    bool openExternal(const replay::ExternalRanks& job);
     /// Makes run() return soon: the current wait ends as a failure. For a window that is closed.
     void abort();
+    /// Performs one line and reports its failure. Returns the exit code if the line was `quit`.
+    std::optional<int> runLine(const ScriptLine& line);
+    [[nodiscard]] SourceVerbs& sources() { return m_sources; }
 
   private:
     enum class Verdict { Done, Failed, TimedOut, Quit };
@@ -70,6 +81,7 @@ class BatchRunner : public QObject {
     [[nodiscard]] bool neverBegan() const;
     [[nodiscard]] std::chrono::milliseconds limit(const ScriptLine& line) const;
     void endJob();
+    Outcome inspect(const ScriptLine& line, Lines& out);
     [[nodiscard]] std::optional<QVector<RankId>> ranks(const QString& text, QString& error) const;
     [[nodiscard]] std::optional<RankId> oneRank(const QString& text, QString& error) const;
     [[nodiscard]] QVector<RankId> focusRanks() const;
@@ -146,6 +158,7 @@ class BatchRunner : public QObject {
     replay::Session* m_session;
     BatchOptions m_options;
     WindowVerbs* m_window;
+    SourceVerbs m_sources{m_options.interactive};
     QSet<int> m_resuming;     ///< ranks told to run, not yet seen running
     QVector<RankId> m_moved;  ///< ranks that the last verb was to move
     QSet<int> m_stayed;       ///< of these, those that have not gone on

@@ -1,6 +1,10 @@
 // Verbs about breakpoints.
 #include "app/script/batch.h"
 #include "replay/describe/words.h"
+#include "app/script/selected_frame.h"
+#include "app/script/breakpoint_syntax.h"
+#include "replay/inspect/stack_tree.h"
+#include "replay/session/session_parts.h"
 
 #include <algorithm>
 
@@ -12,12 +16,14 @@ BatchRunner::Outcome BatchRunner::breakpointVerb(const ScriptLine& line, Lines& 
     const QVector<UserBreakpoint> all = m_session->breakpoints();
     if (line.verb == ScriptVerb::Breakpoints) {
         for (const UserBreakpoint& b : all) {
-            QString text = QStringLiteral("%1 %2").arg(b.id).arg(b.location);
+            QString text = QStringLiteral("%1 %2").arg(b.id).arg(breakpointTitle(b));
             if (!b.condition.isEmpty()) {
                 text += QStringLiteral(" if ") + b.condition;
             }
             if (b.onlyRank) {
                 text += QStringLiteral(" rank %1").arg(rankText(*b.onlyRank));
+            } else if (!b.ranks.isEmpty()) {
+                text += QStringLiteral(" rank ") + ranksText(b.ranks);
             }
             text += b.enabled ? QString() : QStringLiteral(" disabled");
             if (!b.refused.isEmpty()) {
@@ -30,22 +36,12 @@ BatchRunner::Outcome BatchRunner::breakpointVerb(const ScriptLine& line, Lines& 
         return {};
     }
     if (line.verb == ScriptVerb::Break) {
-        QString location = line.rest;
-        QString condition;
-        if (const qsizetype at = location.indexOf(QLatin1StringView(" if ")); at > 0) {
-            condition = location.mid(at + 4).trimmed();
-            location = location.left(at).trimmed();
-        }
-        std::optional<RankId> only;
-        if (const qsizetype at = location.indexOf(QLatin1StringView(" rank ")); at > 0) {
-            only = replay::rankOfName(location.mid(at + 6).trimmed().toStdString());
-            if (!only) {
-                return {Verdict::Failed, QStringLiteral("`rank` needs one rank")};
-            }
-            location = location.left(at).trimmed();
+        const auto spec = parseBreakpoint(line.name, line.rest, m_session->parts().groups);
+        if (!spec) {
+            return {Verdict::Failed, spec.error().text};
         }
         m_warning.clear();
-        const int id = m_session->addBreakpoint(location, condition, only);
+        const int id = addBreakpointHere(*m_session, spec.value());
         if (id == 0) {
             return {Verdict::Failed, m_warning};
         }
@@ -59,7 +55,8 @@ BatchRunner::Outcome BatchRunner::breakpointVerb(const ScriptLine& line, Lines& 
                 return {Verdict::Failed, b.refused};
             }
         }
-        out << QStringLiteral("breakpoint %1").arg(id);
+        const bool own = spec.value().kind != BreakpointKind::Line;
+        out << QStringLiteral("%1point %2").arg(own ? line.name : QStringLiteral("break")).arg(id);
         return {};
     }
     if (line.verb == ScriptVerb::Delete && line.rest == QLatin1StringView("all")) {

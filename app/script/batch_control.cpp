@@ -147,6 +147,9 @@ BatchRunner::Outcome BatchRunner::control(const ScriptLine& line, Lines& out) {
         if (!m_session->jobExists()) {
             return {Verdict::Failed, QStringLiteral("there is no job")};
         }
+        if (line.name == u"detach" && !m_session->parts().ranks.isExternal()) {
+            return {Verdict::Failed, QStringLiteral("Stopline started this job, so it cannot detach; `kill` ends it")};
+        }
         m_session->kill();
         return waitFor([this] { return !m_session->jobExists(); }, limit(line)) ? Outcome{} : timedOut(line);
     case ScriptVerb::Focus:

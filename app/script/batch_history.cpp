@@ -65,6 +65,9 @@ QString BatchRunner::eventText(RankId rank, EventIndex event, const CompletionNa
     }
     if (timeline.isBegin(rank, event)) {
         QString text = QStringLiteral("%1 begin %2").arg(event.value()).arg(m_session->callText(*ref));
+        if (const int thread = timeline.details(rank, timeline.eventDetails(rank, event)).thread; thread != 0) {
+            text += QStringLiteral(" (MPI thread %1)").arg(thread);
+        }
         const QString where = locationText(m_session->sourceOf(*ref), m_options.verbose);
         return where.isEmpty() ? text : text + QStringLiteral("  ") + where;
     }

@@ -1,4 +1,5 @@
 #include "app/script/batch_language.h"
+#include "app/script/line_spelling.h"
 
 #include <array>
 #include <limits>
@@ -32,6 +33,7 @@ constexpr std::array kVerbs{
     VerbInfo{"step", ScriptVerb::Step, 0, 1, true, false, "step [over|into|out]", "one source line; waits"},
     VerbInfo{"runto", ScriptVerb::RunTo, 1, 1, true, false, "runto FILE:LINE", "run to a line; waits"},
     VerbInfo{"kill", ScriptVerb::Kill, 0, 0, true, false, "kill", "end all ranks; waits"},
+    VerbInfo{"detach", ScriptVerb::Kill, 0, 0, true, false, "detach", "let the job of `stopline attach` run on alone; waits"},
     VerbInfo{"restart", ScriptVerb::Restart, 0, 0, true, false, "restart", "kill and run again, as `run`"},
     VerbInfo{"replay", ScriptVerb::Replay, 0, 0, true, false, "replay",
              "restart with the recorded message order; waits like `run`"},
@@ -42,9 +44,17 @@ constexpr std::array kVerbs{
     VerbInfo{"show", ScriptVerb::Show, 1, 1, false, false, "show RANK",
              "select the shown rank without changing the focus"},
 
-    VerbInfo{"break", ScriptVerb::Break, 1, -1, true, false, "break LOCATION [rank N] [if CONDITION]",
-             "breakpoint on all ranks or one; prints its number when every rank has it or says that it is\n"
-             "        pending"},
+    VerbInfo{"break", ScriptVerb::Break, 1, -1, true, false, "break LOCATION [rank RANKS] [ignore N] [if CONDITION]",
+             "set a breakpoint and print its number; each rank skips its first N hits"},
+    VerbInfo{"tbreak", ScriptVerb::Break, 1, -1, true, false, "tbreak LOCATION …", "as `break`, but stop each rank only once"},
+    VerbInfo{"watch", ScriptVerb::Break, 1, -1, true, false, "watch EXPRESSION [rank RANKS] [ignore N] [if CONDITION]",
+             "stop when the memory of the expression changes"},
+    VerbInfo{"log", ScriptVerb::Break, 2, -1, true, false, "log LOCATION \"MESSAGE\" [rank RANKS] [ignore N] [if CONDITION]",
+             "log a message without stopping; {EXPRESSION} in it stands for its value"},
+    VerbInfo{"logs", ScriptVerb::Inspect, 0, 1, false, false, "logs [RANKS]", "print the messages of logpoints"},
+    VerbInfo{"catch", ScriptVerb::Break, 1, -1, true, false,
+             "catch throw|send|recv|message|MPI_FUNCTION [peer N] [tag N] [rank RANKS] [ignore N] [if CONDITION]",
+             "stop at a C++ throw, or before an MPI call"},
     VerbInfo{"delete", ScriptVerb::Delete, 1, 1, false, false, "delete ID|all", "remove a breakpoint"},
     VerbInfo{"enable", ScriptVerb::Enable, 1, 1, true, false, "enable ID", "enable a breakpoint"},
     VerbInfo{"disable", ScriptVerb::Disable, 1, 1, false, false, "disable ID", "disable a breakpoint"},
@@ -61,6 +71,31 @@ constexpr std::array kVerbs{
              "arguments and local variables"},
     VerbInfo{"stack", ScriptVerb::Stack, 0, 1, true, false, "stack [RANKS]",
              "frames, innermost first; MPI's own only with --verbose"},
+    VerbInfo{"stacks", ScriptVerb::Inspect, 0, 2, true, false, "stacks [RANKS] [threads]",
+             "merge the stacks of all ranks, or of all their threads, into one tree"},
+    VerbInfo{"across", ScriptVerb::Inspect, 1, -1, true, false, "across EXPRESSION [rank RANKS]",
+             "group all ranks by the value of an expression; mark outliers and NaN"},
+    VerbInfo{"array", ScriptVerb::Inspect, 1, -1, true, false, "array SLICE [rank RANKS] [csv FILE]",
+             "print statistics and the first values of a, p[0:n] or u(1,:,:), or export all values"},
+    VerbInfo{"modules", ScriptVerb::Inspect, 0, 1, true, false, "modules [NAME]",
+             "list the Fortran modules, or the variables of one, on the shown rank"},
+    VerbInfo{"threads", ScriptVerb::Inspect, 0, 1, true, false, "threads [RANKS]", "list the threads; * marks the selected one"},
+    VerbInfo{"thread", ScriptVerb::Inspect, 1, 3, true, false, "thread N [rank RANKS]", "select the thread to inspect and step"},
+    VerbInfo{"frame", ScriptVerb::Inspect, 0, 1, true, false, "frame [N]", "select a frame; 0 is the program's innermost one"},
+    VerbInfo{"up", ScriptVerb::Inspect, 0, 1, true, false, "up [N]", "select the calling frame"},
+    VerbInfo{"down", ScriptVerb::Inspect, 0, 1, true, false, "down [N]", "select the called frame"},
+    VerbInfo{"group", ScriptVerb::Inspect, 2, -1, true, false, "group NAME RANKS|comm N|in FUNCTION|in FILE:LINE",
+             "name a list of ranks, a communicator of the shown rank, or the ranks below a stack node"},
+    VerbInfo{"groups", ScriptVerb::Inspect, 0, 0, false, false, "groups", "list the groups"},
+    VerbInfo{"ungroup", ScriptVerb::Inspect, 1, 1, false, false, "ungroup NAME", "remove a group"},
+    VerbInfo{"list", ScriptVerb::Inspect, 0, 1, true, false, "list [LINE|FILE:LINE|FUNCTION]",
+             "print source lines, by default around the selected frame"},
+    VerbInfo{"sources", ScriptVerb::Inspect, 0, 1, true, false, "sources [PATTERN]",
+             "list the program's files, or its files and functions that match"},
+    VerbInfo{"sourcemap", ScriptVerb::Inspect, 2, 2, false, false, "sourcemap OLD NEW",
+             "find sources that were compiled below directory OLD below NEW"},
+    VerbInfo{"console", ScriptVerb::Inspect, 1, -1, true, false, "console COMMAND",
+             "run a gdb command on the focused ranks and merge equal answers"},
     VerbInfo{"gdb", ScriptVerb::Gdb, 2, -1, true, false, "gdb RANK COMMAND", "a command for the rank's gdb"},
     VerbInfo{"output", ScriptVerb::Output, 0, 1, false, false, "output [RANKS]",
              "print the ranks' output; `launcher` prints mpirun's own"},
@@ -132,6 +167,7 @@ constexpr std::array kVerbs{
              "fail unless the condition holds; `within` waits for it"},
     VerbInfo{"sleep", ScriptVerb::Sleep, 1, 1, false, false, "sleep SECONDS", "let the job run that long"},
     VerbInfo{"echo", ScriptVerb::Echo, 0, -1, false, false, "echo TEXT", "print the text"},
+    VerbInfo{"help", ScriptVerb::Inspect, 0, 1, false, false, "help [VERB]", "list the verbs, or explain one"},
     VerbInfo{"quit", ScriptVerb::Quit, 0, 1, false, false, "quit [CODE]",
              "kill the job and exit with CODE (0)"},
 
@@ -145,7 +181,7 @@ constexpr std::array kVerbs{
     VerbInfo{"style", ScriptVerb::Style, 1, 1, false, true, "style light|dark", "colours"},
     VerbInfo{"dock", ScriptVerb::Dock, 1, 1, false, true, "dock NAME",
              "bring a panel to the front: variables, stack, call, output, openMessages, races, breakpoints,\n"
-             "        history, executions or log"},
+             "        history, executions, log, stacks, threads, across, array or console"},
 };
 
 const VerbInfo* verbInfo(const QString& name) {
@@ -212,10 +248,14 @@ std::optional<ScriptLine> parseScriptLine(const QString& text, bool inWindow, QS
         line.mayFail = true;
         line.text = line.text.mid(1).trimmed();
     }
-    const QString name = line.text.section(u' ', 0, 0);
+    const QString normal = normalizeLine(line.text);
+    const QString name = line.name = normal.section(u' ', 0, 0);
     const VerbInfo* info = verbInfo(name);
     if (info == nullptr) {
         error = QStringLiteral("`%1` is not a verb; `stopline --batch --help` lists them").arg(name);
+        if (const QString meant = closestWord(name, verbNames() + verbAliases()); !meant.isEmpty()) {
+            error += QStringLiteral(". Did you mean `%1`?").arg(meant);
+        }
         return std::nullopt;
     }
     if (info->inWindow && !inWindow) {
@@ -223,7 +263,7 @@ std::optional<ScriptLine> parseScriptLine(const QString& text, bool inWindow, QS
         return std::nullopt;
     }
     line.verb = info->verb;
-    line.rest = line.text.mid(name.size()).trimmed();
+    line.rest = normal.mid(name.size()).trimmed();
     if (info->waits && !takeWithin(line)) {
         error = QStringLiteral("`within` needs a number of seconds");
         return std::nullopt;
@@ -240,7 +280,8 @@ std::optional<ScriptLine> parseScriptLine(const QString& text, bool inWindow, QS
 Script parseScript(const QString& text, bool inWindow) {
     Script script;
     int number = 0;
-    for (const QString& raw : text.split(u'\n')) {
+    static const QRegularExpression lineEnd(QStringLiteral("\r\n|\r|\n"));
+    for (const QString& raw : text.mid(text.startsWith(QChar::ByteOrderMark) ? 1 : 0).split(lineEnd)) {
         ++number;
         const QString trimmed = raw.trimmed();
         if (trimmed.isEmpty() || trimmed.startsWith(u'#')) {
@@ -257,11 +298,28 @@ Script parseScript(const QString& text, bool inWindow) {
     return script;
 }
 
+QString verbHelp(const QString& name) {
+    const VerbInfo* info = verbInfo(normalizeLine(name).section(u' ', 0, 0));
+    return info == nullptr ? QString()
+                           : QStringLiteral("%1\n        %2").arg(QString::fromUtf8(info->usage), QString::fromUtf8(info->help));
+}
+
+QStringList verbNames() {
+    QStringList names;
+    for (const VerbInfo& info : kVerbs) {
+        if (!info.inWindow) {
+            names << QString::fromLatin1(info.name);
+        }
+    }
+    return names;
+}
+
 QString scriptHelp() {
     QString text = QStringLiteral(
         "A script has one verb per line. # starts a comment. A line that starts with - may fail.\n"
         "\"within SECONDS\" at the end of a line limits its wait (default 60 s, or --wait).\n"
-        "RANKS is all, 3 or 0-3,7. The default is the focus.\n"
+        "RANKS is all, 3, 0-3,7 or a group. The default is the focus.\n"
+        "gdb's b, c, n, next, s, finish, p, bt, r, d, f, l, q and exit work too.\n"
         "Exit codes: 0 success, 1 a verb failed, 2 invalid script, 3 a wait timed out. `quit CODE` exits with CODE.\n"
         "A job that does not start fails the script, unless its `run` line may fail.\n"
         "Addresses are printed as 0x… and files by their base names, unless --verbose is given.\n\n");

@@ -60,6 +60,7 @@ enum class ScriptVerb {
     Gdb,
     Output,
     Input,
+    Inspect, ///< one of InspectVerbs, by ScriptLine::name
     // history of messages
     Events,
     Messages,
@@ -109,6 +110,7 @@ struct ScriptLine {
     bool mayFail = false; ///< began with "-"
     ScriptVerb verb = ScriptVerb::Echo;
     QString text;      ///< the line as written, without the "-"
+    QString name;      ///< of the verb, in its documented spelling
     QString rest;      ///< after the verb, "within SECONDS" removed
     QStringList words; ///< `rest` split at blanks; "two words" in double quotes are one, without the quotes
     std::optional<std::chrono::milliseconds> within;
@@ -130,6 +132,10 @@ struct Script {
 [[nodiscard]] std::optional<ScriptLine> parseScriptLine(const QString& line, bool inWindow, QString& error);
 /// What `stopline --batch --help` prints.
 [[nodiscard]] QString scriptHelp();
+/// Usage and purpose of a verb or its alias; empty if there is none.
+[[nodiscard]] QString verbHelp(const QString& name);
+/// The verbs that work without the window.
+[[nodiscard]] QStringList verbNames();
 /// Splits at blanks; double quotes group. An unclosed quote ends with the line.
 [[nodiscard]] QStringList splitWords(const QString& text);
 

@@ -4,6 +4,8 @@
 #include "app/script/text.h"
 #include "app/script/variable_node.h"
 #include "replay/describe/words.h"
+#include "app/script/inspect_verbs.h"
+#include "replay/session/session_parts.h"
 
 #include <QFileInfo>
 #include <QRegularExpression>
@@ -32,8 +34,9 @@ Session::Handler<T> into(const Pending<T>& slot) {
     return [slot](Result<T> answer) { slot->emplace(std::move(answer)); };
 }
 
-int frameOf(const RankView& view) {
-    return view.userFrame; // negative: the session finds it
+int frameOf(const Session& session, RankId rank) {
+    const auto selected = session.parts().inspector.selectedFrame(rank);
+    return selected ? selected->level : session.rank(rank).userFrame; // negative: the session finds it
 }
 
 constexpr auto kAnswer = 2s; ///< for an agent to tell where its rank is
@@ -59,7 +62,7 @@ QString runningText(const Timeline& timeline, const RankView& view, bool fullPat
 } // namespace
 
 QString BatchRunner::tidy(QString value) const {
-    if (!m_options.verbose) {
+    if (!m_options.verbose && !m_options.interactive) {
         static const QRegularExpression address(QStringLiteral("0x[0-9a-f]{6,}"));
         value.replace(address, QStringLiteral("0x…"));
     }
@@ -213,10 +216,8 @@ BatchRunner::Outcome BatchRunner::look(const ScriptLine& line, Lines& out) {
 
 /// "EXPRESSION [rank RANKS]".
 std::optional<QVector<RankId>> BatchRunner::rankSuffix(const QString& text, QString& expression, QString& error) const {
-    static const QRegularExpression suffix(QStringLiteral("\\srank\\s+(all|[0-9][0-9:,.\\-]*)$"));
-    const QRegularExpressionMatch match = suffix.match(text);
-    expression = match.hasMatch() ? text.left(match.capturedStart()).trimmed() : text.trimmed();
-    return ranks(match.captured(1), error);
+    expression = text;
+    return ranks(takeRankSuffix(expression), error);
 }
 
 BatchRunner::Values BatchRunner::evaluate(const QString& text, std::chrono::milliseconds limit,
@@ -235,7 +236,7 @@ BatchRunner::Values BatchRunner::evaluate(const QString& text, std::chrono::mill
     QVector<Pending<QString>> answers;
     for (const RankId rank : *wanted) {
         answers << pending<QString>();
-        m_session->evaluate(rank, frameOf(m_session->rank(rank)), what, into(answers.last()));
+        m_session->evaluate(rank, frameOf(*m_session, rank), what, into(answers.last()));
     }
     const auto all = [&answers] {
         return std::all_of(answers.begin(), answers.end(), [](const auto& a) { return a->has_value(); });
@@ -276,7 +277,7 @@ BatchRunner::Outcome BatchRunner::parts(const ScriptLine& line, Lines& out) {
     }
     for (const RankId rank : *wanted) {
         const auto whole = pending<mi::ValueTree>();
-        m_session->openValue(rank, frameOf(m_session->rank(rank)), expression, into(whole));
+        m_session->openValue(rank, frameOf(*m_session, rank), expression, into(whole));
         if (!waitFor([&whole] { return whole->has_value(); }, limit(line))) {
             return {Verdict::TimedOut, QStringLiteral("no answer from the gdb of rank %1").arg(rankText(rank))};
         }
@@ -317,7 +318,7 @@ BatchRunner::Outcome BatchRunner::locals(const ScriptLine& line, Lines& out) {
     Outcome outcome;
     for (const RankId rank : *wanted) {
         const auto answer = pending<QVector<mi::Variable>>();
-        m_session->variables(rank, frameOf(m_session->rank(rank)), into(answer));
+        m_session->variables(rank, frameOf(*m_session, rank), into(answer));
         if (!waitFor([&answer] { return answer->has_value(); }, limit(line))) {
             return {Verdict::TimedOut, QStringLiteral("no answer from the gdb of rank %1").arg(rankText(rank))};
         }

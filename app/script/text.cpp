@@ -98,6 +98,9 @@ QString locationText(const SourceLocation& location, bool fullPath) {
 }
 
 QString placeText(const Timeline& timeline, const RankView& view) {
+    if (view.untraced) {
+        return QStringLiteral("no history");
+    }
     return view.phase == RankPhase::NotStarted ? QStringLiteral("not started")
                                                : placeText(timeline, view.rank, view.place);
 }
@@ -116,7 +119,7 @@ QString liveStateText(const RankView& view) {
     if (view.phase == RankPhase::Running && view.place.inside && !view.callName.isEmpty()) {
         return withSilence(QStringLiteral("in %1").arg(view.callName), view);
     }
-    if (view.phase == RankPhase::Running && view.place.event.value() == 0) {
+    if (view.phase == RankPhase::Running && view.place.event.value() == 0 && !view.untraced) {
         return withSilence(QStringLiteral("running, before MPI_Init"), view);
     }
     return fullStateText(view);

@@ -52,6 +52,37 @@ QString partName(const VariableNode& whole, const QString& name) {
     return u'(' + QStringLiteral(":,").repeated(bounds.count(u',')) + name + u')';
 }
 
+QString expressionOf(const VariableNode& node) {
+    using Kind = VariableNode::Kind;
+    if (node.kind != Kind::Part) {
+        return (node.kind == Kind::Watch || node.kind == Kind::Variable) && !node.name.startsWith(u"module ") ? node.name : QString();
+    }
+    const VariableNode* whole = node.parent;
+    if (whole->name.startsWith(u"module ")) {
+        return whole->name.section(u' ', 1) + QStringLiteral("::") + node.name;
+    }
+    // A Fortran element has all its subscripts in its name.
+    while (node.name.startsWith(u'(') && whole->kind == Kind::Part && whole->name.startsWith(u"(:")) {
+        whole = whole->parent;
+    }
+    QString base = expressionOf(*whole);
+    static const QRegularExpression postfix(QStringLiteral("^\\w[\\w.%:,()\\[\\]]*$"));
+    if (!base.contains(postfix)) {
+        base = u'(' + base + u')';
+    }
+    if (node.name == node.type || node.name.startsWith(u'<')) { // a base class, or an anonymous member
+        return base;
+    }
+    if (node.name.startsWith(u'*')) {
+        return u'*' + base;
+    }
+    if (node.name.startsWith(u'[') || node.name.startsWith(u'(')) {
+        return base + node.name;
+    }
+    static const QRegularExpression derivedType(QStringLiteral("(^|\\( )Type \\w"));
+    return base + (whole->type.contains(derivedType) ? u'%' : u'.') + node.name;
+}
+
 bool pointsAtSomething(const QString& type, const QString& value) {
     const QString plain = type.trimmed();
     const bool pointer = plain.endsWith(u'*') || plain.endsWith(QLatin1StringView("* const"));
@@ -68,7 +99,8 @@ bool mayHaveParts(const QString& value) {
 bool mayHaveParts(const mi::Variable& variable) {
     const bool text =
         variable.value.startsWith(u'"') && !variable.type.trimmed().endsWith(u']'); // std::string
-    return (variable.composite && !text) || pointsAtSomething(variable.type, variable.value);
+    const bool reference = variable.type.endsWith(u'&') && (variable.value.contains(u'{') || variable.value.contains(u": 0x"));
+    return ((variable.composite || reference) && !text) || pointsAtSomething(variable.type, variable.value);
 }
 
 namespace {

@@ -49,6 +49,8 @@ struct VariableNode {
 /// The name of a part as the program writes it: "[3]", "(2,3)" for Fortran, whose arrays gdb takes apart from the
 /// last index on ("(:,3)" is a column), or the member's name.
 [[nodiscard]] QString partName(const VariableNode& whole, const QString& name);
+/// An expression for a row, to assign to it or to show it elsewhere. Empty for rows that are no value.
+[[nodiscard]] QString expressionOf(const VariableNode& node);
 /// Whether a value without parts of its own points at something that can be looked into.
 [[nodiscard]] bool pointsAtSomething(const QString& type, const QString& value);
 /// The same for an expression, of which only the value is known.

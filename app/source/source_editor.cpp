@@ -2,6 +2,7 @@
 
 #include "app/widgets/icons.h"
 #include "app/widgets/theme.h"
+#include "app/script/source_expression.h"
 
 #include <Qsci/qscilexercpp.h>
 #include <Qsci/qscilexerfortran.h>
@@ -349,6 +350,17 @@ int SourceEditor::cursorLine() const {
     return line + 1;
 }
 
+QString SourceEditor::variableAt(const QPoint& point) const {
+    const long position = SendScintilla(SCI_CHARPOSITIONFROMPOINTCLOSE, static_cast<unsigned long>(point.x()), long(point.y()));
+    if (position < 0) {
+        return {};
+    }
+    int line = 0;
+    int column = 0;
+    lineIndexFromPosition(int(position), &line, &column);
+    return expressionAt(text(line), column);
+}
+
 void SourceEditor::contextMenuEvent(QContextMenuEvent* event) {
     const int line = lineAt(event->pos()) + 1;
     QMenu menu(this);
@@ -356,6 +368,7 @@ void SourceEditor::contextMenuEvent(QContextMenuEvent* event) {
         menu.addAction(tr("Toggle breakpoint at line %1").arg(line), this,
                        [this, line] { emit breakpointToggled(line); });
         menu.addAction(tr("Run to line %1").arg(line), this, [this, line] { emit runToRequested(line); });
+        emit menuOpening(&menu, line, hasSelectedText() ? selectedText().simplified() : variableAt(event->pos()));
         menu.addSeparator();
     }
     menu.addAction(tr("Copy"), this, [this] { copy(); })->setEnabled(hasSelectedText());

@@ -44,6 +44,8 @@ class SourceEditor : public QsciScintilla {
     /// By line: "0-3,7". `strong` lines hold the shown rank.
     void setRankMarks(const QMap<int, QString>& marks, const QSet<int>& strong);
     [[nodiscard]] int cursorLine() const;
+    /// The variable at a point of the viewport, or nothing.
+    [[nodiscard]] QString variableAt(const QPoint& point) const;
     /// Takes colours and fonts from the palette again.
     void restyle();
 
@@ -54,6 +56,8 @@ class SourceEditor : public QsciScintilla {
   signals:
     void breakpointToggled(int line);
     void runToRequested(int line);
+    /// Lets the receiver add to the context menu. `expression` is the selection or the variable there.
+    void menuOpening(QMenu* menu, int line, const QString& expression);
 
   protected:
     void changeEvent(QEvent* event) override;

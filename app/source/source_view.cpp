@@ -3,6 +3,8 @@
 #include "app/source/find_bar.h"
 #include "app/widgets/look.h"
 #include "app/source/source_watch.h"
+#include "app/source/value_hover.h"
+#include "app/widgets/value_actions.h"
 
 #include <QFileDialog>
 #include <QFileInfo>
@@ -12,6 +14,7 @@
 #include <QStackedWidget>
 #include <QTabWidget>
 #include <QVBoxLayout>
+#include <QMenu>
 
 namespace stopline::app {
 
@@ -192,7 +195,32 @@ SourceEditor* SourceView::editorFor(const QString& debugPath, bool open) {
     return editor;
 }
 
+void SourceView::goTo(const SourceLocation& location) {
+    if (SourceEditor* editor = editorFor(location.file, true)) {
+        openFile(editor->file(), location.line);
+        editor->setFocus();
+    } else {
+        showMissing(location);
+    }
+}
+
+void SourceView::mapSources(const QString& from, const QString& to) {
+    m_finder.map(from, to);
+    if (m_stack->currentWidget() == m_missing->parentWidget()) {
+        showLocation(m_missingLocation, SourceEditor::LineKind::Execution);
+    }
+}
+
 void SourceView::connectEditor(SourceEditor* editor) {
+    new ValueHover(m_look, editor);
+    connect(editor, &SourceEditor::menuOpening, this, [this, editor](QMenu* menu, int line, const QString& expression) {
+        const QString place = lineText({editor->debugPath(), line, {}, {}});
+        menu->addAction(tr("Conditional breakpoint…"), this,
+                        [this, place] { emit breakpointDrafted(QStringLiteral("break %1 if CONDITION").arg(place)); });
+        menu->addAction(tr("Logpoint…"), this,
+                        [this, place] { emit breakpointDrafted(QStringLiteral("log %1 \"{EXPRESSION}\"").arg(place)); });
+        addValueActions(*menu, *m_look, expression);
+    });
     connect(editor, &SourceEditor::breakpointToggled, this,
             [this, editor](int line) { toggleBreakpoint(editor, line); });
     connect(editor, &SourceEditor::runToRequested, this, [this, editor](int line) {

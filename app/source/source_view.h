@@ -3,7 +3,7 @@
 
 #include "replay/session/session.h"
 #include "app/source/source_editor.h"
-#include "app/source/source_finder.h"
+#include "app/script/source_finder.h"
 
 #include <QHash>
 #include <QPointer>
@@ -34,6 +34,9 @@ class SourceView : public QWidget {
                       bool moduleKnown = true);
     /// Opens a file of this machine; empty, or why not.
     QString openFile(const QString& path, int line = 0);
+    /// Opens a file that the debug information names, with the cursor at the line.
+    void goTo(const replay::SourceLocation& location);
+    void mapSources(const QString& from, const QString& to);
     void setSearchDirectories(const QStringList& directories);
     /// The file that is run, whose age tells whether the lines of a source are still the program's.
     void setProgram(const QString& path);
@@ -50,6 +53,8 @@ class SourceView : public QWidget {
   signals:
     void problem(const QString& text, const QString& remedy);
     void problemGone(const QString& text);
+    /// The start of a breakpoint command, for the user to complete.
+    void breakpointDrafted(const QString& command);
 
   private:
     SourceEditor* editorFor(const QString& debugPath, bool open);

@@ -28,6 +28,7 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
                         tr("Open a file written by `stopline record`"));
     openSource = add(tr("&Open source file…"), QStringLiteral("open-source"), key("Ctrl+O"),
                      tr("Show a source file, for example to set breakpoints before the first run"));
+    quickOpen = add(tr("&Go to file or function…"), {}, key("Ctrl+P"), tr("Open a source file or function of the program by name"));
     quit = add(tr("&Quit"), {}, key("Ctrl+Q"), tr("End the job and close the window"));
 
     runOrContinue =
@@ -123,6 +124,12 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
     connect(scopeGroup, &QAction::triggered, this, [this] { m_session->setFocus(m_group); });
     connect(scopeRank, &QAction::triggered, session,
             [session] { session->setFocus({session->shownRank()}); });
+
+    views = {add(tr("&Stacks of all ranks"), {}, key("Ctrl+Shift+S"), tr("Show the stacks of all ranks as one tree")),
+             add(tr("&Compare across ranks"), {}, key("Ctrl+Shift+C"), tr("Show one expression on all ranks")),
+             add(tr("&View an array"), {}, key("Ctrl+Shift+A"), tr("Show an array as a table, a plot or a heat map")),
+             add(tr("&Threads"), {}, key("Ctrl+Shift+T"), tr("List and select the threads of the shown rank")),
+             add(tr("g&db console"), {}, key("Ctrl+Shift+G"), tr("Send gdb commands to the focused ranks"))};
 
     find = add(tr("Fin&d in source…"), {}, key("Ctrl+F"),
                tr("Search the source file, or the calls if the diagram has the keyboard focus"));
@@ -256,7 +263,13 @@ void Actions::nameAll() {
         {zoomIn, "zoomIn"},
         {zoomOut, "zoomOut"},
         {refresh, "refresh"},
-        {follow, "follow"}};
+        {follow, "follow"},
+        {quickOpen, "quickOpen"},
+        {views[0], "stacks"},
+        {views[1], "across"},
+        {views[2], "array"},
+        {views[3], "threads"},
+        {views[4], "console"}};
     for (const auto& [action, name] : names) {
         action->setObjectName(QString::fromLatin1(name));
     }
@@ -312,6 +325,14 @@ void Actions::update() {
     for (const auto& [action, verb] : m_verbs) {
         QString text = action->text();
         switch (verb) {
+        case Verb::Kill: {
+            const RankTable::External external = m_session->parts().ranks.external();
+            const bool attached = external == RankTable::External::Attached;
+            text = attached ? tr("&Detach") : external == RankTable::External::Cores ? tr("&Close") : tr("&Kill");
+            action->setIconText(QString(text).remove(u'&'));
+            action->setProperty(kHelp, attached ? tr("Let the job continue without Stopline") : tr("End all ranks of the job"));
+            break;
+        }
         case Verb::Pause:
             text = tr("&Pause %1").arg(who);
             break;

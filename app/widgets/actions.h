@@ -27,6 +27,7 @@ class Actions : public QObject {
     QAction* launch;
     QAction* openRecording; ///< owner: window (asks for a file)
     QAction* openSource;
+    QAction* quickOpen;
     QAction* quit;
     // Run
     QAction* runOrContinue; ///< Run without a job, Continue with one
@@ -63,6 +64,7 @@ class Actions : public QObject {
     QAction* scopeAll;
     QAction* scopeGroup; ///< the ranks chosen last in the rank strip
     QAction* scopeRank;
+    QVector<QAction*> views; ///< each opens the panel of its own name
     // View
     QAction* find;         ///< owner: window (in the diagram it is the diagram's search)
     QAction* findNext;     ///< owner: source view

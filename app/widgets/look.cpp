@@ -1,4 +1,5 @@
 #include "app/widgets/look.h"
+#include "replay/session/session_parts.h"
 
 #include <QPointer>
 
@@ -45,6 +46,11 @@ Look::Look(Session* session, QObject* parent) : QObject(parent), m_session(sessi
             noteStop(RankId{rank});
         }
         refresh();
+    });
+    connect(&session->parts().inspector, &VariableInspector::frameSelected, this, [this](RankId rank, int level) {
+        if (rank == m_session->shownRank()) {
+            selectLevel(level);
+        }
     });
     connect(session, &Session::focusChanged, this, &Look::refresh);
     connect(session, &Session::stopped, this, [this] {
@@ -134,7 +140,7 @@ void Look::refresh() {
     const bool stopped = view.phase == RankPhase::Stopped && (!m_travels || m_asked);
     const Standing now{
         view.rank,           stopped, view.pid, view.place, view.why, view.location.file, view.location.line,
-        stopped ? m_stop : 0};
+        stopped ? m_stop : 0, view.thread};
     if (now == m_standing) {
         return;
     }
@@ -175,6 +181,8 @@ void Look::loadStack() {
     const quint64 request = ++m_request;
     m_stale = true;
     m_reading = true;
+    const auto selected = m_session->parts().inspector.selectedFrame(m_standing.rank);
+    m_wantedLevel = selected ? selected->level : -1;
     m_session->stack(m_standing.rank, [self = QPointer(this), request](Result<QVector<mi::Frame>> answer) {
         if (!self || self->m_request != request) {
             return;
@@ -195,6 +203,7 @@ void Look::loadStack() {
         }
         emit self->stackChanged();
         self->announceFrame();
+        self->selectLevel(self->m_wantedLevel);
     });
 }
 
@@ -204,6 +213,16 @@ void Look::selectFrame(int level) {
     }
     m_frame = level;
     announceFrame();
+    if (!m_stale) {
+        m_session->parts().inspector.selectFrame(rank(), m_frames.at(level));
+    }
+}
+
+void Look::selectLevel(int level) {
+    m_wantedLevel = level;
+    if (!m_reading) {
+        selectFrame(int(std::ranges::find(std::as_const(m_frames), level, &mi::Frame::level) - m_frames.cbegin()));
+    }
 }
 
 void Look::announceFrame() {

@@ -35,6 +35,8 @@ class Look : public QObject {
     /// Level of the selected frame, or -1.
     [[nodiscard]] int frame() const { return m_frame; }
     void selectFrame(int level);
+    /// By mi::Frame::level, which differs from the position for Python frames. Waits for a stack that is being read.
+    void selectLevel(int level);
     [[nodiscard]] std::optional<replay::CallRef> call() const { return m_call; }
     /// `showSource`: also bring its line into view.
     void selectCall(std::optional<replay::CallRef> call, bool showSource = false);
@@ -46,6 +48,8 @@ class Look : public QObject {
     void readingStarted(); ///< reading() from now on, until the next frameChanged()
     void frameChanged();
     void callChanged();
+    void valueEdited(); ///< the user has assigned to a variable
+    void viewWanted(const QString& panel, const QString& expression);
     /// Execution stands here (`frame` 0 of the user's frames: innermost).
     void executionAt(const stopline::replay::SourceLocation& location, bool innermost);
     void executionGone(); ///< the shown rank runs or has ended
@@ -64,6 +68,7 @@ class Look : public QObject {
     QVector<mi::Frame> m_frames;
     QString m_problem;
     int m_frame = -1;
+    int m_wantedLevel = -1;
     bool m_stale = false;
     bool m_reading = false;
     std::optional<replay::CallRef> m_call;
@@ -77,6 +82,7 @@ class Look : public QObject {
         QString file;
         int line = 0;
         int stop = 0;
+        int thread = 0;
         friend bool operator==(const Standing&, const Standing&) = default;
     };
     Standing m_standing;

@@ -31,6 +31,11 @@
 #include "viewer/widget/diagram_widget.h"
 #include "replay/describe/words.h"
 #include "app/panels/past_banner.h"
+#include "app/cli/program_memory.h"
+#include "app/script/source_verbs.h"
+#include "app/source/quick_open.h"
+#include "app/window/inspection_panels.h"
+#include "replay/session/session_parts.h"
 
 #include <QApplication>
 #include <QCloseEvent>
@@ -63,6 +68,7 @@ MainWindow::MainWindow(Session* session, Memory memory, QWidget* parent)
     buildToolBars();
     m_status = new StatusLine(session, statusBar(), m_actions->cancel);
     m_journey = new JourneyWords(session, this);
+    m_programMemory = new ProgramMemory(session->parts(), this);
     buildMenus();
     connectSession();
     resize(1440, 900);
@@ -135,6 +141,8 @@ void MainWindow::buildDocks() {
             first = dock;
         }
     }
+    m_inspection = new InspectionPanels(m_look, this, m_outputDock, m_stackDock);
+    connect(m_source, &SourceView::breakpointDrafted, m_breakpointsDock, &BreakpointsDock::draft);
     m_outputDock->raise();
     resizeDocks({m_variablesDock, m_stackDock, m_callDock}, {360, 240, 300}, Qt::Vertical);
     resizeDocks({m_variablesDock}, {360}, Qt::Horizontal);
@@ -155,6 +163,14 @@ void MainWindow::connectSession() {
         connect(m_session, signal, this, &MainWindow::scheduleStrip);
     }
     connect(m_session, &Session::rankChanged, this, &MainWindow::scheduleStrip);
+    connect(m_session, &Session::ranksChanged, this, [this] {
+        if (const bool external = m_session->parts().ranks.isExternal(); external != m_diagram->isHidden()) {
+            m_diagram->setHidden(external); // there is no history to draw
+            if (external) {
+                m_inspection->open(QStringLiteral("stacks"));
+            }
+        }
+    });
     auto* live = new LiveRanks(m_session, this);
     connect(live, &LiveRanks::changed, this, &MainWindow::updateStrip);
     connect(live, &LiveRanks::changed, m_status, &StatusLine::update);
@@ -189,6 +205,12 @@ void MainWindow::connectSession() {
                                      .arg(summary));
         updateStrip();
     });
+    connect(m_look, &Look::readingStarted, this, [this] {
+        // The rank strip has too little room for two long numbers.
+        if (const RankView view = m_session->rank(m_look->rank()); view.why == StopWhy::Watchpoint && !view.detail.isEmpty()) {
+            statusBar()->showMessage(tr("Rank %1: %2").arg(rankText(view.rank), view.detail));
+        }
+    });
     connect(m_look, &Look::otherRankStopped, this, [this](RankId rank) {
         const RankView view = m_session->rank(rank);
         m_bar->offer(
@@ -216,6 +238,7 @@ void MainWindow::setLaunch(const LaunchSpec& spec) {
     m_programSource->find(program, spec.workingDirectory);
     if (m_memory == Memory::Keep && (!spec.program.isEmpty() || !spec.command.isEmpty())) {
         rememberLaunch(spec);
+        m_programMemory->setProgram(programPath(spec));
     }
     updateStrip();
     updateTitle();
@@ -324,6 +347,17 @@ void MainWindow::showLaunchDialog() {
     dialog->open();
 }
 
+void MainWindow::quickOpen() {
+    const QString program = programPath(m_session->launch());
+    const QString key = QStringLiteral("%1 %2").arg(m_session->launches()).arg(program);
+    if (std::exchange(m_indexed, key) != key) {
+        m_sourceIndex = std::make_unique<SourceIndex>(m_session->parts(), program);
+    }
+    auto* dialog = new QuickOpen(*m_sourceIndex, this);
+    connect(dialog, &QuickOpen::chosen, m_source, &SourceView::goTo);
+    dialog->open();
+}
+
 void MainWindow::chooseRank() {
     auto* dialog = new QInputDialog(this);
     dialog->setAttribute(Qt::WA_DeleteOnClose);
@@ -347,7 +381,7 @@ void MainWindow::closeEvent(QCloseEvent* event) {
         return;
     }
     event->ignore();
-    if (!m_askBeforeClose) {
+    if (!m_askBeforeClose || m_session->parts().ranks.isExternal()) { // detaching loses nothing
         endJobThenClose();
         return;
     }

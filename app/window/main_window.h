@@ -3,6 +3,7 @@
 
 #include "replay/session/session.h"
 #include "app/cli/command_line.h"
+#include "replay/inspect/source_index.h"
 
 #include <QHash>
 #include <QMainWindow>
@@ -18,12 +19,14 @@ class CallDock;
 class DiagramPane;
 class ExecutionsDock;
 class HistoryDock;
+class InspectionPanels;
 class JourneyWords;
 class LogDock;
 class Look;
 class MessageBar;
 class OpenMessagesDock;
 class OutputDock;
+class ProgramMemory;
 class ProgramSource;
 class RacesDock;
 class RankStrip;
@@ -52,6 +55,7 @@ class MainWindow : public QMainWindow {
 
     [[nodiscard]] Actions* actions() const { return m_actions; }
     [[nodiscard]] Look* look() const { return m_look; }
+    [[nodiscard]] InspectionPanels* inspection() const { return m_inspection; }
     [[nodiscard]] RankStrip* rankStrip() const { return m_strip; }
     [[nodiscard]] SourceView* sourceView() const { return m_source; }
     [[nodiscard]] DiagramPane* diagramPane() const { return m_diagram; }
@@ -87,6 +91,7 @@ class MainWindow : public QMainWindow {
     void updateStrip();
     void updateTitle();
     void chooseRank();
+    void quickOpen();
     void chooseRecording();
     void onRecordingOpened();
     void endJobThenClose();
@@ -114,6 +119,10 @@ class MainWindow : public QMainWindow {
     HistoryDock* m_historyDock;
     RacesDock* m_racesDock;
     ExecutionsDock* m_executionsDock;
+    InspectionPanels* m_inspection;
+    ProgramMemory* m_programMemory;
+    std::unique_ptr<replay::SourceIndex> m_sourceIndex;
+    QString m_indexed; ///< the program and launch of m_sourceIndex
     QByteArray m_pristineState; ///< of the docks as built
     Memory m_memory;
     bool m_askBeforeClose = true;

@@ -11,6 +11,7 @@
 #include "app/panels/rank_strip.h"
 #include "app/source/source_view.h"
 #include "app/widgets/theme.h"
+#include "app/window/inspection_panels.h"
 
 #include <QActionGroup>
 #include <QDockWidget>
@@ -102,12 +103,19 @@ void MainWindow::buildMenus() {
     };
     Actions& a = *m_actions;
     fill(tr("&Session"),
-         {a.launch, a.openRecording, a.openSource, nullptr, a.stopAtStart, a.restart, a.replay, a.kill, nullptr, a.quit});
+         {a.launch, a.openRecording, a.openSource, a.quickOpen, nullptr, a.stopAtStart, a.restart, a.replay, a.kill, nullptr, a.quit});
     fill(tr("&Run"), {a.runOrContinue, a.pause, nullptr, a.stepOver, a.stepInto, a.stepOut, a.runToCursor,
                       nullptr, a.toggleBreakpoint});
     fill(tr("Re&play"), {a.undo, a.redo, nullptr, a.rollback, a.forward, a.present, nullptr, a.pointBefore, a.pointAfter,
                          a.pastFrontier, a.futureFrontier, nullptr, a.stoplineHere, a.go, a.goAlone, nullptr, a.nextRace, a.takeInstead, nullptr, a.cancel});
-    fill(tr("R&anks"), {a.scopeAll, a.scopeGroup, a.scopeRank, nullptr, a.nextRank, a.previousRank, a.chooseRank});
+    QMenu* ranks = fill(tr("R&anks"), {a.scopeAll, a.scopeGroup, a.scopeRank, nullptr, a.nextRank, a.previousRank, a.chooseRank});
+    ranks->addMenu(m_inspection->groupsMenu());
+    ranks->addSeparator();
+    for (QAction* action : std::as_const(a.views)) {
+        ranks->addAction(action);
+        connect(action, &QAction::triggered, this, [this, action] { m_inspection->open(action->objectName()); });
+    }
+    connect(a.quickOpen, &QAction::triggered, this, &MainWindow::quickOpen);
     QMenu* view = fill(tr("&View"), {a.find, a.findNext, a.findPrevious, nullptr, a.cycleSplitter, nullptr, a.axisTime, a.axisEvents, nullptr, a.fitAll,
                                      a.lastStop, a.zoomIn, a.zoomOut, nullptr, a.refresh, a.follow, nullptr});
     QMenu* panels = view->addMenu(tr("&Panels"));

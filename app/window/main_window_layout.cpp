@@ -4,6 +4,7 @@
 #include "app/panels/output_dock.h"
 #include "app/source/source_view.h"
 #include "app/widgets/theme.h"
+#include "app/window/inspection_panels.h"
 
 #include <QActionGroup>
 #include <QSettings>
@@ -48,7 +49,9 @@ void MainWindow::resetLayout() {
 void MainWindow::restoreLayout() {
     const QSettings settings;
     restoreGeometry(settings.value(QStringLiteral("window/geometry")).toByteArray());
-    restoreState(settings.value(QStringLiteral("window/state")).toByteArray(), kLayoutVersion);
+    if (const QByteArray state = settings.value(QStringLiteral("window/state")).toByteArray(); restoreState(state, kLayoutVersion)) {
+        m_inspection->placeMissing(state);
+    }
     m_splitter->restoreState(settings.value(QStringLiteral("window/splitter")).toByteArray());
 }
 

@@ -75,6 +75,9 @@ int performScript(MainWindow& window, replay::Session& session, const CommandLin
     if (!line.openFile.isEmpty() && !runner.openRecording(line.openFile)) {
         return kScriptFailed;
     }
+    if (line.external && !runner.openExternal(*line.external)) {
+        return kScriptFailed;
+    }
     settleWindow(&window);
     const int code = runner.run(parseScript(*text, true));
     for (const QString& picture : verbs.pictures()) {
@@ -91,7 +94,7 @@ int runWindow(char* programName, const CommandLine& line) {
         if (!unattended) {
             std::fputs(
                 "stopline: there is no display (neither DISPLAY nor WAYLAND_DISPLAY is set).\n"
-                "Log in with X forwarding (ssh -X), or work without a window: stopline --batch FILE …\n",
+                "Log in with X forwarding (ssh -X), or work without a window: stopline --cli …, or stopline --batch FILE …\n",
                 stderr);
             return kScriptWrong;
         }
@@ -128,6 +131,8 @@ int runWindow(char* programName, const CommandLine& line) {
     window.show();
     if (!line.openFile.isEmpty() && line.scriptFile.isEmpty()) {
         session.openRecording(line.openFile);
+    } else if (line.external && line.scriptFile.isEmpty()) {
+        session.parts().external.open(*line.external);
     } else if (!line.hasProgram() && !unattended) {
         QTimer::singleShot(0, &window, &MainWindow::showLaunchDialog);
     }

@@ -5,6 +5,8 @@
 #include "app/panels/diagram_pane.h"
 #include "app/widgets/look.h"
 #include "app/window/main_window.h"
+#include "app/source/source_view.h"
+#include "app/window/inspection_panels.h"
 
 #include <QDeadlineTimer>
 #include <QDir>
@@ -24,7 +26,7 @@ void settleWindow(MainWindow* window) {
     const QDeadlineTimer deadline(5000);
     do {
         spin(150);
-    } while (window->look()->stale() && !deadline.hasExpired());
+    } while ((window->look()->stale() || window->inspection()->busy()) && !deadline.hasExpired());
     spin(250); // variables come after the stack
 }
 
@@ -73,6 +75,14 @@ QString WindowScript::style(const QString& name) {
     m_window->setColourStyle(name == QLatin1StringView("dark") ? ColourStyle::Dark : ColourStyle::Light,
                              false);
     return {};
+}
+
+void WindowScript::inspect(const QString& verb, const QString& text, const QVector<RankId>& ranks) {
+    m_window->inspection()->open(verb, text, ranks);
+}
+
+void WindowScript::mapSources(const QString& from, const QString& to) {
+    m_window->sourceView()->mapSources(from, to);
 }
 
 QString WindowScript::dock(const QString& name) {

@@ -21,6 +21,8 @@ class WindowScript : public QObject, public WindowVerbs {
     QString axis(const QString& name) override;
     QString style(const QString& name) override;
     QString dock(const QString& name) override;
+    void inspect(const QString& verb, const QString& text, const QVector<RankId>& ranks) override;
+    void mapSources(const QString& from, const QString& to) override;
     [[nodiscard]] const QStringList& pictures() const { return m_pictures; } ///< paths saved so far
 
   private:

@@ -76,7 +76,7 @@ class CommandLineTest : public QObject {
         QCOMPARE(own.launch.environment.size(), 1);
         QCOMPARE(parse("record").mode, RunMode::Invalid);
         QCOMPARE(parse("record -n 0 ./app").mode, RunMode::Invalid);
-        QVERIFY(parse("record --help").text.contains(QStringLiteral("Ctrl+C ends it and writes the file")));
+        QVERIFY(parse("record --help").text.contains(QStringLiteral("Ctrl+C ends the job and writes the file")));
     }
 
     void recordingsAreOpenedByTheWindowAndByScripts() {
@@ -128,7 +128,7 @@ class CommandLineTest : public QObject {
     void theHelpOfScriptsSaysWhatHappens() {
         const QString text = parse("--batch --help").text;
         QVERIFY(!text.contains(QStringLiteral("prints both frontiers"))); // `frontier` does
-        QVERIFY(text.contains(QStringLiteral("pick a call; `frontier` prints what belongs to it")));
+        QVERIFY(text.contains(QStringLiteral("set the point before or after a call")));
     }
 
     void helpAndVersion() {

@@ -7,7 +7,7 @@
 #include "app/panels/log_model.h"
 #include "app/panels/open_messages_model.h"
 #include "app/panels/output_log.h"
-#include "app/source/source_finder.h"
+#include "app/script/source_finder.h"
 #include "app/panels/stack_model.h"
 #include "app/script/text.h"
 #include "tests/gui/app/own_settings.h"

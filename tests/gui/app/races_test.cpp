@@ -67,7 +67,7 @@ class RacesTest : public WindowFixture {
         QVERIFY(dock->view()->isExpanded(model.index(0, 0))); // the only line
         dock->view()->setCurrentIndex(race);
         QVERIFY(!take->isEnabled());
-        QVERIFY(take->toolTip().contains(QStringLiteral("Choose a message")));
+        QVERIFY(take->toolTip().contains(QStringLiteral("Select an alternative message")));
         dock->view()->expand(race);
         dock->view()->setCurrentIndex(model.index(0, 0, race));
         QVERIFY(take->isEnabled());

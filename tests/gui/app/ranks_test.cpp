@@ -214,7 +214,7 @@ class RanksTest : public WindowFixture {
         open();
         stop({1, 2});
         QVERIFY(!m_window->actions()->scopeGroup->isEnabled());
-        QVERIFY(m_window->actions()->scopeGroup->toolTip().contains(QStringLiteral("Choose ranks first")));
+        QVERIFY(m_window->actions()->scopeGroup->toolTip().contains(QStringLiteral("Select ranks first")));
     }
 
     void runningRanksAreShownLive() {

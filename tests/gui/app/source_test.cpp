@@ -241,7 +241,7 @@ class SourceTest : public WindowFixture {
         write(m_program, "program 2", built.addSecs(60)); // the order in which make is quicker than the watch
         write(m_source, numbered("fresh", 200), built.addSecs(50));
         QTRY_VERIFY(m_window->messageBar()->text().contains(QStringLiteral("lines may be off")));
-        QVERIFY(m_window->messageBar()->text().contains(QStringLiteral("It has been built again: Restart")));
+        QVERIFY(m_window->messageBar()->text().contains(QStringLiteral("It has been rebuilt. Restart")));
         emit m_session->timelineReplaced(); // a new run, however it was started
         QVERIFY(!m_window->messageBar()->isVisible());
     }

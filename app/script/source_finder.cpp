@@ -1,4 +1,4 @@
-#include "app/source/source_finder.h"
+#include "app/script/source_finder.h"
 
 #include <QDir>
 #include <QFileInfo>
@@ -18,8 +18,8 @@ bool readable(const QString& path) {
 
 } // namespace
 
-SourceFinder::SourceFinder() {
-    const QStringList stored = QSettings().value(kKey).toStringList();
+SourceFinder::SourceFinder(bool useSettings) : m_useSettings(useSettings) {
+    const QStringList stored = useSettings ? QSettings().value(kKey).toStringList() : QStringList();
     for (qsizetype i = 0; i + 1 < stored.size(); i += 2) {
         m_replacements.append({stored[i], stored[i + 1]});
     }
@@ -38,7 +38,7 @@ QString SourceFinder::find(const QString& path) const {
     }
     for (const auto& [named, found] : m_replacements) {
         if (path.startsWith(named)) {
-            const QString candidate = found + path.mid(named.size());
+            const QString candidate = QDir::cleanPath(found + u'/' + path.mid(named.size()));
             if (readable(candidate)) {
                 return candidate;
             }
@@ -69,7 +69,11 @@ void SourceFinder::learn(const QString& path, const QString& actual) {
     while (common > 0 && path[path.size() - common] != u'/') {
         --common;
     }
-    m_replacements.prepend({path.chopped(common), actual.chopped(common)});
+    map(path.chopped(common), actual.chopped(common));
+}
+
+void SourceFinder::map(const QString& from, const QString& to) {
+    m_replacements.prepend({from, to});
     while (m_replacements.size() > kMostRemembered) {
         m_replacements.removeLast();
     }
@@ -77,7 +81,9 @@ void SourceFinder::learn(const QString& path, const QString& actual) {
     for (const auto& [named, found] : m_replacements) {
         stored << named << found;
     }
-    QSettings().setValue(kKey, stored);
+    if (m_useSettings) {
+        QSettings().setValue(kKey, stored);
+    }
 }
 
 bool sameSourceFile(const QString& a, const QString& b) {

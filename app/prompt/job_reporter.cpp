@@ -1,0 +1,107 @@
+#include "app/prompt/job_reporter.h"
+
+#include "app/script/text.h"
+#include "replay/inspect/rank_values.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+constexpr int kGatherMs = 200;
+
+bool isAtRest(const RankView& view) {
+    return view.phase == RankPhase::Stopped || view.phase == RankPhase::Exited ||
+           view.phase == RankPhase::Failed || view.phase == RankPhase::Lost;
+}
+
+/// The prompt shows the rank with the most interesting stop.
+int interest(const RankView& view) {
+    return view.phase != RankPhase::Stopped                                     ? 0
+           : stoppedByFailure(view)                                             ? 3
+           : view.why == StopWhy::Breakpoint || view.why == StopWhy::Watchpoint ? 2
+                                                                                : 1;
+}
+
+} // namespace
+
+JobReporter::JobReporter(Session& session) : m_session(session) {
+    m_due.setSingleShot(true);
+    connect(&m_due, &QTimer::timeout, this, &JobReporter::flush);
+    connect(&session, &Session::outputAdded, this, &JobReporter::onOutput);
+    connect(&session, &Session::rankChanged, this, &JobReporter::onRankChanged);
+    connect(&session, &Session::stopped, this, [this] { m_due.start(0); });
+}
+
+void JobReporter::flushSoon() {
+    if (!m_due.isActive()) {
+        m_due.start(kGatherMs);
+    }
+}
+
+void JobReporter::printOutput(RankId rank, const QByteArray& lines) {
+    const QString prefix = rank.value() < 0 ? u"[launcher] "_s : u"[%1] "_s.arg(rankText(rank));
+    emit text(prefix + QString::fromUtf8(lines).replace(u'\n', u'\n' + prefix));
+}
+
+void JobReporter::onOutput(RankId rank, int stream, const QByteArray& bytes) {
+    if (!m_session.operation().isEmpty()) {
+        return; // a rewind repeats output that is already on the screen
+    }
+    QByteArray& pending = m_partialLines[{rank, stream}].append(bytes);
+    if (const qsizetype end = pending.lastIndexOf('\n'); end >= 0) {
+        printOutput(rank, pending.left(end));
+        pending.remove(0, end + 1);
+    }
+    if (!pending.isEmpty()) {
+        flushSoon();
+    }
+}
+
+void JobReporter::onRankChanged(RankId rank) {
+    if (isAtRest(m_session.rank(rank))) {
+        flushSoon();
+    } else {
+        m_reported.erase(rank);
+    }
+}
+
+void JobReporter::flush() {
+    m_due.stop();
+    for (const auto& [source, bytes] : std::exchange(m_partialLines, {})) {
+        if (!bytes.isEmpty()) {
+            printOutput(source.first, bytes);
+        }
+    }
+    if (!m_session.operation().isEmpty()) {
+        return;
+    }
+    QVector<RankAnswer> news;
+    bool shown = false;
+    for (int number = 0; number < m_session.rankCount(); ++number) {
+        const RankView view = m_session.rank(RankId(number));
+        QString state = fullStateText(view);
+        if (view.phase == RankPhase::Stopped && view.location.known()) {
+            state += u"  %1 %2"_s.arg(lineText(view.location), view.location.function);
+        }
+        if (!isAtRest(view) || std::exchange(m_reported[view.rank], state) == state) {
+            continue;
+        }
+        news.append({view.rank, state});
+        if (m_session.focus().contains(view.rank) &&
+            interest(view) > interest(m_session.rank(m_session.shownRank()))) {
+            m_session.setShownRank(view.rank);
+        }
+        shown = shown || (view.rank == m_session.shownRank() && view.phase == RankPhase::Stopped);
+    }
+    if (!news.isEmpty()) {
+        emit text(answerLines(groupAnswers(news)).join(u'\n'));
+    }
+    if (shown) {
+        emit shownRankStopped();
+    }
+}
+
+} // namespace stopline::app

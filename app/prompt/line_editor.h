@@ -1,0 +1,48 @@
+#pragma once
+
+#include <QObject>
+#include <QSocketNotifier>
+
+#include <functional>
+#include <termios.h>
+
+namespace stopline::app {
+
+/// Reads lines with GNU Readline from the event loop. Ctrl+C arrives as a key, because a SIGINT from the
+/// terminal would also reach the launcher. Readline has global state, so there can be only one editor.
+class LineEditor : public QObject {
+    Q_OBJECT
+  public:
+    /// Returns the words that may follow the text before the cursor's word.
+    using Completer = std::function<QStringList(const QString& before)>;
+    LineEditor(const QString& historyFile, Completer completer);
+    ~LineEditor() override;
+
+    /// Reads one line. Input is queued from then until the next call.
+    void read(const QString& prompt);
+    /// Prints above the line that is being edited.
+    void print(const std::function<void()>& write);
+
+  signals:
+    void entered(const QString& line);
+    void interrupted();
+    void ended();
+
+  private:
+    void receive();
+    void feed();
+    void finishLine(char* line);
+    void setTerminal(bool editing);
+    char* nextCompletion(const char* word, int state);
+
+    QByteArray m_historyFile;
+    Completer m_completer;
+    QSocketNotifier m_notifier;
+    std::optional<termios> m_terminal; ///< its original mode; nothing if the input is not a terminal
+    QByteArray m_input;
+    QStringList m_completions;
+    bool m_reading = false;
+    bool m_endOfInput = false;
+};
+
+} // namespace stopline::app

@@ -1,0 +1,154 @@
+#include "app/prompt/prompt.h"
+
+#include "app/cli/program_memory.h"
+#include "app/prompt/job_reporter.h"
+#include "app/prompt/line_editor.h"
+#include "app/script/batch.h"
+#include "app/script/line_spelling.h"
+#include "app/script/selected_frame.h"
+#include "app/script/text.h"
+#include "replay/inspect/source_index.h"
+#include "replay/session/session_parts.h"
+
+#include <QSettings>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+QString historyFile() {
+    const QDir folder = QFileInfo(QSettings().fileName()).dir();
+    folder.mkpath(u"."_s);
+    return folder.filePath(u"history"_s);
+}
+
+class Prompt : public QObject {
+  public:
+    Prompt(Session& session, const CommandLine& line, TextSink& sink)
+        : m_session(session), m_sink(sink),
+          m_editor(historyFile(), [this](const QString& before) { return completions(before); }),
+          m_reporter(session), m_runner(&session, options(line)), m_memory(session.parts(), nullptr) {
+        connect(&m_editor, &LineEditor::entered, this, &Prompt::perform);
+        connect(&m_editor, &LineEditor::ended, this, [this] { perform(u"quit"_s); });
+        connect(&m_editor, &LineEditor::interrupted, this, &Prompt::interrupt);
+        connect(&m_reporter, &JobReporter::text, this, [this](const QString& text) { print(stdout, text); });
+        connect(&m_reporter, &JobReporter::shownRankStopped, this, &Prompt::showStop);
+        QTimer::singleShot(0, this, [this, line] { start(line); });
+    }
+
+  private:
+    BatchOptions options(const CommandLine& line) {
+        BatchOptions result;
+        result.verbose = line.verbose;
+        result.interactive = true;
+        result.wait = line.wait;
+        result.out = [this](const QString& text) { print(stdout, text); };
+        result.err = [this](const QString& text) { print(stderr, text); };
+        return result;
+    }
+
+    void print(std::FILE* stream, const QString& text) {
+        m_editor.print([&] { m_sink.write(stream, text); });
+    }
+
+    void start(const CommandLine& line) {
+        print(stdout, u"Stopline " STOPLINE_VERSION ". `help` lists the verbs. Ctrl+C pauses the job."_s);
+        if ((!line.openFile.isEmpty() && !m_runner.openRecording(line.openFile)) ||
+            (line.external && !m_runner.openExternal(*line.external))) {
+            QCoreApplication::exit(kScriptFailed);
+            return;
+        }
+        const QString program = programPath(m_session.launch());
+        m_index = std::make_unique<SourceIndex>(m_session.parts(), program);
+        if (const int restored = m_memory.setProgram(program)) {
+            print(stdout, u"Breakpoints restored from the last session: %1. `delete all` removes them."_s.arg(
+                              restored));
+        }
+        perform(!line.runAtOnce ? QString() : line.stopAtStart ? u"start"_s : u"run"_s);
+    }
+
+    void perform(const QString& typed) {
+        const QString text = typed.trimmed().isEmpty() ? m_repeated : typed;
+        m_repeated.clear();
+        const Script script = parseScript(text, false);
+        for (ScriptError error : script.errors) {
+            print(stderr, error.text.replace(u"stopline --batch --help"_s, u"help"_s));
+        }
+        for (const ScriptLine& line : script.lines) {
+            if (const auto code = m_runner.runLine(line)) {
+                QCoreApplication::exit(*code);
+                return;
+            }
+            m_repeated = line.verb == ScriptVerb::Step ? text : QString();
+        }
+        m_reporter.flush();
+        m_editor.read(u"(stopline %1) "_s.arg(focusText(m_session.focus())));
+    }
+
+    void interrupt() {
+        m_repeated.clear();
+        m_runner.abort();
+        if (!m_session.operation().isEmpty()) {
+            m_session.cancel();
+        } else if (m_session.whyNot(Verb::Pause).isEmpty()) {
+            m_session.pause();
+        }
+    }
+
+    void showStop() {
+        for (const QString& line : m_runner.sources().excerpt(m_session, selectedLocation(m_session), 0)) {
+            print(stdout, line);
+        }
+        m_session.variables(m_session.shownRank(), -1,
+                            [self = QPointer(this)](const Result<QVector<mi::Variable>>& found) {
+                                if (self && found) {
+                                    self->m_variables = found.value();
+                                }
+                            });
+    }
+
+    [[nodiscard]] QStringList completions(const QString& before) const {
+        const QString verb = normalizeLine(before).section(u' ', 0, 0);
+        if (verb.isEmpty() || verb == u"help") {
+            return verbNames() << u"next"_s << u"finish"_s << u"exit"_s;
+        }
+        if (verb == u"focus" || verb == u"ungroup" || before.endsWith(u" rank")) {
+            return m_session.parts().groups.all().keys() << u"all"_s;
+        }
+        QStringList words;
+        if (QStringList{u"break"_s, u"tbreak"_s, u"log"_s, u"list"_s, u"runto"_s}.contains(verb)) {
+            for (const SourceLocation& entry : m_index->entries()) {
+                words << (entry.known() ? entry.function.section(u'(', 0, 0) : entry.file.section(u'/', -1));
+            }
+        } else if (verb != u"open" &&
+                   verb != u"sourcemap") { // Readline completes file names when there is no word
+            for (const mi::Variable& variable : m_variables) {
+                words << variable.name;
+            }
+        }
+        return words;
+    }
+
+    Session& m_session;
+    TextSink& m_sink;
+    LineEditor m_editor;
+    JobReporter m_reporter;
+    BatchRunner m_runner;
+    ProgramMemory m_memory;
+    std::unique_ptr<SourceIndex> m_index;
+    QVector<mi::Variable> m_variables;
+    QString m_repeated; ///< an empty line repeats a step
+};
+
+} // namespace
+
+int runPrompt(Session& session, const CommandLine& line, TextSink& sink) {
+    QCoreApplication::setOrganizationName(u"stopline"_s);
+    Prompt prompt(session, line, sink);
+    return QCoreApplication::exec();
+}
+
+} // namespace stopline::app

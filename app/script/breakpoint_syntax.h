@@ -1,0 +1,21 @@
+// Breakpoint commands, as typed in scripts, at the prompt and in the Breakpoints panel.
+#pragma once
+
+#include "replay/session/rank_groups.h"
+#include "replay/session/session_types.h"
+
+namespace stopline::app {
+
+[[nodiscard]] bool isBreakpointVerb(const QString& word);
+/// `verb` is break, tbreak, log, watch or catch.
+[[nodiscard]] Result<replay::BreakpointSpec> parseBreakpoint(const QString& verb, QString text,
+                                                             const replay::RankGroups& groups);
+/// A whole command that parseBreakpoint() reads back.
+[[nodiscard]] QString breakpointCommand(const replay::BreakpointSpec& spec);
+/// The command without ranks and condition, and without the word "break".
+[[nodiscard]] QString breakpointTitle(replay::BreakpointSpec spec);
+/// "0-3,7" or the name of a group.
+[[nodiscard]] std::optional<QVector<RankId>> parseRanks(const QString& text,
+                                                        const replay::RankGroups& groups);
+
+} // namespace stopline::app

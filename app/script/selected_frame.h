@@ -1,0 +1,16 @@
+#pragma once
+
+#include "replay/session/session.h"
+
+namespace stopline::app {
+
+/// Adds a breakpoint relative to the selected frames: a bare line number is in the shown rank's file, and a
+/// watched expression belongs to each rank's selected frame. Returns its id, or 0 after telling the user why
+/// not.
+int addBreakpointHere(replay::Session& session, replay::BreakpointSpec spec);
+/// The location of the shown rank's selected frame.
+[[nodiscard]] replay::SourceLocation selectedLocation(const replay::Session& session);
+/// The function in which views across ranks evaluate. Empty while the shown rank is in its innermost frame.
+[[nodiscard]] QString selectedFunction(const replay::Session& session);
+
+} // namespace stopline::app

@@ -1,0 +1,69 @@
+#include "app/source/quick_open.h"
+
+#include <QBoxLayout>
+#include <QHeaderView>
+#include <QKeyEvent>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+QuickOpen::QuickOpen(const SourceIndex& index, QWidget* parent) : QDialog(parent), m_index(index) {
+    setAttribute(Qt::WA_DeleteOnClose);
+    setWindowTitle(tr("Go to file or function"));
+    m_entry->setPlaceholderText(tr("File, FILE:LINE or function"));
+    m_view->setModel(&m_rows);
+    m_view->setHeaderHidden(true);
+    m_view->setFocusPolicy(Qt::NoFocus);
+    m_view->setEditTriggers(QAbstractItemView::NoEditTriggers);
+    m_view->header()->setSectionResizeMode(QHeaderView::Stretch);
+    auto* column = new QVBoxLayout(this);
+    column->addWidget(m_entry);
+    column->addWidget(m_view);
+    resize(fontMetrics().averageCharWidth() * 100, fontMetrics().height() * 22);
+    connect(&index, &SourceIndex::finished, this, &QuickOpen::search);
+    connect(m_entry, &QLineEdit::textChanged, this, &QuickOpen::search);
+    connect(m_entry, &QLineEdit::returnPressed, this, &QuickOpen::choose);
+    connect(m_view, &QTreeView::clicked, this, &QuickOpen::choose);
+    search();
+}
+
+void QuickOpen::search() {
+    static const QRegularExpression lineSuffix(u":\\d*$"_s);
+    m_matches = matchSources(m_index.entries(), m_entry->text().trimmed().remove(lineSuffix)).mid(0, 200);
+    m_rows.setRowCount(0);
+    for (const SourceLocation& match : std::as_const(m_matches)) {
+        const QFileInfo file(match.file);
+        m_rows.appendRow({new QStandardItem(match.known() ? match.function : file.fileName()),
+                          new QStandardItem(match.known() ? lineText(match) : file.path())});
+    }
+    m_view->setCurrentIndex(m_rows.index(0, 0));
+    m_view->setNote(!m_index.done() ? tr("Reading the program's symbols…")
+                    : m_index.entries().isEmpty()
+                        ? tr("The program has no debug information. Compile it with -g.")
+                        : tr("Nothing matches."));
+}
+
+void QuickOpen::choose() {
+    if (!m_view->currentIndex().isValid()) {
+        return;
+    }
+    SourceLocation location = m_matches.at(m_view->currentIndex().row());
+    if (!location.known()) {
+        location.line = m_entry->text().section(u':', 1).toInt();
+    }
+    accept();
+    emit chosen(location);
+}
+
+void QuickOpen::keyPressEvent(QKeyEvent* event) {
+    const int by = event->key() == Qt::Key_Down ? 1 : event->key() == Qt::Key_Up ? -1 : 0;
+    if (by == 0) {
+        QDialog::keyPressEvent(event);
+    } else if (const QModelIndex next = m_rows.index(m_view->currentIndex().row() + by, 0); next.isValid()) {
+        m_view->setCurrentIndex(next);
+    }
+}
+
+} // namespace stopline::app

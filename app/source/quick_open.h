@@ -1,0 +1,36 @@
+#pragma once
+
+#include "app/widgets/note_view.h"
+#include "replay/inspect/source_index.h"
+
+#include <QDialog>
+#include <QLineEdit>
+#include <QStandardItemModel>
+
+namespace stopline::app {
+
+/// Finds a file or function of the program by a few of its letters. A trailing ":LINE" selects the line.
+class QuickOpen : public QDialog {
+    Q_OBJECT
+  public:
+    /// The dialog is modal, so the index outlives it.
+    QuickOpen(const replay::SourceIndex& index, QWidget* parent);
+
+  signals:
+    void chosen(const stopline::replay::SourceLocation& location);
+
+  protected:
+    void keyPressEvent(QKeyEvent* event) override;
+
+  private:
+    void search();
+    void choose();
+
+    const replay::SourceIndex& m_index;
+    QVector<replay::SourceLocation> m_matches;
+    QStandardItemModel m_rows;
+    QLineEdit* m_entry = new QLineEdit(this);
+    NoteView* m_view = new NoteView(this);
+};
+
+} // namespace stopline::app

@@ -1,0 +1,77 @@
+#include "app/views/across_dock.h"
+
+#include "app/script/selected_frame.h"
+#include "app/widgets/icons.h"
+#include "replay/inspect/rank_queries.h"
+#include "replay/session/assignment_log.h"
+
+#include <QHeaderView>
+#include <QSplitter>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+AcrossDock::AcrossDock(Look* look, QWidget* parent)
+    : FollowingDock(tr("Across ranks"), u"across"_s, look, parent) {
+    m_entry->setPlaceholderText(tr("Expression"));
+    m_rows.setHorizontalHeaderLabels({tr("Ranks"), tr("Value"), tr("Note")});
+    m_view->setModel(&m_rows);
+    m_view->setEditTriggers(QAbstractItemView::NoEditTriggers);
+    m_view->header()->setStretchLastSection(false);
+    m_view->header()->setSectionResizeMode(1, QHeaderView::Stretch);
+    auto* splitter = new QSplitter(this);
+    splitter->addWidget(m_view);
+    splitter->addWidget(m_plot);
+    splitter->setSizes({500, 500});
+    setContent({m_entry, m_extremes}, splitter);
+    followValues();
+    connect(m_entry, &QLineEdit::returnPressed, this, [this] { setExpression(m_entry->text()); });
+    connect(m_plot, &RankPlot::rankClicked, look, &Look::showRank);
+    const auto choose = [this, look](const QModelIndex& index) {
+        focusOnRanks(*look, m_groups.value(index.row()).ranks);
+    };
+    connect(m_view, &QTreeView::clicked, this, choose);
+    connect(m_view, &QTreeView::activated, this, choose);
+}
+
+void AcrossDock::setExpression(const QString& expression) {
+    m_expression = expression.trimmed();
+    m_entry->setText(m_expression);
+    invalidate();
+}
+
+void AcrossDock::reload() {
+    const bool assigns = AssignmentLog::isAssignment(m_expression);
+    m_view->setNote(
+        assigns ? tr("This expression would change the program at every stop. Assign in the gdb console.")
+                : tr("Type an expression to compare its value on all stopped ranks."));
+    SessionParts& parts = session().parts();
+    evaluateAcross(
+        parts, assigns || m_expression.isEmpty() ? QVector<RankId>() : everyRank(parts),
+        selectedFunction(session()), m_expression,
+        whenCurrent([this](const Result<QVector<AnswerGroup>>& groups) { showGroups(groups.value()); }));
+}
+
+void AcrossDock::showGroups(const QVector<AnswerGroup>& groups) {
+    m_groups = groups;
+    std::stable_partition(m_groups.begin(), m_groups.end(),
+                          [](const AnswerGroup& group) { return !group.mark().isEmpty(); });
+    m_rows.setRowCount(0);
+    for (const AnswerGroup& group : std::as_const(m_groups)) {
+        const QList<QStandardItem*> row{
+            new QStandardItem(ranksText(group.ranks)), new QStandardItem(group.text),
+            new QStandardItem(group.mark().isEmpty() ? QIcon() : icon(u"warning"_s), group.mark())};
+        for (QStandardItem* item : row) {
+            item->setToolTip(u"<p>%1</p>"_s.arg(item->text().toHtmlEscaped()));
+        }
+        m_rows.appendRow(row);
+    }
+    m_view->resizeColumnToContents(0);
+    m_view->setColumnWidth(0, std::min(m_view->columnWidth(0) + fontMetrics().height(), width() / 4));
+    m_extremes->setText(fontMetrics().elidedText(extremesText(groups), Qt::ElideRight, width() * 3 / 4));
+    m_plot->setValues(groups, session().rankCount());
+}
+
+} // namespace stopline::app

@@ -1,0 +1,32 @@
+#pragma once
+
+#include "app/views/following_dock.h"
+#include "app/views/rank_plot.h"
+#include "app/widgets/note_view.h"
+
+#include <QLabel>
+#include <QLineEdit>
+#include <QStandardItemModel>
+
+namespace stopline::app {
+
+/// One expression on all ranks.
+class AcrossDock : public FollowingDock {
+  public:
+    AcrossDock(Look* look, QWidget* parent);
+    void setExpression(const QString& expression);
+
+  private:
+    void reload() override;
+    void showGroups(const QVector<replay::AnswerGroup>& groups);
+
+    QString m_expression;
+    QVector<replay::AnswerGroup> m_groups;
+    QStandardItemModel m_rows;
+    QLineEdit* m_entry = new QLineEdit(this);
+    QLabel* m_extremes = new QLabel(this);
+    NoteView* m_view = new NoteView(this);
+    RankPlot* m_plot = new RankPlot(this);
+};
+
+} // namespace stopline::app

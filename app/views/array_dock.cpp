@@ -1,0 +1,151 @@
+#include "app/views/array_dock.h"
+
+#include "app/script/breakpoint_syntax.h"
+#include "app/script/selected_frame.h"
+#include "app/script/text.h"
+#include "app/script/variable_node.h"
+#include "app/views/csv_export.h"
+#include "replay/inspect/rank_queries.h"
+#include "replay/session/session_parts.h"
+
+#include <QFileDialog>
+#include <QHeaderView>
+#include <QLayout>
+#include <QScrollBar>
+#include <QStackedWidget>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+ArrayDock::ArrayDock(Look* look, QWidget* parent) : FollowingDock(tr("Array"), u"array"_s, look, parent) {
+    m_entry->setPlaceholderText(tr("Array or slice"));
+    m_rankEntry->setPlaceholderText(tr("shown rank"));
+    m_rankEntry->setToolTip(tr("The ranks to show side by side: all, 0-3,7 or a group"));
+    m_rankEntry->setMaximumWidth(fontMetrics().averageCharWidth() * 16);
+    m_page->addItems({tr("Table"), tr("Line plot"), tr("Heat map"), tr("Statistics")});
+    m_table->setModel(&m_model);
+    m_table->verticalHeader()->setDefaultSectionSize(fontMetrics().height() + 4);
+    m_table->horizontalHeader()->setDefaultSectionSize(fontMetrics().horizontalAdvance(u" -0.0001234567 "_s));
+    m_table->setContextMenuPolicy(Qt::ActionsContextMenu);
+    m_table->addAction(tr("Stop when this element changes"), this, &ArrayDock::watchElement);
+    m_statistics->setReadOnly(true);
+    m_status->setTextFormat(Qt::PlainText);
+    m_status->setWordWrap(true);
+    m_status->setMargin(3);
+    auto* pages = new QStackedWidget(this);
+    for (QWidget* page : QList<QWidget*>{m_table, m_line, m_heat, m_statistics}) {
+        pages->addWidget(page);
+    }
+    setContent({m_entry, new QLabel(tr("Ranks"), this), m_rankEntry, m_page, m_button}, pages);
+    widget()->layout()->addWidget(m_status);
+    followValues();
+    connect(&session(), &Session::focusChanged, this, [this] {
+        if (m_ranks.isEmpty()) {
+            invalidate();
+        }
+    });
+    connect(m_page, &QComboBox::currentIndexChanged, pages, &QStackedWidget::setCurrentIndex);
+    connect(m_button, &QPushButton::clicked, this, &ArrayDock::cancelOrExport);
+    for (QLineEdit* entry : {m_entry, m_rankEntry}) {
+        connect(entry, &QLineEdit::returnPressed, this,
+                [this] { setSlice(m_entry->text(), m_rankEntry->text()); });
+    }
+    for (ArrayPlot* plot : {m_line, m_heat}) {
+        connect(plot, &ArrayPlot::elementClicked, this, [this](qsizetype array, qint64 element) {
+            m_page->setCurrentIndex(0);
+            m_table->setCurrentIndex(m_model.indexOf(array, element));
+        });
+    }
+}
+
+void ArrayDock::setSlice(const QString& expression, const QString& ranks) {
+    m_entry->setText(m_expression = expression.trimmed());
+    m_rankEntry->setText(m_ranks = ranks.trimmed());
+    invalidate();
+}
+
+void ArrayDock::reload() {
+    m_reader.reset();
+    SessionParts& parts = session().parts();
+    const auto ranks = m_ranks.isEmpty()   ? QVector<RankId>{look().rank()}
+                       : m_ranks == u"all" ? everyRank(parts)
+                                           : parseRanks(m_ranks, parts.groups);
+    if (m_expression.isEmpty() || !ranks) {
+        showArrays({}, {ranks ? tr("Type an array or a slice: grid, p[0:n], p[0:rows][0:columns], u(1,:,:)")
+                              : tr("Ranks are all, a list like 0-3,7, or a group.")});
+        return;
+    }
+    m_reader = std::make_unique<ArrayReader>(parts, *ranks, selectedFunction(session()), m_expression);
+    m_status->setText(tr("Reading…"));
+    m_button->setText(tr("Cancel"));
+    m_button->setEnabled(true);
+    connect(m_reader.get(), &ArrayReader::progressed, this,
+            [this](int percent) { m_status->setText(tr("Reading… %1%").arg(percent / 10 * 10)); });
+    connect(m_reader.get(), &ArrayReader::finished, this,
+            [this] { showArrays(m_reader->arrays(), m_reader->problems()); });
+}
+
+void ArrayDock::showArrays(const Arrays& arrays, const QStringList& notes) {
+    answered();
+    m_model.setArrays(arrays);
+    m_line->setArrays(arrays);
+    m_heat->setArrays(arrays);
+    m_button->setText(tr("Export CSV…"));
+    m_button->setEnabled(!arrays.isEmpty());
+    QStringList lines = notes;
+    ValueRange range;
+    QVector<RankId> nonFinite;
+    for (const auto& array : arrays) {
+        lines << u"[%1] %2 %3: %4"_s.arg(rankText(array->rank()), shortType(array->layout().type),
+                                         array->layout().shapeText(), array->statisticsText());
+        range.add(array->range());
+        if (array->range().nonFinite) {
+            nonFinite << array->rank();
+        }
+    }
+    m_statistics->setPlainText(lines.join(u'\n'));
+    QString status = lines.value(0);
+    if (notes.isEmpty() && arrays.size() > 1 && !range.empty()) {
+        status = tr("%1 ranks: min %2, max %3").arg(arrays.size()).arg(range.low).arg(range.high);
+        status +=
+            nonFinite.isEmpty() ? QString() : tr(", NaN or infinity on %1").arg(rankListText(nonFinite));
+    }
+    m_status->setText(
+        status + (m_model.truncated() ? tr(". The table ends after a million rows or columns.") : QString()));
+}
+
+void ArrayDock::cancelOrExport() {
+    if (!m_reader || !m_reader->done()) {
+        m_reader.reset();
+        showArrays({}, {tr("Cancelled.")});
+        return;
+    }
+    auto* dialog = new QFileDialog(this, tr("Export CSV"), {}, tr("CSV files (*.csv)"));
+    dialog->setAttribute(Qt::WA_DeleteOnClose);
+    dialog->setAcceptMode(QFileDialog::AcceptSave);
+    dialog->setDefaultSuffix(u"csv"_s);
+    connect(dialog, &QFileDialog::fileSelected, this,
+            [this, arrays = m_reader->arrays()](const QString& path) {
+                new CsvExport(
+                    arrays, path,
+                    [this, path](const Status& written) {
+                        m_status->setText(written ? tr("Exported to %1").arg(path) : written.error().text);
+                    },
+                    this);
+            });
+    dialog->open();
+}
+
+void ArrayDock::watchElement() {
+    if (const auto [array, element] = m_model.elementAt(m_table->currentIndex()); array != nullptr) {
+        BreakpointSpec spec;
+        spec.kind = BreakpointKind::Watch;
+        spec.location = array->layout().memoryOf(element);
+        spec.ranks << array->rank();
+        session().parts().breakpoints.add(spec);
+    }
+}
+
+} // namespace stopline::app

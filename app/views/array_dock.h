@@ -1,0 +1,45 @@
+#pragma once
+
+#include "app/views/array_plot.h"
+#include "app/views/array_table.h"
+#include "app/views/following_dock.h"
+#include "replay/inspect/array_reader.h"
+
+#include <QComboBox>
+#include <QLabel>
+#include <QLineEdit>
+#include <QPlainTextEdit>
+#include <QPushButton>
+#include <QTableView>
+
+namespace stopline::app {
+
+/// A slice of an array on one or more ranks.
+class ArrayDock : public FollowingDock {
+  public:
+    ArrayDock(Look* look, QWidget* parent);
+    /// Empty `ranks` follow the shown rank.
+    void setSlice(const QString& expression, const QString& ranks);
+
+  private:
+    void reload() override;
+    void showArrays(const replay::Arrays& arrays, const QStringList& notes);
+    void cancelOrExport();
+    void watchElement();
+
+    QString m_expression;
+    QString m_ranks;
+    std::unique_ptr<replay::ArrayReader> m_reader;
+    ArrayTable m_model;
+    QLineEdit* m_entry = new QLineEdit(this);
+    QLineEdit* m_rankEntry = new QLineEdit(this);
+    QComboBox* m_page = new QComboBox(this);
+    QPushButton* m_button = new QPushButton(this);
+    QTableView* m_table = new QTableView(this);
+    ArrayPlot* m_line = new ArrayPlot(ArrayPlot::Style::Line, this);
+    ArrayPlot* m_heat = new ArrayPlot(ArrayPlot::Style::HeatMap, this);
+    QPlainTextEdit* m_statistics = new QPlainTextEdit(this);
+    QLabel* m_status = new QLabel(this);
+};
+
+} // namespace stopline::app

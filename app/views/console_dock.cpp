@@ -1,0 +1,71 @@
+#include "app/views/console_dock.h"
+
+#include "app/script/text.h"
+#include "app/widgets/theme.h"
+#include "replay/inspect/rank_queries.h"
+#include "replay/session/assignment_log.h"
+
+#include <QBoxLayout>
+#include <QShortcut>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+ConsoleDock::ConsoleDock(Look* look, QWidget* parent) : QDockWidget(tr("gdb"), parent), m_look(look) {
+    setObjectName(u"console"_s);
+    m_text->setReadOnly(true);
+    m_text->setFont(fixedFont());
+    m_text->setFrameShape(QFrame::NoFrame);
+    m_text->setMaximumBlockCount(10'000);
+    m_entry->setPlaceholderText(tr("gdb command for the focused ranks, such as: info frame"));
+    auto* body = new QWidget(this);
+    auto* column = new QVBoxLayout(body);
+    column->setContentsMargins(0, 0, 0, 0);
+    column->setSpacing(0);
+    column->addWidget(m_text);
+    column->addWidget(m_entry);
+    setWidget(body);
+    setFocusProxy(m_entry);
+    connect(m_entry, &QLineEdit::returnPressed, this, &ConsoleDock::send);
+    new QShortcut(
+        Qt::Key_Up, m_entry, [this] { recall(-1); }, Qt::WidgetShortcut);
+    new QShortcut(
+        Qt::Key_Down, m_entry, [this] { recall(1); }, Qt::WidgetShortcut);
+}
+
+void ConsoleDock::recall(int by) {
+    m_recalled = std::clamp<qsizetype>(m_recalled + by, 0, m_history.size());
+    m_entry->setText(m_history.value(m_recalled));
+}
+
+void ConsoleDock::send() {
+    const QString command = m_entry->text().trimmed();
+    if (command.isEmpty()) {
+        return;
+    }
+    m_history << command;
+    recall(int(m_history.size()));
+    Session& session = *m_look->session();
+    QVector<RankId> ranks = everyRank(session.parts());
+    ranks.removeIf([focus = session.focus()](RankId rank) { return !focus.contains(rank); });
+    m_text->appendPlainText(u"(gdb %1) %2"_s.arg(focusText(session.focus()), command));
+    if (ranks.isEmpty()) {
+        m_text->appendPlainText(tr("There is no job."));
+        return;
+    }
+    consoleAcross(session.parts(), ranks, command,
+                  [self = QPointer(this), command](const Result<QVector<AnswerGroup>>& groups) {
+                      if (!self) {
+                          return;
+                      }
+                      self->m_text->appendPlainText(groups ? answerLines(groups.value()).join(u'\n')
+                                                           : groups.error().text);
+                      if (AssignmentLog::isAssignment(command)) {
+                          emit self->m_look->valueEdited();
+                      }
+                  });
+}
+
+} // namespace stopline::app

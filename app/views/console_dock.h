@@ -1,0 +1,27 @@
+#pragma once
+
+#include "app/widgets/look.h"
+
+#include <QDockWidget>
+#include <QLineEdit>
+#include <QPlainTextEdit>
+
+namespace stopline::app {
+
+/// gdb commands for the focused ranks. Up and Down recall earlier ones.
+class ConsoleDock : public QDockWidget {
+  public:
+    ConsoleDock(Look* look, QWidget* parent);
+
+  private:
+    void send();
+    void recall(int by);
+
+    Look* m_look;
+    QPlainTextEdit* m_text = new QPlainTextEdit(this);
+    QLineEdit* m_entry = new QLineEdit(this);
+    QStringList m_history;
+    qsizetype m_recalled = 0;
+};
+
+} // namespace stopline::app

@@ -1,0 +1,86 @@
+#include "app/views/following_dock.h"
+
+#include "replay/session/session_parts.h"
+
+#include <QBoxLayout>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+constexpr int kGatherStopsMs = 300;
+
+} // namespace
+
+FollowingDock::FollowingDock(const QString& title, const QString& name, Look* look, QWidget* parent)
+    : QDockWidget(title, parent), m_look(look) {
+    setObjectName(name);
+    m_due.setSingleShot(true);
+    connect(&m_due, &QTimer::timeout, this, &FollowingDock::reloadIfDue);
+    connect(this, &QDockWidget::visibilityChanged, this, [this](bool visible) {
+        m_onScreen = visible;
+        m_due.start(0);
+    });
+    for (const auto signal : {&Session::stopped, &Session::ranksChanged}) {
+        connect(&session(), signal, this, &FollowingDock::invalidate);
+    }
+    connect(&session(), &Session::operationChanged, this, [this] { m_due.start(kGatherStopsMs); });
+    connect(&session(), &Session::rankChanged, this, [this](RankId rank) {
+        const RankView view = session().rank(rank);
+        const QString state = u"%1 %2 %3"_s.arg(int(view.phase)).arg(view.thread).arg(view.pid);
+        if (std::exchange(m_states[rank.value()], state) != state) {
+            m_outdated = true;
+            m_due.start(kGatherStopsMs);
+        }
+    });
+}
+
+void FollowingDock::followValues() {
+    const VariableInspector& inspector = session().parts().inspector;
+    connect(&inspector, &VariableInspector::frameSelected, this, &FollowingDock::invalidate);
+    connect(m_look, &Look::valueEdited, this, &FollowingDock::invalidate);
+}
+
+void FollowingDock::invalidate() {
+    m_outdated = true;
+    m_due.start(0);
+}
+
+void FollowingDock::reloadIfDue() {
+    if (m_outdated && m_onScreen && session().operation().isEmpty()) {
+        m_outdated = false;
+        m_waiting = true;
+        ++m_request;
+        reload();
+    }
+}
+
+void FollowingDock::setContent(const QList<QWidget*>& controls, QWidget* content) {
+    auto* body = new QWidget(this);
+    auto* column = new QVBoxLayout(body);
+    column->setContentsMargins(0, 0, 0, 0);
+    column->setSpacing(0);
+    auto* row = new QHBoxLayout;
+    row->setContentsMargins(4, 2, 4, 2);
+    row->setSpacing(6);
+    for (QWidget* control : controls) {
+        row->addWidget(control, control == controls.first() ? 1 : 0);
+    }
+    column->addLayout(row);
+    column->addWidget(content, 1);
+    setWidget(body);
+    setFocusProxy(controls.first());
+}
+
+void focusOnRanks(Look& look, const QVector<RankId>& ranks) {
+    if (ranks.isEmpty()) {
+        return;
+    }
+    look.session()->setFocus(ranks.size() == look.session()->rankCount() ? Focus{} : Focus::of(ranks));
+    look.showRank(ranks.contains(look.rank()) ? look.rank() : ranks.first());
+}
+
+} // namespace stopline::app

@@ -1,0 +1,55 @@
+#pragma once
+
+#include "app/widgets/look.h"
+
+#include <QDockWidget>
+#include <QTimer>
+
+namespace stopline::app {
+
+/// A panel that asks the ranks again after each stop, but only while it is on screen.
+class FollowingDock : public QDockWidget {
+    Q_OBJECT
+  public:
+    FollowingDock(const QString& title, const QString& name, Look* look, QWidget* parent);
+    /// On screen, and its answer has not arrived yet.
+    [[nodiscard]] bool busy() const { return m_onScreen && (m_outdated || m_waiting); }
+
+  protected:
+    /// Must lead to a call of a handler from whenCurrent(), or of answered().
+    virtual void reload() = 0;
+    void invalidate();
+    /// Also reloads after a change of frame or an assignment.
+    void followValues();
+    void answered() { m_waiting = false; }
+    /// Wraps a handler so that it is dropped once a newer reload has begun.
+    template <typename Handler>
+    auto whenCurrent(Handler handler) {
+        return [self = QPointer(this), request = m_request, handler](const auto& answer) {
+            if (self && self->m_request == request) {
+                self->answered();
+                handler(answer);
+            }
+        };
+    }
+    [[nodiscard]] Look& look() const { return *m_look; }
+    [[nodiscard]] replay::Session& session() const { return *m_look->session(); }
+    /// A row of controls above the content. Its first control takes the spare width.
+    void setContent(const QList<QWidget*>& controls, QWidget* content);
+
+  private:
+    void reloadIfDue();
+
+    Look* m_look;
+    QTimer m_due;
+    QHash<int, QString> m_states; ///< by rank
+    quint64 m_request = 0;
+    bool m_onScreen = false;
+    bool m_outdated = true;
+    bool m_waiting = false;
+};
+
+/// Focuses the ranks, and shows one of them.
+void focusOnRanks(Look& look, const QVector<RankId>& ranks);
+
+} // namespace stopline::app

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "app/widgets/look.h"
+
+#include <QMenu>
+
+namespace stopline::app {
+
+/// Focuses, creates and removes named groups.
+class GroupsMenu : public QMenu {
+  public:
+    GroupsMenu(Look* look, QWidget* parent);
+    /// Asks for a name.
+    void createGroup(const QVector<RankId>& ranks);
+
+  private:
+    void fill();
+    [[nodiscard]] QVector<RankId> ranksOfSelectedCall() const;
+
+    Look* m_look;
+    QMenu* m_remove = new QMenu(tr("Remove"), this);
+};
+
+} // namespace stopline::app

@@ -1,0 +1,85 @@
+#include "app/views/stacks_dock.h"
+
+#include "replay/inspect/rank_queries.h"
+
+#include <QHeaderView>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+StacksDock::StacksDock(Look* look, QWidget* parent)
+    : FollowingDock(tr("Stacks of all ranks"), u"stacks"_s, look, parent),
+      m_allThreads(tr("Include all threads")), m_view(new NoteView(this)) {
+    setWidget(m_view);
+    m_rows.setHorizontalHeaderLabels({tr("Function"), tr("Line"), tr("Count"), tr("Ranks")});
+    m_view->setModel(&m_rows);
+    m_view->setRootIsDecorated(true);
+    m_view->setIndentation(fontMetrics().height());
+    m_view->setEditTriggers(QAbstractItemView::NoEditTriggers);
+    m_view->setNote(
+        tr("The stacks of all stopped ranks appear here as one tree. Click a row to focus its ranks."));
+    m_view->setContextMenuPolicy(Qt::ActionsContextMenu);
+    m_allThreads.setCheckable(true);
+    m_view->addAction(&m_allThreads);
+    m_view->addAction(tr("Name these ranks as a group…"), this,
+                      [this] { emit groupWanted(nodeAt(m_view->currentIndex()).ranks()); });
+    connect(&m_allThreads, &QAction::toggled, this, &StacksDock::invalidate);
+    connect(m_view, &QTreeView::clicked, this, &StacksDock::choose);
+    connect(m_view, &QTreeView::activated, this, &StacksDock::choose);
+}
+
+void StacksDock::reload() {
+    SessionParts& parts = session().parts();
+    collectStacks(parts, everyRank(parts), m_allThreads.isChecked() ? Threads::All : Threads::Selected,
+                  whenCurrent([this](const Result<QVector<ThreadStack>>& stacks) {
+                      m_rows.setRowCount(0);
+                      m_tree = mergeStacks(stacks.value());
+                      addRows(m_rows.invisibleRootItem(), m_tree);
+                      m_view->expandAll();
+                      for (int column = 0; column < 3; ++column) {
+                          m_view->resizeColumnToContents(column);
+                          m_view->setColumnWidth(
+                              column,
+                              std::min(m_view->columnWidth(column) + fontMetrics().height(), width() / 2));
+                      }
+                  }));
+}
+
+void StacksDock::addRows(QStandardItem* parent, const StackNode& node) {
+    for (const StackNode& child : node.children) {
+        QList<QStandardItem*> row;
+        for (const QString& text : {child.location.function, lineText(child.location),
+                                    QString::number(child.ranks().size()), child.membersText()}) {
+            row << new QStandardItem(text);
+            row.last()->setToolTip(u"<p>%1</p>"_s.arg(text.toHtmlEscaped()));
+        }
+        QFont face;
+        face.setItalic(child.library);
+        row.first()->setFont(face);
+        addRows(row.first(), child);
+        parent->appendRow(row);
+    }
+}
+
+const StackNode& StacksDock::nodeAt(const QModelIndex& index) const {
+    return index.isValid() ? nodeAt(index.parent()).children.at(std::size_t(index.row())) : m_tree;
+}
+
+void StacksDock::choose(const QModelIndex& index) {
+    const StackNode& node = nodeAt(index);
+    focusOnRanks(look(), node.ranks());
+    const auto member = std::ranges::find(node.members, look().rank(), &StackNode::Member::rank);
+    if (member == node.members.end() || member->thread == 0) {
+        return;
+    }
+    selectThread(session().parts(), member->rank, member->thread,
+                 [self = QPointer(this), level = member->level](const Status& selected) {
+                     if (self && selected) {
+                         self->look().selectLevel(level);
+                     }
+                 });
+}
+
+} // namespace stopline::app

@@ -1,0 +1,28 @@
+#pragma once
+
+#include "replay/inspect/array_data.h"
+
+#include <QPainter>
+#include <QPalette>
+
+namespace stopline::app {
+
+/// The vertical axis of a plot.
+class ValueAxis {
+  public:
+    explicit ValueAxis(const replay::ValueRange& range) : m_range(range) {}
+    /// From 0 at the minimum to 1 at the maximum.
+    [[nodiscard]] double fraction(double value) const;
+    [[nodiscard]] double y(double value, const QRectF& area) const {
+        return area.bottom() - fraction(value) * area.height();
+    }
+    [[nodiscard]] int labelWidth(const QFontMetrics& metrics) const;
+    /// To the left of `area`.
+    void drawLabels(QPainter& painter, const QRectF& area) const;
+
+  private:
+    [[nodiscard]] QStringList labels() const;
+    replay::ValueRange m_range;
+};
+
+} // namespace stopline::app

@@ -1,0 +1,30 @@
+#include "app/widgets/value_actions.h"
+
+#include "app/script/selected_frame.h"
+#include "app/script/text.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+void addValueActions(QMenu& menu, Look& look, const QString& expression) {
+    if (expression.isEmpty()) {
+        return;
+    }
+    menu.addSection(menu.fontMetrics().elidedText(expression, Qt::ElideMiddle, 300).replace(u'&', u"&&"_s));
+    menu.addAction(QMenu::tr("Compare across ranks"), &look,
+                   [&look, expression] { emit look.viewWanted(u"across"_s, expression); });
+    menu.addAction(QMenu::tr("View as array"), &look,
+                   [&look, expression] { emit look.viewWanted(u"array"_s, expression); });
+    menu.addAction(QMenu::tr("Stop when it changes on rank %1").arg(rankText(look.rank())), &look,
+                   [&look, expression] {
+                       BreakpointSpec spec;
+                       spec.kind = BreakpointKind::Watch;
+                       spec.location = expression;
+                       spec.ranks << look.rank();
+                       addBreakpointHere(*look.session(), spec);
+                   });
+}
+
+} // namespace stopline::app

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "app/widgets/look.h"
+
+#include <QMenu>
+
+namespace stopline::app {
+
+/// Adds the views and the watchpoint for an expression to a context menu. An empty one adds nothing.
+void addValueActions(QMenu& menu, Look& look, const QString& expression);
+
+} // namespace stopline::app

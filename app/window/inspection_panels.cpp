@@ -1,0 +1,74 @@
+#include "app/window/inspection_panels.h"
+
+#include "app/views/across_dock.h"
+#include "app/views/array_dock.h"
+#include "app/views/console_dock.h"
+#include "app/views/groups_menu.h"
+#include "app/views/stacks_dock.h"
+#include "app/views/threads_dock.h"
+
+#include <QDataStream>
+
+namespace stopline::app {
+
+using namespace replay;
+
+InspectionPanels::InspectionPanels(Look* look, QMainWindow* window, QDockWidget* bottom, QDockWidget* side)
+    : QObject(window), m_window(window), m_stacks(new StacksDock(look, window)),
+      m_across(new AcrossDock(look, window)), m_array(new ArrayDock(look, window)),
+      m_groups(new GroupsMenu(look, window)), m_neighbours{{m_stacks, bottom},
+                                                           {m_across, bottom},
+                                                           {m_array, bottom},
+                                                           {new ConsoleDock(look, window), bottom},
+                                                           {new ThreadsDock(look, window), side}} {
+    placeMissing({});
+    connect(m_stacks, &StacksDock::groupWanted, m_groups, &GroupsMenu::createGroup);
+    connect(look, &Look::viewWanted, this,
+            [this](const QString& name, const QString& text) { open(name, text); });
+}
+
+void InspectionPanels::placeMissing(const QByteArray& state) {
+    for (const auto& [dock, neighbour] : std::as_const(m_neighbours)) {
+        QByteArray name;
+        QDataStream stream(&name, QIODevice::WriteOnly);
+        stream << dock->objectName();
+        if (!state.contains(name)) {
+            m_window->addDockWidget(Qt::BottomDockWidgetArea, dock);
+            m_window->tabifyDockWidget(neighbour, dock);
+            dock->setVisible(dock == m_stacks && (state.isEmpty() || !neighbour->isHidden()));
+            neighbour->raise();
+        }
+    }
+}
+
+void InspectionPanels::open(const QString& name, const QString& text, const QVector<RankId>& ranks) {
+    auto* dock = m_window->findChild<QDockWidget*>(name);
+    if (!text.isNull()) {
+        if (dock == m_stacks) {
+            m_stacks->setAllThreads(text == u"threads");
+        } else if (dock == m_across) {
+            m_across->setExpression(text);
+        } else if (dock == m_array) {
+            m_array->setSlice(text, ranksText(ranks));
+        }
+    }
+    dock->show();
+    dock->raise();
+    dock->setFocus();
+    QTimer::singleShot(0, dock, [this, dock] { // once the layout has given it a size
+        if (const int wanted = m_window->height() / 3;
+            dock->height() < wanted && m_window->dockWidgetArea(dock) == Qt::BottomDockWidgetArea) {
+            m_window->resizeDocks({dock}, {wanted}, Qt::Vertical);
+        }
+    });
+}
+
+QMenu* InspectionPanels::groupsMenu() const {
+    return m_groups;
+}
+
+bool InspectionPanels::busy() const {
+    return std::ranges::any_of(m_window->findChildren<FollowingDock*>(), &FollowingDock::busy);
+}
+
+} // namespace stopline::app

@@ -1,0 +1,22 @@
+set(folder ${CMAKE_CURRENT_BINARY_DIR})
+stopline_mpi_program(${folder}/cells COMPILER ${STOPLINE_MPICXX} SOURCES programs/cells.cpp OPTIONS -fopenmp -DOMPI_SKIP_MPICXX)
+stopline_mpi_program(${folder}/fields COMPILER ${STOPLINE_MPIFORT} SOURCES programs/fields.f90)
+stopline_mpi_program(${folder}/waits COMPILER ${STOPLINE_MPICC} SOURCES programs/waits.c)
+add_custom_target(stopline_inspect_programs ALL DEPENDS ${folder}/cells ${folder}/fields ${folder}/waits)
+
+set(environment "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};QT_QPA_PLATFORM=offscreen;${root_environment}")
+foreach(name verbs prompt external)
+    add_test(NAME e2e.inspect.${name} COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
+endforeach()
+
+# The real window on a real job.
+find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
+add_executable(inspect_window_test window_test.cpp)
+set_target_properties(inspect_window_test PROPERTIES AUTOMOC ON)
+target_link_libraries(inspect_window_test PRIVATE stopline_app stopline_replay Qt6::Test)
+target_compile_definitions(inspect_window_test PRIVATE PROGRAMS="${folder}" SAMPLES="${CMAKE_CURRENT_SOURCE_DIR}")
+stopline_precompile(inspect_window_test widgets)
+add_test(NAME e2e.inspect.window COMMAND inspect_window_test)
+
+set_tests_properties(e2e.inspect.verbs e2e.inspect.prompt e2e.inspect.external e2e.inspect.window
+    PROPERTIES LABELS "e2e;inspect" TIMEOUT 300 ENVIRONMENT "${environment}")

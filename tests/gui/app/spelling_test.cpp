@@ -1,0 +1,85 @@
+// The parsers of script lines, breakpoint commands and hovered expressions.
+#include "app/script/batch_language.h"
+#include "app/script/breakpoint_syntax.h"
+#include "app/script/line_spelling.h"
+#include "app/script/source_expression.h"
+#include "tests/gui/suite.h"
+
+#include <QRandomGenerator>
+#include <QTest>
+
+using namespace stopline::app;
+using namespace Qt::StringLiterals;
+
+class SpellingTest : public QObject {
+    Q_OBJECT
+
+  private slots:
+    void gdbHabitsAreAccepted() {
+        for (const auto& [typed, meant] : {std::pair{"B\ta.c:3\tif\tN > 1 # why", "break a.c:3 if N > 1"},
+                                           {"n within 5", "step over within 5"},
+                                           {"s", "step into"},
+                                           {"STEP OUT", "step out"},
+                                           {"WAIT Stopped Workers", "wait stopped Workers"},
+                                           {"p c == '#' # x", "print c == '#'"},
+                                           {"p \"a\\\" # b\"", "print \"a\\\" # b\""},
+                                           {"echo a\t# b", "echo a\t# b"},
+                                           {"open #1", "open #1"},
+                                           {"expect output contains a # b", "expect output contains a # b"},
+                                           {"p/x n", "console p/x n"},
+                                           {"exit 3", "quit 3"}}) {
+            QCOMPARE(normalizeLine(QString::fromLatin1(typed)), QString::fromLatin1(meant));
+        }
+    }
+
+    void everyLineEndCounts() {
+        const Script script = parseScript(u"\uFEFF# comment\rrun\r\nwait\rquit\n"_s, false);
+        QVERIFY(script.errors.isEmpty());
+        QCOMPARE(script.lines.size(), 3);
+        QCOMPARE(script.lines.last().number, 4);
+    }
+
+    void typosGetSuggestions() {
+        QCOMPARE(closestWord(u"pirnt"_s, verbNames()), u"print"_s);
+        QCOMPARE(closestWord(u"xyzzy"_s, verbNames()), QString());
+    }
+
+    void hoverTakesThePathToAName() {
+        QCOMPARE(expressionAt(u"x = a[i].p->mass + 1;"_s, 13), u"a[i].p->mass"_s);
+        QCOMPARE(expressionAt(u"c(i, 2)%mass"_s, 9), u"c(i, 2)%mass"_s);
+        QCOMPARE(expressionAt(u"next().mass"_s, 8), QString());
+        QCOMPARE(expressionAt(u"a[i++].mass"_s, 8), QString());
+        QCOMPARE(expressionAt(u"1e5"_s, 1), QString());
+    }
+
+    void mutatedCommandsFailOrReadBack() {
+        const QStringList seeds{u"log a.c:3 \"if {i} rank 2\" ignore 2 rank 0-3,7 if rank > 1"_s,
+                                u"catch send peer 1 tag 7"_s, u"watch a[i].rank rank 1"_s,
+                                u"tbreak f(int, char)"_s};
+        const QString alphabet = u" \t\"'\\#{}-,:09ai"_s;
+        const stopline::replay::RankGroups groups;
+        const auto parse = [&](const QString& text) {
+            return parseBreakpoint(text.section(u' ', 0, 0), text.section(u' ', 1), groups);
+        };
+        QRandomGenerator random(1);
+        for (int round = 0; round < 4000; ++round) {
+            QString text = seeds[round % seeds.size()];
+            QCOMPARE(breakpointCommand(parse(text).value()), text);
+            for (int edit = 0; edit <= round % 3; ++edit) {
+                text.replace(random.bounded(text.size()), random.bounded(3),
+                             alphabet[random.bounded(alphabet.size())]);
+            }
+            const auto spec = parse(normalizeLine(text));
+            QVERIFY(text.contains(expressionAt(text, random.bounded(text.size()))));
+            if (!spec) {
+                QVERIFY(!spec.error().text.isEmpty());
+            } else if (!spec.value().location.contains(u'"')) {
+                const auto again = parse(breakpointCommand(spec.value()));
+                QVERIFY2(again && again.value() == spec.value(), qPrintable(text));
+            }
+        }
+    }
+};
+
+STOPLINE_SUITE(SpellingTest)
+#include "spelling_test.moc"
