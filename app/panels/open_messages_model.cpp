@@ -5,6 +5,7 @@
 
 #include <QGuiApplication>
 #include <QPalette>
+#include <QElapsedTimer>
 
 #include <algorithm>
 
@@ -15,10 +16,22 @@ using namespace replay;
 OpenMessagesModel::OpenMessagesModel(Session* session, QObject* parent)
     : QAbstractTableModel(parent), m_session(session) {
     // What is open follows the recording, and where the ranks stand in it.
-    for (const auto signal : {&Session::timelineChanged, &Session::timelineReplaced, &Session::stopped,
+    for (const auto signal : {&Session::timelineReplaced, &Session::stopped,
                               &Session::historyChanged, &Session::ranksChanged}) {
         connect(session, signal, this, &OpenMessagesModel::reload);
     }
+    // While the traces arrive rank by rank, nearly every message looks open. Listing them after each piece would block
+    // the window.
+    m_deferred.setSingleShot(true);
+    connect(&m_deferred, &QTimer::timeout, this, &OpenMessagesModel::reload);
+    connect(session, &Session::timelineChanged, this, [this] {
+        constexpr qsizetype kManyRows = 200;
+        if (m_rows.size() < kManyRows) {
+            reload();
+        } else if (!m_deferred.isActive()) {
+            m_deferred.start();
+        }
+    });
     connect(session, &Session::operationFinished, this, &OpenMessagesModel::reload);
     connect(session, &Session::jobEnded, this, &OpenMessagesModel::reload);
     // That a rank has ended is said of what it has not sent or received; many may end at once.
@@ -35,7 +48,11 @@ OpenMessagesModel::OpenMessagesModel(Session* session, QObject* parent)
 }
 
 void OpenMessagesModel::reload() {
+    QElapsedTimer clock;
+    clock.start();
     auto open = m_session->openMessages();
+    m_deferred.stop();
+    m_deferred.setInterval(int(200 + 10 * clock.elapsed()));
     open.resize(std::min(open.size(), std::size_t{kMostRows}));
     QVector<Session::OpenMessage> rows(open.begin(), open.end());
     if (rows == m_rows) {

@@ -28,6 +28,7 @@ class OpenMessagesModel : public QAbstractTableModel {
   private:
     replay::Session* m_session;
     QVector<replay::Session::OpenMessage> m_rows;
+    QTimer m_deferred; ///< limits listing to a tenth of the time
     QTimer m_ended; ///< some ranks have
 };
 
