@@ -35,6 +35,19 @@ QString foldedName(const QVector<mi::Frame>& run) {
     return entry.function == u"??" && !entry.from.isEmpty() ? entry.from.section(u'/', -1) : entry.function;
 }
 
+/// gdb sometimes unwinds past a Fortran main program, depending on the symbols it has read. The ranks must
+/// agree.
+QVector<mi::Frame>::const_reverse_iterator outermostFrame(const QVector<mi::Frame>& frames) {
+    const auto entry = std::find_if(frames.crbegin(), frames.crend(),
+                                    [](const mi::Frame& frame) { return frame.function == u"main"; });
+    if (entry == frames.crend()) {
+        return frames.crbegin();
+    }
+    const bool generated = entry != frames.crbegin() && entry + 1 != frames.crend() &&
+                           entry->file.section(u'.', -1).startsWith(u'f', Qt::CaseInsensitive);
+    return generated ? entry + 1 : entry;
+}
+
 SourceLocation frameLocation(const mi::Frame& frame) {
     return {frame.fullName.isEmpty() ? frame.file : frame.fullName, frame.line, frame.function, {}};
 }
@@ -77,7 +90,7 @@ StackNode mergeStacks(const QVector<ThreadStack>& stacks) {
         StackNode* node = &root;
         int level = -1;
         QVector<mi::Frame> run;
-        for (auto frame = stack.frames.crbegin(); frame != stack.frames.crend(); ++frame) {
+        for (auto frame = outermostFrame(stack.frames); frame != stack.frames.crend(); ++frame) {
             if (isLibraryFrame(*frame)) {
                 run << *frame;
                 continue;

@@ -40,7 +40,9 @@ void SessionParts::addRewinders() {
         jobControl.start({true, to, [this] { order.sayThreads(); }});
     };
     services.close = [this](std::vector<Target> to) { return planner.closed(std::move(to)); };
-    services.mayRestart = [this] { return pasts.settings().mode != RewindMode::Checkpoint || !ranks.anyoneLives(); };
+    services.mayRestart = [this] {
+        return pasts.settings().mode != RewindMode::Checkpoint || !ranks.anyoneLives();
+    };
     services.clearBreakpoints = [this](RankProcess* rank, std::function<void()> done) {
         breakpoints.clearFrom(rank, std::move(done));
     };
@@ -96,7 +98,8 @@ void SessionParts::connectJob() {
     QObject::connect(&jobControl, &JobControl::rankAdded, &router, &RankRouter::addLive);
     QObject::connect(&jobControl, &JobControl::rankAdded, &checkpoints, &CheckpointKeeper::watch);
     QObject::connect(&assignments, &AssignmentLog::applied, [this](RankId rank) {
-        pasts.distrust(QObject::tr("a variable has been assigned to"), pasts.mustRerun() || pasts.process(rank) != nullptr);
+        pasts.distrust(QObject::tr("a variable has been assigned to"),
+                       pasts.mustRerun() || pasts.process(rank) != nullptr);
     });
     QObject::connect(&jobControl, &JobControl::ending, [this] { starter.endJob(); });
     QObject::connect(&jobControl, &JobControl::over, [this] {
@@ -154,7 +157,8 @@ void SessionParts::connectRecording() {
         jobFiles.useRecording(loaded);
         assignments.beginJob(false);
     });
-    QObject::connect(&importer, &RecordingImporter::openedAlone, [this](RankId rank) { focus.setShown(rank); });
+    QObject::connect(&importer, &RecordingImporter::openedAlone,
+                     [this](RankId rank) { focus.setShown(rank); });
     QObject::connect(&importer, &RecordingImporter::replayPrepared,
                      [this] { executions.setEnd(outcome.ofRanks()); });
 }

@@ -126,14 +126,16 @@ class SessionParts {
                                outcome, snapshots, follower,  setup, importer, jobControl};
     DepartureHandler departureHandler{events,      ranks,      rewind,   notices,
                                       launchFiles, departures, follower, switcher};
-    TravelCommands travel{notices, focus, views, history, selection, planner, tracker, rules, operation, pasts};
+    TravelCommands travel{notices, focus,   views, history,   selection,
+                          planner, tracker, rules, operation, pasts};
     UndoCommands undoCommands{events,  ranks,   notices, breakpoints, history,  executions,
                               planner, tracker, rules,   operation,   switcher, travel};
     JobCommands jobCommands{ranks,   rewind, notices,    order, outcome,
                             tracker, setup,  jobControl, rules, operation};
-    PastRunner pastRunner{ranks, rewind, pasts, notices, breakpoints, targets, history, planner, runToLine, stopHandler, operation};
-    RunControl runControl{events,  ranks,     rewind,  notices, focus,    targets,
-                          tracker, runToLine, starter, rules, operation, pastRunner};
+    PastRunner pastRunner{ranks,   rewind,  pasts,     notices,     breakpoints, targets,
+                          history, planner, runToLine, stopHandler, operation};
+    RunControl runControl{events,  ranks,     rewind,  notices, focus,     targets,
+                          tracker, runToLine, starter, rules,   operation, pastRunner};
     RaceFinder raceFinder{events, recording, sources, order};
     RaceExplorer raceExplorer{events,    ranks,    notices, focus,  recording,   opener,     views,
                               selection, follower, rules,   travel, jobCommands, runControl, raceFinder};

@@ -55,6 +55,14 @@ TEST(StackTree, FoldsLibrariesAndCountsThreads) {
               "[0,2 (3 threads)] solve a.f:7|  [0,2] MPI_Recv|[1] (running)");
 }
 
+TEST(StackTree, StartsAtTheFortranProgram) {
+    const auto frame = [](const QString& name) { return mi::Frame{0, 0, name, u"a.f90"_s, {}, {}, 7}; };
+    const StackNode tree =
+        mergeStacks({{RankId(0), 1, {frame(u"heat"_s)}, {}},
+                     {RankId(1), 1, {frame(u"heat"_s), frame(u"main"_s), frame(u"_start"_s)}, {}}});
+    EXPECT_EQ(stackTreeLines(tree).join(u'|').toStdString(), "[0,1] heat a.f90:7");
+}
+
 TEST(ArrayData, OverviewsKeepEverySpike) {
     std::mt19937 random(1);
     for (int round = 0; round < 20; ++round) {
