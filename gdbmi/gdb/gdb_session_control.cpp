@@ -1,6 +1,7 @@
 // Start, attach, resume, breakpoints.
 #include "gdbmi/gdb/gdb_session_impl.h"
 #include "gdbmi/gdb/gdb_values.h"
+#include "gdbmi/gdb/resume_gate.h"
 
 #include <QLoggingCategory>
 
@@ -232,7 +233,7 @@ void GdbSession::resume(Resume how, int threadId, int frame, Handler<Unit> handl
         text = "-exec-step-instruction" + Impl::context(threadId, -1);
         break;
     }
-    m_impl->sendResume(std::move(text), how, std::move(handler));
+    ResumeGate::of(*this).pass([this, text, how, then = std::move(handler)] { m_impl->sendResume(text, how, then); });
 }
 
 void GdbSession::Impl::sendResume(QByteArray text, Resume how, GdbSession::Handler<Unit> handler) {

@@ -1,6 +1,7 @@
 #include "replay/session/breakpoint_insertion.h"
 
 #include "gdbmi/gdb/gdb_requests.h"
+#include "gdbmi/gdb/resume_gate.h"
 #include "replay/job/countdown.h"
 #include "replay/job/user_frames.h"
 
@@ -177,7 +178,13 @@ QVector<MpiEntry> mpiEntries(const BreakpointSpec& spec) {
 }
 
 void insertUserBreakpoint(RankProcess* process, const InsertRequest& request,
-                          const ResultHandler<Insertion>& done) {
+                          const ResultHandler<Insertion>& handler) {
+    mi::ResumeGate& gate = mi::ResumeGate::of(*process->gdb());
+    gate.hold();
+    const ResultHandler<Insertion> done = [&gate, handler](const Result<Insertion>& made) {
+        gate.release();
+        handler(made);
+    };
     const BreakpointSpec& spec = request.spec;
     if (spec.kind == BreakpointKind::Throw || needsHelper(spec)) {
         process->gdb()->loadCxxLibrary();

@@ -37,8 +37,8 @@ struct Insertion {
     WatchedMemory memory;
 };
 
-/// The process must be stopped.
+/// The process must be stopped. A resume that is asked for meanwhile waits for the insertion.
 void insertUserBreakpoint(RankProcess* process, const InsertRequest& request,
-                          const ResultHandler<Insertion>& done);
+                          const ResultHandler<Insertion>& handler);
 
 } // namespace stopline::replay

@@ -110,7 +110,7 @@ void PastRunner::takeOver(RankProcess* past) {
         showPresent(rank);
         return;
     }
-    // gdb performs requests in order, so the breakpoints are in before the process runs.
+    // A resume waits for insertions, so the breakpoints are in before the process runs.
     const Verb verb = m_verbs[rank];
     live->showRunning();
     m_ranks.returnToLive(rank);

@@ -1,0 +1,28 @@
+#include "gdbmi/gdb/resume_gate.h"
+
+#include <utility>
+
+namespace stopline::mi {
+
+ResumeGate& ResumeGate::of(GdbSession& gdb) {
+    auto* gate = gdb.findChild<ResumeGate*>();
+    return gate != nullptr ? *gate : *new ResumeGate(gdb);
+}
+
+void ResumeGate::release() {
+    if (--m_holds == 0) {
+        for (const auto& resume : std::exchange(m_waiting, {})) {
+            resume();
+        }
+    }
+}
+
+void ResumeGate::pass(std::function<void()> resume) {
+    if (m_holds == 0) {
+        resume();
+    } else {
+        m_waiting.push_back(std::move(resume));
+    }
+}
+
+} // namespace stopline::mi

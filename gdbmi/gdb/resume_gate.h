@@ -1,0 +1,24 @@
+#pragma once
+
+#include "gdbmi/gdb/gdb_session.h"
+
+namespace stopline::mi {
+
+/// Makes GdbSession::resume() wait for work that takes several requests, such as setting a watchpoint.
+class ResumeGate : public QObject {
+    Q_OBJECT
+  public:
+    /// The gate that belongs to this gdb and ends with it.
+    static ResumeGate& of(GdbSession& gdb);
+    void hold() { ++m_holds; }
+    void release();
+    /// Calls `resume` now, or after the last release().
+    void pass(std::function<void()> resume);
+
+  private:
+    explicit ResumeGate(GdbSession& gdb) : QObject(&gdb) {}
+    int m_holds = 0;
+    std::vector<std::function<void()>> m_waiting;
+};
+
+} // namespace stopline::mi
