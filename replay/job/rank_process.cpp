@@ -218,6 +218,10 @@ void RankProcess::onAttached() {
     m_attached = true;
     qCDebug(logRank) << "rank" << m_rank.value() << "is joined";
     m_gdb->watchExec([](Status) {});
+    // gdb finds a Fortran main program only after reading its file, and caches the failure. Stacks would end at different
+    // depths in different gdbs, and going back compares depths.
+    m_gdb->console(QStringLiteral("with language c -- info line *MAIN__"), {});
+    m_gdb->console(QStringLiteral("maintenance flush symbol-cache"), {});
     if (runsPython(*m_gdb)) {
         m_gdb->loadSymbols(QStringLiteral("libpython"), {});
         mi::insertEntryBreakpoint(*m_gdb, QStringLiteral("PyErr_Display"), {}, [this](const Result<mi::Breakpoint>& bp) {

@@ -200,6 +200,31 @@ another watchpoint.
             [0] j=3
             """, "-n", 1, PROGRAMS / "fields")
 
+    def test_fortran_stack_depth_is_stable(self):
+        sources = {"work.f90": "subroutine work(i)\nprint *, i\nend\n",
+                   "loop.f90": "subroutine loop\ndo i = 1, 3\ncall work(i)\nend do\nend\n",
+                   "top.f90": "program top\ncall MPI_Init(i)\ncall loop\ncall MPI_Finalize(i)\nend\n"}
+        for name, text in sources.items():
+            (self.folder / name).write_text(text)
+        self.call("mpifort", "-g", "-O2", "-fno-inline", *reversed(sources), "-o", "app")
+        self.dialogue("""
+            > b work
+            breakpoint 1
+            > run
+            > wait
+            > bt
+            [0] work work.f90:1
+            [0] loop loop.f90:3
+            [0] top top.f90:3
+            > expect print i = 1
+            > c
+            > wait
+            > c
+            > wait
+            > undo
+            > expect print i = 2
+            """, "-n", 1, "./app")
+
     def test_python(self):
         self.dialogue("""
             > catch MPI_Barrier
