@@ -140,6 +140,9 @@ QString SourceWatch::moduleOf(RankId rank, const QString& file) const {
 }
 
 bool SourceWatch::newerThanProgramOf(RankId rank, const QString& file) const {
+    if (file.endsWith(u".py")) {
+        return false; // a script is not built into its interpreter
+    }
     const auto process = m_processes.constFind(rank.value());
     const auto stamp = m_files.constFind(file);
     // Whoever asks may have heard of a new process before this has.

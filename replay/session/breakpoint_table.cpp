@@ -457,8 +457,12 @@ void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, cons
         if (m_notices.firstTime(QStringLiteral("pending ") + shown.location)) {
             m_notices.say(
                 Severity::Warning, QStringLiteral("There is no code at %1 yet.").arg(shown.location),
-                QStringLiteral("The breakpoint is set when a library that has it is loaded; else check the "
-                               "name and the line, and that the file is compiled with -g."));
+                shown.location.contains(u".py:")
+                    ? QStringLiteral("Python lines have no breakpoints. Stop at an MPI call with `catch`, or "
+                                     "use a stopline.")
+                    : QStringLiteral(
+                          "The breakpoint is set when a library that has it is loaded; else check the "
+                          "name and the line, and that the file is compiled with -g."));
         }
     } else if (first || shown.pending) {
         shown.pending = false;
