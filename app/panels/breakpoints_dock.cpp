@@ -7,6 +7,7 @@
 #include "app/script/selected_frame.h"
 #include "replay/session/session_parts.h"
 
+#include <QRegularExpression>
 #include <QAction>
 #include <QHeaderView>
 #include <QLineEdit>

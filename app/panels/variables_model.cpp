@@ -2,6 +2,7 @@
 
 #include "app/widgets/theme.h"
 
+#include <QRegularExpression>
 #include <QFont>
 #include <QGuiApplication>
 

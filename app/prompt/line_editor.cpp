@@ -1,5 +1,8 @@
 #include "app/prompt/line_editor.h"
 
+#include <QFile>
+#include <QTimer>
+
 #include <cstdio>
 #include <cstring>
 #include <readline/history.h>

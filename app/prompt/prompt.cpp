@@ -10,7 +10,12 @@
 #include "replay/inspect/source_index.h"
 #include "replay/session/session_parts.h"
 
+#include <QCoreApplication>
+#include <QDir>
+#include <QFileInfo>
+#include <QPointer>
 #include <QSettings>
+#include <QTimer>
 
 namespace stopline::app {
 

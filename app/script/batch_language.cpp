@@ -1,6 +1,8 @@
 #include "app/script/batch_language.h"
 #include "app/script/line_spelling.h"
 
+#include <QRegularExpression>
+
 #include <array>
 #include <limits>
 

@@ -3,6 +3,8 @@
 #include "app/script/text.h"
 #include "replay/inspect/stack_tree.h"
 
+#include <QRegularExpression>
+
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;

@@ -9,6 +9,8 @@
 #include "replay/inspect/rank_queries.h"
 #include "replay/session/session_parts.h"
 
+#include <QRegularExpression>
+
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;

@@ -1,6 +1,7 @@
 #include "app/script/line_spelling.h"
 
 #include <QMap>
+#include <QRegularExpression>
 
 #include <numeric>
 

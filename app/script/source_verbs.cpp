@@ -4,6 +4,9 @@
 #include "app/script/selected_frame.h"
 #include "replay/inspect/source_index.h"
 
+#include <QDir>
+#include <QFile>
+#include <QFileInfo>
 #include <QStandardPaths>
 
 namespace stopline::app {

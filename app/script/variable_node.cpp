@@ -1,5 +1,7 @@
 #include "app/script/variable_node.h"
 
+#include <QRegularExpression>
+
 #include <algorithm>
 
 namespace stopline::app {

@@ -1,8 +1,11 @@
 #include "app/source/quick_open.h"
 
 #include <QBoxLayout>
+#include <QFileInfo>
 #include <QHeaderView>
 #include <QKeyEvent>
+#include <QRegularExpression>
+#include <QTreeView>
 
 namespace stopline::app {
 

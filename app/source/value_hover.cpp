@@ -2,7 +2,9 @@
 
 #include "app/script/source_finder.h"
 
+#include <QFileInfo>
 #include <QHelpEvent>
+#include <QPointer>
 #include <QToolTip>
 
 namespace stopline::app {

@@ -7,6 +7,7 @@
 
 #include <QHeaderView>
 #include <QSplitter>
+#include <QTreeView>
 
 namespace stopline::app {
 

@@ -3,6 +3,9 @@
 #include "app/widgets/theme.h"
 #include "replay/describe/words.h"
 
+#include <QGuiApplication>
+#include <QSet>
+
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;

@@ -6,6 +6,7 @@
 #include "replay/session/assignment_log.h"
 
 #include <QBoxLayout>
+#include <QPointer>
 #include <QShortcut>
 
 namespace stopline::app {

@@ -3,6 +3,8 @@
 #include "app/widgets/look.h"
 
 #include <QDockWidget>
+#include <QHash>
+#include <QPointer>
 #include <QTimer>
 
 namespace stopline::app {

@@ -3,6 +3,8 @@
 #include "replay/inspect/rank_queries.h"
 
 #include <QHeaderView>
+#include <QPointer>
+#include <QTreeView>
 
 namespace stopline::app {
 

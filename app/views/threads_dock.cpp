@@ -3,6 +3,7 @@
 #include "replay/inspect/rank_queries.h"
 
 #include <QHeaderView>
+#include <QTreeView>
 
 namespace stopline::app {
 

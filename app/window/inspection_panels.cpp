@@ -8,6 +8,8 @@
 #include "app/views/threads_dock.h"
 
 #include <QDataStream>
+#include <QDockWidget>
+#include <QTimer>
 
 namespace stopline::app {
 

@@ -2,6 +2,7 @@
 
 #include "replay/timeline/place.h"
 
+#include <QDockWidget>
 #include <QMainWindow>
 #include <QPointer>
 

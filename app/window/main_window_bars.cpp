@@ -13,6 +13,7 @@
 #include "app/widgets/theme.h"
 #include "app/window/inspection_panels.h"
 
+#include <QAction>
 #include <QActionGroup>
 #include <QDockWidget>
 #include <QFileDialog>

@@ -150,7 +150,7 @@ Status writeCsv(const Arrays& arrays, const QString& path, const std::function<b
     for (const auto& array : arrays) {
         const QString rank = rankText(array->rank());
         for (qint64 index = 0; index < array->count(); ++index, ++written) {
-            if (written % 4096 == 0 && !proceed(int(written * 100 / total))) {
+            if (written % 4096 == 0 && !proceed(int(written * 100 / std::max<qint64>(total, 1)))) {
                 return Error{ErrorCode::Cancelled, u"The export was cancelled."_s};
             }
             QStringList subscripts = array->layout().subscripts(index);

@@ -6,6 +6,8 @@
 #include "replay/session/session_parts.h"
 
 #include <QFile>
+#include <QPointer>
+#include <QTimer>
 
 #include <sys/stat.h>
 #include <sys/uio.h>

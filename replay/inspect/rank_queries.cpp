@@ -6,6 +6,8 @@
 #include "replay/session/python_frames.h"
 #include "replay/session/session_parts.h"
 
+#include <QRegularExpression>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;

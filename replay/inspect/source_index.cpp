@@ -4,6 +4,9 @@
 #include "gdbmi/gdb/gdb_requests.h"
 #include "replay/session/session_parts.h"
 
+#include <QRegularExpression>
+#include <QSet>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;

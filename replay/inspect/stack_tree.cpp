@@ -3,6 +3,8 @@
 #include "replay/describe/words.h"
 #include "replay/job/user_frames.h"
 
+#include <QRegularExpression>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;

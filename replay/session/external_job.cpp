@@ -9,6 +9,9 @@
 #include "replay/session/recording_setup.h"
 #include "replay/session/session_events.h"
 
+#include <QFileInfo>
+#include <QTimer>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;

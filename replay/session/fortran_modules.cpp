@@ -2,6 +2,8 @@
 
 #include "replay/job/countdown.h"
 
+#include <QRegularExpression>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;

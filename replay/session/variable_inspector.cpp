@@ -46,7 +46,7 @@ Error notInPython() {
 } // namespace
 
 template <typename T, typename Work>
-void VariableInspector::inFrame(RankId rank, int frame, const ResultHandler<T>& handler, Work work) {
+void VariableInspector::inFrame(RankId rank, int frame, const ResultHandler<T>& handler, const Work& work) {
     RankProcess* process = m_ranks.current(rank);
     if (process == nullptr || !process->stopped()) {
         refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));

@@ -58,7 +58,7 @@ class VariableInspector : public QObject {
                                        ResultHandler<T> handler);
     /// Calls `work` with the stopped process and the frame's scope, or else `handler` with the reason.
     template <typename T, typename Work>
-    void inFrame(RankId rank, int frame, const ResultHandler<T>& handler, Work work);
+    void inFrame(RankId rank, int frame, const ResultHandler<T>& handler, const Work& work);
     /// Unwinds to the user's innermost frame, once a stop; 0 where there is none.
     static void findUserFrame(RankProcess* rank, const std::function<void(int)>& handler);
 

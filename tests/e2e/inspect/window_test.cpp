@@ -8,7 +8,12 @@
 #include "app/window/main_window.h"
 #include "replay/session/session_parts.h"
 
+#include <QAction>
+#include <QApplication>
 #include <QComboBox>
+#include <QCoreApplication>
+#include <QDockWidget>
+#include <QFile>
 #include <QFileDialog>
 #include <QHelpEvent>
 #include <QLineEdit>
@@ -20,6 +25,7 @@
 #include <QTemporaryDir>
 #include <QTest>
 #include <QToolTip>
+#include <QTreeView>
 
 using namespace stopline;
 using namespace stopline::app;

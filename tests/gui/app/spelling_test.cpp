@@ -81,5 +81,5 @@ class SpellingTest : public QObject {
     }
 };
 
-STOPLINE_SUITE(SpellingTest)
+STOPLINE_SUITE(SpellingTest) // NOLINT(bugprone-throwing-static-initialization): the factory runs later
 #include "spelling_test.moc"

@@ -2,8 +2,9 @@
 #include <cmath>
 #include <complex>
 #include <mpi.h>
-#include <omp.h>
 #include <vector>
+
+extern "C" int omp_get_thread_num(); // clang-tidy cannot read GCC's omp.h
 
 struct Cell {
     int id;

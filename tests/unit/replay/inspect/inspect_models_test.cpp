@@ -2,6 +2,7 @@
 #include "replay/inspect/rank_values.h"
 #include "replay/inspect/stack_tree.h"
 
+#include <QFile>
 #include <QTemporaryDir>
 
 #include <gtest/gtest.h>
@@ -64,7 +65,7 @@ TEST(StackTree, StartsAtTheFortranProgram) {
 }
 
 TEST(ArrayData, OverviewsKeepEverySpike) {
-    std::mt19937 random(1);
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): the test must repeat
     for (int round = 0; round < 20; ++round) {
         const auto columns = qint64(2 + random() % 400);
         ArrayLayout layout;
