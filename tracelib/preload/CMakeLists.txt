@@ -93,6 +93,14 @@ function(stopline_preload_module dialect)
     target_compile_options(${target} PRIVATE $<$<COMPILE_LANGUAGE:CXX>:-O2 -g0 -fno-exceptions -fno-rtti
         -fno-threadsafe-statics -fvisibility=hidden -fno-omit-frame-pointer -fasynchronous-unwind-tables -fno-sanitize=all>)
     target_compile_options(${target} PRIVATE $<$<COMPILE_LANGUAGE:ASM>:-g0>)
+    # The module defines libc functions, of which fortified headers have inline versions.
+    target_compile_options(${target} PRIVATE -U_FORTIFY_SOURCE)
+    if(STOPLINE_PRECOMPILED_HEADERS)
+        foreach(header algorithm array atomic functional optional span string vector)
+            target_precompile_headers(${target} PRIVATE "$<$<COMPILE_LANGUAGE:CXX>:<${header}$<ANGLE-R>>")
+        endforeach()
+        target_compile_options(${target} PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fpch-preprocess>)
+    endif()
     stopline_link_module(${dialect})
 endfunction()
 
