@@ -1,6 +1,6 @@
 find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
 stopline_header_set(qtest HEADERS ${STOPLINE_WIDGET_HEADERS} <QMainWindow> <QSettings> <QSignalSpy> <QTest>
-    LIBRARIES Qt6::Test Qt6::Widgets stopline_qt)
+    LIBRARIES Qt6::Network Qt6::Test Qt6::Widgets stopline_qt)
 
 # stopline_gui_tests(<folder> <library>...)
 # Links the Qt Test classes of a folder into <folder>_gui_tests. Each *_test.cpp file is one test.

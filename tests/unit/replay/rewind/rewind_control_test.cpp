@@ -108,7 +108,8 @@ TEST(ReExecution, ConfiguresRanksForTheRewindUnderWay) {
     std::vector<Target> restartedFor;
     ReExecution rerun(ranks, {[&]() -> const Recording& { return recording; },
                               [&](const std::vector<Target>& to) { restartedFor = to; },
-                              {}});
+                              {},
+                              [](std::vector<Target> targets) { return targets; }});
     for (const std::uint64_t event : {1U, 6U}) {
         rerun.start({{Target{}}, {targetAt(event)}, false});
         EXPECT_EQ(restartedFor, std::vector{targetAt(event)});
