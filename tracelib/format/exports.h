@@ -7,7 +7,7 @@
 //   stopline_*             our own prefix: stopline_stop_here, where gdb sets its only breakpoint in the
 //   library exit _exit _Exit quick_exit
 //                          libc: a rank that leaves without MPI_Finalize stops first
-//   clock clock_gettime gettimeofday time MPI_Wtime PMPI_Wtime
+//   clock clock_gettime gettimeofday time getrusage times MPI_Wtime PMPI_Wtime
 //   getrandom getentropy arc4random{,_buf,_uniform} getpid
 //   open open64 openat openat64 __open_2 __open64_2 read __read_chk close fopen fopen64 fdopen fileno
 //   std::random_device::_M_getval()

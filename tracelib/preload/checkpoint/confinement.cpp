@@ -175,6 +175,9 @@ class TrappedCall {
             known = true;
             const Word word = m_words[changed.argument];
             const char* path = word != 0 ? std::bit_cast<const char*>(word) : "";
+            if (word != 0 && *path == '\0') {
+                return -ENOENT;
+            }
             if (!isPrivatePath(changed.relative ? integer(changed.argument - 1) : AT_FDCWD, path)) {
                 replayLayer.replayer().end(trace::PastEnd::Failed, "changes %s, which has no private copy",
                                            path);
