@@ -174,9 +174,6 @@ bool Session::outputsOpen() const {
 }
 
 int Session::timeoutMs() const {
-    if (m_rewind && m_rewind->needsQuickUpdates()) {
-        return 3;
-    }
     if (m_rankEnded && !m_endTold) {
         return 5;
     }

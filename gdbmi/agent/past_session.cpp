@@ -1,6 +1,7 @@
 #include "gdbmi/agent/past_session.h"
 
 #include "gdbmi/host/agent_hold.h"
+#include "gdbmi/host/agent_process.h"
 
 namespace stopline::agent {
 
@@ -10,14 +11,6 @@ PastSession::PastSession(Connection& window, std::uint32_t number, PastGdb& gdb,
 
 void PastSession::send(Channel channel, std::string_view body) {
     m_window.send(Channel::Past, encodeFrame(channel, {0, 0, m_number}, body));
-}
-
-bool PastSession::isSeeking() const {
-    const trace::MappingHeader& header = m_process->header();
-    const bool hasHeld = header.stopCount.load() != trace::kMaxStops;
-    return m_process->ended() == trace::PastEnd::None &&
-           header.state.load() != static_cast<std::uint32_t>(trace::RankState::Stopping) &&
-           (!hasHeld || header.inHold.load() != 0 || header.threshold.load() != kNoThreshold.value());
 }
 
 void PastSession::handle(const Frame& frame) {
@@ -58,7 +51,15 @@ void PastSession::update() {
     }
     const trace::MappingHeader& header = m_process->header();
     const trace::ReplayControl& replay = m_process->replay();
-    const trace::PastEnd ended = m_process->ended();
+    trace::PastEnd ended = m_process->ended();
+    // When gdb dies, the process can run to the end of its log before the agent hears of that.
+    const bool hasHeld = header.stopCount.load() != trace::kMaxStops;
+    if (ended == trace::PastEnd::Present && hasHeld && m_process->pid() > 0 &&
+        tracerOf(m_process->pid()) == 0) {
+        m_process->replay().ended = trace::PastEnd::None;
+        m_process->fail("lost the gdb of its past process");
+        ended = trace::PastEnd::Failed;
+    }
     const auto text = [](const auto& word) { return std::to_string(word.load()); };
     // It counts as alive until the debugger discards it: its end is not the end of the rank.
     std::string state = encodeFields({{"pid", text(header.pid)},

@@ -17,8 +17,6 @@ class PastSession {
 
     [[nodiscard]] std::uint32_t number() const { return m_number; }
     [[nodiscard]] ReplayProcess& process() const { return *m_process; }
-    /// The process may reach its threshold at any moment.
-    [[nodiscard]] bool isSeeking() const;
 
     void handle(const Frame& frame);
     /// Reports the state, then relays gdb's output.

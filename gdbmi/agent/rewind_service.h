@@ -25,7 +25,6 @@ class RewindService {
     void update();
     void reaped(pid_t pid, int status);
     [[nodiscard]] pollfd wait() const { return m_gdb.wait(); }
-    [[nodiscard]] bool needsQuickUpdates() const { return m_past && m_past->isSeeking(); }
     /// State fields of the live rank.
     [[nodiscard]] Fields progress() const;
 

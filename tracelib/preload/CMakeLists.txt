@@ -56,6 +56,7 @@ function(stopline_preload_module dialect)
         files/past.cpp
         files/view.cpp
         inputs/clock_shift.cpp
+        inputs/processor_times.cpp
         inputs/timed_waits.cpp
         order/controls.cpp
         order/forced.cpp

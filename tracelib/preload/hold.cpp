@@ -33,6 +33,7 @@ namespace {
 
 constexpr TimeNs kShortPause = 20'000;
 constexpr TimeNs kLongPause = 500'000;
+constexpr TimeNs kIdlePause = 50'000'000; ///< where MPI needs no progress
 constexpr int kEagerRounds =
     100; ///< rounds with short pauses: peers in the middle of a long message finish soon
 
@@ -66,7 +67,8 @@ void hold() {
     setState(RankState::Arrived);
     for (int round = 0; header.release.load(std::memory_order_acquire) == 0; ++round) {
         makeProgress();
-        futexWait(header.release, 0, round < kEagerRounds ? kShortPause : kLongPause);
+        const TimeNs pause = round < kEagerRounds ? kShortPause : kLongPause;
+        futexWait(header.release, 0, rank.phase == Phase::Live ? pause : kIdlePause);
     }
     header.release.store(0, std::memory_order_release);
     stopNow(StopReason::Threshold, 0, begin, heldAtBegin);

@@ -227,6 +227,7 @@ void setState(RankState state) {
     rank.header->state.store(static_cast<std::uint32_t>(state), std::memory_order_release);
     rank.header->stateSequence.fetch_add(1, std::memory_order_acq_rel);
     futexWake(rank.header->stateSequence);
+    replayLayer.wakeAgent();
     errno = savedErrno;
 }
 

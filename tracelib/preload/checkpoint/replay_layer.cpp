@@ -73,6 +73,12 @@ void ReplayLayer::setInCall(bool inCall) {
     m_inCall.store(inCall, std::memory_order_relaxed);
 }
 
+void ReplayLayer::wakeAgent() const {
+    if (replays()) {
+        kernel(SYS_kill, m_control->agent, SIGCHLD);
+    }
+}
+
 void ReplayLayer::endLog(DataLimit limit) {
     if (m_mode == Mode::Log) {
         m_logger.end(limit);

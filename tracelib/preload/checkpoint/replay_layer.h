@@ -47,6 +47,8 @@ class ReplayLayer {
     bool beginValue(std::uint32_t kind, std::span<std::byte> buffer);
     void endValue(std::uint32_t kind, std::int64_t value, std::span<const std::byte> bytes);
 
+    /// The agent has no thread that watches the state of a past process.
+    void wakeAgent() const;
     void endLog(trace::DataLimit limit);
     /// Called by the library's exit handlers.
     void beforeExit();

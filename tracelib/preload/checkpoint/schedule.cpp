@@ -28,7 +28,9 @@ bool CheckpointSchedule::hasPaidOff(const trace::DataControl& control, TimeNs no
     // Pages that were not there at the fork have cost nothing, but they will at the next one.
     const auto pages = static_cast<std::int64_t>(Checkpointer::privateBytes() / 4096);
     const TimeNs cost = m_cost + std::min(pageFaults() - m_faults, pages) * kPageCopyCost;
-    m_next = m_time + std::max(control.interval, cost * kRunPerCost);
+    // Only processor time counts: a replay does not repeat the time that the rank slept or waited for a core.
+    const TimeNs worked = kernelTime(CLOCK_THREAD_CPUTIME_ID) - m_processorTime;
+    m_next = std::max(m_time + control.interval, now + cost * kRunPerCost - worked);
     return now >= m_next;
 }
 
@@ -41,6 +43,7 @@ void CheckpointSchedule::taken(std::uint64_t event, TimeNs now, TimeNs cost) {
     m_event = event;
     m_time = m_next = now;
     m_cost = cost;
+    m_processorTime = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     m_faults = pageFaults();
 }
 

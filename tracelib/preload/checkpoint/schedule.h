@@ -26,6 +26,7 @@ class CheckpointSchedule {
     TimeNs m_time = 0;
     TimeNs m_next = 0;
     TimeNs m_cost = 0;
+    TimeNs m_processorTime = 0;
     std::int64_t m_faults = 0;
 };
 

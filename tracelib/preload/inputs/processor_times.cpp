@@ -29,7 +29,8 @@ auto loggedTimes(const void* caller, Times* times, Ask ask) {
 using namespace stopline::preload;
 
 STOPLINE_EXPORT int getrusage(int who, rusage* usage) noexcept {
-    return loggedTimes(__builtin_return_address(0), usage, [&] { return STOPLINE_NEXT(getrusage)(who, usage); });
+    return loggedTimes(__builtin_return_address(0), usage,
+                       [&] { return STOPLINE_NEXT(getrusage)(who, usage); });
 }
 
 STOPLINE_EXPORT clock_t times(tms* buffer) noexcept {
