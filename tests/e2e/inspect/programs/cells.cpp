@@ -66,7 +66,7 @@ int main(int argc, char** argv) {
             total = me; // WORKER
         }
 #pragma omp barrier
-        me += 10; // JOINED
+        cells[me].id = me;
     }
     MPI_Finalize();
 }
