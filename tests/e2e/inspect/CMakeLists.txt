@@ -15,7 +15,7 @@ add_executable(inspect_window_test window_test.cpp)
 set_target_properties(inspect_window_test PROPERTIES AUTOMOC ON)
 target_link_libraries(inspect_window_test PRIVATE stopline_app stopline_replay Qt6::Test)
 target_compile_definitions(inspect_window_test PRIVATE PROGRAMS="${folder}" SAMPLES="${CMAKE_CURRENT_SOURCE_DIR}")
-stopline_precompile(inspect_window_test qtest)
+target_link_libraries(inspect_window_test PRIVATE stopline_warnings stopline_sanitizers)
 add_test(NAME e2e.inspect.window COMMAND inspect_window_test)
 
 set_tests_properties(e2e.inspect.verbs e2e.inspect.prompt e2e.inspect.external e2e.inspect.window
