@@ -112,6 +112,7 @@ void AgentLink::sendData(DataHeader header, std::string_view bytes) {
 }
 
 void AgentLink::configure(const RankConfig& config) {
+    m_impl->clockShift = config.record ? 0 : hello().clockOffsetNs; // a recording stores the offset instead
     if (!m_impl->pastConfig.empty()) {
         m_impl->send(Channel::Config, m_impl->pastConfig);
         return;
@@ -418,7 +419,7 @@ bool AgentLink::Impl::takeTrace(std::string_view body, bool& complete) {
     append(image.dictionary, dictionary);
     append(image.comms, comms);
     append(image.stops, stops);
-    trace::shiftClock(image, hello.clockOffsetNs, header.stopsFrom);
+    trace::shiftClock(image, clockShift, header.stopsFrom);
     if (!start.empty()) { // the rank was faster than we: what came between is gone
         image.blocks.clear();
         image.blocksFrom = header.blocksFrom;

@@ -55,7 +55,7 @@ struct Hello {
     std::string threads; ///< OpenMP's default thread count on the rank's processors
     qint64 agentPid = 0;
     bool remote = false; ///< on another host, where pids mean other processes
-    qint64 clockOffsetNs = 0; ///< add to the agent's CLOCK_MONOTONIC to get ours; image() has it added
+    qint64 clockOffsetNs = 0; ///< add to the agent's CLOCK_MONOTONIC to get ours
 };
 
 struct RankConfig {

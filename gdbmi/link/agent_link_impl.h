@@ -58,6 +58,7 @@ struct AgentLink::Impl {
     QString name; ///< of the rank
     RankStatus status;
     trace::RankImage image;
+    TimeNs clockShift = 0; ///< added to the times in `image`
     std::unique_ptr<LinkTransport> transport;
     std::deque<std::function<void(bool)>> pulls;
     quint64 pullId = 0;

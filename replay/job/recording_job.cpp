@@ -180,7 +180,7 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
                           {"command", m_storeData ? hello.command : ""},
                           {"threads", m_storeData ? hello.threads : ""},
                           {"directory", bytesOf(hello.directory)},
-                          {"clock", "0"}})); // the link has applied the offset
+                          {"clock", std::to_string(hello.clockOffsetNs)}}));
     connect(link, &agent::AgentLink::statusChanged, this,
             [this, &rank](const agent::RankStatus&, const agent::RankStatus& now) {
                 if (now.ended) {

@@ -11,10 +11,7 @@
 
 namespace stopline::replay {
 
-/// Clocks of other hosts are aligned once, to within half a round trip, and may drift afterwards.
-constexpr TransportRules kRecordedRules{.timeTolerance = 50'000'000};
-
-Recording::Recording(std::int32_t ranks) : m_jobs(ranks), m_timeline(std::make_unique<Timeline>(ranks, kRecordedRules)) {
+Recording::Recording(std::int32_t ranks) : m_jobs(ranks), m_timeline(std::make_unique<Timeline>(ranks)) {
     addJobs(m_jobs);
 }
 
@@ -298,6 +295,9 @@ void Recording::keepStop(RankFeed& feed, const trace::StopRecord& stop) {
 }
 
 QString Recording::read(RankId rank, const trace::RankImage& image, std::size_t most) {
+    if (image.clockShifted) {
+        m_timeline->allowClockError();
+    }
     noteOpenPoll(*m_feeds[std::size_t(rank.value())], image);
     return QString::fromStdString(m_feeds[std::size_t(rank.value())]->reader.update(image, most));
 }

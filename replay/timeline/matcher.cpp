@@ -249,7 +249,7 @@ void Matcher::resolveWildcard(std::uint32_t half, const trace::Status& status) {
 }
 
 void Matcher::recvDone(std::uint32_t half, std::uint32_t call, const trace::Status& status) {
-    if (m_data.recvs[half].done != kNone) {
+    if (m_data.recvs[half].done != kNone || m_data.recvs[half].cancelled) { // a withdrawn receive has no message
         return;
     }
     const std::int32_t rank = m_data.recvs[half].rank;

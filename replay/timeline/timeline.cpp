@@ -51,6 +51,10 @@ void Timeline::setJoined(RankId rank, EventIndex event) {
     }
 }
 
+void Timeline::allowClockError() {
+    m_impl->axis.widenSlack(100'000'000);
+}
+
 void Timeline::setOrigin(RankId rank, TimeNs origin) {
     if (m_impl->has(rank)) {
         m_impl->axis.setOrigin(rank.value(), origin);

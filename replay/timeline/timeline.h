@@ -198,6 +198,8 @@ class Timeline {
     /// Times of this rank behind the event are of a later execution, joined to what had been recorded by then: between ranks
     /// they are not exact, so that what is received there is never shown before it was sent.
     void setJoined(RankId rank, EventIndex event);
+    /// The ranks' clocks are aligned only approximately: a receive moves up to 100 ms to follow its send.
+    void allowClockError();
     /// The rank has done more than has been recorded of it (its recording broke off), or no longer.
     void setBrokenOff(RankId rank, bool brokenOff);
     /// Notes how the rank ended, unless that is known. A call that failed fatally stays unfinished: its wildcard

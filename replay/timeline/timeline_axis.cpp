@@ -37,6 +37,13 @@ void TimeAxis::setJoined(std::int32_t rank, EventIndex event) {
     m_forget = m_forget || axis.settled > event.value();
 }
 
+void TimeAxis::widenSlack(TimeNs slack) {
+    if (slack > m_slack) {
+        m_slack = slack;
+        m_stale = m_forget = true;
+    }
+}
+
 void TimeAxis::setOrigin(std::int32_t rank, TimeNs origin) {
     RankAxis& axis = m_ranks[static_cast<std::size_t>(rank)];
     axis.origin = origin;

@@ -29,6 +29,7 @@ class TimeAxis {
     void addStop(std::int32_t rank, const trace::StopRecord& stop);
     void setOrigin(std::int32_t rank, TimeNs origin);
     void setJoined(std::int32_t rank, EventIndex event);
+    void widenSlack(TimeNs slack);
     /// New events may move the start of the axis and end a rank.
     void eventsChanged() { m_stale = true; }
     void ranksChanged() {

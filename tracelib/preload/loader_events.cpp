@@ -3,6 +3,7 @@
 #include "tracelib/preload/rank.h"
 
 #include <cerrno>
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <link.h>
 #include <sys/syscall.h>
@@ -15,16 +16,17 @@ constexpr unsigned char kBreakpointOpcode = 0xcc;
 constexpr unsigned char kReturnOpcode = 0xc3;
 
 bool loaderMuted = false;
+ElfW(Addr) loaderHook = 0; ///< The empty function that the loader calls for debuggers.
 
-/// r_brk is an empty function that the loader calls for debuggers. /proc/self/mem can write to read-only
+/// /proc/self/mem can write to read-only
 /// code.
 bool replaceLoaderOpcode(unsigned char from, unsigned char to) {
-    if (_r_debug.r_brk == 0 || *reinterpret_cast<const volatile unsigned char*>(_r_debug.r_brk) != from) {
+    if (loaderHook == 0 || *reinterpret_cast<const volatile unsigned char*>(loaderHook) != from) {
         return false;
     }
     const int savedErrno = errno;
     const long memory = syscall(SYS_openat, AT_FDCWD, "/proc/self/mem", O_WRONLY | O_CLOEXEC);
-    const bool written = debuggerIsThere() && syscall(SYS_pwrite64, memory, &to, 1, _r_debug.r_brk) == 1;
+    const bool written = debuggerIsThere() && syscall(SYS_pwrite64, memory, &to, 1, loaderHook) == 1;
     syscall(SYS_close, memory);
     errno = savedErrno;
     return written;
@@ -33,6 +35,9 @@ bool replaceLoaderOpcode(unsigned char from, unsigned char to) {
 } // namespace
 
 void muteLoaderEvents() {
+    if (const auto* loader = static_cast<const r_debug*>(dlsym(RTLD_DEFAULT, "_r_debug"))) {
+        loaderHook = loader->r_brk;
+    }
     loaderMuted = rank.header->gate.load(std::memory_order_relaxed) != 0 &&
                   replaceLoaderOpcode(kBreakpointOpcode, kReturnOpcode);
 }
@@ -42,7 +47,7 @@ void unmuteLoaderEvents() {
         loaderMuted = false;
         replaceLoaderOpcode(kReturnOpcode,
                             kBreakpointOpcode); // gdb has done it if it stopped the rank meanwhile
-        reinterpret_cast<void (*)()>(_r_debug.r_brk)();
+        reinterpret_cast<void (*)()>(loaderHook)();
     }
 }
 

@@ -19,6 +19,7 @@ inline void shiftClock(RankImage& image, TimeNs offset, std::size_t firstStop = 
             std::memcpy(bytes.data() + at, &value, sizeof value);
         }
     };
+    image.clockShifted = image.clockShifted || offset != 0;
     shift(image.header, offsetof(MappingHeader, originNs));
     for (std::size_t at = firstStop; at < image.stops.size(); at += sizeof(MappedStop)) {
         shift(image.stops, at + offsetof(MappedStop, beginNs));

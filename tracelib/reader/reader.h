@@ -31,6 +31,7 @@ struct RankImage {
     std::vector<std::byte> blocks;
     std::uint64_t blocksFrom = 0;
     std::vector<std::byte> start;
+    bool clockShifted = false; ///< its times were moved from the clock of another host
 };
 
 /// Lets go of the blocks before byte `upTo`, counted as blocksFrom is: for images that are given again and again to one

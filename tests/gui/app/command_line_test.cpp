@@ -193,7 +193,7 @@ class CommandLineTest : public QObject {
         QTest::addColumn<QString>("says");
         QTest::newRow("verb") << "run\nfly"
                               << "fly";
-        QTest::newRow("too many words") << "run\ngo now"
+        QTest::newRow("too many words") << "run\nundo now"
                                         << "usage";
         QTest::newRow("too few words") << "run\nevents"
                                        << "usage";

@@ -87,6 +87,17 @@ TEST(Axis, LimitIsTwiceTheTolerance) {
     EXPECT_EQ(clock.at(1, 4), 1'000'200);
 }
 
+TEST(Axis, AReceiveFollowsItsSendAcrossHosts) {
+    Job job(2);
+    job[0].send(1);
+    job[1].recv(0);
+    shift(job, 0, 3, 5'000'000);
+    Clock clock(job);
+    EXPECT_EQ(clock.at(1, 4), 300);
+    clock.timeline.allowClockError();
+    EXPECT_EQ(clock.at(1, 4), 5'000'200);
+}
+
 /// Rank 0 was joined with times that are later by 5 ms than those of the others, and its message is passed on.
 TEST(Axis, WhatIsJoinedFollowsItsSendHoweverLate) {
     Job job(3);
