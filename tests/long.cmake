@@ -10,6 +10,7 @@ set(STOPLINE_REPETITIONS
     "^e2e.record.(races_seeds|races_replayed|races_limits|random|terminate|kill_mpirun|until_fail_well|again_(input|data|seeds))$"
     "^e2e.again.(pids|killed|differs|data|seeds)$" "^e2e.(racing_choice|racing_replay|racing_travel|random_points)$"
     "^Ranks/Kill[.].*/Stopped$"
+    "^RacesOracle.(SynchronousSendsToReceivesThatAreFreed|MoreMessagesOfFourRanks)$" "^e2e.python.env$"
     # Other launchers and faults on several hosts.
     "^e2e.cluster[.]"
     # Checks of the test programs and comparison tools, not of Stopline.

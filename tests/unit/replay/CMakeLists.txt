@@ -12,3 +12,4 @@ add_dependencies(replay_tests stopline_mpi_openmpi)
 set_property(SOURCE files/file_store_test.cpp PROPERTY COMPILE_DEFINITIONS
     STOPLINE_PRELOAD="$<TARGET_FILE:stopline_mpi_openmpi>" RANDOM_FILE_OPERATIONS="${CMAKE_CURRENT_SOURCE_DIR}/files/random_operations.py")
 add_subdirectory(symbols)
+set_source_files_properties(races/races_oracle.cpp PROPERTIES COMPILE_OPTIONS -O1 SKIP_PRECOMPILE_HEADERS ON)
