@@ -87,9 +87,12 @@ SourceView::SourceView(Look* look, QWidget* parent)
             editor->clearLines(SourceEditor::LineKind::Execution);
             editor->clearLines(SourceEditor::LineKind::Caller);
         }
-        const bool framed = m_look->frame() >= 0 && !m_look->stale();
+        // After a change of thread or rank, the location arrives while the old stack is still shown.
+        const mi::Frame frame = m_look->frames().value(m_look->frame());
+        const bool framed = m_look->frame() >= 0 && !m_look->stale() &&
+                            (frame.fullName == location.file || frame.file == location.file);
         if (SourceEditor* editor = framed ? editorFor(location.file, true) : nullptr) {
-            m_watch->learn(m_look->rank(), editor->file(), m_look->frames().at(m_look->frame()).address);
+            m_watch->learn(m_look->rank(), editor->file(), frame.address);
             markOutdated();
         }
         const auto kind = innermost ? SourceEditor::LineKind::Execution : SourceEditor::LineKind::Caller;
