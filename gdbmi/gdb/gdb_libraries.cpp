@@ -16,6 +16,10 @@ QString pathOf(const Record& notification) {
 }
 
 bool isSystemPath(const QString& path) {
+    // gdb adds this prefix for a process in another mount namespace, such as a container.
+    if (const QLatin1StringView prefix("target:"); path.startsWith(prefix)) {
+        return isSystemPath(path.mid(prefix.size()));
+    }
     if (path.startsWith(QLatin1Char('['))) { // [vdso]
         return true;
     }
