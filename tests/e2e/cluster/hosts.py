@@ -60,7 +60,7 @@ class Cluster:
                   ip link set cluster up""")
         self.ssh = Path("/run/remote-shell")
         self.ssh.write_text('#!/bin/sh\nhost=$1; shift\n'
-                            'exec nsenter --all --target "$(cat /run/$host.pid)" '
+                            'exec nsenter --all --root --wd --target "$(cat /run/$host.pid)" '
                             f'env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME={SHARED} sh -c "$*"\n')
         self.ssh.chmod(0o755)
         self.nodes = {name: self.add_node(name, private, 1000 * (number + 1)) for number, name in enumerate(NODES)}
