@@ -2,6 +2,8 @@
 
 #include <array>
 #include <charconv>
+#include <cstdlib>
+#include <cxxabi.h>
 #include <string_view>
 #include <utility>
 
@@ -63,11 +65,20 @@ QString toText(const std::string& bytes) {
     return QString::fromUtf8(bytes.data(), static_cast<qsizetype>(bytes.size()));
 }
 
+/// gdb leaves the names of C++ OpenMP regions mangled: "_Z5solvei._omp_fn.0(void)" becomes "solve._omp_fn.0".
+static QString withReadableRegion(const QString& name) {
+    const qsizetype region = name.startsWith(u"_Z") ? name.indexOf(u"._omp_fn.") : -1;
+    char* plain = region < 0 ? nullptr : abi::__cxa_demangle(qPrintable(name.left(region)), nullptr, nullptr, nullptr);
+    const QString function = QString::fromUtf8(plain).remove(QStringLiteral("(anonymous namespace)::")).section(u'(', 0, 0);
+    std::free(plain);
+    return function.isEmpty() ? name : function + name.mid(region).section(u'(', 0, 0);
+}
+
 Frame toFrame(const Value& frame) {
     Frame result;
     result.level = frame["level"].toInt();
     result.address = frame["addr"].toUnsigned().value_or(0);
-    result.function = toText(frame["func"].text());
+    result.function = withReadableRegion(toText(frame["func"].text()));
     result.file = toText(frame["file"].text());
     result.fullName = toText(frame["fullname"].text());
     result.from = toText(frame["from"].text());

@@ -1,6 +1,7 @@
 // Which libraries are the user's, and the patterns given to gdb.
 #include "gdbmi/gdb/gdb_libraries.h"
 
+#include "gdbmi/gdb/gdb_values.h"
 #include "gdbmi/mi/mi_parser.h"
 
 #include <gtest/gtest.h>
@@ -33,7 +34,7 @@ TEST(Libraries, SystemMpiAndOursAreNotTheUsers) {
     }
     for (const char* path :
          {"/lib/x86_64-linux-gnu/libc.so.6", "/lib64/ld-linux-x86-64.so.2", "/usr/lib/libz.so",
-          "/usr/lib/x86_64-linux-gnu/openmpi/lib/openmpi3/mca_pml_ob1.so", "[vdso]",
+          "/usr/lib/x86_64-linux-gnu/openmpi/lib/openmpi3/mca_pml_ob1.so", "[vdso]", "target:/lib/libc.so.6",
           "/opt/ompi/lib/libmpi.so.40", "/opt/ompi/lib/openmpi/mca_btl_tcp.so",
           "/opt/ompi/lib/libhwloc.so.15", "/somewhere/libopen-pal.so.40",
           "/home/u/stopline/lib/libstopline-mpi-openmpi.so"}) {
@@ -43,6 +44,11 @@ TEST(Libraries, SystemMpiAndOursAreNotTheUsers) {
                              "./y.so", "/opt/ompi-tools/libt.so", "/opt/ompi/lib/libsolver.so", "/opt/ompi/lib/libmpi_utils.so"}) {
         EXPECT_TRUE(list.isUsers(QString::fromUtf8(path))) << path;
     }
+}
+
+TEST(Frames, OpenMpRegionsAreDemangled) {
+    const Record record = parseLine("^done,frame={func=\"_ZN4grid5solveEi._omp_fn.0(void)\"}");
+    EXPECT_EQ(toFrame(record["frame"]).function.toStdString(), "grid::solve._omp_fn.0");
 }
 
 TEST(Libraries, KnowsWhatIsLoaded) {
