@@ -20,6 +20,10 @@ TraceIntake::TraceIntake(Notices& notices, const LaunchSettings& launch, Current
 
 bool TraceIntake::take(RankProcess* rank, std::size_t most, std::chrono::microseconds budget, bool& grown) {
     const EventIndex before = m_recording.timeline().lastEvent(rank->rank());
+    if (const agent::RankStatus& status = rank->link()->status();
+        status.event.value() > 0 && !status.mpiLinked) {
+        m_recording.edit().setSitesMoved(); // an interpreter's caches affect where it loads its MPI module
+    }
     const QString error = m_recording.edit().read(rank->rank(), rank->link()->image(), most);
     rank->link()->releaseBlocks(m_recording.get().blocksRead(rank->rank()));
     const Recording::Taken taken = m_recording.edit().take(rank->rank(), budget);

@@ -1,4 +1,5 @@
 #include "tracelib/preload/files/listing.h"
+#include "tracelib/preload/aside.h"
 
 #include <algorithm>
 #include <array>
@@ -75,8 +76,8 @@ void Listing::add(const char* name, const FileState& state) {
     m_hasFiles = m_hasFiles || !sys::isDots(name);
     if (m_count == m_capacity) {
         const std::size_t larger = std::max<std::size_t>(128, 2 * m_capacity);
-        void* memory = m_entries == nullptr ? mmap(nullptr, larger * sizeof(dirent), PROT_READ | PROT_WRITE,
-                                                   MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)
+        void* memory = m_entries == nullptr ? mmap(asideAddress(), larger * sizeof(dirent),
+                                                   PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0)
                                             : mremap(m_entries, m_capacity * sizeof(dirent),
                                                      larger * sizeof(dirent), MREMAP_MAYMOVE);
         if (memory == MAP_FAILED) {

@@ -1,5 +1,6 @@
 #include "tracelib/preload/inputs/values_impl.h"
 
+#include "tracelib/preload/aside.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/inputs/heap.h"
 #include "tracelib/preload/rank.h"
@@ -94,7 +95,7 @@ trace::ValueReader mapGiven(const trace::MappingHeader& header, int (*openFile)(
     if (from < 0) {
         return {};
     }
-    void* log = mmap(nullptr, bytes, PROT_READ, MAP_SHARED, from, 0);
+    void* log = mmap(asideAddress(), bytes, PROT_READ, MAP_SHARED, from, 0);
     close(from);
     return log == MAP_FAILED ? trace::ValueReader() : trace::ValueReader(static_cast<const std::byte*>(log), bytes);
 }
