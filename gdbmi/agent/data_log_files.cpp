@@ -56,8 +56,8 @@ void DataLogFiles::create(const std::string& directory) {
 
 void DataLogFiles::openStored(std::size_t stream, const std::string& path) {
     adopt(stream, ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-    m_control.replay.end.bytes[stream] =
-        static_cast<std::uint64_t>(std::max<off_t>(::lseek(m_files[stream], 0, SEEK_END), 0));
+    const off_t size = m_files[stream] < 0 ? 0 : ::lseek(m_files[stream], 0, SEEK_END);
+    m_control.replay.end.bytes[stream] = static_cast<std::uint64_t>(std::max<off_t>(size, 0));
 }
 
 void DataLogFiles::write(std::size_t stream, std::uint64_t position, std::string_view bytes) {

@@ -93,7 +93,7 @@ QString StoredRank::unpackStreams(const QString& path, const StoredDataLog& log)
                 return u"%1 changed while it was read."_s.arg(path);
             }
             const std::string_view bytes = piece.codec == std::uint32_t(ChunkCodec::Stored) ? stored : raw;
-            written = written && out.write(bytes.data(), std::ssize(bytes)) == std::ssize(bytes);
+            written = written && out.write(bytes.data(), qint64(bytes.size())) == std::ssize(bytes);
         }
         if (!written || !out.flush()) {
             return u"The data log cannot be unpacked in %1: %2. Set TMPDIR to another directory."_s.arg(

@@ -82,7 +82,7 @@ RankArrival CheckpointRewinder::presentOf(const RankProcess& live, const RewindR
 }
 
 QString CheckpointRewinder::whyNot(const RewindRequest& request) const {
-    const QString unusable = m_pasts.whyUnusable();
+    QString unusable = m_pasts.whyUnusable();
     if (!unusable.isEmpty() && !m_ranks.inPast()) {
         return unusable;
     }

@@ -86,7 +86,8 @@ def alone(options: argparse.Namespace) -> None:
 
 
 def domino(options: argparse.Namespace) -> None:
-    result = script(options, f"break {options.stop}; run; wait; domino; checkpoints 0", "--data=domino")
+    result = script(options, f"break {options.stop}; run; wait; domino; checkpoints 0", "--data=domino",
+                    "--checkpoint-interval", options.interval)
     print(result.text().partition("> domino\n")[2], end="")
 
 
@@ -96,6 +97,7 @@ def main() -> None:
     parser.add_argument("--repeat", type=int, default=3)
     parser.add_argument("--stop", default="MPI_Finalize", help="breakpoint near the end of the run")
     parser.add_argument("--rewind", default="checkpoint")
+    parser.add_argument("--interval", default="100ms", help="checkpoint interval for domino")
     parser.add_argument("stopline")
     parser.add_argument("measure", choices=measures)
     parser.add_argument("job", nargs=argparse.REMAINDER)

@@ -10,7 +10,8 @@ from checkpoint_case import MPI, PYTHON_RING, RING, Case, before_send, job, line
 class Tests(Case):
     def record(self, *command: object, data: str = "all") -> list[str]:
         """Returns each rank's output."""
-        return sorted(re.findall(r"rank \d sum \d+\n", self.stopline("record", "--data", data, *job(*command, ranks=3))))
+        output = self.stopline("record", "--data", data, *job(*command, ranks=3))
+        return sorted(re.findall(r"rank \d sum \d+\n", output))
 
     def replay(self, rank: int, *options: object, code: int = 0) -> str:
         return self.stopline("replay", "run.stopline", "--rank", rank, *options, code=code)

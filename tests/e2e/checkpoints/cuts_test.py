@@ -8,7 +8,8 @@ from checkpoint_case import BUILD, MPI, NO_RERUN, Case, job
 
 PROGRAMS = BUILD / "tests" / ("programs" if MPI == "openmpi" else "programs_mpich")
 # `sum` is a checksum of all that a rank has received.
-STATE = "ranks; print {'plan.c'::sum, 'plan.c'::plan_state, 'plan.c'::own_state, 'plan.c'::last_id}; print 'open.c'::open_count"
+STATE = ("ranks; print {'plan.c'::sum, 'plan.c'::plan_state, 'plan.c'::own_state, 'plan.c'::last_id}; "
+         "print 'open.c'::open_count")
 
 
 def visits(points: list[str], frontier: str) -> str:
@@ -37,7 +38,8 @@ class Tests(Case):
         draw.shuffle(points)
         output = self.script(f"break MPI_Finalize; run; wait; {visits(points, frontier)}; delete all; continue; "
                              "wait exited; expect output contains checksum", *NO_RERUN, "--data",
-                             draw.choice(["all", "domino"]), "--checkpoint-interval", f"{draw.randint(10, 90)}events", *command)
+                             draw.choice(["all", "domino"]), "--checkpoint-interval", f"{draw.randint(10, 90)}events",
+                             *command)
         for point, state in states(output).items():
             self.assertEqual(state, expected[point], point)
 

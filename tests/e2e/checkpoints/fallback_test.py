@@ -43,7 +43,8 @@ class Tests(Case):
         self.falls_back("starts another program", *job(RING, 20, 10, "system"))
 
     def test_input(self) -> None:
-        self.falls_back("reads standard input", *job(RING, 20, 10, "input"), start=TO_END.replace("run", "run; input x"))
+        self.falls_back("reads standard input", *job(RING, 20, 10, "input"),
+                        start=TO_END.replace("run", "run; input x"))
 
     def test_raw_system_call(self) -> None:
         self.falls_back("changes raw.txt", *job(RING, 20, 10, "raw"))

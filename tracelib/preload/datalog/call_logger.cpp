@@ -134,7 +134,7 @@ void CallLogger::before(const LoggedCall& call) {
         m_before = call.element(Role::Position, 0);
     } else if (action == Action::FreeObject && call.words[0] != 0) {
         MPI_Comm object{}; // or a datatype, which has the same representation
-        std::memcpy(&object, fromWord<const void*>(call.words[0]), sizeof(MPI_Comm));
+        std::memcpy(static_cast<void*>(&object), fromWord<const void*>(call.words[0]), sizeof(MPI_Comm));
         m_before = toWord(object);
     } else {
         hashInPlaceData(call, m_record);

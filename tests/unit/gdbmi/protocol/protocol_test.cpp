@@ -92,8 +92,8 @@ TEST(AgentFrames, BrokenStreams) {
     std::string channel = good;
     channel[3] = 0;
     EXPECT_NE(readOne(channel).find("channel 0"), std::string::npos);
-    channel[3] = 13;
-    EXPECT_NE(readOne(channel).find("channel 13"), std::string::npos);
+    channel[3] = 99;
+    EXPECT_NE(readOne(channel).find("channel 99"), std::string::npos);
     std::string length = good;
     const std::uint32_t huge = kMaxFrameBytes + 1;
     std::memcpy(length.data() + 16, &huge, 4);

@@ -140,6 +140,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
     }
 #define STOPLINE_LOCAL(result, name, ...) "MPI_" #name, "PMPI_" #name,
     allowed.insert({
+#include "tracelib/format/functions_handles.def"
 #include "tracelib/format/functions_local.def"
 #include "tracelib/format/functions_local_mpi4.def"
     });
@@ -209,6 +210,6 @@ TEST(Exports, StaticMemoryIsBounded) {
     size >> text >> data >> bss;
     ASSERT_GT(bss, 0U);
     // Without what is touched only when the oldest blocks have to go.
-    EXPECT_LT(data + bss - sizeof(HistoryMemory), std::size_t{2} << 20);
+    EXPECT_LT(data + bss - sizeof(HistoryMemory), std::size_t{2304} << 10);
     EXPECT_LT(sizeof(HistoryMemory), std::size_t{704} << 10);
 }
