@@ -106,7 +106,10 @@ ReplayComparison DepartureMonitor::comparison() const {
     const Recording& recording = m_recording.get();
     for (int i = 0; i < recording.timeline().rankCount(); ++i) {
         const RankId rank(i);
-        result.compared << recording.comparedEqual(rank);
+        const RankProcess* process = m_ranks.current(rank);
+        const EventIndex shown =
+            process != nullptr && process->view().past ? process->view().place.event : kNoThreshold;
+        result.compared << std::min(recording.comparedEqual(rank), shown);
         if (result.equal && recording.recordedBefore(rank).value() > 0 &&
             recording.executed(rank) > recording.recordedBefore(rank)) {
             result.live << rank;

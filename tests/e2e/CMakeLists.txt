@@ -179,6 +179,7 @@ add_test(NAME e2e.random_points COMMAND random_points ${programs}/random_mpi 1 4
 set_tests_properties(e2e.random_points PROPERTIES TIMEOUT 600 LABELS e2e ENVIRONMENT "${root_environment}")
 add_test(NAME e2e.random_points.long COMMAND random_points ${programs}/random_mpi 100 20 10)
 set_tests_properties(e2e.random_points.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 3000 LABELS long ENVIRONMENT "${root_environment}")
+set_property(TEST e2e.random_points e2e.random_points.long APPEND PROPERTY ENVIRONMENT STOPLINE_REWIND=rerun)
 
 include(racing.cmake)
 

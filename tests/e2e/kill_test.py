@@ -34,6 +34,15 @@ def until(seconds, condition):
     return condition()
 
 
+def is_checkpoint(pid):
+    """Checkpoints, and shadow replays at low priority, have their rank's command line."""
+    try:
+        with open(f"/proc/{pid}/comm") as name:
+            return name.read() == "stopline-ckpt\n" or os.sched_getscheduler(pid) != os.sched_getscheduler(0)
+    except OSError:
+        return True
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--stopline", required=True)
@@ -105,6 +114,7 @@ def main():
         victim = process.pid
     else:
         found = sorted(pid for pid, command in running if re.match(patterns[options.victim], command))
+        found = [pid for pid in found if not is_checkpoint(pid)]
         if not found:
             print("no such process among", *running, sep="\n")
             return 1

@@ -44,6 +44,7 @@ add_test(NAME e2e.racing_travel COMMAND racing_travel ${programs}/wildcard 3)
 set_tests_properties(e2e.racing_travel PROPERTIES TIMEOUT 600 LABELS e2e ENVIRONMENT "${root_environment}")
 add_test(NAME e2e.racing_travel.long COMMAND racing_travel ${programs}/wildcard 50)
 set_tests_properties(e2e.racing_travel.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 3600 LABELS long ENVIRONMENT "${root_environment}")
+set_property(TEST e2e.racing_travel e2e.racing_travel.long APPEND PROPERTY ENVIRONMENT STOPLINE_REWIND=rerun)
 
 # Other messages for the races: what does not depend on them is as it was.
 stopline_session_driver(racing_choice)
@@ -63,7 +64,8 @@ set_tests_properties(e2e.racing_replay.tag-bounded.long PROPERTIES RESOURCE_LOCK
 # What MPI must buffer of marked messages, without and with control messages.
 stopline_session_driver(buffered)
 add_test(NAME e2e.buffered COMMAND buffered ${programs}/paced)
-set_tests_properties(e2e.buffered PROPERTIES TIMEOUT 300 LABELS e2e ENVIRONMENT "${root_environment}")
+set_tests_properties(e2e.buffered PROPERTIES TIMEOUT 300 LABELS e2e
+    ENVIRONMENT "${root_environment};STOPLINE_FILE_STORE=off") # the test steers each replay through a file
 
 # What an execution follows is made before it starts.
 stopline_session_driver(prepared)
@@ -71,9 +73,9 @@ add_test(NAME e2e.prepared COMMAND prepared ${programs}/wildcard 4)
 set_tests_properties(e2e.prepared PROPERTIES TIMEOUT 300 LABELS e2e ENVIRONMENT "${root_environment}")
 
 foreach(name wildcard tasks particles table nobody)
-    stopline_script_test(${name}.tag ${name} LAUNCH --replay-by tag -n 4 ${programs}/${name})
+    stopline_script_test(${name}.tag ${name} LAUNCH --rewind rerun --replay-by tag -n 4 ${programs}/${name})
 endforeach()
-stopline_script_test(search.tag search LAUNCH --replay-by tag -n 4 ${programs}/search 9)
+stopline_script_test(search.tag search LAUNCH --rewind rerun --replay-by tag -n 4 ${programs}/search 9)
 
 # Journeys and other messages for the races, in executions by tag.
 foreach(how tag tag-bounded)
@@ -82,7 +84,7 @@ foreach(how tag tag-bounded)
     add_test(NAME e2e.awaited.${how} COMMAND awaited ${programs}/awaits)
     foreach(name racing_travel racing_choice awaited)
         set_tests_properties(e2e.${name}.${how} PROPERTIES TIMEOUT 600 LABELS e2e
-            ENVIRONMENT "${root_environment};STOPLINE_REPLAY_BY=${how}")
+            ENVIRONMENT "${root_environment};STOPLINE_REPLAY_BY=${how};STOPLINE_REWIND=rerun")
     endforeach()
 endforeach()
 

@@ -7,6 +7,7 @@ import unittest
 from checkpoint_case import BUILD, MPI, NO_RERUN, Case, job
 
 PROGRAMS = BUILD / "tests" / ("programs" if MPI == "openmpi" else "programs_mpich")
+AFTER_FINALIZE = "random_mpi.c:75"
 # `sum` is a checksum of all that a rank has received.
 STATE = ("ranks; print {'plan.c'::sum, 'plan.c'::plan_state, 'plan.c'::own_state, 'plan.c'::last_id}; "
          "print 'open.c'::open_count")
@@ -36,7 +37,7 @@ class Tests(Case):
         expected = states(self.script(visits(points, frontier), "--rewind", "rerun", "open", "run.stopline"))
         self.assertEqual(len(expected), cuts)
         draw.shuffle(points)
-        output = self.script(f"break MPI_Finalize; run; wait; {visits(points, frontier)}; delete all; continue; "
+        output = self.script(f"break {AFTER_FINALIZE}; run; wait; {visits(points, frontier)}; delete all; continue; "
                              "wait exited; expect output contains checksum", *NO_RERUN, "--data",
                              draw.choice(["all", "domino"]), "--checkpoint-interval", f"{draw.randint(10, 90)}events",
                              *command)
@@ -47,7 +48,9 @@ class Tests(Case):
         self.compare(1, 3)
 
     def test_fifty_programs(self) -> None:
-        for seed in range(*map(int, os.environ.get("TEST_SEEDS", "1 51").split())):
+        for seed in range(*map(int, os.environ.get("TEST_SEEDS", "1 52").split())):
+            if seed == 36:  # crashes in MPI_Ialltoallw of Open MPI 4.1.4, also without Stopline
+                continue
             with self.subTest(seed=seed):
                 self.compare(seed, 10)
 
