@@ -90,7 +90,8 @@ std::optional<Cut> CutPlanner::oneCall(Verb verb, RankId rank) const {
             }
         }
     }
-    const auto line = verb == Verb::Rollback ? timeline.rollback(places, rank) : timeline.forward(places, rank);
+    const auto line =
+        verb == Verb::Rollback ? timeline.rollback(places, rank) : timeline.forward(places, rank);
     return line ? std::optional<Cut>(line->cut) : std::nullopt;
 }
 

@@ -43,7 +43,8 @@ void RaceChooser::takeInstead(CallRef call, CallRef send, MaybeCall insteadOf) {
         return;
     }
     if (m_ranks.alone()) {
-        m_notices.refuse(QObject::tr("a rank that runs alone cannot take another message; open the recording without --rank"));
+        m_notices.refuse(QObject::tr(
+            "a rank that runs alone cannot take another message; open the recording without --rank"));
         return;
     }
     std::optional<Choice> choice;

@@ -148,7 +148,9 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
     }
     m_ranks.setAlone(m_stored ? std::optional(m_stored->rank()) : std::nullopt);
     if (m_stored) {
-        m_notices.say(Severity::Info, tr("Replay and Go run rank %1 alone, from its data log.").arg(m_stored->rank().value()));
+        m_notices.say(
+            Severity::Info,
+            tr("Replay and Go run rank %1 alone, from its data log.").arg(m_stored->rank().value()));
         if (!m_stored->warning().isEmpty()) {
             m_notices.say(Severity::Warning, m_stored->warning());
         }

@@ -81,7 +81,9 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
         m_notices.say(Severity::Warning, why, {});
         return;
     }
-    const std::function<void()> repeat = [this, verb, resume, prepare] { resumeCommand(verb, resume, prepare); };
+    const std::function<void()> repeat = [this, verb, resume, prepare] {
+        resumeCommand(verb, resume, prepare);
+    };
     if (m_past.rerunsFirst(verb, repeat)) {
         return;
     }

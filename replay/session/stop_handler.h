@@ -34,7 +34,9 @@ class StopHandler : public QObject {
     /// Ends the command at a stop at which the process has been waiting.
     void showAgain(RankProcess* rank, const RankArrival& stop);
     /// Asked before a stop ends a command. True hides the stop.
-    void setInterceptor(std::function<bool(RankProcess*)> interceptor) { m_interceptor = std::move(interceptor); }
+    void setInterceptor(std::function<bool(RankProcess*)> interceptor) {
+        m_interceptor = std::move(interceptor);
+    }
 
   signals:
     /// Emitted before the stop or exit is shown.

@@ -79,7 +79,8 @@ QString TravelCommands::whyNotAlone() const {
     }
     const RankArrival* present = m_pasts.present(point->call.rank);
     const Place reached = present != nullptr ? present->target.place : m_views.view(point->call.rank).place;
-    return m_planner.placeOf(*point) <= reached ? QString() : QObject::tr("the live job has not reached that point yet");
+    return m_planner.placeOf(*point) <= reached ? QString()
+                                                : QObject::tr("the live job has not reached that point yet");
 }
 
 void TravelCommands::goAlone() {

@@ -24,7 +24,8 @@ struct RowState {
     QString stateLetter;     ///< one letter, as in the rank strip
     QString label;           ///< short, e.g. the function stopped in
     EventIndex freshFrom{0}; ///< events after this one are new since the last stop
-    std::vector<EventIndex> checkpoints{}; ///< ascending; from the first one to `logEnd` the rank can go back at once
+    std::vector<EventIndex>
+        checkpoints{}; ///< ascending; from the first one to `logEnd` the rank can go back at once
     replay::Place logEnd{};
 };
 
