@@ -7,5 +7,3 @@ target_link_libraries(diagram_samples PRIVATE stopline_viewer stopline_viewer_sy
 add_executable(race_samples race_samples.cpp)
 target_link_libraries(race_samples PRIVATE stopline_viewer stopline_viewer_synthetic stopline_recordings Qt6::Test stopline_warnings
                       stopline_sanitizers stopline_qt)
-stopline_precompile(diagram_samples qtest)
-stopline_precompile(race_samples qtest)
