@@ -43,4 +43,11 @@ struct RaceMark {
     std::uint32_t alternatives = 0; ///< other messages that it could have had, at least 1
 };
 
+/// One step of a numbered chain through the diagram, such as the origin of a value.
+struct ChainLink {
+    RankId rank;
+    EventIndex event;
+    QString label;
+};
+
 } // namespace stopline::viewer

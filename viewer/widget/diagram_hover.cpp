@@ -101,6 +101,9 @@ void DiagramWidget::Impl::updateHover() {
             }
         }
     }
+    if (const ChainLink* link = inside ? chain.link(chain.linkAt(inPlot(pointer))) : nullptr) {
+        text = link->label;
+    }
     emit q.hovered(text.trimmed());
     q.update();
 }

@@ -215,6 +215,7 @@ void DiagramWidget::Impl::ensureGeometry() {
         scene.alternatives = *selectedAlternatives;
     }
     geometry = GeometryBuilder(model, scene).build(std::move(geometry));
+    chain.place(model, geometry);
     const double widest = QFontMetrics(q.font()).horizontalAdvance(u"000.000 ms"_s) + 24;
     content.axis = axis;
     content.ticks = axis == Axis::Time ? timeTicks(view, widest) : eventTicks(view, widest * 0.6);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "viewer/model/diagram_model.h"
+#include "viewer/paint/chain_overlay.h"
 #include "viewer/paint/diagram_painter.h"
 #include "viewer/widget/diagram_widget.h"
 #include "viewer/paint/frame_painter.h"
@@ -74,6 +75,7 @@ struct DiagramWidget::Impl {
     Palette colours{Palette::Theme::Light};
     DiagramPainter painter{colours};
     Geometry geometry;
+    ChainOverlay chain;
     FrameContent content;
     QImage overview;
     QPixmap layer; ///< everything but hover, range and lens

@@ -115,6 +115,13 @@ void DiagramWidget::mousePressEvent(QMouseEvent* event) {
         }
         return;
     }
+    d.ensureGeometry();
+    if (const auto link = d.chain.linkAt(d.inPlot(at))) {
+        d.chain.setCurrent(link);
+        update();
+        emit chainLinkActivated(*link);
+        return;
+    }
     if (d.frame.plot.contains(pixel)) {
         if ((event->modifiers() & Qt::ShiftModifier) != 0) {
             d.drag = DragMode::Measure;

@@ -124,6 +124,7 @@ void DiagramWidget::Impl::paintOverlay(QPainter& p) {
     p.translate(frame.plot.topLeft());
     p.setFont(q.font());
     paintRange(p);
+    chain.paint(p, colours);
     if (hoveredCall && drag == DragMode::None && known(*hoveredCall)) {
         const TrackCall& call = model.calls(hoveredCall->rank.value())[hoveredCall->call.value()];
         const double x0 = std::max(-4.0, view.toPixel(DiagramModel::begin(call, axis)));

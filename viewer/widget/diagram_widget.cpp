@@ -158,6 +158,22 @@ void DiagramWidget::setAlternatives(std::function<std::vector<CallRef>(const Cal
     m_impl->invalidate();
 }
 
+void DiagramWidget::setChain(std::vector<ChainLink> links) {
+    m_impl->chain.setLinks(std::move(links));
+    m_impl->invalidate();
+}
+
+void DiagramWidget::setCurrentLink(std::optional<int> index) {
+    Impl& d = *m_impl;
+    d.chain.setCurrent(index);
+    if (const ChainLink* link = d.chain.link(index); link != nullptr && d.model.timeline() != nullptr) {
+        if (const auto call = d.model.timeline()->callAt(link->rank, std::max(link->event, EventIndex{1}))) {
+            reveal(*call);
+        }
+    }
+    update();
+}
+
 void DiagramWidget::select(std::optional<CallRef> call) {
     if (call && !m_impl->known(*call)) {
         call.reset();

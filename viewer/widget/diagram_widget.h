@@ -55,6 +55,11 @@ class DiagramWidget : public QWidget {
     /// each selection, again after setRaces() and timelineChanged().
     void setAlternatives(std::function<std::vector<replay::CallRef>(const replay::CallRef&)> sends);
 
+    /// Draws the links, numbered from 1, with the earliest one last. An empty chain removes them.
+    void setChain(std::vector<ChainLink> links);
+    /// Highlights a link, counted from 0, and brings it into view.
+    void setCurrentLink(std::optional<int> index);
+
     void select(std::optional<replay::CallRef> call);
     [[nodiscard]] std::optional<replay::CallRef> selection() const;
     void reveal(replay::CallRef call); ///< moves the view by the minimum needed
@@ -76,6 +81,7 @@ class DiagramWidget : public QWidget {
     [[nodiscard]] QSize sizeHint() const override;
 
   signals:
+    void chainLinkActivated(int index); ///< a click on a link, counted from 0
     void selectionChanged(std::optional<stopline::replay::CallRef> call);
     void pointPicked(const stopline::replay::Point& point); ///< B, Shift+B, menu, double-click on the arc
     void frontierRequested(bool future);                    ///< N or P
