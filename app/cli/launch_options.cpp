@@ -55,6 +55,9 @@ QString LaunchOptions::read(const QCommandLineParser& parser, replay::LaunchSpec
     if (parser.isSet(checkData)) {
         launch.alsoNoted |= trace::kNoteSent;
     }
+    if (parser.isSet(checks)) {
+        launch.alsoNoted |= trace::kNoteChecks;
+    }
     for (const QString& names : parser.values(values)) {
         for (const QString& name : names.split(u',')) {
             if (name != QLatin1StringView("getpid")) {

@@ -52,9 +52,11 @@ struct LaunchOptions {
                               QStringLiteral("names")};
     QCommandLineOption checkData{QStringLiteral("check-data"),
                                  QStringLiteral("Hash sent data, and stop a replay that sends different data.")};
+    QCommandLineOption checks{QStringLiteral("checks"),
+                              QStringLiteral("Check arguments, datatypes and buffers in each rank, as `stopline check` does.")};
 
     [[nodiscard]] QList<QCommandLineOption> all() const {
-        return {ranks, launcher, launcherArgs, directory, environment, listen, input, keep, values, checkData};
+        return {ranks, launcher, launcherArgs, directory, environment, listen, input, keep, values, checkData, checks};
     }
 
     /// Fills in what is to be launched, with the parser's positional arguments as the program or the

@@ -1,6 +1,7 @@
 #include "gdbmi/agent/agent_session.h"
 
 #include "gdbmi/host/preload_plan.h"
+#include "tracelib/format/check_log.h"
 
 #include <algorithm>
 #include <array>
@@ -68,7 +69,10 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
     if (auto problem = planPreload(program, textField(config, "library"), preload)) {
         return problem;
     }
-    const std::string library = preloadName(preload.module);
+    std::string library = preloadName(preload.module);
+    if (!library.empty() && (unsignedField(config, "noted", 0) & trace::kNoteChecks) != 0) {
+        library += ':' + preloadName(textField(config, "library") + '/' + trace::kCheckLibrary);
+    }
     if (const auto notice = mpiNotice(preload.mpi, m_setup.arguments.front())) {
         fault(*notice);
     }

@@ -68,7 +68,7 @@ void ExecutionSnapshots::restore(KeptExecution next) {
 
 void ExecutionSnapshots::forgetResultsAfter(const std::vector<EventIndex>& last) {
     m_io.forgetRecordedOutput();
-    if ((m_launch.recorded().alsoNoted & trace::kNoteSent) != 0) {
+    if ((m_launch.recorded().alsoNoted & (trace::kNoteSent | trace::kNoteChecks)) != 0) {
         m_values.forgetSentAfter(last);
     }
 }

@@ -16,11 +16,12 @@ QByteArray withoutFoundBehind(const QByteArray& values, EventIndex last) {
     kept.reserve(values.size());
     std::vector<std::byte> item;
     for (; reader.kind() != trace::ValueKind::None; reader.next()) {
-        if ((reader.kind() == trace::ValueKind::Sent || trace::isWrittenWhole(reader.kind())) &&
+        if ((reader.kind() == trace::ValueKind::Sent || reader.kind() == trace::ValueKind::Check ||
+             trace::isWrittenWhole(reader.kind())) &&
             reader.event() > last.value()) {
             continue;
         }
-        const bool random = reader.kind() == trace::ValueKind::Random && reader.value() > 0;
+        const bool random = trace::carriesBytes(reader.kind()) && reader.value() > 0;
         item.resize(trace::ValueWriter::kItemBytes + (random ? std::size_t(reader.value()) : 0));
         const std::size_t used =
             writer.put(item.data(), reader.kind(), reader.event(), reader.value(), reader.bytes());

@@ -147,6 +147,10 @@ std::vector<WaitCircle> Timeline::waitCircles() const {
     return Circles(m_impl->data).find();
 }
 
+std::vector<WaitClause> Timeline::waits(CallRef call) const {
+    return waitsOf(m_impl->data, call.rank.value(), call.call.value());
+}
+
 std::string circleText(const Timeline& timeline, const WaitCircle& circle,
                        const std::function<std::string(CallRef)>& where) {
     std::string text;

@@ -10,12 +10,6 @@
 
 namespace stopline::replay {
 
-/// One of these ranks has to do something.
-struct WaitClause {
-    std::vector<std::int32_t> ranks;
-    WaitDoubts doubts;
-};
-
 /// What the call that a rank has not left waits for: all of these. Whatever is not known for certain counts as there; empty: it
 /// can go on, or nothing is known.
 [[nodiscard]] std::vector<WaitClause> waitsOf(const TimelineData& data, std::int32_t rank, std::uint32_t call);

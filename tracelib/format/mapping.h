@@ -91,6 +91,7 @@ enum class Gate : std::uint32_t {
 enum AlsoNoted : std::uint32_t {
     kNotePid = 1,  ///< what getpid answers
     kNoteSent = 2, ///< a running hash of what is sent
+    kNoteChecks = 4, ///< the results of the checks inside the rank (check_log.h)
 };
 
 /// Why the library called stopline_stop_here().

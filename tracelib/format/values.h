@@ -44,7 +44,12 @@ enum class ValueKind : std::uint8_t {
     // These two enclose the values of a program that has not loaded MPI yet.
     EarlyBegin = 26, ///< hash of the command line
     EarlyEnd = 27,
+    Check = 28, ///< the length of a record of check_log.h, then its bytes
 };
+/// A positive value of these kinds is followed by so many bytes.
+[[nodiscard]] constexpr bool carriesBytes(ValueKind kind) {
+    return kind == ValueKind::Random || kind == ValueKind::Check;
+}
 [[nodiscard]] constexpr bool describesFatalEnd(ValueKind kind) {
     return kind >= ValueKind::FatalCall && kind <= ValueKind::Fatal;
 }
@@ -113,7 +118,7 @@ class ValueReader {
         const unsigned kind = (head & 0xfU) + ((head & kValueHigh) != 0 ? 16U : 0U);
         const std::uint64_t from = isWrittenWhole(static_cast<ValueKind>(kind)) ? 0 : static_cast<std::uint64_t>(m_last[kind]);
         const auto value = static_cast<std::int64_t>(from + step(static_cast<ValueKind>(kind)));
-        if (static_cast<ValueKind>(kind) == ValueKind::Random && value > 0) {
+        if (carriesBytes(static_cast<ValueKind>(kind)) && value > 0) {
             if (value > kMaxRandomBytes) {
                 m_in.fail();
             }
@@ -175,7 +180,7 @@ class ValueWriter {
         writer.signedVarint(static_cast<std::int64_t>(static_cast<std::uint64_t>(value) - static_cast<std::uint64_t>(last)));
         last = value;
         std::size_t used = writer.used();
-        if (kind == ValueKind::Random && value > 0) {
+        if (carriesBytes(kind) && value > 0) {
             std::memcpy(out + used, random, static_cast<std::size_t>(value));
             used += static_cast<std::size_t>(value);
         }

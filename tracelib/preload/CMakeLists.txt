@@ -12,7 +12,7 @@ function(stopline_preload_module dialect)
     set(trampolines ${CMAKE_CURRENT_BINARY_DIR}/trampolines_${dialect}.S)
     set(local_entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect}_local.cpp)
     file(GLOB local_tables ../format/functions_local*.def ../format/functions_handles.def)
-    file(GLOB replay_sources CONFIGURE_DEPENDS checkpoint/*.cpp datalog/*.cpp)
+    file(GLOB replay_sources CONFIGURE_DEPENDS checkpoint/*.cpp checks/*.cpp datalog/*.cpp)
     list(TRANSFORM arg_TABLES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/../format/)
     add_custom_command(OUTPUT ${entries} ${local_entries} ${trampolines} ${arg_GENERATES}
         COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_entries.py
@@ -30,6 +30,7 @@ function(stopline_preload_module dialect)
         ${local_entries}
         ${replay_sources}
         ../format/block_ring.cpp
+        ../format/check_log.cpp
         ../format/codec.cpp
         ../format/data_log.cpp
         ../format/errors.cpp
@@ -108,13 +109,21 @@ endfunction()
 function(stopline_link_module dialect)
     set(target stopline_mpi_${dialect})
     target_link_libraries(${target} PRIVATE stopline_warnings ${STOPLINE_STATIC_ZLIB})
-    target_link_options(${target} PRIVATE -Wl,--exclude-libs,ALL -Wl,-z,defs -Wl,-z,relro)
+    target_link_options(${target} PRIVATE -Wl,--exclude-libs,ALL -Wl,-z,defs -Wl,-z,relro -static-libgcc)
+    add_dependencies(${target} stopline-checks)
     set_target_properties(${target} PROPERTIES
         OUTPUT_NAME stopline-mpi-${dialect}
         PREFIX lib
         LINKER_LANGUAGE C)
     install(TARGETS ${target} DESTINATION ${STOPLINE_PRIVATE_DIR})
 endfunction()
+
+# Preloaded beside the module when checks are on.
+add_library(stopline-checks MODULE runtime_watch.cpp interpose.cpp)
+target_compile_options(stopline-checks PRIVATE -O2 -g0 -fno-exceptions -fno-rtti -fvisibility=hidden -fno-sanitize=all)
+target_link_libraries(stopline-checks PRIVATE stopline_warnings)
+set_target_properties(stopline-checks PROPERTIES LINKER_LANGUAGE C)
+install(TARGETS stopline-checks DESTINATION ${STOPLINE_PRIVATE_DIR})
 
 if(STOPLINE_OPENMPI_INCLUDE)
     stopline_preload_module(openmpi

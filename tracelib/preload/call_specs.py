@@ -68,6 +68,7 @@ ROLES = {
     "request*": "Request", "requests*": "Requests", "request": "RequestValue",
     "flag*": "Flag", "index*": "Index", "outcount*": "OutCount", "indices*": "Indices", "position*": "Position",
     "array_of_displacements*": "Displacements",
+    "tag": "SendTag RecvTag", "sendtag": "SendTag", "recvtag": "RecvTag", "op": "Operation",
 }
 
 # Output arrays, and the arguments that can hold their length.
@@ -177,6 +178,24 @@ def read_local_functions(table: str) -> list[tuple[str, str, Arguments]]:
     return functions
 
 
+def if_checking(*statements: str) -> list[str]:
+    body = [f"        {statement};" for statement in statements]
+    return ["    if (rankChecker != nullptr) [[unlikely]] {", *body, "    }"] if body else []
+
+
+def local_checks(name: str, arguments: Arguments) -> list[str]:
+    checks = []
+    if re.match(r"(Comm|Type|Group|Cart|Op)_", name):
+        # A Fortran call converts its handles first, and fails there.
+        shown = "An MPI function" if name.endswith("_f2c") else f"MPI_{name}"
+        checks.append(f'checkInitialised("{shown}", __builtin_return_address(0))')
+    if name == "Type_commit":
+        checks.append(f"noteTypeCommit({arguments[0][1]}, __builtin_return_address(0))")
+    elif name == "Type_free":
+        checks.append(f"noteTypeFree({arguments[0][1]})")
+    return if_checking(*checks)
+
+
 def local_entry(result: str, name: str, arguments: Arguments) -> str:
     """Entry points of a local function. Assembler names keep them apart from the macros and attributes of mpi.h."""
     prototype = ", ".join(f"{'void*' if '_function' in kind else kind} {argument}" for kind, argument in arguments)
@@ -189,7 +208,8 @@ def local_entry(result: str, name: str, arguments: Arguments) -> str:
              f'    if (next == nullptr && (next = nextLocalFunction("PMPI_{name}")) == nullptr) {{',
              f"        return {'MPI_ERR_UNSUPPORTED_OPERATION' if result == 'int' else '{}'};",
              "    }",
-             *begin_lines(name, arguments, result)]
+             *begin_lines(name, arguments, result),
+             *local_checks(name, arguments)]
     if name == "Type_free":
         lines.append("    typeLayouts.invalidate();")
     names = ", ".join(argument for _, argument in arguments)
@@ -208,6 +228,7 @@ def write_local_entries(dialect: str, traced: list[str], path: str) -> None:
     functions += read_local_functions("functions_local_mpi4.def" if dialect == "mpich" else "functions_handles.def")
     parts = ["// Made by call_specs.py from functions_local.def and the files beside it.",
              '#include "tracelib/preload/checkpoint/replay_layer.h"',
+             '#include "tracelib/preload/checks/checks.h"',
              '#include "tracelib/preload/datalog/datatypes.h"',
              '#define STOPLINE_EXPORT extern "C" __attribute__((visibility("default")))',
              "using namespace stopline::preload;",

@@ -166,9 +166,13 @@ def entry(row, class_roles):
         lines.append("    if (passesThrough()) {")
         if row.call_class == "SessionEnd":
             lines.append("        noteSession();")
+        lines += call_specs.if_checking(f"checkInitialised(kSpec_{row.name}.name, __builtin_return_address(0))")
     lines.append(f"        return real.{row.name}({plain});")
     lines.append("    }")
     lines += call_specs.begin_lines(row.name, row.arguments)
+    lines.append("    const stopline::CodeAddress site = STOPLINE_SITE;")
+    words = ", ".join(f"toWord({name})" for _, name in row.arguments)
+    lines += call_specs.if_checking(f"checkBefore(kSpec_{row.name}, site, __builtin_frame_address(0), {{{words}}})")
     lines.append("    Args a;")
     roles = roles_of(row)
     for member in sorted(class_roles):
@@ -177,9 +181,9 @@ def entry(row, class_roles):
     inner = ", ".join("statusPlace" if name == status else REPLACED.get(name, name) if spawns else name
                       for _, name in row.arguments)
     head = "[&](MPI_Status* statusPlace)" if status else "[&](const SpawnWords& spawn)" if spawns else "[&]"
-    lines.append(f"    const int returned = traced{row.call_class}<FunctionId::{row.name}>(a, STOPLINE_SITE, "
+    lines.append(f"    const int returned = traced{row.call_class}<FunctionId::{row.name}>(a, site, "
                  f"{head} {{ return real.{row.name}({inner}); }});")
-    lines += call_specs.END_LINES
+    lines += call_specs.if_checking("checkAfter(returned)") + call_specs.END_LINES
     lines.append("}")
     lines.append(f'STOPLINE_EXPORT int PMPI_{row.name}({row.prototype()}) __attribute__((alias("MPI_{row.name}")));')
     return "\n".join(lines)
@@ -189,6 +193,7 @@ def write_entries(rows, path):
     with open(path, "w", encoding="utf-8") as out:
         out.write("// Made by generate_entries.py from functions.def and the files beside it.\n")
         out.write('#include "tracelib/preload/checkpoint/replay_layer.h"\n')
+        out.write('#include "tracelib/preload/checks/checks.h"\n')
         out.write('#include "tracelib/preload/wrappers/wrappers.h"\n\n')
         out.write('#define STOPLINE_EXPORT extern "C" __attribute__((visibility("default")))\n')
         out.write("#define STOPLINE_SITE callSite(__builtin_return_address(0))\n")

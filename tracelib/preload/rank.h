@@ -49,9 +49,12 @@ extern __thread ThreadState thread asm("stoplineThread") __attribute__((tls_mode
 class Asking {
   public:
     Asking() { thread.asking = true; }
-    ~Asking() { thread.asking = false; }
+    ~Asking() { thread.asking = m_before; }
     Asking(const Asking&) = delete;
     Asking& operator=(const Asking&) = delete;
+
+  private:
+    bool m_before = thread.asking;
 };
 
 /// A thread's poll whose begin has been recorded and whose end has not.

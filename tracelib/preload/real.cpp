@@ -71,6 +71,10 @@ void* nextDefinition(const char* name) {
     return address;
 }
 
+void* findMpiData(const char* name) {
+    return findData(name);
+}
+
 bool mpiIsLinked() {
     return dlsym(RTLD_NEXT, "PMPI_Init") != nullptr;
 }

@@ -71,5 +71,7 @@ bool mpiIsLinked();
 bool findReal();
 /// Address of the next definition of a symbol after ours; null if there is none.
 void* nextDefinition(const char* name);
+/// Address of a variable of the MPI library; null if there is none.
+void* findMpiData(const char* name);
 
 } // namespace stopline::preload

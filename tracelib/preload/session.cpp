@@ -1,5 +1,6 @@
 // From the constructor to the claim: which process is the rank, and where it waits for its debugger.
 #include "tracelib/preload/checkpoint/replay_layer.h"
+#include "tracelib/preload/checks/checks.h"
 #include "tracelib/preload/order/forced.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/real.h"
@@ -311,6 +312,9 @@ bool claim() {
                        toleranceWanted());
     openOrder(header);
     openValues(header, openOfAgent);
+    if ((header.alsoNoted.load(std::memory_order_relaxed) & trace::kNoteChecks) != 0) {
+        startChecks();
+    }
     rank.jitter = header.jitter.load(std::memory_order_relaxed);
     setState(RankState::Running);
     replayLayer.open(openOfAgent);

@@ -40,6 +40,9 @@ enum class Role : std::uint8_t {
     Indices,
     Position,
     Displacements,
+    SendTag,
+    RecvTag,
+    Operation,
     Last,
 };
 

@@ -5,6 +5,8 @@
 
 namespace stopline::preload {
 
+struct TypeContents;
+
 struct TypeLayout {
     std::int64_t size = 0;
     std::int64_t extent = 0;
@@ -28,7 +30,7 @@ class TypeLayouts {
         TypeLayout layout;
         Pool<trace::Run, 2> runs;
     };
-    struct Contents;
+    using Contents = TypeContents;
 
     Entry& entryOf(MPI_Datatype type);
     bool flatten(MPI_Datatype type);

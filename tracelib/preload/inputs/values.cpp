@@ -6,6 +6,7 @@
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/real.h"
 #include "tracelib/preload/inputs/sent.h"
+#include "tracelib/preload/spin_lock.h"
 
 #include <bit>
 #include <cerrno>
@@ -143,7 +144,7 @@ constinit Following following{};
 /// What an earlier execution has found out about itself is not for this one.
 void Following::passFindings() {
     while (log.kind() == ValueKind::Raced || log.kind() == ValueKind::Guarded || log.kind() == ValueKind::RacesEnd ||
-           trace::isWrittenWhole(log.kind()) || trace::describesFatalEnd(log.kind())) {
+           trace::isWrittenWhole(log.kind()) || trace::describesFatalEnd(log.kind()) || log.kind() == ValueKind::Check) {
         log.next();
     }
 }
@@ -173,13 +174,15 @@ void noteValue(ValueKind kind, std::int64_t value, const std::byte* random) {
     if (replayLayer.replays()) {
         return;
     }
-    const std::size_t extra = kind == ValueKind::Random && value > 0 ? static_cast<std::size_t>(value) : 0;
+    const std::size_t extra = trace::carriesBytes(kind) && value > 0 ? static_cast<std::size_t>(value) : 0;
     if (valueState.early) {
         if (extra <= trace::kMaxRandomBytes && values.used + trace::ValueWriter::kItemBytes + extra <= kEarlyBytes) {
             values.used += writer.put(values.out + values.used, kind, 0, value, random);
         }
         return;
     }
+    static constinit std::atomic<bool> writing{false}; // the checks write from any thread
+    const SpinGuard guard(writing);
     if (extra > trace::kMaxRandomBytes || !makeRoom(trace::ValueWriter::kItemBytes + extra)) {
         stopNoting();
         return;
@@ -367,6 +370,16 @@ void noteFinding(ValueKind kind, std::int64_t value) {
         noteValue(kind, value);
         valueState.busy = false;
     }
+}
+
+void noteCheck(std::span<const std::byte> record) {
+    if (valueState.noting && rank.owner) {
+        noteValue(ValueKind::Check, std::ssize(record), record.data());
+    }
+}
+
+bool isProgramCode(const void* address) {
+    return isPrograms(address);
 }
 
 bool findingsAreNoted() {

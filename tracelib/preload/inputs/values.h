@@ -18,6 +18,10 @@ void openValues(trace::MappingHeader& header, int (*openFile)(std::int32_t numbe
 void openEarlyValues(const trace::MappingHeader& header, int (*openFile)(std::int32_t number, int flags));
 /// Notes what the library has found out itself: ValueKind::Raced, Guarded, RacesEnd, Base, Heap and Buffer.
 void noteFinding(trace::ValueKind kind, std::int64_t value);
+/// Notes a record of check_log.h. Any thread may call it.
+void noteCheck(std::span<const std::byte> record);
+/// False for code of MPI and of this library.
+bool isProgramCode(const void* address);
 /// Whether it can be noted.
 bool findingsAreNoted();
 /// MPI_Wtime: `now` is MPI's own.
