@@ -112,8 +112,8 @@ class Marker {
 
     [[nodiscard]] bool canMark(std::uint32_t id) const {
         const SendHalf& send = m_data.sends[id];
-        const RecvHalf* recv = recvOf(m_data, send);
-        if (recv == nullptr || recv->done == kNone || recv->cancelled || send.cancelled) {
+        const auto recv = recvOf(m_data, send);
+        if (!recv || recv->done == kNone || recv->cancelled || send.cancelled) {
             return false;
         }
         const EventDetails& sends = m_data.beginDetails(send.rank, send.call);
@@ -144,7 +144,7 @@ class Marker {
 
     void markSend(std::uint32_t id) {
         const SendHalf& send = m_data.sends[id];
-        const RecvHalf* recv = recvOf(m_data, send);
+        const auto recv = recvOf(m_data, send);
         m_isMarked[id] = true;
         ++m_marks.marked;
         flag(send.rank, send.call, kCallSends);

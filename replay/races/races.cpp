@@ -235,7 +235,7 @@ std::vector<Alternative> RaceAnalysis::alternatives(const Race& race) const {
         const Channel& channel = data.channels[send.channel];
         one.source = sourceIn(data, channel.destination, channel.comm, channel.source);
         one.tag = channel.tag;
-        if (const RecvHalf* recv = recvOf(data, send)) {
+        if (const auto recv = recvOf(data, send)) {
             one.receive = data.ref(recv->rank, recv->post);
         }
         one.windowEnd = end;

@@ -1,5 +1,6 @@
 #include "replay/recording/loaded_recording.h"
 
+#include "replay/recording/file_decoder.h"
 #include "replay/timeline/rank_end.h"
 #include "tracelib/reader/history_advance.h"
 #include "replay/recording/history_share.h"
@@ -9,10 +10,10 @@
 #include <QFile>
 #include <QFileInfo>
 
+#include <numeric>
 #include <sys/wait.h>
 
 #include <algorithm>
-#include <chrono>
 #include <cstring>
 #include <utility>
 #include <vector>
@@ -69,18 +70,6 @@ void leaveOutGate(trace::RankImage& image) {
     std::memcpy(image.header.data() + offsetof(trace::MappingHeader, originNs), &origin, sizeof origin);
 }
 
-/// In pieces, so that an event is never kept twice. Answers what is wrong with the image.
-QString decode(RankId rank, const trace::RankImage& image, Recording& recording) {
-    constexpr std::size_t kPiece = 1 << 16;
-    constexpr auto kNoLimit = std::chrono::hours(24);
-    QString error;
-    do {
-        error = recording.read(rank, image, kPiece);
-        (void)recording.take(rank, kNoLimit); // a first execution differs from nothing
-    } while (error.isEmpty() && recording.behind(rank));
-    return error;
-}
-
 /// Reads the latest blocks of a rank into its image, with at least `most` events if it has them, and what is known of
 /// those before. Returns whether there are others; `error` gets why the file cannot be read any more.
 bool readLatest(const std::string& path, RecordedRank& rank, std::uint64_t most, std::string& error) {
@@ -100,26 +89,17 @@ bool readLatest(const std::string& path, RecordedRank& rank, std::uint64_t most,
     return image.blocksFrom != wasFrom;
 }
 
-/// Decodes one rank into the timeline, the latest `most` of its events and some more. True when others were left out.
-bool takeRank(std::size_t index, LoadedRecording& loaded, std::uint64_t most) {
+/// What prepareRank() has found.
+struct PreparedRank {
+    bool leftOut = false; ///< older events
+    std::string unread;   ///< why the file cannot be read
+};
+
+/// Reads the header of a rank, and keeps the latest `most` of its events and some more.
+PreparedRank prepareRank(std::size_t index, LoadedRecording& loaded, std::uint64_t most) {
     RecordedRank& from = loaded.file.ranks[index];
-    const RankId rank{static_cast<std::int32_t>(index)};
     trace::RankImage& image = from.image;
     LoadedRecording::Rank& out = loaded.ranks[index];
-    const auto problem = [&](const QString& text) {
-        loaded.problems
-            << QStringLiteral("%1: rank %2: %3").arg(QFileInfo(loaded.path).fileName()).arg(rankText(rank)).arg(text);
-    };
-    if (!from.present) {
-        problem(QStringLiteral("the file has nothing of it"));
-        return false;
-    }
-    if (image.header.empty()) {
-        if (!from.ended && loaded.file.finished && from.waitStatus == -1) {
-            problem(QStringLiteral("nothing was recorded of it"));
-        }
-        return false;
-    }
     if (image.header.size() >= sizeof(trace::MappingHeader)) {
         leaveOutGate(image);
     }
@@ -127,27 +107,30 @@ bool takeRank(std::size_t index, LoadedRecording& loaded, std::uint64_t most) {
     out.recordingOff =
         static_cast<int>(headerWord<std::uint32_t>(image, offsetof(trace::MappingHeader, recordingOff)));
     out.insideCall = headerWord<std::uint32_t>(image, offsetof(trace::MappingHeader, insideCall)) != 0;
-    const std::uint64_t staged =
-        image.staging.empty()
-            ? 0
-            : std::uint64_t{headerWord<std::uint32_t>(image, offsetof(trace::MappingHeader, stagedIds))} +
-                  headerWord<std::uint32_t>(image, offsetof(trace::MappingHeader, stagedTimes));
-    out.bytes = image.dictionary.size() + image.comms.size() + image.blocks.size() + staged;
-    for (const BlockPiece& piece : from.pieces) {
-        out.bytes += piece.rawBytes;
+    out.bytes = from.traceBytes;
+    PreparedRank prepared;
+    prepared.leftOut = out.events > most && readLatest(QFile::encodeName(loaded.path).toStdString(), from, most, prepared.unread);
+    return prepared;
+}
+
+/// Notes how a decoded rank ended, and what is missing of it.
+void finishRank(std::size_t index, LoadedRecording& loaded, bool leftOut, const QString& error) {
+    const RecordedRank& from = loaded.file.ranks[index];
+    const RankId rank{static_cast<std::int32_t>(index)};
+    LoadedRecording::Rank& out = loaded.ranks[index];
+    const auto problem = [&](const QString& text) {
+        loaded.problems
+            << QStringLiteral("%1: rank %2: %3").arg(QFileInfo(loaded.path).fileName()).arg(rankText(rank)).arg(text);
+    };
+    if (!from.present) {
+        problem(QStringLiteral("the file has nothing of it"));
+        return;
     }
-    const std::string path = QFile::encodeName(loaded.path).toStdString();
-    std::string unread;
-    const bool leftOut = out.events > most && readLatest(path, from, most, unread);
-    QString error;
-    if (unread.empty()) {
-        unread = eachPiece(path, from, [&](const trace::RankImage& piece) {
-            error = decode(rank, piece, *loaded.recording);
-            return loaded.recording->blocksRead(rank);
-        });
-    }
-    if (!unread.empty()) {
-        error = QString::fromStdString(unread);
+    if (from.image.header.empty()) {
+        if (!from.ended && loaded.file.finished && from.waitStatus == -1) {
+            problem(QStringLiteral("nothing was recorded of it"));
+        }
+        return;
     }
     const std::uint64_t last = loaded.recording->timeline().lastEvent(rank).value();
     out.missing = loaded.recording->timeline().firstEvent(rank).value() - 1;
@@ -175,7 +158,6 @@ bool takeRank(std::size_t index, LoadedRecording& loaded, std::uint64_t most) {
     if (last < out.events) {
         out.insideCall = last > 0 && loaded.recording->timeline().isBegin(rank, EventIndex{last});
     }
-    return leftOut;
 }
 
 /// Of the ranks that start late because all have more events than are to be shown.
@@ -210,7 +192,7 @@ QString endText(const RecordedRank& rank) {
 }
 
 QString loadRecording(const QString& path, LoadedRecording& loaded, const std::atomic<bool>* cancelled,
-                      std::uint64_t mostEvents, Tallied tallied) {
+                      std::uint64_t mostEvents, Tallied tallied, const LoadObserver* observer) {
     loaded.path = path;
     const std::string file = QFile::encodeName(path).toStdString();
     const std::string wrong = readRecordingFile(file, loaded.file, BlocksIn::File);
@@ -234,30 +216,51 @@ QString loadRecording(const QString& path, LoadedRecording& loaded, const std::a
     for (const CallSites::Changed& changed : loaded.sites.changed()) {
         noteChanged(changed, loaded);
     }
-    const JobTable jobs = loaded.file.jobs();
-    nameRanks(jobs);
-    loaded.recording = std::make_unique<Recording>(jobs.all().empty() ? 0 : jobs.all().front().size);
-    loaded.recording->addJobs(jobs);
-    loaded.recording->beginExecution();
+    nameRanks(loaded.file.jobs());
     loaded.ranks.resize(loaded.file.ranks.size());
     std::vector<std::uint64_t> events;
     for (const RecordedRank& rank : loaded.file.ranks) {
         events.push_back(headerWord<std::uint64_t>(rank.image, offsetof(trace::MappingHeader, eventCount)));
     }
-    QVector<RankId> leftOut;
+    const auto isCancelled = [cancelled] { return cancelled != nullptr && *cancelled; };
+    const std::uint64_t total = std::reduce(events.begin(), events.end());
     const std::uint64_t share = historyShare(std::move(events), mostEvents);
-    for (std::size_t i = 0; i < loaded.file.ranks.size(); ++i) {
-        if (cancelled != nullptr && *cancelled) {
-            return QStringLiteral("cancelled");
+    std::vector<PreparedRank> prepared;
+    for (std::size_t i = 0; i < loaded.file.ranks.size() && !isCancelled(); ++i) {
+        prepared.push_back(prepareRank(i, loaded, share));
+    }
+    FileDecoder decoder(file, loaded.file);
+    if (observer != nullptr && total >= LoadObserver::kPreviewFrom && !isCancelled()) {
+        constexpr std::size_t kPreviewEvents = 200'000;
+        if (auto start = decoder.decodeStart(kPreviewEvents)) {
+            observer->preview(std::move(start));
         }
-        if (takeRank(i, loaded, share)) {
+    }
+    loaded.recording = decoder.decodeAll([&](std::uint64_t decoded) {
+        if (observer != nullptr && decoded < total) {
+            constexpr double kDecodingPercent = 80; // the index takes the rest
+            observer->progress(int(kDecodingPercent * double(decoded) / double(total)));
+        }
+        return !isCancelled();
+    });
+    if (isCancelled()) {
+        return QStringLiteral("cancelled");
+    }
+    QVector<RankId> leftOut;
+    for (std::size_t i = 0; i < loaded.file.ranks.size(); ++i) {
+        const std::string& unread = prepared[i].unread;
+        finishRank(i, loaded, prepared[i].leftOut, unread.empty() ? decoder.error(i) : QString::fromStdString(unread));
+        if (prepared[i].leftOut) {
             leftOut.push_back(RankId{static_cast<std::int32_t>(i)});
             loaded.latest = mostEvents;
         }
         loaded.file.ranks[i].image = {}; // it is in the timeline now
     }
     noteLeftOut(leftOut, mostEvents, loaded);
-    return {};
+    if (observer != nullptr) {
+        loaded.recording->buildIndex(cancelled);
+    }
+    return isCancelled() ? QStringLiteral("cancelled") : QString();
 }
 
 } // namespace stopline::replay

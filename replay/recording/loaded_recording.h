@@ -18,7 +18,7 @@ namespace stopline::replay {
 struct LoadedRecording {
     /// Of a rank, besides what its events say.
     struct Rank {
-        std::uint64_t bytes = 0;      ///< what the rank's recording takes: dictionary, communicators, events
+        std::uint64_t bytes = 0;      ///< that its events, dictionary and communicators take in the file
         std::uint64_t events = 0;     ///< that the library counted
         std::uint64_t unreceived = 0; ///< of these, not in the file
         std::uint64_t missing = 0;    ///< of these, before the start of its history
@@ -42,13 +42,21 @@ struct LoadedRecording {
 /// Whether all events are counted as well, which takes another pass over them.
 enum class Tallied { No, Yes };
 
+/// For a caller that will show the recording, which then also gets its index. Called on the loading thread.
+struct LoadObserver {
+    static constexpr std::uint64_t kPreviewFrom = 1'000'000; ///< events; smaller files load at once
+    /// Gets the start of a large recording, long before the rest.
+    std::function<void(std::unique_ptr<Recording> start)> preview;
+    std::function<void(int percent)> progress;
+};
+
 /// Reads the file and decodes all ranks; takes seconds where it is large. Empty, or why nothing can be shown
-/// at all. `cancelled` is looked at between two ranks; the answer is then "cancelled". With `mostEvents`
+/// at all. `cancelled` is looked at between two blocks; the answer is then "cancelled". With `mostEvents`
 /// about so many events of all ranks are taken and the older ones left out; 0 takes all. The memory that it takes depends
 /// on how many are taken, not on how large the file is.
 [[nodiscard]] QString loadRecording(const QString& path, LoadedRecording& loaded,
                                     const std::atomic<bool>* cancelled = nullptr, std::uint64_t mostEvents = 0,
-                                    Tallied tallied = Tallied::No);
+                                    Tallied tallied = Tallied::No, const LoadObserver* observer = nullptr);
 
 /// "exited with code 3", "killed by SIGSEGV (Segmentation fault)", "not known how it ended".
 [[nodiscard]] QString endText(const RecordedRank& rank);

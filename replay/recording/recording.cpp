@@ -11,6 +11,8 @@
 
 namespace stopline::replay {
 
+constexpr DetailsId kUntranslated{std::numeric_limits<std::uint32_t>::max()};
+
 Recording::Recording(std::int32_t ranks) : m_jobs(ranks), m_timeline(std::make_unique<Timeline>(ranks)) {
     addJobs(m_jobs);
 }
@@ -69,12 +71,11 @@ void Recording::noteOutside(const RankFeed& feed, const trace::EventDetails& det
 }
 
 DetailsId Recording::translate(RankFeed& feed, DetailsId id) {
-    constexpr DetailsId kUnknown{std::numeric_limits<std::uint32_t>::max()};
     if (feed.toTimeline.size() <= id.value()) {
-        feed.toTimeline.resize(std::max<std::size_t>(feed.reader.detailsCount(), id.value() + std::size_t{1}), kUnknown);
+        feed.toTimeline.resize(std::max<std::size_t>(feed.reader.detailsCount(), id.value() + std::size_t{1}), kUntranslated);
     }
     DetailsId& translated = feed.toTimeline[id.value()];
-    if (translated == kUnknown) {
+    if (translated == kUntranslated) {
         const trace::EventDetails& details = feed.reader.details(id);
         noteOutside(feed, details);
         trace::EventDetails moved;
@@ -179,12 +180,16 @@ void Recording::append(RankFeed& feed, std::size_t to) {
     constexpr std::size_t kBatch = 256;
     std::array<NewEvent, kBatch> batch;
     const auto& events = feed.reader.events();
+    const auto translated = [&](DetailsId id) {
+        const bool known = id.value() < feed.toTimeline.size() && feed.toTimeline[id.value()] != kUntranslated;
+        return known && feed.freed.empty() && feed.names.empty() ? feed.toTimeline[id.value()] : toAppend(feed, id);
+    };
     while (feed.consumed < to) {
         const std::size_t count = std::min(kBatch, to - feed.consumed);
         for (std::size_t i = 0; i < count; ++i) {
             const trace::DecodedEvent& event = events[feed.consumed + i];
             feed.lastTime = std::max(feed.lastTime, event.execution + feed.shift);
-            batch[i] = {toAppend(feed, event.details), feed.lastTime, event.pollFailures};
+            batch[i] = {translated(event.details), feed.lastTime, event.pollFailures};
         }
         m_timeline->addEvents(feed.rank, std::span(batch).first(count));
         feed.consumed += count;
@@ -366,6 +371,18 @@ std::optional<Difference> Recording::feed(RankId rank, const trace::RankImage& i
         }
     } while (error.isEmpty() && behind(rank));
     return difference;
+}
+
+bool Recording::feedStart(RankId rank, const trace::RankImage& image, std::size_t count) {
+    RankFeed& feed = *m_feeds[std::size_t(rank.value())];
+    (void)read(rank, image, count); // reading the whole rank reports any damage
+    (void)takeComms(feed);
+    const std::size_t decoded = feed.reader.events().size();
+    append(feed, std::min(count, decoded));
+    takeStops(feed);
+    feed.reader.discard(decoded);
+    feed.consumed = 0;
+    return decoded <= count && !feed.reader.behind();
 }
 
 void Recording::noteEnd(RankId rank, bool brokenOff) {

@@ -63,6 +63,10 @@ class Recording {
         std::optional<Difference> difference;
     };
     [[nodiscard]] Taken take(RankId rank, std::chrono::microseconds budget);
+    /// Takes only the first `count` events of a rank, for a preview. Returns whether the image has no more.
+    bool feedStart(RankId rank, const trace::RankImage& image, std::size_t count);
+    /// See Timeline::buildIndex().
+    void buildIndex(const std::atomic<bool>* cancelled) { m_timeline->buildIndex(cancelled); }
     /// Whether the rank, as far as this execution has been read, has done more than it could record.
     void noteEnd(RankId rank, bool brokenOff);
     /// The rank has ended by its own doing. Later executions must end in the same way.

@@ -212,6 +212,9 @@ class Parser {
             return; // of a later version
         }
         RecordedRank& one = rank(header.rank);
+        if (type == ChunkType::Blocks || type == ChunkType::Staging || type == ChunkType::Dictionary || type == ChunkType::Comms) {
+            one.traceBytes += header.storedBytes;
+        }
         switch (type) {
         case ChunkType::Rank: {
             const FileFields fields = decodeFileFields(bytes);

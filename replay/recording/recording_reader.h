@@ -46,6 +46,7 @@ struct RecordedRank {
     std::vector<CodeModule> modules;
     trace::RankImage image; ///< header empty when nothing has been recorded
     std::vector<BlockPiece> pieces; ///< of its blocks, one behind the other, where they have been left in the file
+    std::uint64_t traceBytes = 0;   ///< that its events, dictionary and communicators take in the file
     bool present = false;   ///< the file names it
     bool ended = false;     ///< all that it has recorded is in the file, up to its last event
     int waitStatus = -1;    ///< as waitpid gives it; -1 unknown

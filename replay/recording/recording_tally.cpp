@@ -1,6 +1,6 @@
 #include "replay/recording/recording_tally.h"
 
-#include "replay/recording/file_bytes.h"
+#include "replay/recording/block_stream.h"
 
 #include <algorithm>
 #include <cstring>
@@ -56,47 +56,22 @@ class Counter {
     std::vector<std::pair<std::uint16_t, trace::FunctionId>> m_open; ///< calls that have begun, by thread
 };
 
-std::uint32_t headerWord(const trace::RankImage& image, std::size_t offset) {
-    std::uint32_t value = 0;
-    std::memcpy(&value, image.header.data() + offset, sizeof value);
-    return value;
-}
-
 } // namespace
 
 std::string eachPiece(const std::string& path, RecordedRank& rank,
                       const std::function<std::uint64_t(const trace::RankImage&)>& update) {
-    trace::RankImage& image = rank.image;
-    if (image.header.size() < sizeof(trace::MappingHeader)) {
-        (void)update(image); // which says that it is cut off
-        return {};
-    }
-    constexpr std::size_t kStagedIds = offsetof(trace::MappingHeader, stagedIds);
-    // Before the end of the blocks the events of the staging area follow on nothing.
-    const std::uint32_t staged = image.staging.empty() ? 0 : headerWord(image, kStagedIds);
-    const auto setStaged = [&image](std::uint32_t ids) {
-        std::memcpy(image.header.data() + kStagedIds, &ids, sizeof ids);
-    };
     DiskBytes disk;
     if (std::string wrong = rank.pieces.empty() ? std::string() : disk.open(path); !wrong.empty()) {
         return wrong;
     }
-    setStaged(0);
-    std::string raw;
-    for (const BlockPiece& piece : rank.pieces) {
-        const std::string_view stored = disk.at(piece.at, piece.storedBytes);
-        if (stored.size() != piece.storedBytes || !unpackChunk(piece.codec, piece.rawBytes, stored, raw)) {
-            return "it has changed while it was read";
+    BlockStream stream(disk, rank.pieces, rank.image);
+    std::uint64_t consumed = 0;
+    do {
+        if (std::string wrong = stream.advance(consumed); !wrong.empty()) {
+            return wrong;
         }
-        const std::string_view bytes = piece.codec == 0 ? stored : std::string_view(raw);
-        const auto* from = reinterpret_cast<const std::byte*>(bytes.data());
-        image.blocks.insert(image.blocks.end(), from, from + bytes.size());
-        if (&piece != &rank.pieces.back()) {
-            trace::releaseBlocks(image, update(image));
-        }
-    }
-    setStaged(staged);
-    (void)update(image);
+        consumed = update(rank.image);
+    } while (!stream.atEnd());
     return {};
 }
 
@@ -111,10 +86,7 @@ std::vector<RankTally> tallyRecording(const std::string& path, RecordingFile& fi
         }
         trace::RankReader reader;
         Counter counter(tally);
-        tally.bytes = rank.image.dictionary.size() + rank.image.comms.size() + rank.image.blocks.size();
-        for (const BlockPiece& piece : rank.pieces) {
-            tally.bytes += piece.rawBytes;
-        }
+        tally.bytes = rank.traceBytes;
         const auto update = [&](const trace::RankImage& image) {
             tally.largestImage = std::max(tally.largestImage, image.blocks.size());
             do {

@@ -33,6 +33,7 @@ class MadeEvents {
         }
     }
     [[nodiscard]] bool allMade() const { return m_allMade; }
+    [[nodiscard]] std::vector<EventIndex> last() const { return {m_last.begin(), m_last.end()}; }
     [[nodiscard]] bool begun(const MaybeCall& call) const {
         return call && m_timeline.call(*call).begin.value() <= m_last[std::size_t(call->rank.value())];
     }
@@ -131,15 +132,12 @@ std::vector<OpenMessage> PendingMessages::list() const {
         open.push_back(one);
     };
     const auto messages = timeline.messages();
-    if (made.allMade()) {
-        for (const MessageIndex index : timeline.openMessages()) {
+    for (const MessageIndex index : timeline.openMessages()) {
+        look(messages[index.value()]);
+    }
+    if (!made.allMade()) {
+        for (const MessageIndex index : timeline.messagesAcross(made.last())) {
             look(messages[index.value()]);
-        }
-    } else {
-        for (const Message& message : messages) {
-            if (message.state != MessageState::Cancelled && message.state != MessageState::Early) {
-                look(message);
-            }
         }
     }
     markCancelled(timeline, made, open);

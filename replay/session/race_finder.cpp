@@ -85,7 +85,7 @@ void RaceFinder::findSome() {
         m_racesWait = true; // it looks for them itself, and then they must stay as they are
         return;
     }
-    if (!m_recording.edit().findRaces(kEventsPerSlice)) {
+    if (m_recording.timeline().usesAnySource() && !m_recording.edit().findRaces(kEventsPerSlice)) {
         findSoon();
         return; // told when all is known: what is known of half of the events may be taken back
     }

@@ -51,13 +51,15 @@ void RecordingImporter::open(const QString& file) {
                           m_stored = StoredRank::unpack(loaded->path, loaded->file, alone, error);
                       }
                       onOpened(std::move(loaded), error);
-                  });
+                  },
+                  {[this](std::unique_ptr<Recording> start) { onPreview(std::move(start)); },
+                   [this] { emit m_events.operationChanged(); }});
     emit m_events.operationChanged();
     emit m_events.verbsChanged();
 }
 
 void RecordingImporter::leave() {
-    const bool wasShown = m_opener.opened() != nullptr;
+    const bool wasShown = std::exchange(m_previewing, false) || m_opener.opened() != nullptr;
     m_opener.close();
     m_stored.reset();
     if (wasShown) {
@@ -109,14 +111,26 @@ void RecordingImporter::prepareReplay() {
     emit replayPrepared();
 }
 
+void RecordingImporter::onPreview(std::unique_ptr<Recording> start) {
+    m_previewing = true;
+    emit previewing();
+    const JobTable jobs = start->jobs();
+    m_setup.install(jobs, std::move(start));
+    emit m_events.timelineReplaced();
+    emit m_events.timelineChanged();
+    emit m_events.ranksChanged();
+}
+
 void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong) {
     if (!wrong.isEmpty()) {
+        leave();
         m_notices.say(Severity::Error, wrong);
         emit m_events.operationChanged();
         emit m_events.verbsChanged();
         emit m_events.operationFinished(false, wrong);
         return;
     }
+    m_previewing = false;
     emit installing(*loaded);
     m_setup.install(loaded->file.jobs(), std::move(loaded->recording));
     m_launchFiles.noteBuilds(*loaded);

@@ -39,10 +39,13 @@ class RecordingImporter : public QObject {
   signals:
     /// The recording is about to be replaced by the file's.
     void installing(const stopline::replay::LoadedRecording& loaded);
+    /// The same for the start of the file.
+    void previewing();
     void replayPrepared();
     void openedAlone(stopline::RankId rank);
 
   private:
+    void onPreview(std::unique_ptr<Recording> start);
     void onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong);
 
     SessionEvents& m_events;
@@ -57,6 +60,7 @@ class RecordingImporter : public QObject {
     RecordingSetup& m_setup;
     AloneOptions m_nextAlone;
     std::shared_ptr<const StoredRank> m_stored;
+    bool m_previewing = false; ///< the start of a file is shown while the rest is read
 };
 
 } // namespace stopline::replay

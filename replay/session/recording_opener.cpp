@@ -1,30 +1,62 @@
 #include "replay/session/recording_opener.h"
 
+#include <QElapsedTimer>
 #include <QFileInfo>
 
 namespace stopline::replay {
 
-void RecordingOpener::read(const QString& path, quint64 mostEvents, const Done& done) {
+void RecordingOpener::read(const QString& path, quint64 mostEvents, const Done& done,
+                           const Updates& updates) {
     stopReading();
     m_path = path;
     m_cancelled = false;
-    m_thread = std::thread([this, path, mostEvents, done, serial = m_serial] {
+    m_percent = 0;
+    m_thread = std::thread([this, path, mostEvents, done, updates, serial = m_serial] {
+        LoadObserver observer;
+        observer.preview = [&](std::unique_ptr<Recording> start) {
+            if (updates.preview) {
+                post(serial, [updates, shared = std::make_shared<std::unique_ptr<Recording>>(
+                                           std::move(start))] { updates.preview(std::move(*shared)); });
+            }
+        };
+        QElapsedTimer sinceReport;
+        sinceReport.start();
+        observer.progress = [&](int percent) {
+            constexpr int kReportEveryMs = 250;
+            if (updates.progressed && sinceReport.hasExpired(kReportEveryMs)) {
+                sinceReport.restart();
+                post(serial, [this, updates, percent] {
+                    m_percent = percent;
+                    updates.progressed();
+                });
+            }
+        };
         auto loaded = std::make_shared<std::unique_ptr<LoadedRecording>>(std::make_unique<LoadedRecording>());
-        const QString error = loadRecording(path, **loaded, &m_cancelled, mostEvents);
-        QMetaObject::invokeMethod(
-            this,
-            [this, loaded, error, done, serial] {
-                if (serial == m_serial) {
-                    stopReading();
-                    done(std::move(*loaded), error);
-                }
-            },
-            Qt::QueuedConnection);
+        const QString error = loadRecording(path, **loaded, &m_cancelled, mostEvents, Tallied::No, &observer);
+        post(serial, [this, loaded, error, done] {
+            stopReading();
+            done(std::move(*loaded), error);
+        });
     });
 }
 
+void RecordingOpener::post(int serial, std::function<void()> action) {
+    QMetaObject::invokeMethod(
+        this,
+        [this, serial, run = std::move(action)] {
+            if (serial == m_serial) {
+                run();
+            }
+        },
+        Qt::QueuedConnection);
+}
+
 QString RecordingOpener::progress() const {
-    return m_thread.joinable() ? QStringLiteral("Reading %1").arg(QFileInfo(m_path).fileName()) : QString();
+    if (!m_thread.joinable()) {
+        return {};
+    }
+    const QString reading = QStringLiteral("Reading %1").arg(QFileInfo(m_path).fileName());
+    return m_percent == 0 ? reading : reading + QStringLiteral(", %1 %").arg(m_percent);
 }
 
 QString RecordingOpener::openedPath() const {

@@ -19,10 +19,15 @@ class RecordingOpener : public QObject {
 
   public:
     using Done = std::function<void(std::unique_ptr<LoadedRecording> loaded, const QString& error)>;
+    /// News from a read that takes long; see LoadObserver.
+    struct Updates {
+        std::function<void(std::unique_ptr<Recording> start)> preview;
+        std::function<void()> progressed;
+    };
     ~RecordingOpener() override { stopReading(); }
 
     /// Calls `done` from the event loop, unless close() or another read() comes first.
-    void read(const QString& path, quint64 mostEvents, const Done& done);
+    void read(const QString& path, quint64 mostEvents, const Done& done, const Updates& updates = {});
     /// Makes the read fail early.
     void cancel() { m_cancelled = true; }
     /// Empty unless a file is being read.
@@ -42,10 +47,13 @@ class RecordingOpener : public QObject {
 
   private:
     void stopReading();
+    /// Runs `action` in the event loop, unless the read `serial` has been given up by then.
+    void post(int serial, std::function<void()> action);
 
     std::unique_ptr<LoadedRecording> m_opened;
     std::unique_ptr<LoadedRecording> m_origin;
     QString m_path;
+    int m_percent = 0;
     int m_serial = 0; ///< results of earlier reads are dropped
     std::atomic<bool> m_cancelled{false};
     std::thread m_thread;

@@ -152,6 +152,7 @@ void SessionParts::connectRecording() {
         notices.withdraw();
         departures.reset(false);
     });
+    QObject::connect(&importer, &RecordingImporter::previewing, &follower, &TraceFollower::forget);
     QObject::connect(&importer, &RecordingImporter::installing, &follower, &TraceFollower::forget);
     QObject::connect(&importer, &RecordingImporter::installing, [this](const LoadedRecording& loaded) {
         jobFiles.useRecording(loaded);

@@ -17,7 +17,7 @@
 namespace stopline::replay {
 
 /// Most events of all ranks together that are shown, if nothing else is said: about 3 GB.
-inline constexpr quint64 kDefaultHistoryEvents = 40'000'000;
+inline constexpr quint64 kDefaultHistoryEvents = 500'000'000;
 
 /// Whom run control acts on: all ranks, one, or a chosen few.
 struct Focus {

@@ -14,22 +14,6 @@ Position lastPosition(const RankData& rank) {
     return last * 2 + (rank.events.has(last) && rank.events.isBegin(last) ? 1 : 0);
 }
 
-const SendHalf* sendOf(const TimelineData& data, const RecvHalf& recv) {
-    if (recv.message == kNone || recv.cancelled) {
-        return nullptr;
-    }
-    const std::uint32_t send = data.halves[recv.message].send;
-    return send == kNone ? nullptr : &data.sends[send];
-}
-
-const RecvHalf* recvOf(const TimelineData& data, const SendHalf& send) {
-    if (send.message == kNone || send.cancelled) {
-        return nullptr;
-    }
-    const std::uint32_t recv = data.halves[send.message].recv;
-    return recv == kNone ? nullptr : &data.recvs[recv];
-}
-
 Pattern patternOf(const TimelineData& data, std::uint32_t collective, Relation relation) {
     const Collective& c = data.collectives[collective];
     const CollRules& rules = data.collRules[collective];
@@ -158,9 +142,9 @@ std::vector<CallRef> neededBy(const TimelineData& data, CallRef call) {
     const std::int32_t rank = call.rank.value();
     data.eachLink(rank, call.call.value(), [&](Role role, std::uint32_t id) {
         if (role == Role::Send || role == Role::SendDone) {
-            const RecvHalf* recv = recvOf(data, data.sends[id]);
+            const auto recv = recvOf(data, data.sends[id]);
             const bool waits = data.sends[id].waitsForReceiver && data.sends[id].done == call.call.value();
-            if (recv != nullptr && waits && recv->start != kNone) {
+            if (recv && waits && recv->start != kNone) {
                 result.push_back(data.ref(recv->rank, recv->start));
             }
         } else if (role == Role::Probe) {
@@ -189,7 +173,7 @@ std::vector<CallRef> neededBy(const TimelineData& data, CallRef call) {
             const RecvHalf& recv = data.recvs[id];
             const bool ends =
                 recv.done == call.call.value() || (role == Role::Post && recv.start != recv.post);
-            if (const SendHalf* send = sendOf(data, recv); ends && send != nullptr) {
+            if (const auto send = sendOf(data, recv); ends && send) {
                 result.push_back(data.ref(send->rank, send->call));
             }
         }

@@ -146,9 +146,15 @@ class Lower {
 [[nodiscard]] std::vector<std::uint32_t> membersNeeded(const TimelineData& data, std::uint32_t collective,
                                                        std::uint32_t position);
 
-/// The send that belongs to a receive, or null.
-[[nodiscard]] const SendHalf* sendOf(const TimelineData& data, const RecvHalf& recv);
-/// The receive that belongs to a send, or null.
-[[nodiscard]] const RecvHalf* recvOf(const TimelineData& data, const SendHalf& send);
+/// The send that belongs to a receive.
+[[nodiscard]] inline std::optional<SendHalf> sendOf(const TimelineData& data, const RecvHalf& recv) {
+    const std::uint32_t send = recv.message == kNone || recv.cancelled ? kNone : data.halves[recv.message].send;
+    return send == kNone ? std::nullopt : std::optional(data.sends[send]);
+}
+/// The receive that belongs to a send.
+[[nodiscard]] inline std::optional<RecvHalf> recvOf(const TimelineData& data, const SendHalf& send) {
+    const std::uint32_t recv = send.message == kNone || send.cancelled ? kNone : data.halves[send.message].recv;
+    return recv == kNone ? std::nullopt : std::optional(data.recvs[recv]);
+}
 
 } // namespace stopline::replay

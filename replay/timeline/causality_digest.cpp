@@ -3,6 +3,7 @@
 #include "replay/timeline/causality_edges.h"
 
 #include <algorithm>
+#include <queue>
 
 namespace stopline::replay {
 
@@ -92,7 +93,7 @@ class Digest::Parts {
     std::vector<Standing> m_parts[2]; ///< by relation
 };
 
-void Digest::update(const TimelineData& data) {
+void Digest::update(const TimelineData& data, const std::atomic<bool>* cancelled) {
     const auto ranks = data.ranks.size();
     data.digestedCollectives = static_cast<std::uint32_t>(data.collectives.size());
     const bool usable = data.rules.digestEvents != 0 &&
@@ -110,8 +111,17 @@ void Digest::update(const TimelineData& data) {
     Parts needs(data, Direction::Needs);
     Parts forbids(data, Direction::Forbids);
     Best forbidden(ranks);
+    // The ranks advance together, so that a page of messages is decoded once for all that share it.
+    using Turn = std::pair<double, std::size_t>; // the share of a rank's blocks that is done, and the rank
+    std::priority_queue<Turn, std::vector<Turn>, std::greater<>> due;
+    const auto schedule = [&](std::size_t r) {
+        const RankEvents& events = data.ranks[r].events;
+        const std::uint64_t all = (events.lastEvent() - events.missing()) / m_events;
+        if (const std::size_t done = m_ranks[r].ends.size() / kLists; done < all) {
+            due.emplace(static_cast<double>(done) / static_cast<double>(all), r);
+        }
+    };
     for (std::size_t r = 0; r < ranks; ++r) {
-        const auto rank = static_cast<std::int32_t>(r);
         const RankData& own = data.ranks[r];
         RankDigest& digest = m_ranks[r];
         const std::uint64_t missing = own.events.missing();
@@ -123,39 +133,45 @@ void Digest::update(const TimelineData& data) {
             digest.entries.resize(digest.ends.empty() ? 0 : digest.ends.back());
         }
         own.touched = kUntouched;
-        for (std::uint64_t block = digest.ends.size() / kLists; block < blocks; ++block) {
-            for (std::uint64_t event = missing + block * m_events + 1; event <= missing + (block + 1) * m_events; ++event) {
-                const std::uint32_t call = own.events.callOf(event);
-                if (own.links[call] == kNone) {
-                    continue;
-                }
-                if (own.events.isBegin(event)) {
-                    eachNeededBy(
-                        data, rank, call,
-                        [&](std::int32_t other, std::uint32_t end) {
-                            if (end != kNone && data.rank(other).events.endOf(end) != 0) {
-                                forbidden.add(other, end, false);
-                            }
-                        },
-                        [&](std::uint32_t part) { forbids.add(part); });
-                } else {
-                    eachNeed(
-                        data, rank, call,
-                        [&](std::int32_t other, std::uint32_t start) { best.add(other, start, true); },
-                        [&](std::uint32_t part) { needs.add(part); });
-                }
+        schedule(r);
+    }
+    while (!due.empty() && (cancelled == nullptr || !*cancelled)) {
+        const std::size_t r = due.top().second;
+        due.pop();
+        const auto rank = static_cast<std::int32_t>(r);
+        const RankData& own = data.ranks[r];
+        RankDigest& digest = m_ranks[r];
+        const std::uint64_t missing = own.events.missing();
+        const std::uint64_t block = digest.ends.size() / kLists;
+        for (std::uint64_t event = missing + block * m_events + 1; event <= missing + (block + 1) * m_events; ++event) {
+            const std::uint32_t call = own.events.callOf(event);
+            if (own.events.isBegin(event)) {
+                eachNeededBy(
+                    data, rank, call,
+                    [&](std::int32_t other, std::uint32_t end) {
+                        if (end != kNone && data.rank(other).events.endOf(end) != 0) {
+                            forbidden.add(other, end, false);
+                        }
+                    },
+                    [&](std::uint32_t part) { forbids.add(part); });
+            } else {
+                eachNeed(
+                    data, rank, call,
+                    [&](std::int32_t other, std::uint32_t start) { best.add(other, start, true); },
+                    [&](std::uint32_t part) { needs.add(part); });
             }
-            best.flush(digest);
-            needs.flush(Relation::Synchronising, best);
-            best.flush(digest);
-            needs.flush(Relation::Needed, best);
-            best.flush(digest);
-            forbidden.flush(digest);
-            forbids.flush(Relation::Synchronising, forbidden);
-            forbidden.flush(digest);
-            forbids.flush(Relation::Needed, forbidden);
-            forbidden.flush(digest);
         }
+        best.flush(digest);
+        needs.flush(Relation::Synchronising, best);
+        best.flush(digest);
+        needs.flush(Relation::Needed, best);
+        best.flush(digest);
+        forbidden.flush(digest);
+        forbids.flush(Relation::Synchronising, forbidden);
+        forbidden.flush(digest);
+        forbids.flush(Relation::Needed, forbidden);
+        forbidden.flush(digest);
+        schedule(r);
     }
 }
 

@@ -7,6 +7,7 @@
 // overlap: there the order of calls is the order of their ends.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <vector>
 
@@ -24,7 +25,7 @@ class Digest {
         std::uint32_t call = 0;
     };
     /// Brings the blocks of all ranks up to date. Does nothing for ranks whose calls overlap, and then none.
-    void update(const TimelineData& data);
+    void update(const TimelineData& data, const std::atomic<bool>* cancelled = nullptr);
     /// Events in a block.
     [[nodiscard]] std::uint64_t blockEvents() const { return m_events; }
     /// Whole blocks of a rank; block b holds the events from the b * blockEvents()-th of its history on. 0 where walks must do

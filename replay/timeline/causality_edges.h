@@ -30,8 +30,8 @@ void eachNeed(const TimelineData& data, std::int32_t rank, std::uint32_t call, S
         case Role::SendDone: {
             const SendHalf& send = data.sends[id];
             if (send.waitsForReceiver && send.done == call) {
-                const RecvHalf* recv = recvOf(data, send);
-                if (recv != nullptr && recv->start != kNone) {
+                const auto recv = recvOf(data, send);
+                if (recv && recv->start != kNone) {
                     start(recv->rank, recv->start);
                 }
             }
@@ -42,7 +42,7 @@ void eachNeed(const TimelineData& data, std::int32_t rank, std::uint32_t call, S
         case Role::Done: {
             const RecvHalf& recv = data.recvs[id];
             if (recv.done == call || (role == Role::Post && recv.start != recv.post)) {
-                if (const SendHalf* send = sendOf(data, recv)) {
+                if (const auto send = sendOf(data, recv)) {
                     start(send->rank, send->call);
                 }
             }
@@ -87,7 +87,7 @@ void eachNeededBy(const TimelineData& data, std::int32_t rank, std::uint32_t cal
         switch (role) {
         case Role::Send: {
             const SendHalf& send = data.sends[id];
-            if (const RecvHalf* recv = recvOf(data, send)) {
+            if (const auto recv = recvOf(data, send)) {
                 end(recv->rank, recv->done);
                 if (recv->start != recv->post) {
                     end(recv->rank, recv->post);
@@ -109,8 +109,8 @@ void eachNeededBy(const TimelineData& data, std::int32_t rank, std::uint32_t cal
         case Role::Post:
         case Role::Start: {
             const RecvHalf& recv = data.recvs[id];
-            const SendHalf* send = recv.start == call ? sendOf(data, recv) : nullptr;
-            if (send != nullptr && send->waitsForReceiver) {
+            const auto send = recv.start == call ? sendOf(data, recv) : std::nullopt;
+            if (send && send->waitsForReceiver) {
                 end(send->rank, send->done);
             }
             break;

@@ -159,7 +159,7 @@ void Raise::visitEvents(std::int32_t rank, std::uint64_t& visited, const Positio
     while (visited < goal / 2 && visited < pause) {
         ++visited;
         const std::uint32_t call = data.events.callOf(visited);
-        if (call != kNone && data.links[call] != kNone && data.events.endOf(call) == visited) {
+        if (call != kNone && data.events.endOf(call) == visited) {
             visitEnd(rank, call);
         }
     }
@@ -258,7 +258,7 @@ void Lower::visitEvents(std::int32_t rank, std::uint64_t& visited, const Positio
     while (visited > missing + 1 && (visited - 1) * 2 + 1 > position && visited > pause) {
         --visited;
         const std::uint32_t call = data.events.callOf(visited);
-        if (call != kNone && data.links[call] != kNone && data.events.beginOf(call) == visited) {
+        if (call != kNone && data.events.beginOf(call) == visited) {
             visitStart(rank, call);
         }
         if ((visited - missing - 1) % m_blockEvents == 0 && m_data.digest.blocks(rank) != 0) {

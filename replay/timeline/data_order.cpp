@@ -53,13 +53,6 @@ namespace {
 
 constexpr std::uint64_t kStretch = 512; ///< events of a rank walked over before another has its turn
 
-template <typename T>
-void growTo(GrowingArray<T>& array, std::size_t size, T value) {
-    while (array.size() < size) {
-        array.push_back(value);
-    }
-}
-
 } // namespace
 
 bool DataOrder::update(const TimelineData& data, std::uint64_t mostEvents) {
@@ -69,11 +62,11 @@ bool DataOrder::update(const TimelineData& data, std::uint64_t mostEvents) {
     m_width = data.ranks.size();
     m_ranks.resize(m_width);
     m_clocks.resize(m_width * m_width, 0);
-    growTo(m_known, data.sends.size(), ~Tick{0});
-    growTo(m_sendSlot, data.sends.size(), kNone);
-    growTo(m_used, data.recvs.size(), kNone);
-    growTo(m_recvSlot, data.recvs.size(), kNone);
-    growTo(m_usedByProbe, data.probes.size(), kNone);
+    m_known.growTo(data.sends.size(), ~Tick{0});
+    m_sendSlot.growTo(data.sends.size(), kNone);
+    m_used.growTo(data.recvs.size(), kNone);
+    m_recvSlot.growTo(data.recvs.size(), kNone);
+    m_usedByProbe.growTo(data.probes.size(), kNone);
     m_rearranged = data.rearranged;
     m_revised = data.revised;
     for (std::int32_t rank = 0; rank < data.rankCount(); ++rank) {
@@ -92,7 +85,7 @@ bool DataOrder::overtaken(const TimelineData& data) const {
             return true;
         }
     }
-    const auto found = [&](std::uint32_t send) { return recvOf(data, data.sends[send]) != nullptr; };
+    const auto found = [&](std::uint32_t send) { return recvOf(data, data.sends[send]).has_value(); };
     if (std::any_of(m_unknownReceivers.begin(), m_unknownReceivers.end(), found)) {
         return true;
     }
@@ -113,7 +106,7 @@ bool DataOrder::overtaken(const TimelineData& data) const {
     }
     for (std::uint32_t probe = 0; probe < m_usedByProbe.size(); ++probe) {
         const ProbeHalf& half = data.probes[probe];
-        const SmallList& sends = data.channels[half.channel].sends;
+        const IdList& sends = data.channels[half.channel].sends;
         if (m_usedByProbe[probe] != kNone &&
             (half.position >= sends.size() || sends[half.position] != m_usedByProbe[probe])) {
             return true;
@@ -163,6 +156,9 @@ bool DataOrder::walk(const TimelineData& data, std::uint64_t mostEvents) {
             own.queued = false;
             const std::uint64_t before = own.passed;
             run(data, rank);
+            for (auto* table : {&m_known, &m_sendSlot, &m_used, &m_recvSlot, &m_usedByProbe}) {
+                table->compact();
+            }
             walked += own.passed - before;
             std::erase_if(own.waiting, [&](const std::pair<std::uint64_t, std::int32_t>& one) {
                 if (one.first > own.passed) {
@@ -205,7 +201,7 @@ bool DataOrder::breakCycle() {
 
 void DataOrder::run(const TimelineData& data, std::int32_t rank) {
     const RankEvents& events = data.rank(rank).events;
-    const GrowingArray<std::uint32_t>& links = data.rank(rank).links;
+    const PackedArray<CallLink>& links = data.rank(rank).links;
     RankState& own = state(rank);
     const std::uint64_t last = events.lastEvent();
     const std::uint64_t pause = std::min(last, own.passed + kStretch);
@@ -213,7 +209,7 @@ void DataOrder::run(const TimelineData& data, std::int32_t rank) {
         const std::uint64_t event = own.passed + 1;
         const std::uint32_t call = events.callOf(event);
         if (call != kNone) {
-            const bool linked = links[call] != kNone;
+            const bool linked = links[call].id != kNone;
             if (events.isBegin(event)) {
                 if (linked) {
                     start(data, rank, call, event);
@@ -268,8 +264,8 @@ void DataOrder::start(const TimelineData& data, std::int32_t rank, std::uint32_t
     m_starting.clear();
     const auto begunReceive = [&](std::uint32_t id) {
         const RecvHalf& recv = data.recvs[id];
-        const SendHalf* send = sendOf(data, recv);
-        if (!recv.cancelled && (send == nullptr || (send->rank != rank && waits(data, *send)))) {
+        const auto send = sendOf(data, recv);
+        if (!recv.cancelled && (!send || (send->rank != rank && waits(data, *send)))) {
             m_recvSlot[id] = copyOf(rank);
         }
     };

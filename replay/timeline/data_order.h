@@ -230,11 +230,11 @@ class DataOrder {
     std::vector<std::vector<Tell>> m_tells; ///< by sender, in its order
     std::vector<std::int32_t> m_tellers;    ///< senders that have some
     std::vector<std::size_t> m_heard;       ///< by rank and sender: how many of these the rank has been told of
-    GrowingArray<Tick> m_known;             ///< by send
-    GrowingArray<std::uint32_t> m_sendSlot; ///< by send: copy of its clock while somebody will need it
-    GrowingArray<std::uint32_t> m_used;     ///< by receive: the send whose clock its end got
-    GrowingArray<std::uint32_t> m_recvSlot;
-    GrowingArray<std::uint32_t> m_usedByProbe;
+    PackedArray<Tick> m_known{TimelineData::kOpenPages};             ///< by send
+    PackedArray<std::uint32_t> m_sendSlot{TimelineData::kOpenPages}; ///< by send: copy of its clock while somebody will need it
+    PackedArray<std::uint32_t> m_used{TimelineData::kOpenPages};     ///< by receive: the send whose clock its end got
+    PackedArray<std::uint32_t> m_recvSlot{TimelineData::kOpenPages};
+    PackedArray<std::uint32_t> m_usedByProbe{TimelineData::kOpenPages};
     std::unordered_map<std::uint32_t, std::uint32_t> m_edgeSlot;
     std::unordered_map<std::uint32_t, Instance> m_instances;
     std::unordered_map<std::uint32_t, Tick> m_early; ///< Decision::early of receives that are still open

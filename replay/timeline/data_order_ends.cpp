@@ -37,8 +37,8 @@ bool DataOrder::collectNeeds(const TimelineData& data, std::int32_t rank, std::u
         case Role::SendDone: {
             const SendHalf& send = data.sends[id];
             if (send.done == call && !send.cancelled && waits(data, send)) {
-                const RecvHalf* recv = recvOf(data, send);
-                if (recv == nullptr) {
+                const auto recv = recvOf(data, send);
+                if (!recv) {
                     m_unknownReceivers.push_back(id);
                 } else if (recv->start != kNone) {
                     need(Need::Kind::Recv, data.halves[send.message].recv, recv->rank, recv->start);
@@ -58,7 +58,7 @@ bool DataOrder::collectNeeds(const TimelineData& data, std::int32_t rank, std::u
                 (probed ? role != Role::Post : recv.done != call) || isFreed(data, recv)) {
                 break;
             }
-            if (const SendHalf* send = sendOf(data, recv)) {
+            if (const auto send = sendOf(data, recv)) {
                 need(Need::Kind::Send, id, send->rank, send->call);
             } else {
                 missing = missing || mayGrow(data, data.channels[recv.channel].source);
@@ -212,8 +212,8 @@ void DataOrder::decide(const TimelineData& data, std::int32_t rank, std::uint32_
         }
         const bool freed = isFreed(data, recv);
         own.freed = own.freed || freed;
-        const SendHalf* send = sendOf(data, recv);
-        if (send != nullptr) {
+        const auto send = sendOf(data, recv);
+        if (send) {
             const std::uint32_t got = data.halves[recv.message].send;
             if (!freed) {
                 m_used[id] = got;
@@ -275,8 +275,8 @@ bool DataOrder::isSeen(const TimelineData& data, const SendHalf& send) {
     if (!state(to).freed) {
         return false;
     }
-    const RecvHalf* recv = recvOf(data, send);
-    return recv != nullptr && !recv->cancelled && isFreed(data, *recv) &&
+    const auto recv = recvOf(data, send);
+    return recv && !recv->cancelled && isFreed(data, *recv) &&
            data.rank(to).events.endOf(recv->done) <= state(to).passed;
 }
 

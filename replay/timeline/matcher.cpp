@@ -63,7 +63,7 @@ std::uint32_t Matcher::channel(std::uint32_t comm, std::int32_t source, std::int
         }
     }
     m_table[at] = static_cast<std::uint32_t>(m_data.channels.size());
-    m_data.channels.push_back({comm, source, destination, tag, {}, {}, {}, 0, false, 0});
+    m_data.channels.push_back({comm, source, destination, tag, {}, {}, {}, 0, false, 0, 0});
     for (const std::int32_t rank : {source, destination}) {
         m_data.channels.back().unknown |= m_data.hasEarly(rank) && m_data.rank(rank).early->incomplete;
     }
@@ -131,7 +131,7 @@ std::uint32_t Matcher::send(std::int32_t rank, std::uint32_t call, std::uint32_t
     const auto id = static_cast<std::uint32_t>(m_data.sends.size());
     Channel& ch = m_data.channels[cache.sendChannel];
     const std::int64_t receive = ch.receiveAt(ch.sends.size());
-    ch.sends.push_back(id);
+    ch.sends.append(id);
     m_data.link(rank, call, Role::Send, id);
     SendHalf half;
     half.rank = rank;
@@ -194,7 +194,7 @@ std::uint32_t Matcher::post(std::int32_t rank, std::uint32_t call, std::uint32_t
         // No receive and no probe of this rank was later: it goes to the end of its channel.
         Channel& ch = m_data.channels[cache.recvChannel];
         const std::int64_t sent = ch.sendAt(ch.recvs.size());
-        ch.recvs.push_back(id);
+        ch.recvs.append(id);
         early = sent < 0;
         if (ch.hasSend(sent)) {
             const SendHalf& send = m_data.sends[ch.sends[static_cast<std::size_t>(sent)]];
@@ -249,13 +249,14 @@ void Matcher::resolveWildcard(std::uint32_t half, const trace::Status& status) {
 }
 
 void Matcher::recvDone(std::uint32_t half, std::uint32_t call, const trace::Status& status) {
-    if (m_data.recvs[half].done != kNone || m_data.recvs[half].cancelled) { // a withdrawn receive has no message
+    RecvHalf& recv = m_data.recvs[half];
+    if (recv.done != kNone || recv.cancelled) { // a withdrawn receive has no message
         return;
     }
-    const std::int32_t rank = m_data.recvs[half].rank;
-    m_data.recvs[half].done = call;
-    touchMessage(m_data.recvs[half].message);
-    if (call != m_data.recvs[half].post && call != m_data.recvs[half].start) {
+    const std::int32_t rank = recv.rank;
+    recv.done = call;
+    touchMessage(recv.message);
+    if (call != recv.post && call != recv.start) {
         m_data.link(rank, call, Role::Done, half);
     }
     if (status.cancelled) {
@@ -263,7 +264,12 @@ void Matcher::recvDone(std::uint32_t half, std::uint32_t call, const trace::Stat
         return;
     }
     resolveWildcard(half, status);
-    const std::uint32_t message = m_data.recvs[half].message;
+    if (recv.channel != kNone) {
+        const RankEvents& events = m_data.rank(rank).events;
+        std::uint64_t& longest = m_data.channels[recv.channel].longestReceive;
+        longest = std::max(longest, events.lastEvent() - events.beginOf(recv.post));
+    }
+    const std::uint32_t message = recv.message;
     Message& record = m_data.messages[message];
     record.done = m_data.ref(rank, call);
     if (m_data.halves[message].send != kNone) {
@@ -271,7 +277,7 @@ void Matcher::recvDone(std::uint32_t half, std::uint32_t call, const trace::Stat
         return;
     }
     record.bytes = status.bytes;
-    if (m_data.recvs[half].channel == kNone && status.tag >= 0) {
+    if (recv.channel == kNone && status.tag >= 0) {
         record.tag = status.tag;
     }
 }
@@ -299,7 +305,7 @@ void Matcher::probed(std::int32_t rank, std::uint32_t call, const EventDetails& 
     const auto id = static_cast<std::uint32_t>(m_data.probes.size());
     m_data.probes.push_back({rank, call, channelId, static_cast<std::uint32_t>(ch.recvs.size()),
                              static_cast<std::uint32_t>(m_data.recvs.size())});
-    ch.probes.push_back(id);
+    ch.probes.append(id);
     m_data.touch(rank, call);
     if (const std::int64_t at = ch.sendAt(ch.recvs.size()); ch.hasSend(at)) {
         const SendHalf& seen = m_data.sends[ch.sends[static_cast<std::size_t>(at)]];

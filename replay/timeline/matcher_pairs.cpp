@@ -8,10 +8,6 @@ namespace stopline::replay {
 
 namespace {
 
-std::size_t placeIn(const SmallList& ids, std::uint32_t id) {
-    return static_cast<std::size_t>(std::lower_bound(ids.begin(), ids.end(), id) - ids.begin());
-}
-
 /// A receive with this number has come into the channel before the probes that were made after its posting,
 /// or has gone.
 void shiftProbes(TimelineData& data, const Channel& ch, std::uint32_t recv, std::int32_t by) {
@@ -26,7 +22,7 @@ void shiftProbes(TimelineData& data, const Channel& ch, std::uint32_t recv, std:
 void Matcher::join(std::uint32_t half, std::uint32_t channelId) {
     m_data.recvs[half].channel = channelId;
     Channel& ch = m_data.channels[channelId];
-    const std::size_t position = placeIn(ch.recvs, half);
+    const std::size_t position = ch.recvs.lowerBound(half);
     ch.recvs.insert(position, half);
     shiftProbes(m_data, ch, half, 1);
     repair(ch, static_cast<std::int64_t>(position));
@@ -41,7 +37,7 @@ void Matcher::leaveRecv(std::uint32_t half) {
         return;
     }
     Channel& ch = m_data.channels[recv.channel];
-    const std::size_t position = placeIn(ch.recvs, half);
+    const std::size_t position = ch.recvs.lowerBound(half);
     ch.recvs.erase(position);
     shiftProbes(m_data, ch, half, -1);
     const std::uint32_t message = recv.message;
@@ -62,7 +58,7 @@ void Matcher::leaveSend(std::uint32_t half) {
     send.cancelled = true;
     ++m_data.revised;
     Channel& ch = m_data.channels[send.channel];
-    const std::size_t position = placeIn(ch.sends, half);
+    const std::size_t position = ch.sends.lowerBound(half);
     ch.sends.erase(position);
     const std::uint32_t message = send.message;
     if (const std::uint32_t recv = m_data.halves[message].recv; recv != kNone) {
@@ -167,8 +163,8 @@ bool Matcher::isEarly(const MessageHalves& halves) const {
     if (ch.shift == 0 && !ch.unknown) {
         return false;
     }
-    return halves.send != kNone ? ch.receiveAt(placeIn(ch.sends, halves.send)) < 0
-                                : ch.sendAt(placeIn(ch.recvs, halves.recv)) < 0;
+    return halves.send != kNone ? ch.receiveAt(ch.sends.lowerBound(halves.send)) < 0
+                                : ch.sendAt(ch.recvs.lowerBound(halves.recv)) < 0;
 }
 
 std::uint32_t Matcher::newRecord(const Message& record, std::uint32_t send, std::uint32_t recv) {

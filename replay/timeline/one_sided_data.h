@@ -4,6 +4,7 @@
 #include "replay/timeline/timeline.h"
 #include "replay/timeline/timeline_events.h"
 
+#include <array>
 #include <cstdint>
 
 namespace stopline::replay {
@@ -19,6 +20,7 @@ struct TransferHalf {
     std::uint32_t local = kNone;
     std::uint32_t remote = kNone;
     Epoch epoch = Epoch::Fence;
+    std::array<std::uint8_t, 3> padding{};
 };
 
 /// The end of a call of one rank waits for the start of a call of another; kNone while the call has not come.

@@ -2,11 +2,12 @@
 #pragma once
 
 #include "tracelib/format/event.h"
+#include "replay/timeline/packed_array.h"
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
-#include <vector>
 
 namespace stopline::replay {
 
@@ -17,6 +18,7 @@ struct RequestPost {
     std::size_t position = 0;  ///< in the list of that one
     bool anySource = false;
     bool persistent = false;
+    std::array<std::uint8_t, 6> padding{};
 
     /// Its place in MPI's order: begin of the call that posted it (0: it has not been), and its position there.
     [[nodiscard]] std::pair<std::uint64_t, std::size_t> place() const {
@@ -37,6 +39,7 @@ class RequestPosts {
             post.anySource = begin.recvPeer == kAnySource;
             post.persistent = callClass == trace::CallClass::RecvInit || callClass == trace::CallClass::SendInit;
             m_posts.push_back(post);
+            m_posts.compact();
         } else if (callClass == trace::CallClass::Start) {
             for (std::size_t i = 0; i < begin.requests.size(); ++i) {
                 if (const std::uint32_t serial = serialOf(begin.requests[i]); serial != kNoSerial) {
@@ -52,10 +55,10 @@ class RequestPosts {
     }
     /// Of the one that was made last.
     [[nodiscard]] std::uint32_t last() const { return std::uint32_t(m_posts.size()); }
-    [[nodiscard]] const RequestPost& operator[](std::uint32_t serial) const { return m_posts[serial - 1]; }
+    [[nodiscard]] RequestPost operator[](std::uint32_t serial) const { return m_posts[serial - 1]; }
 
   private:
-    std::vector<RequestPost> m_posts;
+    PackedArray<RequestPost> m_posts;
 };
 
 } // namespace stopline::replay

@@ -1,7 +1,9 @@
 #include "replay/timeline/data_order.h"
+#include "replay/timeline/cut_messages.h"
 #include "replay/timeline/timeline_impl.h"
 
 #include <algorithm>
+#include <future>
 
 namespace stopline::replay {
 
@@ -53,6 +55,21 @@ void Timeline::setJoined(RankId rank, EventIndex event) {
 
 void Timeline::allowClockError() {
     m_impl->axis.widenSlack(100'000'000);
+}
+
+void Timeline::allowTimeError(TimeNs tolerance) {
+    constexpr TimeNs kLargest = std::numeric_limits<std::uint32_t>::max() / 2; // that the axis can correct
+    m_impl->data.rules.timeTolerance = std::max(timeTolerance(), tolerance);
+    m_impl->axis.widenSlack(2 * std::min(timeTolerance(), kLargest));
+}
+
+void Timeline::buildIndex(const std::atomic<bool>* cancelled) {
+    m_impl->data.packAll();
+    const TimelineData& data = m_impl->data;
+    // The digest and the axis write disjoint state.
+    std::future<void> digest = std::async([&] { data.digest.update(data, cancelled); });
+    m_impl->axis.refresh(cancelled);
+    digest.get();
 }
 
 void Timeline::setOrigin(RankId rank, TimeNs origin) {
@@ -222,8 +239,28 @@ const trace::CommInfo& Timeline::comm(RankId rank, CommIndex index) const {
                : none;
 }
 
-std::span<const Message> Timeline::messages() const {
-    return m_impl->data.messages.all();
+std::size_t MessageList::size() const {
+    return m_data->messages.size();
+}
+
+Message MessageList::operator[](std::size_t index) const {
+    return m_data->messages[index];
+}
+
+const MessageList& Timeline::messages() const {
+    return m_impl->messages;
+}
+
+std::vector<MessageIndex> Timeline::messagesAcross(std::span<const EventIndex> last) const {
+    return last.size() < m_impl->data.ranks.size() ? std::vector<MessageIndex>() : findMessagesAcross(m_impl->data, last);
+}
+
+bool Timeline::usesAnySource() const {
+    return m_impl->data.anySource;
+}
+
+bool Timeline::callsAlternate(RankId rank) const {
+    return !m_impl->has(rank) || m_impl->data.rank(rank.value()).events.isRegular();
 }
 
 std::span<const Collective> Timeline::collectives() const {
@@ -242,6 +279,19 @@ std::vector<MessageIndex> Timeline::openMessages() const {
 
 TimeNs Timeline::axisTime(RankId rank, EventIndex event) const {
     return m_impl->has(rank) ? m_impl->axis.at(rank.value(), event.value()) : 0;
+}
+
+std::size_t Timeline::readEvents(RankId rank, EventIndex first, std::span<AxisEvent> out) const {
+    if (first < firstEvent(rank) || first > lastEvent(rank)) {
+        return 0;
+    }
+    const std::size_t count = std::min(out.size(), lastEvent(rank).value() - first.value() + 1);
+    m_impl->axis.read(rank.value(), first.value(), out.first(count));
+    return count;
+}
+
+TimeNs Timeline::timeTolerance() const {
+    return m_impl->data.rules.timeTolerance;
 }
 
 TimeNs Timeline::cutOut() const {

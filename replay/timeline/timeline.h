@@ -3,9 +3,11 @@
 #pragma once
 
 #include "tracelib/format/event.h"
+#include "replay/timeline/index_iterator.h"
 #include "replay/timeline/jobs.h"
 #include "replay/timeline/place.h"
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -30,7 +32,7 @@ struct Call {
     std::uint64_t pollFailures = 0;
 };
 
-enum class MessageState : std::uint8_t {
+enum class MessageState : std::uint16_t { // two bytes leave no padding in a Message
     Matched,    ///< both sides known and the receive has completed
     Posted,     ///< sent and a fitting receive is posted, not known to be complete
     Unreceived, ///< sent, no receive yet
@@ -75,6 +77,26 @@ struct Message {
     friend bool operator==(const Message&, const Message&) = default;
 };
 using MessageIndex = Strong<struct MessageIndexTag, std::uint32_t>;
+
+struct TimelineData;
+
+/// A view of a timeline's messages. They are stored compressed, so each access returns a copy.
+class MessageList {
+  public:
+    using Iterator = IndexIterator<MessageList, Message>;
+
+    explicit MessageList(const TimelineData& data) : m_data(&data) {}
+    [[nodiscard]] std::size_t size() const;
+    [[nodiscard]] bool empty() const { return size() == 0; }
+    [[nodiscard]] Message operator[](std::size_t index) const;
+    [[nodiscard]] Message front() const { return (*this)[0]; }
+    [[nodiscard]] Message back() const { return (*this)[size() - 1]; }
+    [[nodiscard]] Iterator begin() const { return {*this, 0}; }
+    [[nodiscard]] Iterator end() const { return {*this, size()}; }
+
+  private:
+    const TimelineData* m_data;
+};
 
 /// A call of each member of a collective, by position in its members; those that are unknown are empty.
 class MemberCalls {
@@ -163,7 +185,7 @@ struct TransportRules {
     TimeNs timeTolerance = 10'000;
     /// Least number of events that are taken together by questions about frontiers; 0: each on its own. For
     /// tests.
-    std::uint64_t digestEvents = 512;
+    std::uint64_t digestEvents = 2048;
 };
 
 /// What addEvents() is told of an event.
@@ -171,6 +193,12 @@ struct NewEvent {
     DetailsId details;
     TimeNs execution = 0;
     std::uint64_t pollFailures = 0;
+};
+
+/// An event as the diagram reads it.
+struct AxisEvent {
+    DetailsId details;
+    TimeNs time = 0; ///< as Timeline::axisTime()
 };
 
 class Timeline {
@@ -201,6 +229,8 @@ class Timeline {
     void setJoined(RankId rank, EventIndex event);
     /// The ranks' clocks are aligned only approximately: a receive moves up to 100 ms to follow its send.
     void allowClockError();
+    /// Raises timeTolerance() to the value that a rank was recorded with.
+    void allowTimeError(TimeNs tolerance);
     /// The rank has done more than has been recorded of it (its recording broke off), or no longer.
     void setBrokenOff(RankId rank, bool brokenOff);
     /// Notes how the rank ended, unless that is known. A call that failed fatally stays unfinished: its wildcard
@@ -208,6 +238,9 @@ class Timeline {
     void setEnd(RankId rank, RankEnd end);
     /// The ranks of another job, behind those there are. Its first row must be rankCount().
     void addJob(const JobRanks& job);
+    /// Compresses the latest events too, and prepares the time axis and the summaries for frontiers, which the first
+    /// query would otherwise do. Changes no answer. Returns early once `cancelled` is set.
+    void buildIndex(const std::atomic<bool>* cancelled = nullptr);
 
     // --- Looking. ---
     /// Bytes of memory that the events and what has been found out about them take.
@@ -231,7 +264,7 @@ class Timeline {
     [[nodiscard]] const trace::EventDetails& details(RankId rank, DetailsId id) const;
     [[nodiscard]] DetailsId eventDetails(RankId rank, EventIndex event) const;
     [[nodiscard]] const trace::CommInfo& comm(RankId rank, CommIndex index) const;
-    [[nodiscard]] std::span<const Message> messages() const;
+    [[nodiscard]] const MessageList& messages() const;
     [[nodiscard]] std::span<const Collective> collectives() const;
     /// Messages that a call sends, posts or completes (a Waitall may complete many).
     [[nodiscard]] std::vector<MessageIndex> messagesOf(CallRef ref) const;
@@ -250,6 +283,13 @@ class Timeline {
     [[nodiscard]] std::optional<TransferIndex> transferOf(CallRef ref) const;
     /// Indices of messages that are not Matched or Cancelled.
     [[nodiscard]] std::vector<MessageIndex> openMessages() const;
+    /// The matched messages that a cut separates: of the send, the post and the completion, some but not all have
+    /// happened. `last` has the last event that happened, for every rank.
+    [[nodiscard]] std::vector<MessageIndex> messagesAcross(std::span<const EventIndex> last) const;
+    /// Some receive or probe names MPI_ANY_SOURCE. Without one, nothing can race.
+    [[nodiscard]] bool usesAnySource() const;
+    /// Begins and ends alternate, so call c consists of the events firstEvent() + 2c and firstEvent() + 2c + 1.
+    [[nodiscard]] bool callsAlternate(RankId rank) const;
 
     [[nodiscard]] bool brokenOff(RankId rank) const;
     /// More than one thread of the rank has called MPI.
@@ -262,6 +302,10 @@ class Timeline {
     /// Nanoseconds on the drawing axis: wall clock with the spans cut out in which all ranks were held, 0 at
     /// the earliest begin. Monotone in the event number of a rank.
     [[nodiscard]] TimeNs axisTime(RankId rank, EventIndex event) const;
+    /// Fills `out` with the events from `first` on, and returns their number. Much faster than reading them one by one.
+    std::size_t readEvents(RankId rank, EventIndex first, std::span<AxisEvent> out) const;
+    /// The largest error of a recorded time.
+    [[nodiscard]] TimeNs timeTolerance() const;
     /// Length of the spans that the axis leaves out, as all ranks were held.
     [[nodiscard]] TimeNs cutOut() const;
     /// Spans in which this rank was held and some other was not, on the drawing axis.

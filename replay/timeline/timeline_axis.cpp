@@ -64,7 +64,7 @@ TimeNs TimeAxis::wall(std::int32_t rank, std::uint64_t event) const {
     return axis.origin + execution + (count == 0 ? 0 : axis.total[count - 1]);
 }
 
-void TimeAxis::refresh() const {
+void TimeAxis::refresh(const std::atomic<bool>* cancelled) const {
     if (!m_stale) {
         return;
     }
@@ -119,12 +119,12 @@ void TimeAxis::refresh() const {
         heldRanks += change;
         since = moment;
     }
-    settle();
+    settle(cancelled);
 }
 
 void TimeAxis::forget() const {
     for (RankAxis& axis : m_ranks) {
-        axis.lifts.clear();
+        axis.lifts = RankAxis().lifts;
         axis.settled = 0;
     }
     m_sends = 0;
@@ -133,7 +133,7 @@ void TimeAxis::forget() const {
     m_rearranged = m_data->rearranged;
 }
 
-void TimeAxis::settle() const {
+void TimeAxis::settle(const std::atomic<bool>* cancelled) const {
     if (m_forget || m_rearranged != m_data->rearranged) {
         forget();
     }
@@ -147,10 +147,22 @@ void TimeAxis::settle() const {
     }
     std::erase_if(m_flying, [this](std::uint32_t send) { return follow(send); });
     for (const auto count = static_cast<std::uint32_t>(m_data->sends.size()); m_sends < count; ++m_sends) {
+        constexpr std::uint32_t kSendsAtOnce = 1U << 16; // sends whose pages are still decoded
+        if (m_sends % kSendsAtOnce == 0) {
+            followMoved();
+            if (cancelled != nullptr && *cancelled) {
+                m_stale = true;
+                return;
+            }
+        }
         if (!follow(m_sends)) {
             m_flying.push_back(m_sends);
         }
     }
+    followMoved();
+}
+
+void TimeAxis::followMoved() const {
     while (!m_todo.empty()) {
         const std::uint32_t send = m_todo.back();
         m_todo.pop_back();
@@ -167,21 +179,22 @@ bool TimeAxis::follow(std::uint32_t id) const {
     const RecvHalf& recv = m_data->recvs[half];
     const std::uint64_t begin = m_data->rank(send.rank).events.beginOf(send.call);
     const std::uint64_t end = m_data->rank(recv.rank).events.endOf(recv.done);
-    const TimeNs from = shown(send.rank, begin);
-    if (wall(send.rank, begin) - wall(recv.rank, end) <= m_slack || end > m_ranks[static_cast<std::size_t>(recv.rank)].joined) {
+    const TimeNs sent = wall(send.rank, begin);
+    const TimeNs received = wall(recv.rank, end);
+    const TimeNs from = sent + liftOf(send.rank, begin);
+    if (received < from && (sent - received <= m_slack || end > m_ranks[static_cast<std::size_t>(recv.rank)].joined)) {
         lift(recv.rank, end, from);
     }
     return true;
 }
 
 void TimeAxis::lift(std::int32_t rank, std::uint64_t event, TimeNs from) const {
-    std::vector<std::uint32_t>& lifts = m_ranks[static_cast<std::size_t>(rank)].lifts;
+    PackedArray<std::uint32_t>& lifts = m_ranks[static_cast<std::size_t>(rank)].lifts;
     const RankData& data = m_data->rank(rank);
     for (; event <= data.events.lastEvent() && shown(rank, event) < from; ++event) {
         const std::uint64_t index = event - data.events.firstEvent();
-        if (lifts.size() <= index) {
-            lifts.resize(index + 1, 0);
-        }
+        lifts.growTo(index + 1, 0);
+        lifts.compact();
         // Hosts whose clocks disagree may ask for more than that; then the rest is seen going backwards.
         const auto by = static_cast<std::uint32_t>(
             std::min<TimeNs>(from - wall(rank, event), std::numeric_limits<std::uint32_t>::max()));
@@ -216,6 +229,36 @@ TimeNs TimeAxis::at(std::int32_t rank, std::uint64_t event) const {
     return cut(shown(rank, std::clamp<std::uint64_t>(event, events.firstEvent(), last))) - cut(m_zero);
 }
 
+void TimeAxis::read(std::int32_t rank, std::uint64_t first, std::span<AxisEvent> out) const {
+    refresh();
+    const RankAxis& axis = m_ranks[static_cast<std::size_t>(rank)];
+    const RankEvents& events = m_data->rank(rank).events;
+    const TimeNs zero = cut(m_zero);
+    while (!out.empty()) { // a stretch within one page and between two stops
+        const TimeNs offset = wall(rank, first) - events.timeOf(first);
+        const auto stop = std::ranges::lower_bound(axis.stops, EventIndex{first}, {}, &trace::StopRecord::event);
+        const std::span<const RankEvents::Row> rows = events.run(first);
+        std::size_t count = std::min(out.size(), rows.size());
+        if (stop != axis.stops.end()) {
+            count = std::min(count, stop->event.value() - first + 1);
+        }
+        for (std::size_t i = 0; i < count; ++i) {
+            out[i] = {DetailsId{rows[i].details}, rows[i].time + offset};
+        }
+        if (const std::uint64_t index = first - events.firstEvent(); index < axis.lifts.size()) {
+            const std::span<const std::uint32_t> lifts = axis.lifts.run(index);
+            for (std::size_t i = 0; i < std::min(count, lifts.size()); ++i) {
+                out[i].time += lifts[i];
+            }
+        }
+        for (AxisEvent& event : out.first(count)) {
+            event.time = (m_allHeld.empty() ? event.time : cut(event.time)) - zero;
+        }
+        first += count;
+        out = out.subspan(count);
+    }
+}
+
 std::vector<Timeline::HeldSpan> TimeAxis::held(std::int32_t rank) const {
     refresh();
     std::vector<Timeline::HeldSpan> spans;
@@ -238,7 +281,7 @@ TimeNs TimeAxis::cutOut() const {
 std::size_t TimeAxis::bytes() const {
     std::size_t sum = m_flying.size() * sizeof(std::uint32_t);
     for (const RankAxis& axis : m_ranks) {
-        sum += axis.lifts.size() * sizeof(std::uint32_t);
+        sum += axis.lifts.bytes();
     }
     return sum;
 }

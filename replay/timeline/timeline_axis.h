@@ -38,6 +38,10 @@ class TimeAxis {
     }
     /// Event 0 counts as the first event.
     [[nodiscard]] TimeNs at(std::int32_t rank, std::uint64_t event) const;
+    /// Fills `out` with the events from `first` on, all of which must exist.
+    void read(std::int32_t rank, std::uint64_t first, std::span<AxisEvent> out) const;
+    /// Takes in new events and stops. Every query does this first.
+    void refresh(const std::atomic<bool>* cancelled = nullptr) const;
     [[nodiscard]] std::vector<Timeline::HeldSpan> held(std::int32_t rank) const;
     /// Length of the spans in which every rank was held.
     [[nodiscard]] TimeNs cutOut() const;
@@ -55,25 +59,29 @@ class TimeAxis {
         std::vector<trace::StopRecord> stops; ///< by event
         std::vector<TimeNs> total;            ///< length of the stops up to and including each
         // Computed when asked for.
-        std::vector<std::uint32_t> lifts; ///< by event from the first one on, as far as any is not 0: how far it is moved
+        PackedArray<std::uint32_t> lifts{16}; ///< by event from the first one on, as far as any is not 0: how far it is moved
         std::uint64_t settled = 0;        ///< events up to this one follow each other in time
     };
     [[nodiscard]] TimeNs wall(std::int32_t rank, std::uint64_t event) const;
-    /// The same, moved.
-    [[nodiscard]] TimeNs shown(std::int32_t rank, std::uint64_t event) const {
+    [[nodiscard]] TimeNs liftOf(std::int32_t rank, std::uint64_t event) const {
         const auto& lifts = m_ranks[static_cast<std::size_t>(rank)].lifts;
         const std::uint64_t index = event - m_data->rank(rank).events.firstEvent(); // huge for events before
-        return wall(rank, event) + (index < lifts.size() ? TimeNs{lifts[index]} : 0);
+        return index < lifts.size() ? TimeNs{lifts[index]} : 0;
+    }
+    /// The wall clock, moved.
+    [[nodiscard]] TimeNs shown(std::int32_t rank, std::uint64_t event) const {
+        return wall(rank, event) + liftOf(rank, event);
     }
     /// Moves events, and the receives of what they send, as the messages known by now ask for.
-    void settle() const;
+    void settle(const std::atomic<bool>* cancelled) const;
+    /// Follows the sends whose begin has moved.
+    void followMoved() const;
     /// Moves this event and those after it so that none is before `from`.
     void lift(std::int32_t rank, std::uint64_t event, TimeNs from) const;
     /// Moves the receive of a send; false when it is not known to be complete.
     bool follow(std::uint32_t send) const;
     void forget() const;
     [[nodiscard]] TimeNs cut(TimeNs wall) const; ///< wall clock without the spans in which all were held
-    void refresh() const;
 
     const TimelineData* m_data;
     TimeNs m_slack;

@@ -4,6 +4,31 @@
 
 namespace stopline::replay {
 
+namespace {
+
+std::array<PackedPages*, 8> sharedTables(TimelineData& data) {
+    return {&data.links, &data.sends, &data.recvs, &data.probes, &data.messages, &data.halves, &data.parts, &data.transfers};
+}
+
+} // namespace
+
+void TimelineData::compact(std::int32_t rankId) {
+    std::ranges::for_each(sharedTables(*this), &PackedPages::compact);
+    RankData& own = rank(rankId);
+    std::ranges::for_each(own.events.tables(), &PackedPages::compact);
+    own.links.compact();
+    own.requests.compact();
+}
+
+void TimelineData::packAll() {
+    std::ranges::for_each(sharedTables(*this), &PackedPages::packAll);
+    for (RankData& own : ranks) {
+        std::ranges::for_each(own.events.tables(), &PackedPages::packAll);
+        own.links.packAll();
+        own.requests.packAll();
+    }
+}
+
 std::size_t TimelineData::bytes() const {
     std::size_t sum = links.bytes() + sends.bytes() + recvs.bytes() + probes.bytes() + messages.bytes() +
                       halves.bytes() + openMessages.bytes() + collectives.bytes() + collRules.bytes() +
@@ -59,6 +84,7 @@ void TimelineData::addJob(const JobRanks& job) {
         data.world = world;
         data.worldRank = rank;
     }
+    PageCache::reserveForRanks(ranks.size());
     touchAll();
 }
 

@@ -3,12 +3,14 @@
 
 #include "tracelib/format/history_start.h"
 #include "replay/timeline/causality_digest.h"
+#include "replay/timeline/id_list.h"
 #include "replay/timeline/one_sided_data.h"
 #include "replay/timeline/timeline.h"
 #include "replay/timeline/timeline_array.h"
 #include "replay/timeline/timeline_events.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <memory>
@@ -32,8 +34,13 @@ enum class Role : std::uint32_t {
     SyncFrom, ///< its start is what the end of a call of another rank waits for
     SyncTo,   ///< its end waits for the start of a call of another rank
 };
-/// A role and the id that goes with it are one word in the list of a call.
-inline constexpr std::uint32_t kRoles = 16;
+
+/// What a call takes part in. Most calls have one link, which takes the place of a list.
+struct CallLink {
+    static constexpr std::uint32_t kList = kNone;
+    std::uint32_t id = kNone; ///< kNone: no link
+    std::uint32_t role = 0;   ///< a Role, or kList: `id` is the first entry of a list in TimelineData::links
+};
 
 /// Sending side of a message. Its message record never changes hands.
 struct SendHalf {
@@ -44,6 +51,7 @@ struct SendHalf {
     std::uint32_t message = kNone;
     bool waitsForReceiver = false; ///< synchronous mode, or above the eager limit
     bool cancelled = false;
+    std::uint16_t padding = 0;
 };
 
 /// Receiving side of a message. Those of a rank are numbered in the order of posting.
@@ -57,6 +65,7 @@ struct RecvHalf {
     std::uint32_t message = kNone;
     std::uint32_t details = 0; ///< begin details of the posting call (of the *_init for persistent ones)
     bool cancelled = false;
+    std::array<std::uint8_t, 3> padding{};
 };
 
 /// A successful probe: it saw the message at `position` of its channel.
@@ -75,14 +84,15 @@ struct Channel {
     std::int32_t source = 0;
     std::int32_t destination = 0;
     std::int32_t tag = 0;
-    SmallList sends;  ///< ids, in order of sending (so ascending)
-    SmallList recvs;  ///< ids, in order of posting (so ascending)
-    SmallList probes; ///< ids, ascending, and so by position
+    IdList sends;  ///< ids, in order of sending (so ascending)
+    IdList recvs;  ///< ids, in order of posting (so ascending)
+    IdList probes; ///< ids, ascending, and so by position
     /// Receives missing less sends missing.
     std::int64_t shift = 0;
     bool unknown = false; ///< how many are missing is not known: nothing can be paired
     /// The messages of the first so many receives may have been seen by probes before the start of the history.
     std::uint32_t seen = 0;
+    std::uint64_t longestReceive = 0; ///< most events from a post to its completion
 
     static constexpr std::int64_t kMissing = -1;
     /// The place in `sends` of what belongs to a place in `recvs`, and the other way round; negative for one that is
@@ -221,8 +231,8 @@ struct RankData {
     std::vector<DetailsCache> cache;
     std::deque<trace::CommInfo> comms;
     std::vector<CommView> views;
-    GrowingArray<Request> requests;    ///< by serial - 1
-    GrowingArray<std::uint32_t> links; ///< by call: kNone, a packed link, or kManyLinks + number of the first
+    PackedArray<Request> requests; ///< by serial - 1
+    PackedArray<CallLink> links;   ///< by call
     std::vector<MatchedMessage> matched;
     std::vector<LockSpan> locks; ///< in the order of asking
     std::vector<std::pair<CommIndex, std::uint32_t>> splitParts; ///< of collectives begun on files and not ended
@@ -235,15 +245,17 @@ struct RankData {
         awaited; ///< group constructors that others have ended and this rank has not arrived at
 };
 
-/// A link of a call: id * kRoles + role. Most calls have one, which takes the place of the list.
-inline constexpr std::uint32_t kManyLinks = 0x80000000U;
+/// An entry in the list of a call with several links.
 struct Link {
-    std::uint32_t target = 0;
+    CallLink target;
     std::uint32_t next = kNone;
 };
 
 /// The whole store. Indices of halves, channels and collectives never change; those of messages may.
 struct TimelineData {
+    /// Ranks are read a block at a time, so the second half of a message comes many pages after the first.
+    static constexpr std::size_t kOpenPages = 128;
+
     TransportRules rules;
     std::vector<RankData> ranks;
     std::vector<JobRanks> jobs;
@@ -253,19 +265,19 @@ struct TimelineData {
         const auto job = std::find_if(jobs.begin(), jobs.end(), of);
         return job == jobs.end() ? nullptr : &*job;
     }
-    GrowingArray<Link> links;
-    GrowingArray<SendHalf> sends;
-    GrowingArray<RecvHalf> recvs;
-    GrowingArray<ProbeHalf> probes;
+    PackedArray<Link> links;
+    PackedArray<SendHalf> sends{kOpenPages};
+    PackedArray<RecvHalf> recvs{kOpenPages};
+    PackedArray<ProbeHalf> probes{kOpenPages};
     std::vector<Channel> channels;
-    GrowingArray<Message> messages;
-    GrowingArray<MessageHalves> halves; ///< by message
+    PackedArray<Message> messages{kOpenPages};
+    PackedArray<MessageHalves> halves{kOpenPages}; ///< by message
     GrowingArray<std::uint32_t> openMessages;
     std::vector<Message> prototypes; ///< of messages, as their first half makes them
     GrowingArray<Collective> collectives;
     GrowingArray<CollRules> collRules; ///< by collective
-    GrowingArray<CollPart> parts;
-    GrowingArray<TransferHalf> transfers;
+    PackedArray<CollPart> parts;
+    PackedArray<TransferHalf> transfers{kOpenPages};
     GrowingArray<SyncEdge> syncEdges;
     std::deque<std::vector<std::uint32_t>> calls; ///< chunks, for CollRules::arrived and finished
     std::deque<CommEntry> commEntries; ///< among them two pseudo communicators of each job, see RankData::world
@@ -278,36 +290,39 @@ struct TimelineData {
     std::uint64_t rearranged = 0;
     /// Counts sends and receives that have left their channel, and probes that see another message than before.
     std::uint64_t revised = 0;
+    bool anySource = false; ///< see Timeline::usesAnySource()
 
     void link(std::int32_t rank, std::uint32_t call, Role role, std::uint32_t id) {
-        std::uint32_t& head = ranks[static_cast<std::size_t>(rank)].links[call];
-        const std::uint32_t target = id * kRoles + static_cast<std::uint32_t>(role);
-        if (head == kNone) {
+        CallLink& head = ranks[static_cast<std::size_t>(rank)].links[call];
+        const CallLink target{id, static_cast<std::uint32_t>(role)};
+        if (head.id == kNone) {
             head = target;
             return;
         }
-        if ((head & kManyLinks) == 0) {
+        if (head.role != CallLink::kList) {
             links.push_back({head, kNone});
-            head = kManyLinks + static_cast<std::uint32_t>(links.size() - 1);
+            head = {static_cast<std::uint32_t>(links.size() - 1), CallLink::kList};
         }
-        links.push_back({target, head - kManyLinks});
-        head = kManyLinks + static_cast<std::uint32_t>(links.size() - 1);
+        links.push_back({target, head.id});
+        head.id = static_cast<std::uint32_t>(links.size() - 1);
     }
     /// Visits the (role, id) pairs of a call, last added first.
     template <typename Visit>
     void eachLink(std::int32_t rank, std::uint32_t call, Visit&& visit) const {
-        const std::uint32_t head = ranks[static_cast<std::size_t>(rank)].links[call];
-        if (head == kNone) {
+        const CallLink head = ranks[static_cast<std::size_t>(rank)].links[call];
+        if (head.id == kNone) {
             return;
         }
-        if ((head & kManyLinks) == 0) {
-            visit(static_cast<Role>(head % kRoles), head / kRoles);
-            return;
-        }
-        for (std::uint32_t at = head - kManyLinks; at != kNone; at = links[at].next) {
-            visit(static_cast<Role>(links[at].target % kRoles), links[at].target / kRoles);
+        for (Link at = head.role == CallLink::kList ? links[head.id] : Link{head, kNone};; at = links[at.next]) {
+            visit(static_cast<Role>(at.target.role), at.target.id);
+            if (at.next == kNone) {
+                return;
+            }
         }
     }
+    /// Compresses older rows of the rank and of the shared tables. Both invalidate references to rows.
+    void compact(std::int32_t rankId);
+    void packAll();
     /// An edge of this call has come, gone or changed.
     void touch(std::int32_t rankId, std::uint32_t call) {
         RankData& data = rank(rankId);

@@ -1,10 +1,11 @@
-// The events of one rank in a compact form: 24 bytes a call while begins and ends alternate.
+// The events of one rank, compressed.
 #pragma once
 
 #include "replay/timeline/timeline.h"
-#include "replay/timeline/timeline_array.h"
+#include "replay/timeline/packed_array.h"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <limits>
 #include <utility>
@@ -19,19 +20,22 @@ inline constexpr std::uint32_t kNone = 0xffffffffU;
 /// when first met. An end closes the open call of its own thread; an end without one belongs to no call.
 class RankEvents {
   public:
+    struct [[gnu::packed, gnu::aligned(4)]] Row {
+        std::uint32_t details;
+        TimeNs time;
+    };
     struct Added {
         std::uint32_t call = kNone; ///< kNone: an end without a begin
         bool begin = false;
     };
     Added add(bool begin, std::uint16_t thread, DetailsId id, TimeNs time, std::uint64_t pollFailures) {
-        const std::uint64_t known = m_details.size();
+        const std::uint64_t known = m_rows.size();
         const bool open = known % 2 == 1;
         if (m_regular && (begin == open || (open && thread != m_openThread))) {
             becomeIrregular();
         }
-        m_details.push_back(id.value());
         m_lastTime = std::max(m_lastTime, time);
-        m_times.push_back(m_lastTime);
+        m_rows.push_back({id.value(), m_lastTime});
         Added added{static_cast<std::uint32_t>(known / 2), begin};
         if (m_regular) {
             m_openThread = thread;
@@ -50,23 +54,23 @@ class RankEvents {
     void startBehind(std::uint64_t missing) { m_missing = missing; }
     [[nodiscard]] std::uint64_t missing() const { return m_missing; }
     [[nodiscard]] std::uint64_t firstEvent() const { return m_missing + 1; }
-    [[nodiscard]] bool empty() const { return m_details.empty(); }
-    [[nodiscard]] std::uint64_t lastEvent() const { return m_missing + m_details.size(); }
+    [[nodiscard]] bool empty() const { return m_rows.empty(); }
+    [[nodiscard]] std::uint64_t lastEvent() const { return m_missing + m_rows.size(); }
     [[nodiscard]] bool has(std::uint64_t event) const { return event > m_missing && event <= lastEvent(); }
     [[nodiscard]] std::uint32_t callCount() const {
-        return m_regular ? static_cast<std::uint32_t>((m_details.size() + 1) / 2)
+        return m_regular ? static_cast<std::uint32_t>((m_rows.size() + 1) / 2)
                          : static_cast<std::uint32_t>(m_calls.size());
     }
     /// Event numbers of a call; the end is 0 while it is unfinished.
     [[nodiscard]] std::uint64_t beginOf(std::uint32_t call) const {
-        return m_regular ? m_missing + std::uint64_t{call} * 2 + 1 : m_calls[call].first;
+        return m_regular ? m_missing + std::uint64_t{call} * 2 + 1 : m_calls[call].begin;
     }
     [[nodiscard]] std::uint64_t endOf(std::uint32_t call) const {
         if (m_regular) {
             const std::uint64_t end = m_missing + std::uint64_t{call} * 2 + 2;
             return end <= lastEvent() ? end : 0;
         }
-        return m_calls[call].second;
+        return m_calls[call].end;
     }
     /// The call of an event up to lastEvent(), or kNone.
     [[nodiscard]] std::uint32_t callOf(std::uint64_t event) const {
@@ -84,11 +88,14 @@ class RankEvents {
             return (event - m_missing) % 2 == 1;
         }
         const std::uint32_t call = m_eventCall[event - m_missing - 1];
-        return call != kNone && m_calls[call].first == event;
+        return call != kNone && m_calls[call].begin == event;
     }
     /// Both only for events that has() knows.
-    [[nodiscard]] std::uint32_t detailsOf(std::uint64_t event) const { return m_details[event - m_missing - 1]; }
-    [[nodiscard]] TimeNs timeOf(std::uint64_t event) const { return m_times[event - m_missing - 1]; }
+    [[nodiscard]] std::uint32_t detailsOf(std::uint64_t event) const { return m_rows[event - m_missing - 1].details; }
+    [[nodiscard]] TimeNs timeOf(std::uint64_t event) const { return m_rows[event - m_missing - 1].time; }
+    /// This event and some that follow; see PackedArray::run().
+    [[nodiscard]] std::span<const Row> run(std::uint64_t event) const { return m_rows.run(event - m_missing - 1); }
+    [[nodiscard]] std::array<PackedPages*, 4> tables() { return {&m_rows, &m_pollFailures, &m_eventCall, &m_calls}; }
     [[nodiscard]] std::uint64_t pollFailuresOf(std::uint32_t call) const;
     [[nodiscard]] std::size_t bytes() const;
 
@@ -101,12 +108,15 @@ class RankEvents {
     std::uint64_t m_missing = 0;
     std::uint16_t m_openThread = 0;
     TimeNs m_lastTime = std::numeric_limits<TimeNs>::min();
-    GrowingArray<std::uint32_t> m_details;
-    GrowingArray<TimeNs> m_times;
-    std::vector<std::pair<std::uint32_t, std::uint64_t>> m_pollFailures; ///< by call, only where not 0
+    PackedArray<Row> m_rows;
+    PackedArray<std::uint64_t> m_pollFailures; ///< by call, up to the last that is not 0
     // Irregular ranks only.
-    std::vector<std::uint32_t> m_eventCall;
-    std::vector<std::pair<std::uint64_t, std::uint64_t>> m_calls; ///< begin and end event
+    struct CallEvents {
+        std::uint64_t begin;
+        std::uint64_t end;
+    };
+    PackedArray<std::uint32_t> m_eventCall;
+    PackedArray<CallEvents> m_calls;
     std::vector<std::pair<std::uint16_t, std::uint32_t>> m_open;  ///< thread and call
 };
 

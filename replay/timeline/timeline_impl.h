@@ -35,6 +35,7 @@ struct Timeline::Impl {
     }
 
     TimelineData data;
+    MessageList messages{data};
     Recorder recorder;
     TimeAxis axis;
     std::map<RankId, RankEnd> ends;

@@ -96,7 +96,7 @@ std::optional<CollectiveIndex> Timeline::collectiveOf(CallRef ref) const {
             if (role != Role::Coll && role != Role::CollDone) {
                 return;
             }
-            const CollPart& where = m_impl->data.parts[id];
+            const CollPart& where = std::as_const(m_impl->data).parts[id];
             const CollRules& rules = m_impl->data.collRules[where.collective];
             const std::uint32_t own = ref.call.value();
             if (rules.arrived[where.position] == own || rules.finished[where.position] == own) {
@@ -119,7 +119,7 @@ std::optional<TransferIndex> Timeline::transferOf(CallRef ref) const {
     std::optional<TransferIndex> result;
     if (m_impl->has(ref)) {
         m_impl->data.eachLink(ref.rank.value(), ref.call.value(), [&](Role role, std::uint32_t id) {
-            if (role == Role::Rma && m_impl->data.transfers[id].call != kNone) {
+            if (role == Role::Rma && std::as_const(m_impl->data).transfers[id].call != kNone) {
                 result = TransferIndex{id};
             }
         });

@@ -84,8 +84,8 @@ Need Inquiry::receiver(const SendHalf& send) {
         return Need::Met;
     }
     const std::int32_t to = m_data.channels[send.channel].destination;
-    const RecvHalf* recv = recvOf(m_data, send);
-    if (recv == nullptr || recv->start == kNone) {
+    const auto recv = recvOf(m_data, send);
+    if (!recv || recv->start == kNone) {
         return unmet(m_call, "rank " + rankName(to) + " to post a receive; " + rankStands(to));
     }
     const CallRef post = m_data.ref(recv->rank, recv->start);
@@ -115,7 +115,7 @@ Need Inquiry::sender(const RecvHalf& recv) {
     if (recv.cancelled) {
         return Need::Met;
     }
-    if (const SendHalf* send = sendOf(m_data, recv)) {
+    if (const auto send = sendOf(m_data, recv)) {
         const CallRef ref = m_data.ref(send->rank, send->call);
         return reached(ref)
                    ? Need::Met

@@ -8,6 +8,8 @@ namespace stopline::replay {
 
 namespace {
 
+constexpr std::uint64_t kCompactEvery = 512; ///< events of a rank
+
 bool isMatchedProbe(const RecvHalf& half) {
     return half.start != half.post;
 }
@@ -45,6 +47,7 @@ DetailsId Recorder::addDetails(std::int32_t rank, EventDetails details) {
     cache.completes = !details.completions.empty();
     cache.failed = details.error != trace::ErrorClass::Success;
     cache.thread = details.thread;
+    m_data.anySource = m_data.anySource || details.recvPeer == kAnySource;
     data.cache.push_back(cache);
     data.details.push_back(std::move(details));
     return DetailsId{static_cast<std::uint32_t>(data.details.size() - 1)};
@@ -59,7 +62,10 @@ CommIndex Recorder::addComm(std::int32_t rank, trace::CommInfo info) {
 
 void Recorder::addEvent(std::int32_t rank, DetailsId details, TimeNs time, std::uint64_t pollFailures) {
     RankData& data = m_data.rank(rank);
-    if (details.value() >= data.details.size()) {
+    if (data.events.lastEvent() % kCompactEvery == 0) {
+        m_data.compact(rank);
+    }
+    if (details.value() >= data.cache.size()) {
         // Event numbers must stay right: record it as an end that belongs to no call.
         EventDetails unknown;
         unknown.kind = EventKind::End;
@@ -81,7 +87,7 @@ void Recorder::addEvent(std::int32_t rank, DetailsId details, TimeNs time, std::
         return;
     }
     if (added.begin) {
-        data.links.push_back(kNone);
+        data.links.push_back({});
         begin(rank, added.call, details.value());
         return;
     }

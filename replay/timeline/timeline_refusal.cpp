@@ -30,9 +30,9 @@ void Recorder::refuse(std::int32_t rank, std::uint32_t call) {
     m_data.eachLink(rank, call, [&](Role role, std::uint32_t id) { made.emplace_back(role, id); });
     const auto forget = [&data](std::uint32_t target, auto... kinds) {
         for (std::size_t i = data.requests.size(); i > 0; --i) {
-            Request& request = data.requests[i - 1];
+            const Request request = std::as_const(data.requests)[i - 1];
             if (request.target == target && ((request.kind == kinds) || ...)) {
-                request.target = kNone;
+                data.requests[i - 1].target = kNone;
                 return;
             }
         }

@@ -75,9 +75,9 @@ class Waits {
     void receiver(const SendHalf& send) {
         const bool early =
             send.message != kNone && m_data.messages[send.message].state == MessageState::Early;
-        const RecvHalf* recv = recvOf(m_data, send);
+        const auto recv = recvOf(m_data, send);
         if (!send.waitsForReceiver || send.cancelled || send.done != kNone || early ||
-            (recv != nullptr && recv->start != kNone)) {
+            (recv && recv->start != kNone)) {
             return;
         }
         const EventDetails& begin = m_data.beginDetails(m_rank, send.call);
@@ -92,7 +92,7 @@ class Waits {
     void sender(const RecvHalf& recv) {
         const bool early =
             recv.message != kNone && m_data.messages[recv.message].state == MessageState::Early;
-        if (!recv.cancelled && recv.done == kNone && !early && sendOf(m_data, recv) == nullptr) {
+        if (!recv.cancelled && recv.done == kNone && !early && !sendOf(m_data, recv)) {
             message(m_data.rank(m_rank).details[recv.details]);
         }
     }

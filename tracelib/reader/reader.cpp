@@ -272,6 +272,9 @@ std::string RankReader::Impl::readBlock(std::span<const std::byte> bytes, std::u
     if (std::string error = unpackBlock(header, bytes.subspan(sizeof header), buffer); !error.empty()) {
         return error;
     }
+    if (events.empty()) {
+        events.reserve(header.eventCount);
+    }
     const std::span<const std::byte> all(buffer.data(), raw);
     PackedEvents packed(all.first(header.tokenBytes), all.subspan(header.tokenBytes, header.idBytes),
                         all.last(header.timeBytes));
@@ -369,6 +372,9 @@ void RankReader::discard(std::size_t count) {
     auto& events = m_impl->events;
     count = std::min(count, events.size());
     events.erase(events.begin(), events.begin() + static_cast<std::ptrdiff_t>(count));
+    if (events.empty()) {
+        events.shrink_to_fit(); // a block of each of a thousand ranks would take a gigabyte
+    }
     m_impl->first += count;
 }
 EventIndex RankReader::lastEvent() const {

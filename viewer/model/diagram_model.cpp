@@ -221,7 +221,7 @@ void DiagramModel::fillMessage(std::size_t index) {
 }
 
 void DiagramModel::updateMessages(bool all) {
-    const std::span<const replay::Message> source = m_timeline->messages();
+    const auto source = m_timeline->messages();
     if (all) {
         m_messages.clear();
         m_blocks.clear();
