@@ -147,12 +147,12 @@ class Lower {
                                                        std::uint32_t position);
 
 /// The send that belongs to a receive.
-[[nodiscard]] inline std::optional<SendHalf> sendOf(const TimelineData& data, const RecvHalf& recv) {
+[[nodiscard, gnu::always_inline]] inline std::optional<SendHalf> sendOf(const TimelineData& data, const RecvHalf& recv) {
     const std::uint32_t send = recv.message == kNone || recv.cancelled ? kNone : data.halves[recv.message].send;
     return send == kNone ? std::nullopt : std::optional(data.sends[send]);
 }
 /// The receive that belongs to a send.
-[[nodiscard]] inline std::optional<RecvHalf> recvOf(const TimelineData& data, const SendHalf& send) {
+[[nodiscard, gnu::always_inline]] inline std::optional<RecvHalf> recvOf(const TimelineData& data, const SendHalf& send) {
     const std::uint32_t recv = send.message == kNone || send.cancelled ? kNone : data.halves[send.message].recv;
     return recv == kNone ? std::nullopt : std::optional(data.recvs[recv]);
 }

@@ -26,6 +26,8 @@ class Digest {
     };
     /// Brings the blocks of all ranks up to date. Does nothing for ranks whose calls overlap, and then none.
     void update(const TimelineData& data, const std::atomic<bool>* cancelled = nullptr);
+    /// No block has been made, so no change needs to be noted.
+    [[nodiscard]] bool empty() const { return m_ranks.empty(); }
     /// Events in a block.
     [[nodiscard]] std::uint64_t blockEvents() const { return m_events; }
     /// Whole blocks of a rank; block b holds the events from the b * blockEvents()-th of its history on. 0 where walks must do

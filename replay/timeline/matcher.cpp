@@ -133,7 +133,7 @@ std::uint32_t Matcher::send(std::int32_t rank, std::uint32_t call, std::uint32_t
     const std::int64_t receive = ch.receiveAt(ch.sends.size());
     ch.sends.append(id);
     m_data.link(rank, call, Role::Send, id);
-    SendHalf half;
+    SendHalf& half = m_data.sends.emplace_back();
     half.rank = rank;
     half.call = call;
     half.channel = cache.sendChannel;
@@ -143,10 +143,8 @@ std::uint32_t Matcher::send(std::int32_t rank, std::uint32_t call, std::uint32_t
         m_data.noteMissing(rank, call);
     }
     if (!ch.hasReceive(receive)) {
-        Message record = m_data.prototypes[cache.sendRecord];
-        record.send = m_data.ref(rank, call);
-        half.message = newRecord(record, id, kNone);
-        m_data.sends.push_back(half);
+        half.message = newRecord(m_data.prototypes[cache.sendRecord], id, kNone);
+        m_data.messages[half.message].send = m_data.ref(rank, call);
         if (receive < 0) {
             setEarly(half.message);
         }
@@ -155,7 +153,6 @@ std::uint32_t Matcher::send(std::int32_t rank, std::uint32_t call, std::uint32_t
     const RecvHalf& recv = m_data.recvs[ch.recvs[static_cast<std::size_t>(receive)]];
     m_data.touch(recv.rank, recv.post);
     half.message = recv.message;
-    m_data.sends.push_back(half);
     m_data.halves[recv.message].send = id;
     Message& record = m_data.messages[recv.message];
     const Message& own = m_data.prototypes[cache.sendRecord];
@@ -171,12 +168,11 @@ std::uint32_t Matcher::send(std::int32_t rank, std::uint32_t call, std::uint32_t
 
 std::uint32_t Matcher::newHalf(std::int32_t rank, std::uint32_t call, std::uint32_t details) {
     const auto id = static_cast<std::uint32_t>(m_data.recvs.size());
-    RecvHalf half;
+    RecvHalf& half = m_data.recvs.emplace_back();
     half.rank = rank;
     half.post = call;
     half.start = call;
     half.details = details;
-    m_data.recvs.push_back(half);
     m_data.link(rank, call, Role::Post, id);
     return id;
 }
@@ -209,9 +205,8 @@ std::uint32_t Matcher::post(std::int32_t rank, std::uint32_t call, std::uint32_t
             return id;
         }
     }
-    Message record = m_data.prototypes[cache.recvRecord];
-    record.post = m_data.ref(rank, call);
-    half.message = newRecord(record, kNone, id);
+    half.message = newRecord(m_data.prototypes[cache.recvRecord], kNone, id);
+    m_data.messages[half.message].post = m_data.ref(rank, call);
     if (early) {
         setEarly(half.message);
     }

@@ -19,7 +19,7 @@ void Matcher::touchProbes(const Channel& ch, std::int64_t receive) {
 }
 
 void Matcher::touchMessage(std::uint32_t message) {
-    if (message == kNone) {
+    if (message == kNone || m_data.digest.empty()) {
         return;
     }
     const MessageHalves& halves = m_data.halves[message];

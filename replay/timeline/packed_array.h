@@ -100,6 +100,8 @@ class PackedArray : public PackedPages {
                 std::min(kPageRows - index % kPageRows, size() - index)};
     }
     [[gnu::always_inline]] void push_back(const T& value) { (*this)[addRow()] = value; }
+    /// Faster than push_back() for a row that is filled in field by field.
+    [[gnu::always_inline]] T& emplace_back() { return *new (&(*this)[addRow()]) T; }
     void pop_back() { removeRow(); }
     /// Appends copies of `value` up to `count` rows, and compacts on the way.
     void growTo(std::size_t count, T value) {

@@ -22,7 +22,7 @@ class PageCache {
     [[nodiscard]] static Key newKey();
 
     /// Null if this thread does not have the page.
-    [[nodiscard]] static const void* find(Key key) {
+    [[nodiscard, gnu::always_inline]] static const void* find(Key key) {
         const Slot* table = threadSlots;
         return table != nullptr && table[key % kSlots].key == key ? table[key % kSlots].rows : nullptr;
     }

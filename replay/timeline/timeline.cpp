@@ -57,12 +57,6 @@ void Timeline::allowClockError() {
     m_impl->axis.widenSlack(100'000'000);
 }
 
-void Timeline::allowTimeError(TimeNs tolerance) {
-    constexpr TimeNs kLargest = std::numeric_limits<std::uint32_t>::max() / 2; // that the axis can correct
-    m_impl->data.rules.timeTolerance = std::max(timeTolerance(), tolerance);
-    m_impl->axis.widenSlack(2 * std::min(timeTolerance(), kLargest));
-}
-
 void Timeline::buildIndex(const std::atomic<bool>* cancelled) {
     m_impl->data.packAll();
     const TimelineData& data = m_impl->data;

@@ -182,7 +182,7 @@ struct TransportRules {
     std::uint64_t eagerLimit = 4040;
     /// How far the recorded times of a rank may be off. Nothing is shown as received before it was sent only
     /// by that.
-    TimeNs timeTolerance = 10'000;
+    TimeNs timeTolerance = 25'000;
     /// Least number of events that are taken together by questions about frontiers; 0: each on its own. For
     /// tests.
     std::uint64_t digestEvents = 2048;
@@ -229,8 +229,6 @@ class Timeline {
     void setJoined(RankId rank, EventIndex event);
     /// The ranks' clocks are aligned only approximately: a receive moves up to 100 ms to follow its send.
     void allowClockError();
-    /// Raises timeTolerance() to the value that a rank was recorded with.
-    void allowTimeError(TimeNs tolerance);
     /// The rank has done more than has been recorded of it (its recording broke off), or no longer.
     void setBrokenOff(RankId rank, bool brokenOff);
     /// Notes how the rank ended, unless that is known. A call that failed fatally stays unfinished: its wildcard

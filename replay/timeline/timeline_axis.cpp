@@ -8,6 +8,8 @@
 
 namespace stopline::replay {
 
+static_assert(TransportRules().timeTolerance == trace::kDefaultToleranceNs);
+
 TimeAxis::TimeAxis(const TimelineData& data)
     : m_data(&data), m_slack(2 * std::clamp(data.rules.timeTolerance, TimeNs{1} << (trace::kExactShift - 1),
                                             TimeNs{std::numeric_limits<std::uint32_t>::max() / 2})),

@@ -1,5 +1,6 @@
 """Checks that a recording of an earlier release opens whole. usage: released_test.py STOPLINE SAMPLE"""
 import re
+import struct
 import subprocess
 import sys
 from pathlib import Path
@@ -12,12 +13,28 @@ def run(*arguments, script=""):
                           timeout=50).stdout
 
 
+def stored_trace_bytes():
+    """By rank, the stored size of its Staging, Dictionary, Comms and Blocks chunks."""
+    data, at, sizes = Path(sample).read_bytes(), 16, {}
+    while at < len(data):
+        _, kind, owner, _, _, stored = struct.unpack_from("<IIiIII", data, at)
+        if kind in (5, 6, 7, 9):
+            sizes[str(owner)] = sizes.get(str(owner), 0) + stored
+        at += 40 + stored
+    return sizes | {"all": sum(sizes.values())}
+
+
+# Release 0.1 counted some chunks before compression here, so these figures are checked against the file.
+SIZES = re.compile(r"(?<=Bytes of the recording, and a call\n)(?:  .*\n)+")
+
 # A later release may add lines. Every released line must still be there, in order.
 released = Path(sample).with_suffix(".info").read_text()
 printed = run("info", sample)
 remaining = iter(printed.splitlines())
-for line in released.splitlines():
+for line in SIZES.sub("", released).splitlines():
     assert line in remaining, f"`info` lacks {line!r}:\n{printed}"
+rows = [row.split() for row in SIZES.search(printed)[0].splitlines()]
+assert {row[0]: int(row[1]) for row in rows} == stored_trace_bytes(), printed
 
 ranks = re.findall(r"^  (\d+) +(\d+) events", released, re.MULTILINE)
 assert ranks

@@ -29,7 +29,7 @@ inline constexpr const char* kSpawnedOption = "--spawned";
 inline constexpr const char* kAgentName = "stopline-agent";
 /// How far reconstructed times may be off, in nanoseconds; optional, for the user. Default kDefaultToleranceNs.
 inline constexpr const char* kToleranceVariable = "STOPLINE_TIME_TOLERANCE_NS";
-inline constexpr TimeNs kDefaultToleranceNs = 10'000;
+inline constexpr TimeNs kDefaultToleranceNs = 25'000;
 
 /// The file behind the mapping starts at kInitialFileBytes and grows in kGrowBytes steps, each reserved by
 /// posix_fallocate before it is touched, until the region of the blocks has its size (MappingHeader::blockBytes).
@@ -193,7 +193,7 @@ inline constexpr std::uint64_t kSentCount = (std::uint64_t{1} << kSentCountBits)
 // Ids: varint; 0: serialised details follow (reader.h), n > 0: entry n - 1 of the dictionary. After the end of a poll
 //   (its details say so): varint, number of failures.
 // Times: the log2 code of the execution time since the reconstructed time of the previous event, or kExactTime and
-//   a varint in units of 2^kExactShift ns where no code is within the tolerance (p2d2 paper section 2.2). This stream
+//   a varint in units of 2^kExactShift ns for a step that is unusual or long (p2d2 paper section 2.2). This stream
 //   grows downwards.
 // Dictionary: serialised details, one after the other. Communicators: serialised CommInfo, by CommIndex.
 inline constexpr std::uint8_t kExactTime = 255;

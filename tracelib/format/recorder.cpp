@@ -2,6 +2,8 @@
 
 #include <zlib.h>
 
+#include <algorithm>
+
 namespace stopline::trace {
 
 namespace {
@@ -26,6 +28,11 @@ void* takeFromArena(void* opaque, unsigned items, unsigned size) {
 }
 
 void leaveInArena(void*, void*) {}
+
+/// The largest error of a time in the exact form.
+constexpr TimeNs kExactError = TimeNs{1} << (kExactShift - 1);
+/// A rank's first events stay within kExactError. A short trace is small anyway, and is looked at closely.
+constexpr std::uint64_t kPreciseEvents = 4096;
 
 /// Most bytes that a time takes.
 constexpr std::uint32_t kMostTimeBytes = 1 + 10;
@@ -83,8 +90,6 @@ void Recorder::open(std::byte* base, RecorderMemory* memory, GrowFunction grow, 
     m_signatures.open(base, &memory->signatures);
     m_ring.open(base, &memory->history, grow, growContext);
     m_tolerance = tolerance < 0 ? 0 : tolerance;
-    constexpr TimeNs exactError = TimeNs{1} << (kExactShift - 1);
-    m_exactFrom = m_tolerance > exactError ? m_tolerance : exactError;
     m_commLength = m_header->commLength.load(std::memory_order_relaxed);
     startBuffer(0);
 }
@@ -116,25 +121,33 @@ void Recorder::switchOff(int error) {
     }
 }
 
-inline std::uint32_t Recorder::codeTime(std::uint8_t& lastCode, TimeNs delta, std::byte* out) {
+inline std::uint32_t Recorder::codeTime(std::uint8_t& lastCode, TimeNs step, TimeNs delta, std::byte* out) {
     const auto distance = [delta](std::uint8_t code) {
         const TimeNs error = delta - kDeltaOfCode[code];
         return error < 0 ? -error : error;
     };
-    std::uint8_t code = static_cast<std::uint8_t>(~lastCode);
-    if (code != kExactTime && distance(code) <= m_tolerance) [[likely]] {
-        m_time += kDeltaOfCode[code];
-        out[0] = static_cast<std::byte>(code);
+    const bool early = m_lastEvent < kPreciseEvents;
+    const auto usual = static_cast<std::uint8_t>(~lastCode);
+    if (usual != kExactTime && distance(usual) <= (early ? std::min(m_tolerance, kExactError) : m_tolerance)) [[likely]] {
+        m_time += kDeltaOfCode[usual];
+        out[0] = static_cast<std::byte>(usual);
         return 0;
     }
-    code = codeOfDelta(delta);
-    if (distance(code) <= m_exactFrom) {
+    // A code becomes the prediction for its signature. After an occasional wait that would cost a second miss, so
+    // only a signature's short steps get codes. The others are rounded as coarsely as the tolerance allows.
+    const bool precise = early || m_tolerance < kExactError;
+    const TimeNs allowed = precise ? kExactError : m_tolerance;
+    const bool typical = usual == kExactTime ? step < allowed : delta < kDeltaOfCode[usual] && step < kDeltaOfCode[usual] / 2;
+    const std::uint8_t code = codeOfDelta(precise ? delta : step);
+    if ((precise || typical) && distance(code) <= allowed) {
         lastCode = static_cast<std::uint8_t>(~code);
         m_time += kDeltaOfCode[code];
         out[0] = static_cast<std::byte>(code);
         return 1;
     }
-    const auto units = static_cast<std::uint64_t>(delta + (TimeNs{1} << (kExactShift - 1))) >> kExactShift;
+    const std::uint64_t halfGrid = std::bit_floor(static_cast<std::uint64_t>(allowed));
+    const auto forward = static_cast<std::uint64_t>(std::max<TimeNs>(delta, 0));
+    const std::uint64_t units = ((forward + halfGrid) & ~(2 * halfGrid - 1)) >> kExactShift;
     m_time += static_cast<TimeNs>(units << kExactShift);
     ByteWriter exact(out, kMostTimeBytes);
     exact.byte(kExactTime);
@@ -165,11 +178,12 @@ inline void Recorder::put(std::uint32_t id, std::size_t size, TimeNs execution) 
         }
     }
     // Held time is subtracted by two parties: never let it turn the clock back.
-    m_lastExecution = execution > m_lastExecution ? execution : m_lastExecution;
+    const TimeNs step = execution > m_lastExecution ? execution - m_lastExecution : 0;
+    m_lastExecution += step;
     std::byte time[kMostTimeBytes];
     const std::uint32_t timeSize =
         codeTime(m_memory->lastCode[id == 0 ? SignatureMemory::kMaxSignatures : id - 1],
-                 m_lastExecution - m_time, time);
+                 step, m_lastExecution - m_time, time);
     std::byte* times = m_staging + kStagingBytes - 1 - m_times;
     *times = time[0];
     for (std::uint32_t i = 1; i < timeSize; ++i) {

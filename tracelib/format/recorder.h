@@ -88,8 +88,8 @@ class Recorder {
     void putFailures(std::uint64_t failures);
     std::uint64_t publish();
     /// Codes a step of time into `out`; returns its bytes there, 0 where it is the last code of the signature
-    /// again (out[0] holds it).
-    [[nodiscard]] std::uint32_t codeTime(std::uint8_t& lastCode, TimeNs delta, std::byte* out);
+    /// again (out[0] holds it). `delta` is `step` plus the error of the reconstructed time.
+    [[nodiscard]] std::uint32_t codeTime(std::uint8_t& lastCode, TimeNs step, TimeNs delta, std::byte* out);
     void startBuffer(std::uint32_t sequence);
 
     MappingHeader* m_header = nullptr;
@@ -98,7 +98,6 @@ class Recorder {
     Signatures m_signatures;
     BlockRing m_ring;
     TimeNs m_tolerance = 0;
-    TimeNs m_exactFrom = 0; // error of a code above which the exact form is written
     TimeNs m_time = 0;
     TimeNs m_lastExecution = 0;
     std::uint64_t m_lastEvent = 0;

@@ -43,6 +43,7 @@ struct RankReader::Impl {
     std::uint64_t next = 0; // number of the event behind the last one read; 0: none has been
     TimeNs lastExecution = 0;
     std::vector<EventDetails> details;
+    std::vector<std::uint8_t> endsPoll;                       // by DetailsId: a count of failures follows
     std::vector<DetailsId> dictionary;                        // by position in the dictionary
     std::unordered_map<std::string, DetailsId> inlineDetails; // by their bytes
     std::vector<CommInfo> comms;
@@ -99,6 +100,7 @@ bool RankReader::Impl::addDetails(EventDetails&& added) {
     if (listed > kMaxListedInAll) {
         return false;
     }
+    endsPoll.push_back(added.kind == EventKind::End && isPoll(functionClass(added.function)) ? 1 : 0);
     details.push_back(std::move(added));
     return true;
 }
@@ -189,8 +191,7 @@ std::string RankReader::Impl::decodeBatch(Events& from, std::uint64_t firstEvent
             return "event " + std::to_string(number) + " names entry " + std::to_string(read.id - 1) +
                    " of a dictionary of " + std::to_string(dictionary.size());
         }
-        const EventDetails& what = details[event.details.value()];
-        if (what.kind == EventKind::End && isPoll(functionClass(what.function))) {
+        if (endsPoll[event.details.value()] != 0) {
             event.pollFailures = from.ids().varint();
         }
         from.nextTime(read);
@@ -208,8 +209,22 @@ std::string RankReader::Impl::decodeBatch(Events& from, std::uint64_t firstEvent
         if (next == 0) {
             first = number;
         }
-        next = number + 1;
         events.push_back(event);
+        from.takeHits([&](std::uint32_t hit, std::uint8_t code) {
+            const DetailsId id = dictionary[hit - 1]; // it has occurred before
+            if (count + 1 == expected || endsPoll[id.value()] != 0 || kDeltaOfCode[code] >= kMaxTime - now) {
+                return false;
+            }
+            now += kDeltaOfCode[code];
+            lastExecution = std::max(now, lastExecution);
+            DecodedEvent& added = events.emplace_back();
+            added.details = id;
+            added.execution = lastExecution;
+            ++count;
+            ++number;
+            return true;
+        });
+        next = number + 1;
     }
     if (expected != 0 && (count != expected || !from.atEnd())) {
         return "it does not hold the " + std::to_string(expected) + " events that its header says";

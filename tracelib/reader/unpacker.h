@@ -33,6 +33,8 @@ class StagedEvents {
     StagedEvents(std::span<const std::byte> ids, std::span<const std::byte> times)
         : m_ids(ids), m_times(times) {}
     [[nodiscard]] bool atEnd() const { return m_ids.atEnd() || m_times.atEnd(); }
+    template <typename Take>
+    void takeHits(Take /*take*/) {} // staging predicts nothing
     /// First half of an event: which details. Then ids() is where details of its own, and failures, follow.
     [[nodiscard]] std::uint32_t nextId();
     /// Second half: its time.
@@ -52,6 +54,19 @@ class PackedEvents {
                  std::span<const std::byte> times);
     [[nodiscard]] bool atEnd() const {
         return m_hits == 0 && !m_missed && m_tokens.atEnd() && m_ids.atEnd() && m_times.atEnd();
+    }
+    /// The fast path: offers `take(id, time code)` the next events that are as predicted, until it declines one.
+    template <typename Take>
+    void takeHits(Take take) {
+        std::uint64_t hits = m_hits;
+        for (; hits > (m_missed ? 0U : 1U); --hits) { // nextTime() moves on to the next token
+            const std::uint32_t id = m_predictor->guess();
+            if (id == 0 || id >= m_lastCode.size() || m_lastCode[id] == kExactTime || !take(id, m_lastCode[id])) {
+                break;
+            }
+            m_predictor->learn(id);
+        }
+        m_hits = hits;
     }
     [[nodiscard]] std::uint32_t nextId();
     void nextTime(StreamEvent& event);

@@ -24,7 +24,7 @@ import sys
 import tempfile
 import time
 
-TOLERANCES = (1_000_000, 100_000, 10_000)
+TOLERANCES = (1_000_000, 100_000, 25_000, 10_000)
 
 
 def run(options, program, tolerance, folder):

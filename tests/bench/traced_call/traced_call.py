@@ -54,7 +54,7 @@ def measure(folder, what, ranks, calls, repeats, pairs):
         print(f"{what:9} {clock:4}  plain {before:9.1f} ns a call   traced {after:9.1f} ns   "
               f"added {after - before:8.1f} ns (smallest pair {pair:8.1f})")
     if what in ("null", "pingpong"):
-        tolerance = os.environ.get("STOPLINE_TIME_TOLERANCE_NS", "10000")
+        tolerance = os.environ.get("STOPLINE_TIME_TOLERANCE_NS", "25000")
         print(f"{what:9} size  {stored / made:.4f} byte a call (tick 1 ns, tolerance {tolerance} ns, level 6), "
               f"dictionary {dictionary} bytes, {made:.0f} calls")
 

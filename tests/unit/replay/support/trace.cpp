@@ -5,7 +5,7 @@
 namespace stopline::replay::test {
 
 Timeline load(const Trace& trace, const std::function<std::size_t(std::size_t)>& next,
-              const std::function<void(const Timeline&)>& look) {
+              const std::function<void(Timeline&)>& look) {
     const auto count = static_cast<std::int32_t>(trace.ranks.size());
     Timeline timeline(count, trace.rules);
     std::vector<std::vector<std::pair<trace::EventDetails, DetailsId>>> interned(trace.ranks.size());

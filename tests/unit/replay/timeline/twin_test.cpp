@@ -115,13 +115,21 @@ class Check {
         static constexpr std::uint64_t kBlocks[] = {0, 1, 2, 4, 6, 512};
         m_outcome.trace.rules.digestEvents = kBlocks[m_random() % std::size(kBlocks)];
         const unsigned questions = chance(m_random, 50) ? 20 : 0;
+        const bool packed = seed % 4 == 0; // such short traces are compressed only on request
+        unsigned events = 0;
         m_timeline.emplace(load(
             m_outcome.trace, [&](std::size_t count) { return test::below(m_random, count); },
-            [&](const Timeline& timeline) {
+            [&](Timeline& timeline) {
+                if (packed && ++events % 29 == 0) {
+                    timeline.buildIndex();
+                }
                 if (chance(m_random, questions)) {
                     (void)timeline.isClosed(randomCut(m_random, timeline));
                 }
             }));
+        if (packed) {
+            m_timeline->buildIndex();
+        }
     }
 
     void all() {
@@ -199,7 +207,27 @@ class Check {
         }
     }
 
+    void messagesAcross(const Cut& cut) {
+        std::vector<EventIndex> last;
+        for (const Place& place : cut) {
+            last.push_back(place.event);
+        }
+        const auto happened = [&](CallRef ref, EventIndex Call::*event) {
+            return m_timeline->call(ref).*event <= last[static_cast<std::size_t>(ref.rank.value())] ? 1 : 0;
+        };
+        std::vector<MessageIndex> expected;
+        for (std::uint32_t i = 0; i < m_timeline->messages().size(); ++i) {
+            const Message m = m_timeline->messages()[i];
+            if (m.state == MessageState::Matched &&
+                (happened(*m.send, &Call::begin) + happened(*m.post, &Call::begin) + happened(*m.done, &Call::end)) % 3 != 0) {
+                expected.emplace_back(i);
+            }
+        }
+        EXPECT_EQ(m_timeline->messagesAcross(last), expected) << text(cut);
+    }
+
     void closures(const Brute& brute, const Cut& cut) {
+        messagesAcross(cut);
         EXPECT_EQ(m_timeline->isClosed(cut), brute.isClosed(cut)) << text(cut);
         const Line down = m_timeline->closeDown(cut);
         EXPECT_EQ(text(down), text(brute.closeDown(cut))) << text(cut);
