@@ -10,7 +10,7 @@ constexpr std::size_t kMostOpenings = 6;
 } // namespace
 
 void PackedPages::addPage() {
-    if (m_size == m_pages.size() * kPageRows) { // else removeRow() has left an empty page
+    if (m_size == m_pages.size() * kPageRows) { // else truncate() has left an empty page
         m_pages.emplace_back();
     }
 }

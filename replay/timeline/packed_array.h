@@ -19,6 +19,8 @@ class PackedPages {
 
     [[nodiscard]] std::size_t size() const { return m_size; }
     [[nodiscard]] bool empty() const { return m_size == 0; }
+    /// Drops the rows from `count` on. Their pages are kept for reuse.
+    void truncate(std::size_t count) { m_size = std::min(m_size, count); }
     /// Packs the pages that have been open longest, if too many are open. Invalidates references.
     void compact() {
         if (m_open.size() > m_openLimit + m_extraOpen) {
@@ -48,7 +50,6 @@ class PackedPages {
         }
         return m_size++;
     }
-    void removeRow() { --m_size; }
 
   private:
     struct Page {
@@ -102,7 +103,7 @@ class PackedArray : public PackedPages {
     [[gnu::always_inline]] void push_back(const T& value) { (*this)[addRow()] = value; }
     /// Faster than push_back() for a row that is filled in field by field.
     [[gnu::always_inline]] T& emplace_back() { return *new (&(*this)[addRow()]) T; }
-    void pop_back() { removeRow(); }
+    void pop_back() { truncate(size() - 1); }
     /// Appends copies of `value` up to `count` rows, and compacts on the way.
     void growTo(std::size_t count, T value) {
         while (size() < count) {

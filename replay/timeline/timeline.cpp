@@ -284,6 +284,10 @@ std::size_t Timeline::readEvents(RankId rank, EventIndex first, std::span<AxisEv
     return count;
 }
 
+EventIndex Timeline::eventAtTime(RankId rank, TimeNs time) const {
+    return EventIndex{m_impl->has(rank) ? m_impl->axis.eventAt(rank.value(), time) : 1};
+}
+
 TimeNs Timeline::timeTolerance() const {
     return m_impl->data.rules.timeTolerance;
 }

@@ -302,6 +302,8 @@ class Timeline {
     [[nodiscard]] TimeNs axisTime(RankId rank, EventIndex event) const;
     /// Fills `out` with the events from `first` on, and returns their number. Much faster than reading them one by one.
     std::size_t readEvents(RankId rank, EventIndex first, std::span<AxisEvent> out) const;
+    /// The first event whose axisTime() is not before `time`; lastEvent() + 1 if there is none.
+    [[nodiscard]] EventIndex eventAtTime(RankId rank, TimeNs time) const;
     /// The largest error of a recorded time.
     [[nodiscard]] TimeNs timeTolerance() const;
     /// Length of the spans that the axis leaves out, as all ranks were held.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <ranges>
 #include <utility>
 
 namespace stopline::replay {
@@ -53,17 +54,17 @@ void TimeAxis::setOrigin(std::int32_t rank, TimeNs origin) {
     m_forget = m_forget || axis.settled > 0;
 }
 
-TimeNs TimeAxis::wall(std::int32_t rank, std::uint64_t event) const {
+inline TimeNs TimeAxis::offsetOf(std::int32_t rank, std::uint64_t event) const {
     const RankAxis& axis = m_ranks[static_cast<std::size_t>(rank)];
-    const RankEvents& events = m_data->rank(rank).events;
-    const std::uint64_t known =
-        std::clamp<std::uint64_t>(event, events.firstEvent(), std::max(events.lastEvent(), events.firstEvent()));
-    const TimeNs execution = events.empty() ? 0 : events.timeOf(known);
-    const auto later = std::lower_bound(
-        axis.stops.begin(), axis.stops.end(), known,
-        [](const trace::StopRecord& stop, std::uint64_t e) { return stop.event.value() < e; });
+    const auto later = std::ranges::lower_bound(axis.stops, EventIndex{event}, {}, &trace::StopRecord::event);
     const auto count = static_cast<std::size_t>(later - axis.stops.begin());
-    return axis.origin + execution + (count == 0 ? 0 : axis.total[count - 1]);
+    return axis.origin + (count == 0 ? 0 : axis.total[count - 1]);
+}
+
+TimeNs TimeAxis::wall(std::int32_t rank, std::uint64_t event) const {
+    const RankEvents& events = m_data->rank(rank).events;
+    const std::uint64_t known = std::max(std::min(event, events.lastEvent()), events.firstEvent());
+    return offsetOf(rank, known) + (events.empty() ? 0 : events.timeOf(known));
 }
 
 void TimeAxis::refresh(const std::atomic<bool>* cancelled) const {
@@ -231,13 +232,32 @@ TimeNs TimeAxis::at(std::int32_t rank, std::uint64_t event) const {
     return cut(shown(rank, std::clamp<std::uint64_t>(event, events.firstEvent(), last))) - cut(m_zero);
 }
 
+std::uint64_t TimeAxis::eventAt(std::int32_t rank, TimeNs time) const {
+    refresh();
+    const RankEvents& events = m_data->rank(rank).events;
+    const std::span<const TimeNs> starts = events.pageTimes();
+    const TimeNs zero = cut(m_zero);
+    const auto firstOf = [&](std::size_t page) { return events.firstEvent() + page * PackedPages::kPageRows; };
+    std::size_t pages = *std::ranges::partition_point(std::views::iota(std::size_t{0}, starts.size()), [&](std::size_t page) {
+        return cut(starts[page] + offsetOf(rank, firstOf(page))) - zero < time;
+    });
+    while (pages != 0 && at(rank, firstOf(pages - 1)) >= time) { // the index lacks the lifts
+        --pages;
+    }
+    if (pages == 0) {
+        return events.firstEvent();
+    }
+    return *std::ranges::partition_point(std::views::iota(firstOf(pages - 1), std::min(firstOf(pages), events.lastEvent() + 1)),
+                                         [&](std::uint64_t event) { return at(rank, event) < time; });
+}
+
 void TimeAxis::read(std::int32_t rank, std::uint64_t first, std::span<AxisEvent> out) const {
     refresh();
     const RankAxis& axis = m_ranks[static_cast<std::size_t>(rank)];
     const RankEvents& events = m_data->rank(rank).events;
     const TimeNs zero = cut(m_zero);
     while (!out.empty()) { // a stretch within one page and between two stops
-        const TimeNs offset = wall(rank, first) - events.timeOf(first);
+        const TimeNs offset = offsetOf(rank, first);
         const auto stop = std::ranges::lower_bound(axis.stops, EventIndex{first}, {}, &trace::StopRecord::event);
         const std::span<const RankEvents::Row> rows = events.run(first);
         std::size_t count = std::min(out.size(), rows.size());

@@ -40,6 +40,8 @@ class TimeAxis {
     [[nodiscard]] TimeNs at(std::int32_t rank, std::uint64_t event) const;
     /// Fills `out` with the events from `first` on, all of which must exist.
     void read(std::int32_t rank, std::uint64_t first, std::span<AxisEvent> out) const;
+    /// See Timeline::eventAtTime().
+    [[nodiscard]] std::uint64_t eventAt(std::int32_t rank, TimeNs time) const;
     /// Takes in new events and stops. Every query does this first.
     void refresh(const std::atomic<bool>* cancelled = nullptr) const;
     [[nodiscard]] std::vector<Timeline::HeldSpan> held(std::int32_t rank) const;
@@ -62,6 +64,8 @@ class TimeAxis {
         PackedArray<std::uint32_t> lifts{16}; ///< by event from the first one on, as far as any is not 0: how far it is moved
         std::uint64_t settled = 0;        ///< events up to this one follow each other in time
     };
+    /// The wall clock of an event less its execution time.
+    [[nodiscard]] TimeNs offsetOf(std::int32_t rank, std::uint64_t event) const;
     [[nodiscard]] TimeNs wall(std::int32_t rank, std::uint64_t event) const;
     [[nodiscard]] TimeNs liftOf(std::int32_t rank, std::uint64_t event) const {
         const auto& lifts = m_ranks[static_cast<std::size_t>(rank)].lifts;

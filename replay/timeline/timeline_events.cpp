@@ -56,7 +56,7 @@ void RankEvents::becomeIrregular() {
 }
 
 std::size_t RankEvents::bytes() const {
-    return m_rows.bytes() + m_pollFailures.bytes() + m_eventCall.bytes() + m_calls.bytes();
+    return m_rows.bytes() + pageTimes().size_bytes() + m_pollFailures.bytes() + m_eventCall.bytes() + m_calls.bytes();
 }
 
 std::uint64_t RankEvents::pollFailuresOf(std::uint32_t call) const {

@@ -36,6 +36,9 @@ class RankEvents {
         }
         m_lastTime = std::max(m_lastTime, time);
         m_rows.push_back({id.value(), m_lastTime});
+        if (known % PackedPages::kPageRows == 0) {
+            m_pageTimes.push_back(m_lastTime);
+        }
         Added added{static_cast<std::uint32_t>(known / 2), begin};
         if (m_regular) {
             m_openThread = thread;
@@ -93,6 +96,8 @@ class RankEvents {
     /// Both only for events that has() knows.
     [[nodiscard]] std::uint32_t detailsOf(std::uint64_t event) const { return m_rows[event - m_missing - 1].details; }
     [[nodiscard]] TimeNs timeOf(std::uint64_t event) const { return m_rows[event - m_missing - 1].time; }
+    /// The time of the first event of each page: an index that needs no decoding.
+    [[nodiscard]] std::span<const TimeNs> pageTimes() const { return m_pageTimes; }
     /// This event and some that follow; see PackedArray::run().
     [[nodiscard]] std::span<const Row> run(std::uint64_t event) const { return m_rows.run(event - m_missing - 1); }
     [[nodiscard]] std::array<PackedPages*, 4> tables() { return {&m_rows, &m_pollFailures, &m_eventCall, &m_calls}; }
@@ -109,6 +114,7 @@ class RankEvents {
     std::uint16_t m_openThread = 0;
     TimeNs m_lastTime = std::numeric_limits<TimeNs>::min();
     PackedArray<Row> m_rows;
+    std::vector<TimeNs> m_pageTimes;
     PackedArray<std::uint64_t> m_pollFailures; ///< by call, up to the last that is not 0
     // Irregular ranks only.
     struct CallEvents {
