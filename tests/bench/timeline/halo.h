@@ -93,12 +93,13 @@ inline trace::RankImage recording(const std::vector<trace::EventDetails>& step, 
     comm.memberCount = static_cast<std::uint32_t>(all.members.size());
     recorder.addComm(comm);
     TimeNs time = 0;
-    std::uint64_t noise = static_cast<std::uint64_t>(rank) + 1;
+    std::uint64_t noise = 1; // the same on all ranks, or they would drift apart and receive before the send
     for (std::uint64_t i = 0; i < iterations; ++i) {
         for (const trace::EventDetails& d : step) {
             noise = noise * 6364136223846793005ULL + 1442695040888963407ULL;
-            time += 1000 + static_cast<TimeNs>((noise >> 33U) % 1000);
-            recorder.append(trace::viewOf(d), time);
+            const bool pause = (noise >> 58U) == 0;
+            time += 1000 + static_cast<TimeNs>((noise >> 33U) % (pause ? 500'000 : 1000));
+            recorder.append(trace::viewOf(d), time + static_cast<TimeNs>((noise >> 40U) * std::uint64_t(rank) % 1000));
         }
     }
     trace::RankImage image;

@@ -170,7 +170,7 @@ TEST_F(RecordingFileTest, AllEventsAreCountedPieceByPiece) {
             }
             EXPECT_TRUE(writer.addImage(rank, image, true));
             longest = image.blocks.size();
-            bytes.push_back(image.dictionary.size() + image.comms.size() + image.blocks.size());
+            bytes.push_back(image.blocks.size());
         }
         writeEnd(writer);
         ASSERT_EQ(writer.finish(), "");
@@ -187,6 +187,7 @@ TEST_F(RecordingFileTest, AllEventsAreCountedPieceByPiece) {
         LoadedRecording latest;
         ASSERT_EQ(loadRecording(QString::fromStdString(m_path), latest, nullptr, kLatest, Tallied::Yes), QString());
         std::uint64_t kept = 0;
+        std::uint64_t stored = 0;
         for (std::int32_t rank = 0; rank < kRanks; ++rank) {
             const auto index = static_cast<std::size_t>(rank);
             const RankTally& tally = tallies[index];
@@ -201,7 +202,9 @@ TEST_F(RecordingFileTest, AllEventsAreCountedPieceByPiece) {
             EXPECT_EQ(tally.lastEvent, timeline.lastEvent(RankId{rank}).value());
             EXPECT_EQ(tally.lastEvent, iterations * 12);
             EXPECT_EQ(tally.calls, timeline.callCount(RankId{rank}));
-            EXPECT_EQ(tally.bytes, bytes[index]);
+            EXPECT_GT(tally.bytes, bytes[index]);
+            EXPECT_EQ(tally.bytes, whole.ranks[index].bytes);
+            stored += tally.bytes;
             ASSERT_EQ(tally.uses.size(), expected.uses.size());
             for (const auto& [function, use] : tally.uses) {
                 const RankTally::Use& other = expected.uses.at(function);
@@ -211,6 +214,7 @@ TEST_F(RecordingFileTest, AllEventsAreCountedPieceByPiece) {
             const Timeline& some = latest.recording->timeline();
             kept += some.lastEvent(RankId{rank}).value() + 1 - some.firstEvent(RankId{rank}).value();
         }
+        EXPECT_LT(stored, contentsOf(m_path).size());
         EXPECT_LE(kept, kLatest + kRanks * trace::kStagingBytes); // blocks are taken whole
         const bool more = kept < 4 * tallies[0].lastEvent;
         EXPECT_EQ(more, iterations == 100'000U);

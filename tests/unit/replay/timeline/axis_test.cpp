@@ -73,10 +73,10 @@ TEST(Axis, LimitIsTwiceTheTolerance) {
         Job job(2);
         job[0].send(1);
         job[1].recv(0);
-        shift(job, 0, 3, 100 + 20'000 + beyond); // the receive ends at 400, the send begins at 300
+        shift(job, 0, 3, 100 + 50'000 + beyond); // the receive ends at 400, the send begins at 300
         const Clock clock(job);
-        EXPECT_EQ(clock.at(0, 3), 20'300 + beyond);
-        EXPECT_EQ(clock.at(1, 4), beyond == 0 ? 20'300 : 300) << beyond;
+        EXPECT_EQ(clock.at(0, 3), 50'300 + beyond);
+        EXPECT_EQ(clock.at(1, 4), beyond == 0 ? 50'300 : 300) << beyond;
     }
     Job job(2);
     job[0].send(1);
