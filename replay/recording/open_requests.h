@@ -22,6 +22,7 @@ class RequestTracker {
     void add(EventIndex event, const trace::EventDetails& details);
     /// Those that are out now, in the order of the calls that made them.
     [[nodiscard]] std::vector<Open> open() const;
+    [[nodiscard]] bool empty() const { return m_requests.empty(); }
 
   private:
     struct Request {

@@ -1,6 +1,7 @@
 #include "replay/symbols/debug_file.h"
 
 #include "replay/symbols/dwarf_lines.h"
+#include "replay/symbols/dwarf_variables.h"
 #include "replay/symbols/function_names.h"
 
 #include <elfutils/libdw.h>
@@ -199,6 +200,7 @@ struct DebugFile::Contents {
         separate; ///< holds the debug information, and mostly the symbols, when not in `file`
     std::unique_ptr<Dwarf, DwarfEnd> dwarf;
     std::optional<DwarfLines> lines;
+    std::optional<DwarfVariables> variables;
     std::vector<Segment> segments;
     std::vector<Symbol> symbols;
 
@@ -219,6 +221,7 @@ struct DebugFile::Contents {
             dwarf.reset(dwarf_begin_elf(source, DWARF_C_READ, nullptr));
             if (dwarf != nullptr) {
                 lines.emplace(dwarf.get());
+                variables.emplace(dwarf.get());
             }
         }
         symbols = functionsOf(source);
@@ -298,6 +301,32 @@ QString DebugFile::name() const {
     return QString::fromStdString(m_path.substr(m_path.rfind('/') + 1));
 }
 
+void DebugFile::open() {
+    if (m_contents == nullptr) {
+        FileDescriptor fd = m_identity == nullptr ? std::move(m_fd) : openFile(m_path);
+        struct stat status {};
+        // A file that has been replaced since the process was looked at is not the process's any more.
+        if (m_identity != nullptr && fd.valid() &&
+            (::fstat(fd.get(), &status) != 0 || Identity::from(status) != *m_identity)) {
+            fd = FileDescriptor();
+        }
+        m_contents = std::make_unique<Contents>(m_path, std::move(fd));
+    }
+}
+
+std::vector<ProgramVariable> DebugFile::variablesAt(const trace::BufferPlace& place) {
+    const std::lock_guard opening(m_openLock);
+    open();
+    if (!m_contents->lines) {
+        return {};
+    }
+    if (place.code == 0) {
+        return m_contents->variables->staticsAt(place.address);
+    }
+    const auto function = m_contents->lines->functionOf(place.code);
+    return function ? DwarfVariables::localsAt(*function, place) : std::vector<ProgramVariable>();
+}
+
 SourceLine DebugFile::at(std::uint64_t fileOffset) {
     {
         const std::shared_lock reading(m_cacheLock);
@@ -308,16 +337,7 @@ SourceLine DebugFile::at(std::uint64_t fileOffset) {
     SourceLine found;
     {
         const std::lock_guard opening(m_openLock);
-        if (m_contents == nullptr) {
-            FileDescriptor fd = m_identity == nullptr ? std::move(m_fd) : openFile(m_path);
-            struct stat status {};
-            // A file that has been replaced since the process was looked at is not the process's any more.
-            if (m_identity != nullptr && fd.valid() &&
-                (::fstat(fd.get(), &status) != 0 || Identity::from(status) != *m_identity)) {
-                fd = FileDescriptor();
-            }
-            m_contents = std::make_unique<Contents>(m_path, std::move(fd));
-        }
+        open();
         if (const auto address = m_contents->addressOf(fileOffset)) {
             if (m_contents->lines) {
                 found = m_contents->lines->at(*address).value_or(SourceLine());

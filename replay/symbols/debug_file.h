@@ -3,6 +3,7 @@
 #pragma once
 
 #include "replay/symbols/source_lines.h"
+#include "replay/symbols/variables.h"
 
 #include <cstdint>
 #include <memory>
@@ -10,6 +11,7 @@
 #include <shared_mutex>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 namespace stopline::replay {
 
@@ -50,11 +52,14 @@ class DebugFile {
     [[nodiscard]] QString name() const;
     /// What is known about the code at an offset in the file. The first call for an offset may take long.
     [[nodiscard]] SourceLine at(std::uint64_t fileOffset);
+    /// The variables of fixed size that hold the first byte of a buffer.
+    [[nodiscard]] std::vector<ProgramVariable> variablesAt(const trace::BufferPlace& place);
 
   private:
     struct Identity;
     struct Contents;
     DebugFile(std::string path, FileDescriptor fd);
+    void open(); ///< under m_openLock
 
     std::string m_path;
     FileDescriptor m_fd; ///< valid only before opening, when the file has no name

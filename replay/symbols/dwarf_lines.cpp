@@ -169,7 +169,7 @@ void DwarfLines::addUnit(Dwarf_Die root, Dwarf_Die content) {
     }
 }
 
-std::optional<SourceLine> DwarfLines::at(std::uint64_t address) {
+std::optional<std::size_t> DwarfLines::unitAt(std::uint64_t address) {
     auto range = std::upper_bound(m_ranges.begin(), m_ranges.end(), address,
                                   [](std::uint64_t value, const Range& r) { return value < r.begin; });
     if (range == m_ranges.begin() || (--range)->end <= address) {
@@ -179,6 +179,21 @@ std::optional<SourceLine> DwarfLines::at(std::uint64_t address) {
     if (!m_units[number].indexed) {
         indexFunctions(number);
     }
+    return number;
+}
+
+std::optional<Dwarf_Die> DwarfLines::functionOf(std::uint64_t address) {
+    const auto unit = unitAt(address);
+    const Function* function = unit ? functionAt(address, *unit) : nullptr;
+    return function != nullptr ? std::optional(function->die) : std::nullopt;
+}
+
+std::optional<SourceLine> DwarfLines::at(std::uint64_t address) {
+    const auto unit = unitAt(address);
+    if (!unit) {
+        return std::nullopt;
+    }
+    const std::size_t number = *unit;
     SourceLine found = lineAt(&m_units[number].root, address);
     const Function* function = functionAt(address, number);
     if (function == nullptr) {

@@ -21,6 +21,8 @@ class DwarfLines {
     /// been inlined there, the innermost one whose source is not a system header. Nothing if no unit covers
     /// the address.
     [[nodiscard]] std::optional<SourceLine> at(std::uint64_t address);
+    /// The function whose code has the address.
+    [[nodiscard]] std::optional<Dwarf_Die> functionOf(std::uint64_t address);
 
   private:
     struct Unit {
@@ -47,6 +49,8 @@ class DwarfLines {
     };
 
     void addUnit(Dwarf_Die root, Dwarf_Die content);
+    /// Indexes the unit too.
+    [[nodiscard]] std::optional<std::size_t> unitAt(std::uint64_t address);
     void indexFunctions(std::size_t unit);
     void indexChildren(std::size_t unit, Dwarf_Die* parent, int depth);
     [[nodiscard]] const Function* functionAt(std::uint64_t address, std::size_t unit) const;

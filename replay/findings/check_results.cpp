@@ -1,0 +1,114 @@
+#include "replay/findings/check_results.h"
+
+#include "tracelib/format/values.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+/// Returns the event of the log's last item.
+template <typename Visit>
+EventIndex forEachCheckRecord(const Evidence& evidence, RankId rank, Visit visit) {
+    const QByteArray& values = evidence.ranks[std::size_t(rank.value())].values;
+    trace::ValueReader log(reinterpret_cast<const std::byte*>(values.constData()),
+                           std::size_t(values.size()));
+    for (trace::CheckRecord record; log.kind() != trace::ValueKind::None; log.next()) {
+        if (log.kind() == trace::ValueKind::Check && log.value() > 0 &&
+            trace::decodeCheckRecord({log.bytes(), std::size_t(log.value())}, record)) {
+            visit(record);
+        }
+    }
+    return EventIndex(log.event());
+}
+
+} // namespace
+
+CheckResults::CheckResults(const Evidence& evidence, RankId rank) : m_evidence(evidence), m_rank(rank) {
+    const EventIndex last =
+        forEachCheckRecord(evidence, rank, [this](const trace::CheckRecord& record) { add(record); });
+    const auto bytes = std::size_t(evidence.ranks[std::size_t(rank.value())].values.size());
+    if (!m_changes.empty() && bytes + trace::kMaxRandomBytes >= trace::kValueBytes) {
+        m_cutOff = last;
+    }
+}
+
+void CheckResults::add(const trace::CheckRecord& record) {
+    using Kind = trace::CheckRecord::Kind;
+    constexpr std::ptrdiff_t kRecentTypes = 64;
+    const MaybeCall call = callOf(record.call);
+    if (record.kind == Kind::Problem) {
+        m_problems.push_back(record);
+        if (call && record.problem == trace::RankProblem::InvalidArgument) {
+            m_rejected.insert(call->call);
+        }
+    } else if (record.kind == Kind::Buffer) {
+        m_buffers.push_back(record);
+    } else if (record.kind == Kind::Types && call) {
+        const Types types{record.sent, record.received, record.operation};
+        auto known =
+            std::find(m_types.end() - std::min(kRecentTypes, std::ssize(m_types)), m_types.end(), types);
+        if (known == m_types.end()) {
+            known = m_types.insert(known, types);
+        }
+        m_changes[{m_evidence.arguments(*call).site, record.call.thread}].push_back(
+            {call->call, std::uint32_t(known - m_types.begin())});
+    }
+}
+
+MaybeCall CheckResults::callOf(const trace::CallMark& mark) const {
+    const Timeline& timeline = m_evidence.timeline;
+    const std::uint64_t last = timeline.lastEvent(m_rank).value();
+    if (!mark.traced || mark.event >= last || mark.event + 1 < timeline.firstEvent(m_rank).value()) {
+        return {};
+    }
+    for (std::uint64_t event = mark.event + 1; event <= last; ++event) {
+        const trace::EventDetails& details =
+            timeline.details(m_rank, timeline.eventDetails(m_rank, EventIndex(event)));
+        if (details.kind == trace::EventKind::Begin && details.thread == mark.thread) {
+            const auto call = timeline.callAt(m_rank, EventIndex(event));
+            return call ? *call : MaybeCall();
+        }
+    }
+    return {};
+}
+
+const CheckResults::Types& CheckResults::typesOf(CallRef call) const {
+    if (m_changes.empty() || (m_cutOff && m_evidence.timeline.call(call).begin > *m_cutOff)) {
+        return m_types.front();
+    }
+    const trace::EventDetails& arguments = m_evidence.arguments(call);
+    const auto site = m_changes.find({arguments.site, arguments.thread});
+    if (site == m_changes.end()) {
+        return m_types.front();
+    }
+    const auto next = std::ranges::upper_bound(site->second, call.call, {}, &TypeChange::from);
+    return m_types[next == site->second.begin() ? 0 : std::prev(next)->types];
+}
+
+FindingSide CheckResults::side(const trace::CallMark& mark) const {
+    const MaybeCall call = callOf(mark);
+    return call ? m_evidence.side(*call)
+                : m_evidence.side(m_rank, EventIndex(mark.event), CodeAddress(mark.site));
+}
+
+bool mayGetHelpFromThread(const Evidence& evidence, RankId rank) {
+    if (!evidence.lastCall(rank) ||
+        evidence.arguments({rank, CallIndex(0)}).function == trace::FunctionId::Init) {
+        return false;
+    }
+    bool checked = false;
+    bool threads = false;
+    forEachCheckRecord(evidence, rank, [&](const trace::CheckRecord& record) {
+        checked = true;
+        threads = threads || record.kind == trace::CheckRecord::Kind::Threads;
+    });
+    return threads || !checked;
+}
+
+QString basicTypeName(const trace::TypeSignature::Run& run) {
+    return QString::fromLatin1(trace::basicTypes()[run.type].name);
+}
+
+} // namespace stopline::replay

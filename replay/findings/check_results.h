@@ -1,0 +1,54 @@
+#pragma once
+
+#include "replay/findings/evidence.h"
+#include "tracelib/format/check_log.h"
+
+#include <set>
+
+namespace stopline::replay {
+
+/// The check records of one rank, tied to the calls of the timeline.
+class CheckResults {
+  public:
+    CheckResults(const Evidence& evidence, RankId rank);
+
+    struct Types {
+        trace::TypeSignature sent;
+        trace::TypeSignature received;
+        std::uint8_t operation = 0;
+        friend bool operator==(const Types&, const Types&) = default;
+    };
+    /// All unknown if the rank ran without checks.
+    [[nodiscard]] const Types& typesOf(CallRef call) const;
+    /// The call has an invalid argument.
+    [[nodiscard]] bool rejected(CallRef call) const { return m_rejected.contains(call.call); }
+    [[nodiscard]] const std::vector<trace::CheckRecord>& problems() const { return m_problems; }
+    [[nodiscard]] const std::vector<trace::CheckRecord>& buffers() const { return m_buffers; }
+    [[nodiscard]] FindingSide side(const trace::CallMark& mark) const;
+    /// The last event that was checked, if the log filled up.
+    [[nodiscard]] std::optional<EventIndex> cutOff() const { return m_cutOff; }
+
+  private:
+    [[nodiscard]] MaybeCall callOf(const trace::CallMark& mark) const;
+    void add(const trace::CheckRecord& record);
+
+    struct TypeChange {
+        CallIndex from;
+        std::uint32_t types; ///< index in m_types
+    };
+    const Evidence& m_evidence;
+    RankId m_rank;
+    std::vector<Types> m_types{Types()};
+    std::map<std::pair<CodeAddress, std::uint16_t>, std::vector<TypeChange>>
+        m_changes; ///< by site and thread
+    std::set<CallIndex> m_rejected;
+    std::vector<trace::CheckRecord> m_problems;
+    std::vector<trace::CheckRecord> m_buffers;
+    std::optional<EventIndex> m_cutOff;
+};
+
+/// True if the rank may have a thread that has not called MPI yet and is allowed to.
+[[nodiscard]] bool mayGetHelpFromThread(const Evidence& evidence, RankId rank);
+[[nodiscard]] QString basicTypeName(const trace::TypeSignature::Run& run);
+
+} // namespace stopline::replay

@@ -1,0 +1,130 @@
+#include "replay/findings/failures.h"
+
+#include "replay/describe/argument_words.h"
+#include "replay/describe/end_words.h"
+#include "replay/describe/words.h"
+#include "replay/timeline/rank_end.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+/// The argument that MPI rejected, as far as the trace tells.
+QString rejectedArgument(const Evidence& evidence, CallRef call, trace::ErrorClass error) {
+    const trace::EventDetails& arguments = evidence.arguments(call);
+    const auto invalid = [&](std::int32_t peer) {
+        return peer != kNoPeer && peer != kProcNull &&
+               worldRank(evidence.timeline, call.rank, arguments.comm, peer) < 0;
+    };
+    switch (error) {
+    case trace::ErrorClass::Rank:
+        return invalid(arguments.sendPeer)     ? u"the destination %1"_s.arg(arguments.sendPeer)
+               : arguments.recvPeer != kNoPeer ? u"the source %1"_s.arg(arguments.recvPeer)
+                                               : u"a rank"_s;
+    case trace::ErrorClass::Root:
+        return u"the root %1"_s.arg(arguments.root);
+    case trace::ErrorClass::Tag:
+        return (arguments.sendTag == kNoTag) == (arguments.recvTag == kNoTag)
+                   ? u"a tag"_s
+                   : u"the tag "_s +
+                         tagArgumentText(arguments.sendTag == kNoTag ? arguments.recvTag : arguments.sendTag);
+    case trace::ErrorClass::Type:
+        return u"the datatype, which may not be committed,"_s;
+    case trace::ErrorClass::Op:
+        return u"the operation, which may not be defined for the datatype,"_s;
+    default:
+        return u"an argument"_s;
+    }
+}
+
+void reportMpiError(const Evidence& evidence, const CheckResults& results, RankId rank, const RankEnd& end,
+                    FindingList& findings) {
+    using enum FindingKind;
+    const auto error = trace::ErrorClass(end.code);
+    const auto call = evidence.timeline.callAt(rank, end.failedCall);
+    const bool mismatch =
+        findings.has(Truncation) || findings.has(TypeMismatch) || findings.has(CollectiveMismatch);
+    if ((call && results.rejected(*call)) || findings.has(OutsideMpi) ||
+        (mismatch && !trace::isRefusal(error))) {
+        return;
+    }
+    if (call && trace::isRefusal(error)) {
+        findings.add(InvalidArgument,
+                     u"%1 rejects %2 with %3."_s.arg(evidence.nameOf(*call),
+                                                     rejectedArgument(evidence, *call, error),
+                                                     QString::fromLatin1(trace::errorName(error))),
+                     {evidence.side(*call)});
+        return;
+    }
+    const FindingSide side = evidence.lastSide(rank);
+    findings.add(MpiError, u"Rank %1 %2 %3."_s.arg(rankText(rank), rankEndText(end), side.action), {side});
+}
+
+void reportTimeout(const Evidence& evidence, FindingList& findings) {
+    std::vector<FindingSide> groups;
+    for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
+        FindingSide side = evidence.lastSide(RankId(i));
+        side.action = side.action.section(u' ', 0, 1);
+        const auto group = std::ranges::find_if(
+            groups, [&](const FindingSide& one) { return one.site == side.site && one.after == side.after; });
+        if (group == groups.end()) {
+            groups.push_back(side);
+        } else {
+            group->ranks << RankId(i);
+        }
+    }
+    std::ranges::stable_sort(groups, {}, [](const FindingSide& one) {
+        return std::tuple(!one.after, one.action.endsWith(u"Finalize"), one.ranks.size());
+    });
+    findings.add(FindingKind::Timeout,
+                 u"The time limit ended the job with %1 %2."_s.arg(ranksPhrase(groups.front().ranks),
+                                                                   groups.front().action),
+                 groups);
+}
+
+} // namespace
+
+void findFailures(const Evidence& evidence, const std::vector<CheckResults>& results, FindingList& findings) {
+    using Kind = RankEnd::Kind;
+    std::vector<std::pair<RankId, const RankEnd*>> exits;
+    for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
+        const RankId rank(i);
+        const RankEnd* end = evidence.timeline.endOf(rank);
+        if (evidence.activity(rank) == Evidence::Activity::Exiting ||
+            (end != nullptr && end->kind == Kind::ExitWithoutFinalize)) {
+            const FindingSide side = evidence.lastSide(rank);
+            findings.add(FindingKind::MissingFinalize,
+                         u"Rank %1 exits without MPI_Finalize %2."_s.arg(rankText(rank), side.action),
+                         {side});
+        } else if (end == nullptr || !end->isFailure()) {
+            continue;
+        } else if (end->kind == Kind::MpiError) {
+            reportMpiError(evidence, results[std::size_t(i)], rank, *end, findings);
+        } else if (end->kind == Kind::Signal) {
+            const FindingSide side = evidence.lastSide(rank);
+            findings.add(FindingKind::Crash,
+                         u"Rank %1 was %2 %3."_s.arg(rankText(rank), rankEndText(*end), side.action), {side});
+        } else if (end->kind == Kind::Abort) {
+            findings.add(FindingKind::Abort, u"Rank %1 %2."_s.arg(rankText(rank), rankEndText(*end)),
+                         {evidence.lastSide(rank)});
+        } else {
+            exits.emplace_back(rank, end);
+        }
+    }
+    if (evidence.timedOut) {
+        reportTimeout(evidence, findings);
+    }
+    // Ranks also exit with an error code when MPI ends the job because of another.
+    const bool explained = findings.has(FindingKind::OutsideMpi);
+    const bool otherErrors = findings.hasErrors();
+    for (const auto& [rank, end] : exits) {
+        if (!explained && (!otherErrors || (evidence.finalizes(rank) && evidence.lastSide(rank).after))) {
+            findings.add(FindingKind::ExitCode, u"Rank %1 %2."_s.arg(rankText(rank), rankEndText(*end)),
+                         {evidence.lastSide(rank)});
+        }
+    }
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,188 @@
+#include "replay/findings/finding.h"
+
+#include "replay/describe/words.h"
+
+#include <QDir>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+std::span<const FindingRule> findingRules() {
+    using enum FindingLevel;
+    static constexpr FindingRule kRules[] = {
+        {u"invalid-argument", Error, u"An argument of an MPI call is invalid.",
+         u"Go to the call and see where the value comes from."},
+        {u"call-outside-mpi", Error, u"MPI is called before MPI_Init or after MPI_Finalize.",
+         u"Look for constructors and destructors of objects that outlive MPI."},
+        {u"buffer-too-small", Error, u"Count and datatype describe more memory than the buffer has.",
+         u"The count is in elements, and in most collectives it is per rank."},
+        {u"buffer-overlap", Error, u"A receive buffer overlaps another buffer in use.",
+         u"Complete the earlier request first, use separate buffers, or pass MPI_IN_PLACE."},
+        {u"buffer-modified", Error, u"A send buffer changed before its request completed.",
+         u"Wait for the request before writing to the buffer."},
+        {u"buffer-freed", Error, u"A buffer was released before its request completed.",
+         u"Keep it until the wait. Fortran passes a non-contiguous section as a temporary copy."},
+        {u"buffer-type", Warning, u"The datatype differs from the type of the variable.",
+         u"Use the datatype that corresponds to the variable, or MPI_BYTE."},
+        {u"type-mismatch", Error, u"Sender and receiver use different type signatures.",
+         u"MPI does not convert values. Use the same basic types on both sides."},
+        {u"truncation", Error, u"A message is longer than its receive allows.",
+         u"Correct a count, or get the size from MPI_Probe."},
+        {u"collective-mismatch", Error,
+         u"Members of a collective differ in function, root, operation or size.",
+         u"All members must call the same collectives in the same order."},
+        {u"thread-level", Error, u"Threads call MPI in a way that the thread level forbids.",
+         u"Request a higher level with MPI_Init_thread, and test the provided one."},
+        {u"concurrent-collectives", Error, u"Two threads are in collectives of one communicator at once.",
+         u"Give each thread its own communicator with MPI_Comm_dup."},
+        {u"missing-finalize", Error, u"A rank exited without MPI_Finalize.",
+         u"Call MPI_Finalize on every path, or MPI_Abort to end the whole job."},
+        {u"deadlock", Error, u"Ranks wait for something that cannot happen.",
+         u"Start with the rank that does something different from the others."},
+        {u"near-match", Warning, u"A pending message almost matches a receive that waits in vain.",
+         u"Compare how the two sides compute the tag, the peer and the communicator."},
+        {u"potential-deadlock", Warning, u"The run went on only because MPI buffered data.",
+         u"Larger messages or another MPI can hang here. Use MPI_Sendrecv or non-blocking calls."},
+        {u"probe-race", Warning, u"A receive can get another message than the probe before it saw.",
+         u"Receive with the source and tag of the probe's status, or use MPI_Mprobe."},
+        {u"race-truncation", Warning, u"A wildcard can match a message that would not fit.",
+         u"Name the tag, or separate the phases. stopline check --explore tries the other order."},
+        {u"race-failure", Error, u"The program fails when a race has another outcome.",
+         u"Open the recording to debug that order."},
+        {u"request-leak", Warning, u"A request was neither completed nor freed.",
+         u"Wait for every request, also after MPI_Cancel."},
+        {u"message-leak", Warning, u"A message was never received.", u"Add the receive, or remove the send."},
+        {u"communicator-leak", Note, u"A communicator was not freed.", u"Call MPI_Comm_free."},
+        {u"datatype-leak", Note, u"A committed datatype was not freed.", u"Call MPI_Type_free."},
+        {u"window-leak", Note, u"A window was not freed.", u"Call MPI_Win_free."},
+        {u"mpi-error", Error, u"MPI ended the job with an error that no other finding explains.",
+         u"See MPI's message in the program's output."},
+        {u"crash", Error, u"A rank crashed.", u"Replay the recording to stop at the crash."},
+        {u"abort", Error, u"A rank called MPI_Abort.", u"See the program's output."},
+        {u"exit-code", Error, u"The job ended with an error code.", u"See the program's output."},
+        {u"timeout", Error, u"The job reached its time limit.",
+         u"Loops that poll, and ranks with several MPI threads, are never proven deadlocked."},
+        {u"nan", Note, u"The first message that carried a NaN.",
+         u"Go to the call and ask for the origin of the value."},
+        {u"incomplete", Note, u"Part of the run could not be checked.", u"Check a shorter run."},
+    };
+    static_assert(std::size(kRules) == std::size_t(FindingKind::Incomplete) + 1);
+    return kRules;
+}
+
+QString FindingSource::shortText() const {
+    return line > 0 ? u"%1:%2"_s.arg(file.section(u'/', -1), QString::number(line)) : function;
+}
+
+QString Finding::extentText() const {
+    return ranksPhrase(ranks) +
+           (count < 2 ? QString() : (mayBeMore ? u", at least %1 times"_s : u", %1 times"_s).arg(count));
+}
+
+Finding& FindingList::add(FindingKind kind, const QString& text, std::vector<FindingSide> sides,
+                          std::uint64_t count) {
+    QStringList sites;
+    QVector<RankId> ranks;
+    for (const FindingSide& side : sides) {
+        sites << side.site;
+        ranks << side.ranks;
+    }
+    sites.sort();
+    sites.removeDuplicates();
+    const auto [entry, isNew] =
+        m_bySites.try_emplace(QString::number(int(kind)) + u' ' + sites.join(u'\n'), m_findings.size());
+    if (isNew) {
+        m_findings.push_back({kind,
+                              findingRules()[std::size_t(kind)].level,
+                              text.left(1).toUpper() + text.mid(1),
+                              std::move(sides),
+                              {},
+                              0,
+                              false,
+                              {}});
+    }
+    Finding& finding = m_findings[entry->second];
+    finding.count += count;
+    for (const RankId rank : ranks) {
+        if (const auto at = std::lower_bound(finding.ranks.cbegin(), finding.ranks.cend(), rank);
+            at == finding.ranks.cend() || *at != rank) {
+            finding.ranks.insert(at, rank);
+        }
+    }
+    // A few handles that live as long as the program do no harm. A line that keeps making them does.
+    constexpr std::uint64_t kManyHandles = 10;
+    if (kind >= FindingKind::CommunicatorLeak && kind <= FindingKind::WindowLeak && count >= kManyHandles) {
+        finding.level = FindingLevel::Warning;
+    }
+    return finding;
+}
+
+bool FindingList::has(FindingKind kind) const {
+    return std::ranges::count(m_findings, kind, &Finding::kind) > 0;
+}
+
+bool FindingList::hasErrors() const {
+    return std::ranges::count(m_findings, FindingLevel::Error, &Finding::level) > 0;
+}
+
+std::vector<Finding> FindingList::sorted() const {
+    std::vector<Finding> findings = m_findings;
+    std::ranges::stable_sort(findings, {}, [](const Finding& one) { return std::pair(one.level, one.kind); });
+    return findings;
+}
+
+QString levelText(FindingLevel level) {
+    return level == FindingLevel::Error     ? u"error"_s
+           : level == FindingLevel::Warning ? u"warning"_s
+                                            : u"note"_s;
+}
+
+QString ranksPhrase(const QVector<RankId>& ranks) {
+    QVector<int> numbers;
+    for (const RankId rank : ranks) {
+        numbers << rank.value();
+    }
+    return ranks.isEmpty() ? u"the job"_s
+                           : (ranks.count(ranks.first()) == ranks.size() ? u"rank "_s : u"ranks "_s) +
+                                 rankSetText(numbers);
+}
+
+QString displayPath(const QString& file) {
+    const QString relative = QDir::current().relativeFilePath(file);
+    return relative.startsWith(u"../") ? file : relative;
+}
+
+QStringList findingLines(const std::vector<Finding>& findings, bool paths) {
+    constexpr std::size_t kMostSides = 8;
+    const auto place = [paths](const FindingSource& source) {
+        const QString text = paths && source.line > 0
+                                 ? displayPath(source.file) + u':' + QString::number(source.line)
+                                 : source.shortText();
+        return text.isEmpty() ? u"stopline"_s : text;
+    };
+    QStringList lines;
+    for (const Finding& finding : findings) {
+        lines << u"%1: %2: %3 (%4) [%5]"_s.arg(
+            place(finding.sides.empty() ? FindingSource() : finding.sides.front().source),
+            levelText(finding.level), finding.text, finding.extentText(), finding.rule().id);
+        for (std::size_t i = 1; i < std::min(finding.sides.size(), kMostSides); ++i) {
+            const FindingSide& side = finding.sides[i];
+            lines << u"%1: note: %2: %3"_s.arg(place(side.source), ranksPhrase(side.ranks), side.action);
+        }
+    }
+    return lines;
+}
+
+QString findingTotals(const std::vector<Finding>& findings, std::size_t suppressed) {
+    QStringList parts;
+    for (const FindingLevel level : {FindingLevel::Error, FindingLevel::Warning, FindingLevel::Note}) {
+        if (const auto count = std::ranges::count(findings, level, &Finding::level); count > 0) {
+            parts << (count == 1 ? u"%1 %2"_s : u"%1 %2s"_s).arg(count).arg(levelText(level));
+        }
+    }
+    const QString totals = parts.isEmpty() ? u"no findings"_s : parts.join(u", ");
+    return suppressed == 0 ? totals : u"%1, %2 suppressed"_s.arg(totals).arg(suppressed);
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,118 @@
+// A named defect of the program. The window, scripts, `info` and `check` all show these.
+#pragma once
+
+#include "replay/timeline/timeline.h"
+
+#include <QStringList>
+
+#include <map>
+
+namespace stopline::replay {
+
+enum class FindingLevel { Error, Warning, Note };
+
+/// In the order of presentation: causes before their likely consequences.
+enum class FindingKind {
+    InvalidArgument,
+    OutsideMpi,
+    BufferTooSmall,
+    BufferOverlap,
+    BufferModified,
+    BufferFreed,
+    BufferType,
+    TypeMismatch,
+    Truncation,
+    CollectiveMismatch,
+    ThreadLevel,
+    ConcurrentCollectives,
+    MissingFinalize,
+    Deadlock,
+    NearMatch,
+    PotentialDeadlock,
+    ProbeRace,
+    RaceTruncation,
+    RaceFailure,
+    RequestLeak,
+    MessageLeak,
+    CommunicatorLeak,
+    DatatypeLeak,
+    WindowLeak,
+    MpiError,
+    Crash,
+    Abort,
+    ExitCode,
+    Timeout,
+    NotANumber,
+    Incomplete,
+};
+
+struct FindingRule {
+    QStringView id; ///< stable: users put it in suppressions
+    FindingLevel level;
+    QStringView summary;
+    QStringView advice;
+};
+/// By FindingKind.
+[[nodiscard]] std::span<const FindingRule> findingRules();
+
+struct FindingSource {
+    QString file;
+    int line = 0;
+    QString function; ///< or the library, if no more is known
+
+    /// "solver.c:12", or the function.
+    [[nodiscard]] QString shortText() const;
+};
+
+/// One of the places that take part in a finding.
+struct FindingSide {
+    QVector<RankId> ranks;
+    MaybeCall call;     ///< of the first rank
+    bool after = false; ///< the place is not a traced call, and `call` is the one before it
+    FindingSource source;
+    QString site;   ///< equal for the same call site on all ranks
+    QString action; ///< "MPI_Send to 1 tag 3 4 B"
+};
+
+struct Finding {
+    FindingKind kind = FindingKind::Deadlock;
+    FindingLevel level = FindingLevel::Error;
+    QString text;                   ///< one sentence, about the first occurrence
+    std::vector<FindingSide> sides; ///< the place of the defect first
+    QVector<RankId> ranks;          ///< of all occurrences, ascending
+    std::uint64_t count = 1;
+    bool mayBeMore = false;                 ///< counting stopped at a limit
+    std::vector<std::pair<int, int>> waits; ///< the wait-for graph, as indices of sides
+
+    [[nodiscard]] const FindingRule& rule() const { return findingRules()[std::size_t(kind)]; }
+    /// "ranks 0-1, 6000 times"
+    [[nodiscard]] QString extentText() const;
+};
+
+/// Collects findings, and merges those of one kind at the same call sites.
+class FindingList {
+  public:
+    /// The reference is valid until the next call.
+    Finding& add(FindingKind kind, const QString& text, std::vector<FindingSide> sides,
+                 std::uint64_t count = 1);
+    [[nodiscard]] bool has(FindingKind kind) const;
+    [[nodiscard]] bool hasErrors() const;
+    /// Errors first.
+    [[nodiscard]] std::vector<Finding> sorted() const;
+
+  private:
+    std::vector<Finding> m_findings;
+    std::map<QString, std::size_t> m_bySites;
+};
+
+[[nodiscard]] QString levelText(FindingLevel level);
+/// "rank 3", "ranks 0-2,5"
+[[nodiscard]] QString ranksPhrase(const QVector<RankId>& ranks);
+/// Lines like a compiler's. Files are named by their paths, or else by their names alone.
+[[nodiscard]] QStringList findingLines(const std::vector<Finding>& findings, bool paths);
+/// "2 errors, 1 note, 3 suppressed", "no findings"
+[[nodiscard]] QString findingTotals(const std::vector<Finding>& findings, std::size_t suppressed);
+/// Relative to the current directory, if the file is below it.
+[[nodiscard]] QString displayPath(const QString& file);
+
+} // namespace stopline::replay

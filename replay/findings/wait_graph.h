@@ -1,0 +1,27 @@
+#pragma once
+
+#include "replay/findings/evidence.h"
+
+namespace stopline::replay {
+
+/// Ranks that wait for each other, grouped by their call sites.
+class WaitGraph {
+  public:
+    /// A rank without `awaited` ranks has ended.
+    void add(FindingSide side, const QVector<RankId>& awaited, const QString& detail = {});
+    /// `verbs` is "waits" and "wait", or the like. `sentence` has %1 for the list of the groups.
+    Finding& report(FindingKind kind, const QString& sentence, const std::pair<QString, QString>& verbs,
+                    FindingList& findings);
+
+  private:
+    struct Member {
+        FindingSide side;
+        QVector<RankId> awaited;
+        QString detail;
+    };
+    [[nodiscard]] std::vector<Member> groups() const;
+
+    std::vector<Member> m_members;
+};
+
+} // namespace stopline::replay

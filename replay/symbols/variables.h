@@ -1,0 +1,20 @@
+// Finding the variable at an address.
+#pragma once
+
+#include "tracelib/format/check_log.h"
+
+#include <QString>
+
+namespace stopline::replay {
+
+struct ProgramVariable {
+    QString name;
+    std::uint64_t address = 0;
+    std::uint64_t bytes = 0;
+    // Of a number or an array of numbers; otherwise `values` is Raw.
+    QString elementType;
+    trace::ValueClass values = trace::ValueClass::Raw;
+    std::uint64_t elementBytes = 0;
+};
+
+} // namespace stopline::replay
