@@ -1,7 +1,7 @@
 # Only the executable links the session: the window's tests replace it with a scripted one.
 stopline_component(stopline_script script QT core USES stopline_words)
 stopline_component(stopline_app_core cli QT core USES stopline_script)
-stopline_component(stopline_commands commands QT core USES stopline_app_core stopline_job stopline_export)
+stopline_component(stopline_commands commands QT core USES stopline_app_core stopline_job stopline_export stopline_report)
 
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(READLINE REQUIRED IMPORTED_TARGET readline)

@@ -2,6 +2,7 @@
 #include "app/script/batch.h"
 #include "app/cli/command_line.h"
 #include "app/cli/quit_on_signal.h"
+#include "app/commands/check_main.h"
 #include "app/commands/doctor_main.h"
 #include "app/commands/record_main.h"
 #include "app/commands/recording_mains.h"
@@ -76,6 +77,8 @@ int runWithoutWindow(const app::CommandLine& line, char** argv) {
         return app::runExport(line);
     case app::RunMode::Doctor:
         return app::runDoctor(line, STOPLINE_GUI != 0);
+    case app::RunMode::Check:
+        return app::runCheck(line);
     default:
         return runBatch(line);
     }
@@ -98,6 +101,7 @@ int main(int argc, char* argv[]) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(line.text));
         return app::kScriptWrong;
     case app::RunMode::Batch:
+    case app::RunMode::Check:
     case app::RunMode::Replay:
     case app::RunMode::Doctor:
     case app::RunMode::Record:
@@ -108,7 +112,7 @@ int main(int argc, char* argv[]) {
 #if STOPLINE_GUI
         return app::runWindow(argv[0], line);
 #else
-        std::fputs("stopline: this build has no window. Use --cli, --batch, record, info or export, or build with -DSTOPLINE_GUI=ON.\n", stderr);
+        std::fputs("stopline: this build has no window. Use --cli, --batch, check, record, info or export, or build with -DSTOPLINE_GUI=ON.\n", stderr);
         return app::kScriptWrong;
 #endif
     }

@@ -125,6 +125,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
                        "  stopline replay run.stopline --rank 3 run one rank alone, from its data log\n"
                        "  stopline info run.stopline            summarise a recording\n"
                        "  stopline export --help                convert a recording for other tools\n"
+                       "  stopline check -n 4 ./app             report deadlocks and misuse of MPI\n"
                        "  stopline doctor -n 4 ./app            check the installation and the job\n\n"
                        "Arguments after the program are passed to the program."));
     parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "replay/session/session.h"
+#include "app/cli/check_options.h"
 #include "replay/rewind/rewind_settings.h"
 #include "replay/job/external_ranks.h"
 
@@ -21,6 +22,7 @@ enum class RunMode {
     Info,    ///< info: print what `openFile` holds
     Export,  ///< export: `openFile` in `exportFormat` to `exportTo`
     Doctor,  ///< doctor: check the installation and `launch`
+    Check,   ///< check: run `launch` with all checks and report the findings
     Print,   ///< `text` is all there is to do: help, version, the batch language
     Invalid, ///< `text` says what is wrong and the remedy
 };
@@ -53,6 +55,7 @@ struct CommandLine {
     bool runAtOnce = false;
     quint64 historyEvents = replay::kDefaultHistoryEvents; ///< see Session::setHistoryEvents()
     replay::ReplayBy replayBy = replay::ReplayBy::Source;  ///< see Session::setReplayBy()
+    CheckOptions check;
     replay::RewindSettings rewind;
     replay::AloneOptions alone; ///< of open and replay
     bool recordData = false;    ///< of record and replay: --data=all

@@ -2,6 +2,7 @@
 
 #include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
+#include "tracelib/format/mapping.h"
 
 #include <QCommandLineParser>
 #include <QFileInfo>
@@ -185,6 +186,37 @@ CommandLine parseRecord(const QStringList& arguments) {
     return result;
 }
 
+CommandLine parseCheck(const QStringList& arguments) {
+    const LaunchOptions launch;
+    QCommandLineParser parser;
+    parser.setApplicationDescription(QStringLiteral(
+        "Runs a job and reports deadlocks, mismatches, misused buffers, leaks and harmful races.\n\n"
+        "  stopline check -n 4 ./app args\n"
+        "  stopline check --timeout 600 --html report.html mpirun -n 16 ./app\n\n"
+        "The exit code is 0 for a clean run, 1 for errors or warnings, and 2 if the check could not run."));
+    parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);
+    parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
+    CheckOptions::declare(parser);
+    parser.addOptions(launch.all());
+    parser.addPositionalArgument(QStringLiteral("command"), QStringLiteral("Program or launcher, with its arguments."),
+                                 QStringLiteral("command…"));
+    if (const auto done = parse(parser, QStringLiteral("check"), arguments)) {
+        return *done;
+    }
+    CommandLine result;
+    result.mode = RunMode::Check;
+    result.recordFile = parser.value(QStringLiteral("output"));
+    result.launch.alsoNoted = trace::kNoteChecks;
+    for (const QString& wrong : {launch.read(parser, result.launch), result.check.read(parser)}) {
+        if (!wrong.isEmpty()) {
+            return only(RunMode::Invalid, wrong);
+        }
+    }
+    return result.hasProgram() || result.check.list
+               ? result
+               : only(RunMode::Invalid, QStringLiteral("check needs a program: stopline check -n 4 ./app"));
+}
+
 CommandLine parseDoctor(const QStringList& arguments) {
     const LaunchOptions launch;
     QCommandLineParser parser;
@@ -284,6 +316,9 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
     }
     if (name == QLatin1StringView("replay")) {
         return parseReplay(arguments);
+    }
+    if (name == QLatin1StringView("check")) {
+        return parseCheck(arguments);
     }
     if (name == QLatin1StringView("doctor")) {
         return parseDoctor(arguments);

@@ -1,6 +1,8 @@
 #include "app/script/batch.h"
 #include "app/commands/recording_mains.h"
 
+#include "replay/findings/analysis.h"
+#include "replay/findings/suppressions.h"
 #include "replay/recording/recording_summary.h"
 
 #include <cstdio>
@@ -13,7 +15,19 @@ int runInfo(const CommandLine& line) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));
         return kScriptFailed;
     }
-    for (const QString& text : replay::summaryLines(loaded)) {
+    QStringList lines = replay::summaryLines(loaded);
+    std::vector<replay::Finding> findings = replay::findingsOf(loaded);
+    replay::Suppressions suppressions;
+    if (const QString wrong = suppressions.loadDefault(QString::fromStdString(loaded.file.directory)); !wrong.isEmpty()) {
+        std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));
+    }
+    if (const std::size_t suppressed = suppressions.apply(findings); suppressed + findings.size() > 0) {
+        lines << QString() << QStringLiteral("Findings");
+        for (const QString& text : replay::findingLines(findings, false) + QStringList(replay::findingTotals(findings, suppressed))) {
+            lines << QStringLiteral("  ") + text;
+        }
+    }
+    for (const QString& text : lines) {
         std::fprintf(stdout, "%s\n", text.toUtf8().constData());
     }
     return std::fflush(stdout) == 0 ? kScriptOk : kScriptFailed;

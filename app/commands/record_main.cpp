@@ -78,19 +78,7 @@ void say(const QString& text) {
     std::fprintf(stderr, "stopline: %s\n", qPrintable(text));
 }
 
-namespace {
-
-/// How one run ended.
-struct RunEnd {
-    int code = kScriptFailed;
-    bool hung = false;
-    bool interrupted = false; ///< by a signal to us
-    bool started = false;
-    bool recorded = false; ///< a rank has called MPI
-    QString failure;
-};
-
-RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, const PrepareJob& prepare = {}) {
+RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, const PrepareJob& prepare) {
     RunEnd end;
     replay::RecordingJob job(line.launch, replay::Installation::find(), file);
     QObject::connect(&job, &replay::RecordingJob::said, &say);
@@ -139,6 +127,8 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     }
     return end;
 }
+
+namespace {
 
 QString seedText(quint64 jitter) {
     return jitter == 0 ? QString() : QStringLiteral(" (--jitter %1)").arg(jitter);
@@ -194,10 +184,6 @@ int runUntilFail(const CommandLine& line) {
 }
 
 } // namespace
-
-int recordOnce(const CommandLine& line, const PrepareJob& prepare) {
-    return runOnce(line, line.recordFile, 0, prepare).code;
-}
 
 int runRecord(const CommandLine& line) {
     if (line.untilFail > 0) {

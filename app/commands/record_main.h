@@ -15,8 +15,19 @@ namespace stopline::app {
 /// one, 1 where the job ended well and the file could not be written, 2 where it could not be started.
 int runRecord(const CommandLine& line);
 using PrepareJob = std::function<void(replay::RecordingJob&)>;
-/// The same for one run, which `prepare` may change before it starts.
-int recordOnce(const CommandLine& line, const PrepareJob& prepare);
+
+/// How one run ended.
+struct RunEnd {
+    int code = 1;
+    bool hung = false;
+    bool interrupted = false; ///< by a signal to us
+    bool started = false;
+    bool recorded = false; ///< a rank has called MPI
+    QString failure;
+};
+
+/// Records one run, which `prepare` may change before it starts.
+RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, const PrepareJob& prepare = {});
 
 /// Prints a line of ours to standard error.
 void say(const QString& text);

@@ -93,12 +93,7 @@ void compareEnds(const replay::LoadedRecording& original, const QString& path) {
 
 int addDataLog(CommandLine line) {
     replay::LoadedRecording loaded;
-    QTemporaryFile input;
-    QString error = replay::loadRecording(line.openFile, loaded);
-    if (!input.open() || input.write(QByteArray::fromStdString(loaded.file.input)) < 0 || !input.flush()) {
-        error = u"The job's input cannot be unpacked: %1."_s.arg(input.errorString());
-    }
-    if (!error.isEmpty()) {
+    if (const QString error = replay::loadRecording(line.openFile, loaded); !error.isEmpty()) {
         say(error);
         return kScriptFailed;
     }
@@ -110,25 +105,39 @@ int addDataLog(CommandLine line) {
     }
     line.launch.workingDirectory = QString::fromStdString(loaded.file.directory);
     line.launch.alsoNoted = loaded.file.noted;
-    line.launch.inputFile = replay::descriptorPath(input);
     line.fixedAddresses = true;
-    auto lease = privateFiles(line.openFile, loaded.file, line.launch.workingDirectory);
-    const auto configure = [&loaded, layer = layerSettings(lease.get())](RankId rank,
-                                                                         agent::RankConfig& config) {
-        config.files = layer;
-        if (rank.value() < loaded.file.rankCount()) {
-            const std::vector<std::byte> log = replay::orderLogOf(loaded.recording->timeline(), rank).bytes;
-            config.order = QByteArrayView(log).toByteArray();
-            config.values = QByteArray::fromStdString(loaded.file.ranks[std::size_t(rank.value())].values);
-        }
-    };
-    const int exitCode =
-        recordOnce(line, [&](replay::RecordingJob& job) { job.setReplay(std::move(lease), configure); });
+    const RunEnd end = recordAgain(line, loaded, [&loaded](RankId rank) {
+        return replay::orderLogOf(loaded.recording->timeline(), rank).bytes;
+    });
     compareEnds(loaded, line.recordFile);
-    return exitCode;
+    return end.code;
 }
 
 } // namespace
+
+RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, const OrderOfRank& order,
+                   const PrepareJob& prepare) {
+    QTemporaryFile input;
+    if (!input.open() || input.write(QByteArray::fromStdString(loaded.file.input)) < 0 || !input.flush()) {
+        say(u"The job's input cannot be unpacked: %1."_s.arg(input.errorString()));
+        return {};
+    }
+    line.launch.inputFile = replay::descriptorPath(input);
+    auto lease = privateFiles(loaded.path, loaded.file, line.launch.workingDirectory);
+    const auto configure = [&, layer = layerSettings(lease.get())](RankId rank, agent::RankConfig& config) {
+        config.files = layer;
+        if (rank.value() < loaded.file.rankCount()) {
+            config.order = QByteArrayView(order(rank)).toByteArray();
+            config.values = QByteArray::fromStdString(loaded.file.ranks[std::size_t(rank.value())].values);
+        }
+    };
+    return runOnce(line, line.recordFile, 0, [&](replay::RecordingJob& job) {
+        job.setReplay(std::move(lease), configure);
+        if (prepare) {
+            prepare(job);
+        }
+    });
+}
 
 int runReplay(const CommandLine& line) {
     return line.recordData ? addDataLog(line) : replayOneRank(line);

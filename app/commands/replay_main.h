@@ -1,11 +1,17 @@
 // `stopline replay`: runs one rank of a recording alone, or the whole job in order to add a data log.
 #pragma once
 
-#include "app/cli/command_line.h"
+#include "app/commands/record_main.h"
+#include "replay/recording/loaded_recording.h"
 
 namespace stopline::app {
 
 /// Needs a QCoreApplication. Returns the exit code.
 int runReplay(const CommandLine& line);
+
+using OrderOfRank = std::function<std::vector<std::byte>(RankId)>;
+/// Records `line.launch` with these order logs, the inputs of a recording, and private copies of its files.
+RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, const OrderOfRank& order,
+                   const PrepareJob& prepare = {});
 
 } // namespace stopline::app

@@ -2,6 +2,7 @@
 
 #include "app/script/text.h"
 #include "replay/inspect/rank_values.h"
+#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
@@ -33,6 +34,14 @@ JobReporter::JobReporter(Session& session) : m_session(session) {
     connect(&session, &Session::outputAdded, this, &JobReporter::onOutput);
     connect(&session, &Session::rankChanged, this, &JobReporter::onRankChanged);
     connect(&session, &Session::stopped, this, [this] { m_due.start(0); });
+    FindingMonitor& findings = session.parts().findings;
+    findings.setWatching(true);
+    connect(&findings, &FindingMonitor::changed, this, [this, &findings, last = QString()]() mutable {
+        const QString now = findings.deadlock() != nullptr ? findings.deadlock()->text : QString();
+        if (std::exchange(last, now) != now && !now.isEmpty()) {
+            emit text(now);
+        }
+    });
 }
 
 void JobReporter::flushSoon() {

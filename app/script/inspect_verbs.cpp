@@ -2,6 +2,7 @@
 
 #include "app/script/batch.h"
 #include "app/script/breakpoint_syntax.h"
+#include "app/script/finding_verbs.h"
 #include "app/script/selected_frame.h"
 #include "app/script/text.h"
 #include "app/script/variable_node.h"
@@ -334,11 +335,12 @@ QString takeRankSuffix(QString& text) {
 
 Status performInspectVerb(const VerbContext& context) {
     static const std::map<QStringView, Status (*)(const VerbContext&)> verbs{
-        {u"stacks", stacksVerb},   {u"across", acrossVerb},   {u"console", consoleVerb},
-        {u"array", arrayVerb},     {u"modules", modulesVerb}, {u"threads", threadsVerb},
-        {u"thread", threadVerb},   {u"frame", frameVerb},     {u"up", frameVerb},
-        {u"down", frameVerb},      {u"group", groupVerb},     {u"groups", groupsVerb},
-        {u"ungroup", ungroupVerb}, {u"logs", logsVerb},       {u"help", helpVerb}};
+        {u"stacks", stacksVerb},     {u"across", acrossVerb},    {u"console", consoleVerb},
+        {u"array", arrayVerb},       {u"modules", modulesVerb},  {u"threads", threadsVerb},
+        {u"thread", threadVerb},     {u"frame", frameVerb},      {u"up", frameVerb},
+        {u"down", frameVerb},        {u"group", groupVerb},      {u"groups", groupsVerb},
+        {u"ungroup", ungroupVerb},   {u"logs", logsVerb},        {u"help", helpVerb},
+        {u"findings", findingsVerb}, {u"suppress", suppressVerb}};
     return verbs.at(context.line.name)(context);
 }
 

@@ -3,6 +3,7 @@
 #include "app/views/across_dock.h"
 #include "app/views/array_dock.h"
 #include "app/views/console_dock.h"
+#include "app/views/findings_dock.h"
 #include "app/views/groups_menu.h"
 #include "app/views/stacks_dock.h"
 #include "app/views/threads_dock.h"
@@ -19,6 +20,7 @@ InspectionPanels::InspectionPanels(Look* look, QMainWindow* window, QDockWidget*
     : QObject(window), m_window(window), m_stacks(new StacksDock(look, window)),
       m_across(new AcrossDock(look, window)), m_array(new ArrayDock(look, window)),
       m_groups(new GroupsMenu(look, window)), m_neighbours{{m_stacks, bottom},
+                                                           {new FindingsDock(look, window), bottom},
                                                            {m_across, bottom},
                                                            {m_array, bottom},
                                                            {new ConsoleDock(look, window), bottom},
@@ -37,7 +39,8 @@ void InspectionPanels::placeMissing(const QByteArray& state) {
         if (!state.contains(name)) {
             m_window->addDockWidget(Qt::BottomDockWidgetArea, dock);
             m_window->tabifyDockWidget(neighbour, dock);
-            dock->setVisible(dock == m_stacks && (state.isEmpty() || !neighbour->isHidden()));
+            dock->setVisible((dock == m_stacks || qobject_cast<FindingsDock*>(dock) != nullptr) &&
+                             (state.isEmpty() || !neighbour->isHidden()));
             neighbour->raise();
         }
     }

@@ -14,7 +14,8 @@ class GroupsMenu;
 class Look;
 class StacksDock;
 
-/// The panels that look at many ranks, threads or elements. Only the merged stacks have a tab by default.
+/// The panels that look at many ranks, threads or elements. Only the merged stacks and the findings have a
+/// tab by default.
 class InspectionPanels : public QObject {
   public:
     /// New panels become tabs beside `bottom`, and the threads beside `side`.

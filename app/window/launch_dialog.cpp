@@ -113,7 +113,7 @@ LaunchDialog::LaunchDialog(QWidget* parent)
 }
 
 void LaunchDialog::setSpec(const LaunchSpec& spec) {
-    m_listen = spec.listen;
+    m_given = spec;
     m_program->setText(spec.command.isEmpty() ? spec.program : joinWords(spec.command));
     m_arguments->setText(joinWords(spec.arguments));
     m_ranks->setValue(spec.ranks);
@@ -131,7 +131,9 @@ void LaunchDialog::setSpec(const LaunchSpec& spec) {
 
 LaunchSpec LaunchDialog::spec() const {
     LaunchSpec spec;
-    spec.listen = m_listen;
+    spec.listen = m_given.listen;
+    spec.alsoNoted = m_given.alsoNoted;
+    spec.keepBytes = m_given.keepBytes;
     const QStringList words = splitShellWords(m_program->text().trimmed());
     if (!words.isEmpty() && isLauncherName(words.first())) {
         spec.command = words;

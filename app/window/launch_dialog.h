@@ -55,7 +55,7 @@ class LaunchDialog : public QDialog {
     QPushButton* m_keep;
     bool m_runWanted = false;
     QVector<replay::LaunchSpec> m_recentSpecs;
-    QString m_listen; ///< from the command line
+    replay::LaunchSpec m_given; ///< has the options that the form lacks
 };
 
 } // namespace stopline::app

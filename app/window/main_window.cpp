@@ -1,5 +1,6 @@
 #include "app/window/main_window.h"
 
+#include "app/views/deadlock_banner.h"
 #include "app/widgets/actions.h"
 #include "app/panels/breakpoints_dock.h"
 #include "app/panels/call_dock.h"
@@ -100,6 +101,7 @@ void MainWindow::buildCentre() {
     m_splitter->setStretchFactor(0, 1);
     m_splitter->setStretchFactor(1, 1);
     layout->addWidget(m_bar);
+    layout->addWidget(new DeadlockBanner(m_look, centre));
     layout->addWidget(new PastBanner(m_session, m_actions->present, centre));
     layout->addWidget(m_splitter, 1);
     setCentralWidget(centre);

@@ -82,6 +82,7 @@ class FindingAnalysis::Passes {
     bool compareMessages() {
         return visitSome(m_timeline.messages(), [this](const Message& message) {
             compareMessage(m_evidence, m_results, m_scans, message, m_findings);
+            examineFailedReceive(m_evidence, message, m_findings);
         });
     }
 

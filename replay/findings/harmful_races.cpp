@@ -31,24 +31,19 @@ MaybeCall probeBefore(const Evidence& evidence, CallRef receive) {
     return probed && accepts ? probe : MaybeCall();
 }
 
-void reportProbeRace(const Evidence& evidence, const Race& race, CallRef probe, FindingList& findings) {
+/// `sends` are the messages that the receive can get.
+void reportProbeRace(const Evidence& evidence, CallRef receive, CallRef probe,
+                     const std::vector<CallRef>& sends, FindingList& findings) {
     const std::uint64_t probed = evidence.results(probe).status.bytes;
-    const std::uint64_t capacity = evidence.arguments(race.call).recvBytes;
-    std::vector<CallRef> sends;
-    for (const Alternative& other : evidence.races->alternatives(race)) {
-        sends.push_back(other.send);
-    }
-    if (race.send) {
-        sends.push_back(*race.send);
-    }
+    const std::uint64_t capacity = evidence.arguments(receive).recvBytes;
     const auto misfit = std::ranges::find_if(sends, [&](CallRef send) {
         const std::uint64_t bytes = evidence.arguments(send).sendBytes;
         return evidence.classOf(send) != trace::CallClass::Start &&
                (capacity == probed ? bytes != probed : bytes > capacity);
     });
-    std::vector<FindingSide> sides{evidence.side(race.call), evidence.side(probe)};
+    std::vector<FindingSide> sides{evidence.side(receive), evidence.side(probe)};
     const QString text = u"%1 uses MPI_ANY_SOURCE, so it can get another message than the probe saw"_s.arg(
-        evidence.nameOf(race.call));
+        evidence.nameOf(receive));
     if (misfit == sends.end()) { // harmless unless the program relies on the probe's status
         findings.add(FindingKind::ProbeRace, text + u'.', sides).level = FindingLevel::Note;
         return;
@@ -64,12 +59,28 @@ void reportProbeRace(const Evidence& evidence, const Race& race, CallRef probe, 
 
 } // namespace
 
+void examineFailedReceive(const Evidence& evidence, const Message& message, FindingList& findings) {
+    const bool failed = message.wildcardSource && message.send && message.post && !message.done &&
+                        evidence.timeline.endOf(message.receiver) != nullptr;
+    if (const MaybeCall probe = failed ? probeBefore(evidence, *message.post) : MaybeCall();
+        probe && evidence.results(*probe).status.bytes != message.bytes) {
+        reportProbeRace(evidence, *message.post, *probe, {*message.send}, findings);
+    }
+}
+
 void examineRace(const Evidence& evidence, const Race& race, FindingList& findings) {
     const bool probes = race.kind == RaceKind::Probe;
     const CallRef receive{race.call.rank, CallIndex(race.call.call.value() + (probes ? 1 : 0))};
     const MaybeCall probe = probeBefore(evidence, receive);
     if (race.kind == RaceKind::Receive && probe) {
-        reportProbeRace(evidence, race, *probe, findings);
+        std::vector<CallRef> sends;
+        for (const Alternative& other : evidence.races->alternatives(race)) {
+            sends.push_back(other.send);
+        }
+        if (race.send) {
+            sends.push_back(*race.send);
+        }
+        reportProbeRace(evidence, receive, *probe, sends, findings);
         return;
     }
     if (probes ? !probe : race.kind != RaceKind::Receive || !isPlainReceive(evidence, receive)) {

@@ -28,7 +28,8 @@ std::vector<WaitGraph::Member> WaitGraph::groups() const {
         }
     }
     std::ranges::stable_sort(found, {}, [](const Member& one) {
-        return std::pair(one.awaited.isEmpty() || one.side.action == u"MPI_Finalize", one.side.ranks.size());
+        return std::tuple(one.awaited.isEmpty() || one.side.action == u"MPI_Finalize", one.side.ranks.size(),
+                          one.side.action == u"MPI_Barrier");
     });
     return found;
 }

@@ -22,8 +22,7 @@ namespace stopline::replay {
 
 namespace {
 
-/// Every rank is fetched about so often, and no faster than one rank in kFetchStepMs.
-constexpr int kFetchMs = 1000;
+/// Ranks are fetched no faster than one in this time.
 constexpr int kFetchStepMs = 5;
 /// So long after the launcher's end is waited for the last words of agents.
 constexpr int kPatienceMs = 4000;
@@ -56,6 +55,7 @@ RecordingJob::RecordingJob(const LaunchSpec& spec, const Installation& installat
                            QObject* parent)
     : QObject(parent), m_spec(spec), m_installation(installation), m_file(file) {
     m_installation.gdb.clear();
+    m_launcher.setProcessChannelMode(QProcess::ForwardedChannels);
     connect(&m_server, &agent::AgentServer::agentConnected, this, &RecordingJob::onAgent);
     connect(&m_launcher, &QProcess::finished, this, &RecordingJob::onLauncherFinished);
     connect(&m_launcher, &QProcess::errorOccurred, this, [this](QProcess::ProcessError error) {
@@ -86,6 +86,26 @@ void RecordingJob::setReplay(std::unique_ptr<files::StoreLease> files, Job::Conf
     m_configureReplay = std::move(configure);
 }
 
+void RecordingJob::captureOutput() {
+    m_launcher.setProcessChannelMode(QProcess::SeparateChannels);
+    connect(&m_launcher, &QProcess::readyReadStandardOutput, this, [this] { emit output(1, m_launcher.readAllStandardOutput()); });
+    connect(&m_launcher, &QProcess::readyReadStandardError, this, [this] { emit output(2, m_launcher.readAllStandardError()); });
+}
+
+QString RecordingJob::flush() {
+    for (const auto& rank : m_ranks) {
+        if (rank != nullptr && !rank->complete && !rank->ending) {
+            keep(*rank, true);
+        }
+    }
+    return QFile::decodeName(m_writer.partName().c_str());
+}
+
+const agent::AgentLink* RecordingJob::link(RankId rank) const {
+    const Rank* found = rankOf(rank.value());
+    return found != nullptr ? found->link.data() : nullptr;
+}
+
 QString RecordingJob::start() {
     const LaunchPlan plan = planLaunch(m_spec, m_installation);
     if (!plan.error.isEmpty()) {
@@ -107,7 +127,6 @@ QString RecordingJob::start() {
     if (!store.problem.isEmpty()) {
         emit said(store.problem);
     }
-    m_launcher.setProcessChannelMode(QProcess::ForwardedChannels);
     if (m_spec.inputFile.isEmpty()) {
         m_input = std::make_unique<InputTee>(STDIN_FILENO, m_launcher, this);
         connect(&m_launcher, &QProcess::started, m_input.get(), &InputTee::start);
@@ -164,7 +183,7 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
     if (m_ranks.size() < size) {
         m_ranks.resize(size);
         writeJob();
-        m_fetch.start(std::max<int>(kFetchStepMs, kFetchMs / static_cast<int>(size)));
+        m_fetch.start(std::max<int>(kFetchStepMs, m_fetchMs / static_cast<int>(size)));
     }
     m_ranks[static_cast<std::size_t>(number)] = std::make_unique<Rank>();
     Rank& rank = *m_ranks[static_cast<std::size_t>(number)];
@@ -263,6 +282,10 @@ void RecordingJob::fetchNext() {
             rank->fetching = false;
             if (ok && !rank->ending && !rank->complete) {
                 keep(*rank, false);
+                if (const auto& bytes = rank->link->image().header; bytes.size() >= sizeof(trace::MappingHeader)) {
+                    const auto* header = reinterpret_cast<const trace::MappingHeader*>(bytes.data());
+                    emit fetched(RankId(rank->number), EventIndex(header->eventCount.load()), header->insideCall.load() != 0);
+                }
             }
         });
         return;

@@ -44,6 +44,15 @@ class RecordingJob : public QObject {
     void setStoreData(bool store) { m_storeData = store; }
     /// The job replays a recording, whose file journal is in `files`. Before start().
     void setReplay(std::unique_ptr<files::StoreLease> files, Job::Configure configure);
+    /// How often each rank is fetched. Before start().
+    void setFetchPeriod(int milliseconds) { m_fetchMs = milliseconds; }
+    /// The job's output goes to output() and no longer to ours. Before start().
+    void captureOutput();
+    /// Writes all that has been fetched, and returns the path under which the unfinished file can be read.
+    [[nodiscard]] QString flush();
+    [[nodiscard]] std::int32_t rankCount() const { return m_jobs.rankCount(); }
+    /// Null if the rank has not connected.
+    [[nodiscard]] const agent::AgentLink* link(RankId rank) const;
     /// Events that all ranks have recorded so far, as last fetched.
     [[nodiscard]] quint64 eventsSeen() const;
     /// How the rank ended that is most likely the cause of a job that ended badly; empty when every rank ended well.
@@ -57,6 +66,8 @@ class RecordingJob : public QObject {
     [[nodiscard]] bool over() const { return m_over; }
 
   signals:
+    void fetched(stopline::RankId rank, stopline::EventIndex event, bool inCall);
+    void output(int stream, const QByteArray& bytes); ///< stream 1 or 2
     void said(const QString& text); ///< for the user, a line
     /// The file is written as far as it can be. Exit code of the job as the launcher gave it, 128 + signal
     /// where one ended it; 1 where the job says 0 and there is no file.
@@ -96,6 +107,7 @@ class RecordingJob : public QObject {
     JobTable m_jobs;
     std::vector<std::unique_ptr<Rank>> m_ranks; ///< by row; null: has not come
     std::size_t m_nextFetch = 0;
+    int m_fetchMs = 1000;
     QTimer m_fetch;
     QTimer m_patience; ///< for ranks that are still on their way when the launcher has ended
     QElapsedTimer m_clock;

@@ -131,6 +131,8 @@ void SessionParts::connectRanks() {
 }
 
 void SessionParts::connectRecording() {
+    QObject::connect(&findings, &FindingMonitor::problem,
+                     [this](const QString& text) { notices.say(Severity::Warning, text); });
     QObject::connect(&intake, &TraceIntake::pieceTaken, &trimmer, &HistoryTrimmer::check);
     QObject::connect(&departures, &DepartureMonitor::departed,
                      [this](const Departure& found, const QString& text, const QString& remedy) {

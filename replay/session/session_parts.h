@@ -14,11 +14,13 @@
 #include "replay/session/departure_monitor.h"
 #include "replay/session/early_exits.h"
 #include "replay/session/end_monitor.h"
+#include "replay/session/execution_evidence.h"
 #include "replay/session/execution_outcome.h"
 #include "replay/session/execution_snapshots.h"
 #include "replay/session/execution_store.h"
 #include "replay/session/execution_switcher.h"
 #include "replay/session/external_job.h"
+#include "replay/session/finding_monitor.h"
 #include "replay/session/history_trimmer.h"
 #include "replay/session/job_commands.h"
 #include "replay/session/job_control.h"
@@ -137,6 +139,8 @@ class SessionParts {
     RunControl runControl{events,  ranks,     rewind,  notices, focus,     targets,
                           tracker, runToLine, starter, rules,   operation, pastRunner};
     RaceFinder raceFinder{events, recording, sources, order};
+    ExecutionEvidence evidence{ranks, recording, opener, sources, values, launch};
+    FindingMonitor findings{events, evidence, follower, raceFinder, order};
     RaceExplorer raceExplorer{events,    ranks,    notices, focus,  recording,   opener,     views,
                               selection, follower, rules,   travel, jobCommands, runControl, raceFinder};
     RaceChooser raceChooser{events,  ranks,      notices, recording, history,  executions,

@@ -145,7 +145,7 @@ void TraceFollower::tick() {
         emit watched();
     }
     fetch([this](RankProcess* rank) {
-        return (m_on || m_watching || m_recording.get().replaying(rank->rank())) &&
+        return ((m_on && !m_paused) || m_watching || m_recording.get().replaying(rank->rank())) &&
                rank->view().phase == RankPhase::Running &&
                rank->link()->status().event > m_recording.get().executed(rank->rank());
     });

@@ -36,6 +36,8 @@ class TraceFollower : public QObject {
     void setComparing(bool on);
     /// While on, all running ranks are read that often, and watched() is emitted.
     void setWatching(bool on);
+    /// While paused, setOn() has no effect, so that an analysis of the timeline can finish.
+    void setPaused(bool paused) { m_paused = paused; }
     /// Reads all ranks once. Calls `done` when their events so far are in the timeline.
     void refresh(std::function<void()> done);
     /// Reads one rank.
@@ -76,6 +78,7 @@ class TraceFollower : public QObject {
     TraceIntake& m_intake;
 
     bool m_on = false;
+    bool m_paused = false;
     bool m_comparing = false;
     bool m_watching = false;
     bool m_taking = false;

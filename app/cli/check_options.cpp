@@ -1,0 +1,53 @@
+#include "app/cli/check_options.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+void CheckOptions::declare(QCommandLineParser& parser) {
+    parser.addOptions({
+        {{u"o"_s, u"output"_s},
+         u"Where to keep the recording of a failed run (default check.stopline)."_s,
+         u"file"_s,
+         u"check.stopline"_s},
+        {u"timeout"_s, u"End the job after this time, and report where the ranks are."_s, u"seconds"_s},
+        {u"explore"_s, u"Rerun the job with up to this many other outcomes of its races."_s, u"runs"_s},
+        {u"html"_s, u"Write a self-contained report."_s, u"file"_s},
+        {u"sarif"_s, u"Write the findings as SARIF 2.1."_s, u"file"_s},
+        {u"suppress"_s, u"Hide a finding, everywhere or in a FILE, FILE:LINE or function; may be repeated."_s,
+         u"id[:place]"_s},
+        {u"suppressions"_s, u"Read such rules from a file, besides .stopline-suppressions."_s, u"file"_s},
+        {u"list"_s, u"Print the finding ids."_s},
+    });
+}
+
+QString CheckOptions::read(const QCommandLineParser& parser) {
+    constexpr int kLargest = 1'000'000;
+    const double seconds = parser.value(u"timeout"_s).toDouble();
+    if (parser.isSet(u"timeout"_s) && !(seconds >= 0.001 && seconds <= kLargest)) {
+        return u"--timeout needs a number of seconds above 0 and up to %1, not `%2`."_s.arg(kLargest).arg(
+            parser.value(u"timeout"_s));
+    }
+    timeout = std::chrono::milliseconds(qRound64(seconds * 1000));
+    explore = parser.value(u"explore"_s).toInt();
+    if (parser.isSet(u"explore"_s) && (explore < 1 || explore > kLargest)) {
+        return u"--explore needs a number of runs from 1 to %1, not `%2`."_s.arg(kLargest).arg(
+            parser.value(u"explore"_s));
+    }
+    QStringList files;
+    for (const QString& option : {u"output"_s, u"html"_s, u"sarif"_s}) {
+        const QString file = parser.value(option);
+        if (parser.isSet(option) && (file.isEmpty() || files.contains(file))) {
+            return u"--%1 needs a file name of its own."_s.arg(option);
+        }
+        files << file;
+    }
+    html = parser.value(u"html"_s);
+    sarif = parser.value(u"sarif"_s);
+    suppressions = parser.values(u"suppress"_s);
+    suppressionFiles = parser.values(u"suppressions"_s);
+    list = parser.isSet(u"list"_s);
+    return {};
+}
+
+} // namespace stopline::app

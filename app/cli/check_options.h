@@ -1,0 +1,24 @@
+#pragma once
+
+#include <QCommandLineParser>
+
+#include <chrono>
+
+namespace stopline::app {
+
+/// The options of `stopline check`.
+struct CheckOptions {
+    std::chrono::milliseconds timeout{0}; ///< 0: none
+    int explore = 0;
+    QString html;
+    QString sarif;
+    QStringList suppressions;
+    QStringList suppressionFiles;
+    bool list = false;
+
+    static void declare(QCommandLineParser& parser);
+    /// Returns what is wrong, or an empty string.
+    [[nodiscard]] QString read(const QCommandLineParser& parser);
+};
+
+} // namespace stopline::app

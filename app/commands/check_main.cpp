@@ -1,0 +1,145 @@
+#include "app/commands/check_main.h"
+
+#include "app/commands/race_trials.h"
+#include "app/script/batch.h"
+#include "replay/report/report.h"
+
+#include <QCoreApplication>
+#include <QSaveFile>
+
+#include <cstdio>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+/// Finds what would spoil the run only after it had ended.
+QString prepareCheck(const CommandLine& line, Suppressions& suppressions) {
+    QStringList problems{suppressions.loadDefault(line.launch.workingDirectory)};
+    for (const QString& file : line.check.suppressionFiles) {
+        problems << suppressions.load(file);
+    }
+    for (const QString& rule : line.check.suppressions) {
+        problems << suppressions.add(rule);
+    }
+    for (const QString& path : {line.check.html, line.check.sarif, line.recordFile}) {
+        if (QSaveFile file(path); !path.isEmpty() && !file.open(QIODevice::WriteOnly)) {
+            problems << u"%1 cannot be written: %2. Name another file."_s.arg(path, file.errorString());
+        }
+    }
+    problems.removeAll(QString());
+    return problems.value(0);
+}
+
+bool writeReport(const QString& path, QByteArray (*format)(const CheckReport&), const CheckReport& report) {
+    QSaveFile file(path);
+    if (path.isEmpty() ||
+        (file.open(QIODevice::WriteOnly) && file.write(format(report)) >= 0 && file.commit())) {
+        return true;
+    }
+    say(u"%1 cannot be written: %2."_s.arg(path, file.errorString()));
+    return false;
+}
+
+bool hasLevel(const std::vector<Finding>& findings, FindingLevel level) {
+    return std::ranges::count(findings, level, &Finding::level) > 0;
+}
+
+int presentFindings(const CommandLine& line, CheckRun& run, CheckReport report, bool interrupted) {
+    const bool failed =
+        hasLevel(report.findings, FindingLevel::Error) || hasLevel(report.findings, FindingLevel::Warning);
+    for (const std::string& word : run.loaded().file.command) {
+        report.command << QString::fromStdString(word);
+    }
+    report.timeline = &run.loaded().recording->timeline();
+    report.output = run.output();
+    report.stacks = run.stacks();
+    report.recording = failed || interrupted ? run.keep(line.recordFile) : QString();
+    for (const QString& text : findingLines(report.findings, true)) {
+        std::fprintf(stderr, "%s\n", text.toUtf8().constData());
+    }
+    say((interrupted ? u"interrupted; so far "_s : QString()) +
+        findingTotals(report.findings, report.suppressed) +
+        (report.recording.isEmpty() ? u"."_s : u". To debug this run: stopline open "_s + report.recording));
+    const bool html = writeReport(line.check.html, htmlReport, report);
+    const bool sarif = writeReport(line.check.sarif, sarifReport, report);
+    return !html || !sarif || interrupted ? kScriptWrong : failed ? kScriptFailed : kScriptOk;
+}
+
+std::vector<Finding> findingsOfBoth(const RaceTrials& trials, const CheckRun& first) {
+    std::vector<Finding> findings = trials.failed->findings();
+    findings.insert(findings.begin(), trials.finding);
+    for (Finding finding : first.findings()) {
+        if (std::ranges::count(findings, Suppressions::ruleFor(finding), Suppressions::ruleFor) == 0) {
+            for (FindingSide& side : finding.sides) {
+                side.call = {}; // not in the recording that is kept
+            }
+            findings.push_back(finding);
+        }
+    }
+    return findings;
+}
+
+QString trialsText(const RaceTrials& trials) {
+    if (trials.tried == 0) {
+        return u"no race has another outcome that can be tried."_s;
+    }
+    const QString text =
+        (trials.tried == 1 ? u"tried %1 other race outcome; %2"_s : u"tried %1 other race outcomes; %2"_s)
+            .arg(trials.tried)
+            .arg(trials.failed ? u"the last one failed"_s : u"none failed"_s);
+    return trials.undecided > 0 ? text + u", and %1 did not finish."_s.arg(trials.undecided) : text + u'.';
+}
+
+} // namespace
+
+int runCheck(const CommandLine& line) {
+    if (line.check.list) {
+        for (const FindingRule& rule : findingRules()) {
+            std::printf("%-23s %-8s %s\n", rule.id.toUtf8().constData(), qPrintable(levelText(rule.level)),
+                        rule.summary.toUtf8().constData());
+        }
+        return kScriptOk;
+    }
+    Suppressions suppressions;
+    if (const QString wrong = prepareCheck(line, suppressions); !wrong.isEmpty()) {
+        say(wrong);
+        return kScriptWrong;
+    }
+    const bool reports = !line.check.html.isEmpty() || !line.check.sarif.isEmpty();
+    CheckRun run(line.recordFile + u'.' + QString::number(QCoreApplication::applicationPid()),
+                 line.check.timeout, reports ? CheckRun::Output::Copied : CheckRun::Output::Direct);
+    const RunEnd end = runOnce(line, run.file(), 0, [&run](RecordingJob& job) { run.watch(job); });
+    if (!end.started || !QFile::exists(run.file())) {
+        return kScriptWrong; // the job has said why
+    }
+    QString wrong = run.analyse(end);
+    if (wrong.isEmpty() && !end.recorded &&
+        std::ranges::count(run.findings(), FindingKind::OutsideMpi, &Finding::kind) == 0) {
+        wrong =
+            u"No rank called MPI_Init, so nothing was checked. `stopline doctor` examines the program and its MPI."_s;
+    }
+    if (!wrong.isEmpty()) {
+        say(wrong);
+        return kScriptWrong;
+    }
+    CheckReport report;
+    report.findings = run.findings();
+    report.suppressed = suppressions.apply(report.findings);
+    RaceTrials trials;
+    if (line.check.explore > 0 && !end.interrupted && !hasLevel(report.findings, FindingLevel::Error)) {
+        trials = exploreRaces(line, run, suppressions);
+        say(trialsText(trials));
+    }
+    if (trials.failed) {
+        report.findings = findingsOfBoth(trials, run);
+        report.suppressed = suppressions.apply(report.findings);
+    }
+    return presentFindings(line, trials.failed ? *trials.failed : run, std::move(report),
+                           end.interrupted || trials.interrupted);
+}
+
+} // namespace stopline::app

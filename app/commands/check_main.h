@@ -1,0 +1,11 @@
+// `stopline check`: runs a job with all checks and reports its findings.
+#pragma once
+
+#include "app/cli/command_line.h"
+
+namespace stopline::app {
+
+/// The exit code: 0 clean, 1 errors or warnings, 2 could not run.
+int runCheck(const CommandLine& line);
+
+} // namespace stopline::app

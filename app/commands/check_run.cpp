@@ -1,0 +1,174 @@
+#include "app/commands/check_run.h"
+
+#include "gdbmi/gdb/gdb_libraries.h"
+#include "replay/files/journal_archive.h"
+#include "replay/findings/analysis.h"
+#include "replay/findings/deadlocks.h"
+#include "replay/job/recording_job.h"
+#include "replay/symbols/stack_sample.h"
+
+#include <csignal>
+#include <cstdio>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+CheckRun::CheckRun(QString file, std::chrono::milliseconds timeout, Output output)
+    : m_file(std::move(file)), m_timeout(timeout), m_outputMode(output) {}
+
+CheckRun::~CheckRun() {
+    if (!m_kept) {
+        QFile::remove(m_file);
+        removeLargeOriginals(m_file);
+    }
+}
+
+void CheckRun::watch(RecordingJob& job) {
+    constexpr int kLookMs = 200;
+    job.setFetchPeriod(kLookMs);
+    QObject::connect(&job, &RecordingJob::fetched, [this](RankId rank, EventIndex event, bool inCall) {
+        m_stalls.observe(rank, event, inCall && event.value() > 1);
+    });
+    auto* timer = new QTimer(&job);
+    timer->callOnTimeout([this, &job] {
+        if (!m_ending && !job.over() && m_nextSearch.hasExpired() &&
+            (m_stalls.takeNews() || m_repeatSearch.hasExpired())) {
+            searchDeadlock(job);
+        }
+    });
+    timer->start(kLookMs / 4);
+    if (m_timeout.count() > 0) {
+        QTimer::singleShot(m_timeout, Qt::PreciseTimer, &job, [this, &job] { endJob(job, kEndedByTimeout); });
+    }
+    if (m_outputMode != Output::Direct) {
+        job.captureOutput();
+        QObject::connect(&job, &RecordingJob::output,
+                         [this](int stream, const QByteArray& bytes) { onOutput(stream, bytes); });
+    }
+}
+
+void CheckRun::searchDeadlock(RecordingJob& job) {
+    constexpr qint64 kThreadPatienceMs = 10'000;
+    constexpr qint64 kPausePerWork = 10; // a job with idle ranks must not pay much for the searches
+    QElapsedTimer work;
+    work.start();
+    LoadedRecording loaded;
+    m_repeatSearch = QDeadlineTimer::Forever;
+    if (!loadRecording(job.flush(), loaded).isEmpty()) {
+        return;
+    }
+    Evidence evidence = evidenceOf(loaded);
+    evidence.sourceOf = [](RankId, CodeAddress) { return FindingSource(); };
+    const auto waited = [&](RankId rank) {
+        return m_stalls.waitedMs(rank, evidence.timeline.lastEvent(rank));
+    };
+    for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
+        const agent::AgentLink* link = job.link(RankId(i));
+        evidence.ranks[std::size_t(i)] = {waited(RankId(i)) >= StallTracker::kStuckMs
+                                              ? Evidence::Activity::Stuck
+                                              : Evidence::Activity::Free,
+                                          link != nullptr ? link->values() : QByteArray()};
+    }
+    FindingList unused;
+    const Deadlock deadlock = findDeadlock(evidence, unused);
+    m_nextSearch.setRemainingTime(kPausePerWork * work.elapsed());
+    if (deadlock.ranks.isEmpty()) {
+        return;
+    }
+    const qint64 shortest = waited(std::ranges::min(deadlock.ranks, {}, waited));
+    if (deadlock.threadMayHelp && shortest < kThreadPatienceMs) {
+        m_repeatSearch.setRemainingTime(kThreadPatienceMs - shortest + StallTracker::kStuckMs);
+    } else {
+        endJob(job, kEndedByDeadlock);
+    }
+}
+
+void CheckRun::endJob(RecordingJob& job, std::string_view why) {
+    if (std::exchange(m_ending, true) || job.over()) {
+        return;
+    }
+    for (std::int32_t i = 0; i < job.rankCount() && m_outputMode != Output::Direct; ++i) {
+        if (const agent::AgentLink* link = job.link(RankId(i));
+            link != nullptr && !link->hello().remote && link->status().alive) {
+            m_stacks[RankId(i)] = sampleStack(int(link->status().pid));
+        }
+    }
+    job.setEndedBy(QString::fromLatin1(why));
+    job.signalLauncher(SIGTERM);
+    QTimer::singleShot(std::chrono::seconds(5), &job, [&job] { job.signalLauncher(SIGKILL); });
+}
+
+void CheckRun::onOutput(int stream, const QByteArray& bytes) {
+    constexpr qsizetype kKeptBytes = 256 << 10;
+    if (std::FILE* to = stream == 1 ? stdout : stderr; m_outputMode == Output::Copied) {
+        std::fwrite(bytes.constData(), 1, std::size_t(bytes.size()), to);
+        std::fflush(to);
+    }
+    m_output += bytes;
+    if (const qsizetype excess = m_output.size() - kKeptBytes; excess > 0) {
+        m_output.remove(0, excess);
+        m_omittedBytes += excess;
+    }
+}
+
+QString CheckRun::output() const {
+    return (m_omittedBytes > 0 ? u"[%1 earlier bytes are omitted]\n"_s.arg(m_omittedBytes) : QString()) +
+           QString::fromUtf8(m_output);
+}
+
+QString CheckRun::analyse(const RunEnd& end) {
+    if (QString wrong = loadRecording(m_file, m_loaded); !wrong.isEmpty()) {
+        return wrong;
+    }
+    m_findings = findingsOf(m_loaded);
+    const bool explained = std::ranges::count(m_findings, FindingLevel::Error, &Finding::level) > 0;
+    if (!explained && !end.interrupted && (end.code != 0 || m_ending)) {
+        const QString why = m_ending ? u"it hung"_s : end.failure;
+        m_findings.insert(m_findings.begin(),
+                          FindingList().add(m_ending ? FindingKind::Timeout : FindingKind::ExitCode,
+                                            u"The job failed: %1."_s.arg(why), {}));
+    }
+    return {};
+}
+
+QString CheckRun::keep(const QString& name) {
+    m_kept = true;
+    if (std::rename(QFile::encodeName(m_file).constData(), QFile::encodeName(name).constData()) != 0) {
+        return m_file;
+    }
+    moveLargeOriginals(m_file, name);
+    return name;
+}
+
+std::vector<std::vector<FindingSource>> CheckRun::stacks() const {
+    const Evidence evidence = evidenceOf(m_loaded);
+    std::vector<std::vector<FindingSource>> all;
+    bool finished = true;
+    for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
+        const RankId rank(i);
+        const FindingSide last = evidence.lastSide(rank);
+        std::vector<FindingSource>& stack = all.emplace_back();
+        finished = finished && evidence.finalizes(rank) && last.after;
+        for (const CodeAddress address :
+             m_stacks.contains(rank) ? m_stacks.at(rank) : std::vector<CodeAddress>()) {
+            const QString module = QString::fromStdString(m_loaded.sites.codeText(rank, address));
+            if (!module.isEmpty() && !module.startsWith(u"libc.so") && !mi::isRuntimeLibrary(u'/' + module) &&
+                evidence.sourceOf(rank, address).function != u"_start") {
+                stack.insert(stack.begin(), evidence.sourceOf(rank, address));
+            }
+        }
+        const bool sampled = !stack.empty();
+        if (!sampled) {
+            stack = {{{}, 0, u"(only the last MPI call is known)"_s}, last.source};
+        }
+        if (!sampled || !last.after) {
+            stack.push_back({{}, 0, last.action.section(u' ', last.after ? 0 : 1, 1)});
+        }
+    }
+    all.resize(finished ? 0 : all.size());
+    return all;
+}
+
+} // namespace stopline::app

@@ -1,0 +1,56 @@
+#pragma once
+
+#include "app/commands/record_main.h"
+#include "replay/findings/stall_tracker.h"
+#include "replay/recording/loaded_recording.h"
+
+#include <QDeadlineTimer>
+
+namespace stopline::app {
+
+/// One run under `stopline check`. It ends a job that deadlocks or takes too long, and owns the recording
+/// until that is kept.
+class CheckRun {
+  public:
+    enum class Output { Direct, Copied, Hidden };
+    /// `timeout` 0 is none.
+    CheckRun(QString file, std::chrono::milliseconds timeout, Output output);
+    ~CheckRun();
+    CheckRun(const CheckRun&) = delete;
+    CheckRun& operator=(const CheckRun&) = delete;
+
+    [[nodiscard]] const QString& file() const { return m_file; }
+    /// Call it before the job starts.
+    void watch(replay::RecordingJob& job);
+    /// Call it after the job. Returns why the recording cannot be read, or an empty string.
+    [[nodiscard]] QString analyse(const RunEnd& end);
+    /// Gives the recording this name if possible. Returns the name that it has.
+    QString keep(const QString& name);
+
+    [[nodiscard]] const replay::LoadedRecording& loaded() const { return m_loaded; }
+    [[nodiscard]] const std::vector<replay::Finding>& findings() const { return m_findings; }
+    [[nodiscard]] QString output() const;
+    /// See CheckReport::stacks.
+    [[nodiscard]] std::vector<std::vector<replay::FindingSource>> stacks() const;
+
+  private:
+    void searchDeadlock(replay::RecordingJob& job);
+    void endJob(replay::RecordingJob& job, std::string_view why);
+    void onOutput(int stream, const QByteArray& bytes);
+
+    QString m_file;
+    std::chrono::milliseconds m_timeout;
+    Output m_outputMode;
+    replay::StallTracker m_stalls;
+    QDeadlineTimer m_nextSearch{0};
+    QDeadlineTimer m_repeatSearch{QDeadlineTimer::Forever};
+    bool m_ending = false;
+    bool m_kept = false;
+    QByteArray m_output;
+    qint64 m_omittedBytes = 0;
+    std::map<RankId, std::vector<CodeAddress>> m_stacks;
+    replay::LoadedRecording m_loaded;
+    std::vector<replay::Finding> m_findings;
+};
+
+} // namespace stopline::app

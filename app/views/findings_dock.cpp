@@ -1,0 +1,195 @@
+#include "app/views/findings_dock.h"
+
+#include "app/script/finding_verbs.h"
+#include "app/views/wait_graph_view.h"
+#include "app/widgets/look.h"
+#include "app/widgets/note_view.h"
+#include "app/widgets/wrapping_delegate.h"
+#include "replay/session/session_parts.h"
+
+#include <QHeaderView>
+#include <QSplitter>
+#include <QStyle>
+#include <QToolBar>
+#include <QVBoxLayout>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+void goBeforeFinding(Look* look, const Finding& finding) {
+    if (setStoplineBefore(*look->session(), finding)) {
+        const CallRef call = *finding.sides.front().call;
+        look->showRank(call.rank);
+        look->selectCall(call, true);
+        look->session()->go();
+    }
+}
+
+FindingsDock::FindingsDock(Look* look, QWidget* parent)
+    : QDockWidget(tr("Findings"), parent), m_look(look), m_model(new QStandardItemModel(this)),
+      m_view(new NoteView(this)), m_graph(new WaitGraphView(this)), m_advice(new QLabel(this)),
+      m_go(new QAction(tr("Go to just before this"), this)), m_suppress(new QAction(tr("Suppress"), this)),
+      m_update(new QAction(this)), m_checks(new QAction(tr("Check buffers and types"), this)) {
+    setObjectName(u"findings"_s);
+    m_model->setHorizontalHeaderLabels({tr("Finding"), tr("Description")});
+    m_view->setModel(m_model);
+    m_view->setRootIsDecorated(true);
+    m_view->setHeaderHidden(true);
+    m_view->setUniformRowHeights(false);
+    m_view->setEditTriggers(QAbstractItemView::NoEditTriggers);
+    WrappingDelegate::wrap(m_view, {1});
+    m_view->header()->setSectionResizeMode(0, QHeaderView::ResizeToContents);
+    m_view->header()->setStretchLastSection(true);
+    m_view->addActions({m_go, m_suppress});
+    m_view->setContextMenuPolicy(Qt::ActionsContextMenu);
+    m_advice->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Preferred);
+    m_advice->setForegroundRole(QPalette::PlaceholderText);
+    m_advice->setIndent(6);
+    auto* bar = new QToolBar(this);
+    bar->addActions({m_go, m_suppress});
+    bar->addSeparator();
+    bar->addActions({m_update, m_checks});
+    bar->addSeparator();
+    bar->addWidget(m_advice);
+    auto* splitter = new QSplitter(this);
+    splitter->addWidget(m_view);
+    splitter->addWidget(m_graph);
+    splitter->setStretchFactor(0, 1);
+    setWidget(new QWidget(this));
+    auto* layout = new QVBoxLayout(widget());
+    layout->setContentsMargins({});
+    layout->setSpacing(0);
+    layout->addWidget(bar);
+    layout->addWidget(splitter, 1);
+    buildActions();
+
+    FindingMonitor* monitor = &look->session()->parts().findings;
+    monitor->setWatching(true);
+    connect(monitor, &FindingMonitor::changed, this, &FindingsDock::fill);
+    connect(monitor, &FindingMonitor::progressed, this, &FindingsDock::updateControls);
+    connect(look->session(), &Session::verbsChanged, this, &FindingsDock::updateControls);
+    connect(this, &QDockWidget::visibilityChanged, monitor, &FindingMonitor::setShown);
+    connect(m_graph, &WaitGraphView::sideChosen, this, &FindingsDock::showSide);
+    const auto showRow = [this](const QModelIndex& index) {
+        showSide(index.parent().isValid() ? index.row() : 0);
+    };
+    connect(m_view, &QTreeView::clicked, this, showRow);
+    connect(m_view->selectionModel(), &QItemSelectionModel::currentRowChanged, this,
+            [this, showRow](const QModelIndex& index) {
+                updateControls();
+                if (m_view->hasFocus()) {
+                    showRow(index);
+                }
+            });
+    updateControls();
+}
+
+void FindingsDock::buildActions() {
+    SessionParts& parts = m_look->session()->parts();
+    m_go->setObjectName(u"goBeforeFinding"_s);
+    m_suppress->setToolTip(
+        tr("Hide this finding at this line. The rule goes into %1 in the working directory.")
+            .arg(Suppressions::kDefaultFile));
+    m_checks->setCheckable(true);
+    m_checks->setToolTip(
+        tr("From the next Run or Restart on, each rank checks its arguments, datatypes and buffers."));
+    connect(m_go, &QAction::triggered, this, [this] { goBeforeFinding(m_look, *current()); });
+    connect(m_suppress, &QAction::triggered, this, &FindingsDock::suppress);
+    connect(m_update, &QAction::triggered, this,
+            [&parts] { parts.findings.busy() ? parts.findings.cancel() : parts.findings.update(); });
+    connect(m_checks, &QAction::triggered, this, [this, &parts](bool on) {
+        LaunchSpec launch = parts.launch.next();
+        launch.alsoNoted =
+            on ? launch.alsoNoted | trace::kNoteChecks : launch.alsoNoted & ~trace::kNoteChecks;
+        parts.launch.setNext(launch);
+        updateControls();
+    });
+}
+
+void FindingsDock::fill() {
+    const std::vector<Finding>& findings = m_look->session()->parts().findings.findings();
+    const auto summary = [](const Finding& one) { return QString(one.text + one.extentText()); };
+    const QString selected = current() != nullptr ? Suppressions::ruleFor(*current()) : QString();
+    const bool same = std::ranges::equal(findings, m_findings, {}, summary, summary);
+    if (!same) {
+        m_view->selectionModel()->clear();
+        m_model->setRowCount(0);
+    }
+    m_findings = findings;
+    for (const Finding& finding : same ? std::span<const Finding>() : findings) {
+        constexpr std::array kIcons{QStyle::SP_MessageBoxCritical, QStyle::SP_MessageBoxWarning,
+                                    QStyle::SP_MessageBoxInformation};
+        auto* item = new QStandardItem(style()->standardIcon(kIcons.at(std::size_t(finding.level))),
+                                       finding.rule().id.toString());
+        item->setToolTip(u"%1: %2"_s.arg(levelText(finding.level), finding.rule().summary));
+        for (const FindingSide& side : finding.sides) {
+            item->appendRow({new QStandardItem(side.source.shortText()),
+                             new QStandardItem(ranksPhrase(side.ranks) + u"  "_s + side.action)});
+        }
+        m_model->appendRow({item, new QStandardItem(u"%1 (%2)"_s.arg(finding.text, finding.extentText()))});
+        m_view->setExpanded(item->index(), finding.waits.empty());
+        if (item->row() == 0 || Suppressions::ruleFor(finding) == selected) {
+            m_view->setCurrentIndex(item->index());
+        }
+    }
+    setWindowTitle(findings.empty() ? tr("Findings") : tr("Findings (%1)").arg(findings.size()));
+    updateControls();
+}
+
+const Finding* FindingsDock::current() const {
+    const QModelIndex index = m_view->currentIndex();
+    const auto row = std::size_t((index.parent().isValid() ? index.parent() : index).row());
+    return row < m_findings.size() ? &m_findings[row] : nullptr;
+}
+
+void FindingsDock::updateControls() {
+    const SessionParts& parts = m_look->session()->parts();
+    const FindingMonitor& monitor = parts.findings;
+    const Finding* finding = current();
+    const LoadedRecording* file = parts.opener.opened();
+    const bool checked =
+        ((file != nullptr ? file->file.noted : parts.launch.recorded().alsoNoted) & trace::kNoteChecks) != 0;
+    m_go->setEnabled(finding != nullptr && !finding->sides.empty() && finding->sides.front().call &&
+                     m_look->session()->operation().isEmpty());
+    m_suppress->setEnabled(finding != nullptr);
+    m_update->setText(monitor.busy() ? tr("Cancel (%1%)").arg(monitor.percent()) : tr("Analyse now"));
+    m_checks->setEnabled(file == nullptr);
+    m_checks->setChecked(file != nullptr ? checked
+                                         : (parts.launch.next().alsoNoted & trace::kNoteChecks) != 0);
+    m_advice->setText(m_checks->isChecked() != checked && parts.recording.hasEvents()
+                          ? tr("The switch applies from the next Restart.")
+                      : finding != nullptr ? finding->rule().advice.toString()
+                                           : QString());
+    m_advice->setToolTip(m_advice->text());
+    m_graph->setVisible(finding != nullptr && !finding->waits.empty());
+    m_graph->setFinding(finding != nullptr ? *finding : Finding());
+    m_view->setNote(!parts.recording.hasEvents() || !monitor.upToDate()
+                        ? tr("Deadlocks, mismatches and leaks appear here when the job stops or hangs.")
+                        : tr("So far: %1.").arg(findingTotals({}, monitor.suppressed())) +
+                              (checked ? QString() : tr(" This run did not check buffers and types.")));
+}
+
+void FindingsDock::showSide(int index) {
+    const Finding* finding = current();
+    if (finding == nullptr || std::size_t(index) >= finding->sides.size()) {
+        return;
+    }
+    const FindingSide side = finding->sides[std::size_t(index)];
+    m_look->selectCall(side.call, !side.after);
+    if (side.after && side.source.line > 0) {
+        emit m_look->callSourceWanted({side.source.file, side.source.line, side.source.function, {}});
+    }
+}
+
+void FindingsDock::suppress() {
+    SessionParts& parts = m_look->session()->parts();
+    const QString rule = Suppressions::ruleFor(*current());
+    const QString wrong = parts.findings.suppress(rule, true);
+    parts.notices.say(wrong.isEmpty() ? Severity::Info : Severity::Warning,
+                      wrong.isEmpty() ? tr("Added `%1` to %2.").arg(rule, Suppressions::kDefaultFile)
+                                      : wrong);
+}
+
+} // namespace stopline::app

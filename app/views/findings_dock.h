@@ -1,0 +1,45 @@
+#pragma once
+
+#include "replay/findings/finding.h"
+
+#include <QDockWidget>
+#include <QLabel>
+#include <QStandardItemModel>
+
+namespace stopline::app {
+
+class Look;
+class NoteView;
+class WaitGraphView;
+
+/// Lists the findings, each with its places, beside the wait-for graph of the selected one.
+class FindingsDock : public QDockWidget {
+    Q_OBJECT
+  public:
+    FindingsDock(Look* look, QWidget* parent);
+
+  private:
+    void buildActions();
+    void fill();
+    void updateControls();
+    void showSide(int index);
+    void suppress();
+    /// Null if nothing is selected.
+    [[nodiscard]] const replay::Finding* current() const;
+
+    Look* m_look;
+    std::vector<replay::Finding> m_findings;
+    QStandardItemModel* m_model;
+    NoteView* m_view;
+    WaitGraphView* m_graph;
+    QLabel* m_advice;
+    QAction* m_go;
+    QAction* m_suppress;
+    QAction* m_update;
+    QAction* m_checks;
+};
+
+/// Takes the ranks to the moment before a finding.
+void goBeforeFinding(Look* look, const replay::Finding& finding);
+
+} // namespace stopline::app

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "replay/findings/finding.h"
+
+namespace stopline::replay {
+
+/// The result of `stopline check`.
+struct CheckReport {
+    QStringList command;
+    const Timeline* timeline = nullptr;
+    std::vector<Finding> findings;
+    std::size_t suppressed = 0;
+    QString recording; ///< empty: it was not kept
+    QString output;    ///< of the program, both streams
+    /// By rank, outermost frame first. Empty unless the job ended early.
+    std::vector<std::vector<FindingSource>> stacks;
+};
+
+/// A page that needs no other file and no script.
+[[nodiscard]] QByteArray htmlReport(const CheckReport& report);
+/// SARIF 2.1.0.
+[[nodiscard]] QByteArray sarifReport(const CheckReport& report);
+
+} // namespace stopline::replay
