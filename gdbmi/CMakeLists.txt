@@ -18,3 +18,14 @@ target_link_libraries(stopline-agent PRIVATE stopline_files stopline_host stopli
 if(NOT STOPLINE_SANITIZE)
     target_link_options(stopline-agent PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed)
 endif()
+
+# The agent starts the seeker at the first reverse command.
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(LIBDWFL REQUIRED IMPORTED_TARGET libdw>=0.188 libelf)
+stopline_component(stopline_probe probe USES stopline_host PRIVATE PkgConfig::LIBDWFL)
+file(GLOB seeker_sources CONFIGURE_DEPENDS seeker/*.cpp seeker/*.h)
+add_executable(stopline-seeker ${seeker_sources})
+set_target_properties(stopline-seeker PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 0)
+target_compile_options(stopline-seeker PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+target_link_libraries(stopline-seeker PRIVATE stopline_probe stopline_warnings stopline_sanitizers)
+add_dependencies(stopline-agent stopline-seeker)

@@ -209,6 +209,7 @@ void Session::loop() {
         const auto mpi = add(m_mpiFdReadable ? -1 : m_mpiFd, POLLIN);
         if (m_rewind) {
             waits.push_back(m_rewind->wait());
+            waits.push_back(m_rewind->waitForSeeker());
         }
         const auto firstOutput = waits.size();
         for (const OutputPipe& output : m_outputs) {

@@ -2,6 +2,7 @@
 
 #include "gdbmi/host/agent_hold.h"
 #include "gdbmi/host/agent_process.h"
+#include "gdbmi/host/fork_request.h"
 
 #include <csignal>
 #include <cstdio>
@@ -12,7 +13,6 @@ namespace stopline::agent {
 
 namespace {
 
-constexpr std::int64_t kForkPatienceNs = 10'000'000'000;
 constexpr std::int64_t kStallNs = 3'000'000'000;
 
 } // namespace
@@ -54,14 +54,9 @@ ReplayProcess::~ReplayProcess() {
 bool ReplayProcess::start(trace::CheckpointSlot& checkpoint) {
     const auto request = static_cast<std::uint32_t>(m_control.descriptor());
     header().eventCount = checkpoint.info.event;
-    storeAndWake(checkpoint.request, request);
     m_progressTime = monotonicNs();
-    while (checkpoint.request.load() != 0) {
-        if (hasEnded(checkpoint.pid.load()) || monotonicNs() > m_progressTime + kForkPatienceNs) {
-            return false;
-        }
-        const timespec pause{0, 20'000'000};
-        ::syscall(SYS_futex, &checkpoint.request, FUTEX_WAIT, request, &pause, nullptr, 0);
+    if (!requestFork(checkpoint, request)) {
+        return false;
     }
     if (const pid_t child = header().pid.load(); child > 0 && isDescendant(child)) {
         m_pid = child;

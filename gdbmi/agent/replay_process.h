@@ -1,7 +1,7 @@
 // One past process: its control block and its life.
 #pragma once
 
-#include "gdbmi/agent/shared_block.h"
+#include "gdbmi/host/shared_block.h"
 #include "tracelib/format/checkpoint_control.h"
 
 #include <string>

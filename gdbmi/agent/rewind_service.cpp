@@ -68,7 +68,8 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
                              const Fields& config, const sigset_t& signalMask)
     : m_window(window), m_mapping(mapping), m_block(std::move(control)), m_control(**m_block),
       m_use(static_cast<DataUse>(unsignedField(config, "data", 0))), m_directory(logDirectory(config)),
-      m_files(m_control), m_checkpoints(m_control), m_gdb(textField(config, "gdb"), signalMask) {
+      m_files(m_control), m_checkpoints(m_control), m_gdb(textField(config, "gdb"), signalMask),
+      m_seeker(m_control, m_block->descriptor(), textField(config, "gdb")) {
     m_control.version = trace::kDataLogVersion;
     m_control.agent = ::getpid();
     m_control.interval = unsignedField(config, "record", 0) != 0 ? 0 : numberField(config, "interval", 0);
@@ -176,6 +177,8 @@ void RewindService::report() {
 }
 
 void RewindService::update() {
+    // Read first, so that the debugger hears of a checkpoint before the answer that names it.
+    const std::vector<std::string> answers = m_seeker.receive();
     m_files.spill();
     enforceBudgets();
     if (m_shadow && m_shadow->ended() != trace::PastEnd::None) {
@@ -183,6 +186,9 @@ void RewindService::update() {
     }
     m_regenerators.remove_if([this](Regenerator& one) { return !one.forward(m_window); });
     report();
+    for (const std::string& answer : answers) {
+        m_window.send(Channel::Data, answer);
+    }
     if (m_past) {
         m_past->update();
     } else {
@@ -192,6 +198,7 @@ void RewindService::update() {
 
 void RewindService::reaped(pid_t pid, int status) {
     m_checkpoints.reaped(pid);
+    m_seeker.reaped(pid);
     if (m_gdb.reaped(pid) && m_past) {
         m_past->process().fail("lost the gdb of its past process");
     }
@@ -212,7 +219,7 @@ void RewindService::handle(const Frame& frame, pid_t live) {
     } else if (frame.channel() == Channel::Past) {
         handlePast(frame.body, live);
     } else if (frame.channel() == Channel::Data) {
-        handleData(frame.body);
+        handleData(frame.body, live);
     } else if (frame.channel() == Channel::Pull) {
         update();
         if (m_use == DataUse::Store) {
@@ -314,9 +321,18 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
     }
 }
 
-void RewindService::handleData(std::string_view body) {
+void RewindService::handleData(std::string_view body, pid_t live) {
     DataHeader header{};
-    if (m_use != DataUse::Domino || !takeDataHeader(body, header)) {
+    if (!takeDataHeader(body, header)) {
+        return;
+    }
+    if (header.kind == DataHeader::Kind::Query) {
+        m_shadow.reset();
+        m_seeker.ask({header.value, m_files.flush(), live, m_past ? m_past->process().pid() : 0}, body);
+    } else if (header.kind == DataHeader::Kind::CancelQueries) {
+        m_control.cancelledQuery = header.value;
+    }
+    if (m_use != DataUse::Domino) {
         return;
     }
     if (header.kind == DataHeader::Kind::Contents) {

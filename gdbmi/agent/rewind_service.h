@@ -4,6 +4,7 @@
 #include "gdbmi/agent/data_log_files.h"
 #include "gdbmi/agent/past_session.h"
 #include "gdbmi/agent/regenerator.h"
+#include "gdbmi/agent/seeker_process.h"
 #include "gdbmi/host/agent_mapping.h"
 
 #include <list>
@@ -25,6 +26,7 @@ class RewindService {
     void update();
     void reaped(pid_t pid, int status);
     [[nodiscard]] pollfd wait() const { return m_gdb.wait(); }
+    [[nodiscard]] pollfd waitForSeeker() const { return m_seeker.wait(); }
     /// State fields of the live rank.
     [[nodiscard]] Fields progress() const;
 
@@ -38,7 +40,7 @@ class RewindService {
     void report();
     void obey(const Fields& command, pid_t live);
     void handlePast(std::string_view bytes, pid_t live);
-    void handleData(std::string_view body);
+    void handleData(std::string_view body, pid_t live);
     std::unique_ptr<ReplayProcess> prepareReplay();
     void startShadow(std::uint64_t event);
     void listMessages();
@@ -56,6 +58,7 @@ class RewindService {
     DataLogFiles m_files;
     CheckpointSet m_checkpoints;
     PastGdb m_gdb;
+    SeekerProcess m_seeker;
     std::unique_ptr<PastSession> m_past;
     std::unique_ptr<ReplayProcess> m_shadow;
     std::list<Regenerator> m_regenerators;

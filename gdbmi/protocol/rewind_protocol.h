@@ -48,6 +48,11 @@ struct DataHeader {
         Drop,            ///< window: ContentRange entries to discard
         Regenerated,     ///< agent: the bytes of a send whose hash is `value`
         RegenerationEnd, ///< agent: one is over, and the bytes say why it failed
+        // `value` is the number of a query; see seek_protocol.h.
+        Query,         ///< window
+        CancelQueries, ///< window: all up to this one
+        QueryProgress, ///< agent: a text
+        Answer,        ///< agent
     };
     Kind kind;
     std::uint64_t value;

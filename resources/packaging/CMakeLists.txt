@@ -2,9 +2,9 @@
 set(id org.stopline.Stopline)
 
 # Keeps libraries outside the system's directories, such as conda's Qt, reachable after installation.
-set_target_properties(stopline stopline-agent PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)
+set_target_properties(stopline stopline-agent stopline-seeker PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)
 install(TARGETS stopline DESTINATION bin)
-install(TARGETS stopline-agent DESTINATION ${STOPLINE_PRIVATE_DIR})
+install(TARGETS stopline-agent stopline-seeker DESTINATION ${STOPLINE_PRIVATE_DIR})
 
 configure_file(stopline-add-mpi ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/ @ONLY)
 install(PROGRAMS ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/stopline-add-mpi DESTINATION bin)

@@ -4,6 +4,7 @@
 
 #include "tracelib/format/checkpoint_info.h"
 #include "tracelib/format/mapping.h"
+#include "tracelib/format/probe_control.h"
 
 #include <atomic>
 
@@ -35,6 +36,7 @@ struct StreamRing {
 };
 
 struct CheckpointSlot {
+    static constexpr std::uint32_t kFromSeeker = 1U << 30; ///< in `request`: the descriptor is the seeker's
     enum class State : std::uint32_t { Free, Claimed, Ready };
     std::atomic<State> state; // L claims and fills a slot, A frees it
     std::atomic<std::int32_t> pid;
@@ -64,6 +66,8 @@ struct ReplayControl {
     std::atomic<std::uint64_t> awaited;     // L: content position + 1 of the message that it waits for
     std::atomic<PastEnd> ended;             // L
     char reason[512];                       // L, before `ended`
+    ProbeControl probe;
+    CheckpointSlot ownSlot; // for a checkpoint that only the seeker knows
 };
 
 /// A past process has its own header for run control, and records no events.
@@ -81,10 +85,12 @@ struct DataControl {
     std::uint32_t alone;       // A: 1: the streams hold a stored log, and the rank replays it from its start
     TimeNs interval;           // A: shortest time between periodic checkpoints; 0: no checkpoints
     std::uint64_t everyEvents; // A: checkpoints come at this distance in events instead; 0: by time
-    std::atomic<std::uint64_t> memoryBytes; // A: a larger process takes no checkpoint
-    std::atomic<std::uint64_t> stop;        // A: number of the stop that kCheckpointSignal is sent for
-    std::atomic<std::uint64_t> holdAtCall;  // A: the live rank holds on entry to this call; 0: none
-    std::atomic<std::uint32_t> restored;    // A: futex word, counts regenerated messages
+    std::atomic<std::uint64_t> memoryBytes;    // A: a larger process takes no checkpoint
+    std::atomic<std::uint64_t> stop;           // A: number of the stop that kCheckpointSignal is sent for
+    std::atomic<std::uint64_t> holdAtCall;     // A: the live rank holds on entry to this call; 0: none
+    std::atomic<std::uint32_t> restored;       // A: futex word, counts regenerated messages
+    std::int32_t seeker;                       // A: pid
+    std::atomic<std::uint64_t> cancelledQuery; // A: the seeker gives up all queries up to this one
 
     std::atomic<std::uint32_t> claimed;   // L
     std::atomic<std::uint64_t> calls;     // L: stored after the streams' lengths

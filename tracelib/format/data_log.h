@@ -49,6 +49,10 @@ enum class EffectKind : std::uint8_t {
     Sent,     ///< the program sent these bytes
     Received, ///< a point-to-point message arrived
     Produced, ///< the result of a collective, a file read or an unpacking
+    Packed,   ///< MPI_Pack read this memory; there is no hash
+    /// `value` bytes follow: the ranks of `offset` sources, then those of the destinations. `base` is 1 for a
+    /// Cartesian topology, which lists no destinations.
+    Neighbors,
 };
 
 /// Bases below this number are the call's arguments. The others are pointers remembered by earlier calls.
@@ -65,7 +69,7 @@ static_assert(sizeof(Effect) == 24);
 
 struct Payload {
     std::uint64_t hash;     ///< XXH3 of the packed bytes
-    std::uint64_t position; ///< in the content stream; unused by Sent
+    std::uint64_t position; ///< in the content stream; of Sent and Packed: a TypeSignature
     std::int64_t extent;    ///< distance between two elements of the datatype
 };
 
@@ -80,7 +84,11 @@ struct Run {
 [[nodiscard]] std::uint64_t contentHash(const void* bytes, std::size_t size);
 
 [[nodiscard]] constexpr bool hasPayload(EffectKind kind) {
-    return kind >= EffectKind::Sent;
+    return kind >= EffectKind::Sent && kind <= EffectKind::Packed;
+}
+
+[[nodiscard]] constexpr bool hasBytes(EffectKind kind) {
+    return kind == EffectKind::Store || kind == EffectKind::Neighbors;
 }
 [[nodiscard]] constexpr std::uint64_t paddedTo8(std::uint64_t bytes) {
     return (bytes + 7) / 8 * 8;
@@ -90,7 +98,7 @@ struct Run {
     if (hasPayload(effect.kind)) {
         return sizeof(Effect) + sizeof(Payload) + std::uint64_t{effect.runs} * sizeof(Run);
     }
-    return sizeof(Effect) + (effect.kind == EffectKind::Store ? paddedTo8(effect.value) : 0);
+    return sizeof(Effect) + (hasBytes(effect.kind) ? paddedTo8(effect.value) : 0);
 }
 [[nodiscard]] inline const Payload& payloadOf(const Effect& effect) {
     return *reinterpret_cast<const Payload*>(&effect + 1);

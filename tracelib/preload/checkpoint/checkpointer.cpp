@@ -87,12 +87,15 @@ long Checkpointer::forkForAgent(long agent) {
     return 0;
 }
 
-trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo info) {
+trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo info,
+                                       CheckpointSlot* ownSlot) {
     const std::uint64_t all =
         ~(std::uint64_t{1} << (SIGSYS - 1)); // the filter of a past process needs that one
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &all, &m_signalMask, sizeof all);
     info.bytes = privateBytes();
-    CheckpointSlot* slot = info.bytes <= control.memoryBytes.load() ? claimSlot(control) : nullptr;
+    CheckpointSlot* slot = info.bytes > control.memoryBytes.load() ? nullptr
+                           : ownSlot != nullptr                    ? ownSlot
+                                                                   : claimSlot(control);
     DataLimit refusal = DataLimit::None;
     if (slot == nullptr) {
         refusal = DataLimit::Budget;
@@ -136,7 +139,8 @@ trace::PastControl* Checkpointer::serve(trace::DataControl& control, CheckpointS
         if (descriptor == 0) {
             continue;
         }
-        const long file = reopenDescriptor(agent, descriptor, O_RDWR);
+        const long owner = (descriptor & CheckpointSlot::kFromSeeker) != 0 ? control.seeker : agent;
+        const long file = reopenDescriptor(owner, descriptor & ~CheckpointSlot::kFromSeeker, O_RDWR);
         auto* past = static_cast<trace::PastControl*>(
             file < 0 ? nullptr : mapAside(file, sizeof(trace::PastControl), PROT_READ | PROT_WRITE));
         kernel(SYS_close, file);

@@ -10,7 +10,8 @@ class Checkpointer {
   public:
     /// Returns null in the caller. Returns again, with its control block, in each past process. That process
     /// has one thread and blocked signals until resume().
-    trace::PastControl* take(trace::DataControl& control, trace::CheckpointInfo info);
+    trace::PastControl* take(trace::DataControl& control, trace::CheckpointInfo info,
+                             trace::CheckpointSlot* ownSlot = nullptr);
     /// Returns null, or why the past process cannot run.
     const char* resume(std::atomic<std::uint32_t>* threadGate, void (*missingFile)(const char* path));
 

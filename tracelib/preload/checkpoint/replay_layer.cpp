@@ -1,5 +1,6 @@
 #include "tracelib/preload/checkpoint/replay_layer.h"
 
+#include "tracelib/preload/datalog/probe.h"
 #include "tracelib/preload/inputs/sent.h"
 #include "tracelib/preload/inputs/values_impl.h"
 
@@ -58,7 +59,7 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
         sigaction(trace::kCheckpointSignal, &action, nullptr);
         setInCall(true);
         checkpoint(CheckpointKind::AtEvent);
-        setInCall(false);
+        leaveCall();
     }
 }
 
@@ -94,7 +95,20 @@ void ReplayLayer::calledByOtherThread(Events events) {
     }
 }
 
-void ReplayLayer::enterCall() {
+void ReplayLayer::leaveCall() {
+    setInCall(false);
+    if (isProbe() && m_replay->probe.afterCalls == m_state.position.calls) [[unlikely]] {
+        trapProbe(m_replay->probe, trace::ProbeTrap::AfterCall);
+    }
+}
+
+void ReplayLayer::enterCall(const LoggedCall* call) {
+    if (isProbe() && m_replay->probe.beforeCall == m_state.position.calls + 1) [[unlikely]] {
+        const bool mpiIsReady = m_control->alone == 0 && m_state.event >= 2;
+        m_replay->probe.call =
+            call != nullptr ? describeForProbe(*call, m_state, mpiIsReady) : trace::CallFacts{};
+        trapProbe(m_replay->probe, trace::ProbeTrap::BeforeCall);
+    }
     setInCall(true);
     const bool isLive = !replays() || m_replay == &m_control->replay;
     if (isLive && m_control->holdAtCall.load(std::memory_order_relaxed) == m_state.position.calls + 1)
@@ -106,7 +120,7 @@ void ReplayLayer::enterCall() {
 
 bool ReplayLayer::beginCall() {
     const int savedErrno = errno;
-    enterCall();
+    enterCall(&m_call);
     const CallSpec& spec = *m_call.spec;
     if (spec.limit != DataLimit::None) [[unlikely]] {
         endLog(spec.limit);
@@ -118,7 +132,7 @@ bool ReplayLayer::beginCall() {
     const bool replayed = replays();
     if (replayed) {
         m_result = m_replayer.perform(m_call);
-        setInCall(false);
+        leaveCall();
     } else {
         if (spec.action == Action::Init) [[unlikely]] {
             m_checkpointer.threads().beforeMpiInit();
@@ -141,17 +155,17 @@ void ReplayLayer::end(Word result) {
         checkpoint(m_call.spec->events == Events::None ? CheckpointKind::AfterLocalCall
                                                        : CheckpointKind::AtEvent);
     }
-    setInCall(false);
+    leaveCall();
     errno = savedErrno;
 }
 
 bool ReplayLayer::beginValue(std::uint32_t kind, std::span<std::byte> buffer) {
-    enterCall();
+    enterCall(nullptr);
     if (!replays()) {
         return false;
     }
     m_result = m_replayer.value(kind, buffer);
-    setInCall(false);
+    leaveCall();
     return true;
 }
 
@@ -159,7 +173,7 @@ void ReplayLayer::endValue(std::uint32_t kind, std::int64_t value, std::span<con
     if (!m_logger.ended()) {
         m_logger.value(kind, value, bytes);
     }
-    setInCall(false);
+    leaveCall();
 }
 
 TimeNs ReplayLayer::now() const {
@@ -173,7 +187,7 @@ bool ReplayLayer::checkpointIsDue() {
     if (m_replay->laysCheckpoints != 0) {
         return m_schedule.isDueBefore(m_replay->lastEvent, m_state.event, now());
     }
-    return m_control->alone != 0 && m_schedule.isDue(*m_control, m_state.event, now());
+    return m_control->alone != 0 && !isProbe() && m_schedule.isDue(*m_control, m_state.event, now());
 }
 
 void ReplayLayer::checkpoint(CheckpointKind kind) {
@@ -189,11 +203,15 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
     info.kind = kind;
     info.replayed = replays() ? 1 : 0;
     info.event = m_state.event;
-    info.stop = kind == CheckpointKind::AtStop ? m_control->stop.load() : 0;
+    info.stop = kind != CheckpointKind::AtStop ? 0
+                : isProbe()                    ? m_replay->probe.stop
+                                               : m_control->stop.load();
     info.position = m_state.position;
     info.time = now();
     const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
-    if (trace::PastControl* past = m_checkpointer.take(*m_control, info)) {
+    trace::CheckpointSlot* own =
+        isProbe() && m_replay->probe.privateCheckpoint != 0 ? &m_replay->ownSlot : nullptr;
+    if (trace::PastControl* past = m_checkpointer.take(*m_control, info, own)) {
         becomePast(*past, info);
     } else if (kind != CheckpointKind::AtStop) {
         m_schedule.taken(info.event, now(), kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin);
@@ -225,6 +243,9 @@ void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointIn
     if (const char* problem =
             m_checkpointer.resume(showsStop ? &past.replay.interactive : nullptr, onMissingFile)) {
         m_replayer.end(PastEnd::Failed, "%s", problem);
+    }
+    if (isProbe()) {
+        startProbe(past.replay.probe);
     }
     holdIfWanted(m_state.event);
 }

@@ -59,7 +59,10 @@ class ReplayLayer {
   private:
     enum class Mode : std::uint8_t { Off, Log, Replay };
 
-    void enterCall();
+    [[nodiscard]] bool isProbe() const { return replays() && m_replay->probe.enabled != 0; }
+    /// `call` is null for a clock reading or random bytes.
+    void enterCall(const LoggedCall* call);
+    void leaveCall();
     bool beginCall();
     void setInCall(bool inCall);
     void calledByOtherThread(Events events);

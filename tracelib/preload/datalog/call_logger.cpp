@@ -1,5 +1,6 @@
 #include "tracelib/preload/datalog/call_logger.h"
 
+#include "tracelib/preload/datalog/annotations.h"
 #include "tracelib/preload/datalog/transfers.h"
 #include "tracelib/preload/rank.h"
 
@@ -332,6 +333,7 @@ void CallLogger::logPayload(const LoggedCall& call, const Effect& described, std
 void CallLogger::logPacked(const LoggedCall& call) {
     store(call, call.argument(Role::RecvBuffer), static_cast<std::size_t>(m_before),
           static_cast<std::size_t>(call.element(Role::Position, 0) - m_before));
+    annotatePacking(call, m_record);
 }
 
 void CallLogger::transfer(const LoggedCall& call) {
@@ -339,6 +341,9 @@ void CallLogger::transfer(const LoggedCall& call) {
     if (!describeTransfers(call, m_transfers) || m_transfers.failed()) {
         end(DataLimit::Datatype);
         return;
+    }
+    if (call.spec->action == Action::NeighborGather || call.spec->action == Action::NeighborAlltoall) {
+        annotateNeighbors(call, m_record);
     }
     const Timing timing = call.spec->timing;
     std::uint32_t number = 0;

@@ -1,5 +1,6 @@
 #include "tracelib/preload/datalog/call_replayer.h"
 
+#include "tracelib/preload/datalog/probe.h"
 #include "tracelib/preload/rank.h"
 
 #include <algorithm>
@@ -55,6 +56,9 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
     va_end(arguments);
     m_control->ended.store(how, std::memory_order_release);
     kernel(SYS_kill, m_data->agent, SIGCHLD);
+    if (m_control->probe.attached.load() != 0) {
+        trapProbe(m_control->probe, trace::ProbeTrap::Ended);
+    }
     if (m_control == &m_data->replay) {
         // A rank that runs alone stays for its debugger. Otherwise it exits, so that a memory checker
         // reports.
@@ -198,6 +202,10 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
     const std::byte* bytes = m_state->packed(effect, m_state->base(call, effect.base));
     const std::uint64_t hash = trace::payloadOf(effect).hash;
     if (bytes == nullptr || trace::contentHash(bytes, effect.value) != hash) {
+        if (m_control->probe.enabled != 0) { // uninitialised data may be the very thing that is sought
+            m_control->probe.sendsDiffer = 1;
+            return;
+        }
         end(PastEnd::Failed, "diverged at event %" PRIu64 ": %s sends other data than in the recorded run",
             m_state->event + 1, call.spec->name);
     }
@@ -255,6 +263,8 @@ void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& res
         return deliver(call, effect);
     case EffectKind::PollFailed:
     case EffectKind::Sent:
+    case EffectKind::Packed:
+    case EffectKind::Neighbors:
         return;
     }
 }

@@ -1,5 +1,6 @@
 #include "tracelib/preload/datalog/datatypes.h"
 
+#include "tracelib/preload/datalog/annotations.h"
 #include "tracelib/preload/datalog/type_contents.h"
 #include "tracelib/preload/rank.h"
 
@@ -40,7 +41,7 @@ const TypeLayout* TypeLayouts::of(MPI_Datatype type) {
     if (!bounds.valid || !flatten(type) || !entry.runs.reserve(m_count)) {
         return nullptr;
     }
-    entry.layout = {bounds.size, bounds.extent, bounds.start, {}};
+    entry.layout = {bounds.size, bounds.extent, bounds.start, {}, basicTypesOf(type)};
     if (m_count != 1 || m_runs[0].count != 1 || bounds.size != bounds.extent) {
         std::copy_n(m_runs.data(), m_count, entry.runs.data());
         entry.layout.start = 0;

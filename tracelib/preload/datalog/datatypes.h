@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tracelib/preload/datalog/effects.h"
+#include "tracelib/format/type_signature.h"
 
 namespace stopline::preload {
 
@@ -12,6 +13,7 @@ struct TypeLayout {
     std::int64_t extent = 0;
     std::int64_t start = 0;           ///< of a contiguous type
     std::span<const trace::Run> runs; ///< empty: consecutive elements are contiguous
+    trace::TypeSignature signature{};
 };
 
 class TypeLayouts {

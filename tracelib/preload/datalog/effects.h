@@ -84,6 +84,7 @@ class LogState {
         }
         return number < m_bases.capacity() ? m_bases[number] : 0;
     }
+    [[nodiscard]] const Word* bases() { return m_bases.data(); }
     /// False without memory.
     bool remember(std::uint64_t number, Word pointer);
     /// The bytes of an effect with a payload, contiguous until the next call. Null without memory.

@@ -17,7 +17,7 @@ bool describeTransfers(const LoggedCall& call, EffectList& effects) {
         if (layout == nullptr) {
             known = false;
         } else if (layout->size > 0 && transfer.count > 0) {
-            const trace::Payload payload{0, 0, layout->extent};
+            const trace::Payload payload{0, layout->signature.word, layout->extent};
             effects.add(roles.kind, call.argument(roles.buffer),
                         layout->start + transfer.offset * (call.has(roles.types) ? 1 : layout->extent),
                         static_cast<std::uint64_t>(transfer.count * layout->size),

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "app/widgets/look.h"
+
+#include <QLabel>
+
+namespace stopline::app {
+
+/// The first values that the selected call moves, with a link to the array viewer.
+class PayloadPreview : public QLabel {
+  public:
+    PayloadPreview(Look* look, QWidget* parent);
+
+  private:
+    void reload();
+    void onLink(const QString& link);
+
+    Look* m_look;
+    QTimer m_due;
+    quint64 m_request = 0;
+    bool m_hasData = false;
+};
+
+} // namespace stopline::app

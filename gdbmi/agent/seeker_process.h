@@ -1,0 +1,41 @@
+// The agent's end of stopline-seeker, which searches the rank's past. It starts at the first query.
+#pragma once
+
+#include "gdbmi/protocol/agent_frames.h"
+#include "gdbmi/protocol/seek_protocol.h"
+#include "tracelib/format/checkpoint_control.h"
+
+#include <poll.h>
+#include <set>
+#include <sys/types.h>
+
+namespace stopline::agent {
+
+class SeekerProcess {
+  public:
+    SeekerProcess(trace::DataControl& control, int controlDescriptor, std::string gdb)
+        : m_control(control), m_controlDescriptor(controlDescriptor), m_gdb(std::move(gdb)) {}
+    ~SeekerProcess();
+    SeekerProcess(const SeekerProcess&) = delete;
+    SeekerProcess& operator=(const SeekerProcess&) = delete;
+
+    void ask(const seek::QueryContext& context, std::string_view query);
+    /// Bodies for Channel::Data. Every query gets an answer, also if the seeker dies.
+    [[nodiscard]] std::vector<std::string> receive();
+    void reaped(pid_t pid);
+    [[nodiscard]] pollfd wait() const;
+
+  private:
+    void start();
+
+    trace::DataControl& m_control;
+    int m_controlDescriptor;
+    std::string m_gdb;
+    pid_t m_pid = 0;
+    int m_socket = -1;
+    std::string m_queue;
+    FrameReader m_reader;
+    std::set<std::uint64_t> m_unanswered;
+};
+
+} // namespace stopline::agent

@@ -1,0 +1,32 @@
+// What all parts of the seeker share while they answer one query.
+#pragma once
+
+#include "gdbmi/protocol/seek_protocol.h"
+#include "tracelib/format/checkpoint_control.h"
+
+#include <functional>
+#include <set>
+#include <stdexcept>
+
+namespace stopline::seek {
+
+/// The text completes "rank N ...".
+struct SearchError : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
+struct Inquiry {
+    trace::DataControl& control;
+    /// Called often. It reports progress, and throws if the query has been cancelled.
+    std::function<void()> tick = {};
+    QueryContext context = {};
+    std::set<std::string> doubts = {};
+    // For the progress report.
+    std::uint64_t event = 0;
+    std::uint64_t passes = 0;
+
+    /// The process that the user sees.
+    [[nodiscard]] int shown() const { return context.past != 0 ? context.past : context.live; }
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,128 @@
+#include "gdbmi/probe/probe.h"
+
+#include "gdbmi/host/agent_process.h"
+#include "gdbmi/host/fork_request.h"
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <cstring>
+#include <thread>
+
+namespace stopline::seek {
+
+using trace::CheckpointSlot;
+
+Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint)
+    : m_inquiry(inquiry),
+      m_block(std::make_shared<agent::SharedBlock<trace::PastControl>>("stopline-probe")) {
+    if (!m_block->valid()) {
+        throw SearchError("has no memory for a replay");
+    }
+    trace::MappingHeader& header = (*m_block)->header;
+    header.threshold = kNoThreshold.value();
+    header.stopCount = trace::kMaxStops;
+    replay().end = inquiry.context.end;
+    replay().ignoresSends = inquiry.control.replay.ignoresSends;
+    replay().probe.enabled = 1;
+    replay().probe.afterCalls = UINT64_MAX;
+    const auto request = static_cast<std::uint32_t>(m_block->descriptor()) | CheckpointSlot::kFromSeeker;
+    const int pid = agent::requestFork(checkpoint, request) ? header.pid.load() : 0;
+    if (pid <= 0) {
+        throw SearchError("cannot be forked from its checkpoint; the host may be out of memory");
+    }
+    // It permits tracing only once it runs.
+    awaitWhile([&] {
+        return replay().probe.waiting.load() == 0 && replay().ended.load() == trace::PastEnd::None &&
+               !agent::hasEnded(pid);
+    });
+    if (replay().probe.waiting.load() == 0) {
+        ::kill(pid, SIGKILL);
+        fail();
+    }
+    m_tracee.emplace(pid, [this] {
+        m_inquiry.event = event();
+        m_inquiry.tick();
+    });
+    m_tracee->adoptThreads();
+    agent::storeAndWake(replay().probe.attached, 1);
+    if (run({}).kind != Trap::Kind::Library || replay().probe.trap != trace::ProbeTrap::Ready) {
+        fail();
+    }
+}
+
+Probe::~Probe() {
+    if (replay().probe.sendsDiffer != 0) {
+        m_inquiry.doubts.insert(
+            "sends other data in the replay than it did live, perhaps uninitialised memory");
+    }
+    if (m_tracee->hasThreads()) {
+        m_inquiry.doubts.insert("has several threads, whose order a replay does not repeat");
+    }
+}
+
+void Probe::awaitWhile(const std::function<bool()>& condition) const {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
+    while (condition() && std::chrono::steady_clock::now() < deadline) {
+        std::this_thread::sleep_for(std::chrono::microseconds(200));
+    }
+}
+
+Trap Probe::run(const Resumption& how) {
+    Trap trap = m_tracee->run(how);
+    m_inquiry.passes += trap.counted + 1;
+    return trap;
+}
+
+void Probe::fail() const {
+    const trace::PastEnd end = replay().ended.load();
+    const std::string reason(replay().reason, ::strnlen(replay().reason, sizeof replay().reason));
+    throw SearchError(end == trace::PastEnd::None
+                          ? "takes another path in the replay after event " + std::to_string(event())
+                      : end == trace::PastEnd::Present ? "has no history from where it " + reason
+                                                       : reason);
+}
+
+void Probe::returnTo(user_regs_struct interrupted) {
+    do {
+        if (const Trap::Kind kind = run({{}, true}).kind;
+            kind != Trap::Kind::CallEntry && kind != Trap::Kind::CallExit) {
+            fail();
+        }
+    } while (registers().rip != interrupted.rip || registers().rsp != interrupted.rsp);
+}
+
+bool Probe::takeCheckpoint(const std::function<bool()>& ready) {
+    if (m_inquiry.control.interval == 0) { // the program has taken the signal over
+        return false;
+    }
+    m_tracee->signalAllThreads(trace::kCheckpointSignal);
+    returnTo(registers());
+    awaitWhile([&] { return !ready() && m_inquiry.control.refusal.load() == trace::DataLimit::None; });
+    return ready();
+}
+
+void Probe::publishCheckpoint(std::uint64_t stop) {
+    replay().probe.privateCheckpoint = 0;
+    replay().probe.stop = stop;
+    const auto isPending = [stop](const CheckpointSlot& slot) {
+        return slot.info.stop == stop && slot.state.load() == CheckpointSlot::State::Claimed;
+    };
+    if (!takeCheckpoint([&] { return std::ranges::none_of(m_inquiry.control.slots, isPending); })) {
+        throw SearchError("could not take a checkpoint at its destination (raise --checkpoint-memory)");
+    }
+}
+
+std::shared_ptr<CheckpointSlot> Probe::snapshot() {
+    CheckpointSlot& slot = replay().ownSlot;
+    replay().probe.privateCheckpoint = 1;
+    if (!takeCheckpoint([&slot] { return slot.state.load() == CheckpointSlot::State::Ready; })) {
+        return nullptr;
+    }
+    return {&slot, [block = m_block, process = agent::openPidfd(slot.pid.load())](CheckpointSlot*) {
+                agent::killByPidfd(process);
+                ::close(process);
+            }};
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,52 @@
+#include "gdbmi/probe/process_memory.h"
+
+#include <fcntl.h>
+#include <fstream>
+#include <unistd.h>
+
+namespace stopline::seek {
+
+ProcessMemory::ProcessMemory(int pid)
+    : m_pid(pid), m_file(::open(("/proc/" + std::to_string(pid) + "/mem").c_str(), O_RDWR | O_CLOEXEC)) {}
+
+ProcessMemory::~ProcessMemory() {
+    ::close(m_file);
+}
+
+std::string ProcessMemory::read(Address address, std::uint64_t size) const {
+    std::string bytes(size, '\0');
+    const ssize_t got = ::pread(m_file, bytes.data(), size, static_cast<off_t>(address));
+    bytes.resize(got > 0 ? static_cast<std::size_t>(got) : 0);
+    return bytes;
+}
+
+std::uint64_t ProcessMemory::word(Address address, std::uint64_t size) const {
+    std::uint64_t value = 0;
+    return ::pread(m_file, &value, std::min(size, sizeof value), static_cast<off_t>(address)) > 0 ? value : 0;
+}
+
+bool ProcessMemory::write(Address address, std::string_view bytes) const {
+    return ::pwrite(m_file, bytes.data(), bytes.size(), static_cast<off_t>(address)) == std::ssize(bytes);
+}
+
+std::vector<ProcessMemory::Region> ProcessMemory::regions() const {
+    std::vector<Region> all;
+    std::ifstream maps("/proc/" + std::to_string(m_pid) + "/maps");
+    for (std::string line; std::getline(maps, line);) {
+        char* rest = nullptr;
+        Region region;
+        region.begin = std::strtoull(line.c_str(), &rest, 16);
+        region.end = std::strtoull(rest + 1, &rest, 16);
+        if (rest[2] != 'w' || rest[4] != 'p') {
+            continue;
+        }
+        // The kernel can merge .bss with a neighbour that malloc has mapped, so it counts as heap.
+        region.kind = line.ends_with("[stack]")             ? Region::Kind::Stack
+                      : line.find('/') != std::string::npos ? Region::Kind::Static
+                                                            : Region::Kind::Heap;
+        all.push_back(region);
+    }
+    return all;
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,81 @@
+// Line tables and stack unwinding for probes, by libdw.
+#pragma once
+
+#include "gdbmi/probe/tracee.h"
+
+#include <set>
+
+struct Dwfl;
+struct Dwfl_Module;
+
+namespace stopline::seek {
+
+/// A row of a line table.
+struct Row {
+    Address address = 0;
+    const std::string* file = nullptr;
+    int line = 0;
+    bool statement = false;
+    bool continues = false; ///< gdb merges it with the row before, so a step never stops here
+
+    [[nodiscard]] bool sameLine(const Row& other) const { return line == other.line && file == other.file; }
+};
+
+/// A function of the program that has source lines.
+struct Function {
+    Address begin = 0;
+    Address end = 0;
+    Address body = 0; ///< after the prologue
+    std::string symbol = {};
+    std::vector<Row> rows = {}; ///< ascending, from `begin`
+
+    [[nodiscard]] const Row& rowAt(Address address) const;
+    [[nodiscard]] std::string name() const;
+    [[nodiscard]] std::vector<Address> addresses(const std::function<bool(const Row&)>& wanted) const;
+};
+
+struct StackFrame {
+    Address pc = 0;   ///< of an outer frame: the return address
+    Address code = 0; ///< inside the current instruction
+    Address cfa = 0;  ///< the caller's stack pointer, which identifies the activation
+    const Function* function = nullptr;
+};
+using Stack = std::vector<StackFrame>; ///< innermost first
+
+/// The first frame from `level` outwards that has source lines; null if there is none.
+[[nodiscard]] const StackFrame* programFrame(const Stack& stack, std::size_t level = 0);
+
+class ProgramImage {
+  public:
+    ProgramImage();
+    ~ProgramImage();
+    ProgramImage(const ProgramImage&) = delete;
+    ProgramImage& operator=(const ProgramImage&) = delete;
+
+    /// Notes where the process has mapped its files.
+    void map(int pid);
+    /// Reads the lines of its program and of these libraries, once.
+    void readLines(int pid, const std::vector<std::string>& libraries, const std::function<void()>& tick);
+
+    [[nodiscard]] const Function* functionAt(Address address) const;
+    /// The statements of all functions, ascending.
+    [[nodiscard]] const std::vector<Address>& statements() const { return m_statements; }
+    /// The function or else the library at any code address.
+    [[nodiscard]] std::string nameAt(Address address) const;
+    /// It lies in the data of a loaded file, or on the main stack, and so is the same in all replays.
+    [[nodiscard]] bool isFixed(const ProcessMemory& memory, Address address) const;
+    [[nodiscard]] Stack unwind(const Tracee& tracee, std::size_t most = 256);
+
+  private:
+    void readModule(Dwfl_Module* module, const ProcessMemory& memory, const std::function<void()>& tick);
+    [[nodiscard]] std::vector<Dwfl_Module*> modules() const;
+
+    Dwfl* m_dwfl;
+    const Tracee* m_unwound = nullptr;
+    std::set<std::string> m_read;
+    std::set<std::string> m_files;
+    std::map<Address, Function> m_functions;
+    std::vector<Address> m_statements;
+};
+
+} // namespace stopline::seek

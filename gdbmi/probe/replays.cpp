@@ -1,0 +1,134 @@
+#include "gdbmi/probe/replays.h"
+
+#include "gdbmi/host/agent_process.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace stopline::seek {
+
+namespace {
+
+/// The moments at which a snapshot would serve further steps back, and the destination.
+std::vector<Moment> stagesTo(const Moment& moment) {
+    constexpr std::uint64_t kCallsBefore = 8;
+    constexpr std::uint64_t kPassesBefore = 24;
+    std::vector<Moment> stages{{moment.calls - std::min(moment.calls, kCallsBefore)}, {moment.calls}};
+    Moment passed{moment.calls};
+    for (const Hop& hop : moment.hops) {
+        passed = passed.then(hop.trigger, hop.count);
+        if (hop.count > 4 * kPassesBefore) {
+            stages.push_back(passed.back(kPassesBefore));
+        }
+    }
+    stages.push_back(moment.back(1));
+    stages.push_back(moment);
+    return stages;
+}
+
+} // namespace
+
+void Replays::refresh() {
+    m_roots.clear();
+    const bool alone = m_inquiry.control.alone != 0; // MPI allocates nothing in any of its processes
+    for (trace::CheckpointSlot& slot : m_inquiry.control.slots) {
+        const trace::CheckpointInfo& info = slot.info;
+        if (slot.state.load() == trace::CheckpointSlot::State::Ready &&
+            info.kind != trace::CheckpointKind::AtStop && (alone || info.replayed == 0)) {
+            const std::uint64_t first =
+                info.position.calls + (info.kind == trace::CheckpointKind::BeforeCall ? 1 : 0);
+            m_roots.push_back({&slot, info, first, alone ? 1 : first + 1});
+        }
+    }
+    std::ranges::sort(
+        m_roots, {}, [](const Root& root) { return std::pair(root.firstSegment, root.info.position.calls); });
+    if (m_roots.empty()) {
+        throw SearchError("has no checkpoints (raise --log-size or --checkpoint-memory)");
+    }
+    m_snapshots.remove_if([](const Snapshot& one) { return agent::hasEnded(one.slot->pid.load()); });
+}
+
+const Root& Replays::rootOf(std::uint64_t segment) const {
+    const auto later = std::ranges::upper_bound(m_roots, segment, {}, &Root::firstSegment);
+    if (later == m_roots.begin()) {
+        throw SearchError("has no history before event " + std::to_string(later->info.event) +
+                          " (raise --log-size or --checkpoint-memory)");
+    }
+    return *std::prev(later);
+}
+
+std::unique_ptr<Probe> Replays::startBefore(const Moment& moment, Moment& start) {
+    const Root& root = rootOf(moment.calls);
+    start = {root.firstSegment};
+    auto best = m_snapshots.end();
+    for (auto one = m_snapshots.begin(); one != m_snapshots.end(); ++one) {
+        if (one->lineage == root.lineage && one->moment.leadsTo(moment) && start.leadsTo(one->moment)) {
+            start = one->moment;
+            best = one;
+        }
+    }
+    if (best != m_snapshots.end()) {
+        m_snapshots.splice(m_snapshots.begin(), m_snapshots, best);
+        auto probe = std::make_unique<Probe>(m_inquiry, *best->slot);
+        probe->returnTo(best->registers);
+        return probe;
+    }
+    auto probe = std::make_unique<Probe>(m_inquiry, *root.slot);
+    if (probe->replay().calls.load() != root.info.position.calls) {
+        throw SearchError("has replaced a checkpoint during the search; pause the job first");
+    }
+    probe->replay().probe.afterCalls = root.firstSegment;
+    if (probe->run({}).kind != Trap::Kind::Library ||
+        probe->replay().probe.trap != trace::ProbeTrap::AfterCall) {
+        probe->fail();
+    }
+    return probe;
+}
+
+bool Replays::keep(Probe& probe, const Moment& moment) {
+    constexpr std::uint64_t kMostSnapshots = 8;
+    if (probe.tracee().hasThreads() || moment.endsWith(Trigger::Kind::End) ||
+        moment.endsWith(Trigger::Kind::Output)) {
+        return false;
+    }
+    const auto slot = probe.snapshot();
+    if (slot) {
+        m_snapshots.push_front({moment, rootOf(moment.calls).lineage, probe.registers(), slot});
+        const std::uint64_t affordable = m_inquiry.control.memoryBytes.load() / 2 / (slot->info.bytes + 1);
+        while (m_snapshots.size() > std::clamp<std::uint64_t>(affordable, 1, kMostSnapshots)) {
+            m_snapshots.pop_back();
+        }
+    }
+    return slot != nullptr;
+}
+
+std::unique_ptr<Probe> Replays::reach(const Moment& moment) {
+    using Clock = std::chrono::steady_clock;
+    for (const Hop& hop : moment.hops) {
+        if (hop.trigger.lineage != 0 && hop.trigger.lineage != rootOf(moment.calls).lineage) {
+            throw SearchError("no longer has the checkpoint from which that place was found");
+        }
+    }
+    auto begin = Clock::now();
+    Moment at;
+    auto probe = startBefore(moment, at);
+    const auto worthKeeping = 2 * (Clock::now() - begin) + std::chrono::milliseconds(2);
+    begin = Clock::now();
+    for (const Moment& stage : stagesTo(moment)) {
+        if (at == stage || !at.leadsTo(stage)) {
+            continue;
+        }
+        Walk(*probe, Position::on(at), stage).next();
+        if (probe->replay().ended.load() == trace::PastEnd::Gap) {
+            probe->fail();
+        }
+        at = stage;
+        if (Clock::now() - begin > worthKeeping && keep(*probe, at) && at != moment) {
+            probe = startBefore(moment, at);
+            begin = Clock::now();
+        }
+    }
+    return probe;
+}
+
+} // namespace stopline::seek

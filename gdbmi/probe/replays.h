@@ -1,0 +1,47 @@
+#pragma once
+
+#include "gdbmi/probe/walk.h"
+
+#include <list>
+
+namespace stopline::seek {
+
+/// A periodic checkpoint of the live rank. All replays of its segments descend from it, so they agree on heap
+/// addresses.
+struct Root {
+    trace::CheckpointSlot* slot = nullptr;
+    trace::CheckpointInfo info;
+    std::uint64_t firstSegment = 0;
+    std::uint64_t lineage = 0;
+};
+
+/// Brings probes to moments. It keeps snapshots at those that took long to reach.
+class Replays {
+  public:
+    explicit Replays(Inquiry& inquiry) : m_inquiry(inquiry) {}
+
+    /// Call it before each query.
+    void refresh();
+    void dropSnapshots() { m_snapshots.clear(); }
+    /// Oldest first; not empty.
+    [[nodiscard]] const std::vector<Root>& roots() const { return m_roots; }
+    [[nodiscard]] const Root& rootOf(std::uint64_t segment) const;
+    std::unique_ptr<Probe> reach(const Moment& moment);
+
+  private:
+    struct Snapshot {
+        Moment moment;
+        std::uint64_t lineage;
+        user_regs_struct registers;
+        std::shared_ptr<trace::CheckpointSlot> slot;
+    };
+    /// A probe at the latest moment that is kept and leads to `moment`.
+    std::unique_ptr<Probe> startBefore(const Moment& moment, Moment& start);
+    bool keep(Probe& probe, const Moment& moment);
+
+    Inquiry& m_inquiry;
+    std::vector<Root> m_roots;
+    std::list<Snapshot> m_snapshots; ///< most recently used first
+};
+
+} // namespace stopline::seek

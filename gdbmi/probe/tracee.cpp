@@ -1,0 +1,271 @@
+#include "gdbmi/probe/tracee.h"
+
+#include "gdbmi/probe/inquiry.h"
+
+#include <algorithm>
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <utility>
+
+namespace stopline::seek {
+
+namespace {
+
+constexpr long kTraceOptions =
+    PTRACE_O_EXITKILL | PTRACE_O_TRACECLONE | PTRACE_O_TRACEEXIT | PTRACE_O_TRACESYSGOOD;
+/// RF: the processor ignores hardware breakpoints for one instruction. The kernel sets it after a hit.
+constexpr unsigned long long kResumeFlag = 1 << 16;
+
+void restartThread(int request, int thread, long signal = 0) {
+    ::syscall(SYS_ptrace, request, thread, 0, signal);
+}
+
+bool stoppedByInt3(int thread) {
+    siginfo_t info{};
+    ::ptrace(PTRACE_GETSIGINFO, thread, nullptr, &info);
+    return info.si_code == SI_KERNEL;
+}
+
+bool isWrite(const Trigger& trigger) {
+    return trigger.kind == Trigger::Kind::Write;
+}
+
+std::vector<Trigger> takeWrites(int thread, const std::vector<Trigger>& triggers) {
+    std::vector<Trigger> written;
+    const unsigned status = std::ranges::any_of(triggers, isWrite) ? takeDebugStatus(thread) : 0;
+    for (std::size_t i = 0; i < triggers.size(); ++i) {
+        if ((status >> i & 1) != 0 && isWrite(triggers[i])) {
+            written.push_back(triggers[i]);
+        }
+    }
+    return written;
+}
+
+int awaitThread(int thread) {
+    int status = 0;
+    while (::waitpid(thread, &status, __WALL) < 0 && errno == EINTR) {
+    }
+    return status;
+}
+
+} // namespace
+
+Tracee::Tracee(int pid, std::function<void()> tick)
+    : m_pid(pid), m_tick(std::move(tick)), m_memory(pid), m_request(PTRACE_CONT) {
+    if (::ptrace(PTRACE_SEIZE, pid, nullptr, kTraceOptions) != 0) {
+        const std::string why = std::strerror(errno);
+        ::kill(pid, SIGKILL);
+        throw SearchError("cannot be searched, because ptrace failed: " + why);
+    }
+}
+
+Tracee::~Tracee() {
+    if (m_gone) {
+        return;
+    }
+    ::kill(m_pid, SIGKILL);
+    restartThread(PTRACE_CONT, m_pid); // a stop at its exit outlasts the signal
+    int status = 0;
+    for (int thread = 0; (thread = ::waitpid(-m_pid, &status, __WALL)) > 0 || errno == EINTR;) {
+        if (thread > 0 && WIFSTOPPED(status)) {
+            restartThread(PTRACE_CONT, thread);
+        }
+    }
+}
+
+void Tracee::adoptThreads() {
+    std::error_code error;
+    for (const auto& entry :
+         std::filesystem::directory_iterator("/proc/" + std::to_string(m_pid) + "/task", error)) {
+        if (const int thread = std::stoi(entry.path().filename()); thread != m_pid) {
+            ::ptrace(PTRACE_SEIZE, thread, nullptr, kTraceOptions);
+            m_threads[thread];
+        }
+    }
+}
+
+void Tracee::signalAllThreads(int signal) const {
+    for (const auto& thread : m_threads) {
+        ::syscall(SYS_tgkill, m_pid, thread.first, signal);
+    }
+    ::syscall(SYS_tgkill, m_pid, m_pid, signal);
+}
+
+void Tracee::release() {
+    setHardware({});
+    for (const auto& thread : m_threads) {
+        if (std::ranges::count(m_threadStops, thread.first, &std::pair<int, int>::first) == 0) {
+            restartThread(PTRACE_INTERRUPT, thread.first);
+            awaitThread(thread.first);
+        }
+        setDebugRegisters(thread.first, {});
+        restartThread(PTRACE_DETACH, thread.first);
+    }
+    ::syscall(SYS_tgkill, m_pid, m_pid, SIGSTOP);
+    restartThread(PTRACE_DETACH, m_pid);
+}
+
+std::array<std::uint64_t, 17> Tracee::dwarfRegisters() const {
+    const user_regs_struct& r = m_registers;
+    return {r.rax, r.rdx, r.rcx, r.rbx, r.rsi, r.rdi, r.rbp, r.rsp, r.r8,
+            r.r9,  r.r10, r.r11, r.r12, r.r13, r.r14, r.r15, r.rip};
+}
+
+void Tracee::setHardware(const std::vector<Trigger>& triggers) {
+    if (triggers != m_hardware) {
+        m_hardware = triggers;
+        setDebugRegisters(m_pid, triggers);
+        std::ignore = takeDebugStatus(m_pid);
+    }
+}
+
+void Tracee::resume(const Resumption& how) {
+    m_threadWatches.clear();
+    std::ranges::copy_if(how.hardware, std::back_inserter(m_threadWatches), isWrite);
+    for (auto& [thread, watches] : m_threads) {
+        if (watches != m_threadWatches &&
+            std::ranges::count(m_threadStops, thread, &std::pair<int, int>::first) == 0) {
+            restartThread(PTRACE_INTERRUPT, thread); // onThreadStop() updates its registers
+            m_threadStops.emplace_back(thread, awaitThread(thread));
+        }
+    }
+    std::vector<Trigger> hardware = how.hardware;
+    const Trigger here = Trigger::code(m_registers.rip);
+    const bool patched = m_patches.isActive(here.address);
+    if (how.counted && m_canCount && (!patched || how.counted->trigger == here)) {
+        m_counted = *how.counted;
+        m_canCount = m_counter.emplace(m_pid, m_counted.trigger, m_counted.count).valid();
+        if (m_canCount) {
+            std::erase(hardware, m_counted.trigger);
+        } else {
+            m_counter.reset();
+        }
+    }
+    setHardware(hardware);
+    if ((m_registers.eflags & kResumeFlag) == 0 && (m_counter || std::ranges::count(hardware, here) != 0)) {
+        m_registers.eflags |= kResumeFlag;
+        ::ptrace(PTRACE_SETREGS, m_pid, nullptr, &m_registers);
+    }
+    if (patched) {
+        m_patches.setActive(m_lifted = here.address, false);
+    }
+    m_request = patched && !m_counter ? PTRACE_SINGLESTEP : how.systemCalls ? PTRACE_SYSCALL : PTRACE_CONT;
+    restartThread(m_request, m_pid);
+}
+
+Trap Tracee::run(const Resumption& how) {
+    if (!std::exchange(m_running, true)) {
+        resume(how);
+    }
+    while (true) {
+        m_tick();
+        int status = 0;
+        int thread = 0;
+        if (m_threadStops.empty()) {
+            thread = ::waitpid(-m_pid, &status, __WALL); // a probe leads its own process group
+        } else {
+            std::tie(thread, status) = m_threadStops.back();
+            m_threadStops.pop_back();
+        }
+        if (thread < 0 && errno == EINTR) {
+            continue;
+        }
+        if (thread < 0 || (thread == m_pid && !WIFSTOPPED(status))) {
+            m_gone = true;
+            throw SearchError("lost a replay process; the host may be out of memory");
+        }
+        if (auto trap = thread == m_pid ? onMainStop(status) : onThreadStop(thread, status)) {
+            if (thread == m_pid) {
+                endResumption(*trap);
+            }
+            return *std::move(trap);
+        }
+    }
+}
+
+void Tracee::endResumption(Trap& trap) {
+    m_running = false;
+    trap.pc = m_registers.rip;
+    m_patches.setActive(std::exchange(m_lifted, 0), true);
+    if (m_counter) {
+        const bool includesThis = trap.kind == Trap::Kind::Arrival &&
+                                  m_counted.trigger == Trigger::code(trap.pc) &&
+                                  (m_registers.eflags & kResumeFlag) != 0;
+        trap.counted = m_counter->count() - (includesThis ? 1 : 0);
+        m_counter.reset();
+    }
+}
+
+bool Tracee::isFatal(int signal) const {
+    if (signal == SIGSYS) { // the filter of a past process has caught a system call
+        return m_registers.orig_rax == SYS_tgkill && m_registers.rdx == SIGABRT;
+    }
+    return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGILL || signal == SIGABRT;
+}
+
+std::optional<Trap> Tracee::onMainStop(int status) {
+    ::ptrace(PTRACE_GETREGS, m_pid, nullptr, &m_registers);
+    const int event = status >> 16;
+    const int signal = event == 0 ? WSTOPSIG(status) : 0;
+    if (event == PTRACE_EVENT_EXIT || isFatal(signal)) {
+        return Trap{Trap::Kind::Failure};
+    }
+    if (signal == SIGTRAP) {
+        return classifyTrap();
+    }
+    if (signal == (SIGTRAP | 0x80)) {
+        return Trap{static_cast<long>(m_registers.rax) == -ENOSYS ? Trap::Kind::CallEntry
+                                                                  : Trap::Kind::CallExit};
+    }
+    if (signal == SIGSTOP && m_counter && m_counter->count() >= m_counted.count) {
+        return Trap{Trap::Kind::Arrival};
+    }
+    restartThread(m_request, m_pid, signal == SIGSTOP ? 0 : signal);
+    return std::nullopt;
+}
+
+Trap Tracee::classifyTrap() {
+    if ((m_registers.eflags & kResumeFlag) != 0 || !stoppedByInt3(m_pid)) {
+        return {Trap::Kind::Arrival, 0, takeWrites(m_pid, m_hardware)};
+    }
+    if (!m_patches.has(m_registers.rip - 1)) {
+        return {Trap::Kind::Library};
+    }
+    --m_registers.rip;
+    ::ptrace(PTRACE_SETREGS, m_pid, nullptr, &m_registers);
+    return {Trap::Kind::Arrival};
+}
+
+std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
+    if (!WIFSTOPPED(status)) {
+        m_threads.erase(thread);
+        return std::nullopt;
+    }
+    const int signal = status >> 16 == 0 ? WSTOPSIG(status) : 0;
+    std::optional<Trap> trap;
+    if (signal == SIGTRAP) {
+        user_regs_struct own{};
+        ::ptrace(PTRACE_GETREGS, thread, nullptr, &own);
+        if (!stoppedByInt3(thread)) {
+            trap = {Trap::Kind::ThreadWrite, own.rip, takeWrites(thread, m_threads[thread])};
+        } else if (m_patches.has(--own.rip)) {
+            m_patches.setActive(m_sharedCode.emplace_back(own.rip), false);
+            ::ptrace(PTRACE_SETREGS, thread, nullptr, &own);
+        } else {
+            throw SearchError("has a thread that crashes or cannot be replayed");
+        }
+    }
+    if (m_threads[thread] != m_threadWatches) {
+        m_threads[thread] = m_threadWatches;
+        setDebugRegisters(thread, m_threadWatches);
+    }
+    restartThread(PTRACE_CONT, thread, signal == SIGTRAP || signal == SIGSTOP ? 0 : signal);
+    return trap;
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,181 @@
+#include "gdbmi/probe/walk.h"
+
+#include <algorithm>
+
+namespace stopline::seek {
+
+using trace::ProbeTrap;
+
+Moment Position::onTo(const Moment& destination) const {
+    if (at.calls != destination.calls) {
+        return destination;
+    }
+    Moment moment = at;
+    for (const Hop& hop : destination.after(passed)) {
+        moment = moment.then(hop.trigger, hop.count);
+    }
+    return moment;
+}
+
+Walk::Walk(Probe& probe, Position from, const Moment& to, Observed observed)
+    : m_probe(probe), m_base(std::move(from)), m_segment(to.calls), m_observed(std::move(observed)) {
+    std::ranges::copy(to.after(m_base.passed), std::back_inserter(m_hops));
+    // One register is for the hops, and one for the kernel's counter.
+    if (m_observed.code.size() + m_observed.others.size() <= kDebugRegisters - 2) {
+        std::ranges::transform(m_observed.code, std::back_inserter(m_observed.others), Trigger::code);
+        m_observed.code.clear();
+    }
+    probe.tracee().patches().insert(m_observed.code);
+    if (const Trigger here = Trigger::code(probe.registers().rip); observes(here) && !arrived()) {
+        m_hits.push_back({here, m_base});
+    }
+}
+
+bool Walk::observes(const Trigger& trigger) const {
+    return std::ranges::count(m_observed.others, trigger) != 0 ||
+           (trigger.kind == Trigger::Kind::Code &&
+            std::ranges::binary_search(m_observed.code, trigger.address) &&
+            !m_ignoredCode.contains(trigger.address) &&
+            std::ranges::count(m_probe.tracee().sharedCode(), trigger.address) == 0);
+}
+
+void Walk::ignore(const Trigger& trigger) {
+    std::erase(m_observed.others, trigger);
+    m_ignoredCode.insert(trigger.address);
+    m_probe.tracee().patches().setActive(trigger.address, false);
+}
+
+std::optional<Hit> Walk::next() {
+    while (m_hits.empty() && !arrived()) {
+        advance();
+    }
+    if (m_hits.empty()) {
+        return std::nullopt;
+    }
+    Hit hit = std::move(m_hits.front());
+    m_hits.pop_front();
+    return hit;
+}
+
+Resumption Walk::plan() const {
+    constexpr std::uint64_t kStreak = 32;
+    constexpr std::uint64_t kMostCounted = 50'000; // between two progress reports
+    constexpr std::uint64_t kSkid = 4;             // the counter's signal may come late
+    Resumption how;
+    const auto add = [&how](const Trigger& trigger) {
+        if (trigger.kind == Trigger::Kind::Output) {
+            how.systemCalls = true;
+        } else if (trigger.kind != Trigger::Kind::End && std::ranges::count(how.hardware, trigger) == 0) {
+            how.hardware.push_back(trigger);
+        }
+    };
+    std::ranges::for_each(m_observed.others, add);
+    if (inSegment()) {
+        add(m_hops.front().trigger);
+    }
+    const Trigger& hot = m_streak.trigger;
+    const std::uint64_t left = isGoal(hot) ? m_hops.front().count : UINT64_MAX;
+    if (m_streak.count >= kStreak && left > kStreak && hot.kind != Trigger::Kind::Output &&
+        (observes(hot) ? m_observed.skims : isGoal(hot))) {
+        how.counted = {hot, std::min(left - kSkid, kMostCounted)};
+    }
+    return how;
+}
+
+void Walk::advance() {
+    trace::ReplayControl& replay = m_probe.replay();
+    const Resumption how = plan();
+    replay.probe.afterCalls = m_segment;
+    replay.probe.beforeCall =
+        (how.counted ? m_base.passed.calls : m_segment) + 1; // counts end with their segment
+    const Trap trap = m_probe.run(how);
+    if (trap.counted > 0) {
+        occurred({m_streak.trigger}, trap.counted);
+    }
+    if (const std::uint64_t calls = replay.calls.load(); calls != m_base.passed.calls && calls < m_segment) {
+        rebase({calls});
+        m_streak.count = 0;
+    }
+    if (trap.kind == Trap::Kind::Library) {
+        onLibraryTrap();
+    } else if (trap.kind == Trap::Kind::Failure) {
+        onSegmentEnd();
+    } else if (const bool thread = trap.kind == Trap::Kind::ThreadWrite;
+               thread || replay.inCall.load() != 0) {
+        for (const Trigger& trigger : trap.written) {
+            if (observes(trigger)) {
+                m_hits.push_back({trigger, thread ? m_base : Position::on(Moment::endOf(m_base.at.calls)),
+                                  !thread, thread ? trap.pc : 0});
+            }
+        }
+    } else if (trap.kind == Trap::Kind::Arrival) {
+        std::vector<Trigger> triggers = trap.written;
+        triggers.push_back(Trigger::code(trap.pc));
+        occurred(triggers, 1);
+    } else if (const auto call = m_probe.registers().orig_rax;
+               trap.kind == Trap::Kind::CallEntry && (call == SYS_write || call == SYS_writev)) {
+        occurred({{Trigger::Kind::Output, m_probe.registers().rdi, 0, 0}}, 1);
+    }
+}
+
+void Walk::onLibraryTrap() {
+    const trace::ReplayControl& replay = m_probe.replay();
+    m_streak.count = 0;
+    // A call that cannot be replayed is followed by a checkpoint, which takes over from here.
+    const bool gapEnds =
+        replay.ended.load() == trace::PastEnd::Gap && replay.calls.load() + 1 == m_segment && m_hops.empty();
+    if (replay.probe.trap == ProbeTrap::AfterCall || gapEnds) {
+        rebase({m_segment});
+    } else if (replay.ended.load() > trace::PastEnd::Present) {
+        m_probe.fail();
+    } else if (replay.probe.trap != ProbeTrap::BeforeCall || inSegment()) {
+        onSegmentEnd();
+    }
+}
+
+void Walk::onSegmentEnd() {
+    const Trigger end{Trigger::Kind::End, 0, 0, 0};
+    if (!isGoal(end)) {
+        m_probe.fail();
+    }
+    occurred({end}, 1);
+}
+
+/// The triggers have occurred at the same instant.
+void Walk::occurred(const std::vector<Trigger>& triggers, std::uint64_t times) {
+    const auto goal = std::ranges::find_if(triggers, [this](const Trigger& one) { return isGoal(one); });
+    const std::size_t first = m_hits.size();
+    for (const Trigger& trigger : triggers) {
+        const bool seen = observes(trigger);
+        if (seen) {
+            m_hits.push_back({trigger, {m_base.at.then(trigger, m_counts[trigger] += times), m_base.passed}});
+        }
+        if (seen || isGoal(trigger)) {
+            m_streak = {trigger, (m_streak.trigger == trigger ? m_streak.count : 0) + times};
+        }
+    }
+    if (goal == triggers.end()) {
+        return;
+    }
+    if (times > 1 && times >= m_hops.front().count) {
+        throw SearchError("has perf events that stop too late; set STOPLINE_NO_PERF_EVENTS=1");
+    }
+    m_hops.front().count -= times;
+    if (m_hops.front().count == 0) {
+        m_hops.pop_front();
+    }
+    rebase(m_base.passed.then(*goal, times));
+    for (std::size_t i = first; i < m_hits.size(); ++i) {
+        m_hits[i].position = m_base;
+    }
+    if (arrived() && m_hits.size() > first && m_hits.back().trigger.kind == Trigger::Kind::Code) {
+        m_hits.pop_back();
+    }
+}
+
+void Walk::rebase(const Moment& moment) {
+    m_base = Position::on(moment);
+    m_counts.clear();
+}
+
+} // namespace stopline::seek

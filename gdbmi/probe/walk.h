@@ -1,0 +1,69 @@
+#pragma once
+
+#include "gdbmi/probe/probe.h"
+
+#include <deque>
+
+namespace stopline::seek {
+
+/// A moment on the way to a destination.
+struct Position {
+    Moment at;
+    Moment passed; ///< the last moment up to `at` that leads to the destination by its own hops
+
+    [[nodiscard]] static Position on(const Moment& moment) { return {moment, moment}; }
+    /// The destination, described by a way through this position.
+    [[nodiscard]] Moment onTo(const Moment& destination) const;
+};
+
+struct Hit {
+    Trigger trigger;
+    Position position;
+    bool inCall = false;  ///< a replayed call wrote; the position is its entry
+    Address threadPc = 0; ///< another thread wrote; the position is some earlier one
+};
+
+struct Observed {
+    std::vector<Address> code = {}; ///< ascending
+    std::vector<Trigger> others = {};
+    /// Of many equal hits in a row, only the last need be reported. The probe may have left it by then.
+    bool skims = false;
+};
+
+/// Runs a probe to a moment, and reports the observed triggers on the way. Code counts at the start but not
+/// at the destination, and a write counts the other way round.
+class Walk {
+  public:
+    /// The probe is at `from`.
+    Walk(Probe& probe, Position from, const Moment& to, Observed observed = {});
+
+    /// Nothing once the probe has arrived.
+    std::optional<Hit> next();
+    void ignore(const Trigger& trigger);
+
+  private:
+    [[nodiscard]] bool inSegment() const { return m_base.passed.calls == m_segment; }
+    [[nodiscard]] bool arrived() const { return inSegment() && m_hops.empty(); }
+    [[nodiscard]] bool isGoal(const Trigger& trigger) const {
+        return inSegment() && !m_hops.empty() && m_hops.front().trigger == trigger;
+    }
+    [[nodiscard]] bool observes(const Trigger& trigger) const;
+    [[nodiscard]] Resumption plan() const;
+    void advance();
+    void onLibraryTrap();
+    void onSegmentEnd();
+    void occurred(const std::vector<Trigger>& triggers, std::uint64_t times);
+    void rebase(const Moment& moment);
+
+    Probe& m_probe;
+    Position m_base; ///< hits are counted from here
+    std::uint64_t m_segment;
+    std::deque<Hop> m_hops; ///< that remain
+    Observed m_observed;
+    std::set<Address> m_ignoredCode;
+    std::map<Trigger, std::uint64_t> m_counts;
+    Hop m_streak{{}, 0}; ///< the latest trigger, and how often it has come in a row
+    std::deque<Hit> m_hits;
+};
+
+} // namespace stopline::seek

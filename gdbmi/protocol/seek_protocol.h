@@ -1,0 +1,167 @@
+// Questions about one rank's past. The debugger sends them on Channel::Data, encoded by wire.h, and the agent
+// relays them to its seeker. The seeker answers them in order.
+#pragma once
+
+#include "gdbmi/protocol/moment.h"
+#include "tracelib/format/probe_control.h"
+
+#include <string>
+
+namespace stopline::seek {
+
+inline constexpr std::uint64_t kMostPayloadBytes = std::uint64_t{32} << 20;
+
+/// The agent puts this before each query.
+struct QueryContext {
+    std::uint64_t number = 0;
+    trace::LogPosition end;
+    std::int32_t live = 0; ///< pid; 0: none, as the next one
+    std::int32_t past = 0;
+};
+
+/// Memory of the process that the user sees.
+struct Cell {
+    Address address = 0;
+    std::string bytes;
+    auto fields() { return std::tie(address, bytes); }
+};
+
+/// A stop of gdb: the first visit of `pc` with this stack pointer and these cells since the stop before.
+struct Clue {
+    Address pc = 0;
+    Address sp = 0;
+    bool watched = false; ///< the instruction before has changed the first cell
+    std::vector<Cell> cells = {};
+    auto fields() { return std::tie(pc, sp, watched, cells); }
+};
+
+/// How a rank came to its stop.
+struct Trail {
+    Moment known;
+    std::vector<Clue> clues = {}; ///< the stops since
+    bool broken = false;          ///< one of them was no first visit, as after a Pause
+    bool crashed = false;         ///< the rank stands at a faulting instruction
+    // The present state, which identifies the stop if the clues do not.
+    Clue state = {};
+    std::vector<std::uint64_t> registers = {}; ///< rax to r15, in DWARF's order
+    auto fields() { return std::tie(known, clues, broken, crashed, state, registers); }
+};
+
+/// A breakpoint or a watchpoint of the user.
+struct Site {
+    int id = 0;
+    Address address = 0;
+    std::uint64_t size = 0; ///< 0: code
+    std::string rule;       ///< JSON for stopline_reverse.last_hit; empty: unconditional
+    auto fields() { return std::tie(id, address, size, rule); }
+};
+
+/// An element in the data that a call sends. A block is the data for one peer.
+struct SentElement {
+    std::uint64_t event = 0;      ///< the call's begin
+    std::uint64_t offset = 0;     ///< in the packed block
+    std::uint64_t blockBytes = 0; ///< of a collective
+    int sender = 0;               ///< rank in the communicator, as the next one
+    int receiver = 0;
+    int edge = 0; ///< which message of an MPI_Startall, or which edge between two neighbours
+    auto fields() { return std::tie(event, offset, blockBytes, sender, receiver, edge); }
+};
+
+/// An element in the data that a call has delivered.
+struct ReceivedElement {
+    trace::Movement movement = trace::Movement::None;
+    std::uint64_t postEvent = 0; ///< the end of the call that named the buffer
+    int peer = -1;               ///< -1: `bytes` has equal blocks of all peers, or there is one peer
+    int edge = 0;
+    std::uint64_t offset = 0;
+    std::uint64_t bytes = 0;
+    auto fields() { return std::tie(movement, postEvent, peer, edge, offset, bytes); }
+};
+
+struct Query {
+    enum class Kind : std::uint8_t {
+        Step, ///< from `trail`, as the next four
+        Next,
+        Finish,
+        Continue,   ///< to one of the `sites`
+        Origin,     ///< of `cell`
+        SentOrigin, ///< of the `sent` element, which has the size of `cell`
+        SentValue,  ///< only the first link of that
+        Payload,    ///< of the call of `sent`
+        Output,     ///< the line `text` of `stream`
+        Checkpoint, ///< takes one at `trail`, for the stop number `stop`
+        ToLive,     ///< translates the address of `cell` from the past process to the live one
+        ToPast,
+    };
+    Kind kind = Kind::Step;
+    std::vector<std::string> libraries = {}; ///< the program's own
+    Trail trail = {};
+    std::vector<Site> sites = {};
+    Cell cell = {};
+    SentElement sent = {};
+    std::uint64_t stop = 0;
+    std::string text = {};
+    int stream = 1;
+    std::uint64_t occurrence = 0; ///< among equal lines, from 1; 0: the line is unique
+    std::uint64_t nearEvent = 0;  ///< where to look first
+    auto fields() {
+        return std::tie(kind, libraries, trail, sites, cell, sent, stop, text, stream, occurrence, nearEvent);
+    }
+};
+
+/// A moment with its description.
+struct Spot {
+    Moment moment;
+    std::uint64_t event = 0;
+    Address pc = 0; ///< 0: only the event is known
+    std::string file = {};
+    int line = 0;
+    std::string function = {};
+    auto fields() { return std::tie(moment, event, pc, file, line, function); }
+};
+
+/// One station in the history of a value.
+struct Link {
+    enum class Kind : std::uint8_t {
+        // The value was moved by the function `by`.
+        Received,
+        Sent,
+        Copied,
+        // These end a search.
+        Assigned,
+        Passed,   ///< as an argument of `by`
+        Produced, ///< by the library or MPI function `by`
+        Unset,    ///< since its function was entered
+        Initial,  ///< never written
+        Thread,   ///< another thread wrote it
+        Unknown,  ///< `by` says why
+    };
+    Kind kind = Kind::Unknown;
+    Spot spot = {};
+    std::string value = {};
+    std::string by = {};
+    auto fields() { return std::tie(kind, spot, value, by); }
+};
+
+/// Packed data of a call.
+struct PayloadPart {
+    bool sent = false;
+    std::uint64_t signature = 0; ///< a trace::TypeSignature
+    std::uint64_t size = 0;      ///< `bytes` can be shorter
+    std::string bytes = {};
+    auto fields() { return std::tie(sent, signature, size, bytes); }
+};
+
+struct Answer {
+    std::string error;               ///< completes "rank N ...", as the next ones
+    std::vector<std::string> doubts; ///< why the result may not be exact
+    Spot spot;
+    int site = 0; ///< the id of the one that was hit
+    Address address = 0;
+    std::vector<Link> links;
+    ReceivedElement received; ///< if the last link is Received
+    std::vector<PayloadPart> parts;
+    auto fields() { return std::tie(error, doubts, spot, site, address, links, received, parts); }
+};
+
+} // namespace stopline::seek

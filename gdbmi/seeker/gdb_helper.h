@@ -1,0 +1,12 @@
+#pragma once
+
+#include "gdbmi/probe/probe.h"
+
+namespace stopline::seek {
+
+/// Hands a probe over to a new gdb, and calls a helper of resources/gdb that returns a number. `arguments` is
+/// a JSON array. The probe is of no use afterwards.
+std::uint64_t callGdbHelper(Inquiry& inquiry, const std::string& gdb, Probe& probe, const std::string& name,
+                            const std::string& arguments);
+
+} // namespace stopline::seek

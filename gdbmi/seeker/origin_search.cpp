@@ -1,0 +1,213 @@
+#include "gdbmi/seeker/origin_search.h"
+
+#include "gdbmi/probe/relocation.h"
+#include "gdbmi/seeker/stop_resolver.h"
+
+#include <algorithm>
+#include <cstring>
+
+namespace stopline::seek {
+
+void OriginSearch::startAt(const Moment& moment, const Cell& cell) {
+    const auto probe = m_search.replays().reach(moment);
+    const auto address = addressInProbe(m_inquiry, m_search.image(), *probe, cell.address, cell.bytes.size());
+    if (!address) {
+        throw SearchError(
+            "has this value in memory that cannot be found in a replay; it may be freed or shared");
+    }
+    m_moment = moment;
+    m_address = *address;
+    m_value = probe->memory().read(m_address, cell.bytes.size());
+    Address pointer = 0;
+    cell.bytes.copy(reinterpret_cast<char*>(&pointer), sizeof pointer);
+    if (m_value != cell.bytes &&
+        addressInProbe(m_inquiry, m_search.image(), *probe, pointer, 0) != probe->memory().word(m_address)) {
+        m_inquiry.doubts.insert("has another value there in the replay: it is uninitialised, or comes from a "
+                                "receive that has not returned");
+    }
+}
+
+void OriginSearch::startAt(const SentElement& element, std::uint64_t size) {
+    const auto call = ReplayedCall::atEvent(m_search.replays(), m_log, element.event);
+    m_moment = call.entry();
+    m_address = call.sentAddress(element);
+    m_value = call.probe().memory().read(m_address, size);
+    add(Link::Kind::Sent, spotOfCall(call, element.event), call.facts().name);
+}
+
+void OriginSearch::add(Link::Kind kind, Spot spot, std::string by) {
+    m_answer.links.push_back({kind, std::move(spot), m_value, std::move(by)});
+}
+
+Spot OriginSearch::spotOfCall(const ReplayedCall& call, std::uint64_t event) const {
+    Spot spot = spotOf(m_search.describe({}, call.probe()));
+    spot.event = event;
+    spot.pc = 0;
+    return spot;
+}
+
+void OriginSearch::follow() {
+    try {
+        while (followOnce()) {
+        }
+    } catch (const SearchError& error) {
+        add(Link::Kind::Unknown, {}, error.what()); // the links so far are still of use
+    }
+}
+
+std::optional<Found> OriginSearch::lastWrite() {
+    if (m_value.empty()) {
+        throw SearchError("cannot read that memory in a replay");
+    }
+    Wanted wanted;
+    {
+        const auto probe = m_search.replays().reach(m_moment);
+        const Stack stack = m_search.image().unwind(probe->tracee());
+        if (const StackFrame* owner = frameHolding(stack, probe->registers().rsp, m_address)) {
+            wanted =
+                m_search.inFrame(*owner, {owner->function->begin}); // earlier writes were to other variables
+        }
+        wanted.observed.others = {m_search.watch(*probe, m_address, m_value.size()).front()};
+    }
+    for (const Window& window : m_search.windowsBefore(m_moment)) {
+        if (!m_search.carryInto(window, wanted.observed.others)) {
+            throw SearchError(
+                "has not written it since event " + std::to_string(m_search.at(window.to).event) +
+                ", where its heap block is not found; it is probably unset since its allocation");
+        }
+        m_address = wanted.observed.others.front().address;
+        if (auto found = m_search.lastIn(window, wanted)) {
+            return found;
+        }
+    }
+    if (m_search.replays().roots().front().firstSegment != 0) {
+        throw m_search.nothingFound("write to it");
+    }
+    std::string initial = m_search.replays().reach({0})->memory().read(m_address, m_value.size());
+    initial.resize(m_value.size()); // fresh pages are zero
+    if (initial != m_value) {
+        throw SearchError(
+            "has no instruction that wrote it; a system call such as read did, or it is uninitialised");
+    }
+    add(Link::Kind::Initial, {});
+    return std::nullopt;
+}
+
+bool OriginSearch::followOnce() {
+    const std::optional<Found> write = lastWrite();
+    if (!write) {
+        return false;
+    }
+    if (write->hit.trigger.kind == Trigger::Kind::Code) {
+        add(Link::Kind::Unset, spotOf(*write));
+        return false;
+    }
+    if (const Address pc = write->hit.threadPc; pc != 0) {
+        add(Link::Kind::Thread,
+            spotOf({{}, {{0, pc - 1, 0, m_search.image().functionAt(pc - 1)}}, write->event}));
+        return false;
+    }
+    if (write->hit.inCall) {
+        return explainCall(*write);
+    }
+    const auto probe = m_search.replays().reach(write->moment());
+    if (probe->memory().read(m_address, m_value.size()) != m_value) {
+        // A pointer can differ between checkpoints, and a wide value can be stored in parts.
+        m_inquiry.doubts.insert("wrote another value at the last write that was found; a system call such as "
+                                "read may have replaced it");
+        m_value = probe->memory().read(m_address, m_value.size());
+    }
+    const StackFrame* frame = authorFrame(write->stack);
+    if (frame == nullptr) {
+        throw SearchError("wrote it in " + m_search.image().nameAt(write->stack.front().pc) +
+                          ", where no frame has source lines; compile with -g");
+    }
+    if (frame != &write->stack.front()) {
+        return explainLibrary(*write, *frame, probe->registers());
+    }
+    explainAssignment(*write);
+    return false;
+}
+
+void OriginSearch::explainAssignment(const Found& write) {
+    const StackFrame& frame = write.stack.front();
+    const StackFrame* caller = programFrame(write.stack, 1);
+    if (frame.pc <= frame.function->body && caller != nullptr) { // the prologue stores the arguments
+        add(Link::Kind::Passed, spotOf(m_search.lastRow(write.moment(), *caller)), frame.function->name());
+    } else {
+        add(Link::Kind::Assigned, spotOf(m_search.rowOfWrite(write, frame)));
+    }
+}
+
+bool OriginSearch::explainLibrary(const Found& write, const StackFrame& caller,
+                                  const user_regs_struct& registers) {
+    const Found line = m_search.rowOfWrite(write, caller);
+    std::optional<Found> entry;
+    // A copy inside a library, as in fread, would lead into the library's buffers.
+    if (write.stack.size() > 1 && write.stack[1].function != nullptr) {
+        const auto probe = m_search.replays().reach(line.moment());
+        const auto& copies = probe->replay().probe.copyFunctions;
+        const std::set<Address> code(std::begin(copies), std::end(copies));
+        entry = m_search.lastIn({Position::on(write.moment().back(UINT64_MAX)), write.moment()},
+                                {{{code.begin(), code.end()}}});
+    }
+    if (entry && entry->stack.size() > 1 && entry->stack[1].pc == write.stack[1].pc) {
+        const user_regs_struct arguments = m_search.replays().reach(entry->moment())->registers();
+        if (arguments.rsp >= registers.rsp && m_address - arguments.rdi < arguments.rdx) {
+            add(Link::Kind::Copied, spotOf(line));
+            m_moment = entry->moment();
+            m_address = arguments.rsi + (m_address - arguments.rdi);
+            return true;
+        }
+    }
+    add(Link::Kind::Produced, spotOf(line), m_search.image().nameAt(std::prev(&caller)->code));
+    return false;
+}
+
+bool OriginSearch::explainCall(const Found& write) {
+    const std::uint64_t serial = write.moment().calls + 1;
+    const ReplayedCall call(m_search.replays(), m_log, serial);
+    const StackFrame* caller = authorFrame(write.stack);
+    const auto callingLine = [&] {
+        return caller != nullptr ? spotOf(m_search.lastRow(call.entry(), *caller))
+                                 : spotOfCall(call, call.endEvent());
+    };
+    m_moment = call.entry();
+    if (const auto source = call.packingSource(m_address)) {
+        add(Link::Kind::Copied, callingLine(), call.facts().name);
+        m_address = *source;
+        return true;
+    }
+    const auto& pieces = call.filled();
+    const auto piece = std::find_if(pieces.rbegin(), pieces.rend(), [this](const auto& one) {
+        return one.layout.offsetOf(m_address).has_value();
+    });
+    if (piece != pieces.rend()) {
+        std::optional<ReplayedCall> post;
+        if (piece->base >= trace::kArgumentBases) {
+            const trace::CallRecord* record = m_log.postOf(piece->base, serial);
+            if (record == nullptr) {
+                throw m_search.nothingFound("start of the request that received it");
+            }
+            post.emplace(m_search.replays(), m_log, record->call);
+        }
+        const auto index = std::count_if(std::next(piece), pieces.rend(),
+                                         [&](const auto& one) { return one.base == piece->base; });
+        const auto element = (post ? *post : call)
+                                 .receivedElement(static_cast<std::size_t>(index),
+                                                  *piece->layout.offsetOf(m_address), piece->layout.bytes);
+        if (!element) {
+            return true;
+        }
+        if (element->movement != trace::Movement::None) {
+            m_answer.received = *element;
+            add(Link::Kind::Received, spotOfCall(call, call.endEvent()), call.facts().name);
+            return false;
+        }
+    }
+    add(Link::Kind::Produced, callingLine(),
+        call.facts().name[0] != '\0' ? call.facts().name : "a source of random numbers");
+    return false;
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,42 @@
+#pragma once
+
+#include "gdbmi/seeker/history_search.h"
+#include "gdbmi/seeker/replayed_call.h"
+
+namespace stopline::seek {
+
+/// Follows a value back through one rank, until it was computed or received. It appends links to the answer.
+class OriginSearch {
+  public:
+    OriginSearch(Inquiry& inquiry, const HistorySearch& search, Answer& answer)
+        : m_inquiry(inquiry), m_search(search), m_log(inquiry, search.replays()), m_answer(answer) {}
+
+    /// Starts at memory of the process that the user sees.
+    void startAt(const Moment& moment, const Cell& cell);
+    /// Starts in a send buffer, with a link for the send.
+    void startAt(const SentElement& element, std::uint64_t size);
+    void follow();
+
+  private:
+    // These return true if the value came from other memory of this rank, at which the search now stands.
+    bool followOnce();
+    bool explainCall(const Found& write);
+    bool explainLibrary(const Found& write, const StackFrame& caller, const user_regs_struct& registers);
+
+    /// Adds the last link if there is no write.
+    std::optional<Found> lastWrite();
+    void explainAssignment(const Found& write);
+    void add(Link::Kind kind, Spot spot, std::string by = {});
+    [[nodiscard]] Spot spotOfCall(const ReplayedCall& call, std::uint64_t event) const;
+
+    Inquiry& m_inquiry;
+    const HistorySearch& m_search;
+    CallLog m_log;
+    Answer& m_answer;
+    // The value, and where it is in the replays of the moment.
+    Moment m_moment;
+    Address m_address = 0;
+    std::string m_value;
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,10 @@
+#pragma once
+
+#include "gdbmi/seeker/history_search.h"
+
+namespace stopline::seek {
+
+/// The statement that completed the line of output which the query names.
+[[nodiscard]] Found findOutput(const Inquiry& inquiry, const HistorySearch& search, const Query& query);
+
+} // namespace stopline::seek

@@ -1,0 +1,164 @@
+#include "gdbmi/seeker/reverse_stepper.h"
+
+#include <algorithm>
+
+namespace stopline::seek {
+
+namespace {
+
+const Row& rowOf(const Found& found) {
+    return found.stack.front().function->rowAt(found.stack.front().pc);
+}
+
+/// A statement in the body of the same function and on the same line.
+bool continuesLine(const Function& function, const Row& row, const Row& line) {
+    return row.sameLine(line) && row.address >= function.body && row.address != function.begin;
+}
+
+/// A step that returns into the middle of a line goes on to the next one.
+bool stepStopsAt(const Found& entry, const Found& before) {
+    const StackFrame& frame = entry.stack.front();
+    if (rowOf(entry).continues) {
+        return false;
+    }
+    if (before.stack.size() < 2 || before.stack[1].cfa != frame.cfa) {
+        return true;
+    }
+    const Address returned = before.stack[1].pc;
+    return !rowOf(entry).sameLine(returned == frame.pc ? rowOf(before) : frame.function->rowAt(returned));
+}
+
+} // namespace
+
+Found ReverseStepper::lastOrFail(const Moment& before, const Wanted& wanted) const {
+    if (m_search.image().statements().empty()) {
+        throw SearchError(
+            "has no line information; compile the program with -g, and do not replace it while it runs");
+    }
+    if (auto found = m_search.last(before, wanted)) {
+        return *std::move(found);
+    }
+    throw m_search.nothingFound("earlier line");
+}
+
+/// In a large program it pays to get close with the current function's lines first.
+Found ReverseStepper::lastAnywhere(const Found& before, const Wanted& wanted) const {
+    constexpr std::size_t kManyStatements = 5000;
+    const StackFrame* frame = programFrame(before.stack);
+    Moment moment = before.moment();
+    if (wanted.observed.code.size() > kManyStatements && frame != nullptr && !moment.hops.empty()) {
+        const auto isWanted = [&](const Row& row) {
+            return std::ranges::binary_search(wanted.observed.code, row.address);
+        };
+        if (const auto near = m_search.lastIn({Position::on(moment.back(1)), moment},
+                                              {{frame->function->addresses(isWanted)}})) {
+            moment = near->hit.position.onTo(moment);
+        }
+    }
+    return lastOrFail(moment, wanted);
+}
+
+Found ReverseStepper::lineEntry(const Found& other, const Found& last) const {
+    const StackFrame& frame = last.stack.front();
+    const Function& function = *frame.function;
+    if (other.stack.front().pc == function.body && other.stack.front().cfa == frame.cfa &&
+        rowOf(other).sameLine(rowOf(last))) {
+        return other; // there is no prologue
+    }
+    const auto code = function.addresses(
+        [&](const Row& row) { return row.statement && continuesLine(function, row, rowOf(last)); });
+    // `last` is among these hits, so the walk ends before its destination.
+    const Window window{{other.moment(), {other.moment().calls}}, Moment::endOf(last.moment().calls)};
+    std::optional<Found> entry;
+    m_search.forEach(window, m_search.inFrame(frame, code), [&](const Hit& hit, Probe& probe) {
+        entry = m_search.describe(hit, probe);
+        return false;
+    });
+    return entry.value_or(last);
+}
+
+Found ReverseStepper::step(const Moment& from) const {
+    ProgramImage& image = m_search.image();
+    Found last = lastAnywhere(m_search.at(from), {{image.statements()}});
+    while (true) {
+        const StackFrame frame = last.stack.front();
+        const Function& function = *frame.function;
+        if (frame.pc < function.body) {
+            last = lastAnywhere(last, {{image.statements()}});
+            continue;
+        }
+        if (frame.pc == function.begin) {
+            return last;
+        }
+        const auto onLine = [&function, line = rowOf(last)](Address address) {
+            return address >= function.begin && address < function.end &&
+                   continuesLine(function, function.rowAt(address), line);
+        };
+        // The last row stays, because it reveals the return of a recursive call.
+        Wanted others{{image.statements()}, [&](const Hit& hit, Probe& probe) {
+                          return !onLine(hit.trigger.address) ||
+                                 image.unwind(probe.tracee(), 1).front().cfa != frame.cfa;
+                      }};
+        std::erase_if(others.observed.code, [&](Address address) {
+            return onLine(address) && address != function.rows.back().address;
+        });
+        Found other = lastAnywhere(last, others);
+        if (Found entry = lineEntry(other, last);
+            entry.moment() == other.moment() || stepStopsAt(entry, other)) {
+            return entry;
+        }
+        last = std::move(other);
+    }
+}
+
+Found ReverseStepper::next(const Moment& from) const {
+    Found here = m_search.at(from);
+    if (programFrame(here.stack) == nullptr) {
+        return step(from);
+    }
+    while (true) {
+        const StackFrame& top = here.stack.front();
+        const StackFrame* frame =
+            programFrame(here.stack, top.function != nullptr && top.pc == top.function->begin ? 1 : 0);
+        if (frame == nullptr) {
+            throw m_search.nothingFound("earlier line");
+        }
+        const Function& function = *frame->function;
+        Found last = lastOrFail(here.moment(), m_search.inFrame(*frame, function.addresses(&Row::statement)));
+        if (last.stack.front().pc < function.body) {
+            here = std::move(last);
+            continue;
+        }
+        if (last.stack.front().pc == function.begin) {
+            return last;
+        }
+        const auto others = function.addresses(
+            [&](const Row& row) { return row.statement && !continuesLine(function, row, rowOf(last)); });
+        here = lineEntry(lastOrFail(last.moment(), m_search.inFrame(*frame, others)), last);
+        if (!rowOf(here).continues) {
+            return here;
+        }
+    }
+}
+
+Found ReverseStepper::finish(const Moment& from) const {
+    constexpr Address kCallBytes = 5;
+    constexpr std::uint64_t kCallOpcode = 0xe8;
+    const auto probe = m_search.replays().reach(from);
+    const Stack stack = m_search.image().unwind(probe->tracee());
+    const StackFrame* frame = programFrame(stack);
+    const StackFrame* caller =
+        frame != nullptr ? programFrame(stack, static_cast<std::size_t>(frame - stack.data()) + 1) : nullptr;
+    if (caller == nullptr || frame->function->symbol == "MAIN__") {
+        throw SearchError("is in its outermost function");
+    }
+    const Address call = caller->pc - kCallBytes;
+    const auto distance = static_cast<std::int32_t>(probe->memory().word(call + 1, 4));
+    if (probe->memory().word(call, 1) == kCallOpcode &&
+        caller->pc + static_cast<Address>(distance) == frame->function->begin) {
+        return lastOrFail(from, m_search.inFrame(*caller, {call}));
+    }
+    return m_search.lastRow(from, *caller);
+}
+
+} // namespace stopline::seek

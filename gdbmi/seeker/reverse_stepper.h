@@ -1,0 +1,26 @@
+#pragma once
+
+#include "gdbmi/seeker/history_search.h"
+
+namespace stopline::seek {
+
+/// Finds the last place before a moment at which gdb's forward command would have stopped.
+class ReverseStepper {
+  public:
+    explicit ReverseStepper(const HistorySearch& search) : m_search(search) {}
+
+    [[nodiscard]] Found step(const Moment& from) const;
+    [[nodiscard]] Found next(const Moment& from) const;
+    /// The call of the current function.
+    [[nodiscard]] Found finish(const Moment& from) const;
+
+  private:
+    [[nodiscard]] Found lastOrFail(const Moment& before, const Wanted& wanted) const;
+    [[nodiscard]] Found lastAnywhere(const Found& before, const Wanted& wanted) const;
+    /// The first statement of the frame of `last` after `other`.
+    [[nodiscard]] Found lineEntry(const Found& other, const Found& last) const;
+
+    const HistorySearch& m_search;
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,88 @@
+#include "gdbmi/seeker/seeker.h"
+
+#include "gdbmi/probe/relocation.h"
+#include "gdbmi/seeker/breakpoint_search.h"
+#include "gdbmi/seeker/origin_search.h"
+#include "gdbmi/seeker/output_search.h"
+#include "gdbmi/seeker/reverse_stepper.h"
+#include "gdbmi/seeker/stop_resolver.h"
+
+namespace stopline::seek {
+
+Answer Seeker::answer(const Query& query) {
+    Answer result;
+    m_inquiry.doubts.clear();
+    m_inquiry.passes = 0;
+    try {
+        m_inquiry.tick();
+        perform(query, result);
+    } catch (const SearchError& error) {
+        result.error = error.what();
+    } catch (const std::exception& error) {
+        result.error = std::string("cannot be searched: ") + error.what();
+    }
+    result.doubts.assign(m_inquiry.doubts.begin(), m_inquiry.doubts.end());
+    return result;
+}
+
+Address Seeker::translate(Address address, int from, int to) {
+    const ProcessMemory source(from);
+    return m_image.isFixed(source, address) ? address
+                                            : relocate(source, ProcessMemory(to), address, 0, 0).value_or(0);
+}
+
+void Seeker::perform(const Query& query, Answer& result) {
+    using Kind = Query::Kind;
+    const QueryContext& context = m_inquiry.context;
+    m_replays.refresh();
+    // A checkpoint has no breakpoints in its code, and outlives the rank.
+    const int newest = m_replays.roots().back().slot->pid.load();
+    m_image.map(newest);
+    if (query.kind < Kind::Checkpoint && query.kind != Kind::Payload) {
+        m_image.readLines(newest, query.libraries, m_inquiry.tick);
+    }
+    const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.trail); };
+    switch (query.kind) {
+    case Kind::Step:
+        result.spot = spotOf(ReverseStepper(m_search).step(stop()));
+        break;
+    case Kind::Next:
+        result.spot = spotOf(ReverseStepper(m_search).next(stop()));
+        break;
+    case Kind::Finish:
+        result.spot = spotOf(ReverseStepper(m_search).finish(stop()));
+        break;
+    case Kind::Continue:
+        findLastHit(m_inquiry, m_search, m_gdb, stop(), query.sites, result);
+        break;
+    case Kind::Origin:
+    case Kind::SentOrigin:
+    case Kind::SentValue: {
+        OriginSearch origin(m_inquiry, m_search, result);
+        query.kind == Kind::Origin ? origin.startAt(stop(), query.cell)
+                                   : origin.startAt(query.sent, query.cell.bytes.size());
+        if (query.kind != Kind::SentValue) {
+            origin.follow();
+        }
+        break;
+    }
+    case Kind::Payload:
+        result.parts = ReplayedCall::atEvent(m_replays, CallLog(m_inquiry, m_replays), query.sent.event)
+                           .payload(query.sent.edge);
+        break;
+    case Kind::Output:
+        result.spot = spotOf(findOutput(m_inquiry, m_search, query));
+        break;
+    case Kind::Checkpoint:
+        m_replays.reach(stop())->publishCheckpoint(query.stop);
+        break;
+    case Kind::ToLive:
+        result.address = translate(query.cell.address, context.past, context.live);
+        break;
+    case Kind::ToPast:
+        result.address = translate(query.cell.address, context.live, context.past);
+        break;
+    }
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,26 @@
+#pragma once
+
+#include "gdbmi/seeker/history_search.h"
+
+namespace stopline::seek {
+
+/// Answers the queries about one rank. It keeps line tables and snapshots from one to the next.
+class Seeker {
+  public:
+    Seeker(Inquiry& inquiry, std::string gdb) : m_inquiry(inquiry), m_gdb(std::move(gdb)) {}
+
+    Answer answer(const Query& query);
+    void releaseMemory() { m_replays.dropSnapshots(); }
+
+  private:
+    void perform(const Query& query, Answer& result);
+    [[nodiscard]] Address translate(Address address, int from, int to);
+
+    Inquiry& m_inquiry;
+    std::string m_gdb;
+    Replays m_replays{m_inquiry};
+    ProgramImage m_image;
+    HistorySearch m_search{m_replays, m_image};
+};
+
+} // namespace stopline::seek

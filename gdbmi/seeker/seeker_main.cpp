@@ -1,0 +1,114 @@
+// stopline-seeker DESCRIPTOR GDB: searches the past of one rank for its agent, which is its parent.
+// DESCRIPTOR is the agent's trace::DataControl, and standard input is a socket to the agent. This is a
+// process of its own, because the agent would collect the ptrace stops of its children.
+#include "gdbmi/protocol/agent_frames.h"
+#include "gdbmi/protocol/rewind_protocol.h"
+#include "gdbmi/protocol/wire.h"
+#include "gdbmi/seeker/seeker.h"
+
+#include <csignal>
+#include <cstdio>
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/time.h>
+
+namespace {
+
+using namespace stopline;
+using agent::DataHeader;
+
+volatile std::sig_atomic_t progressIsDue = 0;
+
+void sendToAgent(DataHeader header, std::string_view body) {
+    const std::string frame = agent::encodeFrame(agent::Channel::Data, {}, agent::encodeData(header, body));
+    for (std::string_view rest = frame; !rest.empty();) {
+        const ssize_t sent = ::write(STDIN_FILENO, rest.data(), rest.size());
+        if (sent < 0 && errno != EINTR) {
+            ::_exit(0);
+        }
+        rest.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(sent, 0)));
+    }
+}
+
+/// The timer interrupts waits for a probe.
+void setProgressTimer(bool on) {
+    const timeval period{0, on ? 200'000 : 0};
+    const itimerval timer{period, period};
+    ::setitimer(ITIMER_REAL, &timer, nullptr);
+}
+
+void prepareProcess() {
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    for (const char* name : {"DEBUGINFOD_URLS", "LD_PRELOAD"}) {
+        ::unsetenv(name);
+    }
+    ::setenv("PYTHONDONTWRITEBYTECODE", "1", 1);
+    struct sigaction action {};
+    action.sa_handler = [](int) { progressIsDue = 1; };
+    ::sigaction(SIGALRM, &action, nullptr);
+    sigset_t wanted; // the launcher's signals stay blocked, as they are in the agent
+    ::sigemptyset(&wanted);
+    ::sigaddset(&wanted, SIGALRM);
+    ::sigaddset(&wanted, SIGCHLD);
+    ::sigprocmask(SIG_UNBLOCK, &wanted, nullptr);
+}
+
+void reportProgress(const seek::Inquiry& inquiry) {
+    if (inquiry.control.cancelledQuery.load() >= inquiry.context.number) {
+        throw std::runtime_error("cancelled");
+    }
+    if (progressIsDue != 0) {
+        progressIsDue = 0;
+        sendToAgent({DataHeader::Kind::QueryProgress, inquiry.context.number},
+                    "at event " + std::to_string(inquiry.event) + ", " + std::to_string(inquiry.passes) +
+                        " hits so far");
+    }
+}
+
+void serve(trace::DataControl& control, const char* gdb) {
+    constexpr int kIdleMs = 120'000;
+    seek::Inquiry inquiry{control};
+    inquiry.tick = [&inquiry] { reportProgress(inquiry); };
+    seek::Seeker seeker(inquiry, gdb);
+    agent::FrameReader reader;
+    while (true) {
+        if (pollfd input{STDIN_FILENO, POLLIN, 0}; ::poll(&input, 1, kIdleMs) == 0) {
+            seeker.releaseMemory();
+        }
+        char buffer[65536];
+        const ssize_t got = ::read(STDIN_FILENO, buffer, sizeof buffer);
+        if (got <= 0) {
+            return;
+        }
+        reader.append({buffer, static_cast<std::size_t>(got)});
+        for (agent::Frame frame; reader.next(frame);) {
+            const std::size_t used =
+                frame.body.copy(reinterpret_cast<char*>(&inquiry.context), sizeof inquiry.context);
+            const auto query = wire::decode<seek::Query>(std::string_view(frame.body).substr(used));
+            if (!query) {
+                return;
+            }
+            setProgressTimer(true);
+            sendToAgent({DataHeader::Kind::Answer, inquiry.context.number},
+                        wire::encode(seeker.answer(*query)));
+            setProgressTimer(false);
+        }
+    }
+}
+
+} // namespace
+
+int main(int argc, char** argv) {
+    const int file = argc == 3 ? ::open(("/proc/" + std::to_string(::getppid()) + "/fd/" + argv[1]).c_str(),
+                                        O_RDWR | O_CLOEXEC)
+                               : -1;
+    void* control = ::mmap(nullptr, sizeof(trace::DataControl), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    if (control == MAP_FAILED) {
+        std::fputs("stopline-seeker is started by stopline-agent.\n", stderr);
+        return 2;
+    }
+    prepareProcess();
+    serve(*static_cast<trace::DataControl*>(control), argv[2]);
+    return 0;
+}

@@ -1,0 +1,207 @@
+#include "gdbmi/seeker/stop_resolver.h"
+
+#include "gdbmi/probe/relocation.h"
+
+#include <algorithm>
+#include <cstring>
+#include <utility>
+
+namespace stopline::seek {
+
+namespace {
+
+/// Among the visits of one address, picks the one whose state is closest to that of the stop. Dead stack
+/// slots and heap pointers differ even at the right visit, but unlike loop variables they do not change from
+/// visit to visit.
+class ClosestVisit {
+  public:
+    explicit ClosestVisit(std::string wanted) : m_wanted(std::move(wanted)) {}
+
+    /// True if this visit is the closest so far.
+    bool add(std::string state) {
+        state.resize(m_wanted.size());
+        std::vector<std::size_t> differing;
+        for (std::size_t at = 0; at < state.size(); at += kWord) {
+            if (state.compare(at, kWord, m_wanted, at, kWord) != 0) {
+                differing.push_back(at);
+            }
+        }
+        if (m_closest.empty() || differing.size() < m_differing.size()) {
+            m_closest = std::move(state);
+            m_differing = std::move(differing);
+            m_since = 0;
+            m_tied = m_unstable = false;
+            return true;
+        }
+        ++m_since;
+        m_tied = m_tied || differing.size() == m_differing.size();
+        m_unstable = m_unstable || std::ranges::any_of(m_differing, [&](std::size_t at) {
+                         return state.compare(at, kWord, m_closest, at, kWord) != 0;
+                     });
+        return false;
+    }
+    [[nodiscard]] bool settled() const { return !m_unstable && m_since >= kLookAhead; }
+    [[nodiscard]] bool certain() const { return !m_tied && (!settled() || m_differing.empty()); }
+
+  private:
+    static constexpr std::size_t kWord = 4;
+    static constexpr int kLookAhead = 20'000;
+
+    std::string m_wanted;
+    std::string m_closest;
+    std::vector<std::size_t> m_differing;
+    int m_since = 0;
+    bool m_tied = false;
+    bool m_unstable = false;
+};
+
+class StopResolver {
+  public:
+    StopResolver(Inquiry& inquiry, const HistorySearch& search) : m_inquiry(inquiry), m_search(search) {}
+
+    std::optional<Moment> followClues(const Trail& trail) {
+        Moment moment = trail.known;
+        std::unique_ptr<Probe> probe;
+        for (Clue clue : trail.clues) {
+            Trigger trigger = Trigger::code(clue.pc);
+            if (!clue.cells.empty() && !translate(moment, clue, trigger)) {
+                return std::nullopt;
+            }
+            if (!probe) {
+                probe = m_search.replays().reach(moment);
+            }
+            const auto next = firstMatch(*probe, moment, clue, trigger);
+            if (!next) {
+                return std::nullopt;
+            }
+            moment = *next;
+        }
+        return moment;
+    }
+
+    Moment matchState(const Trail& trail) {
+        constexpr std::uint64_t kRedZone = 128;
+        constexpr std::uint64_t kFrameBytes = 512;
+        const Clue& stop = trail.state;
+        std::vector<std::pair<Address, std::uint64_t>> ranges{{stop.sp - kRedZone, kFrameBytes}};
+        for (const Cell& cell : stop.cells) {
+            ranges.emplace_back(cell.address, (cell.bytes.size() + 3) / 4 * 4);
+        }
+        const auto stateOf = [&](const std::uint64_t* registers, const ProcessMemory& memory) {
+            std::string state(reinterpret_cast<const char*>(registers),
+                              std::min<std::size_t>(trail.registers.size(), 16) * 8);
+            for (const auto& [address, size] : ranges) {
+                state += memory.read(address, size);
+            }
+            return state;
+        };
+        ClosestVisit visits(stateOf(trail.registers.data(), ProcessMemory(m_inquiry.shown())));
+        std::optional<Moment> closest;
+        m_search.forEach(restOfSegment(trail.known), {{{stop.pc}}}, [&](const Hit& hit, Probe& probe) {
+            if (probe.registers().rsp == stop.sp &&
+                visits.add(stateOf(probe.tracee().dwarfRegisters().data(), probe.memory()))) {
+                closest = hit.position.at;
+            }
+            return !visits.settled();
+        });
+        if (!closest) {
+            throw SearchError(
+                "does not pass its present place in a replay; step to a line of the program first");
+        }
+        if (!visits.certain()) {
+            m_inquiry.doubts.insert(
+                "stood in a loop whose iterations look alike, so the search may have begun in another one");
+        }
+        return *closest;
+    }
+
+    /// An overrun of a heap block faults at another index if the block lies elsewhere.
+    void checkCrash(const Trail& trail) {
+        const auto probe = m_search.replays().reach(trail.known);
+        if (probe->registers().rip != trail.state.pc) {
+            throw SearchError("does not crash at the same place in a replay; roll back and run to a "
+                              "breakpoint before the crash");
+        }
+        const auto registers = probe->tracee().dwarfRegisters();
+        for (std::size_t i = 0; i < 2 && i < trail.registers.size(); ++i) {
+            if (registers[i] != trail.registers[i] &&
+                std::max(registers[i], trail.registers[i]) <= UINT32_MAX) {
+                m_inquiry.doubts.insert(
+                    "crashes with other registers in the replay, perhaps in another iteration");
+            }
+        }
+    }
+
+  private:
+    static Window restOfSegment(const Moment& moment) {
+        return {{moment, {moment.calls}}, Moment::endOf(moment.calls)};
+    }
+
+    static std::optional<Moment> firstMatch(Probe& probe, const Moment& from, const Clue& clue,
+                                            const Trigger& trigger) {
+        const auto holds = [&probe](const Cell& cell) {
+            return probe.memory().read(cell.address, cell.bytes.size()) == cell.bytes;
+        };
+        const Window window = restOfSegment(from);
+        Walk walk(probe, window.from, window.to, {{}, {trigger}});
+        bool held = clue.watched && holds(clue.cells.front());
+        while (const auto hit = walk.next()) {
+            const bool unchanged = clue.watched && std::exchange(held, holds(clue.cells.front()));
+            if (!unchanged && hit->position.at != from && probe.registers().rip == clue.pc &&
+                probe.registers().rsp == clue.sp && std::ranges::all_of(clue.cells, holds)) {
+                return hit->position.at;
+            }
+        }
+        return std::nullopt;
+    }
+
+    /// Moves the clue's heap addresses and pointers into the replays, as they are at the first visit.
+    bool translate(const Moment& from, Clue& clue, Trigger& trigger) const {
+        const auto probe = m_search.replays().reach(from);
+        if (!firstMatch(*probe, from, {clue.pc, clue.sp}, trigger)) {
+            return false;
+        }
+        for (Cell& cell : clue.cells) {
+            const auto moved = addressInProbe(m_inquiry, m_search.image(), *probe, cell.address, 0);
+            if (!moved) {
+                return false;
+            }
+            cell.address = *moved;
+            if (Address pointer = 0; cell.bytes.size() == sizeof pointer) {
+                std::memcpy(&pointer, cell.bytes.data(), sizeof pointer);
+                pointer = addressInProbe(m_inquiry, m_search.image(), *probe, pointer, 0).value_or(pointer);
+                std::memcpy(cell.bytes.data(), &pointer, sizeof pointer);
+            }
+        }
+        const Cell& first = clue.cells.front();
+        if (const auto pieces = m_search.watch(*probe, first.address, first.bytes.size());
+            clue.watched && pieces.size() == 1) {
+            trigger = pieces.front();
+        }
+        return true;
+    }
+
+    Inquiry& m_inquiry;
+    const HistorySearch& m_search;
+};
+
+} // namespace
+
+Moment resolveStop(Inquiry& inquiry, const HistorySearch& search, const Trail& trail) {
+    StopResolver resolver(inquiry, search);
+    if (trail.crashed) {
+        resolver.checkCrash(trail);
+    }
+    const auto moment = trail.broken ? std::nullopt : resolver.followClues(trail);
+    return moment ? *moment : resolver.matchState(trail);
+}
+
+std::optional<Address> addressInProbe(const Inquiry& inquiry, const ProgramImage& image, const Probe& probe,
+                                      Address address, std::uint64_t equalBytes) {
+    const ProcessMemory shown(inquiry.shown());
+    return image.isFixed(shown, address)
+               ? address
+               : relocate(shown, probe.memory(), address, equalBytes, probe.registers().rsp - 128);
+}
+
+} // namespace stopline::seek

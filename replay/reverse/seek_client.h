@@ -1,0 +1,40 @@
+#pragma once
+
+#include "gdbmi/protocol/seek_protocol.h"
+#include "replay/job/rank_process.h"
+
+#include <QObject>
+
+namespace stopline::replay {
+
+/// Sends queries to the seeker of one rank.
+class SeekClient : public QObject {
+    Q_OBJECT
+  public:
+    using Handler = std::function<void(const seek::Answer&)>;
+
+    /// The client that belongs to a live process and ends with it.
+    static SeekClient& of(RankProcess& live);
+
+    /// The handler is called once, from the event loop, unless the process is deleted first.
+    void ask(seek::Query query, Handler handler);
+    /// The open queries get errors as their answers.
+    void cancel();
+
+  signals:
+    void progressed(const QString& text);
+
+  private:
+    explicit SeekClient(RankProcess& live);
+    void onData(agent::DataHeader header, const QByteArray& bytes);
+    void failAll();
+
+    RankProcess& m_live;
+    quint64 m_asked = 0;
+    std::map<quint64, Handler> m_open;
+};
+
+/// Completes a text of the seeker: "rank 3 has no earlier line".
+[[nodiscard]] QString rankSentence(RankId rank, const std::string& rest);
+
+} // namespace stopline::replay

@@ -1,0 +1,81 @@
+#pragma once
+
+#include "replay/reverse/seek_client.h"
+
+namespace stopline::replay {
+
+class CommandTracker;
+class CurrentRecording;
+class CutPlanner;
+class PastProcesses;
+class RankFocus;
+class RankTable;
+class RewindControl;
+class RewindOperation;
+class SessionEvents;
+class TravelCommands;
+class VerbRules;
+
+/// A search of the past and the move to its result, as one operation that can be cancelled and undone. No rank
+/// moves during the search.
+class SearchOperation : public QObject {
+    Q_OBJECT
+  public:
+    SearchOperation(SessionEvents& events, const RankTable& ranks, RewindControl& rewind, const PastProcesses& pasts, RankFocus& focus,
+                    const CurrentRecording& recording, const CutPlanner& planner, CommandTracker& tracker, const VerbRules& rules,
+                    RewindOperation& operation, TravelCommands& travel);
+
+    /// Why the past cannot be searched now; empty if it can.
+    [[nodiscard]] QString whyNot() const;
+    /// Calls `work`, which must lead to moveTo() or end(). If the job has ended, it is first re-executed up to its
+    /// last calls.
+    Status begin(Verb verb, const std::function<void()>& work);
+    [[nodiscard]] bool active() const { return m_stage != Stage::Idle; }
+    /// Of the last operation.
+    [[nodiscard]] const Status& result() const { return m_result; }
+
+    /// Wraps a handler so that it is dropped once this search is over.
+    template <typename Handler>
+    auto whileSearching(Handler handler) {
+        return [this, serial = m_serial, handler](const auto&... answer) {
+            if (serial == m_serial && m_stage == Stage::Searching) {
+                handler(answer...);
+            }
+        };
+    }
+    void ask(RankId rank, const seek::Query& query, const SeekClient::Handler& handler);
+    /// The other ranks stay where they are. One of these becomes the shown rank.
+    void moveTo(const std::map<RankId, Target>& targets);
+    /// Without a move. An empty `problem` means success.
+    void end(const QString& problem);
+
+  signals:
+    void finished(bool ok);
+
+  private:
+    enum class Stage { Idle, Surveying, Reviving, Searching, Moving };
+    void revive(const std::function<void()>& work);
+    void search(const std::function<void()>& work);
+    void showProgress(const QString& text);
+    void cancelQueries();
+    void onOperationFinished(bool ok, const QString& text);
+
+    SessionEvents& m_events;
+    const RankTable& m_ranks;
+    RewindControl& m_rewind;
+    const PastProcesses& m_pasts;
+    RankFocus& m_focus;
+    const CurrentRecording& m_recording;
+    const CutPlanner& m_planner;
+    CommandTracker& m_tracker;
+    const VerbRules& m_rules;
+    RewindOperation& m_operation;
+    TravelCommands& m_travel;
+    Stage m_stage = Stage::Idle;
+    Verb m_verb = Verb::ReverseStep;
+    quint64 m_serial = 0;
+    std::function<void()> m_survey; ///< keeps other commands out
+    Status m_result = Unit{};
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,102 @@
+"""What the seeker needs from gdb: the state at a stop, addresses of breakpoints, and their conditions."""
+import contextlib
+import re
+from typing import Any, Dict, List
+
+import gdb  # type: ignore
+
+import stopline_breakpoints
+from stopline_fortran import in_fortran
+from stopline_origin import Cell, cell_of, frame_variables, is_scalar, try_read
+from stopline_statements import references
+
+_REGISTERS = ["rax", "rdx", "rcx", "rbx", "rsi", "rdi", "rbp", "rsp"] + [f"r{number}" for number in range(8, 16)]
+_MOST_CELLS = 32
+
+
+def state() -> Dict[str, Any]:
+    """The registers, and the scalars of the innermost frame."""
+    frame = gdb.newest_frame()
+    cells = []
+    for symbol in frame_variables():
+        with contextlib.suppress(gdb.error, ValueError):
+            cells.append(cell_of(symbol.name, symbol.value(frame)))
+    return {"registers": [f"{int(frame.read_register(name)) % 2 ** 64:x}" for name in _REGISTERS],
+            "cells": cells[:_MOST_CELLS]}
+
+
+def condition_cells(condition: str) -> List[Cell]:
+    """The memory that decides a condition. It fails if anything else has a say."""
+    if "$" in condition or re.search(r"(?:^|[^\w\s)\]])\s*\*\s*[(*]|\)\s*(?:->|\[)", condition):
+        raise ValueError("The condition depends on more than its variables.")
+    cells = []
+    for reference in references(condition, in_fortran()):
+        value = try_read(reference.text)
+        if value is None:
+            raise ValueError(f"{reference.text} is no variable.")
+        if value.type.code != gdb.TYPE_CODE_ENUM or value.address is not None:
+            cells.append(cell_of(reference.text, value))
+        pointers = map(try_read, reference.prefixes)
+        cells += [cell_of("", pointer) for pointer in pointers if pointer is not None and is_scalar(pointer)]
+        for inner in reference.inner:
+            cells += condition_cells(inner)
+    return cells
+
+
+def sites(number: int) -> Dict[str, Any]:
+    """The addresses of a breakpoint, and the arguments that its filters on MPI calls look at."""
+    listing = gdb.execute(f"info breakpoints {number}", to_string=True)
+    masks = re.search(r"_stopline_hit\(\d+, (\d+), (\d+)\)", listing)
+    return {"addresses": [int(text, 16) for text in re.findall(r"^\d.*? y +(0x[0-9a-f]+)", listing, re.MULTILINE)],
+            "masks": [int(masks[1]), int(masks[2])] if masks else [0, 0]}
+
+
+class _Tally:
+    """Counts the hits of the main thread, and remembers the last one at which a rule held."""
+
+    def __init__(self, total: int) -> None:
+        self.total, self.seen, self.last = total, 0, 0
+
+    def hit(self, rules: List[Dict[str, Any]]) -> bool:
+        if gdb.selected_thread().num == 1 and self.seen < self.total:
+            self.seen += 1
+            for rule in rules:
+                stopline_breakpoints.define(0, rule)
+                with contextlib.suppress(gdb.GdbError):  # as going forward, a condition that fails stops
+                    if not stopline_breakpoints.hit(0, *rule["masks"]):
+                        continue
+                self.last = self.seen
+        return self.seen == self.total
+
+
+class _Site(gdb.Breakpoint):  # type: ignore
+    def __init__(self, address: int, size: int, tally: _Tally, rules: List[Dict[str, Any]]) -> None:
+        place = f"*(char(*)[{size}]){address:#x}" if size else f"*{address:#x}"
+        super().__init__(place, gdb.BP_WATCHPOINT if size else gdb.BP_BREAKPOINT, internal=True)
+        self.tally, self.rules = tally, rules
+
+    def stop(self) -> bool:
+        return self.tally.hit(self.rules)
+
+
+def last_hit(total: int, *entries: Any) -> int:
+    """Runs a probe through `total` hits. Returns the number of the last one whose rule held, or 0."""
+    tally = _Tally(total)
+    rules: Dict[Any, List[Dict[str, Any]]] = {}
+    for address, size, rule in entries:
+        rules.setdefault((address, size), []).append(rule)
+        library = gdb.solib_name(address)
+        if size or library:  # the program's frame may lie beyond any library
+            gdb.execute("sharedlibrary", to_string=True)
+    for command in ("handle SIGSYS nostop noprint pass", "handle SIGSTOP nostop noprint nopass", "set language c"):
+        gdb.execute(command, to_string=True)
+    for (address, size), own in rules.items():
+        _Site(address, size, tally, own)
+    gdb.execute("set language auto", to_string=True)
+    here = rules.get((gdb.newest_frame().pc(), 0))
+    if here is None or not tally.hit(here):
+        gdb.execute("continue", to_string=True)
+    gdb.execute("kill", to_string=True)
+    if tally.seen != total:
+        raise ValueError("The replay took another path.")
+    return tally.last

@@ -1,0 +1,120 @@
+"""Finds the assignments and operands in a C, C++ or Fortran statement. It needs no gdb."""
+import re
+from typing import Iterator, List, NamedTuple
+
+_MOST_LINES = 30
+_C_NOISE = re.compile(r'"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\'|//.*|/\*(?s:.*?)\*/|^[ \t]*#.*', re.MULTILINE)
+_FORTRAN_NOISE = re.compile(r"""'[^'\n]*'|"[^"\n]*"|!.*""")
+_CONTROL = re.compile(r"\s*(?:else\b\s*)?(?:for|if|while|switch|where|forall)\s*\(", re.IGNORECASE)
+_ASSIGNS = re.compile(r"(<<|>>|[-+*/%&|^]|(?<![=!<>]))=(?![=>])")
+_NAME = re.compile(r"(?<![\w.$])[A-Za-z_]\w*(?:::\w+)*")
+
+
+class Assignment(NamedTuple):
+    target: str  # empty if the statement assigns nothing
+    source: str
+
+
+class Reference(NamedTuple):
+    """A name with its subscripts, arguments and members."""
+    text: str
+    prefixes: List[str]  # `a` and `a->b` of `a->b[i]`
+    inner: List[str]  # the contents of its brackets
+
+
+def statement_at(text: str, line: int, fortran: bool, fixed_form: bool = False) -> str:
+    """The statement that includes a line, without comments and strings."""
+    noise = _FORTRAN_NOISE if fortran else _C_NOISE
+    lines = noise.sub(lambda match: "\n" * match[0].count("\n"), text).split("\n")
+    if not 1 <= line <= len(lines):
+        return ""
+
+    def joins_next(index: int) -> bool:
+        end = lines[index].rstrip()[-1:]
+        if fixed_form:
+            return bool(re.match(r" {5}[^ 0]", lines[index + 1]))
+        return end == "&" if fortran else end not in ";{}"
+
+    first = last = line - 1
+    while first > max(0, line - _MOST_LINES) and joins_next(first - 1):
+        first -= 1
+    while last + 1 < min(len(lines), line + _MOST_LINES) and joins_next(last):
+        last += 1
+    parts = [part.expandtabs(6)[6:] if fixed_form else part for part in lines[first:last + 1]]
+    return " ".join(" ".join(part.strip("& \t\r") if fortran else part for part in parts).split())
+
+
+def _masked(text: str) -> str:
+    """The text with the contents of its round and square brackets blanked out."""
+    depth, result = 0, []
+    for character in text:
+        depth = max(0, depth - (character in ")]"))
+        result.append("_" if depth else character)
+        depth += character in "(["
+    return "".join(result)
+
+
+def _closing(text: str, opening: int) -> int:
+    match = re.search(r"[)\]]", _masked(text[opening:]))
+    return opening + match.start() if match else len(text)
+
+
+def _clauses(text: str) -> Iterator[str]:
+    masked = re.sub(r"=\s*\{[^;]*\}", lambda match: "_" * len(match[0]), _masked(text))
+    for match in re.finditer(r"[^;,{}]+", masked):
+        clause = text[match.start():match.end()]
+        control = _CONTROL.match(clause)
+        while control:
+            end = _closing(clause, control.end() - 1)
+            yield from _clauses(clause[control.end():end])
+            clause = clause[end + 1:]
+            control = _CONTROL.match(clause)
+        yield clause
+
+
+def assignments(statement: str) -> List[Assignment]:
+    found = []
+    for clause in _clauses(statement):
+        operator = _ASSIGNS.search(_masked(clause))
+        step = re.fullmatch(r"\s*(?:\+\+|--)(.+)|(.+)(?:\+\+|--)\s*", clause)
+        if operator:
+            left = clause[:operator.start()].strip()
+            declared = re.match(r".*[\w>][\s*&]+(?=[A-Za-z_])", _masked(left))
+            target = left[declared.end():] if declared else left
+            found.append(Assignment(target, (f"{target} + " if operator[1] else "") + clause[operator.end():].strip()))
+        elif step:
+            found.append(Assignment((step[1] or step[2]).strip(), (step[1] or step[2]).strip()))
+    return found or [Assignment("", statement)]
+
+
+def references(expression: str, fortran: bool) -> Iterator[Reference]:
+    """The outermost references, from left to right."""
+    text = re.sub(r"\.[A-Za-z]+\.", "+", expression) if fortran else expression
+    suffix = re.compile(r"\s*(?:(\()|%\s*\w+)" if fortran else r"\s*(?:([(\[])|(?:\.|->)\s*\w+)")
+    name = _NAME.search(text)
+    while name:
+        end, prefixes, inner = name.end(), [], []
+        more = suffix.match(text, end)
+        while more:
+            prefixes.append(text[name.start():end])
+            end = more.end()
+            if more[1]:
+                end = _closing(text, end - 1) + 1
+                inner.append(text[more.end():end - 1])
+            more = suffix.match(text, end)
+        whole = text[name.start():end]
+        if not fortran and re.search(r"(?:^|[^\w\s)\]])\s*\*\s*$", text[:name.start()]):
+            prefixes.append(whole)
+            whole = f"{whole}[0{text[end:end + 2]}]" if text[end:end + 2] in ("++", "--") else "*" + whole
+        yield Reference(whole, prefixes, inner)
+        name = _NAME.search(text, end)
+
+
+def without_side_effects(reference: str) -> List[str]:
+    """What a reference such as b[m++] means before its increment and after it."""
+    step = re.search(r"(\w+)\s*(\+\+|--)|(\+\+|--)\s*(\w+)", reference)
+    readings = [reference]
+    if step:
+        other = f"{step[1]} {'-' if step[2] == '++' else '+'} 1" if step[1] else f"{step[4]} {step[3][0]} 1"
+        readings = [reference.replace(step[0], index, 1) for index in (other, step[1] or step[4])]
+    return [one for one in readings if not _ASSIGNS.search(one) and not re.search(r"\+\+|--", one)]

@@ -1,0 +1,17 @@
+// Facts in the data log that a replay does not need. The debugger follows values and decodes messages by
+// them.
+#pragma once
+
+#include "tracelib/format/type_signature.h"
+#include "tracelib/preload/datalog/effects.h"
+
+namespace stopline::preload {
+
+/// Empty if the type has too many fields.
+trace::TypeSignature basicTypesOf(MPI_Datatype type);
+/// Appends the Packed effect of an MPI_Pack that succeeded.
+void annotatePacking(const LoggedCall& call, EffectList& effects);
+/// Appends the Neighbors effect of a neighbourhood collective that succeeded.
+void annotateNeighbors(const LoggedCall& call, EffectList& effects);
+
+} // namespace stopline::preload
