@@ -1,10 +1,12 @@
 #include "app/panels/call_dock.h"
 
 #include "app/panels/call_details.h"
+#include "app/panels/payload_preview.h"
 #include "app/widgets/look.h"
 
 #include <QEvent>
 #include <QTextBrowser>
+#include <QVBoxLayout>
 
 namespace stopline::app {
 
@@ -15,7 +17,12 @@ CallDock::CallDock(Look* look, QWidget* parent)
     m_view->setOpenLinks(false);
     m_view->setPlaceholderText(
         tr("Select a call in the diagram to see its details."));
-    setWidget(m_view);
+    setWidget(new QWidget(this));
+    auto* layout = new QVBoxLayout(widget());
+    layout->setContentsMargins(0, 0, 0, 0);
+    layout->setSpacing(0);
+    layout->addWidget(m_view, 1);
+    layout->addWidget(new PayloadPreview(look, widget()));
     connect(m_view, &QTextBrowser::anchorClicked, this, [this](const QUrl& url) {
         if (const auto call = callOfLink(url.toString())) {
             m_look->selectCall(*call, true);

@@ -1,5 +1,6 @@
 #include "app/panels/diagram_pane.h"
 
+#include "app/panels/origin_overlay.h"
 #include "viewer/widget/diagram_widget.h"
 #include "app/widgets/actions.h"
 #include "app/widgets/look.h"
@@ -57,6 +58,7 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
     layout->addWidget(m_bar);
     layout->addWidget(m_diagram, 1);
     buildToolBar();
+    showOriginOn(m_diagram, m_session->parts());
 
     connect(m_diagram, &viewer::DiagramWidget::selectionChanged, this,
             [this](const std::optional<CallRef>& call) { m_look->selectCall(call, call.has_value()); });

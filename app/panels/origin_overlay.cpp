@@ -12,7 +12,8 @@ void showOriginOn(viewer::DiagramWidget* diagram, SessionParts& parts) {
         std::vector<viewer::ChainLink> drawn;
         for (const OriginLink& link : parts.origin.chain().links) {
             if (link.target) { // only the last link can lack a place
-                drawn.push_back({link.rank, link.event, QStringLiteral("%1: %2").arg(lineText(link.location), link.value)});
+                drawn.push_back({link.rank, link.event,
+                                 QStringLiteral("%1: %2").arg(lineText(link.location), link.value)});
             }
         }
         diagram->setChain(std::move(drawn));

@@ -3,15 +3,20 @@
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
 #include "replay/describe/words.h"
+#include "replay/session/session_parts.h"
 
 #include <QCheckBox>
 #include <QEvent>
 #include <QHBoxLayout>
 #include <QLabel>
 #include <QLineEdit>
+#include <QMenu>
+#include <QMouseEvent>
 #include <QPlainTextEdit>
 #include <QScrollBar>
+#include <QTextBlock>
 #include <QTextCursor>
+#include <QToolTip>
 #include <QVBoxLayout>
 
 namespace stopline::app {
@@ -28,6 +33,16 @@ OutputDock::OutputDock(replay::Session* session, QWidget* parent)
     m_view->setMaximumBlockCount(OutputLog::kMostLines);
     m_view->setFrameShape(QFrame::NoFrame);
     m_view->setPlaceholderText(tr("Program output appears here, prefixed with the rank: [2] hello"));
+    m_view->setToolTip(tr("Click a line to take its rank to where it was printed. Drag to select text."));
+    m_view->viewport()->installEventFilter(this);
+    m_view->setContextMenuPolicy(Qt::CustomContextMenu);
+    connect(m_view, &QWidget::customContextMenuRequested, this, [this](const QPoint& point) {
+        QMenu* menu = m_view->createStandardContextMenu();
+        menu->setAttribute(Qt::WA_DeleteOnClose);
+        const int number = m_view->cursorForPosition(point).block().userState();
+        menu->addAction(tr("Go to where this was printed"), this, [this, number] { goToLine(number); })->setEnabled(number >= 0);
+        menu->popup(m_view->viewport()->mapToGlobal(point));
+    });
     m_ranks->setPlaceholderText(tr("all ranks, or 0-3,7"));
     m_ranks->setClearButtonEnabled(true);
     m_ranks->setMaximumWidth(150);
@@ -106,7 +121,7 @@ bool OutputDock::matches(const OutputLine& line) const {
            (m_text->text().isEmpty() || line.text.contains(m_text->text(), Qt::CaseInsensitive));
 }
 
-void OutputDock::appendLine(const OutputLine& line) {
+void OutputDock::appendLine(const OutputLine& line, int number) {
     const bool dark = isDark(palette());
     QTextCursor cursor(m_view->document());
     cursor.movePosition(QTextCursor::End);
@@ -119,6 +134,7 @@ void OutputDock::appendLine(const OutputLine& line) {
     body.setForeground(line.stream == 2 ? accent(Accent::Red, dark) : palette().color(QPalette::Text));
     const QString who =
         line.rank.value() < 0 ? tr("[launcher] ") : QStringLiteral("[%1] ").arg(rankText(line.rank));
+    cursor.block().setUserState(number);
     cursor.insertText(who, tag);
     cursor.insertText(line.text, body);
 }
@@ -130,7 +146,7 @@ void OutputDock::append(int from) {
     const auto& lines = m_log->lines();
     for (qsizetype i = from; i < lines.size(); ++i) {
         if (matches(lines.at(i))) {
-            appendLine(lines.at(i));
+            appendLine(lines.at(i), int(m_log->dropped() + i));
         }
     }
     m_view->setUpdatesEnabled(true);
@@ -143,6 +159,30 @@ void OutputDock::rebuild() {
     m_view->clear();
     append(0);
     m_view->verticalScrollBar()->setValue(m_view->verticalScrollBar()->maximum());
+}
+
+/// A stray click must not pause or re-execute a job. The context menu does that.
+bool OutputDock::eventFilter(QObject* watched, QEvent* event) {
+    const auto* click = event->type() == QEvent::MouseButtonRelease ? static_cast<QMouseEvent*>(event) : nullptr;
+    if (click != nullptr && click->button() == Qt::LeftButton && !m_view->textCursor().hasSelection()) {
+        QTextCursor end = m_view->cursorForPosition(click->pos());
+        end.movePosition(QTextCursor::EndOfBlock);
+        const QPoint corner = m_view->cursorRect(end).bottomRight();
+        const bool onText = click->pos().x() <= corner.x() && click->pos().y() <= corner.y();
+        if (onText && m_session->allStopped() && m_session->parts().ranks.anyoneLives()) {
+            goToLine(end.block().userState());
+        } else if (onText) {
+            QToolTip::showText(click->globalPosition().toPoint(), tr("The job is not stopped. Use the context menu to go to this line anyway."), m_view);
+        }
+    }
+    return QDockWidget::eventFilter(watched, event);
+}
+
+void OutputDock::goToLine(int number) {
+    replay::SessionParts& parts = m_session->parts();
+    if (const Status begun = parts.search.active() ? Unit{} : parts.outputMoments.goTo(number); !begun) {
+        parts.notices.say(replay::Severity::Warning, tr("Cannot go to that output: %1.").arg(begun.error().text));
+    }
 }
 
 void OutputDock::changeEvent(QEvent* event) {

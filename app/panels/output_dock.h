@@ -29,13 +29,16 @@ class OutputDock : public QDockWidget {
 
   protected:
     void changeEvent(QEvent* event) override;
+    bool eventFilter(QObject* watched, QEvent* event) override;
 
   private:
     void append(int from);
     void rebuild();
     void readFilter();
     [[nodiscard]] bool matches(const OutputLine& line) const;
-    void appendLine(const OutputLine& line);
+    /// `number` counts the completed lines since the output was cleared.
+    void appendLine(const OutputLine& line, int number = -1);
+    void goToLine(int number);
 
     replay::Session* m_session;
     OutputLog* m_log;

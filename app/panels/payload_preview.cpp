@@ -48,29 +48,33 @@ void PayloadPreview::reload() {
         return;
     }
     setText(tr("Reading the data…"));
-    readPayloads(parts, {*call}, [self = QPointer(this), request = ++m_request](const Result<QVector<Payload>>& payloads) {
-        if (!self || self->m_request != request) {
-            return;
-        }
-        self->m_hasData = payloads.ok();
-        if (!payloads) {
-            self->setText(tr("No data: %1.").arg(payloads.error().text.toHtmlEscaped()));
-            return;
-        }
-        QString html;
-        for (const Payload& payload : payloads.value().mid(0, kShownMessages)) {
-            const QStringList lines = payload.lines(kShownValues);
-            html += u"%1<br><b>%2</b><br>"_s.arg(lines.first().toHtmlEscaped(), lines.value(1).toHtmlEscaped());
-        }
-        self->setText(html + tr("<a href='array'>Show all data in the array viewer</a>"));
-    });
+    readPayloads(parts, {*call},
+                 [self = QPointer(this), request = ++m_request](const Result<QVector<Payload>>& payloads) {
+                     if (!self || self->m_request != request) {
+                         return;
+                     }
+                     self->m_hasData = payloads.ok();
+                     if (!payloads) {
+                         self->setText(tr("No data: %1.").arg(payloads.error().text.toHtmlEscaped()));
+                         return;
+                     }
+                     QString html;
+                     for (const Payload& payload : payloads.value().mid(0, kShownMessages)) {
+                         const QStringList lines = payload.lines(kShownValues);
+                         html += u"%1<br><b>%2</b><br>"_s.arg(lines.first().toHtmlEscaped(),
+                                                              lines.value(1).toHtmlEscaped());
+                     }
+                     self->setText(html + tr("<a href='array'>Show all data in the array viewer</a>"));
+                 });
 }
 
 void PayloadPreview::onLink(const QString& link) {
     SessionParts& parts = m_look->session()->parts();
     if (const auto call = m_look->call(); call && link == u"array") {
-        emit m_look->viewWanted(link, u"payload %1 %2"_s.arg(rankText(call->rank)).arg(parts.recording.timeline().call(*call).begin.value()));
-    } else if (const Status begun = parts.search.begin(Verb::Replay, [&parts] { parts.search.end({}); }); !begun) {
+        emit m_look->viewWanted(link, u"payload %1 %2"_s.arg(rankText(call->rank))
+                                          .arg(parts.recording.timeline().call(*call).begin.value()));
+    } else if (const Status begun = parts.search.begin(Verb::Replay, [&parts] { parts.search.end({}); });
+               !begun) {
         setText(tr("No data: %1.").arg(begun.error().text.toHtmlEscaped()));
     }
 }

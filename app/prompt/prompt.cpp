@@ -87,7 +87,10 @@ class Prompt : public QObject {
                 QCoreApplication::exit(*code);
                 return;
             }
-            m_repeated = line.verb == ScriptVerb::Step ? text : QString();
+            m_repeated =
+                line.verb == ScriptVerb::Step || line.name.startsWith(u"reverse-") || line.text == u"operand"
+                    ? text
+                    : QString();
         }
         m_reporter.flush();
         m_editor.read(u"(stopline %1) "_s.arg(focusText(m_session.focus())));

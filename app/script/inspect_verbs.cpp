@@ -3,6 +3,7 @@
 #include "app/script/batch.h"
 #include "app/script/breakpoint_syntax.h"
 #include "app/script/finding_verbs.h"
+#include "app/script/reverse_verbs.h"
 #include "app/script/selected_frame.h"
 #include "app/script/text.h"
 #include "app/script/variable_node.h"
@@ -334,6 +335,9 @@ QString takeRankSuffix(QString& text) {
 }
 
 Status performInspectVerb(const VerbContext& context) {
+    if (const std::optional<Status> status = performReverseVerb(context)) {
+        return *status;
+    }
     static const std::map<QStringView, Status (*)(const VerbContext&)> verbs{
         {u"stacks", stacksVerb},     {u"across", acrossVerb},    {u"console", consoleVerb},
         {u"array", arrayVerb},       {u"modules", modulesVerb},  {u"threads", threadsVerb},

@@ -13,13 +13,25 @@ using namespace replay;
 namespace {
 
 const QMap<QString, QString>& aliasTable() {
-    static const QMap<QString, QString> table{
-        {u"b"_s, u"break"_s},        {u"c"_s, u"continue"_s},  {u"n"_s, u"step over"_s},
-        {u"next"_s, u"step over"_s}, {u"s"_s, u"step into"_s}, {u"finish"_s, u"step out"_s},
-        {u"p"_s, u"print"_s},        {u"bt"_s, u"stack"_s},    {u"backtrace"_s, u"stack"_s},
-        {u"q"_s, u"quit"_s},         {u"exit"_s, u"quit"_s},   {u"r"_s, u"run"_s},
-        {u"d"_s, u"delete"_s},       {u"f"_s, u"frame"_s},     {u"l"_s, u"list"_s},
-        {u"h"_s, u"help"_s}};
+    static const QMap<QString, QString> table{{u"b"_s, u"break"_s},
+                                              {u"c"_s, u"continue"_s},
+                                              {u"n"_s, u"step over"_s},
+                                              {u"next"_s, u"step over"_s},
+                                              {u"s"_s, u"step into"_s},
+                                              {u"finish"_s, u"step out"_s},
+                                              {u"p"_s, u"print"_s},
+                                              {u"bt"_s, u"stack"_s},
+                                              {u"backtrace"_s, u"stack"_s},
+                                              {u"q"_s, u"quit"_s},
+                                              {u"exit"_s, u"quit"_s},
+                                              {u"r"_s, u"run"_s},
+                                              {u"d"_s, u"delete"_s},
+                                              {u"f"_s, u"frame"_s},
+                                              {u"l"_s, u"list"_s},
+                                              {u"h"_s, u"help"_s},
+                                              {u"rs"_s, u"reverse-step"_s},
+                                              {u"rn"_s, u"reverse-next"_s},
+                                              {u"rc"_s, u"reverse-continue"_s}};
     return table;
 }
 

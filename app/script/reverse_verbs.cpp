@@ -15,7 +15,8 @@ namespace {
 Status awaitSearch(const VerbContext& c, const Status& begun) {
     const SessionParts& parts = c.session.parts();
     if (begun && !c.waitFor([&parts] { return !parts.search.active() && !parts.origin.reading(); })) {
-        return Error{ErrorCode::TimedOut, u"still under way (%1); `cancel` ends it"_s.arg(c.session.operation())};
+        return Error{ErrorCode::TimedOut,
+                     u"still under way (%1); `cancel` ends it"_s.arg(c.session.operation())};
     }
     return begun ? parts.search.result() : begun;
 }
@@ -49,10 +50,13 @@ Status originVerb(const VerbContext& c) {
 Status operandVerb(const VerbContext& c) {
     OriginCommands& origin = c.session.parts().origin;
     const bool repeats = c.line.rest == u"auto";
-    const auto choice = repeats || c.line.rest.isEmpty() ? std::nullopt : std::optional<qsizetype>(qsizetype(c.line.rest.toInt()) - 1);
+    const auto choice = repeats || c.line.rest.isEmpty()
+                            ? std::nullopt
+                            : std::optional<qsizetype>(qsizetype(c.line.rest.toInt()) - 1);
     const qsizetype first = origin.chain().links.size();
     Status status = awaitSearch(c, origin.follow(choice, repeats));
-    for (const QString& line : origin.chain().links.size() > first ? origin.chain().lines(first) : QStringList()) {
+    for (const QString& line :
+         origin.chain().links.size() > first ? origin.chain().lines(first) : QStringList()) {
         c.out << c.tidy(line);
     }
     return status;
@@ -60,7 +64,10 @@ Status operandVerb(const VerbContext& c) {
 
 Status chainVerb(const VerbContext& c) {
     const bool empty = c.session.parts().origin.chain().links.isEmpty();
-    return printChain(c, empty ? VerbContext::failure(u"no value is being followed; start with `origin`"_s) : Status(Unit{}), true);
+    return printChain(c,
+                      empty ? VerbContext::failure(u"no value is being followed; start with `origin`"_s)
+                            : Status(Unit{}),
+                      true);
 }
 
 Status visitVerb(const VerbContext& c) {
@@ -92,11 +99,14 @@ Status payloadVerb(const VerbContext& c) {
         return request.error();
     }
     if (!parts.ranks.anyoneLives() && movesData(parts, request.value().call)) {
-        if (Status revived = awaitSearch(c, parts.search.begin(Verb::Replay, [&parts] { parts.search.end({}); })); !revived) {
+        if (Status revived =
+                awaitSearch(c, parts.search.begin(Verb::Replay, [&parts] { parts.search.end({}); }));
+            !revived) {
             return revived;
         }
     }
-    const auto payloads = c.await<QVector<Payload>>([&](const auto& done) { readPayloads(parts, request.value(), done); });
+    const auto payloads =
+        c.await<QVector<Payload>>([&](const auto& done) { readPayloads(parts, request.value(), done); });
     if (!payloads) {
         return payloads.error();
     }
@@ -116,10 +126,16 @@ Status payloadVerb(const VerbContext& c) {
 
 std::optional<Status> performReverseVerb(const VerbContext& context) {
     static const std::map<QStringView, Status (*)(const VerbContext&)> verbs{
-        {u"reverse-step", reverseVerb<Verb::ReverseStep>}, {u"reverse-next", reverseVerb<Verb::ReverseNext>},
-        {u"reverse-finish", reverseVerb<Verb::ReverseFinish>}, {u"reverse-continue", reverseVerb<Verb::ReverseContinue>},
-        {u"origin", originVerb}, {u"operand", operandVerb}, {u"chain", chainVerb}, {u"visit", visitVerb},
-        {u"goto-output", gotoOutputVerb}, {u"payload", payloadVerb}};
+        {u"reverse-step", reverseVerb<Verb::ReverseStep>},
+        {u"reverse-next", reverseVerb<Verb::ReverseNext>},
+        {u"reverse-finish", reverseVerb<Verb::ReverseFinish>},
+        {u"reverse-continue", reverseVerb<Verb::ReverseContinue>},
+        {u"origin", originVerb},
+        {u"operand", operandVerb},
+        {u"chain", chainVerb},
+        {u"visit", visitVerb},
+        {u"goto-output", gotoOutputVerb},
+        {u"payload", payloadVerb}};
     const auto verb = verbs.find(context.line.name);
     return verb == verbs.end() ? std::nullopt : std::optional(verb->second(context));
 }

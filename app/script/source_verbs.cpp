@@ -3,6 +3,7 @@
 #include "app/script/batch.h"
 #include "app/script/selected_frame.h"
 #include "replay/inspect/source_index.h"
+#include "replay/session/session_parts.h"
 
 #include <QDir>
 #include <QFile>
@@ -39,6 +40,7 @@ std::optional<Status> SourceVerbs::perform(const VerbContext& context) {
             return VerbContext::failure(u"%1 is not a directory"_s.arg(line.words.at(1)));
         }
         m_finder.map(line.words.at(0), directory.absoluteFilePath());
+        context.session.parts().origin.setSourceFinder(std::bind_front(&SourceFinder::find, m_finder));
         if (context.window != nullptr) {
             context.window->mapSources(line.words.at(0), directory.absoluteFilePath());
         }

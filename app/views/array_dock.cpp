@@ -5,6 +5,7 @@
 #include "app/script/text.h"
 #include "app/script/variable_node.h"
 #include "app/views/csv_export.h"
+#include "replay/inspect/message_data.h"
 #include "replay/inspect/rank_queries.h"
 #include "replay/session/session_parts.h"
 
@@ -30,6 +31,7 @@ ArrayDock::ArrayDock(Look* look, QWidget* parent) : FollowingDock(tr("Array"), u
     m_table->horizontalHeader()->setDefaultSectionSize(fontMetrics().horizontalAdvance(u" -0.0001234567 "_s));
     m_table->setContextMenuPolicy(Qt::ActionsContextMenu);
     m_table->addAction(tr("Stop when this element changes"), this, &ArrayDock::watchElement);
+    m_table->addAction(tr("Where did this value come from?"), this, &ArrayDock::traceElement);
     m_statistics->setReadOnly(true);
     m_status->setTextFormat(Qt::PlainText);
     m_status->setWordWrap(true);
@@ -68,6 +70,13 @@ void ArrayDock::setSlice(const QString& expression, const QString& ranks) {
 
 void ArrayDock::reload() {
     m_reader.reset();
+    const bool message = m_expression.startsWith(u"payload ");
+    m_table->setContextMenuPolicy(message ? Qt::NoContextMenu
+                                          : Qt::ActionsContextMenu); // it has no addresses
+    if (message) {
+        readMessage(m_expression.section(u' ', 1));
+        return;
+    }
     SessionParts& parts = session().parts();
     const auto ranks = m_ranks.isEmpty()   ? QVector<RankId>{look().rank()}
                        : m_ranks == u"all" ? everyRank(parts)
@@ -87,7 +96,30 @@ void ArrayDock::reload() {
             [this] { showArrays(m_reader->arrays(), m_reader->problems()); });
 }
 
+void ArrayDock::readMessage(const QString& words) {
+    const auto request = PayloadRequest::parse(session().parts(), words);
+    if (!request) {
+        showArrays({}, {request.error().text});
+        return;
+    }
+    m_status->setText(tr("Reading…"));
+    readPayloads(session().parts(), request.value(),
+                 whenCurrent([this](const Result<QVector<Payload>>& payloads) {
+                     Arrays arrays;
+                     QStringList titles;
+                     for (const Payload& payload : payloads ? payloads.value() : QVector<Payload>()) {
+                         arrays << payloadArray(payload);
+                         const qint64 rows = arrays.last()->layout().rows();
+                         titles << payload.lines(0).first() + (rows < payload.elements()
+                                                                   ? tr(" (the first %1 are shown)").arg(rows)
+                                                                   : QString());
+                     }
+                     showArrays(arrays, {payloads ? titles.join(u"; ") : payloads.error().text});
+                 }));
+}
+
 void ArrayDock::showArrays(const Arrays& arrays, const QStringList& notes) {
+    m_arrays = arrays;
     answered();
     m_model.setArrays(arrays);
     m_line->setArrays(arrays);
@@ -117,7 +149,7 @@ void ArrayDock::showArrays(const Arrays& arrays, const QStringList& notes) {
 }
 
 void ArrayDock::cancelOrExport() {
-    if (!m_reader || !m_reader->done()) {
+    if (m_reader && !m_reader->done()) {
         m_reader.reset();
         showArrays({}, {tr("Cancelled.")});
         return;
@@ -126,16 +158,22 @@ void ArrayDock::cancelOrExport() {
     dialog->setAttribute(Qt::WA_DeleteOnClose);
     dialog->setAcceptMode(QFileDialog::AcceptSave);
     dialog->setDefaultSuffix(u"csv"_s);
-    connect(dialog, &QFileDialog::fileSelected, this,
-            [this, arrays = m_reader->arrays()](const QString& path) {
-                new CsvExport(
-                    arrays, path,
-                    [this, path](const Status& written) {
-                        m_status->setText(written ? tr("Exported to %1").arg(path) : written.error().text);
-                    },
-                    this);
-            });
+    connect(dialog, &QFileDialog::fileSelected, this, [this, arrays = m_arrays](const QString& path) {
+        new CsvExport(
+            arrays, path,
+            [this, path](const Status& written) {
+                m_status->setText(written ? tr("Exported to %1").arg(path) : written.error().text);
+            },
+            this);
+    });
     dialog->open();
+}
+
+void ArrayDock::traceElement() {
+    if (const auto [array, element] = m_model.elementAt(m_table->currentIndex()); array != nullptr) {
+        look().showRank(array->rank());
+        emit look().viewWanted(u"origin"_s, array->layout().memoryOf(element));
+    }
 }
 
 void ArrayDock::watchElement() {

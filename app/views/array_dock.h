@@ -25,11 +25,14 @@ class ArrayDock : public FollowingDock {
     void reload() override;
     void showArrays(const replay::Arrays& arrays, const QStringList& notes);
     void cancelOrExport();
+    void readMessage(const QString& words);
+    void traceElement();
     void watchElement();
 
     QString m_expression;
     QString m_ranks;
     std::unique_ptr<replay::ArrayReader> m_reader;
+    replay::Arrays m_arrays;
     ArrayTable m_model;
     QLineEdit* m_entry = new QLineEdit(this);
     QLineEdit* m_rankEntry = new QLineEdit(this);

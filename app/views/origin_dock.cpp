@@ -15,7 +15,8 @@ using namespace replay;
 
 OriginDock::OriginDock(Look* look, QWidget* parent) : QDockWidget(tr("Origin"), parent), m_look(look) {
     setObjectName(u"origin"_s);
-    m_entry->setPlaceholderText(tr("Where did this value come from? Type a variable or an element of the shown rank."));
+    m_entry->setPlaceholderText(
+        tr("Where did this value come from? Type a variable or an element of the shown rank."));
     m_follow->setToolTip(tr("Follow the bold operand again and again, until there is none"));
     m_links->setObjectName(u"originLinks"_s);
     m_links->setHeaderLabels({tr("Link"), tr("Rank"), tr("Line"), tr("Value"), tr("What happened")});
@@ -52,8 +53,12 @@ OriginDock::OriginDock(Look* look, QWidget* parent) : QDockWidget(tr("Origin"), 
     connect(clear, &QPushButton::clicked, &parts.origin, &OriginCommands::clear);
     connect(m_follow, &QPushButton::clicked, this, [this, &parts] { report(parts.origin.follow({}, true)); });
     for (const auto signal : {&QTreeWidget::clicked, &QTreeWidget::activated}) { // a double click sends both
-        connect(m_links, signal, this, [this, &parts](const QModelIndex& index) { report(parts.search.active() ? Unit{} : parts.origin.visit(index.row())); });
-        connect(m_operands, signal, this, [this, &parts](const QModelIndex& index) { report(parts.search.active() ? Unit{} : parts.origin.follow(index.row())); });
+        connect(m_links, signal, this, [this, &parts](const QModelIndex& index) {
+            report(parts.search.active() ? Unit{} : parts.origin.visit(index.row()));
+        });
+        connect(m_operands, signal, this, [this, &parts](const QModelIndex& index) {
+            report(parts.search.active() ? Unit{} : parts.origin.follow(index.row()));
+        });
     }
     reload();
 }
@@ -77,7 +82,8 @@ void OriginDock::reload() {
     m_links->clear();
     m_operands->clear();
     for (const OriginLink& link : chain.links) {
-        const QStringList cells{QString::number(m_links->topLevelItemCount() + 1), rankText(link.rank), lineText(link.location), link.value, link.what};
+        const QStringList cells{QString::number(m_links->topLevelItemCount() + 1), rankText(link.rank),
+                                lineText(link.location), link.value, link.what};
         (new QTreeWidgetItem(m_links, cells))->setToolTip(4, u"<p>%1</p>"_s.arg(link.what.toHtmlEscaped()));
     }
     for (const OriginChoice& choice : chain.choices) {

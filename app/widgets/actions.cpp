@@ -63,6 +63,10 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
                   tr("Move the shown rank forward one recorded MPI call"));
     present = add(tr("&Return to the present"), QStringLiteral("present"), key("Alt+End"),
                   tr("Leave the past and show the live job where it waits"));
+    addReverse(Verb::ReverseContinue, "reverse-continue", "Ctrl+Shift+F6", tr("Go back to the previous breakpoint or watchpoint hit"));
+    addReverse(Verb::ReverseNext, "reverse-next", "Ctrl+Shift+F10", tr("Go back to the previous line of this function"));
+    addReverse(Verb::ReverseStep, "reverse-step", "Ctrl+Shift+F11", tr("Go back to the previous line, also into a called function"));
+    addReverse(Verb::ReverseFinish, "reverse-finish", "Ctrl+Shift+F12", tr("Go back to the call of this function"));
     goAlone = add(tr("Go to point a&lone"), {}, {}, tr("Move only the rank of the point to the point. The other ranks stay"));
     connect(present, &QAction::triggered, this, [this] {
         emit commandGiven(Verb::Present);
@@ -211,6 +215,18 @@ QAction* Actions::add(const QString& text, const QString& iconName, const QKeySe
     m_all << action;
     setWhyNot(action, {});
     return action;
+}
+
+void Actions::addReverse(Verb verb, const char* name, const char* key, const QString& help) {
+    QAction* action = add(verbName(verb), QString::fromLatin1(name), QKeySequence(QString::fromLatin1(key)), help);
+    action->setObjectName(QString::fromLatin1(name));
+    action->setData(int(verb));
+    action->setPriority(QAction::LowPriority); // the tool bar shows only its icon
+    connect(action, &QAction::triggered, this, [this, verb] {
+        emit commandGiven(verb);
+        m_session->parts().reverse.run(verb);
+    });
+    reverse << action;
 }
 
 /// By these names the settings know them.
@@ -379,6 +395,11 @@ void Actions::update() {
                            ? tr("No rank is running, so the diagram is up to date.")
                            : QString());
     setWhyNot(present, m_session->whyNot(Verb::Present));
+    const QString noReverse = m_session->parts().reverse.whyNot(Verb::ReverseStep);
+    for (QAction* action : std::as_const(reverse)) {
+        action->setText(tr("%1, %2").arg(verbName(Verb(action->data().toInt())), who));
+        setWhyNot(action, noReverse);
+    }
     setWhyNot(goAlone, m_session->parts().travel.whyNotAlone());
     setWhyNot(nextRace, m_session->whyNotNextRace());
     setWhyNot(takeInstead, !m_alternativeChosen ? tr("Select an alternative message in the Races panel first.")

@@ -47,6 +47,7 @@ class Actions : public QObject {
     QAction* rollback;
     QAction* forward;
     QAction* present;
+    QList<QAction*> reverse; ///< continue, next, step and finish; the data of each is its verb
     QAction* goAlone;
     QAction* pointBefore; ///< owner: diagram
     QAction* pointAfter;  ///< owner: diagram
@@ -94,6 +95,7 @@ class Actions : public QObject {
 
   private:
     QAction* add(const QString& text, const QString& icon, const QKeySequence& key, const QString& help);
+    void addReverse(replay::Verb verb, const char* name, const char* key, const QString& help);
     void nameAll();
     void bind(QAction* action, replay::Verb verb, void (replay::Session::*method)());
     void update();

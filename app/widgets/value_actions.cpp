@@ -17,6 +17,8 @@ void addValueActions(QMenu& menu, Look& look, const QString& expression) {
                    [&look, expression] { emit look.viewWanted(u"across"_s, expression); });
     menu.addAction(QMenu::tr("View as array"), &look,
                    [&look, expression] { emit look.viewWanted(u"array"_s, expression); });
+    menu.addAction(QMenu::tr("Where did this value come from?"), &look,
+                   [&look, expression] { emit look.viewWanted(u"origin"_s, expression); });
     menu.addAction(QMenu::tr("Stop when it changes on rank %1").arg(rankText(look.rank())), &look,
                    [&look, expression] {
                        BreakpointSpec spec;

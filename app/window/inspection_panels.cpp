@@ -5,6 +5,7 @@
 #include "app/views/console_dock.h"
 #include "app/views/findings_dock.h"
 #include "app/views/groups_menu.h"
+#include "app/views/origin_dock.h"
 #include "app/views/stacks_dock.h"
 #include "app/views/threads_dock.h"
 
@@ -23,6 +24,7 @@ InspectionPanels::InspectionPanels(Look* look, QMainWindow* window, QDockWidget*
                                                            {new FindingsDock(look, window), bottom},
                                                            {m_across, bottom},
                                                            {m_array, bottom},
+                                                           {new OriginDock(look, window), bottom},
                                                            {new ConsoleDock(look, window), bottom},
                                                            {new ThreadsDock(look, window), side}} {
     placeMissing({});
@@ -53,6 +55,8 @@ void InspectionPanels::open(const QString& name, const QString& text, const QVec
             m_stacks->setAllThreads(text == u"threads");
         } else if (dock == m_across) {
             m_across->setExpression(text);
+        } else if (auto* origin = dynamic_cast<OriginDock*>(dock)) {
+            origin->trace(text);
         } else if (dock == m_array) {
             m_array->setSlice(text, ranksText(ranks));
         }

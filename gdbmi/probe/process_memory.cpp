@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <fstream>
+#include <iterator>
 #include <unistd.h>
 
 namespace stopline::seek {
@@ -27,6 +28,12 @@ std::uint64_t ProcessMemory::word(Address address, std::uint64_t size) const {
 
 bool ProcessMemory::write(Address address, std::string_view bytes) const {
     return ::pwrite(m_file, bytes.data(), bytes.size(), static_cast<off_t>(address)) == std::ssize(bytes);
+}
+
+Address ProcessMemory::stackPointer() const {
+    std::ifstream file("/proc/" + std::to_string(m_pid) + "/syscall"); // it ends with sp and pc
+    const std::vector<std::string> words{std::istream_iterator<std::string>(file), {}};
+    return words.size() < 3 ? 0 : std::strtoull(words[words.size() - 2].c_str(), nullptr, 16);
 }
 
 std::vector<ProcessMemory::Region> ProcessMemory::regions() const {

@@ -28,6 +28,8 @@ class ProcessMemory {
     [[nodiscard]] std::uint64_t word(Address address, std::uint64_t size = sizeof(std::uint64_t)) const;
     /// Also changes code.
     [[nodiscard]] bool write(Address address, std::string_view bytes) const;
+    /// Of the stopped main thread; 0 if it runs.
+    [[nodiscard]] Address stackPointer() const;
     /// The private writable mappings, in ascending order.
     [[nodiscard]] std::vector<Region> regions() const;
 

@@ -1,7 +1,6 @@
 // An exact position in a rank's execution, which a replay can reach without a hardware instruction counter.
 #pragma once
 
-#include <compare>
 #include <cstdint>
 #include <tuple>
 #include <vector>

@@ -85,6 +85,7 @@ struct Query {
         Finish,
         Continue,   ///< to one of the `sites`
         Origin,     ///< of `cell`
+        Operand,    ///< the same for an address in the replays of `trail.known`
         SentOrigin, ///< of the `sent` element, which has the size of `cell`
         SentValue,  ///< only the first link of that
         Payload,    ///< of the call of `sent`
@@ -146,18 +147,19 @@ struct Link {
 /// Packed data of a call.
 struct PayloadPart {
     bool sent = false;
-    std::uint64_t signature = 0; ///< a trace::TypeSignature
+    std::uint64_t signature = 0; ///< a trace::TypePattern
     std::uint64_t size = 0;      ///< `bytes` can be shorter
     std::string bytes = {};
-    auto fields() { return std::tie(sent, signature, size, bytes); }
+    bool differs = false; ///< from the data that the live rank sent
+    auto fields() { return std::tie(sent, signature, size, bytes, differs); }
 };
 
 struct Answer {
     std::string error;               ///< completes "rank N ...", as the next ones
     std::vector<std::string> doubts; ///< why the result may not be exact
     Spot spot;
-    int site = 0; ///< the id of the one that was hit
-    Address address = 0;
+    int site = 0;        ///< the id of the one that was hit
+    Address address = 0; ///< as translated, or of the value at the last link
     std::vector<Link> links;
     ReceivedElement received; ///< if the last link is Received
     std::vector<PayloadPart> parts;

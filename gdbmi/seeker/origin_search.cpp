@@ -35,7 +35,15 @@ void OriginSearch::startAt(const SentElement& element, std::uint64_t size) {
     add(Link::Kind::Sent, spotOfCall(call, element.event), call.facts().name);
 }
 
+void OriginSearch::followOperand(const Moment& moment, const Cell& cell) {
+    m_moment = moment;
+    m_address = cell.address;
+    m_value = cell.bytes;
+    follow();
+}
+
 void OriginSearch::add(Link::Kind kind, Spot spot, std::string by) {
+    m_answer.address = m_address;
     m_answer.links.push_back({kind, std::move(spot), m_value, std::move(by)});
 }
 

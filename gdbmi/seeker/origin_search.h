@@ -16,6 +16,8 @@ class OriginSearch {
     /// Starts in a send buffer, with a link for the send.
     void startAt(const SentElement& element, std::uint64_t size);
     void follow();
+    /// Starts at memory of the moment's replays, and follows it.
+    void followOperand(const Moment& moment, const Cell& cell);
 
   private:
     // These return true if the value came from other memory of this rank, at which the search now stands.

@@ -18,7 +18,8 @@ ReplayedCall::Piece pieceOf(const Effect& effect, Address base) {
              payload.extent,
              {runs.begin(), runs.end()}},
             effect.base,
-            payload.position};
+            payload.position,
+            payload.hash};
 }
 
 bool isCollective(Movement movement) {
@@ -98,6 +99,7 @@ void ReplayedCall::addUnloggedData() {
         m_sent = m_filled;
         for (Piece& piece : m_sent) {
             piece.position = buffer.signature;
+            piece.hash = 0;
         }
     }
 }
@@ -209,11 +211,16 @@ std::vector<PayloadPart> ReplayedCall::payload(int message) const {
             continue;
         }
         std::string& bytes = partFor(true, m_sent[i].position, m_sent[i].layout.bytes);
+        const std::size_t first = bytes.size();
         m_sent[i].layout.forEachBlock([&](Address block, std::uint64_t size) {
             bytes += m_probe->memory().read(block, std::min(size, room));
             room -= std::min(size, room);
             return room > 0;
         });
+        if (room > 0 && m_sent[i].hash != 0 &&
+            trace::contentHash(bytes.data() + first, bytes.size() - first) != m_sent[i].hash) {
+            parts.back().differs = true;
+        }
     }
     const std::uint64_t signature =
         facts().receive.signature != 0 || m_sent.empty() ? facts().receive.signature : m_sent[0].position;

@@ -13,6 +13,7 @@ class ReplayedCall {
         BufferLayout layout;
         std::uint32_t base = 0;
         std::uint64_t position = 0; ///< as in trace::Payload
+        std::uint64_t hash = 0;     ///< 0: unknown
     };
 
     ReplayedCall(Replays& replays, const CallLog& log, std::uint64_t call);

@@ -27,8 +27,9 @@ Answer Seeker::answer(const Query& query) {
 
 Address Seeker::translate(Address address, int from, int to) {
     const ProcessMemory source(from);
-    return m_image.isFixed(source, address) ? address
-                                            : relocate(source, ProcessMemory(to), address, 0, 0).value_or(0);
+    return m_image.isFixed(source, address)
+               ? address
+               : relocate(source, ProcessMemory(to), address, 0, source.stackPointer()).value_or(0);
 }
 
 void Seeker::perform(const Query& query, Answer& result) {
@@ -66,6 +67,9 @@ void Seeker::perform(const Query& query, Answer& result) {
         }
         break;
     }
+    case Kind::Operand:
+        OriginSearch(m_inquiry, m_search, result).followOperand(query.trail.known, query.cell);
+        break;
     case Kind::Payload:
         result.parts = ReplayedCall::atEvent(m_replays, CallLog(m_inquiry, m_replays), query.sent.event)
                            .payload(query.sent.edge);

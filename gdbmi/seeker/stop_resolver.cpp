@@ -193,6 +193,9 @@ Moment resolveStop(Inquiry& inquiry, const HistorySearch& search, const Trail& t
         resolver.checkCrash(trail);
     }
     const auto moment = trail.broken ? std::nullopt : resolver.followClues(trail);
+    if (!moment && trail.state.pc == 0) {
+        throw SearchError("does not pass that stop in a replay");
+    }
     return moment ? *moment : resolver.matchState(trail);
 }
 

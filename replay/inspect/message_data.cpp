@@ -7,8 +7,8 @@
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
-using trace::BasicType;
-using trace::TypeSignature;
+using trace::TypePattern;
+using trace::ValueType;
 
 namespace {
 
@@ -21,7 +21,10 @@ std::vector<PayloadSource> payloadSources(const Timeline& timeline, CallRef call
     std::vector<PayloadSource> sources;
     for (const MessageIndex index : timeline.messagesOf(call)) {
         if (const Message message = timeline.messages()[index.value()]; message.send && message.bytes > 0) {
-            sources.push_back({senderOf(timeline, index), u"rank %1 to rank %2, tag %3"_s.arg(rankText(message.sender), rankText(message.receiver)).arg(message.tag)});
+            sources.push_back(
+                {senderOf(timeline, index),
+                 u"rank %1 to rank %2, tag %3"_s.arg(rankText(message.sender), rankText(message.receiver))
+                     .arg(message.tag)});
         }
     }
     if (const auto index = timeline.collectiveOf(call)) {
@@ -31,7 +34,8 @@ std::vector<PayloadSource> payloadSources(const Timeline& timeline, CallRef call
                 continue;
             }
             const Call own = timeline.call(*start);
-            if (const trace::EventDetails& details = timeline.details(call.rank, own.beginDetails); details.sendBytes + details.recvBytes > 0) {
+            if (const trace::EventDetails& details = timeline.details(call.rank, own.beginDetails);
+                details.sendBytes + details.recvBytes > 0) {
                 sources.push_back({{call.rank, {own.begin.value()}}, {}});
             }
         }
@@ -39,16 +43,21 @@ std::vector<PayloadSource> payloadSources(const Timeline& timeline, CallRef call
     return sources;
 }
 
-QVector<Payload> payloadsOf(const PayloadSource& source, const seek::Answer& answer, std::optional<BasicType> as) {
+QVector<Payload> payloadsOf(const PayloadSource& source, const seek::Answer& answer,
+                            std::optional<ValueType> as) {
     const RankId rank = source.sender.rank;
     QVector<Payload> payloads;
     for (const seek::PayloadPart& part : answer.parts) {
-        const TypeSignature logged{part.signature};
-        QString title = !source.title.isEmpty() ? source.title : (part.sent ? u"sent by rank "_s : u"received by rank "_s) + rankText(rank);
+        const TypePattern logged{part.signature};
+        QString title = !source.title.isEmpty()
+                            ? source.title
+                            : (part.sent ? u"sent by rank "_s : u"received by rank "_s) + rankText(rank);
         if (part.differs) {
             title += u" (the replay differs from the live message; parts may be uninitialised)"_s;
         }
-        payloads.append({title, rank, as || logged.fields() == 0 ? TypeSignature::of(as.value_or(BasicType::Byte)) : logged, part.size, QByteArray::fromStdString(part.bytes)});
+        payloads.append({title, rank,
+                         as || logged.fields() == 0 ? TypePattern::of(as.value_or(ValueType::Byte)) : logged,
+                         part.size, QByteArray::fromStdString(part.bytes)});
     }
     return payloads;
 }
@@ -57,13 +66,16 @@ QVector<Payload> payloadsOf(const PayloadSource& source, const seek::Answer& ans
 
 Result<PayloadRequest> PayloadRequest::parse(const SessionParts& parts, const QString& text) {
     const QStringList words = text.simplified().split(u' ');
-    const auto ranks = parseRanks(words.first(), parts.groups);
+    const auto rank = rankOfName(words.first().toStdString());
     const auto as = basicTypeNamed(words.mid(3).join(u' '));
-    if (!ranks || ranks->size() != 1 || (words.size() != 2 && (words.value(2) != u"as" || !as))) {
-        return Error{ErrorCode::Unavailable, u"usage: payload RANK EVENT [as byte|char|int|long|float|double|int16|uint32|…]"_s};
+    if (!rank || (words.size() != 2 && (words.value(2) != u"as" || !as))) {
+        return Error{ErrorCode::Unavailable,
+                     u"usage: payload RANK EVENT [as byte|char|int|long|float|double|int16|uint32|…]"_s};
     }
     const Timeline& timeline = parts.recording.timeline();
-    const auto call = ranks->first().value() < timeline.rankCount() ? timeline.callAt(ranks->first(), EventIndex(words[1].toULongLong())) : std::nullopt;
+    const auto call = rank->value() < timeline.rankCount()
+                          ? timeline.callAt(*rank, EventIndex(words[1].toULongLong()))
+                          : std::nullopt;
     if (!call) {
         return Error{ErrorCode::Unavailable, u"rank %1 has no event %2"_s.arg(words[0], words[1])};
     }
@@ -74,13 +86,18 @@ bool movesData(const SessionParts& parts, CallRef call) {
     return !payloadSources(parts.recording.timeline(), call).empty();
 }
 
-void readPayloads(SessionParts& parts, const PayloadRequest& request, const ResultHandler<QVector<Payload>>& handler) {
+void readPayloads(SessionParts& parts, const PayloadRequest& request,
+                  const ResultHandler<QVector<Payload>>& handler) {
     constexpr std::size_t kMostMessages = 64;
     const std::vector<PayloadSource> sources = payloadSources(parts.recording.timeline(), request.call);
-    const bool absent = std::ranges::any_of(sources, [&](const PayloadSource& one) { return parts.ranks.live(one.sender.rank) == nullptr; });
-    const QString why = sources.empty() ? u"no data has been sent by or to this call"_s
-                        : sources.size() > kMostMessages ? u"this call has %1 messages; choose the call that starts one of them"_s.arg(sources.size())
-                        : absent ? u"the sender has no process; replay the job to a stop after this call"_s : parts.search.whyNot();
+    const bool absent = std::ranges::any_of(
+        sources, [&](const PayloadSource& one) { return parts.ranks.live(one.sender.rank) == nullptr; });
+    const QString why =
+        sources.empty() ? u"no data has been sent by or to this call"_s
+        : sources.size() > kMostMessages
+            ? u"this call has %1 messages; choose the call that starts one of them"_s.arg(sources.size())
+        : absent ? u"the sender has no process; replay the job to a stop after this call"_s
+                 : parts.search.whyNot();
     if (!why.isEmpty()) {
         handler(Error{ErrorCode::Unavailable, why});
         return;
@@ -95,32 +112,40 @@ void readPayloads(SessionParts& parts, const PayloadRequest& request, const Resu
             }
             payloads << payloadsOf(sources[i], answers->at(i), request.as);
         }
-        handler(payloads.isEmpty() ? Result<QVector<Payload>>(Error{ErrorCode::Unavailable, u"the data of this kind of call is not kept"_s}) : payloads);
+        handler(payloads.isEmpty()
+                    ? Result<QVector<Payload>>(
+                          Error{ErrorCode::Unavailable, u"the data of this kind of call is not kept"_s})
+                    : payloads);
     });
     for (std::size_t i = 0; i < sources.size(); ++i) {
         seek::Query query{seek::Query::Kind::Payload};
         query.sent = sources[i].sender.element;
         answered.begin();
-        SeekClient::of(*parts.ranks.live(sources[i].sender.rank)).ask(query, [answers, i, answered](const seek::Answer& answer) {
-            answers->at(i) = answer;
-            answered();
-        });
+        SeekClient::of(*parts.ranks.live(sources[i].sender.rank))
+            .ask(query, [answers, i, answered](const seek::Answer& answer) {
+                answers->at(i) = answer;
+                answered();
+            });
     }
     answered();
 }
 
 std::shared_ptr<const ArrayData> payloadArray(const Payload& payload) {
     constexpr qsizetype kMostConverted = 200'000; // values; the conversion runs on the window's thread
-    const BasicType type = payload.signature.type(0);
-    const bool uniform = payload.signature.fields() == 1 && type < BasicType::LongDouble;
+    const ValueType type = payload.signature.type(0);
+    const bool uniform = payload.signature.fields() == 1 && type < ValueType::LongDouble;
     const qsizetype columns = payload.elements() > 0 ? payload.element(0).size() : 1;
-    const qsizetype rows = uniform ? payload.elements() : std::min(payload.elements(), kMostConverted / columns);
+    const qsizetype rows =
+        uniform ? payload.elements() : std::min(payload.elements(), kMostConverted / columns);
     ArrayLayout layout;
     layout.type = payload.typeText();
     layout.blocks = {0};
     if (uniform) {
         layout.size = int(trace::sizeOf(type));
-        layout.element = type >= BasicType::Float ? ArrayLayout::Element::Real : type >= BasicType::Char && type <= BasicType::Int64 ? ArrayLayout::Element::Signed : ArrayLayout::Element::Unsigned;
+        layout.element = type >= ValueType::Float ? ArrayLayout::Element::Real
+                         : type >= ValueType::Char && type <= ValueType::Int64
+                             ? ArrayLayout::Element::Signed
+                             : ArrayLayout::Element::Unsigned;
     }
     if (columns > 1) {
         layout.axes.append({0, columns, 1, layout.size, false});
@@ -133,7 +158,8 @@ std::shared_ptr<const ArrayData> payloadArray(const Payload& payload) {
         }
     }
     auto array = std::make_shared<ArrayData>(payload.rank, layout);
-    array->append(uniform ? payload.bytes.constData() : reinterpret_cast<const char*>(converted.data()), rows * columns);
+    array->append(uniform ? payload.bytes.constData() : reinterpret_cast<const char*>(converted.data()),
+                  rows * columns);
     return array;
 }
 

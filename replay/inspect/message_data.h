@@ -11,16 +11,17 @@ class SessionParts;
 
 struct PayloadRequest {
     CallRef call;
-    std::optional<trace::BasicType> as = {}; ///< in place of the datatype
+    std::optional<trace::ValueType> as = {}; ///< in place of the datatype
 
     /// Reads "RANK EVENT [as TYPE]".
     [[nodiscard]] static Result<PayloadRequest> parse(const SessionParts& parts, const QString& text);
 };
 
 [[nodiscard]] bool movesData(const SessionParts& parts, CallRef call);
-/// The messages that the call sends, posts or completes, or both sides of its collective. The handler may be called
-/// at once.
-void readPayloads(SessionParts& parts, const PayloadRequest& request, const ResultHandler<QVector<Payload>>& handler);
+/// The messages that the call sends, posts or completes, or both sides of its collective. The handler may be
+/// called at once.
+void readPayloads(SessionParts& parts, const PayloadRequest& request,
+                  const ResultHandler<QVector<Payload>>& handler);
 /// For the array viewer. A structure becomes a row of doubles.
 [[nodiscard]] std::shared_ptr<const ArrayData> payloadArray(const Payload& payload);
 

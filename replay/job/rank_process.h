@@ -50,6 +50,7 @@ struct Target {
     StopWhy why = StopWhy::Stopline; ///< why it stood there, to be shown again
     quint64 stop = 0;   ///< names the checkpoint taken when the rank left this stop; 0: none
     bool alone = false; ///< part of a cut that only past processes can hold, because it need not be closed
+    bool sought = false; ///< the seeker has found it, so `runOn.ordinal` is unknown
     friend bool operator==(const Target&, const Target&) = default;
 };
 

@@ -137,6 +137,18 @@ QString verbName(Verb verb) {
         return QStringLiteral("Redo");
     case Verb::Rollback:
         return QStringLiteral("Roll back");
+    case Verb::ReverseStep:
+        return QStringLiteral("Reverse step");
+    case Verb::ReverseNext:
+        return QStringLiteral("Reverse next");
+    case Verb::ReverseFinish:
+        return QStringLiteral("Reverse finish");
+    case Verb::ReverseContinue:
+        return QStringLiteral("Reverse continue");
+    case Verb::Origin:
+        return QStringLiteral("Origin");
+    case Verb::GoToOutput:
+        return QStringLiteral("Go to output");
     case Verb::Present:
         return QStringLiteral("Return to the present");
     case Verb::Forward:

@@ -93,7 +93,13 @@ enum class Verb {
     Redo,
     Rollback,
     Forward,
-    Present
+    Present,
+    ReverseStep,
+    ReverseNext,
+    ReverseFinish,
+    ReverseContinue,
+    Origin,
+    GoToOutput
 };
 [[nodiscard]] QString verbName(Verb verb); ///< "Continue", "Step over", …
 

@@ -24,7 +24,8 @@ const std::vector<std::int32_t>& peersOf(const trace::CommInfo& comm) {
     return comm.remote.empty() ? comm.members : comm.remote;
 }
 
-/// The timeline counts a persistent or matched receive as posted by another call than the one with the buffer.
+/// The timeline counts a persistent or matched receive as posted by another call than the one with the
+/// buffer.
 bool fitsReceive(const Timeline& timeline, CallRef post, const Message& message) {
     const trace::EventDetails& wanted = argumentsOf(timeline, post);
     const trace::CommInfo& comm = timeline.comm(post.rank, wanted.comm);
@@ -32,7 +33,8 @@ bool fitsReceive(const Timeline& timeline, CallRef post, const Message& message)
            (wanted.recvPeer < 0 || peersOf(comm).at(std::size_t(wanted.recvPeer)) == message.sender.value());
 }
 
-Senders messageSender(const Timeline& timeline, CallRef post, CallRef done, const seek::ReceivedElement& element) {
+Senders messageSender(const Timeline& timeline, CallRef post, CallRef done,
+                      const seek::ReceivedElement& element) {
     std::vector<MessageIndex> fitting;
     for (const MessageIndex index : timeline.messagesOf(done)) {
         const Message message = timeline.messages()[index.value()];
@@ -80,7 +82,8 @@ Senders collectiveSenders(const Timeline& timeline, CallRef post, const seek::Re
     std::vector<Sender> senders;
     for (; std::ssize(senders) < count; ++sent.sender) {
         const RankId rank(std::size_t(sent.sender) < peers.size() ? peers[std::size_t(sent.sender)] : -1);
-        const auto position = std::size_t(std::ranges::find(collective.members, rank) - collective.members.begin());
+        const auto position =
+            std::size_t(std::ranges::find(collective.members, rank) - collective.members.begin());
         if (position == collective.members.size() || !collective.arrived[position]) {
             return unknownSender();
         }
@@ -106,7 +109,8 @@ Sender senderOf(const Timeline& timeline, MessageIndex message) {
     return sender;
 }
 
-Senders sendersOf(const Timeline& timeline, RankId rank, EventIndex done, const seek::ReceivedElement& element) {
+Senders sendersOf(const Timeline& timeline, RankId rank, EventIndex done,
+                  const seek::ReceivedElement& element) {
     const auto post = timeline.callAt(rank, EventIndex(element.postEvent));
     const auto completion = timeline.callAt(rank, done);
     if (!post || !completion) {

@@ -8,12 +8,13 @@
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
-using trace::BasicType;
+using trace::ValueType;
 
 namespace {
 
 const QStringList& basicTypeNames() {
-    static const QStringList names = u"byte,char,int8,int16,int32,int64,uint8,uint16,uint32,uint64,float,double,long double"_s.split(u',');
+    static const QStringList names =
+        u"byte,char,int8,int16,int32,int64,uint8,uint16,uint32,uint64,float,double,long double"_s.split(u',');
     return names;
 }
 
@@ -28,29 +29,42 @@ QString storedNumberText(const char* bytes) {
 
 } // namespace
 
-QString basicTypeName(BasicType type) {
+QString basicTypeName(ValueType type) {
     return basicTypeNames().value(int(type), u"byte"_s);
 }
 
-std::optional<BasicType> basicTypeNamed(const QString& name) {
-    const qsizetype index = basicTypeNames().indexOf(name == u"int" ? u"int32"_s : name == u"long" ? u"int64"_s : name);
-    return index < 0 ? std::nullopt : std::optional(BasicType(index));
+std::optional<ValueType> basicTypeNamed(const QString& name) {
+    const qsizetype index = basicTypeNames().indexOf(name == u"int"    ? u"int32"_s
+                                                     : name == u"long" ? u"int64"_s
+                                                                       : name);
+    return index < 0 ? std::nullopt : std::optional(ValueType(index));
 }
 
-QString basicValueText(BasicType type, const char* bytes) {
+QString basicValueText(ValueType type, const char* bytes) {
     switch (type) {
-    case BasicType::Char:
-    case BasicType::Int8: return storedNumberText<qint8>(bytes);
-    case BasicType::Int16: return storedNumberText<qint16>(bytes);
-    case BasicType::Int32: return storedNumberText<qint32>(bytes);
-    case BasicType::Int64: return storedNumberText<qint64>(bytes);
-    case BasicType::Uint16: return storedNumberText<quint16>(bytes);
-    case BasicType::Uint32: return storedNumberText<quint32>(bytes);
-    case BasicType::Uint64: return storedNumberText<quint64>(bytes);
-    case BasicType::Float: return storedNumberText<float>(bytes);
-    case BasicType::Double: return storedNumberText<double>(bytes);
-    case BasicType::LongDouble: return storedNumberText<long double>(bytes);
-    default: return storedNumberText<quint8>(bytes);
+    case ValueType::Char:
+    case ValueType::Int8:
+        return storedNumberText<qint8>(bytes);
+    case ValueType::Int16:
+        return storedNumberText<qint16>(bytes);
+    case ValueType::Int32:
+        return storedNumberText<qint32>(bytes);
+    case ValueType::Int64:
+        return storedNumberText<qint64>(bytes);
+    case ValueType::Uint16:
+        return storedNumberText<quint16>(bytes);
+    case ValueType::Uint32:
+        return storedNumberText<quint32>(bytes);
+    case ValueType::Uint64:
+        return storedNumberText<quint64>(bytes);
+    case ValueType::Float:
+        return storedNumberText<float>(bytes);
+    case ValueType::Double:
+        return storedNumberText<double>(bytes);
+    case ValueType::LongDouble:
+        return storedNumberText<long double>(bytes);
+    default:
+        return storedNumberText<quint8>(bytes);
     }
 }
 
@@ -68,7 +82,8 @@ QStringList Payload::element(qsizetype index) const {
 QString Payload::typeText() const {
     QStringList fields;
     for (unsigned field = 0; field < signature.fields(); ++field) {
-        fields << (signature.count(field) > 1 ? u"%1 "_s.arg(signature.count(field)) : QString()) + basicTypeName(signature.type(field));
+        fields << (signature.count(field) > 1 ? u"%1 "_s.arg(signature.count(field)) : QString()) +
+                      basicTypeName(signature.type(field));
     }
     return fields.size() == 1 && signature.count(0) == 1 ? fields.first() : u'{' + fields.join(u", ") + u'}';
 }
@@ -84,7 +99,8 @@ QStringList Payload::lines(qsizetype mostValues) const {
         count = 4 * mostValues;
         QString text;
         for (const char c : bytes.left(count)) {
-            text += c >= ' ' && c <= '~' && c != '\\' ? QString(QLatin1Char(c)) : u"\\x%1"_s.arg(uchar(c), 2, 16, QChar(u'0'));
+            text += c >= ' ' && c <= '~' && c != '\\' ? QString(QLatin1Char(c))
+                                                      : u"\\x%1"_s.arg(uchar(c), 2, 16, QChar(u'0'));
         }
         shown << u'"' + text + u'"';
     } else if (typeText() == u"byte") {
@@ -97,7 +113,9 @@ QStringList Payload::lines(qsizetype mostValues) const {
             shown << (parts.size() == 1 ? parts.first() : u'{' + parts.join(u", ") + u'}');
         }
     }
-    return bytes.isEmpty() ? QStringList{head} : QStringList{head, u"  "_s + shown.join(u' ') + (count < elements() ? u" …"_s : QString())};
+    return bytes.isEmpty()
+               ? QStringList{head}
+               : QStringList{head, u"  "_s + shown.join(u' ') + (count < elements() ? u" …"_s : QString())};
 }
 
 } // namespace stopline::replay

@@ -1,7 +1,7 @@
 // Packed message data as values.
 #pragma once
 
-#include "tracelib/format/type_signature.h"
+#include "tracelib/format/type_pattern.h"
 #include "tracelib/format/types.h"
 
 #include <QStringList>
@@ -10,17 +10,17 @@
 
 namespace stopline::replay {
 
-[[nodiscard]] QString basicTypeName(trace::BasicType type);
-[[nodiscard]] std::optional<trace::BasicType> basicTypeNamed(const QString& name);
+[[nodiscard]] QString basicTypeName(trace::ValueType type);
+[[nodiscard]] std::optional<trace::ValueType> basicTypeNamed(const QString& name);
 /// `bytes` has the size of the type.
-[[nodiscard]] QString basicValueText(trace::BasicType type, const char* bytes);
+[[nodiscard]] QString basicValueText(trace::ValueType type, const char* bytes);
 
 /// The data of one message, or of one side of a collective.
 struct Payload {
     QString title; ///< "rank 3 to rank 2, tag 0"
     RankId rank{0};
-    trace::TypeSignature signature; ///< has fields
-    quint64 size = 0;               ///< `bytes` is shorter if the message is very large
+    trace::TypePattern signature; ///< has fields
+    quint64 size = 0;             ///< `bytes` is shorter if the message is very large
     QByteArray bytes;
 
     /// An element is one repetition of the signature.

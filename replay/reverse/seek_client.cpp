@@ -55,8 +55,9 @@ void SeekClient::onData(DataHeader header, const QByteArray& bytes) {
     if (header.kind == DataHeader::Kind::QueryProgress) {
         emit progressed(tr("searching rank %1 %2").arg(rankText(m_live.rank()), QString::fromUtf8(bytes)));
     } else if (header.kind == DataHeader::Kind::Answer && m_open.contains(header.value)) {
-        m_open.extract(header.value).mapped()(
-            wire::decode<seek::Answer>({bytes.constData(), std::size_t(bytes.size())}).value_or(failedAnswer("sent an answer that cannot be read")));
+        m_open.extract(header.value)
+            .mapped()(wire::decode<seek::Answer>({bytes.constData(), std::size_t(bytes.size())})
+                          .value_or(failedAnswer("sent an answer that cannot be read")));
     }
 }
 

@@ -39,11 +39,19 @@ bool isSameStop(const Target& one, const Target& other) {
            (one.stop == other.stop || (one.runOn.kind == RunOn::Kind::None && !one.place.inside));
 }
 
+/// No process has stood there yet, so nothing else tells it from other visits of its address.
+bool needsItsCheckpoint(const Target& target) {
+    return target.sought && target.runOn.depth == 0;
+}
+
 QString whyNoCheckpoint(const RankProcess& live, const Target& target) {
     const agent::RewindState& state = live.link()->rewindState();
     const QString rank = QStringLiteral("rank %1 ").arg(rankText(live.rank()));
     if (target.runOn.kind == RunOn::Kind::Signal || target.runOn.kind == RunOn::Kind::Abort) {
         return rank + QObject::tr("has to fail again");
+    }
+    if (needsItsCheckpoint(target)) {
+        return {};
     }
     const bool isStart = target.place.event.value() == 0 && target.runOn.kind == RunOn::Kind::None;
     if (isStart || (target.place.event.value() < 2 && !live.link()->status().mpiLinked)) {
@@ -233,13 +241,24 @@ void CheckpointRewinder::restore() {
                    !isSameStop(m_request.from[std::size_t(rank.value())], target)) {
             state.restored = true;
             m_awaited.insert(rank);
-            m_pasts.start(rank, target, state.present);
+            startPast(rank);
         }
     }
     emit progressed();
     if (m_awaited.empty()) {
         runOn();
     }
+}
+
+void CheckpointRewinder::startPast(RankId rank) {
+    m_pasts.checkpointProvider()(
+        rank, targetOf(rank), [this, rank, stage = QPointer(m_stageContext.get())](const QString& problem) {
+            if (stage && targetOf(rank).sought && !problem.isEmpty()) {
+                giveUp(problem);
+            } else if (stage) {
+                m_pasts.start(rank, targetOf(rank), stateOf(rank).present);
+            }
+        });
 }
 
 void CheckpointRewinder::joined(RankProcess* rank) {
@@ -304,6 +323,11 @@ void CheckpointRewinder::runOn() {
             }
             continue;
         }
+        if (way != agent::PastWay::Stop && needsItsCheckpoint(target)) {
+            giveUp(tr("rank %1 has no memory for a checkpoint at that place (raise --checkpoint-memory)")
+                       .arg(rankText(rank->rank())));
+            return;
+        }
         if (way == agent::PastWay::Stop) { // it only has to return from the signal handler
             target.runOn.ordinal = 1;
             target.runOn.condition.clear();
@@ -354,7 +378,7 @@ void CheckpointRewinder::onRanOn(const Approach::Outcome& result) {
 }
 
 void CheckpointRewinder::giveUp(const QString& why) {
-    if (!m_services.mayRestart()) {
+    if (!m_services.mayRestart() || std::ranges::any_of(m_request.to, needsItsCheckpoint)) {
         stopShort(why);
         return;
     }

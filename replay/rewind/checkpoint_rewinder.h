@@ -51,6 +51,7 @@ class CheckpointRewinder : public Rewinder {
     void advance();
     void onAdvanced(const RewindOutcome& outcome);
     void restore();
+    void startPast(RankId rank);
     void runOn();
     void onRanOn(const Approach::Outcome& result);
     void returnToLive(RankId rank);

@@ -82,7 +82,7 @@ void AssignmentLog::noteStop(RankId rank, const Target& target, bool byRewind) {
     stop.address = target.runOn.address;
     stop.condition = target.runOn.condition;
     stop.ordinal = byRewind ? target.runOn.ordinal : 1;
-    route.repeatable = route.repeatable &&
+    route.repeatable = route.repeatable && !target.sought &&
                        (byRewind || (target.why != StopWhy::Paused && target.why != StopWhy::Watchpoint));
 }
 

@@ -4,6 +4,9 @@
 #include "gdbmi/gdb/resume_gate.h"
 #include "replay/job/countdown.h"
 #include "replay/job/user_frames.h"
+#include "replay/reverse/seek_client.h"
+
+#include <QPointer>
 
 namespace stopline::replay {
 
@@ -97,11 +100,34 @@ void watchMemory(mi::GdbSession* gdb, mi::Scope scope, const InsertRequest& requ
         });
 }
 
+/// Translates between a past process and its live one. An address that cannot be translated stays.
+void translateWatch(mi::GdbSession* gdb, const InsertRequest& request, seek::Query::Kind direction,
+                    quint64 address, const std::function<void(quint64)>& then) {
+    if (request.live == nullptr) {
+        then(address);
+        return;
+    }
+    SeekClient::of(*request.live)
+        .ask({direction, {}, {}, {}, {address, {}}},
+             [alive = QPointer(gdb), address, then](const seek::Answer& answer) {
+                 if (alive) {
+                     then(answer.address != 0 ? answer.address : address);
+                 }
+             });
+}
+
 void watchExpression(RankProcess* process, const InsertRequest& request,
                      const ResultHandler<Insertion>& done) {
     mi::GdbSession* gdb = process->gdb();
     if (!request.memory.expression.isEmpty()) {
-        watchMemory(gdb, {}, request, request.memory, done);
+        translateWatch(gdb, request, seek::Query::Kind::ToPast, request.memory.liveAddress,
+                       [gdb, request, done](quint64 address) {
+                           WatchedMemory memory = request.memory;
+                           memory.expression.replace(
+                               QString::number(std::exchange(memory.address, address), 16),
+                               QString::number(address, 16));
+                           watchMemory(gdb, {}, request, memory, done);
+                       });
         return;
     }
     gdb->loadCxxLibrary();
@@ -120,10 +146,13 @@ void watchExpression(RankProcess* process, const InsertRequest& request,
                     const QJsonValue& place = found.value();
                     const int registers =
                         int(std::min<qint64>((place[u"bytes"].toInteger() + 7) / 8, kDebugRegisters + 1));
-                    watchMemory(
-                        gdb, scope, request,
-                        {place[u"local"].toBool() ? QString() : place[u"memory"].toString(), registers},
-                        done);
+                    const auto address = quint64(place[u"address"].toInteger());
+                    translateWatch(gdb, request, seek::Query::Kind::ToLive, address, [=](quint64 live) {
+                        watchMemory(gdb, scope, request,
+                                    {place[u"local"].toBool() ? QString() : place[u"memory"].toString(),
+                                     registers, place[u"bytes"].toInteger(), address, live},
+                                    done);
+                    });
                 });
         });
 }

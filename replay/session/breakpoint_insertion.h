@@ -19,6 +19,9 @@ struct MpiEntry {
 struct WatchedMemory {
     QString expression; ///< C with a plain address; empty for a local variable, which gdb tracks itself
     int registers = 0;  ///< debug registers that it takes
+    qint64 bytes = 0;
+    quint64 address = 0;     ///< in the process that has the watchpoint
+    quint64 liveAddress = 0; ///< a heap block can lie elsewhere in a past process
 };
 
 inline constexpr int kDebugRegisters = 4;
@@ -29,6 +32,7 @@ struct InsertRequest {
     int frame = -1;       ///< of a watched expression; negative means the program's innermost one
     WatchedMemory memory; ///< from an earlier process of the rank, if any
     int freeRegisters = kDebugRegisters;
+    RankProcess* live = nullptr; ///< of a past process
 };
 
 struct Insertion {

@@ -389,6 +389,21 @@ bool BreakpointTable::allVisitsWereStops(RankProcess* rank) const {
     });
 }
 
+std::vector<BreakpointTable::Inserted> BreakpointTable::insertedIn(const RankProcess* rank) const {
+    const RankId id = rank->rank();
+    std::vector<Inserted> all;
+    for (const BreakpointState& state : m_breakpoints) {
+        if (const Copy& copy = state.on(id); !copy.numbers.isEmpty()) {
+            const bool misses =
+                state.shown.ignore > 0 || (state.late.contains(id) && copy.since >= rank->view().place.event);
+            all.push_back({state.shown, copy.numbers,
+                           state.watched.contains(id) ? state.watched.at(id) : WatchedMemory(),
+                           state.stopped(rank), misses, state.spent.contains(id)});
+        }
+    }
+    return all;
+}
+
 bool BreakpointTable::isSpent(const BreakpointState& state) const {
     return !state.spent.empty() &&
            std::ssize(state.spent) ==
@@ -413,6 +428,7 @@ void BreakpointTable::insert(BreakpointState& state, RankProcess* rank, const st
         return;
     }
     InsertRequest request{state.shown.id, state.shown, frame.value_or(-1), state.watched[id]};
+    request.live = rank->view().past ? m_ranks.live(id) : nullptr;
     if (state.hit.contains(id)) {
         request.spec.ignore = 0;
     }
@@ -490,6 +506,9 @@ void BreakpointTable::onRefused(BreakpointState& state, RankProcess* rank, const
 }
 
 void BreakpointTable::insertWhileStopped(int id, RankProcess* rank, int frame) {
+    if (rank->view().phase == RankPhase::Running) {
+        find(id)->late.insert(rank->rank());
+    }
     rank->whileStopped([this, id, rank, frame](const std::function<void()>& done) {
         if (BreakpointState* state = find(id)) {
             insert(*state, rank, done, frame);

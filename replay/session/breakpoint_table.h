@@ -72,6 +72,17 @@ class BreakpointTable {
     /// The breakpoint that has stopped this rank may have let it pass the same place before.
     [[nodiscard]] bool skipsHits(const RankProcess* rank) const;
 
+    /// A breakpoint in a rank's current process.
+    struct Inserted {
+        UserBreakpoint spec;
+        QVector<int> numbers; ///< gdb's
+        WatchedMemory memory;
+        bool stopped = false;    ///< it has caused the present stop
+        bool missesHits = false; ///< it may have let the rank pass although its condition held
+        bool spent = false;
+    };
+    [[nodiscard]] std::vector<Inserted> insertedIn(const RankProcess* rank) const;
+
   private:
     /// A breakpoint in one rank's current process.
     struct Copy {
@@ -83,6 +94,7 @@ class BreakpointTable {
     struct BreakpointState {
         UserBreakpoint shown;
         std::map<RankId, Copy> copies;
+        std::set<RankId> late; ///< it was added while these ranks ran
         // These outlast a rewind:
         std::map<RankId, WatchedMemory> watched;
         std::set<RankId> hit;   ///< their ignore counts are used up

@@ -10,6 +10,7 @@
 #include "replay/session/variable_inspector.h"
 
 #include <QJsonArray>
+#include <QTimer>
 
 namespace stopline::replay {
 
@@ -26,9 +27,11 @@ seek::Query senderQuery(seek::Query::Kind kind, const Sender& sender, const Scal
 
 } // namespace
 
-OriginCommands::OriginCommands(const RankTable& ranks, const CurrentRecording& recording, const RankTargets& targets, StopTrails& trails,
-                   TraceFollower& follower, VariableInspector& inspector, SearchOperation& search)
-    : m_ranks(ranks), m_recording(recording), m_targets(targets), m_trails(trails), m_follower(follower), m_inspector(inspector), m_search(search) {
+OriginCommands::OriginCommands(const RankTable& ranks, const CurrentRecording& recording,
+                               const RankTargets& targets, StopTrails& trails, TraceFollower& follower,
+                               VariableInspector& inspector, SearchOperation& search)
+    : m_ranks(ranks), m_recording(recording), m_targets(targets), m_trails(trails), m_follower(follower),
+      m_inspector(inspector), m_search(search) {
     connect(&search, &SearchOperation::finished, this, &OriginCommands::onFinished);
 }
 
@@ -44,42 +47,52 @@ Status OriginCommands::start(RankId rank, const QString& expression) {
         return Error{ErrorCode::NotStopped, rankSentence(rank, "is not stopped")};
     }
     return m_search.begin(Verb::Origin, [this, rank, expression] {
-        m_inspector.callHelper(rank, -1, "origin.locate", {expression}, m_search.whileSearching([this, rank](const Result<QJsonValue>& found) {
-            found ? onLocated(rank, Scalar::fromJson(found.value())) : m_search.end(found.error().text);
-        }));
+        m_inspector.callHelper(rank, -1, "origin.locate", {expression},
+                               m_search.whileSearching([this, rank](const Result<QJsonValue>& found) {
+                                   found ? onLocated(rank, Scalar::fromJson(found.value()))
+                                         : m_search.end(found.error().text);
+                               }));
     });
 }
 
 void OriginCommands::onLocated(RankId rank, const Scalar& scalar) {
     RankProcess* process = m_ranks.current(rank);
-    m_trails.trailOf(process, m_search.whileSearching([this, rank, scalar, view = process->view()](const Result<seek::Trail>& trail) {
+    m_trails.trailOf(process, m_search.whileSearching([this, rank, scalar, view = process->view()](
+                                                          const Result<seek::Trail>& trail) {
         if (!trail) {
             m_search.end(trail.error().text);
             return;
         }
         const Target& here = m_targets.all().at(std::size_t(rank.value()));
-        const bool extends = here.stop != 0 && !m_chain.links.isEmpty() && m_chain.links.last().target.value_or(Target()).stop == here.stop;
+        const bool extends = here.stop != 0 && !m_chain.links.isEmpty() &&
+                             m_chain.links.last().target.value_or(Target()).stop == here.stop;
+        m_repeats = false;
         m_draft = extends ? m_chain : OriginChain();
         m_draft->newest = m_draft->links.size();
         if (!extends) {
-            m_draft->links.append({rank, view.place.event, view.location, scalar.text(), tr("value of %1").arg(scalar.expression), here});
+            m_draft->links.append({rank, view.place.event, view.location, scalar.text(),
+                                   tr("value of %1").arg(scalar.expression), here});
         }
         search({rank, scalar, {seek::Query::Kind::Origin, {}, trail.value(), {}, scalar.cell}});
     }));
 }
 
-Status OriginCommands::follow(std::optional<qsizetype> choice) {
+Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {
     choice = choice ? choice : m_chain.likelyChoice();
     if (m_chain.choices.isEmpty()) {
-        return Error{ErrorCode::Unavailable, m_chain.links.isEmpty() ? tr("no value is being followed; start with `origin`") : tr("the last link has no operands")};
+        return Error{ErrorCode::Unavailable, m_chain.links.isEmpty()
+                                                 ? tr("no value is being followed; start with `origin`")
+                                                 : tr("the last link has no operands")};
     }
     if (!choice || *choice < 0 || *choice >= m_chain.choices.size()) {
-        return Error{ErrorCode::Unavailable, tr("choose an operand from 1 to %1").arg(m_chain.choices.size())};
+        return Error{ErrorCode::Unavailable,
+                     tr("choose an operand from 1 to %1").arg(m_chain.choices.size())};
     }
     if (const QString why = m_search.whyNot(); !why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
-    return m_search.begin(Verb::Origin, [this, chain = m_chain, chosen = m_chain.choices[*choice]] {
+    return m_search.begin(Verb::Origin, [this, repeats, chain = m_chain, chosen = m_chain.choices[*choice]] {
+        m_repeats = repeats;
         m_draft = chain;
         m_draft->newest = chain.links.size();
         search(chosen);
@@ -88,8 +101,10 @@ Status OriginCommands::follow(std::optional<qsizetype> choice) {
 
 Status OriginCommands::visit(qsizetype link) {
     const OriginLink chosen = m_chain.links.value(link);
-    const QString why = link < 0 || link >= m_chain.links.size() ? tr("the chain has no link %1").arg(link + 1)
-                        : !chosen.target ? tr("the exact place of link %1 is unknown").arg(link + 1) : m_search.whyNot();
+    const QString why = link < 0 || link >= m_chain.links.size()
+                            ? tr("the chain has no link %1").arg(link + 1)
+                        : !chosen.target ? tr("the exact place of link %1 is unknown").arg(link + 1)
+                                         : m_search.whyNot();
     if (!why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
@@ -104,7 +119,8 @@ void OriginCommands::search(const OriginChoice& choice) {
     m_draft->choices.clear();
     // A sender that still runs may be ahead of the timeline.
     m_follower.refresh(m_search.whileSearching([this, choice] {
-        m_search.ask(choice.rank, choice.query, std::bind_front(&OriginCommands::onAnswer, this, choice.rank));
+        m_search.ask(choice.rank, choice.query,
+                     std::bind_front(&OriginCommands::onAnswer, this, choice.rank));
     }));
 }
 
@@ -124,7 +140,9 @@ void OriginCommands::onAnswer(RankId rank, const seek::Answer& answer) {
         addNote(tr("the chain may not be exact: %1").arg(rankSentence(rank, doubt)));
     }
     if (links.front().kind == LinkKind::Sent && links.front().value != m_scalar.cell.bytes) {
-        addNote(tr("link %1 has another value in the replay than was received; it may be uninitialised, or changed during a nonblocking send").arg(m_draft->links.size() + 1));
+        addNote(tr("link %1 has another value in the replay than was received; it may be uninitialised, or "
+                   "changed during a nonblocking send")
+                    .arg(m_draft->links.size() + 1));
     }
     for (const seek::Link& link : links) {
         OriginLink shown = OriginLink::from(rank, link, m_scalar);
@@ -138,7 +156,8 @@ void OriginCommands::onAnswer(RankId rank, const seek::Answer& answer) {
         return;
     }
     m_scalar.cell.bytes = links.back().value;
-    const auto senders = sendersOf(m_recording.timeline(), rank, EventIndex(links.back().spot.event), answer.received);
+    const auto senders =
+        sendersOf(m_recording.timeline(), rank, EventIndex(links.back().spot.event), answer.received);
     if (!senders) {
         addNote(senders.error().text);
         conclude();
@@ -155,21 +174,25 @@ void OriginCommands::listContributions(const std::vector<Sender>& senders) {
     const Countdown read([this] { conclude(); });
     for (const Sender& sender : senders) {
         const qsizetype index = m_draft->choices.size();
-        m_draft->choices.append({sender.rank, {tr("contribution of rank %1").arg(rankText(sender.rank)), m_scalar.kind, {}},
-                                 senderQuery(seek::Query::Kind::SentOrigin, sender, m_scalar)});
+        m_draft->choices.append(
+            {sender.rank,
+             {tr("contribution of rank %1").arg(rankText(sender.rank)), m_scalar.kind, {}},
+             senderQuery(seek::Query::Kind::SentOrigin, sender, m_scalar)});
         read.begin();
-        m_search.ask(sender.rank, senderQuery(seek::Query::Kind::SentValue, sender, m_scalar), [this, index, read](const seek::Answer& answer) {
-            OriginChoice& choice = m_draft->choices[index];
-            if (answer.links.empty()) {
-                addNote(rankSentence(choice.rank, answer.error));
-            } else {
-                choice.scalar.cell.bytes = answer.links.front().value;
-            }
-            if (!answer.doubts.empty()) {
-                addNote(tr("the chain may not be exact: %1").arg(rankSentence(choice.rank, answer.doubts.front())));
-            }
-            read();
-        });
+        m_search.ask(sender.rank, senderQuery(seek::Query::Kind::SentValue, sender, m_scalar),
+                     [this, index, read](const seek::Answer& answer) {
+                         OriginChoice& choice = m_draft->choices[index];
+                         if (answer.links.empty()) {
+                             addNote(rankSentence(choice.rank, answer.error));
+                         } else {
+                             choice.scalar.cell.bytes = answer.links.front().value;
+                         }
+                         if (!answer.doubts.empty()) {
+                             addNote(tr("the chain may not be exact: %1")
+                                         .arg(rankSentence(choice.rank, answer.doubts.front())));
+                         }
+                         read();
+                     });
     }
     read();
 }
@@ -195,42 +218,64 @@ void OriginCommands::onFinished(bool ok) {
     if (draft) {
         m_chain = *draft;
         m_reading.reset();
-        if (const seek::Link& last = m_lastAnswer.links.back(); last.kind >= LinkKind::Assigned && last.kind <= LinkKind::Produced && last.spot.pc != 0) {
+        if (const seek::Link& last = m_lastAnswer.links.back();
+            last.kind >= LinkKind::Assigned && last.kind <= LinkKind::Produced && last.spot.pc != 0) {
             readOperands(last, m_lastAnswer.address);
+        } else {
+            showChoices();
         }
     }
     emit changed();
+}
+
+void OriginCommands::showChoices() {
+    emit changed();
+    if (m_repeats && m_chain.likelyChoice()) {
+        const auto token = std::make_shared<bool>();
+        m_reading = token;
+        QTimer::singleShot(0, this, [this, token] {
+            if (std::exchange(m_reading, {}).lock() == token) {
+                follow({}, true);
+            }
+        });
+    }
 }
 
 /// The rank stands in a fork of the seeker's replay, so both mean the same by an address.
 void OriginCommands::readOperands(const seek::Link& last, seek::Address address) {
     const OriginLink& link = m_chain.links.last();
     const QString moved = m_findSource ? m_findSource(link.location.file) : QString();
-    const QJsonArray arguments{moved.isEmpty() ? link.location.file : moved, link.location.line, qint64(address),
-                               QString::fromLatin1(QByteArray::fromStdString(last.value).toHex()), last.kind != LinkKind::Passed};
+    const QJsonArray arguments{
+        moved.isEmpty() ? link.location.file : moved, link.location.line, qint64(address),
+        QString::fromLatin1(QByteArray::fromStdString(last.value).toHex()), last.kind != LinkKind::Passed};
     const auto token = std::make_shared<bool>();
     m_reading = token;
-    m_inspector.callHelper(link.rank, 0, "origin.explain", arguments, [this, token, last](const Result<QJsonValue>& found) {
-        if (m_reading.lock() != token) {
-            return;
-        }
-        m_reading.reset();
-        OriginLink& end = m_chain.links.last();
-        if (!found) {
-            m_chain.notes << found.error().text;
-            emit changed();
-            return;
-        }
-        if (const QString name = found.value()[u"target"].toString(); !name.isEmpty() && last.kind == LinkKind::Assigned) {
-            end.what = tr("assigned to %1").arg(name);
-        }
-        end.what += QStringLiteral(": ") + found.value()[u"statement"].toString();
-        for (const QJsonValue operand : found.value()[u"operands"].toArray()) {
-            const Scalar scalar = Scalar::fromJson(operand);
-            m_chain.choices.append({end.rank, scalar, {seek::Query::Kind::Operand, {}, {last.spot.moment}, {}, scalar.cell}, operand[u"index"].toBool()});
-        }
-        emit changed();
-    });
+    m_inspector.callHelper(
+        link.rank, 0, "origin.explain", arguments, [this, token, last](const Result<QJsonValue>& found) {
+            if (m_reading.lock() != token) {
+                return;
+            }
+            m_reading.reset();
+            OriginLink& end = m_chain.links.last();
+            if (!found) {
+                m_chain.notes << found.error().text;
+                emit changed();
+                return;
+            }
+            if (const QString name = found.value()[u"target"].toString();
+                !name.isEmpty() && last.kind == LinkKind::Assigned) {
+                end.what = tr("assigned to %1").arg(name);
+            }
+            end.what += QStringLiteral(": ") + found.value()[u"statement"].toString();
+            for (const QJsonValue operand : found.value()[u"operands"].toArray()) {
+                const Scalar scalar = Scalar::fromJson(operand);
+                m_chain.choices.append({end.rank,
+                                        scalar,
+                                        {seek::Query::Kind::Operand, {}, {last.spot.moment}, {}, scalar.cell},
+                                        operand[u"index"].toBool()});
+            }
+            showChoices();
+        });
 }
 
 } // namespace stopline::replay

@@ -7,7 +7,8 @@
 
 namespace stopline::replay {
 
-OutputMoments::OutputMoments(const SessionEvents& events, const RankTable& ranks, Notices& notices, StopTrails& trails, SearchOperation& search)
+OutputMoments::OutputMoments(const SessionEvents& events, const RankTable& ranks, Notices& notices,
+                             StopTrails& trails, SearchOperation& search)
     : m_ranks(ranks), m_notices(notices), m_trails(trails), m_search(search) {
     connect(&events, &SessionEvents::outputAdded, this, &OutputMoments::add);
     connect(&events, &SessionEvents::outputCleared, this, [this] {
@@ -26,7 +27,8 @@ void OutputMoments::add(RankId rank, int stream, const QByteArray& bytes) {
     QByteArrayList parts = bytes.split('\n');
     const QByteArray last = parts.takeLast();
     for (const QByteArray& part : std::as_const(parts)) {
-        m_lines.push_back({rank, stream, live != nullptr ? live->link()->status().event : EventIndex(0), std::exchange(rest, {}).append(part).replace('\r', "")});
+        m_lines.push_back({rank, stream, live != nullptr ? live->link()->status().event : EventIndex(0),
+                           std::exchange(rest, {}).append(part).replace('\r', "")});
         m_bytes += m_lines.back().text.size();
     }
     rest.append(last).truncate(kLongestLine);
@@ -55,14 +57,19 @@ Status OutputMoments::goTo(qint64 number) {
     if (line->rank.value() < 0) {
         return Error{ErrorCode::Unavailable, tr("the launcher printed that line")};
     }
-    const auto isEqual = [line](const Printed& one) { return one.rank == line->rank && one.stream == line->stream && one.text == line->text; };
+    const auto isEqual = [line](const Printed& one) {
+        return one.rank == line->rank && one.stream == line->stream && one.text == line->text;
+    };
     seek::Query query{seek::Query::Kind::Output};
     query.text = line->text.toStdString();
     query.stream = line->stream;
     query.nearEvent = line->seenAt.value();
-    query.occurrence = std::ranges::count_if(m_lines, isEqual) == 1 ? 0 : quint64(std::count_if(m_lines.begin(), line + 1, isEqual));
+    query.occurrence = std::ranges::count_if(m_lines, isEqual) == 1
+                           ? 0
+                           : quint64(std::count_if(m_lines.begin(), line + 1, isEqual));
     if (query.occurrence != 0 && m_dropped != 0) {
-        return Error{ErrorCode::Unavailable, tr("the oldest output is gone, so equal lines cannot be told apart; choose a line that is unique")};
+        return Error{ErrorCode::Unavailable, tr("the oldest output is gone, so equal lines cannot be told "
+                                                "apart; choose a line that is unique")};
     }
     return m_search.begin(Verb::GoToOutput, [this, query, rank = line->rank] {
         m_search.ask(rank, query, [this, rank](const seek::Answer& answer) {
@@ -71,7 +78,8 @@ Status OutputMoments::goTo(qint64 number) {
                 return;
             }
             for (const std::string& doubt : answer.doubts) {
-                m_notices.say(Severity::Warning, tr("The place may not be exact: %1.").arg(rankSentence(rank, doubt)));
+                m_notices.say(Severity::Warning,
+                              tr("The place may not be exact: %1.").arg(rankSentence(rank, doubt)));
             }
             m_search.moveTo({{rank, m_trails.targetOf(answer.spot, StopWhy::Step)}});
         });

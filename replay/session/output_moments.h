@@ -13,7 +13,8 @@ class StopTrails;
 /// SessionEvents::outputAdded() completes them.
 class OutputMoments : public QObject {
   public:
-    OutputMoments(const SessionEvents& events, const RankTable& ranks, Notices& notices, StopTrails& trails, SearchOperation& search);
+    OutputMoments(const SessionEvents& events, const RankTable& ranks, Notices& notices, StopTrails& trails,
+                  SearchOperation& search);
 
     /// The lines of these ranks that contain the text.
     [[nodiscard]] QVector<qint64> find(const QVector<RankId>& ranks, const QString& text) const;

@@ -103,6 +103,9 @@ void RankTargets::rememberArrival(RankProcess* rank, const RankArrival& arrival)
     m_targets[index].alone = false;
     if (target.runOn.kind == RunOn::Kind::Address) {
         m_targets[index].runOn.ordinal = arrival.passes;
+        if (target.sought && target.runOn.depth == 0) { // a re-execution finds it by these details
+            m_remembering[int(index)] = {rank, ++m_rememberSerial, false};
+        }
     } else if (target.runOn.kind == RunOn::Kind::None && rank->view().why != StopWhy::Stopline) {
         m_targets[index].why =
             rank->view().why; // else what it stood there for: not every hold is a stopline of the user's

@@ -22,14 +22,17 @@ std::string reverseRule(const BreakpointSpec& spec, const QJsonValue& masks) {
     if (spec.condition.isEmpty() && spec.peer < 0 && spec.tag < 0) {
         return {};
     }
-    const QJsonObject rule{{u"condition"_s, spec.condition}, {u"message"_s, QString()}, {u"ignore"_s, 0}, {u"peer"_s, spec.peer}, {u"tag"_s, spec.tag}, {u"masks"_s, masks}};
+    const QJsonObject rule{{u"condition"_s, spec.condition}, {u"message"_s, QString()}, {u"ignore"_s, 0},
+                           {u"peer"_s, spec.peer},           {u"tag"_s, spec.tag},      {u"masks"_s, masks}};
     return QJsonDocument(rule).toJson(QJsonDocument::Compact).toStdString();
 }
 
 } // namespace
 
-ReverseCommands::ReverseCommands(Notices& notices, const RankFocus& focus, const BreakpointTable& breakpoints, StopTrails& trails, const VerbRules& rules, SearchOperation& search)
-    : m_notices(notices), m_focus(focus), m_breakpoints(breakpoints), m_trails(trails), m_rules(rules), m_search(search) {}
+ReverseCommands::ReverseCommands(Notices& notices, const RankFocus& focus, const BreakpointTable& breakpoints,
+                                 StopTrails& trails, const VerbRules& rules, SearchOperation& search)
+    : m_notices(notices), m_focus(focus), m_breakpoints(breakpoints), m_trails(trails), m_rules(rules),
+      m_search(search) {}
 
 QString ReverseCommands::whyNot(Verb verb) const {
     const QString why = m_rules.whyNot(verb);
@@ -38,7 +41,8 @@ QString ReverseCommands::whyNot(Verb verb) const {
 
 Status ReverseCommands::run(Verb verb) {
     const QString why = whyNot(verb);
-    return why.isEmpty() ? m_search.begin(verb, [this, verb] { searchAll(verb); }) : Error{ErrorCode::Unavailable, why};
+    return why.isEmpty() ? m_search.begin(verb, [this, verb] { searchAll(verb); })
+                         : Error{ErrorCode::Unavailable, why};
 }
 
 void ReverseCommands::searchAll(Verb verb) {
@@ -51,17 +55,20 @@ void ReverseCommands::searchAll(Verb verb) {
             continue;
         }
         answered.begin();
-        prepare(process, verb, m_search.whileSearching([this, rank = process->rank(), answered](const Result<seek::Query>& query) {
-            if (!query) {
-                m_problems[rank] = query.error().text;
-                answered();
-                return;
-            }
-            m_search.ask(rank, query.value(), [this, rank, query, answered](const seek::Answer& answer) {
-                onAnswer(rank, query.value(), answer);
-                answered();
-            });
-        }));
+        prepare(process, verb,
+                m_search.whileSearching(
+                    [this, rank = process->rank(), answered](const Result<seek::Query>& query) {
+                        if (!query) {
+                            m_problems[rank] = query.error().text;
+                            answered();
+                            return;
+                        }
+                        m_search.ask(rank, query.value(),
+                                     [this, rank, query, answered](const seek::Answer& answer) {
+                                         onAnswer(rank, query.value(), answer);
+                                         answered();
+                                     });
+                    }));
     }
     answered();
 }
@@ -74,35 +81,48 @@ void ReverseCommands::prepare(RankProcess* rank, Verb verb, const ResultHandler<
         } else if (verb == Verb::ReverseContinue) {
             addSites(rank, {Kind::Continue, {}, trail.value()}, handler);
         } else {
-            handler(seek::Query{verb == Verb::ReverseStep ? Kind::Step : verb == Verb::ReverseNext ? Kind::Next : Kind::Finish, {}, trail.value()});
+            handler(seek::Query{verb == Verb::ReverseStep   ? Kind::Step
+                                : verb == Verb::ReverseNext ? Kind::Next
+                                                            : Kind::Finish,
+                                {},
+                                trail.value()});
         }
     });
 }
 
-void ReverseCommands::addSites(RankProcess* rank, const seek::Query& query, const ResultHandler<seek::Query>& handler) const {
+void ReverseCommands::addSites(RankProcess* rank, const seek::Query& query,
+                               const ResultHandler<seek::Query>& handler) const {
     const auto full = std::make_shared<Result<seek::Query>>(query);
     const Countdown listed([full, handler, id = rank->rank()] {
-        handler(*full && full->value().sites.empty() ? Error{ErrorCode::Unavailable, rankSentence(id, "has no breakpoint or watchpoint to go back to")} : *full);
+        handler(*full && full->value().sites.empty()
+                    ? Error{ErrorCode::Unavailable,
+                            rankSentence(id, "has no breakpoint or watchpoint to go back to")}
+                    : *full);
     });
     for (const BreakpointTable::Inserted& one : m_breakpoints.insertedIn(rank)) {
         if (one.spent || one.spec.kind == BreakpointKind::Log) {
             continue;
         }
         if (one.spec.kind == BreakpointKind::Watch) {
-            full->value().sites.push_back({one.spec.id, one.memory.address, quint64(one.memory.bytes), reverseRule(one.spec, QJsonArray{0, 0})});
+            full->value().sites.push_back({one.spec.id, one.memory.address, quint64(one.memory.bytes),
+                                           reverseRule(one.spec, QJsonArray{0, 0})});
             continue;
         }
         for (const int number : one.numbers) {
             listed.begin();
-            mi::callHelper(*rank->gdb(), {}, "reverse.sites", {number}, [full, listed, spec = one.spec](const Result<QJsonValue>& found) {
-                if (!found) {
-                    *full = found.error();
-                }
-                for (const QJsonValue address : *full ? found.value()[u"addresses"].toArray() : QJsonArray()) {
-                    full->value().sites.push_back({spec.id, quint64(address.toInteger()), 0, reverseRule(spec, found.value()[u"masks"])});
-                }
-                listed();
-            });
+            mi::callHelper(*rank->gdb(), {}, "reverse.sites", {number},
+                           [full, listed, spec = one.spec](const Result<QJsonValue>& found) {
+                               if (!found) {
+                                   *full = found.error();
+                               }
+                               for (const QJsonValue address :
+                                    *full ? found.value()[u"addresses"].toArray() : QJsonArray()) {
+                                   full->value().sites.push_back(
+                                       {spec.id, quint64(address.toInteger()), 0,
+                                        reverseRule(spec, found.value()[u"masks"])});
+                               }
+                               listed();
+                           });
         }
     }
     listed();
@@ -114,7 +134,9 @@ void ReverseCommands::onAnswer(RankId rank, const seek::Query& query, const seek
         return;
     }
     const auto site = std::ranges::find(query.sites, answer.site, &seek::Site::id);
-    m_found[rank] = m_trails.targetOf(answer.spot, site == query.sites.end() ? StopWhy::Step : site->size == 0 ? StopWhy::Breakpoint : StopWhy::Watchpoint);
+    m_found[rank] = m_trails.targetOf(answer.spot, site == query.sites.end() ? StopWhy::Step
+                                                   : site->size == 0         ? StopWhy::Breakpoint
+                                                                             : StopWhy::Watchpoint);
     for (const std::string& doubt : answer.doubts) {
         m_doubts[doubt] << rank;
     }
@@ -123,7 +145,8 @@ void ReverseCommands::onAnswer(RankId rank, const seek::Query& query, const seek
 void ReverseCommands::finish() {
     for (auto& [doubt, ranks] : m_doubts) {
         std::ranges::sort(ranks);
-        m_notices.say(Severity::Warning, QObject::tr("The place of %1 may not be exact: %2.").arg(rankListText(ranks), rankSentence(ranks.first(), doubt)));
+        m_notices.say(Severity::Warning, QObject::tr("The place of %1 may not be exact: %2.")
+                                             .arg(rankListText(ranks), rankSentence(ranks.first(), doubt)));
     }
     if (m_found.empty()) {
         m_search.end(m_problems.empty() ? QObject::tr("no rank is stopped") : m_problems.begin()->second);
@@ -134,7 +157,9 @@ void ReverseCommands::finish() {
         staying << problem.first;
     }
     if (!staying.isEmpty()) {
-        m_notices.say(Severity::Warning, QObject::tr("Not moving %1: %2.").arg(rankListText(staying), m_problems.begin()->second));
+        m_notices.say(
+            Severity::Warning,
+            QObject::tr("Not moving %1: %2.").arg(rankListText(staying), m_problems.begin()->second));
     }
     m_search.moveTo(m_found);
 }

@@ -12,7 +12,8 @@ class StopTrails;
 /// Reverse step, next, finish and continue, for the stopped ranks of the focus.
 class ReverseCommands {
   public:
-    ReverseCommands(Notices& notices, const RankFocus& focus, const BreakpointTable& breakpoints, StopTrails& trails, const VerbRules& rules, SearchOperation& search);
+    ReverseCommands(Notices& notices, const RankFocus& focus, const BreakpointTable& breakpoints,
+                    StopTrails& trails, const VerbRules& rules, SearchOperation& search);
 
     [[nodiscard]] QString whyNot(Verb verb) const;
     /// If it succeeds, the search operation has begun.
@@ -21,7 +22,8 @@ class ReverseCommands {
   private:
     void searchAll(Verb verb);
     void prepare(RankProcess* rank, Verb verb, const ResultHandler<seek::Query>& handler) const;
-    void addSites(RankProcess* rank, const seek::Query& query, const ResultHandler<seek::Query>& handler) const;
+    void addSites(RankProcess* rank, const seek::Query& query,
+                  const ResultHandler<seek::Query>& handler) const;
     void onAnswer(RankId rank, const seek::Query& query, const seek::Answer& answer);
     void finish();
 

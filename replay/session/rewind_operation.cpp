@@ -88,7 +88,15 @@ void RewindOperation::abandon() {
     emit m_events.operationChanged();
 }
 
+void RewindOperation::setSearchProgress(const QString& text) {
+    m_search = text;
+    emit m_events.operationChanged();
+}
+
 QString RewindOperation::progress() const {
+    if (m_rewind.state() == RewindControl::State::Surveying && !m_search.isEmpty()) {
+        return m_search;
+    }
     if (m_rewind.state() == RewindControl::State::Arriving) {
         return tr("%1: looking around").arg(verbName(m_verb));
     }

@@ -44,6 +44,8 @@ class RewindOperation : public QObject {
     void cancel();
     /// Drops the rewind without a result, because the job is being replaced.
     void abandon();
+    /// The text for progress() while a survey searches the past.
+    void setSearchProgress(const QString& text);
     /// Empty if nothing is under way.
     [[nodiscard]] QString progress() const;
 
@@ -72,6 +74,7 @@ class RewindOperation : public QObject {
     JobFiles& m_files;
 
     Verb m_verb = Verb::Go;
+    QString m_search;
     QString m_note; ///< why the first attempt was repeated
     std::function<void(bool)> m_done;
 };

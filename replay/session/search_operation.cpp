@@ -17,11 +17,14 @@
 
 namespace stopline::replay {
 
-SearchOperation::SearchOperation(SessionEvents& events, const RankTable& ranks, RewindControl& rewind, const PastProcesses& pasts, RankFocus& focus,
-                    const CurrentRecording& recording, const CutPlanner& planner, CommandTracker& tracker, const VerbRules& rules,
-                    RewindOperation& operation, TravelCommands& travel)
-    : m_events(events), m_ranks(ranks), m_rewind(rewind), m_pasts(pasts), m_focus(focus), m_recording(recording), m_planner(planner),
-      m_tracker(tracker), m_rules(rules), m_operation(operation), m_travel(travel) {
+SearchOperation::SearchOperation(SessionEvents& events, const RankTable& ranks, RewindControl& rewind,
+                                 const PastProcesses& pasts, RankFocus& focus,
+                                 const CurrentRecording& recording, const CutPlanner& planner,
+                                 CommandTracker& tracker, const VerbRules& rules, RewindOperation& operation,
+                                 TravelCommands& travel)
+    : m_events(events), m_ranks(ranks), m_rewind(rewind), m_pasts(pasts), m_focus(focus),
+      m_recording(recording), m_planner(planner), m_tracker(tracker), m_rules(rules), m_operation(operation),
+      m_travel(travel) {
     connect(&events, &SessionEvents::operationFinished, this, &SearchOperation::onOperationFinished);
     connect(&events, &SessionEvents::jobEnded, this, [this] {
         if (m_stage == Stage::Searching) {
@@ -42,7 +45,8 @@ QString SearchOperation::whyNot() const {
 }
 
 Status SearchOperation::begin(Verb verb, const std::function<void()>& work) {
-    const bool revives = !m_ranks.anyoneLives() && m_recording.hasEvents() && !m_rules.blocked(Verb::Go) && m_pasts.settings().mode != RewindMode::Rerun;
+    const bool revives = !m_ranks.anyoneLives() && m_recording.hasEvents() && !m_rules.blocked(Verb::Go) &&
+                         m_pasts.settings().mode != RewindMode::Rerun;
     if (const QString why = whyNot(); !why.isEmpty() && !revives) {
         return Error{ErrorCode::Unavailable, why};
     }
@@ -88,7 +92,8 @@ void SearchOperation::showProgress(const QString& text) {
 
 void SearchOperation::ask(RankId rank, const seek::Query& query, const SeekClient::Handler& handler) {
     if (RankProcess* live = m_ranks.live(rank)) {
-        connect(&SeekClient::of(*live), &SeekClient::progressed, this, &SearchOperation::showProgress, Qt::UniqueConnection);
+        connect(&SeekClient::of(*live), &SeekClient::progressed, this, &SearchOperation::showProgress,
+                Qt::UniqueConnection);
         SeekClient::of(*live).ask(query, whileSearching(handler));
     } else {
         seek::Answer answer;

@@ -16,19 +16,20 @@ class SessionEvents;
 class TravelCommands;
 class VerbRules;
 
-/// A search of the past and the move to its result, as one operation that can be cancelled and undone. No rank
-/// moves during the search.
+/// A search of the past and the move to its result, as one operation that can be cancelled and undone. No
+/// rank moves during the search.
 class SearchOperation : public QObject {
     Q_OBJECT
   public:
-    SearchOperation(SessionEvents& events, const RankTable& ranks, RewindControl& rewind, const PastProcesses& pasts, RankFocus& focus,
-                    const CurrentRecording& recording, const CutPlanner& planner, CommandTracker& tracker, const VerbRules& rules,
+    SearchOperation(SessionEvents& events, const RankTable& ranks, RewindControl& rewind,
+                    const PastProcesses& pasts, RankFocus& focus, const CurrentRecording& recording,
+                    const CutPlanner& planner, CommandTracker& tracker, const VerbRules& rules,
                     RewindOperation& operation, TravelCommands& travel);
 
     /// Why the past cannot be searched now; empty if it can.
     [[nodiscard]] QString whyNot() const;
-    /// Calls `work`, which must lead to moveTo() or end(). If the job has ended, it is first re-executed up to its
-    /// last calls.
+    /// Calls `work`, which must lead to moveTo() or end(). If the job has ended, it is first re-executed up
+    /// to its last calls.
     Status begin(Verb verb, const std::function<void()>& work);
     [[nodiscard]] bool active() const { return m_stage != Stage::Idle; }
     /// Of the last operation.

@@ -53,6 +53,8 @@ void SessionParts::addRewinders() {
 void SessionParts::beginJob(const JobStart& how) {
     starter.beginJob(!how.targets.empty());
     targets.beginJob();
+    trails.beginJob();
+    origin.clear();
     locator.beginJob();
     checkpoints.beginJob();
     notices.beginJob(how.replay);
@@ -147,11 +149,13 @@ void SessionParts::connectRecording() {
         follower.forget();
         notices.withdraw();
         launch.setRecorded(launch.next());
+        origin.clear();
         opener.close();
         breakpoints.setHitCounts({});
     });
     QObject::connect(&setup, &RecordingSetup::switched, [this] {
         notices.withdraw();
+        origin.clear();
         departures.reset(false);
     });
     QObject::connect(&importer, &RecordingImporter::previewing, &follower, &TraceFollower::forget);

@@ -28,6 +28,8 @@
 #include "replay/session/launch_files.h"
 #include "replay/session/launch_settings.h"
 #include "replay/session/notices.h"
+#include "replay/session/origin_commands.h"
+#include "replay/session/output_moments.h"
 #include "replay/session/past_runner.h"
 #include "replay/session/pending_messages.h"
 #include "replay/session/program_io.h"
@@ -45,6 +47,7 @@
 #include "replay/session/recording_opener.h"
 #include "replay/session/recording_setup.h"
 #include "replay/session/replay_order.h"
+#include "replay/session/reverse_commands.h"
 #include "replay/session/rewind_operation.h"
 #include "replay/session/run_control.h"
 #include "replay/session/run_to_line.h"
@@ -52,6 +55,7 @@
 #include "replay/session/source_locator.h"
 #include "replay/session/stop_handler.h"
 #include "replay/session/stop_locator.h"
+#include "replay/session/stop_trails.h"
 #include "replay/session/stopline_selection.h"
 #include "replay/session/trace_follower.h"
 #include "replay/session/trace_intake.h"
@@ -138,6 +142,12 @@ class SessionParts {
                           history, planner, runToLine, stopHandler, operation};
     RunControl runControl{events,  ranks,     rewind,  notices, focus,     targets,
                           tracker, runToLine, starter, rules,   operation, pastRunner};
+    StopTrails trails{ranks, rewind, pasts, recording, breakpoints, targets};
+    SearchOperation search{events,  ranks,   rewind, pasts,     focus, recording,
+                           planner, tracker, rules,  operation, travel};
+    ReverseCommands reverse{notices, focus, breakpoints, trails, rules, search};
+    OriginCommands origin{ranks, recording, targets, trails, follower, inspector, search};
+    OutputMoments outputMoments{events, ranks, notices, trails, search};
     RaceFinder raceFinder{events, recording, sources, order};
     ExecutionEvidence evidence{ranks, recording, opener, sources, values, launch};
     FindingMonitor findings{events, evidence, follower, raceFinder, order};

@@ -25,8 +25,9 @@ void appendCells(std::vector<seek::Cell>& cells, const QJsonValue& json) {
 
 } // namespace
 
-StopTrails::StopTrails(const RankTable& ranks, const RewindControl& rewind, PastProcesses& pasts, const CurrentRecording& recording,
-                       const BreakpointTable& breakpoints, const RankTargets& targets)
+StopTrails::StopTrails(const RankTable& ranks, const RewindControl& rewind, PastProcesses& pasts,
+                       const CurrentRecording& recording, const BreakpointTable& breakpoints,
+                       const RankTargets& targets)
     : m_ranks(ranks), m_rewind(rewind), m_pasts(pasts), m_recording(recording), m_breakpoints(breakpoints) {
     connect(&targets, &RankTargets::remembered, this, &StopTrails::onRemembered);
     pasts.setCheckpointProvider(std::bind_front(&StopTrails::provideCheckpoint, this));
@@ -41,7 +42,8 @@ void StopTrails::beginJob() {
 
 void StopTrails::onRemembered(RankId rank, const Target& target, bool byRewind) {
     RankProcess* process = m_ranks.current(rank);
-    if (m_pasts.settings().mode == RewindMode::Rerun || m_ranks.isExternal() || process == nullptr || !process->stopped()) {
+    if (m_pasts.settings().mode == RewindMode::Rerun || m_ranks.isExternal() || process == nullptr ||
+        !process->stopped()) {
         return;
     }
     const agent::ReplayStatus& status = process->link()->status().replay;
@@ -63,13 +65,16 @@ void StopTrails::onRemembered(RankId rank, const Target& target, bool byRewind) 
         return;
     }
     const bool follows = !byRewind && m_rewind.state() != RewindControl::State::Arriving;
-    if (follows && previous != nullptr && previous->known.calls == status.calls && !previous->known.endsWith(seek::Trigger::Kind::End)) {
+    if (follows && previous != nullptr && previous->known.calls == status.calls &&
+        !previous->known.endsWith(seek::Trigger::Kind::End)) {
         stop.previous = previous;
         stop.known = previous->known;
     }
     stop.clue.pc = process->stopAddress();
     const mi::StopCause cause = process->lastStop().cause;
-    stop.broken = stop.clue.pc != 0 && (!follows || process->thread() != 1 || cause == mi::StopCause::SignalReceived || cause == mi::StopCause::WatchpointScope);
+    stop.broken =
+        stop.clue.pc != 0 && (!follows || process->thread() != 1 || cause == mi::StopCause::SignalReceived ||
+                              cause == mi::StopCause::WatchpointScope);
     if (stop.clue.pc != 0 && !stop.broken) {
         collectClue(*process, stop);
     }
@@ -84,17 +89,21 @@ seek::Moment StopTrails::momentInCall(const RankProcess& rank) const {
     const EventIndex event = rank.view().place.event;
     const Timeline& timeline = m_recording.timeline();
     const agent::AgentLink& live = *m_ranks.live(rank.rank())->link();
-    if (!rank.view().past || event > timeline.lastEvent(rank.rank()) || event < timeline.firstEvent(rank.rank()) ||
-        timeline.isBegin(rank.rank(), event) || !timeline.details(rank.rank(), timeline.eventDetails(rank.rank(), event)).flag) {
+    if (!rank.view().past || event > timeline.lastEvent(rank.rank()) ||
+        event < timeline.firstEvent(rank.rank()) || timeline.isBegin(rank.rank(), event) ||
+        !timeline.details(rank.rank(), timeline.eventDetails(rank.rank(), event)).flag) {
         return seek::Moment::endOf(calls);
     }
     if (rank.link()->status().replay.way == agent::PastWay::Call && rank.view().why != StopWhy::Stopline) {
         return seek::Moment::endOf(calls); // in a call without events
     }
-    const bool counted = std::ranges::any_of(live.rewindState().checkpoints, [&](const trace::CheckpointInfo& one) {
-        return one.kind == trace::CheckpointKind::AtEvent && one.event == event.value() && one.position.calls == calls;
-    });
-    return rank.link()->status().inHold ? seek::Moment{calls + (counted ? 0 : 1)} : seek::Moment::endOf(calls);
+    const bool counted =
+        std::ranges::any_of(live.rewindState().checkpoints, [&](const trace::CheckpointInfo& one) {
+            return one.kind == trace::CheckpointKind::AtEvent && one.event == event.value() &&
+                   one.position.calls == calls;
+        });
+    return rank.link()->status().inHold ? seek::Moment{calls + (counted ? 0 : 1)}
+                                        : seek::Moment::endOf(calls);
 }
 
 void StopTrails::collectClue(RankProcess& rank, Stop& stop) {
@@ -116,13 +125,15 @@ void StopTrails::collectClue(RankProcess& rank, Stop& stop) {
         stop.broken = one.missesHits || (one.spec.kind == BreakpointKind::Watch && one.memory.bytes == 0);
         if (one.spec.kind == BreakpointKind::Watch && !stop.broken) {
             stop.clue.watched = true;
-            mi::readMemory(gdb, one.memory.address, one.memory.bytes, expect([address = one.memory.address](seek::Clue& clue, const QByteArray& bytes) {
-                clue.cells.insert(clue.cells.begin(), {address, bytes.toStdString()});
-            }));
+            mi::readMemory(gdb, one.memory.address, one.memory.bytes,
+                           expect([address = one.memory.address](seek::Clue& clue, const QByteArray& bytes) {
+                               clue.cells.insert(clue.cells.begin(), {address, bytes.toStdString()});
+                           }));
         }
         if (!one.spec.condition.isEmpty() && !stop.broken) {
-            mi::callHelper(gdb, {1, 0}, "reverse.condition_cells", {one.spec.condition},
-                           expect([](seek::Clue& clue, const QJsonValue& cells) { appendCells(clue.cells, cells); }));
+            mi::callHelper(
+                gdb, {1, 0}, "reverse.condition_cells", {one.spec.condition},
+                expect([](seek::Clue& clue, const QJsonValue& cells) { appendCells(clue.cells, cells); }));
         }
         return;
     }
@@ -144,24 +155,30 @@ void StopTrails::trailOf(RankProcess* rank, const ResultHandler<seek::Trail>& ha
     if (found == m_current.end()) {
         handler(Error{ErrorCode::Unavailable, rankSentence(rank->rank(), "has not run yet")});
     } else if (rank->thread() != 1 || rank->lastStop().threadId > 1) {
-        handler(Error{ErrorCode::Unavailable, rankSentence(rank->rank(), "is stopped in another thread than its main one, and the order of threads is not recorded")});
+        handler(Error{
+            ErrorCode::Unavailable,
+            rankSentence(
+                rank->rank(),
+                "is stopped in another thread than its main one, and the order of threads is not recorded")});
     } else if (found->second->clue.pc == 0 && !found->second->crashed) {
         handler(trailTo(*found->second));
     } else { // the answers for the clue come first
-        mi::callHelper(*rank->gdb(), {1, 0}, "reverse.state", {}, [stops = m_stops, stop = found->second, pc = rank->stopAddress(), handler](const Result<QJsonValue>& state) {
-            constexpr std::size_t kStackPointer = 7;
-            if (!state) {
-                handler(state.error());
-                return;
-            }
-            seek::Trail trail = trailTo(*stop);
-            for (const QJsonValue word : state.value()[u"registers"].toArray()) {
-                trail.registers.push_back(word.toString().toULongLong(nullptr, 16));
-            }
-            trail.state = {pc, trail.registers.at(kStackPointer)};
-            appendCells(trail.state.cells, state.value()[u"cells"]);
-            handler(trail);
-        });
+        mi::callHelper(*rank->gdb(), {1, 0}, "reverse.state", {},
+                       [stops = m_stops, stop = found->second, pc = rank->stopAddress(),
+                        handler](const Result<QJsonValue>& state) {
+                           constexpr std::size_t kStackPointer = 7;
+                           if (!state) {
+                               handler(state.error());
+                               return;
+                           }
+                           seek::Trail trail = trailTo(*stop);
+                           for (const QJsonValue word : state.value()[u"registers"].toArray()) {
+                               trail.registers.push_back(word.toString().toULongLong(nullptr, 16));
+                           }
+                           trail.state = {pc, trail.registers.at(kStackPointer)};
+                           appendCells(trail.state.cells, state.value()[u"cells"]);
+                           handler(trail);
+                       });
     }
 }
 
@@ -179,17 +196,22 @@ Target StopTrails::targetOf(const seek::Spot& spot, StopWhy why) {
 }
 
 /// Reverse steps push the checkpoints of earlier stops out, so those are restored by the seeker too.
-void StopTrails::provideCheckpoint(RankId rank, const Target& target, const std::function<void(const QString&)>& done) const {
+void StopTrails::provideCheckpoint(RankId rank, const Target& target,
+                                   const std::function<void(const QString&)>& done) const {
     RankProcess& live = *m_ranks.live(rank);
     const auto found = m_numbered.find(target.stop);
-    const bool kept = std::ranges::count(live.link()->rewindState().checkpoints, target.stop, &trace::CheckpointInfo::stop) != 0;
-    if (!m_used || kept || found == m_numbered.end() || target.runOn.kind != RunOn::Kind::Address || trailTo(*found->second).broken) {
+    const bool kept = std::ranges::count(live.link()->rewindState().checkpoints, target.stop,
+                                         &trace::CheckpointInfo::stop) != 0;
+    if (!m_used || kept || found == m_numbered.end() || target.runOn.kind != RunOn::Kind::Address ||
+        trailTo(*found->second).broken) {
         done({});
         return;
     }
     seek::Query query{seek::Query::Kind::Checkpoint, {}, trailTo(*found->second)};
     query.stop = target.stop;
-    SeekClient::of(live).ask(query, [rank, done](const seek::Answer& answer) { done(answer.error.empty() ? QString() : rankSentence(rank, answer.error)); });
+    SeekClient::of(live).ask(query, [rank, done](const seek::Answer& answer) {
+        done(answer.error.empty() ? QString() : rankSentence(rank, answer.error));
+    });
 }
 
 } // namespace stopline::replay

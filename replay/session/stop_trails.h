@@ -15,12 +15,13 @@ class RankTable;
 class RankTargets;
 class RewindControl;
 
-/// Notes how the ranks came to their stops in this job, so that the seeker can find each stop in a replay. A step
-/// or a breakpoint stops at the first visit of an address, which identifies the stop exactly.
+/// Notes how the ranks came to their stops in this job, so that the seeker can find each stop in a replay. A
+/// step or a breakpoint stops at the first visit of an address, which identifies the stop exactly.
 class StopTrails : public QObject {
   public:
-    StopTrails(const RankTable& ranks, const RewindControl& rewind, PastProcesses& pasts, const CurrentRecording& recording,
-               const BreakpointTable& breakpoints, const RankTargets& targets);
+    StopTrails(const RankTable& ranks, const RewindControl& rewind, PastProcesses& pasts,
+               const CurrentRecording& recording, const BreakpointTable& breakpoints,
+               const RankTargets& targets);
 
     void beginJob();
     /// Of a stopped process.
@@ -42,14 +43,16 @@ class StopTrails : public QObject {
     [[nodiscard]] seek::Moment momentInCall(const RankProcess& rank) const;
     void collectClue(RankProcess& rank, Stop& stop);
     [[nodiscard]] static seek::Trail trailTo(const Stop& stop);
-    void provideCheckpoint(RankId rank, const Target& target, const std::function<void(const QString&)>& done) const;
+    void provideCheckpoint(RankId rank, const Target& target,
+                           const std::function<void(const QString&)>& done) const;
 
     const RankTable& m_ranks;
     const RewindControl& m_rewind;
     const PastProcesses& m_pasts;
     const CurrentRecording& m_recording;
     const BreakpointTable& m_breakpoints;
-    std::shared_ptr<std::deque<Stop>> m_stops = std::make_shared<std::deque<Stop>>(); ///< late answers keep it
+    std::shared_ptr<std::deque<Stop>> m_stops =
+        std::make_shared<std::deque<Stop>>(); ///< late answers keep it
     std::map<quint64, const Stop*> m_numbered;
     std::map<RankId, const Stop*> m_current;
     bool m_used = false; ///< the seeker has found a stop in this job

@@ -168,13 +168,18 @@ void VariableInspector::openValue(RankId rank, int frame, const QString& express
 
 void VariableInspector::describeArray(RankId rank, int frame, const QString& expression,
                                       const ResultHandler<QJsonValue>& handler) {
-    inFrame(rank, frame, handler, [this, expression, handler](RankProcess* process, mi::Scope scope) {
+    callHelper(rank, frame, "arrays.describe", {expression}, handler);
+}
+
+void VariableInspector::callHelper(RankId rank, int frame, const char* name, const QJsonArray& arguments,
+                                   const ResultHandler<QJsonValue>& handler) {
+    inFrame(rank, frame, handler, [this, name, arguments, handler](RankProcess* process, mi::Scope scope) {
         if (isPython(scope)) {
             refuse(this, handler, notInPython().code, notInPython().text);
             return;
         }
         process->gdb()->loadCxxLibrary();
-        mi::callHelper(*process->gdb(), scope, "arrays.describe", {expression}, handler);
+        mi::callHelper(*process->gdb(), scope, name, arguments, handler);
     });
 }
 

@@ -38,6 +38,9 @@ class VariableInspector : public QObject {
     void console(RankId rank, const QString& command, const ResultHandler<QString>& handler);
     /// One row for each Fortran module. openValue() accepts their names.
     void modules(RankId rank, int frame, const ResultHandler<QVector<mi::Variable>>& handler);
+    /// As mi::callHelper(), in a frame.
+    void callHelper(RankId rank, int frame, const char* name, const QJsonArray& arguments,
+                    const ResultHandler<QJsonValue>& handler);
     /// The input for ArrayLayout.
     void describeArray(RankId rank, int frame, const QString& expression,
                        const ResultHandler<QJsonValue>& handler);

@@ -116,6 +116,13 @@ QString VerbRules::whyNot(Verb verb) const {
         })
                    ? QString()
                    : nobody(QStringLiteral("running"));
+    case Verb::Origin:
+    case Verb::GoToOutput:
+        return {};
+    case Verb::ReverseStep:
+    case Verb::ReverseNext:
+    case Verb::ReverseFinish:
+    case Verb::ReverseContinue:
     case Verb::Continue:
     case Verb::StepOver:
     case Verb::StepInto:

@@ -174,6 +174,14 @@ def _c_shape(text: str) -> Shape:
     return _c_slice(evaluate(base), subscripts)
 
 
+def element(text: str) -> Any:
+    """The value of an expression that ends in subscripts, without calling any operator[]."""
+    blocks, axes, kind = _c_shape(text)
+    if not all(axis.fixed for axis in axes):
+        raise ValueError(f"{text} is not a single element.")
+    return gdb.Value(blocks[0]).cast(kind.pointer()).dereference()
+
+
 def _element(kind: Any) -> str:
     if kind.code == gdb.TYPE_CODE_FLT and kind.sizeof in (4, 8):
         return "real"

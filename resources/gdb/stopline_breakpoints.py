@@ -9,6 +9,9 @@ from stopline_fortran import evaluate
 
 _ARGUMENT_REGISTERS = ("rdi", "rsi", "rdx", "rcx", "r8", "r9")
 _RED_ZONE = 128
+# An element of the array viewer, in any language.
+PLAIN_MEMORY = re.compile(r"\*\((unsigned )?(char|short|int|long|float|double)\*\)(0x[0-9a-f]+)")
+C_SIZES = {"char": 1, "short": 2, "int": 4, "long": 8, "float": 4, "double": 8}
 _rules: Dict[int, Dict[str, Any]] = {}
 
 
@@ -83,8 +86,9 @@ def _c_type(kind: Any) -> str:
 
 def locate(expression: str) -> Dict[str, Any]:
     """The memory that a watchpoint covers, as a C expression that is valid in every frame."""
-    if re.fullmatch(r"\*\((unsigned )?(char|short|int|long|float|double)\*\)0x[0-9a-f]+", expression):
-        return {"memory": expression, "bytes": 8, "local": False}
+    plain = PLAIN_MEMORY.fullmatch(expression)
+    if plain:
+        return {"memory": expression, "bytes": C_SIZES[plain[2]], "address": int(plain[3], 16), "local": False}
     value = evaluate(expression)
     if value.address is None:
         raise ValueError(f"{expression} is not in memory. Watch a variable, or compile with -O0.")
@@ -99,4 +103,4 @@ def locate(expression: str) -> Dict[str, Any]:
     caller = frame.older()
     local = caller and int(frame.read_register("sp")) - _RED_ZONE <= address < int(caller.read_register("sp"))
     return {"memory": f"*({name or 'unsigned char'}*){address:#x}" + (f"@{count}" if count > 1 else ""),
-            "bytes": kind.sizeof, "local": bool(local) and expression.isidentifier()}
+            "bytes": kind.sizeof, "address": address, "local": bool(local) and expression.isidentifier()}

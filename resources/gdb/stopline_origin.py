@@ -1,18 +1,17 @@
 """The memory of an expression, and the operands of the statement that is about to write a value."""
 import contextlib
-import re
 from typing import Any, Dict, Iterator, List, Optional
 
 import gdb  # type: ignore
 
 import stopline_arrays
 import stopline_statements as statements
+from stopline_breakpoints import C_SIZES, PLAIN_MEMORY
 from stopline_fortran import evaluate, in_fortran
 
 Cell = Dict[str, Any]
 
 _MOST_OPERANDS = 40
-_C_SIZES = {"char": 1, "short": 2, "int": 4, "long": 8, "float": 4, "double": 8}
 _KINDS = {gdb.TYPE_CODE_FLT: "real", gdb.TYPE_CODE_COMPLEX: "complex", gdb.TYPE_CODE_PTR: "pointer",
           gdb.TYPE_CODE_INT: "signed", gdb.TYPE_CODE_CHAR: "signed", gdb.TYPE_CODE_BOOL: "signed",
           gdb.TYPE_CODE_ENUM: "signed"}
@@ -34,7 +33,8 @@ def cell_of(text: str, value: Any) -> Cell:
         raise ValueError(f"{text} is not in memory. Name a variable, or compile with -O0.")
     kind = value.type.strip_typedefs()
     name = _KINDS[kind.code]
-    return _cell(text, int(value.address), kind.sizeof, "unsigned" if name == "signed" and "unsigned" in str(kind) else name)
+    unsigned = name == "signed" and "unsigned" in str(kind)
+    return _cell(text, int(value.address), kind.sizeof, "unsigned" if unsigned else name)
 
 
 def read(text: str) -> Any:
@@ -61,10 +61,10 @@ def try_read(text: str) -> Any:
 
 
 def locate(text: str) -> Cell:
-    plain = re.fullmatch(r"\*\((unsigned )?(char|short|int|long|float|double)\*\)(0x[0-9a-f]+)", text)
-    if plain:  # from the array viewer, in any language
+    plain = PLAIN_MEMORY.fullmatch(text)
+    if plain:
         kind = "real" if plain[2] in ("float", "double") else "unsigned" if plain[1] else "signed"
-        return _cell(text, int(plain[3], 16), _C_SIZES[plain[2]], kind)
+        return _cell(text, int(plain[3], 16), C_SIZES[plain[2]], kind)
     return cell_of(text, read(text))
 
 

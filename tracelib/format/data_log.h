@@ -69,7 +69,7 @@ static_assert(sizeof(Effect) == 24);
 
 struct Payload {
     std::uint64_t hash;     ///< XXH3 of the packed bytes
-    std::uint64_t position; ///< in the content stream; of Sent and Packed: a TypeSignature
+    std::uint64_t position; ///< in the content stream; of Sent and Packed: a TypePattern
     std::int64_t extent;    ///< distance between two elements of the datatype
 };
 

@@ -29,7 +29,7 @@ struct CallFacts {
         std::uint32_t argument;
         std::uint64_t counts;    ///< pointer to one count for each peer; 0: one count for all
         std::uint64_t bytes;     ///< of one count of a contiguous type; 0: unknown
-        std::uint64_t signature; ///< a TypeSignature
+        std::uint64_t signature; ///< a TypePattern
     };
     char name[48];
     Movement movement;

@@ -8,12 +8,12 @@
 
 namespace stopline::preload {
 
-using trace::BasicType;
-using trace::TypeSignature;
+using trace::TypePattern;
+using trace::ValueType;
 
 namespace {
 
-TypeSignature predefinedSignature(MPI_Datatype type, std::int64_t size) {
+TypePattern predefinedSignature(MPI_Datatype type, std::int64_t size) {
     char name[MPI_MAX_OBJECT_NAME] = {};
     int length = 0;
     STOPLINE_LOCAL_MPI(Type_get_name)(type, name, &length);
@@ -21,33 +21,33 @@ TypeSignature predefinedSignature(MPI_Datatype type, std::int64_t size) {
     const bool withIndex = has("T_INT") || has("E_INT") || has("MPI_LONG_INT"); // the pairs of MPI_MINLOC
     const unsigned values = has("COMPLEX") || has("MPI_2") ? 2 : 1;
     const std::int64_t bytes = (size - (withIndex ? 4 : 0)) / values;
-    BasicType basic = trace::integerType(bytes, !has("UNSIGNED") && !has("UINT"));
+    ValueType basic = trace::integerType(bytes, !has("UNSIGNED") && !has("UINT"));
     if (has("LONG_DOUBLE")) {
-        basic = BasicType::LongDouble;
+        basic = ValueType::LongDouble;
     } else if (has("FLOAT") || has("DOUBLE") || has("REAL") || has("COMPLEX")) {
-        basic = bytes == 4 ? BasicType::Float : BasicType::Double;
+        basic = bytes == 4 ? ValueType::Float : ValueType::Double;
     } else if (has("MPI_CHAR")) {
-        basic = BasicType::Char;
+        basic = ValueType::Char;
     } else if (has("BYTE") || has("PACKED") || !has("MPI_")) {
-        basic = BasicType::Byte;
+        basic = ValueType::Byte;
     }
-    TypeSignature signature = TypeSignature::of(basic, values);
+    TypePattern signature = TypePattern::of(basic, values);
     if (withIndex) {
-        signature.append(BasicType::Int32, 1);
+        signature.append(ValueType::Int32, 1);
     }
-    return signature.bytes() == size ? signature : TypeSignature();
+    return signature.bytes() == size ? signature : TypePattern();
 }
 
 } // namespace
 
-trace::TypeSignature basicTypesOf(MPI_Datatype type) {
+trace::TypePattern basicTypesOf(MPI_Datatype type) {
     if (TypeEnvelope(type).types == 0) {
         return predefinedSignature(type, TypeBounds(type).size);
     }
-    trace::TypeSignature whole;
+    trace::TypePattern whole;
     const bool known = withTypeContents(type, TypeEnvelope(type), [&whole](const auto& contents) {
         const int members = contents.combiner == MPI_COMBINER_STRUCT ? contents.integers[0] : 1;
-        const trace::TypeSignature first = basicTypesOf(contents.types[0]);
+        const trace::TypePattern first = basicTypesOf(contents.types[0]);
         if (std::all_of(contents.types + 1, contents.types + members,
                         [first](MPI_Datatype one) { return basicTypesOf(one).word == first.word; })) {
             whole = first;
@@ -55,7 +55,7 @@ trace::TypeSignature basicTypesOf(MPI_Datatype type) {
         }
         bool fits = true;
         for (int i = 0; fits && i < members; ++i) {
-            const trace::TypeSignature part = basicTypesOf(contents.types[i]);
+            const trace::TypePattern part = basicTypesOf(contents.types[i]);
             for (MPI_Count left = contents.integers[1 + i] * TypeBounds(contents.types[i]).size;
                  fits && left > 0; left -= part.bytes()) {
                 fits = part.fields() > 0;
@@ -66,7 +66,7 @@ trace::TypeSignature basicTypesOf(MPI_Datatype type) {
         }
         return fits;
     });
-    return known ? whole : trace::TypeSignature();
+    return known ? whole : trace::TypePattern();
 }
 
 void annotatePacking(const LoggedCall& call, EffectList& effects) {

@@ -2,13 +2,13 @@
 // them.
 #pragma once
 
-#include "tracelib/format/type_signature.h"
+#include "tracelib/format/type_pattern.h"
 #include "tracelib/preload/datalog/effects.h"
 
 namespace stopline::preload {
 
 /// Empty if the type has too many fields.
-trace::TypeSignature basicTypesOf(MPI_Datatype type);
+trace::TypePattern basicTypesOf(MPI_Datatype type);
 /// Appends the Packed effect of an MPI_Pack that succeeded.
 void annotatePacking(const LoggedCall& call, EffectList& effects);
 /// Appends the Neighbors effect of a neighbourhood collective that succeeded.

@@ -1,8 +1,8 @@
 // The memory layout of MPI datatypes, so that a replay can fill a buffer without MPI.
 #pragma once
 
+#include "tracelib/format/type_pattern.h"
 #include "tracelib/preload/datalog/effects.h"
-#include "tracelib/format/type_signature.h"
 
 namespace stopline::preload {
 
@@ -13,7 +13,7 @@ struct TypeLayout {
     std::int64_t extent = 0;
     std::int64_t start = 0;           ///< of a contiguous type
     std::span<const trace::Run> runs; ///< empty: consecutive elements are contiguous
-    trace::TypeSignature signature{};
+    trace::TypePattern signature{};
 };
 
 class TypeLayouts {

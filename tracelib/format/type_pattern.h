@@ -6,7 +6,7 @@
 namespace stopline::trace {
 
 /// Stored in logs: do not renumber.
-enum class BasicType : std::uint8_t {
+enum class ValueType : std::uint8_t {
     Byte,
     Char,
     Int8,
@@ -22,39 +22,39 @@ enum class BasicType : std::uint8_t {
     LongDouble,
 };
 
-[[nodiscard]] constexpr unsigned sizeOf(BasicType type) {
+[[nodiscard]] constexpr unsigned sizeOf(ValueType type) {
     constexpr unsigned kSizes[16] = {1, 1, 1, 2, 4, 8, 1, 2, 4, 8, 4, 8, 16, 1, 1, 1};
     return kSizes[static_cast<unsigned>(type) % 16];
 }
 
 /// Byte for a size that no integer has.
-[[nodiscard]] constexpr BasicType integerType(std::int64_t bytes, bool isSigned) {
+[[nodiscard]] constexpr ValueType integerType(std::int64_t bytes, bool isSigned) {
     for (unsigned i = 0; i < 4; ++i) {
         if (bytes == std::int64_t{1} << i) {
-            return static_cast<BasicType>(
-                static_cast<unsigned>(isSigned ? BasicType::Int8 : BasicType::Uint8) + i);
+            return static_cast<ValueType>(
+                static_cast<unsigned>(isSigned ? ValueType::Int8 : ValueType::Uint8) + i);
         }
     }
-    return BasicType::Byte;
+    return ValueType::Byte;
 }
 
 /// A pattern that repeats through a packed message: up to five fields, each with up to 255 values of one
 /// type. Without fields the types are unknown.
-struct TypeSignature {
+struct TypePattern {
     static constexpr unsigned kMostFields = 5;
     static constexpr unsigned kMostValues = 255;
     static constexpr unsigned kFieldBits = 12;
 
     std::uint64_t word = 0;
 
-    [[nodiscard]] static constexpr TypeSignature of(BasicType basic, unsigned values = 1) {
+    [[nodiscard]] static constexpr TypePattern of(ValueType basic, unsigned values = 1) {
         return {static_cast<unsigned>(basic) << 8 | values};
     }
     [[nodiscard]] constexpr unsigned count(unsigned field) const {
         return word >> (field * kFieldBits) & kMostValues;
     }
-    [[nodiscard]] constexpr BasicType type(unsigned field) const {
-        return static_cast<BasicType>(word >> (field * kFieldBits + 8) & 15);
+    [[nodiscard]] constexpr ValueType type(unsigned field) const {
+        return static_cast<ValueType>(word >> (field * kFieldBits + 8) & 15);
     }
     [[nodiscard]] constexpr unsigned fields() const {
         unsigned used = 0;
@@ -71,7 +71,7 @@ struct TypeSignature {
         return sum;
     }
     /// False if the values do not fit.
-    constexpr bool append(BasicType basic, unsigned values) {
+    constexpr bool append(ValueType basic, unsigned values) {
         const unsigned used = fields();
         if (used > 0 && type(used - 1) == basic && count(used - 1) + values <= kMostValues) {
             word += std::uint64_t{values} << ((used - 1) * kFieldBits);

@@ -1,0 +1,53 @@
+# Reverse execution, the origin of values, message data, and going to output.
+include(${CMAKE_SOURCE_DIR}/resources/mpi_programs.cmake)
+include(${CMAKE_SOURCE_DIR}/resources/mpich.cmake)
+
+set(built)
+macro(reverse_program mpi compiler source)
+    string(REPLACE . _ name ${source})
+    list(APPEND built ${CMAKE_CURRENT_BINARY_DIR}/${mpi}/${name})
+    stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${mpi}/${name} COMPILER ${compiler} SOURCES programs/${source} OPTIONS ${ARGN})
+endmacro()
+
+# The test_* methods of <topic>_test.py that `all` matches. Those that `quick` does not match are labelled long.
+function(reverse_tests topic mpi launcher all quick)
+    set(script ${CMAKE_CURRENT_SOURCE_DIR}/${topic}_test.py)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${script})
+    file(STRINGS ${script} methods REGEX "^    def test_(${all})")
+    list(TRANSFORM methods REPLACE "^    def test_([a-z0-9_]+).*" "\\1")
+    foreach(method IN LISTS methods)
+        set(name e2e.${topic}.${mpi}.${method})
+        add_test(NAME ${name} COMMAND Python3::Interpreter -B ${script} Tests.test_${method})
+        set_tests_properties(${name} PROPERTIES LABELS "e2e;reverse" TIMEOUT 600
+            ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_MPI=${mpi};TEST_LAUNCHER=${launcher};${root_environment}")
+        if(NOT method MATCHES "^(${quick})$")
+            set_tests_properties(${name} PROPERTIES LABELS "reverse;long")
+        endif()
+    endforeach()
+endfunction()
+
+reverse_program(openmpi ${STOPLINE_MPICC} walk.c)
+reverse_program(openmpi ${STOPLINE_MPICXX} walk.cpp -DOMPI_SKIP_MPICXX)
+reverse_program(openmpi ${STOPLINE_MPIFORT} walk.f90)
+reverse_program(openmpi ${STOPLINE_MPICC} loops.c -fopenmp)
+reverse_program(openmpi ${STOPLINE_MPICC} routes.c)
+reverse_tests(stepping openmpi ${MPIRUN_OPENMPI} . "short_walks|crash|long_loop|watchpoints|refusals")
+reverse_tests(origin openmpi ${MPIRUN_OPENMPI} . "messages|collectives|reductions|payload|tutorial")
+if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
+    reverse_program(mpich ${STOPLINE_MPICC_MPICH} loops.c -fopenmp)
+    reverse_program(mpich ${STOPLINE_MPICC_MPICH} routes.c)
+    reverse_tests(stepping mpich ${STOPLINE_MPIRUN_MPICH} "crash|output" "")
+    reverse_tests(origin mpich ${STOPLINE_MPIRUN_MPICH} "messages|collectives|reductions|payload" "")
+endif()
+add_custom_target(reverse_programs ALL DEPENDS ${built})
+
+add_test(NAME e2e.origin.statements COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/statements_test.py)
+
+find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
+add_executable(reverse_window_test window_test.cpp)
+set_target_properties(reverse_window_test PROPERTIES AUTOMOC ON)
+target_link_libraries(reverse_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
+target_compile_definitions(reverse_window_test PRIVATE DEMO="${CMAKE_BINARY_DIR}/demo/nan_through_halo")
+add_test(NAME e2e.origin.window COMMAND reverse_window_test)
+set_tests_properties(e2e.origin.statements e2e.origin.window PROPERTIES LABELS "e2e;reverse" TIMEOUT 300
+    ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto;${root_environment}")

@@ -1,0 +1,132 @@
+// Going backwards by mouse and keyboard, on the program of the second tutorial.
+#include "app/widgets/look.h"
+#include "app/widgets/value_actions.h"
+#include "app/window/main_window.h"
+#include "replay/session/session_parts.h"
+#include "viewer/widget/diagram_widget.h"
+
+#include <QDockWidget>
+#include <QLabel>
+#include <QMenu>
+#include <QPlainTextEdit>
+#include <QSettings>
+#include <QTableView>
+#include <QTemporaryDir>
+#include <QTest>
+#include <QTreeWidget>
+
+using namespace stopline;
+using namespace stopline::app;
+using namespace stopline::replay;
+using namespace Qt::StringLiterals;
+
+#define SOON(condition) QVERIFY2(QTest::qWaitFor([&] { return condition; }, 30000), #condition)
+
+class ReverseWindowTest : public QObject {
+    Q_OBJECT
+
+    static constexpr int kAverageLine = @AVG @;
+    static constexpr int kCopyLine = @COPY @;
+    static constexpr int kPrintLine = @PRINT @;
+
+    QTemporaryDir m_folder;
+    std::unique_ptr<Session> m_session;
+    std::unique_ptr<MainWindow> m_window;
+
+    template <typename Widget>
+    Widget* inDock(const QString& name) {
+        return m_window->findChild<QDockWidget*>(name)->findChild<Widget*>();
+    }
+    bool standsAt(int line) {
+        const SessionParts& parts = m_session->parts();
+        return !parts.rules.busy() && !parts.origin.reading() && m_session->allStopped() &&
+               m_session->rank(RankId(0)).location.line == line;
+    }
+    static void askOrigin(const QWidget& menu) {
+        const QList<QAction*> actions = menu.actions();
+        const auto action = std::ranges::find(actions, u"Where did this value come from?"_s, &QAction::text);
+        QVERIFY(action != actions.end());
+        (*action)->trigger();
+    }
+    static void click(QTreeWidget* list, int row) {
+        QTest::mouseClick(list->viewport(), Qt::LeftButton, {},
+                          list->visualRect(list->model()->index(row, 0)).center());
+    }
+
+  private slots:
+    void initTestCase() {
+        QSettings::setPath(QSettings::NativeFormat, QSettings::UserScope, m_folder.path());
+        m_session = std::make_unique<Session>();
+        m_window = std::make_unique<MainWindow>(m_session.get());
+        LaunchSpec launch;
+        launch.program = QStringLiteral(DEMO);
+        launch.ranks = 2;
+        m_window->setLaunch(launch);
+        m_window->show();
+        QVERIFY(QTest::qWaitForWindowActive(m_window.get()));
+        QVERIFY(!m_window->findChild<QAction*>(u"reverse-next"_s)->isEnabled());
+        m_session->addBreakpoint(u"nan_through_halo.c:%1"_s.arg(kPrintLine + 1));
+        m_session->run();
+        SOON(standsAt(kPrintLine + 1));
+    }
+
+    void keysStepBackAndUndo() {
+        QTest::keyClick(m_window.get(), Qt::Key_F10, Qt::ControlModifier | Qt::ShiftModifier);
+        SOON(standsAt(kPrintLine));
+        QTest::keyClick(m_window.get(), Qt::Key_Z, Qt::ControlModifier);
+        SOON(standsAt(kPrintLine + 1));
+    }
+
+    void clickOnOutputGoesToItsLine() {
+        auto* output = inDock<QPlainTextEdit>(u"output"_s);
+        SOON(output->toPlainText() == u"[0] u = nan");
+        QTest::mouseClick(output->viewport(), Qt::LeftButton, {}, QPoint(40, 10));
+        SOON(standsAt(kPrintLine));
+    }
+
+    void menuStartsAChainAndClicksFollowIt() {
+        auto* links = m_window->findChild<QTreeWidget*>(u"originLinks"_s);
+        auto* operands = m_window->findChild<QTreeWidget*>(u"originOperands"_s);
+        QMenu menu;
+        m_window->look()->showRank(RankId(0));
+        addValueActions(menu, *m_window->look(), u"u[1]"_s);
+        askOrigin(menu);
+        SOON(standsAt(kCopyLine) && operands->topLevelItemCount() == 2);
+        QCOMPARE(operands->topLevelItem(0)->text(0), u"v[i]"_s);
+        click(operands, 0);
+        SOON(standsAt(kAverageLine) && links->topLevelItemCount() == 3);
+        click(links, 1);
+        SOON(standsAt(kCopyLine));
+        emit m_window->findChild<viewer::DiagramWidget*>()->chainLinkActivated(0);
+        SOON(standsAt(kPrintLine));
+    }
+
+    void arrayCellLeadsToTheSender() {
+        auto* table = inDock<QTableView>(u"array"_s);
+        emit m_window->look()->viewWanted(u"array"_s, u"u"_s);
+        SOON(table->model()->rowCount() == 6);
+        table->setCurrentIndex(table->model()->index(5, 0));
+        askOrigin(*table);
+        SOON(m_session->shownRank() == RankId(1) && standsAt(kPrintLine));
+        QCOMPARE(m_session->parts().origin.chain().links.last().what.section(u':', 0, 0),
+                 u"assigned to u[1]"_s);
+    }
+
+    void selectedMessageShowsItsData() {
+        auto* preview = m_window->findChild<QLabel*>(u"payload"_s);
+        m_window->findChild<QDockWidget*>(u"call"_s)->raise();
+        m_window->look()->selectCall(m_session->timeline().callAt(RankId(0), EventIndex(3)));
+        SOON(preview->text().contains(u"rank 1 to rank 0, tag 0: 1 x double<br><b>  1</b>"));
+        emit preview->linkActivated(u"array"_s);
+        const QAbstractItemModel* table = inDock<QTableView>(u"array"_s)->model();
+        SOON(table->rowCount() == 1 && table->index(0, 0).data().toString() == u"1");
+    }
+
+    void cleanupTestCase() {
+        m_session->kill();
+        SOON(!m_session->jobExists());
+    }
+};
+
+QTEST_MAIN(ReverseWindowTest)
+#include "window_test.moc"
