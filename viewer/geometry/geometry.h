@@ -6,6 +6,7 @@
 #include "viewer/model/axis_view.h"
 #include "viewer/model/call_style.h"
 #include "viewer/model/diagram_types.h"
+#include "viewer/model/state_shares.h"
 #include "viewer/geometry/row_layout.h"
 
 #include <QPointF>
@@ -51,6 +52,14 @@ struct Strip {
     int y0 = 0;
     int y1 = 1;
     std::vector<Cell> cells;
+};
+
+/// A row with too many calls for boxes.
+struct ShareRow {
+    int row = 0;
+    int step = 1;       ///< pixels per column
+    bool draft = false; ///< see refineShares()
+    std::vector<StateShares> columns{};
 };
 
 /// Row-wide marks.
@@ -112,15 +121,6 @@ struct MessageLine {
     friend bool operator==(const MessageLine&, const MessageLine&) = default;
 };
 
-/// Many messages between two groups of rows in one slot of time.
-struct Ribbon {
-    QPointF from;
-    QPointF to;
-    double width = 1; ///< pixels, by log2 of the count
-    std::uint32_t count = 0;
-    std::uint32_t open = 0;
-};
-
 /// The amber part of a blocking receive before its message was sent.
 struct WaitMark {
     int x0 = 0;
@@ -142,6 +142,7 @@ struct RaceRing {
     bool merged = false; ///< they came at several places
     bool dimmed = false; ///< none of them has been executed again
     int room = 0;        ///< free pixels right of it, for its number; at full rows only
+    bool crowded = false; ///< rings would hide the row: a line over the bar stands for them
     friend bool operator==(const RaceRing&, const RaceRing&) = default;
 };
 /// The radius of a mark three pixels high, for rows too low for rings.
@@ -231,11 +232,11 @@ struct Geometry {
     std::vector<HeldBand> held;
     std::vector<Box> boxes;
     std::vector<Strip> strips;
+    std::vector<ShareRow> shares; ///< by row
     std::vector<PostTick> ticks;
     std::vector<Spine> spines;
     std::vector<WaitMark> waits;
     std::vector<RaceRing> races; ///< by row, then x; rows that have their marks together are one
-    std::vector<Ribbon> ribbons;
     std::vector<MessageLine> messages;
     std::vector<MessageLine> pending;
     std::vector<StopGeometry> stops;
@@ -245,6 +246,16 @@ struct Geometry {
     std::size_t messagesShown = 0;  ///< single lines drawn
     std::size_t messagesInView = 0; ///< that cross the view
     std::size_t aggregated = 0;     ///< calls behind cells with more than one
+    bool messagesHidden = false;    ///< matched messages are too dense to draw, and are not counted
+    bool messagesDense = false;     ///< they are drawn faintly and without heads
+    std::size_t backwards = 0;      ///< messages in view that seem to be received before they are sent
+    std::uint64_t revision = 0;     ///< of the model
+
+    /// Null if the row shows single calls.
+    [[nodiscard]] const ShareRow* sharesOf(int row) const {
+        const auto at = std::ranges::lower_bound(shares, row, {}, &ShareRow::row);
+        return at != shares.end() && at->row == row ? &*at : nullptr;
+    }
 };
 
 } // namespace stopline::viewer

@@ -10,7 +10,6 @@ using replay::CallRef;
 
 Geometry GeometryBuilder::build(Geometry&& old) {
     // The same thousands of boxes and cells are built again and again: what they lay in is worth keeping.
-    m_spare = std::move(old.strips);
     m_out.boxes = std::move(old.boxes);
     m_out.boxes.clear();
     m_out.ticks = std::move(old.ticks);
@@ -23,11 +22,15 @@ Geometry GeometryBuilder::build(Geometry&& old) {
     }
     const int end = std::min(m_scene.layout.endVisible(), m_model.ranks());
     for (int row = m_scene.layout.firstVisible(); row < end; ++row) {
-        buildRow(row);
+        if (m_scene.layout.shows(row)) {
+            buildRow(row);
+        }
     }
+    m_out.revision = m_model.revision();
+    const bool sameView = old.revision == m_out.revision && old.axis == m_out.axis && old.view == m_out.view;
+    buildCalls(sameView ? std::move(old.shares) : std::vector<ShareRow>());
     buildSpines();
     buildMessages();
-    buildPending();
     buildRaces();
     buildStops();
     if (m_scene.past != nullptr) {
@@ -83,7 +86,7 @@ std::optional<std::int64_t> GeometryBuilder::dimFrom(int row) const {
 }
 
 bool GeometryBuilder::visible(int row) const {
-    return row >= 0 && row < m_model.ranks() && m_scene.layout.bottom(row) > 0 &&
+    return row >= 0 && row < m_model.ranks() && m_scene.layout.shows(row) && m_scene.layout.bottom(row) > 0 &&
            m_scene.layout.top(row) < m_scene.layout.viewportHeight;
 }
 
@@ -99,10 +102,10 @@ RowMarks GeometryBuilder::rowMarks(int row, const BarLane& lane) const {
     marks.height = m_scene.layout.rowHeight;
     marks.barTop = marks.top + lane.top;
     marks.barBottom = marks.top + lane.bottom;
-    marks.zebra = row % 2 != 0;
+    marks.zebra = m_scene.layout.slotOf(row) % 2 != 0;
     marks.focused = m_scene.focus == RankId{row};
     const auto all = m_model.calls(row);
-    marks.firstX = all.empty() ? column(0) : column(DiagramModel::begin(all.front(), m_scene.axis));
+    marks.firstX = column(all.empty() ? 0 : m_model.position(row, m_model.timeline()->firstEvent(RankId{row}), m_scene.axis));
     marks.lastX = all.empty() ? column(0) : column(m_model.nowEdge(row, m_scene.axis));
     if (const EventIndex first = m_model.timeline()->firstEvent(RankId{row}); first > EventIndex{1}) {
         marks.startEvent = first.value();
@@ -146,7 +149,6 @@ void GeometryBuilder::buildRow(int row) {
             }
         }
     }
-    buildCalls(row, lane);
 }
 
 std::optional<Box> GeometryBuilder::boxOf(CallRef ref) const {
@@ -226,12 +228,12 @@ void GeometryBuilder::buildSelection() {
     std::vector<int> crowd(std::size_t(m_model.ranks()), 0);
     constexpr std::size_t kMost = 200; // a Waitall may complete thousands
     for (const replay::MessageIndex index : m_model.timeline()->messagesOf(ref)) {
-        if (selection.messages.size() >= kMost || index.value() >= m_model.messages().size()) {
+        if (selection.messages.size() >= kMost) {
             break;
         }
         const replay::Message& message = m_model.timeline()->messages()[index.value()];
-        const bool matched = m_model.messages()[index.value()].matched();
-        if (auto line = matched ? lineOf(index.value()) : pendingLineOf(index.value(), crowd)) {
+        const TrackMessage m = m_model.message(index.value());
+        if (auto line = m.matched() ? lineOf(index.value(), m) : pendingLineOf(index.value(), m, crowd)) {
             line->head = true;
             selection.messages.push_back(*line);
         }

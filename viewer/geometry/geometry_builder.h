@@ -8,10 +8,10 @@
 
 namespace stopline::viewer {
 
-/// Single lines drawn before messages are bundled into ribbons (painting budget, A5).
+/// With more matched messages in view, none is drawn: a sample or a bundle would suggest a pattern.
 inline constexpr std::size_t kMessageCap = 2000;
-/// Ribbons drawn before ranks are bundled into fewer groups (painting budget, A5).
-inline constexpr std::size_t kRibbonCap = 1500;
+/// Calls in view up to which their messages and collectives are looked up.
+inline constexpr std::size_t kMostLinkedCalls = 6000;
 /// Lines up to which arrow heads are drawn.
 inline constexpr std::size_t kHeadCap = 600;
 /// Boxes narrower than this go into the row's strip.
@@ -44,13 +44,21 @@ class GeometryBuilder {
   public:
     GeometryBuilder(const DiagramModel& model, const Scene& scene)
         : m_model(model), m_scene(scene), m_scale(double(scene.view.width) / double(scene.view.span())) {}
-    /// `old`: a geometry that is not needed any more, for its memory.
+    /// `old`: a geometry that is not needed any more, for its memory and its rows of shares.
     [[nodiscard]] Geometry build(Geometry&& old = {});
 
   private:
     // geometry_calls.cpp: boxes, cells and ticks of a row
     class RowCalls;
-    void buildCalls(int row, const BarLane& lane);
+    /// The calls of a row that reach into the view. If they are summarised and not m_linked, only a lower bound.
+    struct RowSpan {
+        int row = 0;
+        std::size_t first = 0;
+        std::size_t count = 0;
+        bool summarised = false;
+    };
+    void measureRows();
+    void buildCalls(std::vector<ShareRow> reusable);
     // geometry_builder.cpp: rows
     void buildRow(int row);
     [[nodiscard]] RowMarks rowMarks(int row, const BarLane& lane) const;
@@ -59,12 +67,11 @@ class GeometryBuilder {
     void buildSelection();
     // geometry_messages.cpp
     void buildMessages();
-    template <class Visit>
-    void visitCrossing(const Visit& visit) const;
-    void buildRibbons();
-    void buildPending();
-    [[nodiscard]] std::optional<MessageLine> lineOf(std::uint32_t index) const;
-    [[nodiscard]] std::optional<MessageLine> pendingLineOf(std::uint32_t index,
+    [[nodiscard]] std::vector<std::uint32_t> messagesNearView() const;
+    void buildPending(std::vector<std::uint32_t> inView);
+    [[nodiscard]] bool endsShown(const TrackMessage& m) const;
+    [[nodiscard]] std::optional<MessageLine> lineOf(std::uint32_t index, const TrackMessage& m) const;
+    [[nodiscard]] std::optional<MessageLine> pendingLineOf(std::uint32_t index, const TrackMessage& m,
                                                            std::vector<int>& crowd) const;
     void addWait(const TrackMessage& message);
     // geometry_races.cpp
@@ -74,6 +81,8 @@ class GeometryBuilder {
     [[nodiscard]] bool dimmedRace(int row, const TrackCall& done) const;
     // geometry_lines.cpp
     void buildSpines();
+    [[nodiscard]] std::vector<std::uint32_t> collectivesInView() const;
+    [[nodiscard]] std::optional<Spine> spineOf(std::uint32_t index) const;
     void buildLine(LineKind kind, const replay::Cut& cut, std::span<const replay::Obstacle> obstacles);
     void buildPoint();
 
@@ -94,7 +103,8 @@ class GeometryBuilder {
     const Scene& m_scene;
     double m_scale; ///< pixels per unit
     Geometry m_out;
-    std::vector<Strip> m_spare; ///< memory for strips
+    std::vector<RowSpan> m_spans; ///< one for each of m_out.rows
+    bool m_linked = false;        ///< few enough calls to look up their messages and collectives
 };
 
 /// Cuts a line to a rectangle (Liang and Barsky 1984); nothing when it misses it.

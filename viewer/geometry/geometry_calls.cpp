@@ -1,50 +1,30 @@
-// The calls of a row: boxes where they are wide enough, cells of a strip where several share a pixel.
+// The calls of a row: boxes where they are wide enough, cells of a strip where they are not, and shares of
+// states where there are too many to tell apart.
 #include "viewer/geometry/geometry_builder.h"
+#include "viewer/geometry/share_rows.h"
 
 #include <algorithm>
 
 namespace stopline::viewer {
 
-/// Builds one row. Where many calls share a pixel it goes through the row's bins; elsewhere through the
-/// calls.
+/// Builds the boxes, cells and ticks of one row.
 class GeometryBuilder::RowCalls {
   public:
-    RowCalls(GeometryBuilder& builder, int row, const BarLane& lane)
+    RowCalls(GeometryBuilder& builder, const RowMarks& marks)
         : m_builder(builder), m_model(builder.m_model), m_view(builder.m_scene.view),
-          m_axis(builder.m_scene.axis), m_row(row), m_all(builder.m_model.calls(row)),
-          m_right(m_view.width + 1), m_marks(builder.m_scene.layout.level() <= RowLevel::Compact) {
-        if (!builder.m_spare.empty()) {
-            m_strip.cells = std::move(builder.m_spare.back().cells);
-            m_strip.cells.clear();
-            builder.m_spare.pop_back();
-        }
-        m_strip.row = row;
-        m_strip.y0 = builder.m_scene.layout.top(row) + lane.top;
-        m_strip.y1 = builder.m_scene.layout.top(row) + lane.bottom;
-        m_place = builder.executedUnit(row);
-    }
+          m_axis(builder.m_scene.axis), m_row(marks.row), m_right(m_view.width + 1),
+          m_place(builder.executedUnit(marks.row)), m_strip{marks.row, marks.barTop, marks.barBottom, {}} {}
 
-    void build() {
-        if (m_all.empty()) {
-            return;
+    void build(const RowSpan& span) {
+        for (const std::uint32_t index : m_model.unfinishedCalls(m_row)) {
+            if (span.summarised || index < span.first) {
+                addCall(m_model.calls(m_row)[index], index);
+            }
         }
-        m_anyDimmed = m_all.back().eventBegin > m_place;
-        // Calls at this and the columns right of it are looked at together where they are this many a pixel.
-        constexpr std::size_t kManyPerPixel = 3;
-        const std::size_t inside = m_model.lowerCall(m_row, m_view.begin, m_axis);
-        const std::size_t stop = m_model.lowerCall(m_row, m_view.end, m_axis);
-        const std::size_t first = std::min(firstCall(inside), stop);
-        m_strip.cells.reserve(std::min(stop - first + 2, std::size_t(m_right) + 8));
-        // Where most calls share their pixel with others, ticks at the few that do not say nothing.
-        constexpr std::size_t kPixelsPerTick = 4;
-        m_marks = m_marks && (stop - first) * kPixelsPerTick <= std::size_t(m_view.width);
-        const bool many = stop > inside && stop - inside > kManyPerPixel * std::size_t(m_view.width);
-        const auto level = many ? m_model.bins(m_row, m_axis, m_view.unitsPerPixel()) : std::nullopt;
-        if (level) {
-            walkCalls(first, inside);
-            walkBins(*level, inside, stop);
+        if (span.summarised) {
+            addFailures();
         } else {
-            walkCalls(first, stop);
+            addCalls(span);
         }
         if (!m_strip.cells.empty()) {
             m_builder.m_out.strips.push_back(std::move(m_strip));
@@ -52,177 +32,88 @@ class GeometryBuilder::RowCalls {
     }
 
   private:
-    [[nodiscard]] std::int64_t beginOf(std::size_t call) const {
-        return DiagramModel::begin(m_all[call], m_axis);
-    }
-    [[nodiscard]] std::int64_t endOf(std::size_t call) const {
-        return m_model.end(m_row, m_all[call], m_axis);
-    }
-    [[nodiscard]] bool dimmed(std::size_t call) const {
-        return m_anyDimmed && m_all[call].eventBegin > m_place;
+    [[nodiscard]] bool dimmed(const TrackCall& call) const {
+        return call.filtered || call.eventBegin > m_place;
     }
 
-    /// The call that straddles the left edge; threads can make several overlap, so look back a little.
-    [[nodiscard]] std::size_t firstCall(std::size_t inside) const {
-        std::size_t i = inside;
-        for (std::size_t back = 0; i > 0 && back < CallForest::kBlock; ++back) {
-            if (back > 0 && endOf(i - 1) < m_view.begin) {
-                break;
+    void addCalls(const RowSpan& span) {
+        constexpr std::size_t kPixelsPerTick = 8;
+        const bool ticks = m_builder.m_scene.layout.level() <= RowLevel::Compact &&
+                           span.count * kPixelsPerTick <= std::size_t(m_view.width);
+        auto index = std::uint32_t(span.first);
+        for (const TrackCall& call : m_model.calls(m_row).read(span.first, span.first + span.count)) {
+            addCall(call, index++);
+            if (ticks && call.post) {
+                addTick(call);
             }
-            --i;
         }
-        while (i < m_all.size() && endOf(i) < m_view.begin && !m_all[i].open()) {
-            ++i;
-        }
-        return i;
     }
 
-    void walkCalls(std::size_t i, std::size_t stop) {
-        constexpr std::size_t kScan = 16; // so many are sooner looked at than searched
-        int x = i < stop ? m_builder.column(beginOf(i)) : 0;
-        while (i < stop) {
-            std::size_t j = i + 1;
-            int next = j < stop ? m_builder.column(beginOf(j)) : m_right;
-            Aggregate sum;
-            if (next == x && x >= 0) {
-                while (next == x && j < i + kScan) {
-                    next = ++j < stop ? m_builder.column(beginOf(j)) : m_right;
-                }
-                if (next == x) {
-                    j = endOfColumn(j, stop, x);
-                    next = j < stop ? m_builder.column(beginOf(j)) : m_right;
-                }
-                sum = m_model.summary(m_row, i, j);
+    /// A failed call stays visible at every zoom.
+    void addFailures() {
+        const auto failures = m_model.states(m_row, m_axis).failures();
+        for (int x = 0; !failures.empty() && x < m_right; x += kNarrowBox) {
+            const auto next =
+                std::ranges::lower_bound(failures, m_model.lowerEvent(m_row, m_view.unitAt(x), m_axis));
+            const auto call =
+                next == failures.end() ? std::nullopt : m_model.timeline()->callAt(RankId{m_row}, *next);
+            if (!call) {
+                return;
             }
-            addRun(i, j, x, sum, next);
-            i = j;
-            x = next;
-        }
-    }
-
-    /// The first call from `from` on that lies right of a column.
-    [[nodiscard]] std::size_t endOfColumn(std::size_t from, std::size_t stop, int x) const {
-        std::size_t jump = 1;
-        while (from + jump < stop && m_builder.column(beginOf(from + jump)) == x) {
-            jump *= 2;
-        }
-        const auto at = std::partition_point(
-            m_all.begin() + std::ptrdiff_t(from),
-            m_all.begin() + std::ptrdiff_t(std::min(stop, from + jump + 1)),
-            [&](const TrackCall& call) { return m_builder.column(DiagramModel::begin(call, m_axis)) == x; });
-        return std::size_t(at - m_all.begin());
-    }
-
-    void walkBins(const CallBins::Level& level, std::size_t i, std::size_t stop) {
-        const auto binStart = [&](std::size_t bin) { return std::int64_t(bin) << level.shift; };
-        std::size_t bin = std::size_t(std::max<std::int64_t>(0, beginOf(i)) >> level.shift);
-        // Of the first bin a part may lie left of the view.
-        std::size_t j =
-            m_model.lowerCall(m_row, bin == 0 ? INT64_MIN : binStart(bin), m_axis) + level.bins[bin].count;
-        j = std::min(j, stop);
-        int x = m_builder.column(beginOf(i));
-        Aggregate sum = m_model.summary(m_row, i, j);
-        for (++bin; j < stop && bin < level.bins.size(); ++bin) {
-            const Aggregate& next = level.bins[bin];
-            if (next.count == 0) {
-                continue;
+            x = std::max(x, m_builder.column(m_model.position(m_row, *next, m_axis)));
+            for (int i = 0; i < kNarrowBox; ++i) {
+                addCell({x + i, 1, call->call.value(), CallStyle::Error, Severity::Error, false});
             }
-            const int at = m_builder.column(binStart(bin));
-            if (at > x) {
-                addRun(i, j, x, sum, at);
-                i = j;
-                x = at;
-                sum = next;
-            } else {
-                sum = combine(sum, next);
-            }
-            j = i + sum.count;
-        }
-        addRun(i, std::min(j, stop), x, j > stop ? m_model.summary(m_row, i, stop) : sum, m_right);
-    }
-
-    /// Calls [i, j), which begin in one column; the next begins in column `next`.
-    void addRun(std::size_t i, std::size_t j, int x, const Aggregate& sum, int next) {
-        if (j - i == 1) {
-            x = m_builder.column(beginOf(i));
-            addCall(i, x, false);
-            if (m_marks && m_all[i].post) {
-                addTick(i, x);
-            }
-            return;
-        }
-        addCell(x, sum);
-        if (next > x + 1 && m_builder.column(endOf(j - 1)) > x + 1) {
-            addCall(j - 1, x + 1, true);
         }
     }
 
-    void addTick(std::size_t i, int x) {
-        constexpr int kApart = 5; // pixels: ticks that touch say nothing
+    void addTick(const TrackCall& call) {
+        constexpr int kApart = 5; // pixels
+        const int x = m_builder.column(call.begin(m_axis));
         std::vector<PostTick>& ticks = m_builder.m_out.ticks;
         if (x >= 0 && x < m_right &&
             (ticks.empty() || ticks.back().row != m_row || ticks.back().x + kApart < x)) {
-            const bool down = m_all[i].style != CallStyle::Receive;
-            ticks.push_back({x, down ? m_strip.y1 : m_strip.y0, m_row, down, m_all[i].style, dimmed(i)});
+            const bool down = call.style != CallStyle::Receive;
+            ticks.push_back({x, down ? m_strip.y1 : m_strip.y0, m_row, down, call.style, dimmed(call)});
         }
     }
 
-    void addCell(int x, const Aggregate& a) {
-        if (x < 0 || x >= m_right) {
+    void addCell(const Cell& cell) {
+        if (cell.x < 0 || cell.x >= m_right) {
             return;
         }
-        m_builder.m_out.aggregated += a.count > 1 ? a.count : 0;
-        // Nearly always at the end; bins and threads that overlap can be a pixel behind it.
-        auto at = m_strip.cells.end();
-        while (at != m_strip.cells.begin() && (at - 1)->x > x) {
-            --at;
-        }
-        if (at == m_strip.cells.end() && (at == m_strip.cells.begin() || (at - 1)->x != x)) {
-            m_strip.cells.push_back({x, a.count, a.worst, a.style, a.severity, dimmed(a.worst)});
+        const auto at = std::ranges::lower_bound(m_strip.cells, cell.x, {}, &Cell::x);
+        if (at == m_strip.cells.end() || at->x != cell.x) {
+            m_strip.cells.insert(at, cell);
             return;
         }
-        if (at == m_strip.cells.begin() || (at - 1)->x != x) {
-            m_strip.cells.insert(at, {x, a.count, a.worst, a.style, a.severity, dimmed(a.worst)});
-            return;
+        const std::uint32_t count = at->count + 1;
+        m_builder.m_out.aggregated += count == 2 ? 2 : 1;
+        if (std::pair(!cell.dimmed, cell.severity) > std::pair(!at->dimmed, at->severity)) {
+            *at = cell;
         }
-        Cell& cell = *(at - 1);
-        if (a.severity > cell.severity) {
-            cell.style = a.style;
-            cell.severity = a.severity;
-            cell.call = a.worst;
-            cell.dimmed = dimmed(a.worst);
-        }
-        cell.count += a.count;
+        at->count = count;
     }
 
-    void addCall(std::size_t i, int from, bool openLeft) {
-        const TrackCall& call = m_all[i];
-        const std::int64_t end = endOf(i);
-        int x1 = std::max(from + 1, m_builder.column(end));
-        if (call.open()) {
-            x1 = std::max(x1, from + 6); // what is unfinished is never too small to see
-        }
-        if (x1 - from < kNarrowBox && !call.open()) {
-            const Aggregate a = summaryOf(call, std::uint32_t(i));
-            for (int x = from; x < x1; ++x) {
-                addCell(x, a);
-            }
+    void addCall(const TrackCall& call, std::uint32_t index) {
+        constexpr int kNarrowestUnfinished = 6;
+        const std::int64_t end = m_model.end(m_row, call, m_axis);
+        if (end < m_view.begin || call.begin(m_axis) > m_view.end) {
             return;
         }
-        Box box;
-        box.x0 = from;
-        box.x1 = x1;
-        box.y0 = m_strip.y0;
-        box.y1 = m_strip.y1;
-        box.row = m_row;
-        box.call = std::uint32_t(i);
-        box.style = call.style;
-        box.severity = call.severity;
-        box.unfinished = call.open();
-        box.openLeft = openLeft || m_builder.column(beginOf(i)) < -1;
-        box.openRight = m_builder.column(end) > m_view.width + 1;
-        box.dimmed = dimmed(i);
-        m_builder.m_out.boxes.push_back(box);
+        const int x0 = m_builder.column(call.begin(m_axis));
+        const int x1 = std::max(m_builder.column(end), x0 + (call.open() ? kNarrowestUnfinished : 1));
+        if (x1 - x0 >= kNarrowBox) {
+            const bool openLeft = x0 < -1;
+            m_builder.m_out.boxes.push_back({x0, x1, m_strip.y0, m_strip.y1, m_row, index, call.style,
+                                             call.severity, call.open(), openLeft, x1 > m_right,
+                                             dimmed(call)});
+            return;
+        }
+        for (int x = x0; x < x1; ++x) {
+            addCell({x, 1, index, call.severity == Severity::Error ? CallStyle::Error : call.style,
+                     call.severity, dimmed(call)});
+        }
     }
 
     GeometryBuilder& m_builder;
@@ -230,16 +121,52 @@ class GeometryBuilder::RowCalls {
     const AxisView& m_view;
     Axis m_axis;
     int m_row;
-    std::span<const TrackCall> m_all;
-    int m_right; ///< one past the last column that is built
-    bool m_marks;
-    bool m_anyDimmed = true;
+    int m_right;          ///< one past the last column that is built
     std::int64_t m_place; ///< unit of the last event that the rank has executed
     Strip m_strip;
 };
 
-void GeometryBuilder::buildCalls(int row, const BarLane& lane) {
-    RowCalls(*this, row, lane).build();
+void GeometryBuilder::measureRows() {
+    constexpr std::size_t kMostBoxes = 16'000;
+    constexpr std::size_t kOverlappingCalls = 64; // of threads, at the left edge
+    const std::size_t most = std::min(std::size_t(m_scene.view.width) / 2,
+                                      kMostBoxes / std::max<std::size_t>(1, m_out.rows.size()));
+    std::size_t total = 0;
+    bool anySummarised = false;
+    for (const RowMarks& marks : m_out.rows) {
+        RowSpan span{marks.row, 0, m_model.leastCallsIn(marks.row, m_scene.view, m_scene.axis), false};
+        if (span.count <= most || total + span.count <= kMostLinkedCalls) {
+            const std::size_t inside = m_model.lowerCall(marks.row, m_scene.view.begin, m_scene.axis);
+            span.first = inside - std::min(inside, m_model.timeline()->callsAlternate(RankId{marks.row})
+                                                       ? 1
+                                                       : kOverlappingCalls);
+            span.count =
+                std::max(inside, m_model.lowerCall(marks.row, m_scene.view.end, m_scene.axis)) - span.first;
+        }
+        total += span.count;
+        anySummarised = anySummarised || span.count > most;
+        m_spans.push_back(span);
+    }
+    // Rows of similar density look alike.
+    for (RowSpan& span : m_spans) {
+        span.summarised = anySummarised && span.count > most / 4;
+    }
+    const bool mostlyBoxes = 2 * std::ranges::count_if(m_spans, &RowSpan::summarised) <= std::ssize(m_spans);
+    m_linked = mostlyBoxes && total <= kMostLinkedCalls && m_model.hasCoordinates(m_scene.axis);
+}
+
+void GeometryBuilder::buildCalls(std::vector<ShareRow> reusable) {
+    measureRows();
+    for (std::size_t i = 0; i < m_spans.size(); ++i) {
+        const RowMarks& marks = m_out.rows[i];
+        RowCalls(*this, marks).build(m_spans[i]);
+        if (m_spans[i].summarised) {
+            const auto old = std::ranges::lower_bound(reusable, marks.row, {}, &ShareRow::row);
+            m_out.shares.push_back(old != reusable.end() && old->row == marks.row ? std::move(*old)
+                                                                                  : ShareRow{marks.row});
+        }
+    }
+    draftShares(m_model, m_out);
 }
 
 } // namespace stopline::viewer

@@ -3,103 +3,102 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
+#include <set>
 
 namespace stopline::viewer {
 
-void GeometryBuilder::buildSpines() {
-    constexpr double kApart = 10; // pixels between two spines that are both worth drawing
+/// Collectives with a problem, and the others if there is room for their spines.
+std::vector<std::uint32_t> GeometryBuilder::collectivesInView() const {
+    constexpr std::size_t kMostMembers = 6000;
+    const replay::Timeline& timeline = *m_model.timeline();
+    std::set<std::uint32_t> found;
+    std::size_t members = 0;
+    for (const RowSpan& span : m_spans) {
+        for (auto call = std::uint32_t(span.first); m_linked && !span.summarised && call < span.first + span.count; ++call) {
+            const auto index = timeline.collectiveOf({RankId{span.row}, replay::CallIndex{call}});
+            if (index && found.insert(index->value()).second) {
+                members += timeline.collectives()[index->value()].members.size();
+            }
+        }
+    }
+    if (members > kMostMembers) {
+        found.clear();
+    }
+    members = 0;
+    for (const std::uint32_t index : m_model.troubledCollectives()) {
+        if (members <= kMostMembers) {
+            found.insert(index);
+            members += timeline.collectives()[index].members.size();
+        }
+    }
+    return {found.begin(), found.end()};
+}
+
+std::optional<Spine> GeometryBuilder::spineOf(std::uint32_t index) const {
     const Axis axis = m_scene.axis;
-    const auto all = m_model.collectives();
-    std::map<std::pair<std::int32_t, std::int32_t>, double>
-        lastDrawn; // by first and last member: where the last one is
-    std::vector<std::uint32_t> order;
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        const TrackCollective& c = all[i];
-        const std::int64_t first = axis == Axis::Time ? c.timeFirst : c.eventFirst;
-        const std::int64_t last = axis == Axis::Time ? c.timeLast : c.eventLast;
-        if (first <= last && last >= m_scene.view.begin && first <= m_scene.view.end) {
-            order.push_back(std::uint32_t(i));
-        }
+    const replay::Collective& source = m_model.timeline()->collectives()[index];
+    const replay::CallFilter& filter = m_model.filter();
+    if (filter.tag || (filter.comm && filter.comm != source.commId)) {
+        return std::nullopt;
     }
-    // Denser than this, those that were drawn would be picked at random: then boxes and cells alone show
-    // them, except where something is wrong.
-    constexpr std::size_t kPixelsPerSpine = 4;
-    const bool crowded = order.size() * kPixelsPerSpine > std::size_t(m_scene.view.width);
-    // Where there are very many, of those that are complete the ends say it all: a vertical line between
-    // them.
-    constexpr std::size_t kMostMembers = 1500;
-    const bool endsOnly = axis == Axis::Time && m_scene.layout.level() != RowLevel::Full &&
-                          order.size() * std::size_t(m_model.ranks()) > kMostMembers;
-    bool anyDimmed = false;
-    for (int row = 0; row < m_model.ranks() && !anyDimmed; ++row) {
-        anyDimmed = dimFrom(row).has_value();
-    }
-    for (const std::uint32_t index : order) {
-        const TrackCollective& c = all[index];
-        const replay::Collective& source = m_model.timeline()->collectives()[index];
-        if (crowded && c.complete && !c.mismatch) {
-            continue;
+    Spine spine{{}, true, source.mismatch, false, index};
+    double first = HUGE_VAL;
+    double last = -HUGE_VAL;
+    for (std::size_t m = 0; m < source.members.size(); ++m) {
+        SpineDot dot;
+        dot.row = source.members[m].value();
+        if (m_model.knows(source.arrived[m])) {
+            const TrackCall call = m_model.calls(dot.row)[source.arrived[m]->call.value()];
+            dot.enterX = px(call.begin(axis));
+            dot.kind = source.root == source.members[m] ? DotKind::Root : DotKind::Member;
+            dot.dimmed = beyondPlace(dot.row, call.eventBegin);
+            spine.dimmed = spine.dimmed || dot.dimmed;
+            first = std::min(first, dot.enterX);
+            last = std::max(last, dot.enterX);
+        } else {
+            dot.kind = DotKind::Missing;
+            spine.complete = source.early; // it may have arrived before its history starts
         }
-        if (source.members.size() < 2 && c.complete) {
-            continue; // with itself alone: the box says it all
-        }
-        const trace::CallClass kind = trace::functionClass(source.function);
-        if (c.complete && !c.mismatch &&
-            (kind == trace::CallClass::Init || kind == trace::CallClass::Finalize)) {
-            continue; // every run has them; only a missing member is news
-        }
-        const double last = px(axis == Axis::Time ? c.timeLast : c.eventLast);
-        if (c.complete && !c.mismatch && !source.members.empty()) {
-            const auto [at, fresh] = lastDrawn.try_emplace({c.firstRow, c.lastRow}, last);
-            if (!fresh && std::abs(last - at->second) < kApart) {
-                continue;
-            }
-            at->second = last;
-        }
-        Spine spine;
-        spine.collective = index;
-        spine.complete = c.complete;
-        spine.mismatch = c.mismatch;
-        const bool ends = endsOnly && c.complete && !c.mismatch;
-        spine.dots.reserve(ends ? 2 : source.members.size());
-        for (std::size_t m = 0; m < source.members.size(); ++m) {
-            const int row = source.members[m].value();
-            if (row < 0 || row >= m_model.ranks()) {
-                continue;
-            }
-            const auto ref = m < source.arrived.size() ? source.arrived[m] : std::nullopt;
-            if (ends && row != c.firstRow && row != c.lastRow) {
-                spine.dimmed =
-                    spine.dimmed || (anyDimmed && ref && ref->call.value() < m_model.calls(row).size() &&
-                                     beyondPlace(row, m_model.calls(row)[ref->call.value()].eventBegin));
-                continue;
-            }
-            SpineDot dot;
-            dot.row = row;
-            double x = last;
-            if (ref && ref->call.value() < m_model.calls(row).size()) {
-                const TrackCall& call = m_model.calls(row)[ref->call.value()];
-                dot.enterX = px(DiagramModel::begin(call, axis));
-                dot.kind = source.root == source.members[m] ? DotKind::Root : DotKind::Member;
-                // Event numbers of different ranks have no common vertical: there the spine goes through the
-                // calls.
-                x = axis == Axis::Time ? last : dot.enterX;
-                dot.dimmed = beyondPlace(row, call.eventBegin);
-                spine.dimmed = spine.dimmed || dot.dimmed;
-            } else {
-                dot.kind = DotKind::Missing;
-                x = axis == Axis::Time ? last : px(m_model.nowEdge(row, axis)) + 6;
-                dot.enterX = x;
-            }
-            dot.at = {std::clamp(x, -50.0, m_scene.view.width + 50.0), double(m_scene.layout.centre(row))};
-            dot.enterX = std::clamp(dot.enterX, -50.0, m_scene.view.width + 50.0);
+        if (dot.row >= 0 && dot.row < m_model.ranks() && m_scene.layout.shows(dot.row)) {
             spine.dots.push_back(dot);
         }
-        std::sort(spine.dots.begin(), spine.dots.end(),
-                  [](const SpineDot& a, const SpineDot& b) { return a.row < b.row; });
-        if (!spine.dots.empty()) {
-            m_out.spines.push_back(std::move(spine));
+    }
+    // Every run has MPI_Init and MPI_Finalize, and a collective of one member is only a box.
+    const trace::CallClass kind = trace::functionClass(source.function);
+    const bool plain = spine.dots.size() < 2 || kind == trace::CallClass::Init || kind == trace::CallClass::Finalize;
+    if (spine.dots.empty() || last < 0 || first > m_scene.view.width || (plain && spine.complete && !spine.mismatch)) {
+        return std::nullopt;
+    }
+    for (SpineDot& dot : spine.dots) {
+        if (dot.kind == DotKind::Missing) {
+            dot.enterX = axis == Axis::Events ? px(m_model.nowEdge(dot.row, axis)) + 6 : last;
+        }
+        // On the time axis the spine stands at the last arrival. On the others it goes through the calls.
+        dot.at = {std::clamp(axis == Axis::Time ? last : dot.enterX, -50.0, m_scene.view.width + 50.0),
+                  double(m_scene.layout.centre(dot.row))};
+        dot.enterX = std::clamp(dot.enterX, -50.0, m_scene.view.width + 50.0);
+    }
+    std::ranges::sort(spine.dots, {}, &SpineDot::row);
+    return spine;
+}
+
+void GeometryBuilder::buildSpines() {
+    constexpr double kApart = 10; // pixels
+    std::vector<Spine> all;
+    for (const std::uint32_t index : collectivesInView()) {
+        if (auto spine = spineOf(index)) {
+            all.push_back(std::move(*spine));
+        }
+    }
+    const auto place = [](const Spine& spine) { return std::pair(spine.dots.front().row, spine.dots.front().at.x()); };
+    std::ranges::stable_sort(all, {}, place);
+    const auto touchesNext = [&](std::size_t i) {
+        return i + 1 < all.size() && place(all[i + 1]) < std::pair(place(all[i]).first, place(all[i]).second + kApart);
+    };
+    // Spines that touch are all dropped: keeping every n-th would show a rhythm that the program does not have.
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        if (!all[i].complete || all[i].mismatch || !(touchesNext(i) || (i > 0 && touchesNext(i - 1)))) {
+            m_out.spines.push_back(all[i]);
         }
     }
 }

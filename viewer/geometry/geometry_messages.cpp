@@ -1,10 +1,10 @@
-// Messages: single lines below the cap, ribbons above it, and always what is pending or unmatched.
+// Messages: single lines where they can be told apart, and always what is pending or unmatched.
 #include "viewer/geometry/geometry_builder.h"
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <cmath>
+#include <set>
 
 namespace stopline::viewer {
 
@@ -50,10 +50,29 @@ bool clipToView(MessageLine& line, const Scene& scene) {
                     scene.layout.viewportHeight + kMargin);
 }
 
+void dropOverlappingHeads(std::vector<MessageLine>& lines, bool all) {
+    constexpr double kHeadWidth = 6;
+    std::set<std::pair<double, double>> heads; // y, then x
+    for (MessageLine& line : lines) {
+        const auto near = heads.lower_bound({line.to.y(), line.to.x() - kHeadWidth});
+        line.head = line.head && !all &&
+                    (near == heads.end() || *near > std::pair(line.to.y(), line.to.x() + kHeadWidth));
+        if (line.head) {
+            heads.emplace(line.to.y(), line.to.x());
+        }
+    }
+}
+
 } // namespace
 
-std::optional<MessageLine> GeometryBuilder::lineOf(std::uint32_t index) const {
-    const TrackMessage& m = m_model.messages()[index];
+bool GeometryBuilder::endsShown(const TrackMessage& m) const {
+    return (m.sender < 0 || m_scene.layout.shows(m.sender)) && m_scene.layout.shows(m.receiver);
+}
+
+std::optional<MessageLine> GeometryBuilder::lineOf(std::uint32_t index, const TrackMessage& m) const {
+    if (!endsShown(m)) {
+        return std::nullopt;
+    }
     const Axis axis = m_scene.axis;
     MessageLine line;
     line.message = index;
@@ -61,7 +80,7 @@ std::optional<MessageLine> GeometryBuilder::lineOf(std::uint32_t index) const {
     const bool down = m.receiver > m.sender;
     line.from = {px(m.from(axis)), barEdge(m.sender, down || line.self)};
     line.to = {px(m.to(axis)), barEdge(m.receiver, !down)};
-    line.shape = axis == Axis::Time && m.backwards() ? MessageShape::Backwards : MessageShape::Matched;
+    line.shape = axis == Axis::Time && m.backwards ? MessageShape::Backwards : MessageShape::Matched;
     if (axis == Axis::Time && line.shape == MessageShape::Matched && line.to.x() < line.from.x()) {
         // Received first, but by no more than the recorded times may be off: both ends meet in the middle,
         // which moves neither by more than that.
@@ -69,9 +88,9 @@ std::optional<MessageLine> GeometryBuilder::lineOf(std::uint32_t index) const {
         line.from.setX(middle);
         line.to.setX(middle);
     }
-    if (beyondPlace(m.sender, m.eventFrom)) {
+    if (beyondPlace(m.sender, m.send.eventBegin)) {
         line.dim = Dim::All;
-    } else if (beyondPlace(m.receiver, m.eventTo)) {
+    } else if (beyondPlace(m.receiver, m.done.eventEnd)) {
         line.dim = Dim::SecondHalf;
     }
     const double dx = std::abs(line.to.x() - line.from.x());
@@ -96,187 +115,91 @@ std::optional<MessageLine> GeometryBuilder::lineOf(std::uint32_t index) const {
 }
 
 void GeometryBuilder::addWait(const TrackMessage& m) {
-    if (m_scene.axis != Axis::Time || m.postCall != m.doneCall || !m.hasPost || !visible(m.receiver)) {
+    if (m_scene.axis != Axis::Time || m.postCall != m.doneCall || !m.hasPost || !visible(m.receiver) ||
+        m_scene.layout.level() > RowLevel::Compact || m_out.sharesOf(m.receiver) != nullptr) {
         return;
     }
-    const TrackCall& receive = m_model.calls(m.receiver)[m.postCall];
+    const TrackCall& receive = m.done;
     const int x0 = column(receive.timeBegin);
-    const int x1 = column(std::min(m.timeFrom, receive.timeEnd));
+    const int x1 = column(std::min(m.send.timeBegin, receive.timeEnd));
     if (x1 - x0 >= 4) {
         m_out.waits.push_back({x0, x1, int(barEdge(m.receiver, false)), int(barEdge(m.receiver, true)),
                                beyondPlace(m.receiver, receive.eventBegin)});
     }
 }
 
-/// Calls visit(index) for each matched message that crosses the view, until it says false.
-template <class Visit>
-void GeometryBuilder::visitCrossing(const Visit& visit) const {
-    const auto messages = m_model.messages();
-    const auto blocks = m_model.messageBlocks();
-    const bool time = m_scene.axis == Axis::Time;
-    const std::int64_t viewBegin = m_scene.view.begin;
-    const std::int64_t viewEnd = m_scene.view.end;
-    const int firstRow = m_scene.layout.firstVisible();
-    const int endRow = m_scene.layout.endVisible();
-    const bool allRows = firstRow == 0 && endRow >= m_model.ranks();
-    for (std::size_t b = 0; b < blocks.size(); ++b) {
-        const std::int64_t low = time ? blocks[b].timeLow : blocks[b].eventLow;
-        const std::int64_t high = time ? blocks[b].timeHigh : blocks[b].eventHigh;
-        if (high < viewBegin || low > viewEnd) {
-            continue;
+/// Messages that cross the whole view are in flight at its left edge. In a large run that search is too slow for
+/// a frame, and the calls on either side of the view stand in for it.
+std::vector<std::uint32_t> GeometryBuilder::messagesNearView() const {
+    const bool small = m_model.ranks() <= 128 && m_model.timeline()->messages().size() <= 100'000;
+    std::vector<std::uint32_t> found;
+    if (small) {
+        std::vector<EventIndex> edge;
+        edge.reserve(std::size_t(m_model.ranks()));
+        for (int rank = 0; rank < m_model.ranks(); ++rank) {
+            edge.emplace_back(m_model.lowerEvent(rank, m_scene.view.begin, m_scene.axis).value() - 1);
         }
-        const bool inside = allRows && low >= viewBegin && high <= viewEnd;
-        const std::size_t last = std::min(messages.size(), (b + 1) * DiagramModel::kMessageBlock);
-        for (std::size_t i = b * DiagramModel::kMessageBlock; i < last; ++i) {
-            const TrackMessage& m = messages[i];
-            if (!m.matched()) {
-                continue;
-            }
-            if (!inside) {
-                const std::int64_t from = m.from(m_scene.axis);
-                const std::int64_t to = m.to(m_scene.axis);
-                if (std::max(from, to) < viewBegin || std::min(from, to) > viewEnd ||
-                    std::max(m.sender, m.receiver) < firstRow || std::min(m.sender, m.receiver) >= endRow) {
-                    continue;
-                }
-            }
-            if (!visit(std::uint32_t(i))) {
-                return;
+        for (const auto index : m_model.timeline()->messagesAcross(edge)) {
+            found.push_back(index.value());
+        }
+    }
+    for (const RowSpan& span : m_spans) {
+        const std::size_t margin = small ? 0 : std::min<std::size_t>(128, 512 / m_spans.size());
+        const std::size_t end = std::min(span.first + span.count + margin, m_model.calls(span.row).size());
+        for (auto call = std::uint32_t(span.first - std::min(span.first, margin)); call < end; ++call) {
+            for (const auto index : m_model.timeline()->messagesOf({RankId{span.row}, replay::CallIndex{call}})) {
+                found.push_back(index.value());
             }
         }
     }
+    std::ranges::sort(found);
+    found.erase(std::unique(found.begin(), found.end()), found.end());
+    return found;
 }
 
 void GeometryBuilder::buildMessages() {
-    const auto messages = m_model.messages();
-    std::vector<std::uint32_t> crossing;
-    visitCrossing([&](std::uint32_t index) {
-        crossing.push_back(index);
-        return crossing.size() <= kMessageCap;
-    });
-    if (crossing.size() > kMessageCap) {
-        buildRibbons();
-        return;
-    }
-    m_out.messagesInView = crossing.size();
-    for (const std::uint32_t index : crossing) {
-        if (auto line = lineOf(index)) {
-            line->head = line->head && crossing.size() <= kHeadCap;
-            m_out.messages.push_back(*line);
-            addWait(messages[index]);
+    // Lines may cover this share of the rows, and a few are always drawn.
+    constexpr double kMostInk = 0.25;
+    constexpr std::size_t kFew = 100;
+    constexpr double kPixelsPerArrow = 1500;
+    const RowLayout& layout = m_scene.layout;
+    const double area = double(m_scene.view.width) * std::min(layout.contentHeight(), layout.viewportHeight);
+    double ink = kMostInk * area;
+    std::vector<std::uint32_t> open;
+    m_out.messagesHidden = !m_linked;
+    for (const std::uint32_t index : m_linked ? messagesNearView() : std::vector<std::uint32_t>()) {
+        const TrackMessage m = m_model.message(index);
+        if (!m.matched()) {
+            open.push_back(index);
+            continue;
+        }
+        const auto [left, right] = std::minmax({m.from(m_scene.axis), m.to(m_scene.axis)});
+        const auto line = m.filtered || right < m_scene.view.begin || left > m_scene.view.end ? std::nullopt : lineOf(index, m);
+        if (!line) {
+            continue;
+        }
+        m_out.messages.push_back(*line);
+        addWait(m);
+        ink -= std::hypot(line->to.x() - line->from.x(), line->to.y() - line->from.y());
+        if (m_out.messages.size() > (ink < 0 ? kFew : kMessageCap)) {
+            m_out.messagesHidden = true;
+            m_out.messages.clear();
+            m_out.waits.clear();
+            break;
         }
     }
-    m_out.messagesShown = m_out.messages.size();
+    m_out.messagesDense = m_out.messages.size() > std::clamp(std::size_t(area / kPixelsPerArrow), kFew, kHeadCap);
+    dropOverlappingHeads(m_out.messages, m_out.messagesDense);
+    m_out.messagesShown = m_out.messagesInView = m_out.messages.size();
+    m_out.backwards = std::size_t(std::ranges::count(m_out.messages, MessageShape::Backwards, &MessageLine::shape));
+    buildPending(std::move(open));
 }
 
-namespace {
-
-/// Messages from one group of ranks to another, by slot of time.
-struct RibbonSums {
-    struct Sum {
-        std::uint32_t count = 0;
-        double from = 0;
-        double to = 0;
-    };
-    int groups = 0;
-    int slotCount = 0;
-    std::vector<Sum> sums;
-
-    RibbonSums(int groupNumber, int slotNumber)
-        : groups(groupNumber), slotCount(slotNumber),
-          sums(std::size_t(groupNumber) * std::size_t(groupNumber) * std::size_t(slotNumber)) {}
-    [[nodiscard]] Sum& at(int sender, int receiver, int slot) {
-        return sums[(std::size_t(sender) * std::size_t(groups) + std::size_t(receiver)) *
-                        std::size_t(slotCount) +
-                    std::size_t(slot)];
-    }
-    /// Those that can be seen: within one group of rows nothing can.
-    [[nodiscard]] std::size_t visible() {
-        std::size_t count = 0;
-        for (int s = 0; s < groups; ++s) {
-            for (int r = 0; r < groups; ++r) {
-                for (int slot = 0; s != r && slot < slotCount; ++slot) {
-                    count += at(s, r, slot).count > 0 ? 1 : 0;
-                }
-            }
-        }
-        return count;
-    }
-    /// The same with two groups made one.
-    [[nodiscard]] RibbonSums halved() {
-        RibbonSums other((groups + 1) / 2, slotCount);
-        for (int s = 0; s < groups; ++s) {
-            for (int r = 0; r < groups; ++r) {
-                for (int slot = 0; slot < slotCount; ++slot) {
-                    const Sum& from = at(s, r, slot);
-                    Sum& to = other.at(s / 2, r / 2, slot);
-                    to.count += from.count;
-                    to.from += from.from;
-                    to.to += from.to;
-                }
-            }
-        }
-        return other;
-    }
-};
-
-} // namespace
-
-void GeometryBuilder::buildRibbons() {
-    constexpr int kSlot = 32;       // pixels
-    constexpr int kMostGroups = 24; // a ribbon for each pair: more would be as dense as the lines
-    constexpr int kLeastGroups = 4;
-    const int ranks = m_model.ranks();
-    int perGroup = std::max(1, (ranks + kMostGroups - 1) / kMostGroups);
-    RibbonSums sums((ranks + perGroup - 1) / perGroup, m_scene.view.width / kSlot + 2);
-    std::vector<int> groupOf(std::size_t(ranks), 0);
-    for (int rank = 0; rank < ranks; ++rank) {
-        groupOf[std::size_t(rank)] = rank / perGroup;
-    }
-    const std::int64_t begin = m_scene.view.begin;
-    visitCrossing([&](std::uint32_t index) {
-        const TrackMessage& m = m_model.messages()[index];
-        const double from = double(m.from(m_scene.axis) - begin) * m_scale;
-        const double to = double(m.to(m_scene.axis) - begin) * m_scale;
-        const int slot = std::clamp(int((from + to) / (2 * kSlot)), 0, sums.slotCount - 1);
-        RibbonSums::Sum& sum =
-            sums.at(groupOf[std::size_t(m.sender)], groupOf[std::size_t(m.receiver)], slot);
-        ++sum.count;
-        sum.from += from;
-        sum.to += to;
-        ++m_out.messagesInView;
-        return true;
-    });
-    while (sums.groups > kLeastGroups && sums.visible() > kRibbonCap) {
-        sums = sums.halved();
-        perGroup *= 2;
-    }
-    const auto groupY = [&](int group, bool lower) {
-        const int first = group * perGroup;
-        const int last = std::min(ranks - 1, first + perGroup - 1);
-        return perGroup == 1 ? barEdge(first, lower) : (barEdge(first, false) + barEdge(last, true)) / 2;
-    };
-    for (int sender = 0; sender < sums.groups; ++sender) {
-        for (int receiver = 0; receiver < sums.groups; ++receiver) {
-            for (int slot = 0; sender != receiver && slot < sums.slotCount; ++slot) {
-                const RibbonSums::Sum& sum = sums.at(sender, receiver, slot);
-                if (sum.count == 0) {
-                    continue;
-                }
-                Ribbon ribbon;
-                ribbon.from = {sum.from / sum.count, groupY(sender, receiver > sender)};
-                ribbon.to = {sum.to / sum.count, groupY(receiver, receiver < sender)};
-                ribbon.count = sum.count;
-                ribbon.width = 1.0 + 0.75 * double(std::bit_width(sum.count));
-                m_out.ribbons.push_back(ribbon);
-            }
-        }
-    }
-}
-
-std::optional<MessageLine> GeometryBuilder::pendingLineOf(std::uint32_t index,
+std::optional<MessageLine> GeometryBuilder::pendingLineOf(std::uint32_t index, const TrackMessage& m,
                                                           std::vector<int>& crowd) const {
-    const TrackMessage& m = m_model.messages()[index];
+    if (!endsShown(m)) {
+        return std::nullopt;
+    }
     const Axis axis = m_scene.axis;
     MessageLine line;
     line.message = index;
@@ -300,7 +223,7 @@ std::optional<MessageLine> GeometryBuilder::pendingLineOf(std::uint32_t index,
         line.from = {x, barEdge(m.sender, down)};
         line.to = {std::max(edge(m.receiver), x + 10),
                    line.self ? double(m_scene.layout.centre(m.receiver)) : barEdge(m.receiver, !down)};
-        line.dim = beyondPlace(m.sender, m.eventFrom) ? Dim::All : Dim::None;
+        line.dim = beyondPlace(m.sender, m.send.eventBegin) ? Dim::All : Dim::None;
         return line;
     }
     if (!m.hasPost) {
@@ -317,17 +240,28 @@ std::optional<MessageLine> GeometryBuilder::pendingLineOf(std::uint32_t index,
     }
     line.shape = ended(m.sender) ? MessageShape::UnmatchedReceive : MessageShape::Awaited;
     const bool below = m.sender > m.receiver;
+    if (axis == Axis::Logical) { // the missing message points forward too
+        const double from = edge(m.sender) - 16;
+        line.from = {from, barEdge(m.sender, !below)};
+        line.to = {std::max(from + 10, px(m_model.nowEdge(m.receiver, axis)) - 4), barEdge(m.receiver, below)};
+        return line;
+    }
     line.to = {x + 3, barEdge(m.receiver, below)};
     line.from = {std::max(edge(m.sender), x + 10), barEdge(m.sender, !below)};
     return line;
 }
 
-void GeometryBuilder::buildPending() {
+void GeometryBuilder::buildPending(std::vector<std::uint32_t> inView) {
     // Even these are bounded, or a program with a million lost messages could not be looked at.
     constexpr std::size_t kMost = 5000;
     std::vector<int> crowd(std::size_t(m_model.ranks()), 0);
-    for (const std::uint32_t index : m_model.openMessages()) {
-        const auto line = pendingLineOf(index, crowd);
+    const auto listed = m_model.openMessages();
+    std::erase_if(inView, [listed](std::uint32_t index) { return std::ranges::binary_search(listed, index); });
+    inView.insert(inView.end(), listed.begin(), listed.end());
+    for (const std::uint32_t index : inView) {
+        const TrackMessage m = m_model.message(index);
+        const bool open = !m.matched() && m.state != MessageState::Cancelled && m.state != MessageState::Early;
+        const auto line = open && !m.filtered ? pendingLineOf(index, m, crowd) : std::nullopt;
         if (!line) {
             continue;
         }

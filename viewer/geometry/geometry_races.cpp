@@ -48,12 +48,14 @@ class GeometryBuilder::Rings {
           m_cells(std::size_t(std::max<std::int64_t>(0, m_last - m_first + 1))) {}
 
     void build() {
-        const int together = rowsTogether(m_layout.rowHeight);
+        const int together = m_layout.only.empty() ? rowsTogether(m_layout.rowHeight) : 1;
         const int end = std::min(m_layout.endVisible(), m_model.ranks());
         for (int row = m_layout.firstVisible() / together * together; row < end; row += together) {
             m_used = false;
             for (int of = row; of < std::min(row + together, end); ++of) {
-                addRow(of);
+                if (m_layout.shows(of)) {
+                    addRow(of);
+                }
             }
             if (m_used) {
                 take(row, together);
@@ -80,9 +82,17 @@ class GeometryBuilder::Rings {
             return m_model.end(row, calls[entry.done], m_axis);
         };
         const auto firstFrom = [&](std::size_t from, std::int64_t cell) {
-            const auto at = std::partition_point(
-                entries.begin() + std::ptrdiff_t(from), entries.end(),
-                [&](const RaceIndex::Entry& entry) { return cellOf(unitOf(entry)) < cell; });
+            auto low = entries.begin() + std::ptrdiff_t(from);
+            auto high = entries.end();
+            if (low != high && m_model.timeline()->callsAlternate(RankId{row})) {
+                // Call numbers narrow the search without decoding events all over the run.
+                const auto unit = std::int64_t(double(cell) * m_width / m_builder.m_scale);
+                const std::size_t before = std::max<std::size_t>(1, m_model.lowerCall(row, unit - 1, m_axis)) - 1;
+                low = std::ranges::lower_bound(low, high, before, {}, &RaceIndex::Entry::done);
+                high = std::ranges::lower_bound(low, high, m_model.lowerCall(row, unit + 2, m_axis), {}, &RaceIndex::Entry::done);
+            }
+            const auto at =
+                std::partition_point(low, high, [&](const RaceIndex::Entry& entry) { return cellOf(unitOf(entry)) < cell; });
             return std::size_t(at - entries.begin());
         };
         for (std::size_t i = firstFrom(0, m_first); i < entries.size();) {
@@ -155,6 +165,11 @@ class GeometryBuilder::Rings {
             ring.at = {x, y};
             ring.radius = m_radius;
             m_builder.m_out.races.push_back(ring);
+        }
+        const auto rings = std::span(m_builder.m_out.races).subspan(before);
+        const auto merged = std::size_t(std::ranges::count_if(rings, &RaceRing::merged));
+        for (RaceRing& ring : rings) {
+            ring.crowded = m_radius > kRaceMark && merged > m_cells.size() / 4;
         }
         std::fill(m_cells.begin(), m_cells.end(), Cell{});
         if (m_layout.level() == RowLevel::Full) {
@@ -242,7 +257,7 @@ void GeometryBuilder::buildAlternatives(SelectionGeometry& selection) const {
     }
     for (const CallRef& send : m_scene.alternatives) {
         const int from = send.rank.value();
-        if (from < 0 || from >= m_model.ranks() || send.call.value() >= m_model.calls(from).size()) {
+        if (!m_model.knows(send) || !m_scene.layout.shows(from) || !m_scene.layout.shows(row)) {
             continue;
         }
         const TrackCall& call = m_model.calls(from)[send.call.value()];

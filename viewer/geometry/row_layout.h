@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <vector>
 
 namespace stopline::viewer {
 
@@ -35,25 +36,35 @@ struct RowLayout {
     int rowHeight = 24;
     int scroll = 0;         ///< pixels by which the rows are moved up
     int viewportHeight = 1; ///< pixels
+    std::vector<int> only{}; ///< ascending: the rows that are shown; empty means all
 
     friend bool operator==(const RowLayout&, const RowLayout&) = default;
 
-    [[nodiscard]] int contentHeight() const { return rows * rowHeight; }
+    [[nodiscard]] bool shows(int row) const { return only.empty() || std::ranges::binary_search(only, row); }
+    /// The number of shown rows above a row, and its inverse.
+    [[nodiscard]] int slotOf(int row) const {
+        return only.empty() ? row : int(std::ranges::lower_bound(only, row) - only.begin());
+    }
+    [[nodiscard]] int rowIn(int slot) const {
+        return slot >= shownRows() ? rows : only.empty() ? slot : only[std::size_t(slot)];
+    }
+    [[nodiscard]] int shownRows() const { return slotOf(rows); }
+    [[nodiscard]] int contentHeight() const { return shownRows() * rowHeight; }
     [[nodiscard]] int maxScroll() const { return std::max(0, contentHeight() - viewportHeight); }
-    [[nodiscard]] int top(int row) const { return row * rowHeight - scroll; }
+    [[nodiscard]] int top(int row) const { return slotOf(row) * rowHeight - scroll; }
     [[nodiscard]] int bottom(int row) const { return top(row) + rowHeight; }
     [[nodiscard]] int centre(int row) const { return top(row) + (lane().top + lane().bottom) / 2; }
     /// The row at a height, or -1 above the first and below the last.
     [[nodiscard]] int at(int y) const {
         const int content = y + scroll;
-        return content < 0 || content >= contentHeight() ? -1 : content / rowHeight;
+        return content < 0 || content >= contentHeight() ? -1 : rowIn(content / rowHeight);
     }
     [[nodiscard]] int firstVisible() const {
-        return std::clamp(scroll / rowHeight, 0, std::max(0, rows - 1));
+        return rowIn(std::clamp(scroll / rowHeight, 0, std::max(0, shownRows() - 1)));
     }
     /// One past the last row of which a pixel shows.
     [[nodiscard]] int endVisible() const {
-        return std::clamp((scroll + viewportHeight + rowHeight - 1) / rowHeight, 0, rows);
+        return rowIn(std::max(0, (scroll + viewportHeight + rowHeight - 1) / rowHeight));
     }
     [[nodiscard]] RowLevel level() const { return rowLevel(rowHeight); }
 

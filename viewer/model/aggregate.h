@@ -1,7 +1,8 @@
-// Summaries of runs of calls: what one pixel shows when many calls fall on it. Pure, no Qt.
+// Summaries of runs of calls: what one pixel shows when many calls fall on it.
 #pragma once
 
 #include "viewer/model/call_style.h"
+#include "viewer/model/diagram_types.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -10,7 +11,7 @@
 
 namespace stopline::viewer {
 
-/// One call of a rank in both coordinates, compact: the builder walks millions of them.
+/// One call of a rank with its coordinates on all axes.
 struct TrackCall {
     static constexpr std::int64_t kOpen = INT64_MAX;
     std::int64_t timeBegin = 0;
@@ -20,7 +21,16 @@ struct TrackCall {
     CallStyle style = CallStyle::Other;
     Severity severity = Severity::Compute;
     bool post = false; ///< starts a request
+    bool filtered = false; ///< the filter rejects it
+    std::int64_t stepBegin = 0; ///< in units of the logical axis
+    std::int64_t stepEnd = kOpen;
 
+    [[nodiscard]] std::int64_t begin(Axis axis) const {
+        return axis == Axis::Time ? timeBegin : axis == Axis::Events ? eventBegin : stepBegin;
+    }
+    [[nodiscard]] std::int64_t end(Axis axis) const {
+        return axis == Axis::Time ? timeEnd : axis == Axis::Events ? eventEnd : stepEnd;
+    }
     [[nodiscard]] bool open() const { return eventEnd == kOpen; }
 };
 
@@ -41,22 +51,5 @@ struct Aggregate {
 /// a covers calls before those of b.
 [[nodiscard]] Aggregate combine(const Aggregate& a, const Aggregate& b);
 [[nodiscard]] Aggregate summaryOf(const TrackCall& call, std::uint32_t index);
-
-/// Blocked forest: 64 calls to a leaf, then binary levels; append is amortised constant, a query touches at
-/// most two partial blocks and O(log n) nodes.
-class CallForest {
-  public:
-    static constexpr std::size_t kBlock = 64;
-
-    /// Takes in what was appended to `calls` since the last time: only full blocks enter the forest.
-    void extend(std::span<const TrackCall> calls);
-    /// Call `index` changed after it had entered.
-    void refresh(std::span<const TrackCall> calls, std::size_t index);
-    [[nodiscard]] Aggregate query(std::span<const TrackCall> calls, std::size_t from, std::size_t to) const;
-    void clear() { m_levels.clear(); }
-
-  private:
-    std::vector<std::vector<Aggregate>> m_levels; ///< [0] full blocks of 64; [k] pairs of [k-1]
-};
 
 } // namespace stopline::viewer

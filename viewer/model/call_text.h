@@ -6,6 +6,7 @@
 #include "replay/describe/call_words.h"
 #include "replay/describe/message_words.h"
 #include "replay/timeline/timeline.h"
+#include "viewer/model/state_shares.h"
 
 #include <QFontMetrics>
 #include <QString>
@@ -26,5 +27,11 @@ using replay::worldRank;
 /// The longest that fits: "Send to 3, tag 5, 4 KB", "Send to 3", "Send"; empty if not even that does.
 [[nodiscard]] QString boxLabelText(const replay::Timeline& timeline, replay::CallRef call,
                                    const QFontMetrics& metrics, int width);
+
+[[nodiscard]] QString stateName(CallStyle state);
+/// "outside MPI 60%, receive 40%"
+[[nodiscard]] QString sharesText(const StateShares& shares);
+/// A length on an axis: "3.20 ms", "12 events", "40 steps".
+[[nodiscard]] QString lengthText(std::int64_t units, Axis axis);
 
 } // namespace stopline::viewer

@@ -1,359 +1,369 @@
 #include "viewer/model/diagram_model.h"
 
+#include "replay/analysis/call_reader.h"
+
 #include <algorithm>
-#include <cstdlib>
 
 namespace stopline::viewer {
 
 using replay::CallIndex;
 using replay::CallRef;
-using replay::MessageState;
-using replay::Place;
+using replay::Deadline;
 
 namespace {
 
-/// An unfinished call reaches this part of the run beyond the last event, so that it can be seen and picked.
-constexpr std::int64_t kNowShare = 25;
-
-std::int64_t eventUnit(EventIndex event) {
-    return std::int64_t(event.value()) * kUnitsPerEvent;
-}
-
-bool sameMessage(const TrackMessage& known, const replay::Message& now) {
-    const auto same = [](bool has, std::int32_t rank, std::uint32_t call, const std::optional<CallRef>& ref) {
-        return has == ref.has_value() && (!has || (ref->rank.value() == rank && ref->call.value() == call));
-    };
-    return known.state == now.state && known.wildcard == now.wildcardSource &&
-           same(known.hasSend, known.sender, known.sendCall, now.send) &&
-           same(known.hasPost, known.receiver, known.postCall, now.post) &&
-           same(known.hasDone, known.receiver, known.doneCall, now.done) &&
-           (known.hasSend || known.sender == now.sender.value()) &&
-           (known.hasPost || known.receiver == now.receiver.value());
-}
+/// Of all ranks on one axis: 40 MB with the levels above them.
+constexpr std::uint64_t kMostBlocks = 1'250'000;
+/// A history with fewer calls is prepared at once.
+constexpr std::size_t kShortHistory = 50'000;
 
 } // namespace
 
+TrackCall DiagramModel::Calls::operator[](std::size_t index) const {
+    TrackCall call;
+    m_model->m_reader.readCalls({RankId{m_rank}, CallIndex{std::uint32_t(index)}},
+                                m_model->track(m_rank).last, {&call, 1});
+    return call;
+}
+
+std::vector<TrackCall> DiagramModel::Calls::read(std::size_t from, std::size_t to) const {
+    std::vector<TrackCall> calls(std::max(from, std::min(to, size())) - from);
+    if (!calls.empty()) {
+        m_model->m_reader.readCalls({RankId{m_rank}, CallIndex{std::uint32_t(from)}},
+                                    m_model->track(m_rank).last, calls);
+    }
+    return calls;
+}
+
 void DiagramModel::setTimeline(const replay::Timeline* timeline) {
-    clear();
+    replay::CallFilter kept = filter();
     m_timeline = timeline;
+    m_reader = EventReader(timeline);
+    m_reader.setFilter(std::move(kept));
+    m_clock.reset();
+    m_tracks.clear();
+    m_troubled.clear();
+    m_scannedCollectives = 0;
+    m_races.clear();
     update();
 }
 
-void DiagramModel::clear() {
-    m_tracks.clear();
-    m_messages.clear();
-    m_blocks.clear();
-    m_open.clear();
-    m_collectives.clear();
-    m_openCollectives.clear();
-    m_races.clear();
+void DiagramModel::update() {
+    ++m_revision;
+    m_tracks.resize(m_timeline == nullptr ? 0 : std::size_t(m_timeline->rankCount()));
+    if (m_clock) {
+        m_clock->update();
+    }
     m_callCount = 0;
-    m_backwards = 0;
-    m_timeExtent = 1;
-    m_eventExtent = kUnitsPerEvent;
-}
-
-void DiagramModel::fill(int rank, std::uint32_t index, TrackCall& call) const {
-    const RankId id{rank};
-    const replay::Call& c = m_timeline->call({id, CallIndex{index}});
-    const trace::EventDetails& begin = m_timeline->details(id, c.beginDetails);
-    const trace::CallClass kind = trace::functionClass(begin.function);
-    call.style = styleOf(kind);
-    call.post = isPost(kind);
-    call.severity = severityOf(begin);
-    call.timeBegin = m_timeline->axisTime(id, c.begin);
-    call.eventBegin = eventUnit(c.begin);
-    if (c.end != EventIndex{0}) {
-        call.timeEnd = m_timeline->axisTime(id, c.end);
-        call.eventEnd = eventUnit(c.end);
-        if (m_timeline->details(id, c.endDetails).error != trace::ErrorClass::Success) {
-            call.severity = Severity::Error;
+    for (int rank = 0; rank < ranks(); ++rank) {
+        updateTrack(rank);
+        m_callCount += track(rank).calls;
+    }
+    for (const Axis axis : kAxes) {
+        measure(axis);
+        for (Track& one : m_tracks) {
+            one.states[std::size_t(axis)].coarsen(2 * m_callCount / kMostBlocks);
         }
     }
-}
-
-bool DiagramModel::moved(int rank) const {
-    // Origins and stops that become known later shift times; they only ever add up from the left, so the
-    // first and the last call tell whether any between has moved.
-    const Track& track = m_tracks[std::size_t(rank)];
-    for (const std::size_t i : {std::size_t(0), track.calls.size() - 1}) {
-        const replay::Call& c = m_timeline->call({RankId{rank}, CallIndex{std::uint32_t(i)}});
-        if (m_timeline->axisTime(RankId{rank}, c.begin) != track.calls[i].timeBegin) {
-            return true;
-        }
+    measureOverhang();
+    updateOpenMessages();
+    std::erase_if(m_troubled, [this](std::uint32_t collective) { return !isTroubled(collective); });
+    m_races.update(*this);
+    if (m_callCount < kShortHistory) {
+        prepare(Axis::Time);
     }
-    return false;
 }
 
 void DiagramModel::updateTrack(int rank) {
-    Track& track = m_tracks[std::size_t(rank)];
-    const std::uint32_t count = m_timeline->callCount(RankId{rank});
-    std::vector<std::uint32_t> stillOpen;
-    for (const std::uint32_t index : track.open) {
-        fill(rank, index, track.calls[index]);
-        track.forest.refresh(track.calls, index);
-        track.timeBins.refresh(track.calls, index);
-        track.eventBins.refresh(track.calls, index);
-        if (track.calls[index].open()) {
-            stillOpen.push_back(index);
+    const RankId id{rank};
+    Track& one = m_tracks[std::size_t(rank)];
+    if (one.first != m_timeline->firstEvent(id) || one.last > m_timeline->lastEvent(id)) {
+        one = {};
+        one.first = m_timeline->firstEvent(id);
+        for (const Axis axis : kAxes) {
+            one.states.emplace_back(m_reader, id, axis, one.first);
         }
     }
-    track.calls.reserve(count);
-    for (std::uint32_t index = std::uint32_t(track.calls.size()); index < count; ++index) {
-        TrackCall call;
-        fill(rank, index, call);
-        if (call.open()) {
-            stillOpen.push_back(index);
-        }
-        track.calls.push_back(call);
+    one.last = m_timeline->lastEvent(id);
+    one.states[std::size_t(Axis::Time)].dropMoved();
+    if (m_clock) {
+        one.states[std::size_t(Axis::Logical)].dropAfter(m_clock->computedUpTo(id));
     }
-    track.open = std::move(stillOpen);
-    track.forest.extend(track.calls);
+
+    const std::uint32_t before = std::exchange(one.calls, m_timeline->callCount(id));
+    const auto finished = [&](std::uint32_t call) {
+        return m_timeline->call({id, CallIndex{call}}).end.value() != 0;
+    };
+    std::erase_if(one.unfinished, finished);
+    // Without threads, only the last call can be unfinished.
+    const std::int64_t expected =
+        2 * std::int64_t{one.calls} - std::int64_t(one.last.value() + 1 - one.first.value());
+    for (std::uint32_t call = one.calls;
+         call > before && (call == one.calls || std::ssize(one.unfinished) < expected); --call) {
+        if (!finished(call - 1)) {
+            one.unfinished.push_back(call - 1);
+        }
+    }
 }
 
-void DiagramModel::update() {
-    if (m_timeline == nullptr) {
-        return;
-    }
-    m_tracks.resize(std::size_t(std::max(0, m_timeline->rankCount())));
-    bool all = false;
+void DiagramModel::measure(Axis axis) {
+    const auto at = std::size_t(axis);
+    m_extent[at] = axis == Axis::Time ? 1 : kUnitsPerEvent;
     for (int rank = 0; rank < ranks(); ++rank) {
-        Track& track = m_tracks[std::size_t(rank)];
-        if (!track.calls.empty() &&
-            (m_timeline->callCount(RankId{rank}) < track.calls.size() || moved(rank))) {
-            track = Track{};
-            all = true;
+        if (Track& one = m_tracks[std::size_t(rank)]; one.last >= one.first) {
+            one.firstAt[at] = m_reader.position(RankId{rank}, one.first, axis);
+            one.lastAt[at] = m_reader.position(RankId{rank}, one.last, axis);
+            m_extent[at] = std::max(m_extent[at], one.lastAt[at]);
         }
     }
-    m_callCount = 0;
-    m_timeExtent = 1;
-    m_eventExtent = kUnitsPerEvent;
+}
+
+/// Long enough to see and pick an unfinished call, and short enough to leave room for the calls before it.
+void DiagramModel::measureOverhang() {
+    std::vector<std::int64_t> recent{0};
     for (int rank = 0; rank < ranks(); ++rank) {
-        updateTrack(rank);
-        const Track& track = m_tracks[std::size_t(rank)];
-        m_callCount += track.calls.size();
-        const EventIndex last = m_timeline->lastEvent(RankId{rank});
-        if (last != EventIndex{0}) {
-            m_timeExtent = std::max(m_timeExtent, m_timeline->axisTime(RankId{rank}, last));
-            m_eventExtent = std::max(m_eventExtent, eventUnit(last));
+        const std::uint64_t last = track(rank).last.value();
+        recent.push_back(position(rank, EventIndex{last - std::min(last, kRecentEvents)}, Axis::Time));
+    }
+    std::ranges::sort(recent);
+    m_overhang = (extent(Axis::Time) - recent[recent.size() / 2]) / 25 + 1;
+}
+
+void DiagramModel::updateOpenMessages() {
+    constexpr std::ptrdiff_t kAtEachEnd = 2500;
+    m_open.clear();
+    auto open = m_timeline != nullptr ? m_timeline->openMessages() : std::vector<replay::MessageIndex>();
+    if (std::ssize(open) > 2 * kAtEachEnd) {
+        open.erase(open.begin() + kAtEachEnd, open.end() - kAtEachEnd);
+    }
+    for (const replay::MessageIndex index : open) {
+        if (m_timeline->messages()[index.value()].state != replay::MessageState::Early) {
+            m_open.push_back(index.value());
         }
     }
-    updateMessages(all);
-    updateCollectives(all);
-    updateRaces();
 }
 
 void DiagramModel::setRaces(std::vector<RaceMark> races) {
     m_races.set(std::move(races));
-    updateRaces();
+    m_races.update(*this);
 }
 
-void DiagramModel::updateRaces() {
-    std::vector<std::span<const TrackCall>> all;
-    all.reserve(m_tracks.size());
-    for (const Track& track : m_tracks) {
-        all.emplace_back(track.calls);
+void DiagramModel::setFilter(const replay::CallFilter& filter) {
+    if (filter.comm != m_reader.filter().comm || filter.tag != m_reader.filter().tag) {
+        m_tracks.clear();
     }
-    m_races.update(all);
+    m_reader.setFilter(filter);
+    update();
+}
+
+bool DiagramModel::isTroubled(std::uint32_t index) const {
+    const replay::Collective& collective = m_timeline->collectives()[index];
+    for (const replay::MaybeCall member : collective.arrived) {
+        if (!collective.early && !knows(member)) {
+            return true;
+        }
+    }
+    return collective.mismatch;
+}
+
+bool DiagramModel::scanCollectives(Deadline deadline) {
+    constexpr std::size_t kMostTroubled = 256;
+    constexpr std::uint32_t kPerCheck = 256;
+    while (m_scannedCollectives < m_timeline->collectives().size() && m_troubled.size() < kMostTroubled) {
+        if (isTroubled(m_scannedCollectives)) {
+            m_troubled.push_back(m_scannedCollectives);
+        }
+        if (++m_scannedCollectives % kPerCheck == 0 && deadline.passed()) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool DiagramModel::prepareClock(Deadline deadline) {
+    if (!m_clock) {
+        m_clock = std::make_unique<replay::LogicalClock>(*m_timeline);
+        m_reader.setClock(m_clock.get());
+    }
+    if (!m_clock->done()) {
+        m_clock->advance(deadline);
+        measure(Axis::Logical);
+        ++m_revision;
+    }
+    return m_clock->done();
+}
+
+bool DiagramModel::prepare(Axis axis, Deadline deadline) {
+    if (m_timeline == nullptr) {
+        return true;
+    }
+    deadline = m_callCount < kShortHistory ? Deadline() : deadline;
+    if (axis == Axis::Logical && !prepareClock(deadline)) {
+        return false;
+    }
+    for (std::size_t complete = 0; complete < m_tracks.size(); ++complete) {
+        Track& one = m_tracks[m_nextToIndex++ % m_tracks.size()];
+        while (one.states[std::size_t(axis)].extend(one.last) > 0) {
+            ++m_revision;
+            if (deadline.passed()) {
+                return false;
+            }
+        }
+    }
+    return scanCollectives(deadline);
+}
+
+double DiagramModel::progress(Axis axis) const {
+    constexpr double kClockShare = 0.9; // of the work for the logical axis
+    double indexed = 1;
+    double all = 1;
+    for (int rank = 0; rank < ranks(); ++rank) {
+        indexed += double(states(rank, axis).indexedUpTo().value() - track(rank).first.value());
+        all += double(std::max(track(rank).last, track(rank).first).value() - track(rank).first.value());
+    }
+    return axis != Axis::Logical
+               ? indexed / all
+               : kClockShare * (m_clock ? m_clock->progress() : 0) + (1 - kClockShare) * indexed / all;
+}
+
+std::size_t DiagramModel::bytes() const {
+    std::size_t sum = m_clock ? m_clock->bytes() : 0;
+    for (const Track& one : m_tracks) {
+        for (const StateIndex& index : one.states) {
+            sum += index.bytes();
+        }
+    }
+    return sum;
+}
+
+bool DiagramModel::knows(replay::MaybeCall call) const {
+    return call && call->rank.value() < ranks() && call->call.value() < track(call->rank.value()).calls;
 }
 
 Aggregate DiagramModel::summary(int rank, std::size_t from, std::size_t to) const {
-    const Track& track = m_tracks[std::size_t(rank)];
-    return track.forest.query(track.calls, from, std::min(to, track.calls.size()));
+    Aggregate sum;
+    auto index = std::uint32_t(from);
+    for (const TrackCall& call : calls(rank).read(from, to)) {
+        sum = combine(sum, summaryOf(call, index++));
+    }
+    return sum;
 }
 
-std::optional<CallBins::Level> DiagramModel::bins(int rank, Axis axis, double units) const {
-    const Track& track = m_tracks[std::size_t(rank)];
-    CallBins& bins = axis == Axis::Time ? track.timeBins : track.eventBins;
-    bins.extend(track.calls);
-    return bins.level(units);
-}
-
-void DiagramModel::fillMessage(std::size_t index) {
-    const replay::Message& from = m_timeline->messages()[index];
+TrackMessage DiagramModel::message(std::uint32_t index) const {
     TrackMessage m;
-    m.state = from.state;
-    m.wildcard = from.wildcardSource;
-    m.sender = from.sender.value();
-    m.receiver = from.receiver.value();
-    const auto known = [this](const std::optional<CallRef>& ref) {
-        return ref && ref->rank.value() >= 0 && ref->rank.value() < ranks() &&
-               ref->call.value() < calls(ref->rank.value()).size();
-    };
-    if (known(from.send)) {
+    if (index >= m_timeline->messages().size()) {
+        return m;
+    }
+    const replay::Message source = m_timeline->messages()[index];
+    m.state = source.state;
+    m.wildcard = source.wildcardSource;
+    m.filtered = !filter().passes(source);
+    m.sender = source.sender.value() < ranks() ? source.sender.value() : -1;
+    m.receiver = source.receiver.value() < ranks() ? source.receiver.value() : -1;
+    if (knows(source.send)) {
         m.hasSend = true;
-        m.sender = from.send->rank.value();
-        m.sendCall = from.send->call.value();
-        const TrackCall& call = calls(m.sender)[m.sendCall];
-        m.timeFrom = call.timeBegin;
-        m.eventFrom = call.eventBegin;
+        m.sender = source.send->rank.value();
+        m.sendCall = source.send->call.value();
+        m.send = calls(m.sender)[m.sendCall];
     }
-    if (known(from.post)) {
+    if (knows(source.post)) {
         m.hasPost = true;
-        m.receiver = from.post->rank.value();
-        m.postCall = from.post->call.value();
-        const TrackCall& call = calls(m.receiver)[m.postCall];
-        m.timeTo = call.timeBegin;
-        m.eventTo = call.eventBegin;
+        m.receiver = source.post->rank.value();
+        m.postCall = source.post->call.value();
     }
-    if (known(from.done)) {
-        const TrackCall& call = calls(from.done->rank.value())[from.done->call.value()];
-        if (!call.open()) {
-            m.hasDone = true;
-            m.receiver = from.done->rank.value();
-            m.doneCall = from.done->call.value();
-            m.timeTo = call.timeEnd;
-            m.eventTo = call.eventEnd;
-        }
+    if (knows(source.done)) {
+        m.receiver = source.done->rank.value();
+        m.doneCall = source.done->call.value();
+        m.done = calls(m.receiver)[m.doneCall];
+        m.hasDone = !m.done.open();
     }
-    if (m.sender >= ranks()) {
-        m.sender = -1;
-    }
-    if (m.receiver >= ranks()) {
-        m.receiver = -1;
-    }
-    m_messages[index] = m;
-    MessageBlock& block = m_blocks[index / kMessageBlock];
-    block.timeLow = std::min({block.timeLow, m.timeFrom, m.timeTo});
-    block.timeHigh = std::max({block.timeHigh, m.timeFrom, m.timeTo});
-    block.eventLow = std::min({block.eventLow, m.eventFrom, m.eventTo});
-    block.eventHigh = std::max({block.eventHigh, m.eventFrom, m.eventTo});
-}
-
-void DiagramModel::updateMessages(bool all) {
-    const auto source = m_timeline->messages();
-    if (all) {
-        m_messages.clear();
-        m_blocks.clear();
-    }
-    const std::size_t before = std::min(m_messages.size(), source.size());
-    m_messages.resize(source.size());
-    m_blocks.resize((source.size() + kMessageBlock - 1) / kMessageBlock);
-    m_open.clear();
-    m_backwards = 0;
-    for (std::size_t i = 0; i < source.size(); ++i) {
-        // Indices of messages are not stable while wildcards find their sends: compare, and read anew what
-        // differs.
-        if (i >= before || !sameMessage(m_messages[i], source[i])) {
-            fillMessage(i);
-        }
-        const TrackMessage& m = m_messages[i];
-        if (m.matched()) {
-            m_backwards += m.backwards() ? 1 : 0;
-        } else if (m.state != MessageState::Cancelled && m.state != MessageState::Early) {
-            m_open.push_back(std::uint32_t(i));
-        }
-    }
-}
-
-void DiagramModel::updateCollectives(bool all) {
-    const std::span<const replay::Collective> source = m_timeline->collectives();
-    if (all || source.size() < m_collectives.size()) {
-        m_collectives.clear();
-        m_openCollectives.clear();
-    }
-    std::vector<std::uint32_t> touched = std::move(m_openCollectives);
-    for (std::size_t i = m_collectives.size(); i < source.size(); ++i) {
-        touched.push_back(std::uint32_t(i));
-    }
-    m_collectives.resize(source.size());
-    m_openCollectives.clear();
-    for (const std::uint32_t index : touched) {
-        const replay::Collective& from = source[index];
-        TrackCollective c{INT64_MAX, INT64_MIN, INT64_MAX, INT64_MIN, true, from.mismatch, INT32_MAX, -1};
-        for (std::size_t i = 0; i < from.members.size(); ++i) {
-            c.firstRow = std::min(c.firstRow, from.members[i].value());
-            c.lastRow = std::max(c.lastRow, from.members[i].value());
-            const auto ref = i < from.arrived.size() ? from.arrived[i] : std::nullopt;
-            if (!ref || ref->rank.value() < 0 || ref->rank.value() >= ranks() ||
-                ref->call.value() >= calls(ref->rank.value()).size()) {
-                c.complete = c.complete && from.early; // then others were there before the start of their histories
-                continue;
-            }
-            const TrackCall& call = calls(ref->rank.value())[ref->call.value()];
-            c.timeFirst = std::min(c.timeFirst, call.timeBegin);
-            c.timeLast = std::max(c.timeLast, call.timeBegin);
-            c.eventFirst = std::min(c.eventFirst, call.eventBegin);
-            c.eventLast = std::max(c.eventLast, call.eventBegin);
-        }
-        m_collectives[index] = c;
-        if (!c.complete) {
-            m_openCollectives.push_back(index);
-        }
-    }
+    m.backwards = m.matched() && m.send.timeBegin - m.done.timeEnd > 2 * m_timeline->timeTolerance();
+    return m;
 }
 
 std::int64_t DiagramModel::nowEdge(int rank, Axis axis) const {
-    const EventIndex last = m_timeline->lastEvent(RankId{rank});
-    const Track& track = m_tracks[std::size_t(rank)];
-    if (axis == Axis::Events) {
-        return eventUnit(last) + (track.open.empty() ? 0 : kUnitsPerEvent);
+    const std::int64_t last = track(rank).lastAt[std::size_t(axis)];
+    if (track(rank).unfinished.empty()) {
+        return last;
     }
-    if (!track.open.empty()) {
-        return m_timeExtent + m_timeExtent / kNowShare + 1;
-    }
-    return last == EventIndex{0} ? 0 : m_timeline->axisTime(RankId{rank}, last);
+    return (axis == Axis::Events ? last : extent(axis)) + (axis == Axis::Time ? m_overhang : kUnitsPerEvent);
 }
 
 std::int64_t DiagramModel::position(int rank, EventIndex event, Axis axis) const {
     if (event == EventIndex{0} || m_timeline == nullptr) {
         return 0;
     }
-    if (axis == Axis::Events) {
-        return eventUnit(event);
+    const Track& one = track(rank);
+    if (axis != Axis::Events && (event <= one.first || event >= one.last)) {
+        return (event >= one.last ? one.lastAt : one.firstAt)[std::size_t(axis)];
     }
-    const EventIndex last = m_timeline->lastEvent(RankId{rank});
-    if (last == EventIndex{0}) {
-        return 0;
-    }
-    return m_timeline->axisTime(RankId{rank}, std::min(event, last));
+    return m_reader.position(RankId{rank}, event, axis);
 }
 
-std::int64_t DiagramModel::position(int rank, const Place& place, Axis axis) const {
+std::int64_t DiagramModel::position(int rank, const replay::Place& place, Axis axis) const {
     const std::int64_t at = position(rank, place.event, axis);
-    if (!place.inside || m_timeline == nullptr) {
+    const auto ref =
+        place.inside && m_timeline != nullptr ? m_timeline->callAt(RankId{rank}, place.event) : std::nullopt;
+    if (!ref || !knows(*ref)) {
         return at;
     }
-    const auto ref = m_timeline->callAt(RankId{rank}, place.event);
-    if (!ref || ref->call.value() >= calls(rank).size()) {
-        return at;
+    if (std::ranges::count(track(rank).unfinished, ref->call.value()) > 0) {
+        return nowEdge(rank, axis);
     }
-    const TrackCall& call = calls(rank)[ref->call.value()];
-    const std::int64_t to = end(rank, call, axis);
-    // Inside an unfinished call is where the recording stands now; inside one that has finished, somewhere in
-    // it.
-    return call.open() ? to : at + (to - at) / 2;
+    return at + (end(rank, calls(rank)[ref->call.value()], axis) - at) / 2;
+}
+
+EventIndex DiagramModel::lowerEvent(int rank, std::int64_t unit, Axis axis) const {
+    const Track& one = track(rank);
+    const auto before = [&](std::uint64_t event) { return position(rank, EventIndex{event}, axis) < unit; };
+    if (!before(one.first.value())) {
+        return one.first;
+    }
+    if (before(one.last.value())) {
+        return EventIndex{one.last.value() + 1};
+    }
+    const auto [low, high] = states(rank, axis).bracket(unit, one.last);
+    // A message that is matched late can move a few events to the right of their block.
+    return EventIndex{replay::bisect((before(low.value()) ? low : one.first).value(), high.value(), before)};
 }
 
 std::size_t DiagramModel::lowerCall(int rank, std::int64_t unit, Axis axis) const {
-    const auto all = calls(rank);
-    const auto at = std::partition_point(all.begin(), all.end(),
-                                         [&](const TrackCall& c) { return begin(c, axis) < unit; });
-    return std::size_t(at - all.begin());
+    return std::min(track(rank).calls,
+                    replay::callsBefore(*m_timeline, RankId{rank}, lowerEvent(rank, unit, axis)));
+}
+
+std::size_t DiagramModel::leastCallsIn(int rank, const AxisView& view, Axis axis) const {
+    const std::uint64_t from = states(rank, axis).bracket(view.begin, track(rank).last).second.value();
+    const std::uint64_t to = states(rank, axis).bracket(view.end, track(rank).last).first.value();
+    return (std::max(from, to) - from) / 2;
 }
 
 std::optional<CallRef> DiagramModel::callNear(int rank, std::int64_t unit, std::int64_t slack,
                                               Axis axis) const {
+    constexpr std::size_t kMostEachSide = 64;
     if (rank < 0 || rank >= ranks() || calls(rank).empty()) {
         return std::nullopt;
     }
-    const auto all = calls(rank);
     const auto ref = [rank](std::size_t i) { return CallRef{RankId{rank}, CallIndex{std::uint32_t(i)}}; };
-    const std::size_t from = lowerCall(rank, unit - slack, axis);
-    const std::size_t to = lowerCall(rank, unit + slack + 1, axis);
-    // A call that covers the unit and is wider than the slack is what the pointer is on.
-    for (std::size_t i = to, back = 0; i > 0 && back < CallForest::kBlock; --i, ++back) {
-        const TrackCall& call = all[i - 1];
-        const std::int64_t b = begin(call, axis);
-        const std::int64_t e = end(rank, call, axis);
-        if (b <= unit && unit <= e && e - b > slack) {
-            return ref(i - 1);
+    const std::size_t next = lowerCall(rank, unit + 1, axis);
+    const std::size_t earliest = next - std::min(next, kMostEachSide);
+    for (std::size_t i = next; i-- > earliest;) {
+        const TrackCall call = calls(rank)[i];
+        if (const std::int64_t to = end(rank, call, axis); unit <= to && to - call.begin(axis) > slack) {
+            return ref(i);
         }
     }
+    const auto failures = states(rank, axis).failures();
+    if (const auto failed = std::ranges::lower_bound(failures, lowerEvent(rank, unit - slack, axis));
+        failed != failures.end() && position(rank, *failed, axis) <= unit + slack) {
+        return m_timeline->callAt(RankId{rank}, *failed);
+    }
+    const std::size_t from = std::max(earliest, lowerCall(rank, unit - slack, axis));
+    const std::size_t to = std::min(next + kMostEachSide, lowerCall(rank, unit + slack + 1, axis));
     if (from < to) {
         return ref(summary(rank, from, to).worst);
     }
-    if (from > 0 && end(rank, all[from - 1], axis) >= unit - slack) {
+    if (from > 0 && end(rank, calls(rank)[from - 1], axis) >= unit - slack) {
         return ref(from - 1);
     }
     return std::nullopt;

@@ -1,31 +1,18 @@
-// What the diagram keeps of a timeline so that building a view costs little: coordinates of calls and
-// messages on both axes, summaries, the side lists of what is always drawn. Grows incrementally.
+// The diagram's view of a timeline. Calls and messages are decoded when they are asked for. Only summaries of
+// blocks of events, and short lists of marks that are always drawn, are stored.
 #pragma once
 
-#include "replay/timeline/timeline.h"
-#include "tracelib/format/mapping.h"
-#include "viewer/model/aggregate.h"
-#include "viewer/model/axis_view.h"
-#include "viewer/model/call_bins.h"
-#include "viewer/model/diagram_types.h"
 #include "viewer/model/race_index.h"
+#include "viewer/model/state_index.h"
 
-#include <optional>
-#include <span>
-#include <vector>
+#include <memory>
 
 namespace stopline::viewer {
 
-/// How much later than its receive a send may seem to be because of recorded times alone: each of the two is
-/// off by up to the recorder's tolerance.
-inline constexpr std::int64_t kBackwardsSlack = 2 * trace::kDefaultToleranceNs;
-
-/// A message with its ends on both axes. A side that is not known has row -1.
+/// A message with the calls at its ends. A rank that is not known is -1.
 struct TrackMessage {
-    std::int64_t timeFrom = 0; ///< send's begin
-    std::int64_t timeTo = 0;   ///< end of the call that completed it
-    std::int64_t eventFrom = 0;
-    std::int64_t eventTo = 0;
+    TrackCall send;
+    TrackCall done; ///< completes the receive
     std::int32_t sender = -1;
     std::int32_t receiver = -1;
     std::uint32_t sendCall = 0;
@@ -36,122 +23,136 @@ struct TrackMessage {
     bool hasPost = false;
     bool hasDone = false;
     bool wildcard = false;
+    bool filtered = false;
+    bool backwards = false; ///< received before it was sent, by more than the recorder's rounding explains
 
     [[nodiscard]] bool matched() const {
         return state == replay::MessageState::Matched && hasSend && hasDone;
     }
-    /// Received before sent, by more than the recorder's rounding explains: the clocks differ.
-    [[nodiscard]] bool backwards() const { return matched() && timeFrom - timeTo > kBackwardsSlack; }
-    [[nodiscard]] std::int64_t from(Axis axis) const { return axis == Axis::Time ? timeFrom : eventFrom; }
-    [[nodiscard]] std::int64_t to(Axis axis) const { return axis == Axis::Time ? timeTo : eventTo; }
-};
-
-/// A collective reduced to where its members entered.
-struct TrackCollective {
-    std::int64_t timeFirst = 0;
-    std::int64_t timeLast = 0; ///< the last enter
-    std::int64_t eventFirst = 0;
-    std::int64_t eventLast = 0;
-    bool complete = false; ///< all members arrived
-    bool mismatch = false;
-    std::int32_t firstRow = 0; ///< of its members
-    std::int32_t lastRow = -1;
+    [[nodiscard]] std::int64_t from(Axis axis) const { return send.begin(axis); }
+    [[nodiscard]] std::int64_t to(Axis axis) const { return done.end(axis); }
 };
 
 class DiagramModel {
   public:
+    /// The calls of one rank, by value.
+    class Calls {
+      public:
+        Calls(const DiagramModel& model, int rank) : m_model(&model), m_rank(rank) {}
+        [[nodiscard]] std::size_t size() const { return m_model->track(m_rank).calls; }
+        [[nodiscard]] bool empty() const { return size() == 0; }
+        [[nodiscard]] TrackCall operator[](std::size_t index) const;
+        [[nodiscard]] TrackCall front() const { return (*this)[0]; }
+        [[nodiscard]] TrackCall back() const { return (*this)[size() - 1]; }
+        [[nodiscard]] std::vector<TrackCall> read(std::size_t from, std::size_t to) const;
+
+      private:
+        const DiagramModel* m_model;
+        int m_rank;
+    };
+
+    DiagramModel() = default;
+    DiagramModel(const DiagramModel&) = delete; // the indexes point to the reader
+    DiagramModel& operator=(const DiagramModel&) = delete;
+
     void setTimeline(const replay::Timeline* timeline);
-    /// Takes in what the timeline has more than before.
+    /// Takes in what the timeline has more than before. The cost does not grow with the number of events.
     void update();
     /// Replaces them; setTimeline() drops them.
     void setRaces(std::vector<RaceMark> races);
+    void setFilter(const replay::CallFilter& filter);
+    [[nodiscard]] const replay::CallFilter& filter() const { return m_reader.filter(); }
+
+    /// Computes the coordinates and summaries of an axis. Returns true when they are complete. A short
+    /// history completes in one call, whatever the deadline.
+    bool prepare(Axis axis, replay::Deadline deadline = {});
+    [[nodiscard]] double progress(Axis axis) const;
+    /// False while logical time is incomplete.
+    [[nodiscard]] bool hasCoordinates(Axis axis) const {
+        return axis != Axis::Logical || (m_clock && m_clock->done());
+    }
+    /// Changes whenever a picture of the same view may change.
+    [[nodiscard]] std::uint64_t revision() const { return m_revision; }
+    [[nodiscard]] std::size_t bytes() const;
 
     [[nodiscard]] const replay::Timeline* timeline() const { return m_timeline; }
     [[nodiscard]] int ranks() const { return int(m_tracks.size()); }
-    [[nodiscard]] std::span<const TrackCall> calls(int rank) const {
-        return m_tracks[std::size_t(rank)].calls;
+    [[nodiscard]] Calls calls(int rank) const { return {*this, rank}; }
+    [[nodiscard]] bool knows(replay::MaybeCall call) const;
+    [[nodiscard]] std::span<const std::uint32_t> unfinishedCalls(int rank) const {
+        return track(rank).unfinished;
     }
+    /// Decodes the calls [from, to).
     [[nodiscard]] Aggregate summary(int rank, std::size_t from, std::size_t to) const;
-    /// The widest bins of a rank that are not wider than `units`; nothing if calls are too few for bins as
-    /// narrow as that. Bins of an axis are made when they are first asked for.
-    [[nodiscard]] std::optional<CallBins::Level> bins(int rank, Axis axis, double units) const;
-    [[nodiscard]] std::span<const TrackMessage> messages() const { return m_messages; }
-    /// Messages that are not matched: always drawn.
+    [[nodiscard]] const StateIndex& states(int rank, Axis axis) const {
+        return track(rank).states[std::size_t(axis)];
+    }
+    [[nodiscard]] TrackMessage message(std::uint32_t index) const;
+    /// Messages that are not matched, ascending. Of very many, the first and the last few thousand.
     [[nodiscard]] std::span<const std::uint32_t> openMessages() const { return m_open; }
-    [[nodiscard]] std::span<const TrackCollective> collectives() const { return m_collectives; }
+    /// The first collectives that lack a member, or whose members disagree.
+    [[nodiscard]] std::span<const std::uint32_t> troubledCollectives() const { return m_troubled; }
     [[nodiscard]] const RaceIndex& races() const { return m_races; }
     [[nodiscard]] bool empty() const { return m_callCount == 0; }
     [[nodiscard]] std::size_t callCount() const { return m_callCount; }
-    /// Matched messages whose receive ends before their send begins, on the time axis, by more than
-    /// kBackwardsSlack.
-    [[nodiscard]] std::size_t backwards() const { return m_backwards; }
 
     /// Coordinates of a call's ends; the end of an unfinished call is `nowEdge`.
-    [[nodiscard]] static std::int64_t begin(const TrackCall& call, Axis axis) {
-        return axis == Axis::Time ? call.timeBegin : call.eventBegin;
-    }
+    [[nodiscard]] static std::int64_t begin(const TrackCall& call, Axis axis) { return call.begin(axis); }
     [[nodiscard]] std::int64_t end(int rank, const TrackCall& call, Axis axis) const {
-        return call.open() ? nowEdge(rank, axis) : axis == Axis::Time ? call.timeEnd : call.eventEnd;
+        return call.open() ? nowEdge(rank, axis) : call.end(axis);
     }
-    /// Up to where the recording of a rank is known: the end of its last call; if that is unfinished, the
-    /// job's present on the time axis (a little beyond the last event), one event further on the event axis.
+    /// The end of a rank's recording. An unfinished call reaches a little beyond the last event of any rank,
+    /// or of its own rank on the event axis.
     [[nodiscard]] std::int64_t nowEdge(int rank, Axis axis) const;
     /// The greatest coordinate of anything recorded.
-    [[nodiscard]] std::int64_t extent(Axis axis) const {
-        return axis == Axis::Time ? m_timeExtent : m_eventExtent;
-    }
+    [[nodiscard]] std::int64_t extent(Axis axis) const { return m_extent[std::size_t(axis)]; }
     /// Where a place lies. Event 0 is at the left end.
     [[nodiscard]] std::int64_t position(int rank, const replay::Place& place, Axis axis) const;
-    /// The coordinate of an event.
     [[nodiscard]] std::int64_t position(int rank, EventIndex event, Axis axis) const;
 
-    /// The call under a unit: the one that covers it, else the nearest begin or end within `slack` units;
-    /// where several calls lie within the slack, the worst of them.
+    /// The call that covers a unit, else the most notable one within `slack` units.
     [[nodiscard]] std::optional<replay::CallRef> callNear(int rank, std::int64_t unit, std::int64_t slack,
                                                           Axis axis) const;
-    /// First call that begins at or after a unit.
+    /// The first event, and the first call that begins, at or after a unit.
+    [[nodiscard]] EventIndex lowerEvent(int rank, std::int64_t unit, Axis axis) const;
     [[nodiscard]] std::size_t lowerCall(int rank, std::int64_t unit, Axis axis) const;
-
-    /// Messages [first, last) of block b, and whether any of them can lie in a span: to skip what is out of
-    /// view.
-    static constexpr std::size_t kMessageBlock = 256;
-    struct MessageBlock {
-        std::int64_t timeLow = INT64_MAX;
-        std::int64_t timeHigh = INT64_MIN;
-        std::int64_t eventLow = INT64_MAX;
-        std::int64_t eventHigh = INT64_MIN;
-    };
-    [[nodiscard]] std::span<const MessageBlock> messageBlocks() const { return m_blocks; }
+    /// A lower bound of the calls in a view. Decodes nothing.
+    [[nodiscard]] std::size_t leastCallsIn(int rank, const AxisView& view, Axis axis) const;
 
   private:
+    using PerAxis = std::array<std::int64_t, kAxes.size()>;
+    /// A rank as of the last update(); the timeline may have grown since.
     struct Track {
-        std::vector<TrackCall> calls;
-        CallForest forest;
-        mutable CallBins timeBins{&TrackCall::timeBegin};   // grow when asked for
-        mutable CallBins eventBins{&TrackCall::eventBegin}; // likewise
-        std::vector<std::uint32_t> open;
+        EventIndex first;
+        EventIndex last;
+        std::uint32_t calls = 0;
+        PerAxis firstAt{};
+        PerAxis lastAt{};
+        std::vector<std::uint32_t> unfinished;
+        std::vector<StateIndex> states; ///< by axis
     };
-    void clear();
+    [[nodiscard]] const Track& track(int rank) const { return m_tracks[std::size_t(rank)]; }
     void updateTrack(int rank);
-    void updateMessages(bool all);
-    void updateCollectives(bool all);
-    void updateRaces();
-    void fill(int rank, std::uint32_t index, TrackCall& call) const;
-    void fillMessage(std::size_t index);
-    [[nodiscard]] bool moved(int rank) const;
+    void measure(Axis axis);
+    void measureOverhang();
+    void updateOpenMessages();
+    [[nodiscard]] bool isTroubled(std::uint32_t collective) const;
+    bool scanCollectives(replay::Deadline deadline);
+    bool prepareClock(replay::Deadline deadline);
 
     const replay::Timeline* m_timeline = nullptr;
+    std::unique_ptr<replay::LogicalClock> m_clock; ///< from the first use of its axis on
+    EventReader m_reader;
     std::vector<Track> m_tracks;
-    std::vector<TrackMessage> m_messages;
-    std::vector<MessageBlock> m_blocks;
     std::vector<std::uint32_t> m_open;
-    std::vector<TrackCollective> m_collectives;
-    std::vector<std::uint32_t> m_openCollectives;
+    std::vector<std::uint32_t> m_troubled;
+    std::uint32_t m_scannedCollectives = 0;
     RaceIndex m_races;
     std::size_t m_callCount = 0;
-    std::size_t m_backwards = 0;
-    std::int64_t m_timeExtent = 1;
-    std::int64_t m_eventExtent = kUnitsPerEvent;
+    std::size_t m_nextToIndex = 0; ///< ranks take turns
+    PerAxis m_extent{1, kUnitsPerEvent, kUnitsPerEvent};
+    std::int64_t m_overhang = 1; ///< nanoseconds that unfinished calls reach beyond the last event
+    std::uint64_t m_revision = 0;
 };
 
 } // namespace stopline::viewer

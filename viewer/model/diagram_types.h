@@ -5,12 +5,17 @@
 
 #include <QString>
 
+#include <array>
 #include <cstdint>
 #include <vector>
 
 namespace stopline::viewer {
 
-enum class Axis { Time, Events };
+enum class Axis { Time, Events, Logical };
+inline constexpr std::array kAxes{Axis::Time, Axis::Events, Axis::Logical};
+
+/// Events per rank that are shown after a stop.
+inline constexpr std::uint64_t kRecentEvents = 72;
 
 /// Why a rank stands where it stands; decides the cap of its stop post and the letter of its row label.
 enum class StopMark { None, Pause, Breakpoint, Step, Signal, Stopline, Error };

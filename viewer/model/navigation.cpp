@@ -1,5 +1,7 @@
 #include "viewer/model/navigation.h"
 
+#include "replay/analysis/call_reader.h"
+
 namespace stopline::viewer {
 
 using replay::CallIndex;
@@ -26,10 +28,10 @@ std::optional<CallRef> sameSite(const DiagramModel& model, CallRef from, bool fo
     if (from.call.value() >= countOf(model, from)) {
         return std::nullopt;
     }
-    const replay::Timeline& timeline = *model.timeline();
-    const CodeAddress site = timeline.details(from.rank, timeline.call(from).beginDetails).site;
+    replay::CallReader reader(*model.timeline(), from.rank);
+    const CodeAddress site = reader.details(from.call.value()).site;
     for (auto at = neighbour(model, from, forward); at; at = neighbour(model, *at, forward)) {
-        if (timeline.details(at->rank, timeline.call(*at).beginDetails).site == site) {
+        if (reader.details(at->call.value()).site == site) {
             return at;
         }
     }

@@ -1,5 +1,7 @@
 #include "viewer/model/race_index.h"
 
+#include "viewer/model/diagram_model.h"
+
 #include <algorithm>
 #include <tuple>
 
@@ -24,16 +26,16 @@ void RaceIndex::clear() {
     m_count = 0;
 }
 
-void RaceIndex::update(std::span<const std::span<const TrackCall>> calls) {
-    m_tracks.assign(calls.size(), Track{});
+void RaceIndex::update(const DiagramModel& model) {
+    m_tracks.assign(std::size_t(model.ranks()), Track{});
     m_count = 0;
     for (const RaceMark& mark : m_marks) {
         const int rank = mark.call.rank.value();
-        if (rank < 0 || std::size_t(rank) >= calls.size() || mark.alternatives == 0) {
+        if (rank < 0 || rank >= model.ranks() || mark.alternatives == 0) {
             continue;
         }
         const CallRef done = mark.done ? *mark.done : mark.call;
-        const std::size_t known = calls[std::size_t(rank)].size();
+        const std::size_t known = model.calls(rank).size();
         if (done.rank != mark.call.rank || mark.call.call.value() >= known || done.call.value() >= known) {
             continue;
         }
@@ -41,15 +43,16 @@ void RaceIndex::update(std::span<const std::span<const TrackCall>> calls) {
             {mark.call.call.value(), done.call.value(), mark.alternatives});
         ++m_count;
     }
-    for (std::size_t rank = 0; rank < calls.size(); ++rank) {
-        index(m_tracks[rank], calls[rank]);
+    for (int rank = 0; rank < model.ranks(); ++rank) {
+        index(m_tracks[std::size_t(rank)], model, rank);
     }
 }
 
-void RaceIndex::index(Track& track, std::span<const TrackCall> calls) {
-    const auto before = [calls](const Entry& a, const Entry& b) {
-        return std::tuple(calls[a.done].eventEnd, a.done, a.call, b.alternatives) <
-               std::tuple(calls[b.done].eventEnd, b.done, b.call, a.alternatives);
+void RaceIndex::index(Track& track, const DiagramModel& model, int rank) {
+    const bool inOrder = model.timeline()->callsAlternate(RankId{rank});
+    const auto end = [&](const Entry& entry) { return inOrder ? 0 : model.calls(rank)[entry.done].eventEnd; };
+    const auto before = [&](const Entry& a, const Entry& b) {
+        return std::tuple(end(a), a.done, a.call, b.alternatives) < std::tuple(end(b), b.done, b.call, a.alternatives);
     };
     // Mostly they come in order.
     if (!std::is_sorted(track.arrivals.begin(), track.arrivals.end(), before)) {

@@ -13,6 +13,8 @@
 
 namespace stopline::viewer {
 
+class DiagramModel;
+
 class RaceIndex {
   public:
     /// A race whose calls are known, as positions among the calls of its rank.
@@ -33,7 +35,7 @@ class RaceIndex {
     void clear();
     /// After set(), and after calls have become known or have ended. Marks of unknown calls, with the two
     /// calls on different ranks or with no alternative are left out until then.
-    void update(std::span<const std::span<const TrackCall>> calls);
+    void update(const DiagramModel& model);
 
     [[nodiscard]] bool empty() const { return m_count == 0; }
     [[nodiscard]] std::size_t size() const { return m_count; }
@@ -61,7 +63,7 @@ class RaceIndex {
         std::vector<std::pair<std::uint32_t, std::uint32_t>>
             byCall; ///< calls and the places of their arrivals
     };
-    static void index(Track& track, std::span<const TrackCall> calls);
+    static void index(Track& track, const DiagramModel& model, int rank);
     [[nodiscard]] const Track* track(RankId rank) const;
     template <class Visit>
     void visit(replay::CallRef call, const Visit& visit) const;

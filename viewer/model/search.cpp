@@ -179,53 +179,34 @@ std::optional<CallRef> SearchQuery::next(const DiagramModel& model, std::optiona
     if (model.timeline() == nullptr || m_words.empty()) {
         return std::nullopt;
     }
-    struct Key {
-        std::int64_t time;
-        int rank;
-        std::size_t call;
-        auto operator<=>(const Key&) const = default;
+    SearchRun run(*this, model, from, forward);
+    run.advance({});
+    return run.found();
+}
+
+SearchRun::SearchRun(SearchQuery query, const DiagramModel& model, std::optional<CallRef> from, bool forward)
+    : m_query(std::move(query)), m_model(&model), m_from(from && model.knows(*from) ? from : std::nullopt),
+      m_forward(forward), m_cursor(cursor(m_from)) {}
+
+replay::CallCursor SearchRun::cursor(std::optional<CallRef> from) const {
+    using Direction = replay::CallCursor::Direction;
+    return {*m_model->timeline(), {}, m_model->filter(), from, m_forward ? Direction::Forward : Direction::Backward};
+}
+
+bool SearchRun::advance(replay::Deadline deadline) {
+    const auto visit = [this](CallRef call) {
+        if (m_model->knows(call) && m_query.matches(*m_model->timeline(), call, &m_model->races())) {
+            m_found = call;
+        }
+        return !m_found && call != m_from;
     };
-    const auto keyOf = [&](int rank, std::size_t call) {
-        return Key{model.calls(rank)[call].timeBegin, rank, call};
-    };
-    std::optional<Key> start;
-    if (from && from->rank.value() < model.ranks() &&
-        from->call.value() < model.calls(from->rank.value()).size()) {
-        start = keyOf(from->rank.value(), from->call.value());
+    while (m_cursor.advance(deadline, visit)) {
+        if (m_found || !m_from || std::exchange(m_wrapped, true)) {
+            return true;
+        }
+        m_cursor = cursor(std::nullopt);
     }
-    // Two passes: what lies beyond the start, then all.
-    for (const bool beyond : {true, false}) {
-        if (beyond && !start) {
-            continue;
-        }
-        std::optional<Key> best;
-        for (int rank = 0; rank < model.ranks(); ++rank) {
-            const std::size_t count = model.calls(rank).size();
-            std::size_t at = 0;
-            if (forward) {
-                at = beyond ? model.lowerCall(rank, start->time, Axis::Time) : 0;
-            } else {
-                at = beyond ? model.lowerCall(rank, start->time + 1, Axis::Time) : count;
-            }
-            while (forward ? at < count : at > 0) {
-                const std::size_t call = forward ? at++ : --at;
-                const Key key = keyOf(rank, call);
-                if (best && (forward ? key > *best : key < *best)) {
-                    break;
-                }
-                if ((beyond && (forward ? key <= *start : key >= *start)) ||
-                    !matches(*model.timeline(), {RankId{rank}, CallIndex{std::uint32_t(call)}}, &model.races())) {
-                    continue;
-                }
-                best = key;
-                break;
-            }
-        }
-        if (best) {
-            return CallRef{RankId{best->rank}, CallIndex{std::uint32_t(best->call)}};
-        }
-    }
-    return std::nullopt;
+    return false;
 }
 
 } // namespace stopline::viewer

@@ -1,7 +1,7 @@
 // The search bar's queries: words that a call must satisfy, all of them.
 #pragma once
 
-#include "replay/timeline/timeline.h"
+#include "replay/analysis/call_cursor.h"
 
 #include <QString>
 
@@ -57,6 +57,26 @@ class SearchQuery {
     [[nodiscard]] static bool holds(const Word& word, const replay::Timeline& timeline, replay::CallRef call,
                                     const RaceIndex* races);
     std::vector<Word> m_words;
+};
+
+/// SearchQuery::next() in slices, among the calls that pass the model's filter.
+class SearchRun {
+  public:
+    SearchRun(SearchQuery query, const DiagramModel& model, std::optional<replay::CallRef> from, bool forward);
+    bool advance(replay::Deadline deadline);
+    [[nodiscard]] double progress() const { return m_cursor.progress(); }
+    [[nodiscard]] std::optional<replay::CallRef> found() const { return m_found; }
+
+  private:
+    [[nodiscard]] replay::CallCursor cursor(std::optional<replay::CallRef> from) const;
+
+    SearchQuery m_query;
+    const DiagramModel* m_model;
+    std::optional<replay::CallRef> m_from;
+    bool m_forward;
+    bool m_wrapped = false;
+    replay::CallCursor m_cursor;
+    std::optional<replay::CallRef> m_found;
 };
 
 } // namespace stopline::viewer

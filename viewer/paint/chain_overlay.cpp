@@ -34,7 +34,7 @@ void ChainOverlay::place(const DiagramModel& model, const Geometry& geometry) {
     m_badges.clear();
     for (std::size_t i = 0; i < m_links.size(); ++i) {
         const int rank = m_links[i].rank.value();
-        if (rank < 0 || rank >= model.ranks()) {
+        if (rank < 0 || rank >= model.ranks() || !geometry.layout.shows(rank)) {
             continue;
         }
         QPointF centre(geometry.view.toPixel(model.position(rank, m_links[i].event, geometry.axis)),

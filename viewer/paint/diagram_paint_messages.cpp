@@ -1,4 +1,4 @@
-// Messages singly and as ribbons.
+// Messages.
 #include "viewer/paint/diagram_painter.h"
 #include "viewer/paint/paint_shapes.h"
 
@@ -105,90 +105,7 @@ void DiagramPainter::drawMessage(QPainter& painter, const MessageLine& line) {
     }
 }
 
-namespace {
-
-/// Lines up to which those over boxes have a seam.
-constexpr std::size_t kSeamCap = 600;
-
-/// A ribbon from its upper to its lower end.
-struct Slanted {
-    double top = 0;
-    double bottom = 0;
-    double left = 0; ///< at the top
-    double slope = 0;
-    double width = 0;
-
-    explicit Slanted(const Ribbon& ribbon) : width(ribbon.width) {
-        const bool down = ribbon.to.y() >= ribbon.from.y();
-        const QPointF upper = down ? ribbon.from : ribbon.to;
-        const QPointF lower = down ? ribbon.to : ribbon.from;
-        top = upper.y();
-        bottom = std::max(lower.y(), top + 1);
-        left = upper.x() - width / 2;
-        slope = (lower.x() - upper.x()) / (bottom - top);
-    }
-};
-
-} // namespace
-
-void DiagramPainter::paintRibbons(QPainter& painter, const Geometry& geometry) {
-    if (geometry.ribbons.empty()) {
-        return;
-    }
-    // Polygons cost several times as much. Bands of lines stay in the processor's cache; a ribbon at a time
-    // would touch another part of memory with each of its lines.
-    constexpr int kBand = 16;
-    const int width = geometry.view.width;
-    const int height = geometry.layout.viewportHeight;
-    if (m_ribbons.width() < width) {
-        m_ribbons = QImage(width, kBand, QImage::Format_ARGB32_Premultiplied);
-    }
-    std::vector<Slanted> ribbons(geometry.ribbons.begin(), geometry.ribbons.end());
-    std::sort(ribbons.begin(), ribbons.end(),
-              [](const Slanted& a, const Slanted& b) { return a.top < b.top; });
-    // All have one colour, so a pixel's opacity says what it is: one more ribbon over it makes it denser.
-    constexpr double kOpacity = 0.22;
-    std::array<QRgb, 256> denser{};
-    for (std::size_t alpha = 0; alpha < denser.size(); ++alpha) {
-        const int next = int(std::lround(double(alpha) + (255 - double(alpha)) * kOpacity));
-        denser[alpha] = qPremultiply(
-            qRgba(m_palette.message.red(), m_palette.message.green(), m_palette.message.blue(), next));
-    }
-    std::vector<const Slanted*> active;
-    auto next = ribbons.begin();
-    for (int band = 0; band < height; band += kBand) {
-        const int lines = std::min(kBand, height - band);
-        std::erase_if(active, [&](const Slanted* ribbon) { return ribbon->bottom <= band; });
-        for (; next != ribbons.end() && next->top < band + lines; ++next) {
-            if (next->bottom > band) {
-                active.push_back(&*next);
-            }
-        }
-        if (active.empty()) {
-            continue;
-        }
-        for (int y = 0; y < lines; ++y) {
-            auto* line = reinterpret_cast<QRgb*>(m_ribbons.scanLine(y));
-            std::fill(line, line + width, 0U);
-            const double middle = band + y + 0.5;
-            for (const Slanted* ribbon : active) {
-                if (middle < ribbon->top || middle >= ribbon->bottom) {
-                    continue;
-                }
-                const double left = ribbon->left + (middle - ribbon->top) * ribbon->slope + 0.5;
-                const int x0 = int(std::clamp(left, 0.0, double(width)));
-                const int x1 = int(std::clamp(left + ribbon->width, 0.0, double(width)));
-                for (int x = x0; x < x1; ++x) {
-                    line[x] = denser[std::size_t(qAlpha(line[x]))];
-                }
-            }
-        }
-        painter.drawImage(QPoint(0, band), m_ribbons, QRect(0, 0, width, lines));
-    }
-}
-
 void DiagramPainter::paintMessages(QPainter& painter, const Geometry& geometry) {
-    paintRibbons(painter, geometry);
     painter.setRenderHint(QPainter::Antialiasing, true);
     // The plain ones in one go: most of a picture's lines are of this kind.
     std::vector<QLineF> plain;
@@ -205,13 +122,15 @@ void DiagramPainter::paintMessages(QPainter& painter, const Geometry& geometry) 
             drawMessage(painter, line);
         }
     }
-    if (geometry.messages.size() <= kSeamCap && !overBoxes.empty()) {
+    if (!geometry.messagesDense && !overBoxes.empty()) {
         QColor seam = m_palette.background;
         seam.setAlphaF(0.6F);
         painter.setPen(QPen(seam, 3));
         painter.drawLines(overBoxes.data(), int(overBoxes.size()));
     }
-    painter.setPen(QPen(m_palette.message, 1));
+    QColor ink = m_palette.message;
+    ink.setAlphaF(geometry.messagesDense ? 0.4F : 1.0F);
+    painter.setPen(QPen(ink, 1));
     painter.drawLines(plain.data(), int(plain.size()));
     for (const MessageLine& line : geometry.messages) {
         if (line.head && line.shape == MessageShape::Matched && line.dim == Dim::None) {

@@ -2,7 +2,6 @@
 #include "viewer/paint/diagram_painter.h"
 
 #include <QFontMetrics>
-#include <QPaintEngine>
 #include <QPainter>
 
 #include <algorithm>
@@ -40,22 +39,19 @@ void DiagramPainter::drawRace(QPainter& painter, const RaceRing& ring) {
             brush.drawEllipse(QPointF(0, 0), ring.radius * 0.38, ring.radius * 0.38);
         }
     };
-    const QPaintEngine* engine = painter.paintEngine();
-    if (engine == nullptr || engine->type() == QPaintEngine::Raster) {
-        m_stamps.put(painter, ring.merged ? Stamps::Kind::Races : Stamps::Kind::Race, colour, ring.radius,
-                     int(std::ceil(ring.radius)) + 2, ring.at, draw);
-        return;
-    }
-    painter.save(); // a drawing stays sharp
-    painter.setRenderHint(QPainter::Antialiasing, true);
-    painter.translate(ring.at);
-    draw(painter);
-    painter.restore();
+    m_stamps.put(painter, ring.merged ? Stamps::Kind::Races : Stamps::Kind::Race, colour, ring.radius,
+                 int(std::ceil(ring.radius)) + 2, ring.at, draw);
 }
 
 void DiagramPainter::paintRaces(QPainter& painter, const Geometry& geometry) {
     for (const RaceRing& ring : geometry.races) {
-        drawRace(painter, ring);
+        if (ring.crowded) {
+            painter.fillRect(QRectF(ring.at.x() - 1.5 * ring.radius, geometry.layout.top(ring.row) + geometry.layout.lane().top - 2,
+                                    3 * ring.radius, 2),
+                             ring.dimmed ? m_palette.faded(m_palette.race, kDimStrength) : m_palette.race);
+        } else {
+            drawRace(painter, ring);
+        }
     }
     if (geometry.layout.level() != RowLevel::Full) {
         return;
@@ -67,6 +63,9 @@ void DiagramPainter::paintRaces(QPainter& painter, const Geometry& geometry) {
     for (std::size_t i = 0; i < rings.size(); ++i) {
         const RaceRing& ring = rings[i];
         taken = i > 0 && rings[i - 1].row == ring.row ? taken : 0;
+        if (ring.crowded) {
+            continue;
+        }
         const QString text = ring.merged ? u"%1 races"_s.arg(ring.races) : u"×%1"_s.arg(ring.alternatives);
         const double wide = metrics.horizontalAdvance(text);
         QPointF at(std::ceil(ring.at.x() + ring.radius) + 3, ring.at.y() - metrics.height() / 2.0);

@@ -1,6 +1,7 @@
 #include "viewer/paint/diagram_painter.h"
 
 #include "viewer/paint/paint_shapes.h"
+#include "viewer/paint/share_raster.h"
 
 #include <QFontMetrics>
 #include <QPaintEngine>
@@ -38,6 +39,12 @@ void DiagramPainter::paint(QPainter& painter, const Geometry& geometry) {
     painter.setFont(m_font);
     painter.setClipRect(0, 0, geometry.view.width, geometry.layout.viewportHeight);
     paintRows(painter, geometry);
+    ShareRaster shares(m_palette);
+    for (const RowMarks& row : geometry.rows) {
+        if (const ShareRow* summary = geometry.sharesOf(row.row)) {
+            shares.paint(painter, *summary, {row.firstX, row.barTop, row.lastX - row.firstX + 1, row.barBottom - row.barTop}, row.dimX);
+        }
+    }
     paintHatches(painter, geometry);
     paintBoxes(painter, geometry);
     paintSpines(painter, geometry);
@@ -85,7 +92,7 @@ void DiagramPainter::paintRows(QPainter& painter, const Geometry& geometry) {
                                    ? m_palette.style(CallStyle::Compute).darker(112)
                                    : m_palette.style(CallStyle::Compute).lighter(150);
         const int end = row.dimX.value_or(row.lastX);
-        if (end > row.firstX) {
+        if (end > row.firstX && geometry.sharesOf(row.row) == nullptr) {
             painter.fillRect(row.firstX, y - thick / 2, end - row.firstX, thick, compute);
         }
         if (row.freshX0 && row.freshX1 > *row.freshX0) {
@@ -107,7 +114,12 @@ void DiagramPainter::drawCheckpoints(QPainter& painter, const Palette& palette, 
     painter.fillRect(first, bottom, std::max(row.logEndX - first, 0), size > 2 ? 2 : 1, palette.checkpoint);
     painter.setPen(Qt::NoPen);
     painter.setBrush(palette.checkpoint);
+    int free = first;
     for (const int x : row.checkpointXs) {
+        if (x < free) {
+            continue; // it would overlap the one before
+        }
+        free = x + 2 * size;
         painter.drawPolygon(QPolygon({{x - size, bottom}, {x, bottom - size - 1}, {x + size, bottom}}));
     }
 }

@@ -73,7 +73,6 @@ class DiagramPainter {
     static void drawSpineLine(QPainter& painter, const Spine& spine, const QColor& colour, double width);
     void drawSpineDot(QPainter& painter, const SpineDot& dot, const QColor& colour, int barHeight);
     // diagram_paint_messages.cpp
-    void paintRibbons(QPainter& painter, const Geometry& geometry);
     void paintMessages(QPainter& painter, const Geometry& geometry);
     // diagram_paint_races.cpp
     void paintRaces(QPainter& painter, const Geometry& geometry);
@@ -95,7 +94,6 @@ class DiagramPainter {
     TextCache m_texts;
     RowRaster m_bars;
     Stamps m_stamps;
-    QImage m_ribbons;            ///< a band of lines, kept from paint to paint
     std::vector<QRectF> m_taken; ///< where the handles of the stopline are
 };
 

@@ -1,5 +1,6 @@
 #include "viewer/paint/frame_painter.h"
 
+#include "viewer/model/call_text.h"
 #include "viewer/paint/diagram_painter.h"
 #include "replay/describe/words.h"
 
@@ -13,7 +14,7 @@ using namespace Qt::StringLiterals;
 
 namespace stopline::viewer {
 
-FrameLayout FrameLayout::of(const QSize& size, const QFont& font, bool stops) {
+FrameLayout FrameLayout::of(const QSize& size, const QFont& font, bool stops, bool iterations) {
     const QFontMetrics metrics(font);
     const int line = metrics.height();
     const int width = std::max(1, size.width());
@@ -31,6 +32,10 @@ FrameLayout FrameLayout::of(const QSize& size, const QFont& font, bool stops) {
     if (height >= 4 * line) {
         frame.ruler = QRect(labels, y, width - labels, line + 6);
         y += frame.ruler.height();
+        if (iterations) {
+            frame.iterations = QRect(labels, y, width - labels, line + 3);
+            y += frame.iterations.height();
+        }
         if (stops) {
             frame.stopNumbers = QRect(labels, y, width - labels, line + 1);
             y += frame.stopNumbers.height();
@@ -53,6 +58,9 @@ void FramePainter::paint(QPainter& painter, const FrameLayout& frame, const Fram
     painter.setFont(m_font);
     paintLabels(painter, frame, content, geometry);
     paintOverview(painter, frame, geometry, overview);
+    if (content.iterations && !frame.iterations.isEmpty()) {
+        paintIterations(painter, frame, *content.iterations);
+    }
     paintRuler(painter, frame, content, geometry);
     if (!frame.corner.isEmpty()) {
         painter.fillRect(frame.corner, m_palette.frame);
@@ -63,6 +71,7 @@ void FramePainter::paint(QPainter& painter, const FrameLayout& frame, const Fram
         painter.setPen(m_palette.weakText);
         painter.drawText(frame.corner.adjusted(8, 1, 0, 0), Qt::AlignLeft | Qt::AlignVCenter,
                          metrics.elidedText(content.cornerText, Qt::ElideRight, room));
+        paintStateKey(painter, frame.corner.adjusted(metrics.horizontalAdvance(content.cornerText) + 24, 1, -frame.legendButton.width(), 0));
         painter.fillRect(frame.legendButton.left(), frame.corner.top() + 1, 1, frame.corner.height() - 1,
                          m_palette.separator);
         painter.setPen(m_palette.text);
@@ -113,8 +122,9 @@ void FramePainter::paintLabels(QPainter& painter, const FrameLayout& frame, cons
             painter.fillRect(0, top + height - 1, frame.labels.width(), 1,
                              m_palette.faded(m_palette.separator, 0.5));
         }
-        const bool crowded = focused >= 0 && !row.focused && std::abs(row.row - focused) < every;
-        if ((row.row % every != 0 && !row.focused) || crowded) {
+        const int slot = geometry.layout.slotOf(row.row);
+        const bool crowded = focused >= 0 && !row.focused && std::abs(slot - geometry.layout.slotOf(focused)) < every;
+        if ((slot % every != 0 && !row.focused) || crowded) {
             continue;
         }
         // A text higher than its row stands out of it, but not out of the labels.
@@ -182,7 +192,9 @@ void FramePainter::paintRuler(QPainter& painter, const FrameLayout& frame, const
     painter.restore();
     // The axis' own name sits over the labels: it never hides a number.
     if (frame.labels.width() > 0) {
-        const QString name = content.axis == Axis::Time ? u"time (approx.)"_s : u"event number"_s;
+        const QString name = content.axis == Axis::Time     ? u"time (approx.)"_s
+                             : content.axis == Axis::Events ? u"event number"_s
+                                                            : u"logical time"_s;
         painter.setPen(m_palette.weakText);
         painter.drawText(QRect(8, frame.ruler.top(), frame.labels.width() - 14, frame.ruler.height()),
                          Qt::AlignLeft | Qt::AlignVCenter,
@@ -221,6 +233,51 @@ void FramePainter::paintRuler(QPainter& painter, const FrameLayout& frame, const
     }
     const int bottom = frame.plot.top() - 1;
     painter.fillRect(0, bottom, frame.plot.right() + 1, 1, m_palette.separator);
+}
+
+void FramePainter::paintIterations(QPainter& painter, const FrameLayout& frame, const IterationRuler& ruler) const {
+    const QRect& area = frame.iterations;
+    const QFontMetrics metrics(m_font);
+    const auto band = [&](const IterationRuler::Span& span) {
+        return QRectF(area.left() + span.left, area.top(), span.right - span.left, area.height() - 1) & area;
+    };
+    painter.setFont(m_font);
+    painter.fillRect(area, m_palette.frame);
+    painter.fillRect(band(ruler.loop), m_palette.faded(m_palette.selection, 0.14));
+    for (const IterationRuler::Span& span : ruler.differing) {
+        painter.fillRect(band(span), m_palette.faded(m_palette.future, 0.3));
+        painter.fillRect(band(span).adjusted(0, area.height() - 4, 0, 0), m_palette.future);
+    }
+    painter.setPen(m_palette.text);
+    for (const RulerTick& tick : ruler.ticks) {
+        const int x = area.left() + int(tick.pixel);
+        painter.fillRect(QRect(x, area.top(), 1, area.height()) & area, m_palette.weakText);
+        if (x + 4 + metrics.horizontalAdvance(tick.label) <= area.right()) {
+            painter.drawText(x + 4, area.top() + metrics.ascent(), tick.label);
+        }
+    }
+    const QRect name(8, area.top(), frame.labels.width() - 14, area.height());
+    painter.setPen(m_palette.weakText);
+    painter.drawText(name, Qt::AlignLeft | Qt::AlignVCenter,
+                     metrics.elidedText(u"iteration (rank %1)"_s.arg(rankText(ruler.rank)), Qt::ElideRight, name.width()));
+}
+
+void FramePainter::paintStateKey(QPainter& painter, const QRect& area) const {
+    constexpr std::array kShown{CallStyle::Send, CallStyle::Receive, CallStyle::Wait, CallStyle::Collective};
+    constexpr int kSwatch = 9;
+    const auto widthOf = [&](CallStyle state) { return painter.fontMetrics().horizontalAdvance(stateName(state)) + kSwatch + 12; };
+    int x = area.right();
+    for (const CallStyle state : kShown) {
+        x -= widthOf(state);
+    }
+    if (x < area.left()) {
+        return;
+    }
+    for (const CallStyle state : kShown) {
+        painter.fillRect(x, area.center().y() - kSwatch / 2, kSwatch, kSwatch, m_palette.style(state));
+        painter.drawText(QRect(x + kSwatch + 3, area.top(), widthOf(state), area.height()), Qt::AlignVCenter, stateName(state));
+        x += widthOf(state);
+    }
 }
 
 void FramePainter::paintOverview(QPainter& painter, const FrameLayout& frame, const Geometry& geometry,

@@ -4,7 +4,7 @@
 #include "viewer/geometry/geometry.h"
 #include "viewer/paint/overview.h"
 #include "viewer/paint/palette.h"
-#include "viewer/model/ruler.h"
+#include "viewer/model/iteration_ruler.h"
 
 #include <QFont>
 #include <QRect>
@@ -21,6 +21,7 @@ namespace stopline::viewer {
 struct FrameLayout {
     QRect overview;
     QRect ruler;
+    QRect iterations;
     QRect stopNumbers;
     QRect labels;
     QRect plot;
@@ -28,14 +29,15 @@ struct FrameLayout {
     QRect legendButton;
     friend bool operator==(const FrameLayout&, const FrameLayout&) = default;
 
-    /// `stops`: whether the ruler has a line of stop numbers.
-    [[nodiscard]] static FrameLayout of(const QSize& size, const QFont& font, bool stops);
+    /// `stops`, `iterations`: whether the ruler has a line for their numbers.
+    [[nodiscard]] static FrameLayout of(const QSize& size, const QFont& font, bool stops, bool iterations = false);
 };
 
 struct FrameContent {
     Axis axis = Axis::Time;
     std::span<const RowState> rows;
     std::vector<RulerTick> ticks;
+    std::optional<IterationRuler> iterations;
     QString cornerText;
     bool overflow = false; ///< rows do not fit: a position bar is drawn
 };
@@ -53,6 +55,9 @@ class FramePainter {
                      const Geometry& geometry) const;
     void paintRuler(QPainter& painter, const FrameLayout& frame, const FrameContent& content,
                     const Geometry& geometry) const;
+    void paintIterations(QPainter& painter, const FrameLayout& frame, const IterationRuler& ruler) const;
+    /// Names the colours, right-aligned in `area`, if they fit.
+    void paintStateKey(QPainter& painter, const QRect& area) const;
     void paintOverview(QPainter& painter, const FrameLayout& frame, const Geometry& geometry,
                        const QImage& overview) const;
 

@@ -23,7 +23,7 @@ struct Lens {
 [[nodiscard]] Lens lensOf(const AxisView& view, const AxisView& whole);
 /// The view that puts the lens' centre under a pixel of the strip.
 [[nodiscard]] AxisView viewAtLens(const AxisView& view, const AxisView& whole, double pixel);
-/// One lane for each rank or group of ranks, the worst call a pixel.
+/// The share of each state over all ranks.
 [[nodiscard]] QImage overviewImage(const DiagramModel& model, Axis axis, const Palette& palette, int width,
                                    int height);
 

@@ -163,7 +163,8 @@ void RowRaster::paint(QPainter& painter, const Palette& palette, const Geometry&
                 }
             }
         }
-        painter.drawImage(QPoint(0, marks.barTop - above), m_image, QRect(0, 0, width, height));
+        painter.drawImage(QPoint(0, marks.barTop - above),
+                          QImage(m_image.constBits(), width, height, m_image.bytesPerLine(), m_image.format()));
     }
 }
 

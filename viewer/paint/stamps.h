@@ -3,6 +3,7 @@
 #pragma once
 
 #include <QHash>
+#include <QPaintEngine>
 #include <QPainter>
 #include <QPixmap>
 
@@ -20,6 +21,13 @@ class Stamps {
     template <class Draw>
     void put(QPainter& painter, Kind kind, const QColor& colour, double size, int radius, QPointF at,
              const Draw& draw) {
+        if (const QPaintEngine* engine = painter.paintEngine(); engine != nullptr && engine->type() != QPaintEngine::Raster) {
+            painter.save(); // a drawing stays sharp
+            painter.translate(at);
+            draw(painter);
+            painter.restore();
+            return;
+        }
         const qreal ratio = painter.device() != nullptr ? painter.device()->devicePixelRatioF() : 1;
         if (ratio != m_ratio) {
             m_stamps.clear();

@@ -2,22 +2,20 @@
 #include "viewer/widget/diagram_impl.h"
 
 #include "replay/describe/words.h"
+#include "viewer/geometry/share_rows.h"
 #include "viewer/model/call_text.h"
 #include "viewer/model/navigation.h"
 #include "viewer/model/search.h"
+#include "viewer/widget/picture_file.h"
 
 #include <QAction>
 #include <QEvent>
-#include <QFileInfo>
 #include <QFrame>
 #include <QHBoxLayout>
-#include <QImage>
 #include <QKeyEvent>
 #include <QLabel>
 #include <QLineEdit>
-#include <QPageSize>
 #include <QPainter>
-#include <QPdfWriter>
 
 #include <algorithm>
 
@@ -104,6 +102,9 @@ void DiagramWidget::Impl::makeActions() {
         [this] { q.fitLastStop(); });
     add(u"axis"_s, u"time or event numbers"_s, {K(Qt::Key_T)},
         [this] { switchAxis(axis == Axis::Time ? Axis::Events : Axis::Time); });
+    add(u"logical"_s, u"logical time"_s, {K(Qt::SHIFT | Qt::Key_T)},
+        [this] { switchAxis(wantedAxis == Axis::Logical ? Axis::Time : Axis::Logical); });
+    add(u"fitRecent"_s, u"last calls, after every stop"_s, {K(Qt::SHIFT | Qt::Key_End)}, [this] { q.fitRecent(); });
     add(u"pointBefore"_s, u"point before the call"_s, {K(Qt::Key_B)}, [this] { pick(false); });
     add(u"pointAfter"_s, u"point after the call"_s, {K(Qt::SHIFT | Qt::Key_B)}, [this] { pick(true); });
     add(u"past"_s, u"past frontier of the point"_s, {K(Qt::Key_P)},
@@ -191,7 +192,7 @@ void DiagramWidget::Impl::moveRow(int by) {
         return;
     }
     for (int rank = selected->rank.value() + by; rank >= 0 && rank < model.ranks(); rank += by) {
-        if (const auto to = onRank(model, *selected, rank, axis)) {
+        if (const auto to = layout.shows(rank) ? onRank(model, *selected, rank, axis) : std::nullopt) {
             go(to);
             return;
         }
@@ -213,7 +214,7 @@ void DiagramWidget::Impl::centreOrFit() {
     if (twice) {
         // With the messages' other ends, so that what happened can be seen whole.
         for (const replay::MessageIndex index : model.timeline()->messagesOf(*selected)) {
-            const TrackMessage& m = model.messages()[index.value()];
+            const TrackMessage m = model.message(index.value());
             if (m.matched()) {
                 begin = std::min({begin, m.from(axis), m.to(axis)});
                 end = std::max({end, m.from(axis), m.to(axis)});
@@ -226,25 +227,25 @@ void DiagramWidget::Impl::centreOrFit() {
         const std::int64_t left = begin + (end - begin) / 2 - view.span() / 2;
         setView({left, left + view.span(), view.width}, true);
     }
-    setLayout(layout.scrolledTo(row * layout.rowHeight - (layout.viewportHeight - layout.rowHeight) / 2),
+    setLayout(layout.scrolledTo(layout.slotOf(row) * layout.rowHeight - (layout.viewportHeight - layout.rowHeight) / 2),
               false);
 }
 
 void DiagramWidget::Impl::enter() {
     if (range) {
         const Range wanted = *range;
-        range.reset();
+        setRange(std::nullopt);
         lastViewChange.invalidate();
         AxisView next{wanted.begin, std::max(wanted.end, wanted.begin + leastSpan()), view.width};
         rememberView();
         view = next;
         fit = false;
-        const int count = wanted.lastRow - wanted.firstRow + 1;
-        if (count < layout.rows) {
+        const int count = std::max(1, layout.slotOf(wanted.lastRow + 1) - layout.slotOf(wanted.firstRow));
+        if (count < layout.shownRows()) {
             autoRows = false;
             layout.rowHeight =
                 std::clamp(layout.viewportHeight / count, layout.rowHeight, std::max(layout.rowHeight, 72));
-            layout = layout.scrolledTo(wanted.firstRow * layout.rowHeight);
+            layout = layout.scrolledTo(layout.slotOf(wanted.firstRow) * layout.rowHeight);
         }
         invalidate();
         return;
@@ -296,21 +297,42 @@ void DiagramWidget::Impl::openSearch() {
 
 void DiagramWidget::Impl::search(bool forward) {
     const SearchQuery query(searchEdit->text());
-    const auto found = query.next(model, selected, forward);
-    searchResult->setText(found ? QString() : query.empty() ? u"type a word"_s : u"no such call"_s);
+    if (query.empty() || model.empty()) {
+        showSearchResult(query.empty() ? u"type a word"_s : u"no such call"_s);
+        return;
+    }
+    searchRun.emplace(query, model, selected, forward);
+    searching.runNow();
+}
+
+bool DiagramWidget::Impl::continueSearch(replay::Deadline deadline) {
+    if (!searchRun->advance(deadline)) {
+        showSearchResult(u"searching: %1%"_s.arg(int(100 * searchRun->progress())));
+        return false;
+    }
+    showSearchResult(searchRun->found() ? QString() : u"no such call"_s);
+    go(searchRun->found());
+    return true;
+}
+
+void DiagramWidget::Impl::showSearchResult(const QString& text) {
+    searchResult->setText(text);
     searchBar->adjustSize();
     searchBar->move(std::max(0, frame.plot.right() - searchBar->width() - 8), frame.plot.top() + 6);
-    go(found);
 }
 
 void DiagramWidget::Impl::clearTransient() {
     if (help->isVisible()) {
         help->hide();
     } else if (searchBar != nullptr && searchBar->isVisible()) {
+        searching.cancel();
+        searchResult->clear();
         searchBar->hide();
         q.setFocus();
+    } else if (wantedAxis != axis) {
+        switchAxis(axis);
     } else if (range) {
-        range.reset();
+        setRange(std::nullopt);
     } else {
         q.select(std::nullopt);
     }
@@ -318,35 +340,22 @@ void DiagramWidget::Impl::clearTransient() {
 }
 
 bool DiagramWidget::exportImage(const QString& path) {
-    if (QFileInfo(path).suffix().compare("pdf"_L1, Qt::CaseInsensitive) == 0) {
-        QPdfWriter writer(path);
-        constexpr int kDotsPerInch = 96;
-        writer.setResolution(kDotsPerInch);
-        writer.setPageSize(QPageSize(QSizeF(size()) * 72.0 / kDotsPerInch, QPageSize::Point, QString(),
-                                     QPageSize::ExactMatch));
-        writer.setPageMargins(QMarginsF(0, 0, 0, 0));
-        QPainter painter;
-        if (!painter.begin(&writer)) {
-            return false;
-        }
-        // Not by way of the picture that is on screen: a drawing stays sharp.
-        Impl& d = *m_impl;
-        d.ensureGeometry();
-        d.ensureOverview();
+    return savePicture(path).isEmpty();
+}
+
+QString DiagramWidget::savePicture(const QString& path) {
+    Impl& d = *m_impl;
+    d.ensureGeometry();
+    d.ensureOverview();
+    refineShares(d.model, d.geometry);
+    return writePicture(path, *this, [&](QPainter& painter) {
+        painter.fillRect(rect(), d.colours.background);
         d.paintLayer(painter);
         d.paintOverlay(painter);
         if (d.help->isVisible()) {
             d.help->render(&painter, d.help->parentWidget() == this ? d.help->pos() : QPoint());
         }
-        return painter.end();
-    }
-    QImage image((QSizeF(size()) * devicePixelRatioF()).toSize(), QImage::Format_ARGB32_Premultiplied);
-    if (image.isNull()) {
-        return false;
-    }
-    image.setDevicePixelRatio(devicePixelRatioF());
-    render(&image);
-    return image.save(path);
+    });
 }
 
 } // namespace stopline::viewer

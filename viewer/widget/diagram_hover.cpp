@@ -26,7 +26,7 @@ const RaceRing* DiagramWidget::Impl::raceAt(QPointF at) const {
     double distance = 0;
     for (const RaceRing& ring : geometry.races) {
         const double reach = std::max(ring.radius, 2.0) + 1; // a mark of three pixels is hard to hit
-        if (std::abs(ring.at.y() - p.y()) > reach || std::abs(ring.at.x() - p.x()) > reach) {
+        if (ring.crowded || std::abs(ring.at.y() - p.y()) > reach || std::abs(ring.at.x() - p.x()) > reach) {
             continue;
         }
         const double off = std::hypot(ring.at.x() - p.x(), ring.at.y() - p.y());
@@ -108,17 +108,17 @@ void DiagramWidget::Impl::updateHover() {
     q.update();
 }
 
-std::uint32_t DiagramWidget::Impl::callsAtPixel(CallRef shown) const {
+QString DiagramWidget::Impl::pixelText(int row) const {
     const int x = int(std::floor(inPlot(pointer).x()));
-    for (const Strip& strip : geometry.strips) {
-        if (strip.row != shown.rank.value()) {
-            continue;
-        }
-        const auto cell = std::lower_bound(strip.cells.begin(), strip.cells.end(), x,
-                                           [](const Cell& c, int at) { return c.x < at; });
-        return cell != strip.cells.end() && cell->x == x ? cell->count : 0;
+    const std::size_t count = model.lowerCall(row, view.columnBegin(x + 1), axis) - model.lowerCall(row, view.columnBegin(x), axis);
+    if (count < 2) {
+        return {};
     }
-    return 0;
+    QString text = u"%1 calls at this pixel"_s.arg(countText(count));
+    if (const ShareRow* shares = geometry.sharesOf(row); shares != nullptr && x >= 0 && x < geometry.view.width) {
+        text += u": "_s + sharesText(shares->columns[std::size_t(x / shares->step)]);
+    }
+    return text;
 }
 
 void DiagramWidget::Impl::showTooltip() {
@@ -140,8 +140,8 @@ void DiagramWidget::Impl::showTooltip() {
         if (ring != nullptr && ring->merged) {
             text += u"\nthe mark stands for %1 races; this one has most alternatives"_s.arg(ring->races);
         }
-        if (const std::uint32_t count = callsAtPixel(*hoveredCall); count > 1) {
-            text += u"\nthe worst of %1 calls at this pixel"_s.arg(count);
+        if (const QString pixel = pixelText(hoveredCall->rank.value()); !pixel.isEmpty()) {
+            text += u'\n' + pixel;
         }
     }
     if (!text.isEmpty() && pointerInside) {

@@ -1,8 +1,10 @@
 // View state and what is stale.
 #include "viewer/widget/diagram_impl.h"
 
+#include "viewer/geometry/share_rows.h"
 #include "viewer/model/call_text.h"
 #include "viewer/geometry/geometry_builder.h"
+#include "viewer/model/recent_view.h"
 
 #include <QLoggingCategory>
 
@@ -56,14 +58,14 @@ void DiagramWidget::Impl::themeChanged() {
 
 void DiagramWidget::Impl::relayout() {
     const FrameLayout before = frame;
-    frame = FrameLayout::of(q.size(), q.font(), !stops.empty());
+    frame = FrameLayout::of(q.size(), q.font(), !stops.empty(), iterations != nullptr);
     if (frame == before && layout.rows == model.ranks()) {
         return;
     }
     layout.rows = model.ranks();
     layout.viewportHeight = frame.plot.height();
     if (autoRows) {
-        layout.rowHeight = RowLayout::fittingRowHeight(layout.rows, layout.viewportHeight);
+        layout.rowHeight = RowLayout::fittingRowHeight(layout.shownRows(), layout.viewportHeight);
     }
     layout = layout.scrolledTo(layout.scroll);
     view = view.resized(frame.plot.width());
@@ -75,7 +77,9 @@ void DiagramWidget::Impl::relayout() {
 }
 
 void DiagramWidget::Impl::applyFit() {
-    view = fitInit ? wholeView(model, axis, frame.plot.width()) : workView(model, axis, frame.plot.width());
+    const int width = frame.plot.width();
+    const auto recent = fitTo == FitTo::Recent ? recentView(model, rows, focus, axis, width) : std::nullopt;
+    view = recent ? *recent : fitTo == FitTo::Whole ? wholeView(model, axis, width) : workView(model, axis, width);
 }
 
 void DiagramWidget::Impl::rememberView() {
@@ -87,7 +91,7 @@ void DiagramWidget::Impl::rememberView() {
         return;
     }
     constexpr std::size_t kMost = 100;
-    undoViews.push_back({axis, view, layout, fit, autoRows});
+    undoViews.push_back({axis, view, layout, fit, autoRows, fitTo});
     if (undoViews.size() > kMost) {
         undoViews.erase(undoViews.begin());
     }
@@ -123,15 +127,17 @@ void DiagramWidget::Impl::restoreView(std::vector<ViewState>& from, std::vector<
     if (from.empty()) {
         return;
     }
-    to.push_back({axis, view, layout, fit, autoRows});
+    to.push_back({axis, view, layout, fit, autoRows, fitTo});
     const ViewState state = from.back();
     from.pop_back();
-    axis = state.axis;
+    convertRange(std::exchange(axis, state.axis));
+    switchAxis(axis);
+    fitTo = state.fitTo;
     fit = state.fit;
     autoRows = state.autoRows;
     view = state.view.resized(frame.plot.width());
     layout.rowHeight =
-        autoRows ? RowLayout::fittingRowHeight(layout.rows, layout.viewportHeight) : state.layout.rowHeight;
+        autoRows ? RowLayout::fittingRowHeight(layout.shownRows(), layout.viewportHeight) : state.layout.rowHeight;
     layout = layout.scrolledTo(state.layout.scroll);
     if (fit) {
         applyFit();
@@ -141,13 +147,78 @@ void DiagramWidget::Impl::restoreView(std::vector<ViewState>& from, std::vector<
     invalidate();
 }
 
+bool DiagramWidget::Impl::prepare(replay::Deadline deadline) {
+    constexpr qint64 kBetweenPictures = 150; // milliseconds
+    const bool done = model.prepare(wantedAxis, deadline);
+    if (done && wantedAxis != axis) {
+        showAxis(wantedAxis);
+    }
+    if (done || !lastProgress.isValid() || lastProgress.elapsed() > kBetweenPictures) {
+        lastProgress.start();
+        if (wantedAxis != axis) { // the old picture stays
+            layerStale = true;
+            q.update();
+            return false;
+        }
+        if (fit) {
+            applyFit();
+        }
+        overviewStale = true;
+        invalidate();
+    }
+    return done;
+}
+
+bool DiagramWidget::Impl::refine(replay::Deadline deadline) {
+    if (geometryStale) {
+        return true; // the next geometry starts this task again
+    }
+    if (!refineShares(model, geometry, deadline)) {
+        return false;
+    }
+    layerStale = true;
+    q.update();
+    return true;
+}
+
+void DiagramWidget::Impl::setRange(std::optional<Range> wanted) {
+    if (std::exchange(range, wanted) || wanted) {
+        q.update();
+        emit q.rangeChanged();
+    }
+}
+
 void DiagramWidget::Impl::switchAxis(Axis wanted) {
-    if (wanted == axis) {
+    const bool changed = std::exchange(wantedAxis, wanted) != wanted;
+    if (wanted != axis && model.hasCoordinates(wanted)) {
+        showAxis(wanted);
+    }
+    if (changed) {
+        preparing.runNow();
+        emit q.axisChanged();
+    }
+}
+
+/// On another axis, the range covers the same events of one of its ranks.
+void DiagramWidget::Impl::convertRange(Axis old) {
+    if (!range || old == axis || range->firstRow >= model.ranks()) {
         return;
     }
+    Range next = *range;
+    if (const int row = next.firstRow; !next.events) {
+        next.events = {RankId{row}, {model.lowerEvent(row, next.begin, old), model.lowerEvent(row, next.end, old)}};
+    }
+    const auto [rank, events] = *next.events;
+    next.begin = model.position(rank.value(), events.first, axis);
+    next.end = model.position(rank.value(), events.end, axis);
+    setRange(next);
+}
+
+void DiagramWidget::Impl::showAxis(Axis wanted) {
     rememberView();
     const Axis old = axis;
     axis = wanted;
+    convertRange(old);
     overviewStale = true;
     if (fit || model.empty()) {
         applyFit();
@@ -215,16 +286,27 @@ void DiagramWidget::Impl::ensureGeometry() {
         scene.alternatives = *selectedAlternatives;
     }
     geometry = GeometryBuilder(model, scene).build(std::move(geometry));
+    if (std::ranges::any_of(geometry.shares, &ShareRow::draft) && !(preparing.running() && wantedAxis == axis)) {
+        constexpr int kAtRest = 40; // milliseconds without another frame
+        refining.start(kAtRest);
+    }
+    content.iterations.reset();
+    if (iterations && iterations->rank().value() < model.ranks()) {
+        content.iterations = iterationRuler(model, *iterations, view, axis, q.fontMetrics().horizontalAdvance(u'0'));
+    }
     chain.place(model, geometry);
     const double widest = QFontMetrics(q.font()).horizontalAdvance(u"000.000 ms"_s) + 24;
+    const QString lastLabel = axis == Axis::Time ? timeLabel(view.end, niceStep(view.unitsPerPixel() * widest), view.end)
+                                                 : QString::number(view.end / kUnitsPerEvent);
+    const double longest = q.fontMetrics().horizontalAdvance(lastLabel) + 16;
     content.axis = axis;
-    content.ticks = axis == Axis::Time ? timeTicks(view, widest) : eventTicks(view, widest * 0.6);
+    content.ticks = axis == Axis::Time ? timeTicks(view, std::max(widest, longest))
+                                       : eventTicks(view, std::max(widest * 0.6, longest));
     for (const RulerTick& tick : content.ticks) {
         geometry.grid.push_back(tick.pixel);
     }
     content.rows = rows;
     content.overflow = layout.maxScroll() > 0;
-    content.cornerText = cornerText();
     geometryStale = false;
     layerStale = true;
     qCDebug(logFrame) << "geometry" << timer.nsecsElapsed() / 1000 << "us";
@@ -234,22 +316,31 @@ QString DiagramWidget::Impl::cornerText() const {
     if (model.empty()) {
         return {};
     }
-    QStringList parts{u"pixel = worst"_s};
-    if (axis == Axis::Time) {
-        parts << u"1 px = "_s + durationText(std::max<std::int64_t>(1, std::llround(view.unitsPerPixel())));
-    } else {
-        const double events = view.unitsPerPixel() / double(kUnitsPerEvent);
-        parts << (events >= 1 ? u"1 px = %1 events"_s.arg(events, 0, 'f', events < 10 ? 1 : 0)
-                              : u"1 event = %1 px"_s.arg(1 / events, 0, 'f', 0));
+    QStringList parts;
+    if (preparing.running()) {
+        parts << (wantedAxis != axis ? u"Computing logical time: %1% (Esc cancels)"_s : u"Summarising: %1%"_s)
+                     .arg(int(100 * model.progress(wantedAxis)));
     }
-    if (geometry.messagesShown < geometry.messagesInView) {
-        parts << u"showing %1 of %2 messages singly"_s.arg(countText(geometry.messagesShown),
-                                                           countText(geometry.messagesInView));
-    } else {
-        parts << u"showing all %1 messages in view"_s.arg(countText(geometry.messagesInView));
+    if (model.filter().active()) {
+        parts << u"filtered"_s;
     }
-    if (axis == Axis::Time && model.backwards() > 0) {
-        parts << u"%1 skewed (time approx.)"_s.arg(countText(model.backwards()));
+    if (!geometry.shares.empty()) {
+        parts << (axis == Axis::Time ? u"bars show shares of time"_s : u"bars show shares of states"_s);
+    }
+    if (axis == Axis::Time || view.unitsPerPixel() >= kUnitsPerEvent) {
+        parts << u"1 px = "_s + lengthText(std::max<std::int64_t>(1, std::llround(view.unitsPerPixel())), axis);
+    } else {
+        parts << u"%1 = %2 px"_s.arg(lengthText(kUnitsPerEvent, axis)).arg(kUnitsPerEvent / view.unitsPerPixel(), 0, 'f', 0);
+    }
+    if (geometry.messagesHidden) {
+        parts << u"zoom in to see messages"_s;
+    } else if (geometry.messagesShown < geometry.messagesInView) {
+        parts << u"%1 of %2 messages"_s.arg(countText(geometry.messagesShown), countText(geometry.messagesInView));
+    } else {
+        parts << (geometry.messagesInView == 1 ? u"%1 message"_s : u"%1 messages"_s).arg(countText(geometry.messagesInView));
+    }
+    if (geometry.backwards > 0) {
+        parts << u"%1 backward (clocks differ)"_s.arg(countText(geometry.backwards));
     }
     if (geometry.selection && geometry.selection->moreAlternatives > 0) {
         const std::size_t shown = geometry.selection->alternatives.size();

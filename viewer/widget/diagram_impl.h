@@ -3,6 +3,7 @@
 #pragma once
 
 #include "viewer/model/diagram_model.h"
+#include "viewer/model/search.h"
 #include "viewer/paint/chain_overlay.h"
 #include "viewer/paint/diagram_painter.h"
 #include "viewer/widget/diagram_widget.h"
@@ -10,6 +11,7 @@
 #include "viewer/geometry/geometry.h"
 #include "viewer/widget/help_overlay.h"
 #include "viewer/paint/palette.h"
+#include "viewer/widget/idle_task.h"
 
 #include <QElapsedTimer>
 #include <QPixmap>
@@ -25,6 +27,9 @@ class QMenu;
 
 namespace stopline::viewer {
 
+/// What a view that follows the run shows.
+enum class FitTo { Work, Whole, Recent };
+
 /// What the user sees of the axes: an entry of the view stack.
 struct ViewState {
     Axis axis = Axis::Time;
@@ -32,6 +37,7 @@ struct ViewState {
     RowLayout layout;
     bool fit = false;
     bool autoRows = false;
+    FitTo fitTo = FitTo::Work;
 };
 
 /// Of the scale, by one step of the wheel or one key press.
@@ -58,13 +64,15 @@ struct DiagramWidget::Impl {
     std::function<QString(const replay::CallRef&)> siteText;
     std::function<std::vector<replay::CallRef>(const replay::CallRef&)> alternatives;
     std::optional<std::vector<replay::CallRef>> selectedAlternatives; ///< of the selected call, once asked for
+    std::shared_ptr<const replay::Iterations> iterations;
 
     // --- view
+    Axis wantedAxis = Axis::Time; ///< differs from `axis` while its coordinates are computed
     Axis axis = Axis::Time;
     AxisView view;
     RowLayout layout;
     bool fit = true;      ///< keep showing everything as it grows
-    bool fitInit = false; ///< MPI_Init too, asked for by Home
+    FitTo fitTo = FitTo::Work;
     bool autoRows = true; ///< rows share the height
     FrameLayout frame;
     std::vector<ViewState> undoViews;
@@ -101,12 +109,21 @@ struct DiagramWidget::Impl {
         std::int64_t end = 0;
         int firstRow = 0;
         int lastRow = 0;
+        /// The events that `begin` and `end` stand for, if the range was selected by them.
+        std::optional<std::pair<RankId, replay::RunRange::Events>> events{};
     };
     std::optional<Range> range;
     std::int64_t measureFrom = 0;
     std::int64_t measureTo = 0;
     int wheelRest = 0;
     QElapsedTimer lastCentre;
+
+    // --- work between frames
+    IdleTask preparing{[this](replay::Deadline deadline) { return prepare(deadline); }};
+    IdleTask refining{[this](replay::Deadline deadline) { return refine(deadline); }};
+    IdleTask searching{[this](replay::Deadline deadline) { return continueSearch(deadline); }};
+    QElapsedTimer lastProgress;
+    std::optional<SearchRun> searchRun;
 
     // --- children
     HelpOverlay* help = nullptr;
@@ -125,6 +142,11 @@ struct DiagramWidget::Impl {
     void rememberView();
     void restoreView(std::vector<ViewState>& from, std::vector<ViewState>& to);
     void switchAxis(Axis wanted);
+    void showAxis(Axis wanted);
+    bool prepare(replay::Deadline deadline);
+    bool refine(replay::Deadline deadline);
+    void convertRange(Axis old);
+    void setRange(std::optional<Range> wanted);
     [[nodiscard]] std::int64_t leastSpan() const { return axis == Axis::Time ? 100 : 4 * kUnitsPerEvent; }
     [[nodiscard]] QString cornerText() const;
     [[nodiscard]] bool known(replay::CallRef ref) const;
@@ -153,8 +175,8 @@ struct DiagramWidget::Impl {
     /// Of the geometry as it is.
     [[nodiscard]] const RaceRing* raceAt(QPointF at) const;
     [[nodiscard]] std::int64_t snapped(QPointF plotAt) const;
-    /// How many calls the pixel under the pointer stands for, if it shows more than a single call; else 0.
-    [[nodiscard]] std::uint32_t callsAtPixel(replay::CallRef shown) const;
+    /// Describes the pixel under the pointer if it stands for several calls of the row.
+    [[nodiscard]] QString pixelText(int row) const;
     void updateHover();
     void showTooltip();
 
@@ -178,6 +200,8 @@ struct DiagramWidget::Impl {
     void pick(bool after);
     void openSearch();
     void search(bool forward);
+    bool continueSearch(replay::Deadline deadline);
+    void showSearchResult(const QString& text);
     void clearTransient();
     std::vector<std::pair<QString, QString>> helpLines() const;
 };

@@ -39,8 +39,10 @@ void DiagramWidget::Impl::finishDrag(QPointF at) {
     const DragMode mode = drag;
     drag = DragMode::None;
     q.unsetCursor();
-    if (mode == DragMode::Pending) {
-        range.reset();
+    if (mode == DragMode::Range) {
+        emit q.rangeChanged();
+    } else if (mode == DragMode::Pending) {
+        setRange(std::nullopt);
         q.select(callAt(at));
         if (!selected) {
             invalidate();
@@ -108,6 +110,10 @@ void DiagramWidget::mousePressEvent(QMouseEvent* event) {
         d.setView(viewAtLens(d.view, whole, at.x() - d.frame.overview.left()), true);
         return;
     }
+    if (d.frame.iterations.contains(pixel) && d.content.iterations) {
+        emit iterationClicked(int(std::max(1U, iterationAt(d.model, *d.iterations, d.view.unitAt(d.inPlot(at).x()), d.axis))));
+        return;
+    }
     if (d.frame.labels.contains(pixel)) {
         const int row = d.layout.at(int(d.inPlot(at).y()));
         if (row >= 0) {
@@ -150,9 +156,9 @@ void DiagramWidget::mouseMoveEvent(QMouseEvent* event) {
         const QPointF to = d.inPlot(at);
         const std::int64_t a = d.view.unitAt(std::clamp(from.x(), 0.0, double(d.view.width)));
         const std::int64_t b = d.view.unitAt(std::clamp(to.x(), 0.0, double(d.view.width)));
-        const int last = std::max(0, d.layout.rows - 1);
+        const int last = std::max(0, d.layout.shownRows() - 1);
         const auto rowAt = [&](double y) {
-            return std::clamp((int(y) + d.layout.scroll) / std::max(1, d.layout.rowHeight), 0, last);
+            return d.layout.rowIn(std::clamp((int(y) + d.layout.scroll) / std::max(1, d.layout.rowHeight), 0, last));
         };
         d.range =
             Impl::Range{std::min(a, b), std::max({a, b, std::min(a, b) + 1}),

@@ -1,7 +1,7 @@
 // Painting: what is kept as a picture, and what lies over it from moment to moment.
 #include "viewer/widget/diagram_impl.h"
 
-#include "viewer/model/ruler.h"
+#include "viewer/model/call_text.h"
 
 #include <QLoggingCategory>
 #include <QPainter>
@@ -51,6 +51,7 @@ void DiagramWidget::Impl::paintLayer(QPainter& p) {
     p.translate(frame.plot.topLeft());
     painter.paint(p, geometry);
     p.restore();
+    content.cornerText = cornerText();
     FramePainter(colours, q.font()).paint(p, frame, content, geometry, overview);
     if (model.empty()) {
         paintEmpty(p);
@@ -70,22 +71,24 @@ void DiagramWidget::Impl::paintEmpty(QPainter& p) const {
 
 void DiagramWidget::Impl::paintRange(QPainter& p) const {
     if (range) {
-        const double x0 = view.toPixel(range->begin);
-        const double x1 = view.toPixel(range->end);
+        const double x0 = std::clamp(view.toPixel(range->begin), -2.0, view.width + 2.0);
+        const double x1 = std::clamp(view.toPixel(range->end), -2.0, view.width + 2.0);
         const QRectF area(x0, layout.top(range->firstRow), x1 - x0,
-                          layout.bottom(range->lastRow) - layout.top(range->firstRow));
+                          layout.top(range->lastRow + 1) - layout.top(range->firstRow));
         QColor wash = colours.selection;
-        wash.setAlphaF(0.14F);
+        wash.setAlphaF(0.10F);
         p.fillRect(area, wash);
         p.setPen(QPen(colours.selection, 1));
         p.setBrush(Qt::NoBrush);
         p.drawRect(area);
-        const QString span = axis == Axis::Time
-                                 ? durationText(range->end - range->begin)
-                                 : u"%1 events"_s.arg((range->end - range->begin) / kUnitsPerEvent);
-        p.setPen(colours.text);
-        p.drawText(QPointF(std::max(4.0, x0 + 4), std::max(14.0, area.top() + 14)),
-                   span + u"  (Enter zooms)"_s);
+        const QString text = lengthText(range->end - range->begin, axis) + u"  (Enter zooms)"_s;
+        const QRectF label(std::max(1.0, x0 + 1), std::max(1.0, area.top() + 1), p.fontMetrics().horizontalAdvance(text) + 8,
+                           p.fontMetrics().height());
+        if (x1 > 0 && x1 - x0 < 0.8 * view.width) {
+            p.fillRect(label, colours.background);
+            p.setPen(colours.text);
+            p.drawText(label, Qt::AlignCenter, text);
+        }
     }
     if (drag == DragMode::Measure) {
         const double x0 = view.toPixel(measureFrom);
@@ -97,8 +100,7 @@ void DiagramWidget::Impl::paintRange(QPainter& p) const {
         p.drawLine(QPointF(x0, y), QPointF(x1, y));
         p.setPen(colours.text);
         const std::int64_t length = std::abs(measureTo - measureFrom);
-        p.drawText(QPointF(std::min(x0, x1) + 6, y - 4),
-                   axis == Axis::Time ? durationText(length) : u"%1 events"_s.arg(length / kUnitsPerEvent));
+        p.drawText(QPointF(std::min(x0, x1) + 6, y - 4), lengthText(length, axis));
     }
 }
 

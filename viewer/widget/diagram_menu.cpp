@@ -27,6 +27,9 @@ void DiagramWidget::Impl::fillMenu(QMenu& menu, QPointF at) {
         menu.addAction(u"Fit all"_s, &q, [this] { q.fitAll(); });
         menu.addAction(axis == Axis::Time ? u"Show event numbers"_s : u"Show time"_s, &q,
                        [this] { switchAxis(axis == Axis::Time ? Axis::Events : Axis::Time); });
+        if (axis != Axis::Logical) {
+            menu.addAction(u"Show logical time"_s, &q, [this] { switchAxis(Axis::Logical); });
+        }
         return;
     }
     q.select(call);

@@ -1,5 +1,7 @@
 #include "viewer/widget/diagram_widget.h"
 
+#include "replay/describe/words.h"
+#include "viewer/model/call_text.h"
 #include "viewer/widget/diagram_impl.h"
 
 #include <QEvent>
@@ -33,7 +35,10 @@ void DiagramWidget::setTimeline(const replay::Timeline* timeline) {
     d.model.setTimeline(timeline);
     d.selectedAlternatives.reset();
     d.hoveredCall.reset();
-    d.range.reset();
+    d.searching.cancel();
+    d.iterations.reset();
+    d.setRange(std::nullopt);
+    d.preparing.runNow();
     d.drag = DragMode::None;
     if (timeline != nullptr) {
         const auto drop = [&d](auto& what) {
@@ -66,6 +71,7 @@ void DiagramWidget::timelineChanged() {
     const std::int64_t before = d.model.extent(d.axis);
     const bool following = d.view.end >= before;
     d.model.update();
+    d.preparing.runNow();
     d.selectedAlternatives.reset();
     d.relayout();
     const std::int64_t after = d.model.extent(d.axis);
@@ -83,6 +89,9 @@ void DiagramWidget::timelineChanged() {
 
 void DiagramWidget::setRowStates(const std::vector<RowState>& rows) {
     m_impl->rows = rows;
+    if (m_impl->fit && m_impl->fitTo == FitTo::Recent) {
+        m_impl->applyFit();
+    }
     m_impl->invalidate();
 }
 
@@ -100,10 +109,13 @@ void DiagramWidget::setFocusRank(std::optional<RankId> rank) {
         return; // the user may have scrolled away from it
     }
     d.relayout();
+    if (d.fit) {
+        d.applyFit();
+    }
     const int row = rank->value();
     if (row < d.layout.rows && (d.layout.top(row) < 0 || d.layout.bottom(row) > d.layout.viewportHeight)) {
         const int middle = (d.layout.viewportHeight - d.layout.rowHeight) / 2;
-        d.setLayout(d.layout.scrolledTo(row * d.layout.rowHeight - middle), false);
+        d.setLayout(d.layout.scrolledTo(d.layout.slotOf(row) * d.layout.rowHeight - middle), false);
     }
 }
 
@@ -111,7 +123,89 @@ void DiagramWidget::setAxis(Axis axis) {
     m_impl->switchAxis(axis);
 }
 Axis DiagramWidget::axis() const {
-    return m_impl->axis;
+    return m_impl->wantedAxis;
+}
+
+void DiagramWidget::setFilter(const replay::CallFilter& filter) {
+    Impl& d = *m_impl;
+    if (filter == d.model.filter()) {
+        return;
+    }
+    d.model.setFilter(filter);
+    d.layout.only.clear();
+    for (const RankId rank : filter.ranks) {
+        d.layout.only.push_back(rank.value());
+    }
+    d.frame = {}; // fits the rows again
+    d.relayout();
+    d.preparing.runNow();
+    emit filterChanged();
+}
+
+const replay::CallFilter& DiagramWidget::filter() const {
+    return m_impl->model.filter();
+}
+
+void DiagramWidget::setIterations(std::shared_ptr<const replay::Iterations> iterations) {
+    m_impl->iterations = std::move(iterations);
+    m_impl->invalidate();
+}
+
+void DiagramWidget::selectRange(Axis axis, std::int64_t from, std::int64_t to) {
+    setAxis(axis);
+    const std::int64_t scale = axis == Axis::Time ? 1 : kUnitsPerEvent;
+    m_impl->setRange(Impl::Range{from * scale, to * scale, 0, m_impl->model.ranks() - 1});
+}
+
+void DiagramWidget::selectRange(RankId rank, EventIndex from, EventIndex to) {
+    Impl& d = *m_impl;
+    if (rank.value() >= 0 && rank.value() < d.model.ranks()) {
+        d.setRange(Impl::Range{d.model.position(rank.value(), from, d.axis), d.model.position(rank.value(), to, d.axis), 0,
+                               d.model.ranks() - 1, std::pair(rank, replay::RunRange::Events{from, to})});
+    }
+}
+
+void DiagramWidget::clearRange() {
+    m_impl->setRange(std::nullopt);
+}
+
+replay::RunRange DiagramWidget::range() const {
+    const Impl& d = *m_impl;
+    if (!d.range) {
+        return {};
+    }
+    std::vector<replay::RunRange::Events> events(std::size_t(d.model.ranks()));
+    for (int row = d.range->firstRow; row <= std::min(d.range->lastRow, d.model.ranks() - 1); ++row) {
+        events[std::size_t(row)] = {d.model.lowerEvent(row, d.range->begin, d.axis), d.model.lowerEvent(row, d.range->end, d.axis)};
+    }
+    replay::RunRange selected(std::move(events));
+    if (d.range->events) {
+        selected.setEvents(d.range->events->first, d.range->events->second);
+    }
+    if (d.axis == Axis::Time) {
+        selected.clipTo(d.range->begin, d.range->end);
+    }
+    return selected;
+}
+
+QString DiagramWidget::rangeText() const {
+    const Impl& d = *m_impl;
+    if (!d.range) {
+        return {};
+    }
+    const QString length = lengthText(d.range->end - d.range->begin, d.axis);
+    const QString first = rankText(RankId{d.range->firstRow});
+    return d.range->firstRow >= d.range->lastRow ? tr("%1 on rank %2").arg(length, first)
+                                                 : tr("%1 on ranks %2-%3").arg(length, first, rankText(RankId{d.range->lastRow}));
+}
+
+void DiagramWidget::fitRange() {
+    Impl& d = *m_impl;
+    d.relayout();
+    if (d.range) {
+        const std::int64_t margin = std::max((d.range->end - d.range->begin) / 12, d.leastSpan() / 2);
+        d.setView({d.range->begin - margin, d.range->end + margin, d.view.width}, true);
+    }
 }
 
 void DiagramWidget::setPoint(std::optional<replay::Point> point) {
@@ -214,9 +308,9 @@ void DiagramWidget::reveal(CallRef ref) {
         d.setView({view.begin + by, view.end + by, view.width}, true);
     }
     if (d.layout.top(row) < 0) {
-        d.setLayout(d.layout.scrolledTo(row * d.layout.rowHeight), true);
+        d.setLayout(d.layout.scrolledTo(d.layout.slotOf(row) * d.layout.rowHeight), true);
     } else if (d.layout.bottom(row) > d.layout.viewportHeight) {
-        d.setLayout(d.layout.scrolledTo((row + 1) * d.layout.rowHeight - d.layout.viewportHeight), true);
+        d.setLayout(d.layout.scrolledTo((d.layout.slotOf(row) + 1) * d.layout.rowHeight - d.layout.viewportHeight), true);
     }
 }
 
@@ -225,9 +319,30 @@ void DiagramWidget::fitWork() {
     d.relayout();
     d.rememberView();
     d.fit = true;
-    d.fitInit = false;
+    d.fitTo = FitTo::Work;
     d.applyFit();
     d.invalidate();
+}
+
+void DiagramWidget::fitRecent() {
+    Impl& d = *m_impl;
+    d.relayout();
+    if (viewChosen()) {
+        d.rememberView();
+    }
+    d.fit = true;
+    d.fitTo = FitTo::Recent;
+    d.applyFit();
+    d.invalidate();
+}
+
+bool DiagramWidget::viewChosen() const {
+    return !m_impl->fit || m_impl->fitTo == FitTo::Whole;
+}
+
+bool DiagramWidget::busy() const {
+    m_impl->ensureGeometry();
+    return m_impl->preparing.running() || m_impl->refining.running() || m_impl->searching.running();
 }
 
 void DiagramWidget::fitAll() {
@@ -235,9 +350,9 @@ void DiagramWidget::fitAll() {
     d.relayout();
     d.rememberView();
     d.fit = true;
-    d.fitInit = true;
+    d.fitTo = FitTo::Whole;
     d.autoRows = true;
-    d.layout.rowHeight = RowLayout::fittingRowHeight(d.layout.rows, d.layout.viewportHeight);
+    d.layout.rowHeight = RowLayout::fittingRowHeight(d.layout.shownRows(), d.layout.viewportHeight);
     d.layout = d.layout.scrolledTo(0);
     d.applyFit();
     d.invalidate();

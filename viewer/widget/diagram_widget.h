@@ -2,6 +2,7 @@
 #pragma once
 
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
+#include "replay/analysis/call_filter.h"
 #include "replay/timeline/place.h"
 #include "replay/timeline/timeline.h"
 #include "viewer/model/diagram_types.h"
@@ -16,6 +17,10 @@
 #include <optional>
 #include <vector>
 #endif
+
+namespace stopline::replay {
+class Iterations;
+}
 
 namespace stopline::viewer {
 
@@ -36,8 +41,25 @@ class DiagramWidget : public QWidget {
     void setRowStates(const std::vector<RowState>& rows);
     void setStops(const std::vector<StopPost>& stops);
     void setFocusRank(std::optional<RankId> rank);
+    /// For a long run, the old axis stays on screen until logical time has been computed.
     void setAxis(Axis axis);
     [[nodiscard]] Axis axis() const;
+    /// Hides the rows of other ranks and the messages that do not pass, and fades the calls that do not.
+    void setFilter(const replay::CallFilter& filter);
+    [[nodiscard]] const replay::CallFilter& filter() const;
+    /// Numbers them on the ruler. setTimeline() drops them.
+    void setIterations(std::shared_ptr<const replay::Iterations> iterations);
+
+    /// Selects the span between two coordinates of `axis` on all ranks, in nanoseconds, events or steps.
+    void selectRange(Axis axis, std::int64_t from, std::int64_t to);
+    /// The same between two events of one rank.
+    void selectRange(RankId rank, EventIndex from, EventIndex to);
+    void clearRange();
+    /// The whole run unless a range is selected.
+    [[nodiscard]] replay::RunRange range() const;
+    /// Empty unless a range is selected.
+    [[nodiscard]] QString rangeText() const;
+    void fitRange();
 
     /// The user's point and what belongs to it. Lines are drawn as visual-language E1 says; nullopt removes.
     void setPoint(std::optional<replay::Point> point);
@@ -66,13 +88,21 @@ class DiagramWidget : public QWidget {
     void fitAll();
     void fitLastStop();
     void fitWork(); ///< as a run looks at first: all of it, without MPI_Init, and what comes
+    /// Shows the last few dozen calls before the ranks' places, now and as they move.
+    void fitRecent();
+    /// The user has zoomed, moved or fitted the view since the last fitWork() or fitRecent().
+    [[nodiscard]] bool viewChosen() const;
+    /// Summaries or details of the picture are still being computed.
+    [[nodiscard]] bool busy() const;
     void zoomBy(double factor); ///< around the cursor, or the centre
 
     /// "file:line" of a call for tooltips; empty text where it is not known.
     void setSiteText(std::function<QString(const replay::CallRef&)> text);
-    /// The whole widget as an image file by its suffix (PNG and so on), or as drawing where it is "pdf".
+    /// The whole widget as an image file by its suffix (PNG and so on), or as drawing where it is "svg" or "pdf".
     /// False when it cannot be written.
     bool exportImage(const QString& path);
+    /// The same; returns the reason for a failure.
+    [[nodiscard]] QString savePicture(const QString& path);
     /// What is drawn now. Valid until the view, the data or the size changes.
     [[nodiscard]] const Geometry& geometry() const;
     /// Where the rows are drawn, in widget coordinates: geometry() is relative to its top left.
@@ -81,6 +111,10 @@ class DiagramWidget : public QWidget {
     [[nodiscard]] QSize sizeHint() const override;
 
   signals:
+    void axisChanged();
+    void filterChanged();
+    void rangeChanged();
+    void iterationClicked(int number); ///< on the ruler
     void chainLinkActivated(int index); ///< a click on a link, counted from 0
     void selectionChanged(std::optional<stopline::replay::CallRef> call);
     void pointPicked(const stopline::replay::Point& point); ///< B, Shift+B, menu, double-click on the arc

@@ -1,6 +1,7 @@
 #include "viewer/widget/help_overlay.h"
 
 #include "viewer/paint/diagram_painter.h"
+#include "viewer/paint/share_raster.h"
 
 #include <QFontMetrics>
 #include <QMouseEvent>
@@ -115,6 +116,14 @@ LegendEntry checkpointEntry(const QString& text) {
             }};
 }
 
+LegendEntry sharesEntry(const QString& text) {
+    return {text, [](QPainter& painter, DiagramPainter&, const Palette& palette, const QRect& area) {
+                const ShareRow row{0, kSample / 3, false, {{0, 40, 60, 30}, {0, 50, 110, 60}, {0, 40, 40, 30}}};
+                painter.translate(area.topLeft());
+                ShareRaster(palette).paint(painter, row, QRect(QPoint(), area.size()));
+            }};
+}
+
 std::vector<LegendEntry> legend() {
     std::vector<LegendEntry> entries;
     entries.push_back(boxEntry(u"send side"_s, CallStyle::Send));
@@ -125,7 +134,8 @@ std::vector<LegendEntry> legend() {
     entries.push_back(boxEntry(u"failed call"_s, CallStyle::Error));
     entries.push_back(boxEntry(u"other MPI"_s, CallStyle::Other));
     entries.push_back(boxEntry(u"not finished"_s, CallStyle::Receive, true));
-    entries.push_back(boxEntry(u"recorded, not yet replayed"_s, CallStyle::Send, false, true));
+    entries.push_back(boxEntry(u"not yet replayed, or filtered"_s, CallStyle::Send, false, true));
+    entries.push_back(sharesEntry(u"many calls: share of each kind"_s));
     entries.push_back(messageEntry(u"message"_s, MessageShape::Matched));
     entries.push_back(messageEntry(u"sent, not received"_s, MessageShape::Sent));
     entries.push_back(messageEntry(u"awaited, not sent"_s, MessageShape::Awaited));
@@ -133,7 +143,7 @@ std::vector<LegendEntry> legend() {
     entries.push_back(messageEntry(u"will never match"_s, MessageShape::UnmatchedSend));
     entries.push_back(messageEntry(u"backwards (clocks differ)"_s, MessageShape::Backwards));
     entries.push_back(raceEntry(u"receive that raced"_s, false));
-    entries.push_back(raceEntry(u"several races"_s, true));
+    entries.push_back(raceEntry(u"several races (many: a line)"_s, true));
     entries.push_back(ghostEntry(u"could have come instead"_s));
     entries.push_back(pointEntry(u"point before a call"_s, false));
     entries.push_back(pointEntry(u"point after a call"_s, true));

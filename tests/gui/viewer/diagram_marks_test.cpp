@@ -304,9 +304,9 @@ class DiagramMarksTest : public QObject {
         Story story = started();
         story.recv(1, 0, 1, 8, 100 * kUs, 200 * kUs);
         story.send(0, 1, 1, 8, 215 * kUs,
-                   230 * kUs); // 15 us after it was received: either time is off by up to 10 us
+                   230 * kUs); // 15 us after it was received: either time is off by up to 25 us
         story.recv(3, 2, 1, 8, 100 * kUs, 200 * kUs);
-        story.send(2, 3, 1, 8, 240 * kUs, 260 * kUs); // 40 us: that no rounding explains
+        story.send(2, 3, 1, 8, 260 * kUs, 280 * kUs); // 60 us: that no rounding explains
         WidgetFixture f(std::move(story));
         const Geometry& g = f.widget.geometry();
         QCOMPARE(g.messages.size(), std::size_t(2));

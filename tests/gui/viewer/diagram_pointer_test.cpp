@@ -56,16 +56,15 @@ class DiagramPointerTest : public QObject {
         Story story = haloStory(2, 4000);
         m_fixture->widget.setTimeline(&story.timeline());
         const Geometry& g = m_fixture->widget.geometry();
-        QCOMPARE(g.strips.size(), std::size_t(2));
-        const Cell* cell = nullptr;
-        for (const Cell& one : g.strips[0].cells) {
-            cell = one.count > 1 && one.x > 300 ? &one : cell;
+        QCOMPARE(g.shares.size(), std::size_t(2));
+        int count = 0;
+        for (std::uint64_t event = 1; event < story.timeline().lastEvent(RankId{0}).value(); event += 2) {
+            count += m_fixture->column(story.timeline().axisTime(RankId{0}, EventIndex{event})) == 300 ? 1 : 0;
         }
-        QVERIFY(cell != nullptr);
-        const QString expected = u"the worst of %1 calls at this pixel"_s.arg(cell->count);
-        hover(m_fixture->widget.plotRect().topLeft() + QPoint(cell->x, g.strips[0].y0 + 6));
+        hover(m_fixture->widget.plotRect().topLeft() + QPoint(300, g.layout.centre(0)));
         QTRY_VERIFY(QToolTip::isVisible());
-        QCOMPARE(QToolTip::text().split(u'\n').last(), expected);
+        const QString last = QToolTip::text().split(u'\n').last();
+        QVERIFY2(last.startsWith(u"%1 calls at this pixel: outside MPI"_s.arg(count)), qPrintable(last));
         m_fixture->widget.setTimeline(nullptr);
     }
 
@@ -181,10 +180,10 @@ class DiagramPointerTest : public QObject {
     void menuBesideCallsAndOnLabels() {
         const QRect plot = m_fixture->widget.plotRect();
         QCOMPARE(menuAt(plot.bottomRight() - QPoint(2, 2)),
-                 (QStringList{u"Fit all"_s, u"Show event numbers"_s}));
+                 (QStringList{u"Fit all"_s, u"Show event numbers"_s, u"Show logical time"_s}));
         m_menu->actions().at(1)->trigger();
         QCOMPARE(m_fixture->widget.axis(), Axis::Events);
-        QCOMPARE(menuAt(plot.bottomRight() - QPoint(2, 2)), (QStringList{u"Fit all"_s, u"Show time"_s}));
+        QCOMPARE(menuAt(plot.bottomRight() - QPoint(2, 2)), (QStringList{u"Fit all"_s, u"Show time"_s, u"Show logical time"_s}));
         m_menu->actions().at(1)->trigger();
         QCOMPARE(m_fixture->widget.axis(), Axis::Time);
         menuAt(plot.bottomRight() - QPoint(2, 2));
@@ -250,7 +249,7 @@ class DiagramPointerTest : public QObject {
         QVERIFY(distance(at(lens.left + 1), colours.selection) < 90);
         QVERIFY(distance(at(lens.right - 1), colours.selection) < 90);
         // Left of the lens lies MPI_Init of rank 0 (5 to 180 us), right of it its unfinished receive.
-        const QColor init = colours.faded(colours.style(CallStyle::Other), 0.75);
+        const QColor init = colours.style(CallStyle::Other);
         const double middleOfInit = whole.toPixel(80'000);
         QVERIFY(middleOfInit < lens.left - 5);
         const QColor shaded = Palette::mixed(colours.background, init, 0.62);

@@ -49,7 +49,7 @@ class DiagramRobustTest : public QObject {
         widget.setGhost(line.cut);
         widget.setPoint(replay::Point{Story::ref(0, 3), true});
         widget.select(Story::ref(0, 0));
-        for (const Axis axis : {Axis::Time, Axis::Events}) {
+        for (const Axis axis : kAxes) {
             widget.setAxis(axis);
             for (const QSize size :
                  {QSize(1, 1), QSize(3, 200), QSize(200, 3), QSize(90, 60), QSize(1280, 400)}) {

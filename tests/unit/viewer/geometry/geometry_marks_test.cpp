@@ -256,12 +256,14 @@ TEST(Overview, LanesShowTheWorstOfAPixel) {
     const QImage image = overviewImage(model, Axis::Time, palette, 200, 22);
     ASSERT_EQ(image.size(), QSize(200, 22));
     const auto at = [&](TimeNs time, int y) { return image.pixelColor(int(whole.toPixel(time)), y); };
-    const auto faded = [&](CallStyle style) { return palette.faded(palette.style(style), 0.75); };
-    EXPECT_EQ(at(50, 5).rgb(), faded(CallStyle::Other).rgb()); // MPI_Init
-    EXPECT_EQ(at(400, 5).rgb(), faded(CallStyle::Send).rgb());
-    EXPECT_EQ(at(700, 5).rgb(), palette.frame.rgb()); // nothing there
-    EXPECT_EQ(at(350, 15).rgb(), faded(CallStyle::Collective).rgb());
-    EXPECT_EQ(at(800, 15).rgb(), faded(CallStyle::Send).rgb());
+    const auto colour = [&](CallStyle style) { return palette.style(style).rgb(); };
+    EXPECT_EQ(at(50, 5).rgb(), colour(CallStyle::Other)); // both ranks are in MPI_Init
+    EXPECT_EQ(at(200, 15).rgb(), colour(CallStyle::Compute));
+    for (const TimeNs oneSends : {400, 800}) {
+        EXPECT_EQ(at(oneSends, 5).rgb(), colour(CallStyle::Compute));
+        EXPECT_EQ(at(oneSends, 15).rgb(), colour(CallStyle::Send));
+    }
+    EXPECT_EQ(at(1050, 5).rgb(), palette.frame.rgb());
 }
 
 TEST(Overview, LensFollowsTheView) {

@@ -143,7 +143,7 @@ TEST(Geometry, WhatIsNotExecutedAgainIsDimmed) {
     std::set<Dim> dims;
     for (const MessageLine& line : g.messages) {
         dims.insert(line.dim);
-        const TrackMessage& m = model.messages()[line.message];
+        const TrackMessage m = model.message(line.message);
         if (m.sender == 0 && m.sendCall == 1) {
             EXPECT_EQ(line.dim, Dim::SecondHalf);
         } else {
@@ -195,8 +195,8 @@ TEST(Geometry, PendingMessagesKeepTheirShapes) {
 
 TEST(Geometry, BackwardsMessagesAreToldApart) {
     constexpr TimeNs kUs = 1000;
-    // Received at 200 us, sent `late` after that. Each of the two times may be off by the recorder's 10 us.
-    for (const TimeNs late : {TimeNs(-1), TimeNs(0), 1 * kUs, 20 * kUs, 20 * kUs + 1, 200 * kUs}) {
+    // Received at 200 us, sent `late` after that. Each of the two times may be off by the recorder's 25 us.
+    for (const TimeNs late : {TimeNs(-1), TimeNs(0), 1 * kUs, 50 * kUs, 50 * kUs + 1, 200 * kUs}) {
         Story story(2);
         story.init(0, 0, 10 * kUs);
         story.init(1, 0, 10 * kUs);
@@ -209,9 +209,9 @@ TEST(Geometry, BackwardsMessagesAreToldApart) {
         const Geometry g = build(model, scene);
         ASSERT_EQ(g.messages.size(), 1U);
         const MessageLine& line = g.messages[0];
-        const bool backwards = late > 20 * kUs;
+        const bool backwards = late > 50 * kUs;
         EXPECT_EQ(line.shape, backwards ? MessageShape::Backwards : MessageShape::Matched) << late;
-        EXPECT_EQ(model.backwards(), backwards ? 1U : 0U) << late;
+        EXPECT_EQ(g.backwards, backwards ? 1U : 0U) << late;
         EXPECT_EQ(line.to.x() < line.from.x(), backwards) << late; // only the clocks make a message go back
         if (late > 0 && !backwards) {
             // The axis has moved the end of the receive to the begin of the send.
@@ -244,12 +244,18 @@ TEST(Geometry, EveryCallIsShownAtEveryZoom) {
     DiagramModel model;
     model.setTimeline(&story.timeline());
     for (const Axis axis : {Axis::Time, Axis::Events}) {
+        model.prepare(axis);
         for (const int width : {1, 3, 17, 100, 640, 5000}) {
             Scene scene = plainScene(3);
             scene.axis = axis;
             scene.view = {-10, model.extent(axis) + 10, width};
             const Geometry g = build(model, scene);
             for (int row = 0; row < 3; ++row) {
+                if (const ShareRow* shares = g.sharesOf(row)) {
+                    EXPECT_LE(width, 100);
+                    EXPECT_GT(shares->columns.at(std::size_t(width / 2))[std::size_t(CallStyle::Send)], 0);
+                    continue;
+                }
                 std::size_t shown = 0;
                 for (const Box& box : g.boxes) {
                     shown += box.row == row && !box.openLeft ? 1 : 0;
@@ -301,21 +307,15 @@ TEST(Geometry, AnErrorIsSeenAmongThousands) {
     EXPECT_TRUE(seen);
 }
 
-TEST(Geometry, MessagesAboveTheCapBecomeRibbons) {
+TEST(Geometry, MessagesAboveTheCapAreHidden) {
     Story story = haloStory(8, 400);
     DiagramModel model;
     model.setTimeline(&story.timeline());
     Scene scene = plainScene(8);
     scene.view = {0, model.extent(Axis::Time), 1000};
     const Geometry g = build(model, scene);
-    EXPECT_EQ(g.messagesInView, 3200U);
+    EXPECT_TRUE(g.messagesHidden);
     EXPECT_TRUE(g.messages.empty());
-    std::uint32_t bundled = 0;
-    for (const Ribbon& ribbon : g.ribbons) {
-        bundled += ribbon.count;
-        EXPECT_GE(ribbon.width, 1.0);
-    }
-    EXPECT_EQ(bundled, 3200U);
     // The selection draws its own all the same.
     scene.selection = Story::ref(0, 2); // Isend of the first step
     EXPECT_EQ(build(model, scene).selection->messages.size(), 1U);

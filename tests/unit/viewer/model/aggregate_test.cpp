@@ -66,39 +66,3 @@ TEST(Aggregate, WorstWinsThenLongest) {
     EXPECT_EQ(combine(summaryOf(longWait, 4), summaryOf(shortWait, 5)).worst, 4U);
     EXPECT_EQ(combine(Aggregate{}, summaryOf(longWait, 4)), summaryOf(longWait, 4));
 }
-
-TEST(Aggregate, ForestEqualsScan) {
-    std::mt19937 random(5);
-    for (const std::size_t count : {0, 1, 63, 64, 65, 128, 1000, 5000}) {
-        const auto calls = randomCalls(random, count);
-        CallForest forest;
-        std::size_t taken = 0;
-        while (taken < count) { // grows in uneven steps
-            taken = std::min(count, taken + 1 + random() % 300);
-            forest.extend(std::span(calls).first(taken));
-        }
-        for (int round = 0; round < 400; ++round) {
-            std::size_t a = count == 0 ? 0 : random() % (count + 1);
-            std::size_t b = count == 0 ? 0 : random() % (count + 1);
-            if (a > b) {
-                std::swap(a, b);
-            }
-            EXPECT_EQ(forest.query(calls, a, b), plainScan(calls, a, b)) << count << ' ' << a << ' ' << b;
-        }
-    }
-}
-
-TEST(Aggregate, RefreshTakesInAChangedCall) {
-    std::mt19937 random(9);
-    auto calls = randomCalls(random, 2000);
-    for (TrackCall& call : calls) {
-        call.severity = Severity::PointToPoint;
-    }
-    CallForest forest;
-    forest.extend(calls);
-    calls[777].severity = Severity::Error;
-    forest.refresh(calls, 777);
-    EXPECT_EQ(forest.query(calls, 0, 2000).worst, 777U);
-    EXPECT_EQ(forest.query(calls, 0, 2000), plainScan(calls, 0, 2000));
-    EXPECT_EQ(forest.query(calls, 0, 700).severity, Severity::PointToPoint);
-}

@@ -1,0 +1,53 @@
+#pragma once
+
+#include "replay/analysis/call_filter.h"
+#include "replay/analysis/logical_clock.h"
+#include "viewer/model/aggregate.h"
+#include "viewer/model/diagram_types.h"
+
+namespace stopline::viewer {
+
+/// An event on one axis, with the state of its rank until the next event.
+struct StatePoint {
+    std::int64_t at = 0;
+    CallStyle state = CallStyle::Compute;
+};
+
+/// Decodes events of the timeline into the coordinates and styles of the diagram.
+class EventReader {
+  public:
+    explicit EventReader(const replay::Timeline* timeline = nullptr) : m_timeline(timeline) {}
+
+    void setFilter(replay::CallFilter filter) { m_filter = std::move(filter); }
+    [[nodiscard]] const replay::CallFilter& filter() const { return m_filter; }
+    /// Without a clock, logical time equals the event number.
+    void setClock(const replay::LogicalClock* clock) { m_clock = clock; }
+
+    [[nodiscard]] std::int64_t position(RankId rank, EventIndex event, Axis axis) const;
+    /// Calls that end after `last` count as unfinished.
+    void readCalls(replay::CallRef first, EventIndex last, std::span<TrackCall> calls) const;
+    /// Valid until the next call. Calls that the filter rejects count as time outside MPI.
+    [[nodiscard]] std::span<const StatePoint> readStates(RankId rank, EventIndex first, std::size_t count,
+                                                         Axis axis) const;
+
+  private:
+    struct Kind {
+        bool known = false;
+        bool begin = false;
+        bool post = false;
+        CallStyle style = CallStyle::Other;
+        Severity severity = Severity::Compute;
+    };
+    [[nodiscard]] Kind kindOf(RankId rank, DetailsId id) const;
+    [[nodiscard]] Kind classify(RankId rank, DetailsId id) const;
+    void load(RankId rank, EventIndex first, std::size_t count) const;
+
+    const replay::Timeline* m_timeline;
+    const replay::LogicalClock* m_clock = nullptr;
+    replay::CallFilter m_filter;
+    mutable std::vector<std::vector<Kind>> m_kinds; ///< by rank and details
+    mutable std::vector<replay::AxisEvent> m_events;
+    mutable std::vector<StatePoint> m_states;
+};
+
+} // namespace stopline::viewer

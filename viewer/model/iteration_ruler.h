@@ -1,0 +1,27 @@
+#pragma once
+
+#include "replay/analysis/iterations.h"
+#include "viewer/model/diagram_model.h"
+#include "viewer/model/ruler.h"
+
+namespace stopline::viewer {
+
+/// The line of the ruler that numbers the iterations of a loop.
+struct IterationRuler {
+    struct Span {
+        double left = 0;
+        double right = 0;
+    };
+    RankId rank;
+    std::vector<RulerTick> ticks; ///< where numbered iterations begin
+    Span loop;
+    std::vector<Span> differing;
+};
+
+[[nodiscard]] IterationRuler iterationRuler(const DiagramModel& model, const replay::Iterations& iterations,
+                                            const AxisView& view, Axis axis, double digitWidth);
+/// The last iteration that begins at or before a unit; 0 before the loop.
+[[nodiscard]] std::uint32_t iterationAt(const DiagramModel& model, const replay::Iterations& iterations,
+                                        std::int64_t unit, Axis axis);
+
+} // namespace stopline::viewer
