@@ -5,6 +5,7 @@
 #include "app/script/source_expression.h"
 
 #include <Qsci/qscilexercpp.h>
+#include <QPainter>
 #include <Qsci/qscilexerfortran.h>
 #include <Qsci/qscilexerpython.h>
 #include <Qsci/qscistyle.h>
@@ -27,6 +28,8 @@ enum Marker {
     kDisabledMarker,
     kPendingMarker,
     kRefusedMarker,
+    kLogMarker,
+    kDisabledLogMarker,
     kCallDot,
     kCallerArrow,
     kArrow,
@@ -51,6 +54,20 @@ SyntaxColours syntaxColours(bool dark) {
         return {c("#c792ea"), c("#7f8c98"), c("#a5d6a0"), c("#f2b879"), c("#8fb8de"), c("#6fc3df")};
     }
     return {c("#8a2a9b"), c("#6b7780"), c("#2a7a33"), c("#a85a00"), c("#2c5f92"), c("#0b6e84")};
+}
+
+/// The mark of a logpoint.
+QImage diamondMark(int side, const QColor& edge, const QColor& fill) {
+    QImage image(side, side, QImage::Format_ARGB32);
+    image.fill(Qt::transparent);
+    QPainter painter(&image);
+    painter.setRenderHint(QPainter::Antialiasing);
+    painter.setPen(QPen(edge, 1.2));
+    painter.setBrush(fill);
+    const double middle = side / 2.0;
+    painter.drawPolygon(QPolygonF({{middle, 1}, {side - 1.0, middle}, {middle, side - 1.0}, {1, middle}}));
+    painter.end();
+    return image;
 }
 
 /// Applies one colour to many styles of a lexer.
@@ -157,7 +174,8 @@ SourceEditor::SourceEditor(const QString& debugPath, QWidget* parent)
     setMarginMarkerMask(kRankMargin, 0);
     setMarginMarkerMask(kSymbolMargin, (1 << kBreakpointMarker) | (1 << kDisabledMarker) |
                                            (1 << kPendingMarker) | (1 << kRefusedMarker) | (1 << kArrow) |
-                                           (1 << kCallerArrow) | (1 << kCallDot));
+                                           (1 << kCallerArrow) | (1 << kCallDot) | (1 << kLogMarker) |
+                                           (1 << kDisabledLogMarker));
     connect(this, &QsciScintilla::marginClicked, this,
             [this](int, int line, Qt::KeyboardModifiers) { emit breakpointToggled(line + 1); });
     restyle();
@@ -250,6 +268,9 @@ void SourceEditor::restyle() {
     marker(kPendingMarker, muted, red.lighter(dark ? 60 : 160));
     const int side = fontMetrics().height() - 2;
     markerDefine(icon(QStringLiteral("warning")).pixmap(QSize(side, side), 1.0).toImage(), kRefusedMarker);
+    const QColor orange = accent(Accent::Orange, dark);
+    markerDefine(diamondMark(side, orange, orange), kLogMarker);
+    markerDefine(diamondMark(side, orange, p.color(QPalette::AlternateBase)), kDisabledLogMarker);
     marker(kArrow, QColor(0x40, 0x30, 0x00), QColor(0xff, 0xc1, 0x2e));
     marker(kCallerArrow, accent(Accent::Green, dark), accent(Accent::Green, dark).lighter(140));
     marker(kCallDot, accent(Accent::Blue, dark), accent(Accent::Blue, dark));
@@ -306,13 +327,15 @@ void SourceEditor::clearLines(LineKind kind) {
 
 void SourceEditor::setBreakpoints(const QMap<int, BreakpointKind>& lines) {
     m_breakpoints = lines;
-    for (const int which : {kBreakpointMarker, kDisabledMarker, kPendingMarker, kRefusedMarker}) {
+    for (const int which : {kBreakpointMarker, kDisabledMarker, kPendingMarker, kRefusedMarker, kLogMarker, kDisabledLogMarker}) {
         markerDeleteAll(which);
     }
     for (auto it = lines.cbegin(); it != lines.cend(); ++it) {
         const int which = it.value() == BreakpointKind::Enabled    ? kBreakpointMarker
                           : it.value() == BreakpointKind::Disabled ? kDisabledMarker
                           : it.value() == BreakpointKind::Refused  ? kRefusedMarker
+                          : it.value() == BreakpointKind::Log      ? kLogMarker
+                          : it.value() == BreakpointKind::DisabledLog ? kDisabledLogMarker
                                                                    : kPendingMarker;
         markerAdd(it.key() - 1, which);
     }

@@ -24,6 +24,8 @@ class SourceEditor : public QsciScintilla {
         Disabled,
         Pending,
         Refused, ///< the gdb of a rank will not have it
+        Log,
+        DisabledLog,
     };
 
     /// `debugPath` is the path as debug information names it, for breakpoints; may equal the file's path.

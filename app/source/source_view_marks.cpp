@@ -79,10 +79,16 @@ void SourceView::updateBreakpoints() {
                 line = colon > 0 ? b.location.mid(colon + 1).toInt() : 0;
             }
             if (line > 0 && sameSourceFile(file, editor->debugPath())) {
-                lines.insert(line, !b.enabled             ? SourceEditor::BreakpointKind::Disabled
-                                   : !b.refused.isEmpty() ? SourceEditor::BreakpointKind::Refused
-                                   : b.pending            ? SourceEditor::BreakpointKind::Pending
-                                                          : SourceEditor::BreakpointKind::Enabled);
+                using Kind = SourceEditor::BreakpointKind;
+                const bool logs = b.kind == BreakpointKind::Log;
+                if (logs && lines.contains(line)) {
+                    continue; // a breakpoint on the same line matters more
+                }
+                lines.insert(line, !b.enabled             ? (logs ? Kind::DisabledLog : Kind::Disabled)
+                                   : !b.refused.isEmpty() ? Kind::Refused
+                                   : logs                 ? Kind::Log
+                                   : b.pending            ? Kind::Pending
+                                                          : Kind::Enabled);
             }
         }
         editor->setBreakpoints(lines);

@@ -59,9 +59,16 @@ class FieldStyle : public QProxyStyle {
                        const QWidget* widget) const override {
         if (element == PE_FrameLineEdit) {
             drawEdge(*option, painter);
+        } else if (element == PE_PanelMenu) {
+            painter->fillRect(option->rect, fieldEdge(option->palette));
+            painter->fillRect(option->rect.adjusted(1, 1, -1, -1), option->palette.base());
         } else {
             QProxyStyle::drawPrimitive(element, option, painter, widget);
         }
+    }
+
+    int pixelMetric(PixelMetric metric, const QStyleOption* option, const QWidget* widget) const override {
+        return metric == PM_MenuHMargin || metric == PM_MenuVMargin ? 1 : QProxyStyle::pixelMetric(metric, option, widget);
     }
 
     void drawComplexControl(ComplexControl control, const QStyleOptionComplex* option, QPainter* painter,
