@@ -128,6 +128,16 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
     connect(m_session, &Session::rankChanged, this, &DiagramPane::scheduleRows);
     connect(&m_session->parts().checkpoints, &CheckpointKeeper::changed, this, &DiagramPane::scheduleRows);
     connect(m_session, &Session::stopped, this, &DiagramPane::updateStops);
+    connect(m_session, &Session::stopped, this, [this] {
+        if (m_session->jobExists() && !m_diagram->viewChosen()) {
+            m_diagram->fitRecent();
+        }
+    });
+    connect(m_session, &Session::jobEnded, this, [this] {
+        if (!m_diagram->viewChosen()) {
+            m_diagram->fitWork();
+        }
+    });
     connect(m_session, &Session::historyChanged, this, &DiagramPane::updateStops);
     connect(m_session, &Session::operationFinished, this, &DiagramPane::updateStops);
     connect(m_session, &Session::focusChanged, this,
@@ -135,6 +145,10 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
     m_diagram->setTimeline(&m_session->timeline());
     updateRows();
     updateLines();
+}
+
+void DiagramPane::addBar(QWidget* bar) {
+    static_cast<QVBoxLayout*>(layout())->insertWidget(1, bar);
 }
 
 void DiagramPane::buildToolBar() {
@@ -167,6 +181,7 @@ void DiagramPane::buildToolBar() {
     add(m_actions->forward, {});
     m_bar->addSeparator();
     add(m_actions->axisTime, tr("Time"));
+    add(m_actions->axisLogical, tr("Logical"));
     add(m_actions->axisEvents, tr("Events"));
     m_bar->addSeparator();
     add(m_actions->zoomOut, {});
@@ -176,6 +191,8 @@ void DiagramPane::buildToolBar() {
     m_bar->addSeparator();
     add(m_actions->refresh, {});
     add(m_actions->follow, {});
+    m_bar->addSeparator();
+    add(m_actions->analysisBar, tr("Analyse"));
 
     connect(m_actions->pointBefore, &QAction::triggered, this, [this] { setPoint(false); });
     connect(m_actions->pointAfter, &QAction::triggered, this, [this] { setPoint(true); });
@@ -184,17 +201,13 @@ void DiagramPane::buildToolBar() {
     connect(m_actions->futureFrontier, &QAction::triggered, this,
             [this](bool on) { chooseFrontier(Frontier::Future, on); });
     connect(m_actions->stoplineHere, &QAction::triggered, this, &DiagramPane::setStopline);
-    connect(m_actions->axisTime, &QAction::triggered, this,
-            [this] { m_diagram->setAxis(viewer::Axis::Time); });
-    connect(m_actions->axisEvents, &QAction::triggered, this,
-            [this] { m_diagram->setAxis(viewer::Axis::Events); });
-    // The diagram's own key changes the axis as well; buttons and menu follow.
-    if (auto* key = m_diagram->findChild<QAction*>(QStringLiteral("diagram.axis"))) {
-        connect(key, &QAction::triggered, this, [this] {
-            const bool time = m_diagram->axis() == viewer::Axis::Time;
-            (time ? m_actions->axisTime : m_actions->axisEvents)->setChecked(true);
-        });
+    const std::array axisActions{m_actions->axisTime, m_actions->axisEvents, m_actions->axisLogical};
+    for (const viewer::Axis axis : viewer::kAxes) {
+        connect(axisActions[std::size_t(axis)], &QAction::triggered, this, [this, axis] { m_diagram->setAxis(axis); });
     }
+    connect(m_diagram, &viewer::DiagramWidget::axisChanged, this,
+            [this, axisActions] { axisActions[std::size_t(m_diagram->axis())]->setChecked(true); });
+    connect(m_actions->recentCalls, &QAction::triggered, m_diagram, &viewer::DiagramWidget::fitRecent);
     connect(m_actions->fitAll, &QAction::triggered, m_diagram, &viewer::DiagramWidget::fitAll);
     connect(m_actions->lastStop, &QAction::triggered, m_diagram, &viewer::DiagramWidget::fitLastStop);
     connect(m_actions->zoomIn, &QAction::triggered, this, [this] { m_diagram->zoomBy(1.25); });

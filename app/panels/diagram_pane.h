@@ -22,6 +22,8 @@ class DiagramPane : public QWidget {
     DiagramPane(Look* look, Actions* actions, QWidget* parent = nullptr);
 
     [[nodiscard]] viewer::DiagramWidget* diagram() const { return m_diagram; }
+    /// Puts a second tool bar above the diagram.
+    void addBar(QWidget* bar);
     /// Places drawn as a ghost until the next call; what undo and roll back would do is shown while the mouse
     /// is over their buttons.
     void preview(const std::optional<replay::Cut>& places);

@@ -274,9 +274,11 @@ void RankStrip::paintTile(QPainter& painter, int rank) const {
     painter.drawText(inner, Qt::AlignLeft | Qt::AlignBottom,
                      fontMetrics().elidedText(call, Qt::ElideRight, inner.width()));
     if (inner.height() >= line * 3 - 2 && view.place.event.value() > 0) {
-        painter.drawText(
-            inner, Qt::AlignLeft | Qt::AlignVCenter,
-            fontMetrics().elidedText(eventCountText(view.place.event), Qt::ElideRight, inner.width()));
+        QString count = eventCountText(view.place.event);
+        for (int digits = 3; digits > 0 && fontMetrics().horizontalAdvance(count) > inner.width() + 3; --digits) {
+            count = shortCountText(view.place.event.value(), digits);
+        }
+        painter.drawText(inner, Qt::AlignLeft | Qt::AlignVCenter | Qt::TextDontClip, count);
     }
 }
 

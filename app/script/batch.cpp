@@ -175,7 +175,8 @@ BatchRunner::Outcome BatchRunner::inspect(const ScriptLine& line, Lines& out) {
     };
     const VerbContext context{*m_session, line, out, m_window, waitUntil, readRanks,
                               [this](const QString& text) { return tidy(text); }};
-    const std::optional<Status> source = m_sources.perform(context);
+    const std::optional<Status> diagram = m_diagram.perform(context);
+    const std::optional<Status> source = diagram ? diagram : m_sources.perform(context);
     const Status status = source ? *source : performInspectVerb(context);
     const Error& error = status.error();
     return status ? Outcome{} : Outcome{error.code == ErrorCode::TimedOut ? Verdict::TimedOut : Verdict::Failed, error.text};

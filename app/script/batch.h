@@ -3,6 +3,7 @@
 #pragma once
 
 #include "replay/describe/completion_words.h"
+#include "app/script/diagram_verbs.h"
 #include "replay/session/session.h"
 #include "app/script/batch_language.h"
 #include "app/script/source_verbs.h"
@@ -27,6 +28,7 @@ class WindowVerbs {
     virtual QString dock(const QString& name) = 0;
     /// Shows the result of `stacks`, `across` or `array` in its panel.
     virtual void inspect(const QString& /*verb*/, const QString& /*text*/, const QVector<RankId>& /*ranks*/) {}
+    virtual ScriptedDiagram* diagram() { return nullptr; }
     virtual void mapSources(const QString& /*from*/, const QString& /*to*/) {}
 };
 
@@ -159,6 +161,7 @@ class BatchRunner : public QObject {
     BatchOptions m_options;
     WindowVerbs* m_window;
     SourceVerbs m_sources{m_options.interactive};
+    DiagramVerbs m_diagram;
     QSet<int> m_resuming;     ///< ranks told to run, not yet seen running
     QVector<RankId> m_moved;  ///< ranks that the last verb was to move
     QSet<int> m_stayed;       ///< of these, those that have not gone on

@@ -111,6 +111,18 @@ QString fullStateText(const RankView& view) {
     return withSilence(more ? QStringLiteral("%1: %2").arg(state, view.detail) : state, view);
 }
 
+QString shortCountText(std::uint64_t count, int digits) {
+    QString text = QString::number(count);
+    auto value = double(count);
+    for (const char* unit = "kMGTPE"; value >= 999.5; ++unit) {
+        value /= 1000;
+        const double rounded = QString::number(value, 'g', digits).toDouble();
+        const int whole = rounded >= 100 ? 3 : rounded >= 10 ? 2 : 1;
+        text = QString::number(value, 'f', qMax(0, digits - whole)) + QLatin1Char(*unit);
+    }
+    return text;
+}
+
 QString eventCountText(EventIndex event) {
     return QLocale().toString(static_cast<qulonglong>(event.value()));
 }

@@ -34,6 +34,8 @@ using replay::placeText;
 /// "stopped by a signal: SIGSEGV, Segmentation fault": state and, where it adds something, the detail.
 [[nodiscard]] QString fullStateText(const replay::RankView& view);
 [[nodiscard]] QString eventCountText(EventIndex event); ///< "12,345", in the language of the system
+/// "950", "12.3k", "1.27M": rounded to at most this many digits where that is possible.
+[[nodiscard]] QString shortCountText(std::uint64_t count, int digits = 3);
 /// As fullStateText; of a rank that runs: "in MPI_Recv", "running, before MPI_Init".
 [[nodiscard]] QString liveStateText(const replay::RankView& view);
 /// The state of a message; of a receive that a choice holds for another message: for which.

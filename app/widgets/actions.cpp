@@ -146,8 +146,24 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
                    tr("Draw the diagram over time (approximate)"));
     axisEvents =
         add(tr("&Event axis"), QStringLiteral("axis-events"), {}, tr("Draw the diagram over event numbers"));
+    axisLogical = add(tr("Lo&gical axis"), QStringLiteral("axis-logical"), {},
+                      tr("Draw the diagram over logical time: messages point forward, and collectives line up"));
+    recentCalls = add(tr("Last calls"), {}, {}, tr("Show the last few dozen calls of each rank, now and after every stop"));
+    analysisBar = add(tr("Iterations and &filter"), QStringLiteral("analysis"), key("Ctrl+Shift+F"),
+                      tr("Show the bar for iterations, the filter and statistics"));
+    analysisBar->setCheckable(true);
+    goToIteration = add(tr("Go to &iteration"), {}, key("Ctrl+I"), tr("Zoom to an iteration of the shown rank"));
+    firstDifference = add(tr("First &differing iteration"), {}, key("Ctrl+Shift+I"),
+                          tr("Find the first iteration that differs from the usual one, on any rank"));
+    exportPicture = add(tr("E&xport the diagram…"), {}, {}, tr("Save the view as SVG, PNG or PDF"));
+    exportPicture->setIconText(tr("Export"));
+    rangeViews = {add(tr("&Event table"), {}, {}, tr("List the calls of the selected range")),
+                  add(tr("Message &matrix"), {}, {}, tr("Count the messages of the selected range by sender and receiver")),
+                  add(tr("Call &sites"), {}, {}, tr("Sum the time in MPI of the selected range by call site"))};
+    rangeViews[0]->setIconText(tr("Table"));
+    rangeViews[1]->setIconText(tr("Matrix"));
     auto* axis = new QActionGroup(this);
-    for (QAction* action : {axisTime, axisEvents}) {
+    for (QAction* action : {axisTime, axisEvents, axisLogical}) {
         action->setCheckable(true);
         axis->addAction(action);
     }
@@ -274,6 +290,15 @@ void Actions::nameAll() {
         {cycleSplitter, "cycleSplitter"},
         {axisTime, "axisTime"},
         {axisEvents, "axisEvents"},
+        {axisLogical, "axisLogical"},
+        {recentCalls, "recentCalls"},
+        {analysisBar, "analysisBar"},
+        {goToIteration, "goToIteration"},
+        {firstDifference, "firstDifference"},
+        {exportPicture, "exportPicture"},
+        {rangeViews[0], "calls"},
+        {rangeViews[1], "matrix"},
+        {rangeViews[2], "profile"},
         {fitAll, "fitAll"},
         {lastStop, "lastStop"},
         {zoomIn, "zoomIn"},

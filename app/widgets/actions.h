@@ -73,6 +73,13 @@ class Actions : public QObject {
     QAction* cycleSplitter;
     QAction* axisTime;
     QAction* axisEvents;
+    QAction* axisLogical;
+    QAction* recentCalls;
+    QAction* analysisBar;
+    QAction* goToIteration;
+    QAction* firstDifference;
+    QAction* exportPicture;
+    QVector<QAction*> rangeViews; ///< each opens the panel of its own name
     QAction* fitAll;
     QAction* lastStop;
     QAction* zoomIn;

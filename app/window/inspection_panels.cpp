@@ -33,6 +33,11 @@ InspectionPanels::InspectionPanels(Look* look, QMainWindow* window, QDockWidget*
             [this](const QString& name, const QString& text) { open(name, text); });
 }
 
+void InspectionPanels::add(QDockWidget* dock, QDockWidget* neighbour) {
+    m_neighbours.emplaceBack(dock, neighbour);
+    placeMissing({});
+}
+
 void InspectionPanels::placeMissing(const QByteArray& state) {
     for (const auto& [dock, neighbour] : std::as_const(m_neighbours)) {
         QByteArray name;

@@ -20,6 +20,8 @@ class InspectionPanels : public QObject {
   public:
     /// New panels become tabs beside `bottom`, and the threads beside `side`.
     InspectionPanels(Look* look, QMainWindow* window, QDockWidget* bottom, QDockWidget* side);
+    /// Adds a hidden panel as a tab beside `neighbour`.
+    void add(QDockWidget* dock, QDockWidget* neighbour);
     /// Gives their default places to the panels that a saved window state does not know.
     void placeMissing(const QByteArray& state);
     /// Brings a panel to the front. A null `text` keeps its expression or option.

@@ -8,6 +8,7 @@
 #include "app/panels/executions_dock.h"
 #include "app/panels/history_dock.h"
 #include "app/widgets/icons.h"
+#include "app/window/diagram_tools.h"
 #include "app/window/journey_words.h"
 #include "app/widgets/key_bindings.h"
 #include "app/window/launch_dialog.h"
@@ -144,6 +145,7 @@ void MainWindow::buildDocks() {
         }
     }
     m_inspection = new InspectionPanels(m_look, this, m_outputDock, m_stackDock);
+    m_diagramTools = new DiagramTools(this, m_outputDock, m_variablesDock);
     connect(m_source, &SourceView::breakpointDrafted, m_breakpointsDock, &BreakpointsDock::draft);
     m_outputDock->raise();
     resizeDocks({m_variablesDock, m_stackDock, m_callDock}, {360, 240, 300}, Qt::Vertical);
@@ -195,6 +197,13 @@ void MainWindow::connectSession() {
         }
     });
     connect(m_session, &Session::timelineReplaced, this, &MainWindow::onRecordingOpened);
+    connect(m_session, &Session::stopped, this, &MainWindow::splitForRecording);
+    connect(m_look, &Look::callSourceWanted, this, [this] {
+        if (!m_debugSplit.isEmpty() && m_source->openCount() > 0 && m_splitter->sizes().value(0) == 0) {
+            m_splitter->setSizes({2000, 8000});
+            QTimer::singleShot(0, m_source, &SourceView::showCursorLine); // when it has its new size
+        }
+    });
     connect(m_executionsDock, &ExecutionsDock::oneMore, this, [this] {
         m_executionsDock->show();
         m_executionsDock->raise();

@@ -17,6 +17,7 @@ class Actions;
 class BreakpointsDock;
 class CallDock;
 class DiagramPane;
+class DiagramTools;
 class ExecutionsDock;
 class HistoryDock;
 class InspectionPanels;
@@ -59,6 +60,7 @@ class MainWindow : public QMainWindow {
     [[nodiscard]] RankStrip* rankStrip() const { return m_strip; }
     [[nodiscard]] SourceView* sourceView() const { return m_source; }
     [[nodiscard]] DiagramPane* diagramPane() const { return m_diagram; }
+    [[nodiscard]] DiagramTools* diagramTools() const { return m_diagramTools; }
     [[nodiscard]] MessageBar* messageBar() const { return m_bar; }
     [[nodiscard]] StatusLine* statusLine() const { return m_status; }
 
@@ -94,6 +96,7 @@ class MainWindow : public QMainWindow {
     void quickOpen();
     void chooseRecording();
     void onRecordingOpened();
+    void splitForRecording();
     void endJobThenClose();
     [[nodiscard]] QString emptyNotice() const;
 
@@ -104,7 +107,9 @@ class MainWindow : public QMainWindow {
     MessageBar* m_bar;
     SourceView* m_source;
     DiagramPane* m_diagram;
+    DiagramTools* m_diagramTools;
     QSplitter* m_splitter;
+    QByteArray m_debugSplit; ///< of the splitter before it was set for a recording; empty otherwise
     StatusLine* m_status;
     JourneyWords* m_journey;
     QActionGroup* m_styles = nullptr; ///< of the Colours menu; an action's data is its ColourStyle

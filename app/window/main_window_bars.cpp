@@ -119,8 +119,8 @@ void MainWindow::buildMenus() {
         connect(action, &QAction::triggered, this, [this, action] { m_inspection->open(action->objectName()); });
     }
     connect(a.quickOpen, &QAction::triggered, this, &MainWindow::quickOpen);
-    QMenu* view = fill(tr("&View"), {a.find, a.findNext, a.findPrevious, nullptr, a.cycleSplitter, nullptr, a.axisTime, a.axisEvents, nullptr, a.fitAll,
-                                     a.lastStop, a.zoomIn, a.zoomOut, nullptr, a.refresh, a.follow, nullptr});
+    QMenu* view = fill(tr("&View"), {a.find, a.findNext, a.findPrevious, nullptr, a.cycleSplitter, nullptr, a.axisTime, a.axisLogical, a.axisEvents, nullptr, a.fitAll,
+                                     a.lastStop, a.recentCalls, a.zoomIn, a.zoomOut, nullptr, a.refresh, a.follow, nullptr});
     QMenu* panels = view->addMenu(tr("&Panels"));
     for (auto* dock : findChildren<QDockWidget*>(Qt::FindDirectChildrenOnly)) {
         QAction* toggle = dock->toggleViewAction();
@@ -145,6 +145,8 @@ void MainWindow::buildMenus() {
         dialog->open();
     });
     view->addAction(tr("&Reset layout"), this, &MainWindow::resetLayout);
+    fill(tr("A&nalyse"), QList<QAction*>{a.analysisBar, a.goToIteration, a.firstDifference, nullptr} + a.rangeViews +
+                             QList<QAction*>{nullptr, a.exportPicture});
     buildHelpMenu();
 
     connect(a.launch, &QAction::triggered, this, &MainWindow::showLaunchDialog);

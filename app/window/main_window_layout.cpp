@@ -3,6 +3,7 @@
 
 #include "app/panels/output_dock.h"
 #include "app/source/source_view.h"
+#include "app/widgets/actions.h"
 #include "app/widgets/theme.h"
 #include "app/window/inspection_panels.h"
 
@@ -20,6 +21,18 @@ void MainWindow::cycleSplitter() {
     const int next = source >= 99 ? 0 : source >= 50 ? 35 : source >= 20 ? 100 : 65;
     m_splitter->setSizes({total * next / 100, total - total * next / 100});
     QTimer::singleShot(0, m_source, &SourceView::showCursorLine); // when it has its new size
+}
+
+/// A recording is read in the diagram. The source opens with the first selected call, and gets its room back when a job stops.
+void MainWindow::splitForRecording() {
+    const bool reading = !m_session->openedRecording().isEmpty() && !m_session->jobExists();
+    if (reading && m_debugSplit.isEmpty()) {
+        m_debugSplit = m_splitter->saveState();
+        m_splitter->setSizes({0, 1});
+        m_actions->analysisBar->setChecked(true);
+    } else if (!reading && !m_debugSplit.isEmpty()) {
+        m_splitter->restoreState(std::exchange(m_debugSplit, {}));
+    }
 }
 
 void MainWindow::setColourStyle(ColourStyle style, bool remember) {
@@ -59,7 +72,7 @@ void MainWindow::saveLayout() const {
     QSettings settings;
     settings.setValue(QStringLiteral("window/geometry"), saveGeometry());
     settings.setValue(QStringLiteral("window/state"), saveState(kLayoutVersion));
-    settings.setValue(QStringLiteral("window/splitter"), m_splitter->saveState());
+    settings.setValue(QStringLiteral("window/splitter"), m_debugSplit.isEmpty() ? m_splitter->saveState() : m_debugSplit);
 }
 
 } // namespace stopline::app

@@ -31,6 +31,7 @@ void MainWindow::onRecordingOpened() {
         m_source->setSearchDirectories({QFileInfo(file).absolutePath(), QDir::currentPath()});
         m_source->setProgram({});
     }
+    splitForRecording();
     updateStrip();
     updateTitle();
 }

@@ -1,5 +1,6 @@
 #include "app/window/window_script.h"
 
+#include "app/window/diagram_tools.h"
 #include "viewer/widget/diagram_widget.h"
 #include "app/widgets/actions.h"
 #include "app/panels/diagram_pane.h"
@@ -28,6 +29,9 @@ void settleWindow(MainWindow* window) {
         spin(150);
     } while ((window->look()->stale() || window->inspection()->busy()) && !deadline.hasExpired());
     spin(250); // variables come after the stack
+    for (const QDeadlineTimer patience(60'000); window->diagramTools()->busy() && !patience.hasExpired();) {
+        spin(20);
+    }
 }
 
 WindowScript::WindowScript(MainWindow* window, const QString& directory, QObject* parent)
@@ -62,8 +66,10 @@ QString WindowScript::axis(const QString& name) {
         actions->axisTime->trigger();
     } else if (name == QLatin1StringView("events")) {
         actions->axisEvents->trigger();
+    } else if (name == QLatin1StringView("logical")) {
+        actions->axisLogical->trigger();
     } else {
-        return tr("time or events, not `%1`").arg(name);
+        return tr("time, events or logical, not `%1`").arg(name);
     }
     return {};
 }
@@ -79,6 +85,10 @@ QString WindowScript::style(const QString& name) {
 
 void WindowScript::inspect(const QString& verb, const QString& text, const QVector<RankId>& ranks) {
     m_window->inspection()->open(verb, text, ranks);
+}
+
+ScriptedDiagram* WindowScript::diagram() {
+    return m_window->diagramTools();
 }
 
 void WindowScript::mapSources(const QString& from, const QString& to) {

@@ -22,6 +22,7 @@ class WindowScript : public QObject, public WindowVerbs {
     QString style(const QString& name) override;
     QString dock(const QString& name) override;
     void inspect(const QString& verb, const QString& text, const QVector<RankId>& ranks) override;
+    ScriptedDiagram* diagram() override;
     void mapSources(const QString& from, const QString& to) override;
     [[nodiscard]] const QStringList& pictures() const { return m_pictures; } ///< paths saved so far
 
@@ -31,7 +32,7 @@ class WindowScript : public QObject, public WindowVerbs {
     QStringList m_pictures;
 };
 
-/// Lets the window load stack and variables and paint, for as long as it takes but at most a few seconds.
+/// Lets the window load stack and variables, complete the diagram and paint. The wait is bounded.
 void settleWindow(MainWindow* window);
 
 } // namespace stopline::app

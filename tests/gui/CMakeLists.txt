@@ -22,5 +22,5 @@ endfunction()
 
 add_subdirectory(app)
 add_subdirectory(viewer EXCLUDE_FROM_ALL)
-stopline_gui_tests(app stopline_app stopline_scripted_session)
+stopline_gui_tests(app stopline_app stopline_scripted_session stopline_viewer_synthetic)
 stopline_gui_tests(viewer stopline_viewer stopline_viewer_synthetic)

@@ -1,0 +1,41 @@
+#pragma once
+
+#include "app/analysis/call_table.h"
+#include "app/analysis/range_dock.h"
+#include "app/widgets/note_view.h"
+#include "replay/analysis/call_cursor.h"
+
+#include <QCheckBox>
+
+namespace stopline::app {
+
+/// The calls of all ranks by time, linked to the selection. It holds one page of calls around an anchor, and
+/// turns the page when the user scrolls to its edge.
+class EventsDock : public RangeDock {
+  public:
+    EventsDock(Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
+
+  protected:
+    void begin() override;
+    std::optional<double> advance(replay::Deadline deadline) override;
+    void clear() override;
+
+  private:
+    void followSelection();
+    void turnPageAtEdge();
+    void showPage();
+    [[nodiscard]] RankId chosenRank() const;
+
+    CallTable* m_table;
+    NoteView* m_view;
+    QCheckBox* m_oneRank;
+    std::optional<replay::CallRef> m_anchor;
+    QAbstractItemView::ScrollHint m_anchorPlace = QAbstractItemView::PositionAtCenter;
+    std::optional<replay::CallCursor> m_backward;
+    std::optional<replay::CallCursor> m_forward;
+    std::vector<replay::CallRef> m_earlier; ///< from the anchor backward
+    std::vector<replay::CallRef> m_later;
+    bool m_updating = false; ///< the view changes without the user
+};
+
+} // namespace stopline::app

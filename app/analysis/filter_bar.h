@@ -1,0 +1,34 @@
+#pragma once
+
+#include "app/widgets/look.h"
+#include "viewer/widget/diagram_widget.h"
+
+#include <QComboBox>
+#include <QLineEdit>
+#include <QToolButton>
+
+namespace stopline::app {
+
+/// Edits the diagram's filter. The communicators are those of the shown rank.
+class FilterBar : public QWidget {
+    Q_OBJECT
+  public:
+    FilterBar(Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
+
+  signals:
+    void told(const QString& text);
+
+  private:
+    void apply();
+    void showFilter();
+    void listCommunicators();
+
+    Look* m_look;
+    viewer::DiagramWidget* m_diagram;
+    QLineEdit* m_ranks;
+    QLineEdit* m_tag;
+    QComboBox* m_comm;
+    QToolButton* m_clear;
+};
+
+} // namespace stopline::app

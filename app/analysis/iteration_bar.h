@@ -1,0 +1,62 @@
+#pragma once
+
+#include "app/widgets/look.h"
+#include "viewer/widget/diagram_widget.h"
+#ifndef Q_MOC_RUN
+#include "replay/analysis/iteration_search.h"
+#include "viewer/widget/idle_task.h"
+#endif
+
+#include <QComboBox>
+#include <QElapsedTimer>
+#include <QSpinBox>
+#include <QToolButton>
+
+namespace stopline::app {
+
+/// Keeps the iterations of the shown rank on the diagram's ruler, and jumps to them.
+class IterationBar : public QWidget {
+    Q_OBJECT
+  public:
+    IterationBar(Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
+
+    /// Shows the rank, and jumps once its iterations are known.
+    void showIteration(RankId rank, std::size_t loop, std::uint32_t number);
+    /// Searches all ranks that the filter shows. A second call cancels the search.
+    void findFirstDifference();
+    void showNextDifference();
+    [[nodiscard]] bool busy() const { return m_finding.running() || m_comparing.running(); }
+
+  signals:
+    void told(const QString& text);
+
+  private:
+    void restart();
+    void noteGrowth();
+    bool find(replay::Deadline deadline);
+    bool compare(replay::Deadline deadline);
+    void stopComparing();
+    void present(std::shared_ptr<const replay::Iterations> iterations,
+                 const std::vector<replay::Loop>& loops);
+    void jump(std::uint32_t number);
+
+    Look* m_look;
+    viewer::DiagramWidget* m_diagram;
+    QSpinBox* m_number;
+    QComboBox* m_loops;
+    QToolButton* m_first;
+    QToolButton* m_next;
+    RankId m_rank;
+    std::size_t m_loop = 0;
+    std::uint32_t m_wanted = 0; ///< the iteration to jump to after the search
+    bool m_grown = false;       ///< since the search began
+    int m_restMs = 0;           ///< between searches, so that a growing history keeps no core busy
+    QElapsedTimer m_searchTime;
+    std::shared_ptr<const replay::Iterations> m_iterations;
+    std::optional<replay::IterationSearch> m_search;
+    std::optional<replay::DifferenceSearch> m_differences;
+    viewer::IdleTask m_finding;
+    viewer::IdleTask m_comparing;
+};
+
+} // namespace stopline::app

@@ -1,0 +1,96 @@
+#include "app/analysis/profile_docks.h"
+
+#include "app/script/analysis_text.h"
+#include "app/script/text.h"
+#include "replay/describe/time_words.h"
+
+#include <QComboBox>
+#include <QHeaderView>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+constexpr int kSortRole = Qt::UserRole;
+constexpr int kSiteRole = Qt::UserRole + 1;
+
+} // namespace
+
+void ProfileDock::begin() {
+    m_profile.emplace(session().timeline(), diagram().range(), diagram().filter());
+}
+
+std::optional<double> ProfileDock::advance(Deadline deadline) {
+    if (!m_profile->advance(deadline)) {
+        return m_profile->progress();
+    }
+    present(*m_profile);
+    m_profile.reset();
+    return std::nullopt;
+}
+
+MatrixDock::MatrixDock(Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
+    : ProfileDock(tr("Message matrix"), u"matrix"_s, look, diagram, parent), m_view(new MatrixView(this)) {
+    auto* measure = new QComboBox(this);
+    measure->addItems({tr("Messages"), tr("Bytes")});
+    connect(measure, &QComboBox::currentIndexChanged, this,
+            [this](int index) { m_view->setShowsBytes(index == 1); });
+    setContent(measure, m_view);
+}
+
+void MatrixDock::present(const RangeProfile& profile) {
+    m_view->setTraffic(profile.traffic(), session().timeline().rankCount());
+}
+
+CallSitesDock::CallSitesDock(Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
+    : ProfileDock(tr("Call sites"), u"profile"_s, look, diagram, parent),
+      m_rows(new QStandardItemModel(this)), m_view(new NoteView(this)) {
+    m_rows->setHorizontalHeaderLabels({tr("Total time"), tr("Of MPI time"), tr("Calls"), tr("Mean"),
+                                       tr("Longest"), tr("On rank"), tr("Call"), tr("Source")});
+    m_rows->setSortRole(kSortRole);
+    m_view->setModel(m_rows);
+    m_view->setEditTriggers(QAbstractItemView::NoEditTriggers);
+    m_view->setSortingEnabled(true);
+    m_view->sortByColumn(0, Qt::DescendingOrder);
+    m_view->setNote(tr("No MPI call lies in the range and passes the filter."));
+    for (const auto signal : {&NoteView::clicked, &NoteView::activated}) {
+        connect(m_view, signal, this, [this, look](const QModelIndex& index) {
+            look->selectCall(m_sites[index.data(kSiteRole).toUInt()].longestCall, true);
+        });
+    }
+    setContent(nullptr, m_view);
+}
+
+void CallSitesDock::present(const RangeProfile& profile) {
+    clear();
+    m_sites = sitesOf(session(), profile);
+    double all = 0;
+    for (const SiteTime& site : m_sites) {
+        all += double(site.total);
+    }
+    for (const SiteTime& site : m_sites) {
+        QList<QStandardItem*> row;
+        const auto add = [&](const QString& text, std::optional<qint64> number = {}) {
+            row << new QStandardItem(text);
+            row.last()->setData(number ? QVariant(*number) : QVariant(text), kSortRole);
+            row.last()->setData(m_rows->rowCount(), kSiteRole);
+        };
+        const TimeNs mean = site.total / TimeNs(site.calls);
+        add(durationText(site.total), site.total);
+        add(u"%1%"_s.arg(100 * double(site.total) / std::max(1.0, all), 0, 'f', 1), site.total);
+        add(u"%L1"_s.arg(site.calls), site.calls);
+        add(durationText(mean), mean);
+        add(durationText(site.longest), site.longest);
+        add(rankText(site.longestCall.rank), site.longestCall.rank.value());
+        add(functionText(site.function));
+        add(QString::fromStdString(site.place));
+        m_rows->appendRow(row);
+    }
+    m_rows->sort(m_view->header()->sortIndicatorSection(), m_view->header()->sortIndicatorOrder());
+    m_view->resizeColumnToContents(m_rows->columnCount() - 2);
+}
+
+} // namespace stopline::app

@@ -1,0 +1,52 @@
+// The two panels that show a RangeProfile.
+#pragma once
+
+#include "app/analysis/matrix_view.h"
+#include "app/analysis/range_dock.h"
+#include "app/widgets/note_view.h"
+
+#include <QStandardItemModel>
+
+namespace stopline::app {
+
+class ProfileDock : public RangeDock {
+  public:
+    using RangeDock::RangeDock;
+
+  protected:
+    virtual void present(const replay::RangeProfile& profile) = 0;
+    void begin() override;
+    std::optional<double> advance(replay::Deadline deadline) override;
+
+  private:
+    std::optional<replay::RangeProfile> m_profile;
+};
+
+class MatrixDock : public ProfileDock {
+  public:
+    MatrixDock(Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
+
+  protected:
+    void present(const replay::RangeProfile& profile) override;
+    void clear() override { m_view->setTraffic({}, 0); }
+
+  private:
+    MatrixView* m_view;
+};
+
+/// A click on a site selects its longest call.
+class CallSitesDock : public ProfileDock {
+  public:
+    CallSitesDock(Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
+
+  protected:
+    void present(const replay::RangeProfile& profile) override;
+    void clear() override { m_rows->setRowCount(0); }
+
+  private:
+    QStandardItemModel* m_rows;
+    NoteView* m_view;
+    std::vector<replay::SiteTime> m_sites;
+};
+
+} // namespace stopline::app
