@@ -5,7 +5,7 @@ namespace stopline::viewer {
 namespace {
 
 // Budgets for all rows together.
-constexpr std::size_t kDraftColumns = 100'000;
+constexpr std::size_t kDraftColumns = 70'000;
 constexpr std::size_t kFullColumns = 1'000'000;
 constexpr double kDraftEvents = 100'000;
 

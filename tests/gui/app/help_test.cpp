@@ -143,7 +143,7 @@ class HelpTest : public WindowFixture {
         for (const auto* dock : m_window->findChildren<QDockWidget*>()) {
             names << dock->objectName();
         }
-        QCOMPARE(names.size(), 15);
+        QCOMPARE(names.size(), 18);
         const QString help = scriptHelp();
         const qsizetype begin = help.indexOf(QStringLiteral("dock NAME"));
         const QString of = help.mid(begin, help.indexOf(QStringLiteral("(only"), begin) - begin);
