@@ -58,6 +58,7 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
     layout->addWidget(m_bar);
     layout->addWidget(m_diagram, 1);
     buildToolBar();
+    followTimeline();
     showOriginOn(m_diagram, m_session->parts());
 
     connect(m_diagram, &viewer::DiagramWidget::selectionChanged, this,
@@ -104,8 +105,6 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
         }
         m_actions->setSelectionAvailable(m_look->call().has_value());
     });
-    connect(m_session, &Session::timelineReplaced, this,
-            [this] { m_diagram->setTimeline(&m_session->timeline()); });
     // Another execution: places on the axis of the one before mean nothing.
     connect(m_session, &Session::executionsChanged, m_diagram, &viewer::DiagramWidget::fitWork);
     connect(m_session, &Session::racesChanged, this, &DiagramPane::updateRaces);
@@ -145,6 +144,25 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
     m_diagram->setTimeline(&m_session->timeline());
     updateRows();
     updateLines();
+}
+
+/// The session may emit other signals between freeing a timeline and timelineReplaced(). These connections come first,
+/// so that no later one makes the diagram read the old timeline.
+void DiagramPane::followTimeline() {
+    const auto take = [this] { m_diagram->setTimeline(&m_session->timeline()); };
+    const auto check = [this, take] {
+        if (m_diagram->timeline() != &m_session->timeline()) {
+            take();
+        }
+    };
+    connect(m_session, &Session::timelineReplaced, this, take);
+    for (const auto signal : {&Session::executionsChanged, &Session::racesChanged, &Session::focusChanged, &Session::stoplineChanged,
+                              &Session::historyChanged, &Session::stopped, &Session::timelineChanged}) {
+        connect(m_session, signal, this, check);
+    }
+    connect(m_session, &Session::operationFinished, this, check);
+    connect(m_session, &Session::jobEnded, this, check);
+    connect(m_look, &Look::callChanged, this, check);
 }
 
 void DiagramPane::addBar(QWidget* bar) {

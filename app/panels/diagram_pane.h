@@ -37,6 +37,7 @@ class DiagramPane : public QWidget {
 
   private:
     void buildToolBar();
+    void followTimeline();
     void setPoint(bool after);
     void chooseFrontier(replay::Frontier which, bool shown);
     void setStopline();

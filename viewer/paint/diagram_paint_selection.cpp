@@ -149,13 +149,16 @@ void DiagramPainter::paintSelection(QPainter& painter, const Geometry& geometry)
     const auto outline = [&](const Box& box, double width, Qt::PenStyle style) {
         QPen pen(m_palette.selection, width, style);
         pen.setJoinStyle(Qt::MiterJoin);
-        painter.setPen(pen);
         painter.setBrush(Qt::NoBrush);
         QRectF area(box.x0, box.y0, std::max(6, box.x1 - box.x0), box.y1 - box.y0);
         if (box.x1 - box.x0 < 6) {
             area.translate(-(6 - (box.x1 - box.x0)) / 2.0, 0);
         }
-        painter.drawRect(area.adjusted(-1, -1, 1, 1));
+        // The halo sets the outline off from sends, which have nearly its colour.
+        for (const QPen& stroke : {QPen(m_palette.background, width + 3), pen}) {
+            painter.setPen(stroke);
+            painter.drawRect(area.adjusted(-1, -1, 1, 1));
+        }
     };
     if (selection.requestFrom && selection.box && selection.requestFrom->row == selection.box->row) {
         const double y = selection.box->y1 + 3.5;
@@ -164,6 +167,8 @@ void DiagramPainter::paintSelection(QPainter& painter, const Geometry& geometry)
         outline(*selection.requestFrom, 1, Qt::DashLine);
     }
     for (const MessageLine& line : selection.messages) {
+        painter.setPen(QPen(m_palette.background, 5));
+        painter.drawLine(line.from, line.to);
         drawMessage(painter, line);
         painter.setRenderHint(QPainter::Antialiasing, true);
         const bool pending = line.shape != MessageShape::Matched && line.shape != MessageShape::Backwards;

@@ -78,7 +78,7 @@ void DiagramWidget::Impl::paintRange(QPainter& p) const {
         QColor wash = colours.selection;
         wash.setAlphaF(0.10F);
         p.fillRect(area, wash);
-        p.setPen(QPen(colours.selection, 1));
+        p.setPen(QPen(colours.text, 1));
         p.setBrush(Qt::NoBrush);
         p.drawRect(area);
         const QString text = lengthText(range->end - range->begin, axis) + u"  (Enter zooms)"_s;

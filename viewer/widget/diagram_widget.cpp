@@ -66,6 +66,10 @@ void DiagramWidget::setTimeline(const replay::Timeline* timeline) {
     d.invalidate();
 }
 
+const replay::Timeline* DiagramWidget::timeline() const {
+    return m_impl->model.timeline();
+}
+
 void DiagramWidget::timelineChanged() {
     Impl& d = *m_impl;
     const std::int64_t before = d.model.extent(d.axis);

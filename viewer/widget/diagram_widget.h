@@ -37,6 +37,7 @@ class DiagramWidget : public QWidget {
 
     /// A new timeline keeps zoom and selection where they still mean something, and no races.
     void setTimeline(const replay::Timeline* timeline);
+    [[nodiscard]] const replay::Timeline* timeline() const;
     void timelineChanged();
     void setRowStates(const std::vector<RowState>& rows);
     void setStops(const std::vector<StopPost>& stops);

@@ -97,7 +97,9 @@ class AnalysisTest : public WindowFixture {
         }
         QCOMPARE(table->model()->index(table->model()->rowCount() - 1, CallTable::Event).data().toInt(),
                  3999);
-        const auto old = std::exchange(scriptOf(*m_session).timeline, std::make_unique<Timeline>(2));
+        scriptOf(*m_session).timeline = std::make_unique<Timeline>(2);
+        emit m_session->executionsChanged(); // the session sends this one first
+        QCOMPARE(diagram().timeline(), &m_session->timeline());
         emit m_session->timelineReplaced();
         settle();
         QCOMPARE(table->model()->rowCount(), 0);
