@@ -3,6 +3,7 @@
 #ifdef STOPLINE_HAS_OTF2
 
 #include "replay/export/otf2_definitions.h"
+#include "replay/export/otf2_one_sided.h"
 
 #include <QFile>
 #include <QFileInfo>
@@ -32,6 +33,13 @@ OTF2_ErrorCode onError(void* to, const char*, std::uint64_t, const char*, OTF2_E
                                              QString::fromUtf8(said.data()));
     }
     return code;
+}
+
+std::uint32_t rootOf(const trace::EventDetails& begin) {
+    return begin.root == kRootInter  ? OTF2_COLLECTIVE_ROOT_SELF
+           : begin.root == kProcNull ? OTF2_COLLECTIVE_ROOT_THIS_GROUP
+           : begin.root >= 0         ? static_cast<std::uint32_t>(begin.root)
+                                     : OTF2_COLLECTIVE_ROOT_NONE;
 }
 
 class ArchiveWriter {
@@ -71,6 +79,7 @@ class ArchiveWriter {
         m_rank = rank;
         m_created = 0;
         m_pending.clear();
+        Otf2OneSided oneSided(m_timeline, m_definitions, rank);
         std::map<int, OTF2_EvtWriter*> writers;
         std::map<int, std::vector<OTF2_RegionRef>> inside; ///< by thread
         for (std::uint64_t number = m_timeline.firstEvent(rank).value(); number <= m_timeline.lastEvent(rank).value(); ++number) {
@@ -90,7 +99,9 @@ class ArchiveWriter {
                 enter(region);
                 inside[thread].push_back(region);
                 begin();
+                oneSided.begin({m_writer, m_time}, ref, call);
             } else {
+                oneSided.end({m_writer, m_time}, ref, call);
                 end(m_timeline.details(rank, m_timeline.eventDetails(rank, event)));
                 OTF2_EvtWriter_Leave(m_writer, nullptr, m_time, region);
                 if (!inside[thread].empty()) {
@@ -120,7 +131,7 @@ class ArchiveWriter {
         OTF2_EvtWriter_Enter(m_writer, m_attributes, m_time, region); // which empties the list
     }
 
-    /// A send or receive that a request stands for.
+    /// A send, receive or collective that a request stands for.
     struct Pending {
         bool send = false;
         OTF2_CommRef comm = OTF2_UNDEFINED_COMM;
@@ -158,6 +169,16 @@ class ArchiveWriter {
             }
             break;
         }
+        case trace::CallClass::Icollective:
+        case trace::CallClass::CommIdup:
+        case trace::CallClass::CollectiveInit:
+            if (comm != OTF2_UNDEFINED_COMM && otf2Operation(*m_begin)) {
+                m_pending[m_created] = {false, comm, m_begin};
+                if (what != trace::CallClass::CollectiveInit) {
+                    start(m_created);
+                }
+            }
+            break;
         case trace::CallClass::Start:
             for (const trace::RequestRef ref : m_begin->requests) {
                 start(serial(ref));
@@ -188,7 +209,9 @@ class ArchiveWriter {
             return;
         }
         const Pending& request = found->second;
-        if (request.send) {
+        if (otf2Operation(*request.begin)) {
+            OTF2_EvtWriter_NonBlockingCollectiveRequest(m_writer, nullptr, m_time, number);
+        } else if (request.send) {
             OTF2_EvtWriter_MpiIsend(
                 m_writer, nullptr, m_time, static_cast<std::uint32_t>(request.begin->sendPeer), request.comm,
                 static_cast<std::uint32_t>(request.begin->sendTag), request.begin->sendBytes, number);
@@ -211,12 +234,8 @@ class ArchiveWriter {
                 completed(completion);
             }
         }
-        if (const auto operation = otf2Operation(*m_begin); operation && comm != OTF2_UNDEFINED_COMM) {
-            const std::uint32_t root = m_begin->root == kRootInter  ? OTF2_COLLECTIVE_ROOT_SELF
-                                       : m_begin->root == kProcNull ? OTF2_COLLECTIVE_ROOT_THIS_GROUP
-                                       : m_begin->root >= 0 ? static_cast<std::uint32_t>(m_begin->root)
-                                                            : OTF2_COLLECTIVE_ROOT_NONE;
-            OTF2_EvtWriter_MpiCollectiveEnd(m_writer, nullptr, m_time, *operation, comm, root,
+        if (const auto operation = otf2Operation(*m_begin); operation && comm != OTF2_UNDEFINED_COMM && !trace::createsRequest(what)) {
+            OTF2_EvtWriter_MpiCollectiveEnd(m_writer, nullptr, m_time, *operation, comm, rootOf(*m_begin),
                                             m_begin->sendBytes, m_begin->recvBytes);
         }
     }
@@ -228,11 +247,14 @@ class ArchiveWriter {
             return;
         }
         const Pending request = found->second;
-        if (trace::functionClass(request.begin->function) != trace::CallClass::SendInit &&
-            trace::functionClass(request.begin->function) != trace::CallClass::RecvInit) {
+        const trace::CallClass made = trace::functionClass(request.begin->function);
+        if (made != trace::CallClass::SendInit && made != trace::CallClass::RecvInit && made != trace::CallClass::CollectiveInit) {
             m_pending.erase(found);
         }
-        if (completion.status.cancelled) {
+        if (const auto operation = otf2Operation(*request.begin)) {
+            OTF2_EvtWriter_NonBlockingCollectiveComplete(m_writer, nullptr, m_time, *operation, request.comm, rootOf(*request.begin),
+                                                         request.begin->sendBytes, request.begin->recvBytes, number);
+        } else if (completion.status.cancelled) {
             OTF2_EvtWriter_MpiRequestCancelled(m_writer, nullptr, m_time, number);
         } else if (request.send) {
             OTF2_EvtWriter_MpiIsendComplete(m_writer, nullptr, m_time, number);

@@ -1,5 +1,7 @@
 #include "replay/export/otf2_definitions.h"
 
+#include "tracelib/format/function_forms.h"
+
 #include <QString>
 
 #include <algorithm>
@@ -33,6 +35,7 @@ OTF2_RegionRole roleOf(trace::FunctionId function) {
     case trace::CallClass::Imrecv:
         return OTF2_REGION_ROLE_POINT2POINT;
     case trace::CallClass::Collective:
+    case trace::CallClass::Icollective:
         return function == trace::FunctionId::Barrier ? OTF2_REGION_ROLE_BARRIER
                                                       : OTF2_REGION_ROLE_COLL_OTHER;
     case trace::CallClass::Rma:
@@ -54,27 +57,45 @@ std::optional<OTF2_CollectiveOp> otf2Operation(const trace::EventDetails& begin)
     using trace::FunctionId;
     static const std::map<FunctionId, OTF2_CollectiveOp> kOperations{
         {FunctionId::Barrier, OTF2_COLLECTIVE_OP_BARRIER},
+        {FunctionId::Ibarrier, OTF2_COLLECTIVE_OP_BARRIER},
         {FunctionId::Bcast, OTF2_COLLECTIVE_OP_BCAST},
+        {FunctionId::Ibcast, OTF2_COLLECTIVE_OP_BCAST},
         {FunctionId::Gather, OTF2_COLLECTIVE_OP_GATHER},
+        {FunctionId::Igather, OTF2_COLLECTIVE_OP_GATHER},
         {FunctionId::Gatherv, OTF2_COLLECTIVE_OP_GATHERV},
+        {FunctionId::Igatherv, OTF2_COLLECTIVE_OP_GATHERV},
         {FunctionId::Scatter, OTF2_COLLECTIVE_OP_SCATTER},
+        {FunctionId::Iscatter, OTF2_COLLECTIVE_OP_SCATTER},
         {FunctionId::Scatterv, OTF2_COLLECTIVE_OP_SCATTERV},
+        {FunctionId::Iscatterv, OTF2_COLLECTIVE_OP_SCATTERV},
         {FunctionId::Allgather, OTF2_COLLECTIVE_OP_ALLGATHER},
+        {FunctionId::Iallgather, OTF2_COLLECTIVE_OP_ALLGATHER},
         {FunctionId::Allgatherv, OTF2_COLLECTIVE_OP_ALLGATHERV},
+        {FunctionId::Iallgatherv, OTF2_COLLECTIVE_OP_ALLGATHERV},
         {FunctionId::Alltoall, OTF2_COLLECTIVE_OP_ALLTOALL},
+        {FunctionId::Ialltoall, OTF2_COLLECTIVE_OP_ALLTOALL},
         {FunctionId::Alltoallv, OTF2_COLLECTIVE_OP_ALLTOALLV},
+        {FunctionId::Ialltoallv, OTF2_COLLECTIVE_OP_ALLTOALLV},
         {FunctionId::Alltoallw, OTF2_COLLECTIVE_OP_ALLTOALLW},
+        {FunctionId::Ialltoallw, OTF2_COLLECTIVE_OP_ALLTOALLW},
         {FunctionId::Allreduce, OTF2_COLLECTIVE_OP_ALLREDUCE},
+        {FunctionId::Iallreduce, OTF2_COLLECTIVE_OP_ALLREDUCE},
         {FunctionId::Reduce, OTF2_COLLECTIVE_OP_REDUCE},
+        {FunctionId::Ireduce, OTF2_COLLECTIVE_OP_REDUCE},
         {FunctionId::Reduce_scatter, OTF2_COLLECTIVE_OP_REDUCE_SCATTER},
+        {FunctionId::Ireduce_scatter, OTF2_COLLECTIVE_OP_REDUCE_SCATTER},
         {FunctionId::Reduce_scatter_block, OTF2_COLLECTIVE_OP_REDUCE_SCATTER_BLOCK},
+        {FunctionId::Ireduce_scatter_block, OTF2_COLLECTIVE_OP_REDUCE_SCATTER_BLOCK},
         {FunctionId::Scan, OTF2_COLLECTIVE_OP_SCAN},
-        {FunctionId::Exscan, OTF2_COLLECTIVE_OP_EXSCAN}};
-    if (const auto found = kOperations.find(begin.function); found != kOperations.end()) {
+        {FunctionId::Iscan, OTF2_COLLECTIVE_OP_SCAN},
+        {FunctionId::Exscan, OTF2_COLLECTIVE_OP_EXSCAN},
+        {FunctionId::Iexscan, OTF2_COLLECTIVE_OP_EXSCAN}};
+    if (const auto found = kOperations.find(trace::plainFunction(begin.function)); found != kOperations.end()) {
         return found->second;
     }
     switch (trace::functionClass(begin.function)) {
     case trace::CallClass::CommCreate:
+    case trace::CallClass::CommIdup:
         return OTF2_COLLECTIVE_OP_CREATE_HANDLE;
     case trace::CallClass::CommFree:
         return OTF2_COLLECTIVE_OP_DESTROY_HANDLE;
@@ -124,6 +145,11 @@ void Otf2Definitions::addComms(RankId rank) {
         if (info.members.empty() && info.remote.empty() && info.id == 0) {
             return;
         }
+        if (const OTF2_CommRef over = comm(rank, info.parent);
+            info.kind == trace::CommKind::Window && over != OTF2_UNDEFINED_COMM && !m_windows.contains(info.id)) {
+            m_windows.emplace(info.id, static_cast<OTF2_RmaWinRef>(m_windowComms.size()));
+            m_windowComms.push_back(over);
+        }
         if (info.kind == trace::CommKind::Self || !isComm(info.kind) || m_comms.contains(info.id) ||
             !areRanks(info.members, m_timeline.rankCount()) ||
             !areRanks(info.remote, m_timeline.rankCount())) {
@@ -151,6 +177,20 @@ OTF2_CommRef Otf2Definitions::comm(RankId rank, CommIndex index) const {
     }
     const auto found = m_comms.find(info.id);
     return found == m_comms.end() ? OTF2_UNDEFINED_COMM : found->second.number;
+}
+
+OTF2_RmaWinRef Otf2Definitions::window(RankId rank, CommIndex index) const {
+    const auto found = m_windows.find(m_timeline.comm(rank, index).id);
+    return found == m_windows.end() ? OTF2_UNDEFINED_RMA_WIN : found->second;
+}
+
+OTF2_GroupRef Otf2Definitions::group(const std::vector<std::int32_t>& ranks) {
+    // 0 is that of the locations, 1 that of MPI_COMM_SELF.
+    const auto [entry, fresh] = m_groups.emplace(ranks, static_cast<OTF2_GroupRef>(m_groups.size() + 2));
+    if (fresh) {
+        m_newGroups.push_back(ranks);
+    }
+    return entry->second;
 }
 
 /// Strings must stand before what names them.
@@ -195,15 +235,14 @@ void Otf2Definitions::writeSystem(OTF2_GlobalDefWriter* to) {
 
 OTF2_GroupRef Otf2Definitions::writeGroup(OTF2_GlobalDefWriter* to,
                                           const std::vector<std::int32_t>& members) {
-    // 0 is that of the locations, 1 that of MPI_COMM_SELF.
-    const auto [entry, fresh] = m_groups.emplace(members, static_cast<OTF2_GroupRef>(m_groups.size() + 2));
-    if (fresh) {
-        const std::vector<std::uint64_t> ranks(members.begin(), members.end());
-        OTF2_GlobalDefWriter_WriteGroup(to, entry->second, 0, OTF2_GROUP_TYPE_COMM_GROUP, OTF2_PARADIGM_MPI,
+    const OTF2_GroupRef number = group(members);
+    for (const std::vector<std::int32_t>& fresh : std::exchange(m_newGroups, {})) {
+        const std::vector<std::uint64_t> ranks(fresh.begin(), fresh.end());
+        OTF2_GlobalDefWriter_WriteGroup(to, m_groups.at(fresh), 0, OTF2_GROUP_TYPE_COMM_GROUP, OTF2_PARADIGM_MPI,
                                         OTF2_GROUP_FLAG_NONE, static_cast<std::uint32_t>(ranks.size()),
                                         ranks.data());
     }
-    return entry->second;
+    return number;
 }
 
 void Otf2Definitions::writeComms(OTF2_GlobalDefWriter* to) {
@@ -262,6 +301,11 @@ void Otf2Definitions::write(OTF2_GlobalDefWriter* to, TimeNs end) {
                                          OTF2_REGION_FLAG_NONE, mpi, 0, 0);
     }
     writeComms(to);
+    for (OTF2_RmaWinRef number = 0; number < m_windowComms.size(); ++number) {
+        const OTF2_StringRef name = string("window " + std::to_string(number));
+        flushStrings(to);
+        OTF2_GlobalDefWriter_WriteRmaWin(to, number, name, m_windowComms[number], OTF2_RMA_WIN_FLAG_CREATE_DESTROY_EVENTS);
+    }
 }
 
 } // namespace stopline::replay

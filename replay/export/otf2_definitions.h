@@ -36,6 +36,9 @@ class Otf2Definitions {
     [[nodiscard]] const std::vector<Otf2Location>& locations() const { return m_locations; }
     /// OTF2_UNDEFINED_COMM for what is no communicator, or has members that are not in the recording.
     [[nodiscard]] OTF2_CommRef comm(RankId rank, CommIndex index) const;
+    /// OTF2_UNDEFINED_RMA_WIN unless `index` is a window.
+    [[nodiscard]] OTF2_RmaWinRef window(RankId rank, CommIndex index) const;
+    [[nodiscard]] OTF2_GroupRef group(const std::vector<std::int32_t>& ranks);
 
     /// To be called last: all that has been asked for. `end` is the time of the last event.
     void write(OTF2_GlobalDefWriter* to, TimeNs end);
@@ -63,6 +66,9 @@ class Otf2Definitions {
     std::map<std::uint64_t, Comm> m_comms;                   ///< by id
     std::vector<std::uint64_t> m_commOrder;
     std::map<std::vector<std::int32_t>, OTF2_GroupRef> m_groups;
+    std::vector<std::vector<std::int32_t>> m_newGroups;  ///< numbered, not written yet
+    std::map<std::uint64_t, OTF2_RmaWinRef> m_windows; ///< by id
+    std::vector<OTF2_CommRef> m_windowComms;           ///< by window
 };
 
 /// The collective operation of a call, where OTF2 has one for it.
