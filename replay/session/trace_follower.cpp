@@ -189,8 +189,10 @@ void TraceFollower::takeSome() {
         m_told.start();
     }
     while (!m_pending.empty() && !turn.hasExpired(kTurn.count())) {
-        const int number = m_pending.begin()->first;
-        const QPointer<RankProcess> rank = m_pending.begin()->second.rank;
+        // Ranks take turns, so that both halves of a message arrive before its page is compressed.
+        const auto next = m_pending.upper_bound(m_lastTaken);
+        const int number = m_lastTaken = (next == m_pending.end() ? m_pending.begin() : next)->first;
+        const QPointer<RankProcess> rank = m_pending[number].rank;
         const std::uint64_t generation = m_generation;
         const bool gone = !rank || m_ranks.live(rank->rank()) != rank;
         const auto left = kTurn - std::chrono::milliseconds(turn.elapsed());
@@ -203,6 +205,7 @@ void TraceFollower::takeSome() {
         }
         const std::vector<std::function<void()>> done = std::move(m_pending[number].done);
         m_pending.erase(number);
+        m_lastTaken = -1;
         if (!gone) {
             emit m_events.rankChanged(rank->rank());
         }

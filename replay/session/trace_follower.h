@@ -86,6 +86,7 @@ class TraceFollower : public QObject {
     int m_fetching = 0;
     std::uint64_t m_generation = 0;   ///< answers for an earlier recording are dropped
     std::map<int, Pending> m_pending; ///< by rank: fetched and not fully taken in
+    int m_lastTaken = -1;             ///< the pending rank that had the last turn
     std::vector<std::function<void()>> m_whenTaken;
     std::vector<std::function<void()>> m_waiting;
     QTimer m_timer;

@@ -17,7 +17,7 @@ class IdList {
 
     [[nodiscard]] std::size_t size() const { return m_long ? m_long->size() : m_short.size(); }
     [[nodiscard]] bool empty() const { return size() == 0; }
-    [[nodiscard]] std::uint32_t operator[](std::size_t index) const {
+    [[nodiscard, gnu::always_inline]] std::uint32_t operator[](std::size_t index) const {
         return m_long ? std::as_const(*m_long)[index] : m_short[index];
     }
     [[nodiscard]] Iterator begin() const { return {*this, 0}; }

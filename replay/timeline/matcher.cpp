@@ -93,12 +93,9 @@ std::uint32_t Matcher::prototype(std::int32_t rank, const EventDetails& d, bool 
     return static_cast<std::uint32_t>(m_data.prototypes.size() - 1);
 }
 
-DetailsCache& Matcher::resolve(std::int32_t rank, std::uint32_t details) {
+DetailsCache& Matcher::resolveFirst(std::int32_t rank, std::uint32_t details) {
     RankData& data = m_data.rank(rank);
     DetailsCache& cache = data.cache[details];
-    if (cache.resolved) {
-        return cache;
-    }
     const EventDetails& d = data.details[details];
     const std::uint32_t comm = m_data.commEntry(rank, d.comm);
     if (comm == kNone) {
@@ -123,7 +120,7 @@ DetailsCache& Matcher::resolve(std::int32_t rank, std::uint32_t details) {
     return cache;
 }
 
-std::uint32_t Matcher::send(std::int32_t rank, std::uint32_t call, std::uint32_t details) {
+[[gnu::flatten]] std::uint32_t Matcher::send(std::int32_t rank, std::uint32_t call, std::uint32_t details) {
     const DetailsCache& cache = resolve(rank, details);
     if (cache.sendChannel == kNone) {
         return kNone;
@@ -177,7 +174,7 @@ std::uint32_t Matcher::newHalf(std::int32_t rank, std::uint32_t call, std::uint3
     return id;
 }
 
-std::uint32_t Matcher::post(std::int32_t rank, std::uint32_t call, std::uint32_t details) {
+[[gnu::flatten]] std::uint32_t Matcher::post(std::int32_t rank, std::uint32_t call, std::uint32_t details) {
     const DetailsCache& cache = resolve(rank, details);
     if (!cache.receives) {
         return kNone;
@@ -213,7 +210,7 @@ std::uint32_t Matcher::post(std::int32_t rank, std::uint32_t call, std::uint32_t
     return id;
 }
 
-void Matcher::sendDone(std::uint32_t half, std::uint32_t call, bool cancelled) {
+[[gnu::flatten]] void Matcher::sendDone(std::uint32_t half, std::uint32_t call, bool cancelled) {
     SendHalf& send = m_data.sends[half];
     if (send.done != kNone) {
         return;
@@ -243,7 +240,7 @@ void Matcher::resolveWildcard(std::uint32_t half, const trace::Status& status) {
     }
 }
 
-void Matcher::recvDone(std::uint32_t half, std::uint32_t call, const trace::Status& status) {
+[[gnu::flatten]] void Matcher::recvDone(std::uint32_t half, std::uint32_t call, const trace::Status& status) {
     RecvHalf& recv = m_data.recvs[half];
     if (recv.done != kNone || recv.cancelled) { // a withdrawn receive has no message
         return;

@@ -56,20 +56,24 @@ class Matcher {
                                std::uint32_t request);
     /// Before recvDone() of such a receive: corrects which message it is. Returns the right half, or kNone
     /// when the status says that it received from PROC_NULL.
-    std::uint32_t settleMatched(std::int32_t rank, std::uint32_t half, const trace::Status& status);
+    [[gnu::noinline]] std::uint32_t settleMatched(std::int32_t rank, std::uint32_t half, const trace::Status& status);
 
   private:
-    DetailsCache& resolve(std::int32_t rank, std::uint32_t details);
-    std::uint32_t channel(std::uint32_t comm, std::int32_t source, std::int32_t destination,
+    DetailsCache& resolve(std::int32_t rank, std::uint32_t details) {
+        DetailsCache& cache = m_data.rank(rank).cache[details];
+        return cache.resolved ? cache : resolveFirst(rank, details);
+    }
+    [[gnu::noinline]] DetailsCache& resolveFirst(std::int32_t rank, std::uint32_t details);
+    [[gnu::noinline]] std::uint32_t channel(std::uint32_t comm, std::int32_t source, std::int32_t destination,
                           std::int32_t tag);
     std::uint32_t newHalf(std::int32_t rank, std::uint32_t call, std::uint32_t details);
-    void join(std::uint32_t half, std::uint32_t channel);
-    void leaveRecv(std::uint32_t half);
-    void leaveSend(std::uint32_t half);
+    [[gnu::noinline]] void join(std::uint32_t half, std::uint32_t channel);
+    [[gnu::noinline]] void leaveRecv(std::uint32_t half);
+    [[gnu::noinline]] void leaveSend(std::uint32_t half);
     /// Pairs anew what is at or behind this place in the order of receives, which may be that of a missing one.
     void repair(Channel& channel, std::int64_t from);
     /// The other half of a message lies before the start of its rank's history.
-    void setEarly(std::uint32_t message);
+    [[gnu::noinline]] void setEarly(std::uint32_t message);
     [[nodiscard]] bool isEarly(const MessageHalves& halves) const;
     std::uint32_t prototype(std::int32_t rank, const trace::EventDetails& d, bool send,
                             std::uint32_t channel);

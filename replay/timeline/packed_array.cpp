@@ -9,10 +9,12 @@ constexpr std::size_t kMostOpenings = 6;
 
 } // namespace
 
-void PackedPages::addPage() {
-    if (m_size == m_pages.size() * kPageRows) { // else truncate() has left an empty page
+void PackedPages::openTail() {
+    if (m_size == m_pages.size() * kPageRows) {
         m_pages.emplace_back();
     }
+    m_tail = writable(m_size / kPageRows);
+    m_tailNumber = m_size / kPageRows;
 }
 
 std::size_t PackedPages::rowsIn(std::size_t number) const {
@@ -49,6 +51,9 @@ void PackedPages::packOldest(std::size_t count) {
             m_encoder.encode(static_cast<const PageWord*>(page.rows.get()), rowsIn(number), m_width);
         page.key = PageCache::newKey();
         page.rows.reset();
+        if (number == m_tailNumber) {
+            m_tailNumber = kNoPage;
+        }
         m_encodedBytes += page.encoded.size();
     }
     m_open.erase(m_open.begin(), m_open.begin() + static_cast<std::ptrdiff_t>(count));

@@ -35,23 +35,31 @@ class PackedPages {
     PackedPages(std::size_t width, std::size_t openLimit) : m_width(width), m_openLimit(openLimit) {}
 
     [[nodiscard, gnu::always_inline]] const void* readable(std::size_t number) const {
+        if (number == m_tailNumber) {
+            return m_tail;
+        }
         const Page& page = m_pages[number];
         const void* rows = page.key == 0 ? page.rows.get() : PageCache::find(page.key);
         return rows != nullptr ? rows : decode(page);
     }
     [[nodiscard, gnu::always_inline]] void* writable(std::size_t number) {
+        if (number == m_tailNumber) {
+            return m_tail;
+        }
         void* rows = m_pages[number].rows.get();
         return rows != nullptr ? rows : open(number);
     }
-    /// Returns the index of a new, uninitialized row.
-    [[nodiscard, gnu::always_inline]] std::size_t addRow() {
-        if (m_size % kPageRows == 0) {
-            addPage();
+    /// Adds an uninitialized row, and returns its page.
+    [[nodiscard, gnu::always_inline]] void* addRow() {
+        if (m_size / kPageRows != m_tailNumber) {
+            openTail();
         }
-        return m_size++;
+        ++m_size;
+        return m_tail;
     }
 
   private:
+    static constexpr std::size_t kNoPage = ~std::size_t{0};
     struct Page {
         PageMemory rows;        ///< of an open page
         PageCache::Key key = 0; ///< of a packed page
@@ -62,11 +70,13 @@ class PackedPages {
     [[nodiscard]] std::size_t rowsIn(std::size_t number) const;
     [[nodiscard, gnu::noinline]] const void* decode(const Page& page) const;
     [[nodiscard, gnu::noinline]] void* open(std::size_t number);
-    [[gnu::noinline]] void addPage();
+    [[gnu::noinline]] void openTail();
     void packOldest(std::size_t count);
 
     std::vector<Page> m_pages;
     std::size_t m_size = 0;
+    std::size_t m_tailNumber = kNoPage; ///< the open page that was last appended to
+    void* m_tail = nullptr;
     std::size_t m_width;             ///< words in a row
     std::vector<std::size_t> m_open; ///< page numbers, in the order of opening
     std::size_t m_openLimit;
@@ -100,18 +110,24 @@ class PackedArray : public PackedPages {
         return {static_cast<const T*>(readable(index / kPageRows)) + index % kPageRows,
                 std::min(kPageRows - index % kPageRows, size() - index)};
     }
-    [[gnu::always_inline]] void push_back(const T& value) { (*this)[addRow()] = value; }
+    [[gnu::always_inline]] void push_back(const T& value) { *newRow() = value; }
     /// Faster than push_back() for a row that is filled in field by field.
-    [[gnu::always_inline]] T& emplace_back() { return *new (&(*this)[addRow()]) T; }
+    [[gnu::always_inline]] T& emplace_back() { return *new (newRow()) T; }
     void pop_back() { truncate(size() - 1); }
     /// Appends copies of `value` up to `count` rows, and compacts on the way.
-    void growTo(std::size_t count, T value) {
+    [[gnu::always_inline]] void growTo(std::size_t count, T value) {
         while (size() < count) {
             if (size() % kPageRows == 0) {
                 compact();
             }
             push_back(value);
         }
+    }
+
+  private:
+    [[gnu::always_inline]] T* newRow() {
+        const std::size_t row = size() % kPageRows;
+        return static_cast<T*>(addRow()) + row;
     }
 };
 

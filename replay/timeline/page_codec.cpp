@@ -11,8 +11,9 @@ namespace stopline::replay {
 namespace {
 
 constexpr std::uint32_t kLongestPeriod = 300;
+constexpr std::uint32_t kShortPeriod = 32;  ///< tried without credit
 constexpr std::size_t kSampleDistance = 37; ///< a prime, so that samples meet all phases of a loop
-constexpr std::int64_t kCreditPerPage = 100;
+constexpr std::int64_t kCreditPerPage = 50;
 constexpr std::int64_t kMostCredit = 20'000;
 
 // A stored word is one varint: the zigzag-coded error, and in the low bits the number of correct words before
@@ -61,9 +62,10 @@ class WordPredictor {
     [[nodiscard]] std::uint32_t one(const PageWord* at) const {
         return *(at - m_period) - *(at - m_reach) + *(at - m_step);
     }
-    [[nodiscard]] FourWords four(const PageWord* at) const {
-        return loadFour(at - m_period) - loadFour(at - m_reach) + loadFour(at - m_step);
+    [[nodiscard]] FourWords fourChanges(const PageWord* at) const {
+        return loadFour(at - m_period) - loadFour(at - m_reach);
     }
+    [[nodiscard]] FourWords four(const PageWord* at) const { return fourChanges(at) + loadFour(at - m_step); }
 
   private:
     std::size_t m_period;
@@ -87,27 +89,35 @@ std::size_t rowCost(const PageWord* words, std::size_t first, std::size_t width,
 
 void PageEncoder::choosePredictor(const PageWord* words, std::size_t rows, std::size_t width) {
     m_credit = std::min(m_credit + kCreditPerPage, kMostCredit);
-    std::size_t best = std::numeric_limits<std::size_t>::max();
+    const std::size_t samples = (rows + kSampleDistance - 2) / kSampleDistance;
+    std::size_t best = std::numeric_limits<std::uint32_t>::max();
     const auto consider = [&](RowPredictor candidate) {
         const WordPredictor predictor(candidate, width);
-        std::size_t cost = candidate.period / 8; // the samples underrate the cost of a long start
-        for (std::size_t row = kSampleDistance / 2; row < rows && cost < best; row += kSampleDistance) {
-            cost += rowCost(words, row * width, width, predictor);
+        std::size_t cost = 0;
+        for (std::size_t sample = 0; sample < samples; ++sample) {
+            cost += rowCost(words, (rows - 1 - sample * kSampleDistance) * width, width, predictor);
             --m_credit;
+            if (cost * samples > best * (sample + 2)) {
+                return; // it is doing worse than the best so far
+            }
         }
+        cost += candidate.period / 4; // the samples miss a short start
         if (cost < best) {
             best = cost;
             m_predictor = candidate;
         }
     };
-    if (m_credit < 0) {
-        return;
-    }
     consider(m_predictor);
-    for (std::uint32_t period = 1; period <= kLongestPeriod && period / 8 < best; ++period) {
-        for (const std::uint32_t step : {0U, 1U, period}) {
+    // A page that takes under a byte per row is worth a search only now and then.
+    const std::uint32_t longest = m_credit > 0 ? kLongestPeriod : best > samples ? kShortPeriod : 0;
+    const std::int64_t credit = m_credit;
+    for (std::uint32_t period = 1; period <= longest && period / 4 < best; ++period) {
+        for (const std::uint32_t step : {period, 1U, 0U}) {
             consider({period, step});
         }
+    }
+    if (longest != kLongestPeriod) {
+        m_credit = credit;
     }
 }
 
@@ -162,26 +172,36 @@ void decodePage(const std::vector<std::uint8_t>& encoded, std::size_t width, Pag
     const auto step = static_cast<std::uint32_t>(takePageVarint(in));
     const WordPredictor predictor({period, step}, width);
 
-    std::memset(words, 0, count * sizeof(PageWord));
-    for (PageWord* out = words; in != end;) {
+    thread_local std::vector<std::uint32_t> scratch; // unlike `words`, it is in the processor's cache
+    scratch.resize(std::max(scratch.size(), count + width));
+    PageWord* const errors = scratch.data();
+    std::memset(errors, 0, count * sizeof(PageWord));
+    for (PageWord* out = errors; in != end;) {
         const std::uint64_t code = takePageVarint(in);
         out += (code & kLongGap) == kLongGap ? takePageVarint(in) : code & kLongGap;
         const auto zigzag = static_cast<std::uint32_t>(code >> kGapBits);
         *out++ = (zigzag >> 1U) ^ (0U - (zigzag & 1U));
     }
+    std::memcpy(words, errors, std::min(count, width) * sizeof(PageWord));
     std::size_t at = width;
     for (; at < std::min(count, predictor.reach()); ++at) {
-        words[at] += words[at - width];
+        words[at] = errors[at] + words[at - width];
+    }
+    if (predictor.nearest() == kLanes && at < count) { // the nearest term stays in a register
+        for (FourWords values = loadFour(words + at - kLanes); at + kLanes <= count; at += kLanes) {
+            values += loadFour(errors + at) + predictor.fourChanges(words + at);
+            std::memcpy(words + at, &values, sizeof values);
+        }
     }
     // A vector load stalls if it straddles two very recent stores.
     if (predictor.nearest() % kLanes == 0 || predictor.nearest() > 3 * kLanes) {
         for (; at + kLanes <= count; at += kLanes) {
-            const FourWords values = loadFour(words + at) + predictor.four(words + at);
+            const FourWords values = loadFour(errors + at) + predictor.four(words + at);
             std::memcpy(words + at, &values, sizeof values);
         }
     }
     for (; at < count; ++at) {
-        words[at] += predictor.one(words + at);
+        words[at] = errors[at] + predictor.one(words + at);
     }
 }
 

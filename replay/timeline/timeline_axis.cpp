@@ -173,7 +173,7 @@ void TimeAxis::followMoved() const {
     }
 }
 
-bool TimeAxis::follow(std::uint32_t id) const {
+[[gnu::flatten]] bool TimeAxis::follow(std::uint32_t id) const {
     const SendHalf& send = m_data->sends[id];
     const std::uint32_t half = send.message == kNone ? kNone : m_data->halves[send.message].recv;
     if (half == kNone || m_data->recvs[half].done == kNone) {

@@ -114,6 +114,7 @@ struct MessageHalves {
     std::uint32_t send = kNone;
     std::uint32_t recv = kNone;
     std::uint32_t open = kNone;
+    std::uint32_t padding = 0; ///< rows of four words decode fastest
 };
 
 /// A rank's part in a collective.
@@ -292,7 +293,7 @@ struct TimelineData {
     std::uint64_t revised = 0;
     bool anySource = false; ///< see Timeline::usesAnySource()
 
-    void link(std::int32_t rank, std::uint32_t call, Role role, std::uint32_t id) {
+    [[gnu::always_inline]] void link(std::int32_t rank, std::uint32_t call, Role role, std::uint32_t id) {
         CallLink& head = ranks[static_cast<std::size_t>(rank)].links[call];
         const CallLink target{id, static_cast<std::uint32_t>(role)};
         if (head.id == kNone) {
@@ -325,6 +326,9 @@ struct TimelineData {
     void packAll();
     /// An edge of this call has come, gone or changed.
     void touch(std::int32_t rankId, std::uint32_t call) {
+        if (digest.empty()) {
+            return;
+        }
         RankData& data = rank(rankId);
         data.touched = std::min(data.touched, data.events.beginOf(call));
     }

@@ -20,8 +20,9 @@ inline constexpr std::uint32_t kNone = 0xffffffffU;
 /// when first met. An end closes the open call of its own thread; an end without one belongs to no call.
 class RankEvents {
   public:
-    struct [[gnu::packed, gnu::aligned(4)]] Row {
+    struct Row {
         std::uint32_t details;
+        std::uint32_t padding;
         TimeNs time;
     };
     struct Added {
@@ -35,7 +36,7 @@ class RankEvents {
             becomeIrregular();
         }
         m_lastTime = std::max(m_lastTime, time);
-        m_rows.push_back({id.value(), m_lastTime});
+        m_rows.push_back({id.value(), 0, m_lastTime});
         if (known % PackedPages::kPageRows == 0) {
             m_pageTimes.push_back(m_lastTime);
         }
@@ -94,7 +95,7 @@ class RankEvents {
         return call != kNone && m_calls[call].begin == event;
     }
     /// Both only for events that has() knows.
-    [[nodiscard]] std::uint32_t detailsOf(std::uint64_t event) const { return m_rows[event - m_missing - 1].details; }
+    [[nodiscard, gnu::always_inline]] std::uint32_t detailsOf(std::uint64_t event) const { return m_rows[event - m_missing - 1].details; }
     [[nodiscard]] TimeNs timeOf(std::uint64_t event) const { return m_rows[event - m_missing - 1].time; }
     /// The time of the first event of each page: an index that needs no decoding.
     [[nodiscard]] std::span<const TimeNs> pageTimes() const { return m_pageTimes; }

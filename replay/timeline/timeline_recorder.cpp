@@ -287,7 +287,7 @@ void Recorder::complete(std::int32_t rank, std::uint32_t call, const EventDetail
     }
 }
 
-void Recorder::finishBoth(std::int32_t rank, std::uint32_t made, std::uint32_t call, const trace::Status& status) {
+[[gnu::flatten]] void Recorder::finishBoth(std::int32_t rank, std::uint32_t made, std::uint32_t call, const trace::Status& status) {
     std::uint32_t send = kNone;
     std::uint32_t recv = kNone;
     m_data.eachLink(rank, made, [&](Role role, std::uint32_t id) {
@@ -318,7 +318,7 @@ void Recorder::end(std::int32_t rank, std::uint32_t call, CallClass callClass, s
     if (trace::isPoll(callClass) && trace::isPoll(cache.callClass)) {
         callClass = cache.callClass;
     }
-    if (trace::isRefusal(details.error) && !isGroupConstructor(m_data.beginDetails(rank, call).function)) {
+    if (cache.failed && trace::isRefusal(details.error) && !isGroupConstructor(m_data.beginDetails(rank, call).function)) {
         refuse(rank, call);
         return;
     }

@@ -68,9 +68,9 @@ inline std::vector<trace::EventDetails> iteration(std::int32_t rank, std::int32_
     return step;
 }
 
-/// What the agent sends of a rank that has recorded these events `iterations` times; times from a fixed seed.
-inline trace::RankImage recording(const std::vector<trace::EventDetails>& step, std::int32_t rank,
-                                  std::int32_t ranks, std::uint64_t iterations) {
+/// What the agent sends of a rank whose events `fill(recorder)` appends.
+template <typename Fill>
+trace::RankImage recordWith(std::int32_t ranks, Fill fill) {
     constexpr std::size_t kLimit = std::size_t{256} << 20;
     struct Free {
         void operator()(void* memory) const { std::free(memory); }
@@ -92,16 +92,7 @@ inline trace::RankImage recording(const std::vector<trace::EventDetails>& step, 
     comm.members = all.members.data();
     comm.memberCount = static_cast<std::uint32_t>(all.members.size());
     recorder.addComm(comm);
-    TimeNs time = 0;
-    std::uint64_t noise = 1; // the same on all ranks, or they would drift apart and receive before the send
-    for (std::uint64_t i = 0; i < iterations; ++i) {
-        for (const trace::EventDetails& d : step) {
-            noise = noise * 6364136223846793005ULL + 1442695040888963407ULL;
-            const bool pause = (noise >> 58U) == 0;
-            time += 1000 + static_cast<TimeNs>((noise >> 33U) % (pause ? 500'000 : 1000));
-            recorder.append(trace::viewOf(d), time + static_cast<TimeNs>((noise >> 40U) * std::uint64_t(rank) % 1000));
-        }
-    }
+    fill(recorder);
     trace::RankImage image;
     const auto copy = [&](std::vector<std::byte>& to, std::size_t offset, std::size_t size) {
         to.assign(bytes.get() + offset, bytes.get() + offset + size);
@@ -113,6 +104,23 @@ inline trace::RankImage recording(const std::vector<trace::EventDetails>& step, 
     copy(image.comms, trace::kCommOffset, header.commLength);
     copy(image.blocks, trace::kBlockOffset, header.blockLength);
     return image;
+}
+
+/// What the agent sends of a rank that has recorded these events `iterations` times; times from a fixed seed.
+inline trace::RankImage recording(const std::vector<trace::EventDetails>& step, std::int32_t rank,
+                                  std::int32_t ranks, std::uint64_t iterations) {
+    return recordWith(ranks, [&](trace::Recorder& recorder) {
+        TimeNs time = 0;
+        std::uint64_t noise = 1; // the same on all ranks, or they would drift apart and receive before the send
+        for (std::uint64_t i = 0; i < iterations; ++i) {
+            for (const trace::EventDetails& d : step) {
+                noise = noise * 6364136223846793005ULL + 1442695040888963407ULL;
+                const bool pause = (noise >> 58U) == 0;
+                time += 1000 + static_cast<TimeNs>((noise >> 33U) % (pause ? 500'000 : 1000));
+                recorder.append(trace::viewOf(d), time + static_cast<TimeNs>((noise >> 40U) * std::uint64_t(rank) % 1000));
+            }
+        }
+    });
 }
 
 /// What the agent sends of a rank that has made `iterations` iterations.
