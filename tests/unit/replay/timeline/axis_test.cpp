@@ -68,6 +68,36 @@ TEST(Axis, ReceiveThatOnlyRoundingPutsBeforeItsSendIsMovedToIt) {
     EXPECT_EQ(clock.timeline.call(at(1, 2)).beginTime, 500);
 }
 
+TEST(Axis, BulkReadsAndSearchesAgreeWithSingleEvents) {
+    Job job(2);
+    job[0].sleep(20'000); // so every receive is moved
+    for (int i = 0; i < 1700; ++i) {
+        job[0].send(1, i % 3);
+        job[1].recv(0, i % 3);
+    }
+    Timeline timeline = job.timeline();
+    for (const std::int32_t rank : {0, 1}) {
+        timeline.addStop(RankId{rank}, {EventIndex{1024}, 110'000, 115'000 + rank * 1000});
+        timeline.addStop(RankId{rank}, {EventIndex{2500}, 280'000, 283'000});
+    }
+    timeline.buildIndex();
+    for (const RankId rank : {RankId{0}, RankId{1}}) {
+        std::vector<AxisEvent> events(4000);
+        events.resize(timeline.readEvents(rank, EventIndex{1}, events));
+        ASSERT_EQ(events.size(), 3402U);
+        for (std::size_t i = 0; i < events.size(); ++i) {
+            ASSERT_EQ(events[i].time, timeline.axisTime(rank, EventIndex{i + 1})) << i;
+            ASSERT_EQ(events[i].details, timeline.eventDetails(rank, EventIndex{i + 1})) << i;
+            for (const TimeNs time : {events[i].time, events[i].time + 1}) {
+                const auto earlier = std::ranges::lower_bound(events, time, {}, &AxisEvent::time) - events.begin();
+                ASSERT_EQ(timeline.eventAtTime(rank, time).value(), std::uint64_t(earlier) + 1) << i;
+            }
+        }
+        EXPECT_EQ(timeline.readEvents(rank, EventIndex{3400}, events), 3U);
+        EXPECT_EQ(timeline.readEvents(rank, EventIndex{3403}, events), 0U);
+    }
+}
+
 TEST(Axis, LimitIsTwiceTheTolerance) {
     for (const TimeNs beyond : {0, 1}) {
         Job job(2);

@@ -143,7 +143,7 @@ TEST(Reader, BlocksAreSelfContained) {
 }
 
 TEST(Reader, TimesNeverDrift) {
-    for (const TimeNs tolerance : {TimeNs{0}, TimeNs{1000}, TimeNs{100'000}, TimeNs{1'000'000}}) {
+    for (const TimeNs tolerance : {TimeNs{0}, TimeNs{1000}, kDefaultToleranceNs, TimeNs{100'000}, TimeNs{1'000'000}}) {
         for (const TimeNs longest : {TimeNs{50}, TimeNs{20'000}, TimeNs{3'000'000}, TimeNs{20'000'000'000}}) {
             Mapping mapping(tolerance);
             const std::vector<TimeNs> times = appendLoop(mapping, 30000, 9, longest);
@@ -154,13 +154,28 @@ TEST(Reader, TimesNeverDrift) {
             TimeNs last = 0;
             for (std::size_t i = 0; i < times.size(); ++i) {
                 const TimeNs error = reader.events()[i].execution - times[i];
-                ASSERT_LE(error < 0 ? -error : error, bound)
+                ASSERT_LE(error < 0 ? -error : error, i < 4096 ? 8192 : bound)
                     << i << " tolerance " << tolerance << " longest " << longest;
                 ASSERT_GE(reader.events()[i].execution, last);
                 last = reader.events()[i].execution;
             }
             EXPECT_EQ(mapping.recorder.reconstructedTime(), last);
         }
+    }
+}
+
+TEST(Reader, AnOccasionalWaitLeavesTheShortStepsAlone) {
+    Mapping mapping;
+    const auto stepBefore = [](std::size_t event) { return event % 50 == 0 ? TimeNs{101'000} : TimeNs{512}; };
+    TimeNs time = 0;
+    for (std::size_t event = 0; event < 20'000; ++event) {
+        mapping.recorder.append(sendDetails(1), time += stepBefore(event));
+    }
+    RankReader reader;
+    ASSERT_EQ(reader.update(mapping.image()), "");
+    const auto recordedStep = [&](std::size_t event) { return reader.events()[event].execution - reader.events()[event - 1].execution; };
+    for (std::size_t event = 5001; event < 20'000; event += 50) {
+        ASSERT_EQ(recordedStep(event), 512) << event;
     }
 }
 

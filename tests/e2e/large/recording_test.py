@@ -1,0 +1,26 @@
+"""A recording that is large enough for a preview and for compressed pages."""
+import os
+import re
+import unittest
+
+from support import BUILD, Case
+
+ROUNDS = 70_000
+EVENTS_PER_ROUND = 8
+
+
+class Tests(Case):
+    def test_stopline_in_the_middle(self):
+        self.call(self.stopline, "record", "-o", "run.stopline", "--", os.environ["TEST_LAUNCHER"], "--oversubscribe",
+                  "--mca", "mpi_yield_when_idle", 1, "-n", 2, BUILD / "tests/e2e/large/patterns", "solver", ROUNDS)
+        step = 31_234
+        allreduce = 2 + step * EVENTS_PER_ROUND + 7
+        printed = self.script(f"point 0 {allreduce} after; stopline past; go; ranks; print step rank all",
+                              "open", "run.stopline")
+        for rank in (0, 1):
+            self.assertRegex(printed, rf"\[{rank}\] stopped.* after {allreduce + 1} MPI_Allreduce")
+        self.assertEqual(re.findall(r"step = (\d+)", printed), [str(step)] * 2, printed)
+
+
+if __name__ == "__main__":
+    unittest.main()
