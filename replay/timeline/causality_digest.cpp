@@ -73,7 +73,7 @@ class Digest::Parts {
             const Pattern pattern = patternOf(m_data, where.collective, relation);
             const Range range = m_needs ? waitsFor(pattern, rules, members.size(), where.position)
                                         : awaitedBy(pattern, rules, members.size(), where.position);
-            const std::uint32_t* calls = m_needs ? rules.arrived : rules.finished;
+            const CallSlots calls = m_needs ? rules.arrived : rules.finished;
             for (std::uint32_t member = range.from; member < range.to; ++member) {
                 if (calls[member] != kNone) {
                     best.add(members[member].value(), calls[member], m_needs);

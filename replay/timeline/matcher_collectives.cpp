@@ -50,30 +50,24 @@ CommView CollectiveTable::view(std::int32_t rank, const trace::CommInfo& info) {
     return view;
 }
 
-std::uint32_t* CollectiveTable::newCalls(std::size_t members) {
-    constexpr std::size_t kChunk = std::size_t{1} << 16;
-    if (m_data.calls.empty() || m_data.calls.back().capacity() - m_data.calls.back().size() < members) {
-        m_data.calls.emplace_back().reserve(std::max(kChunk, members));
-    }
-    std::vector<std::uint32_t>& chunk = m_data.calls.back(); // never grows beyond what is reserved
-    chunk.resize(chunk.size() + members, MemberCalls::kUnknown);
-    return chunk.data() + chunk.size() - members;
+CallSlots CollectiveTable::newCalls(std::size_t members) {
+    const std::size_t first = m_data.calls.size();
+    m_data.calls.growTo(first + members, MemberCalls::kUnknown);
+    return {&m_data.calls, first};
 }
 
 std::uint32_t CollectiveTable::newCollective(const CommEntry& entry) {
-    CollRules rules;
+    CollRules& rules = m_data.collRules.emplace_back();
     rules.localCount = entry.localCount;
     rules.inter = entry.inter;
-    rules.arrived = newCalls(entry.members.size() * 2);
-    rules.finished = rules.arrived + entry.members.size();
-    m_data.collRules.push_back(rules);
-    Collective collective;
+    rules.arrived = newCalls(entry.members.size());
+    rules.finished = newCalls(entry.members.size());
+    Collective& collective = m_data.collectives.emplace_back();
     collective.function = FunctionId::Count;
     collective.commId = entry.id;
     collective.members = entry.members;
-    collective.arrived = {collective.members, rules.arrived};
-    collective.finished = {collective.members, rules.finished};
-    m_data.collectives.push_back(collective);
+    collective.arrived = {collective.members, m_data.calls, rules.arrived.first};
+    collective.finished = {collective.members, m_data.calls, rules.finished.first};
     return static_cast<std::uint32_t>(m_data.collectives.size() - 1);
 }
 
@@ -82,7 +76,7 @@ std::uint32_t CollectiveTable::instance(std::uint32_t commEntry, std::uint32_t o
     CommEntry& entry = m_data.commEntries[commEntry];
     const auto make = [&](std::uint32_t which) {
         const std::uint32_t made = newCollective(entry);
-        CollRules& rules = m_data.collRules.back();
+        CollRules& rules = m_data.collRules[made];
         rules.commEntry = commEntry;
         rules.ordinal = which;
         if (entry.isMissing(which)) {
@@ -131,7 +125,7 @@ std::uint32_t CollectiveTable::arrive(std::int32_t rank, std::uint32_t call, std
         }
     }
     rules.first = std::min(rules.first, at);
-    rules.arrived[at] = call;
+    rules.arrived.set(at, call);
     ++rules.arrivals;
     touch(collective, at);
     if (c.early) {
@@ -144,6 +138,9 @@ std::uint32_t CollectiveTable::arrive(std::int32_t rank, std::uint32_t call, std
 }
 
 void CollectiveTable::touch(std::uint32_t collective, std::uint32_t position) {
+    if (m_data.digest.empty()) {
+        return;
+    }
     const CollRules& rules = m_data.collRules[collective];
     const std::span<const RankId> members = m_data.collectives[collective].members;
     if (collective >= m_data.digestedCollectives) { // the others have been touched as they came
@@ -160,7 +157,7 @@ void CollectiveTable::touch(std::uint32_t collective, std::uint32_t position) {
 void CollectiveTable::depart(std::uint32_t collective, std::uint32_t position) {
     CollRules& rules = m_data.collRules[collective];
     touch(collective, position);
-    rules.arrived[position] = kNone;
+    rules.arrived.set(position, kNone);
     --rules.arrivals;
     if (rules.first == position) {
         const auto members = static_cast<std::uint32_t>(m_data.collectives[collective].members.size());
@@ -263,7 +260,7 @@ void CollectiveTable::finish(std::int32_t rank, std::uint32_t part, std::uint32_
     if (rules.finished[where.position] != kNone) {
         return;
     }
-    rules.finished[where.position] = call;
+    rules.finished.set(where.position, call);
     ++rules.finishes;
     touch(where.collective, where.position);
     if (rules.arrived[where.position] != call) {
@@ -325,7 +322,7 @@ void CollectiveTable::created(std::int32_t rank, std::uint32_t call, FunctionId 
             CollRules& rules = m_data.collRules[collective];
             const auto position = static_cast<std::uint32_t>(view->position);
             if (rules.arrived[position] == kNone) {
-                rules.arrived[position] = call;
+                rules.arrived.set(position, call);
                 ++rules.arrivals;
                 rules.first = std::min(rules.first, position);
                 touch(collective, position);

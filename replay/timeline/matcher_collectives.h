@@ -52,8 +52,8 @@ class CollectiveTable {
     void depart(std::uint32_t collective, std::uint32_t position);
     /// What it is called after, and whether its members agree, must not depend on the order in which their events come.
     void nameAnew(std::uint32_t collective);
-    /// Room for the calls of so many members, all unknown; stays where it is.
-    std::uint32_t* newCalls(std::size_t members);
+    /// Room for the calls of so many members, all unknown.
+    CallSlots newCalls(std::size_t members);
     void joinAwaited(std::int32_t rank);
     void noteRoot(std::int32_t rank, std::uint32_t collective, const trace::EventDetails& begin);
 

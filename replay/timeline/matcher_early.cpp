@@ -81,7 +81,7 @@ void CollectiveTable::setEarly(std::uint32_t collective) {
 void CollectiveTable::missMembers(std::uint32_t commEntry) {
     const CommEntry& entry = m_data.commEntries[commEntry];
     const auto look = [&](std::uint32_t collective) {
-        if (!m_data.collectives[collective].early && entry.isMissing(m_data.collRules[collective].ordinal)) {
+        if (!std::as_const(m_data).collectives[collective].early && entry.isMissing(std::as_const(m_data).collRules[collective].ordinal)) {
             setEarly(collective);
         }
     };

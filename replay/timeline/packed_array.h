@@ -6,6 +6,7 @@
 #include "replay/timeline/page_codec.h"
 
 #include <algorithm>
+#include <cstring>
 #include <span>
 #include <type_traits>
 
@@ -93,8 +94,7 @@ class PackedArray : public PackedPages {
     PackedArray() : PackedArray(2) {}
     /// compact() leaves `openPages` pages open.
     explicit PackedArray(std::size_t openPages) : PackedPages(sizeof(T) / sizeof(PageWord), openPages) {
-        static_assert(sizeof(T) % sizeof(PageWord) == 0 && std::has_unique_object_representations_v<T>,
-                      "a row consists of whole words, without padding");
+        static_assert(sizeof(T) % sizeof(PageWord) == 0 && std::is_trivially_copyable_v<T>);
     }
 
     [[nodiscard, gnu::always_inline]] T operator[](std::size_t index) const {
@@ -111,8 +111,12 @@ class PackedArray : public PackedPages {
                 std::min(kPageRows - index % kPageRows, size() - index)};
     }
     [[gnu::always_inline]] void push_back(const T& value) { *newRow() = value; }
-    /// Faster than push_back() for a row that is filled in field by field.
-    [[gnu::always_inline]] T& emplace_back() { return *new (newRow()) T; }
+    /// For a row that is filled in field by field. Unlike push_back(), it clears any padding, which would
+    /// otherwise compress badly.
+    [[gnu::always_inline]] T& emplace_back() {
+        static constexpr T kFresh{};
+        return *static_cast<T*>(std::memcpy(newRow(), &kFresh, sizeof(T)));
+    }
     void pop_back() { truncate(size() - 1); }
     /// Appends copies of `value` up to `count` rows, and compacts on the way.
     [[gnu::always_inline]] void growTo(std::size_t count, T value) {

@@ -233,12 +233,22 @@ const trace::CommInfo& Timeline::comm(RankId rank, CommIndex index) const {
                : none;
 }
 
-std::size_t MessageList::size() const {
-    return m_data->messages.size();
+template <typename T>
+std::size_t StoredList<T>::size() const {
+    return m_rows->size();
 }
 
-Message MessageList::operator[](std::size_t index) const {
-    return m_data->messages[index];
+template <typename T>
+T StoredList<T>::operator[](std::size_t index) const {
+    return (*m_rows)[index];
+}
+
+template class StoredList<Message>;
+template class StoredList<Collective>;
+
+MaybeCall MemberCalls::operator[](std::size_t position) const {
+    const std::uint32_t call = (*m_calls)[m_first + position];
+    return call == kUnknown ? MaybeCall() : MaybeCall(CallRef{m_members[position], CallIndex{call}});
 }
 
 const MessageList& Timeline::messages() const {
@@ -257,8 +267,8 @@ bool Timeline::callsAlternate(RankId rank) const {
     return !m_impl->has(rank) || m_impl->data.rank(rank.value()).events.isRegular();
 }
 
-std::span<const Collective> Timeline::collectives() const {
-    return m_impl->data.collectives.all();
+const StoredList<Collective>& Timeline::collectives() const {
+    return m_impl->collectives;
 }
 
 std::vector<MessageIndex> Timeline::openMessages() const {

@@ -78,25 +78,28 @@ struct Message {
 };
 using MessageIndex = Strong<struct MessageIndexTag, std::uint32_t>;
 
-struct TimelineData;
+template <typename T>
+class PackedArray;
 
-/// A view of a timeline's messages. They are stored compressed, so each access returns a copy.
-class MessageList {
+/// A view of one of a timeline's tables. They are stored compressed, so each access returns a copy.
+template <typename T>
+class StoredList {
   public:
-    using Iterator = IndexIterator<MessageList, Message>;
+    using Iterator = IndexIterator<StoredList, T>;
 
-    explicit MessageList(const TimelineData& data) : m_data(&data) {}
+    explicit StoredList(const PackedArray<T>& rows) : m_rows(&rows) {}
     [[nodiscard]] std::size_t size() const;
     [[nodiscard]] bool empty() const { return size() == 0; }
-    [[nodiscard]] Message operator[](std::size_t index) const;
-    [[nodiscard]] Message front() const { return (*this)[0]; }
-    [[nodiscard]] Message back() const { return (*this)[size() - 1]; }
+    [[nodiscard]] T operator[](std::size_t index) const;
+    [[nodiscard]] T front() const { return (*this)[0]; }
+    [[nodiscard]] T back() const { return (*this)[size() - 1]; }
     [[nodiscard]] Iterator begin() const { return {*this, 0}; }
     [[nodiscard]] Iterator end() const { return {*this, size()}; }
 
   private:
-    const TimelineData* m_data;
+    const PackedArray<T>* m_rows;
 };
+using MessageList = StoredList<Message>;
 
 /// A call of each member of a collective, by position in its members; those that are unknown are empty.
 class MemberCalls {
@@ -104,14 +107,10 @@ class MemberCalls {
     static constexpr std::uint32_t kUnknown = 0xffffffffU;
 
     MemberCalls() = default;
-    MemberCalls(std::span<const RankId> members, const std::uint32_t* calls)
-        : m_members(members), m_calls(calls) {}
+    MemberCalls(std::span<const RankId> members, const PackedArray<std::uint32_t>& calls, std::size_t first)
+        : m_members(members), m_calls(&calls), m_first(first) {}
     [[nodiscard]] std::size_t size() const { return m_members.size(); }
-    [[nodiscard]] MaybeCall operator[](std::size_t position) const {
-        return m_calls[position] == kUnknown
-                   ? MaybeCall()
-                   : MaybeCall(CallRef{m_members[position], CallIndex{m_calls[position]}});
-    }
+    [[nodiscard]] MaybeCall operator[](std::size_t position) const;
     class Iterator {
       public:
         Iterator(const MemberCalls& calls, std::size_t position) : m_of(&calls), m_position(position) {}
@@ -131,10 +130,11 @@ class MemberCalls {
 
   private:
     std::span<const RankId> m_members;
-    const std::uint32_t* m_calls = nullptr;
+    const PackedArray<std::uint32_t>* m_calls = nullptr;
+    std::size_t m_first = 0;
 };
 
-/// One instance of a collective: the k-th on its communicator. Lives as long as its timeline.
+/// One instance of a collective: the k-th on its communicator. Refers into its timeline.
 struct Collective {
     trace::FunctionId function{};
     std::uint64_t commId = 0;
@@ -263,7 +263,7 @@ class Timeline {
     [[nodiscard]] DetailsId eventDetails(RankId rank, EventIndex event) const;
     [[nodiscard]] const trace::CommInfo& comm(RankId rank, CommIndex index) const;
     [[nodiscard]] const MessageList& messages() const;
-    [[nodiscard]] std::span<const Collective> collectives() const;
+    [[nodiscard]] const StoredList<Collective>& collectives() const;
     /// Messages that a call sends, posts or completes (a Waitall may complete many).
     [[nodiscard]] std::vector<MessageIndex> messagesOf(CallRef ref) const;
     [[nodiscard]] std::optional<CollectiveIndex> collectiveOf(CallRef ref) const;

@@ -6,8 +6,9 @@ namespace stopline::replay {
 
 namespace {
 
-std::array<PackedPages*, 8> sharedTables(TimelineData& data) {
-    return {&data.links, &data.sends, &data.recvs, &data.probes, &data.messages, &data.halves, &data.parts, &data.transfers};
+std::array<PackedPages*, 11> sharedTables(TimelineData& data) {
+    return {&data.links, &data.sends, &data.recvs, &data.probes, &data.messages, &data.halves, &data.parts, &data.transfers,
+            &data.collectives, &data.collRules, &data.calls};
 }
 
 } // namespace
@@ -33,7 +34,7 @@ std::size_t TimelineData::bytes() const {
     std::size_t sum = links.bytes() + sends.bytes() + recvs.bytes() + probes.bytes() + messages.bytes() +
                       halves.bytes() + openMessages.bytes() + collectives.bytes() + collRules.bytes() +
                       parts.bytes() + transfers.bytes() + syncEdges.bytes() + digest.bytes() + prototypes.size() * sizeof(Message) +
-                      channels.size() * sizeof(Channel);
+                      calls.bytes() + channels.size() * sizeof(Channel);
     for (const RankData& rank : ranks) {
         sum += rank.events.bytes() + rank.requests.bytes() + rank.links.bytes() +
                rank.locks.size() * sizeof(LockSpan) +
@@ -45,9 +46,6 @@ std::size_t TimelineData::bytes() const {
     }
     for (const Channel& channel : channels) {
         sum += channel.sends.bytes() + channel.recvs.bytes() + channel.probes.bytes();
-    }
-    for (const auto& chunk : calls) {
-        sum += chunk.size() * sizeof(std::uint32_t);
     }
     for (const CommEntry& entry : commEntries) {
         sum += entry.members.size() * sizeof(RankId) + entry.collectives.bytes();

@@ -51,7 +51,6 @@ struct SendHalf {
     std::uint32_t message = kNone;
     bool waitsForReceiver = false; ///< synchronous mode, or above the eager limit
     bool cancelled = false;
-    std::uint16_t padding = 0;
 };
 
 /// Receiving side of a message. Those of a rank are numbered in the order of posting.
@@ -65,7 +64,6 @@ struct RecvHalf {
     std::uint32_t message = kNone;
     std::uint32_t details = 0; ///< begin details of the posting call (of the *_init for persistent ones)
     bool cancelled = false;
-    std::array<std::uint8_t, 3> padding{};
 };
 
 /// A successful probe: it saw the message at `position` of its channel.
@@ -123,10 +121,19 @@ struct CollPart {
     std::uint32_t position = 0; ///< in Collective::members
 };
 
+/// A call of each member of a collective, in TimelineData::calls; kNone while it is unknown.
+struct CallSlots {
+    PackedArray<std::uint32_t>* table = nullptr;
+    std::size_t first = 0;
+
+    [[nodiscard]] std::uint32_t operator[](std::size_t position) const { return std::as_const(*table)[first + position]; }
+    void set(std::size_t position, std::uint32_t call) { (*table)[first + position] = call; }
+};
+
 /// What is known of a collective beyond its public face.
 struct CollRules {
-    std::uint32_t* arrived = nullptr; ///< what Collective::arrived and finished show
-    std::uint32_t* finished = nullptr;
+    CallSlots arrived; ///< what Collective::arrived and finished show
+    CallSlots finished;
     std::int32_t localCount = 0;    ///< members of the first group
     std::int32_t rootPosition = -1; ///< in members
     std::uint32_t first = kNone;    ///< lowest position that has arrived
@@ -275,12 +282,12 @@ struct TimelineData {
     PackedArray<MessageHalves> halves{kOpenPages}; ///< by message
     GrowingArray<std::uint32_t> openMessages;
     std::vector<Message> prototypes; ///< of messages, as their first half makes them
-    GrowingArray<Collective> collectives;
-    GrowingArray<CollRules> collRules; ///< by collective
+    PackedArray<Collective> collectives{kOpenPages / 4};
+    PackedArray<CollRules> collRules{kOpenPages / 4}; ///< by collective
     PackedArray<CollPart> parts;
     PackedArray<TransferHalf> transfers{kOpenPages};
     GrowingArray<SyncEdge> syncEdges;
-    std::deque<std::vector<std::uint32_t>> calls; ///< chunks, for CollRules::arrived and finished
+    PackedArray<std::uint32_t> calls{kOpenPages * 8}; ///< for CollRules::arrived and finished
     std::deque<CommEntry> commEntries; ///< among them two pseudo communicators of each job, see RankData::world
     std::unordered_map<std::uint64_t, std::uint32_t> commById;
     std::unordered_map<std::uint64_t, std::uint32_t>

@@ -35,7 +35,8 @@ struct Timeline::Impl {
     }
 
     TimelineData data;
-    MessageList messages{data};
+    MessageList messages{data.messages};
+    StoredList<Collective> collectives{data.collectives};
     Recorder recorder;
     TimeAxis axis;
     std::map<RankId, RankEnd> ends;

@@ -97,7 +97,7 @@ std::optional<CollectiveIndex> Timeline::collectiveOf(CallRef ref) const {
                 return;
             }
             const CollPart& where = std::as_const(m_impl->data).parts[id];
-            const CollRules& rules = m_impl->data.collRules[where.collective];
+            const CollRules& rules = std::as_const(m_impl->data).collRules[where.collective];
             const std::uint32_t own = ref.call.value();
             if (rules.arrived[where.position] == own || rules.finished[where.position] == own) {
                 result = CollectiveIndex{where.collective};

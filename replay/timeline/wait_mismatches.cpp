@@ -9,7 +9,7 @@ namespace stopline::replay {
 
 std::vector<WaitMismatch> waitMismatches(const Timeline& timeline) {
     std::vector<WaitMismatch> found;
-    std::vector<const Collective*> seen;
+    std::vector<CollectiveIndex> seen;
     for (std::int32_t i = 0; i < timeline.rankCount(); ++i) {
         const RankId rank{i};
         if (timeline.callCount(rank) == 0) {
@@ -21,10 +21,10 @@ std::vector<WaitMismatch> waitMismatches(const Timeline& timeline) {
             continue;
         }
         const Collective& c = timeline.collectives()[at->value()];
-        if (!c.mismatch || std::find(seen.begin(), seen.end(), &c) != seen.end()) {
+        if (!c.mismatch || std::find(seen.begin(), seen.end(), *at) != seen.end()) {
             continue;
         }
-        seen.push_back(&c);
+        seen.push_back(*at);
         WaitMismatch mismatch;
         for (std::size_t member = 0; member < c.members.size(); ++member) {
             const MaybeCall call = c.arrived[member];
