@@ -128,7 +128,8 @@ inline std::uint32_t Recorder::codeTime(std::uint8_t& lastCode, TimeNs step, Tim
     };
     const bool early = m_lastEvent < kPreciseEvents;
     const auto usual = static_cast<std::uint8_t>(~lastCode);
-    if (usual != kExactTime && distance(usual) <= (early ? std::min(m_tolerance, kExactError) : m_tolerance)) [[likely]] {
+    const bool predicted = usual != kExactTime && (usual != 0 || step == 0); // a code of 0 only made up for an error
+    if (predicted && distance(usual) <= (early ? std::min(m_tolerance, kExactError) : m_tolerance)) [[likely]] {
         m_time += kDeltaOfCode[usual];
         out[0] = static_cast<std::byte>(usual);
         return 0;
@@ -137,7 +138,7 @@ inline std::uint32_t Recorder::codeTime(std::uint8_t& lastCode, TimeNs step, Tim
     // only a signature's short steps get codes. The others are rounded as coarsely as the tolerance allows.
     const bool precise = early || m_tolerance < kExactError;
     const TimeNs allowed = precise ? kExactError : m_tolerance;
-    const bool typical = usual == kExactTime ? step < allowed : delta < kDeltaOfCode[usual] && step < kDeltaOfCode[usual] / 2;
+    const bool typical = !predicted ? step < allowed : delta < kDeltaOfCode[usual] && step < kDeltaOfCode[usual] / 2;
     const std::uint8_t code = codeOfDelta(precise ? delta : step);
     if ((precise || typical) && distance(code) <= allowed) {
         lastCode = static_cast<std::uint8_t>(~code);
