@@ -45,7 +45,7 @@ struct Options {
                              QStringLiteral("name")};
     QCommandLineOption historyEvents{
         QStringLiteral("history-events"),
-        QStringLiteral("Maximum number of events to keep, over all ranks (default 40000000; 0 keeps all). The oldest are "
+        QStringLiteral("Maximum number of events to keep, over all ranks (default 500000000; 0 keeps all). The oldest are "
                        "dropped."),
         QStringLiteral("count")};
     QCommandLineOption replayBy{
