@@ -170,6 +170,9 @@ TEST(Reader, AnOccasionalWaitLeavesTheShortStepsAlone) {
     TimeNs time = 0;
     for (std::size_t event = 0; event < 20'000; ++event) {
         mapping.recorder.append(sendDetails(1), time += stepBefore(event));
+        if (event == 4500) {
+            mapping.recorder.flush(); // forgets the codes of the first events, which follow another rule
+        }
     }
     RankReader reader;
     ASSERT_EQ(reader.update(mapping.image()), "");
