@@ -393,7 +393,9 @@ std::vector<BreakpointTable::Inserted> BreakpointTable::insertedIn(const RankPro
     const RankId id = rank->rank();
     std::vector<Inserted> all;
     for (const BreakpointState& state : m_breakpoints) {
-        if (const Copy& copy = state.on(id); !copy.numbers.isEmpty()) {
+        // A watched local waits while the rank is in a function that it has called.
+        const bool waits = state.wantedOn(id) && state.watched.contains(id) && state.watched.at(id).bytes > 0;
+        if (const Copy& copy = state.on(id); waits || !copy.numbers.isEmpty()) {
             const bool misses =
                 state.shown.ignore > 0 || (state.late.contains(id) && copy.since >= rank->view().place.event);
             all.push_back({state.shown, copy.numbers,

@@ -266,7 +266,14 @@ void OriginCommands::readOperands(const seek::Link& last, seek::Address address)
                 !name.isEmpty() && last.kind == LinkKind::Assigned) {
                 end.what = tr("assigned to %1").arg(name);
             }
-            end.what += QStringLiteral(": ") + found.value()[u"statement"].toString();
+            if (const QString statement = found.value()[u"statement"].toString(); !statement.isEmpty()) {
+                end.what += QStringLiteral(": ") + statement;
+            }
+            const QString optimised = tr("the code is optimised, so a line may be a neighbouring one, and "
+                                         "operands may be missing or wrong; compile with -O0");
+            if (found.value()[u"optimised"].toBool() && !m_chain.notes.contains(optimised)) {
+                m_chain.notes << optimised;
+            }
             for (const QJsonValue operand : found.value()[u"operands"].toArray()) {
                 const Scalar scalar = Scalar::fromJson(operand);
                 m_chain.choices.append({end.rank,

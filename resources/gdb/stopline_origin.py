@@ -1,5 +1,6 @@
 """The memory of an expression, and the operands of the statement that is about to write a value."""
 import contextlib
+import re
 from typing import Any, Dict, Iterator, List, Optional
 
 import gdb  # type: ignore
@@ -157,4 +158,6 @@ def explain(path: str, line: int, address: int, written: str, assigns: bool) -> 
         if any(own):
             choices, names = [choice], names + own
     operands = [cell for choice in choices for cell in _operands(choice, address, written)]
-    return {"statement": text, "target": next(filter(None, names), ""), "operands": operands}
+    levels = re.findall(r" -O(\w*)", getattr(gdb.selected_frame().find_sal().symtab, "producer", None) or "")
+    return {"statement": text, "target": next(filter(None, names), ""), "operands": operands,
+            "optimised": levels[-1:] not in ([], ["0"])}

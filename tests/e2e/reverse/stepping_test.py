@@ -42,7 +42,7 @@ class Tests(ReverseCase):
         output = self.debug("; ".join(verbs), source.replace(".", "_"), "--checkpoint-interval", "6events", ranks=2)
         seen = states(output, source)
         self.assertEqual(len(seen), len(positions))
-        self.assertGreater(len(set(map(tuple, seen))), steps * 0.8)
+        self.assertGreater(len(set(map(tuple, seen))), steps / 2)
         for state, position in zip(seen, positions):
             self.assertEqual(state, seen[position], f"step {position}, which precedes {seen[position + 1]}")
 

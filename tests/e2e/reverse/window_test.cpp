@@ -25,9 +25,9 @@ using namespace Qt::StringLiterals;
 class ReverseWindowTest : public QObject {
     Q_OBJECT
 
-    static constexpr int kAverageLine = @AVG @;
-    static constexpr int kCopyLine = @COPY @;
-    static constexpr int kPrintLine = @PRINT @;
+    static constexpr int kAverageLine = 19;
+    static constexpr int kCopyLine = 20;
+    static constexpr int kPrintLine = 22;
 
     QTemporaryDir m_folder;
     std::unique_ptr<Session> m_session;
