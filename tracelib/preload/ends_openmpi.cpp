@@ -21,8 +21,9 @@ extern "C" __attribute__((visibility("hidden"))) void* stoplineBeforeFatal(int w
         const int known = which == kAbort ? directCode : code == nullptr ? MPI_SUCCESS : *code;
         // Asked for a code that is none, Open MPI would come here again.
         const bool any = which == kAbort && (known < 0 || known > MPI_ERR_LASTCODE);
+        const bool finalized = rank.phase == Phase::Finalized; // then any question leads here again
         stopBeforeEnd(stopline::trace::StopReason::MpiError,
-                      static_cast<int>(any ? stopline::trace::ErrorClass::Unlisted : errorClass(known)));
+                      finalized ? 0 : static_cast<int>(any ? stopline::trace::ErrorClass::Unlisted : errorClass(known)));
     }
     void* next = nextDefinition(kNames[which]);
     if (next == nullptr) {
