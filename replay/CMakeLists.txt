@@ -24,7 +24,7 @@ file(CONFIGURE OUTPUT reapply_assignments.inc CONTENT "R\"script(@script@)script
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS session/reapply_assignments.py)
 target_include_directories(stopline_session PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
 stopline_component(stopline_inspect inspect QT core USES stopline_session)
-stopline_library_name(stopline_replay stopline_inspect stopline_export stopline_qt)
+stopline_library_name(stopline_replay stopline_inspect stopline_export stopline_report stopline_qt)
 
 option(STOPLINE_OTF2 "Export to OTF2 where libopen-trace-format2-dev is there" ON)
 if(STOPLINE_OTF2)

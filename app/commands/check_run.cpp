@@ -7,7 +7,6 @@
 #include "replay/job/recording_job.h"
 #include "replay/symbols/stack_sample.h"
 
-#include <csignal>
 #include <cstdio>
 
 namespace stopline::app {
@@ -96,8 +95,7 @@ void CheckRun::endJob(RecordingJob& job, std::string_view why) {
         }
     }
     job.setEndedBy(QString::fromLatin1(why));
-    job.signalLauncher(SIGTERM);
-    QTimer::singleShot(std::chrono::seconds(5), &job, [&job] { job.signalLauncher(SIGKILL); });
+    job.kill();
 }
 
 void CheckRun::onOutput(int stream, const QByteArray& bytes) {

@@ -1,35 +1,15 @@
 #include "replay/findings/check_results.h"
 
-#include "tracelib/format/values.h"
+#include "replay/findings/check_records.h"
 
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
-namespace {
-
-/// Returns the event of the log's last item.
-template <typename Visit>
-EventIndex forEachCheckRecord(const Evidence& evidence, RankId rank, Visit visit) {
-    const QByteArray& values = evidence.ranks[std::size_t(rank.value())].values;
-    trace::ValueReader log(reinterpret_cast<const std::byte*>(values.constData()),
-                           std::size_t(values.size()));
-    for (trace::CheckRecord record; log.kind() != trace::ValueKind::None; log.next()) {
-        if (log.kind() == trace::ValueKind::Check && log.value() > 0 &&
-            trace::decodeCheckRecord({log.bytes(), std::size_t(log.value())}, record)) {
-            visit(record);
-        }
-    }
-    return EventIndex(log.event());
-}
-
-} // namespace
-
 CheckResults::CheckResults(const Evidence& evidence, RankId rank) : m_evidence(evidence), m_rank(rank) {
-    const EventIndex last =
-        forEachCheckRecord(evidence, rank, [this](const trace::CheckRecord& record) { add(record); });
-    const auto bytes = std::size_t(evidence.ranks[std::size_t(rank.value())].values.size());
-    if (!m_changes.empty() && bytes + trace::kMaxRandomBytes >= trace::kValueBytes) {
+    const EventIndex last = forEachCheckRecord(evidence.valuesOf(rank),
+                                               [this](const trace::CheckRecord& record) { add(record); });
+    if (!m_changes.empty() && isFullLog(evidence.valuesOf(rank))) {
         m_cutOff = last;
     }
 }
@@ -100,7 +80,7 @@ bool mayGetHelpFromThread(const Evidence& evidence, RankId rank) {
     }
     bool checked = false;
     bool threads = false;
-    forEachCheckRecord(evidence, rank, [&](const trace::CheckRecord& record) {
+    forEachCheckRecord(evidence.valuesOf(rank), [&](const trace::CheckRecord& record) {
         checked = true;
         threads = threads || record.kind == trace::CheckRecord::Kind::Threads;
     });

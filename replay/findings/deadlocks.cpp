@@ -34,7 +34,6 @@ class DeadlockSearch {
     Deadlock report(FindingList& findings) const {
         Deadlock found;
         WaitGraph graph;
-        std::set<RankId> awaitedByAny;
         for (std::int32_t i = 0; i < m_timeline.rankCount(); ++i) {
             const RankId rank(i);
             if (const QVector<RankId> awaited = awaitedBy(m_ranks[std::size_t(i)]); !awaited.isEmpty()) {
@@ -43,14 +42,13 @@ class DeadlockSearch {
                 found.threadMayHelp = found.threadMayHelp ||
                                       (!m_evidence.finalizes(rank) && mayGetHelpFromThread(m_evidence, rank));
                 graph.add(m_evidence.side(call), awaited, detailOf(call));
-                awaitedByAny.insert(awaited.begin(), awaited.end());
             }
         }
         // Waiting in MPI_Finalize for a rank that skips it is no second defect.
         if (std::ranges::all_of(found.ranks, [this](RankId rank) { return m_evidence.finalizes(rank); })) {
             return {};
         }
-        for (const RankId rank : awaitedByAny) {
+        for (const RankId rank : graph.awaited()) {
             if (m_ranks[std::size_t(rank.value())].gone) {
                 FindingSide side = m_evidence.lastSide(rank);
                 side.action = m_evidence.finalizes(rank) ? u"finished"_s : u"exited without MPI_Finalize"_s;
@@ -87,6 +85,9 @@ class DeadlockSearch {
             (m_timeline.hasThreads(rank) && !m_evidence.finalizes(rank))) {
             return;
         }
+        if (activity != Activity::Stuck && mayAwaitCancellation(*call)) {
+            return;
+        }
         state.clauses = m_timeline.waits(*call);
         if (activity != Activity::Stuck) {
             std::erase_if(state.clauses, [](const WaitClause& clause) {
@@ -97,6 +98,65 @@ class DeadlockSearch {
         } else if (state.clauses.empty()) {
             explainStay(*call, state);
         }
+        for (const Timeline::Awaited& one : openWorkOf(*call)) {
+            const Message message = one.message ? m_timeline.messages()[one.message->value()] : Message();
+            if (message.sender == rank && message.state == MessageState::Unreceived &&
+                wildcardMayTake(message, activity == Activity::Stuck)) {
+                std::erase_if(state.clauses, [&](const WaitClause& clause) {
+                    return std::ranges::count(clause.ranks, message.receiver.value()) > 0;
+                });
+            }
+        }
+    }
+
+    [[nodiscard]] std::vector<Timeline::Awaited> openWorkOf(CallRef call) const {
+        std::vector<Timeline::Awaited> open = m_timeline.awaited(call);
+        for (const MessageIndex message : m_timeline.messagesOf(call)) {
+            open.push_back({message, std::nullopt, false});
+        }
+        if (const auto collective = m_timeline.collectiveOf(call)) {
+            open.push_back({std::nullopt, collective, false});
+        }
+        return open;
+    }
+
+    /// The timeline learns of a cancellation only when the wait returns.
+    [[nodiscard]] bool mayAwaitCancellation(CallRef call) const {
+        constexpr std::uint32_t kRecentCalls = 1024;
+        const std::uint32_t end = m_evidence.classOf(call) == trace::CallClass::Wait ? call.call.value() : 0;
+        for (std::uint32_t i = end - std::min(end, kRecentCalls); i < end; ++i) {
+            if (m_evidence.classOf({call.rank, CallIndex(i)}) == trace::CallClass::Cancel) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// The timeline matches a wildcard receive only when it completes. If there are more messages than such
+    /// receives, a sender that is stuck is one of those left over.
+    [[nodiscard]] bool wildcardMayTake(const Message& sent, bool stuck) {
+        if (m_openByReceiver.empty()) {
+            for (const MessageIndex index : m_timeline.openMessages()) {
+                const Message message = m_timeline.messages()[index.value()];
+                if (message.state == MessageState::Unreceived ||
+                    (message.state == MessageState::Unsent &&
+                     (message.wildcardSource || message.wildcardTag))) {
+                    m_openByReceiver[{message.receiver, message.state}].push_back(message);
+                }
+            }
+        }
+        const auto fits = [](const Message& receive, const Message& send) {
+            return receive.commId == send.commId &&
+                   (receive.wildcardSource || receive.sender == send.sender) &&
+                   (receive.wildcardTag || receive.tag == send.tag);
+        };
+        const std::vector<Message>& receives = m_openByReceiver[{sent.receiver, MessageState::Unsent}];
+        const auto first =
+            std::ranges::find_if(receives, [&](const Message& one) { return fits(one, sent); });
+        return first != receives.end() &&
+               (!stuck || std::ranges::count_if(m_openByReceiver[{sent.receiver, MessageState::Unreceived}],
+                                                [&](const Message& one) { return fits(*first, one); }) <=
+                              std::ssize(receives));
     }
 
     /// The call could have returned by buffering, but it stays. So it waits for one of those that MPI may
@@ -107,15 +167,8 @@ class DeadlockSearch {
             trace::createsRequest(kind)) {
             return;
         }
-        std::vector<Timeline::Awaited> open = m_timeline.awaited(call);
-        for (const MessageIndex message : m_timeline.messagesOf(call)) {
-            open.push_back({message, std::nullopt, false});
-        }
-        if (const auto collective = m_timeline.collectiveOf(call)) {
-            open.push_back({std::nullopt, collective, false});
-        }
         WaitClause clause;
-        for (const Timeline::Awaited& one : open) {
+        for (const Timeline::Awaited& one : openWorkOf(call)) {
             if (one.collective && !one.done) {
                 addMembers(*one.collective, call.rank, clause);
             } else if (one.message && !one.done) {
@@ -187,6 +240,7 @@ class DeadlockSearch {
     const Timeline& m_timeline;
     std::vector<State> m_ranks;
     std::map<CollectiveIndex, bool> m_mismatched;
+    std::map<std::pair<RankId, MessageState>, std::vector<Message>> m_openByReceiver;
 };
 
 } // namespace

@@ -46,8 +46,22 @@ FindingSide Evidence::side(RankId rank, EventIndex event, CodeAddress site) cons
     return found;
 }
 
+FindingSource Evidence::scriptLine(CallRef call) const {
+    return m_scriptLines.try_emplace(call.rank, valuesOf(call.rank))
+        .first->second.of(arguments(call).thread, timeline.call(call).begin);
+}
+
+CodeAddress Evidence::siteOf(CallRef call) const {
+    constexpr unsigned kAddressBits = 47;
+    return CodeAddress(arguments(call).site.value() | std::uint64_t(scriptLine(call).line) << kAddressBits);
+}
+
 FindingSide Evidence::side(CallRef call) const {
     FindingSide found = side(call.rank, timeline.call(call).begin, arguments(call).site);
+    if (const FindingSource script = scriptLine(call); script.line > 0) {
+        found.source = script;
+        found.site = script.file + u':' + QString::number(script.line);
+    }
     found.after = false;
     found.action = detailsText(arguments(call));
     found.site += nameOf(call);

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/findings/finding.h"
+#include "replay/findings/script_lines.h"
 
 namespace stopline::replay {
 
@@ -31,6 +31,11 @@ struct Evidence {
     bool timedOut = false;
 
     [[nodiscard]] Activity activity(RankId rank) const { return ranks[std::size_t(rank.value())].activity; }
+    [[nodiscard]] const QByteArray& valuesOf(RankId rank) const {
+        return ranks[std::size_t(rank.value())].values;
+    }
+    /// Equal for the calls of one rank from one place in the program.
+    [[nodiscard]] CodeAddress siteOf(CallRef call) const;
     [[nodiscard]] const trace::EventDetails& arguments(CallRef call) const;
     [[nodiscard]] const trace::EventDetails& results(CallRef call) const;
     [[nodiscard]] trace::CallClass classOf(CallRef call) const {
@@ -47,6 +52,11 @@ struct Evidence {
     [[nodiscard]] FindingSide side(RankId rank, EventIndex event, CodeAddress site) const;
     /// The rank's last call, if it has made one.
     [[nodiscard]] FindingSide lastSide(RankId rank) const;
+
+  private:
+    [[nodiscard]] FindingSource scriptLine(CallRef call) const;
+
+    mutable std::map<RankId, ScriptLines> m_scriptLines;
 };
 
 /// Why `stopline check` ended a rank, as its recording says.

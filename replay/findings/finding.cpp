@@ -80,6 +80,12 @@ QString Finding::extentText() const {
            (count < 2 ? QString() : (mayBeMore ? u", at least %1 times"_s : u", %1 times"_s).arg(count));
 }
 
+QString FindingList::keyOf(FindingKind kind, QStringList sites) {
+    sites.sort();
+    sites.removeDuplicates();
+    return QString::number(int(kind)) + u' ' + sites.join(u'\n');
+}
+
 Finding& FindingList::add(FindingKind kind, const QString& text, std::vector<FindingSide> sides,
                           std::uint64_t count) {
     QStringList sites;
@@ -88,10 +94,7 @@ Finding& FindingList::add(FindingKind kind, const QString& text, std::vector<Fin
         sites << side.site;
         ranks << side.ranks;
     }
-    sites.sort();
-    sites.removeDuplicates();
-    const auto [entry, isNew] =
-        m_bySites.try_emplace(QString::number(int(kind)) + u' ' + sites.join(u'\n'), m_findings.size());
+    const auto [entry, isNew] = m_bySites.try_emplace(keyOf(kind, sites), m_findings.size());
     if (isNew) {
         m_findings.push_back({kind,
                               findingRules()[std::size_t(kind)].level,
@@ -127,7 +130,13 @@ bool FindingList::hasErrors() const {
 }
 
 std::vector<Finding> FindingList::sorted() const {
-    std::vector<Finding> findings = m_findings;
+    // A buffer that is too small runs into its neighbour. That is one defect.
+    const auto isConsequence = [this](const Finding& one) {
+        return one.kind == FindingKind::BufferOverlap &&
+               m_bySites.contains(keyOf(FindingKind::BufferTooSmall, {one.sides.front().site}));
+    };
+    std::vector<Finding> findings;
+    std::ranges::remove_copy_if(m_findings, std::back_inserter(findings), isConsequence);
     std::ranges::stable_sort(findings, {}, [](const Finding& one) { return std::pair(one.level, one.kind); });
     return findings;
 }

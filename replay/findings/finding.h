@@ -101,6 +101,8 @@ class FindingList {
     [[nodiscard]] std::vector<Finding> sorted() const;
 
   private:
+    [[nodiscard]] static QString keyOf(FindingKind kind, QStringList sites);
+
     std::vector<Finding> m_findings;
     std::map<QString, std::size_t> m_bySites;
 };

@@ -38,9 +38,10 @@ const SentNan& earliestNan(const Timeline& timeline, std::vector<SentNan>& all) 
 
 void reportNan(const Evidence& evidence, const SentNan& nan, FindingList& findings) {
     const trace::EventDetails& sent = evidence.arguments(nan.call);
+    const CodeAddress site = evidence.siteOf(nan.call);
     std::uint64_t repeats = 1;
     for (std::uint32_t i = 0; i < nan.call.call.value(); ++i) {
-        repeats += evidence.arguments({nan.call.rank, CallIndex(i)}).site == sent.site ? 1 : 0;
+        repeats += evidence.siteOf({nan.call.rank, CallIndex(i)}) == site ? 1 : 0;
     }
     std::vector<FindingSide> sides{evidence.side(nan.call)};
     for (const MessageIndex index : evidence.timeline.messagesOf(nan.call)) {

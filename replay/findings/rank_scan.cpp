@@ -89,7 +89,7 @@ void RankScan::reportLeaks(FindingList& findings) const {
     };
     std::map<std::pair<FindingKind, CodeAddress>, Leak> leaks;
     const auto count = [&](FindingKind kind, CallRef call, const QString& noun) {
-        ++leaks.try_emplace({kind, m_evidence.arguments(call).site}, Leak{call, 0, noun}).first->second.count;
+        ++leaks.try_emplace({kind, m_evidence.siteOf(call)}, Leak{call, 0, noun}).first->second.count;
     };
     for (const RequestTracker::Open& request : m_requests.open()) {
         if (!m_listsCut && !m_failed.contains(request.madeBy)) {

@@ -147,7 +147,7 @@ void UnbufferedRun::report(const std::vector<RankId>& cycle, FindingList& findin
     std::vector<std::pair<RankId, CodeAddress>> places;
     places.reserve(cycle.size());
     for (const RankId rank : cycle) {
-        places.emplace_back(rank, m_evidence.arguments({rank, CallIndex(at(rank).call)}).site);
+        places.emplace_back(rank, m_evidence.siteOf({rank, CallIndex(at(rank).call)}));
     }
     const std::uint32_t repeats = ++m_repeats[places];
     if (repeats > trace::kMostRepeats) {

@@ -61,9 +61,9 @@ class UnmatchedSearch {
 
     void findLostMessages() {
         for (auto first = m_sent.begin(); first != m_sent.end();) {
-            const CodeAddress site = m_evidence.arguments(*first->send).site;
+            const CodeAddress site = m_evidence.siteOf(*first->send);
             const auto next = std::find_if(first, m_sent.end(), [&](const Message& one) {
-                return one.sender != first->sender || m_evidence.arguments(*one.send).site != site;
+                return one.sender != first->sender || m_evidence.siteOf(*one.send) != site;
             });
             m_findings.add(
                 FindingKind::MessageLeak,

@@ -1,16 +1,19 @@
 #include "replay/findings/wait_graph.h"
 
-#include <set>
-
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
 void WaitGraph::add(FindingSide side, const QVector<RankId>& awaited, const QString& detail) {
+    m_awaited.insert(awaited.begin(), awaited.end());
     m_members.push_back({std::move(side), awaited, detail});
 }
 
-/// The likeliest cause comes first: the smallest group that is neither finished nor finalising.
+bool WaitGraph::isAwaited(const Member& group) const {
+    return std::ranges::any_of(group.side.ranks, [this](RankId rank) { return m_awaited.contains(rank); });
+}
+
+/// The likeliest cause comes first: the smallest group that others wait for and that is still at work.
 std::vector<WaitGraph::Member> WaitGraph::groups() const {
     std::vector<Member> found;
     for (const Member& member : m_members) {
@@ -27,9 +30,9 @@ std::vector<WaitGraph::Member> WaitGraph::groups() const {
             }
         }
     }
-    std::ranges::stable_sort(found, {}, [](const Member& one) {
-        return std::tuple(one.awaited.isEmpty() || one.side.action == u"MPI_Finalize", one.side.ranks.size(),
-                          one.side.action == u"MPI_Barrier");
+    std::ranges::stable_sort(found, {}, [this](const Member& one) {
+        return std::tuple(one.awaited.isEmpty(), !isAwaited(one), one.side.action == u"MPI_Finalize",
+                          one.side.ranks.size(), one.side.action == u"MPI_Barrier");
     });
     return found;
 }
@@ -60,7 +63,8 @@ Finding& WaitGraph::report(FindingKind kind, const QString& sentence,
     if (all.size() > kGroupsInText) {
         parts << u"others are at %1 more places"_s.arg(all.size() - kGroupsInText);
     } else if (const auto odd = std::ranges::find_if(all, alone);
-               all.size() == 2 && std::ranges::count_if(all, alone) == 1 && !odd->awaited.isEmpty()) {
+               all.size() == 2 && std::ranges::count_if(all, alone) == 1 && !odd->awaited.isEmpty() &&
+               isAwaited(*odd)) {
         parts << u"%1 is the odd one out"_s.arg(ranksPhrase(odd->side.ranks));
     }
 

@@ -2,6 +2,8 @@
 
 #include "replay/findings/evidence.h"
 
+#include <set>
+
 namespace stopline::replay {
 
 /// Ranks that wait for each other, grouped by their call sites.
@@ -12,6 +14,7 @@ class WaitGraph {
     /// `verbs` is "waits" and "wait", or the like. `sentence` has %1 for the list of the groups.
     Finding& report(FindingKind kind, const QString& sentence, const std::pair<QString, QString>& verbs,
                     FindingList& findings);
+    [[nodiscard]] const std::set<RankId>& awaited() const { return m_awaited; }
 
   private:
     struct Member {
@@ -20,8 +23,10 @@ class WaitGraph {
         QString detail;
     };
     [[nodiscard]] std::vector<Member> groups() const;
+    [[nodiscard]] bool isAwaited(const Member& group) const;
 
     std::vector<Member> m_members;
+    std::set<RankId> m_awaited;
 };
 
 } // namespace stopline::replay

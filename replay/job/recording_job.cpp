@@ -159,6 +159,20 @@ void RecordingJob::signalLauncher(int signal) {
     }
 }
 
+void RecordingJob::kill() {
+    // Open MPI 4's mpirun takes a second to end a job, and may crash or hang if a rank is in MPI_Finalize.
+    // On one host the agents can do without it.
+    m_launcherStopped = !m_ranks.empty() && QFile::symLinkTarget(QStringLiteral("/proc/%1/exe").arg(m_launcherPid)).endsWith(u"/orterun") &&
+                        std::ranges::all_of(m_ranks, [](const auto& rank) { return rank && rank->link && !rank->link->hello().remote; });
+    signalLauncher(m_launcherStopped ? SIGSTOP : SIGTERM);
+    for (const auto& rank : m_ranks) {
+        if (m_launcherStopped && !rank->complete) {
+            rank->link->kill();
+        }
+    }
+    QTimer::singleShot(kPatienceMs, this, [this] { signalLauncher(SIGKILL); });
+}
+
 RecordingJob::Rank* RecordingJob::rankOf(std::int32_t number) const {
     const auto index = static_cast<std::size_t>(number);
     return number >= 0 && index < m_ranks.size() ? m_ranks[index].get() : nullptr;
@@ -342,6 +356,9 @@ void RecordingJob::onEnded(Rank& rank) {
 /// Its agent has gone. When that was killed, the rank died with it, and what it has recorded is still in its
 /// mapping.
 void RecordingJob::onClosed(Rank& rank) {
+    if (m_launcherStopped && std::ranges::none_of(m_ranks, [](const auto& one) { return one && one->link && one->link->connected(); })) {
+        signalLauncher(SIGKILL);
+    }
     if (rank.complete) {
         return;
     }

@@ -62,6 +62,8 @@ class RecordingJob : public QObject {
     void setEndedBy(const QString& what) { m_endedBy = what; }
     /// Gives a signal to the launcher. The job may end by it; finished() follows then.
     void signalLauncher(int signal);
+    /// Ends a job that hangs, as quickly as its launcher allows.
+    void kill();
     /// A signal asked for the end: what is said and waited for is kept short.
     [[nodiscard]] bool over() const { return m_over; }
 
@@ -113,6 +115,7 @@ class RecordingJob : public QObject {
     QElapsedTimer m_clock;
     qint64 m_started = 0; ///< ns since 1970
     int m_exitCode = 0;
+    bool m_launcherStopped = false;
     bool m_launcherDone = false;
     bool m_startFailed = false;
     quint64 m_jitter = 0;

@@ -21,6 +21,9 @@ namespace stopline::replay {
 
 namespace {
 
+/// Further requests and messages of one rank and call site are only counted.
+constexpr int kListedPerSite = 10;
+
 QString fromPath(const std::string& text) {
     return QString::fromStdString(text);
 }
@@ -271,10 +274,15 @@ class Summary {
                                                     QStringLiteral("receive waits, not sent"), QString()};
         const auto open = m_timeline.openMessages();
         std::uint64_t early = 0;
+        std::map<std::pair<RankId, CodeAddress>, int> perSite;
         for (const MessageIndex index : open) {
             const Message& message = m_timeline.messages()[index.value()];
             if (message.state == MessageState::Early && m_loaded.latest != 0) {
                 ++early; // left out is what would tell whether it is unmatched
+                continue;
+            }
+            if (const MaybeCall call = message.send ? message.send : message.post;
+                call && ++perSite[{call->rank, m_timeline.details(call->rank, m_timeline.call(*call).beginDetails).site}] > kListedPerSite) {
                 continue;
             }
             QString text = QStringLiteral("%1 -> %2  %3")
@@ -289,6 +297,9 @@ class Summary {
                 text += QStringLiteral("  into ") + callText(*message.post);
             }
             item(text);
+        }
+        for (const auto& [place, count] : perSite) {
+            listRest(place.first, place.second, count);
         }
         if (early != 0) {
             item(QStringLiteral("%1 whose other half, if any, is older").arg(early));
@@ -305,15 +316,28 @@ class Summary {
         }
     }
 
+    void listRest(RankId rank, CodeAddress site, int count) {
+        if (count > kListedPerSite) {
+            item(QStringLiteral("rank %1: %2 more from %3").arg(rankText(rank)).arg(count - kListedPerSite).arg(where(rank, site)));
+        }
+    }
+
     void requests() {
         title(QStringLiteral("Open requests"));
         bool any = false;
         for (int i = 0; i < m_loaded.file.rankCount(); ++i) {
+            std::map<CodeAddress, int> perSite;
             for (const RequestTracker::Open& request : m_tallies[static_cast<std::size_t>(i)].open) {
                 any = true;
+                if (++perSite[request.begin.site] > kListedPerSite) {
+                    continue;
+                }
                 item(callText(RankId{i}, request.madeBy, request.begin) +
                      (request.persistent ? QStringLiteral("  (persistent, started)") : QString()) +
                      (request.cancelled ? QStringLiteral("  (cancelled)") : QString()));
+            }
+            for (const auto& [site, count] : perSite) {
+                listRest(RankId{i}, site, count);
             }
         }
         if (!any) {

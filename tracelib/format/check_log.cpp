@@ -32,6 +32,8 @@ void forEachCheckField(Record& record, Field field) {
         field(record.problem, std::uint64_t(RankProblem::Count) - 1);
         field(record.count);
         mark(record.other);
+    } else if (record.kind == CheckRecord::Kind::Line) {
+        field(record.count);
     } else if (record.kind == CheckRecord::Kind::Types) {
         signature(record.sent);
         signature(record.received);

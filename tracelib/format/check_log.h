@@ -82,6 +82,7 @@ struct CheckRecord {
         Types,   ///< sent, received, operation; they hold for later calls of that thread from that site too
         Buffer,  ///< buffer, its datatype in `sent`, the program or library in `text`
         Threads, ///< the program has further threads that may call MPI at any time
+        Line, ///< a Python line in `count`, and its file in `text` if that changed; it holds until the next
         Count
     };
     Kind kind = Kind::Started;

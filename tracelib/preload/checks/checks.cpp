@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/checks/arguments.h"
 #include "tracelib/preload/checks/call_buffers.h"
+#include "tracelib/preload/checks/python_lines.h"
 #include "tracelib/preload/frame.h"
 #include "tracelib/preload/spin_lock.h"
 
@@ -109,6 +110,7 @@ class RankChecker {
     }
 
     Reporter& reporter() { return m_reporter; }
+    PythonLines& python() { return m_python; }
     TypeCatalog& types() { return m_types; }
     OpenBuffers& openBuffers() { return m_open; }
 
@@ -192,6 +194,7 @@ class RankChecker {
 
     Reporter m_reporter;
     ProcessMemory m_memory;
+    PythonLines m_python;
     TypeCatalog m_types;
     CallBuffers m_buffers{m_reporter, m_memory, m_types};
     OpenBuffers m_open{m_reporter, m_memory};
@@ -236,14 +239,18 @@ void checkBefore(const CallSpec& spec, CodeAddress site, const void* frame,
     if (thread.tid == 0) {
         registerThread();
     }
+    const bool continuesPoll = spec.events == Events::Poll && (rank.openPolls.load() >> pollSlot() & 1U) != 0;
+    const PythonLines::Line line = rankChecker->python().lineOf(continuesPoll ? CodeAddress(0) : site);
     const CheckScope scope;
     CheckedCall& call = current.call;
     call.spec = &spec;
     std::ranges::copy(arguments, call.words);
-    const bool continuesPoll = spec.events == Events::Poll && (rank.openPolls.load() >> pollSlot() & 1U) != 0;
     call.mark = {continuesPoll ? call.mark.event : rank.recorder.lastEvent(), thread.ordinal, site.value(),
                  true};
     call.stackPointer = toWord(frame);
+    if (!continuesPoll) {
+        rankChecker->python().log(call.mark, line);
+    }
     rankChecker->before(call);
 }
 

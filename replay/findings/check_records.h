@@ -1,0 +1,29 @@
+#pragma once
+
+#include "tracelib/format/check_log.h"
+#include "tracelib/format/values.h"
+
+#include <QByteArray>
+
+namespace stopline::replay {
+
+/// Visits the sound check records of a value log. Returns the event of the log's last item.
+template <typename Visit>
+EventIndex forEachCheckRecord(const QByteArray& values, Visit visit) {
+    trace::ValueReader log(reinterpret_cast<const std::byte*>(values.constData()),
+                           std::size_t(values.size()));
+    for (trace::CheckRecord record; log.kind() != trace::ValueKind::None; log.next()) {
+        if (log.kind() == trace::ValueKind::Check && log.value() > 0 &&
+            trace::decodeCheckRecord({log.bytes(), std::size_t(log.value())}, record)) {
+            visit(record);
+        }
+    }
+    return EventIndex(log.event());
+}
+
+/// The rank had no room for further records.
+[[nodiscard]] inline bool isFullLog(const QByteArray& values) {
+    return std::size_t(values.size()) + trace::kMaxRandomBytes >= trace::kValueBytes;
+}
+
+} // namespace stopline::replay

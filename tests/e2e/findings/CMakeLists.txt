@@ -1,0 +1,37 @@
+include(${CMAKE_SOURCE_DIR}/resources/mpich.cmake)
+
+set(folder ${CMAKE_CURRENT_BINARY_DIR})
+set(built)
+file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} cases/* programs/*.c)
+foreach(source IN LISTS sources ITEMS ../faithful/programs/receive_other_than_probed.f90)
+    cmake_path(GET source STEM name)
+    set(compiler ${STOPLINE_MPICC})
+    if(source MATCHES "f90$")
+        set(compiler ${STOPLINE_MPIFORT})
+    endif()
+    stopline_mpi_program(${folder}/${name} COMPILER ${compiler} SOURCES ${source} OPTIONS -fopenmp)
+    list(APPEND built ${folder}/${name})
+endforeach()
+
+stopline_python_tests(cases TIMEOUT 120)
+stopline_python_tests(check TIMEOUT 120)
+if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
+    foreach(name misuse lawful)
+        stopline_mpi_program(${folder}/mpich/${name} COMPILER ${STOPLINE_MPICC_MPICH} SOURCES programs/${name}.c)
+        list(APPEND built ${folder}/mpich/${name})
+    endforeach()
+    add_test(NAME e2e.check.mpich COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/check_test.py
+        -k arguments -k buffers -k types -k lawful -k deadlock)
+    set_tests_properties(e2e.check.mpich PROPERTIES LABELS "e2e;findings" TIMEOUT 120
+        ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_MPICH=${STOPLINE_MPIRUN_MPICH}")
+endif()
+add_custom_target(stopline_findings_programs ALL DEPENDS ${built})
+
+find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
+add_executable(findings_window_test window_test.cpp)
+set_target_properties(findings_window_test PROPERTIES AUTOMOC ON)
+target_link_libraries(findings_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
+target_compile_definitions(findings_window_test PRIVATE PROGRAMS="${folder}")
+add_test(NAME e2e.findings.window COMMAND findings_window_test)
+set_tests_properties(e2e.findings.window PROPERTIES LABELS "e2e;findings" TIMEOUT 180
+    ENVIRONMENT "QT_QPA_PLATFORM=offscreen;${root_environment}")

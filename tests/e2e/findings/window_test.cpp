@@ -1,0 +1,95 @@
+// The banner and the Findings panel on real ranks.
+#include "app/views/findings_dock.h"
+#include "app/views/wait_graph_view.h"
+#include "app/widgets/look.h"
+#include "app/window/main_window.h"
+#include "replay/session/session_parts.h"
+
+#include <QAbstractButton>
+#include <QTemporaryDir>
+#include <QTest>
+#include <QTreeView>
+
+using namespace stopline;
+using namespace stopline::app;
+using namespace stopline::replay;
+using namespace Qt::StringLiterals;
+
+#define SOON(condition) QVERIFY2(QTest::qWaitFor([&] { return condition; }, 30000), #condition)
+
+class FindingsWindowTest : public QObject {
+    Q_OBJECT
+
+    QTemporaryDir m_folder;
+    std::unique_ptr<Session> m_session;
+    std::unique_ptr<MainWindow> m_window;
+    FindingsDock* m_dock = nullptr;
+
+    void open(const QString& program) {
+        m_session = std::make_unique<Session>();
+        m_window = std::make_unique<MainWindow>(m_session.get(), MainWindow::Memory::None);
+        m_dock = m_window->findChild<FindingsDock*>();
+        LaunchSpec launch;
+        launch.program = QStringLiteral(PROGRAMS "/") + program;
+        launch.ranks = 2;
+        launch.workingDirectory = m_folder.path();
+        m_window->setLaunch(launch);
+        m_window->show();
+    }
+
+    static void click(QWidget* parent, const QString& text) {
+        const auto buttons = parent->findChildren<QAbstractButton*>();
+        const auto button = std::ranges::find(buttons, text, &QAbstractButton::text);
+        QVERIFY(button != buttons.end() && (*button)->isEnabled());
+        (*button)->click();
+    }
+
+  private slots:
+    void cleanup() {
+        m_window.reset();
+        m_session.reset();
+    }
+
+    void deadlockRaisesBannerAndLeadsBack() {
+        open(u"tag_wraps"_s);
+        auto* banner = m_window->findChild<QFrame*>(u"deadlockBanner"_s);
+        QVERIFY(!banner->isVisible());
+        m_session->run();
+        SOON(banner->isVisible());
+        QVERIFY(banner->findChild<QLabel*>()->text().startsWith(
+            u"Deadlock: rank 1 waits in MPI_Recv (tag_wraps.c:17)"));
+        click(banner, u"Show findings"_s);
+        SOON(m_dock->windowTitle() == u"Findings (2)");
+
+        auto* graph = m_dock->findChild<WaitGraphView*>();
+        QVERIFY(graph->isVisible());
+        QTest::mouseClick(graph, Qt::LeftButton, {}, graph->nodeRect(1).center().toPoint());
+        QCOMPARE(m_session->sourceOf(m_window->look()->call().value_or(CallRef{})).line, 19);
+
+        click(m_dock, u"Go to just before this"_s);
+        SOON(m_session->operation().isEmpty() && m_session->allStopped() && !banner->isVisible());
+        QVERIFY(m_session->places() == Cut({{EventIndex(4005), false}, {EventIndex(4003), false}}));
+        QCOMPARE(m_session->shownRank().value(), 1);
+        QCOMPARE(m_dock->windowTitle(), u"Findings (2)");
+        m_session->continueRun();
+        SOON(banner->isVisible());
+        m_session->kill();
+        SOON(!banner->isVisible());
+    }
+
+    void switchAndSuppress() {
+        open(u"isend_buffer_reused"_s);
+        click(m_dock, u"Check buffers and types"_s);
+        m_session->run();
+        SOON(m_dock->windowTitle() == u"Findings (1)");
+        QCOMPARE(m_dock->findChild<QTreeView*>()->currentIndex().data().toString(), u"buffer-modified");
+        click(m_dock, u"Suppress"_s);
+        QCOMPARE(m_dock->windowTitle(), u"Findings");
+        QFile rules(m_folder.filePath(u".stopline-suppressions"_s));
+        QVERIFY(rules.open(QIODevice::ReadOnly));
+        QCOMPARE(rules.readAll(), "buffer-modified isend_buffer_reused.c:18\n");
+    }
+};
+
+QTEST_MAIN(FindingsWindowTest)
+#include "window_test.moc"
