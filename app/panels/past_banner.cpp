@@ -10,17 +10,14 @@
 namespace stopline::app {
 
 PastBanner::PastBanner(replay::Session* session, QAction* present, QWidget* parent)
-    : QFrame(parent), m_session(session), m_text(new QLabel(this)) {
+    : Banner(QColor::fromRgb(0x009e73), parent), m_session(session), m_text(new QLabel(this)) {
     setObjectName(QStringLiteral("pastBanner"));
-    // Translucent, so that it suits the light and the dark style.
-    setStyleSheet(
-        QStringLiteral("#pastBanner { background: rgba(0, 158, 115, 60); border-left: 4px solid #009e73; }"));
     auto* button = new QToolButton(this);
     button->setDefaultAction(present);
     button->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
     m_text->setWordWrap(true);
     auto* row = new QHBoxLayout(this);
-    row->setContentsMargins(8, 2, 4, 2);
+    row->setContentsMargins(12, 2, 4, 2);
     row->addWidget(m_text, 1);
     row->addWidget(button);
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include <QFrame>
+#include "app/widgets/banner.h"
 
 class QLabel;
 
@@ -11,7 +11,7 @@ class Session;
 namespace stopline::app {
 
 /// Stands above the source while ranks are in the past, and offers the way back.
-class PastBanner : public QFrame {
+class PastBanner : public Banner {
   public:
     PastBanner(replay::Session* session, QAction* present, QWidget* parent);
 

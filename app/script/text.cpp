@@ -129,7 +129,7 @@ QString eventCountText(EventIndex event) {
 
 QString liveStateText(const RankView& view) {
     if (view.phase == RankPhase::Running && view.place.inside && !view.callName.isEmpty()) {
-        return withSilence(QStringLiteral("in %1").arg(view.callName), view);
+        return withSilence((view.deadlocked ? QStringLiteral("deadlocked in %1") : QStringLiteral("in %1")).arg(view.callName), view);
     }
     if (view.phase == RankPhase::Running && view.place.event.value() == 0 && !view.untraced) {
         return withSilence(QStringLiteral("running, before MPI_Init"), view);

@@ -5,6 +5,7 @@
 #include "replay/session/session_parts.h"
 
 #include <QHBoxLayout>
+#include <QLabel>
 #include <QPushButton>
 
 namespace stopline::app {
@@ -12,9 +13,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-DeadlockBanner::DeadlockBanner(Look* look, QWidget* parent) : QFrame(parent) {
+DeadlockBanner::DeadlockBanner(Look* look, QWidget* parent) : Banner(QColor::fromRgb(0xd55e00), parent) {
     setObjectName(u"deadlockBanner"_s);
-    setStyleSheet(u"#deadlockBanner { background: rgba(213, 94, 0, 60); border-left: 4px solid #d55e00; }"_s);
     auto* text = new QLabel(this);
     text->setTextFormat(Qt::PlainText);
     text->setWordWrap(true);
@@ -22,16 +22,22 @@ DeadlockBanner::DeadlockBanner(Look* look, QWidget* parent) : QFrame(parent) {
     auto* details = new QPushButton(tr("Show findings"), this);
     auto* back = new QPushButton(tr("Go to just before this"), this);
     auto* row = new QHBoxLayout(this);
-    row->setContentsMargins(8, 3, 4, 3);
+    row->setContentsMargins(12, 3, 4, 3);
     row->addWidget(text, 1);
     row->addWidget(details);
     row->addWidget(back);
     hide();
 
     const FindingMonitor* monitor = &look->session()->parts().findings;
-    connect(monitor, &FindingMonitor::changed, this, [this, monitor, text] {
+    connect(monitor, &FindingMonitor::changed, this, [this, look, monitor, text] {
         const Finding* deadlock = monitor->deadlock();
         text->setText(deadlock != nullptr ? deadlock->text : QString());
+        if (deadlock != nullptr && isHidden() && !look->call() &&
+            look->session()->rank(look->rank()).phase == RankPhase::Running) {
+            if (const FindingSource& place = deadlock->sides.front().source; place.line > 0) {
+                emit look->callSourceWanted({place.file, place.line, place.function, {}});
+            }
+        }
         setVisible(deadlock != nullptr);
     });
     connect(details, &QPushButton::clicked, look, [look] { emit look->viewWanted(u"findings"_s, {}); });

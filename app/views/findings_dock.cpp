@@ -29,9 +29,9 @@ void goBeforeFinding(Look* look, const Finding& finding) {
 
 FindingsDock::FindingsDock(Look* look, QWidget* parent)
     : QDockWidget(tr("Findings"), parent), m_look(look), m_model(new QStandardItemModel(this)),
-      m_view(new NoteView(this)), m_graph(new WaitGraphView(this)), m_advice(new QLabel(this)),
+      m_view(new NoteView(this)), m_graph(new WaitGraphView(this)),
       m_go(new QAction(tr("Go to just before this"), this)), m_suppress(new QAction(tr("Suppress"), this)),
-      m_update(new QAction(this)), m_checks(new QAction(tr("Check buffers and types"), this)) {
+      m_update(new QAction(this)), m_checks(new QCheckBox(this)) {
     setObjectName(u"findings"_s);
     m_model->setHorizontalHeaderLabels({tr("Finding"), tr("Description")});
     m_view->setModel(m_model);
@@ -44,15 +44,11 @@ FindingsDock::FindingsDock(Look* look, QWidget* parent)
     m_view->header()->setStretchLastSection(true);
     m_view->addActions({m_go, m_suppress});
     m_view->setContextMenuPolicy(Qt::ActionsContextMenu);
-    m_advice->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Preferred);
-    m_advice->setForegroundRole(QPalette::PlaceholderText);
-    m_advice->setIndent(6);
     auto* bar = new QToolBar(this);
     bar->addActions({m_go, m_suppress});
     bar->addSeparator();
-    bar->addActions({m_update, m_checks});
-    bar->addSeparator();
-    bar->addWidget(m_advice);
+    bar->addAction(m_update);
+    bar->addWidget(m_checks);
     auto* splitter = new QSplitter(this);
     splitter->addWidget(m_view);
     splitter->addWidget(m_graph);
@@ -92,14 +88,13 @@ void FindingsDock::buildActions() {
     m_suppress->setToolTip(
         tr("Hide this finding at this line. The rule goes into %1 in the working directory.")
             .arg(Suppressions::kDefaultFile));
-    m_checks->setCheckable(true);
     m_checks->setToolTip(
         tr("From the next Run or Restart on, each rank checks its arguments, datatypes and buffers."));
     connect(m_go, &QAction::triggered, this, [this] { goBeforeFinding(m_look, *current()); });
     connect(m_suppress, &QAction::triggered, this, &FindingsDock::suppress);
     connect(m_update, &QAction::triggered, this,
             [&parts] { parts.findings.busy() ? parts.findings.cancel() : parts.findings.update(); });
-    connect(m_checks, &QAction::triggered, this, [this, &parts](bool on) {
+    connect(m_checks, &QCheckBox::clicked, this, [this, &parts](bool on) {
         LaunchSpec launch = parts.launch.next();
         launch.alsoNoted =
             on ? launch.alsoNoted | trace::kNoteChecks : launch.alsoNoted & ~trace::kNoteChecks;
@@ -128,8 +123,9 @@ void FindingsDock::fill() {
             item->appendRow({new QStandardItem(side.source.shortText()),
                              new QStandardItem(ranksPhrase(side.ranks) + u"  "_s + side.action)});
         }
+        item->appendRow({new QStandardItem(tr("Hint")), new QStandardItem(finding.rule().advice.toString())});
         m_model->appendRow({item, new QStandardItem(u"%1 (%2)"_s.arg(finding.text, finding.extentText()))});
-        m_view->setExpanded(item->index(), finding.waits.empty());
+        m_view->expand(item->index());
         if (item->row() == 0 || Suppressions::ruleFor(finding) == selected) {
             m_view->setCurrentIndex(item->index());
         }
@@ -154,15 +150,12 @@ void FindingsDock::updateControls() {
     m_go->setEnabled(finding != nullptr && !finding->sides.empty() && finding->sides.front().call &&
                      m_look->session()->operation().isEmpty());
     m_suppress->setEnabled(finding != nullptr);
-    m_update->setText(monitor.busy() ? tr("Cancel (%1%)").arg(monitor.percent()) : tr("Analyse now"));
+    m_update->setText(monitor.busy() ? tr("Cancel (%1%)").arg(monitor.percent()) : tr("Update"));
     m_checks->setEnabled(file == nullptr);
     m_checks->setChecked(file != nullptr ? checked
                                          : (parts.launch.next().alsoNoted & trace::kNoteChecks) != 0);
-    m_advice->setText(m_checks->isChecked() != checked && parts.recording.hasEvents()
-                          ? tr("The switch applies from the next Restart.")
-                      : finding != nullptr ? finding->rule().advice.toString()
-                                           : QString());
-    m_advice->setToolTip(m_advice->text());
+    const bool pending = m_checks->isChecked() != checked && parts.recording.hasEvents();
+    m_checks->setText(tr("Check buffers and types") + (pending ? tr(" (from the next Restart)") : QString()));
     m_graph->setVisible(finding != nullptr && !finding->waits.empty());
     m_graph->setFinding(finding != nullptr ? *finding : Finding());
     m_view->setNote(!parts.recording.hasEvents() || !monitor.upToDate()

@@ -2,8 +2,8 @@
 
 #include "replay/findings/finding.h"
 
+#include <QCheckBox>
 #include <QDockWidget>
-#include <QLabel>
 #include <QStandardItemModel>
 
 namespace stopline::app {
@@ -32,11 +32,10 @@ class FindingsDock : public QDockWidget {
     QStandardItemModel* m_model;
     NoteView* m_view;
     WaitGraphView* m_graph;
-    QLabel* m_advice;
     QAction* m_go;
     QAction* m_suppress;
     QAction* m_update;
-    QAction* m_checks;
+    QCheckBox* m_checks;
 };
 
 /// Takes the ranks to the moment before a finding.

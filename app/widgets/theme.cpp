@@ -156,7 +156,7 @@ QColor stateColour(const RankView& view, bool dark) {
         return accent(Accent::Muted, dark);
     case RankPhase::Running:
     case RankPhase::Holding:
-        return accent(Accent::Green, dark);
+        return accent(view.deadlocked ? Accent::Red : Accent::Green, dark);
     case RankPhase::Exited: {
         // Killed from outside, with the job: no fault of this rank.
         const bool crashed = view.exitSignal != 0 && view.exitSignal != SIGKILL && view.exitSignal != SIGTERM;

@@ -176,6 +176,7 @@ void MainWindow::connectSession() {
         }
     });
     auto* live = new LiveRanks(m_session, this);
+    connect(&m_session->parts().findings, &FindingMonitor::changed, this, &MainWindow::updateStrip);
     connect(live, &LiveRanks::changed, this, &MainWindow::updateStrip);
     connect(live, &LiveRanks::changed, m_status, &StatusLine::update);
     connect(m_session, &Session::message, this, &MainWindow::showMessage);
@@ -299,6 +300,11 @@ void MainWindow::updateStrip() {
     RankStrip::Content content;
     for (int rank = 0; rank < m_session->rankCount(); ++rank) {
         content.ranks << m_session->live(RankId{rank});
+    }
+    if (const Finding* deadlock = m_session->parts().findings.deadlock()) {
+        for (RankView& view : content.ranks) {
+            view.deadlocked = view.phase == RankPhase::Running && deadlock->ranks.contains(view.rank);
+        }
     }
     content.shown = m_session->shownRank();
     content.focus = m_session->focus();

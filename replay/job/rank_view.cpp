@@ -13,7 +13,7 @@ QChar stateLetter(const RankView& view) {
     case RankPhase::Starting:
         return u'S';
     case RankPhase::Running:
-        return u'R';
+        return view.deadlocked ? u'D' : u'R';
     case RankPhase::Holding:
         return u'H';
     case RankPhase::Exited:

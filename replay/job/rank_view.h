@@ -66,6 +66,7 @@ struct RankView {
     bool silent = false;       ///< its gdb or its agent owes an answer for some seconds
     QString host{};            ///< empty: the debugger's own
     bool past = false;         ///< a past process plays the rank, and the live one waits
+    bool deadlocked = false;   ///< it runs, inside a call that cannot return
 };
 
 /// One letter for the rank strip and the diagram: N S R H P(aused) B(reakpoint) W T(step) ! (signal, abort,

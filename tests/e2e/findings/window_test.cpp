@@ -6,6 +6,7 @@
 #include "replay/session/session_parts.h"
 
 #include <QAbstractButton>
+#include <QLabel>
 #include <QTemporaryDir>
 #include <QTest>
 #include <QTreeView>

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <QFrame>
+#include <QPainter>
+
+namespace stopline::app {
+
+/// A tinted strip above the source. It paints itself, because a style sheet would keep its children from
+/// following a change of theme.
+class Banner : public QFrame {
+  public:
+    Banner(QColor tint, QWidget* parent) : QFrame(parent), m_tint(tint) {}
+
+  protected:
+    void paintEvent(QPaintEvent*) override {
+        QPainter painter(this);
+        painter.fillRect(0, 0, 4, height(), m_tint);
+        painter.setOpacity(0.24);
+        painter.fillRect(rect(), m_tint);
+    }
+
+  private:
+    QColor m_tint;
+};
+
+} // namespace stopline::app
