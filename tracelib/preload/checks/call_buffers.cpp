@@ -12,26 +12,33 @@ namespace {
 template <typename Bits>
 std::int64_t firstNan(Word address, std::int64_t count, Bits infinity) {
     constexpr Bits kMagnitude = ~Bits{0} >> 1U;
+    // Programs pack integers into buffers of reals. Small negative ones look like NaNs that no arithmetic
+    // makes.
+    constexpr Bits kNegativeIntegers = ~Bits{0} << 4 * sizeof(Bits);
     constexpr std::int64_t kAtOnce = 64;
-    const auto excess = [&](std::int64_t i) { // its top bit is set for a NaN
+    const auto bitsAt = [address](std::int64_t i) {
         Bits bits = 0;
         std::memcpy(&bits, fromWord<const char*>(address) + i * Word{sizeof bits}, sizeof bits);
-        return infinity - (bits & kMagnitude);
+        return bits;
     };
-    std::int64_t at = 0;
-    for (; at + kAtOnce <= count; at += kAtOnce) {
-        Bits any = 0;
+    const auto mayHaveNan = [&](std::int64_t first) { // without branches, so that it vectorises
+        Bits borrows = 0;
         for (std::int64_t i = 0; i < kAtOnce; ++i) {
-            any |= excess(at + i);
+            borrows |= infinity - (bitsAt(first + i) & kMagnitude);
         }
-        if (any > kMagnitude) {
-            break;
+        return borrows > kMagnitude;
+    };
+    for (std::int64_t first = 0; first < count; first += kAtOnce) {
+        if (first + kAtOnce <= count && !mayHaveNan(first)) {
+            continue;
+        }
+        for (std::int64_t i = first; i < std::min(count, first + kAtOnce); ++i) {
+            if ((bitsAt(i) & kMagnitude) > infinity && bitsAt(i) < kNegativeIntegers) {
+                return i;
+            }
         }
     }
-    while (at < count && excess(at) <= kMagnitude) {
-        ++at;
-    }
-    return at < count ? at : -1;
+    return -1;
 }
 
 Region ascending(Region region) {

@@ -44,6 +44,7 @@ static void shared_handles(void) {
 static void special_buffers(void) {
     static char room[1024];
     long value = rank, all[2];
+    union { long integer; double real; } packed = {-7}; /* has the bits of a NaN */
     void* detached;
     int size;
     MPI_Aint address;
@@ -59,6 +60,7 @@ static void special_buffers(void) {
     MPI_Gather(&value, 1, MPI_LONG, rank == 0 ? all : NULL, 1, MPI_LONG, 0, WORLD);
     MPI_Allreduce(MPI_IN_PLACE, &value, 1, MPI_LONG, MPI_SUM, WORLD);
     MPI_Send(&value, 100, MPI_LONG, MPI_PROC_NULL, 0, WORLD);
+    MPI_Bcast(&packed, 1, MPI_DOUBLE, 0, WORLD);
     MPI_Bcast(NULL, 0, MPI_INT, 0, WORLD);
     if (rank == 0) {
         printf("sum %ld\n", value);
