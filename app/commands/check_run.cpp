@@ -32,7 +32,7 @@ void CheckRun::watch(RecordingJob& job) {
     });
     auto* timer = new QTimer(&job);
     timer->callOnTimeout([this, &job] {
-        if (!m_ending && !job.over() && m_nextSearch.hasExpired() &&
+        if (!m_ending && !job.over() && (m_nextSearch.hasExpired() || m_stalls.allStuck()) &&
             (m_stalls.takeNews() || m_repeatSearch.hasExpired())) {
             searchDeadlock(job);
         }

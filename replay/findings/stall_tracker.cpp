@@ -22,6 +22,10 @@ qint64 StallTracker::waitedMs(RankId rank, EventIndex event) const {
     return found != m_ranks.end() && found->second.event == event ? found->second.waited : 0;
 }
 
+bool StallTracker::allStuck() const {
+    return std::ranges::all_of(m_ranks, [](const auto& entry) { return entry.second.waited >= kStuckMs; });
+}
+
 bool StallTracker::takeNews() {
     return std::exchange(m_news, false);
 }

@@ -17,6 +17,7 @@ class StallTracker {
     void observe(RankId rank, EventIndex event, bool waits);
     /// How long the rank has been seen to wait at this event.
     [[nodiscard]] qint64 waitedMs(RankId rank, EventIndex event) const;
+    [[nodiscard]] bool allStuck() const;
     /// True if ranks have become stuck since the last call that returned true.
     [[nodiscard]] bool takeNews();
 

@@ -3,6 +3,7 @@
 #include <dwarf.h>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 
 namespace stopline::replay {
@@ -65,20 +66,29 @@ std::optional<ProgramVariable> describeVariable(Dwarf_Die die, std::uint64_t add
     return variable;
 }
 
-/// A location that is a single operation at this code address; null for any other.
-const Dwarf_Op* simpleLocation(Dwarf_Die die, unsigned name, std::uint64_t code) {
+std::span<const Dwarf_Op> locationOf(Dwarf_Die die, unsigned name, std::uint64_t code) {
     Dwarf_Attribute attribute;
     Dwarf_Op* operations = nullptr;
     std::size_t count = 0;
     const int found =
         dwarf_getlocation_addr(dwarf_attr(&die, name, &attribute), code, &operations, &count, 1);
-    return found == 1 && count == 1 ? operations : nullptr;
+    return {operations, found == 1 ? count : 0};
+}
+
+/// A variable's location if it is a single operation at this code address, otherwise null.
+const Dwarf_Op* simpleLocation(Dwarf_Die variable, std::uint64_t code) {
+    const auto operations = locationOf(variable, DW_AT_location, code);
+    return operations.size() == 1 ? operations.data() : nullptr;
 }
 
 /// Registers 6 and 7 are rbp and rsp. Returns 0 for other places.
 std::uint64_t frameBaseOf(Dwarf_Die function, const trace::BufferPlace& place) {
-    const Dwarf_Op* base = simpleLocation(function, DW_AT_frame_base, place.code);
-    const int atom = base != nullptr ? base->atom : 0;
+    const auto base = locationOf(function, DW_AT_frame_base, place.code);
+    if (std::ranges::equal(base, std::array{DW_OP_call_frame_cfa, DW_OP_consts, DW_OP_plus}, {},
+                           &Dwarf_Op::atom)) {
+        return place.frameAddress + base[1].number; // Clang without a frame pointer
+    }
+    const int atom = base.size() == 1 ? base.front().atom : 0;
     return atom == DW_OP_call_frame_cfa ? place.frameAddress
            : atom == DW_OP_reg6         ? place.framePointer
            : atom == DW_OP_reg7         ? place.stackPointer
@@ -93,7 +103,7 @@ void collectLocals(Dwarf_Die scope, const trace::BufferPlace& place, std::uint64
             if (depth < kDeepestScope && dwarf_haspc(&child, place.code) > 0) {
                 collectLocals(child, place, frameBase, depth + 1, found);
             }
-        } else if (const Dwarf_Op* at = simpleLocation(child, DW_AT_location, place.code)) {
+        } else if (const Dwarf_Op* at = simpleLocation(child, place.code)) {
             const std::uint64_t base = at->atom == DW_OP_fbreg   ? frameBase
                                        : at->atom == DW_OP_breg6 ? place.framePointer
                                        : at->atom == DW_OP_breg7 ? place.stackPointer
@@ -110,7 +120,7 @@ void collectLocals(Dwarf_Die scope, const trace::BufferPlace& place, std::uint64
 }
 
 std::uint64_t staticAddressOf(Dwarf_Die variable) {
-    const Dwarf_Op* at = simpleLocation(variable, DW_AT_location, 0);
+    const Dwarf_Op* at = simpleLocation(variable, 0);
     Dwarf_Attribute location;
     Dwarf_Attribute indexed;
     Dwarf_Addr address = at != nullptr && at->atom == DW_OP_addr ? at->number : 0;
