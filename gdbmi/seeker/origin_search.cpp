@@ -23,7 +23,7 @@ void OriginSearch::startAt(const Moment& moment, const Cell& cell) {
     if (m_value != cell.bytes &&
         addressInProbe(m_inquiry, m_search.image(), *probe, pointer, 0) != probe->memory().word(m_address)) {
         m_inquiry.doubts.insert("has another value there in the replay: it is uninitialised, or comes from a "
-                                "receive that has not returned");
+                                "receive that has not returned (step past it first)");
     }
 }
 

@@ -71,7 +71,7 @@ Status OutputMoments::goTo(qint64 number) {
         return Error{ErrorCode::Unavailable, tr("the oldest output is gone, so equal lines cannot be told "
                                                 "apart; choose a line that is unique")};
     }
-    return m_search.begin(Verb::GoToOutput, [this, query, rank = line->rank] {
+    const auto search = [this, query, rank = line->rank] {
         m_search.ask(rank, query, [this, rank](const seek::Answer& answer) {
             if (!answer.error.empty()) {
                 m_search.end(rankSentence(rank, answer.error));
@@ -83,7 +83,8 @@ Status OutputMoments::goTo(qint64 number) {
             }
             m_search.moveTo({{rank, m_trails.targetOf(answer.spot, StopWhy::Step)}});
         });
-    });
+    };
+    return m_search.begin(Verb::GoToOutput, search, line->rank);
 }
 
 } // namespace stopline::replay

@@ -44,7 +44,7 @@ QString SearchOperation::whyNot() const {
     return why.isEmpty() ? why : tr("searching the past needs checkpoints, but %1").arg(why);
 }
 
-Status SearchOperation::begin(Verb verb, const std::function<void()>& work) {
+Status SearchOperation::begin(Verb verb, const std::function<void()>& work, std::optional<RankId> whole) {
     const bool revives = !m_ranks.anyoneLives() && m_recording.hasEvents() && !m_rules.blocked(Verb::Go) &&
                          m_pasts.settings().mode != RewindMode::Rerun;
     if (const QString why = whyNot(); !why.isEmpty() && !revives) {
@@ -54,23 +54,39 @@ Status SearchOperation::begin(Verb verb, const std::function<void()>& work) {
     m_stage = Stage::Surveying;
     ++m_serial;
     cancelQueries();
-    m_operation.survey([this, revives, work] { revives ? revive(work) : search(work); });
+    m_operation.survey([this, revives, work, whole] { revives ? revive(work, whole) : search(work); });
     return Unit{};
 }
 
-void SearchOperation::revive(const std::function<void()>& work) {
+void SearchOperation::revive(const std::function<void()>& work, std::optional<RankId> whole) {
     const Timeline& timeline = m_recording.timeline();
-    Cut last;
-    for (int rank = 0; rank < timeline.rankCount(); ++rank) {
-        const auto call = timeline.callAt(RankId(rank), timeline.lastEvent(RankId(rank)));
-        last.push_back({call ? timeline.call(*call).begin : EventIndex(0), false});
+    Cut before;
+    Cut finalized;
+    for (int number = 0; number < timeline.rankCount(); ++number) {
+        const RankId rank(number);
+        const auto found = timeline.callAt(rank, timeline.lastEvent(rank));
+        const Call call = found ? timeline.call(*found) : Call();
+        before.push_back({call.begin, false});
+        if (call.end.value() != 0 &&
+            timeline.details(rank, call.beginDetails).function == trace::FunctionId::Finalize) {
+            finalized.push_back({call.end, false});
+        }
     }
-    if (m_travel.refusesPlaces(targetsOf(last))) {
+    // A rank that fails after MPI_Finalize would take the job down with it.
+    const bool exits = whole && before.size() > 1 && finalized.size() == before.size() && !m_ranks.alone() &&
+                       (m_ranks.live(*whole) != nullptr ? m_ranks.live(*whole)->view()
+                                                        : m_ranks.lastViews().at(std::size_t(whole->value())))
+                               .exitCode == 0;
+    std::vector<Target> to = targetsOf(exits ? finalized : before);
+    if (exits) {
+        to[std::size_t(whole->value())].runOn.kind = RunOn::Kind::Exit;
+    }
+    if (m_travel.refusesPlaces(to)) {
         return;
     }
     m_stage = Stage::Reviving;
     m_tracker.begin(Verb::Go);
-    m_operation.start(m_verb, targetsOf(last), [this, work](bool arrived) {
+    m_operation.start(m_verb, to, [this, work](bool arrived) {
         if (arrived) {
             QTimer::singleShot(0, this, [this, work] { whyNot().isEmpty() ? search(work) : end(whyNot()); });
         }

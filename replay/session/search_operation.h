@@ -30,7 +30,8 @@ class SearchOperation : public QObject {
     [[nodiscard]] QString whyNot() const;
     /// Calls `work`, which must lead to moveTo() or end(). If the job has ended, it is first re-executed up
     /// to its last calls.
-    Status begin(Verb verb, const std::function<void()>& work);
+    /// The rank `whole` then runs to its exit, if another one can keep the job alive.
+    Status begin(Verb verb, const std::function<void()>& work, std::optional<RankId> whole = {});
     [[nodiscard]] bool active() const { return m_stage != Stage::Idle; }
     /// Of the last operation.
     [[nodiscard]] const Status& result() const { return m_result; }
@@ -55,7 +56,7 @@ class SearchOperation : public QObject {
 
   private:
     enum class Stage { Idle, Surveying, Reviving, Searching, Moving };
-    void revive(const std::function<void()>& work);
+    void revive(const std::function<void()>& work, std::optional<RankId> whole);
     void search(const std::function<void()>& work);
     void showProgress(const QString& text);
     void cancelQueries();

@@ -123,7 +123,8 @@ class Tests(ReverseCase):
         self.debug(f"""break {at('LAST')}; run; wait; expect output 0 contains turn 5 within 10; delete all
             goto-output "turn 3" rank 0; {stands('TURN', turn=3)}; goto-output again 5 rank 0
             {stands('AGAIN', turn=4)}; goto-output depth rank 1; expect where 1 {at('DEPTH')}
-            present; continue; wait exited; goto-output "turn 1" rank 0; {stands('TURN', turn=1)}""",
+            present; continue; wait exited; expect output 0 contains done within 10; goto-output done rank 0
+            {stands('DONE')}; goto-output "turn 1" rank 0; {stands('TURN', turn=1)}""",
                    "loops_c plain 100", "--checkpoint-interval", "4events", ranks=2)
 
     def test_one_rank_alone(self) -> None:

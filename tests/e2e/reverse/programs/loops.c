@@ -49,5 +49,6 @@ int main(int argc, char** argv) {
     fflush(stdout); /* FLUSH */
     free(cells);    /* LAST */
     MPI_Finalize();
+    puts("done"); /* DONE */
     return sum == 0;
 }
