@@ -16,6 +16,11 @@ void showOriginOn(viewer::DiagramWidget* diagram, SessionParts& parts) {
                                  QStringLiteral("%1: %2").arg(lineText(link.location), link.value)});
             }
         }
+        for (std::size_t i = 1; i + 1 < drawn.size(); ++i) {
+            if (qsizetype(i) != parts.origin.current()) { // more labels would hide the messages
+                drawn[i].label.clear();
+            }
+        }
         diagram->setChain(std::move(drawn));
         diagram->setCurrentLink(parts.origin.current());
     });

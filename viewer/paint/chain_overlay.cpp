@@ -12,6 +12,7 @@ namespace stopline::viewer {
 namespace {
 
 constexpr double kBadgeRadius = 10;
+constexpr std::size_t kMostBadges = 12;
 
 QRectF badgeRect(QPointF centre) {
     return {centre - QPointF(kBadgeRadius, kBadgeRadius), QSizeF(2 * kBadgeRadius, 2 * kBadgeRadius)};
@@ -35,6 +36,12 @@ void ChainOverlay::place(const DiagramModel& model, const Geometry& geometry) {
     for (std::size_t i = 0; i < m_links.size(); ++i) {
         const int rank = m_links[i].rank.value();
         if (rank < 0 || rank >= model.ranks() || !geometry.layout.shows(rank)) {
+            continue;
+        }
+        // The badges of a long chain would push each other far from their events.
+        const bool inner = i > 0 && i + 1 < m_links.size() && m_links[i - 1].rank.value() == rank &&
+                           m_links[i + 1].rank.value() == rank;
+        if (inner && m_links.size() > kMostBadges && int(i) != m_current) {
             continue;
         }
         QPointF centre(geometry.view.toPixel(model.position(rank, m_links[i].event, geometry.axis)),
