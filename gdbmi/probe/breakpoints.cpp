@@ -39,6 +39,7 @@ void CodePatches::insert(std::span<const Address> addresses) {
         const Address first = addresses.front();
         const std::span chunk(addresses.begin(), std::ranges::lower_bound(addresses, first + kChunk));
         std::string code = m_memory.read(first, chunk.back() - first + 1);
+        m_originals.emplace_back(first, code);
         for (const Address address : chunk) {
             if (address - first < code.size()) {
                 m_patches.push_back({address, std::exchange(code[address - first], kInt3), true});
@@ -49,6 +50,13 @@ void CodePatches::insert(std::span<const Address> addresses) {
         }
         addresses = addresses.subspan(chunk.size());
     }
+}
+
+void CodePatches::removeAll() {
+    for (const auto& [address, code] : std::exchange(m_originals, {})) {
+        std::ignore = m_memory.write(address, code);
+    }
+    m_patches.clear();
 }
 
 std::size_t CodePatches::indexOf(Address address) const {

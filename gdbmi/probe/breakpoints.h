@@ -14,6 +14,7 @@ class CodePatches {
 
     /// Once. The addresses ascend; those that are not mapped are left out.
     void insert(std::span<const Address> addresses);
+    void removeAll();
     /// Does nothing for an address that was not inserted.
     void setActive(Address address, bool active);
     [[nodiscard]] bool has(Address address) const { return indexOf(address) < m_patches.size(); }
@@ -31,6 +32,7 @@ class CodePatches {
 
     const ProcessMemory& m_memory;
     std::vector<Patch> m_patches;
+    std::vector<std::pair<Address, std::string>> m_originals; ///< of the chunks with patches
 };
 
 inline constexpr std::size_t kDebugRegisters = 4;

@@ -103,7 +103,6 @@ bool Replays::keep(Probe& probe, const Moment& moment) {
 }
 
 std::unique_ptr<Probe> Replays::reach(const Moment& moment) {
-    using Clock = std::chrono::steady_clock;
     for (const Hop& hop : moment.hops) {
         if (hop.trigger.lineage != 0 && hop.trigger.lineage != rootOf(moment.calls).lineage) {
             throw SearchError("no longer has the checkpoint from which that place was found");
@@ -112,7 +111,8 @@ std::unique_ptr<Probe> Replays::reach(const Moment& moment) {
     auto begin = Clock::now();
     Moment at;
     auto probe = startBefore(moment, at);
-    const auto worthKeeping = 2 * (Clock::now() - begin) + std::chrono::milliseconds(2);
+    m_forkTime = Clock::now() - begin;
+    const auto worthKeeping = 2 * m_forkTime + std::chrono::milliseconds(2);
     begin = Clock::now();
     for (const Moment& stage : stagesTo(moment)) {
         if (at == stage || !at.leadsTo(stage)) {
@@ -123,12 +123,28 @@ std::unique_ptr<Probe> Replays::reach(const Moment& moment) {
             probe->fail();
         }
         at = stage;
-        if (Clock::now() - begin > worthKeeping && keep(*probe, at) && at != moment) {
+        if (Clock::now() - begin > worthKeeping && keep(*probe, at)) {
             probe = startBefore(moment, at);
             begin = Clock::now();
         }
     }
+    m_reached = Clock::now();
     return probe;
+}
+
+bool Replays::keepOnTheWay(Probe& probe, const Hit& hit) {
+    constexpr int kForksApart = 20;
+    if (Clock::now() - m_reached < kForksApart * m_forkTime || hit.skimmed || hit.inCall ||
+        probe.tracee().hasThreads() || m_inquiry.control.interval == 0 ||
+        m_inquiry.control.refusal.load() != trace::DataLimit::None) {
+        return false;
+    }
+    probe.tracee().patches().removeAll();
+    m_snapshots.remove_if([seen = 0](const Snapshot& one) mutable { return one.onTheWay && ++seen > 1; });
+    if (keep(probe, hit.position.at)) {
+        m_snapshots.front().onTheWay = true;
+    }
+    return true;
 }
 
 } // namespace stopline::seek

@@ -2,6 +2,7 @@
 
 #include "gdbmi/probe/walk.h"
 
+#include <chrono>
 #include <list>
 
 namespace stopline::seek {
@@ -27,6 +28,9 @@ class Replays {
     [[nodiscard]] const std::vector<Root>& roots() const { return m_roots; }
     [[nodiscard]] const Root& rootOf(std::uint64_t segment) const;
     std::unique_ptr<Probe> reach(const Moment& moment);
+    /// For a walk that stops at each of many hits: now and then it keeps a snapshot at the hit, so that they
+    /// need not be counted again. If it returns true, the walk must go on with a new probe.
+    bool keepOnTheWay(Probe& probe, const Hit& hit);
 
   private:
     struct Snapshot {
@@ -34,12 +38,16 @@ class Replays {
         std::uint64_t lineage;
         user_regs_struct registers;
         std::shared_ptr<trace::CheckpointSlot> slot;
+        bool onTheWay = false;
     };
+    using Clock = std::chrono::steady_clock;
     /// A probe at the latest moment that is kept and leads to `moment`.
     std::unique_ptr<Probe> startBefore(const Moment& moment, Moment& start);
     bool keep(Probe& probe, const Moment& moment);
 
     Inquiry& m_inquiry;
+    Clock::duration m_forkTime{};
+    Clock::time_point m_reached; ///< the end of the last reach()
     std::vector<Root> m_roots;
     std::list<Snapshot> m_snapshots; ///< most recently used first
 };

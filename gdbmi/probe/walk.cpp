@@ -91,6 +91,9 @@ void Walk::advance() {
     const Trap trap = m_probe.run(how);
     if (trap.counted > 0) {
         occurred({m_streak.trigger}, trap.counted);
+        for (Hit& hit : m_hits) {
+            hit.skimmed = true;
+        }
     }
     if (const std::uint64_t calls = replay.calls.load(); calls != m_base.passed.calls && calls < m_segment) {
         rebase({calls});

@@ -21,6 +21,7 @@ struct Hit {
     Position position;
     bool inCall = false;  ///< a replayed call wrote; the position is its entry
     Address threadPc = 0; ///< another thread wrote; the position is some earlier one
+    bool skimmed = false; ///< the probe may have left the position
 };
 
 struct Observed {

@@ -113,7 +113,8 @@ std::optional<Hit> HistorySearch::narrow(Window window, const Wanted& wanted) co
     std::optional<Hit> best;
     std::set<Address> shared;
     for (bool complete = false; !complete;) {
-        const auto probe = m_replays.reach(window.from.at);
+        const Moment start = window.from.at;
+        const auto probe = m_replays.reach(start);
         FilteredWalk hits(*probe, window, wanted);
         const Trigger counted =
             best ? best->trigger
@@ -130,6 +131,11 @@ std::optional<Hit> HistorySearch::narrow(Window window, const Wanted& wanted) co
                 window.from = hit->position;
             }
             best = std::move(hit);
+            if (best->trigger == counted && best->position.at != start &&
+                m_replays.keepOnTheWay(*probe, *best)) {
+                complete = false;
+                break;
+            }
         }
         shared.insert(probe->tracee().sharedCode().begin(), probe->tracee().sharedCode().end());
     }

@@ -70,7 +70,7 @@ class StopResolver {
             if (!probe) {
                 probe = m_search.replays().reach(moment);
             }
-            const auto next = firstMatch(*probe, moment, clue, trigger);
+            const auto next = firstMatch(probe, moment, clue, trigger);
             if (!next) {
                 return std::nullopt;
             }
@@ -137,19 +137,30 @@ class StopResolver {
         return {{moment, {moment.calls}}, Moment::endOf(moment.calls)};
     }
 
-    static std::optional<Moment> firstMatch(Probe& probe, const Moment& from, const Clue& clue,
-                                            const Trigger& trigger) {
+    /// Leaves a probe at the match.
+    std::optional<Moment> firstMatch(std::unique_ptr<Probe>& probe, Moment from, const Clue& clue,
+                                     const Trigger& trigger) const {
         const auto holds = [&probe](const Cell& cell) {
-            return probe.memory().read(cell.address, cell.bytes.size()) == cell.bytes;
+            return probe->memory().read(cell.address, cell.bytes.size()) == cell.bytes;
         };
-        const Window window = restOfSegment(from);
-        Walk walk(probe, window.from, window.to, {{}, {trigger}});
+        const auto walkOn = [&] {
+            return Walk(*probe, restOfSegment(from).from, restOfSegment(from).to, {{}, {trigger}});
+        };
+        std::optional<Walk> walk = walkOn();
         bool held = clue.watched && holds(clue.cells.front());
-        while (const auto hit = walk.next()) {
+        while (const auto hit = walk->next()) {
             const bool unchanged = clue.watched && std::exchange(held, holds(clue.cells.front()));
-            if (!unchanged && hit->position.at != from && probe.registers().rip == clue.pc &&
-                probe.registers().rsp == clue.sp && std::ranges::all_of(clue.cells, holds)) {
+            if (hit->position.at == from || hit->threadPc != 0) {
+                continue;
+            }
+            if (!unchanged && probe->registers().rip == clue.pc && probe->registers().rsp == clue.sp &&
+                std::ranges::all_of(clue.cells, holds)) {
                 return hit->position.at;
+            }
+            if (m_search.replays().keepOnTheWay(*probe, *hit)) {
+                from = hit->position.at;
+                probe = m_search.replays().reach(from);
+                walk.emplace(walkOn());
             }
         }
         return std::nullopt;
@@ -157,8 +168,8 @@ class StopResolver {
 
     /// Moves the clue's heap addresses and pointers into the replays, as they are at the first visit.
     bool translate(const Moment& from, Clue& clue, Trigger& trigger) const {
-        const auto probe = m_search.replays().reach(from);
-        if (!firstMatch(*probe, from, {clue.pc, clue.sp}, trigger)) {
+        auto probe = m_search.replays().reach(from);
+        if (!firstMatch(probe, from, {clue.pc, clue.sp}, trigger)) {
             return false;
         }
         for (Cell& cell : clue.cells) {
