@@ -222,7 +222,7 @@ constexpr std::array kVerbs{
     VerbInfo{"style", ScriptVerb::Style, 1, 1, false, true, "style light|dark", "colours"},
     VerbInfo{"dock", ScriptVerb::Dock, 1, 1, false, true, "dock NAME",
              "bring a panel to the front: variables, stack, call, output, openMessages, races, breakpoints,\n"
-             "        history, executions, log, calls, matrix, profile, stacks, threads, across, array or console"},
+             "        history, executions, log, calls, matrix, profile, findings, origin, stacks, threads, across, array or console"},
 };
 
 const VerbInfo* verbInfo(const QString& name) {

@@ -113,6 +113,16 @@ class Tests(ReverseCase):
         self.debug(f"""break {at('TURN')}; run; wait; delete all; reverse-step; {back}{again}{stands('STORE', i=99)}
             undo; undo; {stands('TURN', turn=0)}""", "loops_c plain 100")
 
+    def test_undo_by_re_execution(self) -> None:
+        self.debug(f"""break {at('TURN')}; run; wait; delete all; rs; rs; rs; kill; undo; {stands('STORE', i=29)}
+            rs; {stands('ADD', i=29)}""", "loops_c plain 30")
+
+    def test_from_a_pause(self) -> None:
+        output = self.debug(f"""tbreak {at('ADD')}; run; wait; break {at('ADD')} if i < 0; continue; sleep 0.3; pause
+            delete all; runto {at('STORE')}; print i; rs; {stands('ADD')}; print i""", "loops_c plain 15000")
+        before, after = answers(output, "print")
+        self.assertEqual(before, after)
+
     def test_from_events(self) -> None:
         self.debug(f"""break {at('LAST')}; run; wait; delete all; point 0 9 before; go alone
             reverse-next; {stands('BARRIER', turn=2)}; point 0 9 after; go alone; next; reverse-next
