@@ -24,7 +24,9 @@ class ChildProgram {
         m_pid = ::fork();
         if (m_pid == 0) {
             ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-            ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);
+            if (const int nothing = ::open("/dev/null", O_RDONLY); nothing >= 0) {
+                ::dup2(nothing, STDIN_FILENO);
+            }
             ::dup2(ends[1], STDOUT_FILENO);
             ::dup2(ends[1], STDERR_FILENO);
             ::execvp(arguments[0], arguments.data());

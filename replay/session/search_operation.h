@@ -38,7 +38,7 @@ class SearchOperation : public QObject {
 
     /// Wraps a handler so that it is dropped once this search is over.
     template <typename Handler>
-    auto whileSearching(Handler handler) {
+    auto whileSearching(const Handler& handler) {
         return [this, serial = m_serial, handler](const auto&... answer) {
             if (serial == m_serial && m_stage == Stage::Searching) {
                 handler(answer...);

@@ -107,7 +107,7 @@ def _path_to(kind: Any, offset: int) -> str:
         rest = offset - (getattr(field, "bitpos", None) or 0) // 8
         if hasattr(field, "bitpos") and 0 <= rest < field.type.sizeof:
             name = "" if field.is_base_class or not field.name else ("%" if in_fortran() else ".") + field.name
-            return name + _path_to(field.type, rest)
+            return str(name) + _path_to(field.type, rest)
     return ""
 
 

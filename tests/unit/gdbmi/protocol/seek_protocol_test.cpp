@@ -38,8 +38,8 @@ TEST(SeekProtocol, SurvivesTruncationAndMutation) {
     for (std::size_t size = 0; size < bytes.size(); ++size) {
         EXPECT_FALSE(wire::decode<Answer>(bytes.substr(0, size)));
     }
-    std::mt19937 random(1);
-    for (int round = 0; round < 5000; ++round) {
+    for (unsigned seed = 0; seed < 5000; ++seed) {
+        std::minstd_rand random(seed);
         std::string damaged = bytes;
         damaged[random() % damaged.size()] = static_cast<char>(random());
         if (const auto accepted = wire::decode<Answer>(damaged)) {
