@@ -320,6 +320,9 @@ void MainWindow::updateStrip() {
                  "runs it again to its end. Go to stopline and Roll back run it to an earlier place.</p>")
                   .arg(QFileInfo(m_session->openedRecording()).fileName().toHtmlEscaped(),
                        keyNote(QStringLiteral("replay")))
+        : m_session->jobExists()
+            ? tr("<p><b>No source to show.</b></p><p>It appears when a rank stops in code that was compiled with "
+                 "<code>-g</code>.</p>")
         : program
             ? tr("<p><b>Press Run%1 to start the job.</b></p>"
                      "<p>Pause%2 stops it wherever it is. The source of the shown rank "

@@ -125,10 +125,10 @@ std::optional<Loop> LoopFinder::loopOf(const Cutting& cutting, std::uint64_t sit
     if (typical.count < 2) {
         return std::nullopt;
     }
-    // Leading pieces that never recur are setup or warm-up.
+    // Leading pieces are setup unless they keep recurring. A warm-up run repeats the setup once.
     const Shape* first = &typical;
     for (const Shape& shape : cutting.shapes) {
-        if (shape.count >= 2 && shape.firstCall < first->firstCall) {
+        if (shape.count >= 3 && shape.firstCall < first->firstCall) {
             first = &shape;
         }
     }

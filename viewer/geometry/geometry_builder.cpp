@@ -185,7 +185,8 @@ void GeometryBuilder::buildStops() {
         }
         if (visible(row)) {
             const int top = m_scene.layout.top(row);
-            stop.posts.push_back({x, row, top + 1, top + m_scene.layout.rowHeight - 1, mark, current});
+            const int gap = m_scene.layout.level() <= RowLevel::Compact ? 1 : 0;
+            stop.posts.push_back({x, row, top + gap, top + m_scene.layout.rowHeight - gap, mark, current});
         }
     };
     for (const StopPost& post : m_scene.stops) {

@@ -160,7 +160,7 @@ std::vector<std::uint32_t> GeometryBuilder::messagesNearView() const {
 void GeometryBuilder::buildMessages() {
     // Lines may cover this share of the rows, and a few are always drawn.
     constexpr double kMostInk = 0.25;
-    constexpr std::size_t kFew = 100;
+    constexpr std::size_t kFew = 150;
     constexpr double kPixelsPerArrow = 1500;
     const RowLayout& layout = m_scene.layout;
     const double area = double(m_scene.view.width) * std::min(layout.contentHeight(), layout.viewportHeight);

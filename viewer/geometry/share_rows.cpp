@@ -7,7 +7,7 @@ namespace {
 // Budgets for all rows together.
 constexpr std::size_t kDraftColumns = 70'000;
 constexpr std::size_t kFullColumns = 1'000'000;
-constexpr double kDraftEvents = 100'000;
+constexpr double kDraftEvents = 70'000;
 
 int columnStep(const AxisView& view, std::size_t rows, std::size_t budget) {
     return int(rows * std::size_t(view.width) / budget) + 1;

@@ -105,6 +105,26 @@ void DiagramPainter::drawMessage(QPainter& painter, const MessageLine& line) {
     }
 }
 
+void DiagramPainter::paintPending(QPainter& painter, const Geometry& geometry) {
+    // The end marks of so many would overlap: they become plain lines.
+    const std::size_t most = geometry.layout.level() >= RowLevel::Strip ? 64 : 400;
+    std::vector<QLineF> waiting;
+    std::vector<QLineF> wrong;
+    for (const MessageLine& line : geometry.pending) {
+        if (geometry.pending.size() <= most) {
+            drawMessage(painter, line);
+        } else {
+            const bool never = line.shape == MessageShape::UnmatchedSend || line.shape == MessageShape::UnmatchedReceive;
+            (never ? wrong : waiting).emplace_back(line.from, line.to);
+        }
+    }
+    painter.setRenderHint(QPainter::Antialiasing, false);
+    painter.setPen(QPen(m_palette.message, 1, Qt::DashLine));
+    painter.drawLines(waiting.data(), int(waiting.size()));
+    painter.setPen(QPen(m_palette.style(CallStyle::Error), 1, Qt::DashLine));
+    painter.drawLines(wrong.data(), int(wrong.size()));
+}
+
 void DiagramPainter::paintMessages(QPainter& painter, const Geometry& geometry) {
     painter.setRenderHint(QPainter::Antialiasing, true);
     // The plain ones in one go: most of a picture's lines are of this kind.
@@ -129,7 +149,7 @@ void DiagramPainter::paintMessages(QPainter& painter, const Geometry& geometry) 
         painter.drawLines(overBoxes.data(), int(overBoxes.size()));
     }
     QColor ink = m_palette.message;
-    ink.setAlphaF(geometry.messagesDense ? 0.4F : 1.0F);
+    ink.setAlphaF(geometry.messagesDense ? 0.55F : 1.0F);
     painter.setPen(QPen(ink, 1));
     painter.drawLines(plain.data(), int(plain.size()));
     for (const MessageLine& line : geometry.messages) {

@@ -51,7 +51,7 @@ void DiagramPainter::paintStops(QPainter& painter, const Geometry& geometry) {
     for (const StopGeometry& stop : geometry.stops) {
         const bool current = !stop.posts.empty() && stop.posts.front().current;
         QColor faint = m_palette.stop;
-        if (!current) {
+        if (!current && geometry.layout.level() <= RowLevel::Compact) {
             faint.setAlphaF(0.22F);
             painter.setRenderHint(QPainter::Antialiasing, true);
             painter.setPen(QPen(faint, 1));

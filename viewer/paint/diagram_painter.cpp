@@ -55,13 +55,12 @@ void DiagramPainter::paint(QPainter& painter, const Geometry& geometry) {
     paintRaces(painter, geometry);
     paintLines(painter, geometry);
     paintStops(painter, geometry);
-    for (const MessageLine& line : geometry.pending) {
-        drawMessage(painter, line);
-    }
+    paintPending(painter, geometry);
     paintStarts(painter, geometry);
     paintBoxLabels(painter, geometry);
     paintHandles(painter, geometry);
-    paintSelection(painter, geometry);
+    paintSelection(painter, geometry); // its labels avoid the handles
+    paintHandles(painter, geometry);   // and its outline lies under them
     if (geometry.point) {
         drawPoint(painter, m_palette, *geometry.point);
     }
@@ -111,7 +110,7 @@ void DiagramPainter::drawCheckpoints(QPainter& painter, const Palette& palette, 
     }
     const int bottom = row.top + row.height - 2;
     const int first = row.checkpointXs.front();
-    painter.fillRect(first, bottom, std::max(row.logEndX - first, 0), size > 2 ? 2 : 1, palette.checkpoint);
+    painter.fillRect(first, bottom, std::max(row.logEndX - first, 0), size > 4 ? 2 : 1, palette.checkpoint);
     painter.setPen(Qt::NoPen);
     painter.setBrush(palette.checkpoint);
     int free = first;
@@ -127,7 +126,8 @@ void DiagramPainter::drawCheckpoints(QPainter& painter, const Palette& palette, 
 void DiagramPainter::paintHatches(QPainter& painter, const Geometry& geometry) {
     QColor weak = m_palette.hatch;
     weak.setAlphaF(0.16F); // lines cover about a third: 6 % in all
-    const QBrush notExecuted(weak, Qt::BDiagPattern);
+    const QBrush notExecuted = geometry.layout.level() >= RowLevel::Strip ? QBrush(m_palette.faded(m_palette.hatch, 0.06))
+                                                                          : QBrush(weak, Qt::BDiagPattern);
     QColor heldColour = m_palette.hatch;
     heldColour.setAlphaF(0.55F);
     for (const RowMarks& row : geometry.rows) {

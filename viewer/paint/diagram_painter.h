@@ -73,6 +73,7 @@ class DiagramPainter {
     static void drawSpineLine(QPainter& painter, const Spine& spine, const QColor& colour, double width);
     void drawSpineDot(QPainter& painter, const SpineDot& dot, const QColor& colour, int barHeight);
     // diagram_paint_messages.cpp
+    void paintPending(QPainter& painter, const Geometry& geometry);
     void paintMessages(QPainter& painter, const Geometry& geometry);
     // diagram_paint_races.cpp
     void paintRaces(QPainter& painter, const Geometry& geometry);

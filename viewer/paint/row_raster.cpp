@@ -89,7 +89,7 @@ void RowRaster::hatchBox(QRgb* line, int width, const Box& box, QRgb colour, int
 }
 
 void RowRaster::composeLine(QRgb* line, int width, const Row& row, int y) const {
-    std::fill(line, line + width, 0U);
+    std::fill(line + row.left, line + width, 0U);
     const bool teeth = row.barHeight >= 2 * kTooth && y < kTooth;
     for (const Cell& cell : row.cells) {
         const int tooth = teeth && cell.count > 1 ? std::abs(cell.x % (2 * kTooth) - kTooth) : 0;
@@ -114,7 +114,6 @@ void RowRaster::composeTicks(QRgb* line, int width, const Row& row, bool down) c
 }
 
 void RowRaster::paint(QPainter& painter, const Palette& palette, const Geometry& geometry, bool withBoxes) {
-    const int width = geometry.view.width;
     const RowLevel level = geometry.layout.level();
     const int tickHeight = level == RowLevel::Full ? 5 : level == RowLevel::Compact ? 2 : 0;
     setColours(palette);
@@ -131,6 +130,10 @@ void RowRaster::paint(QPainter& painter, const Palette& palette, const Geometry&
         if (row.barHeight <= 0 || (row.cells.empty() && row.boxes.empty() && row.ticks.empty())) {
             continue;
         }
+        // A summarised row often has just its unfinished call. Only that span is composed.
+        const bool oneBox = row.cells.empty() && row.ticks.empty() && row.boxes.size() == 1;
+        row.left = oneBox ? std::clamp(row.boxes.front().x0, 0, geometry.view.width - 1) : 0;
+        const int width = oneBox ? std::clamp(row.boxes.front().x1, row.left + 1, geometry.view.width) : geometry.view.width;
         const int above = row.ticks.empty() ? 0 : tickHeight;
         const int height = row.barHeight + 2 * above;
         if (m_image.width() < width || m_image.height() < height) {
@@ -140,7 +143,7 @@ void RowRaster::paint(QPainter& painter, const Palette& palette, const Geometry&
         const auto lineAt = [&](int y) { return reinterpret_cast<QRgb*>(m_image.scanLine(y)); };
         const auto repeat = [&](int from, int first, int last) {
             for (int y = first; y < last; ++y) {
-                std::memcpy(lineAt(y), lineAt(from), std::size_t(width) * sizeof(QRgb));
+                std::memcpy(lineAt(y) + row.left, lineAt(from) + row.left, std::size_t(width - row.left) * sizeof(QRgb));
             }
         };
         if (above > 0) {
@@ -163,8 +166,9 @@ void RowRaster::paint(QPainter& painter, const Palette& palette, const Geometry&
                 }
             }
         }
-        painter.drawImage(QPoint(0, marks.barTop - above),
-                          QImage(m_image.constBits(), width, height, m_image.bytesPerLine(), m_image.format()));
+        painter.drawImage(QPoint(row.left, marks.barTop - above),
+                          QImage(m_image.constBits() + row.left * qsizetype(sizeof(QRgb)), width - row.left, height,
+                                 m_image.bytesPerLine(), m_image.format()));
     }
 }
 

@@ -32,6 +32,7 @@ class RowRaster {
         std::span<const Box> boxes;
         std::span<const PostTick> ticks;
         int barHeight = 0;
+        int left = 0; ///< first column that is composed
     };
     void setColours(const Palette& palette);
     /// A line of the bar; the teeth of cells leave out its upper ones.

@@ -76,7 +76,7 @@ void DiagramWidget::Impl::paintRange(QPainter& p) const {
         const QRectF area(x0, layout.top(range->firstRow), x1 - x0,
                           layout.top(range->lastRow + 1) - layout.top(range->firstRow));
         QColor wash = colours.selection;
-        wash.setAlphaF(0.10F);
+        wash.setAlphaF(x1 - x0 > 0.8 * view.width ? 0.04F : 0.10F);
         p.fillRect(area, wash);
         p.setPen(QPen(colours.text, 1));
         p.setBrush(Qt::NoBrush);
@@ -84,7 +84,7 @@ void DiagramWidget::Impl::paintRange(QPainter& p) const {
         const QString text = lengthText(range->end - range->begin, axis) + u"  (Enter zooms)"_s;
         const QRectF label(std::max(1.0, x0 + 1), std::max(1.0, area.top() + 1), p.fontMetrics().horizontalAdvance(text) + 8,
                            p.fontMetrics().height());
-        if (x1 > 0 && x1 - x0 < 0.8 * view.width) {
+        if (x1 > 0 && !range->events) {
             p.fillRect(label, colours.background);
             p.setPen(colours.text);
             p.drawText(label, Qt::AlignCenter, text);

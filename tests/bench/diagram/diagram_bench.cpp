@@ -47,6 +47,23 @@ void measureAnalyses(const replay::Timeline& timeline) {
                 milliseconds([&] { replay::RangeProfile(timeline, {}, {}).advance({}); }));
 }
 
+/// Every rank has been paused in a receive that nobody serves.
+void addHang(test::Story& story, DiagramWidget& widget) {
+    const replay::Timeline& timeline = story.timeline();
+    const TimeNs end = timeline.axisTime(RankId{0}, timeline.lastEvent(RankId{0})) + 10'000;
+    std::vector<RowState> rows;
+    StopPost stop{1, {}, {}};
+    for (int rank = 0; rank < timeline.rankCount(); ++rank) {
+        story.recvOpen(rank, (rank + 1) % timeline.rankCount(), 9, end);
+        RowState& row = rows.emplace_back();
+        row.place = stop.places.emplace_back(replay::Place{timeline.lastEvent(RankId{rank}), true});
+        row.mark = stop.marks.emplace_back(StopMark::Pause);
+    }
+    widget.timelineChanged();
+    widget.setRowStates(rows);
+    widget.setStops({stop});
+}
+
 /// Zooms from the whole run to a few calls and back, one wheel step a frame.
 void measureZoom(DiagramWidget& widget, QImage& screen) {
     constexpr std::int64_t kClosest = 20'000; // nanoseconds
@@ -115,5 +132,16 @@ int main(int argc, char** argv) {
     widget.render(&screen);
     measureZoom(widget, screen);
     std::printf("update with nothing new: %.1f ms\n", milliseconds([&] { widget.timelineChanged(); }));
+
+    std::puts("the same after a hang, zooming at its end:");
+    addHang(story, widget);
+    widget.fitWork();
+    settle(widget);
+    const QPointF end =
+        widget.plotRect().topLeft() + QPointF(widget.geometry().pending.front().to.x() - 3, 1);
+    QMouseEvent move(QEvent::MouseMove, end, end, Qt::NoButton, Qt::NoButton, Qt::NoModifier);
+    QCoreApplication::sendEvent(&widget, &move);
+    widget.render(&screen);
+    measureZoom(widget, screen);
     return 0;
 }

@@ -58,6 +58,8 @@ TEST(Iterations, BeginAtTheTopOfTheOuterLoop) {
     const std::string step = repeated("ab", 30) + repeated("cd", 30) + "e";
     EXPECT_EQ(loopSummary("i" + repeated(step, 100) + "f"), "100x121@1");
     EXPECT_EQ(loopSummary("i" + step + "xy" + repeated(step, 100) + "f"), "100x121@124") << "after a warm-up";
+    EXPECT_EQ(loopSummary("iex" + step + "yex" + repeated(step, 100)), "100x121@127")
+        << "setup calls part of the body";
     EXPECT_TRUE(loopSummary("i" + repeated(step, 100), 1).starts_with("3000x2@1 "));
     EXPECT_EQ(loopSummary("i" + repeated("ababcdcd", 50)), "50x8@1") << "no site is called once a step";
 }
