@@ -18,8 +18,10 @@ RangeProfile::RangeProfile(const Timeline& timeline, const RunRange& range, Call
     : m_timeline(&timeline), m_range(range), m_filter(std::move(filter)) {
     for (std::int32_t i = 0; i < timeline.rankCount(); ++i) {
         const RankId rank{i};
-        m_calls.push_back(m_filter.hasRank(rank) ? range.calls(timeline, rank) : RunRange::Calls{});
-        m_total += m_calls.back().end - m_calls.back().first;
+        const RunRange::Calls calls =
+            m_filter.hasRank(rank) ? range.calls(timeline, rank) : RunRange::Calls{};
+        m_ranks.push_back({calls, calls.first});
+        m_total += calls.end - calls.first;
         if (timeline.callCount(rank) > 0) {
             m_end = std::max(m_end, timeline.axisTime(rank, timeline.lastEvent(rank)));
         }
@@ -28,17 +30,23 @@ RangeProfile::RangeProfile(const Timeline& timeline, const RunRange& range, Call
 
 bool RangeProfile::advance(Deadline deadline) {
     constexpr std::uint64_t kCallsPerCheck = 1024;
-    for (; m_rank < m_calls.size(); finishRank()) {
-        const RunRange::Calls calls = m_calls[m_rank];
-        for (m_next = std::max(m_next, calls.first); m_next < calls.end;) {
-            addCall({RankId{std::int32_t(m_rank)}, CallIndex{m_next}},
-                    m_next == calls.first || m_next + 1 == calls.end);
-            ++m_next;
+    // The ranks move through the run side by side, because they share the compressed pages of messages.
+    constexpr std::uint64_t kCallsPerRound = 100'000;
+    const std::uint64_t rounds = m_total / kCallsPerRound + 1;
+    for (; m_seen < m_total; ++m_turn) {
+        const RankId id{std::int32_t(m_turn % m_ranks.size())};
+        Rank& rank = m_ranks[std::size_t(id.value())];
+        const auto [first, end] = rank.calls;
+        const std::uint64_t goal = first + (end - first) * (m_turn / m_ranks.size() + 1) / rounds;
+        while (rank.next < goal) {
+            addCall({id, CallIndex{rank.next}}, rank.next == first || rank.next + 1 == end);
+            ++rank.next;
             if (++m_seen % kCallsPerCheck == 0 && deadline.passed()) {
                 return false;
             }
         }
     }
+    collectTraffic();
     return true;
 }
 
@@ -70,21 +78,22 @@ void RangeProfile::addMessages(CallRef ref, const trace::EventDetails& begin) {
         const Message message = m_timeline->messages()[index.value()];
         if (message.send == MaybeCall(ref) && message.state != MessageState::Cancelled &&
             message.receiver.value() >= 0 && m_filter.passes(message)) {
-            Traffic& pair =
-                m_sent.try_emplace(message.receiver, Traffic{ref.rank, message.receiver}).first->second;
+            Traffic& pair = m_ranks[std::size_t(ref.rank.value())]
+                                .sent.try_emplace(message.receiver, Traffic{ref.rank, message.receiver})
+                                .first->second;
             ++pair.messages;
             pair.bytes += message.bytes;
         }
     }
 }
 
-void RangeProfile::finishRank() {
-    for (const auto& [receiver, pair] : m_sent) {
-        m_traffic.push_back(pair);
+void RangeProfile::collectTraffic() {
+    for (Rank& rank : m_ranks) {
+        for (const auto& [receiver, pair] : rank.sent) {
+            m_traffic.push_back(pair);
+        }
+        rank.sent.clear();
     }
-    m_sent.clear();
-    m_next = 0;
-    ++m_rank;
 }
 
 std::vector<SiteTime> RangeProfile::sites(const std::function<std::string(CallRef)>& place) const {

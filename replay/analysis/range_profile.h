@@ -43,20 +43,23 @@ class RangeProfile {
     [[nodiscard]] std::vector<SiteTime> sites(const std::function<std::string(CallRef)>& place) const;
 
   private:
+    struct Rank {
+        RunRange::Calls calls;
+        std::uint32_t next = 0;
+        std::map<RankId, Traffic> sent{}; ///< by receiver
+    };
     void addCall(CallRef ref, bool atEdge);
     void addMessages(CallRef ref, const trace::EventDetails& begin);
-    void finishRank();
+    void collectTraffic();
 
     const Timeline* m_timeline;
     RunRange m_range;
     CallFilter m_filter;
-    std::vector<RunRange::Calls> m_calls; ///< by rank
+    std::vector<Rank> m_ranks;
     TimeNs m_end = 0;
-    std::size_t m_rank = 0;
-    std::uint32_t m_next = 0;
+    std::uint64_t m_turn = 0;
     std::uint64_t m_seen = 0;
     std::uint64_t m_total = 0;
-    std::map<RankId, Traffic> m_sent; ///< of the current rank, by receiver
     std::vector<Traffic> m_traffic;
     std::map<std::pair<CodeAddress, trace::FunctionId>, SiteTime> m_sites;
 };

@@ -201,13 +201,16 @@ bool DiagramModel::prepare(Axis axis, Deadline deadline) {
     if (axis == Axis::Logical && !prepareClock(deadline)) {
         return false;
     }
-    for (std::size_t complete = 0; complete < m_tracks.size(); ++complete) {
+    for (std::size_t complete = 0; complete < m_tracks.size();) {
         Track& one = m_tracks[m_nextToIndex++ % m_tracks.size()];
-        while (one.states[std::size_t(axis)].extend(one.last) > 0) {
-            ++m_revision;
-            if (deadline.passed()) {
-                return false;
-            }
+        if (one.states[std::size_t(axis)].extend(one.last) == 0) {
+            ++complete;
+            continue;
+        }
+        complete = 0;
+        ++m_revision;
+        if (deadline.passed()) {
+            return false;
         }
     }
     return scanCollectives(deadline);

@@ -63,10 +63,14 @@ void ShareSampler::take(int ranks, std::vector<StateShares>& columns) {
     columns.resize(m_columns);
     Mix level{};
     for (std::size_t i = 0; i < m_columns + kMarginColumns; ++i) {
-        StateShares shares;
+        std::array<int, kStates> scaled; // two loops, which the compiler vectorises
         for (std::size_t state = 0; state < kStates; ++state) {
             level[state] += m_changes[i][state];
-            shares[state] = std::uint8_t(std::min(255, int(level[state] * scale + kRounding)));
+            scaled[state] = int(level[state] * scale + kRounding);
+        }
+        StateShares shares;
+        for (std::size_t state = 0; state < kStates; ++state) {
+            shares[state] = std::uint8_t(std::min<std::int16_t>(255, std::int16_t(scaled[state])));
         }
         columns[std::max(i, kMarginColumns) - kMarginColumns] = shares;
     }

@@ -126,8 +126,9 @@ void DiagramPainter::drawCheckpoints(QPainter& painter, const Palette& palette, 
 void DiagramPainter::paintHatches(QPainter& painter, const Geometry& geometry) {
     QColor weak = m_palette.hatch;
     weak.setAlphaF(0.16F); // lines cover about a third: 6 % in all
-    const QBrush notExecuted = geometry.layout.level() >= RowLevel::Strip ? QBrush(m_palette.faded(m_palette.hatch, 0.06))
-                                                                          : QBrush(weak, Qt::BDiagPattern);
+    // Patterns are noise in low rows, and lose their transparency in SVG.
+    const bool flat = geometry.layout.level() >= RowLevel::Strip || painter.paintEngine()->type() == QPaintEngine::SVG;
+    const QBrush notExecuted = flat ? QBrush(m_palette.faded(m_palette.hatch, 0.06)) : QBrush(weak, Qt::BDiagPattern);
     QColor heldColour = m_palette.hatch;
     heldColour.setAlphaF(0.55F);
     for (const RowMarks& row : geometry.rows) {

@@ -154,6 +154,21 @@ class AnalysisTest : public WindowFixture {
         QCOMPARE(shortCountText(1'270'000, 2), u"1.3M"_s);
     }
 
+    void logpointsHaveTheirOwnMark() {
+        for (const BreakpointKind kind : {BreakpointKind::Line, BreakpointKind::Log}) {
+            UserBreakpoint& point = scriptOf(*m_session).breakpoints.emplaceBack();
+            point.kind = kind;
+            point.file = m_source;
+            point.line = kind == BreakpointKind::Log ? 2 : 1;
+            point.pending = false;
+        }
+        open();
+        m_window->sourceView()->openFile(m_source);
+        const auto* editor = m_window->findChild<SourceEditor*>();
+        QVERIFY(editor->markersAtLine(0) != 0 && editor->markersAtLine(1) != 0);
+        QVERIFY(editor->markersAtLine(0) != editor->markersAtLine(1));
+    }
+
     void darkMenusHaveABorder() {
         applyStyle(ColourStyle::Dark);
         QMenu menu;

@@ -74,6 +74,24 @@ TEST(RangeProfile, CountsTheMessagesOfRandomPrograms) {
     }
 }
 
+TEST(RangeProfile, CountsALongRunInSlices) {
+    Job job(3);
+    for (int i = 0; i < 55'000; ++i) {
+        job[0].send(2);
+        job[2].recv(0);
+    }
+    job[1].send(0);
+    const Timeline timeline = job.timeline();
+    RangeProfile profile(timeline, {}, {});
+    int slices = 1;
+    while (!profile.advance(Deadline(std::chrono::milliseconds(0)))) {
+        ++slices;
+    }
+    EXPECT_GT(slices, 100);
+    EXPECT_EQ(profile.traffic(),
+              (std::vector<Traffic>{{RankId{0}, RankId{2}, 55'000, 440'000}, {RankId{1}, RankId{0}, 1, 8}}));
+}
+
 TEST(CallCursor, ContinuesFromAnyCallInBothDirections) {
     Random random(2);
     for (int round = 0; round < 50; ++round) {

@@ -109,6 +109,24 @@ TEST(ShareRows, KeepAFailedCallVisible) {
     EXPECT_EQ(model.callNear(0, 460'000, 27'000, Axis::Time), Story::ref(0, 4501));
 }
 
+TEST(ShareRows, KeepTheUnfinishedCallOfAnotherThread) {
+    Story story(1);
+    trace::EventDetails blocked;
+    blocked.function = trace::FunctionId::Wait;
+    blocked.thread = 1;
+    story.timeline().addEvent(RankId{0}, story.timeline().addDetails(RankId{0}, blocked), 0);
+    for (TimeNs i = 1; i <= 1000; ++i) {
+        story.send(0, kProcNull, 0, 8, 100 * i, 100 * i + 50);
+    }
+    DiagramModel model;
+    model.setTimeline(&story.timeline());
+    EXPECT_TRUE(refinedGeometry(model, {0, 100'000, 200}).boxes.at(0).unfinished);
+    const Geometry near = refinedGeometry(model, {49'990, 50'090, 1000});
+    ASSERT_EQ(near.boxes.size(), 2U);
+    EXPECT_TRUE(near.boxes[0].unfinished);
+    EXPECT_EQ(std::tuple(near.boxes[1].call, near.boxes[1].x0, near.boxes[1].x1), std::tuple(500U, 100, 600));
+}
+
 TEST(StateIndex, CoarseBlocksTakeLessMemoryAndStillFindEvents) {
     Story story = haloStory(1, 3000);
     const EventReader reader(&story.timeline());
