@@ -123,7 +123,9 @@ void DiagramModel::measureOverhang() {
     std::vector<std::int64_t> recent{0};
     for (int rank = 0; rank < ranks(); ++rank) {
         const std::uint64_t last = track(rank).last.value();
-        recent.push_back(position(rank, EventIndex{last - std::min(last, kRecentEvents)}, Axis::Time));
+        // MPI_Init, which ends with event 2, counts only while there is nothing else.
+        const std::uint64_t from = last <= 2 ? 0 : std::max(last, kRecentEvents + 2) - kRecentEvents;
+        recent.push_back(position(rank, EventIndex{from}, Axis::Time));
     }
     std::ranges::sort(recent);
     m_overhang = (extent(Axis::Time) - recent[recent.size() / 2]) / 25 + 1;

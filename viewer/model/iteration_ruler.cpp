@@ -32,10 +32,7 @@ IterationRuler iterationRuler(const DiagramModel& model, const replay::Iteration
          number += step - number % step) {
         const double x = spanOf(std::uint32_t(number)).left;
         if (!ruler.ticks.empty() && x - ruler.ticks.back().pixel < room) {
-            if (ruler.ticks.back().pixel >= 0) {
-                continue;
-            }
-            ruler.ticks.pop_back(); // began left of the view
+            ruler.ticks.back().label.clear(); // it would stand over this iteration
         }
         ruler.ticks.push_back({view.unitAt(x), x, QString::number(number)});
     }

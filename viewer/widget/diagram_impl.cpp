@@ -217,9 +217,16 @@ void DiagramWidget::Impl::convertRange(Axis old) {
 void DiagramWidget::Impl::showAxis(Axis wanted) {
     rememberView();
     const Axis old = axis;
+    const bool showsRange = !fit && range && range->begin >= view.begin && range->end <= view.end &&
+                            view.span() <= 2 * std::max(range->end - range->begin, leastSpan());
     axis = wanted;
     convertRange(old);
     overviewStale = true;
+    if (showsRange) {
+        q.fitRange();
+        invalidate();
+        return;
+    }
     if (fit || model.empty()) {
         applyFit();
         invalidate();

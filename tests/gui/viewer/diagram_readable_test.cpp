@@ -62,6 +62,16 @@ class DiagramReadableTest : public QObject {
         QVERIFY(f.widget.viewChosen());
     }
 
+    void aHangAfterASlowStartEndsInView() {
+        Story story(2);
+        for (const int rank : {0, 1}) {
+            story.init(rank, 0, 1'000'000);
+            story.recvOpen(rank, 1 - rank, 0, 1'010'000);
+        }
+        WidgetFixture f(std::move(story));
+        QVERIFY(f.widget.geometry().rows[0].lastX < f.widget.geometry().view.width);
+    }
+
     void crowdedMarksAreDropped() {
         WidgetFixture f(haloStory(4, 90));
         QVERIFY(f.widget.geometry().shares.empty());
