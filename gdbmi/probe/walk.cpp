@@ -82,7 +82,18 @@ Resumption Walk::plan() const {
     return how;
 }
 
+/// A patch takes two stops for each hit, and a debug register one.
+void Walk::promoteHotCode() {
+    constexpr std::uint64_t kHot = 8;
+    if (m_streak.count >= kHot && m_observed.others.size() < kDebugRegisters - 2 &&
+        m_probe.tracee().patches().isActive(m_streak.trigger.address)) {
+        ignore(m_streak.trigger);
+        m_observed.others.push_back(m_streak.trigger);
+    }
+}
+
 void Walk::advance() {
+    promoteHotCode();
     trace::ReplayControl& replay = m_probe.replay();
     const Resumption how = plan();
     replay.probe.afterCalls = m_segment;

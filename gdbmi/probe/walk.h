@@ -50,6 +50,7 @@ class Walk {
     }
     [[nodiscard]] bool observes(const Trigger& trigger) const;
     [[nodiscard]] Resumption plan() const;
+    void promoteHotCode();
     void advance();
     void onLibraryTrap();
     void onSegmentEnd();
