@@ -3,6 +3,7 @@
 #include "replay/recording/block_stream.h"
 
 #include <algorithm>
+#include <future>
 #include <limits>
 #include <queue>
 
@@ -10,9 +11,14 @@ namespace stopline::replay {
 
 namespace {
 
-TimeNs latestBegin(const Timeline& timeline, RankId rank) {
-    return timeline.call({rank, CallIndex{timeline.callCount(rank) - 1}}).beginTime;
-}
+constexpr TimeNs kFirstTurn = -1;
+
+/// A block that has been decoded and is not in the timeline yet.
+struct DecodedBlock {
+    std::size_t rank = 0;
+    bool more = false;
+    TimeNs until = 0;
+};
 
 } // namespace
 
@@ -72,31 +78,41 @@ std::unique_ptr<Recording> FileDecoder::decodeAll(const Progress& progress) {
     std::vector<BlockStream> streams;
     for (RecordedRank& rank : m_file.ranks) {
         if (!rank.image.header.empty()) {
-            due.emplace(-1, streams.size());
+            due.emplace(kFirstTurn, streams.size());
         }
         streams.emplace_back(m_disk, rank.pieces, rank.image);
     }
+    const auto readBlock = [&](std::size_t index) {
+        const RankId rank(static_cast<std::int32_t>(index));
+        const std::string unread =
+            recording->behind(rank) ? "" : streams[index].advance(recording->blocksRead(rank));
+        m_errors[index] = unread.empty() ? recording->read(rank, m_file.ranks[index].image, 1)
+                                         : QString::fromStdString(unread);
+        return DecodedBlock{index, unread.empty() && (recording->behind(rank) || !streams[index].atEnd()),
+                            recording->readUntil(rank)};
+    };
+    const auto nextRank = [&due] {
+        const std::size_t index = due.top().second;
+        due.pop();
+        return index;
+    };
     std::uint64_t decoded = 0;
-    while (!due.empty()) {
+    std::future<DecodedBlock> ahead;
+    while (ahead.valid() || !due.empty()) {
         if (!progress(decoded)) {
             return nullptr;
         }
-        const std::size_t index = due.top().second;
-        due.pop();
-        const RankId rank(static_cast<std::int32_t>(index));
-        if (!recording->behind(rank)) {
-            if (const std::string unread = streams[index].advance(recording->blocksRead(rank));
-                !unread.empty()) {
-                m_errors[index] = QString::fromStdString(unread);
-                continue;
-            }
+        const DecodedBlock read = ahead.valid() ? ahead.get() : readBlock(nextRank());
+        // Only a rank's first read changes the timeline, so a later one can overlap another rank's matching.
+        if (!due.empty() && due.top().first != kFirstTurn && due.top().first <= read.until) {
+            ahead = std::async(readBlock, nextRank());
         }
+        const RankId rank(static_cast<std::int32_t>(read.rank));
         decoded -= timeline.lastEvent(rank).value();
-        m_errors[index] = recording->read(rank, m_file.ranks[index].image, 1);
         (void)recording->take(rank, std::chrono::hours(24)); // a first execution differs from nothing
         decoded += timeline.lastEvent(rank).value();
-        if (recording->behind(rank) || !streams[index].atEnd()) {
-            due.emplace(latestBegin(timeline, rank), index);
+        if (read.more) {
+            due.emplace(read.until, read.rank);
         }
     }
     return recording;

@@ -186,11 +186,13 @@ void Recording::append(RankFeed& feed, std::size_t to) {
     };
     while (feed.consumed < to) {
         const std::size_t count = std::min(kBatch, to - feed.consumed);
-        for (std::size_t i = 0; i < count; ++i) {
-            const trace::DecodedEvent& event = events[feed.consumed + i];
-            feed.lastTime = std::max(feed.lastTime, event.execution + feed.shift);
-            batch[i] = {translated(event.details), feed.lastTime, event.pollFailures};
+        TimeNs time = feed.lastTime;
+        NewEvent* out = batch.data();
+        for (const trace::DecodedEvent& event : std::span(events).subspan(feed.consumed, count)) {
+            time = std::max(time, event.execution + feed.shift);
+            *out++ = {translated(event.details), time, event.pollFailures};
         }
+        feed.lastTime = time;
         m_timeline->addEvents(feed.rank, std::span(batch).first(count));
         feed.consumed += count;
         feed.lastExecuted = events[feed.consumed - 1].execution;
@@ -309,6 +311,11 @@ QString Recording::read(RankId rank, const trace::RankImage& image, std::size_t 
 
 bool Recording::behind(RankId rank) const {
     return m_feeds[std::size_t(rank.value())]->reader.behind();
+}
+
+TimeNs Recording::readUntil(RankId rank) const {
+    const RankFeed& feed = *m_feeds[std::size_t(rank.value())];
+    return feed.reader.events().empty() ? feed.lastExecuted : feed.reader.events().back().execution;
 }
 
 Recording::Taken Recording::take(RankId rank, std::chrono::microseconds budget) {

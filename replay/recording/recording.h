@@ -58,6 +58,8 @@ class Recording {
     [[nodiscard]] bool behind(RankId rank) const; ///< the last read() has left something for the next
     /// Where the blocks end that have been decoded of a rank's image in this execution: it may let go of them.
     [[nodiscard]] std::uint64_t blocksRead(RankId rank) const;
+    /// The execution time of the last event that read() has decoded.
+    [[nodiscard]] TimeNs readUntil(RankId rank) const;
     struct Taken {
         bool all = true;
         std::optional<Difference> difference;

@@ -13,7 +13,7 @@ namespace {
 constexpr std::uint32_t kLongestPeriod = 300;
 constexpr std::uint32_t kShortPeriod = 32;  ///< tried without credit
 constexpr std::size_t kSampleDistance = 37; ///< a prime, so that samples meet all phases of a loop
-constexpr std::int64_t kCreditPerPage = 50;
+constexpr std::int64_t kCreditPerPage = 40;
 constexpr std::int64_t kMostCredit = 20'000;
 
 // A stored word is one varint: the zigzag-coded error, and in the low bits the number of correct words before
@@ -108,8 +108,8 @@ void PageEncoder::choosePredictor(const PageWord* words, std::size_t rows, std::
         }
     };
     consider(m_predictor);
-    // A page that takes under a byte per row is worth a search only now and then.
-    const std::uint32_t longest = m_credit > 0 ? kLongestPeriod : best > samples ? kShortPeriod : 0;
+    // A page that takes under two bytes per row is worth a search only now and then.
+    const std::uint32_t longest = m_credit > 0 ? kLongestPeriod : best > 2 * samples ? kShortPeriod : 0;
     const std::int64_t credit = m_credit;
     for (std::uint32_t period = 1; period <= longest && period / 4 < best; ++period) {
         for (const std::uint32_t step : {period, 1U, 0U}) {

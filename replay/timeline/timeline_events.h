@@ -29,7 +29,7 @@ class RankEvents {
         std::uint32_t call = kNone; ///< kNone: an end without a begin
         bool begin = false;
     };
-    Added add(bool begin, std::uint16_t thread, DetailsId id, TimeNs time, std::uint64_t pollFailures) {
+    [[gnu::always_inline]] Added add(bool begin, std::uint16_t thread, DetailsId id, TimeNs time, std::uint64_t pollFailures) {
         const std::uint64_t known = m_rows.size();
         const bool open = known % 2 == 1;
         if (m_regular && (begin == open || (open && thread != m_openThread))) {

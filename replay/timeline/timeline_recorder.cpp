@@ -60,7 +60,7 @@ CommIndex Recorder::addComm(std::int32_t rank, trace::CommInfo info) {
     return CommIndex{static_cast<std::uint32_t>(data.comms.size() - 1)};
 }
 
-void Recorder::addEvent(std::int32_t rank, DetailsId details, TimeNs time, std::uint64_t pollFailures) {
+[[gnu::always_inline]] inline void Recorder::append(std::int32_t rank, DetailsId details, TimeNs time, std::uint64_t pollFailures) {
     RankData& data = m_data.rank(rank);
     if (data.events.lastEvent() % kCompactEvery == 0) {
         m_data.compact(rank);
@@ -98,9 +98,13 @@ void Recorder::addEvent(std::int32_t rank, DetailsId details, TimeNs time, std::
     }
 }
 
+void Recorder::addEvent(std::int32_t rank, DetailsId details, TimeNs time, std::uint64_t pollFailures) {
+    append(rank, details, time, pollFailures);
+}
+
 void Recorder::addEvents(std::int32_t rank, std::span<const NewEvent> events) {
     for (const NewEvent& event : events) {
-        addEvent(rank, event.details, event.execution, event.pollFailures);
+        append(rank, event.details, event.execution, event.pollFailures);
     }
 }
 

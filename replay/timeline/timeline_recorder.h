@@ -20,6 +20,7 @@ class Recorder {
     void fail(std::int32_t rank, std::uint32_t call, const trace::EventDetails& result);
 
   private:
+    inline void append(std::int32_t rank, DetailsId details, TimeNs time, std::uint64_t pollFailures);
     void begin(std::int32_t rank, std::uint32_t call, std::uint32_t details);
     void end(std::int32_t rank, std::uint32_t call, trace::CallClass callClass, std::uint32_t details);
     void start(std::int32_t rank, std::uint32_t call, const trace::EventDetails& details);
