@@ -323,6 +323,8 @@ void MainWindow::updateStrip() {
         : m_session->jobExists()
             ? tr("<p><b>No source to show.</b></p><p>It appears when a rank stops in code that was compiled with "
                  "<code>-g</code>.</p>")
+        : !program && !m_session->jobExists() && !m_session->operation().isEmpty() && m_session->timeline().callCount(RankId(0)) != 0
+            ? tr("<p><b>The recording is being read.</b></p><p>Meanwhile the diagram shows the start of the run.</p>")
         : program
             ? tr("<p><b>Press Run%1 to start the job.</b></p>"
                      "<p>Pause%2 stops it wherever it is. The source of the shown rank "
