@@ -9,6 +9,23 @@
 
 namespace stopline::replay {
 
+namespace {
+
+/// Agents report their state at intervals, so a trace that was just fetched can be newer.
+agent::RankStatus latestStatus(const RankProcess& process) {
+    agent::RankStatus status = process.link()->status();
+    const std::vector<std::byte>& bytes = process.link()->image().header;
+    const auto* header = reinterpret_cast<const trace::MappingHeader*>(bytes.data());
+    if (bytes.size() >= sizeof *header && header->eventCount.load() > status.event.value()) {
+        status.event = EventIndex(header->eventCount.load());
+        status.insideCall = header->insideCall.load() != 0;
+        status.inHold = header->inHold.load() != 0;
+    }
+    return status;
+}
+
+} // namespace
+
 ExecutionEvidence::ExecutionEvidence(const RankTable& ranks, const CurrentRecording& recording,
                                      const RecordingOpener& opener, const SourceLocator& sources,
                                      const RecordedValues& values, const LaunchSettings& launch)
@@ -58,7 +75,7 @@ Evidence::Activity ExecutionEvidence::activityOf(RankId rank) const {
                    ? InCall
                    : Free;
     }
-    const agent::RankStatus& status = process->link()->status();
+    const agent::RankStatus status = latestStatus(*process);
     if (status.event != last || stoppedByFailure(process->view())) {
         return status.event == last && process->view().why == StopWhy::ExitNoFinalize ? Exiting : Free;
     }
@@ -104,7 +121,7 @@ bool ExecutionEvidence::isInside(CallRef call) const {
     if (process == nullptr || process->ended()) {
         return m_opener.opened() != nullptr;
     }
-    const agent::RankStatus& status = process->link()->status();
+    const agent::RankStatus status = latestStatus(*process);
     return status.insideCall && !status.inHold && status.event == m_recording.timeline().call(call).begin;
 }
 

@@ -14,7 +14,7 @@ class Tests(CheckCase):
 
     def test_root_returns_early(self):
         """In a session, because the launcher may kill the others before they reach their receives."""
-        text = self.script("run; wait stopped 0; expect place 1 inside 3; expect place 2 inside 3; findings",
+        text = self.script("run; wait stopped 0; wait events 1 3; wait events 2 3; findings wait",
                            "-n", 3, BUILT / "root_returns_early")
         self.assertIn("Rank 0 exits without MPI_Finalize after MPI_Init. (rank 0) [missing-finalize]", text)
         self.assertIn("Deadlock: ranks 1,2 wait in MPI_Recv (root_returns_early.c:17) for rank 0; "

@@ -159,8 +159,8 @@ class Tests(CheckCase):
         self.assertEqual(run["artifacts"][0]["contents"]["text"], 2 * output)
 
     def test_held_rank_is_free(self):
-        text = self.script(f"break misuse.c:{LINES['hang']} rank 1; run; wait stopped 1; expect place 0 inside 3; findings; "
-                           "continue; findings wait; findings 1; go; expect place 0 before 3; "
+        text = self.script(f"break misuse.c:{LINES['hang']} rank 1; run; wait stopped 1; wait events 0 3; "
+                           "findings; continue; findings wait; findings 1; go; expect place 0 before 3; "
                            "expect place 1 before 3; findings", "-n", 2, BUILT / "misuse", "hang")
         self.assertEqual(re.findall(r"^(no findings|1 error)$", text, re.MULTILINE), ["no findings"] + 2 * ["1 error"])
 
