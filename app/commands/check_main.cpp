@@ -5,6 +5,7 @@
 #include "replay/report/report.h"
 
 #include <QCoreApplication>
+#include <QFile>
 #include <QSaveFile>
 
 #include <cstdio>

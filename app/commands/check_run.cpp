@@ -7,6 +7,8 @@
 #include "replay/job/recording_job.h"
 #include "replay/symbols/stack_sample.h"
 
+#include <QFile>
+
 #include <cstdio>
 
 namespace stopline::app {

@@ -93,6 +93,7 @@ class PackedArray : public PackedPages {
   public:
     PackedArray() : PackedArray(2) {}
     /// compact() leaves `openPages` pages open.
+    // NOLINTNEXTLINE(bugprone-sizeof-expression): a row may be a single word
     explicit PackedArray(std::size_t openPages) : PackedPages(sizeof(T) / sizeof(PageWord), openPages) {
         static_assert(sizeof(T) % sizeof(PageWord) == 0 && std::is_trivially_copyable_v<T>);
     }

@@ -5,6 +5,7 @@
 #include <bit>
 #include <cstring>
 #include <malloc.h>
+#include <new>
 #include <pthread.h>
 
 void* glibcMalloc(std::size_t bytes) asm("__libc_malloc");
@@ -81,7 +82,11 @@ class BlockTable {
     Slot m_slots[kLevels][kSlots];
 };
 
-constinit BlockTable blocks{};
+/// Zeroed memory is an empty table. No constructor may run, because malloc is called before any does.
+BlockTable& blocks() {
+    alignas(BlockTable) static unsigned char storage[sizeof(BlockTable)];
+    return *std::launder(reinterpret_cast<BlockTable*>(storage));
+}
 
 /// Other allocators have further ways to release a block, which would leave stale entries.
 bool followsHeap() {
@@ -90,20 +95,20 @@ bool followsHeap() {
 
 void* noted(void* pointer, std::size_t bytes) {
     if (pointer != nullptr && followsHeap()) {
-        blocks.add(pointer, bytes);
+        blocks().add(pointer, bytes);
     }
     return pointer;
 }
 
 HeapBlock forget(void* pointer) {
-    return pointer != nullptr && followsHeap() ? blocks.remove(pointer) : HeapBlock{};
+    return pointer != nullptr && followsHeap() ? blocks().remove(pointer) : HeapBlock{};
 }
 
 } // namespace
 
 extern RuntimeWatch runtimeWatch asm("stopline_runtime_watch") __attribute__((visibility("default")));
 constinit RuntimeWatch runtimeWatch{
-    [](std::intptr_t address, bool watch) { return blocks.find(address, watch); }, nullptr, nullptr};
+    [](std::intptr_t address, bool watch) { return blocks().find(address, watch); }, nullptr, nullptr};
 
 namespace {
 

@@ -134,7 +134,10 @@ void DiagramModel::measureOverhang() {
 void DiagramModel::updateOpenMessages() {
     constexpr std::ptrdiff_t kAtEachEnd = 2500;
     m_open.clear();
-    auto open = m_timeline != nullptr ? m_timeline->openMessages() : std::vector<replay::MessageIndex>();
+    if (m_timeline == nullptr) {
+        return;
+    }
+    auto open = m_timeline->openMessages();
     if (std::ssize(open) > 2 * kAtEachEnd) {
         open.erase(open.begin() + kAtEachEnd, open.end() - kAtEachEnd);
     }

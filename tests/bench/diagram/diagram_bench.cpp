@@ -108,9 +108,9 @@ void measureZoom(DiagramWidget& widget, QImage& screen) {
 int main(int argc, char** argv) {
     qputenv("QT_QPA_PLATFORM", "offscreen");
     const QApplication application(argc, argv);
-    const long events = argc > 1 ? std::atol(argv[1]) : 10'000'000;
-    const int ranks = std::max(1, argc > 2 ? std::atoi(argv[2]) : 1024);
-    const int rowHeight = std::max(1, argc > 3 ? std::atoi(argv[3]) : kMaxRowHeight);
+    const long events = argc > 1 ? QByteArray(argv[1]).toLong() : 10'000'000;
+    const int ranks = std::max(1, argc > 2 ? QByteArray(argv[2]).toInt() : 1024);
+    const int rowHeight = std::max(1, argc > 3 ? QByteArray(argv[3]).toInt() : kMaxRowHeight);
     test::Story story = test::haloStory(ranks, std::max(1, int(events / (ranks * 8L))));
     std::printf("%ld events, %d ranks, 1920 x 1120 pixels\n", events, ranks);
     measureAnalyses(story.timeline());

@@ -178,5 +178,5 @@ class AnalysisTest : public WindowFixture {
     }
 };
 
-STOPLINE_SUITE(AnalysisTest)
+STOPLINE_SUITE(AnalysisTest) // NOLINT(bugprone-throwing-static-initialization)
 #include "analysis_test.moc"

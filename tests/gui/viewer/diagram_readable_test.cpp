@@ -129,5 +129,5 @@ class DiagramReadableTest : public QObject {
     }
 };
 
-STOPLINE_SUITE(DiagramReadableTest)
+STOPLINE_SUITE(DiagramReadableTest) // NOLINT(bugprone-throwing-static-initialization)
 #include "diagram_readable_test.moc"

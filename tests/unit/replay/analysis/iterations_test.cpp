@@ -89,7 +89,7 @@ TEST(Iterations, CompareOnlyArgumentsThatAreUsuallyEqual) {
 }
 
 TEST(Iterations, FindAFaultInRandomBodies) {
-    Random random(3);
+    Random random(3); // NOLINT(bugprone-random-generator-seed)
     for (int round = 0; round < 100; ++round) {
         std::string body = "A";
         for (std::size_t i = 2 + below(random, 30); i > 0; --i) {

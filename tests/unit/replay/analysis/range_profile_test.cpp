@@ -51,7 +51,7 @@ TEST(RangeProfile, ClipsCallsAtTheEdges) {
 }
 
 TEST(RangeProfile, CountsTheMessagesOfRandomPrograms) {
-    Random random(1);
+    Random random(1); // NOLINT(bugprone-random-generator-seed)
     for (int round = 0; round < 100; ++round) {
         const Timeline timeline = load(run(randomProgram(random), {}).trace);
         const RunRange::Events events{EventIndex{below(random, 10)}, EventIndex{10 + below(random, 60)}};
@@ -93,7 +93,7 @@ TEST(RangeProfile, CountsALongRunInSlices) {
 }
 
 TEST(CallCursor, ContinuesFromAnyCallInBothDirections) {
-    Random random(2);
+    Random random(2); // NOLINT(bugprone-random-generator-seed)
     for (int round = 0; round < 50; ++round) {
         const Timeline timeline = load(run(randomProgram(random), {}).trace);
         std::vector<CallRef> all;

@@ -178,7 +178,7 @@ TEST(Findings, TypeSignaturesAgreeWithTheirExpansion) {
                             trace::basicTypes().begin());
     };
     const std::array types{index("MPI_INT"), index("MPI_FLOAT")};
-    Random random(1);
+    Random random(1); // NOLINT(bugprone-random-generator-seed)
     const auto make = [&](std::vector<int>& elements) {
         trace::TypeSignature signature;
         signature.length = std::uint8_t(1 + below(random, 4));
@@ -204,7 +204,7 @@ TEST(Findings, TypeSignaturesAgreeWithTheirExpansion) {
 }
 
 TEST(Findings, RegionsOverlapIfTheyShareAByte) {
-    Random random(2);
+    Random random(2); // NOLINT(bugprone-random-generator-seed)
     const auto make = [&](std::set<std::int64_t>& bytes) {
         const auto upTo = [&](std::size_t limit) { return std::int64_t(below(random, limit)); };
         const preload::Region region{upTo(30), 1 + upTo(3), 1 + upTo(6), upTo(12)};
@@ -277,7 +277,7 @@ TEST(Suppressions, MatchIdAndPlace) {
 
 TEST(Suppressions, TheRuleForAFindingMatchesWhateverItsFileIsCalled) {
     const QString letters = u"a *?[]\\:#%1\n-é"_s;
-    Random random(3);
+    Random random(3); // NOLINT(bugprone-random-generator-seed)
     for (int round = 0; round < 2000; ++round) {
         QString name = u"/src/x"_s;
         while (chance(random, 85)) {

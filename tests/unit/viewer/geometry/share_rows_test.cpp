@@ -37,7 +37,7 @@ TEST(ShareRows, ASteadyLoopShowsNoBands) {
 }
 
 TEST(ShareRows, EqualTheWeightedTimeOfTheCalls) {
-    std::mt19937 random(4);
+    std::mt19937 random(4); // NOLINT(bugprone-random-generator-seed)
     Story story(1);
     DiagramModel model;
     model.setTimeline(&story.timeline());
