@@ -13,8 +13,9 @@ class Tests(CheckCase):
             "18: note: ranks 1,2: MPI_Finalize"])
 
     def test_root_returns_early(self):
-        """In a session, because the launcher may kill the others before they reach their receives."""
-        text = self.script("run; wait stopped 0; wait events 1 3; wait events 2 3; findings wait",
+        """Rank 0 goes last, because its exit stops the others wherever they are."""
+        text = self.script("break root_returns_early.c:13; run; wait; focus 1,2; continue; wait events 1 3; "
+                           "wait events 2 3; focus 0; continue; wait; findings wait",
                            "-n", 3, BUILT / "root_returns_early")
         self.assertIn("Rank 0 exits without MPI_Finalize after MPI_Init. (rank 0) [missing-finalize]", text)
         self.assertIn("Deadlock: ranks 1,2 wait in MPI_Recv (root_returns_early.c:17) for rank 0; "
