@@ -41,6 +41,12 @@ std::optional<CommandLine> parse(QCommandLineParser& parser, const QString& name
     return std::nullopt;
 }
 
+/// Accepts -np, and leaves all words from the program on to the job.
+void acceptJobCommand(QCommandLineParser& parser) {
+    parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);
+    parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
+}
+
 QCommandLineOption dataOption() {
     return {QStringLiteral("data"), QStringLiteral("all stores the contents of all messages, so that one rank can run alone."),
             QStringLiteral("none|all"), QStringLiteral("none")};
@@ -101,8 +107,7 @@ CommandLine parseRecord(const QStringList& arguments) {
         "  stopline record -o run.stopline mpirun -n 16 ./app args\n"
         "  stopline record --until-fail 500 --jitter random -n 4 ./app\n\n"
         "Input, output and exit code are the job's. Ctrl+C ends the job and writes the file."));
-    parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);
-    parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
+    acceptJobCommand(parser);
     const QCommandLineOption untilFail(QStringLiteral("until-fail"),
                                        QStringLiteral("Repeat the job up to this many times, until a rank fails or "
                                                       "hangs. Keep the recording of that run."),
@@ -194,8 +199,7 @@ CommandLine parseCheck(const QStringList& arguments) {
         "  stopline check -n 4 ./app args\n"
         "  stopline check --timeout 600 --html report.html mpirun -n 16 ./app\n\n"
         "The exit code is 0 for a clean run, 1 for errors or warnings, and 2 if the check could not run."));
-    parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);
-    parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
+    acceptJobCommand(parser);
     CheckOptions::declare(parser);
     parser.addOptions(launch.all());
     parser.addPositionalArgument(QStringLiteral("command"), QStringLiteral("Program or launcher, with its arguments."),
@@ -225,8 +229,7 @@ CommandLine parseDoctor(const QStringList& arguments) {
         "memory and the display. The program is not started. The exit code is 1 if there is a problem.\n\n"
         "  stopline doctor\n"
         "  stopline doctor mpirun -n 16 ./app"));
-    parser.setSingleDashWordOptionMode(QCommandLineParser::ParseAsLongOptions);
-    parser.setOptionsAfterPositionalArgumentsMode(QCommandLineParser::ParseAsPositionalArguments);
+    acceptJobCommand(parser);
     parser.addOptions(launch.all());
     parser.addPositionalArgument(QStringLiteral("command"), QStringLiteral("Program or launcher command to check."),
                                  QStringLiteral("[command…]"));

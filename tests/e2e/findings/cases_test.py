@@ -1,4 +1,4 @@
-"""Programs modelled on bugs that MPI users have reported. The first comment of each has the right answer."""
+"""Programs modelled on bugs that MPI users have reported."""
 import unittest
 
 from findings_support import BUILT, HERE, CheckCase, findings_in
@@ -18,7 +18,7 @@ class Tests(CheckCase):
                            "wait events 2 3; focus 0; continue; wait; findings wait",
                            "-n", 3, BUILT / "root_returns_early")
         self.assertIn("Rank 0 exits without MPI_Finalize after MPI_Init. (rank 0) [missing-finalize]", text)
-        self.assertIn("Deadlock: ranks 1,2 wait in MPI_Recv (root_returns_early.c:17) for rank 0; "
+        self.assertIn("Deadlock: ranks 1,2 wait in MPI_Recv (root_returns_early.c:19) for rank 0; "
                       "rank 0 exited without MPI_Finalize.", text)
 
     def test_wrapping_tags(self):
@@ -44,8 +44,8 @@ class Tests(CheckCase):
 
     def test_remainder_truncated(self):
         self.assertEqual(self.check("remainder_truncated", 4), [
-            "16: error: MPI_Recv on rank 0 has room for 80 bytes, but rank 3 sent 104. (ranks 0,3) [truncation]",
-            "14: note: rank 3: MPI_Send to 0 tag 3 104 B"])
+            "18: error: MPI_Recv on rank 0 has room for 80 bytes, but rank 3 sent 104. (ranks 0,3) [truncation]",
+            "16: note: rank 3: MPI_Send to 0 tag 3 104 B"])
 
     def test_isend_buffer_reused(self):
         self.assertEqual(self.check("isend_buffer_reused", 2), [
@@ -90,7 +90,7 @@ class Tests(CheckCase):
 
     def test_nan_through_halo(self):
         self.assertEqual(self.check("nan_through_halo", 4, code=0)[0],
-                         "18: note: The first NaN in a message went from rank 3 to rank 2 in call 5 of this "
+                         "17: note: The first NaN in a message went from rank 3 to rank 2 in call 5 of this "
                          "MPI_Sendrecv, at offset 0 of its buffer. (ranks 2,3) [nan]")
         self.script("run; wait exited; findings 1; go; focus 3; expect print step = 4",
                     "--checks", "-n", 4, BUILT / "nan_through_halo")
