@@ -52,9 +52,9 @@ Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint)
 }
 
 Probe::~Probe() {
-    if (replay().probe.sendsDiffer != 0) {
-        m_inquiry.doubts.insert(
-            "sends other data in the replay than it did live, perhaps uninitialised memory");
+    if (replay().differs.load() != 0) {
+        const auto& cause = replay().difference.cause;
+        m_inquiry.doubts.emplace(cause, ::strnlen(cause, sizeof cause));
     }
     if (m_tracee->hasThreads()) {
         m_inquiry.doubts.insert("has several threads, whose order a replay does not repeat");

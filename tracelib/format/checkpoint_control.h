@@ -50,6 +50,12 @@ struct SentMessage {
     std::uint64_t bytes;
 };
 
+/// The first sign that a replay may differ from the live run.
+struct Difference {
+    std::uint64_t event = 0;
+    char cause[200] = {}; ///< completes "rank N ..."
+};
+
 /// State of one replay.
 struct ReplayControl {
     LogPosition end;                        // A
@@ -57,7 +63,7 @@ struct ReplayControl {
     std::uint64_t holdEvent;                // A: at this event of that call
     std::uint64_t lastEvent;                // A: a background replay exits at this event; 0: none
     std::uint32_t laysCheckpoints;          // A: 1: ever closer together on the way to the last event
-    std::uint32_t ignoresSends;             // A: 1: sent data that differs is no error
+    std::uint32_t ignoresSends;             // A: 1: a rank that runs alone may send other data
     std::int32_t sendsDescriptor;           // A: file to append each SentMessage to; 0: none
     std::uint32_t awaitsContents;           // A: 1: a missing message is being regenerated
     std::atomic<std::uint32_t> interactive; // A: futex word, 1 once the user runs the process
@@ -66,6 +72,8 @@ struct ReplayControl {
     std::atomic<std::uint64_t> awaited;     // L: content position + 1 of the message that it waits for
     std::atomic<PastEnd> ended;             // L
     char reason[512];                       // L, before `ended`
+    std::atomic<std::uint32_t> differs;     // L
+    Difference difference;                  // L, before `differs`
     ProbeControl probe;
     CheckpointSlot ownSlot; // for a checkpoint that only the seeker knows
 };

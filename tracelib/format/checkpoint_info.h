@@ -38,8 +38,9 @@ struct CheckpointInfo {
     std::uint64_t event = 0;
     std::uint64_t stop = 0; ///< the debugger's number of the stop
     LogPosition position;
-    TimeNs time = 0;         ///< execution time
-    std::uint64_t bytes = 0; ///< private memory, the most that the checkpoint can come to occupy
+    TimeNs time = 0;           ///< execution time
+    std::uint64_t bytes = 0;   ///< private memory, the most that the checkpoint can come to occupy
+    std::uint64_t inexact = 0; ///< 1: taken by a past process that may differ from the live run
 };
 
 /// How a replay ended.

@@ -56,7 +56,6 @@ struct ProbeControl {
     std::uint64_t stop;                  // S: in place of DataControl::stop
     std::atomic<std::uint32_t> waiting;  // L: 1: it can be traced now
     ProbeTrap trap;                      // L
-    std::uint32_t sendsDiffer;           // L: 1: it has sent other data than the live rank
     std::uint64_t copyFunctions[2];      // L: memcpy and memmove
     CallFacts call;                      // L: at ProbeTrap::BeforeCall
 };

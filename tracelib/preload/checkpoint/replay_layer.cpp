@@ -202,6 +202,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
     trace::CheckpointInfo info;
     info.kind = kind;
     info.replayed = replays() ? 1 : 0;
+    info.inexact = m_replayer.differs() ? 1 : 0;
     info.event = m_state.event;
     info.stop = kind != CheckpointKind::AtStop ? 0
                 : isProbe()                    ? m_replay->probe.stop

@@ -33,6 +33,9 @@ void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control,
     m_next = nullptr;
     m_sendsLength = 0;
     control.calls.store(state.position.calls);
+    if (differs()) {
+        publishDifference();
+    }
     for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
         kernel(SYS_munmap, m_streams[i].data(), m_streams[i].size());
         const long file = reopenDescriptor(data.agent, data.streams[i].descriptor, O_RDONLY | O_CLOEXEC);
@@ -72,6 +75,24 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
     while (true) {
         sleepInReplay(999'999'999);
     }
+}
+
+void CallReplayer::noteDifference(const char* format, ...) {
+    if (m_differs.exchange(true)) {
+        return;
+    }
+    m_difference.event = m_state->event;
+    std::va_list arguments;
+    va_start(arguments, format);
+    std::vsnprintf(m_difference.cause, sizeof m_difference.cause, format, arguments);
+    va_end(arguments);
+    publishDifference();
+}
+
+void CallReplayer::publishDifference() {
+    m_control->difference = m_difference;
+    m_control->differs.store(1, std::memory_order_release);
+    kernel(SYS_kill, m_data->agent, SIGCHLD);
 }
 
 void CallReplayer::damaged() {
@@ -202,8 +223,11 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
     const std::byte* bytes = m_state->packed(effect, m_state->base(call, effect.base));
     const std::uint64_t hash = trace::payloadOf(effect).hash;
     if (bytes == nullptr || trace::contentHash(bytes, effect.value) != hash) {
-        if (m_control->probe.enabled != 0) { // uninitialised data may be the very thing that is sought
-            m_control->probe.sendsDiffer = 1;
+        // Other ranks need the exact bytes of a regenerated message.
+        const bool mustMatch =
+            m_control->sendsDescriptor != 0 || (m_data->alone != 0 && m_control->probe.enabled == 0);
+        if (!mustMatch) {
+            noteDifference("sends other data in %s than it did live", call.spec->name);
             return;
         }
         end(PastEnd::Failed, "diverged at event %" PRIu64 ": %s sends other data than in the recorded run",

@@ -17,8 +17,14 @@ class CallReplayer {
 
     /// Publishes the end of the replay and waits to be killed. The text completes "rank N ...".
     [[noreturn]] __attribute__((format(printf, 3, 4))) void end(trace::PastEnd how, const char* format, ...);
+    /// Marks this process as "may differ from the live run since the current event", and goes on. The text
+    /// completes "rank N ...". Only the first call counts, and checkpoints of this process inherit it. Any
+    /// thread may call it, also in a signal handler.
+    __attribute__((format(printf, 2, 3))) void noteDifference(const char* format, ...);
+    [[nodiscard]] bool differs() const { return m_differs.load(); }
 
   private:
+    void publishDifference();
     std::span<const std::byte> nextEffects(const char* name, std::uint32_t function, std::uint64_t key);
     void countEvent();
     void enterCall();
@@ -37,6 +43,8 @@ class CallReplayer {
     const trace::CallRecord* m_next = nullptr; ///< validated, not used yet
     std::uint64_t m_eventAfter = 0;            ///< of the call in progress
     std::uint64_t m_sendsLength = 0;
+    std::atomic<bool> m_differs{false};
+    trace::Difference m_difference;
     int m_attributes[16] = {};
     int* m_fortranRequests = nullptr;
     Pool<void*, 16> m_allocated; ///< for MPI_Alloc_mem
