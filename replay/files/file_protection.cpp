@@ -82,11 +82,22 @@ void FileProtection::endRun() {
     m_worker.start([this] { endRunNow(); });
 }
 
+void FileProtection::finishRun() {
+    m_worker.start([this] {
+        if (m_lease && m_run != 0) {
+            postWarnings(m_lease->finishRun(m_run).warnings);
+        }
+    });
+}
+
 void FileProtection::endRunNow() {
-    if (!m_lease || m_run == 0) {
-        return;
+    if (m_lease && m_run != 0) {
+        postWarnings(m_lease->endRun(m_run).warnings);
     }
-    for (const std::string& warning : m_lease->endRun(m_run).warnings) {
+}
+
+void FileProtection::postWarnings(const std::vector<std::string>& warnings) {
+    for (const std::string& warning : warnings) {
         post([this, text = QFile::decodeName(warning.c_str())] { m_warn(text); });
     }
 }

@@ -33,6 +33,8 @@ class FileProtection : public QObject {
     void publish(const std::function<void()>& then);
     /// The present replay has done everything that earlier executions did, so their other files are stale.
     void noteFinished();
+    /// The live ranks have ended. Publishes their files for the last time.
+    void finishRun();
     /// Call when the run's processes are gone.
     void endRun();
     /// The job ran between these times; see findUnseenWrites().
@@ -45,6 +47,7 @@ class FileProtection : public QObject {
   private:
     void post(std::function<void()> call);
     void endRunNow();
+    void postWarnings(const std::vector<std::string>& warnings);
 
     std::function<void(const QString&)> m_warn;
     // Only the worker uses the next four members.

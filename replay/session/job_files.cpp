@@ -163,11 +163,11 @@ void JobFiles::publish() {
     });
 }
 
-void JobFiles::endJob() {
+void JobFiles::endJob(bool keepsLayer) {
     if (m_run) {
         m_run->publishes = false;
     }
-    m_protection.endRun();
+    keepsLayer ? m_protection.finishRun() : m_protection.endRun();
 }
 
 void JobFiles::close() {

@@ -36,7 +36,8 @@ class JobFiles : public QObject {
     /// For RankConfig::files.
     [[nodiscard]] const QByteArray& settings() const { return m_settings; }
     void watch(RankProcess* rank);
-    void endJob();
+    /// `keepsLayer`: past processes may still read the files of the run.
+    void endJob(bool keepsLayer = false);
     void close();
 
   private:

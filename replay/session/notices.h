@@ -5,11 +5,19 @@
 #include <QString>
 #include <QStringList>
 
+#include <functional>
 #include <set>
 
 namespace stopline::replay {
 
 class SessionEvents;
+
+/// A yes-or-no question in plain text. The default answer is no.
+struct Question {
+    QString title;
+    QString text;
+    QString acceptLabel; ///< names the action, as in "Re-execute"
+};
 
 /// Sends messages to the user and remembers which ones must not be repeated.
 class Notices {
@@ -30,9 +38,21 @@ class Notices {
     /// Withdraws the messages of sayOfExecution().
     void withdraw();
 
+    using Answer = std::function<void(bool yes)>;
+    /// Shows a question and answers once, from the event loop.
+    using Asker = std::function<void(const Question&, const Answer&)>;
+    void setAsker(Asker asker) { m_asker = std::move(asker); }
+    /// False in a script.
+    [[nodiscard]] bool canAsk() const { return static_cast<bool>(m_asker); }
+    /// Without an asker the answer is no.
+    void ask(const Question& question, const Answer& answer) {
+        m_asker ? m_asker(question, answer) : answer(false);
+    }
+
   private:
     SessionEvents& m_events;
 
+    Asker m_asker;
     std::set<QString> m_seenInJob;
     std::set<QString> m_seenInRecording;
     QStringList m_saidOfExecution;

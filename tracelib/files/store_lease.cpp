@@ -109,17 +109,25 @@ void StoreLease::markFurthest(std::uint64_t run) const {
     sys::move(m_store.at(layer.behind()).c_str(), m_store.at(layer.furthest()).c_str());
 }
 
-PublishReport StoreLease::endRun(std::uint64_t run) const {
+PublishReport StoreLease::finishRun(std::uint64_t run) const {
     const Layer layer = Layer::ofRun(run);
     const Name kept = Name(layer.name()).descend("kept");
     PublishReport report = Publisher::publish(ofRun(run), Publisher::Pass::Final);
     if (!report.complete) {
         m_store.clearFlag(kDisposable);
         sys::move(m_store.at(layer.furthest()).c_str(), m_store.at(kept).c_str());
-    } else if (!m_store.flag(kept)) {
-        // The flag goes first: in a half-removed layer, files would look as if the program had deleted them.
+    } else {
         const sys::Lock lock(m_store.at("lock-publish").c_str());
         m_store.clearFlag(layer.furthest());
+    }
+    return report;
+}
+
+PublishReport StoreLease::endRun(std::uint64_t run) const {
+    // The flag goes first: in a half-removed layer, files would look as if the program had deleted them.
+    PublishReport report = finishRun(run);
+    if (const Layer layer = Layer::ofRun(run);
+        report.complete && !m_store.flag(Name(layer.name()).descend("kept"))) {
         sys::eraseTree(m_store.at(layer.name()));
     }
     return report;

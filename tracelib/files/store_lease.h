@@ -29,7 +29,9 @@ class StoreLease {
     /// Creates the layer of a run. Returns false and sets errno on failure.
     [[nodiscard]] bool beginRun(std::uint64_t run) const;
     void markFurthest(std::uint64_t run) const;
-    /// Publishes a run whose processes have ended, if it is the furthest, and removes its layer.
+    /// Publishes a run whose processes have ended, if it is the furthest. Its layer stays for past processes.
+    PublishReport finishRun(std::uint64_t run) const;
+    /// Finishes the run and removes its layer.
     PublishReport endRun(std::uint64_t run) const;
 
   private:
