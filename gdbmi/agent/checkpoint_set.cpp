@@ -109,6 +109,9 @@ void CheckpointSet::markStop(std::uint64_t stop, pid_t process, std::uint64_t ca
         // A signal would make a blocking system call fail with EINTR. Idle workers just wait again.
         const long blocked = blockingCall(thread);
         const bool idles = thread != process && (blocked == SYS_futex || blocked == SYS_sched_yield);
+        if (thread != process && blocked != -1 && !idles) {
+            continue; // the library can copy a sleeping thread without waking it
+        }
         if ((blocked != -1 && !idles) || !handlesCheckpointSignal(thread)) {
             return;
         }

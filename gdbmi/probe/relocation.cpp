@@ -69,6 +69,9 @@ class PointerWalk {
         if (m_otherContents) {
             return m_otherContents; // uninitialised memory can differ
         }
+        if (m_nearest.from != 0 && m_nearest.from == m_nearest.to && m_to.regionEnd(m_address) != 0) {
+            return m_address; // the block has not moved, and the program may have overwritten its header
+        }
         // Other allocators have no such headers. Their blocks are recognised by their contents.
         for (const Address guess : {m_nearest.to + (m_address - m_nearest.from), m_address}) {
             if (m_equalBytes != 0 && sameContents(guess, m_equalBytes) &&

@@ -29,7 +29,7 @@ std::shared_ptr<const StoredRank> StoredRank::unpack(const QString& path, const 
             u"%1 has no data log of rank %2. Record with --data=all, or add the log with `stopline replay %1 --data=all -o FILE`."_s
                 .arg(path)
                 .arg(options.rank);
-    } else if (log.version != trace::kDataLogVersion) {
+    } else if (log.version < 1 || log.version > trace::kDataLogVersion) {
         error = u"%1 has version %2; this Stopline reads version %3."_s.arg(subject)
                     .arg(log.version)
                     .arg(trace::kDataLogVersion);

@@ -13,7 +13,7 @@
 
 namespace stopline::trace {
 
-inline constexpr std::uint32_t kDataLogVersion = 1;
+inline constexpr std::uint32_t kDataLogVersion = 2;
 
 inline constexpr std::size_t kCallStream = 0;
 inline constexpr std::size_t kContentStream = 1;
@@ -34,6 +34,10 @@ struct CallRecord {
     std::uint32_t arguments; ///< hash of the call site and the integer arguments
 };
 
+/// In place of a function: MPI calls the program back. The calls of the callback follow, and then the record
+/// of the interrupted call.
+inline constexpr std::uint32_t kCallbackRecord = 0x100;
+
 enum class EffectKind : std::uint8_t {
     Result,       ///< the call returns `value`; without this effect it returns 0
     ResultHandle, ///< the call returns the handle encoded in `value`
@@ -43,7 +47,7 @@ enum class EffectKind : std::uint8_t {
     StorePointer, ///< stores base number `value`
     StoreInteger, ///< stores a pointer to the integer `value` (a predefined attribute)
     PollFailed,   ///< the poll stays open
-    Callbacks,    ///< MPI may have called the program's attribute callbacks, which a replay does not
+    Callbacks,    ///< version 1: MPI may have called attribute callbacks, which a replay does not
     Gap,          ///< the effects of this call are unknown
     // A Payload follows each of these, and `value` is its size.
     Sent,     ///< the program sent these bytes

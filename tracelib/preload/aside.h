@@ -1,18 +1,25 @@
-// Addresses for memory that only a replay maps. Among the program's own mappings it would move the libraries
-// that are loaded later, and with them their call sites.
+// Addresses for the library's own mappings, which differ between a live rank and a replay. Among the
+// program's mappings they would move its large heap blocks, and the libraries that are loaded later.
 #pragma once
 
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
+
+extern "C" __attribute__((weak, visibility("default"))) void threadSanitizerInit() asm("__tsan_init");
 
 namespace stopline::preload {
 
-/// A hint for mmap, far from the program's memory and with 4 GiB of room to grow.
-inline void* asideAddress() {
-    constexpr std::uintptr_t kFirst = 0x3000'0000'0000;
-    constexpr std::uintptr_t kSlots = 1024;
+/// A hint for mmap, far from the program's memory. The default size leaves room to grow.
+inline void* asideAddress(std::size_t bytes = std::size_t{1} << 32) {
+    constexpr std::uintptr_t kFirst = 0x2000'0000'0000;
+    constexpr std::uintptr_t kRange = 0x0800'0000'0000;
+    constexpr std::size_t kUnit = std::size_t{1} << 16;
     static std::atomic<std::uintptr_t> used{0};
-    return reinterpret_cast<void*>(kFirst + (used.fetch_add(1, std::memory_order_relaxed) % kSlots << 32U));
+    if (&threadSanitizerInit != nullptr) {
+        return nullptr; // it allows only some address ranges
+    }
+    return reinterpret_cast<void*>(kFirst + used.fetch_add((bytes / kUnit + 2) * kUnit) % kRange);
 }
 
 } // namespace stopline::preload

@@ -44,8 +44,7 @@ ACTIONS = {
     r"request_free": "FreeRequest",
     r"attr_put|.*_set_attr": "SetAttribute",
     r"attr_get|.*_get_attr": "GetAttribute",
-    r"attr_delete|.*_delete_attr|comm_i?dup.*|type_dup": "UseAttributes",
-    r"comm_free|comm_disconnect|type_free": "FreeObject",
+    r"keyval_create|.*_create_keyval": "CreateKey",
     r"buffer_attach": "AttachBuffer",
     r"buffer_detach": "DetachBuffer",
     r".*_create_errhandler": "CreateErrorHandler",
@@ -204,6 +203,7 @@ def local_entry(result: str, name: str, arguments: Arguments) -> str:
              f'STOPLINE_EXPORT {result} profiled{name}({prototype}) asm("PMPI_{name}") '
              f'__attribute__((alias("MPI_{name}")));',
              f"{result} local{name}({prototype}) {{",
+             "    const LibraryScope scope;",
              "    static void* next;",
              f'    if (next == nullptr && (next = nextLocalFunction("PMPI_{name}")) == nullptr) {{',
              f"        return {'MPI_ERR_UNSUPPORTED_OPERATION' if result == 'int' else '{}'};",
@@ -212,6 +212,9 @@ def local_entry(result: str, name: str, arguments: Arguments) -> str:
              *local_checks(name, arguments)]
     if name == "Type_free":
         lines.append("    typeLayouts.invalidate();")
+    elif look_up(ACTIONS, name) == "CreateKey":
+        replaced = ", ".join(arguments[i][1] for i in (0, 1, 3))
+        lines += ["    if (logged) {", f"        attributeCallbacks.wrap({replaced});", "    }"]
     names = ", ".join(argument for _, argument in arguments)
     lines.append(f"    const auto returned = reinterpret_cast<decltype(&local{name})>(next)({names});")
     return "\n".join(lines + END_LINES + ["}"])

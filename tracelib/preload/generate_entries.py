@@ -159,17 +159,20 @@ def entry(row, class_roles):
     events = "Poll" if row.call_class in ("Test", "Iprobe", "Improbe", "WinTest") else "Call"
     lines = [call_specs.spec(row.name, row.arguments, events), f"STOPLINE_EXPORT int MPI_{row.name}({row.prototype()}) {{"]
     plain = ", ".join(name for _, name in row.arguments)
+    lines.append("    const LibraryScope scope;")
     lines.append(f"    STOPLINE_NEED({row.name})")
     if row.call_class == "Init":
         lines.append("    if (thread.depth != 0 || !startRecording()) {")
     else:
-        lines.append("    if (passesThrough()) {")
+        lines.append("    if (passesThrough() && !replayLayer.inCallback()) {")
         if row.call_class == "SessionEnd":
             lines.append("        noteSession();")
         lines += call_specs.if_checking(f"checkInitialised(kSpec_{row.name}.name, __builtin_return_address(0))")
     lines.append(f"        return real.{row.name}({plain});")
     lines.append("    }")
     lines += call_specs.begin_lines(row.name, row.arguments)
+    lines.append("    if (thread.depth != 0) [[unlikely]] { // in a callback: logged, but not traced")
+    lines += [f"    const int returned = real.{row.name}({plain});", *call_specs.END_LINES, "    }"]
     lines.append("    const stopline::CodeAddress site = STOPLINE_SITE;")
     words = ", ".join(f"toWord({name})" for _, name in row.arguments)
     lines += call_specs.if_checking(f"checkBefore(kSpec_{row.name}, site, __builtin_frame_address(0), {{{words}}})")

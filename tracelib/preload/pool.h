@@ -1,6 +1,8 @@
 // An array that grows without malloc: it starts in static memory and moves to anonymous pages.
 #pragma once
 
+#include "tracelib/preload/aside.h"
+
 #include <cerrno>
 #include <cstddef>
 #include <cstdint>
@@ -12,7 +14,7 @@ namespace stopline::preload {
 /// Anonymous zeroed pages, or null. Keeps errno.
 inline void* takePages(std::size_t bytes) {
     const int savedErrno = errno;
-    void* pages = mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    void* pages = mmap(asideAddress(bytes), bytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     errno = savedErrno;
     return pages == MAP_FAILED ? nullptr : pages;
 }

@@ -41,6 +41,8 @@ struct ThreadState {
     std::uint64_t fortranCaller; ///< return address noted by a Fortran entry point, 0 for none
     std::uint64_t fortranCallerBefore; ///< by the one before it, whose inside may be what the last one was called from
     const PendingResult* pendingResult; ///< see fatal_end.h
+    bool inLibrary;                     ///< see LibraryScope
+    bool inInput;                       ///< see InputCall
 };
 extern __thread ThreadState thread asm("stoplineThread") __attribute__((tls_model("initial-exec")));
 

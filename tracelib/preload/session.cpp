@@ -296,6 +296,7 @@ bool claim() {
     }
     rank.owner = true;
     pthread_atfork(nullptr, nullptr, forget);
+    libraryHeap.enable();
     header.libraryBuild =
         trace::hashBytes(reinterpret_cast<const std::byte*>(kVersionString), std::strlen(kVersionString));
     header.callerTid.store(static_cast<std::int32_t>(syscall(SYS_gettid)), std::memory_order_relaxed);
@@ -327,6 +328,7 @@ bool claim() {
 }
 
 __attribute__((constructor)) static void load() {
+    const LibraryScope scope;
     const int savedErrno = errno;
     findClocks();
     // A process that is not linked with MPI may come to it later, as python does; until then only its inputs are noted.

@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/checkpoint/confinement.h"
 #include "tracelib/preload/checkpoint/descriptors.h"
+#include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/datalog/kernel.h"
 #include "tracelib/preload/files/past.h"
 #include "tracelib/preload/rank.h"
@@ -174,7 +175,7 @@ const char* Checkpointer::resume(std::atomic<std::uint32_t>* threadGate,
     if (!m_threads.recreate(threadGate)) {
         return "cannot start its threads again";
     }
-    m_signalMask &= ~(std::uint64_t{1} << (SIGSYS - 1));
+    programSignals.unblockReserved(m_signalMask);
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &m_signalMask, 0, sizeof m_signalMask);
     return nullptr;
 }

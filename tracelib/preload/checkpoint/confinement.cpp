@@ -2,6 +2,8 @@
 
 #include "tracelib/preload/checkpoint/descriptors.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
+#include "tracelib/preload/checkpoint/signals.h"
+#include "tracelib/preload/inputs/values_impl.h"
 
 #include <bit>
 #include <climits>
@@ -62,7 +64,7 @@ constexpr std::uint32_t kPrivateCalls[] = {
     SYS_getdents64, SYS_pipe, SYS_pipe2, SYS_memfd_create, SYS_getcwd, SYS_chdir, SYS_fchdir, SYS_umask,
     SYS_readlink, SYS_readlinkat, SYS_statfs, SYS_fstatfs, SYS_brk, SYS_munmap, SYS_mremap, SYS_mprotect,
     SYS_madvise, SYS_msync, SYS_mincore, SYS_mlock, SYS_munlock, SYS_mbind, SYS_get_mempolicy,
-    SYS_set_mempolicy, SYS_membarrier, SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn,
+    SYS_set_mempolicy, SYS_membarrier, SYS_rt_sigreturn,
     SYS_rt_sigpending, SYS_sigaltstack, SYS_restart_syscall, SYS_sched_yield, SYS_sched_getaffinity,
     SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_get_priority_min, SYS_sched_get_priority_max,
     SYS_getcpu, SYS_getpid, SYS_getppid, SYS_gettid, SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid,
@@ -75,7 +77,9 @@ constexpr std::uint32_t kFileCalls[] = {
     SYS_access, SYS_faccessat, SYS_faccessat2,      SYS_fchmod,     SYS_pread64,
     SYS_preadv, SYS_sendfile,  SYS_copy_file_range, SYS_getxattr,   SYS_lgetxattr};
 /// These succeed without an effect.
-constexpr std::uint32_t kIgnoredCalls[] = {SYS_flock, SYS_sync, SYS_sched_setaffinity, SYS_alarm, SYS_fchown};
+constexpr std::uint32_t kIgnoredCalls[] = {
+    SYS_flock,     SYS_sync,         SYS_sched_setaffinity, SYS_alarm,        SYS_fchown,
+    SYS_setitimer, SYS_timer_create, SYS_timer_settime,     SYS_timer_delete, SYS_setpriority};
 
 /// The argument of a system call that names a file which it changes.
 struct ChangedPath {
@@ -112,12 +116,19 @@ bool isPrivatePath(int directory, std::string_view path) {
 
 class TrappedCall {
   public:
-    TrappedCall(long number, const greg_t* registers)
-        : m_number(number), m_words{registers[REG_RDI], registers[REG_RSI], registers[REG_RDX],
-                                    registers[REG_R10], registers[REG_R8],  registers[REG_R9]} {}
+    TrappedCall(long number, const greg_t* registers, SignalMask& mask)
+        : m_number(number), m_mask(mask), m_words{registers[REG_RDI], registers[REG_RSI], registers[REG_RDX],
+                                                  registers[REG_R10], registers[REG_R8],  registers[REG_R9]} {
+    }
 
     long emulate() {
         switch (m_number) {
+        case SYS_rt_sigaction:
+            return programSignals.setAction(integer(0), fromWord<const SignalAction*>(m_words[1]),
+                                            fromWord<SignalAction*>(m_words[2]));
+        case SYS_rt_sigprocmask:
+            return programSignals.changeMask(integer(0), fromWord<const SignalMask*>(m_words[1]),
+                                             fromWord<SignalMask*>(m_words[2]), m_mask);
         case SYS_read:
         case SYS_readv:
             if (isDisconnected(integer(0))) {
@@ -136,7 +147,21 @@ class TrappedCall {
             return integer(0) == 0 ? perform() : refuse();
         case SYS_select:
         case SYS_pselect6:
-            return integer(0) == 0 ? sleep() : refuse();
+            return integer(0) == 0 ? sleep() : awaitOutside();
+        case SYS_poll:
+        case SYS_ppoll:
+            return m_words[1] == 0 ? sleep() : awaitOutside();
+        case SYS_epoll_wait:
+        case SYS_epoll_pwait:
+        case SYS_accept:
+        case SYS_accept4:
+        case SYS_recvfrom:
+        case SYS_recvmsg:
+        case SYS_pause:
+            return awaitOutside();
+        case SYS_rt_sigtimedwait:
+        case SYS_rt_sigsuspend: // the process may have sent the signal itself
+            return !isMainThread() || hasPendingSignal() ? perform() : refuse();
         case SYS_nanosleep:
         case SYS_clock_nanosleep:
             return sleep();
@@ -149,6 +174,9 @@ class TrappedCall {
                 return refuse();
             }
             m_words[0] = kernel(SYS_getpid);
+            if (m_number == SYS_tgkill) {
+                m_words[1] = replayLayer.threads().currentId(integer(1));
+            }
             return perform();
         case SYS_openat:
             if ((integer(2) & O_CREAT) == 0 &&
@@ -187,6 +215,18 @@ class TrappedCall {
     }
     /// Clock readings come from the log, so sleeping would only delay the arrival.
     [[nodiscard]] long sleep() const { return replayLayer.skipsSleep() ? 0 : perform(); }
+    /// A helper thread that waits for the outside just goes on waiting.
+    [[nodiscard]] long awaitOutside() const {
+        while (!isMainThread()) {
+            kernel(SYS_pause);
+        }
+        return refuse();
+    }
+    static bool hasPendingSignal() {
+        SignalMask pending = 0;
+        kernel(SYS_rt_sigpending, &pending, sizeof pending);
+        return pending != 0;
+    }
     [[nodiscard]] long refuse() const {
         const bool starts =
             m_number == SYS_clone || m_number == SYS_fork || m_number == SYS_vfork || m_number == SYS_execve;
@@ -196,13 +236,18 @@ class TrappedCall {
     }
 
     long m_number;
+    SignalMask& m_mask;
     long m_words[6];
 };
 
-void onTrappedCall(int, siginfo_t* info, void* context) {
+void onTrappedCall(int number, siginfo_t* info, void* context) {
+    if (info->si_code <= 0) { // sent by a process
+        programSignals.forward(number, info, context);
+        return;
+    }
     const int savedErrno = errno;
     greg_t* registers = static_cast<ucontext_t*>(context)->uc_mcontext.gregs;
-    registers[REG_RAX] = TrappedCall(info->si_syscall, registers).emulate();
+    registers[REG_RAX] = TrappedCall(info->si_syscall, registers, maskAfterHandler(context)).emulate();
     errno = savedErrno;
 }
 
@@ -256,12 +301,8 @@ bool confineProcess(const char* directory) {
         return true;
     }
     privateDirectory = directory;
-    struct sigaction action {};
-    action.sa_sigaction = onTrappedCall;
-    action.sa_flags = SA_SIGINFO | SA_NODEFER;
-    sigaction(SIGSYS, &action, nullptr);
-    action.sa_sigaction = onMemoryFault;
-    sigaction(SIGSEGV, &action, nullptr);
+    programSignals.reserve(SIGSYS, onTrappedCall, false);
+    programSignals.reserve(SIGSEGV, onMemoryFault, false);
 
     const auto own = reinterpret_cast<std::uint64_t>(stoplineSystemCallReturn);
     FilterProgram filter;

@@ -1,5 +1,6 @@
 #include "tracelib/preload/checkpoint/replay_layer.h"
 
+#include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/datalog/probe.h"
 #include "tracelib/preload/inputs/sent.h"
 #include "tracelib/preload/inputs/values_impl.h"
@@ -52,11 +53,7 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
         m_mode = Mode::Log;
     }
     if (m_control->interval != 0) {
-        struct sigaction action {};
-        action.sa_sigaction = onSignal;
-        action.sa_flags = SA_SIGINFO | SA_RESTART;
-        sigfillset(&action.sa_mask);
-        sigaction(trace::kCheckpointSignal, &action, nullptr);
+        programSignals.reserve(trace::kCheckpointSignal, onSignal, true);
         setInCall(true);
         checkpoint(CheckpointKind::AtEvent);
         leaveCall();
@@ -125,12 +122,16 @@ bool ReplayLayer::beginCall() {
     if (spec.limit != DataLimit::None) [[unlikely]] {
         endLog(spec.limit);
     }
-    if (spec.events != Events::None && m_control->interval != 0 && checkpointIsDue()) [[unlikely]] {
+    if (m_call.events != Events::None && m_control->interval != 0 && checkpointIsDue()) [[unlikely]] {
         m_gapCheckpoints = 0;
         checkpoint(CheckpointKind::BeforeCall);
     }
+    if (spec.action == Action::CreateKey) [[unlikely]] {
+        attributeCallbacks.add(m_call);
+    }
     const bool replayed = replays();
     if (replayed) {
+        replayCallbacks();
         m_result = m_replayer.perform(m_call);
         leaveCall();
     } else {
@@ -157,6 +158,47 @@ void ReplayLayer::end(Word result) {
     }
     leaveCall();
     errno = savedErrno;
+}
+
+int ReplayLayer::callBack(Callback callback, void* copy, int* flag) {
+    if (m_callbacks == CallLogger::kMostNestedCallbacks) {
+        endLog(DataLimit::Function);
+    }
+    if (m_mode != Mode::Log || m_logger.ended() || !rank.owner || &thread != m_thread || !m_inCall) {
+        return attributeCallbacks.invoke(callback, copy, flag);
+    }
+    m_logger.beginCallback(m_call, callback, flag != nullptr, m_callbacks);
+    const int result = runCallback(callback, copy, flag);
+    m_logger.endCallback(m_callbacks);
+    return result;
+}
+
+void ReplayLayer::replayCallbacks() {
+    while (const std::optional<Callback> callback = m_replayer.nextCallback(m_call)) {
+        void* copy = nullptr;
+        int flag = 0;
+        const std::uint32_t traced = m_call.events != Events::None ? 1 : 0;
+        thread.depth += traced;
+        runCallback(*callback, static_cast<void*>(&copy),
+                    callback->copyBase != Callback::kDeletes ? &flag : nullptr);
+        thread.depth -= traced;
+    }
+}
+
+/// The parts of the interrupted call before and after the callback count as two calls.
+int ReplayLayer::runCallback(const Callback& callback, void* copy, int* flag) {
+    const LoggedCall interrupted = m_call;
+    ++m_callbacks;
+    leaveCall();
+    const int result = attributeCallbacks.invoke(callback, copy, flag);
+    if (flag != nullptr && *flag != 0) {
+        m_state.remember(callback.copyBase, toWord(*static_cast<void**>(copy)));
+    }
+    m_call = interrupted;
+    m_call.begun = true;
+    enterCall(&m_call);
+    --m_callbacks;
+    return result;
 }
 
 bool ReplayLayer::beginValue(std::uint32_t kind, std::span<std::byte> buffer) {
@@ -191,12 +233,11 @@ bool ReplayLayer::checkpointIsDue() {
 }
 
 void ReplayLayer::checkpoint(CheckpointKind kind) {
-    struct sigaction current {};
-    sigaction(trace::kCheckpointSignal, nullptr, &current);
-    if (current.sa_sigaction != onSignal) {
+    if (!ProgramSignals::hasHandler(trace::kCheckpointSignal, onSignal)) {
         m_control->interval = 0; // also when the program has taken the signal over
     }
-    if (m_control->interval == 0 || (!replays() && m_logger.ended())) {
+    // A past process could not return from a callback into MPI.
+    if (m_control->interval == 0 || (!replays() && (m_logger.ended() || m_callbacks != 0))) {
         return;
     }
     trace::CheckpointInfo info;
@@ -222,6 +263,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
 void ReplayLayer::startReplay(trace::ReplayControl& control) {
     m_mode = Mode::Replay;
     m_replay = &control;
+    libraryHeap.startReplay();
     rank.phase = m_state.event == 0 ? Phase::Outside : Phase::Ending; // nothing may ask MPI for progress
     sent.setOn(false);
     sent.hashes = false;
@@ -251,16 +293,22 @@ void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointIn
     holdIfWanted(m_state.event);
 }
 
-void ReplayLayer::onSignal(int, siginfo_t*, void*) {
+void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
+    if (info->si_code != SI_TKILL) {
+        programSignals.forward(number, info, context);
+        return;
+    }
+    const LibraryScope scope;
     const int savedErrno = errno;
     ReplayLayer& self = replayLayer;
     if (&thread != self.m_thread) {
         self.m_checkpointer.threads().park();
-    } else if (self.concerns(Events::None)) {
+    } else if (self.concerns(Events::None) && !thread.inInput) {
         self.setInCall(true);
         self.checkpoint(CheckpointKind::AtStop);
         self.setInCall(false);
     }
+    programSignals.unblockReserved(maskAfterHandler(context));
     errno = savedErrno;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tracelib/preload/checkpoint/checkpointer.h"
+#include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/checkpoint/schedule.h"
 #include "tracelib/preload/datalog/call_logger.h"
 #include "tracelib/preload/datalog/call_replayer.h"
@@ -20,7 +21,7 @@ class ReplayLayer {
 
     /// True if the entry point must go through begin().
     [[nodiscard]] bool concerns(Events events) {
-        if (m_mode == Mode::Off || thread.depth != 0 || !rank.owner) {
+        if (m_mode == Mode::Off || (thread.depth != 0 && !inCallback()) || !rank.owner) {
             return false;
         }
         if (&thread != m_thread) [[unlikely]] {
@@ -29,11 +30,17 @@ class ReplayLayer {
         }
         return !m_inCall;
     }
+    /// True in the program's code below a traced call.
+    [[nodiscard]] bool inCallback() const {
+        return &thread == m_thread && m_callbacks != 0 && !m_inCall && thread.depth != 0;
+    }
     /// True: the call was replayed and has result(). False: the caller performs it and calls end().
     template <typename... Arguments>
     bool begin(const CallSpec& spec, const void* site, Arguments... arguments) {
         static_assert(sizeof...(arguments) <= trace::kArgumentBases);
         m_call.spec = &spec;
+        m_call.events = thread.depth == 0 ? spec.events : Events::None;
+        m_call.begun = false;
         m_call.site = toWord(site);
         [[maybe_unused]] Word* word = m_call.words;
         ((*word++ = toWord(arguments)), ...);
@@ -42,6 +49,8 @@ class ReplayLayer {
     [[nodiscard]] Word result() const { return m_result; }
     [[nodiscard]] MPI_Status* statuses() const { return m_logger.statuses(); }
     void end(Word result);
+    /// Logs and runs a callback that MPI makes. `copy` and `flag` are null for a delete function.
+    int callBack(Callback callback, void* copy, int* flag);
 
     /// The same for a clock reading or random bytes, of a trace::ValueKind.
     bool beginValue(std::uint32_t kind, std::span<std::byte> buffer);
@@ -54,6 +63,7 @@ class ReplayLayer {
     void beforeExit();
     [[nodiscard]] bool replays() const { return m_mode == Mode::Replay; }
     [[nodiscard]] bool skipsSleep() const { return &thread == m_thread && m_replay->interactive.load() == 0; }
+    [[nodiscard]] ProgramThreads& threads() { return m_checkpointer.threads(); }
     [[nodiscard]] CallReplayer& replayer() { return m_replayer; }
 
   private:
@@ -64,6 +74,8 @@ class ReplayLayer {
     void enterCall(const LoggedCall* call);
     void leaveCall();
     bool beginCall();
+    void replayCallbacks();
+    int runCallback(const Callback& callback, void* copy, int* flag);
     void setInCall(bool inCall);
     void calledByOtherThread(Events events);
     [[nodiscard]] TimeNs now() const;
@@ -82,6 +94,7 @@ class ReplayLayer {
     Word m_result = 0;
     TimeNs m_replayOrigin = 0;
     unsigned m_gapCheckpoints = 0;
+    unsigned m_callbacks = 0; ///< in progress
     LogState m_state;
     CallLogger m_logger;
     CallReplayer m_replayer;

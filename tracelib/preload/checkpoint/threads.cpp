@@ -1,11 +1,14 @@
 #include "tracelib/preload/checkpoint/threads.h"
 
+#include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/datalog/kernel.h"
+#include "tracelib/preload/inputs/values_impl.h"
 #include "tracelib/preload/rank.h"
 
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <pthread.h>
 #include <sched.h>
 #include <sys/prctl.h>
 #include <utility>
@@ -17,15 +20,18 @@ namespace {
 constexpr TimeNs kCapturePatience = 500'000'000;
 
 /// A signal makes most blocking system calls fail with EINTR, which would change the program.
-bool toleratesSignal(int tid) {
+bool isInBlockingCall(int tid) {
     char path[64];
-    char text[2048];
+    char text[32];
     std::snprintf(path, sizeof path, "/proc/self/task/%d/syscall", tid);
     readText(path, text, sizeof text);
     const long call = text[0] == 'r' ? -1 : std::strtol(text, nullptr, 10);
-    if (call != -1 && call != SYS_futex && call != SYS_sched_yield) {
-        return false;
-    }
+    return call != -1 && call != SYS_futex && call != SYS_sched_yield;
+}
+
+bool takesSignal(int tid) {
+    char path[64];
+    char text[2048];
     std::snprintf(path, sizeof path, "/proc/self/task/%d/status", tid);
     readText(path, text, sizeof text);
     const char* blocked = std::strstr(text, "SigBlk:");
@@ -48,16 +54,14 @@ bool allOtherThreads(const trace::DataControl& control, Test test) {
 
 } // namespace
 
-struct ProgramThreads::Parked {
-    Parked* next;
-    long tid;
-    void* storage; ///< the thread pointer
-    int* joinWord; ///< cleared by the kernel when the thread exits
-    void* jump[5];
-    alignas(16) char stack[256]; ///< used until resume() has jumped
-};
+void ProgramThreads::Parked::describeThisThread() {
+    tid = kernel(SYS_gettid);
+    storage = __builtin_thread_pointer();
+    kernel(SYS_prctl, PR_GET_TID_ADDRESS, &joinWord);
+}
 
 void ProgramThreads::beforeMpiInit() {
+    m_inMpiInit = true;
     NumberedEntries tasks("/proc/self/task");
     for (int& tid : m_beforeInit) {
         if (tid = tasks.next(); tid < 0) {
@@ -66,7 +70,7 @@ void ProgramThreads::beforeMpiInit() {
     }
 }
 
-void ProgramThreads::afterMpiInit(trace::DataControl& control) const {
+void ProgramThreads::afterMpiInit(trace::DataControl& control) {
     NumberedEntries tasks("/proc/self/task");
     std::size_t count = 0;
     for (int tid = tasks.next(); tid >= 0 && count < std::size(control.mpiThreads); tid = tasks.next()) {
@@ -74,6 +78,84 @@ void ProgramThreads::afterMpiInit(trace::DataControl& control) const {
             control.mpiThreads[count++] = tid;
         }
     }
+    m_control = &control;
+    m_inMpiInit = false;
+}
+
+bool ProgramThreads::isProgramThread() const {
+    enum class Owner : std::uint8_t { Unknown, Program, Mpi };
+    static __thread Owner owner __attribute__((tls_model("initial-exec")));
+    if (owner == Owner::Unknown && !m_inMpiInit) {
+        const bool listed =
+            m_control != nullptr && std::ranges::count(m_control->mpiThreads, kernel(SYS_gettid)) != 0;
+        owner = listed ? Owner::Mpi : Owner::Program;
+    }
+    return owner == Owner::Program;
+}
+
+std::optional<long> ProgramThreads::sleepIn(Call<> call) {
+    using State = Sleeper::State;
+    if (isMainThread() || thread.depth != 0 || (!m_inMpiInit && !isProgramThread())) {
+        return call();
+    }
+    Sleeper* const volatile self = std::ranges::find_if(
+        m_sleepers, [](Sleeper& one) { return one.change(State::Free, State::Claimed); });
+    if (self == std::end(m_sleepers)) {
+        return call();
+    }
+    SignalMask mask = 0;
+    kernel(SYS_rt_sigprocmask, SIG_BLOCK, 0, &mask, sizeof mask);
+    self->context.describeThisThread();
+    if (__builtin_setjmp(self->context.jump) != 0) {
+        self->state = State::Free;
+        pthread_setcanceltype(PTHREAD_CANCEL_DEFERRED, nullptr); // libc has changed it for the call
+        awaitGate();
+        programSignals.unblockReserved(mask);
+        kernel(SYS_rt_sigprocmask, SIG_SETMASK, &mask, 0, sizeof mask);
+        return std::nullopt;
+    }
+    self->state = State::Asleep;
+    awaitRelease(); // a signal may be on its way
+    const long result = call();
+    do {
+        awaitRelease();
+    } while (!self->change(State::Asleep, State::Free));
+    return result;
+}
+
+long ProgramThreads::repeatableSleep(Call<> call) {
+    while (true) {
+        if (const std::optional<long> result = sleepIn(call)) {
+            return *result;
+        }
+    }
+}
+
+void ProgramThreads::awaitRelease() {
+    const int savedErrno = errno;
+    for (std::uint32_t generation = m_generation; m_capturing; generation = m_generation) {
+        futexWait(m_generation, generation, kCapturePatience);
+    }
+    errno = savedErrno;
+}
+
+void ProgramThreads::awaitGate() const {
+    while (m_gate != nullptr && *m_gate == 0) {
+        futexWait(*m_gate, 0, kCapturePatience);
+    }
+}
+
+bool ProgramThreads::holdSleeper(int tid) {
+    return std::ranges::any_of(m_sleepers, [tid](Sleeper& one) {
+        using State = Sleeper::State;
+        return one.state >= State::Asleep && one.context.tid == tid &&
+               (one.state == State::Held || one.change(State::Asleep, State::Held));
+    });
+}
+
+long ProgramThreads::currentId(long id) const {
+    const Renamed* renamed = std::ranges::find(m_renamed, id, &Renamed::known);
+    return id == rank.pid ? kernel(SYS_getpid) : renamed != std::end(m_renamed) ? renamed->current : id;
 }
 
 void ProgramThreads::lock() {
@@ -92,19 +174,30 @@ bool ProgramThreads::isParked(int tid) const {
 
 bool ProgramThreads::capture(const trace::DataControl& control, bool signalled) {
     m_capturing = true;
-    const auto signal = [pid = kernel(SYS_getpid)](int tid) {
-        return kernel(SYS_tgkill, pid, tid, trace::kCheckpointSignal) == 0;
+    const long pid = kernel(SYS_getpid);
+    for (Sleeper& sleeper : m_sleepers) {
+        if (sleeper.state == Sleeper::State::Asleep &&
+            kernel(SYS_tgkill, pid, sleeper.context.tid, 0) == -ESRCH) {
+            sleeper.state = Sleeper::State::Free; // it was cancelled, or it is not in this fork
+        }
+    }
+    const auto canStop = [&](int tid) {
+        return holdSleeper(tid) || (!isInBlockingCall(tid) && takesSignal(tid));
     };
-    if (!signalled && !(allOtherThreads(control, toleratesSignal) && allOtherThreads(control, signal))) {
+    const auto signal = [&](int tid) {
+        return holdSleeper(tid) || kernel(SYS_tgkill, pid, tid, trace::kCheckpointSignal) == 0;
+    };
+    if (!signalled && !(allOtherThreads(control, canStop) && allOtherThreads(control, signal))) {
         return false;
     }
     for (const TimeNs deadline = kernelTime() + kCapturePatience; kernelTime() < deadline;) {
         const std::uint32_t arrivals = m_arrivals;
         lock();
-        const bool all = allOtherThreads(control, [this](int tid) { return isParked(tid); });
+        const bool all =
+            allOtherThreads(control, [this](int tid) { return isParked(tid) || holdSleeper(tid); });
         m_locked = false;
         if (all) {
-            return true;
+            return !m_inInput;
         }
         futexWait(m_arrivals, arrivals, kCapturePatience / 50);
     }
@@ -112,6 +205,10 @@ bool ProgramThreads::capture(const trace::DataControl& control, bool signalled) 
 }
 
 void ProgramThreads::release() {
+    for (Sleeper& sleeper : m_sleepers) {
+        sleeper.change(Sleeper::State::Held, Sleeper::State::Asleep);
+    }
+    m_inInput = false;
     lock();
     m_parked = nullptr;
     m_capturing = false;
@@ -122,13 +219,17 @@ void ProgramThreads::release() {
 
 void ProgramThreads::park() {
     Parked self{};
-    self.tid = kernel(SYS_gettid);
-    self.storage = __builtin_thread_pointer();
-    kernel(SYS_prctl, PR_GET_TID_ADDRESS, &self.joinWord);
+    self.describeThisThread();
+    if (std::ranges::any_of(m_sleepers, [&self](const Sleeper& one) {
+            return one.state >= Sleeper::State::Asleep && one.context.tid == self.tid;
+        })) {
+        return;
+    }
+    if (thread.inInput) {
+        m_inInput = true;
+    }
     if (__builtin_setjmp(self.jump) != 0) {
-        while (m_gate != nullptr && *m_gate == 0) {
-            futexWait(*m_gate, 0, kCapturePatience);
-        }
+        awaitGate();
         return;
     }
     lock();
@@ -163,10 +264,19 @@ bool ProgramThreads::recreate(std::atomic<std::uint32_t>* gate) {
     m_gate = gate;
     m_locked = false;
     m_capturing = false;
+    for (Sleeper& sleeper : m_sleepers) {
+        if (sleeper.change(Sleeper::State::Held, Sleeper::State::Claimed)) {
+            sleeper.context.next = std::exchange(m_parked, &sleeper.context);
+        }
+    }
+    std::size_t count = 0;
     for (Parked* next = std::exchange(m_parked, nullptr); next != nullptr;) {
         Parked* parked = std::exchange(next, next->next);
-        if (clone(resume, std::end(parked->stack), kFlags, parked, nullptr, parked->storage,
-                  parked->joinWord) < 0) {
+        Renamed& renamed = m_renamed[count++ % kMostThreads];
+        renamed.known = parked->joinWord != nullptr ? *parked->joinWord : 0;
+        renamed.current = clone(resume, std::end(parked->stack), kFlags, parked, nullptr, parked->storage,
+                                parked->joinWord);
+        if (renamed.current < 0) {
             return false;
         }
     }

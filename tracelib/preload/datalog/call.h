@@ -73,8 +73,7 @@ enum class Action : std::uint8_t {
     EndFileRead,
     SetAttribute,
     GetAttribute,
-    UseAttributes,
-    FreeObject,
+    CreateKey,
     AttachBuffer,
     DetachBuffer,
     CreateErrorHandler,
@@ -119,6 +118,8 @@ const char* loggedFunctionName(std::uint32_t id);
 class LoggedCall {
   public:
     const CallSpec* spec;
+    Events events; ///< None also for a call that is made inside a traced one
+    bool begun;    ///< a callback has run, so the begin event lies behind
     Word site;
     Word words[trace::kArgumentBases];
 

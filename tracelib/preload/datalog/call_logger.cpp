@@ -133,10 +133,6 @@ void CallLogger::before(const LoggedCall& call) {
         }
     } else if (action == Action::Pack && call.get(Role::Position) != 0) {
         m_before = call.element(Role::Position, 0);
-    } else if (action == Action::FreeObject && call.words[0] != 0) {
-        MPI_Comm object{}; // or a datatype, which has the same representation
-        std::memcpy(static_cast<void*>(&object), fromWord<const void*>(call.words[0]), sizeof(MPI_Comm));
-        m_before = toWord(object);
     } else {
         hashInPlaceData(call, m_record);
     }
@@ -159,10 +155,10 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
         logOutputs(call);
     }
     m_state->pollOpen = rank.header->pollOpen.load(std::memory_order_relaxed) != 0;
-    if (spec.events == Events::Poll && m_state->pollOpen) {
+    if (call.events == Events::Poll && m_state->pollOpen) {
         m_record.add(EffectKind::PollFailed);
-    } else if (spec.events == Events::None && rank.recorder.lastEvent() != m_state->event) {
-        interrupt(EffectKind::Gap); // a callback has communicated
+    } else if (call.events == Events::None && rank.recorder.lastEvent() != m_state->event) {
+        interrupt(EffectKind::Gap); // an error handler has communicated
     }
     commit(spec.id, call.key());
     return m_replayable;
@@ -205,12 +201,7 @@ void CallLogger::act(const LoggedCall& call) {
     case Action::EndFileRead:
         return deliver(call, keyOf(call.get<MPI_File>(Role::File)), *m_statuses);
     case Action::SetAttribute:
-        keepPointer(call, 2);
-        if (std::count(m_attributed.data(), m_attributed.data() + m_attributedCount, call.words[0]) == 0 &&
-            m_attributed.reserve(m_attributedCount + 1)) {
-            m_attributed[m_attributedCount++] = call.words[0];
-        }
-        return;
+        return keepPointer(call, 2);
     case Action::GetAttribute:
         if (!saysNo(call) && isPredefinedAttribute(call.words[1])) {
             m_record.add(EffectKind::StoreInteger, 2, 0,
@@ -219,12 +210,8 @@ void CallLogger::act(const LoggedCall& call) {
             returnPointer(call, 2);
         }
         return;
-    case Action::UseAttributes:
-        return useAttributes(call.words[0], false);
-    case Action::FreeObject:
-        return useAttributes(m_before, true);
-    case Action::Finalize:
-        return useAttributes(toWord(predefined.self), true);
+    case Action::Allocate:
+        return store(call, 2, 0, sizeof(void*));
     case Action::AttachBuffer:
         return keepPointer(call, 0);
     case Action::DetachBuffer:
@@ -468,23 +455,26 @@ void CallLogger::returnPointer(const LoggedCall& call, std::uint32_t argument) {
         m_record.add(EffectKind::StorePointer, argument, 0, base);
         return;
     }
-    store(call, argument, 0, sizeof pointer);
-    if (pointer >= kFirstAddress) {
-        // A copy callback made it. It is valid in checkpoints from now on.
-        interrupt(EffectKind::Gap);
-        m_state->remember(trace::kArgumentBases + m_nextKept++ % kKeptPointers, pointer);
-    }
+    store(call, argument, 0, sizeof pointer); // a past process has the addresses of the live rank
 }
 
-void CallLogger::useAttributes(Word object, bool frees) {
-    Word* const last = m_attributed.data() + m_attributedCount;
-    Word* const found = std::find(m_attributed.data(), last, object);
-    if (found != last) {
-        interrupt(EffectKind::Callbacks);
-        if (frees) {
-            *found = m_attributed[--m_attributedCount];
-        }
-    }
+void CallLogger::swapCall(InterruptedCall& other) {
+    std::swap(m_record, other.record);
+    std::swap(m_requests, other.requests);
+    std::swap(m_requestCount, other.requestCount);
+    std::swap(m_ownStatuses, other.ownStatuses);
+    std::swap(m_statuses, other.statuses);
+}
+
+void CallLogger::beginCallback(const LoggedCall& call, Callback& callback, bool copies, std::size_t depth) {
+    swapCall(m_interrupted[depth]);
+    callback.valueBase = keptBase(call, callback.value);
+    callback.copyBase = copies ? trace::kArgumentBases + m_nextKept++ % kKeptPointers : Callback::kDeletes;
+    beginRecord();
+    m_record.add(EffectKind::Store, 0, 0, sizeof callback);
+    m_record.append(&callback, sizeof callback);
+    m_state->pollOpen = rank.header->pollOpen.load(std::memory_order_relaxed) != 0;
+    commit(trace::kCallbackRecord, m_state->position.calls); // a key that never repeats
 }
 
 } // namespace stopline::preload

@@ -1,6 +1,7 @@
 // Writes the effects of the live rank's calls to the data log.
 #pragma once
 
+#include "tracelib/preload/datalog/attribute_callbacks.h"
 #include "tracelib/preload/datalog/pending_transfers.h"
 #include "tracelib/preload/datalog/stream_writer.h"
 
@@ -19,6 +20,12 @@ class CallLogger {
     /// Logs a clock reading or random bytes.
     void value(std::uint32_t kind, std::int64_t result, std::span<const std::byte> bytes);
 
+    static constexpr std::size_t kMostNestedCallbacks = 8;
+    /// Sets the call in progress aside, and logs the callback with the bases that it chooses. `depth` counts
+    /// the callbacks that are already running.
+    void beginCallback(const LoggedCall& call, Callback& callback, bool copies, std::size_t depth);
+    void endCallback(std::size_t depth) { swapCall(m_interrupted[depth]); }
+
     /// Ends the log. Any thread may call this.
     void end(trace::DataLimit limit);
     [[nodiscard]] bool ended() const {
@@ -30,6 +37,15 @@ class CallLogger {
     static constexpr std::uint32_t kKeptPointers = 240;
     static constexpr std::uint64_t kWhole = ~std::uint64_t{0};
 
+    struct InterruptedCall {
+        EffectList record;
+        Pool<MPI_Request, 16> requests;
+        std::size_t requestCount = 0;
+        Pool<MPI_Status, 16> ownStatuses;
+        MPI_Status* statuses = nullptr;
+    };
+
+    void swapCall(InterruptedCall& other);
     void beginRecord();
     void commit(std::uint32_t function, std::uint64_t key);
     void write(std::size_t stream, const std::byte* bytes, std::size_t size);
@@ -53,15 +69,13 @@ class CallLogger {
     std::uint32_t keptBase(const LoggedCall& call, Word pointer);
     void keepPointer(const LoggedCall& call, std::uint32_t argument);
     void returnPointer(const LoggedCall& call, std::uint32_t argument);
-    void useAttributes(Word object, bool frees);
 
     trace::DataControl* m_control = nullptr;
     LogState* m_state = nullptr;
     StreamWriter m_streams[trace::kDataStreams];
     PendingTransfers m_pending;
     std::uint32_t m_nextKept = 0;
-    Pool<Word, 16> m_attributed; ///< objects that have attributes
-    std::size_t m_attributedCount = 0;
+    InterruptedCall m_interrupted[kMostNestedCallbacks];
     bool m_hasErrorHandlers = false;
 
     // Of the call in progress.
@@ -71,7 +85,7 @@ class CallLogger {
     std::size_t m_requestCount = 0;
     Pool<MPI_Status, 16> m_ownStatuses;
     MPI_Status* m_statuses = nullptr;
-    Word m_before = 0; ///< the packing position, or the handle being freed
+    Word m_before = 0; ///< the packing position
     bool m_replayable = false;
 };
 

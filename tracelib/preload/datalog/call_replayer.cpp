@@ -1,5 +1,6 @@
 #include "tracelib/preload/datalog/call_replayer.h"
 
+#include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/datalog/probe.h"
 #include "tracelib/preload/rank.h"
 
@@ -99,8 +100,8 @@ void CallReplayer::damaged() {
     end(PastEnd::Failed, "has a damaged data log after event %" PRIu64, m_state->event);
 }
 
-std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint32_t function,
-                                                     std::uint64_t key) {
+/// Null if the next call has no record.
+const trace::CallRecord* CallReplayer::nextRecord() {
     std::uint64_t& position = m_state->position.bytes[trace::kCallStream];
     const std::uint64_t serial = m_state->position.calls + 1;
     if (const auto rest = m_streams[trace::kCallStream].subspan(position);
@@ -110,9 +111,14 @@ std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint
             damaged();
         }
     }
+    return m_next != nullptr && m_next->call == serial ? m_next : nullptr;
+}
+
+std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint32_t function,
+                                                     std::uint64_t key) {
     const char* recorded = "another call";
     m_eventAfter = m_state->event;
-    if (m_next == nullptr || m_next->call > serial) {
+    if (nextRecord() == nullptr) {
         if (const RepeatedCalls::Entry* entry = m_state->repeated.find(key)) {
             return {entry->effects, entry->size};
         }
@@ -127,7 +133,7 @@ std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint
         if (m_eventAfter == m_state->event) {
             m_state->repeated.store(key, effects);
         }
-        position += m_next->bytes;
+        m_state->position.bytes[trace::kCallStream] += m_next->bytes;
         m_next = nullptr;
         return effects;
     }
@@ -175,6 +181,42 @@ std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer
     return result;
 }
 
+void CallReplayer::countBegin(const LoggedCall& call) {
+    if (call.begun || call.events == Events::None) {
+        return;
+    }
+    if (call.events == Events::Call && m_state->pollOpen) {
+        m_state->pollOpen = false;
+        countEvent();
+    }
+    if (!m_state->pollOpen) {
+        m_state->pollOpen = call.events == Events::Poll;
+        countEvent();
+    }
+}
+
+std::optional<Callback> CallReplayer::nextCallback(const LoggedCall& call) {
+    const trace::CallRecord* record = atEndOfLog() ? nullptr : nextRecord();
+    if (record == nullptr || record->function != trace::kCallbackRecord) {
+        return std::nullopt;
+    }
+    enterCall();
+    const auto effects = nextEffects(call.spec->name, trace::kCallbackRecord, m_state->position.calls);
+    Callback callback;
+    if (effects.size() == sizeof(Effect) + sizeof callback) {
+        std::memcpy(&callback, effects.data() + sizeof(Effect), sizeof callback);
+    }
+    if (!attributeCallbacks.knows(callback)) {
+        damaged();
+    }
+    if (callback.valueBase != 0) {
+        callback.value = m_state->base(call, callback.valueBase);
+    }
+    countBegin(call);
+    finishCall();
+    return callback;
+}
+
 Word CallReplayer::perform(const LoggedCall& call) {
     const CallSpec& spec = *call.spec;
     enterCall();
@@ -182,23 +224,19 @@ Word CallReplayer::perform(const LoggedCall& call) {
     const bool logged = !atEndOfLog();
     const std::span<const std::byte> effects =
         logged ? nextEffects(spec.name, spec.id, call.key()) : std::span<const std::byte>();
-    if (spec.events == Events::Call && m_state->pollOpen) {
-        m_state->pollOpen = false;
-        countEvent();
-    }
-    bool ends = spec.events != Events::None;
+    bool ends = call.events != Events::None;
     trace::forEachEffect(effects, [&](const Effect& effect) {
         if (effect.kind == EffectKind::Sent) {
             checkSent(call, effect);
         }
         ends = ends && effect.kind != EffectKind::PollFailed;
     });
-    if (spec.events != Events::None && !m_state->pollOpen) {
-        m_state->pollOpen = spec.events == Events::Poll;
-        countEvent();
-    }
+    countBegin(call);
     if (!logged) {
         end(PastEnd::Present, "calls %s", spec.name);
+    }
+    if (spec.action == Action::Allocate) {
+        *fromWord<void**>(call.words[2]) = nullptr; // version 1 does not log the address
     }
     Word result = 0;
     trace::forEachEffect(effects, [&](const Effect& effect) { apply(call, effect, result); });
@@ -274,13 +312,9 @@ void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& res
         return storeWord(toWord(&attribute));
     }
     case EffectKind::Callbacks:
-        if (m_data->alone != 0) {
-            return; // there is no other way on, and the hashes of the sends still check the result
-        }
-        [[fallthrough]];
+        return; // the hashes of the sends still check the result
     case EffectKind::Gap:
-        end(PastEnd::Gap,
-            "cannot replay %s at event %" PRIu64 ", which failed or ran a callback of the program",
+        end(PastEnd::Gap, "cannot replay %s at event %" PRIu64 ", which failed or ran an error handler",
             call.spec->name, m_state->event);
     case EffectKind::Received:
     case EffectKind::Produced:
@@ -328,6 +362,7 @@ Word CallReplayer::handle(const LoggedCall& call, std::uint64_t encoded) {
     constexpr Word kFields = 64;
     constexpr Word kRequests = Word{1} << 20;
     if (call.spec->action != Action::RequestFromFortran || isPredefinedHandle(encoded) || encoded == 0) {
+        libraryHeap.claim(encoded, kFields * sizeof(int));
         return decodeHandle(encoded);
     }
     if (m_fortranRequests == nullptr) {
@@ -348,6 +383,10 @@ void CallReplayer::emulate(const LoggedCall& call) {
     if (call.spec->action == Action::GetAddress) {
         *fromWord<MPI_Aint*>(call.words[1]) = call.words[0];
     } else if (call.spec->action == Action::Allocate) {
+        if (libraryHeap.claim(*fromWord<std::uintptr_t*>(call.words[2]),
+                              static_cast<std::size_t>(call.words[0]))) {
+            return;
+        }
         void* memory = std::malloc(static_cast<std::size_t>(call.words[0]));
         if (memory == nullptr || !m_allocated.reserve(m_allocatedCount + 1)) {
             end(PastEnd::Failed, "has no memory for MPI_Alloc_mem");

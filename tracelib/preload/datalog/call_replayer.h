@@ -1,7 +1,9 @@
 // Performs a rank's calls from the data log. MPI is never called, and events are counted but not recorded.
 #pragma once
 
-#include "tracelib/preload/datalog/effects.h"
+#include "tracelib/preload/datalog/attribute_callbacks.h"
+
+#include <optional>
 
 namespace stopline::preload {
 
@@ -10,6 +12,8 @@ class CallReplayer {
     /// Continues at the position in `state`.
     void open(trace::DataControl& data, trace::ReplayControl& control, LogState& state);
 
+    /// The callback that MPI made next in this call, if any. perform() follows the last one.
+    std::optional<Callback> nextCallback(const LoggedCall& call);
     Word perform(const LoggedCall& call);
     /// Replays a clock reading, or random bytes into `buffer`.
     std::int64_t value(std::uint32_t kind, std::span<std::byte> buffer);
@@ -25,7 +29,9 @@ class CallReplayer {
 
   private:
     void publishDifference();
+    const trace::CallRecord* nextRecord();
     std::span<const std::byte> nextEffects(const char* name, std::uint32_t function, std::uint64_t key);
+    void countBegin(const LoggedCall& call);
     void countEvent();
     void enterCall();
     void finishCall();

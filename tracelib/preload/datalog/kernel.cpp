@@ -1,5 +1,7 @@
 #include "tracelib/preload/datalog/kernel.h"
 
+#include "tracelib/preload/aside.h"
+
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -41,8 +43,6 @@ long stoplineSystemCall(long number, long a, long b, long c, long d, long e, lon
 }
 #endif
 
-extern "C" __attribute__((weak, visibility("default"))) void threadSanitizerInit() asm("__tsan_init");
-
 namespace stopline::preload {
 
 long reopenDescriptor(long pid, long descriptor, long flags) {
@@ -52,14 +52,8 @@ long reopenDescriptor(long pid, long descriptor, long flags) {
 }
 
 void* mapAside(long descriptor, std::size_t bytes, int protection) {
-    constexpr std::size_t kAlignment = std::size_t{1} << 21;
-    // ThreadSanitizer allows only some address ranges; its hooks are present if the program uses it.
-    static Word next = &threadSanitizerInit == nullptr ? Word{0x2000} << 32 : 0;
     const int flags = descriptor < 0 ? MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE : MAP_SHARED;
-    const long address = kernel(SYS_mmap, next, bytes, protection, flags, descriptor, 0);
-    if (next != 0) {
-        next += toWord((bytes / kAlignment + 2) * kAlignment);
-    }
+    const long address = kernel(SYS_mmap, asideAddress(bytes), bytes, protection, flags, descriptor, 0);
     return address < 0 ? nullptr : fromWord<void*>(address);
 }
 

@@ -2,26 +2,11 @@
 #pragma once
 
 #include "tracelib/preload/files/view.h"
+#include "tracelib/preload/function_ref.h"
 
 #include <cstdio>
 
 namespace stopline::preload::files {
-
-/// A reference to a callable that returns a negative number on failure.
-template <typename... Arguments>
-class Call {
-  public:
-    template <typename Function>
-    Call(const Function& function)
-        : m_function(&function), m_invoke([](const void* target, Arguments... arguments) -> long {
-              return (*static_cast<const Function*>(target))(arguments...);
-          }) {}
-    long operator()(Arguments... arguments) const { return m_invoke(m_function, arguments...); }
-
-  private:
-    const void* m_function;
-    long (*m_invoke)(const void*, Arguments...);
-};
 
 /// A path relative to a directory descriptor. Substituted paths are absolute, so the descriptor may stay.
 struct At {

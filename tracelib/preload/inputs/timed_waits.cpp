@@ -1,5 +1,6 @@
 // Waits with an absolute deadline. The program computes the deadline from its own clock; the kernel uses the
 // system's.
+#include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/inputs/values_impl.h"
 
 #include <pthread.h>
@@ -117,8 +118,10 @@ STOPLINE_EXPORT int mtx_timedlock(mtx_t* mutex, const timespec* time) {
 
 STOPLINE_EXPORT int clock_nanosleep(clockid_t clock, int flags, const timespec* time, timespec* left) {
     const Deadline deadline(clock, time, __builtin_return_address(0));
-    return STOPLINE_NEXT(clock_nanosleep)(clock, flags, (flags & TIMER_ABSTIME) != 0 ? deadline.get() : time,
-                                          left);
+    return static_cast<int>(replayLayer.threads().repeatableSleep([&] {
+        return STOPLINE_NEXT(clock_nanosleep)(clock, flags,
+                                              (flags & TIMER_ABSTIME) != 0 ? deadline.get() : time, left);
+    }));
 }
 
 // std::future waits through these two functions of libstdc++, which call the kernel directly.
