@@ -1,5 +1,6 @@
 #include "replay/files/file_check.h"
 
+#include "replay/files/own_output.h"
 #include "tracelib/files/journal.h"
 
 #include <QDir>
@@ -42,18 +43,6 @@ bool isDevelopmentFile(const char* name, const files::sys::Status& status) {
     return (status.st_mode & S_IXUSR) != 0 || kNames.match(QFile::decodeName(name)).hasMatch();
 }
 
-/// Such as redirected output and the recording.
-std::set<std::string> filesOpenInDebugger() {
-    std::set<std::string> paths;
-    files::sys::forEachName("/proc/self/fd", [&](const char* number) {
-        if (files::Path path;
-            files::sys::readLink(files::Name("/proc/self/fd").descend(number).c_str(), path)) {
-            paths.emplace(path.view());
-        }
-    });
-    return paths;
-}
-
 } // namespace
 
 FileFindings checkFiles(const files::Store& store) {
@@ -89,8 +78,9 @@ FileFindings checkFiles(const files::Store& store) {
     });
     store.forEach(files::kInputs, [&](std::string_view host, const files::Path& path) {
         const auto read = store.get(files::kInputs, path);
-        if (host.empty() && read && !store.has(files::kOriginals, path) &&
-            !read->sameVersion(files::FileState::of(path.c_str()))) {
+        if (host.empty() && read &&
+            !read->sameVersion(
+                store.get(files::kOriginals, path).value_or(files::FileState::of(path.c_str())))) {
             found.changedInputs << QFile::decodeName(path.c_str());
         }
     });
@@ -104,7 +94,7 @@ void findUnseenWrites(const files::Store& store, const QString& directory, qint6
     if ((files::FileState::of(top.c_str()).mode & S_ISVTX) != 0) {
         return; // a directory like /tmp, where every program writes
     }
-    const std::set<std::string> ours = filesOpenInDebugger();
+    std::vector<std::string> changed;
     int budget = 2000;
     for (std::deque<std::string> queue{top}; !queue.empty() && budget > 0; queue.pop_front()) {
         files::sys::forEachName(queue.front().c_str(), [&](const char* name) {
@@ -118,10 +108,16 @@ void findUnseenWrites(const files::Store& store, const QString& directory, qint6
                 queue.emplace_back(path.view());
             } else if (S_ISREG(status.st_mode) && modified > fromNs && modified <= toNs &&
                        !store.has(files::kOriginals, path) && !store.has(files::kInputs, path) &&
-                       !ours.contains(path.c_str()) && !isDevelopmentFile(name, status)) {
-                files::Journal(store).noteProblem(path, files::Problem::Unseen);
+                       !isDevelopmentFile(name, status)) {
+                changed.emplace_back(path.view());
             }
         });
+    }
+    const std::set<std::string> ours = changed.empty() ? std::set<std::string>() : debuggersFiles();
+    for (const std::string& path : changed) {
+        if (!ours.contains(path)) {
+            files::Journal(store).noteProblem(files::Path(path), files::Problem::Unseen);
+        }
     }
 }
 

@@ -21,15 +21,16 @@ void FileProtection::post(std::function<void()> call) {
     QMetaObject::invokeMethod(this, std::move(call), Qt::QueuedConnection);
 }
 
-void FileProtection::open(const QString& directory) {
-    m_worker.start([this, directory] {
+void FileProtection::open(const QString& directory, bool publishes) {
+    m_worker.start([this, directory, publishes] {
         endRunNow();
         m_lease.reset();
-        CreatedStore created = createFileStore(directory);
+        CreatedStore created = createFileStore(directory, publishes);
         m_lease = std::move(created.lease);
         m_directory = directory;
         m_whyUnprotected = m_lease ? QString() : created.problem;
         m_run = 0;
+        m_lacksResult = false;
         if (m_lease && !created.problem.isEmpty()) {
             post([this, text = created.problem] { m_warn(text); });
         }
@@ -78,6 +79,15 @@ void FileProtection::noteFinished() {
     });
 }
 
+void FileProtection::noteRepetition(bool differs) {
+    m_worker.start([this, differs] {
+        const files::Standing standing = differs ? files::Standing::Differs : files::Standing::Repeats;
+        if (m_lease) {
+            m_lease->setStanding(m_run, m_lacksResult ? files::Standing::Furthest : standing);
+        }
+    });
+}
+
 void FileProtection::endRun() {
     m_worker.start([this] { endRunNow(); });
 }
@@ -92,13 +102,20 @@ void FileProtection::finishRun() {
 
 void FileProtection::endRunNow() {
     if (m_lease && m_run != 0) {
-        postWarnings(m_lease->endRun(m_run).warnings);
+        const bool furthest =
+            m_lease->ofRun(m_run).flag(files::Layer::ofRun(m_run).standing(files::Standing::Furthest));
+        const files::PublishReport report = m_lease->endRun(m_run);
+        m_lacksResult = furthest ? !report.complete : m_lacksResult;
+        postWarnings(report.warnings);
+        m_warned.clear();
     }
 }
 
 void FileProtection::postWarnings(const std::vector<std::string>& warnings) {
     for (const std::string& warning : warnings) {
-        post([this, text = QFile::decodeName(warning.c_str())] { m_warn(text); });
+        if (m_warned.insert(warning).second) {
+            post([this, text = QFile::decodeName(warning.c_str())] { m_warn(text); });
+        }
     }
 }
 

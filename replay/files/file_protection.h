@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 
 namespace stopline::files {
 class StoreLease;
@@ -23,7 +24,7 @@ class FileProtection : public QObject {
     ~FileProtection() override;
 
     /// Closes the present store and creates one for a job in `directory`.
-    void open(const QString& directory);
+    void open(const QString& directory, bool publishes);
     /// Loads the journal of a recording into the new store.
     void load(const QByteArray& archive, const QString& recording);
     /// Ends the present run and prepares the next. `then` gets the ranks' STOPLINE_FILES; empty: no
@@ -33,6 +34,8 @@ class FileProtection : public QObject {
     void publish(const std::function<void()>& then);
     /// The present replay has done everything that earlier executions did, so their other files are stale.
     void noteFinished();
+    /// The present replay has finished, and so had the furthest execution, whose files stay.
+    void noteRepetition(bool differs);
     /// The live ranks have ended. Publishes their files for the last time.
     void finishRun();
     /// Call when the run's processes are gone.
@@ -50,11 +53,13 @@ class FileProtection : public QObject {
     void postWarnings(const std::vector<std::string>& warnings);
 
     std::function<void(const QString&)> m_warn;
-    // Only the worker uses the next four members.
+    // Only the worker uses the members from here to m_warned.
     std::unique_ptr<files::StoreLease> m_lease;
     QString m_directory;
     QString m_whyUnprotected;
     std::uint64_t m_run = 0;
+    bool m_lacksResult = false;     ///< the files of the furthest execution could not be published
+    std::set<std::string> m_warned; ///< about the present run
     QThreadPool m_worker;
 };
 

@@ -20,8 +20,14 @@ class RunProgress {
             return (own == m_steps.end() ? 0 : own->second) >= theirs.second;
         });
     }
+    /// Some rank is further, and none can be behind. A rank that has returned from the same last call as in
+    /// `other` may not have written as much yet.
     [[nodiscard]] bool passes(const RunProgress& other) const {
-        return reaches(other) && !other.reaches(*this);
+        return reaches(other) && !other.reaches(*this) &&
+               std::ranges::none_of(other.m_steps, [this](const auto& theirs) {
+                   const bool betweenCalls = theirs.second != 0 && theirs.second % 4 == 0;
+                   return betweenCalls && m_steps.at(theirs.first) == theirs.second;
+               });
     }
 
   private:

@@ -21,7 +21,7 @@ std::optional<std::uint64_t> parseCopyLimit(const QString& text) {
 
 } // namespace
 
-CreatedStore createFileStore(const QString& workingDirectory) {
+CreatedStore createFileStore(const QString& workingDirectory, bool publishes) {
     const QString chosen = qEnvironmentVariable("STOPLINE_FILE_STORE");
     if (chosen == u"off") {
         return {};
@@ -42,6 +42,9 @@ CreatedStore createFileStore(const QString& workingDirectory) {
         const std::string directory = QFile::encodeName(QDir(place).absolutePath()).toStdString();
         files::StoreLease::recoverAbandoned(directory);
         if (auto lease = files::StoreLease::create(directory, limit.value_or(files::kDefaultCopyLimit))) {
+            if (!publishes) {
+                lease->disableWriteLog();
+            }
             return {std::move(lease), problems.join(u' ')};
         }
         if (place == chosen) {

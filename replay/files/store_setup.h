@@ -13,7 +13,8 @@ struct CreatedStore {
 };
 
 /// Prefers the job's directory, which all hosts usually see and whose files can be published without copying.
-[[nodiscard]] CreatedStore createFileStore(const QString& workingDirectory);
+/// Only a store that `publishes` logs the job's writes.
+[[nodiscard]] CreatedStore createFileStore(const QString& workingDirectory, bool publishes = false);
 
 /// The present time in ns since 1970, as file times count it.
 [[nodiscard]] qint64 fileTimeNow();

@@ -43,7 +43,7 @@ void JobFiles::loadRecording() {
     if (!recording) {
         return;
     }
-    m_protection.open(recording->directory);
+    m_protection.open(recording->directory, false);
     if (recording->journal.isEmpty()) {
         m_notices.say(
             Severity::Info,
@@ -71,6 +71,7 @@ void JobFiles::confirm(const std::function<void(bool)>& then) {
 
 void JobFiles::report(const FileFindings& found, const std::function<void(bool)>& then) {
     m_launchFiles.noteAccesses(found.changedInputs, found.outputs);
+    m_inputsChanged = !found.changedInputs.isEmpty();
     QStringList fresh = found.unprotected;
     fresh.removeIf([this](const QString& text) { return m_accepted.contains(text); });
     constexpr qsizetype kMostNamed = 10;
@@ -104,7 +105,8 @@ void JobFiles::beginJob(bool replay, const QString& directory, const std::functi
         m_unloaded.reset();
         m_accepted.clear();
         m_furthest = m_run;
-        m_protection.open(directory);
+        m_inputsChanged = false;
+        m_protection.open(directory, true);
     }
     m_protection.beginRun(replay, [this, then](const QByteArray& variable) {
         m_settings = variable;
@@ -137,6 +139,9 @@ void JobFiles::noteStatus(const RankProcess& rank) {
                          end.has_value());
     const bool finished = end && !end->isFailure() && m_run->succeeded.insert(rank.rank().value()).second &&
                           std::ssize(m_run->succeeded) == m_ranks.count();
+    if (finished) {
+        m_run->finishedAs = m_variant;
+    }
     if (!m_run->publishes) {
         return;
     }
@@ -144,10 +149,42 @@ void JobFiles::noteStatus(const RankProcess& rank) {
         m_protection.noteFinished();
     }
     // A branch may make more calls than a finished run, but its partial files must not replace complete ones.
-    const bool canPass = m_run != m_furthest && std::ssize(m_furthest->succeeded) != m_ranks.count();
-    if (finished || (canPass && m_run->progress.passes(m_furthest->progress))) {
+    if (m_run != m_furthest && m_furthest->finishedAs) {
+        if (finished) {
+            compareFinishedRuns();
+        }
+    } else if (finished || (m_run != m_furthest && m_run->progress.passes(m_furthest->progress))) {
         m_furthest = m_run;
         publish();
+    }
+}
+
+void JobFiles::noteExecution(int number, bool chosen) {
+    m_variant.execution = number;
+    m_variant.chosen = chosen;
+}
+
+void JobFiles::noteBranch(int number) {
+    m_variant.execution = number;
+    // The last events may be compared only after the exit.
+    if (m_run && m_run->finishedAs) {
+        m_run->finishedAs = m_variant;
+        compareFinishedRuns();
+    }
+}
+
+void JobFiles::compareFinishedRuns() {
+    if (!m_run->publishes || m_run == m_furthest) {
+        return;
+    }
+    const Variant earlier = m_furthest->finishedAs.value_or(Variant{});
+    const bool otherExecution = m_variant.execution != earlier.execution;
+    if (m_variant.assignments != earlier.assignments ||
+        (otherExecution && (m_variant.chosen || earlier.chosen))) {
+        m_furthest = m_run; // the user has asked for another result
+        publish();
+    } else {
+        m_protection.noteRepetition(otherExecution || m_inputsChanged);
     }
 }
 
@@ -168,6 +205,9 @@ void JobFiles::endJob(bool keepsLayer) {
         m_run->publishes = false;
     }
     keepsLayer ? m_protection.finishRun() : m_protection.endRun();
+    if (!m_asker) {
+        m_protection.flush(); // the next line of a script may use the files
+    }
 }
 
 void JobFiles::close() {

@@ -36,12 +36,24 @@ class JobFiles : public QObject {
     /// For RankConfig::files.
     [[nodiscard]] const QByteArray& settings() const { return m_settings; }
     void watch(RankProcess* rank);
+    /// The next job repeats this execution. `chosen`: the user has picked the outcome of a race in it.
+    void noteExecution(int number, bool chosen);
+    /// The job has departed from its recording.
+    void noteBranch(int number);
+    void noteAssignment() { ++m_variant.assignments; }
     /// `keepsLayer`: past processes may still read the files of the run.
     void endJob(bool keepsLayer = false);
     void close();
 
   private:
+    /// Runs of one variant should write the same files.
+    struct Variant {
+        int execution = 0;
+        bool chosen = false;
+        int assignments = 0;
+    };
     struct Run {
+        std::optional<Variant> finishedAs; ///< set when all ranks have succeeded
         RunProgress progress;
         std::set<int> succeeded; ///< ranks that exited with code 0
         bool publishes = false;  ///< a replay of this session's own job
@@ -57,6 +69,7 @@ class JobFiles : public QObject {
     void loadRecording();
     void report(const FileFindings& found, const std::function<void(bool)>& then);
     void noteStatus(const RankProcess& rank);
+    void compareFinishedRuns();
     void publish();
 
     const RankTable& m_ranks;
@@ -70,6 +83,8 @@ class JobFiles : public QObject {
     std::shared_ptr<Run> m_furthest; ///< null for a recording file
     std::set<QString> m_accepted;
     QTimer m_nextPublish;
+    Variant m_variant;
+    bool m_inputsChanged = false;
     bool m_closed = false;
 };
 

@@ -64,6 +64,7 @@ void SessionParts::beginJob(const JobStart& how) {
     executions.setOutcome({});
     exits.beginJob();
     assignments.beginJob(how.replay);
+    jobFiles.noteExecution(executions.shown().number, executions.shown().chosen.has_value());
     if (how.replay) {
         launchFiles.warnOfChanges();
     } else {
@@ -113,6 +114,7 @@ void SessionParts::connectJob() {
 
 void SessionParts::connectRanks() {
     QObject::connect(&inspector, &VariableInspector::assigned, &assignments, &AssignmentLog::add);
+    QObject::connect(&inspector, &VariableInspector::assigned, &jobFiles, &JobFiles::noteAssignment);
     QObject::connect(&ranks, &RankTable::currentChanged, [this](RankId rank, RankProcess* previous) {
         breakpoints.leaveProcess(rank, previous);
         targets.leaveProcess(rank);
@@ -140,6 +142,7 @@ void SessionParts::connectRecording() {
                      [this](const Departure& found, const QString& text, const QString& remedy) {
                          departureHandler.handle(found, text, remedy);
                          assignments.onBranched();
+                         jobFiles.noteBranch(executions.shown().number);
                          for (const RankProcess* rank : ranks.liveProcesses()) {
                              ends.check(rank);
                          }

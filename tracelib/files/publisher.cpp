@@ -1,7 +1,8 @@
 #include "tracelib/files/publisher.h"
 
+#include "tracelib/files/staged_file.h"
+
 #include <algorithm>
-#include <fstream>
 #include <set>
 
 namespace stopline::files {
@@ -10,20 +11,9 @@ namespace {
 
 /// While the job runs, larger files are not copied to another file system.
 constexpr std::uint64_t kInterimCopyBytes = std::uint64_t{16} << 20U;
-/// With less free space, a buffered write of the replay may have failed unnoticed.
+/// With less free space, a write that bypasses libc may have failed unnoticed.
 constexpr std::uint64_t kFullDiskBytes = std::uint64_t{64} << 10U;
-
-bool haveSameBytes(const char* left, const char* right) {
-    std::ifstream first(left, std::ios::binary);
-    std::ifstream second(right, std::ios::binary);
-    std::vector<char> a(1U << 16U);
-    std::vector<char> b(a.size());
-    while (first && second && a == b) {
-        first.read(a.data(), std::ssize(a));
-        second.read(b.data(), std::ssize(b));
-    }
-    return first.eof() && second.eof() && a == b;
-}
+constexpr std::string_view kChangedByOthers = "another program has changed it";
 
 bool areOneFile(const char* left, const char* right) {
     sys::Status a;
@@ -31,38 +21,10 @@ bool areOneFile(const char* left, const char* right) {
     return sys::status(left, a) && sys::status(right, b) && a.st_dev == b.st_dev && a.st_ino == b.st_ino;
 }
 
-/// A new version of a file in that file's directory. Its name hides it from the program's listings.
-class StagedFile {
-  public:
-    StagedFile(const Store& store, const Path& path) : m_path(parentOf(path)) {
-        m_path.descend(nameOf(store.settings().root)) << ".new";
-        sys::erase(m_path.c_str());
-    }
-    ~StagedFile() { sys::erase(m_path.c_str()); }
-    StagedFile(const StagedFile&) = delete;
-    StagedFile& operator=(const StagedFile&) = delete;
-
-    [[nodiscard]] const char* path() const { return m_path.c_str(); }
-    bool link(const char* from) const { return sys::makeLink(from, path()); }
-    bool copy(const char* from, const FileState& state) const {
-        if (Path target; S_ISLNK(state.mode)) {
-            return sys::readLink(from, target) && sys::makeSymlink(target.c_str(), path());
-        }
-        return createCopy(from, path(), state) && fsync(sys::File(path(), O_RDONLY).fd()) == 0;
-    }
-    bool replace(const char* to) const {
-        if (sys::Status old; sys::status(to, old)) {
-            // Only root may give a file away, but an owner may keep its group.
-            if (syscall(SYS_lchown, path(), old.st_uid, old.st_gid) != 0) {
-                syscall(SYS_lchown, path(), -1, old.st_gid);
-            }
-        }
-        return sys::move(path(), to);
-    }
-
-  private:
-    Path m_path;
-};
+bool haveSameBytes(const char* left, const char* right) {
+    const std::uint64_t size = FileState::of(left).size;
+    return size == FileState::of(right).size && haveSameStart(left, right, size);
+}
 
 Name publishedFlag(const Layer& layer, std::string_view host) {
     return Name(layer.name()).descend("published-").hex(hashOf(host));
@@ -71,19 +33,25 @@ Name publishedFlag(const Layer& layer, std::string_view host) {
 } // namespace
 
 PublishReport Publisher::publish(const Store& store, Pass pass) {
-    Publisher publisher(store, pass);
     const sys::Lock lock(store.at("lock-publish").c_str());
-    if (store.flag(publisher.m_layer.furthest())) {
-        publisher.run();
+    Publisher publisher(store, pass);
+    const auto stands = [&](Standing standing) { return store.flag(publisher.m_layer.standing(standing)); };
+    if (stands(Standing::Furthest) && publisher.checkIntact()) {
+        publisher.publishAll();
+        if (pass == Pass::Final && publisher.m_report.complete) {
+            publisher.checkOtherHosts();
+        }
+    } else if (publisher.m_final && (stands(Standing::Repeats) || stands(Standing::Differs)) &&
+               publisher.checkIntact()) {
+        publisher.compareAll();
     }
     return publisher.m_report;
 }
 
 Publisher::Publisher(const Store& store, Pass pass)
     : m_store(store), m_journal(store), m_layer(Layer::ofRun(store.settings().run)),
-      m_final(pass == Pass::Final) {}
+      m_final(pass != Pass::Interim), m_changed(pathsIn(m_layer.changes())) {}
 
-/// Sorted, so that a directory precedes its entries.
 std::vector<std::string> Publisher::pathsIn(std::string_view table) const {
     std::vector<std::string> paths;
     m_store.forEach(table, [&](std::string_view host, const Path& path) {
@@ -95,55 +63,105 @@ std::vector<std::string> Publisher::pathsIn(std::string_view table) const {
     return paths;
 }
 
-void Publisher::run() {
-    const std::vector<std::string> changed = pathsIn(m_layer.changes());
-    if (!changed.empty() && sys::freeBytes(m_store.settings().root.c_str()) < kFullDiskBytes) {
+/// If there is no private file, errno says why.
+Publisher::Item Publisher::itemAt(const std::string& name) const {
+    Item item{Path(name), m_store.entry(m_layer.files(), name), {}, {}, {}};
+    if (const auto noted = m_store.get(m_layer.changes(), name);
+        noted && noted->flags == FileState::kLinked) {
+        item.linked = *noted;
+    }
+    item.real = FileState::ofCanonical(item.path);
+    item.wanted = FileState::of(item.own.c_str());
+    return item;
+}
+
+const Provenance& Publisher::provenance() {
+    return m_provenance ? *m_provenance : m_provenance.emplace(m_store);
+}
+
+bool Publisher::checkIntact() {
+    if (!m_changed.empty() && !m_store.flag(publishedFlag(m_layer, m_store.settings().host)) &&
+        sys::freeBytes(m_store.settings().root.c_str()) < kFullDiskBytes) {
         m_store.clearFlag(m_layer.intact());
     }
-    if (!m_store.flag(m_layer.intact())) {
-        m_report.complete = false;
-        m_report.warnings.push_back(
-            "The disk was full during the replay, so its files may be incomplete and have not "
-            "replaced yours. They are in " +
-            std::string(m_store.at(m_layer.files())) + ".");
-        return;
+    if (m_store.flag(m_layer.intact())) {
+        return true;
     }
+    m_report.complete = m_store.flag(m_layer.standing(Standing::Repeats));
+    m_report.warnings.push_back(
+        "The disk was full during the replay, or a write failed, so its files may be incomplete and have not "
+        "replaced yours." +
+        (m_report.complete ? "" : " They are in " + std::string(m_store.at(m_layer.files())) + "."));
+    return false;
+}
+
+void Publisher::publishAll() {
     std::vector<std::string> removed;
-    std::vector<std::pair<std::string, FileState>> overDirectories; // these must be emptied first
-    for (const std::string& name : changed) {
-        const Path path(name);
-        const FileState wanted = FileState::of(m_store.entry(m_layer.files(), path).c_str());
-        if (S_ISDIR(wanted.mode)) {
-            publishDirectory(path, wanted);
-        } else if (wanted.exists() && S_ISDIR(FileState::ofCanonical(path).mode)) {
-            overDirectories.emplace_back(name, wanted);
-        } else if (wanted.exists()) {
-            publishFile(path, wanted);
-        } else if (errno == ENOENT) {
+    std::vector<std::string> overDirectories; // these must be emptied first
+    for (const std::string& name : m_changed) {
+        const Item item = itemAt(name);
+        if (!item.wanted.exists() && errno != ENOENT) {
+            fail(item);
+        } else if (isSettled(item)) {
+            continue;
+        } else if (!item.wanted.exists()) {
             removed.push_back(name);
+        } else if (S_ISDIR(item.wanted.mode)) {
+            publishDirectory(item);
+        } else if (S_ISDIR(item.real.mode)) {
+            overDirectories.push_back(name);
         } else {
-            fail(path);
+            publishFile(item);
         }
     }
     if (!m_report.complete) {
         return; // the old name of a renamed file stays until the new one exists
     }
-    if (m_final && m_store.flag(m_layer.finished())) {
+    const Name published = publishedFlag(m_layer, m_store.settings().host);
+    if (m_final && m_store.flag(m_layer.finished()) && !m_store.flag(published)) {
         const std::vector<std::string> earlier = pathsIn(kOriginals);
         std::for_each(earlier.rbegin(), earlier.rend(), [&](const std::string& name) {
-            if (!std::ranges::binary_search(changed, name)) {
-                revert(Path(name));
+            if (!std::ranges::binary_search(m_changed, name)) {
+                revert(itemAt(name));
             }
         });
     }
     std::for_each(removed.rbegin(), removed.rend(),
-                  [&](const std::string& name) { publishRemoval(Path(name)); });
-    for (const auto& [name, wanted] : overDirectories) {
-        publishFile(Path(name), wanted);
+                  [&](const std::string& name) { publishRemoval(itemAt(name)); });
+    for (const std::string& name : overDirectories) {
+        publishFile(itemAt(name));
     }
     if (m_final && m_report.complete) {
-        m_store.setFlag(publishedFlag(m_layer, m_store.settings().host));
-        checkOtherHosts();
+        m_store.setFlag(published);
+    }
+}
+
+/// For a run that has finished after another one, whose files stay.
+void Publisher::compareAll() {
+    const Name published = publishedFlag(m_layer, m_store.settings().host);
+    if (m_store.flag(published)) {
+        return;
+    }
+    const bool differs = m_store.flag(m_layer.standing(Standing::Differs));
+    std::vector<std::string> dropped;
+    for (const std::string& name : m_changed) {
+        const Item item = itemAt(name);
+        if (differs && item.wanted.exists() && !item.real.exists()) {
+            S_ISDIR(item.wanted.mode) ? publishDirectory(item) : publishFile(item);
+        } else if (differs && S_ISREG(item.wanted.mode)) {
+            keepBoth(item, "it is the result of a finished run, from which the replay differed");
+        } else if (S_ISREG(item.wanted.mode) && !holdsNothingNew(item)) {
+            dropped.push_back(name);
+        }
+    }
+    if (!dropped.empty()) {
+        m_report.warnings.push_back(
+            "The replay repeated a finished run, so it changed no files. Its version of " + dropped.front() +
+            (dropped.size() > 1 ? " and " + std::to_string(dropped.size() - 1) + " more" : "") +
+            " differed from yours. Restart the job to write the files again.");
+    }
+    if (m_report.complete) {
+        m_store.setFlag(published);
     }
 }
 
@@ -160,144 +178,233 @@ void Publisher::checkOtherHosts() {
     }
 }
 
-bool Publisher::changedByOthers(const Path& path) const {
-    const FileState real = FileState::ofCanonical(path);
-    const FileState known = m_store.get(m_layer.changes(), path).value_or(FileState{});
-    if (!real.exists() || S_ISDIR(real.mode)) {
-        return false;
+std::string_view Publisher::reasonToKeep(const Item& item) {
+    if (!item.real.exists() || S_ISDIR(item.real.mode)) {
+        return {}; // only an empty directory can be removed
     }
-    return known.flags == FileState::kLinked ? real.inode != known.inode : !real.sameVersion(known);
+    if (!m_store.flag(kJournalComplete)) {
+        return "the disk was full when the job's changes were to be journaled";
+    }
+    const Provenance::Author author = provenance().authorOf(item.real);
+    if (author == Provenance::Author::Other || (!S_ISREG(item.real.mode) && !S_ISLNK(item.real.mode))) {
+        return kChangedByOthers;
+    }
+    if (author == Provenance::Author::Unknown &&
+        !haveSameStart(item.path.c_str(), item.own.c_str(), item.real.size)) {
+        return "it may hold contents that the replay has not reproduced";
+    }
+    // The run's own checkpoints keep its earlier files open.
+    if (item.real.inode != item.linked.inode && isOpenForWriting(item.path.c_str())) {
+        return "another program has it open for writing";
+    }
+    return {};
 }
 
-void Publisher::noteState(const Path& path, FileState state) const {
-    state.writer = m_store.get(m_layer.changes(), path).value_or(FileState{}).writer;
-    m_store.replace(m_layer.changes(), path, state);
+bool Publisher::holdsNothingNew(const Item& item) const {
+    const std::optional<FileState> original = m_store.get(kOriginals, item.path);
+    Path source;
+    return haveSameBytes(item.own.c_str(), item.path.c_str()) ||
+           (original && original->sameVersion(item.wanted) &&
+            (original->size == 0 || (m_journal.findContents(item.path, *original, source) &&
+                                     haveSameStart(source.c_str(), item.own.c_str(), original->size))));
 }
 
-void Publisher::fail(const Path& path) {
-    const std::string reason = std::strerror(errno);
-    const StorePath own = m_store.entry(m_layer.files(), path);
-    m_report.complete = false;
-    m_report.warnings.push_back(
-        std::string(path) + " could not be updated: " + reason + "." +
-        (sys::exists(own.c_str()) ? " The replay's version is " + std::string(own) + "." : ""));
-}
-
-void Publisher::publishDirectory(const Path& path, const FileState& wanted) {
-    const FileState real = FileState::ofCanonical(path);
-    if (!S_ISDIR(real.mode)) {
-        publishRemoval(path);
-        if (!sys::makeDirectory(path.c_str(), (wanted.mode & ALLPERMS) | S_IRWXU)) {
-            fail(path);
+void Publisher::publishDirectory(const Item& item) {
+    if (!S_ISDIR(item.real.mode)) {
+        publishRemoval(item);
+        if (!sys::makeDirectory(item.path.c_str(), (item.wanted.mode & ALLPERMS) | S_IRWXU)) {
+            fail(item);
+            return;
         }
-    } else if ((real.mode & ACCESSPERMS) != (wanted.mode & ACCESSPERMS)) {
-        sys::setMode(path.c_str(), wanted.mode);
+        logAsOwn(FileState::of(item.path.c_str()), item);
+    } else if (((item.real.mode ^ item.wanted.mode) & ACCESSPERMS) != 0 && takesReplaysMode(item)) {
+        sys::setMode(item.path.c_str(),
+                     (item.wanted.mode & ACCESSPERMS) | (item.real.mode & ~std::uint32_t{ACCESSPERMS}));
+        logAsOwn(FileState::of(item.path.c_str()), item);
+    }
+    settle(item);
+}
+
+void Publisher::publishFile(const Item& item) {
+    if (areOneFile(item.own.c_str(), item.path.c_str()) ||
+        (item.linked.inode == item.wanted.inode && !item.real.exists())) { // the user has moved or deleted it
+        settle(item);
+        return;
+    }
+    if (const auto start = m_store.get(m_layer.inexact(), item.path)) {
+        if (!start->sameVersion(item.wanted)) {
+            keepBoth(item, "its original contents were not available to the replay");
+        }
+    } else if (item.real.sameVersion(item.wanted) && item.real.mode == item.wanted.mode &&
+               (!m_final || haveSameBytes(item.own.c_str(), item.path.c_str()))) {
+        settle(item);
+    } else if (const std::string_view reason = reasonToKeep(item); !reason.empty()) {
+        keepBoth(item, reason);
+    } else {
+        replaceFile(item);
     }
 }
 
-void Publisher::publishFile(const Path& path, const FileState& wanted) {
-    const StorePath own = m_store.entry(m_layer.files(), path);
-    const FileState real = FileState::ofCanonical(path);
-    if (areOneFile(own.c_str(), path.c_str())) {
-        return;
-    }
-    if (const auto start = m_store.get(m_layer.inexact(), path)) {
-        if (!start->sameVersion(wanted)) {
-            putAside(path, wanted, "its original contents were not available to the replay");
-        }
-        return;
-    }
-    if (real.sameVersion(wanted) && real.mode == wanted.mode &&
-        (!m_final || haveSameBytes(own.c_str(), path.c_str()))) {
-        return;
-    }
-    if (changedByOthers(path)) {
-        if (!wanted.sameVersion(m_store.get(m_layer.changes(), path).value_or(FileState{}))) {
-            putAside(path, wanted, "another program changed it during the replay");
-        }
-        return;
-    }
-    if (real.exists() && !m_store.flag(kJournalComplete)) {
-        putAside(path, wanted, "the disk was full when its original state was to be saved");
-        return;
-    }
-    if (!S_ISDIR(FileState::ofCanonical(Path(parentOf(path))).mode)) {
+void Publisher::replaceFile(const Item& item) {
+    if (!S_ISDIR(FileState::ofCanonical(Path(parentOf(item.path))).mode)) {
         errno = ENOTDIR;
-        fail(path);
+        fail(item);
         return;
     }
-    const StagedFile staged(m_store, path);
-    const bool linked = staged.link(own.c_str());
-    if (!linked && !m_final && wanted.size > kInterimCopyBytes) {
+    const StagedFile staged(m_store, item.path);
+    const bool linked = staged.link(item.own.c_str());
+    if (!linked && !m_final && item.wanted.size > kInterimCopyBytes) {
         m_report.complete = false;
         return;
     }
-    if (!linked && !staged.copy(own.c_str(), wanted)) {
-        fail(path);
+    if (!linked && !staged.copy(item.own.c_str(), item.wanted)) {
+        fail(item);
         return;
     }
-    FileState published = FileState::of(staged.path());
-    published.flags = linked ? std::uint32_t{FileState::kLinked} : 0;
-    m_journal.beforeChange(path, Change::Publish);
-    if (S_ISDIR(real.mode)) {
-        sys::erase(path.c_str());
+    if (!giveAttributes(staged, item)) {
+        keepBoth(item, "its owner or access control list cannot be given to a new file");
+        return;
     }
-    if (staged.replace(path.c_str())) {
-        noteState(path, published);
+    const FileState published = staged.state();
+    if (commit(staged, item)) {
+        noteLink(item, linked ? published : FileState{});
+        settle(item);
+    } else if (errno == EBUSY) {
+        keepBoth(item, kChangedByOthers);
     } else {
-        fail(path);
+        fail(item);
     }
 }
 
-void Publisher::putAside(const Path& path, const FileState& wanted, const std::string& reason) {
+bool Publisher::takesReplaysMode(const Item& item) {
+    return provenance().hasRequestedMode(item.wanted) ||
+           (item.real.exists() && !hasAcl(item.path.c_str()) &&
+            (isDefaultMode(item.real.mode) || provenance().hasKnownMode(item.real)));
+}
+
+void Publisher::logAsOwn(FileState published, const Item& item) const {
+    published.mode =
+        published.mode == item.wanted.mode ? published.mode : 0; // otherwise it is the user's choice
+    appendToWriteLog(m_store, WriteRecord::of(WriteRecord::Kind::Created, published, realTimeNs()));
+}
+
+bool Publisher::giveAttributes(const StagedFile& staged, const Item& item) {
+    if (!S_ISREG(item.real.mode) || !S_ISREG(item.wanted.mode)) {
+        staged.inheritAttributes();
+    } else if (!staged.takeAttributesOf(item.path.c_str())) {
+        staged.setMode(item.wanted.mode & item.real.mode & ~std::uint32_t{S_IRWXG});
+        return false;
+    }
+    if (S_ISREG(item.wanted.mode) && staged.state().mode != item.wanted.mode && takesReplaysMode(item)) {
+        staged.setMode(item.wanted.mode);
+    }
+    return true;
+}
+
+bool Publisher::commit(const StagedFile& staged, const Item& item) const {
+    m_journal.beforeChange(item.path, Change::Publish);
+    if (!m_store.flag(m_layer.intact())) { // a write has failed during this pass
+        errno = ENOSPC;
+        return false;
+    }
+    logAsOwn(staged.state(), item);
+    return S_ISDIR(item.real.mode) ? rmdir(item.path.c_str()) == 0 && staged.replace(item.path.c_str(), {})
+                                   : staged.replace(item.path.c_str(), item.real);
+}
+
+void Publisher::keepBoth(const Item& item, std::string_view reason) {
     if (!m_final) {
         m_report.complete = false;
         return;
     }
-    const StorePath own = m_store.entry(m_layer.files(), path);
-    const std::string base = std::string(path) + std::string(kReplaySuffix);
+    if (holdsNothingNew(item)) {
+        settle(item);
+        return;
+    }
+    const std::string base = std::string(item.path) + std::string(kReplaySuffix);
     std::string aside = base;
-    for (int number = 2; sys::exists(aside.c_str()) && !FileState::of(aside.c_str()).sameVersion(wanted);
+    for (int number = 2; sys::exists(aside.c_str()) && !haveSameBytes(aside.c_str(), item.own.c_str());
          ++number) {
         aside = base + std::to_string(number);
     }
-    const StagedFile staged(m_store, path);
-    if ((staged.link(own.c_str()) || staged.copy(own.c_str(), wanted)) && staged.replace(aside.c_str())) {
-        m_report.warnings.push_back(std::string(path) + " was not replaced, because " + reason +
-                                    ". The replay's version is " + aside + ".");
-    } else {
-        fail(path);
+    if (!sys::exists(aside.c_str())) {
+        const StagedFile staged(m_store, item.path);
+        const bool ready = staged.link(item.own.c_str()) || staged.copy(item.own.c_str(), item.wanted);
+        if (ready) {
+            giveAttributes(staged, item);
+        }
+        if (!ready || !staged.replace(aside.c_str(), {})) {
+            fail(item);
+            return;
+        }
     }
+    m_report.warnings.push_back(std::string(item.path) + " was not replaced, because " + std::string(reason) +
+                                ". The replay's version is " + aside + ".");
+    settle(item);
 }
 
-void Publisher::publishRemoval(const Path& path) {
-    if (!FileState::ofCanonical(path).exists() || changedByOthers(path)) {
-        return;
+void Publisher::publishRemoval(const Item& item) {
+    if (const std::string_view reason = reasonToKeep(item); !reason.empty()) {
+        m_report.warnings.push_back(std::string(item.path) + " was not removed, because " +
+                                    std::string(reason) + ".");
+    } else if (item.real.exists()) {
+        m_journal.beforeChange(item.path, Change::Publish);
+        const StagedFile staged(m_store, item.path);
+        if (S_ISDIR(item.real.mode) ? rmdir(item.path.c_str()) == 0
+                                    : staged.remove(item.path.c_str(), item.real)) {
+            noteLink(item, {});
+        } else if (errno != ENOTEMPTY) { // the directory holds files that are not the job's
+            fail(item);
+            return;
+        }
     }
-    m_journal.beforeChange(path, Change::Publish);
-    if (sys::erase(path.c_str())) {
-        noteState(path, {});
-    } else if (errno != ENOTEMPTY) { // the directory holds files that are not the job's
-        fail(path);
+    if (!item.wanted.exists()) {
+        settle(item);
     }
 }
 
 /// Undoes a change that only an earlier execution made, such as a file named after its process id.
-void Publisher::revert(const Path& path) {
-    const std::optional<FileState> original = m_store.get(kOriginals, path);
-    const FileState real = FileState::ofCanonical(path);
-    const std::int64_t replayStart = FileState::of(m_store.at(m_layer.intact()).c_str()).modifiedNs;
-    if (!original || real.sameVersion(*original) || (!S_ISDIR(real.mode) && real.modifiedNs > replayStart)) {
+void Publisher::revert(const Item& item) {
+    const std::optional<FileState> original = m_store.get(kOriginals, item.path);
+    if (!original || item.real.sameVersion(*original) || !reasonToKeep(item).empty()) {
         return;
     }
+    const StagedFile staged(m_store, item.path);
     if (!original->exists()) {
-        sys::erase(path.c_str());
-    } else if (Path source; S_ISREG(original->mode) && m_journal.findContents(path, *original, source)) {
-        const StagedFile staged(m_store, path);
-        if (!staged.copy(source.c_str(), *original) || !staged.replace(path.c_str())) {
-            fail(path);
+        S_ISDIR(item.real.mode) ? rmdir(item.path.c_str()) == 0 : staged.remove(item.path.c_str(), item.real);
+    } else if (Path source; S_ISREG(original->mode) && m_journal.findContents(item.path, *original, source)) {
+        if (!staged.copy(source.c_str(), *original) ||
+            (S_ISREG(item.real.mode) && !staged.takeAttributesOf(item.path.c_str())) ||
+            !commit(staged, item)) {
+            fail(item);
         }
     }
+}
+
+/// After the program's end, each private file is dealt with once. The real file is then the user's again.
+bool Publisher::isSettled(const Item& item) const {
+    const auto settled = m_final ? m_store.get(m_layer.settled(), item.path) : std::nullopt;
+    return settled && settled->sameVersion(item.wanted);
+}
+
+void Publisher::settle(const Item& item) const {
+    if (m_final) {
+        m_store.add(m_layer.settled(), item.path, item.wanted);
+    }
+}
+
+void Publisher::noteLink(const Item& item, FileState linked) const {
+    linked.flags = linked.exists() ? std::uint32_t{FileState::kLinked} : 0;
+    linked.writer = m_store.get(m_layer.changes(), item.path).value_or(FileState{}).writer;
+    m_store.replace(m_layer.changes(), item.path, linked);
+}
+
+void Publisher::fail(const Item& item) {
+    const std::string reason = std::strerror(errno);
+    m_report.complete = false;
+    m_report.warnings.push_back(
+        std::string(item.path) + " could not be updated: " + reason + "." +
+        (item.wanted.exists() ? " The replay's version is " + std::string(item.own) + "." : ""));
 }
 
 } // namespace stopline::files

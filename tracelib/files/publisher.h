@@ -2,11 +2,14 @@
 #pragma once
 
 #include "tracelib/files/journal.h"
+#include "tracelib/files/provenance.h"
 
 #include <string>
 #include <vector>
 
 namespace stopline::files {
+
+class StagedFile;
 
 /// Appended to the name of a replay's file that must not replace the real one.
 inline constexpr std::string_view kReplaySuffix = ".stopline-replay";
@@ -16,36 +19,68 @@ struct PublishReport {
     bool complete = true; ///< false: some contents exist only in the store, which must be kept
 };
 
-/// Each file is replaced by one rename, so an interruption leaves the old or the new version. Publishing may
+/// A real file is replaced or removed only if no write of the replay has failed and reasonToKeep() finds
+/// nothing. Each change is one rename, so an interruption leaves the old or the new version. Publishing may
 /// be repeated, and may run beside the job, whose private files hide the real ones. It covers the run and the
 /// host that the store's settings name.
 class Publisher {
   public:
     enum class Pass : std::uint8_t {
         Interim, ///< the job is alive: slow and doubtful cases wait
+        Exited,  ///< the program has ended, but the agents of other hosts may not have published yet
         Final,
     };
-    /// Does nothing unless the run is flagged as the furthest.
+    /// Acts as the run's Standing says.
     static PublishReport publish(const Store& store, Pass pass);
 
   private:
+    /// A path that the run has changed.
+    struct Item {
+        Path path;
+        StorePath own;
+        FileState wanted; ///< of the private file
+        FileState real;
+        FileState linked; ///< of the private file that was published by a hard link, if any
+    };
+
     Publisher(const Store& store, Pass pass);
-    void run();
     [[nodiscard]] std::vector<std::string> pathsIn(std::string_view table) const;
-    void publishDirectory(const Path& path, const FileState& wanted);
-    void publishFile(const Path& path, const FileState& wanted);
-    void publishRemoval(const Path& path);
-    void revert(const Path& path);
-    void putAside(const Path& path, const FileState& wanted, const std::string& reason);
+    [[nodiscard]] Item itemAt(const std::string& name) const;
+    const Provenance& provenance();
+
+    bool checkIntact();
+    void publishAll();
+    void compareAll();
     void checkOtherHosts();
-    [[nodiscard]] bool changedByOthers(const Path& path) const;
-    void noteState(const Path& path, FileState state) const;
-    void fail(const Path& path);
+    void publishDirectory(const Item& item);
+    void publishFile(const Item& item);
+    void replaceFile(const Item& item);
+    void publishRemoval(const Item& item);
+    void revert(const Item& item);
+    void keepBoth(const Item& item, std::string_view reason);
+
+    /// Empty if nothing is lost with the real file.
+    std::string_view reasonToKeep(const Item& item);
+    /// The private file equals the real one or the original.
+    [[nodiscard]] bool holdsNothingNew(const Item& item) const;
+    /// False if the user has chosen the permissions of the real file.
+    bool takesReplaysMode(const Item& item);
+    bool giveAttributes(const StagedFile& staged, const Item& item);
+    void logAsOwn(FileState published, const Item& item) const;
+    /// Lets a staged file replace the real one.
+    [[nodiscard]] bool commit(const StagedFile& staged, const Item& item) const;
+
+    [[nodiscard]] bool isSettled(const Item& item) const;
+    void settle(const Item& item) const;
+    void noteLink(const Item& item, FileState linked) const;
+    void fail(const Item& item);
 
     const Store& m_store;
     Journal m_journal;
     Layer m_layer;
     bool m_final;
+    std::vector<std::string> m_changed; ///< sorted, so that a directory precedes its entries
+    std::optional<Provenance> m_provenance;
     PublishReport m_report;
 };
 

@@ -76,6 +76,15 @@ inline constexpr std::string_view kProblems = "problems";
 /// A flag that is removed when an entry cannot be written. Removing works on a full disk.
 inline constexpr std::string_view kJournalComplete = "complete";
 
+/// How a replay relates to the run whose files are the real ones.
+enum class Standing : std::uint8_t {
+    Behind,
+    Furthest, ///< its files replace the real ones
+    Repeats,  ///< it has repeated a finished run: its files are dropped
+    Differs,  ///< it has differed from a finished run, unasked: its files go beside the real ones
+    Kept,     ///< publishing has failed: its files stay in the store
+};
+
 /// The tables and flags of one execution.
 class Layer {
   public:
@@ -96,10 +105,13 @@ class Layer {
     [[nodiscard]] Name shared() const { return part("shared"); }
     /// Flag: no private file has suffered from a full disk.
     [[nodiscard]] Name intact() const { return part("intact"); }
-    /// Flag: this execution is the furthest, so its files are to replace the real ones.
-    [[nodiscard]] Name furthest() const { return part("furthest"); }
-    /// Flag: it is not the furthest yet. Renaming this flag to furthest() works on a full disk.
-    [[nodiscard]] Name behind() const { return part("behind"); }
+    /// Private files that were dealt with after the program's end, with their state then.
+    [[nodiscard]] Name settled() const { return part("settled"); }
+    /// One of these flags exists. It is changed by renaming, which works on a full disk.
+    [[nodiscard]] Name standing(Standing standing) const {
+        constexpr std::string_view kNames[] = {"behind", "furthest", "repeats", "differs", "kept"};
+        return part(kNames[static_cast<std::size_t>(standing)]);
+    }
     /// Flag: every rank has exited successfully.
     [[nodiscard]] Name finished() const { return part("finished"); }
 

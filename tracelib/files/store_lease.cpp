@@ -1,8 +1,13 @@
 #include "tracelib/files/store_lease.h"
 
+#include "tracelib/files/staged_file.h"
+
+#include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <sys/xattr.h>
 
 namespace stopline::files {
 
@@ -32,6 +37,7 @@ std::unique_ptr<StoreLease> StoreLease::create(const std::string& directory, std
     if (error || root.size() > kMaxStoreRoot || mkdtemp(root.data()) == nullptr) {
         return nullptr;
     }
+    removexattr(root.c_str(), kDefaultAcl); // a private file gets the ACL of its own directory when published
     Settings settings;
     settings.copyLimit = copyLimit;
     settings.root.assign(root);
@@ -39,7 +45,8 @@ std::unique_ptr<StoreLease> StoreLease::create(const std::string& directory, std
     const bool hasLeaseFile = static_cast<bool>(sys::File(leaseFile(store).c_str(), O_RDWR | O_CREAT));
     std::unique_ptr<StoreLease> lease(new StoreLease(settings));
     if (!hasLeaseFile || !sys::makeDirectory(store.at(kDirectories).c_str()) ||
-        !store.setFlag(kJournalComplete) || !store.setFlag(kDisposable)) {
+        !sys::makeDirectory(store.at(kWriteLogs).c_str()) || !store.setFlag(kJournalComplete) ||
+        !store.setFlag(kDisposable)) {
         const int cause = errno;
         lease.reset();
         sys::eraseTree(settings.root);
@@ -101,33 +108,35 @@ Store StoreLease::ofRun(std::uint64_t run) const {
 bool StoreLease::beginRun(std::uint64_t run) const {
     const Layer layer = Layer::ofRun(run);
     return sys::makeDirectory(m_store.at(layer.name()).c_str()) && m_store.setFlag(layer.intact()) &&
-           m_store.setFlag(layer.behind());
+           m_store.setFlag(layer.standing(Standing::Behind));
 }
 
-void StoreLease::markFurthest(std::uint64_t run) const {
+bool StoreLease::setStanding(std::uint64_t run, Standing standing) const {
     const Layer layer = Layer::ofRun(run);
-    sys::move(m_store.at(layer.behind()).c_str(), m_store.at(layer.furthest()).c_str());
+    return std::ranges::any_of(
+        std::array{Standing::Behind, Standing::Furthest, Standing::Repeats, Standing::Differs},
+        [&](Standing old) {
+            return sys::move(m_store.at(layer.standing(old)).c_str(),
+                             m_store.at(layer.standing(standing)).c_str());
+        });
 }
 
 PublishReport StoreLease::finishRun(std::uint64_t run) const {
-    const Layer layer = Layer::ofRun(run);
-    const Name kept = Name(layer.name()).descend("kept");
-    PublishReport report = Publisher::publish(ofRun(run), Publisher::Pass::Final);
-    if (!report.complete) {
-        m_store.clearFlag(kDisposable);
-        sys::move(m_store.at(layer.furthest()).c_str(), m_store.at(kept).c_str());
-    } else {
-        const sys::Lock lock(m_store.at("lock-publish").c_str());
-        m_store.clearFlag(layer.furthest());
-    }
-    return report;
+    return Publisher::publish(ofRun(run), Publisher::Pass::Exited);
 }
 
 PublishReport StoreLease::endRun(std::uint64_t run) const {
-    // The flag goes first: in a half-removed layer, files would look as if the program had deleted them.
-    PublishReport report = finishRun(run);
-    if (const Layer layer = Layer::ofRun(run);
-        report.complete && !m_store.flag(Name(layer.name()).descend("kept"))) {
+    const Layer layer = Layer::ofRun(run);
+    PublishReport report = Publisher::publish(ofRun(run), Publisher::Pass::Final);
+    if (!report.complete) {
+        m_store.clearFlag(kDisposable);
+        setStanding(run, Standing::Kept);
+    } else if (!m_store.flag(layer.standing(Standing::Kept))) {
+        // The flags go first: in a half-removed layer, files would look as if the program had deleted them.
+        const sys::Lock lock(m_store.at("lock-publish").c_str());
+        for (const Standing standing : {Standing::Furthest, Standing::Repeats, Standing::Differs}) {
+            m_store.clearFlag(layer.standing(standing));
+        }
         sys::eraseTree(m_store.at(layer.name()));
     }
     return report;

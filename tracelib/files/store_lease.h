@@ -28,7 +28,11 @@ class StoreLease {
     [[nodiscard]] Store ofRun(std::uint64_t run) const;
     /// Creates the layer of a run. Returns false and sets errno on failure.
     [[nodiscard]] bool beginRun(std::uint64_t run) const;
-    void markFurthest(std::uint64_t run) const;
+    /// For a store whose replays never publish. Call it before the first run.
+    void disableWriteLog() const { sys::erase(m_store.at(kWriteLogs).c_str()); }
+    /// Returns false if the run has ended.
+    bool setStanding(std::uint64_t run, Standing standing) const;
+    void markFurthest(std::uint64_t run) const { setStanding(run, Standing::Furthest); }
     /// Publishes a run whose processes have ended, if it is the furthest. Its layer stays for past processes.
     PublishReport finishRun(std::uint64_t run) const;
     /// Finishes the run and removes its layer.

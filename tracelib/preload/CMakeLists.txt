@@ -48,13 +48,16 @@ function(stopline_preload_module dialect)
         ../files/journal.cpp
         ../files/store.cpp
         ../files/system.cpp
+        ../files/write_log.cpp
         files/descriptors.cpp
         files/libc_descriptors.cpp
         files/libc_directories.cpp
         files/libc_paths.cpp
         files/listing.cpp
         files/operations.cpp
+        files/own_writes.cpp
         files/past.cpp
+        files/stdio_hook.cpp
         files/view.cpp
         inputs/clock_shift.cpp
         inputs/processor_times.cpp

@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/files/descriptors.h"
 #include "tracelib/preload/files/listing.h"
+#include "tracelib/preload/files/own_writes.h"
 #include "tracelib/preload/interpose.h"
 #include "tracelib/preload/rank.h"
 
@@ -71,6 +72,20 @@ class Operand : public Resolved {
         }
         return result;
     }
+    /// For a call that changes the file without a descriptor.
+    long performLogged(Call<const char*> call) const {
+        if (!isProtected() || m_view.isPast()) {
+            return perform(call);
+        }
+        const char* changed = m_view.redirects() ? argument() : path.c_str();
+        const std::int64_t beginNs = realTimeNs();
+        const FileState before = node.exists() ? FileState::of(changed) : FileState{};
+        const long result = perform(call);
+        if (result >= 0) {
+            logOwnChange(changed, before, beginNs);
+        }
+        return result;
+    }
 
   private:
     View& m_view;
@@ -117,7 +132,7 @@ int performOnBoth(const Operand& source, const Operand& target, Call<const char*
     if (source.fails() || target.fails()) {
         return failWith(source.fails() ? source.error : target.error);
     }
-    return static_cast<int>(call(source.argument(), target.argument()));
+    return checkedForLateError(static_cast<int>(call(source.argument(), target.argument())));
 }
 
 int flagsOfMode(std::string_view mode) {
@@ -202,6 +217,7 @@ __attribute__((noinline)) int openInView(View& view, At at, int flags, Access ac
     const auto fd = static_cast<int>(file.perform([&](const char* path) { return call(path, used); }));
     const KeepErrno keep;
     setWatch(fd, watch);
+    endOwnWrites(fd);
     return fd;
 }
 
@@ -229,7 +245,7 @@ int modify(At at, Follow follow, Change change, Call<const char*> call) {
     Operand file(*view, at, follow);
     file.requireExisting();
     file.prepareChange(change);
-    return static_cast<int>(file.perform(call));
+    return static_cast<int>(file.performLogged(call));
 }
 
 int createEntry(At at, Call<const char*> call) {
@@ -240,7 +256,7 @@ int createEntry(At at, Call<const char*> call) {
     Operand file(*view, at, Follow::No);
     file.failIf(file.node.exists(), EEXIST);
     file.prepareChange(Change::Keep);
-    return static_cast<int>(file.perform(call));
+    return static_cast<int>(file.performLogged(call));
 }
 
 int removeEntry(At at, Removes removes, Call<const char*> call) {
@@ -335,6 +351,7 @@ int createTemporary(char* pattern, int suffixLength, Call<> viaLibc, Call<> crea
         const auto result = static_cast<int>(viaLibc());
         if (view != nullptr && result >= 0) {
             const KeepErrno keep;
+            endOwnWrites(result);
             if (const Operand file(*view, {AT_FDCWD, pattern}, Follow::No); file.isProtected()) {
                 view->noteCreated(file.path);
             }

@@ -1,5 +1,6 @@
 #include "tracelib/preload/files/view.h"
 
+#include "tracelib/preload/files/own_writes.h"
 #include "tracelib/preload/rank.h"
 
 #include <cstdlib>
@@ -292,6 +293,22 @@ int View::makePrivate(const Path& path, const Node& node, bool withContents) con
     return error;
 }
 
+/// A published file shares its inode with the private one. Once the user has moved it away, the replay must
+/// not change it under its old name.
+bool View::detachPublished(const Path& path, std::uint64_t inode, Change change) const {
+    const StorePath own = privatePath(path);
+    const sys::Lock lock(m_store.lockFor(path).c_str());
+    const FileState state = FileState::of(own.c_str());
+    if (state.inode != inode || !S_ISREG(state.mode)) {
+        return true;
+    }
+    const StorePath temporary = m_store.temporary();
+    FileState unpublished;
+    unpublished.writer = m_writer;
+    return createCopy(change == Change::Truncate ? nullptr : own.c_str(), temporary.c_str(), state) &&
+           sys::move(temporary.c_str(), own.c_str()) && m_store.replace(m_own.changes(), path, unpublished);
+}
+
 int View::beforeChange(const Path& path, const Node& node, Change change, int readable) {
     std::optional<FileState> first;
     if (!redirects()) {
@@ -316,6 +333,11 @@ int View::beforeChange(const Path& path, const Node& node, Change change, int re
         if (!first) {
             noteWriteError(ENOSPC);
             return ENOSPC;
+        }
+        if (first->flags == FileState::kLinked && first->inode != real.inode && change != Change::Remove &&
+            !detachPublished(path, first->inode, change)) {
+            noteWriteError(errno);
+            return errno;
         }
     }
     markChangedHere(path);
@@ -351,6 +373,9 @@ void View::noteRead(const Path& path, const Node& node) const {
     }
     if (liveChange(path)) {
         m_store.add(m_live.reread(), path, node.state);
+        if (!isReplay() || liveChange(path).value_or(FileState{}).flags == FileState::kLinked) {
+            logOwnRead(node.state);
+        }
     } else {
         m_journal.noteInput(path, node.state);
     }
@@ -368,7 +393,7 @@ void View::noteDevice(const Path& path) const {
 }
 
 void View::noteWriteError(int error) const {
-    if (redirects() && (error == ENOSPC || error == EDQUOT)) {
+    if (redirects() && isDataLoss(error)) {
         const KeepErrno keep;
         m_store.clearFlag(m_own.intact());
         reportUnavailable(m_store.settings().root.c_str());

@@ -52,6 +52,11 @@ class KeepErrno {
     int m_saved = errno;
 };
 
+/// Whether a call that failed with this errno may have left a file incomplete.
+inline bool isDataLoss(int error) {
+    return error == ENOSPC || error == EDQUOT || error == EFBIG || error == EIO;
+}
+
 class View {
   public:
     /// Null when files are not protected, and inside MPI_Init.
@@ -109,6 +114,7 @@ class View {
     int followLink(Resolved& link, std::string_view rest, Path& pending) const;
     [[nodiscard]] int makePrivate(const Path& path, const Node& node, bool withContents) const;
     [[nodiscard]] bool copyRegular(const Path& path, const Node& node, bool withContents) const;
+    [[nodiscard]] bool detachPublished(const Path& path, std::uint64_t inode, Change change) const;
     void markChangedHere(const Path& path);
     [[nodiscard]] bool mayHaveChangedHere(const Path& path) const;
 

@@ -5,6 +5,7 @@
 
 #include "tracelib/preload/files/descriptors.h"
 #include "tracelib/preload/files/operations.h"
+#include "tracelib/preload/files/own_writes.h"
 
 #include <cerrno>
 #include <cstdarg>
@@ -96,6 +97,7 @@ ssize_t readDevice(int fd, void* buffer, size_t length) {
 
 int forget(int fd) {
     files::setWatch(fd, files::Watch::None);
+    files::endOwnWrites(fd);
     if (Device* device = fd > 0 ? deviceOf(fd) : nullptr; device != nullptr) {
         device->stream = nullptr;
         device->fd = 0;
@@ -313,7 +315,7 @@ STOPLINE_EXPORT ssize_t __read_chk(int fd, void* buffer, size_t length, size_t s
 }
 
 STOPLINE_EXPORT int close(int fd) {
-    return forget(fd);
+    return files::checkedForLateError(forget(fd));
 }
 
 STOPLINE_EXPORT FILE* fopen(const char* path, const char* mode) {

@@ -132,6 +132,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
         "sendfile64", "setxattr", "stat", "stat64", "statfs", "statfs64", "statvfs", "statvfs64", "statx", "symlink",
         "symlinkat", "telldir", "timespec_get", "truncate", "truncate64", "unlink", "unlinkat", "utime", "utimensat",
         "utimes", "vdprintf", "write", "writev"});
+    allowed.insert({"aio_error", "aio_error64", "fchmod", "fdatasync", "fsync", "futimens", "munmap"});
     allowed.insert(kOfThisMpi.begin(), kOfThisMpi.end());
     for (const std::string& name : kTracedNames) {
         allowed.insert(name);

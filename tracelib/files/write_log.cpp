@@ -1,0 +1,55 @@
+#include "tracelib/files/write_log.h"
+
+#include <algorithm>
+#include <ctime>
+#include <sys/resource.h>
+
+namespace stopline::files {
+
+std::uint32_t WriteRecord::checksum() const {
+    return static_cast<std::uint32_t>(
+        hashOf({reinterpret_cast<const char*>(this), sizeof *this - sizeof check}));
+}
+
+WriteRecord WriteRecord::of(Kind kind, const FileState& state, std::int64_t timeNs) {
+    WriteRecord record;
+    record.kind = kind;
+    record.inode = state.inode;
+    record.beginNs = record.endNs = timeNs;
+    record.before = record.after = Version::of(state);
+    record.modeBefore = record.modeAfter = static_cast<std::uint16_t>(state.mode);
+    return record;
+}
+
+void WriteRecord::end(const FileState& state) {
+    kind = Kind::Ended;
+    endNs = realTimeNs();
+    after = Version::of(state);
+    modeAfter = static_cast<std::uint16_t>(state.mode);
+}
+
+std::int64_t realTimeNs() {
+    timespec now{};
+    syscall(SYS_clock_gettime, CLOCK_REALTIME, &now);
+    return sys::nanoseconds(now);
+}
+
+bool appendToWriteLog(const Store& store, WriteRecord record) {
+    constexpr rlim_t kLargestLog = rlim_t{256} << 20U;
+    const sys::File log((store.at(kWriteLogs).descend("host-") << store.settings().host).c_str(),
+                        O_WRONLY | O_APPEND | O_CREAT);
+    if (!log) {
+        return false;
+    }
+    record.run = static_cast<std::uint32_t>(store.settings().run);
+    record.check = record.checksum();
+    // Passing the program's file size limit would raise SIGXFSZ in it.
+    rlimit limit{};
+    syscall(SYS_getrlimit, RLIMIT_FSIZE, &limit);
+    const auto size = static_cast<rlim_t>(syscall(SYS_lseek, log.fd(), 0L, SEEK_END));
+    errno = ENOSPC;
+    return size < std::min(kLargestLog, limit.rlim_cur / 2) &&
+           syscall(SYS_write, log.fd(), &record, sizeof record) == sizeof record;
+}
+
+} // namespace stopline::files

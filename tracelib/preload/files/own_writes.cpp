@@ -1,0 +1,260 @@
+#include "tracelib/preload/files/own_writes.h"
+
+#include "tracelib/preload/files/descriptors.h"
+#include "tracelib/preload/files/view.h"
+
+#include <algorithm>
+
+namespace stopline::preload::files {
+
+namespace {
+
+using Kind = WriteRecord::Kind;
+
+/// After this many writes in quick succession, a descriptor's writes share one record per kBurstNs.
+constexpr int kWritesBeforeBurst = 8;
+/// Jobs share files by appending, so exact records are worth more there.
+constexpr int kAppendsBeforeBurst = 256;
+constexpr std::int64_t kBurstNs = 20'000'000;
+
+struct WrittenFile {
+    enum class Type : std::uint8_t { Unknown, Ignored, Logged };
+    std::atomic<Type> type = Type::Unknown;
+    std::atomic<bool> busy = false; ///< a thread owns the members below
+    int quickWrites = 0;
+    std::int64_t lastWriteNs = 0;
+    std::optional<WriteRecord> burst;
+};
+constinit WrittenFile writtenFiles[kWatchedDescriptors];
+
+struct UnseenWrites {
+    std::atomic<const void*> key = nullptr;
+    std::uint64_t largestSize = 0;
+    std::optional<WriteRecord> record;
+    char path[512] = {}; ///< a mapping outlives its descriptor
+};
+constinit UnseenWrites unseenWrites[128];
+constinit std::atomic<int> unseenCount = 0;
+
+constinit std::atomic<bool> hasWriteLog = true;
+constinit std::atomic<bool> exiting = false;
+/// dprintf passes through two hooks.
+__attribute__((tls_model("initial-exec"))) constinit thread_local bool insideOwnWrite = false;
+
+WrittenFile* writtenFile(int fd) {
+    return fd >= 0 && fd < kWatchedDescriptors ? &writtenFiles[fd] : nullptr;
+}
+
+const View* loggingView() {
+    const View* view = hasWriteLog ? View::current() : nullptr;
+    return view != nullptr && !view->isPast() ? view : nullptr;
+}
+
+bool logRecord(const WriteRecord& record) {
+    const View* view = loggingView();
+    if (view == nullptr || appendToWriteLog(view->store(), record)) {
+        return true;
+    }
+    hasWriteLog = errno != ENOENT;
+    return !hasWriteLog;
+}
+
+FileState stateOfDescriptor(int fd) {
+    sys::Status status;
+    return sys::status(fd, status) ? FileState::of(status) : FileState{};
+}
+
+/// Not inlined, so that other writes do not need its stack space.
+__attribute__((noinline)) bool isProtectedFile(const View& view, int fd) {
+    Path path;
+    return S_ISREG(stateOfDescriptor(fd).mode) && view.pathOf(fd, path) && !view.isExempt(path);
+}
+
+bool isLogged(int fd) {
+    using Type = WrittenFile::Type;
+    WrittenFile* file = writtenFile(fd);
+    Type type = file != nullptr ? file->type.load() : Type::Unknown;
+    const View* view = type == Type::Ignored ? nullptr : loggingView();
+    if (view != nullptr && type == Type::Unknown) {
+        type = isProtectedFile(*view, fd) ? Type::Logged : Type::Ignored;
+        if (file != nullptr) {
+            file->type = type;
+        }
+    }
+    return view != nullptr && type == Type::Logged;
+}
+
+WriteRecord beginRecord(int fd, OwnWrite::Effect effect) {
+    const std::int64_t now = realTimeNs();
+    WriteRecord record = WriteRecord::of(Kind::Begun, stateOfDescriptor(fd), now);
+    record.appends =
+        effect == OwnWrite::Effect::Data && (syscall(SYS_fcntl, fd, F_GETFL) & O_APPEND) != 0 ? 1 : 0;
+    record.endNs = realTimeNs() + kBurstNs;
+    logRecord(record);
+    return record;
+}
+
+void endBurst(int fd, WrittenFile& file) {
+    if (!file.burst) {
+        return;
+    }
+    // After a pause, the file's state may be another program's work.
+    const FileState state = realTimeNs() - file.lastWriteNs < kBurstNs ? stateOfDescriptor(fd) : FileState{};
+    if (state.inode == file.burst->inode) {
+        file.burst->end(state);
+    } else {
+        file.burst->kind = Kind::Lapsed;
+        file.burst->endNs = file.lastWriteNs;
+    }
+    logRecord(*file.burst);
+    file.burst.reset();
+}
+
+/// libc flushes its streams after this, so later writes are logged one by one.
+__attribute__((destructor)) void endAllWrites() {
+    exiting = true;
+    for (int fd = 0; fd < kWatchedDescriptors && loggingView() != nullptr; ++fd) {
+        endOwnWrites(fd);
+    }
+    for (const UnseenWrites& writes : unseenWrites) {
+        endUnseenWrites(writes.key);
+    }
+}
+
+} // namespace
+
+OwnWrite::OwnWrite(int fd, Effect effect) : m_fd(fd) {
+    const KeepErrno keep;
+    if (insideOwnWrite || !isLogged(fd)) {
+        return;
+    }
+    m_logs = insideOwnWrite = true;
+    if (effect == Effect::Other) {
+        endOwnWrites(fd);
+    }
+    WrittenFile* file = writtenFile(fd);
+    m_inBurst = effect == Effect::Data && file != nullptr && !file->busy.exchange(true);
+    if (!m_inBurst) {
+        m_single = beginRecord(fd, effect);
+        return;
+    }
+    const std::int64_t now = realTimeNs();
+    file->quickWrites =
+        now - file->lastWriteNs < kBurstNs ? std::min(file->quickWrites + 1, kAppendsBeforeBurst) : 0;
+    if (!file->burst || now > file->burst->endNs) {
+        endBurst(fd, *file);
+        file->burst = beginRecord(fd, effect);
+    }
+}
+
+void OwnWrite::finish(long result, std::size_t expected) {
+    const KeepErrno keep;
+    constexpr std::size_t kLargestTransfer = 0x7ffff000; // of one system call
+    const auto bytes = static_cast<std::uint64_t>(std::max(result, 0L));
+    const int error = result < 0 ? errno : bytes < std::min(expected, kLargestTransfer) ? ENOSPC : 0;
+    if (const View* view = isDataLoss(error) ? View::redirecting() : nullptr;
+        view != nullptr && isProtectedFile(*view, m_fd)) {
+        view->noteWriteError(error);
+    }
+    if (!m_logs) {
+        return;
+    }
+    if (WrittenFile* file = writtenFile(m_fd); m_inBurst && file->burst) {
+        file->burst->bytes += bytes;
+        file->lastWriteNs = realTimeNs();
+        const int exactWrites = file->burst->appends != 0 ? kAppendsBeforeBurst : kWritesBeforeBurst;
+        if (file->quickWrites < exactWrites || file->lastWriteNs > file->burst->endNs || exiting) {
+            endBurst(m_fd, *file);
+            file->lastWriteNs = realTimeNs();
+        }
+        file->busy = false;
+    } else {
+        m_single.bytes = bytes;
+        m_single.end(stateOfDescriptor(m_fd));
+        logRecord(m_single);
+    }
+    insideOwnWrite = false;
+}
+
+void endOwnWrites(int fd) {
+    WrittenFile* file = writtenFile(fd);
+    if (file == nullptr || file->type == WrittenFile::Type::Unknown) {
+        return;
+    }
+    file->type = WrittenFile::Type::Unknown;
+    if (loggingView() != nullptr && !file->busy.exchange(true)) {
+        const KeepErrno keep;
+        endBurst(fd, *file);
+        file->quickWrites = 0;
+        file->busy = false;
+    }
+}
+
+int checkedForLateError(int result) {
+    if (const View* view = result != 0 ? View::redirecting() : nullptr) {
+        view->noteWriteError(errno);
+    }
+    return result;
+}
+
+void beginUnseenWrites(const void* key, int fd, std::uint64_t largestSize) {
+    const KeepErrno keep;
+    if (!isLogged(fd)) {
+        return;
+    }
+    for (UnseenWrites& writes : unseenWrites) {
+        if (const void* unused = nullptr; writes.key.compare_exchange_strong(unused, key)) {
+            ++unseenCount;
+            const long length = syscall(SYS_readlinkat, AT_FDCWD, sys::descriptorLink(fd).c_str(),
+                                        writes.path, sizeof writes.path - 1);
+            writes.path[std::max(length, 0L)] = '\0';
+            writes.record = beginRecord(fd, OwnWrite::Effect::Other);
+            writes.largestSize = std::max(largestSize, writes.record->before.size);
+            return;
+        }
+    }
+}
+
+void endUnseenWrites(const void* key) {
+    if (unseenCount == 0 || key == nullptr || loggingView() == nullptr) {
+        return;
+    }
+    const KeepErrno keep;
+    for (UnseenWrites& writes : unseenWrites) {
+        if (writes.key != key || !writes.record) {
+            continue;
+        }
+        if (const FileState state = FileState::of(writes.path);
+            state.inode == writes.record->inode && state.size <= writes.largestSize) {
+            writes.record->end(state);
+            logRecord(*writes.record);
+        }
+        writes.key = nullptr;
+        --unseenCount;
+    }
+}
+
+void logOwnChange(const char* path, const FileState& before, std::int64_t beginNs) {
+    const KeepErrno keep;
+    const FileState after = loggingView() != nullptr ? FileState::of(path) : FileState{};
+    if (!after.exists()) {
+        return;
+    }
+    WriteRecord record = WriteRecord::of(Kind::Created, before.exists() ? before : after, beginNs);
+    if (before.exists()) {
+        record.end(after);
+    }
+    logRecord(record);
+}
+
+void logOwnRead(const FileState& state) {
+    const View* view = loggingView();
+    if (view == nullptr || !S_ISREG(state.mode) || state.size == 0) {
+        return;
+    }
+    if (!logRecord(WriteRecord::of(Kind::Read, state, realTimeNs()))) {
+        view->store().clearFlag(kJournalComplete);
+    }
+}
+
+} // namespace stopline::preload::files
