@@ -17,6 +17,12 @@ constexpr std::uint64_t kDefaultDiskBytes = std::uint64_t{8} << 30;
 constexpr std::uint64_t kCheckpointsPerHost = 512;
 constexpr std::uint64_t kLogPieceBytes = std::uint64_t{1} << 20;
 
+/// The debugger listens at another address for each job. main() removes the variable.
+const std::uint64_t kJobKey = []() noexcept {
+    const char* address = std::getenv(kConnectVariable);
+    return std::hash<std::string_view>()(address != nullptr ? address : "");
+}();
+
 /// If the launcher does not tell, all ranks are assumed to share the host.
 std::uint64_t ranksOnThisHost() {
     for (const char* name : {"OMPI_COMM_WORLD_LOCAL_SIZE", "MPI_LOCALNRANKS", "SLURM_STEP_TASKS_PER_NODE"}) {
@@ -73,6 +79,7 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
     m_control.version = trace::kDataLogVersion;
     m_control.agent = ::getpid();
     m_control.interval = unsignedField(config, "record", 0) != 0 ? 0 : numberField(config, "interval", 0);
+    m_control.jobKey = kJobKey;
     m_control.everyEvents = unsignedField(config, "every", 0);
     if (m_use == DataUse::Alone) {
         m_control.alone = 1;

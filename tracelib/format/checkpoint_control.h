@@ -93,6 +93,7 @@ struct DataControl {
     std::uint32_t alone;       // A: 1: the streams hold a stored log, and the rank replays it from its start
     TimeNs interval;           // A: shortest time between periodic checkpoints; 0: no checkpoints
     std::uint64_t everyEvents; // A: checkpoints come at this distance in events instead; 0: by time
+    std::uint64_t jobKey;      // A: tells this job from others on the host
     std::atomic<std::uint64_t> memoryBytes;    // A: a larger process takes no checkpoint
     std::atomic<std::uint64_t> stop;           // A: number of the stop that kCheckpointSignal is sent for
     std::atomic<std::uint64_t> holdAtCall;     // A: the live rank holds on entry to this call; 0: none

@@ -29,7 +29,7 @@ const CallRecord* validRecord(std::span<const std::byte> bytes) {
             return nullptr;
         }
         const auto& effect = *reinterpret_cast<const Effect*>(rest.data());
-        if (effect.kind > EffectKind::Neighbors || (hasBytes(effect.kind) && effect.value > rest.size()) ||
+        if (effect.kind >= EffectKind::Count || (hasBytes(effect.kind) && effect.value > rest.size()) ||
             effectBytes(effect) > rest.size()) {
             return nullptr;
         }

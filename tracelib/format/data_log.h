@@ -23,6 +23,8 @@ inline constexpr std::size_t kDataStreams = 2;
 struct LogPosition {
     std::uint64_t calls = 0; ///< completed calls, including local calls and clock readings
     std::uint64_t bytes[kDataStreams] = {};
+
+    [[nodiscard]] std::uint64_t totalBytes() const { return bytes[kCallStream] + bytes[kContentStream]; }
 };
 
 struct CallRecord {
@@ -57,6 +59,20 @@ enum class EffectKind : std::uint8_t {
     /// `value` bytes follow: the ranks of `offset` sources, then those of the destinations. `base` is 1 for a
     /// Cartesian topology, which lists no destinations.
     Neighbors,
+    // One-sided communication; see window_log.h. A Payload follows each of the first three.
+    WindowWritten, ///< a peer has written this part of a region
+    WindowChanged, ///< the contents of a part of a region; a replay stores only those that differ
+    /// The memory that the call accesses at member `base` - kRegionBases. The payload has no contents: its
+    /// hash is the window, and its position the displacement.
+    WindowTarget,
+    WindowWriter, ///< member `base` sent the next effect's data at its event `value`, from packed `offset` on
+    RegionAdded,  ///< a WindowRegion of `value` bytes follows; the program's own memory is at `base`
+    RegionRemoved,
+    WindowPointer,  ///< stores this address of a region where argument `value` points
+    WindowProperty, ///< stores a pointer to the integer `value`
+    ScanSkipped,    ///< changes to large windows are logged later
+    PollEnded,      ///< the changes before it may have ended a loop around the call whose key is `value`
+    Count,          ///< not an effect
 };
 
 /// Bases below this number are the call's arguments. The others are pointers remembered by earlier calls.
@@ -88,11 +104,15 @@ struct Run {
 [[nodiscard]] std::uint64_t contentHash(const void* bytes, std::size_t size);
 
 [[nodiscard]] constexpr bool hasPayload(EffectKind kind) {
-    return kind >= EffectKind::Sent && kind <= EffectKind::Packed;
+    return (kind >= EffectKind::Sent && kind <= EffectKind::Packed) ||
+           (kind >= EffectKind::WindowWritten && kind <= EffectKind::WindowTarget);
+}
+[[nodiscard]] constexpr bool changesWindow(EffectKind kind) {
+    return kind == EffectKind::WindowWritten || kind == EffectKind::WindowChanged;
 }
 
 [[nodiscard]] constexpr bool hasBytes(EffectKind kind) {
-    return kind == EffectKind::Store || kind == EffectKind::Neighbors;
+    return kind == EffectKind::Store || kind == EffectKind::Neighbors || kind == EffectKind::RegionAdded;
 }
 [[nodiscard]] constexpr std::uint64_t paddedTo8(std::uint64_t bytes) {
     return (bytes + 7) / 8 * 8;

@@ -10,14 +10,15 @@ Arguments = list[tuple[str, str]]  # type, name
 HANDLES = {f"MPI_{kind}" for kind in "Comm Datatype Errhandler File Group Info Message Op Request Session Win".split()}
 INTEGERS = {"int", "MPI_Fint", "MPI_Count", "MPI_Offset", "MPI_Aint"}
 
-# Local functions without a wrapper. The tool interface and the pure functions work without the log. Windows and
-# sessions end the log when they are made. The functions that MPI 3.0 removed are not declared.
-UNWRAPPED = (r"T_.*|Aint_.*|Pcontrol|Wtime|Wtick|Win_(?!c2f|f2c).*|Session_.*|Group_from_session_pset|Status_.*f08.*|"
+# Local functions without a wrapper. The tool interface and the pure functions work without the log. Sessions
+# end the log when they are made. The functions that MPI 3.0 removed are not declared.
+UNWRAPPED = (r"T_.*|Aint_.*|Pcontrol|Wtime|Wtick|Session_.*|Group_from_session_pset|Status_.*f08.*|"
              r"Address|Errhandler_(create|get|set)|Type_(extent|hindexed|hvector|lb|ub|struct)")
+
+ACCESSES = r"r?(put|get|(get_)?accumulate)|fetch_and_op|compare_and_swap"
 
 # The first pattern that matches a function's name, in lower case and without _c, decides.
 LIMITS = {
-    r"win_(create|allocate).*": "OneSided",
     r"comm_(spawn.*|accept|connect|join)": "Processes",
     r"grequest_start|parrived|register_datarep|session_init|request_get_status_.*|(comm|session)_.*_buffer": "Function",
 }
@@ -36,6 +37,7 @@ ACTIONS = {
     r"i?neighbor_alltoall.*": "NeighborAlltoall",
     r"file_read.*_end": "EndFileRead",
     r"file_i?read.*|unpack(_external)?|reduce_local": "Fill",
+    ACCESSES: "Access",
     r"pack(_external)?": "Pack",
     r"init(_thread)?": "Init",
     r"finalize": "Finalize",
@@ -54,6 +56,26 @@ ACTIONS = {
     r"free_mem": "Deallocate",
     r"request_f2c": "RequestFromFortran",
 }
+WINDOW_ACTIONS = {
+    r"win_create": "Create",
+    r"win_allocate": "Allocate",
+    r"win_allocate_shared": "AllocateShared",
+    r"win_create_dynamic": "CreateDynamic",
+    r"win_attach": "Attach",
+    r"win_detach": "Detach",
+    r"win_shared_query": "Query",
+    r"win_get_attr": "GetAttribute",
+    ACCESSES: "Access",
+    r"win_lock(_all)?": "Lock",
+    r"win_sync": "Sync",
+    r"win_post": "Post",
+    r"win_(wait|test)": "Wait",
+    r"win_flush_local(_all)?": "FlushLocal",
+    r"win_(flush|unlock)(_all)?": "Flush",
+    r"win_fence": "Fence",
+    r"win_complete": "Complete",
+    r"win_free": "Free",
+}
 
 # Roles by argument name, with a star for a pointer.
 ROLES = {
@@ -68,6 +90,11 @@ ROLES = {
     "flag*": "Flag", "index*": "Index", "outcount*": "OutCount", "indices*": "Indices", "position*": "Position",
     "array_of_displacements*": "Displacements",
     "tag": "SendTag RecvTag", "sendtag": "SendTag", "recvtag": "RecvTag", "op": "Operation",
+    "win": "Window", "win*": "Window", "base*": "WindowBase", "baseptr*": "WindowBase", "size": "WindowBytes",
+    "disp_unit": "WindowUnit", "origin_count": "SendCount RecvCount", "origin_datatype": "SendType RecvType",
+    "result_addr*": "RecvBuffer", "result_count": "RecvCount", "result_datatype": "RecvType",
+    "target_rank": "Target", "target_disp": "TargetOffset", "target_count": "TargetCount",
+    "target_datatype": "TargetType",
 }
 
 # Output arrays, and the arguments that can hold their length.
@@ -104,7 +131,7 @@ def roles_of(name: str, arguments: Arguments) -> list[int]:
     found = {}
     for number, (kind, argument) in enumerate(arguments):
         roles = ROLES.get(argument + ("*" if kind.endswith("*") else ""), "")
-        if argument == "buf":
+        if argument in ("buf", "origin_addr"):
             both = "replace" in name or "bcast" in name.lower()
             roles = "SendBuffer RecvBuffer" if both else "SendBuffer" if "const" in kind else "RecvBuffer"
         elif kind == "MPI_Status*":
@@ -137,16 +164,20 @@ def timing_of(name: str, arguments: Arguments) -> str:
         return "Persistent"
     if "_begin" in name:
         return "FileEnd"
-    return "Request" if ("MPI_Request*", "request") in arguments else "Now"
+    if ("MPI_Request*", "request") in arguments:
+        return "Request"
+    return "Epoch" if look_up(ACTIONS, name) == "Access" else "Now"
 
 
 def spec(name: str, arguments: Arguments, events: str, result: str = "int") -> str:
     """The definition of kSpec_<name>."""
-    integers = sum(1 << i for i, (kind, _) in enumerate(arguments) if kind in INTEGERS)
+    # A displacement in a dynamic window is an address.
+    integers = sum(1 << i for i, (kind, word) in enumerate(arguments) if kind in INTEGERS and word != "target_disp")
     wide = sum(1 << i for i, (kind, _) in enumerate(arguments) if re.search(r"MPI_(Aint|Count)\*", kind))
     returns = "Code" if result == "int" else "Handle" if result in HANDLES else "Integer"
     return (f'constexpr CallSpec kSpec_{name}{{"MPI_{name}", {function_id(name)}U, Events::{events}, '
             f"Action::{look_up(ACTIONS, name)}, Timing::{timing_of(name, arguments)}, "
+            f"WindowAction::{look_up(WINDOW_ACTIONS, name)}, "
             f"stopline::trace::DataLimit::{look_up(LIMITS, name)}, Returns::{returns}, {integers}, {wide}, "
             f"{{{', '.join(map(str, roles_of(name, arguments)))}}}, {{{', '.join(outputs_of(name, arguments))}}}}};")
 

@@ -36,6 +36,7 @@ struct Predefined {
     MPI_Message messageNoProc = MPI_MESSAGE_NO_PROC;
     MPI_Info infoNull = MPI_INFO_NULL;
     MPI_Errhandler errorsReturn = MPI_ERRORS_RETURN;
+    MPI_Op noOperation = MPI_NO_OP;
 };
 
 /// False when this is Open MPI.

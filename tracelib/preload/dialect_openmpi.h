@@ -47,6 +47,7 @@ struct Predefined {
     MPI_Message messageNoProc;
     MPI_Info infoNull;
     MPI_Errhandler errorsReturn;
+    MPI_Op noOperation;
 };
 
 /// Fills the handles by `lookup(name)`; false when this is not Open MPI.
@@ -63,6 +64,7 @@ bool findPredefined(Predefined& p, Lookup lookup) {
     p.messageNoProc = static_cast<MPI_Message>(lookup("ompi_message_no_proc"));
     p.infoNull = static_cast<MPI_Info>(lookup("ompi_mpi_info_null"));
     p.errorsReturn = static_cast<MPI_Errhandler>(lookup("ompi_mpi_errors_return"));
+    p.noOperation = static_cast<MPI_Op>(lookup("ompi_mpi_op_no_op"));
     return p.world != nullptr && p.self != nullptr && p.requestNull != nullptr;
 }
 

@@ -31,13 +31,13 @@ class Tests(Case):
         self.assertRegex(output, "warning: |error: ")
         self.expect_true_past(output, "sums[8]")
 
-    def test_window(self) -> None:
-        output = self.script(f"{TO_END}; rollback; expect print step rank 0 = 19", *job(RING, 20, 10, "window"))
-        self.assertIn("because rank 0 uses one-sided communication", output)
+    def test_unlogged_call(self) -> None:
+        output = self.script(f"{TO_END}; rollback; expect print step rank 0 = 19", *job(RING, 20, 10, "freed"))
+        self.assertIn("because rank 0 frees a receive request", output)
 
     def test_refusal(self) -> None:
-        output = self.script(f"{TO_END}; -rollback; expect print step = 20", *NO_RERUN, *job(RING, 20, 10, "window"))
-        self.assertIn("one-sided", output)
+        output = self.script(f"{TO_END}; -rollback; expect print step = 20", *NO_RERUN, *job(RING, 20, 10, "freed"))
+        self.assertIn("frees a receive request", output)
 
     def test_child_process(self) -> None:
         self.falls_back("starts another program", *job(RING, 20, 10, "system"))

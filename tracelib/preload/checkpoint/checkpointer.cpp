@@ -93,7 +93,7 @@ trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::Check
     const std::uint64_t all =
         ~(std::uint64_t{1} << (SIGSYS - 1)); // the filter of a past process needs that one
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &all, &m_signalMask, sizeof all);
-    info.bytes = privateBytes();
+    info.bytes = privateBytes() + (info.replayed == 0 ? WindowCopies::bytes() : 0);
     CheckpointSlot* slot = info.bytes > control.memoryBytes.load() ? nullptr
                            : ownSlot != nullptr                    ? ownSlot
                                                                    : claimSlot(control);
@@ -105,10 +105,11 @@ trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::Check
     } else {
         slot->info = info;
         files::noteCheckpoint();
-        const long child = forkForAgent(control.agent);
+        const long child = info.replayed != 0 || m_windows.make() ? forkForAgent(control.agent) : -ENOMEM;
         if (child == 0) {
             return serve(control, *slot);
         }
+        m_windows.discard();
         refusal = child < 0 ? DataLimit::Fork : DataLimit::None;
     }
     if (slot != nullptr && refusal != DataLimit::None) {
@@ -127,7 +128,7 @@ trace::PastControl* Checkpointer::serve(trace::DataControl& control, CheckpointS
     kernel(SYS_prctl, PR_GET_NAME, m_name);
     kernel(SYS_prctl, PR_SET_NAME, "stopline-ckpt");
     becomeExpendable();
-    if (!detachDescriptors()) {
+    if (!m_windows.install() || !detachDescriptors()) {
         slot.state.store(CheckpointSlot::State::Free);
         kernel(SYS_exit_group, 1);
     }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tracelib/preload/checkpoint/threads.h"
+#include "tracelib/preload/checkpoint/window_copies.h"
 
 namespace stopline::preload {
 
@@ -24,6 +25,7 @@ class Checkpointer {
     trace::PastControl* serve(trace::DataControl& control, trace::CheckpointSlot& slot);
 
     ProgramThreads m_threads;
+    WindowCopies m_windows;
     std::uint64_t m_signalMask = 0;
     char m_name[16] = {};
 };

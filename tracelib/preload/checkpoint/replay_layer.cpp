@@ -149,6 +149,7 @@ void ReplayLayer::end(Word result) {
     const bool replayable = m_logger.after(m_call, result);
     if (m_logger.ended()) [[unlikely]] {
         m_mode = Mode::Off;
+        m_logger.windows().close();
     } else if (m_call.spec->action == Action::Init) [[unlikely]] {
         m_checkpointer.threads().afterMpiInit(*m_control);
         checkpoint(CheckpointKind::AtEvent);
@@ -255,7 +256,12 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
         isProbe() && m_replay->probe.privateCheckpoint != 0 ? &m_replay->ownSlot : nullptr;
     if (trace::PastControl* past = m_checkpointer.take(*m_control, info, own)) {
         becomePast(*past, info);
-    } else if (kind != CheckpointKind::AtStop) {
+        return;
+    }
+    if (!replays() && m_control->refusal.load() == DataLimit::None) {
+        m_logger.windows().noteCheckpoint();
+    }
+    if (kind != CheckpointKind::AtStop) {
         m_schedule.taken(info.event, now(), kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin);
     }
 }

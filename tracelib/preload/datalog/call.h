@@ -43,6 +43,14 @@ enum class Role : std::uint8_t {
     SendTag,
     RecvTag,
     Operation,
+    Window,
+    WindowBase,
+    WindowBytes,
+    WindowUnit,
+    Target,
+    TargetOffset,
+    TargetCount,
+    TargetType,
     Last,
 };
 
@@ -63,6 +71,7 @@ enum class Action : std::uint8_t {
     NeighborGather,
     NeighborAlltoall,
     Fill,
+    Access, ///< to a window
     Pack,
     // These do not.
     Init,
@@ -84,8 +93,34 @@ enum class Action : std::uint8_t {
     RequestFromFortran,
 };
 
+/// What a function does to a one-sided window.
+enum class WindowAction : std::uint8_t {
+    None,
+    // In the order of trace::WindowFlavor.
+    Create,
+    Allocate,
+    AllocateShared,
+    CreateDynamic,
+    // These use a window.
+    Attach,
+    Detach,
+    Query,
+    GetAttribute,
+    Access,
+    Lock,
+    Sync,
+    Post,
+    Wait,
+    // These also complete the rank's fetches.
+    FlushLocal,
+    Flush, ///< or an unlock
+    Fence,
+    Complete,
+    Free,
+};
+
 /// When the data of a call moves.
-enum class Timing : std::uint8_t { Now, Request, Persistent, FileEnd };
+enum class Timing : std::uint8_t { Now, Request, Persistent, FileEnd, Epoch };
 enum class Events : std::uint8_t { None, Call, Poll };
 enum class Returns : std::uint8_t { Code, Integer, Handle };
 
@@ -104,6 +139,7 @@ struct CallSpec {
     Events events;
     Action action;
     Timing timing;
+    WindowAction window;
     trace::DataLimit limit; ///< not None: the function ends the log
     Returns returns;
     std::uint16_t integers; ///< bit i: argument i is an integer that a replay must repeat

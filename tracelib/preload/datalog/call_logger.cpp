@@ -43,6 +43,7 @@ bool isPredefinedAttribute(Word key) {
 void CallLogger::open(trace::DataControl& control, LogState& state) {
     m_control = &control;
     m_state = &state;
+    m_windows.open(control, m_record, m_streams[trace::kContentStream]);
     for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
         m_streams[i].open(control.streams[i], control.agent);
     }
@@ -111,6 +112,9 @@ void CallLogger::value(std::uint32_t kind, std::int64_t result, std::span<const 
 
 void CallLogger::before(const LoggedCall& call) {
     beginRecord();
+    if (m_windows.concerns(call)) [[unlikely]] {
+        ended() ? m_windows.close() : m_windows.before(call);
+    }
     const Action action = call.spec->action;
     const auto count =
         static_cast<std::size_t>(call.has(Role::Requests) ? std::max<Word>(call.get(Role::Count), 0) : 1);
@@ -153,6 +157,9 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
     } else {
         act(call);
         logOutputs(call);
+    }
+    if (m_windows.concerns(call)) [[unlikely]] {
+        logWindows(call, result == MPI_SUCCESS);
     }
     m_state->pollOpen = rank.header->pollOpen.load(std::memory_order_relaxed) != 0;
     if (call.events == Events::Poll && m_state->pollOpen) {
@@ -203,6 +210,9 @@ void CallLogger::act(const LoggedCall& call) {
     case Action::SetAttribute:
         return keepPointer(call, 2);
     case Action::GetAttribute:
+        if (readsWindowProperty(call)) {
+            return;
+        }
         if (!saysNo(call) && isPredefinedAttribute(call.words[1])) {
             m_record.add(EffectKind::StoreInteger, 2, 0,
                          static_cast<std::uint64_t>(**fromWord<int**>(call.words[2])));
@@ -342,9 +352,14 @@ void CallLogger::transfer(const LoggedCall& call) {
             return;
         }
         if (number == 0) {
-            number = m_pending.add(timing == Timing::FileEnd
-                                       ? keyOf(call.get<MPI_File>(Role::File))
+            number = m_pending.add(timing == Timing::FileEnd ? keyOf(call.get<MPI_File>(Role::File))
+                                   : timing == Timing::Epoch
+                                       ? ~HandleKey{m_state->position.calls} // no handle
                                        : keyOf(*call.get<const MPI_Request*>(Role::Request)));
+            if (number != 0 && call.has(Role::Window)) {
+                m_pending.awaitEpoch(number, keyOf(call.get<MPI_Win>(Role::Window)),
+                                     call.get<int>(Role::Target));
+            }
         }
         PendingTransfers::Entry& entry = m_pending[number];
         entry.persistent = timing == Timing::Persistent;
@@ -431,6 +446,19 @@ void CallLogger::freeRequest() {
         }
     });
     m_pending.remove(number);
+}
+
+void CallLogger::logWindows(const LoggedCall& call, bool succeeded) {
+    if (const HandleKey window = succeeded ? m_windows.completedWindow(call) : 0; window != 0) {
+        const int target = call.get<int>(Role::Target);
+        m_pending.completeEpoch(window, !call.has(Role::Target), target, [&](PendingTransfers::Entry& entry) {
+            trace::forEachEffect(entry.effects.bytes(),
+                                 [&](const Effect& effect) { logPayload(call, effect, kWhole); });
+        });
+    }
+    if (const DataLimit limit = m_windows.after(call, succeeded); limit != DataLimit::None) {
+        end(limit);
+    }
 }
 
 /// 0 if the pointer is not kept.

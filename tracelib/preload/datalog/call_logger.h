@@ -4,6 +4,7 @@
 #include "tracelib/preload/datalog/attribute_callbacks.h"
 #include "tracelib/preload/datalog/pending_transfers.h"
 #include "tracelib/preload/datalog/stream_writer.h"
+#include "tracelib/preload/datalog/window_logger.h"
 
 namespace stopline::preload {
 
@@ -25,6 +26,8 @@ class CallLogger {
     /// the callbacks that are already running.
     void beginCallback(const LoggedCall& call, Callback& callback, bool copies, std::size_t depth);
     void endCallback(std::size_t depth) { swapCall(m_interrupted[depth]); }
+
+    [[nodiscard]] WindowLogger& windows() { return m_windows; }
 
     /// Ends the log. Any thread may call this.
     void end(trace::DataLimit limit);
@@ -65,6 +68,7 @@ class CallLogger {
     void complete(const LoggedCall& call);
     void deliver(const LoggedCall& call, HandleKey handle, const MPI_Status& status);
     void freeRequest();
+    void logWindows(const LoggedCall& call, bool succeeded);
 
     std::uint32_t keptBase(const LoggedCall& call, Word pointer);
     void keepPointer(const LoggedCall& call, std::uint32_t argument);
@@ -74,6 +78,7 @@ class CallLogger {
     LogState* m_state = nullptr;
     StreamWriter m_streams[trace::kDataStreams];
     PendingTransfers m_pending;
+    WindowLogger m_windows;
     std::uint32_t m_nextKept = 0;
     InterruptedCall m_interrupted[kMostNestedCallbacks];
     bool m_hasErrorHandlers = false;

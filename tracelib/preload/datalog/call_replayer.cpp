@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/datalog/probe.h"
+#include "tracelib/preload/datalog/window_table.h"
 #include "tracelib/preload/rank.h"
 
 #include <algorithm>
@@ -11,6 +12,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <fcntl.h>
+#include <utility>
 
 namespace stopline::preload {
 
@@ -217,8 +219,35 @@ std::optional<Callback> CallReplayer::nextCallback(const LoggedCall& call) {
     return callback;
 }
 
+/// The live rank has left a polling loop because of a write that landed after its last call.
+bool CallReplayer::pollsOnceMore(const LoggedCall& call) {
+    const trace::CallRecord* next = call.events == Events::None || atEndOfLog() ? nullptr : nextRecord();
+    if (next == nullptr || next->arguments == static_cast<std::uint32_t>(call.key()) ||
+        std::exchange(m_extraPoll, m_state->position.calls) == m_state->position.calls) {
+        return false;
+    }
+    const trace::LogPosition position = m_state->position;
+    const auto late =
+        lateWindowChanges(m_streams[trace::kCallStream].subspan(position.bytes[trace::kCallStream]),
+                          m_state->event, call.key());
+    trace::forEachEffect(late, [&](const Effect& effect) {
+        if (trace::changesWindow(effect.kind)) {
+            noteDifference("polls a window with %s once more than it did live", call.spec->name);
+            deliver(call, effect);
+        }
+    });
+    m_state->position = position;
+    if (!late.empty() && call.has(Role::Flag)) {
+        *call.get<int*>(Role::Flag) = 0;
+    }
+    return !late.empty();
+}
+
 Word CallReplayer::perform(const LoggedCall& call) {
     const CallSpec& spec = *call.spec;
+    if (!windowTable.slots().empty() && pollsOnceMore(call)) [[unlikely]] {
+        return MPI_SUCCESS;
+    }
     enterCall();
     // The live rank may be inside this call. Then its begin can be reached, but not its end.
     const bool logged = !atEndOfLog();
@@ -318,7 +347,23 @@ void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& res
             call.spec->name, m_state->event);
     case EffectKind::Received:
     case EffectKind::Produced:
+    case EffectKind::WindowWritten:
+    case EffectKind::WindowChanged:
         return deliver(call, effect);
+    case EffectKind::RegionAdded:
+    case EffectKind::RegionRemoved:
+    case EffectKind::WindowPointer:
+    case EffectKind::WindowProperty:
+        if (!m_windows.apply(call, effect)) {
+            end(PastEnd::Failed, "cannot restore the window memory of %s", call.spec->name);
+        }
+        return;
+    case EffectKind::ScanSkipped:
+        return noteDifference("has a window that is too large to compare at every call");
+    case EffectKind::WindowTarget:
+    case EffectKind::WindowWriter:
+    case EffectKind::PollEnded:
+    case EffectKind::Count:
     case EffectKind::PollFailed:
     case EffectKind::Sent:
     case EffectKind::Packed:
@@ -348,11 +393,15 @@ void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
         futexWait(m_data->restored, restored, 100'000'000);
     }
     m_control->awaited.store(0, std::memory_order_relaxed);
-    const Word start = m_state->base(call, effect.base);
-    trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t size) {
-        std::memcpy(fromWord<void*>(start + offset), bytes, size);
-        bytes += size;
-    });
+    if (!trace::changesWindow(effect.kind)) {
+        const Word start = m_state->base(call, effect.base);
+        trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t size) {
+            std::memcpy(fromWord<void*>(start + offset), bytes, size);
+            bytes += size;
+        });
+    } else if (!WindowReplayer::store(effect, bytes)) {
+        damaged();
+    }
     m_state->position.bytes[trace::kContentStream] = payload.position + effect.value;
 }
 

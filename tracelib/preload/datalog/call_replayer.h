@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tracelib/preload/datalog/attribute_callbacks.h"
+#include "tracelib/preload/datalog/window_replayer.h"
 
 #include <optional>
 
@@ -39,6 +40,7 @@ class CallReplayer {
     void apply(const LoggedCall& call, const Effect& effect, Word& result);
     void deliver(const LoggedCall& call, const Effect& effect);
     Word handle(const LoggedCall& call, std::uint64_t encoded);
+    bool pollsOnceMore(const LoggedCall& call);
     void emulate(const LoggedCall& call);
     [[noreturn]] void damaged();
 
@@ -51,6 +53,8 @@ class CallReplayer {
     std::uint64_t m_sendsLength = 0;
     std::atomic<bool> m_differs{false};
     trace::Difference m_difference;
+    WindowReplayer m_windows;
+    std::uint64_t m_extraPoll = 0; ///< the number of calls before the last one
     int m_attributes[16] = {};
     int* m_fortranRequests = nullptr;
     Pool<void*, 16> m_allocated; ///< for MPI_Alloc_mem

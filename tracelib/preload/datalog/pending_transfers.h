@@ -3,6 +3,8 @@
 
 #include "tracelib/preload/datalog/effects.h"
 
+#include <utility>
+
 namespace stopline::preload {
 
 /// Entries are numbered from 1. Several can have one handle: MPI shares a handle among operations that
@@ -14,6 +16,11 @@ class PendingTransfers {
         std::uint32_t next = 0; ///< in its bucket, or among the free entries
         bool persistent = false;
         bool active = false;
+        // Of a one-sided fetch.
+        bool listed = false;
+        int target = 0;
+        HandleKey window = 0;
+        std::uint32_t nextFetch = 0;
         EffectList effects;
     };
 
@@ -33,6 +40,7 @@ class PendingTransfers {
     }
     void remove(std::uint32_t number) {
         unlink(number);
+        m_entries[number].window = 0;
         m_entries[number].next = m_free;
         m_free = number;
     }
@@ -49,6 +57,33 @@ class PendingTransfers {
         return number;
     }
     Entry& operator[](std::uint32_t number) { return m_entries[number]; }
+
+    /// Makes the entry a fetch, which the end of its epoch completes unless its request does so first.
+    void awaitEpoch(std::uint32_t number, HandleKey window, int target) {
+        Entry& entry = m_entries[number];
+        entry.window = window;
+        entry.target = target;
+        if (!std::exchange(entry.listed, true)) {
+            entry.nextFetch = std::exchange(m_fetches, number);
+        }
+    }
+    /// Visits and removes the fetches from one target of a window, or from all.
+    template <typename Visit>
+    void completeEpoch(HandleKey window, bool allTargets, int target, Visit visit) {
+        for (std::uint32_t* place = &m_fetches; *place != 0;) {
+            Entry& entry = m_entries[*place];
+            if (entry.window == window && (allTargets || entry.target == target)) {
+                visit(entry);
+                remove(*place);
+            }
+            entry.listed = entry.window != 0;
+            if (entry.listed) {
+                place = &entry.nextFetch;
+            } else {
+                *place = entry.nextFetch;
+            }
+        }
+    }
 
   private:
     void link(std::uint32_t number, HandleKey handle) {
@@ -69,6 +104,7 @@ class PendingTransfers {
     Pool<Entry, 32> m_entries;
     std::uint32_t m_count = 0;
     std::uint32_t m_free = 0;
+    std::uint32_t m_fetches = 0; ///< the newest; the list can have entries that were removed since
 };
 
 } // namespace stopline::preload

@@ -39,6 +39,11 @@ inline bool replacesItsMessage(const LoggedCall& call) {
            call.argument(Role::SendBuffer) == call.argument(Role::RecvBuffer);
 }
 
+/// Of a one-sided call.
+inline bool writesTarget(const LoggedCall& call) {
+    return call.has(Role::SendBuffer) && call.get<MPI_Op>(Role::Operation) != predefined.noOperation;
+}
+
 template <typename Visit>
 class TransferWalk {
   public:
@@ -49,6 +54,8 @@ class TransferWalk {
             message();
         } else if (m_call.spec->action == Action::Fill) {
             blocks(kRecvRoles, 1);
+        } else if (m_call.spec->action == Action::Access) {
+            access();
         } else {
             collective();
         }
@@ -94,6 +101,15 @@ class TransferWalk {
             BufferRoles roles = kRecvRoles;
             roles.kind = whole ? EffectKind::Produced : EffectKind::Received;
             blocks(roles, partitioned ? m_call.get<int>(Role::Partitions) : 1);
+        }
+    }
+
+    void access() {
+        for (const BufferRoles* roles : {&kSendRoles, &kRecvRoles}) {
+            if (m_call.get(Role::Target) != MPI_PROC_NULL &&
+                (roles == &kSendRoles ? writesTarget(m_call) : m_call.has(Role::RecvBuffer))) {
+                add(*roles, m_call.has(roles->count) ? m_call.get(roles->count) : 1);
+            }
         }
     }
 

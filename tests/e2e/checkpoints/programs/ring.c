@@ -15,10 +15,12 @@ static volatile long spins;
 static int rank, size, step;
 
 static void oddity(const char* name) {
-    if (strcmp(name, "window") == 0) {
-        MPI_Win window;
-        MPI_Win_create(&sum, sizeof sum, 1, MPI_INFO_NULL, MPI_COMM_WORLD, &window);
-        MPI_Win_free(&window);
+    if (strcmp(name, "freed") == 0) {
+        static char byte;
+        MPI_Request request;
+        MPI_Irecv(&byte, 1, MPI_CHAR, 0, 0, MPI_COMM_SELF, &request);
+        MPI_Request_free(&request);
+        MPI_Send("x", 1, MPI_CHAR, 0, 0, MPI_COMM_SELF);
     } else if (strcmp(name, "system") == 0) {
         sum += system("true");
     } else if (strcmp(name, "input") == 0 && rank == 0) {
