@@ -48,7 +48,7 @@ void quitOnSignals(replay::Session* session) {
         if (::read(channel[1], &number, 1) != 1) {
             return;
         }
-        if (session.isNull() || !session->jobExists()) {
+        if (session.isNull() || (!session->jobExists() && !session->parts().ranks.retired())) {
             leave(session, number);
         }
         QObject::connect(session, &replay::Session::jobEnded, session, [session, number] { leave(session, number); });

@@ -169,7 +169,7 @@ bool OutputDock::eventFilter(QObject* watched, QEvent* event) {
         end.movePosition(QTextCursor::EndOfBlock);
         const QPoint corner = m_view->cursorRect(end).bottomRight();
         const bool onText = click->pos().x() <= corner.x() && click->pos().y() <= corner.y();
-        if (onText && m_session->allStopped() && m_session->parts().ranks.anyoneLives()) {
+        if (onText && (m_session->parts().ranks.anyoneLives() ? m_session->allStopped() : m_session->parts().ranks.retired())) {
             goToLine(end.block().userState());
         } else if (onText) {
             QToolTip::showText(click->globalPosition().toPoint(), tr("The job is not stopped. Use the context menu to go to this line anyway."), m_view);

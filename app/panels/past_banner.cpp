@@ -1,6 +1,8 @@
 #include "app/panels/past_banner.h"
 
+#include "replay/describe/words.h"
 #include "replay/session/session.h"
+#include "replay/session/session_parts.h"
 
 #include <QHBoxLayout>
 #include <QLabel>
@@ -10,34 +12,63 @@
 namespace stopline::app {
 
 PastBanner::PastBanner(replay::Session* session, QAction* present, QWidget* parent)
-    : Banner(QColor::fromRgb(0x009e73), parent), m_session(session), m_text(new QLabel(this)) {
+    : Banner(QColor::fromRgb(0x009e73), parent), m_session(session), m_text(new QLabel(this)),
+      m_exact(new QToolButton(this)), m_present(new QToolButton(this)), m_release(new QToolButton(this)) {
     setObjectName(QStringLiteral("pastBanner"));
-    auto* button = new QToolButton(this);
-    button->setDefaultAction(present);
-    button->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
+    m_present->setDefaultAction(present);
+    m_present->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
+    m_exact->setText(tr("Nearest exact place"));
+    m_exact->setToolTip(tr("Take each rank that may differ to its nearest checkpoint of the live run"));
+    connect(m_exact, &QToolButton::clicked, this, [session] { session->parts().travel.goExact(); });
+    m_release->setText(tr("Release"));
+    m_release->setToolTip(
+        tr("Discard the checkpoints and let the launcher exit. Going back then re-executes the job."));
+    connect(m_release, &QToolButton::clicked, session, &replay::Session::kill);
     m_text->setWordWrap(true);
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 2, 4, 2);
     row->addWidget(m_text, 1);
-    row->addWidget(button);
+    for (QToolButton* button : {m_exact, m_present, m_release}) {
+        row->addWidget(button);
+    }
 
     auto* due = new QTimer(this); // many ranks change at once
     due->setSingleShot(true);
     connect(due, &QTimer::timeout, this, &PastBanner::refresh);
     connect(session, &replay::Session::verbsChanged, due, qOverload<>(&QTimer::start));
+    connect(session, &replay::Session::focusChanged, due, qOverload<>(&QTimer::start));
     refresh();
 }
 
 void PastBanner::refresh() {
-    QVector<RankId> ranks;
+    QVector<RankId> past;
+    QVector<RankId> differing;
     for (int i = 0; i < m_session->rankCount(); ++i) {
-        if (m_session->rank(RankId(i)).past) {
-            ranks << RankId(i);
+        const replay::RankView view = m_session->rank(RankId(i));
+        if (view.past) {
+            past << RankId(i);
+        }
+        if (!view.difference.isEmpty()) {
+            differing << RankId(i);
         }
     }
-    setVisible(!ranks.isEmpty());
-    m_text->setText(tr("<b>In the past: %1.</b> The live job waits, and keeps its output and files.")
-                        .arg(replay::rankListText(ranks)));
+    const bool retired = m_session->parts().ranks.retired();
+    setVisible(!past.isEmpty() || retired);
+    m_exact->setVisible(!differing.isEmpty());
+    m_present->setVisible(!past.isEmpty());
+    m_release->setVisible(past.isEmpty());
+    QString text = past.isEmpty() ? tr("<b>The program has exited, and you can still go back.</b> ")
+                                  : tr("<b>In the past: %1.</b> ").arg(replay::rankListText(past));
+    text += retired ? tr("The checkpoints hold the job's allocation.")
+                    : tr("The live job waits, and keeps its output and files.");
+    if (!differing.isEmpty()) {
+        const RankId rank =
+            differing.takeAt(std::max<qsizetype>(differing.indexOf(m_session->shownRank()), 0));
+        text += tr("<br><b>Rank %1</b> %2.")
+                    .arg(rankText(rank), replay::differenceText(m_session->rank(rank)).toHtmlEscaped());
+        text += differing.isEmpty() ? QString() : tr(" So may %1.").arg(replay::rankListText(differing));
+    }
+    m_text->setText(text);
 }
 
 } // namespace stopline::app

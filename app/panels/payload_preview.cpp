@@ -43,7 +43,7 @@ void PayloadPreview::reload() {
         return;
     }
     show();
-    if (!parts.ranks.anyoneLives()) {
+    if (!parts.ranks.anyoneLives() && !parts.ranks.retired()) {
         setText(tr("<a href='replay'>Replay the job to see the data</a>"));
         return;
     }

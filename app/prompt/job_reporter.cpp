@@ -95,6 +95,9 @@ void JobReporter::flush() {
         if (view.phase == RankPhase::Stopped && view.location.known()) {
             state += u"  %1 %2"_s.arg(lineText(view.location), view.location.function);
         }
+        if (!view.difference.isEmpty()) {
+            state += u"  (may differ from the live run)"_s;
+        }
         if (!isAtRest(view) || std::exchange(m_reported[view.rank], state) == state) {
             continue;
         }

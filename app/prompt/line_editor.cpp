@@ -74,6 +74,23 @@ void LineEditor::setTerminal(bool editing) {
 }
 
 void LineEditor::read(const QString& prompt) {
+    m_prompt = prompt;
+    if (!asking()) {
+        showPrompt(prompt);
+    }
+}
+
+void LineEditor::ask(const QString& prompt, std::function<void(const QString&)> answer) {
+    if (m_reading) {
+        rl_clear_visible_line();
+        rl_callback_handler_remove();
+    }
+    m_input.clear();
+    m_answer = std::move(answer);
+    showPrompt(prompt);
+}
+
+void LineEditor::showPrompt(const QString& prompt) {
     m_reading = true;
     setTerminal(true);
     rl_callback_handler_install(prompt.toLocal8Bit().constData(),
@@ -93,6 +110,11 @@ void LineEditor::receive() {
     if (const qsizetype at = m_terminal ? m_input.lastIndexOf(char(m_terminal->c_cc[VINTR])) : -1; at >= 0) {
         m_input.remove(0, at + 1);
         std::puts("^C");
+        if (asking()) {
+            rl_callback_sigcleanup();
+            finishLine(nullptr);
+            return;
+        }
         if (m_reading) {
             rl_callback_sigcleanup();
             rl_replace_line("", 1);
@@ -115,6 +137,16 @@ void LineEditor::finishLine(char* line) {
     m_reading = false;
     rl_callback_handler_remove();
     setTerminal(false);
+    if (asking()) {
+        QTimer::singleShot(0, this, [this, text = QString::fromLocal8Bit(line)] {
+            std::exchange(m_answer, {})(text);
+            if (m_prompt && !asking()) {
+                showPrompt(*m_prompt);
+            }
+        });
+        return;
+    }
+    m_prompt.reset();
     if (line == nullptr) {
         std::puts("quit");
         QTimer::singleShot(0, this, &LineEditor::ended);

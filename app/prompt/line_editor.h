@@ -20,6 +20,11 @@ class LineEditor : public QObject {
 
     /// Reads one line. Input is queued from then until the next call.
     void read(const QString& prompt);
+    /// Reads the answer to a question instead, also in the middle of read(), whose prompt returns afterwards.
+    /// Ctrl+C and the end of the input give an empty answer. Input that was typed ahead is discarded.
+    void ask(const QString& prompt, std::function<void(const QString&)> answer);
+    [[nodiscard]] bool asking() const { return static_cast<bool>(m_answer); }
+    [[nodiscard]] bool onTerminal() const { return m_terminal.has_value(); }
     /// Prints above the line that is being edited.
     void print(const std::function<void()>& write);
 
@@ -29,6 +34,7 @@ class LineEditor : public QObject {
     void ended();
 
   private:
+    void showPrompt(const QString& prompt);
     void receive();
     void feed();
     void finishLine(char* line);
@@ -41,6 +47,8 @@ class LineEditor : public QObject {
     std::optional<termios> m_terminal; ///< its original mode; nothing if the input is not a terminal
     QByteArray m_input;
     QStringList m_completions;
+    std::optional<QString> m_prompt; ///< of the read() that is under way
+    std::function<void(const QString&)> m_answer;
     bool m_reading = false;
     bool m_endOfInput = false;
 };

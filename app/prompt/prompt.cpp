@@ -41,14 +41,27 @@ class Prompt : public QObject {
         connect(&m_editor, &LineEditor::interrupted, this, &Prompt::interrupt);
         connect(&m_reporter, &JobReporter::text, this, [this](const QString& text) { print(stdout, text); });
         connect(&m_reporter, &JobReporter::shownRankStopped, this, &Prompt::showStop);
+        if (m_editor.onTerminal()) { // piped input is a script
+            session.parts().notices.setAsker(std::bind_front(&Prompt::ask, this));
+        }
         QTimer::singleShot(0, this, [this, line] { start(line); });
     }
+    ~Prompt() override { m_session.parts().notices.setAsker({}); }
 
   private:
+    void ask(const Question& question, const Notices::Answer& answer) {
+        print(stdout, QString(question.text).replace(u"\n\n"_s, u"\n"_s));
+        m_editor.ask(u"%1? (y or [n]) "_s.arg(question.acceptLabel), [answer](const QString& typed) {
+            const QString word = typed.trimmed().toLower();
+            answer(word == u"y" || word == u"yes");
+        });
+    }
+
     BatchOptions options(const CommandLine& line) {
         BatchOptions result;
         result.verbose = line.verbose;
         result.interactive = true;
+        result.asking = [this] { return m_editor.asking(); };
         result.wait = line.wait;
         result.out = [this](const QString& text) { print(stdout, text); };
         result.err = [this](const QString& text) { print(stderr, text); };

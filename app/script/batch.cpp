@@ -35,7 +35,11 @@ BatchRunner::BatchRunner(Session* session, BatchOptions options, WindowVerbs* wi
     connect(session, &Session::jobEnded, this, [this](const QString& summary) {
         m_resuming.clear();
         m_launching = launchToCome();
-        m_options.err(QStringLiteral("job ended: %1").arg(summary));
+        if (!m_session->parts().ranks.retired()) {
+            m_options.err(QStringLiteral("job ended: %1").arg(summary));
+        } else if (m_options.interactive) { // a script gets one line, with the launcher's exit code
+            m_options.err(QStringLiteral("job ended: %1. Its checkpoints hold the allocation until `kill`, `run` or `quit`.").arg(summary));
+        }
     });
     connect(session, &Session::operationFinished, this, [this](bool ok, const QString& text) {
         m_operationDone = true;
@@ -284,11 +288,14 @@ BatchRunner::Outcome BatchRunner::perform(const ScriptLine& line, Lines& out) {
 }
 
 bool BatchRunner::waitFor(const std::function<bool()>& done, std::chrono::milliseconds limit) {
-    const QDeadlineTimer deadline(limit);
+    QDeadlineTimer deadline(limit);
     QEventLoop loop;
     QTimer tick; // wakes the loop, so that the deadline and conditions without a signal are looked at
     tick.start(20ms);
     while (!done()) {
+        if (m_options.asking && m_options.asking()) {
+            deadline.setRemainingTime(limit);
+        }
         if (m_aborted || deadline.hasExpired()) {
             return false;
         }
@@ -312,13 +319,17 @@ BatchRunner::Outcome BatchRunner::timedOut(const ScriptLine& line) const {
     return {Verdict::TimedOut, text};
 }
 
+bool BatchRunner::jobIsGone() const {
+    return !m_session->jobExists() && m_session->parts().ranks.job() == nullptr;
+}
+
 void BatchRunner::endJob() {
-    if (!m_session->jobExists()) {
+    if (jobIsGone()) {
         return;
     }
     m_session->kill();
     m_aborted = false;
-    if (!waitFor([this] { return !m_session->jobExists(); }, 20s)) {
+    if (!waitFor([this] { return jobIsGone(); }, 20s)) {
         m_options.err(QStringLiteral("warning: the job did not end within 20 s"));
     }
 }

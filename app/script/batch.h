@@ -36,6 +36,7 @@ struct BatchOptions {
     bool verbose = false;
     bool echoLines = true; ///< print "> verb …" before each verb
     bool interactive = false; ///< at the prompt: print addresses and notes, and use the settings
+    std::function<bool()> asking; ///< true while a question waits for the user, when no wait times out
     std::chrono::milliseconds wait{60000};
     std::function<void(const QString& line)> out; ///< results
     std::function<void(const QString& line)> err; ///< warnings, errors, failures
@@ -82,6 +83,7 @@ class BatchRunner : public QObject {
     Outcome timedOut(const ScriptLine& line) const;
     [[nodiscard]] bool neverBegan() const;
     [[nodiscard]] std::chrono::milliseconds limit(const ScriptLine& line) const;
+    [[nodiscard]] bool jobIsGone() const; ///< with its launcher and its checkpoints
     void endJob();
     Outcome inspect(const ScriptLine& line, Lines& out);
     [[nodiscard]] std::optional<QVector<RankId>> ranks(const QString& text, QString& error) const;

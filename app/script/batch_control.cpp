@@ -144,14 +144,14 @@ BatchRunner::Outcome BatchRunner::control(const ScriptLine& line, Lines& out) {
         return waitThere(line, moved, QStringLiteral("coming to %1").arg(line.rest));
     }
     case ScriptVerb::Kill:
-        if (!m_session->jobExists()) {
+        if (jobIsGone()) {
             return {Verdict::Failed, QStringLiteral("there is no job")};
         }
         if (line.name == u"detach" && !m_session->parts().ranks.isExternal()) {
             return {Verdict::Failed, QStringLiteral("Stopline started this job, so it cannot detach; `kill` ends it")};
         }
         m_session->kill();
-        return waitFor([this] { return !m_session->jobExists(); }, limit(line)) ? Outcome{} : timedOut(line);
+        return waitFor([this] { return jobIsGone(); }, limit(line)) ? Outcome{} : timedOut(line);
     case ScriptVerb::Focus:
     case ScriptVerb::Show: {
         if (line.verb == ScriptVerb::Focus && line.rest == QLatin1StringView("all")) {
@@ -209,11 +209,13 @@ BatchRunner::Outcome BatchRunner::timeTravel(const ScriptLine& line, Lines& out)
     default:
         break;
     }
-    const bool alone = !line.rest.isEmpty();
-    if (alone && line.rest != u"alone") {
-        return {Verdict::Failed, QStringLiteral("usage: go [alone]")};
+    const bool alone = line.rest == u"alone";
+    const bool exact = line.rest == u"exact";
+    if (!line.rest.isEmpty() && !alone && !exact) {
+        return {Verdict::Failed, QStringLiteral("usage: go [alone|exact]")};
     }
-    if (const QString why = alone ? m_session->parts().travel.whyNotAlone() : m_session->whyNot(verb); !why.isEmpty()) {
+    TravelCommands& travel = m_session->parts().travel;
+    if (const QString why = alone ? travel.whyNotAlone() : exact ? travel.whyNotExact() : m_session->whyNot(verb); !why.isEmpty()) {
         return {Verdict::Failed, why};
     }
     m_operationDone = false;
@@ -233,10 +235,10 @@ BatchRunner::Outcome BatchRunner::timeTravel(const ScriptLine& line, Lines& out)
         m_session->forward();
         break;
     case Verb::Present:
-        m_session->parts().travel.present();
+        travel.present();
         break;
     default:
-        alone ? m_session->parts().travel.goAlone() : m_session->go();
+        alone ? travel.goAlone() : exact ? travel.goExact() : m_session->go();
         break;
     }
     if (!waitFor([this] { return m_operationDone; }, limit(line))) {
@@ -264,7 +266,7 @@ BatchRunner::Outcome BatchRunner::checkpoints(const ScriptLine& line, Lines& out
         for (const RankId rank : line.rest.isEmpty() ? focusRanks() : ranks(line.rest, error).value_or(QVector<RankId>())) {
             out << QStringLiteral("[%1] %2").arg(rankText(rank), keeper.summary(rank));
         }
-    } else if (keeper.domino() == nullptr || !m_session->jobExists()) {
+    } else if (keeper.domino() == nullptr || jobIsGone()) {
         error = QStringLiteral("needs a job that runs with --data=domino");
     } else if (line.words.isEmpty()) {
         const DominoLog::Counts kept = keeper.domino()->kept();

@@ -128,6 +128,9 @@ QString BatchRunner::rankLine(RankId rank) const {
     if (!view.host.isEmpty()) {
         text += QStringLiteral("  on ") + view.host;
     }
+    if (!view.difference.isEmpty()) {
+        text += QStringLiteral("  (%1)").arg(differenceText(view));
+    }
     if (m_options.verbose && view.pid > 0) {
         text += QStringLiteral("  pid %1 gdb %2").arg(view.pid).arg(view.gdbPid);
     }
@@ -168,10 +171,19 @@ BatchRunner::Outcome BatchRunner::look(const ScriptLine& line, Lines& out) {
         return {};
     case ScriptVerb::Compared: {
         const Session::Comparison now = m_session->comparison();
-        if (!now.again) {
+        const QVector<RankId> all = allRanks();
+        const auto differs = [this](RankId rank) { return !m_session->rank(rank).difference.isEmpty(); };
+        if (!now.again && std::ranges::none_of(all, differs)) {
             out << QStringLiteral("the first execution: there is nothing to compare it with");
         }
-        for (int rank = 0; rank < now.compared.size(); ++rank) {
+        for (int rank = 0; rank < std::max(all.size(), now.compared.size()); ++rank) {
+            if (rank < all.size() && differs(RankId{rank})) {
+                out << QStringLiteral("[%1] %2").arg(rankText(RankId{rank}), differenceText(m_session->rank(RankId{rank})));
+                continue;
+            }
+            if (rank >= now.compared.size()) {
+                continue;
+            }
             out << QStringLiteral("[%1] %2 through event %3%4")
                        .arg(rankText(RankId{rank}))
                        .arg(now.equal ? QStringLiteral("identical") : QStringLiteral("equal"))

@@ -403,7 +403,7 @@ void MainWindow::closeEvent(QCloseEvent* event) {
         return;
     }
     event->ignore();
-    if (!m_askBeforeClose || m_session->parts().ranks.isExternal()) { // detaching loses nothing
+    if (!m_askBeforeClose || m_session->parts().ranks.isExternal() || m_session->parts().ranks.retired()) { // no rank is killed
         endJobThenClose();
         return;
     }

@@ -1,6 +1,6 @@
 #include "app/window/window_main.h"
 
-#include "app/window/file_question.h"
+#include "app/window/question_dialog.h"
 #include "app/window/main_window.h"
 #include "app/cli/quit_on_signal.h"
 #include "app/script/script_files.h"
@@ -123,7 +123,7 @@ int runWindow(char* programName, const CommandLine& line) {
     MainWindow window(&session, unattended ? MainWindow::Memory::None : MainWindow::Memory::Keep);
     window.setAskBeforeClose(!unattended);
     if (!unattended) {
-        askAboutUnprotectedFiles(session, &window);
+        askInDialogs(session, &window);
     }
     if (line.hasProgram()) {
         window.setLaunch(line.launch);

@@ -261,8 +261,14 @@ int main(int argc, char** argv) {
     setup.signalMask = before;
     setup.arguments.assign(argv + 1, argv + argc);
     setup.spawned = spawned;
-    Session session(window, std::move(setup));
     auto fileStore = joinFileStore(config, window);
+    if (fileStore && !fileStore->settings().host.view().empty()) {
+        setup.publishFiles = [&lease = *fileStore] {
+            using stopline::files::Publisher;
+            Publisher::publish(lease.ofRun(lease.settings().run), Publisher::Pass::Final);
+        };
+    }
+    Session session(window, std::move(setup));
     const int exitCode = session.run(config);
     fileStore.reset();
     // Nothing is destroyed: the thread that waits for the mapping's state still looks at it.

@@ -255,6 +255,10 @@ void Session::loop() {
             m_rewind->update();
         }
         checkRank();
+        const bool childEnded = m_childReaped || (m_rankEnded && m_mpiPid == 0);
+        if (m_retireAsked && !m_retired && childEnded) {
+            retire();
+        }
         sendState();
         if (m_leaving == Leaving::No && !m_window.open()) {
             m_leaving = Leaving::WindowGone;
@@ -262,10 +266,21 @@ void Session::loop() {
         if (m_leaving == Leaving::No && ::getppid() != m_setup.launcher) {
             m_leaving = Leaving::LauncherGone;
         }
-        if (m_leaving == Leaving::No && m_finish && (m_childReaped || (m_rankEnded && m_mpiPid == 0))) {
+        if (m_leaving == Leaving::No && m_finish && childEnded) {
             m_leaving = Leaving::Finished;
         }
     }
+}
+
+/// Does what is due at the rank's end, but stays to serve its checkpoints.
+void Session::retire() {
+    killGdb();
+    m_segments.remove();
+    drainOutputs(500);
+    if (m_setup.publishFiles) {
+        m_setup.publishFiles();
+    }
+    m_retired = true;
 }
 
 bool Session::launcherGone() const {
@@ -273,6 +288,9 @@ bool Session::launcherGone() const {
 }
 
 int Session::leave() {
+    if (m_retired && m_leaving == Leaving::WindowGone && !launcherGone()) {
+        m_leaving = Leaving::Finished; // the launcher gets the rank's own exit code
+    }
     const bool forced = m_leaving != Leaving::Finished;
     m_endedWithJob = !m_rankEnded && (m_leaving == Leaving::Terminated || m_leaving == Leaving::LauncherGone);
     std::vector<std::string> shared;

@@ -12,6 +12,7 @@
 
 #include <csignal>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <sys/types.h>
@@ -37,6 +38,7 @@ struct SessionSetup {
     std::vector<std::string> arguments;
     std::string order;  ///< log that the rank is to follow; empty: none
     std::string values; ///< log that the rank is to be given; empty: none
+    std::function<void()> publishFiles; ///< those of this host alone, once the rank has ended
     std::string spawned; ///< who has spawned the rank, for trace::kSpawnedVariable; empty: the launcher has started it
 };
 
@@ -74,6 +76,7 @@ class Session {
     void gdbEnded(int status);
     void killRank();
     void killAll();
+    void retire();
     void serveUntilFinished();
     void tellModules(const std::string& modules);
     void killGdb();
@@ -127,6 +130,8 @@ class Session {
     std::int64_t m_lastCheck = 0;
     std::vector<OutputPipe> m_outputs;
     bool m_finish = false;
+    bool m_retireAsked = false;
+    bool m_retired = false;
 
     // gdb.
     std::string m_gdbProgram;

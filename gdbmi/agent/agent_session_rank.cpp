@@ -347,6 +347,7 @@ void Session::sendState() {
     if (m_endTold) {
         fields["exit"] = number(m_rankStatus);
         fields["withjob"] = flag(m_endedWithJob);
+        fields["retired"] = flag(m_retired);
     }
     fields["gdb"] = number(std::max(m_gdb.pid, 0));
     fields["recordingoff"] = number(header.recordingOff.load());

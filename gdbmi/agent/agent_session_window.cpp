@@ -84,6 +84,8 @@ void Session::obey(const Fields& command) {
         killAll();
     } else if (what == "finish") {
         m_finish = true;
+    } else if (what == "retire") {
+        m_retireAsked = true;
     } else if (what == "poll") {
         m_lastState.clear();
     }

@@ -77,6 +77,9 @@ void PastSession::update() {
                                       {"missing", text(replay.awaited)},
                                       {"ended", std::to_string(static_cast<int>(ended))},
                                       {"why", ended == trace::PastEnd::None ? "" : reasonOf(replay)}});
+    if (const auto difference = m_process->difference()) {
+        state += encodeFields({{"since", std::to_string(difference->event)}, {"differs", difference->cause}});
+    }
     std::string progress = encodeFields({{"event", text(header.eventCount)},
                                          {"poll", text(header.pollOpen)},
                                          {"calls", text(replay.calls)},

@@ -73,6 +73,15 @@ void ReplayProcess::fail(const std::string& reason) const {
     }
 }
 
+std::optional<trace::Difference> ReplayProcess::difference() const {
+    if (replay().differs.load() == 0) {
+        return std::nullopt;
+    }
+    trace::Difference found = replay().difference;
+    found.cause[sizeof found.cause - 1] = '\0'; // the program can overwrite the block
+    return found;
+}
+
 void ReplayProcess::reaped(pid_t pid, int status) {
     if (pid == m_pid) {
         m_pid = 0;

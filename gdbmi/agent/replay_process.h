@@ -4,6 +4,7 @@
 #include "gdbmi/host/shared_block.h"
 #include "tracelib/format/checkpoint_control.h"
 
+#include <optional>
 #include <string>
 
 namespace stopline::agent {
@@ -32,6 +33,8 @@ class ReplayProcess {
 
     [[nodiscard]] pid_t pid() const { return m_pid; }
     [[nodiscard]] trace::PastEnd ended() const { return replay().ended.load(); }
+    /// Set if the process may differ from the live run.
+    [[nodiscard]] std::optional<trace::Difference> difference() const;
 
   private:
     SharedBlock<trace::PastControl> m_control{"stopline-past"};

@@ -163,11 +163,13 @@ void GdbSession::Impl::handleStop(const Record& record) {
         }
     }
     if (isExit(event.cause)) {
-        libraries.clear();
         hiddenStop = false;
         setState(GdbState::Ready);
         if (alive) {
-            emit q->exited(event);
+            emit q->exited(event); // receivers can still list the libraries
+        }
+        if (alive) {
+            libraries.clear();
         }
         return;
     }

@@ -39,6 +39,7 @@ RankStatus statusFrom(const Fields& fields) {
     status.ended = !status.alive;
     status.waitStatus = static_cast<int>(numberField(fields, "exit", 0));
     status.endedWithJob = flag("withjob");
+    status.retired = flag("retired");
     status.gdbPid = numberField(fields, "gdb", 0);
     status.recordingOff = static_cast<int>(numberField(fields, "recordingoff", 0));
     status.replay = ReplayStatus::from(fields);
@@ -167,6 +168,9 @@ void AgentLink::kill() {
 }
 void AgentLink::finish() {
     m_impl->command("finish");
+}
+void AgentLink::retire() {
+    m_impl->command("retire");
 }
 void AgentLink::poll() {
     m_impl->command("poll");

@@ -40,6 +40,7 @@ struct RankStatus {
     bool ended = false;
     int waitStatus = 0; ///< as waitpid gives it; valid when ended; -1 when the system did not tell
     bool endedWithJob = false; ///< it lived when the launcher ended the job; valid when ended
+    bool retired = false;      ///< see AgentLink::retire()
     qint64 gdbPid = 0;
     int recordingOff = 0; ///< errno
     ReplayStatus replay;
@@ -105,6 +106,8 @@ class AgentLink : public QObject {
     void stopRank(); ///< SIGSTOP to the rank
     void kill();
     void finish();
+    /// The rank has ended. The agent completes its output and files, and keeps its checkpoints until finish().
+    void retire();
     void poll();
     /// Brings image() up to date, then calls back; false when the connection ended first. May be called while another
     /// pull is under way (answered in order).

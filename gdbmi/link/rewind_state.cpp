@@ -26,7 +26,9 @@ ReplayStatus ReplayStatus::from(const Fields& fields) {
             static_cast<PastWay>(unsignedField(fields, "way", 0)),
             unsignedField(fields, "missing", 0),
             static_cast<trace::PastEnd>(unsignedField(fields, "ended", 0)),
-            fieldText(fields, "why")};
+            fieldText(fields, "why"),
+            unsignedField(fields, "since", 0),
+            fieldText(fields, "differs")};
 }
 
 QString ReplayStatus::endText(const QString& rank) const {

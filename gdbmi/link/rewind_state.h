@@ -33,6 +33,8 @@ struct ReplayStatus {
     quint64 missing = 0; ///< content position + 1 of the dropped message that it waits for
     trace::PastEnd ended = trace::PastEnd::None;
     QString why; ///< completes "rank N ..."
+    quint64 differsSince = 0;
+    QString difference = {}; ///< why it may differ from the live run since that event; completes "rank N ..."
 
     static ReplayStatus from(const Fields& fields);
     /// A sentence about the end of a rank that replays a stored log.

@@ -84,7 +84,8 @@ struct TraceHeader {
 /// State fields: pid (of the rank, 0 none yet), state (RankState), event, inside, poll, hold, reason
 /// (StopReason), code, gate (1 while waiting at it), stopfunction, librarybase, mpi (1 linked), world, size,
 /// alive (0 dead), exit (wait status, once dead; -1 where the system does not tell), gdb (pid, 0 dead),
-/// recordingoff, build, withjob (once dead: 1 where it lived until the launcher had its agent end).
+/// recordingoff, build, withjob (once dead: 1 where it lived until the launcher had its agent end), retired (1 when the
+/// command retire is done: the output and the files are complete, and the agent stays for the checkpoints).
 ///
 /// Commands: opengate; threshold (value); release; leaveorder (the rank follows its log no further); stop (SIGSTOP to the rank's caller thread); kill (rank and
 /// gdb); finish (the window has seen the end: exit with the rank's code); poll (send State now); stdin is

@@ -12,19 +12,26 @@ using Address = std::uint64_t;
 /// Something that happens in a process and can be counted.
 struct Trigger {
     enum class Kind : std::uint8_t {
-        Code,   ///< the main thread is about to execute `address`
+        Code,   ///< the followed thread is about to execute `address`
         Write,  ///< it has written to the `size` bytes at `address`
         Output, ///< it is about to write to descriptor `address`
         End,    ///< it enters its next logged call, crashes or exits
+        /// The thread with the thread pointer `address` exists, and is followed instead of the main thread.
+        Thread,
+        /// Any thread has written to `address`. The count does not depend on how threads share their work.
+        SharedWrite,
+        /// Any thread is about to do so at `instruction`, and is followed from there.
+        Store,
     };
     Kind kind = Kind::Code;
     Address address = 0;
     std::uint64_t size = 0;
     std::uint64_t lineage = 0; ///< a heap address holds only in replays from one checkpoint; 0: in all
+    Address instruction = 0;   ///< of Store; 0: unknown, so the thread stays just after it
 
     [[nodiscard]] static Trigger code(Address at) { return {Kind::Code, at, 0, 0}; }
     friend auto operator<=>(const Trigger&, const Trigger&) = default;
-    auto fields() { return std::tie(kind, address, size, lineage); }
+    auto fields() { return std::tie(kind, address, size, lineage, instruction); }
 };
 
 /// Leads to the `count`-th next occurrence of a trigger.

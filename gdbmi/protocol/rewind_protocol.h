@@ -10,7 +10,8 @@
 // (trace::PastEnd) and why.
 //
 // Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has
-// the fields event and stop. Its State has these further fields: way (PastWay), ended, why, missing.
+// the fields event and stop. Its State has these further fields: way (PastWay), ended, why, missing, and
+// for a process that may differ from the live run since (an event) and differs (the cause).
 #pragma once
 
 #include <cstdint>

@@ -32,7 +32,8 @@ struct Clue {
     Address sp = 0;
     bool watched = false; ///< the instruction before has changed the first cell
     std::vector<Cell> cells = {};
-    auto fields() { return std::tie(pc, sp, watched, cells); }
+    std::uint64_t assignedStop = 0; ///< its number, if the user assigned to a variable there
+    auto fields() { return std::tie(pc, sp, watched, cells, assignedStop); }
 };
 
 /// How a rank came to its stop.
@@ -44,7 +45,8 @@ struct Trail {
     // The present state, which identifies the stop if the clues do not.
     Clue state = {};
     std::vector<std::uint64_t> registers = {}; ///< rax to r15, in DWARF's order
-    auto fields() { return std::tie(known, clues, broken, crashed, state, registers); }
+    Address thread = 0; ///< the thread pointer of the stopped thread; 0: the main thread
+    auto fields() { return std::tie(known, clues, broken, crashed, state, registers, thread); }
 };
 
 /// A breakpoint or a watchpoint of the user.
@@ -90,6 +92,7 @@ struct Query {
         SentValue,  ///< only the first link of that
         Payload,    ///< of the call of `sent`
         Output,     ///< the line `text` of `stream`
+        LastLine,   ///< of a rank that has exited
         Checkpoint, ///< takes one at `trail`, for the stop number `stop`
         ToLive,     ///< translates the address of `cell` from the past process to the live one
         ToPast,

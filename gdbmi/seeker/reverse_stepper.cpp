@@ -141,6 +141,20 @@ Found ReverseStepper::next(const Moment& from) const {
     }
 }
 
+Found ReverseStepper::lastLine(std::uint64_t segment) const {
+    const Moment end = Moment::endOf(segment);
+    const Stack earlier = m_search.at({segment}).stack;
+    const auto main = std::ranges::find_if(earlier, [](const StackFrame& frame) {
+        return frame.function != nullptr &&
+               (frame.function->symbol == "MAIN__" || frame.function->symbol == "main");
+    });
+    // Static destructors run later, but the user's variables are out of their scope.
+    if (main != earlier.end() && programFrame(m_search.at(end).stack) == nullptr) {
+        return lastOrFail(end, m_search.inFrame(*main, main->function->addresses(&Row::statement)));
+    }
+    return next(end);
+}
+
 Found ReverseStepper::finish(const Moment& from) const {
     constexpr Address kCallBytes = 5;
     constexpr std::uint64_t kCallOpcode = 0xe8;

@@ -13,6 +13,8 @@ class ReverseStepper {
     [[nodiscard]] Found next(const Moment& from) const;
     /// The call of the current function.
     [[nodiscard]] Found finish(const Moment& from) const;
+    /// The call of exit, or the last line of the main program, in a rank whose last segment is `segment`.
+    [[nodiscard]] Found lastLine(std::uint64_t segment) const;
 
   private:
     [[nodiscard]] Found lastOrFail(const Moment& before, const Wanted& wanted) const;

@@ -77,6 +77,9 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::Output:
         result.spot = spotOf(findOutput(m_inquiry, m_search, query));
         break;
+    case Kind::LastLine:
+        result.spot = spotOf(ReverseStepper(m_search).lastLine(context.end.calls));
+        break;
     case Kind::Checkpoint:
         m_replays.reach(stop())->publishCheckpoint(query.stop);
         break;

@@ -97,10 +97,15 @@ Job::~Job() {
     for (RankProcess* rank : m_ranks) {
         if (rank != nullptr) {
             rank->disconnect(this);
-            rank->kill(LastSteps::Leave);
+            rank->link()->disconnect(this);
+            // A retired agent exits with its rank's code when its connection closes.
+            m_retired ? delete rank : rank->kill(LastSteps::Leave);
         }
     }
     m_launcher.disconnect(this);
+    if (m_retired) {
+        m_launcher.waitForFinished(kTerminateMs);
+    }
     if (m_launcher.state() != QProcess::NotRunning) {
         // Agents end their ranks when the connection goes; the launcher follows its agents. It gets a moment for that.
         m_server.close();
@@ -219,6 +224,16 @@ void Job::onAgent(agent::AgentLink* link) {
     connect(rank, &RankProcess::ended_, this, [this, row] { rankEnded(row); });
     connect(link, &agent::AgentLink::closed, this, &Job::checkOver);
     connect(link, &agent::AgentLink::closed, this, &Job::checkGone);
+    connect(link, &agent::AgentLink::closed, this, [this] {
+        if (all([](const RankProcess* one) { return one->ended(); })) {
+            finishAgents(); // the other checkpoints are of no use without those of this rank
+        }
+    });
+    connect(link, &agent::AgentLink::statusChanged, this, [this](const agent::RankStatus& before, const agent::RankStatus& now) {
+        if (now.retired && !before.retired) {
+            checkRetired();
+        }
+    });
     emit rankAdded(rank);
 }
 
@@ -228,13 +243,28 @@ void Job::rankEnded(RankId rank) {
     }
     const auto ended = [](const RankProcess* one) { return one->ended(); };
     if (all(ended)) {
-        finishAgents();
+        if (m_killed || !m_retires || !m_retires()) {
+            finishAgents();
+            return;
+        }
+        for (const RankProcess* one : m_ranks) {
+            if (one != nullptr) {
+                one->link()->retire();
+            }
+        }
         return;
     }
     // A spawned job may be over long before the others: what it has of the launcher is wanted for the next.
     const JobRanks& job = m_jobs.all()[m_jobs.jobOf(rank)];
     for (int i = job.first; job.key != kFirstJob && all(job, ended) && i < job.first + job.size; ++i) {
         m_ranks[std::size_t(i)]->link()->finish();
+    }
+}
+
+void Job::checkRetired() {
+    if (!m_killed && !m_finishing && all([](const RankProcess* rank) { return rank->link()->status().retired; })) {
+        m_retired = true;
+        emit retired_();
     }
 }
 
@@ -265,7 +295,7 @@ void Job::kill(LastSteps last) {
         m_endedByItself = all([](const RankProcess* rank) { return rank->ended(); });
     }
     for (RankProcess* rank : m_ranks) {
-        if (rank != nullptr) {
+        if (rank != nullptr && !m_retired) { // what a finished program has left running stays
             rank->kill(last);
         }
     }

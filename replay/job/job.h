@@ -44,6 +44,10 @@ class Job : public QObject {
     [[nodiscard]] RankProcess* rank(RankId rank) const;
     [[nodiscard]] bool complete() const; ///< every rank has connected, of the spawned jobs those that have begun to
     [[nodiscard]] bool over() const { return m_over; }
+    /// All ranks have exited, and the agents and the launcher have stayed for the checkpoints. kill() lets them go.
+    [[nodiscard]] bool retired() const { return m_retired; }
+    /// Asked when the last rank has ended.
+    void setRetires(std::function<bool()> retires) { m_retires = std::move(retires); }
     [[nodiscard]] bool killed() const { return m_killed; } ///< it is being ended by the user
     /// Ends ranks, gdbs and the launcher; over_() follows. Safe to call again, also with Leave while the last steps are being
     /// read, which ends that.
@@ -59,6 +63,7 @@ class Job : public QObject {
     void launcherOutput(int stream, const QByteArray& bytes);
     void failed(const QString& text, const QString& remedy); ///< the job could not be started
     void ranksGone();                                        ///< after kill(): no rank of it lives
+    void retired_();
     void over_(const QString& summary);                      ///< nothing of it runs any more
 
   private:
@@ -70,6 +75,7 @@ class Job : public QObject {
     [[nodiscard]] bool all(const JobRanks& job, bool (*holds)(const RankProcess*)) const;
     [[nodiscard]] bool all(bool (*holds)(const RankProcess*)) const;
     void finishAgents();
+    void checkRetired();
     void checkOver();
     void checkGone();
     void checkUnreachable();
@@ -89,6 +95,8 @@ class Job : public QObject {
     bool m_killed = false;
     LastSteps m_lastSteps = LastSteps::Read; ///< once it is killed
     bool m_endedByItself = false; ///< when it was killed, all ranks had ended already
+    std::function<bool()> m_retires;
+    bool m_retired = false;
     bool m_gone = false;
     bool m_finishing = false;
     bool m_launcherDone = false;

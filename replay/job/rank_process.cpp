@@ -76,6 +76,7 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
             return; // the rank has not ended; the agent reports the end of the replay
         }
         m_lastStop = event;
+        m_lastLibraries = m_gdb->libraries();
         // The agent's word follows and has the true wait status, but gdb is first to know of a traced process.
         const int status = event.cause == mi::StopCause::ExitedSignalled ? 0 : (event.exitCode & 0xff) << 8;
         if (event.cause == mi::StopCause::ExitedSignalled) {
@@ -288,6 +289,11 @@ void RankProcess::watchStopFunction(std::function<void()> done) {
 void RankProcess::onStatus(const agent::RankStatus& before, const agent::RankStatus& now) {
     m_view.pid = now.pid;
     m_view.gdbPid = now.gdbPid;
+    if (m_view.past && now.replay.difference != m_view.difference) {
+        m_view.difference = now.replay.difference;
+        m_view.differsSince = EventIndex(now.replay.differsSince);
+        emit phaseChanged();
+    }
     if (now.ended && !ended()) {
         if (m_attached && m_gdb->state() == mi::GdbState::Running && !before.ended && now.gdbPid != 0 && !m_killing) {
             // gdb reports the end itself; it has a second for that.

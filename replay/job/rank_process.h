@@ -141,6 +141,13 @@ class RankProcess : public QObject {
     void showRunning() { setPhase(RankPhase::Running); }
     /// Completes the step that `other` began; both are in the same MPI call.
     void finishStepOf(const RankProcess& other, Verb how);
+    /// For a later finishStepOf(*this), when `other` is gone.
+    void inheritStep(const RankProcess& other) {
+        m_callLine = other.m_callLine;
+        m_stepDepth = other.m_stepDepth;
+    }
+    /// Those that are loaded, or were at the exit.
+    [[nodiscard]] QVector<mi::Library> libraries() const { return m_lastLibraries.isEmpty() ? m_gdb->libraries() : m_lastLibraries; }
 
   signals:
     void phaseChanged();
@@ -185,6 +192,7 @@ class RankProcess : public QObject {
     mi::GdbSession* m_gdb;
     RankView m_view;
     mi::StopEvent m_lastStop;
+    QVector<mi::Library> m_lastLibraries;
     bool m_gdbReady = false;
     bool m_attaching = false;
     bool m_attached = false;

@@ -47,7 +47,15 @@ void RankTable::releaseEndedJob() {
 }
 
 bool RankTable::alive() const {
-    return (m_job && !m_job->over()) || inPast() || isExternal();
+    return (m_job && !m_job->over() && !m_job->retired()) || inPast() || isExternal();
+}
+
+bool RankTable::retired() const {
+    return m_job && m_job->retired() && !m_job->killed();
+}
+
+bool RankTable::jobLives() const {
+    return alive() && (!complete() || !std::ranges::all_of(liveProcesses(), &RankProcess::ended));
 }
 
 bool RankTable::complete() const {

@@ -34,6 +34,10 @@ class RankTable : public QObject {
     void releaseEndedJob();
     /// There is a live job or a past process.
     [[nodiscard]] bool alive() const;
+    /// The program has exited, and its agents keep the checkpoints and with them the allocation.
+    [[nodiscard]] bool retired() const;
+    /// As anyoneLives(), without past processes.
+    [[nodiscard]] bool jobLives() const;
     /// No rank of the job has yet to connect.
     [[nodiscard]] bool complete() const;
     /// The user is ending the job.

@@ -157,6 +157,13 @@ QString verbName(Verb verb) {
     return {};
 }
 
+QString differenceText(const RankView& view) {
+    return view.difference.isEmpty() ? QString()
+                                     : QStringLiteral("may differ from the live run since event %1: it %2")
+                                           .arg(view.differsSince.value())
+                                           .arg(view.difference);
+}
+
 QString rankListText(const QVector<RankId>& ranks) {
     QVector<int> numbers;
     for (const RankId rank : ranks) {

@@ -67,6 +67,8 @@ struct RankView {
     QString host{};            ///< empty: the debugger's own
     bool past = false;         ///< a past process plays the rank, and the live one waits
     bool deadlocked = false;   ///< it runs, inside a call that cannot return
+    QString difference{};      ///< why a past process may differ from the live run; completes "rank N ..."
+    EventIndex differsSince{0};
 };
 
 /// One letter for the rank strip and the diagram: N S R H P(aused) B(reakpoint) W T(step) ! (signal, abort,
@@ -74,6 +76,8 @@ struct RankView {
 [[nodiscard]] QChar stateLetter(const RankView& view);
 /// "stopped at breakpoint", "running", "waiting in MPI", "exited with code 1", … (conventions section 5.3)
 [[nodiscard]] QString stateText(const RankView& view);
+/// "may differ from the live run since event 7: it sends ..."; empty if no difference has been seen.
+[[nodiscard]] QString differenceText(const RankView& view);
 
 /// "rank 3", "ranks 0-3,7".
 [[nodiscard]] QString rankListText(const QVector<RankId>& ranks);

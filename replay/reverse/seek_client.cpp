@@ -32,7 +32,7 @@ SeekClient::SeekClient(RankProcess& live) : QObject(&live), m_live(live) {
 }
 
 void SeekClient::ask(seek::Query query, Handler handler) {
-    for (const mi::Library& library : m_live.gdb()->libraries()) {
+    for (const mi::Library& library : m_live.libraries()) {
         if (!mi::isRuntimeLibrary(library.path)) {
             query.libraries.push_back(QFile::encodeName(library.path).toStdString());
         }

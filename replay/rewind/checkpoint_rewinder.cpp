@@ -90,6 +90,9 @@ RankArrival CheckpointRewinder::presentOf(const RankProcess& live, const RewindR
 }
 
 QString CheckpointRewinder::whyNot(const RewindRequest& request) const {
+    if (!request.restartReason.isEmpty()) {
+        return request.restartReason;
+    }
     QString unusable = m_pasts.whyUnusable();
     if (!unusable.isEmpty() && !m_ranks.inPast()) {
         return unusable;
@@ -238,6 +241,8 @@ void CheckpointRewinder::restore() {
             state.arrival.target.why = target.why;
         } else if (past == nullptr || !past->stopped() ||
                    past->link()->status().replay.ended != trace::PastEnd::None ||
+                   (!past->view().difference.isEmpty() &&
+                    m_pasts.nearestExactEvent(rank) == target.place.event) ||
                    !isSameStop(m_request.from[std::size_t(rank.value())], target)) {
             state.restored = true;
             m_awaited.insert(rank);
@@ -378,8 +383,9 @@ void CheckpointRewinder::onRanOn(const Approach::Outcome& result) {
 }
 
 void CheckpointRewinder::giveUp(const QString& why) {
-    if (!m_services.mayRestart() || std::ranges::any_of(m_request.to, needsItsCheckpoint)) {
-        stopShort(why);
+    const bool restartHelps = std::ranges::none_of(m_request.to, needsItsCheckpoint);
+    if (!restartHelps || !m_services.mayRestart()) {
+        stopShort(why, restartHelps);
         return;
     }
     abandon();
@@ -387,13 +393,15 @@ void CheckpointRewinder::giveUp(const QString& why) {
 }
 
 /// A past process that has not arrived is of no use, so all ranks return to the present.
-void CheckpointRewinder::stopShort(const QString& why) {
+void CheckpointRewinder::stopShort(const QString& why, bool restartHelps) {
     abandon();
     for (const RankProcess* live : m_ranks.liveProcesses()) {
         returnToLive(live->rank());
     }
     RewindOutcome outcome;
     outcome.text = why;
+    outcome.refused = true;
+    outcome.restartReason = restartHelps ? why : QString();
     finish(outcome);
 }
 

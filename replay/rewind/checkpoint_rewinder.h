@@ -56,7 +56,7 @@ class CheckpointRewinder : public Rewinder {
     void onRanOn(const Approach::Outcome& result);
     void returnToLive(RankId rank);
     void giveUp(const QString& why);
-    void stopShort(const QString& why);
+    void stopShort(const QString& why, bool restartHelps = false);
     void finish(RewindOutcome outcome);
 
     RankTable& m_ranks;

@@ -174,6 +174,12 @@ bool canRunForward(const RankView& view, const Target& from, const Target& to) {
     return !ended && !failed && !unordered && view.place <= to.place;
 }
 
+bool isNotStarted(const std::vector<Target>& targets) {
+    return std::ranges::all_of(targets, [](const Target& one) {
+        return one.place.event.value() == 0 && one.runOn.kind == RunOn::Kind::None;
+    });
+}
+
 void keepStarted(Target& target) {
     if (target.place.event.value() == 0 && target.runOn.kind == RunOn::Kind::None) {
         target.runOn.kind = RunOn::Kind::Start;

@@ -27,5 +27,7 @@ namespace stopline::replay {
 /// A rank that has a process and no event yet is somewhere between its start and MPI_Init: that is not "not
 /// started".
 void keepStarted(Target& target);
+/// The targets stand for a job that has not been started.
+[[nodiscard]] bool isNotStarted(const std::vector<Target>& targets);
 
 } // namespace stopline::replay

@@ -1,5 +1,6 @@
 #include "replay/rewind/past_processes.h"
 
+#include "gdbmi/host/checkpoint_policy.h"
 #include "replay/describe/words.h"
 
 #include <QTimer>
@@ -72,6 +73,35 @@ const RankArrival* PastProcesses::present(RankId rank) const {
     return entry == m_entries.end() ? nullptr : &entry->second.present;
 }
 
+std::optional<EventIndex> PastProcesses::nearestExactEvent(RankId rank) const {
+    const RankProcess* past = process(rank);
+    const RankProcess* live = m_ranks.live(rank);
+    if (past == nullptr || live == nullptr) {
+        return std::nullopt;
+    }
+    const auto distance = [here = past->view().place.event.value()](std::uint64_t event) {
+        return std::max(here, event) - std::min(here, event);
+    };
+    std::optional<EventIndex> nearest;
+    for (const trace::CheckpointInfo& one : live->link()->rewindState().checkpoints) {
+        const bool atCall =
+            one.kind == trace::CheckpointKind::BeforeCall || one.kind == trace::CheckpointKind::AtEvent;
+        const quint64 event = agent::firstReachableEvent(one);
+        if (atCall && one.replayed == 0 && event > 0 &&
+            (!nearest || distance(event) < distance(nearest->value()))) {
+            nearest = EventIndex(event);
+        }
+    }
+    return nearest;
+}
+
+void PastProcesses::discardChanges() {
+    if (m_mustRerun) {
+        distrust({}, false);
+        emit changesDiscarded();
+    }
+}
+
 void PastProcesses::setPresent(RankId rank, const RankArrival& present) {
     if (const auto entry = m_entries.find(rank); entry != m_entries.end()) {
         entry->second.present = present;
@@ -83,8 +113,8 @@ QString PastProcesses::whyUnusable() const {
         return tr("checkpoints are switched off");
     }
     const std::vector<RankProcess*> all = m_ranks.liveProcesses();
-    if (m_ranks.killed() || std::ranges::all_of(all, &RankProcess::ended)) {
-        return tr("checkpoints exist only while the job lives");
+    if (m_ranks.killed() || all.empty()) {
+        return tr("there is no job with checkpoints");
     }
     for (const RankProcess* live : all) {
         const agent::RewindState& state = live->link()->rewindState();

@@ -28,6 +28,9 @@ class PastProcesses : public QObject {
     /// Null if the rank is not in the past, as the next one.
     [[nodiscard]] RankProcess* process(RankId rank) const;
     [[nodiscard]] const RankArrival* present(RankId rank) const;
+    /// The event nearest to a past process at which a checkpoint of the live process shows the rank without
+    /// replaying any of its code.
+    [[nodiscard]] std::optional<EventIndex> nearestExactEvent(RankId rank) const;
     /// The live process has moved on unseen.
     void setPresent(RankId rank, const RankArrival& present);
 
@@ -37,6 +40,8 @@ class PastProcesses : public QObject {
         m_distrust = why;
         m_mustRerun = rerun;
     }
+    /// Gives up the user's assignments in past processes, which are about to be discarded.
+    void discardChanges();
     [[nodiscard]] bool mustRerun() const { return m_mustRerun && m_ranks.inPast(); }
     /// Emits replayEnded() from the event loop, because a receiver may replace the job. `why` completes "rank
     /// N ...".
@@ -47,6 +52,7 @@ class PastProcesses : public QObject {
   signals:
     /// The replay of a current past process cannot go on. `why` is a sentence without a full stop.
     void replayEnded(stopline::RankId rank, stopline::trace::PastEnd how, const QString& why);
+    void changesDiscarded();
     /// A past process waits for a message that domino logging has dropped.
     void contentsMissing(stopline::RankId rank, quint64 position);
 

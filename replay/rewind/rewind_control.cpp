@@ -83,6 +83,8 @@ void RewindControl::startNext() {
     }
     RewindOutcome refused;
     refused.text = m_reasons.join(QStringLiteral("; "));
+    refused.refused = true;
+    refused.restartReason = m_reasons.value(0);
     finish(refused);
 }
 

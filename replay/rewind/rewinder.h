@@ -11,9 +11,10 @@
 namespace stopline::replay {
 
 struct RewindRequest {
-    std::vector<Target> from; ///< each rank's last stop; as long as `to`
-    std::vector<Target> to;   ///< by rank
-    bool allStopped = false;  ///< there are processes, and none of them runs
+    std::vector<Target> from;   ///< each rank's last stop; as long as `to`
+    std::vector<Target> to;     ///< by rank
+    bool allStopped = false;    ///< there are processes, and none of them runs
+    QString restartReason = {}; ///< the user has agreed to a re-execution for this reason
 };
 
 /// Where a rewind has left one rank.
@@ -28,6 +29,8 @@ struct RewindOutcome {
     QString text;                             ///< for the user: why ranks are not exactly at their targets
     std::vector<RankArrival> arrivals;        ///< by rank; empty if nothing moved
     std::optional<std::vector<Target>> retry; ///< the ranks overshot: rewind again, to these targets
+    bool refused = false;                     ///< no rank has stayed on the way to its target
+    QString restartReason = {};               ///< why only a re-execution could reach the targets
 };
 
 /// One way of bringing the ranks to a cut. RewindControl chooses among them and holds the state. Apart from

@@ -1,6 +1,7 @@
 #include "replay/session/assignment_log.h"
 
 #include "replay/describe/words.h"
+#include "replay/rewind/past_processes.h"
 #include "replay/session/execution_store.h"
 #include "replay/session/notices.h"
 #include "replay/session/rank_targets.h"
@@ -36,8 +37,10 @@ QJsonArray stopsAsJson(const std::vector<RunOn>& stops) {
 
 } // namespace
 
-AssignmentLog::AssignmentLog(Notices& notices, RankTargets& targets, const ExecutionStore& executions)
-    : m_notices(notices), m_targets(targets), m_executions(executions) {
+AssignmentLog::AssignmentLog(PastProcesses& pasts, Notices& notices, RankTargets& targets,
+                             const ExecutionStore& executions)
+    : m_pasts(pasts), m_notices(notices), m_targets(targets), m_executions(executions) {
+    connect(&pasts, &PastProcesses::changesDiscarded, this, &AssignmentLog::dropPast);
     connect(&targets, &RankTargets::remembered, this, &AssignmentLog::noteStop);
     connect(&targets, &RankTargets::depthFound, this, [this](RankId rank, int depth) {
         if (std::vector<RunOn>& stops = m_routes[rank].stops; !stops.empty() && stops.back().ordinal == 1) {
@@ -64,6 +67,9 @@ const std::vector<AssignmentLog::Assignment>& AssignmentLog::shown() const {
 }
 
 void AssignmentLog::noteStop(RankId rank, const Target& target, bool byRewind) {
+    if (RankProcess* past = m_pasts.process(rank); byRewind && past != nullptr && target.stop != 0) {
+        repeatInCall(past, target.stop);
+    }
     Route& route = m_routes[rank];
     if (byRewind || route.event != target.place.event) {
         route = {target.place.event, {}, true};
@@ -90,13 +96,48 @@ void AssignmentLog::add(const RankProcess& rank, const QString& expression, int 
     const Route& route = m_routes[rank.rank()];
     const SourceLocation& line = rank.view().location;
     const QString place = line.known() ? lineText(line) : QStringLiteral("event %1").arg(route.event.value());
+    const auto index = std::size_t(rank.rank().value());
+    const quint64 stop = index < m_targets.all().size() ? m_targets.all()[index].stop : 0;
     m_byExecution[m_execution].push_back(
-        {++m_lastNumber, rank.rank(), expression, frame, route, place, m_job, m_job});
+        {++m_lastNumber, rank.rank(), expression, frame, route, place, m_job, m_job, stop, rank.view().past});
     if (route.repeatable && !route.stops.empty()) {
         // The values and the condition that identified this stop may just have changed.
         m_targets.identifyBy(rank.rank(), assignedFlag(m_lastNumber));
     }
-    emit applied(rank.rank());
+    const QString why = tr("a variable has been assigned to");
+    if (rank.view().past) {
+        m_pasts.distrust(why + tr(" in the past"), true);
+        return;
+    }
+    emit changedLive(rank.rank(), stop);
+    rank.gdb()->console(QStringLiteral("with language c -- set variable *(int*)&stopline_assigned = 1"),
+                        [this, why, job = m_job](const Result<QString>& result) {
+                            if (!result && job == m_job) {
+                                m_pasts.distrust(why, m_pasts.mustRerun());
+                            }
+                        });
+}
+
+/// A stop inside a call has no checkpoint of its own, so a past process arrives there without the assignment.
+void AssignmentLog::repeatInCall(RankProcess* past, quint64 stop) {
+    std::vector<Assignment> here;
+    for (const Assignment& one : shown()) {
+        if (one.stop == stop && !(one.inPast && one.madeInJob == m_job)) {
+            here.emplace_back(one).route = {};
+        }
+    }
+    if (past->link()->status().replay.way == agent::PastWay::Call && !here.empty() &&
+        std::exchange(m_repeatedIn[past->rank()], past) != past) {
+        install(past, here);
+    }
+}
+
+void AssignmentLog::dropPast() {
+    for (const Assignment& one : std::vector(m_byExecution[m_execution])) {
+        if (one.inPast && one.madeInJob == m_job) {
+            report(one.number, tr("it was made in the past, and the live job is unchanged"));
+        }
+    }
 }
 
 bool AssignmentLog::precedes(RankId rank, EventIndex event) const {
@@ -137,7 +178,7 @@ void AssignmentLog::configure(RankId rank, agent::RankConfig& config) const {
 }
 
 void AssignmentLog::watch(RankProcess* rank) {
-    connect(rank, &RankProcess::joined, this, [this, rank] { install(rank); });
+    connect(rank, &RankProcess::joined, this, [this, rank] { install(rank, shown()); });
     connect(rank->gdb(), &mi::GdbSession::consoleOutput, this, [this](const QString& text) {
         if (text.startsWith(u"stopline-assignment ")) {
             report(text.section(u' ', 1, 1).toInt(), text.section(u' ', 2).trimmed());
@@ -145,10 +186,10 @@ void AssignmentLog::watch(RankProcess* rank) {
     });
 }
 
-void AssignmentLog::install(RankProcess* rank) {
+void AssignmentLog::install(RankProcess* rank, const std::vector<Assignment>& assignments) {
     QJsonArray request;
     std::vector<int> numbers;
-    for (const Assignment& one : shown()) {
+    for (const Assignment& one : assignments) {
         if (one.rank == rank->rank()) {
             numbers.push_back(one.number);
             request.append(
@@ -190,7 +231,6 @@ void AssignmentLog::report(int number, const QString& error) {
                                 .arg(one->expression, rankText(one->rank), one->place);
     if (error.isEmpty()) {
         one->appliedInJob = m_job;
-        emit applied(one->rank);
         m_notices.say(Severity::Info, subject + QStringLiteral(" was applied again."));
     } else {
         all.erase(one);

@@ -3,6 +3,7 @@
 #include "replay/job/rank_process.h"
 
 #include <QObject>
+#include <QPointer>
 
 #include <map>
 #include <optional>
@@ -12,9 +13,11 @@ namespace stopline::replay {
 
 class ExecutionStore;
 class Notices;
+class PastProcesses;
 class RankTargets;
 
 /// Remembers the user's assignments to the program's variables, and has gdb repeat them in each re-execution.
+/// The live process is told of each one, and takes a checkpoint.
 ///
 /// A place between two events is the list of stops since the event. Each stop was the first time after the
 /// one before that the rank came to its address with its condition true, so the list identifies one round of
@@ -22,7 +25,8 @@ class RankTargets;
 class AssignmentLog : public QObject {
     Q_OBJECT
   public:
-    AssignmentLog(Notices& notices, RankTargets& targets, const ExecutionStore& executions);
+    AssignmentLog(PastProcesses& pasts, Notices& notices, RankTargets& targets,
+                  const ExecutionStore& executions);
 
     [[nodiscard]] static bool isAssignment(const QString& expression);
     /// The expression that a gdb command evaluates; empty if there is none.
@@ -41,8 +45,8 @@ class AssignmentLog : public QObject {
     void onBranched();
 
   signals:
-    /// An assignment has been made or repeated in the rank's current process.
-    void applied(stopline::RankId rank);
+    /// The user has changed the live process at this stop.
+    void changedLive(stopline::RankId rank, quint64 stop);
 
   private:
     struct Route {
@@ -59,13 +63,18 @@ class AssignmentLog : public QObject {
         QString place;
         int madeInJob = 0;
         int appliedInJob = 0;
+        quint64 stop = 0;
+        bool inPast = false; ///< it was made in a past process
     };
     [[nodiscard]] const std::vector<Assignment>& shown() const;
     void noteStop(RankId rank, const Target& target, bool byRewind);
-    void install(RankProcess* rank);
+    void install(RankProcess* rank, const std::vector<Assignment>& assignments);
+    void repeatInCall(RankProcess* past, quint64 stop);
+    void dropPast();
     /// An empty `error` means that the assignment has been repeated.
     void report(int number, const QString& error);
 
+    PastProcesses& m_pasts;
     Notices& m_notices;
     RankTargets& m_targets;
     const ExecutionStore& m_executions;
@@ -74,6 +83,7 @@ class AssignmentLog : public QObject {
     int m_job = 0;
     int m_lastNumber = 0;
     std::map<RankId, Route> m_routes;
+    std::map<RankId, QPointer<RankProcess>> m_repeatedIn; ///< see repeatInCall()
 };
 
 } // namespace stopline::replay

@@ -30,6 +30,7 @@ CheckpointKeeper::CheckpointKeeper(SessionEvents& events, const RankTable& ranks
     connect(&m_idle, &QTimer::timeout, this, &CheckpointKeeper::prepareRewind);
     connect(&m_prune, &QTimer::timeout, this, &CheckpointKeeper::pruneAndWait);
     connect(&m_changed, &QTimer::timeout, this, &CheckpointKeeper::changed);
+    connect(&events, &SessionEvents::stopped, this, &CheckpointKeeper::warnOfDifferences);
     for (const auto signal : {&SessionEvents::stopped, &SessionEvents::focusChanged}) {
         connect(&events, signal, this, [this] { m_idle.start(kIdleMs); });
     }
@@ -78,21 +79,25 @@ void CheckpointKeeper::watch(RankProcess* live) {
     });
 }
 
-void CheckpointKeeper::announceRestart(const std::vector<Target>& targets) {
-    if (m_pasts.settings().mode == RewindMode::Rerun || m_rewind.fallbackReasons().isEmpty()) {
-        return;
-    }
-    TimeNs expected = 0;
-    for (std::size_t i = 0; i < targets.size(); ++i) {
-        if (const auto call = m_recording.timeline().callAt(RankId(int(i)), targets[i].place.event)) {
-            expected = std::max(expected, m_recording.timeline().call(*call).beginTime);
+void CheckpointKeeper::warnOfDifferences() {
+    QVector<RankId> fresh;
+    for (const RankProcess* rank : m_ranks.inPast() ? m_ranks.processes() : std::vector<RankProcess*>()) {
+        const QString text = differenceText(rank->view());
+        if (!text.isEmpty() && m_notices.firstTime(rankText(rank->rank()) + text)) {
+            fresh << rank->rank();
         }
     }
-    // Without a live job, re-execution is no surprise.
-    m_notices.say(
-        m_ranks.anyoneLives() && expected > 0 ? Severity::Warning : Severity::Info,
-        tr("Re-executing the job (about %1 s), because %2.")
-            .arg(QString::number(expected / 1'000'000'000 + 1), m_rewind.fallbackReasons().first()));
+    if (fresh.isEmpty()) {
+        return;
+    }
+    const RankId first = fresh.takeAt(std::max<qsizetype>(fresh.indexOf(m_focus.shown()), 0));
+    const auto exact = m_pasts.nearestExactEvent(first);
+    m_notices.say(Severity::Warning,
+                  tr("Rank %1 %2.%3")
+                      .arg(rankText(first), differenceText(m_ranks.current(first)->view()),
+                           fresh.isEmpty() ? QString() : tr(" So may %1.").arg(rankListText(fresh))),
+                  exact ? tr("Its nearest exact place is event %1 (`go exact`).").arg(exact->value())
+                        : QString());
 }
 
 /// Starts the gdbs for past processes, and shadow replays that lay checkpoints just before the ranks' places.
@@ -101,7 +106,7 @@ void CheckpointKeeper::prepareRewind() {
         return;
     }
     for (const RankProcess* rank : m_ranks.processes()) {
-        if (rank->stopped() &&
+        if ((rank->stopped() || m_ranks.retired()) &&
             (m_ranks.processes().size() <= kMostPreparedRanks || rank->rank() == m_focus.shown())) {
             agent::AgentLink* link = m_ranks.live(rank->rank())->link();
             link->requestRewind({{"do", "warm"}});

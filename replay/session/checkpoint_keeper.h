@@ -25,8 +25,6 @@ class CheckpointKeeper : public QObject {
     void beginJob();
     void configure(agent::RankConfig& config) const;
     void watch(RankProcess* live);
-    /// Tells the user why a rewind restarts the job, and how long that will take.
-    void announceRestart(const std::vector<Target>& targets);
 
     /// The ascending events of a rank's usable checkpoints.
     [[nodiscard]] std::vector<EventIndex> checkpointEvents(RankId rank) const;
@@ -43,6 +41,7 @@ class CheckpointKeeper : public QObject {
     void changed();
 
   private:
+    void warnOfDifferences();
     void prepareRewind();
     void pruneAndWait();
 

@@ -37,7 +37,8 @@ void CommandTracker::begin(Verb verb) {
         return; // there is nothing to undo
     }
     Command command = describe(verb);
-    if (verb == Verb::Run || !m_ranks.alive()) { // undo leads back to "not started"
+    const bool canReturn = m_ranks.alive() || (m_ranks.retired() && verb != Verb::Replay);
+    if (verb == Verb::Run || !canReturn) { // undo leads back to "not started"
         command.before.assign(std::size_t(m_ranks.count()), {});
         command.shown.before.assign(std::size_t(m_ranks.count()), {});
     }

@@ -310,7 +310,7 @@ void DepartureMonitor::sayLive() {
 
 void DepartureMonitor::sayCompared() {
     const ReplayComparison now = comparison();
-    if (!now.again || !now.equal || now.compared.isEmpty()) {
+    if (!now.again || !now.equal || now.compared.isEmpty() || m_ranks.inPast()) {
         return;
     }
     m_notices.say(

@@ -47,7 +47,7 @@ void JobCommands::replay() {
         m_notices.refuse(why);
         return;
     }
-    m_operation.survey([this] {
+    m_operation.surveyToEndJob(verbName(Verb::Replay), [this] {
         m_tracker.begin(Verb::Replay);
         JobStart how;
         how.replay = true;
@@ -60,7 +60,7 @@ void JobCommands::replay() {
 }
 
 void JobCommands::kill() {
-    if (!m_ranks.alive()) {
+    if (!m_ranks.alive() && !m_ranks.retired()) {
         return;
     }
     m_order.cancel();

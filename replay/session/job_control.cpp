@@ -4,6 +4,7 @@
 #include "replay/job/launch_plan.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
+#include "replay/rewind/past_processes.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/execution_outcome.h"
 #include "replay/session/job_files.h"
@@ -24,9 +25,10 @@ namespace stopline::replay {
 JobControl::JobControl(SessionEvents& events, RankTable& ranks, RewindControl& rewind, Notices& notices,
                        const LaunchSettings& launch, ProgramIo& io, ReplayOrder& order,
                        ExecutionOutcome& outcome, TraceFollower& follower, RecordingImporter& importer,
-                       JobFiles& files)
+                       JobFiles& files, const PastProcesses& pasts)
     : m_events(events), m_ranks(ranks), m_rewind(rewind), m_notices(notices), m_launch(launch), m_io(io),
-      m_order(order), m_outcome(outcome), m_follower(follower), m_importer(importer), m_files(files) {}
+      m_order(order), m_outcome(outcome), m_follower(follower), m_importer(importer), m_files(files),
+      m_pasts(pasts) {}
 
 void JobControl::start(const JobStart& how) {
     const QPointer<Job> old = m_ranks.job();
@@ -157,6 +159,18 @@ void JobControl::listenTo(Job* started) {
             m_rewind.cancel(text);
         }
     });
+    started->setRetires([this, started] {
+        return m_ranks.job() == started && m_pasts.whyUnusable().isEmpty() &&
+               std::ranges::all_of(m_ranks.liveProcesses(), [](const RankProcess* rank) {
+                   return rank->view().place.event.value() > 0 &&
+                          !rank->link()->rewindState().checkpoints.empty();
+               });
+    });
+    connect(started, &Job::retired_, this, [this, started] {
+        if (m_ranks.job() == started) {
+            onRetired();
+        }
+    });
     connect(started, &Job::over_, this, [this, started](const QString& summary) {
         if (m_ranks.job() != started) {
             started->deleteLater();
@@ -174,12 +188,33 @@ void JobControl::listenTo(Job* started) {
     });
 }
 
+void JobControl::onRetired() {
+    std::vector<RankView> views = m_ranks.lastViews();
+    for (const RankProcess* rank : m_ranks.liveProcesses()) {
+        views[std::size_t(rank->rank().value())] = rank->view();
+    }
+    m_ranks.setLastViews(std::move(views));
+    m_files.endJob(true);
+    emit m_events.verbsChanged();
+    if (m_ranks.inPast() || m_rewind.state() != RewindControl::State::Idle) {
+        return; // the user is on the way back already
+    }
+    m_outcome.noteEnd();
+    emit over();
+    emit m_events.ranksChanged();
+    emit m_events.jobEnded(tr("all ranks have exited"));
+    emit m_events.stopped();
+}
+
 void JobControl::onOver(const QString& summary) {
     m_order.cancel();
+    const bool retired = m_ranks.job()->retired();
     m_ranks.releaseEndedJob();
     m_outcome.noteEnd();
     m_files.endJob();
-    emit over();
+    if (!retired) {
+        emit over();
+    }
     m_rewind.cancel(QStringLiteral("the job has ended: %1").arg(summary));
     emit m_events.ranksChanged();
     emit m_events.verbsChanged();

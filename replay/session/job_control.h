@@ -16,6 +16,7 @@ class JobFiles;
 class ExecutionOutcome;
 class LaunchSettings;
 class Notices;
+class PastProcesses;
 class ProgramIo;
 class RankTable;
 class RecordingImporter;
@@ -36,7 +37,8 @@ class JobControl : public QObject {
   public:
     JobControl(SessionEvents& events, RankTable& ranks, RewindControl& rewind, Notices& notices,
                const LaunchSettings& launch, ProgramIo& io, ReplayOrder& order, ExecutionOutcome& outcome,
-               TraceFollower& follower, RecordingImporter& importer, JobFiles& files);
+               TraceFollower& follower, RecordingImporter& importer, JobFiles& files,
+               const PastProcesses& pasts);
 
     /// Ends the present job, if any, and starts another.
     void start(const JobStart& how);
@@ -62,6 +64,7 @@ class JobControl : public QObject {
 
   private:
     void listenTo(Job* started);
+    void onRetired();
     void onOver(const QString& summary);
 
     SessionEvents& m_events;
@@ -75,6 +78,7 @@ class JobControl : public QObject {
     TraceFollower& m_follower;
     RecordingImporter& m_importer;
     JobFiles& m_files;
+    const PastProcesses& m_pasts;
 
     std::uint32_t m_launches = 0;
 };

@@ -64,7 +64,7 @@ void JobFiles::confirm(const std::function<void(bool)>& then) {
                                report(found, then);
                            }
                        });
-    if (!m_asker) {
+    if (!m_notices.canAsk()) {
         m_protection.flush(); // the next line of a script expects that the operation has begun
     }
 }
@@ -85,8 +85,10 @@ void JobFiles::report(const FileFindings& found, const std::function<void(bool)>
         }
         then(yes);
     };
-    if (m_asker && !fresh.isEmpty()) {
-        m_asker(shown.join(QStringLiteral("\n\n")), answer);
+    if (m_notices.canAsk() && !fresh.isEmpty()) {
+        shown.prepend(tr("Going back may run the program again."));
+        m_notices.ask({tr("Unprotected files"), shown.join(QStringLiteral("\n\n")), tr("Go Back Anyway")},
+                      answer);
         return;
     }
     for (const QString& text : shown) {

@@ -19,13 +19,8 @@ struct LoadedRecording;
 /// ones.
 class JobFiles : public QObject {
   public:
-    /// Shows a question and calls `answer` once.
-    using Asker = std::function<void(const QString& text, std::function<void(bool)> answer)>;
-
     JobFiles(const RankTable& ranks, Notices& notices, LaunchFiles& launchFiles);
 
-    /// Without an asker, unprotected files cause a warning.
-    void setAsker(Asker asker) { m_asker = std::move(asker); }
     /// Replays of a recording file never publish.
     void useRecording(const LoadedRecording& loaded);
     /// Reports changed inputs and unprotected files, each once. `then` learns whether to go back.
@@ -76,7 +71,6 @@ class JobFiles : public QObject {
     Notices& m_notices;
     LaunchFiles& m_launchFiles;
     FileProtection m_protection;
-    Asker m_asker;
     QByteArray m_settings;
     std::optional<Unloaded> m_unloaded; ///< merely viewing a recording creates no store
     std::shared_ptr<Run> m_run;

@@ -43,15 +43,20 @@ void OriginCommands::clear() {
 }
 
 Status OriginCommands::start(RankId rank, const QString& expression) {
-    if (const RankProcess* process = m_ranks.current(rank); process == nullptr || !process->stopped()) {
+    const RankProcess* process = m_ranks.current(rank);
+    const bool exited = process != nullptr && process->ended() && m_search.whyNot().isEmpty();
+    if (process == nullptr || (!process->stopped() && !exited)) {
         return Error{ErrorCode::NotStopped, rankSentence(rank, "is not stopped")};
     }
-    return m_search.begin(Verb::Origin, [this, rank, expression] {
+    const auto locate = [this, rank, expression] {
         m_inspector.callHelper(rank, -1, "origin.locate", {expression},
                                m_search.whileSearching([this, rank](const Result<QJsonValue>& found) {
                                    found ? onLocated(rank, Scalar::fromJson(found.value()))
                                          : m_search.end(found.error().text);
                                }));
+    };
+    return m_search.begin(Verb::Origin, [this, rank, exited, locate] {
+        exited ? m_search.leaveExit({rank}, locate) : locate();
     });
 }
 

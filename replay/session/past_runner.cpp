@@ -62,12 +62,34 @@ void PastRunner::onReplayEnded(RankId rank, trace::PastEnd how, const QString& w
     const bool unseen = !past->stopped() && m_verbs[rank] == Verb::Continue &&
                         std::ranges::none_of(m_breakpoints.list(), concerns);
     if (how != trace::PastEnd::Present && !unseen) {
-        fail(past, why);
+        if (how != trace::PastEnd::Gap || !crossAssignment(past)) {
+            fail(past, why);
+        }
     } else if (live == nullptr || !live->stopped() || stoppedByFailure(live->view())) {
         showPresent(rank);
     } else {
         catchUp(past);
     }
+}
+
+bool PastRunner::crossAssignment(RankProcess* past) {
+    const RankId rank = past->rank();
+    if (m_ranks.live(rank) == nullptr) {
+        return false;
+    }
+    const auto& all = m_ranks.live(rank)->link()->rewindState().checkpoints;
+    const auto next = std::ranges::find(all, trace::assignmentStop(past->link()->status().replay.calls),
+                                        &trace::CheckpointInfo::stop);
+    if (next == all.end()) {
+        return false;
+    }
+    const Target target{{EventIndex(next->event), false}, {}, StopWhy::Paused, next->stop};
+    const bool goesOn = !past->stopped() && !past->pausing();
+    RankProcess* successor = m_pasts.start(rank, target, RankArrival(*m_pasts.present(rank)));
+    successor->inheritStep(*past);
+    m_crossing[rank] = successor;
+    m_verbs[rank] = goesOn ? m_verbs[rank] : Verb::Pause;
+    return true;
 }
 
 void PastRunner::catchUp(RankProcess* past) {
@@ -110,17 +132,20 @@ void PastRunner::takeOver(RankProcess* past) {
         showPresent(rank);
         return;
     }
-    // A resume waits for insertions, so the breakpoints are in before the process runs.
-    const Verb verb = m_verbs[rank];
     live->showRunning();
     m_ranks.returnToLive(rank);
-    m_breakpoints.applyTo(live, [] {});
-    if (verb == Verb::Continue) {
-        live->letGo();
+    carryOn(live, *past);
+}
+
+void PastRunner::carryOn(RankProcess* process, const RankProcess& before) {
+    // A resume waits for insertions, so the breakpoints are in before the process runs.
+    m_breakpoints.applyTo(process, [] {});
+    if (const Verb verb = m_verbs[process->rank()]; verb == Verb::Continue) {
+        process->letGo();
     } else if (verb == Verb::RunTo) {
-        m_runToLine.takeOver(live);
+        m_runToLine.takeOver(process);
     } else {
-        live->finishStepOf(*past, verb);
+        process->finishStepOf(before, verb);
     }
 }
 
@@ -143,6 +168,17 @@ bool PastRunner::interceptStop(RankProcess* rank) {
     RankProcess* live = m_ranks.live(rank->rank());
     if (!rank->view().past || live == nullptr) {
         return false;
+    }
+    if (std::exchange(m_crossing[rank->rank()], nullptr) == rank) {
+        rank->gdb()->loadUserLibraries([](const Status&) {});
+        if (m_verbs[rank->rank()] == Verb::Pause) {
+            m_breakpoints.applyTo(rank, [] {});
+            return false;
+        }
+        rank->markStop({});
+        rank->showRunning();
+        carryOn(rank, *rank);
+        return true;
     }
     if (!live->stopped() && !live->ended()) { // the user's Pause came while the live process was catching up
         rank->showRunning();
@@ -172,8 +208,8 @@ void PastRunner::fail(RankProcess* past, const QString& why) {
     if (m_rewind.state() == RewindControl::State::Surveying) {
         return; // the rewind that follows replaces this process
     }
-    if (past->stopped() || m_pasts.settings().mode != RewindMode::Auto || m_history.done().empty() ||
-        !m_repeat) {
+    if (past->stopped() || m_notices.canAsk() || m_pasts.settings().mode != RewindMode::Auto ||
+        m_history.done().empty() || !m_repeat) {
         m_notices.say(Severity::Warning, tr("The replay has ended, because %1.").arg(why),
                       tr("Rank %1 is back in the present.").arg(rankText(past->rank())));
         showPresent(past->rank());

@@ -36,6 +36,11 @@ class PastRunner : public QObject {
     void onReplayEnded(RankId rank, trace::PastEnd how, const QString& why);
     /// Returns true if the stop of a past process is replaced by something else.
     bool interceptStop(RankProcess* rank);
+    /// Goes on from the checkpoint that the live process took after an assignment. False if there is none
+    /// here.
+    bool crossAssignment(RankProcess* past);
+    /// `process` goes on with the command that `before` was performing.
+    void carryOn(RankProcess* process, const RankProcess& before);
     void catchUp(RankProcess* past);
     void takeOver(RankProcess* past);
     /// Makes the live process current where it has been waiting.
@@ -56,6 +61,7 @@ class PastRunner : public QObject {
     RewindOperation& m_operation;
     std::map<RankId, Verb> m_verbs; ///< the last command of each rank
     std::function<void()> m_repeat;
+    std::map<RankId, QPointer<RankProcess>> m_crossing; ///< started by crossAssignment(), not resumed yet
 };
 
 } // namespace stopline::replay

@@ -82,7 +82,8 @@ void RaceChooser::takeInstead(CallRef call, CallRef send, MaybeCall insteadOf) {
         m_undoCommands.showExecution(kept->head.number);
         return;
     }
-    m_operation.survey([this, choice = *choice] { start(choice); });
+    m_operation.surveyToEndJob(QObject::tr("Taking another message"),
+                               [this, choice = *choice] { start(choice); });
 }
 
 void RaceChooser::start(const Choice& choice) {

@@ -37,6 +37,11 @@ void RankStarter::onJoined(RankProcess* rank) {
         m_rewind.active()->joined(rank);
         return;
     }
+    if (rank->view().past) { // it takes over a command, at its stop function
+        rank->release();
+        rank->letGo();
+        return;
+    }
     if (m_forJourney) { // which was cancelled before this one had come: nobody has asked for a run
         rank->keep();
         m_tracker.noteStop();

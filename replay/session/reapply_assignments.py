@@ -35,6 +35,7 @@ class Assignment:
         self.expression: str = fields["expression"]
         self.frame: int = fields["frame"]
         self.route: List[Dict[str, Any]] = fields["route"]
+        self.flag = int(gdb.parse_and_eval("&stopline_assigned"))
         gdb.set_convenience_variable(f"stopline_assigned_{self.number}", 0)
 
     def advance(self, address: int) -> None:
@@ -57,6 +58,7 @@ class Assignment:
             if with_lines:
                 with_lines[min(self.frame, len(with_lines) - 1)].select()
             gdb.parse_and_eval(self.expression)
+            gdb.selected_inferior().write_memory(self.flag, b"\1")
             self.report("")
         except gdb.error as error:
             self.report(str(error))
@@ -73,7 +75,8 @@ class Reapplier:
         self.event = 0
         self.wanted = NEVER
         self.counter = int(gdb.parse_and_eval("&stopline_watched_event"))
-        self.event_hook = Hook("stopline_event_reached", self.on_event)
+        if any(one.event or one.route for one in self.pending):
+            self.event_hook = Hook("stopline_event_reached", self.on_event)
         addresses = {stop["address"] for one in self.pending for stop in one.route}
         self.hooks = {address: Hook(f"*{address:#x}", self.on_address) for address in addresses}
         self.update()

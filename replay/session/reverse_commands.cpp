@@ -46,6 +46,17 @@ Status ReverseCommands::run(Verb verb) {
 }
 
 void ReverseCommands::searchAll(Verb verb) {
+    QVector<RankId> exited;
+    for (const RankProcess* process : m_focus.processes()) {
+        if (process->ended()) {
+            exited << process->rank();
+        }
+    }
+    if (!exited.isEmpty() && std::ranges::none_of(m_focus.processes(), &RankProcess::stopped)) {
+        m_search.leaveExit(exited, verb == Verb::ReverseContinue ? [this, verb] { searchAll(verb); }
+                                                                 : std::function<void()>());
+        return;
+    }
     m_found.clear();
     m_problems.clear();
     m_doubts.clear();

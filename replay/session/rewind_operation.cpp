@@ -1,6 +1,7 @@
 #include "replay/session/rewind_operation.h"
 
 #include "replay/describe/words.h"
+#include "replay/rewind/cuts.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/arrival_handler.h"
 #include "replay/session/command_history.h"
@@ -13,6 +14,7 @@
 #include "replay/session/notices.h"
 #include "replay/session/rank_targets.h"
 #include "replay/session/replay_order.h"
+#include "replay/session/restart_guard.h"
 #include "replay/session/session_events.h"
 #include "replay/session/session_types.h"
 
@@ -25,10 +27,10 @@ RewindOperation::RewindOperation(SessionEvents& events, RewindControl& rewind, N
                                  LaunchFiles& launchFiles, RankTargets& targets, CommandHistory& history,
                                  ReplayOrder& order, DepartureMonitor& departures, const CutPlanner& planner,
                                  CommandTracker& tracker, JobControl& jobControl, ArrivalHandler& arrivals,
-                                 JobFiles& files)
+                                 JobFiles& files, RestartGuard& guard)
     : m_events(events), m_rewind(rewind), m_notices(notices), m_launchFiles(launchFiles), m_targets(targets),
       m_history(history), m_order(order), m_departures(departures), m_planner(planner), m_tracker(tracker),
-      m_jobControl(jobControl), m_arrivals(arrivals), m_files(files) {
+      m_jobControl(jobControl), m_arrivals(arrivals), m_files(files), m_guard(guard) {
     connect(&m_rewind, &RewindControl::started, this, [this] {
         emit m_events.operationChanged();
         emit m_events.verbsChanged();
@@ -47,6 +49,8 @@ void RewindOperation::survey(std::function<void()> then) {
     if (m_launchFiles.refusesProgram()) {
         return;
     }
+    m_doneBefore = m_history.done();
+    m_undoneBefore = m_history.undone();
     m_files.confirm([this, surveyed = m_rewind.survey(std::move(then))](bool confirmed) {
         if (confirmed) {
             m_targets.refresh(surveyed);
@@ -55,6 +59,16 @@ void RewindOperation::survey(std::function<void()> then) {
         }
     });
     emit m_events.verbsChanged();
+}
+
+void RewindOperation::confirmEndOfJob(const QString& command, const std::function<void()>& then) {
+    m_guard.askForCommand(command, [this, confirmed = m_rewind.survey(then)](bool yes) {
+        yes ? confirmed() : cancelSurvey(tr("cancelled; the ranks stay where they are"));
+    });
+}
+
+void RewindOperation::surveyToEndJob(const QString& command, const std::function<void()>& then) {
+    confirmEndOfJob(command, [this, then] { survey(then); });
 }
 
 void RewindOperation::cancelSurvey(const QString& why) {
@@ -69,6 +83,8 @@ void RewindOperation::start(Verb verb, std::vector<Target> to, std::function<voi
     m_verb = verb;
     m_done = std::move(done);
     m_note.clear();
+    m_refused = false;
+    m_guard.endMove();
     m_history.close();
     moveTo(m_planner.closed(std::move(to)));
 }
@@ -111,10 +127,7 @@ QString RewindOperation::progress() const {
 
 void RewindOperation::moveTo(std::vector<Target> to) {
     emit aboutToMove();
-    const bool nowhere = std::all_of(to.begin(), to.end(), [](const Target& t) {
-        return t.place.event.value() == 0 && t.runOn.kind == RunOn::Kind::None;
-    });
-    if (nowhere) {
+    if (isNotStarted(to)) {
         notStarted();
         if (m_done) {
             std::exchange(m_done, nullptr)(true);
@@ -123,7 +136,10 @@ void RewindOperation::moveTo(std::vector<Target> to) {
         emit m_events.stopped();
         return;
     }
-    m_rewind.start(m_planner.request(std::move(to)));
+    m_goal = to;
+    RewindRequest request = m_planner.request(std::move(to));
+    request.restartReason = m_guard.agreedReason();
+    m_rewind.start(request);
 }
 
 void RewindOperation::onMoved(const RewindOutcome& outcome) {
@@ -137,14 +153,31 @@ void RewindOperation::onMoved(const RewindOutcome& outcome) {
     if (!m_note.isEmpty()) {
         text = text.isEmpty() ? m_note : m_note + QStringLiteral("; ") + text;
     }
-    m_arrivals.settle(outcome.arrivals, departed,
-                      [this, ok = outcome.ok && !departed, text, verb = m_verb] { finish(ok, text, verb); });
+    m_refused = outcome.refused;
+    m_arrivals.settle(
+        outcome.arrivals, departed,
+        [this, ok = outcome.ok && !departed, text, verb = m_verb, reason = outcome.restartReason] {
+            !reason.isEmpty() && m_guard.negotiable() ? offerRestart(reason) : finish(ok, text, verb);
+        });
+}
+
+/// The state stays Arriving meanwhile, which keeps other commands out.
+void RewindOperation::offerRestart(const QString& reason) {
+    m_guard.askForMove(reason, m_goal, [this, reason](bool yes) {
+        if (m_rewind.state() == RewindControl::State::Arriving) {
+            m_refused = !yes;
+            yes ? moveTo(m_goal) : finish(false, reason, m_verb);
+        }
+    });
 }
 
 void RewindOperation::finish(bool ok, const QString& text, Verb verb) {
     m_rewind.reset();
     if (m_done) {
         std::exchange(m_done, nullptr)(ok);
+    }
+    if (m_refused) {
+        m_history.restore(m_doneBefore, m_undoneBefore);
     }
     m_tracker.listStop();
     emit m_events.operationChanged();
@@ -155,7 +188,8 @@ void RewindOperation::finish(bool ok, const QString& text, Verb verb) {
     }
     if (!ok && !m_departures.departure()) {
         m_notices.say(Severity::Warning,
-                      QStringLiteral("%1: not every rank is at its place: %2").arg(verbName(verb), text));
+                      QStringLiteral("%1: not every rank is at its place: %2").arg(verbName(verb), text),
+                      m_refused ? tr("The job has not been re-executed.") : QString());
     }
     emit m_events.operationFinished(ok, text);
     emit m_events.stopped();

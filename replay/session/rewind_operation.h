@@ -6,6 +6,7 @@
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_view.h"
 #include "replay/rewind/rewinder.h"
+#include "replay/session/command_history.h"
 
 #include <functional>
 #include <vector>
@@ -14,7 +15,6 @@ namespace stopline::replay {
 
 class JobFiles;
 class ArrivalHandler;
-class CommandHistory;
 class CommandTracker;
 class CutPlanner;
 class DepartureMonitor;
@@ -23,6 +23,7 @@ class LaunchFiles;
 class Notices;
 class RankTargets;
 class ReplayOrder;
+class RestartGuard;
 class RewindControl;
 class SessionEvents;
 
@@ -33,14 +34,20 @@ class RewindOperation : public QObject {
     RewindOperation(SessionEvents& events, RewindControl& rewind, Notices& notices, LaunchFiles& launchFiles,
                     RankTargets& targets, CommandHistory& history, ReplayOrder& order,
                     DepartureMonitor& departures, const CutPlanner& planner, CommandTracker& tracker,
-                    JobControl& jobControl, ArrivalHandler& arrivals, JobFiles& files);
+                    JobControl& jobControl, ArrivalHandler& arrivals, JobFiles& files, RestartGuard& guard);
 
     /// Every rewind and replay starts here. Calls `then` once the ranks' places are known, unless it is
     /// refused or cancelled.
     void survey(std::function<void()> then);
+    /// Calls `then` unless the user prefers to keep the live job; see RestartGuard::askForCommand().
+    void confirmEndOfJob(const QString& command, const std::function<void()>& then);
+    /// confirmEndOfJob(), and then survey().
+    void surveyToEndJob(const QString& command, const std::function<void()>& then);
     void cancelSurvey(const QString& why);
     /// Brings the ranks to the closure of `to`. `done` learns whether they arrived, before the user does.
     void start(Verb verb, std::vector<Target> to, std::function<void(bool)> done);
+    /// The last rewind has failed and left no trace, also not in the history of commands.
+    [[nodiscard]] bool refused() const { return m_refused; }
     void cancel();
     /// Drops the rewind without a result, because the job is being replaced.
     void abandon();
@@ -55,6 +62,7 @@ class RewindOperation : public QObject {
   private:
     void moveTo(std::vector<Target> to);
     void onMoved(const RewindOutcome& outcome);
+    void offerRestart(const QString& reason);
     void finish(bool ok, const QString& text, Verb verb);
     void cancelBeforeLaunch();
     void notStarted();
@@ -72,8 +80,13 @@ class RewindOperation : public QObject {
     JobControl& m_jobControl;
     ArrivalHandler& m_arrivals;
     JobFiles& m_files;
+    RestartGuard& m_guard;
 
     Verb m_verb = Verb::Go;
+    std::vector<Target> m_goal;
+    bool m_refused = false;
+    std::vector<Command> m_doneBefore; ///< at the survey, as the next one
+    std::vector<Command> m_undoneBefore;
     QString m_search;
     QString m_note; ///< why the first attempt was repeated
     std::function<void(bool)> m_done;

@@ -1,5 +1,6 @@
 #include "replay/session/search_operation.h"
 
+#include "replay/job/countdown.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/cuts.h"
 #include "replay/rewind/past_processes.h"
@@ -10,6 +11,7 @@
 #include "replay/session/rank_focus.h"
 #include "replay/session/rewind_operation.h"
 #include "replay/session/session_events.h"
+#include "replay/session/stop_trails.h"
 #include "replay/session/travel_commands.h"
 #include "replay/session/verb_rules.h"
 
@@ -21,10 +23,10 @@ SearchOperation::SearchOperation(SessionEvents& events, const RankTable& ranks, 
                                  const PastProcesses& pasts, RankFocus& focus,
                                  const CurrentRecording& recording, const CutPlanner& planner,
                                  CommandTracker& tracker, const VerbRules& rules, RewindOperation& operation,
-                                 TravelCommands& travel)
+                                 TravelCommands& travel, StopTrails& trails)
     : m_events(events), m_ranks(ranks), m_rewind(rewind), m_pasts(pasts), m_focus(focus),
       m_recording(recording), m_planner(planner), m_tracker(tracker), m_rules(rules), m_operation(operation),
-      m_travel(travel) {
+      m_travel(travel), m_trails(trails) {
     connect(&events, &SessionEvents::operationFinished, this, &SearchOperation::onOperationFinished);
     connect(&events, &SessionEvents::jobEnded, this, [this] {
         if (m_stage == Stage::Searching) {
@@ -45,12 +47,14 @@ QString SearchOperation::whyNot() const {
 }
 
 Status SearchOperation::begin(Verb verb, const std::function<void()>& work, std::optional<RankId> whole) {
-    const bool revives = !m_ranks.anyoneLives() && m_recording.hasEvents() && !m_rules.blocked(Verb::Go) &&
+    const bool revives = !m_ranks.anyoneLives() && !m_pasts.whyUnusable().isEmpty() &&
+                         m_recording.hasEvents() && !m_rules.blocked(Verb::Go) &&
                          m_pasts.settings().mode != RewindMode::Rerun;
     if (const QString why = whyNot(); !why.isEmpty() && !revives) {
         return Error{ErrorCode::Unavailable, why};
     }
     m_verb = verb;
+    m_inHistory = false;
     m_stage = Stage::Surveying;
     ++m_serial;
     cancelQueries();
@@ -84,8 +88,46 @@ void SearchOperation::revive(const std::function<void()>& work, std::optional<Ra
     if (m_travel.refusesPlaces(to)) {
         return;
     }
-    m_stage = Stage::Reviving;
     m_tracker.begin(Verb::Go);
+    moveAndSearch(to, work);
+}
+
+void SearchOperation::leaveExit(const QVector<RankId>& ranks, const std::function<void()>& work) {
+    const auto found = std::make_shared<std::map<RankId, Target>>();
+    const Countdown answered([this, found, work] {
+        if (!work) {
+            moveTo(*found);
+            return;
+        }
+        m_rewind.cancelSurvey();
+        m_tracker.begin(m_verb);
+        m_inHistory = true;
+        moveAndSearch(presentWith(*found), work);
+    });
+    for (const RankId rank : ranks) {
+        answered.begin();
+        ask(rank, {seek::Query::Kind::LastLine}, [this, rank, found, answered](const seek::Answer& answer) {
+            if (!answer.error.empty()) {
+                end(rankSentence(rank, answer.error));
+                return;
+            }
+            (*found)[rank] = m_trails.targetOf(answer.spot, StopWhy::Step);
+            answered();
+        });
+    }
+    answered();
+}
+
+std::vector<Target> SearchOperation::presentWith(const std::map<RankId, Target>& targets) const {
+    std::vector<Target> to = m_planner.present();
+    for (const auto& [rank, target] : targets) {
+        (to.at(std::size_t(rank.value())) = target).alone = true;
+    }
+    return to;
+}
+
+void SearchOperation::moveAndSearch(const std::vector<Target>& to, const std::function<void()>& work) {
+    m_stage = Stage::Reviving;
     m_operation.start(m_verb, to, [this, work](bool arrived) {
         if (arrived) {
             QTimer::singleShot(0, this, [this, work] { whyNot().isEmpty() ? search(work) : end(whyNot()); });
@@ -129,16 +171,13 @@ void SearchOperation::moveTo(const std::map<RankId, Target>& targets) {
         end(why);
         return;
     }
-    std::vector<Target> to = m_planner.present();
-    for (const auto& [rank, target] : targets) {
-        (to.at(std::size_t(rank.value())) = target).alone = true;
-    }
+    const std::vector<Target> to = presentWith(targets);
     if (const RankId first = targets.begin()->first; !targets.contains(m_focus.shown())) {
         m_focus.get().contains(first) ? m_focus.setShown(first) : m_focus.set({first});
     }
     m_stage = Stage::Moving;
     m_rewind.cancelSurvey();
-    m_travel.travelTo(m_verb, std::move(to));
+    m_inHistory ? m_travel.travelOn(m_verb, to) : m_travel.travelTo(m_verb, to);
 }
 
 void SearchOperation::end(const QString& problem) {

@@ -13,6 +13,7 @@ class RankTable;
 class RewindControl;
 class RewindOperation;
 class SessionEvents;
+class StopTrails;
 class TravelCommands;
 class VerbRules;
 
@@ -24,13 +25,13 @@ class SearchOperation : public QObject {
     SearchOperation(SessionEvents& events, const RankTable& ranks, RewindControl& rewind,
                     const PastProcesses& pasts, RankFocus& focus, const CurrentRecording& recording,
                     const CutPlanner& planner, CommandTracker& tracker, const VerbRules& rules,
-                    RewindOperation& operation, TravelCommands& travel);
+                    RewindOperation& operation, TravelCommands& travel, StopTrails& trails);
 
     /// Why the past cannot be searched now; empty if it can.
     [[nodiscard]] QString whyNot() const;
-    /// Calls `work`, which must lead to moveTo() or end(). If the job has ended, it is first re-executed up
-    /// to its last calls.
-    /// The rank `whole` then runs to its exit, if another one can keep the job alive.
+    /// Calls `work`, which must lead to moveTo() or end(). If the job has ended without checkpoints, it is
+    /// first re-executed up to its last calls. The rank `whole` then runs to its exit, if another one can
+    /// keep the job alive.
     Status begin(Verb verb, const std::function<void()>& work, std::optional<RankId> whole = {});
     [[nodiscard]] bool active() const { return m_stage != Stage::Idle; }
     /// Of the last operation.
@@ -46,6 +47,9 @@ class SearchOperation : public QObject {
         };
     }
     void ask(RankId rank, const seek::Query& query, const SeekClient::Handler& handler);
+    /// During a search: takes ranks that have exited to the last line of their program, where gdb can look at
+    /// them. The search then goes on with `work`, or ends there if that is empty.
+    void leaveExit(const QVector<RankId>& ranks, const std::function<void()>& work);
     /// The other ranks stay where they are. One of these becomes the shown rank.
     void moveTo(const std::map<RankId, Target>& targets);
     /// Without a move. An empty `problem` means success.
@@ -57,6 +61,8 @@ class SearchOperation : public QObject {
   private:
     enum class Stage { Idle, Surveying, Reviving, Searching, Moving };
     void revive(const std::function<void()>& work, std::optional<RankId> whole);
+    void moveAndSearch(const std::vector<Target>& to, const std::function<void()>& work);
+    [[nodiscard]] std::vector<Target> presentWith(const std::map<RankId, Target>& targets) const;
     void search(const std::function<void()>& work);
     void showProgress(const QString& text);
     void cancelQueries();
@@ -73,6 +79,8 @@ class SearchOperation : public QObject {
     const VerbRules& m_rules;
     RewindOperation& m_operation;
     TravelCommands& m_travel;
+    StopTrails& m_trails;
+    bool m_inHistory = false; ///< the operation has moved ranks before its search
     Stage m_stage = Stage::Idle;
     Verb m_verb = Verb::ReverseStep;
     quint64 m_serial = 0;

@@ -89,6 +89,9 @@ const OrderMarks* Session::orderMarks() const {
 }
 
 void Session::openRecording(const QString& file) {
+    if (!m_parts->ranks.alive()) {
+        m_parts->jobControl.end(); // one that keeps its checkpoints
+    }
     m_parts->importer.open(file);
 }
 

@@ -36,13 +36,11 @@ void SessionParts::addRewinders() {
     ReExecution::Services services;
     services.recording = [this]() -> const Recording& { return recording.get(); };
     services.restartJob = [this](const std::vector<Target>& to) {
-        checkpoints.announceRestart(to);
+        restartGuard.announce(rewind.fallbackReasons().value(0), to);
         jobControl.start({true, to, [this] { order.sayThreads(); }});
     };
     services.close = [this](std::vector<Target> to) { return planner.closed(std::move(to)); };
-    services.mayRestart = [this] {
-        return pasts.settings().mode != RewindMode::Checkpoint || !ranks.anyoneLives();
-    };
+    services.mayRestart = [this] { return restartGuard.allows(); };
     services.clearBreakpoints = [this](RankProcess* rank, std::function<void()> done) {
         breakpoints.clearFrom(rank, std::move(done));
     };
@@ -100,10 +98,7 @@ void SessionParts::connectJob() {
     QObject::connect(&jobControl, &JobControl::rankAdded, &jobFiles, &JobFiles::watch);
     QObject::connect(&jobControl, &JobControl::rankAdded, &router, &RankRouter::addLive);
     QObject::connect(&jobControl, &JobControl::rankAdded, &checkpoints, &CheckpointKeeper::watch);
-    QObject::connect(&assignments, &AssignmentLog::applied, [this](RankId rank) {
-        pasts.distrust(QObject::tr("a variable has been assigned to"),
-                       pasts.mustRerun() || pasts.process(rank) != nullptr);
-    });
+    QObject::connect(&assignments, &AssignmentLog::changedLive, &trails, &StopTrails::noteAssignment);
     QObject::connect(&jobControl, &JobControl::ending, [this] { starter.endJob(); });
     QObject::connect(&jobControl, &JobControl::over, [this] {
         trimmer.flush();

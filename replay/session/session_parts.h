@@ -47,6 +47,7 @@
 #include "replay/session/recording_opener.h"
 #include "replay/session/recording_setup.h"
 #include "replay/session/replay_order.h"
+#include "replay/session/restart_guard.h"
 #include "replay/session/reverse_commands.h"
 #include "replay/session/rewind_operation.h"
 #include "replay/session/run_control.h"
@@ -100,7 +101,7 @@ class SessionParts {
     RecordedValues values;
     DepartureMonitor departures{ranks, rewind, notices, recording, sources, order, values};
     ExecutionStore executions{events, recording, sources};
-    AssignmentLog assignments{notices, targets, executions};
+    AssignmentLog assignments{pasts, notices, targets, executions};
     EndMonitor ends{ranks, recording, departures};
     ExecutionOutcome outcome{ranks, views, departures, executions};
     ExecutionSnapshots snapshots{ranks, launch, recording, sources, io, values, departures};
@@ -122,12 +123,13 @@ class SessionParts {
     ExternalJob external{events, ranks, notices, launch, focus, router, setup};
     RecordingImporter importer{events, ranks, notices,     launch, recording,
                                opener, io,    launchFiles, values, setup};
-    JobControl jobControl{events, ranks,   rewind,   notices,  launch,  io,
-                          order,  outcome, follower, importer, jobFiles};
+    JobControl jobControl{events, ranks,   rewind,   notices,  launch,   io,
+                          order,  outcome, follower, importer, jobFiles, pasts};
     VerbRules rules{ranks, rewind, launch, focus, recording, opener, history, selection, order, planner};
     ArrivalHandler arrivals{ranks, breakpoints, targets, locator};
-    RewindOperation operation{events,     rewind,  notices, launchFiles, targets,  history, order,
-                              departures, planner, tracker, jobControl,  arrivals, jobFiles};
+    RestartGuard restartGuard{ranks, pasts, notices, recording};
+    RewindOperation operation{events,     rewind,  notices, launchFiles, targets,  history,  order,
+                              departures, planner, tracker, jobControl,  arrivals, jobFiles, restartGuard};
     ExecutionSwitcher switcher{events,  ranks,     recording, views, history,  executions,
                                outcome, snapshots, follower,  setup, importer, jobControl};
     DepartureHandler departureHandler{events,      ranks,      rewind,   notices,
@@ -143,8 +145,8 @@ class SessionParts {
     RunControl runControl{events,  ranks,     rewind,  notices, focus,     targets,
                           tracker, runToLine, starter, rules,   operation, pastRunner};
     StopTrails trails{ranks, rewind, pasts, recording, breakpoints, targets};
-    SearchOperation search{events,  ranks,   rewind, pasts,     focus, recording,
-                           planner, tracker, rules,  operation, travel};
+    SearchOperation search{events,  ranks,   rewind, pasts,     focus,  recording,
+                           planner, tracker, rules,  operation, travel, trails};
     ReverseCommands reverse{notices, focus, breakpoints, trails, rules, search};
     OriginCommands origin{ranks, recording, targets, trails, follower, inspector, search};
     OutputMoments outputMoments{events, ranks, notices, trails, search};

@@ -40,6 +40,12 @@ void StopTrails::beginJob() {
     m_used = false;
 }
 
+void StopTrails::noteAssignment(RankId rank, quint64 stop) {
+    if (const auto current = m_current.find(rank); current != m_current.end()) {
+        current->second->clue.assignedStop = stop;
+    }
+}
+
 void StopTrails::onRemembered(RankId rank, const Target& target, bool byRewind) {
     RankProcess* process = m_ranks.current(rank);
     if (m_pasts.settings().mode == RewindMode::Rerun || m_ranks.isExternal() || process == nullptr ||

@@ -24,6 +24,8 @@ class StopTrails : public QObject {
                const RankTargets& targets);
 
     void beginJob();
+    /// The checkpoint of the rank's present stop, which has this number, will contain an assignment.
+    void noteAssignment(RankId rank, quint64 stop);
     /// Of a stopped process.
     void trailOf(RankProcess* rank, const ResultHandler<seek::Trail>& handler) const;
     /// Makes a result of the seeker a stop that a rewind can go to.
@@ -53,8 +55,8 @@ class StopTrails : public QObject {
     const BreakpointTable& m_breakpoints;
     std::shared_ptr<std::deque<Stop>> m_stops =
         std::make_shared<std::deque<Stop>>(); ///< late answers keep it
-    std::map<quint64, const Stop*> m_numbered;
-    std::map<RankId, const Stop*> m_current;
+    std::map<quint64, Stop*> m_numbered;
+    std::map<RankId, Stop*> m_current;
     bool m_used = false; ///< the seeker has found a stop in this job
 };
 

@@ -18,10 +18,27 @@
 
 namespace stopline::replay {
 
+namespace {
+
+/// By rank, of those that may differ from the live run.
+std::map<std::size_t, EventIndex> exactPlaces(const RankViews& views, const PastProcesses& pasts) {
+    std::map<std::size_t, EventIndex> places;
+    for (std::size_t i = 0, count = views.places().size(); i < count; ++i) {
+        const RankId rank{int(i)};
+        if (const auto event = pasts.nearestExactEvent(rank);
+            event && !views.view(rank).difference.isEmpty()) {
+            places.emplace(i, *event);
+        }
+    }
+    return places;
+}
+
+} // namespace
+
 TravelCommands::TravelCommands(Notices& notices, RankFocus& focus, const RankViews& views,
                                CommandHistory& history, const StoplineSelection& selection,
                                const CutPlanner& planner, CommandTracker& tracker, const VerbRules& rules,
-                               RewindOperation& operation, const PastProcesses& pasts)
+                               RewindOperation& operation, PastProcesses& pasts)
     : m_notices(notices), m_focus(focus), m_views(views), m_history(history), m_selection(selection),
       m_planner(planner), m_tracker(tracker), m_rules(rules), m_operation(operation), m_pasts(pasts) {}
 
@@ -62,7 +79,31 @@ void TravelCommands::present() {
             }
             to[i].alone = true;
         }
+        m_pasts.discardChanges();
         travelTo(Verb::Present, to);
+    });
+}
+
+QString TravelCommands::whyNotExact() const {
+    if (m_rules.blocked(Verb::Go)) {
+        return m_rules.whyNot(Verb::Go);
+    }
+    return exactPlaces(m_views, m_pasts).empty()
+               ? QObject::tr("no rank is marked as differing from the live run")
+               : QString();
+}
+
+void TravelCommands::goExact() {
+    if (const QString why = whyNotExact(); !why.isEmpty()) {
+        m_notices.refuse(why);
+        return;
+    }
+    m_operation.survey([this] {
+        std::vector<Target> to = m_planner.present();
+        for (const auto& [rank, event] : exactPlaces(m_views, m_pasts)) {
+            to[rank] = {{event, false}, {}, StopWhy::Stopline, 0, true};
+        }
+        travelTo(Verb::Go, to);
     });
 }
 
@@ -112,6 +153,10 @@ bool TravelCommands::refusesPlaces(const std::vector<Target>& to) {
 
 void TravelCommands::travelTo(Verb verb, std::vector<Target> to) {
     m_tracker.begin(verb);
+    travelOn(verb, std::move(to));
+}
+
+void TravelCommands::travelOn(Verb verb, std::vector<Target> to) {
     m_operation.start(verb, std::move(to), [this](bool) { m_history.setLastResult(m_views.places()); });
 }
 

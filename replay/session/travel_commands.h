@@ -26,13 +26,16 @@ class TravelCommands {
   public:
     TravelCommands(Notices& notices, RankFocus& focus, const RankViews& views, CommandHistory& history,
                    const StoplineSelection& selection, const CutPlanner& planner, CommandTracker& tracker,
-                   const VerbRules& rules, RewindOperation& operation, const PastProcesses& pasts);
+                   const VerbRules& rules, RewindOperation& operation, PastProcesses& pasts);
 
     void go();
     void rollback();
     void forward();
     /// Returns all ranks to their live processes.
     void present();
+    /// Takes each rank that may differ from the live run to its nearest exact place.
+    void goExact();
+    [[nodiscard]] QString whyNotExact() const;
     /// Moves only the point's rank to the point.
     void goAlone();
     [[nodiscard]] QString whyNotAlone() const;
@@ -41,6 +44,8 @@ class TravelCommands {
     bool refusesPlaces(const std::vector<Target>& to);
     /// Starts a rewind that can be undone. Call it at the end of a survey.
     void travelTo(Verb verb, std::vector<Target> to);
+    /// The same as a further leg of the last command.
+    void travelOn(Verb verb, std::vector<Target> to);
 
   private:
     void oneCall(Verb verb);
@@ -54,7 +59,7 @@ class TravelCommands {
     CommandTracker& m_tracker;
     const VerbRules& m_rules;
     RewindOperation& m_operation;
-    const PastProcesses& m_pasts;
+    PastProcesses& m_pasts;
 };
 
 } // namespace stopline::replay

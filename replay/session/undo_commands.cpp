@@ -21,6 +21,22 @@
 
 namespace stopline::replay {
 
+namespace {
+
+void surveyFor(RewindOperation& operation, Verb verb, const Command& command,
+               const std::function<void()>& then) {
+    if (command.execution != 0) {
+        operation.surveyToEndJob(QObject::tr("%1 leads to another execution, and").arg(verbName(verb)), then);
+    } else if (isNotStarted(command.before)) {
+        operation.surveyToEndJob(
+            QObject::tr("%1 leads to the time before the launch, and").arg(verbName(verb)), then);
+    } else {
+        operation.survey(then);
+    }
+}
+
+} // namespace
+
 UndoCommands::UndoCommands(SessionEvents& events, const RankTable& ranks, Notices& notices,
                            BreakpointTable& breakpoints, CommandHistory& history,
                            const ExecutionStore& executions, const CutPlanner& planner,
@@ -35,7 +51,7 @@ void UndoCommands::undo() {
         m_notices.refuse(why);
         return;
     }
-    m_operation.survey([this] {
+    surveyFor(m_operation, Verb::Undo, m_history.done().back(), [this] {
         if (m_history.done().back().execution != 0) {
             undoChoice();
             return;
@@ -52,7 +68,7 @@ void UndoCommands::redo() {
         m_notices.refuse(why);
         return;
     }
-    m_operation.survey([this] {
+    surveyFor(m_operation, Verb::Redo, m_history.undone().back(), [this] {
         if (m_history.undone().back().execution != 0) {
             redoChoice();
             return;
@@ -61,7 +77,7 @@ void UndoCommands::redo() {
             return;
         }
         Command present = m_tracker.describe(Verb::Redo);
-        if (!m_ranks.alive()) {
+        if (!m_ranks.alive() && !m_ranks.retired()) {
             present.before.assign(std::size_t(m_ranks.count()), {});
         }
         returnTo(Verb::Redo, m_history.redo(present));
@@ -87,17 +103,22 @@ void UndoCommands::showExecution(int number) {
         m_notices.refuse(m_rules.whyNot(Verb::Replay));
         return;
     }
-    m_switcher.switchTo(number);
-    emit m_events.operationFinished(
-        true,
-        QObject::tr("Execution %1 is shown; Replay run, or Go to stopline, executes it again").arg(number));
+    m_operation.confirmEndOfJob(QObject::tr("Showing another execution"), [this, number] {
+        m_switcher.switchTo(number);
+        emit m_events.operationFinished(
+            true, QObject::tr("Execution %1 is shown; Replay run, or Go to stopline, executes it again")
+                      .arg(number));
+    });
 }
 
 void UndoCommands::returnTo(Verb verb, const Command& command) {
     std::vector<Target> to = command.before;
     to.resize(std::size_t(m_ranks.count()));
-    m_operation.start(verb, std::move(to),
-                      [this, hits = command.hits](bool) { m_breakpoints.setHitCounts(hits); });
+    m_operation.start(verb, std::move(to), [this, hits = command.hits](bool) {
+        if (!m_operation.refused()) {
+            m_breakpoints.setHitCounts(hits);
+        }
+    });
 }
 
 void UndoCommands::undoChoice() {

@@ -102,7 +102,7 @@ QString VerbRules::whyNot(Verb verb) const {
     case Verb::Replay:
         return m_recording.hasEvents() ? QString() : QStringLiteral("nothing is recorded yet");
     case Verb::Kill:
-        return m_ranks.alive() ? QString() : QStringLiteral("there is no job");
+        return m_ranks.alive() || m_ranks.retired() ? QString() : QStringLiteral("there is no job");
     case Verb::Pause:
         if (!m_ranks.alive()) {
             return QStringLiteral("there is no job");
@@ -123,6 +123,10 @@ QString VerbRules::whyNot(Verb verb) const {
     case Verb::ReverseNext:
     case Verb::ReverseFinish:
     case Verb::ReverseContinue:
+        if (any([](RankProcess* r) { return r->view().phase == RankPhase::Exited; })) {
+            return {};
+        }
+        [[fallthrough]];
     case Verb::Continue:
     case Verb::StepOver:
     case Verb::StepInto:

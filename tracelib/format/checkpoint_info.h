@@ -38,10 +38,17 @@ struct CheckpointInfo {
     std::uint64_t event = 0;
     std::uint64_t stop = 0; ///< the debugger's number of the stop
     LogPosition position;
-    TimeNs time = 0;           ///< execution time
-    std::uint64_t bytes = 0;   ///< private memory, the most that the checkpoint can come to occupy
-    std::uint64_t inexact = 0; ///< 1: taken by a past process that may differ from the live run
+    TimeNs time = 0;                   ///< execution time
+    std::uint64_t bytes = 0;           ///< private memory, the most that the checkpoint can come to occupy
+    std::uint32_t assignments = 0;     ///< of the user, that it contains
+    std::uint16_t afterAssignment = 0; ///< 1: no earlier checkpoint can stand in for it
+    std::uint16_t inexact = 0;         ///< 1: taken by a past process that may differ from the live run
 };
+
+/// The stop number of the checkpoint that follows an assignment, in the call with this serial number.
+[[nodiscard]] constexpr std::uint64_t assignmentStop(std::uint64_t call) {
+    return std::uint64_t{1} << 62 | call;
+}
 
 /// How a replay ended.
 enum class PastEnd : std::uint32_t {

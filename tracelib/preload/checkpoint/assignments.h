@@ -1,0 +1,38 @@
+// The user's assignments to the program's variables. No replay can repeat one, so the live process takes a
+// checkpoint at its next call, and replays from earlier checkpoints end there.
+#pragma once
+
+#include "tracelib/format/fidelity.h"
+
+/// gdb sets it after an assignment.
+extern "C" __attribute__((visibility("hidden"))) volatile int stopline_assigned;
+
+namespace stopline::preload {
+
+class Assignments {
+  public:
+    /// For the live process: enters a new assignment into the table. True while its checkpoint is due.
+    bool publish(trace::AssignmentTable& table, trace::AssignmentTable::Entry place) {
+        if (stopline_assigned != 0) [[unlikely]] {
+            add(table, place);
+        }
+        return m_due;
+    }
+    void checkpointTaken() { m_due = false; }
+    /// The number that this process contains.
+    [[nodiscard]] std::uint32_t count() const { return m_count; }
+    /// The first one that this process lacks, or null.
+    [[nodiscard]] const trace::AssignmentTable::Entry* next(const trace::AssignmentTable& table) const {
+        return m_count < table.count.load(std::memory_order_acquire)
+                   ? &table.entries[std::min(m_count, trace::AssignmentTable::kEntries - 1)]
+                   : nullptr;
+    }
+
+  private:
+    void add(trace::AssignmentTable& table, trace::AssignmentTable::Entry place);
+
+    std::uint32_t m_count = 0;
+    bool m_due = false;
+};
+
+} // namespace stopline::preload
