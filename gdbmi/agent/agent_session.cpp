@@ -116,6 +116,9 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
     m_child = rank.pid;
     m_childFd = openPidfd(m_child);
     m_outputs = rank.outputs;
+    if (m_rewind) {
+        m_rewind->output().connect(m_outputs);
+    }
     if (rank.notice) {
         fault(*rank.notice);
     }
@@ -374,6 +377,9 @@ bool Session::readOutput(OutputPipe& output) {
     const ssize_t got = ::read(output.fd, buffer.data() + 1, buffer.size() - 1);
     if (got > 0) {
         m_window.send(Channel::Output, std::string_view(buffer.data(), static_cast<std::size_t>(got) + 1));
+        if (m_rewind) {
+            m_rewind->output().append(output.stream, {buffer.data() + 1, static_cast<std::size_t>(got)});
+        }
         return true;
     }
     if (got < 0 && (errno == EAGAIN || errno == EINTR)) {

@@ -27,6 +27,9 @@ void Session::readWindow() {
         m_leaving = Leaving::WindowGone;
         return;
     }
+    if (m_rewind && !m_record) {
+        m_rewind->output().complete(m_outputs, m_rankEnded ? 0 : rankPid());
+    }
     Frame frame;
     while (m_window.next(frame)) {
         if (m_rewind) {

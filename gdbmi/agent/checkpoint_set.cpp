@@ -146,12 +146,12 @@ PastWay CheckpointSet::restore(ReplayProcess& process, std::uint64_t event, std:
         process.replay().holdEvent = event;
         // A polling loop has many checkpoints at one event, so they are told apart by their calls.
         const auto nearness = [call = inCall->second](const CheckpointInfo& one) {
-            return one.position.calls < call ? one.position.calls + 1 : 0;
+            return std::pair(one.position.calls < call ? one.position.calls + 1 : 0, one.assignments);
         };
         const auto nearest = std::ranges::max_element(m_infos, {}, nearness);
         const auto atEvent = nearestCheckpoint(m_infos, event);
         const bool isAtEvent = atEvent && m_infos[*atEvent].position.calls == inCall->second;
-        if (!isAtEvent && nearest != m_infos.end() && nearness(*nearest) != 0 &&
+        if (!isAtEvent && nearest != m_infos.end() && nearness(*nearest).first != 0 &&
             start(process, static_cast<std::size_t>(nearest - m_infos.begin()))) {
             return PastWay::Call;
         }

@@ -41,7 +41,7 @@ void PastSession::obey(const Fields& command) {
     }
 }
 
-void PastSession::update() {
+void PastSession::update(const OutputCopy& liveOutput) {
     constexpr std::int64_t kCheckIntervalNs = 100'000'000;
     const std::string output = m_gdb.receive();
     const bool checks = monotonicNs() > m_lastCheck + kCheckIntervalNs;
@@ -51,6 +51,13 @@ void PastSession::update() {
     }
     const trace::MappingHeader& header = m_process->header();
     const trace::ReplayControl& replay = m_process->replay();
+    if (output.find("*stopped") != std::string::npos) {
+        liveOutput.check(*m_process);
+        // The library does not notice that the user runs on from a restored stop.
+        if (m_way == PastWay::Stop && replay.interactive.load() != 0 && replay.nearAssignment.load() != 0) {
+            m_process->noteDifference(trace::kLacksAssignment);
+        }
+    }
     trace::PastEnd ended = m_process->ended();
     // When gdb dies, the process can run to the end of its log before the agent hears of that.
     const bool hasHeld = header.stopCount.load() != trace::kMaxStops;

@@ -3,6 +3,7 @@
 
 #include "gdbmi/agent/agent_connection.h"
 #include "gdbmi/agent/checkpoint_set.h"
+#include "gdbmi/agent/output_copy.h"
 #include "gdbmi/agent/past_gdb.h"
 
 #include <memory>
@@ -20,7 +21,7 @@ class PastSession {
 
     void handle(const Frame& frame);
     /// Reports the state, then relays gdb's output.
-    void update();
+    void update(const OutputCopy& liveOutput);
 
   private:
     void obey(const Fields& command);

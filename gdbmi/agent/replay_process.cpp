@@ -73,9 +73,16 @@ void ReplayProcess::fail(const std::string& reason) const {
     }
 }
 
+void ReplayProcess::noteDifference(const char* cause) {
+    if (!difference()) {
+        m_difference.emplace().event = header().eventCount.load();
+        std::snprintf(m_difference->cause, sizeof m_difference->cause, "%s", cause);
+    }
+}
+
 std::optional<trace::Difference> ReplayProcess::difference() const {
-    if (replay().differs.load() == 0) {
-        return std::nullopt;
+    if (m_difference || replay().differs.load() == 0) {
+        return m_difference;
     }
     trace::Difference found = replay().difference;
     found.cause[sizeof found.cause - 1] = '\0'; // the program can overwrite the block

@@ -33,11 +33,14 @@ class ReplayProcess {
 
     [[nodiscard]] pid_t pid() const { return m_pid; }
     [[nodiscard]] trace::PastEnd ended() const { return replay().ended.load(); }
+    /// For a difference that the library has not seen yet. The cause completes "rank N ...".
+    void noteDifference(const char* cause);
     /// Set if the process may differ from the live run.
     [[nodiscard]] std::optional<trace::Difference> difference() const;
 
   private:
     SharedBlock<trace::PastControl> m_control{"stopline-past"};
+    std::optional<trace::Difference> m_difference;
     pid_t m_pid = 0;
     std::int64_t m_cpuTime = 0;
     std::int64_t m_progressTime = 0;

@@ -197,7 +197,7 @@ void RewindService::update() {
         m_window.send(Channel::Data, answer);
     }
     if (m_past) {
-        m_past->update();
+        m_past->update(m_output);
     } else {
         std::ignore = m_gdb.receive();
     }

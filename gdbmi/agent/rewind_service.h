@@ -27,6 +27,7 @@ class RewindService {
     void reaped(pid_t pid, int status);
     [[nodiscard]] pollfd wait() const { return m_gdb.wait(); }
     [[nodiscard]] pollfd waitForSeeker() const { return m_seeker.wait(); }
+    [[nodiscard]] OutputCopy& output() { return m_output; }
     /// State fields of the live rank.
     [[nodiscard]] Fields progress() const;
 
@@ -59,6 +60,7 @@ class RewindService {
     CheckpointSet m_checkpoints;
     PastGdb m_gdb;
     SeekerProcess m_seeker;
+    OutputCopy m_output{m_control};
     std::unique_ptr<PastSession> m_past;
     std::unique_ptr<ReplayProcess> m_shadow;
     std::list<Regenerator> m_regenerators;

@@ -42,9 +42,10 @@ std::optional<std::uint64_t> numberInFile(const std::string& path, const std::st
 std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoints,
                                         const RetentionLimits& limits) {
     constexpr std::size_t kMostPinned = 64;
+    constexpr std::size_t kMostAssigned = 16;
     constexpr std::size_t kFewest = 4; ///< below this, the oldest history goes instead of being thinned out
     constexpr std::uint64_t kAfterInit = 2;
-    std::vector<std::size_t> periodic, pinned, stops, replayed;
+    std::vector<std::size_t> periodic, pinned, stops, replayed, assigned;
     std::uint64_t bytes = 0;
     for (std::size_t i = 0; i < checkpoints.size(); ++i) {
         const CheckpointInfo& one = checkpoints[i];
@@ -53,7 +54,9 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
             return i;
         }
         bytes += one.bytes;
-        if (one.kind == trace::CheckpointKind::AtStop) {
+        if (one.afterAssignment != 0) {
+            assigned.push_back(i);
+        } else if (one.kind == trace::CheckpointKind::AtStop) {
             stops.push_back(i);
         } else if (one.replayed != 0) {
             replayed.push_back(i);
@@ -67,6 +70,9 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
     }
     if (stops.size() > (tooLarge ? 1 : limits.stops)) {
         return stops.front();
+    }
+    if (assigned.size() > kMostAssigned) {
+        return assigned.front();
     }
     if (periodic.size() > (tooLarge ? kFewest : std::max(limits.periodic, kFewest))) {
         return leastMissed(checkpoints, periodic);
@@ -83,7 +89,9 @@ std::uint64_t firstReachableEvent(const CheckpointInfo& checkpoint) {
 
 std::optional<std::size_t> nearestCheckpoint(std::span<const CheckpointInfo> checkpoints,
                                              std::uint64_t event) {
-    const auto progress = [](const CheckpointInfo& one) { return std::pair(one.position.calls, one.time); };
+    const auto progress = [](const CheckpointInfo& one) {
+        return std::tuple(one.position.calls, one.assignments, one.inexact == 0, one.time);
+    };
     std::optional<std::size_t> best;
     for (std::size_t i = 0; i < checkpoints.size(); ++i) {
         if (firstReachableEvent(checkpoints[i]) <= event &&

@@ -207,7 +207,7 @@ void JobFiles::endJob(bool keepsLayer) {
         m_run->publishes = false;
     }
     keepsLayer ? m_protection.finishRun() : m_protection.endRun();
-    if (!m_asker) {
+    if (!m_notices.canAsk()) {
         m_protection.flush(); // the next line of a script may use the files
     }
 }

@@ -78,7 +78,7 @@ bool PastRunner::crossAssignment(RankProcess* past) {
         return false;
     }
     const auto& all = m_ranks.live(rank)->link()->rewindState().checkpoints;
-    const auto next = std::ranges::find(all, trace::assignmentStop(past->link()->status().replay.calls),
+    const auto next = std::ranges::find(all, trace::assignmentStop(past->link()->status().replay.calls + 1),
                                         &trace::CheckpointInfo::stop);
     if (next == all.end()) {
         return false;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tracelib/format/checkpoint_info.h"
+#include "tracelib/format/fidelity.h"
 #include "tracelib/format/mapping.h"
 #include "tracelib/format/probe_control.h"
 
@@ -58,22 +59,25 @@ struct Difference {
 
 /// State of one replay.
 struct ReplayControl {
-    LogPosition end;                        // A
-    std::uint64_t holdAtCall;               // A: holds in this call; 0: none
-    std::uint64_t holdEvent;                // A: at this event of that call
-    std::uint64_t lastEvent;                // A: a background replay exits at this event; 0: none
-    std::uint32_t laysCheckpoints;          // A: 1: ever closer together on the way to the last event
-    std::uint32_t ignoresSends;             // A: 1: a rank that runs alone may send other data
-    std::int32_t sendsDescriptor;           // A: file to append each SentMessage to; 0: none
-    std::uint32_t awaitsContents;           // A: 1: a missing message is being regenerated
-    std::atomic<std::uint32_t> interactive; // A: futex word, 1 once the user runs the process
-    std::atomic<std::uint64_t> calls;       // L: completed
-    std::atomic<std::uint32_t> inCall;      // L
-    std::atomic<std::uint64_t> awaited;     // L: content position + 1 of the message that it waits for
-    std::atomic<PastEnd> ended;             // L
-    char reason[512];                       // L, before `ended`
-    std::atomic<std::uint32_t> differs;     // L
-    Difference difference;                  // L, before `differs`
+    LogPosition end;                           // A
+    std::uint64_t holdAtCall;                  // A: holds in this call; 0: none
+    std::uint64_t holdEvent;                   // A: at this event of that call
+    std::uint64_t lastEvent;                   // A: a background replay exits at this event; 0: none
+    std::uint32_t laysCheckpoints;             // A: 1: ever closer together on the way to the last event
+    std::uint32_t ignoresSends;                // A: 1: a rank that runs alone may send other data
+    std::int32_t sendsDescriptor;              // A: file to append each SentMessage to; 0: none
+    std::uint32_t awaitsContents;              // A: 1: a missing message is being regenerated
+    std::atomic<std::uint32_t> interactive;    // A: futex word, 1 once the user runs the process
+    std::atomic<std::uint64_t> calls;          // L: completed
+    std::atomic<std::uint32_t> inCall;         // L
+    std::atomic<std::uint64_t> awaited;        // L: content position + 1 of the message that it waits for
+    std::atomic<PastEnd> ended;                // L
+    char reason[512];                          // L, before `ended`
+    std::atomic<std::uint32_t> differs;        // L
+    Difference difference;                     // L, before `differs`
+    std::atomic<std::uint32_t> nearAssignment; // L: 1: one that it lacks was made before its next call ends
+    std::uint64_t shownThread; // seeker: pointer of the worker at whose stop a checkpoint is taken
+    OutputCursor output[LiveOutput::kStreams]; // L
     ProbeControl probe;
     CheckpointSlot ownSlot; // for a checkpoint that only the seeker knows
 };
@@ -101,14 +105,17 @@ struct DataControl {
     std::int32_t seeker;                       // A: pid
     std::atomic<std::uint64_t> cancelledQuery; // A: the seeker gives up all queries up to this one
 
-    std::atomic<std::uint32_t> claimed;   // L
-    std::atomic<std::uint64_t> calls;     // L: stored after the streams' lengths
-    std::atomic<std::uint32_t> inCall;    // L
-    std::atomic<DataLimit> limit;         // L or A: the log has ended
-    std::atomic<std::int32_t> diskError;  // L or A: errno
-    std::atomic<DataLimit> refusal;       // L: why the last checkpoint was not taken
-    std::int32_t mpiThreads[kMpiThreads]; // L: threads started by MPI_Init; a past process lacks them
-    ReplayControl replay;                 // of a rank that runs alone
+    std::atomic<std::uint32_t> claimed;      // L
+    std::atomic<std::uint64_t> calls;        // L: stored after the streams' lengths
+    std::atomic<std::uint32_t> inCall;       // L
+    std::atomic<DataLimit> limit;            // L or A: the log has ended
+    std::atomic<std::int32_t> diskError;     // L or A: errno
+    std::atomic<DataLimit> refusal;          // L: why the last checkpoint was not taken
+    std::int32_t mpiThreads[kMpiThreads];    // L: threads started by MPI_Init; a past process lacks them
+    ReplayControl replay;                    // of a rank that runs alone
+    std::atomic<std::uint32_t> unrepeatable; // L: 1: a replay has differed from the live run
+    AssignmentTable assignments;
+    LiveOutput output;
     CheckpointSlot slots[kSlots];
     StreamRing streams[kDataStreams];
 };

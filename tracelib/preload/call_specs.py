@@ -185,7 +185,8 @@ def spec(name: str, arguments: Arguments, events: str, result: str = "int") -> s
 def begin_lines(name: str, arguments: Arguments, result: str = "int") -> list[str]:
     """The part of an entry point that precedes the call. It returns if the call is replayed."""
     words = "".join(f", {argument}" for _, argument in arguments)
-    lines = [f"    const bool logged = replayLayer.concerns(kSpec_{name}.events);",
+    concerns = "concernsAbort()" if name == "Abort" else f"concerns(kSpec_{name}.events)"
+    lines = [f"    const bool logged = replayLayer.{concerns};",
              f"    if (logged && replayLayer.begin(kSpec_{name}, __builtin_return_address(0){words})) {{",
              f"        return fromWord<{result}>(replayLayer.result());",
              "    }"]

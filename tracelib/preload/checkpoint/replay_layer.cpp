@@ -92,10 +92,47 @@ void ReplayLayer::calledByOtherThread(Events events) {
     }
 }
 
+bool ReplayLayer::concernsAbort() {
+    if (&thread == m_thread) {
+        return concerns(Events::Call);
+    }
+    if (replays()) { // the main thread may have made further calls before the live worker came here
+        for (const timespec pause{0, 1'000'000}; m_replay->calls.load() < m_replay->end.calls;) {
+            kernel(SYS_nanosleep, &pause, 0);
+        }
+        m_replayer.end(PastEnd::Present, "calls MPI_Abort");
+    }
+    return false;
+}
+
+void ReplayLayer::checkAssignments(bool runs) {
+    const auto* next = m_assignments.next(m_control->assignments);
+    if (next == nullptr || m_state.position.calls < next->calls) [[likely]] {
+        return;
+    }
+    const bool passed = m_state.position.calls > next->calls;
+    if (passed && !isProbe()) {
+        m_replay->calls.store(next->calls); // as if it had failed in that call
+        m_replayer.end(PastEnd::Gap, "has no checkpoint after your assignment");
+    }
+    m_replay->nearAssignment.store(1);
+    if (runs && (passed || !next->inCall)) {
+        m_replayer.noteDifference("%s", trace::kLacksAssignment);
+    }
+}
+
 void ReplayLayer::leaveCall() {
+    if (isLive() && m_assignments.publish(m_control->assignments, {m_state.position.calls - 1, true}))
+        [[unlikely]] {
+        checkpoint(m_state.event != m_eventAtEntry && !m_state.pollOpen ? CheckpointKind::AtEvent
+                                                                        : CheckpointKind::AfterLocalCall);
+    }
     setInCall(false);
     if (isProbe() && m_replay->probe.afterCalls == m_state.position.calls) [[unlikely]] {
         trapProbe(m_replay->probe, trace::ProbeTrap::AfterCall);
+    }
+    if (replays()) {
+        checkAssignments(true);
     }
 }
 
@@ -107,8 +144,16 @@ void ReplayLayer::enterCall(const LoggedCall* call) {
         trapProbe(m_replay->probe, trace::ProbeTrap::BeforeCall);
     }
     setInCall(true);
-    const bool isLive = !replays() || m_replay == &m_control->replay;
-    if (isLive && m_control->holdAtCall.load(std::memory_order_relaxed) == m_state.position.calls + 1)
+    m_eventAtEntry = m_state.event;
+    if (isLive() && m_assignments.publish(m_control->assignments, {m_state.position.calls, false}))
+        [[unlikely]] {
+        checkpoint(CheckpointKind::BeforeCall);
+    }
+    if (replays() && call != nullptr && call->events != Events::None && !m_state.pollOpen) {
+        m_output.unbuffer();
+        m_output.compare(m_replayer, m_state.position.calls + 1);
+    }
+    if (isLive() && m_control->holdAtCall.load(std::memory_order_relaxed) == m_state.position.calls + 1)
         [[unlikely]] {
         rank.header->threshold.store(m_state.event);
         holdIfWanted(m_state.event);
@@ -241,6 +286,8 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
     if (m_control->interval == 0 || (!replays() && (m_logger.ended() || m_callbacks != 0))) {
         return;
     }
+    m_output.compare(m_replayer, m_state.position.calls + 1);
+    m_output.beforeCheckpoint(*m_control);
     trace::CheckpointInfo info;
     info.kind = kind;
     info.replayed = replays() ? 1 : 0;
@@ -249,6 +296,18 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
     info.stop = kind != CheckpointKind::AtStop ? 0
                 : isProbe()                    ? m_replay->probe.stop
                                                : m_control->stop.load();
+    const std::uint32_t assigned = m_assignments.count();
+    const bool afterCall = kind == CheckpointKind::AtEvent || kind == CheckpointKind::AfterLocalCall;
+    const std::uint64_t segment = m_state.position.calls - (afterCall ? 1 : 0);
+    if (isLive() &&
+        m_assignments.publish(m_control->assignments, {segment, kind != CheckpointKind::AtStop})) {
+        info.afterAssignment = kind != CheckpointKind::AtStop || m_assignments.count() != assigned ? 1 : 0;
+        if (kind != CheckpointKind::AtStop) {
+            info.stop = trace::assignmentStop(segment + 1);
+            m_assignments.checkpointTaken();
+        }
+    }
+    info.assignments = m_assignments.count();
     info.position = m_state.position;
     info.time = now();
     const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
@@ -293,6 +352,8 @@ void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointIn
             m_checkpointer.resume(showsStop ? &past.replay.interactive : nullptr, onMissingFile)) {
         m_replayer.end(PastEnd::Failed, "%s", problem);
     }
+    m_output.start(*m_control, past.replay);
+    checkAssignments(info.kind == CheckpointKind::AtStop && !showsStop);
     if (isProbe()) {
         startProbe(past.replay.probe);
     }
@@ -310,9 +371,11 @@ void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
     if (&thread != self.m_thread) {
         self.m_checkpointer.threads().park();
     } else if (self.concerns(Events::None) && !thread.inInput) {
+        const std::uint64_t shown = self.isProbe() ? self.m_replay->shownThread : 0;
         self.setInCall(true);
         self.checkpoint(CheckpointKind::AtStop);
         self.setInCall(false);
+        self.threads().yieldTo(fromWord<void*>(toWord(shown)));
     }
     programSignals.unblockReserved(maskAfterHandler(context));
     errno = savedErrno;

@@ -2,8 +2,10 @@
 // checkpoints. In a past process, or a rank that runs alone, it performs the calls from the log.
 #pragma once
 
+#include "tracelib/preload/checkpoint/assignments.h"
 #include "tracelib/preload/checkpoint/checkpointer.h"
 #include "tracelib/preload/checkpoint/library_heap.h"
+#include "tracelib/preload/checkpoint/output_check.h"
 #include "tracelib/preload/checkpoint/schedule.h"
 #include "tracelib/preload/datalog/call_logger.h"
 #include "tracelib/preload/datalog/call_replayer.h"
@@ -30,6 +32,8 @@ class ReplayLayer {
         }
         return !m_inCall;
     }
+    /// The same for MPI_Abort, which any thread may call without ending the log.
+    [[nodiscard]] bool concernsAbort();
     /// True in the program's code below a traced call.
     [[nodiscard]] bool inCallback() const {
         return &thread == m_thread && m_callbacks != 0 && !m_inCall && thread.depth != 0;
@@ -70,6 +74,9 @@ class ReplayLayer {
     enum class Mode : std::uint8_t { Off, Log, Replay };
 
     [[nodiscard]] bool isProbe() const { return replays() && m_replay->probe.enabled != 0; }
+    [[nodiscard]] bool isLive() const { return !replays() || m_replay == &m_control->replay; }
+    /// Marks or ends a past process that comes to an assignment which it lacks. It may be showing a stop.
+    void checkAssignments(bool runs);
     /// `call` is null for a clock reading or random bytes.
     void enterCall(const LoggedCall* call);
     void leaveCall();
@@ -93,6 +100,7 @@ class ReplayLayer {
     LoggedCall m_call{};
     Word m_result = 0;
     TimeNs m_replayOrigin = 0;
+    std::uint64_t m_eventAtEntry = 0; ///< of the call in progress
     unsigned m_gapCheckpoints = 0;
     unsigned m_callbacks = 0; ///< in progress
     LogState m_state;
@@ -100,6 +108,8 @@ class ReplayLayer {
     CallReplayer m_replayer;
     Checkpointer m_checkpointer;
     CheckpointSchedule m_schedule;
+    Assignments m_assignments;
+    OutputCheck m_output;
 };
 extern ReplayLayer replayLayer;
 

@@ -14,6 +14,8 @@ namespace {
 constexpr TimeNs kPageCopyCost = 3'000;
 /// The rank runs this many times as long as a checkpoint has cost before it takes the next.
 constexpr TimeNs kRunPerCost = 50;
+/// Checkpoints are the only exact places of a rank whose replays differ, so it takes them more often.
+constexpr TimeNs kUnrepeatableFactor = 4;
 constexpr TimeNs kShortestReplayInterval = 15'000'000;
 
 std::int64_t pageFaults() {
@@ -30,7 +32,8 @@ bool CheckpointSchedule::hasPaidOff(const trace::DataControl& control, TimeNs no
     const TimeNs cost = m_cost + std::min(pageFaults() - m_faults, pages) * kPageCopyCost;
     // Only processor time counts: a replay does not repeat the time that the rank slept or waited for a core.
     const TimeNs worked = kernelTime(CLOCK_THREAD_CPUTIME_ID) - m_processorTime;
-    m_next = std::max(m_time + control.interval, now + cost * kRunPerCost - worked);
+    const TimeNs factor = control.unrepeatable.load() != 0 ? kUnrepeatableFactor : 1;
+    m_next = std::max(m_time + control.interval / factor, now + cost * kRunPerCost / factor - worked);
     return now >= m_next;
 }
 

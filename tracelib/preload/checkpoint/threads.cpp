@@ -140,8 +140,16 @@ void ProgramThreads::awaitRelease() {
 }
 
 void ProgramThreads::awaitGate() const {
-    while (m_gate != nullptr && *m_gate == 0) {
+    while (m_gate != nullptr && *m_gate == 0 && m_admitted != __builtin_thread_pointer()) {
         futexWait(*m_gate, 0, kCapturePatience);
+    }
+}
+
+void ProgramThreads::yieldTo(void* storage) {
+    if (m_gate != nullptr && storage != nullptr) {
+        m_admitted = storage;
+        futexWake(*m_gate);
+        awaitGate();
     }
 }
 
@@ -262,6 +270,7 @@ bool ProgramThreads::recreate(std::atomic<std::uint32_t>* gate) {
     constexpr int kFlags = CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SYSVSEM |
                            CLONE_SETTLS | CLONE_CHILD_CLEARTID;
     m_gate = gate;
+    m_admitted = nullptr;
     m_locked = false;
     m_capturing = false;
     for (Sleeper& sleeper : m_sleepers) {

@@ -35,6 +35,8 @@ class ProgramThreads {
     void park();
     /// Starts the captured threads in a past process. They wait until `gate`, if any, is not 0.
     bool recreate(std::atomic<std::uint32_t>* gate);
+    /// Lets the thread with this pointer through the gate of recreate(), and waits there in its place.
+    void yieldTo(void* storage);
 
   private:
     struct Parked {
@@ -80,6 +82,7 @@ class ProgramThreads {
     std::atomic<std::uint32_t> m_arrivals{0};   ///< futex word
     std::atomic<bool> m_capturing{false};
     std::atomic<std::uint32_t>* m_gate = nullptr;
+    std::atomic<void*> m_admitted{nullptr}; ///< the thread that need not wait for the gate
 };
 
 } // namespace stopline::preload

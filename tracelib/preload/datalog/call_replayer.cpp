@@ -60,6 +60,11 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
     va_start(arguments, format);
     std::vsnprintf(m_control->reason, sizeof m_control->reason, format, arguments);
     va_end(arguments);
+    if (how == PastEnd::Failed && m_control->nearAssignment.load() != 0) {
+        how = PastEnd::Gap; // the assignment has led the live process elsewhere
+    } else if (how == PastEnd::Failed) {
+        m_data->unrepeatable.store(1);
+    }
     m_control->ended.store(how, std::memory_order_release);
     kernel(SYS_kill, m_data->agent, SIGCHLD);
     if (m_control->probe.attached.load() != 0) {
@@ -83,6 +88,9 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
 void CallReplayer::noteDifference(const char* format, ...) {
     if (m_differs.exchange(true)) {
         return;
+    }
+    if (m_control->nearAssignment.load() == 0) {
+        m_data->unrepeatable.store(1);
     }
     m_difference.event = m_state->event;
     std::va_list arguments;

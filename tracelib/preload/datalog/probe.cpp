@@ -61,15 +61,17 @@ void trapProbe(trace::ProbeControl& control, trace::ProbeTrap why) {
 #endif
 }
 
-void startProbe(trace::ProbeControl& control) {
-    // Each line is to reach the kernel from the statement that prints it. No lock is taken, because the
-    // checkpoint may have been made inside stdio.
+void makeStdoutLineBuffered() {
     constexpr int kLineBuffered = 0x200; // glibc's _IO_LINE_BUF
     if ((stdout->_flags & kLineBuffered) == 0) {
         stdout->_flags |= kLineBuffered;
         fflush_unlocked(stdout);
         stdout->_IO_write_end = stdout->_IO_write_ptr;
     }
+}
+
+void startProbe(trace::ProbeControl& control) {
+    makeStdoutLineBuffered(); // each line is to reach the kernel from the statement that prints it
     control.copyFunctions[0] = reinterpret_cast<std::uint64_t>(&std::memcpy);
     control.copyFunctions[1] = reinterpret_cast<std::uint64_t>(&std::memmove);
     kernel(SYS_setpgid, 0, 0); // the seeker waits for the threads of one probe by their group

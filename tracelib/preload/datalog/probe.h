@@ -12,5 +12,7 @@ void trapProbe(trace::ProbeControl& control, trace::ProbeTrap why);
 void startProbe(trace::ProbeControl& control);
 /// `mpiIsReady`: MPI was initialised in the checkpoint, so it can describe its predefined datatypes.
 trace::CallFacts describeForProbe(const LoggedCall& call, LogState& state, bool mpiIsReady);
+/// Takes no lock, because a checkpoint may have been made inside stdio.
+void makeStdoutLineBuffered();
 
 } // namespace stopline::preload
