@@ -30,11 +30,11 @@ class Tests(Case):
         self.environment["OMPI_MCA_osc"] = "sm,pt2pt"
 
     def goes_back(self, flavor, interval):
-        output = self.script(f"{TO_END}; print sums[4]; print cells; focus 0; break {at('STEP')} if step == 4; "
-                             f"reverse-continue; print sum; print cells; ranks; {FINISH}",
+        output = self.script(f"{TO_END}; print sums[4]; print (long)cells; focus 0; break {at('STEP')} if step == 4; "
+                             f"reverse-continue; print sum; print (long)cells; ranks; {FINISH}",
                              *NO_RERUN, "--checkpoint-interval", interval, *job(WINDOWS, flavor, 6))
         self.expect_true_past(output, "sums[4]")
-        live, past = values(output, "cells")
+        live, past = values(output, "(long)cells")
         self.assertEqual(past, live)
         self.assertNotIn("may differ", output)
 
