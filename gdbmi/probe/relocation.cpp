@@ -1,5 +1,7 @@
 #include "gdbmi/probe/relocation.h"
 
+#include "gdbmi/probe/window_regions.h"
+
 #include <algorithm>
 #include <cstring>
 #include <map>
@@ -159,6 +161,9 @@ class PointerWalk {
 
 std::optional<Address> relocate(const ProcessMemory& from, const ProcessMemory& to, Address address,
                                 std::uint64_t equalBytes, Address sp) {
+    if (const auto inWindow = relocateInWindow(from, to, address)) {
+        return inWindow;
+    }
     return PointerWalk(from, to, address, equalBytes).run(sp);
 }
 

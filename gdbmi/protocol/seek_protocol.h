@@ -80,21 +80,49 @@ struct ReceivedElement {
     auto fields() { return std::tie(movement, postEvent, peer, edge, offset, bytes); }
 };
 
+/// An element of a one-sided window whose value a rank has got from another.
+struct WindowElement {
+    enum class Way : std::uint8_t {
+        Fetched,
+        Written, ///< by a one-sided call
+        Shared,  ///< by that, or by a store
+    };
+    std::uint64_t window = 0; ///< as in trace::WindowRegion, as the next one; 0: none
+    std::uint64_t createdAt = 0;
+    int member = 0;                 ///< whose memory it is
+    std::uint64_t displacement = 0; ///< in that member's units
+    std::uint64_t offset = 0;       ///< in bytes from there
+    std::uint64_t unit = 0;         ///< unknown if it was fetched
+    Way way = Way::Fetched;
+    int writer = -1; ///< the member whose call is `sent`; -1: unknown
+    SentElement sent = {};
+    std::uint64_t event = 0; ///< in a query: the searched rank's event at the time when the value was seen
+    auto fields() {
+        return std::tie(window, createdAt, member, displacement, offset, unit, way, writer, sent, event);
+    }
+};
+
+/// True for the MPI functions that can leave another value in a window than they send.
+[[nodiscard]] inline bool combinesWithWindow(const std::string& function) {
+    return function.find("ccumulate") != std::string::npos || function == "MPI_Fetch_and_op";
+}
+
 struct Query {
     enum class Kind : std::uint8_t {
         Step, ///< from `trail`, as the next four
         Next,
         Finish,
-        Continue,   ///< to one of the `sites`
-        Origin,     ///< of `cell`
-        Operand,    ///< the same for an address in the replays of `trail.known`
-        SentOrigin, ///< of the `sent` element, which has the size of `cell`
-        SentValue,  ///< only the first link of that
-        Payload,    ///< of the call of `sent`
-        Output,     ///< the line `text` of `stream`
-        LastLine,   ///< of a rank that has exited
-        Checkpoint, ///< takes one at `trail`, for the stop number `stop`
-        ToLive,     ///< translates the address of `cell` from the past process to the live one
+        Continue,     ///< to one of the `sites`
+        Origin,       ///< of `cell`
+        Operand,      ///< the same for an address in the replays of `trail.known`
+        SentOrigin,   ///< of the `sent` element, which has the size of `cell`
+        SentValue,    ///< only the first link of that
+        WindowOrigin, ///< of the value `cell` in `window`; no links if this rank is not its source
+        Payload,      ///< of the call of `sent`
+        Output,       ///< the line `text` of `stream`
+        LastLine,     ///< of a rank that has exited
+        Checkpoint,   ///< takes one at `trail`, for the stop number `stop`
+        ToLive,       ///< translates the address of `cell` from the past process to the live one
         ToPast,
     };
     Kind kind = Kind::Step;
@@ -108,8 +136,10 @@ struct Query {
     int stream = 1;
     std::uint64_t occurrence = 0; ///< among equal lines, from 1; 0: the line is unique
     std::uint64_t nearEvent = 0;  ///< where to look first
+    WindowElement window = {};
     auto fields() {
-        return std::tie(kind, libraries, trail, sites, cell, sent, stop, text, stream, occurrence, nearEvent);
+        return std::tie(kind, libraries, trail, sites, cell, sent, stop, text, stream, occurrence, nearEvent,
+                        window);
     }
 };
 
@@ -165,8 +195,9 @@ struct Answer {
     Address address = 0; ///< as translated, or of the value at the last link
     std::vector<Link> links;
     ReceivedElement received; ///< if the last link is Received
+    WindowElement window;     ///< in its place, for one-sided communication
     std::vector<PayloadPart> parts;
-    auto fields() { return std::tie(error, doubts, spot, site, address, links, received, parts); }
+    auto fields() { return std::tie(error, doubts, spot, site, address, links, received, window, parts); }
 };
 
 } // namespace stopline::seek

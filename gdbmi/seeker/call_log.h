@@ -21,12 +21,11 @@ class CallLog {
     /// The first call after `call` that fills it; null if there is none yet.
     [[nodiscard]] const trace::CallRecord* completionOf(std::uint32_t base, std::uint64_t call) const;
     [[nodiscard]] std::string contents(std::uint64_t position, std::uint64_t size) const;
-
-  private:
     /// The first record after a checkpoint that passes the test.
     const trace::CallRecord* find(const Root& from,
                                   const std::function<bool(const trace::CallRecord&)>& test) const;
 
+  private:
     const Inquiry& m_inquiry;
     const Replays& m_replays;
     std::span<std::byte> m_streams[trace::kDataStreams];

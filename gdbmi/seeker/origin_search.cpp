@@ -2,6 +2,7 @@
 
 #include "gdbmi/probe/relocation.h"
 #include "gdbmi/seeker/stop_resolver.h"
+#include "gdbmi/seeker/window_search.h"
 
 #include <algorithm>
 #include <cstring>
@@ -40,6 +41,24 @@ void OriginSearch::followOperand(const Moment& moment, const Cell& cell) {
     m_address = cell.address;
     m_value = cell.bytes;
     follow();
+}
+
+void OriginSearch::followInWindow(const WindowElement& element, const std::string& value) {
+    using Way = WindowElement::Way;
+    const WindowSearch windows(m_search.replays(), m_log);
+    if (const auto place = element.way != Way::Written ? windows.findValue(element, value) : std::nullopt) {
+        followOperand(place->first, {place->second, value});
+        const bool onlySawIt = m_answer.links.size() == 1 && (m_answer.window.way == Way::Shared ||
+                                                              m_answer.links[0].kind == Link::Kind::Unknown);
+        if (element.way == Way::Fetched || !onlySawIt) {
+            return;
+        }
+        m_answer = {};
+    }
+    if (const auto sent = element.way != Way::Fetched ? windows.findWrite(element, value) : std::nullopt) {
+        startAt(*sent, value.size());
+        follow();
+    }
 }
 
 void OriginSearch::add(Link::Kind kind, Spot spot, std::string by) {
@@ -190,6 +209,12 @@ bool OriginSearch::explainCall(const Found& write) {
     const auto piece = std::find_if(pieces.rbegin(), pieces.rend(), [this](const auto& one) {
         return one.layout.offsetOf(m_address).has_value();
     });
+    const WindowSearch windows(m_search.replays(), m_log);
+    if (const auto changed = piece == pieces.rend() ? windows.changedBy(call, m_address) : std::nullopt) {
+        m_answer.window = *changed;
+        add(Link::Kind::Received, spotOfCall(call, call.endEvent()), call.facts().name);
+        return false;
+    }
     if (piece != pieces.rend()) {
         std::optional<ReplayedCall> post;
         if (piece->base >= trace::kArgumentBases) {
@@ -198,6 +223,11 @@ bool OriginSearch::explainCall(const Found& write) {
                 throw m_search.nothingFound("start of the request that received it");
             }
             post.emplace(m_search.replays(), m_log, record->call);
+            if (const auto fetched = windows.fetchedBy(*post, *piece->layout.offsetOf(m_address))) {
+                m_answer.window = *fetched;
+                add(Link::Kind::Received, spotOfCall(call, call.endEvent()), post->facts().name);
+                return false;
+            }
         }
         const auto index = std::count_if(std::next(piece), pieces.rend(),
                                          [&](const auto& one) { return one.base == piece->base; });

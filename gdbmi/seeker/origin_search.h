@@ -18,6 +18,8 @@ class OriginSearch {
     void follow();
     /// Starts at memory of the moment's replays, and follows it.
     void followOperand(const Moment& moment, const Cell& cell);
+    /// Follows a value that another rank has found in a window. Adds no link if it is not from this rank.
+    void followInWindow(const WindowElement& element, const std::string& value);
 
   private:
     // These return true if the value came from other memory of this rank, at which the search now stands.

@@ -1,5 +1,7 @@
 #include "gdbmi/seeker/replayed_call.h"
 
+#include "tracelib/format/window_log.h"
+
 #include <algorithm>
 
 namespace stopline::seek {
@@ -61,7 +63,7 @@ void ReplayedCall::readEffects(std::span<const std::byte> effects) {
         const Address base = effect.base < trace::kArgumentBases
                                  ? facts().words[effect.base]
                                  : m_probe->memory().word(facts().bases + effect.base * sizeof(Address));
-        if (trace::hasPayload(effect.kind)) {
+        if (trace::hasPayload(effect.kind) && effect.base < trace::kRegionBases) {
             (effect.kind == EffectKind::Sent || effect.kind == EffectKind::Packed ? m_sent : m_filled)
                 .push_back(pieceOf(effect, base));
         } else if (effect.kind == EffectKind::Neighbors) {

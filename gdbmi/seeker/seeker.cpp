@@ -67,6 +67,9 @@ void Seeker::perform(const Query& query, Answer& result) {
         }
         break;
     }
+    case Kind::WindowOrigin:
+        OriginSearch(m_inquiry, m_search, result).followInWindow(query.window, query.cell.bytes);
+        break;
     case Kind::Operand:
         OriginSearch(m_inquiry, m_search, result).followOperand(query.trail.known, query.cell);
         break;

@@ -3,6 +3,7 @@
 #include "replay/describe/words.h"
 #include "replay/job/countdown.h"
 #include "replay/job/rank_table.h"
+#include "replay/reverse/window_route.h"
 #include "replay/session/current_recording.h"
 #include "replay/session/rank_targets.h"
 #include "replay/session/stop_trails.h"
@@ -144,7 +145,11 @@ void OriginCommands::onAnswer(RankId rank, const seek::Answer& answer) {
     for (const std::string& doubt : answer.doubts) {
         addNote(tr("the chain may not be exact: %1").arg(rankSentence(rank, doubt)));
     }
-    if (links.front().kind == LinkKind::Sent && links.front().value != m_scalar.cell.bytes) {
+    if (links.front().kind == LinkKind::Sent && seek::combinesWithWindow(links.front().by)) {
+        addNote(
+            tr("link %1 is one update of the window; its earlier contents and other updates are not followed")
+                .arg(m_draft->links.size() + 1));
+    } else if (links.front().kind == LinkKind::Sent && links.front().value != m_scalar.cell.bytes) {
         addNote(tr("link %1 has another value in the replay than was received; it may be uninitialised, or "
                    "changed during a nonblocking send")
                     .arg(m_draft->links.size() + 1));
@@ -161,6 +166,10 @@ void OriginCommands::onAnswer(RankId rank, const seek::Answer& answer) {
         return;
     }
     m_scalar.cell.bytes = links.back().value;
+    if (answer.window.window != 0) {
+        followWindow(rank, links.back(), answer.window);
+        return;
+    }
     const auto senders =
         sendersOf(m_recording.timeline(), rank, EventIndex(links.back().spot.event), answer.received);
     if (!senders) {
@@ -173,6 +182,44 @@ void OriginCommands::onAnswer(RankId rank, const seek::Answer& answer) {
         const Sender& sender = senders.value().front();
         search({sender.rank, m_scalar, senderQuery(seek::Query::Kind::SentOrigin, sender, m_scalar)});
     }
+}
+
+void OriginCommands::followWindow(RankId rank, const seek::Link& link, const seek::WindowElement& element) {
+    m_draft->links.last().what =
+        (element.way == seek::WindowElement::Way::Fetched ? tr("fetched by %1")
+                                                          : tr("found in the window after %1"))
+            .arg(QString::fromStdString(link.by));
+    // Matching by value can lead in a circle if ranks pass an unchanged value back and forth.
+    const auto isHere = [&](const OriginLink& one) {
+        return one.rank == rank && one.event.value() == link.spot.event &&
+               one.what == m_draft->links.last().what;
+    };
+    const bool circles = std::ranges::count_if(m_draft->links, isHere) > 1;
+    trySources(circles ? QVector<OriginChoice>()
+                       : windowSources(m_recording.timeline(), rank, EventIndex(link.spot.event), element,
+                                       m_scalar));
+}
+
+void OriginCommands::trySources(QVector<OriginChoice> sources) {
+    if (sources.isEmpty()) {
+        addNote(tr("the write that left this value in the window was not found"));
+        conclude();
+        return;
+    }
+    const OriginChoice source = sources.takeFirst();
+    m_search.ask(source.rank, source.query, [this, source, sources](const seek::Answer& answer) {
+        if (answer.links.empty()) {
+            if (!answer.error.empty()) {
+                addNote(rankSentence(source.rank, answer.error));
+            }
+            trySources(sources);
+            return;
+        }
+        if (source.query.kind == seek::Query::Kind::WindowOrigin) {
+            addNote(tr("link %1 was matched by its time and value").arg(m_draft->links.size() + 1));
+        }
+        onAnswer(source.rank, answer);
+    });
 }
 
 void OriginCommands::listContributions(const std::vector<Sender>& senders) {

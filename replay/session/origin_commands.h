@@ -43,6 +43,8 @@ class OriginCommands : public QObject {
     void onLocated(RankId rank, const Scalar& scalar);
     void search(const OriginChoice& choice);
     void onAnswer(RankId rank, const seek::Answer& answer);
+    void followWindow(RankId rank, const seek::Link& link, const seek::WindowElement& element);
+    void trySources(QVector<OriginChoice> sources);
     void listContributions(const std::vector<Sender>& senders);
     void addNote(const QString& note);
     void conclude();
