@@ -71,16 +71,16 @@ Provenance::Provenance(const Store& store) {
 }
 
 void Provenance::add(std::vector<WriteRecord> records) {
-    std::ranges::sort(records, {},
-                      [](const WriteRecord& record) { return std::pair(record.beginNs, record.kind); });
+    std::ranges::sort(records, {}, [](const WriteRecord& record) {
+        return std::tuple(record.beginNs, record.kind, record.endNs);
+    });
     for (const WriteRecord& record : records) {
         if (record.kind == RecordKind::Read) {
             continue;
         }
         History& history = m_byInode[record.inode];
-        if (!history.writes.empty() && history.writes.back().beginNs == record.beginNs &&
-            history.writes.back().kind == RecordKind::Begun) {
-            history.writes.pop_back();
+        if (!history.writes.empty() && history.writes.back().beginNs == record.beginNs) {
+            history.writes.pop_back(); // its beginning, or a forked child's copy of it
         }
         history.writes.push_back(record);
         if (record.kind == RecordKind::Created ||

@@ -307,7 +307,10 @@ bool Publisher::commit(const StagedFile& staged, const Item& item) const {
         errno = ENOSPC;
         return false;
     }
-    logAsOwn(staged.state(), item);
+    // A file that was published under another name keeps its history: others may have written to it.
+    if (sys::Status own; !sys::status(item.own.c_str(), own) || own.st_nlink <= 2) {
+        logAsOwn(staged.state(), item);
+    }
     return S_ISDIR(item.real.mode) ? rmdir(item.path.c_str()) == 0 && staged.replace(item.path.c_str(), {})
                                    : staged.replace(item.path.c_str(), item.real);
 }

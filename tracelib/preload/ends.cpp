@@ -1,5 +1,6 @@
 // Ways in which a rank ends without MPI_Finalize: they stop first, if a debugger is there, and then go on as
 // always. Those after a fatal MPI error are each MPI's own: ends_openmpi.cpp, ends_mpich.cpp.
+#include "tracelib/preload/files/own_writes.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/real.h"
 
@@ -40,6 +41,7 @@ STOPLINE_EXPORT void exit(int code) {
 
 STOPLINE_EXPORT void _exit(int code) {
     stopAtExit(code);
+    stopline::preload::files::endOwnWrites();
     nextOf<Exit>("_exit")(code);
     __builtin_unreachable();
 }

@@ -26,6 +26,7 @@ struct WrittenFile {
     std::optional<WriteRecord> burst;
 };
 constinit WrittenFile writtenFiles[kWatchedDescriptors];
+constinit std::atomic<int> highestWritten = -1;
 
 struct UnseenWrites {
     std::atomic<const void*> key = nullptr;
@@ -79,6 +80,7 @@ bool isLogged(int fd) {
         type = isProtectedFile(*view, fd) ? Type::Logged : Type::Ignored;
         if (file != nullptr) {
             file->type = type;
+            highestWritten = std::max(highestWritten.load(), fd);
         }
     }
     return view != nullptr && type == Type::Logged;
@@ -113,9 +115,7 @@ void endBurst(int fd, WrittenFile& file) {
 /// libc flushes its streams after this, so later writes are logged one by one.
 __attribute__((destructor)) void endAllWrites() {
     exiting = true;
-    for (int fd = 0; fd < kWatchedDescriptors && loggingView() != nullptr; ++fd) {
-        endOwnWrites(fd);
-    }
+    endOwnWrites();
     for (const UnseenWrites& writes : unseenWrites) {
         endUnseenWrites(writes.key);
     }
@@ -187,6 +187,12 @@ void endOwnWrites(int fd) {
         endBurst(fd, *file);
         file->quickWrites = 0;
         file->busy = false;
+    }
+}
+
+void endOwnWrites() {
+    for (int fd = 0; fd <= highestWritten; ++fd) {
+        endOwnWrites(fd);
     }
 }
 

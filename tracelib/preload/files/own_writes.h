@@ -31,6 +31,8 @@ class OwnWrite {
 
 /// Call before a descriptor is closed or replaced, and after it is opened.
 void endOwnWrites(int fd);
+/// The same for all descriptors, before the process ends.
+void endOwnWrites();
 /// Passes on the result of closing or flushing a file. Network file systems report a full disk only then.
 int checkedForLateError(int result);
 
