@@ -72,9 +72,31 @@ EventIndex Approach::thresholdOf(RankId rank) const {
     return kNoThreshold;
 }
 
+EventIndex Approach::firstThresholdOf(RankId rank) const {
+    const Target& target = targetOf(rank);
+    const bool fails = target.runOn.kind == RunOn::Kind::Abort || target.runOn.kind == RunOn::Kind::Signal;
+    return fails && target.place.event.value() >= 2 ? target.place.event : thresholdOf(rank);
+}
+
+bool Approach::endDelays() {
+    if (std::ranges::count(m_travellers, Leg::Delayed, &Traveller::leg) == 0) {
+        return false;
+    }
+    for (Traveller& traveller : m_travellers) {
+        if (traveller.leg == Leg::Delayed) {
+            traveller.leg = Leg::Failing;
+            traveller.process->release();
+        } else if (traveller.leg == Leg::Stuck) { // it may have waited for the call that fails
+            traveller.leg = Leg::Travelling;
+        }
+        traveller.still.restart();
+    }
+    return true;
+}
+
 void Approach::configure(RankId rank, agent::RankConfig& config) const {
     const Target& target = targetOf(rank);
-    config.threshold = thresholdOf(rank);
+    config.threshold = firstThresholdOf(rank);
     // Joining at the end of MPI_Init is the quickest, but a place before that needs gdb earlier.
     const bool early = target.place.event.value() < 2;
     config.gate = early ? trace::Gate::Constructor : trace::Gate::InitEnd;
@@ -111,7 +133,10 @@ void Approach::continueFrom(const std::vector<RankProcess*>& ranks, const std::v
             continue;
         }
         // A rank that stands at a stopline already goes back to holding, so that its peers make progress.
-        rank->link()->setThreshold(atPlace ? rank->view().place.event : thresholdOf(rank->rank()));
+        const bool hasEventsLeft = rank->view().place.event < target.place.event;
+        rank->link()->setThreshold(atPlace         ? rank->view().place.event
+                                   : hasEventsLeft ? firstThresholdOf(rank->rank())
+                                                   : thresholdOf(rank->rank()));
         traveller.leg = Leg::Travelling;
         rank->letGo();
     }
@@ -175,6 +200,12 @@ void Approach::arrived(RankProcess* rank) {
         traveller.leg != Leg::Absent) {
         return;
     }
+    if (firstThresholdOf(rank->rank()) != thresholdOf(rank->rank()) && !m_released &&
+        rank->link()->status().event == targetOf(rank->rank()).place.event) {
+        traveller.leg = Leg::Delayed;
+        check();
+        return;
+    }
     traveller.leg = Leg::Arrived;
     emit progressed();
     if (m_released) {
@@ -197,6 +228,14 @@ void Approach::stopped(RankProcess* rank) {
     case Leg::RunningOn:
         atRunOnStop(rank);
         return;
+    case Leg::Failing:
+        if (view.why == StopWhy::Stopline) {
+            traveller.leg = Leg::Travelling;
+            rank->link()->setThreshold(thresholdOf(rank->rank()));
+            rank->letGo();
+            return;
+        }
+        break;
     case Leg::Releasing:
         if (target.runOn.kind == RunOn::Kind::Address && view.why == StopWhy::Stopline) {
             runOn(rank);
@@ -262,11 +301,14 @@ void Approach::check() {
     }
     for (std::size_t i = 0; i < m_travellers.size(); ++i) {
         const Leg leg = m_travellers[i].leg;
-        if ((leg == Leg::Absent && mayCome(i)) || leg == Leg::Gated || leg == Leg::Travelling || leg == Leg::RunningOn) {
+        if ((leg == Leg::Absent && mayCome(i)) || leg == Leg::Gated || leg == Leg::Travelling || leg == Leg::RunningOn ||
+            leg == Leg::Failing) {
             return;
         }
     }
-    releaseAll();
+    if (!endDelays()) {
+        releaseAll();
+    }
 }
 
 void Approach::releaseAll() {

@@ -75,6 +75,8 @@ class Approach : public QObject {
         Gated,      ///< has joined, waits for the others to: ranks that run take the processors from gdbs that attach
         Travelling, ///< runs at full speed
         Arrived,    ///< holds at its threshold
+        Delayed,    ///< holds at its last event before it fails: a stopped rank makes no progress for its peers
+        Failing,    ///< let out of that hold
         Inside,     ///< in the call it is to be inside of
         Stuck,      ///< in a call that cannot end while the others stand; `reason` says why
         Releasing,  ///< let into the stop function
@@ -101,6 +103,12 @@ class Approach : public QObject {
     Traveller& of(RankProcess* rank) { return m_travellers[std::size_t(rank->rank().value())]; }
     const Target& targetOf(RankId rank) const { return m_targets[std::size_t(rank.value())]; }
     [[nodiscard]] EventIndex thresholdOf(RankId rank) const;
+    /// As thresholdOf(), but a rank that is to fail holds at its last event first.
+    [[nodiscard]] EventIndex firstThresholdOf(RankId rank) const;
+    /// Lets the delayed ranks run into their failures. False if there are none.
+    bool endDelays();
+    /// How long the slowest rank took in the recording from its place in `cut` to its next event.
+    [[nodiscard]] qint64 longestRecordedStepMs(const Cut& cut) const;
     /// Where a rank is spawned; null for those of the first job.
     [[nodiscard]] const JobRanks* spawnOf(std::size_t rank) const;
     [[nodiscard]] bool mayCome(std::size_t rank) const;

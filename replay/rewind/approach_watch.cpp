@@ -13,6 +13,7 @@ constexpr int kReadEvery = 10;
 constexpr int kTellEvery = 20; ///< ticks: once a second
 constexpr qint64 kStillMs = 60'000;
 constexpr qint64 kBrokenMs = 3000; ///< the same when another rank has ended on its way
+constexpr qint64 kSlowdown = 3;     ///< a long computation may take so many times its recorded time, besides kStillMs
 constexpr qint64 kSilentMs = 20'000;
 constexpr qint64 kReleaseAgainMs = 1000;
 } // namespace
@@ -35,7 +36,7 @@ void Approach::tick() {
             emit silent(traveller.process->rank());
         }
         // Heard twice is no harm: the library takes it only while it holds.
-        if (traveller.leg == Leg::Releasing && traveller.process != nullptr && !traveller.process->ended() &&
+        if ((traveller.leg == Leg::Releasing || traveller.leg == Leg::Failing) && traveller.process != nullptr && !traveller.process->ended() &&
             traveller.process->link()->status().state == trace::RankState::Arrived && traveller.still.elapsed() > kReleaseAgainMs) {
             traveller.still.restart();
             traveller.process->release();
@@ -64,6 +65,20 @@ Place Approach::placeOf(const RankProcess& process) {
     }
     const agent::RankStatus& status = process.link()->status();
     return {status.event, !status.inHold && (status.insideCall || status.pollOpen)};
+}
+
+qint64 Approach::longestRecordedStepMs(const Cut& cut) const {
+    const Timeline& timeline = m_recording.timeline();
+    TimeNs longest = 0;
+    for (std::size_t i = 0; i < cut.size(); ++i) {
+        const RankId rank{std::int32_t(i)};
+        const EventIndex event = cut[i].event;
+        if (m_travellers[i].leg == Leg::Travelling && event.value() != 0 && event >= timeline.firstEvent(rank) &&
+            event < timeline.lastEvent(rank)) {
+            longest = std::max(longest, timeline.axisTime(rank, EventIndex(event.value() + 1)) - timeline.axisTime(rank, event));
+        }
+    }
+    return longest / 1'000'000;
 }
 
 void Approach::looked() {
@@ -105,12 +120,23 @@ void Approach::looked() {
             continue;
         }
         const auto& partner = m_travellers[std::size_t(std::max(0, obstacle->waitsFor.rank.value()))];
-        if (partner.leg == Leg::Arrived || partner.leg == Leg::There || partner.leg == Leg::Elsewhere) {
+        if (partner.leg == Leg::Arrived || partner.leg == Leg::Delayed || partner.leg == Leg::There || partner.leg == Leg::Elsewhere) {
             traveller.leg = Leg::Stuck;
             traveller.reason = QString::fromStdString(obstacle->reason);
         }
     }
-    const qint64 longest = m_broken ? kBrokenMs : kStillMs;
+    // The recording does not tell who waited for a call that failed.
+    const auto waitsInCall = [](const Traveller& traveller) {
+        return traveller.leg != Leg::Absent && traveller.leg != Leg::Gated &&
+               (traveller.leg != Leg::Travelling || (placeOf(*traveller.process).inside && traveller.still.elapsed() > kBrokenMs));
+    };
+    if (std::ranges::all_of(m_travellers, waitsInCall)) {
+        endDelays();
+    }
+    const bool overdue = std::ranges::any_of(m_travellers, [](const Traveller& traveller) {
+        return traveller.leg == Leg::Travelling && traveller.still.isValid() && traveller.still.elapsed() > kStillMs;
+    });
+    const qint64 longest = m_broken ? kBrokenMs : kStillMs + (overdue ? kSlowdown * longestRecordedStepMs(cut) : 0);
     for (Traveller& traveller : m_travellers) {
         if (traveller.leg == Leg::Travelling && traveller.still.isValid() && traveller.still.elapsed() > longest) {
             traveller.leg = Leg::Stuck;

@@ -84,9 +84,11 @@ void makeProgress() {
         return;
     }
     // Any call that looks for a message makes progress unless it finds one: so it looks for what nobody
-    // sends.
+    // sends. MPICH serves MPI_COMM_SELF from a queue of its own, without progress.
+    int own = 0;
     int flag = 0;
-    real.Iprobe(0, rank.tagUpperBound, predefined.self, &flag, MPI_STATUS_IGNORE);
+    real.Comm_rank(predefined.world, &own);
+    real.Iprobe(own, rank.tagUpperBound, predefined.world, &flag, MPI_STATUS_IGNORE);
 }
 
 void bookHeld(TimeNs begin, TimeNs heldAtBegin) {

@@ -47,6 +47,6 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH AND STOPLINE_MPIFORT_MPIC
     checkpoint_tests(present mpich ${STOPLINE_MPIRUN_MPICH} "")
     checkpoint_tests(alone mpich ${STOPLINE_MPIRUN_MPICH} "output")
     checkpoint_tests(windows mpich ${STOPLINE_MPIRUN_MPICH} "")
-    checkpoint_tests(cuts mpich ${STOPLINE_MPIRUN_MPICH} "")
+    checkpoint_tests(cuts mpich ${STOPLINE_MPIRUN_MPICH} "one_program")
 endif()
 add_custom_target(checkpoint_programs ALL DEPENDS ${built})
