@@ -237,6 +237,7 @@ class GdbSession : public QObject {
     void consoleOutput(const QString& text);
     /// A logpoint was passed. `id` is the number given to the helper "breakpoints.define".
     void logged(int id, const QString& text);
+    void hitIgnored(int id);
     /// The connection to gdb has ended, also after quit(): `why` names what was pending. state() is Dead.
     void died(const QString& why);
     /// A request has had no answer for the watchdog's time: `why` names it. gdb may still come back.

@@ -90,6 +90,10 @@ void GdbSession::Impl::handle(Record&& record) {
             emit q->logged(entry.at(0).toInt(), entry.at(1).toString());
             break;
         }
+        if (constexpr std::string_view mark = "stopline-ignored "; record.text.starts_with(mark)) {
+            emit q->hitIgnored(QByteArray(record.text.c_str() + mark.size()).trimmed().toInt());
+            break;
+        }
         conditionComplaint.take(record.text);
         if (state == GdbState::Running && saidSinceResume.size() < kMostSaid) {
             saidSinceResume += record.text;

@@ -42,13 +42,16 @@ void insertAtLocation(mi::GdbSession* gdb, const InsertRequest& request, const Q
                       const ResultHandler<Insertion>& done) {
     const int ignore = needsHelper(request.spec) ? 0 : request.spec.ignore;
     gdb->insertBreakpoint(location, gdbCondition(request), false,
-                          [gdb, ignore, done](const Result<mi::Breakpoint>& made) {
+                          [gdb, id = request.id, ignore, done](const Result<mi::Breakpoint>& made) {
                               if (!made) {
                                   done(made.error());
                                   return;
                               }
                               if (ignore > 0) {
                                   gdb->setBreakpointIgnore(made.value().number, ignore, {});
+                                  mi::callHelper(*gdb, {}, "breakpoints.follow_ignore_count",
+                                                 {id, made.value().number, ignore},
+                                                 [](const Result<QJsonValue>&) {});
                               }
                               done(Insertion{{made.value().number}, made.value(), {}});
                           });

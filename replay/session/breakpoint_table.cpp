@@ -194,6 +194,7 @@ void BreakpointTable::beginJob() {
     m_heldAtStart = false;
     for (BreakpointState& state : m_breakpoints) {
         state.copies.clear();
+        state.ignored.clear();
         if (!m_rewind.moving()) {
             state.watched.clear();
             state.hit.clear();
@@ -338,6 +339,12 @@ void BreakpointTable::onLogged(RankId rank, int id, const QString& text) {
     }
 }
 
+void BreakpointTable::onIgnored(RankId rank, int id) {
+    if (BreakpointState* state = find(id)) {
+        ++state->ignored[rank];
+    }
+}
+
 std::map<int, int> BreakpointTable::hitCounts() const {
     std::map<int, int> hits;
     for (const BreakpointState& state : m_breakpoints) {
@@ -431,9 +438,10 @@ void BreakpointTable::insert(BreakpointState& state, RankProcess* rank, const st
     }
     InsertRequest request{state.shown.id, state.shown, frame.value_or(-1), state.watched[id]};
     request.live = rank->view().past ? m_ranks.live(id) : nullptr;
-    if (state.hit.contains(id)) {
-        request.spec.ignore = 0;
+    if (m_rewind.state() != RewindControl::State::Idle) {
+        state.ignored.erase(id);
     }
+    request.spec.ignore = state.hit.contains(id) ? 0 : std::max(0, request.spec.ignore - state.ignored[id]);
     for (BreakpointState& other : m_breakpoints) {
         request.freeRegisters -= other.on(id).numbers.isEmpty() ? 0 : other.watched[id].registers;
     }

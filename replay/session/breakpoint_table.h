@@ -57,6 +57,7 @@ class BreakpointTable {
     /// Counts the hit, retires spent breakpoints, and sets the watchpoints that have come into scope.
     void onStopped(RankProcess* rank);
     void onLogged(RankId rank, int id, const QString& text);
+    void onIgnored(RankId rank, int id);
     /// The most recent messages of logpoints in this job.
     [[nodiscard]] const std::deque<std::pair<RankId, QString>>& log() const { return m_log; }
     /// By breakpoint id.
@@ -94,7 +95,8 @@ class BreakpointTable {
     struct BreakpointState {
         UserBreakpoint shown;
         std::map<RankId, Copy> copies;
-        std::set<RankId> late; ///< it was added while these ranks ran
+        std::set<RankId> late;         ///< it was added while these ranks ran
+        std::map<RankId, int> ignored; ///< hits so far; the live process goes on counting after a past one
         // These outlast a rewind:
         std::map<RankId, WatchedMemory> watched;
         std::set<RankId> hit;   ///< their ignore counts are used up

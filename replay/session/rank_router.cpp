@@ -98,6 +98,8 @@ void RankRouter::watch(RankProcess* rank) {
             });
     connect(rank->gdb(), &mi::GdbSession::logged, this,
             [this, rank](int id, const QString& text) { m_breakpoints.onLogged(rank->rank(), id, text); });
+    connect(rank->gdb(), &mi::GdbSession::hitIgnored, this,
+            [this, rank](int id) { m_breakpoints.onIgnored(rank->rank(), id); });
     connect(rank->link(), &agent::AgentLink::output, this, [this, rank](int stream, const QByteArray& bytes) {
         if (m_ranks.live(rank->rank()) == rank) {
             m_io.addOutput(rank->rank(), stream, bytes);

@@ -1,7 +1,7 @@
 """Logpoints, filters on MPI arguments, and the addresses of watchpoints."""
 import json
 import re
-from typing import Any, Dict, Iterator
+from typing import Any, Dict, Iterator, Set, Tuple
 
 import gdb  # type: ignore
 
@@ -13,10 +13,49 @@ _RED_ZONE = 128
 PLAIN_MEMORY = re.compile(r"\*\((unsigned )?(char|short|int|long|float|double)\*\)(0x[0-9a-f]+)")
 C_SIZES = {"char": 1, "short": 2, "int": 4, "long": 8, "float": 4, "double": 8}
 _rules: Dict[int, Dict[str, Any]] = {}
+# By gdb's number: Stopline's number, and the hits still to ignore.
+_ignoring: Dict[int, Tuple[int, int]] = {}
+# The breakpoints that each thread has really reached since the last stop.
+_reached: Set[Tuple[int, int]] = set()
 
 
 def define(number: int, rule: Dict[str, Any]) -> None:
     _rules[number] = rule
+
+
+def _is_repetition(number: int) -> bool:
+    """A rank takes its checkpoint in a signal handler as it leaves a stop. gdb counts the return as another hit."""
+    key = (number, gdb.selected_thread().num)
+    if key in _reached:
+        return False
+    awaited = rf"high-priority step resume .*0x0*{gdb.newest_frame().pc():x}\b.* thread {key[1]}\b"
+    if re.search(awaited, gdb.execute("maintenance info breakpoints", to_string=True)):
+        return True
+    _reached.add(key)
+    return False
+
+
+def _report_ignored(number: int) -> None:
+    gdb.write(f"stopline-ignored {number}\n", gdb.STDLOG)
+
+
+def follow_ignore_count(number: int, gdb_number: int, count: int) -> None:
+    _ignoring[gdb_number] = (number, count)
+
+
+def _on_modified(point: Any) -> None:
+    number, count = _ignoring.get(point.number, (0, 0))
+    if point.ignore_count != count - 1:
+        return
+    if _is_repetition(number):
+        point.ignore_count = count
+    else:
+        _ignoring[point.number] = (number, count - 1)
+        _report_ignored(number)
+
+
+gdb.events.breakpoint_modified.connect(_on_modified)
+gdb.events.stop.connect(lambda _event: _reached.clear())
 
 
 def _arguments(mask: int) -> Iterator[int]:
@@ -51,6 +90,8 @@ def _field(match: Any) -> str:
 
 def hit(number: int, peers: int, tags: int) -> bool:
     rule = _rules[number]
+    if _is_repetition(number):
+        return False
     for wanted, mask in ((rule["peer"], peers), (rule["tag"], tags)):
         if wanted >= 0 and wanted not in _arguments(mask):
             return False
@@ -65,6 +106,7 @@ def hit(number: int, peers: int, tags: int) -> bool:
             gdb.newest_frame().select()
     if rule["ignore"] > 0:
         rule["ignore"] -= 1
+        _report_ignored(number)
         return False
     if not rule["message"]:
         return True
