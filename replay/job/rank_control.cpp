@@ -19,6 +19,9 @@ constexpr int kAnswerMs = 1000;       ///< for the agent to answer within, at th
 void RankProcess::resume(mi::Resume how, int frame) {
     m_lastResume = how;
     m_lastFrame = frame;
+    if (m_stopsSent > 0) { // see afterStop()
+        m_gdb->setSignals({{.name = QStringLiteral("SIGSTOP"), .stop = true, .pass = false}}, {});
+    }
     m_gdb->resume(how, m_thread, frame, [this](Status status) {
         if (status || ended()) {
             return;

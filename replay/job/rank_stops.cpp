@@ -270,6 +270,10 @@ void RankProcess::afterStop() {
             break;
         }
     }
+    if (m_stopsSent > 0) {
+        // This stop has overtaken a pause, whose signal would abort the first function call in an expression.
+        m_gdb->setSignals({{.name = QStringLiteral("SIGSTOP"), .stop = false, .pass = false}}, {});
+    }
     m_pauseWanted = false;
     m_runToBreakpoint = 0;
     setPhase(RankPhase::Stopped, why, detail);
