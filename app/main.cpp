@@ -42,6 +42,7 @@ int runBatch(const app::CommandLine& line) {
     session.setReplayBy(line.replayBy);
     session.parts().pasts.setSettings(line.rewind);
     session.parts().importer.setAlone(line.alone);
+    session.parts().importer.setLauncher(line.replayLauncher);
     app::BatchOptions options;
     options.verbose = line.verbose;
     options.wait = line.wait;

@@ -169,6 +169,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
                                           "given with its path: ./open"));
         }
         result.openFile = words.at(1);
+        result.replayLauncher = {parser.value(options.launch.launcher), QProcess::splitCommand(parser.value(options.launch.launcherArgs))};
     } else if (external) {
         const auto found = readExternal(words);
         if (!found) {

@@ -6,6 +6,7 @@
 #include "app/cli/check_options.h"
 #include "replay/rewind/rewind_settings.h"
 #include "replay/job/external_ranks.h"
+#include "replay/job/replay_launch.h"
 
 #include <QString>
 #include <QStringList>
@@ -41,7 +42,7 @@ struct CommandLine {
     quint64 jitter = 0;   ///< of record: seed of delays; 0: none
     bool findRaces = false; ///< of record: --order=racing
     bool fixedAddresses = false; ///< of record: no address is chosen at random
-    QString exportFormat; ///< "chrome" or "otf2"
+    QString exportFormat; ///< "chrome", "otf2" or "stripped"
     QString exportTo;
     QString scriptFile;        ///< of --batch or --session-script; "-" is stdin
     QString screenshotDirectory;
@@ -58,6 +59,7 @@ struct CommandLine {
     CheckOptions check;
     replay::RewindSettings rewind;
     replay::AloneOptions alone; ///< of open and replay
+    replay::LauncherChoice replayLauncher; ///< of open and replay
     bool recordData = false;    ///< of record and replay: --data=all
     std::chrono::seconds wait{60}; ///< default bound of every wait in a script
 

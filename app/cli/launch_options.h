@@ -21,7 +21,7 @@ struct LaunchOptions {
                              QStringLiteral("Number of ranks (default 4)."),
                              QStringLiteral("count")};
     QCommandLineOption launcher{QStringLiteral("launcher"),
-                                QStringLiteral("Program that starts the ranks (default mpirun)."),
+                                QStringLiteral("Program that starts the ranks (default mpirun, or that of the recording)."),
                                 QStringLiteral("program")};
     QCommandLineOption launcherArgs{
         QStringLiteral("launcher-args"),

@@ -70,7 +70,8 @@ CommandLine parseReplay(const QStringList& arguments) {
         "  stopline replay run.stopline --rank 3\n"
         "  stopline replay run.stopline --rank 3 --under 'valgrind -q'\n"
         "  stopline replay run.stopline --data=all -o full.stopline"));
-    parser.addOptions(aloneOptions() + QList{under, dataOption(), output});
+    const LaunchOptions launch;
+    parser.addOptions(aloneOptions() + QList{under, dataOption(), output, launch.launcher, launch.launcherArgs});
     parser.addPositionalArgument(QStringLiteral("file"), QStringLiteral("File written by `stopline record`."));
     if (const auto done = parse(parser, QStringLiteral("replay"), arguments)) {
         return *done;
@@ -79,6 +80,7 @@ CommandLine parseReplay(const QStringList& arguments) {
     result.mode = RunMode::Replay;
     result.openFile = parser.positionalArguments().value(0);
     result.recordFile = parser.value(output);
+    result.replayLauncher = {parser.value(launch.launcher), QProcess::splitCommand(parser.value(launch.launcherArgs))};
     result.alone.wrapper = QProcess::splitCommand(parser.value(under));
     for (const QString& wrong : {readDataOption(parser, result), readAloneOptions(parser, result.alone)}) {
         if (!wrong.isEmpty()) {
@@ -277,13 +279,14 @@ CommandLine parseExport(const QStringList& arguments) {
     const QCommandLineOption format(QStringLiteral("format"),
                                     QStringLiteral("chrome: JSON for ui.perfetto.dev and chrome://tracing. "
                                                    "otf2: an archive for Vampir, Scalasca and the "
-                                                   "like."),
-                                    QStringLiteral("chrome|otf2"));
+                                                   "like. stripped: the recording without standard input, values of "
+                                                   "environment variables, file contents and data logs."),
+                                    QStringLiteral("chrome|otf2|stripped"));
     const QCommandLineOption output({QStringLiteral("o"), QStringLiteral("output")},
-                                    QStringLiteral("File to write (chrome), or directory to make (otf2)."),
+                                    QStringLiteral("File to write, or directory to make (otf2)."),
                                     QStringLiteral("name"));
     QCommandLineParser parser;
-    parser.setApplicationDescription(QStringLiteral("Writes a recording in the format of another tool."));
+    parser.setApplicationDescription(QStringLiteral("Writes a recording in the format of another tool, or a copy for sharing."));
     parser.addOption(format);
     parser.addOption(output);
     parser.addPositionalArgument(QStringLiteral("file"),
@@ -295,10 +298,10 @@ CommandLine parseExport(const QStringList& arguments) {
     result.mode = RunMode::Export;
     result.exportFormat = parser.value(format);
     result.exportTo = parser.value(output);
-    if (result.exportFormat != QLatin1StringView("chrome") &&
+    if (result.exportFormat != QLatin1StringView("chrome") && result.exportFormat != QLatin1StringView("stripped") &&
         result.exportFormat != QLatin1StringView("otf2")) {
         return only(RunMode::Invalid,
-                    QStringLiteral("--format is chrome or otf2, not `%1`.").arg(result.exportFormat));
+                    QStringLiteral("--format is stripped, chrome or otf2, not `%1`.").arg(result.exportFormat));
     }
     if (parser.positionalArguments().size() != 1 || result.exportTo.isEmpty()) {
         return only(RunMode::Invalid,

@@ -2,6 +2,7 @@
 
 #include "app/commands/race_trials.h"
 #include "app/script/batch.h"
+#include "replay/job/private_contents.h"
 #include "replay/report/report.h"
 
 #include <QCoreApplication>
@@ -52,9 +53,7 @@ bool hasLevel(const std::vector<Finding>& findings, FindingLevel level) {
 int presentFindings(const CommandLine& line, CheckRun& run, CheckReport report, bool interrupted) {
     const bool failed =
         hasLevel(report.findings, FindingLevel::Error) || hasLevel(report.findings, FindingLevel::Warning);
-    for (const std::string& word : run.loaded().file.command) {
-        report.command << QString::fromStdString(word);
-    }
+    report.command = replay::publicCommand(run.loaded().file);
     report.timeline = &run.loaded().recording->timeline();
     report.output = run.output();
     report.stacks = run.stacks();

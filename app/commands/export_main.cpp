@@ -3,6 +3,7 @@
 
 #include "replay/export/export_chrome.h"
 #include "replay/export/export_otf2.h"
+#include "replay/job/private_contents.h"
 
 #include <QSaveFile>
 
@@ -29,16 +30,24 @@ QString writeChrome(const replay::LoadedRecording& loaded, const QString& path) 
 
 int runExport(const CommandLine& line) {
     const bool otf2 = line.exportFormat == QLatin1StringView("otf2");
+    const bool strips = line.exportFormat == QLatin1StringView("stripped");
+    constexpr std::uint64_t kFewEvents = 1000; // enough to find the file's problems
     replay::LoadedRecording loaded;
-    if (const QString wrong = replay::loadRecording(line.openFile, loaded); !wrong.isEmpty()) {
+    if (const QString wrong = replay::loadRecording(line.openFile, loaded, nullptr, strips ? kFewEvents : 0); !wrong.isEmpty()) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));
         return kScriptFailed;
     }
     for (const QString& text : loaded.problems + loaded.notes) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(text));
     }
-    const QString wrong =
-        otf2 ? replay::exportOtf2(loaded, line.exportTo) : writeChrome(loaded, line.exportTo);
+    const QStringList command = replay::publicCommand(loaded.file);
+    loaded.file.command.clear();
+    for (const QString& word : command) {
+        loaded.file.command.push_back(word.toStdString());
+    }
+    const QString wrong = strips ? replay::writeStrippedCopy(line.openFile, line.exportTo)
+                          : otf2 ? replay::exportOtf2(loaded, line.exportTo)
+                                 : writeChrome(loaded, line.exportTo);
     if (!wrong.isEmpty()) {
         std::fprintf(stderr, "stopline: %s cannot be exported: %s.\n", qPrintable(line.openFile),
                      qPrintable(wrong));

@@ -3,6 +3,7 @@
 
 #include "replay/findings/analysis.h"
 #include "replay/findings/suppressions.h"
+#include "replay/job/private_contents.h"
 #include "replay/recording/recording_summary.h"
 
 #include <cstdio>
@@ -16,6 +17,14 @@ int runInfo(const CommandLine& line) {
         return kScriptFailed;
     }
     QStringList lines = replay::summaryLines(loaded);
+    if (const QStringList contents = replay::privateContents(loaded.file); !contents.isEmpty()) {
+        lines << QString() << QStringLiteral("Private contents (`stopline export --format stripped` leaves them out)");
+        for (const QString& text : contents) {
+            lines << QStringLiteral("  ") + text;
+        }
+    } else if (loaded.file.stripped) {
+        lines << QString() << QStringLiteral("Private contents were removed from this copy");
+    }
     std::vector<replay::Finding> findings = replay::findingsOf(loaded);
     replay::Suppressions suppressions;
     if (const QString wrong = suppressions.loadDefault(QString::fromStdString(loaded.file.directory)); !wrong.isEmpty()) {

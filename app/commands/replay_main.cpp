@@ -6,6 +6,7 @@
 #include "replay/files/store_setup.h"
 #include "replay/job/alone_run.h"
 #include "replay/job/recording_job.h"
+#include "replay/job/recording_seal.h"
 #include "replay/order/order_log.h"
 #include "replay/recording/loaded_recording.h"
 
@@ -28,14 +29,20 @@ std::unique_ptr<files::StoreLease> privateFiles(const QString& path, const repla
         replay::unpackJournal(QByteArray::fromStdString(file.fileJournal), path, store.lease->ofRun(0));
     }
     if (store.lease && !store.lease->beginRun(1)) {
-        say(u"Files are not protected: %1."_s.arg(qt_error_string()));
-        return nullptr;
+        say(u"The replay cannot write files: %1. Free some disk space."_s.arg(qt_error_string()));
     }
     return std::move(store.lease);
 }
 
 QByteArray layerSettings(const files::StoreLease* lease) {
     return lease != nullptr ? QByteArray(lease->ofRun(1).settings().encode().c_str()) : QByteArray();
+}
+
+void announceForeign(const QString& path, const replay::RecordingFile& file,
+                     const replay::LaunchSpec& launch) {
+    if (!replay::isOwnRecording(path, file)) {
+        say(u"Running the command stored in %1: %2"_s.arg(path, replay::shellLineOf(launch)));
+    }
 }
 
 int replayOneRank(const CommandLine& line) {
@@ -60,6 +67,7 @@ int replayOneRank(const CommandLine& line) {
     if (!rank->warning().isEmpty()) {
         say(rank->warning());
     }
+    announceForeign(line.openFile, file, rank->launch());
     const auto lease = privateFiles(line.openFile, file, rank->launch().workingDirectory);
     replay::AloneRun run(rank, layerSettings(lease.get()));
     QObject::connect(&run, &replay::AloneRun::said, &say);
@@ -100,11 +108,8 @@ int addDataLog(CommandLine line) {
     for (const QString& text : loaded.problems + loaded.notes) {
         say(text);
     }
-    for (const std::string& word : loaded.file.command) {
-        line.launch.command << QString::fromStdString(word);
-    }
-    line.launch.workingDirectory = QString::fromStdString(loaded.file.directory);
-    line.launch.alsoNoted = loaded.file.noted;
+    line.launch = replay::recordedLaunch(loaded.file, line.replayLauncher);
+    announceForeign(line.openFile, loaded.file, line.launch);
     line.fixedAddresses = true;
     const RunEnd end = recordAgain(line, loaded, [&loaded](RankId rank) {
         return replay::orderLogOf(loaded.recording->timeline(), rank).bytes;

@@ -119,6 +119,7 @@ int runWindow(char* programName, const CommandLine& line) {
     session.setReplayBy(line.replayBy);
     session.parts().pasts.setSettings(line.rewind);
     session.parts().importer.setAlone(line.alone);
+    session.parts().importer.setLauncher(line.replayLauncher);
     quitOnSignals(&session);
     MainWindow window(&session, unattended ? MainWindow::Memory::None : MainWindow::Memory::Keep);
     window.setAskBeforeClose(!unattended);

@@ -78,7 +78,7 @@ QVector<Obstacle> checkEnvironment(const LaunchEnvironment& launch) {
         obstacles << Obstacle{
             QStringLiteral("launcher-missing"),
             QStringLiteral("The MPI launcher \"%1\" was not found.").arg(launch.launcher),
-            QStringLiteral("Install an MPI (Debian: apt install openmpi-bin), or name the launcher."), true};
+            QStringLiteral("Install an MPI (Debian: apt install openmpi-bin), or name the launcher with --launcher."), true};
     }
     if (!launch.gdb.isEmpty() && !exists(launch.gdb, launch.environment)) {
         obstacles << Obstacle{QStringLiteral("gdb-missing"),

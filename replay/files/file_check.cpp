@@ -89,7 +89,8 @@ FileFindings checkFiles(const files::Store& store) {
     return found;
 }
 
-void findUnseenWrites(const files::Store& store, const QString& directory, qint64 fromNs, qint64 toNs) {
+void findUnseenWrites(const files::Store& store, const QString& directory, qint64 fromNs, qint64 toNs,
+                      const QStringList& ignored) {
     const std::string top = QFile::encodeName(QDir(directory).canonicalPath()).toStdString();
     if ((files::FileState::of(top.c_str()).mode & S_ISVTX) != 0) {
         return; // a directory like /tmp, where every program writes
@@ -115,7 +116,8 @@ void findUnseenWrites(const files::Store& store, const QString& directory, qint6
     }
     const std::set<std::string> ours = changed.empty() ? std::set<std::string>() : debuggersFiles();
     for (const std::string& path : changed) {
-        if (!ours.contains(path)) {
+        if (!ours.contains(path) &&
+            !QDir::match(ignored, QFile::decodeName(path.c_str()).section(u'/', -1))) {
             files::Journal(store).noteProblem(files::Path(path), files::Problem::Unseen);
         }
     }

@@ -18,6 +18,8 @@ struct FileFindings {
 
 /// Journals as problems the files in `directory` and its subdirectories that changed between the two times
 /// (ns since 1970) although the job was not seen to change them. It examines a bounded number of files.
-void findUnseenWrites(const files::Store& store, const QString& directory, qint64 fromNs, qint64 toNs);
+/// `ignored` holds wildcard patterns of names.
+void findUnseenWrites(const files::Store& store, const QString& directory, qint64 fromNs, qint64 toNs,
+                      const QStringList& ignored = {});
 
 } // namespace stopline::replay

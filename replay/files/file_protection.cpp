@@ -21,13 +21,14 @@ void FileProtection::post(std::function<void()> call) {
     QMetaObject::invokeMethod(this, std::move(call), Qt::QueuedConnection);
 }
 
-void FileProtection::open(const QString& directory, bool publishes) {
-    m_worker.start([this, directory, publishes] {
+void FileProtection::open(const QString& directory, bool publishes, const QStringList& launcherFiles) {
+    m_worker.start([this, directory, publishes, launcherFiles] {
         endRunNow();
         m_lease.reset();
         CreatedStore created = createFileStore(directory, publishes);
         m_lease = std::move(created.lease);
         m_directory = directory;
+        m_launcherFiles = launcherFiles;
         m_whyUnprotected = m_lease ? QString() : created.problem;
         m_run = 0;
         m_lacksResult = false;
@@ -124,7 +125,7 @@ void FileProtection::check(qint64 fromNs, qint64 toNs, const std::function<void(
         FileFindings found;
         if (m_lease) {
             if (fromNs < toNs) {
-                findUnseenWrites(m_lease->ofRun(m_run), m_directory, fromNs, toNs);
+                findUnseenWrites(m_lease->ofRun(m_run), m_directory, fromNs, toNs, m_launcherFiles);
             }
             found = checkFiles(m_lease->ofRun(m_run));
         } else if (!m_whyUnprotected.isEmpty()) {

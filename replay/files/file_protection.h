@@ -24,7 +24,7 @@ class FileProtection : public QObject {
     ~FileProtection() override;
 
     /// Closes the present store and creates one for a job in `directory`.
-    void open(const QString& directory, bool publishes);
+    void open(const QString& directory, bool publishes, const QStringList& launcherFiles = {});
     /// Loads the journal of a recording into the new store.
     void load(const QByteArray& archive, const QString& recording);
     /// Ends the present run and prepares the next. `then` gets the ranks' STOPLINE_FILES; empty: no
@@ -56,6 +56,7 @@ class FileProtection : public QObject {
     // Only the worker uses the members from here to m_warned.
     std::unique_ptr<files::StoreLease> m_lease;
     QString m_directory;
+    QStringList m_launcherFiles; ///< wildcard patterns; a replay does not write them
     QString m_whyUnprotected;
     std::uint64_t m_run = 0;
     bool m_lacksResult = false;     ///< the files of the furthest execution could not be published

@@ -60,6 +60,7 @@ QCborValue packContents(const char* saved, const QDir& large, qint64& room) {
     // so.
     const QString name = QUuid::createUuid().toString(QUuid::Id128) + QStringLiteral(".original");
     QDir().mkdir(large.path());
+    QFile::setPermissions(large.path(), QFile::ReadOwner | QFile::WriteOwner | QFile::ExeOwner);
     file.rename(large.filePath(name));
     return name;
 }
@@ -120,6 +121,41 @@ void unpackJournal(const QByteArray& archive, const QString& recording, const fi
     if (!complete) {
         store.clearFlag(files::kJournalComplete);
     }
+}
+
+JournalFiles listJournal(const QByteArray& archive) {
+    JournalFiles listed;
+    const QCborArray entries =
+        QCborValue::fromCbor(archive).toMap().value(QStringLiteral("entries")).toArray();
+    for (const auto& value : entries) {
+        const QCborArray entry = value.toArray();
+        const std::string table = entry.at(0).toByteArray().toStdString();
+        if (table == files::kSaved) {
+            listed.saved << QFile::decodeName(entry.at(2).toByteArray());
+        } else if (table == files::kInputs && unpackState(entry.at(3).toArray()).size != 0) {
+            listed.read << QFile::decodeName(entry.at(2).toByteArray());
+        }
+    }
+    listed.saved.sort();
+    listed.read.sort();
+    return listed;
+}
+
+QByteArray withoutContents(const QByteArray& archive) {
+    const QCborMap map = QCborValue::fromCbor(archive).toMap();
+    const QCborArray entries = map.value(QStringLiteral("entries")).toArray();
+    QCborArray kept;
+    for (const auto& value : entries) {
+        const QCborArray entry = value.toArray();
+        if (entry.at(0).toByteArray().toStdString() != files::kSaved) {
+            files::FileState state = unpackState(entry.at(3).toArray());
+            state.sample = (state.mode & S_IROTH) != 0 ? state.sample : 0;
+            kept.append(QCborArray{entry.at(0), entry.at(1), entry.at(2), packState(state)});
+        }
+    }
+    const QCborMap stripped{{QStringLiteral("complete"), map.value(QStringLiteral("complete")).toBool()},
+                            {QStringLiteral("entries"), kept}};
+    return archive.isEmpty() ? archive : stripped.toCborValue().toCbor();
 }
 
 void removeLargeOriginals(const QString& recording) {

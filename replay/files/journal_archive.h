@@ -5,7 +5,7 @@
 #include "tracelib/files/store.h"
 
 #include <QByteArray>
-#include <QString>
+#include <QStringList>
 
 namespace stopline::replay {
 
@@ -14,6 +14,14 @@ namespace stopline::replay {
 /// Fills an empty store. A damaged archive leaves the journal marked as incomplete. Nothing outside the store
 /// changes.
 void unpackJournal(const QByteArray& archive, const QString& recording, const files::Store& store);
+
+struct JournalFiles {
+    QStringList saved; ///< their original contents are in the archive or beside it
+    QStringList read;
+};
+[[nodiscard]] JournalFiles listJournal(const QByteArray& archive);
+/// The archive without original contents, and without hashes of files that not everybody may read.
+[[nodiscard]] QByteArray withoutContents(const QByteArray& archive);
 
 /// For a recording that is removed or renamed.
 void removeLargeOriginals(const QString& recording);

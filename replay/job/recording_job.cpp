@@ -3,6 +3,7 @@
 #include "replay/files/store_setup.h"
 #include "replay/job/launch_plan.h"
 #include "replay/job/recording_job_rank.h"
+#include "replay/job/replay_launch.h"
 #include "replay/recording/recording_sites.h"
 #include "replay/describe/words.h"
 
@@ -107,7 +108,7 @@ const agent::AgentLink* RecordingJob::link(RankId rank) const {
 }
 
 QString RecordingJob::start() {
-    const LaunchPlan plan = planLaunch(m_spec, m_installation);
+    const LaunchPlan plan = planLaunch(m_configureReplay ? withoutLauncherOutput(m_spec) : m_spec, m_installation);
     if (!plan.error.isEmpty()) {
         return plan.remedy.isEmpty() ? plan.error : plan.error + u' ' + plan.remedy;
     }

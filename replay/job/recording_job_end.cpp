@@ -4,7 +4,10 @@
 #include "replay/files/file_check.h"
 #include "replay/files/journal_archive.h"
 #include "replay/files/store_setup.h"
+#include "replay/job/private_contents.h"
 #include "replay/job/recording_job_rank.h"
+#include "replay/job/recording_seal.h"
+#include "replay/job/replay_launch.h"
 #include "replay/recording/recording_sites.h"
 #include "replay/describe/words.h"
 
@@ -58,16 +61,10 @@ bool RecordingJob::writeFileJournal() {
         return true;
     }
     const files::Store store = m_files->ofRun(0);
-    findUnseenWrites(store, m_spec.workingDirectory, m_started, fileTimeNow());
+    findUnseenWrites(store, m_spec.workingDirectory, m_started, fileTimeNow(), launcherOutputFiles(m_spec));
     const QByteArray archive = packJournal(store, m_file);
     m_files.reset();
-    constexpr qsizetype kPiece = kMaxChunkBytes / 2;
-    for (qsizetype at = 0; at < archive.size(); at += kPiece) {
-        if (!m_writer.add(ChunkType::Files, -1, archive.mid(at, kPiece).toStdString())) {
-            return false;
-        }
-    }
-    return true;
+    return m_writer.addInPieces(ChunkType::Files, archive.toStdString());
 }
 
 std::string RecordingJob::sites() const {
@@ -138,9 +135,15 @@ void RecordingJob::writeFile() {
     whole = m_writer.add(ChunkType::Sites, -1, sites()) && whole;
     whole = writeFileJournal() && whole;
     const std::string lost = whole ? std::string() : std::strerror(fault != 0 ? fault : m_writer.fault());
+    RecordingFile written;
+    if (readRecordingFile(m_writer.partName(), written, BlocksIn::Skipped).empty() && !m_storeData &&
+        privateContents(written).isEmpty()) {
+        m_writer.share();
+    }
     m_writer.add(ChunkType::End, -1,
                  encodeFileFields(
                      {{"took", std::to_string(took)}, {"code", std::to_string(m_exitCode)}, {"lost", lost},
+                      {"seal", sealOf(written)},
                       {"failed", std::to_string(m_endedBy.isEmpty() ? m_firstFailed : -1)}}));
     const std::string wrong = m_writer.finish();
     if (!wrong.empty()) {

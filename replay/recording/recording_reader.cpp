@@ -63,7 +63,8 @@ std::uint64_t positionOf(std::vector<std::byte>& start) {
 
 class Parser {
   public:
-    Parser(FileBytes& bytes, RecordingFile& file, BlocksIn blocks) : m_bytes(bytes), m_file(file), m_blocks(blocks) {}
+    Parser(FileBytes& bytes, RecordingFile& file, BlocksIn blocks, ChunkVisitor visit = {})
+        : m_bytes(bytes), m_file(file), m_blocks(blocks), m_visit(std::move(visit)) {}
 
     std::string run() {
         FileHeader header;
@@ -130,6 +131,12 @@ class Parser {
             return findNext();
         }
         const std::uint64_t begin = m_at + sizeof header;
+        if (const auto type = static_cast<ChunkType>(header.type);
+            m_blocks == BlocksIn::Skipped &&
+            (type == ChunkType::Blocks || type == ChunkType::DataCalls || type == ChunkType::DataContents)) {
+            m_at = begin + header.storedBytes;
+            return true;
+        }
         const std::string_view stored = m_bytes.at(begin, header.storedBytes);
         if (stored.size() < header.storedBytes) {
             problem(header.rank, m_number, name(header) + ": it is cut off" + consequence(header));
@@ -147,7 +154,8 @@ class Parser {
         } else if (!m_lost.contains({header.rank, header.type})) {
             ++m_file.chunks;
             m_piece = {begin, header.storedBytes, header.rawBytes, header.codec};
-            take(header, header.codec == 0 ? stored : std::string_view(raw));
+            const std::string_view bytes = header.codec == 0 ? stored : std::string_view(raw);
+            m_visit ? m_visit(header, bytes) : take(header, bytes);
         }
         m_at = begin + header.storedBytes;
         return true;
@@ -346,12 +354,14 @@ class Parser {
             m_file.took = fileNumber(fields, "took", 0);
             m_file.exitCode = static_cast<int>(fileNumber(fields, "code", -1));
             m_file.firstFailed = static_cast<std::int32_t>(fileNumber(fields, "failed", -1));
+            m_file.seal = fileField(fields, "seal");
             m_file.lost = fileField(fields, "lost");
             return;
         }
         m_file.stopline = fileField(fields, "stopline");
         m_file.command = lines(fileField(fields, "command"));
         m_file.directory = fileField(fields, "directory");
+        m_file.stripped = fileNumber(fields, "stripped", 0) != 0;
         m_file.recorder = fileField(fields, "recorder");
         m_file.noted = static_cast<std::uint32_t>(std::clamp<std::int64_t>(fileNumber(fields, "noted", 0), 0, 0xff));
         m_file.started = fileNumber(fields, "started", 0);
@@ -364,6 +374,7 @@ class Parser {
     FileBytes& m_bytes;
     RecordingFile& m_file;
     BlocksIn m_blocks;
+    ChunkVisitor m_visit; ///< if set, it gets the chunks instead of m_file
     BlockPiece m_piece;                           ///< the chunk that is taken
     std::map<std::int32_t, std::uint64_t> m_taken; ///< by rank: bytes of blocks that are left in the file
     std::uint64_t m_at = 0;
@@ -390,6 +401,14 @@ std::string readRecordingFile(const std::string& path, RecordingFile& file, Bloc
         return in.bad() ? "it cannot be read" : parseRecordingFile(std::move(all).str(), file);
     }
     std::string wrong = Parser(disk, file, blocks).run();
+    return disk.failed() ? "it cannot be read" : wrong;
+}
+
+std::string forEachChunk(const std::string& path, const ChunkVisitor& visit) {
+    DiskBytes disk;
+    RecordingFile unused;
+    std::string wrong = disk.open(path);
+    wrong = wrong.empty() ? Parser(disk, unused, BlocksIn::File, visit).run() : wrong;
     return disk.failed() ? "it cannot be read" : wrong;
 }
 

@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -76,6 +77,8 @@ struct RecordingFile {
     bool inputKnown = false;  ///< false: it was not recorded
     bool inputEnded = false;  ///< the job has seen its end
     std::string fileJournal;  ///< see ChunkType::Files; empty: files were not recorded
+    std::string seal;         ///< see recording_seal.h
+    bool stripped = false;    ///< a copy from which private contents were removed
     std::int32_t firstFailed = -1; ///< the rank that failed first; -1: none, or not recorded
     std::string lost;         ///< what could not be written; empty: nothing
     bool finished = false;    ///< it has its last chunk
@@ -90,7 +93,8 @@ struct RecordingFile {
 };
 
 /// Whether the blocks, which are most of a file, are read into the images or left in the file.
-enum class BlocksIn { Image, File };
+/// Skipped reads neither them nor the data logs.
+enum class BlocksIn { Image, File, Skipped };
 
 /// Reads all that is sound in the file into `file`. Empty, or why there is nothing to be read at all: it does
 /// not exist, is none of ours, or is of another version (both versions are named). Damage is in
@@ -98,6 +102,10 @@ enum class BlocksIn { Image, File };
 [[nodiscard]] std::string readRecordingFile(const std::string& path, RecordingFile& file, BlocksIn blocks = BlocksIn::Image);
 /// The same of bytes in memory.
 [[nodiscard]] std::string parseRecordingFile(std::string_view bytes, RecordingFile& file);
+
+using ChunkVisitor = std::function<void(const ChunkHeader& header, std::string_view bytes)>;
+/// Visits the sound chunks of a file, decompressed. Returns why the file cannot be read, or nothing.
+[[nodiscard]] std::string forEachChunk(const std::string& path, const ChunkVisitor& visit);
 
 /// Turns the clocks of all ranks into that of the recorder: origins and stops of the images are moved.
 void rebaseClocks(RecordingFile& file);

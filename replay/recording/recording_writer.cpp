@@ -66,6 +66,11 @@ int reserve(const std::string& folder, off_t bytes) {
     return file;
 }
 
+int createAnew(const std::string& path, mode_t mode) {
+    ::unlink(path.c_str());
+    return ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+}
+
 void release(int& reserve) {
     if (reserve >= 0) {
         ::close(reserve);
@@ -90,7 +95,12 @@ std::string RecordingWriter::open(const std::string& target) {
     }
     m_target = target;
     m_part = target + ".part";
-    m_fd = ::open(m_part.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+    // An empty trial file shows what the umask or a default ACL grants. Others may have opened it, so it is not used.
+    m_sharedMode = S_ISREG(info.st_mode) ? info.st_mode | S_IRUSR | S_IWUSR : DEFFILEMODE;
+    int trial = createAnew(m_part, DEFFILEMODE);
+    m_sharedMode &= ::fstat(trial, &info) == 0 ? info.st_mode & DEFFILEMODE : S_IRUSR | S_IWUSR;
+    release(trial);
+    m_fd = createAnew(m_part, S_IRUSR | S_IWUSR);
     if (m_fd < 0) {
         return m_part + ": " + std::strerror(errno);
     }
@@ -106,6 +116,10 @@ std::string RecordingWriter::open(const std::string& target) {
     }
     m_size = sizeof header;
     return {};
+}
+
+void RecordingWriter::share() const {
+    ::fchmod(m_fd, m_sharedMode);
 }
 
 void RecordingWriter::releaseReserve() {
@@ -176,6 +190,16 @@ bool RecordingWriter::add(ChunkType type, std::int32_t rank, std::string_view by
         return false;
     }
     m_size += sizeof header + stored.size();
+    return true;
+}
+
+bool RecordingWriter::addInPieces(ChunkType type, std::string_view bytes) {
+    constexpr std::size_t kPiece = kMaxChunkBytes / 2;
+    for (std::size_t at = 0; at < bytes.size(); at += kPiece) {
+        if (!add(type, -1, bytes.substr(at, kPiece))) {
+            return false;
+        }
+    }
     return true;
 }
 

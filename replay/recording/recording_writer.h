@@ -19,14 +19,19 @@ class RecordingWriter {
     RecordingWriter(const RecordingWriter&) = delete;
     RecordingWriter& operator=(const RecordingWriter&) = delete;
 
-    /// Makes the file. Empty, or why it cannot be made.
+    /// Makes the file, for its owner alone. Empty, or why it cannot be made.
     [[nodiscard]] std::string open(const std::string& target);
+    /// Gives it the permissions of an ordinary new file, but no more than the target had.
+    void share() const;
     /// The name that the file has until finish(): the target's with ".part" behind.
     [[nodiscard]] const std::string& partName() const { return m_part; }
 
     /// Appends a chunk; false when there was no room for it (see fault()): the file is as before then.
     /// `position`: see ChunkHeader.
     bool add(ChunkType type, std::int32_t rank, std::string_view bytes, std::uint64_t position = 0);
+
+    /// Appends chunks of the job that the reader joins.
+    bool addInPieces(ChunkType type, std::string_view bytes);
 
     /// Appends what is new in a rank's image since the last call: whole blocks, and the parts that only grow.
     /// `last`: the rank has ended; the staging area is written as well. False when something did not fit;
@@ -68,6 +73,7 @@ class RecordingWriter {
     int m_reserve = -1;    ///< room for the last chunks
     int m_endReserve = -1; ///< for the one that ends the file, and says what is missing
     int m_fault = 0;
+    unsigned m_sharedMode = 0;
     std::uint64_t m_size = 0;
     std::map<std::int32_t, Written> m_written;
 };

@@ -30,6 +30,10 @@ JobControl::JobControl(SessionEvents& events, RankTable& ranks, RewindControl& r
       m_order(order), m_outcome(outcome), m_follower(follower), m_importer(importer), m_files(files),
       m_pasts(pasts) {}
 
+void JobControl::confirmReplay(const std::function<void(bool)>& then) {
+    m_importer.confirmCommand([this, then](bool yes) { yes ? m_files.confirm(then) : then(false); });
+}
+
 void JobControl::start(const JobStart& how) {
     const QPointer<Job> old = m_ranks.job();
     emit aboutToStart();
@@ -52,22 +56,21 @@ void JobControl::start(const JobStart& how) {
         }
         emit configuring(rank, config);
     };
-    auto* job = new Job(how.replay ? m_launch.recorded() : m_launch.next(), m_launch.installation(),
-                        Incarnation(m_launches), m_ranks.jobs(), configure, this);
+    auto* job = new Job(how.replay ? withoutLauncherOutput(m_launch.recorded()) : m_launch.next(),
+                        m_launch.installation(), Incarnation(m_launches), m_ranks.jobs(), configure, this);
     m_ranks.setJob(job);
-    listenTo(job);
+    listenTo(job, how.replay);
     const auto launch = [this, guarded = QPointer<Job>(job)] {
         if (guarded && m_ranks.job() == guarded && !guarded->killed()) {
             guarded->start();
             m_io.repeatInput(*guarded);
         }
     };
-    const Countdown due(
-        [this, job, launch, replay = how.replay, directory = m_launch.next().workingDirectory] {
-            if (m_ranks.job() == job) {
-                m_files.beginJob(replay, directory, launch);
-            }
-        });
+    const Countdown due([this, job, launch, replay = how.replay, spec = m_launch.next()] {
+        if (m_ranks.job() == job) {
+            m_files.beginJob(replay, spec, launch);
+        }
+    });
     if (old) {
         // Ranks of two jobs must not overlap: they would use the same files and sockets.
         due.begin();
@@ -125,8 +128,8 @@ void JobControl::shutDown() {
     }
 }
 
-void JobControl::listenTo(Job* started) {
-    connect(started, &Job::sized, this, [this, started](int count) {
+void JobControl::listenTo(Job* started, bool replay) {
+    connect(started, &Job::sized, this, [this, started, replay](int count) {
         if (m_ranks.job() != started) {
             return;
         }
@@ -134,6 +137,16 @@ void JobControl::listenTo(Job* started) {
             m_rewind.cancel(QStringLiteral("the job now has %1 ranks; the recording has %2")
                                 .arg(count)
                                 .arg(m_ranks.firstCount()));
+            return;
+        }
+        if (replay && m_ranks.firstCount() != count && m_ranks.firstCount() > 0) {
+            m_notices.say(Severity::Error,
+                          tr("The launcher has started %1 ranks, but the recording has %2.")
+                              .arg(count)
+                              .arg(m_ranks.firstCount()),
+                          tr("Replay in an allocation of that size, or open the recording with --launcher or "
+                             "--launcher-args."));
+            started->kill(LastSteps::Leave);
             return;
         }
         emit sized(count);

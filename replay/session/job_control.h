@@ -40,6 +40,8 @@ class JobControl : public QObject {
                TraceFollower& follower, RecordingImporter& importer, JobFiles& files,
                const PastProcesses& pasts);
 
+    /// Asks about a recording's command and about unprotected files. `then` learns whether to go on.
+    void confirmReplay(const std::function<void(bool)>& then);
     /// Ends the present job, if any, and starts another.
     void start(const JobStart& how);
     /// Kills the job without reading its last events.
@@ -63,7 +65,7 @@ class JobControl : public QObject {
     void over();   ///< the job has ended and its traces are read; the user has not been told yet
 
   private:
-    void listenTo(Job* started);
+    void listenTo(Job* started, bool replay);
     void onRetired();
     void onOver(const QString& summary);
 

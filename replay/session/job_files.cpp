@@ -4,6 +4,7 @@
 #include "replay/files/store_setup.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_table.h"
+#include "replay/job/replay_launch.h"
 #include "replay/recording/loaded_recording.h"
 #include "replay/session/launch_files.h"
 #include "replay/session/notices.h"
@@ -97,7 +98,7 @@ void JobFiles::report(const FileFindings& found, const std::function<void(bool)>
     answer(true);
 }
 
-void JobFiles::beginJob(bool replay, const QString& directory, const std::function<void()>& then) {
+void JobFiles::beginJob(bool replay, const LaunchSpec& launch, const std::function<void()>& then) {
     m_run = std::make_shared<Run>();
     m_run->beginNs = m_run->lastActiveNs = fileTimeNow();
     m_run->publishes = replay && m_furthest != nullptr;
@@ -108,7 +109,7 @@ void JobFiles::beginJob(bool replay, const QString& directory, const std::functi
         m_accepted.clear();
         m_furthest = m_run;
         m_inputsChanged = false;
-        m_protection.open(directory, true);
+        m_protection.open(launch.workingDirectory, true, launcherOutputFiles(launch));
     }
     m_protection.beginRun(replay, [this, then](const QByteArray& variable) {
         m_settings = variable;

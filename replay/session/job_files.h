@@ -13,6 +13,7 @@ class LaunchFiles;
 class Notices;
 class RankProcess;
 class RankTable;
+struct LaunchSpec;
 struct LoadedRecording;
 
 /// Protects the user's files across the jobs of a session, and decides which execution's files are the real
@@ -27,7 +28,7 @@ class JobFiles : public QObject {
     void confirm(const std::function<void(bool)>& then);
 
     /// Call when the ranks of the previous job are gone. The job may start when `then` is called.
-    void beginJob(bool replay, const QString& directory, const std::function<void()>& then);
+    void beginJob(bool replay, const LaunchSpec& launch, const std::function<void()>& then);
     /// For RankConfig::files.
     [[nodiscard]] const QByteArray& settings() const { return m_settings; }
     void watch(RankProcess* rank);

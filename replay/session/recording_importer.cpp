@@ -3,6 +3,7 @@
 #include "replay/job/launch_spec.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
+#include "replay/job/recording_seal.h"
 #include "replay/job/stored_rank.h"
 #include "replay/session/current_recording.h"
 #include "replay/session/launch_files.h"
@@ -62,10 +63,37 @@ void RecordingImporter::leave() {
     const bool wasShown = std::exchange(m_previewing, false) || m_opener.opened() != nullptr;
     m_opener.close();
     m_stored.reset();
+    m_confirmed = false;
+    ++m_openings;
     if (wasShown) {
         m_setup.resize(0);
         emit m_events.verbsChanged();
     }
+}
+
+void RecordingImporter::confirmCommand(const std::function<void(bool)>& then) {
+    const LoadedRecording* loaded = m_opener.opened();
+    if (loaded == nullptr || m_confirmed || isOwnRecording(loaded->path, loaded->file)) {
+        then(true);
+        return;
+    }
+    const QString command = shellLineOf(
+        m_stored ? m_stored->launch() : withoutLauncherOutput(recordedLaunch(loaded->file, m_launcher)));
+    if (!m_notices.canAsk()) {
+        m_notices.say(Severity::Info, tr("Running the command stored in the recording: %1").arg(command));
+        then(true);
+        return;
+    }
+    const QString text =
+        tr("%1 is not known as one of your recordings. Replaying it runs this command as you:\n\n%2\n\n"
+           "The recording can also supply the command's input and the contents of files. Run it only if you "
+           "trust its source.")
+            .arg(printable(QFileInfo(loaded->path).fileName()), command);
+    m_notices.ask({tr("Run the recorded command?"), text, tr("Run")},
+                  [this, then, opening = m_openings](bool yes) {
+                      m_confirmed = yes && opening == m_openings;
+                      then(m_confirmed);
+                  });
 }
 
 void RecordingImporter::prepareReplay() {
@@ -73,12 +101,11 @@ void RecordingImporter::prepareReplay() {
         return;
     }
     const LoadedRecording& loaded = m_opener.beginReplay();
-    LaunchSpec launch;
-    for (const std::string& word : loaded.file.command) {
-        launch.command << QString::fromStdString(word);
+    const LaunchSpec launch = recordedLaunch(loaded.file, m_launcher);
+    if (loaded.file.stripped) {
+        m_notices.say(Severity::Warning, tr("Standard input, variable values and file contents were removed "
+                                            "from this recording, so the replay may differ."));
     }
-    launch.workingDirectory = QString::fromStdString(loaded.file.directory);
-    launch.alsoNoted = loaded.file.noted;
     m_launch.setRecorded(m_stored ? std::exchange(m_stored, nullptr)->launch() : launch);
     m_launch.setNext(launch);
     m_io.setInput(QByteArray::fromStdString(loaded.file.input), loaded.file.inputEnded);

@@ -3,7 +3,7 @@
 #include <QObject>
 #include <QString>
 
-#include "replay/job/launch_spec.h"
+#include "replay/job/replay_launch.h"
 #include "replay/recording/loaded_recording.h"
 
 #include <memory>
@@ -31,8 +31,11 @@ class RecordingImporter : public QObject {
 
     /// Applies to the next file that is opened.
     void setAlone(const AloneOptions& options) { m_nextAlone = options; }
+    void setLauncher(const LauncherChoice& choice) { m_launcher = choice; }
     void open(const QString& file);
     void leave();
+    /// If somebody else's file is shown, asks whether its command may run.
+    void confirmCommand(const std::function<void(bool)>& then);
     /// If a file is shown, takes its command, input and values for the job that is about to start.
     void prepareReplay();
 
@@ -60,6 +63,9 @@ class RecordingImporter : public QObject {
     RecordingSetup& m_setup;
     AloneOptions m_nextAlone;
     std::shared_ptr<const StoredRank> m_stored;
+    LauncherChoice m_launcher;
+    int m_openings = 0;
+    bool m_confirmed = false;
     bool m_previewing = false; ///< the start of a file is shown while the rest is read
 };
 

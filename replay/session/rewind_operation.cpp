@@ -9,7 +9,6 @@
 #include "replay/session/cut_planner.h"
 #include "replay/session/departure_monitor.h"
 #include "replay/session/job_control.h"
-#include "replay/session/job_files.h"
 #include "replay/session/launch_files.h"
 #include "replay/session/notices.h"
 #include "replay/session/rank_targets.h"
@@ -27,10 +26,10 @@ RewindOperation::RewindOperation(SessionEvents& events, RewindControl& rewind, N
                                  LaunchFiles& launchFiles, RankTargets& targets, CommandHistory& history,
                                  ReplayOrder& order, DepartureMonitor& departures, const CutPlanner& planner,
                                  CommandTracker& tracker, JobControl& jobControl, ArrivalHandler& arrivals,
-                                 JobFiles& files, RestartGuard& guard)
+                                 RestartGuard& guard)
     : m_events(events), m_rewind(rewind), m_notices(notices), m_launchFiles(launchFiles), m_targets(targets),
       m_history(history), m_order(order), m_departures(departures), m_planner(planner), m_tracker(tracker),
-      m_jobControl(jobControl), m_arrivals(arrivals), m_files(files), m_guard(guard) {
+      m_jobControl(jobControl), m_arrivals(arrivals), m_guard(guard) {
     connect(&m_rewind, &RewindControl::started, this, [this] {
         emit m_events.operationChanged();
         emit m_events.verbsChanged();
@@ -51,7 +50,7 @@ void RewindOperation::survey(std::function<void()> then) {
     }
     m_doneBefore = m_history.done();
     m_undoneBefore = m_history.undone();
-    m_files.confirm([this, surveyed = m_rewind.survey(std::move(then))](bool confirmed) {
+    m_jobControl.confirmReplay([this, surveyed = m_rewind.survey(std::move(then))](bool confirmed) {
         if (confirmed) {
             m_targets.refresh(surveyed);
         } else {

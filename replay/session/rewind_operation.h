@@ -13,7 +13,6 @@
 
 namespace stopline::replay {
 
-class JobFiles;
 class ArrivalHandler;
 class CommandTracker;
 class CutPlanner;
@@ -34,7 +33,7 @@ class RewindOperation : public QObject {
     RewindOperation(SessionEvents& events, RewindControl& rewind, Notices& notices, LaunchFiles& launchFiles,
                     RankTargets& targets, CommandHistory& history, ReplayOrder& order,
                     DepartureMonitor& departures, const CutPlanner& planner, CommandTracker& tracker,
-                    JobControl& jobControl, ArrivalHandler& arrivals, JobFiles& files, RestartGuard& guard);
+                    JobControl& jobControl, ArrivalHandler& arrivals, RestartGuard& guard);
 
     /// Every rewind and replay starts here. Calls `then` once the ranks' places are known, unless it is
     /// refused or cancelled.
@@ -79,7 +78,6 @@ class RewindOperation : public QObject {
     CommandTracker& m_tracker;
     JobControl& m_jobControl;
     ArrivalHandler& m_arrivals;
-    JobFiles& m_files;
     RestartGuard& m_guard;
 
     Verb m_verb = Verb::Go;

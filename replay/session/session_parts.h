@@ -128,8 +128,8 @@ class SessionParts {
     VerbRules rules{ranks, rewind, launch, focus, recording, opener, history, selection, order, planner};
     ArrivalHandler arrivals{ranks, breakpoints, targets, locator};
     RestartGuard restartGuard{ranks, pasts, notices, recording};
-    RewindOperation operation{events,     rewind,  notices, launchFiles, targets,  history,  order,
-                              departures, planner, tracker, jobControl,  arrivals, jobFiles, restartGuard};
+    RewindOperation operation{events,     rewind,  notices, launchFiles, targets,  history,     order,
+                              departures, planner, tracker, jobControl,  arrivals, restartGuard};
     ExecutionSwitcher switcher{events,  ranks,     recording, views, history,  executions,
                                outcome, snapshots, follower,  setup, importer, jobControl};
     DepartureHandler departureHandler{events,      ranks,      rewind,   notices,

@@ -1,0 +1,18 @@
+// The parts of a recording that hold the user's data: standard input, the values of environment variables,
+// original files and data logs.
+#pragma once
+
+#include <QStringList>
+
+namespace stopline::replay {
+
+struct RecordingFile;
+
+/// One line for each such part. A recording that has any is created for its owner alone.
+[[nodiscard]] QStringList privateContents(const RecordingFile& file);
+/// The recorded command without the values of environment variables.
+[[nodiscard]] QStringList publicCommand(const RecordingFile& file);
+/// Copies a recording without those parts. Returns the reason for a failure, or nothing.
+[[nodiscard]] QString writeStrippedCopy(const QString& from, const QString& to);
+
+} // namespace stopline::replay

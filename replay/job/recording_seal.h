@@ -1,0 +1,18 @@
+// Recognises the user's own recordings, whose commands may run unasked. A downloaded file has the user as its
+// owner too, so each recording carries an HMAC under a key from the user's configuration directory.
+#pragma once
+
+#include <QString>
+
+#include <string>
+
+namespace stopline::replay {
+
+struct RecordingFile;
+
+/// Covers the commands, directories, standard input and file journal. It creates the key if there is none.
+/// Empty if that fails.
+[[nodiscard]] std::string sealOf(const RecordingFile& file);
+[[nodiscard]] bool isOwnRecording(const QString& path, const RecordingFile& file);
+
+} // namespace stopline::replay
