@@ -110,6 +110,17 @@ class Tests(unittest.TestCase):
         self.assertIn("node1  ranks 0,1\n  node2  ranks 2,3", printed)
         self.assertRegex(printed, r"MPI_Wait +40  10 on ranks 0-3")
 
+    def test_sbatch_replayed(self):
+        """The manual's recipe, replayed outside its allocation."""
+        os.environ.update(self.cluster.start_slurm())
+        subprocess.check_call(["sbatch", "--wait", "-N2", "-n4", "-o", "out", "--wrap",
+                               f"'{STOPLINE}' record srun -o job.out '{BUILD}/demo/ring'"], timeout=120)
+        for launcher in ([], ["--launcher", "mpiexec.openmpi", "--launcher-args", "--hostfile hosts"]):
+            self.start_script("show 3; rollback; continue; wait exited; expect compared contains identical",
+                              "open", "run.stopline", *launcher)
+            self.assertNotIn("job.out", self.finish())
+            self.assertEqual(Path("job.out").read_text(), "token = 30 after 5 rounds\n")
+
     def test_record(self):
         self.start(STOPLINE, "record", *MPIEXEC, BUILD / "demo/ring")
         self.assertEqual(self.finish(), "token = 30 after 5 rounds\n")

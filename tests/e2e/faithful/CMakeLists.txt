@@ -23,7 +23,7 @@ function(faithful_tests mpi launcher topic labels)
 endfunction()
 
 foreach(program assigned cancel_no_wait fails remainder_truncated restart_file result_truncated root_returns_early
-        wtime_backwards)
+        fails_late quota sweep wtime_backwards)
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c)
 endforeach()
 foreach(program threads_blame_heap threads_poll threads_share_collective)
@@ -37,13 +37,15 @@ if(HDF5_FOUND)
 endif()
 faithful_program(openmpi ${STOPLINE_MPICXX} streams.cpp OPTIONS -DOMPI_SKIP_MPICXX ${HDF5_CFLAGS} LIBRARIES ${HDF5_LDFLAGS})
 faithful_program(openmpi ${STOPLINE_MPICXX} timed_waits.cpp OPTIONS -DOMPI_SKIP_MPICXX)
+faithful_program(openmpi ${STOPLINE_MPICXX} all_abort.cpp OPTIONS -DOMPI_SKIP_MPICXX)
 
 faithful_tests(openmpi ${MPIRUN_OPENMPI} files ""
     restart:rerun restart:auto language:streams.cpp:rerun language:units.f90:rerun python:rerun quit_in_the_past:rerun
-    opened_result opened_restart warnings killed:8:9 full_disk)
+    opened_result opened_restart warnings killed:8:9 full_disk others_write:exited others_write:paused quota:probe:paused
+    repeated piped_output)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} files long
     language:streams.cpp:auto language:units.f90:auto python:auto quit_in_the_past:auto opened_without_journal
-    killed:2:9 killed:8:15)
+    killed:2:9 killed:8:15 input_edited quota:close:exited quota:probe:exited quota:exit:exited quota:exit:paused)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs "" wtime timed_waits python_random assignment:auto)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs long
     assignment:rerun assignment_at_stopline assignment_in_fortran assignment_dropped)
@@ -52,10 +54,19 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} failures ""
 faithful_tests(openmpi ${MPIRUN_OPENMPI} failures long
     wildcard:waitall wildcard:test other_than_probed inside_failed_call:rerun rejected_call crash_while_held thread_line
     wait_for_stopped_ranks)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} sharing ""
+    permissions stripped question launcher_log:--output-filename other_launcher)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} stops "" peer_of_failed_rank:abort call_at_abort ignored_hits:auto)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} stops long
+    peer_of_failed_rank:crash peer_of_failed_rank:exit peer_of_failed_rank:error ignored_hits:rerun)
 
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     faithful_program(mpich ${STOPLINE_MPICC_MPICH} fails.c)
+    faithful_program(mpich ${STOPLINE_MPICC_MPICH} fails_late.c)
+    faithful_program(mpich ${STOPLINE_MPICC_MPICH} restart_file.c)
     faithful_program(mpich ${STOPLINE_MPICXX_MPICH} streams.cpp OPTIONS -DMPICH_SKIP_MPICXX)
+    faithful_tests(mpich ${STOPLINE_MPIRUN_MPICH} sharing long launcher_log:-outfile-pattern)
+    faithful_tests(mpich ${STOPLINE_MPIRUN_MPICH} stops long peer_of_failed_rank:abort)
     faithful_tests(mpich ${STOPLINE_MPIRUN_MPICH} files long language:streams.cpp:rerun)
     faithful_tests(mpich ${STOPLINE_MPIRUN_MPICH} failures long wildcard:recv wildcard:waitall wildcard:test)
 endif()

@@ -6,7 +6,7 @@ import sys
 import time
 from pathlib import Path
 
-from support import FINISH, OPEN, STOPLINE, batch, expect, job, line_of, main, record, rewinding, run, tree
+from support import FINISH, OPEN, STOPLINE, batch, expect, interleaved, job, line_of, main, record, rewinding, run, tree
 
 RESTART = Path("restart.dat")
 AT_BARRIER = f"break {line_of('restart_file.c', 'MPI_Barrier')}"
@@ -114,17 +114,75 @@ def killed(step, number):
     assert RESTART.read_text() == expected
 
 
-def full_disk():
+def on_small_disk(size, launch, script, afterwards):
     if subprocess.run(["unshare", "-rm", "true"]).returncode != 0:
         print("skipped: mount namespaces are not available")
         sys.exit(77)
+    return run(["unshare", "-rm", "sh", "-ec",
+                f'mount -t tmpfs -o size={size} tmpfs "$PWD"; cd "$PWD"; "$@"; {afterwards}', "sh",
+                STOPLINE, "--batch", "-", *rewinding("rerun"), *launch], script.replace("; ", "\n"))
+
+
+def full_disk():
     # The disk fills up while the replay stands before its first write.
     script = ("run\nwait exited\npoint 0 call 3 after\nstopline past\ngo\n"
               "gdb 0 shell head -c 2000000 /dev/zero >filler 2>/dev/null\ncontinue\nwait exited\n")
-    out = run(["unshare", "-rm", "sh", "-ec",
-               'mount -t tmpfs -o size=1m tmpfs "$PWD"; cd "$PWD"; "$@"; wc -l result.dat', "sh",
-               STOPLINE, "--batch", "-", *rewinding("rerun"), *job(2, "result_truncated")], script)
+    out = on_small_disk("1m", job(2, "result_truncated"), script, "wc -l result.dat")
     expect(out, "^10 result.dat$", "The disk was full during the replay")
+
+
+def first_run(end, source):
+    return "run; wait exited" if end == "exited" else f"break {line_of(source, 'MPI_Finalize')}; run; wait"
+
+
+def quota(ending, end):
+    out = on_small_disk("60m", job(1, "quota", "40", ending), f"{first_run(end, 'quota.c')}; rollback; {FINISH}",
+                        "wc -c result.dat")
+    expect(out, f"^{40 << 20} result.dat$", "^warning: The disk was full during the replay")
+
+
+def sweep(end, outside, mode):
+    Path("in.txt").write_text("5\n")
+    Path("results.csv").write_text("header\n")
+    return interleaved(f"{first_run(end, 'sweep.c')}; !{outside}; rollback; {FINISH}",
+                       rewinding("rerun") + job(2, "sweep", "A", mode))
+
+
+def others_write(end):
+    out = sweep(end, " ".join(job(2, "sweep", "B", "r")) + " </dev/null && echo 7 >in.txt", "r+")
+    expected = {"in.txt": b"7\n", "results.csv": b"header\nA,5\nB,5\n"}
+    if end == "paused":
+        expect(out, "warning: .*/results.csv was not replaced, because another program has changed it")
+        expected["results.csv.stopline-replay"] = b"header\nA,5\n"
+    assert tree() == expected, tree()
+
+
+def input_edited():
+    expect(sweep("exited", "echo 7 >in.txt", "r"), "in.txt has changed", "results.csv was not replaced")
+    assert tree() == {"in.txt": b"7\n", "results.csv": b"header\nA,5\n",
+                      "results.csv.stopline-replay": b"header\nA,7\n"}, tree()
+
+
+def repeated():
+    """Only an assignment makes a replay replace the result of a finished run."""
+    RESTART.write_text("100\n")
+    identity = "!stat -c 'identity %i %y' restart.dat"
+    out = interleaved(f"run; wait exited; {identity}; rollback; {FINISH}; {identity}; {AT_BARRIER} if step == 5; "
+                      f"replay; wait; gdb 0 set var state = 0; {FINISH}",
+                      rewinding("rerun") + job(2, "restart_file"))
+    before, after = (line for line in out.splitlines() if line.startswith("identity"))
+    assert before == after and tree() == {"restart.dat": b"5\n"}, tree()
+
+
+def piped_output():
+    RESTART.write_text("100\n")
+    out = run(["sh", "-c", '"$@" 2>&1 | cat | tee log', "sh", STOPLINE, "--batch", "-", *rewinding("rerun"),
+               *job(2, "restart_file")],
+              f"{AT_BARRIER}\nrun\nwait\ncontinue\nwait\nrollback\ndelete all\ncontinue\nwait exited\n")
+    assert "not protected" not in out and RESTART.read_text() == "110\n"
+    assert "not protected" not in run(
+        ["sh", "-c", '"$@" | tee log; printf "replay\\nwait exited\\n" | "$1" --batch - open run.stopline', "sh",
+         STOPLINE, "record", "-o", "run.stopline", *job(2, "restart_file")])
 
 
 main(globals())

@@ -1,4 +1,5 @@
 """Runs Stopline in a scratch directory. usage of the test files: STOPLINE PROGRAMS LAUNCHER CASE [ARGUMENT...]"""
+import itertools
 import os
 import re
 import subprocess
@@ -37,6 +38,23 @@ def run(command, text="", code=0, **environment):
 
 def batch(script, launch, **options):
     return run([STOPLINE, "--batch", "-", *launch], script.replace("; ", "\n") + "\n", **options)
+
+
+def interleaved(script, launch):
+    """As batch(), but a step that starts with ! is a shell command, which runs when the steps before it are done."""
+    out = ""
+    with subprocess.Popen(["timeout", "150", STOPLINE, "--cli", *launch], stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
+        for step in script.split("; "):
+            print("echo OUTSIDE" if step.startswith("!") else step, file=process.stdin, flush=True)
+            if step.startswith("!"):
+                out += "".join(itertools.takewhile(lambda line: line != "OUTSIDE\n", process.stdout))
+                out += run(["sh", "-ec", step[1:]])
+        process.stdin.close()
+        out += process.stdout.read()
+    print(out, flush=True)
+    assert process.returncode == 0
+    return out
 
 
 def record(launch, code=0):

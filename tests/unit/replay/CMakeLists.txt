@@ -5,11 +5,21 @@ target_link_libraries(stopline_timeline_testing PUBLIC stopline_order PRIVATE st
 target_compile_options(stopline_timeline_testing PRIVATE -O1)
 
 stopline_unit_tests(replay_tests
-    FOLDERS symbols timeline analysis races order describe findings recording export files job rewind session inspect
+    FOLDERS symbols timeline analysis races order describe findings recording export job rewind session inspect
     SOURCES races/races_oracle.cpp races/races_oracle_program.cpp races/races_oracle_replay.cpp
     LIBRARIES stopline_replay stopline_timeline_testing)
-add_dependencies(replay_tests stopline_mpi_openmpi)
-set_property(SOURCE files/file_store_test.cpp PROPERTY COMPILE_DEFINITIONS
-    STOPLINE_PRELOAD="$<TARGET_FILE:stopline_mpi_openmpi>" RANDOM_FILE_OPERATIONS="${CMAKE_CURRENT_SOURCE_DIR}/files/random_operations.py")
+
+stopline_unit_tests(files_tests FOLDERS files LIBRARIES stopline_file_protection)
+add_executable(file_actor files/file_actor.c)
+add_dependencies(files_tests stopline_mpi_openmpi file_actor)
+set_property(SOURCE files/file_store_test.cpp files/publishing_model_test.cpp PROPERTY COMPILE_DEFINITIONS
+    STOPLINE_PRELOAD="$<TARGET_FILE:stopline_mpi_openmpi>" FILE_ACTOR="$<TARGET_FILE:file_actor>"
+    RANDOM_FILE_OPERATIONS="${CMAKE_CURRENT_SOURCE_DIR}/files/random_operations.py")
+
 add_subdirectory(symbols)
 set_source_files_properties(races/races_oracle.cpp PROPERTIES COMPILE_OPTIONS -O1 SKIP_PRECOMPILE_HEADERS ON)
+
+add_test(NAME PublishingModel.OnASmallDisk COMMAND ${PROJECT_SOURCE_DIR}/tests/e2e/with_small_disk sh -c
+    "STOPLINE_TEST_SMALL_DISK=$STOPLINE_MAP_DIRECTORY STOPLINE_TEST_FIRST_SEED=1000 \"$0\" --gtest_filter=PublishingModel.*"
+    $<TARGET_FILE:files_tests>)
+set_tests_properties(PublishingModel.OnASmallDisk PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 300 LABELS "unit;replay;files")

@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <fstream>
 #include <random>
 
 namespace {
@@ -141,6 +142,96 @@ TEST_F(FileStore, AnEditDuringTheReplaySurvives) {
     EXPECT_EQ(shell("cat out out.stopline-replay"), "edited by hand\nreplay\n");
 }
 
+TEST_F(FileStore, ALineBetweenTwoOfTheJobsSurvives) {
+    run(0, "exec 3>>log; echo 1 >&3; LD_PRELOAD= sh -c 'echo other >>log'; echo 2 >&3");
+    run(1, "seq 3 >>log");
+    EXPECT_EQ(publish(1).warnings.size(), 1U);
+    EXPECT_EQ(shell("cat log log.stopline-replay"), "1\nother\n2\n1\n2\n3\n");
+}
+
+TEST_F(FileStore, ConcurrentRanksAreNotMistakenForOthers) {
+    const std::string ranks =
+        "for r in 1 2 3; do for i in $(seq 900); do echo $n; done >>log & "
+        "yes $n | dd of=data bs=2 seek=${r}000 count=900 conv=notrunc status=none & done; wait";
+    run(0, "n=a; " + ranks);
+    run(1, "n=b; " + ranks);
+    EXPECT_EQ(publish(1).warnings, std::vector<std::string>());
+    EXPECT_EQ(shell("grep -ac b log data"), "log:2700\ndata:2700\n");
+}
+
+TEST_F(FileStore, ALineAmidConcurrentAppendsSurvives) {
+    run(0, "for r in 1 2; do until test -e stop; do echo a; done >>log & done;"
+           "LD_PRELOAD= sh -c 'until test -s log; do :; done; echo other >>log; touch stop'; wait");
+    run(1, "echo b >>log");
+    EXPECT_EQ(publish(1).warnings.size(), 1U);
+    EXPECT_EQ(shell("grep -c other log"), "1\n");
+}
+
+TEST_F(FileStore, AFileThatAnotherProgramHoldsOpenStays) {
+    run(0, "echo 1 >>log");
+    std::ofstream other(path("log"), std::ios::app);
+    run(1, "seq 2 >>log");
+    EXPECT_EQ(publish(1).warnings.size(), 1U);
+    other << "other\n" << std::flush;
+    EXPECT_EQ(shell("cat log"), "1\nother\n");
+}
+
+TEST_F(FileStore, APublishedFileThatIsMovedAwayIsNotOverwritten) {
+    run(1, "echo 1 >out");
+    m_lease->markFurthest(1);
+    files::Publisher::publish(m_lease->ofRun(1), files::Publisher::Pass::Interim);
+    shell("mv out mine");
+    shell("echo 2 >out", m_lease->ofRun(1).settings());
+    EXPECT_EQ(publish(1).warnings, std::vector<std::string>());
+    EXPECT_EQ(shell("cat mine out"), "1\n2\n");
+}
+
+TEST_F(FileStore, ARenamedFileOverTheLimitIsNotRemoved) {
+    reset(4);
+    shell("echo 123456 >big");
+    run(0, "mv big second");
+    run(1, "mv big second; mv second third");
+    publish(1);
+    EXPECT_EQ(shell("cat second"), "123456\n");
+}
+
+TEST_F(FileStore, PermissionsAndAclsSurvive) {
+    shell("echo 0 >listed; chmod 600 listed; setfacl -m u:0:rw listed; mkdir team; setfacl -dm g:0:rwx,o::- "
+          "team");
+    run(0, "mkdir d; echo 1 | tee listed private team/old");
+    shell("chmod 600 private; chmod 700 d");
+    const std::string before = shell("getfacl -c d listed private team/old team/old");
+    for (const std::uint64_t number : {1U, 2U}) {
+        run(number, "mkdir d; echo 22 | tee listed private team/old team/new");
+        EXPECT_EQ(publish(number).warnings, std::vector<std::string>());
+        EXPECT_EQ(shell("getfacl -c d listed private team/old team/new; cat listed"), before + "22\n");
+    }
+}
+
+TEST_F(FileStore, AFinishedRunKeepsItsFiles) {
+    run(0, "echo 1 | tee same other");
+    for (const auto& [number, standing] :
+         {std::pair(1U, files::Standing::Repeats), {2U, files::Standing::Differs}}) {
+        run(number, "echo 1 >same; echo 2 >other");
+        m_lease->setStanding(number, standing);
+        EXPECT_EQ(m_lease->endRun(number).warnings.size(), 1U);
+        EXPECT_EQ(shell("grep . *"),
+                  number == 1 ? "other:1\nsame:1\n" : "other:1\nother.stopline-replay:2\nsame:1\n");
+    }
+}
+
+TEST_F(FileStore, DamageToTheWriteLogCostsOneRecord) {
+    run(0, "for f in a b c d; do echo 1 >$f; done");
+    const std::string log = shell("cat .stopline-files-*/writes/*");
+    ASSERT_EQ(files::parseWriteLog(log).size(), 8U);
+    for (std::size_t at = 0; at < log.size(); ++at) {
+        std::string flipped = log;
+        flipped[at] = static_cast<char>(~flipped[at]);
+        EXPECT_EQ(files::parseWriteLog(flipped).size(), 7U);
+        EXPECT_EQ(files::parseWriteLog(std::string(log).erase(at, 1)).size(), 7U);
+    }
+}
+
 TEST_F(FileStore, AFinishedReplayRemovesFilesOfEarlierRunsOnly) {
     run(0, "echo 1 >out.1");
     shell("echo mine >notes");
@@ -219,6 +310,9 @@ TEST(RunProgress, ARunIsFurtherOnlyIfNoRankIsBehind) {
     second.note(0, 10, true);
     EXPECT_TRUE(second.passes(first));
     EXPECT_FALSE(first.passes(first));
+    replay::RunProgress third = first; // rank 1 may stand before a write that it had made in the first run
+    third.note(0, 30, false);
+    EXPECT_FALSE(third.passes(first));
 }
 
 } // namespace
