@@ -1,5 +1,7 @@
 #include "gdbmi/seeker/call_log.h"
 
+#include "tracelib/format/input_record.h"
+
 #include <fcntl.h>
 
 namespace stopline::seek {
@@ -47,7 +49,7 @@ const CallRecord* CallLog::find(const Root& from, const std::function<bool(const
     std::span<const std::byte> rest = m_streams[trace::kCallStream];
     rest = rest.subspan(std::min(rest.size(), from.info.position.bytes[trace::kCallStream]));
     const CallRecord* next = trace::validRecord(rest);
-    while (next != nullptr && !test(*next)) {
+    while (next != nullptr && (trace::asInput(*next) != nullptr || !test(*next))) {
         m_inquiry.tick();
         rest = rest.subspan(next->bytes);
         next = trace::validRecord(rest);

@@ -1,5 +1,7 @@
 #include "tracelib/format/data_log.h"
 
+#include "tracelib/format/input_record.h"
+
 #include <algorithm>
 
 // Inlined, because the preloaded library depends on libc alone.
@@ -8,20 +10,32 @@
 
 namespace stopline::trace {
 
+namespace {
+
+/// True also for other records.
+bool isWellFormedInput(const CallRecord& record) {
+    const InputRecord* input = asInput(record);
+    return input == nullptr || (record.bytes >= sizeof *input && input->store.kind == EffectKind::Store &&
+                                input->store.value >= InputRecord::kStoredBytes);
+}
+
+} // namespace
+
 std::uint64_t contentHash(const void* bytes, std::size_t size) {
     return XXH3_64bits(bytes, size);
 }
 
 std::uint32_t recordChecksum(const CallRecord& record) {
     const auto* start = reinterpret_cast<const std::byte*>(&record);
+    const std::size_t bytes = asInput(record) != nullptr ? sizeof(InputRecord) : record.bytes;
     return static_cast<std::uint32_t>(
-        contentHash(start + sizeof record.checksum, record.bytes - sizeof record.checksum));
+        contentHash(start + sizeof record.checksum, bytes - sizeof record.checksum));
 }
 
 const CallRecord* validRecord(std::span<const std::byte> bytes) {
     const auto* record = reinterpret_cast<const CallRecord*>(bytes.data());
     if (bytes.size() < sizeof *record || record->bytes < sizeof *record || record->bytes > bytes.size() ||
-        record->checksum != recordChecksum(*record)) {
+        !isWellFormedInput(*record) || record->checksum != recordChecksum(*record)) {
         return nullptr;
     }
     for (std::span<const std::byte> rest = effectsOf(*record); !rest.empty();) {

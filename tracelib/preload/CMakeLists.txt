@@ -52,7 +52,10 @@ function(stopline_preload_module dialect)
         files/descriptors.cpp
         files/libc_descriptors.cpp
         files/libc_directories.cpp
+        files/libc_fortified.cpp
         files/libc_paths.cpp
+        files/libc_status.cpp
+        files/libc_streams.cpp
         files/listing.cpp
         files/operations.cpp
         files/own_writes.cpp
@@ -60,6 +63,12 @@ function(stopline_preload_module dialect)
         files/stdio_hook.cpp
         files/view.cpp
         inputs/clock_shift.cpp
+        inputs/input_call.cpp
+        inputs/large_files.cpp
+        inputs/libc_channels.cpp
+        inputs/libc_lookups.cpp
+        inputs/libc_processes.cpp
+        inputs/logged_descriptors.cpp
         inputs/processor_times.cpp
         inputs/timed_waits.cpp
         order/controls.cpp

@@ -1,4 +1,5 @@
 // Holding at a threshold while MPI goes on (DESIGN section 4), and stopping before a rank ends.
+#include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/fatal_end.h"
 #include "tracelib/preload/real.h"
@@ -139,6 +140,7 @@ void waitForHolder() {
 }
 
 bool debuggerIsThere() {
+    const LibraryScope scope;
     const int savedErrno = errno;
     char text[4096];
     const int fd = open("/proc/self/status", O_RDONLY | O_CLOEXEC);

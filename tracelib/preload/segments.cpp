@@ -1,6 +1,7 @@
 #include "tracelib/preload/segments.h"
 
 #include <cerrno>
+#include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
@@ -38,6 +39,21 @@ void listSegments(char mark) {
         }
     }
     syscall(SYS_close, maps);
+    syscall(SYS_close, list);
+    errno = savedErrno;
+}
+
+void listSegment(const char* name) {
+    const char* listPath = std::getenv(trace::kSegmentListVariable);
+    if (listPath == nullptr) {
+        return;
+    }
+    const int savedErrno = errno;
+    char entry[512];
+    std::snprintf(entry, sizeof entry, "%c%s%s\n", trace::kMappedAfterInit, trace::kSharedMemoryDirectory,
+                  name);
+    const long list = syscall(SYS_openat, AT_FDCWD, listPath, O_WRONLY | O_APPEND | O_CLOEXEC);
+    syscall(SYS_write, list, entry, std::strlen(entry));
     syscall(SYS_close, list);
     errno = savedErrno;
 }

@@ -7,5 +7,7 @@ namespace stopline::preload {
 
 /// `mark` is trace::kMappedBeforeInit or trace::kMappedAfterInit. Allocates nothing and keeps errno.
 void listSegments(char mark);
+/// Lists one shared-memory object for removal.
+void listSegment(const char* name);
 
 } // namespace stopline::preload

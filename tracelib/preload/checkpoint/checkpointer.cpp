@@ -104,7 +104,8 @@ trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::Check
         refusal = DataLimit::BusyThread;
     } else {
         slot->info = info;
-        files::noteCheckpoint();
+        m_forkedNs = files::isPast() ? m_forkedNs : kernelTime(CLOCK_REALTIME_COARSE);
+        noteDescriptorOffsets();
         const long child = info.replayed != 0 || m_windows.make() ? forkForAgent(control.agent) : -ENOMEM;
         if (child == 0) {
             return serve(control, *slot);
@@ -165,12 +166,9 @@ trace::PastControl* Checkpointer::serve(trace::DataControl& control, CheckpointS
     }
 }
 
-const char* Checkpointer::resume(std::atomic<std::uint32_t>* threadGate,
-                                 void (*missingFile)(const char* path)) {
-    if (!files::enterPast(missingFile)) {
-        return "cannot make private copies of its open files";
-    }
-    if (!confineProcess(files::storeRoot())) {
+const char* Checkpointer::resume(std::atomic<std::uint32_t>* threadGate) {
+    files::enterPast();
+    if (!confineProcess(m_forkedNs)) {
         return "cannot be kept from changing files, because seccomp filters are unavailable";
     }
     if (!m_threads.recreate(threadGate)) {

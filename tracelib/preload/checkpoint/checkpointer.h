@@ -14,7 +14,7 @@ class Checkpointer {
     trace::PastControl* take(trace::DataControl& control, trace::CheckpointInfo info,
                              trace::CheckpointSlot* ownSlot = nullptr);
     /// Returns null, or why the past process cannot run.
-    const char* resume(std::atomic<std::uint32_t>* threadGate, void (*missingFile)(const char* path));
+    const char* resume(std::atomic<std::uint32_t>* threadGate);
 
     [[nodiscard]] ProgramThreads& threads() { return m_threads; }
     /// The process's private memory in bytes.
@@ -27,6 +27,7 @@ class Checkpointer {
     ProgramThreads m_threads;
     WindowCopies m_windows;
     std::uint64_t m_signalMask = 0;
+    std::int64_t m_forkedNs = 0; ///< the time of day at which this process left the live rank
     char m_name[16] = {};
 };
 

@@ -3,22 +3,22 @@
 #include "tracelib/preload/checkpoint/descriptors.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/checkpoint/signals.h"
+#include "tracelib/preload/files/past.h"
+#include "tracelib/preload/inputs/logged_descriptors.h"
 #include "tracelib/preload/inputs/values_impl.h"
 
-#include <bit>
-#include <climits>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
-#include <linux/fs.h>
 #include <linux/seccomp.h>
 #include <sched.h>
 #include <string_view>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
+#include <tuple>
 #include <ucontext.h>
 
 namespace stopline::preload {
@@ -60,58 +60,55 @@ namespace {
 // clang-format off
 constexpr std::uint32_t kPrivateCalls[] = {
     SYS_futex, SYS_write, SYS_writev, SYS_pwrite64, SYS_pwritev, SYS_lseek, SYS_close, SYS_fstat,
-    SYS_ftruncate, SYS_fallocate, SYS_fsync, SYS_fdatasync, SYS_fadvise64, SYS_dup, SYS_dup2, SYS_dup3,
-    SYS_getdents64, SYS_pipe, SYS_pipe2, SYS_memfd_create, SYS_getcwd, SYS_chdir, SYS_fchdir, SYS_umask,
+    SYS_fadvise64, SYS_dup, SYS_dup2, SYS_dup3,
+    SYS_pipe, SYS_pipe2, SYS_eventfd2, SYS_epoll_create1, SYS_memfd_create, SYS_getcwd, SYS_chdir, SYS_fchdir, SYS_umask,
     SYS_readlink, SYS_readlinkat, SYS_statfs, SYS_fstatfs, SYS_brk, SYS_munmap, SYS_mremap, SYS_mprotect,
     SYS_madvise, SYS_msync, SYS_mincore, SYS_mlock, SYS_munlock, SYS_mbind, SYS_get_mempolicy,
     SYS_set_mempolicy, SYS_membarrier, SYS_rt_sigreturn,
     SYS_rt_sigpending, SYS_sigaltstack, SYS_restart_syscall, SYS_sched_yield, SYS_sched_getaffinity,
     SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_get_priority_min, SYS_sched_get_priority_max,
     SYS_getcpu, SYS_getpid, SYS_getppid, SYS_gettid, SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid,
+    SYS_getpriority, SYS_getgroups, SYS_getresuid, SYS_getresgid, SYS_getpgid, SYS_getsid, SYS_getitimer,
     SYS_getpgrp, SYS_uname, SYS_sysinfo, SYS_getrusage, SYS_times, SYS_getrlimit, SYS_getrandom,
     SYS_clock_gettime, SYS_clock_getres, SYS_gettimeofday, SYS_time, SYS_set_robust_list,
     SYS_set_tid_address, SYS_rseq, SYS_arch_prctl, SYS_prctl, SYS_exit, SYS_exit_group};
-// clang-format on
 constexpr std::uint32_t kFileCalls[] = {
-    SYS_mmap,   SYS_stat,      SYS_lstat,           SYS_newfstatat, SYS_statx,
-    SYS_access, SYS_faccessat, SYS_faccessat2,      SYS_fchmod,     SYS_pread64,
-    SYS_preadv, SYS_sendfile,  SYS_copy_file_range, SYS_getxattr,   SYS_lgetxattr};
+    SYS_mmap, SYS_stat, SYS_lstat, SYS_newfstatat, SYS_statx, SYS_access, SYS_faccessat, SYS_faccessat2,
+    SYS_getxattr, SYS_lgetxattr};
 /// These succeed without an effect.
 constexpr std::uint32_t kIgnoredCalls[] = {
-    SYS_flock,     SYS_sync,         SYS_sched_setaffinity, SYS_alarm,        SYS_fchown,
-    SYS_setitimer, SYS_timer_create, SYS_timer_settime,     SYS_timer_delete, SYS_setpriority};
+    SYS_flock, SYS_sync, SYS_fsync, SYS_fdatasync, SYS_sync_file_range, SYS_readahead, SYS_fchown, SYS_fchmod,
+    SYS_unlink, SYS_unlinkat, SYS_rename, SYS_renameat, SYS_renameat2, SYS_link, SYS_linkat, SYS_symlink,
+    SYS_symlinkat, SYS_mkdir, SYS_mkdirat, SYS_mknodat, SYS_rmdir, SYS_chmod, SYS_fchmodat, SYS_utimensat,
+    SYS_truncate, SYS_sched_setaffinity, SYS_setpriority, SYS_alarm, SYS_setitimer, SYS_timer_create,
+    SYS_timer_settime, SYS_timer_delete};
+// clang-format on
 
-/// The argument of a system call that names a file which it changes.
-struct ChangedPath {
-    long call;
-    int argument;
-    bool relative; ///< to the descriptor in the argument before
-};
-constexpr ChangedPath kChangedPaths[] = {
-    {SYS_open, 0, false},     {SYS_openat, 1, true},    {SYS_creat, 0, false},    {SYS_unlink, 0, false},
-    {SYS_unlinkat, 1, true},  {SYS_rename, 0, false},   {SYS_rename, 1, false},   {SYS_renameat, 1, true},
-    {SYS_renameat, 3, true},  {SYS_renameat2, 1, true}, {SYS_renameat2, 3, true}, {SYS_link, 1, false},
-    {SYS_linkat, 3, true},    {SYS_symlink, 1, false},  {SYS_symlinkat, 2, true}, {SYS_mkdir, 0, false},
-    {SYS_mkdirat, 1, true},   {SYS_rmdir, 0, false},    {SYS_chmod, 0, false},    {SYS_fchmodat, 1, true},
-    {SYS_utimensat, 1, true}, {SYS_truncate, 0, false}};
+constinit std::int64_t unchangedBeforeNs = 0;
 
-constinit const char* privateDirectory = nullptr;
-
-bool isPrivatePath(int directory, std::string_view path) {
-    char base[PATH_MAX] = {};
-    if (path.find("../") != std::string_view::npos) {
-        return false;
+/// For reads that the data log does not have.
+void checkUnchanged(int descriptor) {
+    struct stat status {};
+    kernel(SYS_fstat, descriptor, &status);
+    const bool isFile = (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) && status.st_size != 0;
+    if (!isFile || thread.inLibrary || files::sys::nanoseconds(status.st_ctim) < unchangedBeforeNs) {
+        return;
     }
-    if (!path.starts_with('/')) {
-        char link[32] = "/proc/self/cwd";
-        if (directory != AT_FDCWD) {
-            std::snprintf(link, sizeof link, "/proc/self/fd/%d", directory);
-        }
-        kernel(SYS_readlinkat, AT_FDCWD, link, base, sizeof base - 1);
-        path = base;
+    const files::Path path = files::pathOfDescriptor(descriptor);
+    if (!path.view().starts_with("/sys/") && !path.view().starts_with("/proc/")) {
+        replayLayer.replayer().noteDifference("reads %s, which has changed since", path.c_str());
     }
-    return path.starts_with(privateDirectory) || path.starts_with("/proc/self/") || path == "/dev/null" ||
-           path == "/dev/stdout" || path == "/dev/stderr";
+}
+
+/// A file that is opened for writing can be read until it is written.
+long openWithoutEffect(int directory, long path, int flags) {
+    const bool reads = (flags & O_ACCMODE) != O_WRONLY && (flags & (O_TRUNC | O_EXCL | O_DIRECTORY)) == 0;
+    const long descriptor = kernel(SYS_openat, directory, path, reads ? O_RDONLY | O_NONBLOCK : O_PATH);
+    if (descriptor < 0 ? (flags & O_CREAT) == 0 : reads) {
+        return descriptor;
+    }
+    kernel(SYS_close, descriptor);
+    return openDisconnected();
 }
 
 class TrappedCall {
@@ -131,16 +128,21 @@ class TrappedCall {
                                              fromWord<SignalMask*>(m_words[2]), m_mask);
         case SYS_read:
         case SYS_readv:
-            if (isDisconnected(integer(0))) {
-                replayLayer.replayer().end(trace::PastEnd::Failed, "reads %s, which is not in the data log",
-                                           integer(0) == 0 ? "standard input" : "a pipe or a socket");
-            }
-            return perform();
+        case SYS_pread64:
+        case SYS_preadv:
+        case SYS_getdents64:
+            return read();
+        case SYS_ftruncate:
+        case SYS_fallocate:
+            std::ignore = perform(); // it works only on memory files, since no other is open for writing
+            return 0;
+        case SYS_wait4:
+            return thread.inInput ? -ECHILD : refuse(); // pclose
         case SYS_fcntl:
             return integer(1) <= F_GETLK || integer(1) == F_DUPFD_CLOEXEC ? perform() : 0; // takes no locks
         case SYS_ioctl:
             return integer(1) == TCGETS || integer(1) == TIOCGWINSZ || integer(1) == FIOCLEX ||
-                           integer(1) == FICLONE
+                           integer(1) == FIONCLEX
                        ? perform()
                        : refuse();
         case SYS_prlimit64:
@@ -178,14 +180,12 @@ class TrappedCall {
                 m_words[1] = replayLayer.threads().currentId(integer(1));
             }
             return perform();
+        case SYS_open:
+            return openWithoutEffect(AT_FDCWD, m_words[0], integer(1));
         case SYS_openat:
-            if ((integer(2) & O_CREAT) == 0 &&
-                kernel(SYS_faccessat, m_words[0], m_words[1], F_OK) == -ENOENT) {
-                return -ENOENT; // Fortran asks for write access when it probes for a file
-            }
-            return (integer(2) & O_TMPFILE) == O_TMPFILE ? perform() : changeFile();
+            return openWithoutEffect(integer(0), m_words[1], integer(2));
         default:
-            return changeFile();
+            return refuse();
         }
     }
 
@@ -194,24 +194,17 @@ class TrappedCall {
     [[nodiscard]] long perform() const {
         return kernel(m_number, m_words[0], m_words[1], m_words[2], m_words[3], m_words[4], m_words[5]);
     }
-    [[nodiscard]] long changeFile() const {
-        bool known = false;
-        for (const ChangedPath& changed : kChangedPaths) {
-            if (changed.call != m_number) {
-                continue;
-            }
-            known = true;
-            const Word word = m_words[changed.argument];
-            const char* path = word != 0 ? std::bit_cast<const char*>(word) : "";
-            if (word != 0 && *path == '\0') {
-                return -ENOENT;
-            }
-            if (!isPrivatePath(changed.relative ? integer(changed.argument - 1) : AT_FDCWD, path)) {
-                replayLayer.replayer().end(trace::PastEnd::Failed, "changes %s, which has no private copy",
-                                           path);
-            }
+    [[nodiscard]] long read() const {
+        if (!isDisconnected(integer(0))) {
+            checkUnchanged(integer(0));
+            return perform();
         }
-        return known ? perform() : refuse();
+        if (!isMainThread() && m_number == SYS_read &&
+            loggedDescriptors.kindOf(integer(0)) != LoggedDescriptors::Kind::File) {
+            return awaitOutside();
+        }
+        replayLayer.replayer().end(trace::PastEnd::Failed, "reads %s, which is not in the data log",
+                                   integer(0) == 0 ? "standard input" : "from a descriptor");
     }
     /// Clock readings come from the log, so sleeping would only delay the arrival.
     [[nodiscard]] long sleep() const { return replayLayer.skipsSleep() ? 0 : perform(); }
@@ -295,12 +288,12 @@ class FilterProgram {
 
 } // namespace
 
-bool confineProcess(const char* directory) {
+bool confineProcess(std::int64_t forkedNs) {
     static bool confined = false; // a filter is inherited
     if (confined) {
         return true;
     }
-    privateDirectory = directory;
+    unchangedBeforeNs = forkedNs;
     programSignals.reserve(SIGSYS, onTrappedCall, false);
     programSignals.reserve(SIGSEGV, onMemoryFault, false);
 
@@ -333,7 +326,7 @@ bool confineProcess(const char* directory) {
 
 #else
 
-bool confineProcess(const char*) {
+bool confineProcess(std::int64_t) {
     return false;
 }
 

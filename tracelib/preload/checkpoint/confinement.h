@@ -1,11 +1,15 @@
-// Keeps a past process from changing anything of the live job. files/past.h redirects its file calls.
-// A seccomp filter ends the replay at changes that bypass it, and at any other call to the outside.
+// Keeps a past process from changing anything of the live job. Its libc calls are answered from the data log.
+// A seccomp filter catches the rest: it discards changes of files, and ends the replay at other calls to the
+// outside.
 #pragma once
+
+#include <cstdint>
 
 namespace stopline::preload {
 
-/// Files can be changed below `directory` only. False where seccomp filters are unavailable.
-bool confineProcess(const char* directory);
+/// Files last changed before the time of day `forkedNs` are still as the live rank saw them. False where
+/// seccomp filters are unavailable.
+bool confineProcess(std::int64_t forkedNs);
 /// Makes the writable shared mappings inaccessible, except the two control blocks.
 bool dropSharedMemory(const void* control, const void* past);
 

@@ -1,6 +1,7 @@
 #include "tracelib/preload/checkpoint/descriptors.h"
 
 #include "tracelib/preload/datalog/kernel.h"
+#include "tracelib/preload/inputs/logged_descriptors.h"
 
 #include <cstdio>
 #include <fcntl.h>
@@ -13,12 +14,18 @@ namespace stopline::preload {
 
 namespace {
 
+/// Tells a disconnected descriptor from a /dev/null of the program.
+constexpr int kDisconnectedFlags = O_RDWR | O_DSYNC;
+
+/// Of the files that are not logged. Those beyond the table are disconnected.
+constinit long unloggedOffsets[1024] = {};
+
 /// /dev/null, /dev/zero and the random devices.
 bool isMemoryDevice(const struct stat& status) {
     return S_ISCHR(status.st_mode) && major(status.st_rdev) == 1;
 }
 
-/// Shared memory and kernel files look like regular files, but get no private copy.
+/// Shared memory and kernel files look like regular files, but change by themselves.
 bool isOrdinaryFile(int number, const struct stat& status) {
     char link[32];
     char target[16] = {};
@@ -39,7 +46,18 @@ bool replaceDescriptor(int number, long by) {
 
 } // namespace
 
+void noteDescriptorOffsets() {
+    NumberedEntries list("/proc/self/fd");
+    for (int number = list.next(); number >= 0 && number < std::ssize(unloggedOffsets);
+         number = list.next()) {
+        if (loggedDescriptors.kindOf(number) == LoggedDescriptors::Kind::Unlogged) {
+            unloggedOffsets[number] = kernel(SYS_lseek, number, 0, SEEK_CUR);
+        }
+    }
+}
+
 bool detachDescriptors() {
+    using Kind = LoggedDescriptors::Kind;
     const long self = kernel(SYS_getpid);
     NumberedEntries list("/proc/self/fd");
     for (int number = list.next(); number >= 0; number = list.next()) {
@@ -48,23 +66,35 @@ bool detachDescriptors() {
             isMemoryDevice(status)) {
             continue;
         }
+        const Kind kind = loggedDescriptors.kindOf(number);
         long own = -1;
-        if (isOrdinaryFile(number, status)) {
-            own = reopenDescriptor(self, number, kernel(SYS_fcntl, number, F_GETFL) & (O_ACCMODE | O_APPEND));
-            kernel(SYS_lseek, own, kernel(SYS_lseek, number, 0, SEEK_CUR), SEEK_SET);
+        if (kind == Kind::LargeFile || kind == Kind::Directory) {
+            own = reopenDescriptor(self, number, O_RDONLY);
+        } else if (kind == Kind::Unlogged && number < std::ssize(unloggedOffsets) &&
+                   isOrdinaryFile(number, status) &&
+                   (kernel(SYS_fcntl, number, F_GETFL) & O_ACCMODE) != O_WRONLY) {
+            own = reopenDescriptor(self, number, O_RDONLY);
+            kernel(SYS_lseek, own, unloggedOffsets[number], SEEK_SET);
         }
-        if (!replaceDescriptor(number,
-                               own >= 0 ? own : kernel(SYS_openat, AT_FDCWD, "/dev/null", O_WRONLY))) {
+        if (!replaceDescriptor(number, own >= 0 ? own : openDisconnected())) {
             return false;
         }
     }
     return list.descriptor() >= 0;
 }
 
+long openDisconnected() {
+    return kernel(SYS_openat, AT_FDCWD, "/dev/null", kDisconnectedFlags);
+}
+
+bool disconnect(int descriptor) {
+    return replaceDescriptor(descriptor, openDisconnected());
+}
+
 bool isDisconnected(long descriptor) {
     struct stat status {};
     return kernel(SYS_fstat, descriptor, &status) == 0 && isMemoryDevice(status) &&
-           (kernel(SYS_fcntl, descriptor, F_GETFL) & O_ACCMODE) == O_WRONLY;
+           (kernel(SYS_fcntl, descriptor, F_GETFL) & kDisconnectedFlags) == kDisconnectedFlags;
 }
 
 } // namespace stopline::preload

@@ -56,14 +56,6 @@ STOPLINE_EXPORT int epoll_pwait(int fd, epoll_event* events, int count, int time
     return asleep(STOPLINE_NEXT(epoll_pwait), fd, events, count, timeout, mask);
 }
 
-STOPLINE_EXPORT int accept(int fd, sockaddr* address, socklen_t* length) {
-    return asleep(STOPLINE_NEXT(accept), fd, address, length);
-}
-
-STOPLINE_EXPORT int accept4(int fd, sockaddr* address, socklen_t* length, int flags) {
-    return asleep(STOPLINE_NEXT(accept4), fd, address, length, flags);
-}
-
 STOPLINE_EXPORT ssize_t recvmsg(int fd, msghdr* message, int flags) {
     return asleep(STOPLINE_NEXT(recvmsg), fd, message, flags);
 }

@@ -74,9 +74,12 @@ void LibraryHeap::enable() {
     }
     m_enabled = true;
     const LibraryScope scope;
-    void* volatile sample = std::malloc(1);
+    // The compiler would assume that these two read no variable.
+    void* (*const volatile take)(std::size_t) = std::malloc;
+    void (*const volatile give)(void*) = std::free;
+    void* sample = take(1);
     m_enabled = owns(sample);
-    std::free(sample);
+    give(sample);
     // Another thread may hold the lock during a fork.
     pthread_atfork(nullptr, nullptr, [] {
         if (libraryHeap.m_locked.exchange(false)) {

@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/datalog/probe.h"
+#include "tracelib/preload/inputs/input_call.h"
 #include "tracelib/preload/inputs/sent.h"
 #include "tracelib/preload/inputs/values_impl.h"
 
@@ -21,10 +22,6 @@ namespace {
 
 /// Checkpoints forced by calls that cannot be replayed, between two periodic ones.
 constexpr unsigned kMostGapCheckpoints = 8;
-
-void onMissingFile(const char* path) {
-    replayLayer.replayer().end(PastEnd::Failed, "reads %s, which has changed since", path);
-}
 
 } // namespace
 
@@ -52,6 +49,7 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
         m_logger.open(*m_control, m_state);
         m_mode = Mode::Log;
     }
+    InputCall::enable();
     if (m_control->interval != 0) {
         programSignals.reserve(trace::kCheckpointSignal, onSignal, true);
         setInCall(true);
@@ -348,8 +346,7 @@ void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointIn
     // To show a stop exactly, the other threads must stay where they were until the user goes on.
     const bool staysHere = past.header.threshold.load() <= m_state.event;
     const bool showsStop = staysHere && info.kind == CheckpointKind::AtStop;
-    if (const char* problem =
-            m_checkpointer.resume(showsStop ? &past.replay.interactive : nullptr, onMissingFile)) {
+    if (const char* problem = m_checkpointer.resume(showsStop ? &past.replay.interactive : nullptr)) {
         m_replayer.end(PastEnd::Failed, "%s", problem);
     }
     m_output.start(*m_control, past.replay);
@@ -370,7 +367,7 @@ void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
     ReplayLayer& self = replayLayer;
     if (&thread != self.m_thread) {
         self.m_checkpointer.threads().park();
-    } else if (self.concerns(Events::None) && !thread.inInput) {
+    } else if (self.concerns(Events::None) && (!thread.inInput || self.replays())) {
         const std::uint64_t shown = self.isProbe() ? self.m_replay->shownThread : 0;
         self.setInCall(true);
         self.checkpoint(CheckpointKind::AtStop);

@@ -66,6 +66,12 @@ class ReplayLayer {
     /// Called by the library's exit handlers.
     void beforeExit();
     [[nodiscard]] bool replays() const { return m_mode == Mode::Replay; }
+    [[nodiscard]] bool runsAlone() const { return m_control->alone != 0; }
+    /// True if the calling thread may write or read the log now.
+    [[nodiscard]] bool usesLog() const {
+        return m_mode != Mode::Off && rank.owner && (&thread != m_thread || !m_inCall);
+    }
+    [[nodiscard]] CallLogger& logger() { return m_logger; }
     [[nodiscard]] bool skipsSleep() const { return &thread == m_thread && m_replay->interactive.load() == 0; }
     [[nodiscard]] ProgramThreads& threads() { return m_checkpointer.threads(); }
     [[nodiscard]] CallReplayer& replayer() { return m_replayer; }

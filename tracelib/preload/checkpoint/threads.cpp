@@ -1,5 +1,6 @@
 #include "tracelib/preload/checkpoint/threads.h"
 
+#include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/datalog/kernel.h"
 #include "tracelib/preload/inputs/values_impl.h"
@@ -233,7 +234,7 @@ void ProgramThreads::park() {
         })) {
         return;
     }
-    if (thread.inInput) {
+    if (thread.inInput && !replayLayer.replays()) {
         m_inInput = true;
     }
     if (__builtin_setjmp(self.jump) != 0) {

@@ -3,6 +3,7 @@
 #include "tracelib/preload/datalog/annotations.h"
 #include "tracelib/preload/datalog/transfers.h"
 #include "tracelib/preload/rank.h"
+#include "tracelib/preload/spin_lock.h"
 
 #include <algorithm>
 
@@ -77,6 +78,7 @@ void CallLogger::commit(std::uint32_t function, std::uint64_t key) {
     const std::uint64_t event = rank.recorder.lastEvent();
     const bool eventless = event == m_state->event;
     const RepeatedCalls::Entry* last = eventless ? m_state->repeated.find(key) : nullptr;
+    const SpinGuard guard(m_writesCalls);
     ++m_state->position.calls;
     m_state->event = event;
     if (last == nullptr || last->size != effects.size() ||
@@ -108,6 +110,29 @@ void CallLogger::value(std::uint32_t kind, std::int64_t result, std::span<const 
         m_record.append(bytes.data(), bytes.size());
     }
     commit(kind, kind + 1);
+}
+
+void CallLogger::input(trace::InputRecord record, std::span<const std::byte> data) {
+    constexpr std::byte kPadding[8] = {};
+    const std::size_t padding = trace::paddedTo8(data.size()) - data.size();
+    record.header.function = trace::kInputRecord;
+    record.header.bytes = static_cast<std::uint32_t>(sizeof record + data.size() + padding);
+    record.store = {EffectKind::Store, 0, 0, 0, trace::InputRecord::kStoredBytes + data.size()};
+    record.hash = trace::contentHash(data.data(), data.size());
+    const SpinGuard guard(m_writesCalls);
+    record.header.call = m_state->position.calls + 1;
+    record.header.event = m_state->event;
+    record.header.checksum = trace::recordChecksum(record.header);
+    for (const auto part : {std::as_bytes(std::span(&record, 1)), data, std::span(kPadding, padding)}) {
+        if (!part.empty() && !ended()) {
+            write(trace::kCallStream, part.data(), part.size());
+        }
+    }
+    if (!ended()) {
+        const std::uint64_t length = m_streams[trace::kCallStream].length();
+        m_state->position.bytes[trace::kCallStream] = length;
+        m_control->streams[trace::kCallStream].length.store(length, std::memory_order_release);
+    }
 }
 
 void CallLogger::before(const LoggedCall& call) {

@@ -1,6 +1,7 @@
 // Writes the effects of the live rank's calls to the data log.
 #pragma once
 
+#include "tracelib/format/input_record.h"
 #include "tracelib/preload/datalog/attribute_callbacks.h"
 #include "tracelib/preload/datalog/pending_transfers.h"
 #include "tracelib/preload/datalog/stream_writer.h"
@@ -20,6 +21,9 @@ class CallLogger {
     bool after(const LoggedCall& call, Word result);
     /// Logs a clock reading or random bytes.
     void value(std::uint32_t kind, std::int64_t result, std::span<const std::byte> bytes);
+
+    /// Completes the record and logs it. Any thread may call this.
+    void input(trace::InputRecord record, std::span<const std::byte> data);
 
     static constexpr std::size_t kMostNestedCallbacks = 8;
     /// Sets the call in progress aside, and logs the callback with the bases that it chooses. `depth` counts
@@ -77,6 +81,7 @@ class CallLogger {
     trace::DataControl* m_control = nullptr;
     LogState* m_state = nullptr;
     StreamWriter m_streams[trace::kDataStreams];
+    std::atomic<bool> m_writesCalls{false}; ///< the lock of the call stream
     PendingTransfers m_pending;
     WindowLogger m_windows;
     std::uint32_t m_nextKept = 0;

@@ -30,6 +30,9 @@ void sleepInReplay(long nanoseconds) {
 } // namespace
 
 void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control, LogState& state) {
+    if (m_data == nullptr) {
+        m_start = m_afterEvent = state.position.bytes[trace::kCallStream];
+    }
     m_data = &data;
     m_control = &control;
     m_state = &state;
@@ -40,7 +43,7 @@ void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control,
         publishDifference();
     }
     for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
-        kernel(SYS_munmap, m_streams[i].data(), m_streams[i].size());
+        // An earlier mapping stays: a thread may be copying an input from it.
         const long file = reopenDescriptor(data.agent, data.streams[i].descriptor, O_RDONLY | O_CLOEXEC);
         const std::uint64_t size = control.end.bytes[i];
         const void* bytes = file < 0 ? nullptr : mapAside(file, std::max<std::uint64_t>(size, 1), PROT_READ);
@@ -114,12 +117,17 @@ void CallReplayer::damaged() {
 const trace::CallRecord* CallReplayer::nextRecord() {
     std::uint64_t& position = m_state->position.bytes[trace::kCallStream];
     const std::uint64_t serial = m_state->position.calls + 1;
-    if (const auto rest = m_streams[trace::kCallStream].subspan(position);
-        m_next == nullptr && !rest.empty()) {
-        m_next = trace::validRecord(rest);
+    while (position < m_streams[trace::kCallStream].size()) {
+        if (m_next == nullptr) {
+            m_next = trace::validRecord(m_streams[trace::kCallStream].subspan(position));
+        }
         if (m_next == nullptr || m_next->call < serial) {
             damaged();
         }
+        if (m_next->call > serial || trace::asInput(*m_next) == nullptr) {
+            break;
+        }
+        position += std::exchange(m_next, nullptr)->bytes;
     }
     return m_next != nullptr && m_next->call == serial ? m_next : nullptr;
 }
@@ -144,11 +152,30 @@ std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint
             m_state->repeated.store(key, effects);
         }
         m_state->position.bytes[trace::kCallStream] += m_next->bytes;
+        if (m_eventAfter != m_state->event) {
+            m_afterEvent = m_state->position.bytes[trace::kCallStream];
+        }
         m_next = nullptr;
         return effects;
     }
     end(PastEnd::Failed, "diverged after event %" PRIu64 ": it calls %s, and the log has %s", m_state->event,
         name, recorded);
+}
+
+const trace::InputRecord* CallReplayer::findInput(const InputQuery& query, std::uint64_t& cursor) const {
+    const InputFinder finder{m_streams[trace::kCallStream], m_start, m_afterEvent,
+                             m_state->position.bytes[trace::kCallStream]};
+    return finder.find(query, m_state->event, cursor);
+}
+
+/// A timer in a parallel region is read by whichever thread gets the work, and only one thread is logged.
+void CallReplayer::skipClockReadings() {
+    while (m_data->alone == 0 && !atEndOfLog() && nextRecord() != nullptr &&
+           m_next->function < trace::kCallbackRecord) {
+        noteDifference("reads a clock less often than it did live");
+        nextEffects(kValueFunction, m_next->function, m_next->function + 1);
+        finishCall();
+    }
 }
 
 void CallReplayer::countEvent() {
@@ -168,7 +195,18 @@ void CallReplayer::enterCall() {
 }
 
 void CallReplayer::finishCall() {
+    m_extraReadings = 0;
     m_control->calls.store(++m_state->position.calls, std::memory_order_release);
+}
+
+/// The function of the next call, or `otherwise` if it has no record. The inputs before it stay available.
+std::uint32_t CallReplayer::upcomingFunction(std::uint32_t otherwise) {
+    const std::uint64_t position = m_state->position.bytes[trace::kCallStream];
+    const trace::CallRecord* record = nextRecord();
+    if (std::exchange(m_state->position.bytes[trace::kCallStream], position) != position) {
+        m_next = nullptr;
+    }
+    return record != nullptr ? record->function : otherwise;
 }
 
 std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer) {
@@ -176,18 +214,29 @@ std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer
     if (atEndOfLog()) {
         end(PastEnd::Present, "calls %s", kValueFunction);
     }
+    // A further reading repeats the last one. The limit ends a loop that waits for the clock.
+    constexpr std::uint64_t kMostExtraReadings = 1'000'000;
+    const RepeatedCalls::Entry* last = m_state->repeated.find(kind + 1);
+    const bool extra = m_data->alone == 0 && buffer.empty() && last != nullptr &&
+                       upcomingFunction(kind) != kind && ++m_extraReadings < kMostExtraReadings;
     std::int64_t result = 0;
-    trace::forEachEffect(nextEffects(kValueFunction, kind, kind + 1), [&](const Effect& effect) {
-        if (effect.kind == EffectKind::Result) {
-            result = toWord(effect.value);
-        } else if (effect.kind == EffectKind::Store && effect.value <= buffer.size()) {
-            std::copy_n(reinterpret_cast<const std::byte*>(&effect + 1), effect.value, buffer.data());
-        } else {
-            end(PastEnd::Failed, "diverged after event %" PRIu64 ": it asks for fewer random bytes",
-                m_state->event);
-        }
-    });
-    finishCall();
+    trace::forEachEffect(
+        extra ? std::span(last->effects, last->size) : nextEffects(kValueFunction, kind, kind + 1),
+        [&](const Effect& effect) {
+            if (effect.kind == EffectKind::Result) {
+                result = toWord(effect.value);
+            } else if (effect.kind == EffectKind::Store && effect.value <= buffer.size()) {
+                std::copy_n(reinterpret_cast<const std::byte*>(&effect + 1), effect.value, buffer.data());
+            } else {
+                end(PastEnd::Failed, "diverged after event %" PRIu64 ": it asks for fewer random bytes",
+                    m_state->event);
+            }
+        });
+    if (extra) {
+        noteDifference("reads a clock more often than it did live");
+    } else {
+        finishCall();
+    }
     return result;
 }
 
@@ -206,6 +255,7 @@ void CallReplayer::countBegin(const LoggedCall& call) {
 }
 
 std::optional<Callback> CallReplayer::nextCallback(const LoggedCall& call) {
+    skipClockReadings();
     const trace::CallRecord* record = atEndOfLog() ? nullptr : nextRecord();
     if (record == nullptr || record->function != trace::kCallbackRecord) {
         return std::nullopt;

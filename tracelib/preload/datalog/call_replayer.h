@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tracelib/preload/datalog/attribute_callbacks.h"
+#include "tracelib/preload/datalog/input_finder.h"
 #include "tracelib/preload/datalog/window_replayer.h"
 
 #include <optional>
@@ -18,10 +19,14 @@ class CallReplayer {
     Word perform(const LoggedCall& call);
     /// Replays a clock reading, or random bytes into `buffer`.
     std::int64_t value(std::uint32_t kind, std::span<std::byte> buffer);
+    /// See InputFinder. Any thread may call this.
+    const trace::InputRecord* findInput(const InputQuery& query, std::uint64_t& cursor) const;
+    [[nodiscard]] std::uint64_t calls() const { return m_control->calls.load(); }
     [[nodiscard]] bool atEndOfLog() const { return m_state->position.calls >= m_control->end.calls; }
 
     /// Publishes the end of the replay and waits to be killed. The text completes "rank N ...".
     [[noreturn]] __attribute__((format(printf, 3, 4))) void end(trace::PastEnd how, const char* format, ...);
+    [[noreturn]] void damaged();
     /// Marks this process as "may differ from the live run since the current event", and goes on. The text
     /// completes "rank N ...". Only the first call counts, and checkpoints of this process inherit it. Any
     /// thread may call it, also in a signal handler.
@@ -32,6 +37,8 @@ class CallReplayer {
     void publishDifference();
     const trace::CallRecord* nextRecord();
     std::span<const std::byte> nextEffects(const char* name, std::uint32_t function, std::uint64_t key);
+    std::uint32_t upcomingFunction(std::uint32_t otherwise);
+    void skipClockReadings();
     void countBegin(const LoggedCall& call);
     void countEvent();
     void enterCall();
@@ -42,7 +49,6 @@ class CallReplayer {
     Word handle(const LoggedCall& call, std::uint64_t encoded);
     bool pollsOnceMore(const LoggedCall& call);
     void emulate(const LoggedCall& call);
-    [[noreturn]] void damaged();
 
     trace::DataControl* m_data = nullptr;
     trace::ReplayControl* m_control = nullptr;
@@ -50,6 +56,9 @@ class CallReplayer {
     std::span<const std::byte> m_streams[trace::kDataStreams];
     const trace::CallRecord* m_next = nullptr; ///< validated, not used yet
     std::uint64_t m_eventAfter = 0;            ///< of the call in progress
+    std::uint64_t m_start = 0;                 ///< position in the call stream, as the next one
+    std::uint64_t m_afterEvent = 0;            ///< of the end of the last call that made an event
+    std::uint64_t m_extraReadings = 0;         ///< of clocks, since the last logged call
     std::uint64_t m_sendsLength = 0;
     std::atomic<bool> m_differs{false};
     trace::Difference m_difference;

@@ -50,12 +50,6 @@ void endDeferral(View& view, int fd, bool writes) {
     }
 }
 
-void reportUnreadable(const View& view, int fd) {
-    Path path;
-    view.pathOf(fd, path);
-    view.reportUnavailable(path.c_str());
-}
-
 } // namespace
 
 void setWatch(int fd, Watch watch) {
@@ -67,8 +61,6 @@ void setWatch(int fd, Watch watch) {
         journalWrite(*View::instance(), fd, 0, Change::Update);
     } else if (watch == Watch::Deferred) {
         endDeferral(*View::instance(), fd, true);
-    } else if (watch == Watch::Unreadable) {
-        reportUnreadable(*View::instance(), fd);
     }
 }
 
@@ -76,8 +68,6 @@ void handleRead(int fd) {
     const KeepErrno keep;
     if (watchOf(fd) == Watch::Deferred) {
         endDeferral(*View::instance(), fd, false);
-    } else if (watchOf(fd) == Watch::Unreadable) {
-        reportUnreadable(*View::instance(), fd);
     }
 }
 

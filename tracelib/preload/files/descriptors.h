@@ -10,11 +10,9 @@ namespace stopline::preload::files {
 
 enum class Watch : std::uint8_t {
     None,
-    Unchanged,  ///< first run: writable, and not journaled yet
-    Appending,  ///< first run: every write so far was beyond the original contents
-    Deferred,   ///< replay: a large real file, opened read-only until the first write
-    Unreadable, ///< past process: the contents are not those of the recorded run
-    Stream,     ///< a read-write stdio stream, whose reads cannot be seen
+    Unchanged, ///< first run: writable, and not journaled yet
+    Appending, ///< first run: every write so far was beyond the original contents
+    Deferred,  ///< replay: a large real file, opened read-only until the first write
 };
 
 inline constexpr int kWatchedDescriptors = 4096;

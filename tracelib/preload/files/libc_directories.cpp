@@ -1,12 +1,15 @@
 // libc functions that list directories. They hide the store, and show a replay the entries of its view.
 #include "tracelib/preload/files/listing.h"
 #include "tracelib/preload/files/operations.h"
+#include "tracelib/preload/inputs/logged_descriptors.h"
 #include "tracelib/preload/interpose.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <glob.h>
 #include <new>
 
+using namespace stopline::preload;
 using namespace stopline::preload::files;
 
 namespace {
@@ -70,15 +73,36 @@ bool appendEntry(dirent**& list, std::size_t& count, const dirent& entry) {
     return copy != nullptr;
 }
 
+dirent* nextVisibleEntry(DIR* stream) {
+    if (ListedStream* listed = findListed(stream)) {
+        return listed->listing().next();
+    }
+    dirent* entry = nullptr;
+    do {
+        entry = STOPLINE_NEXT(readdir)(stream);
+    } while (entry != nullptr && std::string_view(entry->d_name).starts_with(kStorePrefix));
+    return entry;
+}
+
+/// A replay puts an entry into the stream's unused buffer, if possible where the live rank had it.
+dirent* entryInBuffer(DIR* stream, std::uintptr_t liveOffset) {
+    constexpr std::uintptr_t kLastOffset = (32 << 10) - sizeof(dirent); // libc allocates at least that much
+    return reinterpret_cast<dirent*>(reinterpret_cast<char*>(stream) + std::min(liveOffset, kLastOffset));
+}
+
 } // namespace
 
 STOPLINE_EXPORT DIR* opendir(const char* path) {
     DIR* stream = nullptr;
-    inspect({AT_FDCWD, path}, Follow::Yes, [&](const char* used) {
-        stream = STOPLINE_NEXT(opendir)(used);
-        return stream != nullptr ? 0 : -1;
-    });
-    return attachListing(stream);
+    InputCall input("opendir");
+    const auto open = [&] {
+        return inspect({AT_FDCWD, path}, Follow::Yes, [&](const char* used) {
+            stream = STOPLINE_NEXT(opendir)(used);
+            return stream != nullptr ? dirfd(stream) : -1;
+        });
+    };
+    const int fd = loggedDescriptors.open(input.named(mayBeNull(path)), open, {AT_FDCWD, path});
+    return input.replayed() && fd >= 0 ? STOPLINE_NEXT(fdopendir)(fd) : attachListing(stream);
 }
 
 STOPLINE_EXPORT DIR* fdopendir(int fd) {
@@ -87,17 +111,27 @@ STOPLINE_EXPORT DIR* fdopendir(int fd) {
 
 STOPLINE_EXPORT int closedir(DIR* stream) {
     detachListing(stream);
+    loggedDescriptors.close(mayBeNull(stream) != nullptr ? dirfd(stream) : -1);
     return STOPLINE_NEXT(closedir)(stream);
 }
 
 STOPLINE_EXPORT dirent* readdir(DIR* stream) {
-    if (ListedStream* listed = findListed(stream)) {
-        return listed->listing().next();
-    }
     dirent* entry = nullptr;
-    do {
-        entry = STOPLINE_NEXT(readdir)(stream);
-    } while (entry != nullptr && std::string_view(entry->d_name).starts_with(kStorePrefix));
+    std::uintptr_t offset = 0;
+    const auto next = [&] {
+        entry = nextVisibleEntry(stream);
+        offset = reinterpret_cast<std::uintptr_t>(entry) - reinterpret_cast<std::uintptr_t>(stream);
+        return entry != nullptr ? static_cast<long>(offsetof(dirent, d_name) + std::strlen(entry->d_name) + 1)
+                                : -1;
+    };
+    InputCall input("readdir");
+    const long bytes = loggedDescriptors.concern(input, dirfd(stream), true)
+                           .needs(dirfd(stream))
+                           .run(next, Filled::object(&offset));
+    if (bytes > 0) {
+        entry = input.replayed() ? entryInBuffer(stream, offset) : entry;
+        input.exchange(entry, std::min(static_cast<std::size_t>(bytes), sizeof(dirent)));
+    }
     return entry;
 }
 STOPLINE_ALIAS(readdir64, readdir);
@@ -109,9 +143,11 @@ STOPLINE_EXPORT void rewinddir(DIR* stream) noexcept {
 }
 
 STOPLINE_EXPORT long telldir(DIR* stream) noexcept {
-    ListedStream* listed = findListed(stream);
-    return listed != nullptr ? static_cast<long>(listed->listing().position())
-                             : STOPLINE_NEXT(telldir)(stream);
+    return loggedDescriptors.ask("telldir", dirfd(stream), 0, [&] {
+        ListedStream* listed = findListed(stream);
+        return listed != nullptr ? static_cast<long>(listed->listing().position())
+                                 : STOPLINE_NEXT(telldir)(stream);
+    });
 }
 
 STOPLINE_EXPORT void seekdir(DIR* stream, long position) noexcept {
@@ -126,7 +162,7 @@ STOPLINE_EXPORT void seekdir(DIR* stream, long position) noexcept {
 
 STOPLINE_EXPORT int scandir(const char* path, dirent*** result, int (*select)(const dirent*),
                             int (*compare)(const dirent**, const dirent**)) {
-    if (View::current() == nullptr) {
+    if (View::instance() == nullptr) {
         return STOPLINE_NEXT(scandir)(path, result, select, compare);
     }
     DIR* stream = opendir(path);
@@ -159,7 +195,7 @@ STOPLINE_ALIAS(scandir64, scandir);
 
 STOPLINE_EXPORT int glob(const char* pattern, int flags, int (*onError)(const char*, int),
                          glob_t* result) noexcept {
-    if (View::current() != nullptr && result != nullptr && (flags & GLOB_ALTDIRFUNC) == 0) {
+    if (View::instance() != nullptr && result != nullptr && (flags & GLOB_ALTDIRFUNC) == 0) {
         flags |= GLOB_ALTDIRFUNC;
         result->gl_opendir = [](const char* path) -> void* { return opendir(path); };
         result->gl_readdir = [](void* stream) { return readdir(static_cast<DIR*>(stream)); };

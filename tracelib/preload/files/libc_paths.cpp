@@ -1,7 +1,9 @@
 // libc functions that take a path. open and fopen are in inputs/values_random.cpp, which also handles
 // /dev/urandom.
 #undef _FORTIFY_SOURCE // its inline wrappers would clash with the definitions here
+#include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/files/operations.h"
+#include "tracelib/preload/inputs/logged_descriptors.h"
 #include "tracelib/preload/interpose.h"
 
 #include <cstdlib>
@@ -12,6 +14,7 @@
 #include <sys/xattr.h>
 #include <utime.h>
 
+using namespace stopline::preload;
 using namespace stopline::preload::files;
 
 namespace {
@@ -30,6 +33,51 @@ char* returnPath(const Path& path, char* buffer, size_t size) {
     return to == nullptr ? nullptr : static_cast<char*>(std::memcpy(to, path.c_str(), path.size() + 1));
 }
 
+long ask(const char* function, Filled filled, At at, Follow follow, Call<const char*> call) {
+    return InputCall(function)
+        .named(mayBeNull(at.path))
+        .run([&] { return inspect(at, follow, call); }, filled);
+}
+
+/// For getcwd and realpath, which `find(buffer, size)` performs.
+template <typename Find>
+char* findPath(InputCall& input, char* buffer, size_t size, Find find) {
+    if (!input.active()) {
+        return find(buffer, size);
+    }
+    char found[PATH_MAX];
+    const auto call = [&] {
+        const LibraryScope scope;
+        return find(found, sizeof found) != nullptr ? static_cast<long>(std::strlen(found)) + 1 : -1;
+    };
+    return input.run(call, Filled::counted(found, sizeof found)) < 0 ? nullptr
+                                                                     : returnPath(Path(found), buffer, size);
+}
+
+char* visibleDirectory(char* buffer, size_t size) {
+    const View* view = View::redirecting();
+    Path path;
+    return view != nullptr && view->pathOf(AT_FDCWD, path) ? returnPath(path, buffer, size)
+                                                           : STOPLINE_NEXT(getcwd)(buffer, size);
+}
+
+char* visibleRealPath(const char* path, char* buffer) {
+    const View* view = View::redirecting();
+    if (view == nullptr || path == nullptr || path[0] == '\0') {
+        return STOPLINE_NEXT(realpath)(path, buffer);
+    }
+    Resolved file;
+    view->resolve(AT_FDCWD, path, Follow::Yes, file);
+    if (file.exempt) {
+        return STOPLINE_NEXT(realpath)(file.path.c_str(), buffer);
+    }
+    if (file.error != 0 || !file.node.exists()) {
+        errno = file.error != 0 ? file.error : ENOENT;
+        return nullptr;
+    }
+    return returnPath(file.path, buffer, buffer != nullptr ? PATH_MAX : 0);
+}
+
 } // namespace
 
 // NOLINTBEGIN(bugprone-reserved-identifier): the names are libc's
@@ -37,94 +85,96 @@ char* returnPath(const Path& path, char* buffer, size_t size) {
 // --- Reading attributes ---
 
 STOPLINE_EXPORT int stat(const char* path, struct stat* status) noexcept {
-    return static_cast<int>(inspect({AT_FDCWD, path}, Follow::Yes,
-                                    [&](const char* used) { return STOPLINE_NEXT(stat)(used, status); }));
+    return static_cast<int>(ask("stat", Filled::object(status), {AT_FDCWD, path}, Follow::Yes,
+                                [&](const char* used) { return STOPLINE_NEXT(stat)(used, status); }));
 }
 STOPLINE_ALIAS(stat64, stat);
 
 STOPLINE_EXPORT int lstat(const char* path, struct stat* status) noexcept {
-    return static_cast<int>(inspect({AT_FDCWD, path}, Follow::No,
-                                    [&](const char* used) { return STOPLINE_NEXT(lstat)(used, status); }));
+    return static_cast<int>(ask("lstat", Filled::object(status), {AT_FDCWD, path}, Follow::No,
+                                [&](const char* used) { return STOPLINE_NEXT(lstat)(used, status); }));
 }
 STOPLINE_ALIAS(lstat64, lstat);
 
 STOPLINE_EXPORT int fstatat(int directory, const char* path, struct stat* status, int flags) noexcept {
-    return static_cast<int>(inspect({directory, path}, followOf(flags), [&](const char* used) {
-        return STOPLINE_NEXT(fstatat)(directory, used, status, flags);
-    }));
+    return static_cast<int>(
+        ask("fstatat", Filled::object(status), {directory, path}, followOf(flags),
+            [&](const char* used) { return STOPLINE_NEXT(fstatat)(directory, used, status, flags); }));
 }
 STOPLINE_ALIAS(fstatat64, fstatat);
 
 STOPLINE_EXPORT int statx(int directory, const char* path, int flags, unsigned mask,
                           struct statx* status) noexcept {
-    return static_cast<int>(inspect({directory, path}, followOf(flags), [&](const char* used) {
-        return STOPLINE_NEXT(statx)(directory, used, flags, mask, status);
-    }));
+    return static_cast<int>(
+        ask("statx", Filled::object(status), {directory, path}, followOf(flags),
+            [&](const char* used) { return STOPLINE_NEXT(statx)(directory, used, flags, mask, status); }));
 }
 
 STOPLINE_EXPORT int statfs(const char* path, struct statfs* status) noexcept {
-    return static_cast<int>(inspect({AT_FDCWD, path}, Follow::Yes,
-                                    [&](const char* used) { return STOPLINE_NEXT(statfs)(used, status); }));
+    return static_cast<int>(ask("statfs", Filled::object(status), {AT_FDCWD, path}, Follow::Yes,
+                                [&](const char* used) { return STOPLINE_NEXT(statfs)(used, status); }));
 }
 STOPLINE_ALIAS(statfs64, statfs);
 
 STOPLINE_EXPORT int statvfs(const char* path, struct statvfs* status) noexcept {
-    return static_cast<int>(inspect({AT_FDCWD, path}, Follow::Yes,
-                                    [&](const char* used) { return STOPLINE_NEXT(statvfs)(used, status); }));
+    return static_cast<int>(ask("statvfs", Filled::object(status), {AT_FDCWD, path}, Follow::Yes,
+                                [&](const char* used) { return STOPLINE_NEXT(statvfs)(used, status); }));
 }
 STOPLINE_ALIAS(statvfs64, statvfs);
 
 STOPLINE_EXPORT int access(const char* path, int mode) noexcept {
-    return static_cast<int>(inspect({AT_FDCWD, path}, Follow::Yes,
-                                    [&](const char* used) { return STOPLINE_NEXT(access)(used, mode); }));
+    return static_cast<int>(ask("access", {}, {AT_FDCWD, path}, Follow::Yes,
+                                [&](const char* used) { return STOPLINE_NEXT(access)(used, mode); }));
 }
 
 STOPLINE_EXPORT int euidaccess(const char* path, int mode) noexcept {
-    return static_cast<int>(inspect({AT_FDCWD, path}, Follow::Yes,
-                                    [&](const char* used) { return STOPLINE_NEXT(euidaccess)(used, mode); }));
+    return static_cast<int>(ask("euidaccess", {}, {AT_FDCWD, path}, Follow::Yes,
+                                [&](const char* used) { return STOPLINE_NEXT(euidaccess)(used, mode); }));
 }
 STOPLINE_ALIAS(eaccess, euidaccess);
 
 STOPLINE_EXPORT int faccessat(int directory, const char* path, int mode, int flags) noexcept {
-    return static_cast<int>(inspect({directory, path}, followOf(flags), [&](const char* used) {
+    return static_cast<int>(ask("faccessat", {}, {directory, path}, followOf(flags), [&](const char* used) {
         return STOPLINE_NEXT(faccessat)(directory, used, mode, flags);
     }));
 }
 
 STOPLINE_EXPORT ssize_t readlink(const char* path, char* buffer, size_t size) noexcept {
-    return inspect({AT_FDCWD, path}, Follow::No,
-                   [&](const char* used) { return STOPLINE_NEXT(readlink)(used, buffer, size); });
+    return ask("readlink", Filled::counted(buffer, size), {AT_FDCWD, path}, Follow::No,
+               [&](const char* used) { return STOPLINE_NEXT(readlink)(used, buffer, size); });
 }
 
 STOPLINE_EXPORT ssize_t readlinkat(int directory, const char* path, char* buffer, size_t size) noexcept {
-    return inspect({directory, path}, Follow::No, [&](const char* used) {
-        return STOPLINE_NEXT(readlinkat)(directory, used, buffer, size);
-    });
+    return ask("readlinkat", Filled::counted(buffer, size), {directory, path}, Follow::No,
+               [&](const char* used) { return STOPLINE_NEXT(readlinkat)(directory, used, buffer, size); });
 }
 
 STOPLINE_EXPORT ssize_t getxattr(const char* path, const char* name, void* value, size_t size) noexcept {
-    return inspect({AT_FDCWD, path}, Follow::Yes,
-                   [&](const char* used) { return STOPLINE_NEXT(getxattr)(used, name, value, size); });
+    return ask("getxattr", Filled::counted(value, size), {AT_FDCWD, path}, Follow::Yes,
+               [&](const char* used) { return STOPLINE_NEXT(getxattr)(used, name, value, size); });
 }
 
 STOPLINE_EXPORT ssize_t lgetxattr(const char* path, const char* name, void* value, size_t size) noexcept {
-    return inspect({AT_FDCWD, path}, Follow::No,
-                   [&](const char* used) { return STOPLINE_NEXT(lgetxattr)(used, name, value, size); });
+    return ask("lgetxattr", Filled::counted(value, size), {AT_FDCWD, path}, Follow::No,
+               [&](const char* used) { return STOPLINE_NEXT(lgetxattr)(used, name, value, size); });
 }
 
 STOPLINE_EXPORT ssize_t listxattr(const char* path, char* list, size_t size) noexcept {
-    return inspect({AT_FDCWD, path}, Follow::Yes,
-                   [&](const char* used) { return STOPLINE_NEXT(listxattr)(used, list, size); });
+    return ask("listxattr", Filled::counted(list, size), {AT_FDCWD, path}, Follow::Yes,
+               [&](const char* used) { return STOPLINE_NEXT(listxattr)(used, list, size); });
 }
 
 STOPLINE_EXPORT ssize_t llistxattr(const char* path, char* list, size_t size) noexcept {
-    return inspect({AT_FDCWD, path}, Follow::No,
-                   [&](const char* used) { return STOPLINE_NEXT(llistxattr)(used, list, size); });
+    return ask("llistxattr", Filled::counted(list, size), {AT_FDCWD, path}, Follow::No,
+               [&](const char* used) { return STOPLINE_NEXT(llistxattr)(used, list, size); });
 }
 
 STOPLINE_EXPORT int chdir(const char* path) noexcept {
-    return static_cast<int>(
-        inspect({AT_FDCWD, path}, Follow::Yes, [&](const char* used) { return STOPLINE_NEXT(chdir)(used); }));
+    // A replay follows if it can, for the sake of libraries and large files with relative paths.
+    InputCall input("chdir");
+    const long result =
+        inspect({AT_FDCWD, path}, Follow::Yes, [&](const char* used) { return STOPLINE_NEXT(chdir)(used); });
+    return static_cast<int>(input.named(mayBeNull(path)).changes().run([result] { return result; }));
 }
 
 STOPLINE_EXPORT int execve(const char* path, char* const* arguments, char* const* environment) noexcept {
@@ -156,27 +206,13 @@ STOPLINE_EXPORT int __fxstatat(int, int directory, const char* path, struct stat
 STOPLINE_ALIAS(__fxstatat64, __fxstatat);
 
 STOPLINE_EXPORT char* getcwd(char* buffer, size_t size) noexcept {
-    const View* view = View::redirecting();
-    Path path;
-    return view != nullptr && view->pathOf(AT_FDCWD, path) ? returnPath(path, buffer, size)
-                                                           : STOPLINE_NEXT(getcwd)(buffer, size);
+    InputCall input("getcwd");
+    return findPath(input, buffer, size, visibleDirectory);
 }
 
 STOPLINE_EXPORT char* realpath(const char* path, char* buffer) noexcept {
-    const View* view = View::redirecting();
-    if (view == nullptr || path == nullptr || path[0] == '\0') {
-        return STOPLINE_NEXT(realpath)(path, buffer);
-    }
-    Resolved file;
-    view->resolve(AT_FDCWD, path, Follow::Yes, file);
-    if (file.exempt) {
-        return STOPLINE_NEXT(realpath)(file.path.c_str(), buffer);
-    }
-    if (file.error != 0 || !file.node.exists()) {
-        errno = file.error != 0 ? file.error : ENOENT;
-        return nullptr;
-    }
-    return returnPath(file.path, buffer, buffer != nullptr ? PATH_MAX : 0);
+    return findPath(InputCall("realpath").named(path), buffer, buffer != nullptr ? PATH_MAX : 0,
+                    [path](char* to, size_t) { return visibleRealPath(path, to); });
 }
 
 STOPLINE_EXPORT char* __realpath_chk(const char* path, char* buffer, size_t size) noexcept {
@@ -327,28 +363,13 @@ STOPLINE_EXPORT int __openat_2(int directory, const char* path, int flags) {
 }
 STOPLINE_ALIAS(__openat64_2, __openat_2);
 
-STOPLINE_EXPORT FILE* freopen(const char* path, const char* mode, FILE* stream) {
-    // Without a path, the stream's own file is opened in another mode.
-    Path own;
-    const View* view = View::current();
-    if (path == nullptr && view != nullptr && view->pathOf(fileno(stream), own) &&
-        S_ISREG(view->find(own).state.mode)) {
-        path = own.c_str();
-    }
-    FILE* result = nullptr;
-    openStream(path, mode, nullptr, [&](const char* used) {
-        result = STOPLINE_NEXT(freopen)(used, mode, stream);
-        return result != nullptr ? fileno(result) : -1;
-    });
-    return result;
-}
-STOPLINE_ALIAS(freopen64, freopen);
-
 STOPLINE_EXPORT int posix_spawn_file_actions_addopen(posix_spawn_file_actions_t* actions, int fd,
                                                      const char* path, int flags, mode_t mode) noexcept {
     const auto add = [&](const char* used) {
         return STOPLINE_NEXT(posix_spawn_file_actions_addopen)(actions, fd, used, flags, mode);
     };
+    const InputCall notOpenedHere("addopen");
+    const LibraryScope scope; // libc copies the path, which differs in a replay
     std::optional<int> result;
     openFile({AT_FDCWD, path}, flags, Access::Unseen, [&](const char* used, int) {
         result = add(used);
@@ -358,9 +379,12 @@ STOPLINE_EXPORT int posix_spawn_file_actions_addopen(posix_spawn_file_actions_t*
 }
 
 STOPLINE_EXPORT int mkostemps(char* pattern, int suffixLength, int flags) {
-    return createTemporary(
-        pattern, suffixLength, [&] { return STOPLINE_NEXT(mkostemps)(pattern, suffixLength, flags); },
-        [&] { return open(pattern, (flags & ~O_ACCMODE) | O_RDWR | O_CREAT | O_EXCL, 0600); });
+    InputCall input("mkstemp");
+    return loggedDescriptors.add(
+        input, createTemporary(
+                   input, pattern, suffixLength,
+                   [&] { return STOPLINE_NEXT(mkostemps)(pattern, suffixLength, flags); },
+                   [&] { return open(pattern, (flags & ~O_ACCMODE) | O_RDWR | O_CREAT | O_EXCL, 0600); }));
 }
 STOPLINE_ALIAS(mkostemps64, mkostemps);
 
@@ -380,8 +404,9 @@ STOPLINE_EXPORT int mkstemps(char* pattern, int suffixLength) {
 STOPLINE_ALIAS(mkstemps64, mkstemps);
 
 STOPLINE_EXPORT char* mkdtemp(char* pattern) noexcept {
+    InputCall input("mkdtemp");
     const int result = createTemporary(
-        pattern, 0, [&] { return STOPLINE_NEXT(mkdtemp)(pattern) != nullptr ? 0 : -1; },
+        input, pattern, 0, [&] { return STOPLINE_NEXT(mkdtemp)(pattern) != nullptr ? 0 : -1; },
         [&] { return mkdir(pattern, 0700); });
     return result == 0 ? pattern : nullptr;
 }

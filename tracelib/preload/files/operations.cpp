@@ -3,6 +3,8 @@
 #include "tracelib/preload/files/descriptors.h"
 #include "tracelib/preload/files/listing.h"
 #include "tracelib/preload/files/own_writes.h"
+#include "tracelib/preload/files/past.h"
+#include "tracelib/preload/inputs/logged_descriptors.h"
 #include "tracelib/preload/interpose.h"
 #include "tracelib/preload/rank.h"
 
@@ -36,12 +38,7 @@ class Operand : public Resolved {
 
     [[nodiscard]] bool isProtected() const { return error == 0 && !exempt && !node.isSpecial(); }
     void failIf(bool condition, int code) { error = isProtected() && condition ? code : error; }
-    void requireExisting() {
-        if (isProtected() && !node.exists() && !node.exact) {
-            m_view.reportUnavailable(path.c_str());
-        }
-        failIf(!node.exists(), ENOENT);
-    }
+    void requireExisting() { failIf(!node.exists(), ENOENT); }
     void prepareRead() {
         const KeepErrno keep;
         if (isProtected() && m_view.redirects()) {
@@ -54,8 +51,6 @@ class Operand : public Resolved {
             error = m_view.beforeChange(path, node, change);
             m_private = m_view.privatePath(path);
             m_discards = change == Change::Truncate || change == Change::Remove;
-        } else if (error == 0 && m_view.isPast()) {
-            error = EROFS;
         }
     }
     [[nodiscard]] bool fails() const { return error != 0 && m_view.redirects(); }
@@ -74,7 +69,7 @@ class Operand : public Resolved {
     }
     /// For a call that changes the file without a descriptor.
     long performLogged(Call<const char*> call) const {
-        if (!isProtected() || m_view.isPast()) {
+        if (!isProtected()) {
             return perform(call);
         }
         const char* changed = m_view.redirects() ? argument() : path.c_str();
@@ -162,9 +157,6 @@ Watch prepareOpen(View& view, Operand& file, int flags, Access access) {
         view.noteRead(file.path, node);
     }
     if (!creates && !truncates && !writes) {
-        if (!node.exact && !node.isDirectory()) {
-            view.reportUnavailable(file.path.c_str());
-        }
         file.prepareRead();
         return Watch::None;
     }
@@ -179,17 +171,11 @@ Watch prepareOpen(View& view, Operand& file, int flags, Access access) {
     }
     // MPI-IO takes write locks, which need a writable descriptor.
     if (updates && reads && access == Access::Seen && thread.depth == 0 && node.place == Node::Place::Real &&
-        node.exact && node.state.size >= kDeferFromBytes) {
+        node.state.size >= kDeferFromBytes) {
         return Watch::Deferred;
     }
     file.prepareChange(truncates ? Change::Truncate : updates ? Change::Update : Change::Keep);
-    const bool unreadable = reads && view.isPast() &&
-                            (view.store().has(view.liveLayer().shared(), file.path) ||
-                             ((flags & O_TRUNC) == 0 && (!node.exact || !view.find(file.path).exact)));
-    if (unreadable && access == Access::Unseen) {
-        view.reportUnavailable(file.path.c_str());
-    }
-    return unreadable ? Watch::Unreadable : reads && access == Access::Unseen ? Watch::Stream : Watch::None;
+    return Watch::None;
 }
 
 /// Not inlined, so that calls which pass through do not need its stack space.
@@ -200,9 +186,6 @@ __attribute__((noinline)) int openInView(View& view, At at, int flags, Access ac
     Watch watch = Watch::None;
     {
         const KeepErrno keep;
-        if (exclusive && file.isProtected() && !file.node.exact) {
-            view.reportUnavailable(file.path.c_str());
-        }
         file.failIf(exclusive && file.node.exists(), EEXIST);
         if ((flags & (O_PATH | O_DIRECTORY)) != 0) {
             file.prepareRead();
@@ -223,21 +206,11 @@ __attribute__((noinline)) int openInView(View& view, At at, int flags, Access ac
 
 __attribute__((noinline)) long inspectInView(View& view, At at, Follow follow, Call<const char*> call) {
     Operand file(view, at, follow);
-    if (file.isProtected() && !file.node.exact && !file.node.exists()) {
-        view.reportUnavailable(file.path.c_str());
-    }
     file.prepareRead();
     return file.perform(call);
 }
 
-} // namespace
-
-long inspect(At at, Follow follow, Call<const char*> call) {
-    View* view = viewFor(at);
-    return view == nullptr || !view->redirects() ? call(at.path) : inspectInView(*view, at, follow, call);
-}
-
-int modify(At at, Follow follow, Change change, Call<const char*> call) {
+int modifyInView(At at, Follow follow, Change change, Call<const char*> call) {
     View* view = viewFor(at);
     if (view == nullptr) {
         return static_cast<int>(call(at.path));
@@ -248,7 +221,7 @@ int modify(At at, Follow follow, Change change, Call<const char*> call) {
     return static_cast<int>(file.performLogged(call));
 }
 
-int createEntry(At at, Call<const char*> call) {
+int createInView(At at, Call<const char*> call) {
     View* view = viewFor(at);
     if (view == nullptr) {
         return static_cast<int>(call(at.path));
@@ -259,15 +232,12 @@ int createEntry(At at, Call<const char*> call) {
     return static_cast<int>(file.performLogged(call));
 }
 
-int removeEntry(At at, Removes removes, Call<const char*> call) {
+int removeInView(At at, Removes removes, Call<const char*> call) {
     View* view = viewFor(at);
     if (view == nullptr) {
         return static_cast<int>(call(at.path));
     }
     Operand file(*view, at, Follow::No);
-    if (file.isProtected() && !file.node.exists() && !file.node.exact) {
-        return 0; // a past process removes a file that the live job has removed since
-    }
     file.requireExisting();
     file.failIf(removes == Removes::File && file.node.isDirectory(), EISDIR);
     file.failIf(removes == Removes::Directory && !file.node.isDirectory(), ENOTDIR);
@@ -276,7 +246,7 @@ int removeEntry(At at, Removes removes, Call<const char*> call) {
     return static_cast<int>(file.perform(call));
 }
 
-int renameEntry(At from, At to, unsigned flags, Call<const char*, const char*> call) {
+int renameInView(At from, At to, unsigned flags, Call<const char*, const char*> call) {
     View* view = viewFor(from);
     if (view == nullptr || viewFor(to) == nullptr) {
         return static_cast<int>(call(from.path, to.path));
@@ -311,10 +281,10 @@ int renameEntry(At from, At to, unsigned flags, Call<const char*, const char*> c
     return result;
 }
 
-int linkEntry(At from, At to, Follow follow, Call<const char*, const char*> call) {
+int linkInView(At from, At to, Follow follow, Call<const char*, const char*> call) {
     View* view = viewFor(from);
     if (view == nullptr || viewFor(to) == nullptr) { // such as an O_TMPFILE descriptor that gets a name
-        return createEntry(to, [&](const char* path) { return call(from.path, path); });
+        return createInView(to, [&](const char* path) { return call(from.path, path); });
     }
     Operand source(*view, from, follow);
     Operand target(*view, to, Follow::No);
@@ -327,7 +297,10 @@ int linkEntry(At from, At to, Follow follow, Call<const char*, const char*> call
     return performOnBoth(source, target, call);
 }
 
-int openFile(At at, int flags, Access access, Call<const char*, int> call) {
+int openDescriptor(At at, int flags, Access access, Call<const char*, int> call) {
+    if (isPast()) {
+        return static_cast<int>(withLivePath(at, [&](const char* path) { return call(path, flags); }));
+    }
     View* view = viewFor(at);
     const bool onlyReads = (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) == O_RDONLY;
     if (view != nullptr && (view->redirects() || !onlyReads || !isSystemFile(at.path))) {
@@ -338,14 +311,7 @@ int openFile(At at, int flags, Access access, Call<const char*, int> call) {
     return fd;
 }
 
-int openStream(const char* path, const char* mode, const void* caller, Call<const char*> call) {
-    const int flags = flagsOfMode(mode);
-    const Access access =
-        (flags & O_ACCMODE) == O_RDWR && isCxxStream(caller) ? Access::SeenWithFixedFlags : Access::Unseen;
-    return openFile({AT_FDCWD, path}, flags, access, [&](const char* used, int) { return call(used); });
-}
-
-int createTemporary(char* pattern, int suffixLength, Call<> viaLibc, Call<> createExclusively) {
+int createTemporaryInView(char* pattern, int suffixLength, Call<> viaLibc, Call<> createExclusively) {
     View* view = viewFor({AT_FDCWD, pattern});
     if (view == nullptr || !view->redirects()) {
         const auto result = static_cast<int>(viaLibc());
@@ -370,6 +336,77 @@ int createTemporary(char* pattern, int suffixLength, Call<> viaLibc, Call<> crea
         result = createExclusively();
     } while (result < 0 && errno == EEXIST);
     return static_cast<int>(result);
+}
+
+int loggedChange(const char* function, At at, Call<> change) {
+    return static_cast<int>(InputCall(function).named(mayBeNull(at.path)).changes().run(change));
+}
+
+bool readsContents(int flags) {
+    return (flags & O_ACCMODE) != O_WRONLY && (flags & (O_TRUNC | O_EXCL)) == 0;
+}
+
+} // namespace
+
+long inspect(At at, Follow follow, Call<const char*> call) {
+    if (isPast()) {
+        return withLivePath(at, call);
+    }
+    View* view = viewFor(at);
+    return view == nullptr || !view->redirects() ? call(at.path) : inspectInView(*view, at, follow, call);
+}
+
+int modify(At at, Follow follow, Change change, Call<const char*> call) {
+    return loggedChange("a function that changes a file", at,
+                        [&] { return modifyInView(at, follow, change, call); });
+}
+
+int createEntry(At at, Call<const char*> call) {
+    return loggedChange("mkdir or symlink", at, [&] { return createInView(at, call); });
+}
+
+int removeEntry(At at, Removes removes, Call<const char*> call) {
+    return loggedChange("remove", at, [&] { return removeInView(at, removes, call); });
+}
+
+int renameEntry(At from, At to, unsigned flags, Call<const char*, const char*> call) {
+    return loggedChange("rename", from, [&] { return renameInView(from, to, flags, call); });
+}
+
+int linkEntry(At from, At to, Follow follow, Call<const char*, const char*> call) {
+    return loggedChange("link", to, [&] { return linkInView(from, to, follow, call); });
+}
+
+int openFile(At at, int flags, Access access, Call<const char*, int> call) {
+    return loggedDescriptors.open(
+        InputCall("open").named(mayBeNull(at.path)).of(flags).changes(!readsContents(flags)),
+        [&] { return openDescriptor(at, flags, access, call); }, at);
+}
+
+FILE* openStream(InputCall& input, const char* path, const char* mode, const void* caller,
+                 Call<const char*, const char*, FILE*&> call) {
+    const int flags = flagsOfMode(mode);
+    FILE* stream = nullptr;
+    const auto open = [&] {
+        const Access access = (flags & O_ACCMODE) == O_RDWR && isCxxStream(caller)
+                                  ? Access::SeenWithFixedFlags
+                                  : Access::Unseen;
+        return openDescriptor({AT_FDCWD, path}, flags, access,
+                              [&](const char* used, int) { return call(used, mode, stream); });
+    };
+    const auto substitute = [&](const char* used) {
+        const char plainMode[] = {mode[0], (flags & O_ACCMODE) == O_RDWR ? '+' : '\0', '\0'};
+        return call(used, plainMode, stream);
+    };
+    return loggedDescriptors.openStream(input.of(flags).changes(!readsContents(flags)), path, stream, open,
+                                        substitute);
+}
+
+int createTemporary(InputCall& input, char* pattern, int suffixLength, Call<> viaLibc,
+                    Call<> createExclusively) {
+    return static_cast<int>(input.named(pattern).run(
+        [&] { return createTemporaryInView(pattern, suffixLength, viaLibc, createExclusively); },
+        {pattern, std::strlen(pattern)}));
 }
 
 } // namespace stopline::preload::files

@@ -1,8 +1,10 @@
 // The program's operations on paths. Each takes the libc call as a callback and gives it the path to use.
+// All but inspect() log their results, and a replay of the data log does not make the call.
 #pragma once
 
 #include "tracelib/preload/files/view.h"
 #include "tracelib/preload/function_ref.h"
+#include "tracelib/preload/inputs/input_call.h"
 
 #include <cstdio>
 
@@ -30,10 +32,16 @@ int linkEntry(At from, At to, Follow follow, Call<const char*, const char*> call
 enum class Access : std::uint8_t { Seen, SeenWithFixedFlags, Unseen };
 /// `call(path, flags)` returns the descriptor.
 int openFile(At at, int flags, Access access, Call<const char*, int> call);
-/// `call(path)` opens the stream and returns its descriptor. `caller` is the return address of fopen.
-int openStream(const char* path, const char* mode, const void* caller, Call<const char*> call);
+/// `call(path, mode, stream)` opens the stream and returns its descriptor. `caller` is the return address of
+/// fopen.
+FILE* openStream(InputCall& input, const char* path, const char* mode, const void* caller,
+                 Call<const char*, const char*, FILE*&> call);
+inline int descriptorOf(const FILE* stream) {
+    return stream != nullptr ? stream->_fileno : -1;
+}
 /// mkstemp and mkdtemp. The first run uses `viaLibc`; other executions choose a name and use
 /// `createExclusively`.
-int createTemporary(char* pattern, int suffixLength, Call<> viaLibc, Call<> createExclusively);
+int createTemporary(InputCall& input, char* pattern, int suffixLength, Call<> viaLibc,
+                    Call<> createExclusively);
 
 } // namespace stopline::preload::files

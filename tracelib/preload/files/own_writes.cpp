@@ -47,8 +47,7 @@ WrittenFile* writtenFile(int fd) {
 }
 
 const View* loggingView() {
-    const View* view = hasWriteLog ? View::current() : nullptr;
-    return view != nullptr && !view->isPast() ? view : nullptr;
+    return hasWriteLog ? View::current() : nullptr;
 }
 
 bool logRecord(const WriteRecord& record) {

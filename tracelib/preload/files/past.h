@@ -1,19 +1,20 @@
-// Files of a past process, which is forked from a checkpoint while the live job keeps its files.
+// The files that a past process still reads itself, because the data log does not have their contents.
 // These functions are async-signal-safe.
 #pragma once
 
+#include "tracelib/preload/files/operations.h"
+
 namespace stopline::preload::files {
 
-/// Notes the offset and state of every open regular file. Call it just before forking a checkpoint.
-void noteCheckpoint();
+/// Ends all journaling and redirection in this process.
+void enterPast();
+[[nodiscard]] bool isPast();
 
-/// Call it in the fork of a checkpoint that is going to run. It detaches the descriptors of regular files,
-/// except 0 to 2, and redirects all later changes to private files. `unavailable` is called, now or later,
-/// when the process needs contents that the live job has overwritten since. If the result is false, the
-/// process must not run.
-bool enterPast(void (*unavailable)(const char* path));
-
-/// The only directory that a past process writes to; null if files are not protected.
-const char* storeRoot();
+/// Calls `call` with the path under which the live job finds the file.
+long withLivePath(At at, Call<const char*> call);
+/// Opens the journaled original of a file that the job has changed. Negative if there is none.
+long openOriginal(At at);
+/// Empty if the descriptor has no path.
+Path pathOfDescriptor(int fd);
 
 } // namespace stopline::preload::files

@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <dlfcn.h>
-#include <initializer_list>
 #include <link.h>
 #include <span>
 #include <sys/mman.h>
@@ -31,34 +30,35 @@ bool isSealedPage(void* page) {
     return dl_iterate_phdr(covers, page) != 0;
 }
 
-bool overwriteSlot(void*& slot, void* value) {
+void overwriteSlot(void*& slot, void* value) {
     const auto pageSize = static_cast<std::size_t>(getpagesize());
     char* page = reinterpret_cast<char*>(&slot) - reinterpret_cast<std::uintptr_t>(&slot) % pageSize;
     if (mprotect(page, pageSize, PROT_READ | PROT_WRITE) != 0) {
-        return false;
+        return;
     }
     slot = value;
     if (isSealedPage(page)) {
         mprotect(page, pageSize, PROT_READ);
     }
-    return true;
 }
 
 } // namespace
 
-bool replaceStdioFunction(const char* name, void* replacement) {
+void replaceStdioFunction(const char* name, void* replacement, const FILE* stream) {
     const void* original = dlsym(RTLD_NEXT, name);
-    int replaced = 0;
-    for (const char* tableName : {"_IO_file_jumps", "_IO_wfile_jumps"}) {
-        auto** table = static_cast<void**>(dlsym(RTLD_NEXT, tableName));
-        if (table == nullptr || original == nullptr) {
-            return false;
+    const auto replaceIn = [&](void* table) {
+        for (void*& slot : std::span(static_cast<void**>(table), table != nullptr ? kJumpTableSlots : 0)) {
+            if (slot == original && original != nullptr) {
+                overwriteSlot(slot, replacement);
+            }
         }
-        for (void*& slot : std::span(table, kJumpTableSlots)) {
-            replaced += slot == original && overwriteSlot(slot, replacement) ? 1 : 0;
-        }
+    };
+    if (stream != nullptr) {
+        replaceIn(*reinterpret_cast<void* const*>(stream + 1));
+    } else {
+        replaceIn(dlsym(RTLD_NEXT, "_IO_file_jumps"));
+        replaceIn(dlsym(RTLD_NEXT, "_IO_wfile_jumps"));
     }
-    return replaced == 2;
 }
 
 } // namespace stopline::preload::files

@@ -1,6 +1,7 @@
 #include "tracelib/preload/files/view.h"
 
 #include "tracelib/preload/files/own_writes.h"
+#include "tracelib/preload/files/past.h"
 #include "tracelib/preload/rank.h"
 
 #include <cstdlib>
@@ -69,12 +70,11 @@ View* View::instance() {
 }
 
 View* View::current() {
-    return rank.phase == Phase::Starting && thread.depth != 0 ? nullptr : instance();
+    return (rank.phase == Phase::Starting && thread.depth != 0) || isPast() ? nullptr : instance();
 }
 
 View::View(const Settings& settings)
-    : m_store(settings), m_live(Layer::ofRun(settings.run)),
-      m_own(settings.past != 0 ? Layer::ofPast(settings.past) : m_live), m_past(settings.past),
+    : m_store(settings), m_own(Layer::ofRun(settings.run)),
       m_writer(static_cast<std::uint32_t>(hashOf(settings.host) +
                                           static_cast<std::uint64_t>(syscall(SYS_getpid)))) {
     for (const std::string_view name : {"OMPI_MCA_orte_top_session_dir", "PMIX_SERVER_TMPDIR"}) {
@@ -171,65 +171,31 @@ bool View::readTarget(const Path& path, const Node& node, Path& target) const {
     if (node.place == Node::Place::Original) {
         return m_journal.readTarget(path, target);
     }
-    const Layer& holder = node.place == Node::Place::Private ? m_own : m_live;
-    return sys::readLink(
-        node.place == Node::Place::Real ? path.c_str() : m_store.entry(holder.files(), path).c_str(), target);
+    return sys::readLink(node.place == Node::Place::Real ? path.c_str() : privatePath(path).c_str(), target);
 }
 
-std::optional<Node> View::findIn(const Layer& layer, const Path& path) const {
+std::optional<Node> View::findPrivate(const Path& path) const {
     // Writers create the private file before the change entry, so readers look in the opposite order.
-    const bool changed = m_store.has(layer.changes(), path);
-    const FileState state = FileState::of(m_store.entry(layer.files(), path).c_str());
-    return changed || state.exists() ? std::optional(Node{Node::Place::Private, state, true}) : std::nullopt;
-}
-
-Node View::findLive(const Path& path, bool inRealDirectory) const {
-    if (isReplay()) {
-        if (const auto node = findIn(m_live, path)) {
-            return *node;
-        }
-        if (const auto original = m_store.get(kOriginals, path)) {
-            return {Node::Place::Original, *original, true};
-        }
-    }
-    return {Node::Place::Real,
-            redirects() && !inRealDirectory ? FileState::ofCanonical(path) : FileState::of(path.c_str()),
-            true};
-}
-
-std::optional<FileState> View::liveChange(const Path& path) const {
-    return isReplay() ? m_store.get(m_live.changes(), path) : m_store.get(kOriginals, path);
-}
-
-Node View::findPast(const Path& path) const {
-    if (auto own = findIn(m_own, path)) {
-        own->exact = !m_store.has(m_own.inexact(), path) && !m_store.has(m_live.shared(), path);
-        return *own;
-    }
-    Node node = findLive(path, false);
-    node.place = node.place == Node::Place::Private ? Node::Place::LiveJob : node.place;
-    const auto change = liveChange(path);
-    const auto original = m_store.get(kOriginals, path);
-    if (!change || !original) {
-        return node;
-    }
-    // The file is still the original if the first change is this process's own and lies ahead, or if every
-    // reader came before the first change.
-    const auto reread = m_store.get(m_live.reread(), path);
-    const bool readBefore = m_store.has(kInputs, path);
-    if (!mayHaveChangedHere(path) && (change->writer == m_writer || (readBefore && !reread))) {
-        return {Node::Place::Original, *original, true};
-    }
-    sys::Status status;
-    const bool present = sys::status(
-        node.place == Node::Place::Real ? path.c_str() : m_store.entry(m_live.files(), path).c_str(), status);
-    node.exact = present && (node.isDirectory() || sys::nanoseconds(status.st_ctim) < m_checkpointNs ||
-                             (!readBefore && reread && reread->sameVersion(node.state)));
-    return node;
+    const bool changed = m_store.has(m_own.changes(), path);
+    const FileState state = FileState::of(privatePath(path).c_str());
+    return changed || state.exists() ? std::optional(Node{Node::Place::Private, state}) : std::nullopt;
 }
 
 Node View::find(const Path& path, bool inRealDirectory) const {
-    return isPast() ? findPast(path) : findLive(path, inRealDirectory);
+    if (redirects()) {
+        if (const auto node = findPrivate(path)) {
+            return *node;
+        }
+        if (const auto original = m_store.get(kOriginals, path)) {
+            return {Node::Place::Original, *original};
+        }
+    }
+    return {Node::Place::Real,
+            redirects() && !inRealDirectory ? FileState::ofCanonical(path) : FileState::of(path.c_str())};
+}
+
+std::optional<FileState> View::liveChange(const Path& path) const {
+    return redirects() ? m_store.get(m_own.changes(), path) : m_store.get(kOriginals, path);
 }
 
 int View::locate(Path& path, const Node& node) const {
@@ -241,26 +207,25 @@ int View::locate(Path& path, const Node& node) const {
     }
     // A reader gets the private copy too, because it must see later writes of other ranks.
     const int error = node.place == Node::Place::Original ? makePrivate(path, node, true) : 0;
-    path.assign(node.place == Node::Place::LiveJob ? m_store.entry(m_live.files(), path) : privatePath(path));
+    path.assign(privatePath(path));
     return error;
 }
 
 bool View::copyRegular(const Path& path, const Node& node, bool withContents) const {
-    Path source(node.place == Node::Place::LiveJob ? m_store.entry(m_live.files(), path).view()
-                                                   : path.view());
+    Path source(path);
     FileState state = node.state;
-    bool exact = withContents && node.exact;
+    bool exact = withContents;
     bool copies = exact;
     if (exact && node.place == Node::Place::Original && !m_journal.findContents(path, state, source)) {
         // The user has been warned. Today's contents are the best substitute.
         const FileState real = FileState::ofCanonical(path);
         exact = false;
-        copies = state.flags != FileState::kDiscarded && S_ISREG(real.mode) && !isPast();
+        copies = state.flags != FileState::kDiscarded && S_ISREG(real.mode);
         state = copies ? real : state;
         source.assign(path);
     }
     const StorePath temporary = m_store.temporary();
-    return (exact || (state.size == 0 && node.exact) || m_store.add(m_own.inexact(), path, state)) &&
+    return (exact || state.size == 0 || m_store.add(m_own.inexact(), path, state)) &&
            createCopy(copies ? source.c_str() : nullptr, temporary.c_str(), state) &&
            sys::moveUnlessPresent(temporary.c_str(), privatePath(path).c_str());
 }
@@ -270,10 +235,8 @@ int View::makePrivate(const Path& path, const Node& node, bool withContents) con
     int error = errno;
     if (done && node.exists() && node.place != Node::Place::Private) {
         const StorePath own = privatePath(path);
-        // A past process is alone in its layer, and must not wait for a stopped live rank.
-        const sys::Lock lock(
-            (isPast() ? m_store.at(m_own.name()).descend("lock") : m_store.lockFor(path)).c_str());
-        if (findIn(m_own, path)) {
+        const sys::Lock lock(m_store.lockFor(path).c_str());
+        if (findPrivate(path)) {
             return 0;
         }
         if (node.isDirectory()) {
@@ -310,9 +273,8 @@ bool View::detachPublished(const Path& path, std::uint64_t inode, Change change)
 }
 
 int View::beforeChange(const Path& path, const Node& node, Change change, int readable) {
-    std::optional<FileState> first;
     if (!redirects()) {
-        first = m_journal.beforeChange(path, change, m_writer, readable);
+        m_journal.beforeChange(path, change, m_writer, readable);
     } else {
         int error = permissionError(path, node, change);
         error =
@@ -320,7 +282,7 @@ int View::beforeChange(const Path& path, const Node& node, Change change, int re
         if (error != 0) {
             return error;
         }
-        if (!isPast() && node.place == Node::Place::Real) {
+        if (node.place == Node::Place::Real) {
             if (node.exists()) {
                 m_journal.beforeChange(path, Change::Keep, m_writer);
             } else {
@@ -329,7 +291,7 @@ int View::beforeChange(const Path& path, const Node& node, Change change, int re
         }
         FileState real = FileState::ofCanonical(path);
         real.writer = m_writer;
-        first = m_store.add(m_own.changes(), path, real);
+        const auto first = m_store.add(m_own.changes(), path, real);
         if (!first) {
             noteWriteError(ENOSPC);
             return ENOSPC;
@@ -339,10 +301,6 @@ int View::beforeChange(const Path& path, const Node& node, Change change, int re
             noteWriteError(errno);
             return errno;
         }
-    }
-    markChangedHere(path);
-    if (first->writer != m_writer && !isPast()) {
-        m_store.add(m_live.shared(), path);
     }
     return 0;
 }
@@ -364,16 +322,14 @@ void View::afterRename(const Path& from, const Path& to) const {
 
 void View::noteCreated(const Path& path) {
     m_journal.noteCreated(path, m_writer);
-    markChangedHere(path);
 }
 
 void View::noteRead(const Path& path, const Node& node) const {
-    if (isPast() || node.isDirectory() || isSystemFile(path)) {
+    if (node.isDirectory() || isSystemFile(path)) {
         return;
     }
     if (liveChange(path)) {
-        m_store.add(m_live.reread(), path, node.state);
-        if (!isReplay() || liveChange(path).value_or(FileState{}).flags == FileState::kLinked) {
+        if (!redirects() || liveChange(path).value_or(FileState{}).flags == FileState::kLinked) {
             logOwnRead(node.state);
         }
     } else {
@@ -385,50 +341,13 @@ void View::noteDevice(const Path& path) const {
     if (thread.depth != 0 || isHarmlessDevice(path)) {
         return;
     }
-    if (isPast()) {
-        reportUnavailable(path.c_str());
-    } else {
-        m_journal.noteProblem(path, Problem::Device);
-    }
+    m_journal.noteProblem(path, Problem::Device);
 }
 
 void View::noteWriteError(int error) const {
     if (redirects() && isDataLoss(error)) {
         const KeepErrno keep;
         m_store.clearFlag(m_own.intact());
-        reportUnavailable(m_store.settings().root.c_str());
-    }
-}
-
-void View::markChangedHere(const Path& path) {
-    const std::uint64_t hash = hashOf(path);
-    m_changedHere[hash / 64 % std::size(m_changedHere)] |= std::uint64_t{1} << hash % 64;
-}
-
-bool View::mayHaveChangedHere(const Path& path) const {
-    const std::uint64_t hash = hashOf(path);
-    return (m_changedHere[hash / 64 % std::size(m_changedHere)] >> hash % 64 & 1U) != 0;
-}
-
-bool View::enterPast(std::uint64_t id, std::int64_t checkpointNs, Unavailable unavailable) {
-    m_past = id;
-    m_own = Layer::ofPast(id);
-    m_checkpointNs = checkpointNs;
-    m_unavailable = unavailable;
-    // Child processes must use the new layer. The value keeps its length, so it is overwritten in place.
-    Settings settings = m_store.settings();
-    settings.past = id;
-    const StorePath text = settings.encode();
-    if (const std::string_view old = variable(kFilesVariable); old.size() == text.size()) {
-        std::memcpy(const_cast<char*>(old.data()), text.c_str(), text.size());
-    }
-    sys::eraseTree(m_store.at(m_own.name()));
-    return sys::makeDirectory(m_store.at(m_own.name()).c_str());
-}
-
-void View::reportUnavailable(const char* path) const {
-    if (m_unavailable != nullptr) {
-        m_unavailable(path);
     }
 }
 

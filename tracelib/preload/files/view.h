@@ -1,6 +1,5 @@
 // The file system as one execution sees it. The first run sees the real files. A replay sees its private
-// files, then the journaled originals, then the real files. A past process puts its own private files on top
-// of either.
+// files, then the journaled originals, then the real files.
 #pragma once
 
 #include "tracelib/files/journal.h"
@@ -17,11 +16,9 @@ struct Node {
         Real,
         Original, ///< described by the journal
         Private,  ///< in this execution's layer
-        LiveJob,  ///< in the layer of the replay that this past process was forked from
     };
     Place place = Place::Real;
     FileState state;
-    bool exact = true; ///< false: a past process saw other contents at this point
 
     [[nodiscard]] bool exists() const { return state.exists(); }
     [[nodiscard]] bool isDirectory() const { return S_ISDIR(state.mode); }
@@ -59,9 +56,9 @@ inline bool isDataLoss(int error) {
 
 class View {
   public:
-    /// Null when files are not protected, and inside MPI_Init.
+    /// Null when files are not protected, inside MPI_Init, and in a past process.
     static View* current();
-    /// The same, but also inside MPI_Init.
+    /// Null only when files are not protected.
     static View* instance();
     /// Null also in the first run.
     static View* redirecting() {
@@ -71,10 +68,8 @@ class View {
 
     explicit View(const Settings& settings);
     [[nodiscard]] const Store& store() const { return m_store; }
-    [[nodiscard]] bool isPast() const { return m_past != 0; }
-    [[nodiscard]] bool redirects() const { return isPast() || isReplay(); }
+    [[nodiscard]] bool redirects() const { return m_store.settings().run != 0; }
     [[nodiscard]] const Layer& layer() const { return m_own; }
-    [[nodiscard]] const Layer& liveLayer() const { return m_live; }
     [[nodiscard]] bool isExempt(std::string_view path) const;
 
     /// Walks `path` as the kernel would, relative to the descriptor `directory`.
@@ -99,37 +94,20 @@ class View {
     /// Keeps a replay that ran out of space from replacing the real files.
     void noteWriteError(int error) const;
 
-    using Unavailable = void (*)(const char* path);
-    /// Makes this a past process. Files last changed before `checkpointNs` are still as it saw them.
-    bool enterPast(std::uint64_t id, std::int64_t checkpointNs, Unavailable unavailable);
-    void reportUnavailable(const char* path) const;
-
   private:
-    [[nodiscard]] bool isReplay() const { return m_store.settings().run != 0; }
     [[nodiscard]] std::optional<FileState> liveChange(const Path& path) const;
-    [[nodiscard]] std::optional<Node> findIn(const Layer& layer, const Path& path) const;
-    [[nodiscard]] Node findLive(const Path& path, bool inRealDirectory) const;
-    [[nodiscard]] Node findPast(const Path& path) const;
+    [[nodiscard]] std::optional<Node> findPrivate(const Path& path) const;
     bool readTarget(const Path& path, const Node& node, Path& target) const;
     int followLink(Resolved& link, std::string_view rest, Path& pending) const;
     [[nodiscard]] int makePrivate(const Path& path, const Node& node, bool withContents) const;
     [[nodiscard]] bool copyRegular(const Path& path, const Node& node, bool withContents) const;
     [[nodiscard]] bool detachPublished(const Path& path, std::uint64_t inode, Change change) const;
-    void markChangedHere(const Path& path);
-    [[nodiscard]] bool mayHaveChangedHere(const Path& path) const;
 
     Store m_store;
     Journal m_journal{m_store};
-    Layer m_live;
     Layer m_own;
-    std::uint64_t m_past;
-    std::uint32_t m_writer; ///< identifies this process and its checkpoints
-    std::int64_t m_checkpointNs = 0;
-    Unavailable m_unavailable = nullptr;
+    std::uint32_t m_writer;       ///< identifies this process
     StorePath m_sessionDirectory; ///< the launcher's
-    /// One bit for each hash of a path that this process has changed. A checkpoint inherits the bits of its
-    /// time.
-    std::atomic<std::uint64_t> m_changedHere[1024] = {};
 };
 
 } // namespace stopline::preload::files

@@ -123,6 +123,7 @@ bool makeRoom(std::size_t bytes) {
     if (wanted > larger || larger > trace::kValueBytes) {
         return false;
     }
+    const LibraryScope scope;
     const int savedErrno = errno;
     const int fd = values.openFile(values.file, O_RDWR);
     const bool done = fd >= 0 && posix_fallocate(fd, 0, static_cast<off_t>(larger)) == 0;
@@ -479,6 +480,7 @@ STOPLINE_EXPORT std::clock_t clock() noexcept {
 }
 
 STOPLINE_EXPORT double MPI_Wtime() {
+    const LibraryScope scope;
     using Wtime = double (*)();
     static Wtime next = nullptr;
     if (next == nullptr) {

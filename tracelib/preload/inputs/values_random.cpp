@@ -6,6 +6,7 @@
 #include "tracelib/preload/files/descriptors.h"
 #include "tracelib/preload/files/operations.h"
 #include "tracelib/preload/files/own_writes.h"
+#include "tracelib/preload/inputs/logged_descriptors.h"
 
 #include <cerrno>
 #include <cstdarg>
@@ -98,6 +99,7 @@ ssize_t readDevice(int fd, void* buffer, size_t length) {
 int forget(int fd) {
     files::setWatch(fd, files::Watch::None);
     files::endOwnWrites(fd);
+    loggedDescriptors.close(fd);
     if (Device* device = fd > 0 ? deviceOf(fd) : nullptr; device != nullptr) {
         device->stream = nullptr;
         device->fd = 0;
@@ -125,12 +127,10 @@ FILE* streamOf(int fd, const char* mode) {
 
 FILE* openedStream(FILE* (*next)(const char*, const char*), const char* path, const char* mode, const void* caller) {
     if (!isDevice(path) || mode[0] != 'r' || !valuesConcern(caller)) {
-        FILE* file = nullptr;
-        files::openStream(path, mode, caller, [&](const char* used) {
-            file = next(used, mode);
-            return file != nullptr ? fileno_unlocked(file) : -1;
-        });
-        return file;
+        return files::openStream(InputCall("fopen").named(path), path, mode, caller,
+                                 [&](const char* used, const char* usedMode, FILE*& file) {
+                                     return files::descriptorOf(file = next(used, usedMode));
+                                 });
     }
     const int fd = static_cast<int>(syscall(SYS_openat, AT_FDCWD, path, std::strchr(mode, '+') != nullptr ? O_RDWR : O_RDONLY));
     if (fd < 0) {
@@ -303,15 +303,19 @@ STOPLINE_EXPORT int __open64_2(const char* path, int flags) {
 }
 
 STOPLINE_EXPORT ssize_t read(int fd, void* buffer, size_t length) {
-    files::beforeRead(fd);
-    return isOpenDevice(fd) ? readDevice(fd, buffer, length) : trueRead(fd, buffer, length);
+    if (isOpenDevice(fd) && valuesConcernHere()) {
+        return readDevice(fd, buffer, length);
+    }
+    return loggedDescriptors.read(fd, buffer, length, files::kCurrentOffset, [&] {
+        files::beforeRead(fd);
+        return trueRead(fd, buffer, length);
+    });
 }
 STOPLINE_EXPORT ssize_t __read_chk(int fd, void* buffer, size_t length, size_t size) {
-    files::beforeRead(fd);
-    if (nextReadChecked.function != nullptr && (length > size || !isOpenDevice(fd))) {
-        return nextReadChecked.function(fd, buffer, length, size); // which ends the program where it must
+    if (nextReadChecked.function != nullptr && length > size) {
+        return nextReadChecked.function(fd, buffer, length, size); // which ends the program
     }
-    return isOpenDevice(fd) ? readDevice(fd, buffer, length) : trueRead(fd, buffer, length);
+    return read(fd, buffer, length);
 }
 
 STOPLINE_EXPORT int close(int fd) {
@@ -328,6 +332,10 @@ STOPLINE_EXPORT FILE* fdopen(int fd, const char* mode) noexcept {
     if (isOpenDevice(fd)) {
         return streamOf(fd, mode);
     }
+    if (std::strpbrk(mode, "wa+") != nullptr) {
+        loggedDescriptors.write(fd, 0, [] { return 0; }); // libc wants a writable placeholder
+    }
+    const InputCall dependsOnFlags("fdopen");
     files::beforeUnseenAccess(fd);
     return STOPLINE_NEXT(fdopen)(fd, mode);
 }

@@ -1,0 +1,63 @@
+"""A past process has the signal handlers, helper threads, callbacks and heap of the live rank."""
+import unittest
+from pathlib import Path
+
+from outside_case import FROM_MIDDLE, FROM_START, NO_RERUN, OutsideCase, job, values
+
+
+class Tests(OutsideCase):
+    def searchable(self, kind, options=FROM_START):
+        self.build("process.c")
+        output = self.expect_exact_past(kind, options=options,
+                                        then="checkpoints 0; focus 0; reverse-next; origin digest rank 0")
+        self.assertIn(f"{self.line('SEE')}  {values(output, 'digest')[0]}  assigned", output)
+        return output
+
+    def test_signals(self):
+        self.searchable("signals")
+
+    def test_signals_set_before_the_checkpoint(self):
+        self.searchable("signals", FROM_MIDDLE)
+
+    def test_handlers_of_fortran_in_a_rank_alone(self):
+        self.build("units.f90")
+        self.record()
+        self.script(f"break {self.line('ADD')} if step == 3; replay; wait stopped 1; delete all; focus 1; next; rn; "
+                    f"expect where 1 {self.line('ADD')}; expect print digest = 30", "open", "run.stopline", "--rank", 1)
+
+    def test_helpers(self):
+        self.assertRegex(self.searchable("helpers", FROM_MIDDLE), r"checkpoints.*\b12\b")
+
+    def test_helpers_started_in_the_past(self):
+        self.searchable("helpers")
+
+    def test_callbacks(self):
+        self.searchable("callbacks")
+
+    def test_callbacks_alone(self):
+        self.build("process.c")
+        self.expect_same_alone(self.record("callbacks"))
+
+    def test_heap(self):
+        self.build("process.c")
+        output = self.expect_exact_past("heap", then="expect print second[0] rank 0 = 7; origin second[0] rank 0")
+        self.assertIn(f"{self.line('OVERRUN')}  7  assigned", output)
+
+    def test_optimised(self):
+        self.build("process.c", "-O2")
+        for kind in ("signals", "helpers", "callbacks", "heap"):
+            self.expect_exact_past(kind)
+
+    def test_libomp(self):
+        self.environment.update(OMPI_CC="clang", MPICH_CC="clang", KMP_BLOCKTIME="0")
+        self.searchable("openmp")
+        self.searchable("openmp", FROM_MIDDLE)
+        output = self.script(f"{self.to_end()}; print (int)getpid(); rollback; kill", "--verbose", *NO_RERUN,
+                             *job("./program", "openmp"))
+        pid = int(values(output, "(int)getpid()")[0])
+        self.tearDown()
+        self.assertEqual(list(Path("/dev/shm").glob(f"__KMP_REGISTERED_LIB_{pid}_*")), [])
+
+
+if __name__ == "__main__":
+    unittest.main()
