@@ -29,7 +29,7 @@ class OutsideCase(Case):
                           shown=("digest", "block")):
         """Rolls back over the last call, after a shell command has changed the outside."""
         prints = "; ".join(f"print {name} rank 0" for name in shown)
-        output = self.script(f"{self.to_end()}; {prints}; focus 0; gdb shell {shell}; focus all; rollback; "
+        output = self.script(f"{self.to_end()}; {prints}; gdb 0 shell {shell}; rollback; "
                              f"expect checkpoints 0 contains in the past; {prints}; ranks; {then}; {FINISH}",
                              *NO_RERUN, *options, *job("./program", *arguments))
         for name in shown:

@@ -83,7 +83,7 @@ class Tests(Case):
     def test_gromacs(self):
         (self.folder / "topol.top").write_text(WATER_TOPOLOGY)
         (self.folder / "grompp.mdp").write_text("".join(f"{key} = {value}\n" for key, value in WATER_RUN.items()))
-        self.plain("gmx", "solvate", "-cs", "spc216.gro", "-box", 2.5, "-o", "conf.gro", "-p", "topol.top")
+        self.plain("gmx", "-nobackup", "solvate", "-cs", "spc216.gro", "-box", 2.5, "-o", "conf.gro", "-p", "topol.top")
         self.plain("gmx", "grompp")
         self.tour(30_000, "gmx_mpi", "mdrun", "-ntomp", 1, "-pin", "off", exact=False)
         log = (self.folder / "md.log").read_text()

@@ -80,7 +80,7 @@ constexpr std::uint32_t kIgnoredCalls[] = {
     SYS_flock, SYS_sync, SYS_fsync, SYS_fdatasync, SYS_sync_file_range, SYS_readahead, SYS_fchown, SYS_fchmod,
     SYS_unlink, SYS_unlinkat, SYS_rename, SYS_renameat, SYS_renameat2, SYS_link, SYS_linkat, SYS_symlink,
     SYS_symlinkat, SYS_mkdir, SYS_mkdirat, SYS_mknodat, SYS_rmdir, SYS_chmod, SYS_fchmodat, SYS_utimensat,
-    SYS_truncate, SYS_sched_setaffinity, SYS_setpriority, SYS_alarm, SYS_setitimer, SYS_timer_create,
+    SYS_truncate, SYS_setpriority, SYS_alarm, SYS_setitimer, SYS_timer_create,
     SYS_timer_settime, SYS_timer_delete};
 // clang-format on
 
@@ -145,6 +145,8 @@ class TrappedCall {
                            integer(1) == FIONCLEX
                        ? perform()
                        : refuse();
+        case SYS_sched_setaffinity: // libomp visits each processor to learn the topology
+            return integer(0) == 0 ? perform() : 0;
         case SYS_prlimit64:
             return integer(0) == 0 ? perform() : refuse();
         case SYS_select:

@@ -1,5 +1,6 @@
 // The allocation functions. The program's own calls jump on to its allocator.
 #include "tracelib/preload/checkpoint/library_heap.h"
+#include "tracelib/preload/inputs/values.h"
 #include "tracelib/preload/interpose.h"
 
 #include <algorithm>
@@ -7,6 +8,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <malloc.h>
+#include <pthread.h>
 
 using namespace stopline::preload;
 
@@ -23,7 +25,36 @@ inline void* fromLibraryHeap(std::size_t bytes, std::size_t alignment = LibraryH
 /// The dlsym that finds the next allocator may call calloc and free, and copes if they do nothing.
 __thread volatile bool findsAllocator __attribute__((tls_model("initial-exec")));
 
+struct ThreadStart {
+    void* (*function)(void*);
+    void* argument;
+};
+
+void* startLibraryThread(void* given) {
+    const ThreadStart start = *static_cast<ThreadStart*>(given);
+    thread.inLibrary = true;
+    free(given);
+    return start.function(start.argument);
+}
+
 } // namespace
+
+/// The blocks of MPI's threads are freed in MPI calls. libc would hand them to the program next.
+STOPLINE_EXPORT int pthread_create(pthread_t* id, const pthread_attr_t* attributes, void* (*function)(void*),
+                                   void* argument) noexcept {
+    const bool isMpis = thread.inLibrary &&
+                        (rank.phase == Phase::Starting || !isProgramCode(reinterpret_cast<void*>(function)));
+    auto* start = isMpis ? static_cast<ThreadStart*>(malloc(sizeof(ThreadStart))) : nullptr;
+    if (start == nullptr) {
+        return STOPLINE_NEXT(pthread_create)(id, attributes, function, argument);
+    }
+    *start = {function, argument};
+    const int error = STOPLINE_NEXT(pthread_create)(id, attributes, startLibraryThread, start);
+    if (error != 0) {
+        free(start);
+    }
+    return error;
+}
 
 STOPLINE_EXPORT void* malloc(std::size_t bytes) noexcept {
     void* memory = fromLibraryHeap(bytes);

@@ -19,6 +19,9 @@ constexpr SignalMask maskOf(int number) {
     return SignalMask{1} << (number - 1);
 }
 
+/// Of a past process. The kernel kills one whose system call is trapped while SIGSYS is blocked.
+constexpr SignalMask kNeededInHandlers = maskOf(SIGSYS) | maskOf(trace::kCheckpointSignal);
+
 long kernelAction(int number, const SignalAction* action, SignalAction* old) {
     return kernel(SYS_rt_sigaction, number, action, old, sizeof(SignalMask));
 }
@@ -45,10 +48,10 @@ void ProgramSignals::reserve(int number, Handler handler, bool exclusive) {
     }
     STOPLINE_NEXT(sigaction)(number, &action, nullptr);
     m_reserved |= maskOf(number);
-    // The kernel kills a process whose system call is trapped while SIGSYS is blocked.
     for (int other = 1; number == SIGSYS && other <= kSignals; ++other) {
-        if (SignalAction one{}; kernelAction(other, nullptr, &one) == 0 && (one.mask & maskOf(SIGSYS)) != 0) {
-            one.mask &= ~maskOf(SIGSYS);
+        if (SignalAction one{};
+            kernelAction(other, nullptr, &one) == 0 && (one.mask & kNeededInHandlers) != 0) {
+            one.mask &= ~kNeededInHandlers;
             kernelAction(other, &one, nullptr);
         }
     }
@@ -77,7 +80,7 @@ void ProgramSignals::forward(int number, siginfo_t* info, void* context) const {
 long ProgramSignals::setAction(int number, const SignalAction* action, SignalAction* old) {
     SignalAction next = action != nullptr ? *action : SignalAction{};
     if (!isReserved(number)) {
-        next.mask &= ~maskOf(SIGSYS);
+        next.mask &= ~kNeededInHandlers;
         return kernelAction(number, action != nullptr ? &next : nullptr, old);
     }
     if (old != nullptr) {

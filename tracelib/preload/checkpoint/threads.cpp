@@ -62,7 +62,6 @@ void ProgramThreads::Parked::describeThisThread() {
 }
 
 void ProgramThreads::beforeMpiInit() {
-    m_inMpiInit = true;
     NumberedEntries tasks("/proc/self/task");
     for (int& tid : m_beforeInit) {
         if (tid = tasks.next(); tid < 0) {
@@ -71,7 +70,7 @@ void ProgramThreads::beforeMpiInit() {
     }
 }
 
-void ProgramThreads::afterMpiInit(trace::DataControl& control) {
+void ProgramThreads::afterMpiInit(trace::DataControl& control) const {
     NumberedEntries tasks("/proc/self/task");
     std::size_t count = 0;
     for (int tid = tasks.next(); tid >= 0 && count < std::size(control.mpiThreads); tid = tasks.next()) {
@@ -79,24 +78,11 @@ void ProgramThreads::afterMpiInit(trace::DataControl& control) {
             control.mpiThreads[count++] = tid;
         }
     }
-    m_control = &control;
-    m_inMpiInit = false;
-}
-
-bool ProgramThreads::isProgramThread() const {
-    enum class Owner : std::uint8_t { Unknown, Program, Mpi };
-    static __thread Owner owner __attribute__((tls_model("initial-exec")));
-    if (owner == Owner::Unknown && !m_inMpiInit) {
-        const bool listed =
-            m_control != nullptr && std::ranges::count(m_control->mpiThreads, kernel(SYS_gettid)) != 0;
-        owner = listed ? Owner::Mpi : Owner::Program;
-    }
-    return owner == Owner::Program;
 }
 
 std::optional<long> ProgramThreads::sleepIn(Call<> call) {
     using State = Sleeper::State;
-    if (isMainThread() || thread.depth != 0 || (!m_inMpiInit && !isProgramThread())) {
+    if (isMainThread() || thread.inLibrary) {
         return call();
     }
     Sleeper* const volatile self = std::ranges::find_if(

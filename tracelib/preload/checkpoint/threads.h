@@ -15,9 +15,7 @@ class ProgramThreads {
   public:
     /// Threads that appear between these two calls are MPI's.
     void beforeMpiInit();
-    void afterMpiInit(trace::DataControl& control);
-    /// False in MPI's threads, and in all others while MPI_Init leaves that open.
-    [[nodiscard]] bool isProgramThread() const;
+    void afterMpiInit(trace::DataControl& control) const;
 
     /// Makes a call that may sleep in the kernel and takes no lock. Returns nothing in a past process whose
     /// checkpoint was taken during the call: there, the call has not been made.
@@ -71,8 +69,6 @@ class ProgramThreads {
 
     static constexpr std::size_t kMostThreads = 512;
     int m_beforeInit[kMostThreads] = {};
-    std::atomic<bool> m_inMpiInit{false};
-    const trace::DataControl* m_control = nullptr; ///< once MPI's threads are known
     Sleeper m_sleepers[64] = {};
     Renamed m_renamed[kMostThreads] = {};
     std::atomic<bool> m_inInput{false}; ///< a thread was signalled while it logged an input

@@ -1,5 +1,6 @@
 #include "tracelib/preload/files/past.h"
 
+#include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/files/descriptors.h"
 
 namespace stopline::preload::files {
@@ -9,6 +10,7 @@ namespace {
 constinit bool inPast = false;
 
 bool findOriginal(const View& view, const Path& path, Path& source) {
+    const LibraryScope scope;
     const auto original = view.store().get(kOriginals, path);
     return original && original->exists() && Journal(view.store()).findContents(path, *original, source);
 }

@@ -25,11 +25,6 @@ void setInInput(bool inside) {
     std::atomic_signal_fence(std::memory_order_seq_cst);
 }
 
-bool isProgramsCall() {
-    return !thread.inLibrary && replayLayer.usesLog() &&
-           (isMainThread() || replayLayer.threads().isProgramThread());
-}
-
 } // namespace
 
 void InputCall::enable() {
@@ -46,7 +41,7 @@ void InputCall::enable() {
 
 InputCall::InputCall(const char* function)
     : m_function(function), m_outermost(!thread.inInput),
-      m_active(inputsEnabled && m_outermost && isProgramsCall()) {
+      m_active(inputsEnabled && m_outermost && !thread.inLibrary && replayLayer.usesLog()) {
     setInInput(true);
     if (m_active) {
         m_query.key = trace::contentHash(function, std::strlen(function));

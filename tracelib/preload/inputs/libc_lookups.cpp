@@ -291,7 +291,6 @@ STOPLINE_EXPORT pid_t getppid() noexcept {
     return static_cast<pid_t>(InputCall("getppid").run([] { return STOPLINE_NEXT(getppid)(); }));
 }
 
-/// A past process ignores changes of its affinity.
 STOPLINE_EXPORT int sched_getaffinity(pid_t process, size_t size, cpu_set_t* set) noexcept {
     return static_cast<int>(
         InputCall("sched_getaffinity")

@@ -30,7 +30,7 @@ static void signals(void) {
     struct sigaction action = {.sa_handler = on_alarm};
     sigset_t old;
     for (int number = 1; number <= SIGRTMAX; ++number) {
-        if (number != SIGCHLD && number != SIGCONT) see(signal(number, die) == die);
+        if (number != SIGCHLD && number != SIGCONT && number != SIGTRAP) see(signal(number, die) == die);
     }
     sigfillset(&action.sa_mask);
     sigaction(SIGALRM, &action, NULL);

@@ -37,7 +37,7 @@ class Tests(OutsideCase):
     def test_fortran(self):
         self.build("units.f90")
         output = self.script(f"{self.to_end()}; break {self.line('LATE')}; replay; wait; delete all; focus 0; "
-                             f"gdb shell {EDIT}; origin setting rank 1; present; focus all; rollback; "
+                             f"gdb 0 shell {EDIT}; origin setting rank 1; present; focus all; rollback; "
                              "expect print digest rank 0 = 150; ranks", *job("./program"))
         self.assertIn(f"{self.line('READ')}  5  ", output)
         self.assertNotRegex(output.partition("> origin")[2], "Re-executing|may differ")
@@ -49,7 +49,7 @@ class Tests(OutsideCase):
     def test_python(self):
         self.need_mpi4py()
         (self.folder / "in.txt").write_text("5\n")
-        output = self.script(f"run; wait; focus 0; gdb shell {EDIT}; focus all; rollback; ranks; "
+        output = self.script(f"run; wait; gdb 0 shell {EDIT}; rollback; ranks; "
                              "expect checkpoints 0 contains in the past", *NO_RERUN, *FROM_START,
                              *job("/usr/bin/python3", PROGRAMS / "inputs.py"))
         self.assertNotIn("may differ", output)
@@ -75,7 +75,7 @@ class Tests(OutsideCase):
 
     def test_edited_large_file_is_refused(self):
         self.make_mesh()
-        output = self.script(f"break {self.line('LATE')}; run; wait; print digest; focus 0; gdb shell echo 1<> mesh; "
+        output = self.script(f"break {self.line('LATE')}; run; wait; print digest; focus 0; gdb 0 shell echo 1<> mesh; "
                              "point 0 5 before; stopline past; -go; print digest",
                              *NO_RERUN, *FROM_START, *job("./program", "large"))
         self.assertIn("mesh, which has changed since and is too large for the data log", output)
