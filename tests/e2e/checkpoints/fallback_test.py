@@ -39,15 +39,10 @@ class Tests(Case):
         output = self.script(f"{TO_END}; -rollback; expect print step = 20", *NO_RERUN, *job(RING, 20, 10, "freed"))
         self.assertIn("frees a receive request", output)
 
-    def test_child_process(self) -> None:
-        self.falls_back("starts another program", *job(RING, 20, 10, "system"))
-
-    def test_input(self) -> None:
-        self.falls_back("reads standard input", *job(RING, 20, 10, "input"),
-                        start=TO_END.replace("run", "run; input x"))
-
     def test_raw_system_call(self) -> None:
-        self.falls_back("changes raw.txt", *job(RING, 20, 10, "raw"))
+        self.script(f"{TO_END}; gdb 0 shell rm raw.txt; {go_to(8)}; {FINISH}", *NO_RERUN, *RARELY,
+                    *job(RING, 20, 10, "raw"))
+        self.assertFalse((self.folder / "raw.txt").exists())
 
     def test_shared_memory(self) -> None:
         self.falls_back("shared memory", *job(RING, 20, 10, "shared"))

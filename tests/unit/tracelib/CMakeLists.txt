@@ -4,7 +4,8 @@ find_program(STOPLINE_MPIFORT NAMES mpifort.openmpi mpifort REQUIRED)
 find_program(STOPLINE_MPIRUN NAMES mpirun.openmpi mpirun REQUIRED)
 
 stopline_unit_tests(tracelib_tests FOLDERS format reader
-    SOURCES preload/requests_test.cpp preload/write_board_test.cpp
+    SOURCES preload/requests_test.cpp preload/write_board_test.cpp preload/input_finder_test.cpp
+        ${PROJECT_SOURCE_DIR}/tracelib/preload/datalog/input_finder.cpp
         ${PROJECT_SOURCE_DIR}/tracelib/preload/requests.cpp LIBRARIES stopline_trace_reader)
 target_include_directories(tracelib_tests SYSTEM PRIVATE ${MPI_C_INCLUDE_DIRS})
 

@@ -21,10 +21,6 @@ static void oddity(const char* name) {
         MPI_Irecv(&byte, 1, MPI_CHAR, 0, 0, MPI_COMM_SELF, &request);
         MPI_Request_free(&request);
         MPI_Send("x", 1, MPI_CHAR, 0, 0, MPI_COMM_SELF);
-    } else if (strcmp(name, "system") == 0) {
-        sum += system("true");
-    } else if (strcmp(name, "input") == 0 && rank == 0) {
-        sum += getchar();
     } else if (strcmp(name, "raw") == 0) {
         close((int)syscall(SYS_openat, AT_FDCWD, "raw.txt", O_WRONLY | O_CREAT, 0600));
     } else if (strcmp(name, "shared") == 0) {
