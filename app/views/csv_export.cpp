@@ -1,5 +1,7 @@
 #include "app/views/csv_export.h"
 
+#include "replay/timeline/background.h"
+
 #include <QTimer>
 
 namespace stopline::app {
@@ -14,7 +16,7 @@ CsvExport::CsvExport(const Arrays& arrays, const QString& path,
     connect(timer, &QTimer::timeout, this, [this] { setValue(m_percent); });
     timer->start(100);
     connect(this, &QProgressDialog::canceled, this, [this] { m_writer.request_stop(); });
-    m_writer = std::jthread([this, arrays, path, done](const std::stop_token& stop) {
+    m_writer = inBackground<std::jthread>([this, arrays, path, done](const std::stop_token& stop) {
         const Status status = writeCsv(arrays, path, [&](int percent) {
             m_percent = percent;
             return !stop.stop_requested();

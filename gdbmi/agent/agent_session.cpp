@@ -17,6 +17,7 @@
 #include <sys/wait.h>
 #include <thread>
 #include <unistd.h>
+#include <utility>
 
 namespace stopline::agent {
 namespace {
@@ -154,7 +155,7 @@ int Session::run(const Fields& config) {
     return leave();
 }
 
-void Session::startStateThread() {
+void Session::startStateThread() try {
     m_stateEvent = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     // Detached: it sleeps in the kernel until the process ends.
     std::thread([&word = m_mapping.header().stateSequence, event = m_stateEvent] {
@@ -169,6 +170,8 @@ void Session::startStateThread() {
             }
         }
     }).detach();
+} catch (const std::system_error&) { // the limit of processes
+    ::close(std::exchange(m_stateEvent, -1));
 }
 
 pid_t Session::rankPid() const {
@@ -181,7 +184,7 @@ bool Session::outputsOpen() const {
 }
 
 int Session::timeoutMs() const {
-    if (m_rankEnded && !m_endTold) {
+    if ((m_rankEnded && !m_endTold) || m_stateEvent < 0) {
         return 5;
     }
     if (!m_rankEnded && m_recheckUntil > monotonicNs()) {
@@ -194,6 +197,7 @@ int Session::timeoutMs() const {
 }
 
 void Session::loop() {
+    std::uint32_t seenSequence = 0; // without a state thread
     while (m_leaving == Leaving::No) {
         std::vector<pollfd> waits;
         const auto add = [&waits](int fd, short events) {
@@ -224,7 +228,8 @@ void Session::loop() {
         if (waits[signals].revents != 0) {
             readSignals();
         }
-        if (waits[state].revents != 0) {
+        const std::uint32_t sequence = m_mapping.header().stateSequence.load();
+        if (waits[state].revents != 0 || (m_stateEvent < 0 && std::exchange(seenSequence, sequence) != sequence)) {
             std::uint64_t count = 0;
             [[maybe_unused]] const ssize_t got = ::read(m_stateEvent, &count, sizeof count);
             sendModules();

@@ -1,6 +1,7 @@
 #include "gdbmi/agent/agent_spawn.h"
 
 #include "tracelib/format/mapping.h"
+#include "gdbmi/host/host_limits.h"
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/protocol/agent_protocol.h"
 
@@ -298,6 +299,11 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
                                             "--quiet", "--interpreter=mi3",
                                             "-iex",    "set auto-load no",
                                             "-iex",    "set debug-file-directory /nonexistent"};
+    // gdb starts a thread for each processor, and the host may have two gdbs for each of them.
+    const auto processors = static_cast<std::uint64_t>(::sysconf(_SC_NPROCESSORS_ONLN));
+    if (const std::uint64_t ample = 4 * processors * processors + 256; freeTasks(ample) < ample) {
+        texts.insert(texts.end(), {"-iex", "maintenance set worker-threads 0"});
+    }
     std::error_code ignored;
     const auto printers = std::filesystem::read_symlink("/proc/self/exe", ignored).replace_filename("stopline_init.py");
     if (std::filesystem::exists(printers, ignored)) {

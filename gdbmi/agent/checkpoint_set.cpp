@@ -56,6 +56,12 @@ void CheckpointSet::update(const RetentionLimits& limits) {
     }
 }
 
+std::vector<pid_t> CheckpointSet::pids() const {
+    std::vector<pid_t> all = m_dying;
+    std::ranges::transform(m_processes, std::back_inserter(all), &Process::pid);
+    return all;
+}
+
 void CheckpointSet::remove(std::size_t index) {
     const Process process = m_processes[index];
     if (process.pid > 0) {

@@ -21,6 +21,7 @@ class CheckpointSet {
     void awaitEnds();
     /// In the order in which they were taken.
     [[nodiscard]] std::span<const trace::CheckpointInfo> all() const { return m_infos; }
+    [[nodiscard]] std::vector<pid_t> pids() const;
 
     /// A process that gdb has stopped is about to go on. Has it take a checkpoint first, where that is safe.
     /// `call` is the serial number of the call that it is in, or 0.

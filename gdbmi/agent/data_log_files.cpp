@@ -1,5 +1,7 @@
 #include "gdbmi/agent/data_log_files.h"
 
+#include "tracelib/format/log_file.h"
+
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
@@ -54,6 +56,18 @@ void DataLogFiles::create(const std::string& directory) {
     }
 }
 
+std::uint64_t DataLogFiles::fitInto(std::uint64_t budget) {
+    constexpr std::uint64_t kUnit = 64 << 10;
+    if (::fallocate(m_files[0], FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, kUnit) == 0) {
+        return budget;
+    }
+    m_ringBytes = std::max(budget / trace::kDataStreams / kUnit * kUnit, kUnit);
+    for (StreamRing& ring : m_control.streams) {
+        ring.ringBytes = m_ringBytes;
+    }
+    return m_ringBytes;
+}
+
 void DataLogFiles::openStored(std::size_t stream, const std::string& path) {
     adopt(stream, ::open(path.c_str(), O_RDONLY | O_CLOEXEC));
     const off_t size = m_files[stream] < 0 ? 0 : ::lseek(m_files[stream], 0, SEEK_END);
@@ -61,12 +75,24 @@ void DataLogFiles::openStored(std::size_t stream, const std::string& path) {
 }
 
 void DataLogFiles::write(std::size_t stream, std::uint64_t position, std::string_view bytes) {
+    // The rank may have gone round the ring while this chunk was waiting.
+    if (const std::uint64_t length = m_control.streams[stream].length.load();
+        wraps() && position + m_ringBytes < length) {
+        bytes.remove_prefix(std::min<std::uint64_t>(bytes.size(), length - m_ringBytes - position));
+        position = length - m_ringBytes;
+    }
+    trace::forEachFilePart(position, bytes.size(), m_ringBytes,
+                           [&](std::uint64_t offset, std::uint64_t done, std::uint64_t part) {
+                               writeAt(m_files[stream], offset, bytes.substr(done, part));
+                           });
+}
+
+void DataLogFiles::writeAt(int file, std::uint64_t position, std::string_view bytes) {
     if (rlimit limit{}; ::getrlimit(RLIMIT_FSIZE, &limit) == 0 && position + bytes.size() > limit.rlim_cur) {
         fail(EFBIG);
     }
     while (!bytes.empty() && m_control.limit.load() != trace::DataLimit::Disk) {
-        const ssize_t written =
-            ::pwrite(m_files[stream], bytes.data(), bytes.size(), static_cast<off_t>(position));
+        const ssize_t written = ::pwrite(file, bytes.data(), bytes.size(), static_cast<off_t>(position));
         if (written <= 0) {
             fail(written == 0 ? ENOSPC : errno);
             return;
@@ -131,10 +157,9 @@ std::string DataLogFiles::read(std::size_t stream, ContentRange range) const {
 }
 
 void DataLogFiles::discard(std::size_t stream, ContentRange range) {
-    if (::fallocate(m_files[stream], FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
-                    static_cast<off_t>(range.position), static_cast<off_t>(range.bytes)) != 0 &&
-        errno == EOPNOTSUPP && m_control.interval != 0) {
-        fail(errno); // the log could not be kept within its budget
+    if (!wraps()) {
+        ::fallocate(m_files[stream], FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+                    static_cast<off_t>(range.position), static_cast<off_t>(range.bytes));
     }
 }
 
@@ -161,7 +186,8 @@ std::vector<LoggedMessage> DataLogFiles::takeMessages() {
     const std::uint64_t size = flush().bytes[trace::kCallStream];
     void* memory = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, m_files[trace::kCallStream], 0);
     std::vector<LoggedMessage> messages;
-    if (memory == MAP_FAILED) {
+    if (memory == MAP_FAILED ||
+        !trace::unrollRing(memory, size, m_ringBytes, m_files[trace::kCallStream], ::mmap)) {
         return messages;
     }
     const std::span calls(static_cast<const std::byte*>(memory), size);

@@ -15,6 +15,10 @@ class DataLogFiles {
     DataLogFiles& operator=(const DataLogFiles&) = delete;
 
     void create(const std::string& directory);
+    /// Call it before the rank starts. Returns how many bytes of log the budget can keep: without hole
+    /// punching each stream becomes a ring of half its size.
+    std::uint64_t fitInto(std::uint64_t budget);
+    [[nodiscard]] bool wraps() const { return m_ringBytes != 0; }
     /// Takes one stream of a stored log instead.
     void openStored(std::size_t stream, const std::string& path);
 
@@ -24,6 +28,7 @@ class DataLogFiles {
     trace::LogPosition flush();
     [[nodiscard]] trace::LogPosition end() const;
 
+    /// Only of a log that does not wrap.
     [[nodiscard]] std::string read(std::size_t stream, ContentRange range) const;
     void write(std::size_t stream, std::uint64_t position, std::string_view bytes);
     void discard(std::size_t stream, ContentRange range);
@@ -35,10 +40,12 @@ class DataLogFiles {
 
   private:
     void adopt(std::size_t stream, int file);
+    void writeAt(int file, std::uint64_t position, std::string_view bytes);
     void fail(int error);
 
     trace::DataControl& m_control;
     int m_files[trace::kDataStreams] = {-1, -1};
+    std::uint64_t m_ringBytes = 0;
     trace::LogPosition m_first;
     /// A flushed part of a chunk is not written again, because its messages may have been dropped since.
     trace::LogPosition m_flushed;

@@ -1,6 +1,7 @@
 #include "gdbmi/agent/rewind_service.h"
 
 #include "gdbmi/host/agent_hold.h"
+#include "gdbmi/protocol/wire.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -8,6 +9,7 @@
 #include <sched.h>
 #include <sys/resource.h>
 #include <sys/vfs.h>
+#include <utility>
 
 namespace stopline::agent {
 
@@ -15,6 +17,7 @@ namespace {
 
 constexpr std::uint64_t kDefaultDiskBytes = std::uint64_t{8} << 30;
 constexpr std::uint64_t kCheckpointsPerHost = 512;
+constexpr std::int64_t kDestinationNs = 5'000'000'000;
 constexpr std::uint64_t kLogPieceBytes = std::uint64_t{1} << 20;
 
 /// The debugger listens at another address for each job. main() removes the variable.
@@ -54,6 +57,21 @@ void lowerPriority(pid_t pid) {
                          &none);
 }
 
+/// Completes "the rank ...".
+const char* hazardText(trace::ForkHazard hazard) {
+    switch (hazard) {
+    case trace::ForkHazard::PinnedMemory:
+        return "has registered memory for RDMA, and its host lacks copy-on-fork";
+    case trace::ForkHazard::ExcludedMemory:
+        return "has registered memory that a fork would lack (MADV_DONTFORK)";
+    case trace::ForkHazard::Requested:
+        return "has STOPLINE_SHADOW_CHECKPOINTS set";
+    case trace::ForkHazard::None:
+        break;
+    }
+    return "";
+}
+
 } // namespace
 
 std::unique_ptr<RewindService> RewindService::create(Connection& window, Mapping& mapping,
@@ -75,7 +93,9 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
     : m_window(window), m_mapping(mapping), m_block(std::move(control)), m_control(**m_block),
       m_use(static_cast<DataUse>(unsignedField(config, "data", 0))), m_directory(logDirectory(config)),
       m_files(m_control), m_checkpoints(m_control), m_gdb(textField(config, "gdb"), signalMask),
-      m_seeker(m_control, m_block->descriptor(), textField(config, "gdb")) {
+      m_seeker(m_control, m_block->descriptor(), textField(config, "gdb")),
+      m_localRanks(m_use == DataUse::Alone ? 1 : ranksOnThisHost()),
+      m_budget(unsignedField(config, "memory", 0), m_localRanks) {
     m_control.version = trace::kDataLogVersion;
     m_control.agent = ::getpid();
     m_control.interval = unsignedField(config, "record", 0) != 0 ? 0 : numberField(config, "interval", 0);
@@ -101,59 +121,167 @@ RewindService::~RewindService() {
 }
 
 void RewindService::setBudgets(const Fields& config) {
-    const auto chosen = [&config](const char* name, std::uint64_t otherwise) {
-        const std::uint64_t value = unsignedField(config, name, 0);
-        return value != 0 ? value : otherwise;
-    };
-    const std::uint64_t memory = HostMemory::read().total;
+    const std::uint64_t memory = std::min(HostMemory::read().total, slurmMemoryLimit().value_or(UINT64_MAX));
     std::uint64_t disk = kDefaultDiskBytes;
     if (struct statfs space{}; ::statfs(m_directory.c_str(), &space) == 0) {
-        disk = std::min<std::uint64_t>(disk, space.f_bavail * static_cast<std::uint64_t>(space.f_bsize) / 2);
-        disk = space.f_type == TMPFS_MAGIC ? std::min(disk, memory / 8) : disk;
+        const std::uint64_t free = space.f_bavail * static_cast<std::uint64_t>(space.f_bsize);
+        disk = space.f_blocks != 0 ? std::min(disk, free / 2) : disk;
+        disk = space.f_type == TMPFS_MAGIC || space.f_type == RAMFS_MAGIC ? std::min(disk, memory / 8) : disk;
     }
-    m_localRanks = m_use == DataUse::Alone ? 1 : ranksOnThisHost();
-    m_memoryBudget = chosen("memory", memory / 4) / m_localRanks;
-    m_diskBudget = chosen("disk", disk) / m_localRanks;
+    const std::uint64_t chosen = unsignedField(config, "disk", 0);
+    m_diskBudget = (chosen != 0 ? chosen : disk) / m_localRanks;
+    m_keptLogBytes =
+        m_use == DataUse::Alone || m_use == DataUse::Store ? UINT64_MAX : m_files.fitInto(m_diskBudget);
+    m_control.logStep = m_keptLogBytes / 4;
+    m_control.logCeiling = UINT64_MAX;
     m_limits.periodic = std::min<std::size_t>(m_limits.periodic, kCheckpointsPerHost / m_localRanks);
     m_limits.stops = std::clamp<std::size_t>(kCheckpointsPerHost / m_localRanks, 2, m_limits.stops);
 }
 
+std::uint64_t RewindService::checkpointBytes(bool onlyHistory) const {
+    std::uint64_t bytes = 0;
+    for (const trace::CheckpointInfo& one : m_checkpoints.all()) {
+        bytes += !onlyHistory || trace::isHistory(one) ? one.bytes : 0;
+    }
+    return bytes;
+}
+
+void RewindService::measure() {
+    m_budget.measure({m_mapping.guard().header().pid.load(),
+                      m_checkpoints.pids(),
+                      m_checkpoints.all(),
+                      {m_seeker.pid(), m_gdb.pid()}});
+}
+
 void RewindService::enforceBudgets() {
-    constexpr std::int64_t kMemoryCheckNs = 500'000'000;
     if (m_use == DataUse::Store) {
         return;
     }
-    if (monotonicNs() > m_lastMemoryCheck + kMemoryCheckNs) {
-        // Checkpoints give way as the job grows.
-        m_lastMemoryCheck = monotonicNs();
-        m_limits.memoryBytes = std::min(m_memoryBudget, HostMemory::read().available / 2 / m_localRanks);
-        m_control.memoryBytes = m_limits.memoryBytes;
+    limitLog();
+    shareMemory();
+    if (m_budget.measurementIsDue()) {
+        measure();
+        if (m_budget.exhausted()) {
+            endReplays();
+        }
+        shareMemory();
     }
-    trace::LogPosition first = m_files.end();
-    if (m_use != DataUse::Alone && m_files.diskBytes() > m_diskBudget) {
-        const std::uint64_t length = first.bytes[trace::kCallStream] + first.bytes[trace::kContentStream];
-        m_limits.firstLogByte = length - std::min(length, m_diskBudget);
-    }
-    m_checkpoints.update(m_limits);
-    const bool ended = m_control.limit.load() != trace::DataLimit::None;
-    if (ended) {
+    if (m_control.limit.load() != trace::DataLimit::None) {
         m_checkpoints.clear();
     }
+    discardLog();
+}
+
+/// The shadow that follows a rank comes first, then the history, then what only makes moves faster.
+void RewindService::shareMemory() {
+    const std::uint64_t rank = m_budget.rankBytes();
+    std::uint64_t left = m_budget.backgroundBytes();
+    if (2 * rank > left) {
+        m_follower.stop();
+    }
+    left -= m_follower.runs() ? rank : 0;
+    if (checkpointBytes(true) + 2 * rank > left) {
+        m_shadow.reset();
+    }
+    left -= m_shadow ? rank : 0;
+    m_control.memoryBytes = m_limits.memoryBytes = left;
+    m_control.processes = m_limits.processes = m_budget.backgroundProcesses();
+    m_limits.sparesDestination = m_past || m_seeker.busy() || monotonicNs() < m_destinationUntil;
+    m_checkpoints.update(m_limits);
+    m_control.spareBytes = m_budget.hasAmpleProcesses() ? left - std::min(left, checkpointBytes()) : 0;
+}
+
+/// The job comes before the view of its past.
+void RewindService::endReplays() {
+    if (m_past) {
+        m_past->process().fail("lost its past process, because the job was about to exceed " +
+                               m_budget.limitName());
+    }
+    m_follower.stop();
+    for (const pid_t replay : m_budget.replays()) {
+        ::kill(replay, SIGKILL);
+    }
+}
+
+void RewindService::limitLog() {
+    const std::uint64_t length = m_files.end().totalBytes();
+    if (length <= m_keptLogBytes || (!m_files.wraps() && m_files.diskBytes() <= m_diskBudget)) {
+        return;
+    }
+    std::uint64_t first = length - m_keptLogBytes;
+    // The last call stays reachable even if it has received a few times the budget.
+    constexpr std::uint64_t kMostExcess = 4;
+    const auto last =
+        nearestCheckpoint(m_checkpoints.all(), m_mapping.guard().header().eventCount.load() - 1);
+    if (last && !m_files.wraps() && m_control.refusal.load() == trace::DataLimit::None) {
+        const std::uint64_t needed = m_checkpoints.all()[*last].position.totalBytes();
+        first = length - needed <= kMostExcess * m_keptLogBytes ? std::min(first, needed) : first;
+    }
+    m_limits.firstLogByte = std::max(m_limits.firstLogByte, first);
+}
+
+void RewindService::discardLog() {
+    const bool ended = m_control.limit.load() != trace::DataLimit::None;
     // Below the budget nothing is discarded: a checkpoint that is being forked may still need it.
     if (m_use == DataUse::Alone || (!ended && m_limits.firstLogByte == 0) || m_past) {
         return;
     }
+    trace::LogPosition first = m_files.end();
     for (const trace::CheckpointSlot& slot : m_control.slots) {
         const auto state = slot.state.load();
         const trace::LogPosition& needed = slot.info.position;
-        if (state != trace::CheckpointSlot::State::Free &&
-            needed.bytes[0] + needed.bytes[1] >= m_limits.firstLogByte) {
+        if (state != trace::CheckpointSlot::State::Free && needed.totalBytes() >= m_limits.firstLogByte) {
             for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
                 first.bytes[stream] = std::min(first.bytes[stream], needed.bytes[stream]);
             }
         }
     }
     m_files.discardBefore(first);
+}
+
+void RewindService::follow() {
+    if (!m_follower.isWanted()) {
+        m_follower.stop();
+    } else if (!m_follower.runs()) {
+        const bool fits = 2 * m_budget.rankBytes() <= m_budget.backgroundBytes();
+        m_control.refusal = fits ? trace::DataLimit::None : trace::DataLimit::Budget;
+        if (auto process = fits ? prepareReplay() : nullptr) {
+            m_checkpoints.startBefore(m_follower.adopt(std::move(process)),
+                                      m_mapping.guard().header().eventCount.load());
+        }
+    }
+    m_follower.update(m_keptLogBytes / 2);
+}
+
+/// The past process and the shadow that it replaces give their memory back.
+std::string RewindService::shortageForPast(std::uint64_t event) {
+    measure();
+    std::uint64_t bytes =
+        m_budget.bytesAt(event, m_checkpoints.all()) + (m_gdb.pid() > 0 ? 0 : RewindBudget::kGdbBytes);
+    for (const pid_t replaced : {m_past ? m_past->process().pid() : 0, m_shadow ? m_shadow->pid() : 0}) {
+        bytes -= std::min(bytes, ProcessUse::of(replaced).privateBytes);
+    }
+    return m_budget.shortage(bytes, std::exchange(m_movers, 1));
+}
+
+void RewindService::search(std::uint64_t number, std::string_view query, pid_t live) {
+    using Kind = seek::Query::Kind;
+    m_shadow.reset();
+    measure();
+    const Kind kind = wire::decode<seek::Query>(query).value_or(seek::Query()).kind;
+    const std::uint64_t probes = kind == Kind::ToLive || kind == Kind::ToPast       ? 0
+                                 : kind <= Kind::Finish || kind == Kind::Checkpoint ? 2
+                                                                                    : 3;
+    const std::uint64_t bytes = probes * m_budget.rankBytes();
+    seek::Answer refusal;
+    refusal.error = m_budget.shortage(bytes, 1);
+    if (!refusal.error.empty()) {
+        sendData({DataHeader::Kind::Answer, number}, wire::encode(refusal));
+        return;
+    }
+    m_control.searchBytes =
+        m_budget.hasAmpleProcesses() ? (m_budget.roomBytes() - bytes) / 2 / m_localRanks : 0;
+    m_seeker.ask({number, m_files.flush(), live, m_past ? m_past->process().pid() : 0}, query);
 }
 
 Fields RewindService::progress() const {
@@ -173,7 +301,10 @@ void RewindService::report() {
                   {"error", text(m_control.diskError)},
                   {"logdir", m_directory},
                   {"logbytes", std::to_string(m_files.diskBytes())},
-                  {"memory", std::to_string(m_memoryBudget)},
+                  {"memory", std::to_string(m_budget.share())},
+                  {"replays", std::to_string(m_budget.replayBytes())},
+                  {"hazard", hazardText(m_control.forkHazard.load())},
+                  {"shadowfailure", m_follower.failure()},
                   {"disk", std::to_string(m_diskBudget)},
                   {"ended", text(m_control.replay.ended)},
                   {"why", reasonOf(m_control.replay)}};
@@ -186,8 +317,12 @@ void RewindService::report() {
 void RewindService::update() {
     // Read first, so that the debugger hears of a checkpoint before the answer that names it.
     const std::vector<std::string> answers = m_seeker.receive();
+    if (!answers.empty()) {
+        m_destinationUntil = monotonicNs() + kDestinationNs;
+    }
     m_files.spill();
     enforceBudgets();
+    follow();
     if (m_shadow && m_shadow->ended() != trace::PastEnd::None) {
         m_shadow.reset();
     }
@@ -206,6 +341,7 @@ void RewindService::update() {
 void RewindService::reaped(pid_t pid, int status) {
     m_checkpoints.reaped(pid);
     m_seeker.reaped(pid);
+    m_follower.reaped(pid, status);
     if (m_gdb.reaped(pid) && m_past) {
         m_past->process().fail("lost the gdb of its past process");
     }
@@ -243,7 +379,12 @@ void RewindService::obey(const Fields& command, pid_t live) {
         m_checkpoints.markStop(unsignedField(command, "number", 0), live,
                                inCall ? m_files.end().calls + 1 : 0);
     } else if (what == "warm") {
-        m_gdb.warmUp(live);
+        if (m_budget.hasAmpleProcesses() &&
+            m_budget.shortage(2 * RewindBudget::kGdbBytes, m_localRanks).empty()) {
+            m_gdb.warmUp(live);
+        }
+    } else if (what == "movers") {
+        m_movers = unsignedField(command, "count", 1);
     } else if (what == "shadow") {
         startShadow(unsignedField(command, "event", 0));
     } else if (what == "messages") {
@@ -278,7 +419,12 @@ std::unique_ptr<ReplayProcess> RewindService::prepareReplay() {
 
 void RewindService::startShadow(std::uint64_t event) {
     constexpr std::uint64_t kNearEvents = 4; // a checkpoint this close does not help with the next steps back
-    m_shadow = event > kNearEvents ? prepareReplay() : nullptr;
+    measure();
+    const std::uint64_t copies = m_follower.runs() ? 3 : 2; // with the shadow and one checkpoint of it
+    const bool fits = m_budget.hasAmpleProcesses() &&
+                      m_budget.shortage(3 * m_budget.rankBytes(), m_localRanks).empty() &&
+                      checkpointBytes(true) + copies * m_budget.rankBytes() <= m_budget.backgroundBytes();
+    m_shadow = event > kNearEvents && fits ? prepareReplay() : nullptr;
     if (m_shadow) {
         m_shadow->replay().lastEvent = event;
         m_shadow->replay().laysCheckpoints = 1;
@@ -299,12 +445,16 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
     const std::uint32_t number = frame.header.incarnation;
     const Fields fields = frame.channel() == Channel::Mi ? Fields() : decodeFields(frame.body);
     if (frame.channel() == Channel::Config) {
+        const std::string shortage = shortageForPast(unsignedField(fields, "event", 0));
+        auto process = shortage.empty() ? prepareReplay() : nullptr;
         m_past.reset();
-        auto process = prepareReplay();
+        m_destinationUntil = 0;
         if (!process || !m_gdb.warmUp(live)) {
             const Fields failure{{"alive", "1"},
                                  {"ended", std::to_string(static_cast<int>(trace::PastEnd::Failed))},
-                                 {"why", "cannot start a past process and its gdb"}};
+                                 {"why", !shortage.empty()
+                                             ? shortage
+                                             : "cannot start a past process and its gdb (check ulimit -u)"}};
             m_window.send(Channel::Past, encodeFrame(Channel::State, {0, 0, number}, encodeFields(failure)));
             return;
         }
@@ -334,8 +484,7 @@ void RewindService::handleData(std::string_view body, pid_t live) {
         return;
     }
     if (header.kind == DataHeader::Kind::Query) {
-        m_shadow.reset();
-        m_seeker.ask({header.value, m_files.flush(), live, m_past ? m_past->process().pid() : 0}, body);
+        search(header.value, body, live);
     } else if (header.kind == DataHeader::Kind::CancelQueries) {
         m_control.cancelledQuery = header.value;
     }

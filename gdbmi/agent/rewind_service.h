@@ -4,7 +4,9 @@
 #include "gdbmi/agent/data_log_files.h"
 #include "gdbmi/agent/past_session.h"
 #include "gdbmi/agent/regenerator.h"
+#include "gdbmi/agent/rewind_budget.h"
 #include "gdbmi/agent/seeker_process.h"
+#include "gdbmi/agent/shadow_follower.h"
 #include "gdbmi/host/agent_mapping.h"
 
 #include <list>
@@ -38,6 +40,15 @@ class RewindService {
 
     void setBudgets(const Fields& config);
     void enforceBudgets();
+    void measure();
+    void shareMemory();
+    void endReplays();
+    void limitLog();
+    void discardLog();
+    void follow();
+    [[nodiscard]] std::uint64_t checkpointBytes(bool onlyHistory = false) const;
+    [[nodiscard]] std::string shortageForPast(std::uint64_t event);
+    void search(std::uint64_t number, std::string_view query, pid_t live);
     void report();
     void obey(const Fields& command, pid_t live);
     void handlePast(std::string_view bytes, pid_t live);
@@ -64,12 +75,16 @@ class RewindService {
     std::unique_ptr<PastSession> m_past;
     std::unique_ptr<ReplayProcess> m_shadow;
     std::list<Regenerator> m_regenerators;
+    ShadowFollower m_follower{m_control, m_files};
 
-    std::uint64_t m_localRanks = 1;
-    std::uint64_t m_memoryBudget = 0; ///< this rank's share, as the next one
-    std::uint64_t m_diskBudget = 0;
+    std::uint64_t m_localRanks;
+    RewindBudget m_budget;
+    std::uint64_t m_diskBudget = 0; ///< this rank's share
+    std::uint64_t m_keptLogBytes = 0;
+    std::uint64_t m_movers = 1; ///< ranks of this host in the move under way
+    std::int64_t m_destinationUntil =
+        0; ///< a search has left a checkpoint that a past process is to start from
     RetentionLimits m_limits;
-    std::int64_t m_lastMemoryCheck = 0;
     trace::LogPosition m_sent;
     Fields m_lastReport;
     std::string m_lastCheckpoints;

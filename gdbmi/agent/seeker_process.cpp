@@ -35,7 +35,8 @@ void SeekerProcess::start() {
     posix_spawn_file_actions_t actions;
     ::posix_spawn_file_actions_init(&actions);
     ::posix_spawn_file_actions_adddup2(&actions, ends[1], STDIN_FILENO);
-    if (::posix_spawn(&m_pid, program.c_str(), &actions, nullptr, arguments, environ) == 0) {
+    m_startError = ::posix_spawn(&m_pid, program.c_str(), &actions, nullptr, arguments, environ);
+    if (m_startError == 0) {
         m_control.seeker = m_pid;
         m_socket = ends[0];
     } else {
@@ -60,8 +61,10 @@ std::vector<std::string> SeekerProcess::receive() {
     if (m_pid == 0) {
         for (const std::uint64_t number : std::exchange(m_unanswered, {})) {
             seek::Answer answer;
-            answer.error =
-                "cannot be searched: stopline-seeker has died, or it or libdw is missing on the rank's host";
+            answer.error = m_startError == EAGAIN
+                               ? "cannot be searched: no further process may be started (ulimit -u)"
+                               : "cannot be searched: stopline-seeker has died, or it or libdw is missing on "
+                                 "the rank's host";
             bodies.push_back(encodeData({DataHeader::Kind::Answer, number}, wire::encode(answer)));
         }
         m_queue.clear();

@@ -20,6 +20,8 @@ class SeekerProcess {
     SeekerProcess& operator=(const SeekerProcess&) = delete;
 
     void ask(const seek::QueryContext& context, std::string_view query);
+    [[nodiscard]] bool busy() const { return !m_unanswered.empty(); }
+    [[nodiscard]] pid_t pid() const { return m_pid; }
     /// Bodies for Channel::Data. Every query gets an answer, also if the seeker dies.
     [[nodiscard]] std::vector<std::string> receive();
     void reaped(pid_t pid);
@@ -32,6 +34,7 @@ class SeekerProcess {
     int m_controlDescriptor;
     std::string m_gdb;
     pid_t m_pid = 0;
+    int m_startError = 0;
     int m_socket = -1;
     std::string m_queue;
     FrameReader m_reader;

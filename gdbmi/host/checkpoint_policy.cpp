@@ -1,7 +1,8 @@
 #include "gdbmi/host/checkpoint_policy.h"
 
+#include "tracelib/format/checkpoint_control.h"
+
 #include <algorithm>
-#include <fstream>
 #include <limits>
 #include <vector>
 
@@ -28,13 +29,11 @@ std::size_t leastMissed(std::span<const CheckpointInfo> all, std::span<const std
     return periodic[best];
 }
 
-/// The number after `key` in a file of words, or its first number if `key` is empty.
-std::optional<std::uint64_t> numberInFile(const std::string& path, const std::string& key = {}) {
-    std::ifstream file(path);
-    for (std::string word; word != key && file >> word;) {
-    }
-    std::uint64_t number = 0;
-    return file >> number ? std::optional(number) : std::nullopt;
+/// The oldest checkpoint whose end helps. Those from the start of a run are often tiny, and reach all of it.
+std::size_t oldestOfWeight(std::span<const CheckpointInfo> all, std::span<const std::size_t> counted,
+                           std::uint64_t bytes) {
+    return *std::ranges::find_if(counted,
+                                 [&](std::size_t i) { return all[i].bytes >= bytes / counted.size() / 4; });
 }
 
 } // namespace
@@ -45,42 +44,59 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
     constexpr std::size_t kMostAssigned = 16;
     constexpr std::size_t kFewest = 4; ///< below this, the oldest history goes instead of being thinned out
     constexpr std::uint64_t kAfterInit = 2;
-    std::vector<std::size_t> periodic, pinned, stops, replayed, assigned;
+    std::vector<std::size_t> periodic, pinned, stops, replayed, assigned, counted;
+    const auto destination =
+        std::find_if(checkpoints.rbegin(), checkpoints.rend(), [&](const CheckpointInfo& one) {
+            return limits.sparesDestination && one.kind == trace::CheckpointKind::AtStop && one.replayed != 0;
+        });
+    std::uint64_t historyBytes = 0;
     std::uint64_t bytes = 0;
     for (std::size_t i = 0; i < checkpoints.size(); ++i) {
         const CheckpointInfo& one = checkpoints[i];
-        if (one.position.bytes[trace::kCallStream] + one.position.bytes[trace::kContentStream] <
-            limits.firstLogByte) {
+        if (one.position.totalBytes() < limits.firstLogByte) {
             return i;
         }
+        if (destination != checkpoints.rend() && &one == &*destination) {
+            continue;
+        }
+        if (one.bytes > limits.memoryBytes) {
+            return i;
+        }
+        counted.push_back(i);
         bytes += one.bytes;
+        historyBytes += trace::isHistory(one) ? one.bytes : 0;
         if (one.afterAssignment != 0) {
             assigned.push_back(i);
         } else if (one.kind == trace::CheckpointKind::AtStop) {
             stops.push_back(i);
-        } else if (one.replayed != 0) {
+        } else if (!trace::isHistory(one)) {
             replayed.push_back(i);
         } else if (one.event >= kAfterInit) {
             (one.event < limits.pinnedEvent ? pinned : periodic).push_back(i);
         }
     }
-    const bool tooLarge = bytes > limits.memoryBytes;
+    const bool tooLarge = bytes > limits.memoryBytes || counted.size() > limits.processes;
     if (replayed.size() > (tooLarge ? 0 : limits.replayed)) {
         return replayed.front();
     }
-    if (stops.size() > (tooLarge ? 1 : limits.stops)) {
+    if (stops.size() > (!tooLarge                                                  ? limits.stops
+                        : stops.empty() || checkpoints[stops.back()].replayed == 0 ? 1
+                                                                                   : 0)) {
         return stops.front();
     }
     if (assigned.size() > kMostAssigned) {
         return assigned.front();
     }
-    if (periodic.size() > (tooLarge ? kFewest : std::max(limits.periodic, kFewest))) {
+    // A quarter of the budget is left to shadows and snapshots, unless checkpoints would become scarce.
+    const std::size_t mostPeriodic =
+        historyBytes > limits.memoryBytes / 4 * 3 ? std::min(limits.periodic, 2 * kFewest) : limits.periodic;
+    if (periodic.size() > (tooLarge ? kFewest : std::max(mostPeriodic, kFewest))) {
         return leastMissed(checkpoints, periodic);
     }
     if (pinned.size() > (tooLarge ? kFewest : kMostPinned)) {
         return leastMissed(checkpoints, pinned);
     }
-    return tooLarge ? std::optional<std::size_t>(0) : std::nullopt;
+    return tooLarge ? std::optional(oldestOfWeight(checkpoints, counted, bytes)) : std::nullopt;
 }
 
 std::uint64_t firstReachableEvent(const CheckpointInfo& checkpoint) {
@@ -100,34 +116,6 @@ std::optional<std::size_t> nearestCheckpoint(std::span<const CheckpointInfo> che
         }
     }
     return best;
-}
-
-HostMemory HostMemory::read(const std::string& root) {
-    HostMemory memory{numberInFile(root + "/proc/meminfo", "MemTotal:").value_or(0) * 1024,
-                      numberInFile(root + "/proc/meminfo", "MemAvailable:").value_or(0) * 1024};
-    std::ifstream groups(root + "/proc/self/cgroup");
-    for (std::string line; std::getline(groups, line);) {
-        const bool unified = line.starts_with("0::");
-        if ((!unified && line.find(":memory:") == std::string::npos) || line.find('/') == std::string::npos) {
-            continue;
-        }
-        const std::string mount = root + (unified ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory");
-        for (std::string group = mount + line.substr(line.find('/')); group.size() >= mount.size();
-             group.resize(group.rfind('/'))) {
-            const auto limit = numberInFile(group + (unified ? "/memory.max" : "/memory.limit_in_bytes"));
-            if (!limit) {
-                continue;
-            }
-            // The page cache does not count: the kernel reclaims it.
-            const std::string statistics = group + "/memory.stat";
-            const std::uint64_t used =
-                numberInFile(statistics, unified ? "anon" : "total_rss").value_or(0) +
-                numberInFile(statistics, unified ? "shmem" : "total_shmem").value_or(0);
-            memory.total = std::min(memory.total, *limit);
-            memory.available = std::min(memory.available, *limit - std::min(used, *limit));
-        }
-    }
-    return memory;
 }
 
 } // namespace stopline::agent

@@ -4,7 +4,6 @@
 #include "tracelib/format/checkpoint_info.h"
 
 #include <optional>
-#include <string>
 
 namespace stopline::agent {
 
@@ -15,6 +14,9 @@ struct RetentionLimits {
     std::uint64_t memoryBytes = 0;
     std::uint64_t firstLogByte = 0; ///< of both streams together; older checkpoints have no log any more
     std::uint64_t pinnedEvent = 0;  ///< periodic checkpoints before it are not thinned out for their number
+    std::size_t processes = SIZE_MAX;
+    /// The newest stop of a replay is the destination of the user's move, which may exceed the budget.
+    bool sparesDestination = false;
 };
 
 /// The next checkpoint to end, if a limit is exceeded. `checkpoints` are in the order in which they were
@@ -27,14 +29,5 @@ struct RetentionLimits {
                                                            std::uint64_t event);
 /// The first event at which a replay from this checkpoint can hold.
 [[nodiscard]] std::uint64_t firstReachableEvent(const trace::CheckpointInfo& checkpoint);
-
-/// Memory of this host, narrowed by the limits of this process's cgroup and its ancestors.
-struct HostMemory {
-    std::uint64_t total = 0;
-    std::uint64_t available = 0;
-
-    /// `root` is prefixed to the paths in /proc and /sys.
-    static HostMemory read(const std::string& root = {});
-};
 
 } // namespace stopline::agent

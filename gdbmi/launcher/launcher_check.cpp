@@ -140,6 +140,21 @@ std::optional<Obstacle> explainLauncherOutput(const QString& output) {
     return std::nullopt;
 }
 
+std::optional<Obstacle> explainKill(const QString& output) {
+    static const QRegularExpression line(QStringLiteral(
+        R"(^.*(?:error: .*((?i:exceeded (?:job |virtual )?memory limit)|oom.kill event|Out Of Memory)|)"
+        R"(\*\*\* .* CANCELLED AT |=>> PBS: job killed).*(?=\n))"), QRegularExpression::MultilineOption);
+    const auto match = line.match(output);
+    if (!match.hasMatch()) {
+        return std::nullopt;
+    }
+    return Obstacle{QStringLiteral("killed"), QStringLiteral("The batch system has ended the job: ") + match.captured().trimmed(),
+                    match.capturedLength(1) == 0
+                        ? QString()
+                        : QStringLiteral("Ask for more memory. Each rank's gdb counts too, with 50 MB or more."),
+                    true};
+}
+
 std::optional<Obstacle> explainUnreachable(const QString& output) {
     static const QRegularExpression line(
         QStringLiteral("stopline-agent: (rank .*%1.*[.]) (Give .*)\n").arg(QLatin1StringView(kUnreachableText)));

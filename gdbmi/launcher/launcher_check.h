@@ -37,6 +37,8 @@ struct LaunchEnvironment {
 [[nodiscard]] QVector<Obstacle> checkEnvironment(const LaunchEnvironment& launch);
 /// Recognises a launcher's own error messages (more ranks than slots, root, no such program) in its output.
 [[nodiscard]] std::optional<Obstacle> explainLauncherOutput(const QString& output);
+/// Recognises a batch system's reason for killing a running job.
+[[nodiscard]] std::optional<Obstacle> explainKill(const QString& output);
 /// Recognises the message of an agent that could not connect.
 [[nodiscard]] std::optional<Obstacle> explainUnreachable(const QString& output);
 /// What gdb's refusal to attach means; nothing when the text is about something else.

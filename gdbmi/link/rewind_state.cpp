@@ -45,6 +45,9 @@ void RewindState::update(const Fields& fields) {
     logBytes = unsignedField(fields, "logbytes", 0);
     memoryBudget = unsignedField(fields, "memory", 0);
     diskBudget = unsignedField(fields, "disk", 0);
+    replayBytes = unsignedField(fields, "replays", 0);
+    forkHazard = fieldText(fields, "hazard");
+    shadowFailure = fieldText(fields, "shadowfailure");
     alone = ReplayStatus::from(fields);
 }
 
@@ -52,7 +55,8 @@ QString RewindState::explain(trace::DataLimit reason) const {
     using trace::DataLimit;
     switch (reason) {
     case DataLimit::OneSided:
-        return QStringLiteral("uses one-sided communication");
+        return QStringLiteral("uses one-sided communication that is not logged, such as MPI_Win_shared_query "
+                              "on a window that is not shared");
     case DataLimit::Processes:
         return QStringLiteral("spawns or connects to other processes");
     case DataLimit::Threads:
@@ -80,7 +84,7 @@ QString RewindState::explain(trace::DataLimit reason) const {
     case DataLimit::BusyThread:
         return QStringLiteral("has a thread that cannot be interrupted for a checkpoint");
     case DataLimit::Fork:
-        return QStringLiteral("could not fork a checkpoint");
+        return QStringLiteral("could not fork a checkpoint (check ulimit -u and the free memory)");
     case DataLimit::None:
         break;
     }

@@ -51,7 +51,10 @@ struct RewindState {
     quint64 logBytes = 0;
     quint64 memoryBudget = 0;
     quint64 diskBudget = 0;
-    ReplayStatus alone; ///< the end of a rank that replays a stored log
+    quint64 replayBytes = 0; ///< of past processes, shadows, probes and snapshots
+    QString forkHazard;      ///< completes "the rank ..." if a shadow takes its checkpoints
+    QString shadowFailure;   ///< the same, if that shadow has failed
+    ReplayStatus alone;      ///< the end of a rank that replays a stored log
 
     void update(const Fields& fields);
     /// Completes "rank N ...".

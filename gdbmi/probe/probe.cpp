@@ -29,7 +29,8 @@ Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint)
     const auto request = static_cast<std::uint32_t>(m_block->descriptor()) | CheckpointSlot::kFromSeeker;
     const int pid = agent::requestFork(checkpoint, request) ? header.pid.load() : 0;
     if (pid <= 0) {
-        throw SearchError("cannot be forked from its checkpoint; the host may be out of memory");
+        throw SearchError(
+            "cannot be forked from its checkpoint; the host may be out of memory or processes (ulimit -u)");
     }
     // It permits tracing only once it runs.
     awaitWhile([&] {
@@ -109,7 +110,8 @@ void Probe::publishCheckpoint(std::uint64_t stop) {
         return slot.info.stop == stop && slot.state.load() == CheckpointSlot::State::Claimed;
     };
     if (!takeCheckpoint([&] { return std::ranges::none_of(m_inquiry.control.slots, isPending); })) {
-        throw SearchError("could not take a checkpoint at its destination (raise --checkpoint-memory)");
+        throw SearchError("could not take a checkpoint at its destination; the host may be out of memory or "
+                          "processes (ulimit -u)");
     }
 }
 

@@ -1,6 +1,7 @@
 #include "gdbmi/probe/replays.h"
 
 #include "gdbmi/host/agent_process.h"
+#include "gdbmi/host/process_census.h"
 
 #include <algorithm>
 #include <chrono>
@@ -34,7 +35,7 @@ void Replays::refresh() {
     for (trace::CheckpointSlot& slot : m_inquiry.control.slots) {
         const trace::CheckpointInfo& info = slot.info;
         if (slot.state.load() == trace::CheckpointSlot::State::Ready &&
-            info.kind != trace::CheckpointKind::AtStop && (alone || info.replayed == 0)) {
+            info.kind != trace::CheckpointKind::AtStop && (alone || trace::isHistory(info))) {
             const std::uint64_t first =
                 info.position.calls + (info.kind == trace::CheckpointKind::BeforeCall ? 1 : 0);
             m_roots.push_back({&slot, info, first, alone ? 1 : first + 1});
@@ -85,19 +86,30 @@ std::unique_ptr<Probe> Replays::startBefore(const Moment& moment, Moment& start)
     return probe;
 }
 
+bool Replays::trimSnapshots(std::uint64_t bytes) {
+    constexpr int kMostSnapshots = 8;
+    m_snapshots.remove_if([&, used = std::uint64_t{0}, count = 0](const Snapshot& one) mutable {
+        return (used += one.slot->info.bytes) > bytes || ++count > kMostSnapshots;
+    });
+    return !m_snapshots.empty();
+}
+
+/// Without any snapshot a search would replay from a checkpoint dozens of times, so one may exceed the
+/// budget.
+bool Replays::canAfford(Probe& probe) const {
+    return agent::ProcessUse::of(probe.tracee().pid()).privateBytes <=
+           std::max(m_inquiry.control.spareBytes.load(), m_inquiry.control.searchBytes.load());
+}
+
 bool Replays::keep(Probe& probe, const Moment& moment) {
-    constexpr std::uint64_t kMostSnapshots = 8;
-    if (probe.tracee().hasThreads() || moment.endsWith(Trigger::Kind::End) ||
+    if (!canAfford(probe) || probe.tracee().hasThreads() || moment.endsWith(Trigger::Kind::End) ||
         moment.endsWith(Trigger::Kind::Output)) {
         return false;
     }
     const auto slot = probe.snapshot();
     if (slot) {
         m_snapshots.push_front({moment, rootOf(moment.calls).lineage, probe.registers(), slot});
-        const std::uint64_t affordable = m_inquiry.control.memoryBytes.load() / 2 / (slot->info.bytes + 1);
-        while (m_snapshots.size() > std::clamp<std::uint64_t>(affordable, 1, kMostSnapshots)) {
-            m_snapshots.pop_back();
-        }
+        trimSnapshots(std::max(m_inquiry.control.spareBytes.load(), slot->info.bytes));
     }
     return slot != nullptr;
 }
@@ -136,7 +148,7 @@ bool Replays::keepOnTheWay(Probe& probe, const Hit& hit) {
     constexpr int kForksApart = 20;
     if (Clock::now() - m_reached < kForksApart * m_forkTime || hit.skimmed || hit.inCall ||
         probe.tracee().hasThreads() || m_inquiry.control.interval == 0 ||
-        m_inquiry.control.refusal.load() != trace::DataLimit::None) {
+        m_inquiry.control.refusal.load() > trace::DataLimit::Budget || !canAfford(probe)) {
         return false;
     }
     probe.tracee().patches().removeAll();

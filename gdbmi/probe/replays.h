@@ -23,7 +23,8 @@ class Replays {
 
     /// Call it before each query.
     void refresh();
-    void dropSnapshots() { m_snapshots.clear(); }
+    /// Ends the least recently used snapshots until the others fit. False if none is left.
+    bool trimSnapshots(std::uint64_t bytes);
     /// Oldest first; not empty.
     [[nodiscard]] const std::vector<Root>& roots() const { return m_roots; }
     [[nodiscard]] const Root& rootOf(std::uint64_t segment) const;
@@ -43,6 +44,7 @@ class Replays {
     using Clock = std::chrono::steady_clock;
     /// A probe at the latest moment that is kept and leads to `moment`.
     std::unique_ptr<Probe> startBefore(const Moment& moment, Moment& start);
+    [[nodiscard]] bool canAfford(Probe& probe) const;
     bool keep(Probe& probe, const Moment& moment);
 
     Inquiry& m_inquiry;

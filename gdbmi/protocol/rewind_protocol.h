@@ -5,8 +5,9 @@
 //
 // Commands on Channel::Rewind: stop (number: the rank is about to leave this stop), hold (call), warm (start
 // the gdb), shadow (event), messages (list the new ones, and keep the checkpoints so far), regenerate (from,
-// to: events), cancel (all regenerations). The agent sends: limit and refusal (trace::DataLimit), error
-// (errno), logdir, logbytes, memory and disk (its budgets), and for a rank that runs alone ended
+// to: events), cancel (all regenerations), movers (count: ranks of the host that are about to move). The
+// agent sends: limit and refusal (trace::DataLimit), error (errno), logdir, logbytes, memory and disk (its
+// budgets), replays (their memory), hazard and shadowfailure (texts), and for a rank that runs alone ended
 // (trace::PastEnd) and why.
 //
 // Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has

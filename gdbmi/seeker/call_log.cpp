@@ -1,6 +1,7 @@
 #include "gdbmi/seeker/call_log.h"
 
 #include "tracelib/format/input_record.h"
+#include "tracelib/format/log_file.h"
 
 #include <fcntl.h>
 
@@ -30,9 +31,12 @@ CallLog::CallLog(const Inquiry& inquiry, const Replays& replays) : m_inquiry(inq
         if (file < 0) {
             continue; // no probe can start either, and that is reported
         }
-        const auto size =
-            std::min(inquiry.context.end.bytes[i], static_cast<std::uint64_t>(::lseek(file, 0, SEEK_END)));
-        if (void* bytes = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file, 0); bytes != MAP_FAILED) {
+        const std::uint64_t ring = inquiry.control.streams[i].ringBytes;
+        const auto stored = static_cast<std::uint64_t>(::lseek(file, 0, SEEK_END));
+        const std::uint64_t end = inquiry.context.end.bytes[i];
+        const std::uint64_t size = stored < trace::fileBytesOf(end, ring) ? stored : end;
+        if (void* bytes = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, file, 0);
+            bytes != MAP_FAILED && trace::unrollRing(bytes, size, ring, file, ::mmap)) {
             m_streams[i] = {static_cast<std::byte*>(bytes), size};
         }
         ::close(file);

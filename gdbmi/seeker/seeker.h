@@ -10,7 +10,7 @@ class Seeker {
     Seeker(Inquiry& inquiry, std::string gdb) : m_inquiry(inquiry), m_gdb(std::move(gdb)) {}
 
     Answer answer(const Query& query);
-    void releaseMemory() { m_replays.dropSnapshots(); }
+    bool trimSnapshots(std::uint64_t bytes) { return m_replays.trimSnapshots(bytes); }
 
   private:
     void perform(const Query& query, Answer& result);

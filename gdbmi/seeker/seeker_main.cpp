@@ -66,16 +66,24 @@ void reportProgress(const seek::Inquiry& inquiry) {
     }
 }
 
-void serve(trace::DataControl& control, const char* gdb) {
+/// Snapshots give way to the checkpoints of a job that goes on, and end after a while in any case.
+void awaitQuery(seek::Seeker& seeker, const trace::DataControl& control) {
+    constexpr int kLookMs = 250;
     constexpr int kIdleMs = 120'000;
+    pollfd input{STDIN_FILENO, POLLIN, 0};
+    for (int waited = 0; ::poll(&input, 1, kLookMs) <= 0 &&
+                         seeker.trimSnapshots(waited < kIdleMs ? control.spareBytes.load() : 0);) {
+        waited += kLookMs;
+    }
+}
+
+void serve(trace::DataControl& control, const char* gdb) {
     seek::Inquiry inquiry{control};
     inquiry.tick = [&inquiry] { reportProgress(inquiry); };
     seek::Seeker seeker(inquiry, gdb);
     agent::FrameReader reader;
     while (true) {
-        if (pollfd input{STDIN_FILENO, POLLIN, 0}; ::poll(&input, 1, kIdleMs) == 0) {
-            seeker.releaseMemory();
-        }
+        awaitQuery(seeker, control);
         char buffer[65536];
         const ssize_t got = ::read(STDIN_FILENO, buffer, sizeof buffer);
         if (got <= 0) {

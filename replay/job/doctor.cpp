@@ -5,6 +5,7 @@
 #include "gdbmi/launcher/launcher_check.h"
 #include "replay/describe/words.h"
 #include "replay/job/launch_plan.h"
+#include "tracelib/format/verbs_fork.h"
 
 #include <QDir>
 #include <QProcess>
@@ -58,6 +59,7 @@ class Doctor {
             checkMpi({});
         }
         checkSharedMemory(launch.command ? std::max(launch.command.value().ranks(), 1) : 1);
+        checkForking();
     }
 
   private:
@@ -232,6 +234,24 @@ class Doctor {
                 u"Remove the files of old jobs there. In a container, raise --shm-size."_s);
         } else {
             say(Level::Ok, subject, text);
+        }
+    }
+
+    void checkForking() {
+        const QString subject = u"checkpoints"_s;
+        // libibverbs finds its devices in the same way.
+        const QDir devices(qEnvironmentVariable("SYSFS_PATH", u"/sys"_s) + u"/class/infiniband_verbs"_s,
+                           u"uverbs*"_s);
+        if (trace::shadowCheckpointsRequested()) {
+            say(Level::Ok, subject, u"A shadow replay takes them, as STOPLINE_SHADOW_CHECKPOINTS asks."_s);
+        } else if (devices.entryList().isEmpty()) {
+            say(Level::Ok, subject, u"The live ranks fork them: this host has no RDMA device."_s);
+        } else if (trace::verbsCopyOnFork(0)) {
+            say(Level::Ok, subject, u"The live ranks fork them: RDMA on this host has copy-on-fork."_s);
+        } else {
+            say(Level::Warning, subject,
+                u"A shadow replay takes them: RDMA on this host lacks copy-on-fork."_s,
+                u"The shadow repeats each rank's computation. Linux 5.13 with rdma-core 35 avoids that, and so does --rewind rerun."_s);
         }
     }
 

@@ -59,8 +59,13 @@ Job::Job(const LaunchSpec& spec, const Installation& installation, Incarnation i
     });
     connect(&m_launcher, &QProcess::readyReadStandardError, this, [this] {
         const QByteArray bytes = m_launcher.readAllStandardError();
+        const bool explained = agent::explainKill(QString::fromLocal8Bit(m_errors)).has_value();
+        const auto reason = agent::explainKill(QString::fromLocal8Bit(m_errors + bytes));
         m_errors = (m_errors + bytes).right(kKeptErrors);
         emit launcherOutput(2, bytes);
+        if (reason && !explained && !m_killed) {
+            emit failed(reason->text, reason->remedy);
+        }
         checkUnreachable();
     });
     connect(&m_launcher, &QProcess::finished, this, [this] { onLauncherFinished(); });

@@ -1,5 +1,6 @@
 #include "replay/job/launch_plan.h"
 
+#include "gdbmi/host/host_limits.h"
 #include "gdbmi/launcher/job_hosts.h"
 #include "gdbmi/launcher/launcher.h"
 #include "gdbmi/launcher/launcher_check.h"
@@ -70,7 +71,12 @@ LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation
             surroundings.launcherOptions += context.options;
         }
     }
-    return {command, agent::checkEnvironment(surroundings)};
+    QVector<agent::Obstacle> obstacles = agent::checkEnvironment(surroundings);
+    if (constexpr quint64 kFewestTasks = 6; agent::freeTasks(kFewestTasks) < kFewestTasks) {
+        obstacles << agent::Obstacle{QStringLiteral("processes"), QStringLiteral("The limit of processes leaves no room for the job."),
+                                     QStringLiteral("End other programs, or raise `ulimit -u` or the cgroup's pids.max."), true};
+    }
+    return {command, obstacles};
 }
 
 LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation) {

@@ -246,8 +246,17 @@ void CheckpointRewinder::restore() {
                    !isSameStop(m_request.from[std::size_t(rank.value())], target)) {
             state.restored = true;
             m_awaited.insert(rank);
-            startPast(rank);
         }
+    }
+    // The ranks of a host share its free memory.
+    QHash<QString, int> movers;
+    for (const RankId rank : m_awaited) {
+        ++movers[m_ranks.live(rank)->view().host];
+    }
+    for (const RankId rank : std::vector(m_awaited.begin(), m_awaited.end())) {
+        const RankProcess* live = m_ranks.live(rank);
+        live->link()->requestRewind({{"do", "movers"}, {"count", std::to_string(movers[live->view().host])}});
+        startPast(rank);
     }
     emit progressed();
     if (m_awaited.empty()) {

@@ -1,5 +1,6 @@
 #include "replay/session/checkpoint_keeper.h"
 
+#include "gdbmi/host/host_limits.h"
 #include "replay/describe/words.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/current_recording.h"
@@ -37,6 +38,14 @@ CheckpointKeeper::CheckpointKeeper(SessionEvents& events, const RankTable& ranks
 }
 
 void CheckpointKeeper::beginJob() {
+    constexpr quint64 kAmpleTasks = 100;
+    if (const quint64 free = agent::freeTasks(kAmpleTasks);
+        free < kAmpleTasks && m_notices.firstTime(QStringLiteral("process limit"))) {
+        m_notices.say(Severity::Warning,
+                      tr("Only %1 more processes and threads may be started on this host.").arg(free),
+                      tr("Each rank needs about 8, and going back as many again. Raise `ulimit -u` or the "
+                         "cgroup's pids.max."));
+    }
     m_pasts.distrust({}, false);
     m_domino.reset();
     if (m_pasts.settings().domino && !m_ranks.alone()) {
@@ -69,6 +78,19 @@ void CheckpointKeeper::watch(RankProcess* live) {
             m_notices.say(Severity::Warning,
                           tr("Rank %1 %2.").arg(rankText(live->rank()), state.explain(state.limit)),
                           tr("The job goes on. Going back will re-execute it."));
+        }
+        if (!state.forkHazard.isEmpty() && m_notices.firstTime(state.forkHazard)) {
+            m_notices.say(
+                Severity::Info,
+                tr("Rank %1 %2, so a shadow replay takes its checkpoints.")
+                    .arg(rankText(live->rank()), state.forkHazard),
+                tr("The shadow repeats the rank's computation. `--rewind rerun` avoids that cost."));
+        }
+        if (!state.shadowFailure.isEmpty() && m_notices.firstTime(QStringLiteral("shadow failure"))) {
+            m_notices.say(Severity::Warning,
+                          tr("The shadow has stopped taking checkpoints: rank %1 %2.")
+                              .arg(rankText(live->rank()), state.shadowFailure),
+                          tr("Going back to a later place may need a re-execution."));
         }
         if (state.alone.ended != trace::PastEnd::None && m_notices.firstTime(state.alone.why)) {
             m_notices.say(Severity::Warning, state.alone.endText(rankText(live->rank())));
@@ -167,14 +189,20 @@ QString CheckpointKeeper::summary(RankId rank) const {
     for (const EventIndex event : checkpointEvents(rank)) {
         events << QString::number(event.value());
     }
-    quint64 memory = 0;
+    quint64 memory = state.replayBytes;
     for (const trace::CheckpointInfo& one : state.checkpoints) {
         memory += one.bytes;
     }
     return tr("%1; checkpoints at events %2; memory at most %3 of %4; log %5 of %6")
-        .arg(m_pasts.process(rank) != nullptr ? tr("in the past") : tr("in the present"), events.join(u' '),
-             bytesText(memory), bytesText(state.memoryBudget), bytesText(state.logBytes),
-             bytesText(state.diskBudget));
+               .arg(m_pasts.process(rank) != nullptr ? tr("in the past") : tr("in the present"),
+                    events.join(u' '), bytesText(memory), bytesText(state.memoryBudget),
+                    bytesText(state.logBytes), bytesText(state.diskBudget)) +
+           (state.replayBytes == 0
+                ? QString()
+                : tr("; replays take %1 of that memory").arg(bytesText(state.replayBytes))) +
+           (state.forkHazard.isEmpty()
+                ? QString()
+                : tr("; checkpoints from a shadow, because the rank %1").arg(state.forkHazard));
 }
 
 QStringList CheckpointKeeper::dependenceSet(RankId rank, EventIndex event) const {

@@ -1,5 +1,6 @@
 #include "replay/session/order_log_builder.h"
 
+#include "replay/timeline/background.h"
 #include "replay/timeline/timeline.h"
 
 #include <cstdint>
@@ -76,7 +77,7 @@ void OrderLogBuilder::make() {
         (void)timeline.axisTime(RankId(0),
                                 EventIndex(1)); // brings its times up to date; then it is only read
     }
-    m_thread = std::thread([this] {
+    m_thread = inBackground([this] {
         const std::shared_ptr<const ReplayLogs> made = m_source.makeReplayLogs(m_how, m_progress);
         if (made != nullptr) {
             QMetaObject::invokeMethod(

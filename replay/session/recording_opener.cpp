@@ -1,5 +1,7 @@
 #include "replay/session/recording_opener.h"
 
+#include "replay/timeline/background.h"
+
 #include <QElapsedTimer>
 #include <QFileInfo>
 
@@ -11,7 +13,7 @@ void RecordingOpener::read(const QString& path, quint64 mostEvents, const Done& 
     m_path = path;
     m_cancelled = false;
     m_percent = 0;
-    m_thread = std::thread([this, path, mostEvents, done, updates, serial = m_serial] {
+    m_thread = inBackground([this, path, mostEvents, done, updates, serial = m_serial] {
         LoadObserver observer;
         observer.preview = [&](std::unique_ptr<Recording> start) {
             if (updates.preview) {

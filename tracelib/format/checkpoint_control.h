@@ -18,6 +18,16 @@ static_assert(sizeof(MappingHeader) <= kDataDescriptorOffset);
 /// Asks the threads of a rank to take part in a checkpoint. valgrind reserves 64.
 inline constexpr int kCheckpointSignal = 62;
 
+/// Why the live rank must not fork.
+enum class ForkHazard : std::uint32_t { None, PinnedMemory, ExcludedMemory, Requested };
+
+/// CheckpointInfo::replayed of a checkpoint that a shadow has taken in place of such a rank.
+inline constexpr std::uint32_t kStandsInForLive = 2;
+/// False for the checkpoints that only shorten the way to a place.
+[[nodiscard]] constexpr bool isHistory(const CheckpointInfo& info) {
+    return info.replayed == 0 || info.replayed == kStandsInForLive;
+}
+
 /// One stream's memory ring. The library fills a free chunk and marks it full, and the agent writes it to
 /// the stream's file at its position. Without a free chunk the library writes to the file itself.
 struct StreamRing {
@@ -31,6 +41,7 @@ struct StreamRing {
     };
 
     std::int32_t descriptor;           // A
+    std::uint64_t ringBytes;           // A: see log_file.h
     std::atomic<std::uint64_t> length; // L: of the completed calls
     Chunk chunks[kChunks];
     alignas(4096) std::byte data[kChunks][kChunkBytes];
@@ -67,6 +78,8 @@ struct ReplayControl {
     std::uint32_t ignoresSends;                // A: 1: a rank that runs alone may send other data
     std::int32_t sendsDescriptor;              // A: file to append each SentMessage to; 0: none
     std::uint32_t awaitsContents;              // A: 1: a missing message is being regenerated
+    std::uint32_t follows;                     // A: 1: it follows the live rank, and takes its checkpoints
+    std::atomic<std::uint32_t> awaitsLog;      // L: futex word; A moves `end` and resets it
     std::atomic<std::uint32_t> interactive;    // A: futex word, 1 once the user runs the process
     std::atomic<std::uint64_t> calls;          // L: completed
     std::atomic<std::uint32_t> inCall;         // L
@@ -98,7 +111,12 @@ struct DataControl {
     TimeNs interval;           // A: shortest time between periodic checkpoints; 0: no checkpoints
     std::uint64_t everyEvents; // A: checkpoints come at this distance in events instead; 0: by time
     std::uint64_t jobKey;      // A: tells this job from others on the host
-    std::atomic<std::uint64_t> memoryBytes;    // A: a larger process takes no checkpoint
+    std::atomic<std::uint64_t> memoryBytes;    // A: for all checkpoints, as the next one
+    std::atomic<std::uint64_t> processes;      // A
+    std::atomic<std::uint64_t> spareBytes;     // A: for the seeker's snapshots between queries
+    std::atomic<std::uint64_t> searchBytes;    // A: for them during a query
+    std::uint64_t logStep;                     // A: a checkpoint is due after so many bytes of log
+    std::atomic<std::uint64_t> logCeiling;     // A: with a longer log, the live rank waits for its shadow
     std::atomic<std::uint64_t> stop;           // A: number of the stop that kCheckpointSignal is sent for
     std::atomic<std::uint64_t> holdAtCall;     // A: the live rank holds on entry to this call; 0: none
     std::atomic<std::uint32_t> restored;       // A: futex word, counts regenerated messages
@@ -111,6 +129,7 @@ struct DataControl {
     std::atomic<DataLimit> limit;            // L or A: the log has ended
     std::atomic<std::int32_t> diskError;     // L or A: errno
     std::atomic<DataLimit> refusal;          // L: why the last checkpoint was not taken
+    std::atomic<ForkHazard> forkHazard;      // L
     std::int32_t mpiThreads[kMpiThreads];    // L: threads started by MPI_Init; a past process lacks them
     ReplayControl replay;                    // of a rank that runs alone
     std::atomic<std::uint32_t> unrepeatable; // L: 1: a replay has differed from the live run

@@ -23,6 +23,14 @@ ROLLED_BACK = """[0] rolled back  before 7 MPI_Send  rows.c:36 deal_rows  on nod
 [3] stopped at stopline  before 3 MPI_Recv  rows.c:45 take_rows  on node2
 """
 MPIEXEC = ["mpiexec.openmpi", "--hostfile", "hosts", "-n", 4]
+PROGRAMS = BUILD / "tests/e2e/checkpoints/openmpi"
+KILLS_BY_RSS = ["JobAcctGatherType=jobacct_gather/linux", "JobAcctGatherParams=OverMemoryKill",
+                "JobAcctGatherFrequency=1", "SelectType=select/cons_tres", "SelectTypeParameters=CR_CPU_Memory"]
+
+
+def line_of(source, marker):
+    text = (HERE.parent / "checkpoints/programs" / source).read_text()
+    return f"{source}:{len(text[:text.index(f'/* {marker} */')].splitlines())}"
 
 
 def until(mark):
@@ -120,6 +128,35 @@ class Tests(unittest.TestCase):
                               "open", "run.stopline", *launcher)
             self.assertNotIn("job.out", self.finish())
             self.assertEqual(Path("job.out").read_text(), "token = 30 after 5 rounds\n")
+
+    def test_slurm_memory_limit(self):
+        """Slurm adds up the resident memory of all checkpoints, although they share it."""
+        os.environ.update(self.cluster.start_slurm(*KILLS_BY_RSS), STOPLINE_REWIND="checkpoint")
+        for options in (["srun", "--mem=800M"], ["--checkpoint-memory", "10G", "srun", "-c2", "--mem-per-cpu=400M"]):
+            self.start_script(f"break {line_of('big.c', 'LATE')}; run; wait; rollback; expect print step rank 0 = 149; "
+                              "sleep 2; present; delete all; continue; wait exited; output",
+                              "--checkpoint-interval", "10events", *options, "-N2", "-n2", PROGRAMS / "big", 100, 150,
+                              1, 20)
+            self.assertEqual(self.finish().count("finished 150 steps"), 2)
+
+    def test_slurm_kill_is_explained(self):
+        os.environ.update(self.cluster.start_slurm(*KILLS_BY_RSS))
+        self.start_script("run; wait exited", "srun", "--mem=200M", "-N2", "-n2", PROGRAMS / "big", 300, 3000, 1, 20)
+        self.process.wait(200)
+        self.assertRegex(Path("printed").read_text(),
+                         "error: The batch system has ended the job: .*xceeded.*memory limit.*Ask for more memory")
+
+    def test_windows(self):
+        """Rank 2's left neighbour is on the other host, so its writes are found by comparing."""
+        os.environ.update(OMPI_MCA_osc="pt2pt", STOPLINE_REWIND="checkpoint")
+        for flavor in ("create", "allocate", "dynamic"):
+            self.start_script(f"break {line_of('windows.c', 'LATE')}; run; wait; delete all; print sums[4] rank 2; "
+                              f"origin cells[12] rank 2; expect where 1 {line_of('windows.c', 'OUTGOING')}; "
+                              "expect print step * 10 + i rank 1 = 52; present; focus 2; "
+                              f"break {line_of('windows.c', 'STEP')} if step == 4; reverse-continue; print sum rank 2",
+                              "--checkpoint-interval", "100events", *MPIEXEC, PROGRAMS / "windows", flavor, 6, 40000)
+            live, past = re.findall(r"^\[2\] sum\S* = (.*)", self.finish(), re.M)
+            self.assertEqual(past, live)
 
     def test_record(self):
         self.start(STOPLINE, "record", *MPIEXEC, BUILD / "demo/ring")

@@ -89,7 +89,7 @@ class Cluster:
         """The job's processes and shared-memory files."""
         return self.on(name, "ps -e -o stat=,comm= | grep -E '^[^Z].* (stopline|gdb|rows)'; ls /dev/shm").strip()
 
-    def start_slurm(self):
+    def start_slurm(self, *settings):
         """Returns the environment for Slurm's commands."""
         assert shutil.which("slurmd"), "install slurmctld, slurmd and munge (tests/run --long does)"
         configuration = SHARED / "slurm.conf"
@@ -98,8 +98,8 @@ class Cluster:
             "StateSaveLocation=/run/slurm", "SlurmdSpoolDir=/tmp/slurmd", "SlurmdPidFile=/tmp/slurmd.pid",
             "SlurmctldLogFile=/run/slurmctld.log", "SlurmdLogFile=/run/%n.log", "ProctrackType=proctrack/linuxproc",
             "TaskPlugin=task/none", "MpiDefault=pmix", "SlurmdParameters=config_overrides", "MailProg=/bin/true",
-            "SchedulerParameters=batch_sched_delay=0", "NodeName=node[1-2] CPUs=2",
-            "PartitionName=all Nodes=ALL Default=YES", ""]))
+            "SchedulerParameters=batch_sched_delay=0", "NodeName=node[1-2] CPUs=2 RealMemory=4000",
+            "PartitionName=all Nodes=ALL Default=YES", *settings, ""]))
         (SHARED / "cgroup.conf").write_text("CgroupPlugin=cgroup/v1\n")
         shell(f"""mkdir /run/munge /run/slurm; cd /run/munge; mungekey --create --keyfile=$PWD/key
                   munged --force --key-file=$PWD/key --socket=$PWD/socket --log-file=$PWD/log --pid-file=$PWD/pid \

@@ -48,6 +48,23 @@ CheckpointSlot* claimSlot(trace::DataControl& control) {
     return nullptr;
 }
 
+/// The agent ends an old checkpoint for each new one that exceeds a limit. Periodic ones wait for that.
+DataLimit exceededLimit(const trace::DataControl& control, const trace::CheckpointInfo& info) {
+    std::uint64_t bytes = 0;
+    std::uint64_t processes = 0;
+    for (const CheckpointSlot& slot : control.slots) {
+        if (info.kind == trace::CheckpointKind::BeforeCall &&
+            slot.state.load() != CheckpointSlot::State::Free &&
+            (slot.info.replayed == 0 || slot.info.kind != trace::CheckpointKind::AtStop)) {
+            bytes += slot.info.bytes;
+            ++processes;
+        }
+    }
+    return std::max(bytes, info.bytes) > control.memoryBytes.load()           ? DataLimit::Budget
+           : std::max<std::uint64_t>(processes, 1) > control.processes.load() ? DataLimit::Fork
+                                                                              : DataLimit::None;
+}
+
 } // namespace
 
 std::uint64_t Checkpointer::privateBytes() {
@@ -88,18 +105,18 @@ long Checkpointer::forkForAgent(long agent) {
     return 0;
 }
 
-trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo info,
+trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
                                        CheckpointSlot* ownSlot) {
     const std::uint64_t all =
         ~(std::uint64_t{1} << (SIGSYS - 1)); // the filter of a past process needs that one
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &all, &m_signalMask, sizeof all);
     info.bytes = privateBytes() + (info.replayed == 0 ? WindowCopies::bytes() : 0);
-    CheckpointSlot* slot = info.bytes > control.memoryBytes.load() ? nullptr
-                           : ownSlot != nullptr                    ? ownSlot
-                                                                   : claimSlot(control);
-    DataLimit refusal = DataLimit::None;
+    DataLimit refusal = admitted ? DataLimit::None : exceededLimit(control, info);
+    CheckpointSlot* slot = refusal != DataLimit::None ? nullptr
+                           : ownSlot != nullptr       ? ownSlot
+                                                      : claimSlot(control);
     if (slot == nullptr) {
-        refusal = DataLimit::Budget;
+        refusal = refusal != DataLimit::None ? refusal : DataLimit::Budget;
     } else if (!m_threads.capture(control, info.kind == trace::CheckpointKind::AtStop)) {
         refusal = DataLimit::BusyThread;
     } else {

@@ -10,8 +10,9 @@ namespace stopline::preload {
 class Checkpointer {
   public:
     /// Returns null in the caller. Returns again, with its control block, in each past process. That process
-    /// has one thread and blocked signals until resume().
-    trace::PastControl* take(trace::DataControl& control, trace::CheckpointInfo info,
+    /// has one thread and blocked signals until resume(). `admitted`: the agent has found room for it
+    /// outside the budget.
+    trace::PastControl* take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
                              trace::CheckpointSlot* ownSlot = nullptr);
     /// Returns null, or why the past process cannot run.
     const char* resume(std::atomic<std::uint32_t>* threadGate);

@@ -1,5 +1,6 @@
 #include "tracelib/preload/checkpoint/replay_layer.h"
 
+#include "tracelib/preload/checkpoint/fork_safety.h"
 #include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/datalog/probe.h"
 #include "tracelib/preload/inputs/input_call.h"
@@ -136,12 +137,17 @@ void ReplayLayer::leaveCall() {
 
 void ReplayLayer::enterCall(const LoggedCall* call) {
     if (isProbe() && m_replay->probe.beforeCall == m_state.position.calls + 1) [[unlikely]] {
-        const bool mpiIsReady = m_control->alone == 0 && m_state.event >= 2;
         m_replay->probe.call =
-            call != nullptr ? describeForProbe(*call, m_state, mpiIsReady) : trace::CallFacts{};
+            call != nullptr ? describeForProbe(*call, m_state, m_mpiIsReady) : trace::CallFacts{};
         trapProbe(m_replay->probe, trace::ProbeTrap::BeforeCall);
     }
     setInCall(true);
+    if (replays()) {
+        m_replayer.awaitLog();
+    } else if (m_state.position.totalBytes() > m_control->logCeiling.load(std::memory_order_relaxed))
+        [[unlikely]] {
+        awaitShadow();
+    }
     m_eventAtEntry = m_state.event;
     if (isLive() && m_assignments.publish(m_control->assignments, {m_state.position.calls, false}))
         [[unlikely]] {
@@ -195,6 +201,8 @@ void ReplayLayer::end(Word result) {
         m_logger.windows().close();
     } else if (m_call.spec->action == Action::Init) [[unlikely]] {
         m_checkpointer.threads().afterMpiInit(*m_control);
+        m_mpiIsReady = true;
+        forkSafety.afterMpiInit();
         checkpoint(CheckpointKind::AtEvent);
     } else if (!replayable && m_gapCheckpoints++ < kMostGapCheckpoints) [[unlikely]] {
         checkpoint(m_call.spec->events == Events::None ? CheckpointKind::AfterLocalCall
@@ -266,14 +274,25 @@ TimeNs ReplayLayer::now() const {
     return replays() ? m_replayOrigin + kernelTime(CLOCK_THREAD_CPUTIME_ID) : executionTime(clockNow());
 }
 
+/// The log would otherwise be discarded before the shadow has replayed it.
+void ReplayLayer::awaitShadow() const {
+    kernel(SYS_kill, m_control->agent, SIGCHLD);
+    for (const timespec pause{0, 500'000}; m_state.position.totalBytes() > m_control->logCeiling.load();) {
+        kernel(SYS_nanosleep, &pause, 0);
+    }
+}
+
 bool ReplayLayer::checkpointIsDue() {
+    const auto isDue = [this] {
+        return m_schedule.isDue(*m_control, m_state.event, m_state.position.totalBytes(), now());
+    };
     if (!replays()) {
-        return m_state.event > 0 && m_schedule.isDue(*m_control, m_state.event, now());
+        return m_state.event > 0 && m_control->forkHazard.load() == trace::ForkHazard::None && isDue();
     }
     if (m_replay->laysCheckpoints != 0) {
         return m_schedule.isDueBefore(m_replay->lastEvent, m_state.event, now());
     }
-    return m_control->alone != 0 && !isProbe() && m_schedule.isDue(*m_control, m_state.event, now());
+    return (m_control->alone != 0 || m_replay->follows != 0) && !isProbe() && isDue();
 }
 
 void ReplayLayer::checkpoint(CheckpointKind kind) {
@@ -288,7 +307,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
     m_output.beforeCheckpoint(*m_control);
     trace::CheckpointInfo info;
     info.kind = kind;
-    info.replayed = replays() ? 1 : 0;
+    info.replayed = !replays() ? 0 : m_replay->follows != 0 ? trace::kStandsInForLive : 1;
     info.inexact = m_replayer.differs() ? 1 : 0;
     info.event = m_state.event;
     info.stop = kind != CheckpointKind::AtStop ? 0
@@ -305,13 +324,21 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
             m_assignments.checkpointTaken();
         }
     }
+    if (!replays() && forkSafety.hazard() != trace::ForkHazard::None) {
+        if (m_control->forkHazard.load() == trace::ForkHazard::None) {
+            m_control->logCeiling =
+                m_state.position.totalBytes() + m_control->logStep; // until the shadow runs
+            m_control->forkHazard = forkSafety.hazard();
+        }
+        return;
+    }
     info.assignments = m_assignments.count();
     info.position = m_state.position;
     info.time = now();
     const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     trace::CheckpointSlot* own =
         isProbe() && m_replay->probe.privateCheckpoint != 0 ? &m_replay->ownSlot : nullptr;
-    if (trace::PastControl* past = m_checkpointer.take(*m_control, info, own)) {
+    if (trace::PastControl* past = m_checkpointer.take(*m_control, info, isProbe(), own)) {
         becomePast(*past, info);
         return;
     }
@@ -319,7 +346,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
         m_logger.windows().noteCheckpoint();
     }
     if (kind != CheckpointKind::AtStop) {
-        m_schedule.taken(info.event, now(), kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin);
+        m_schedule.taken(info, now(), kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin);
     }
 }
 
@@ -342,7 +369,7 @@ void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointIn
     startReplay(past.replay);
     setInCall(true);
     m_replayOrigin = info.time;
-    m_schedule.taken(info.event, info.time, 0);
+    m_schedule.taken(info, info.time, 0);
     // To show a stop exactly, the other threads must stay where they were until the user goes on.
     const bool staysHere = past.header.threshold.load() <= m_state.event;
     const bool showsStop = staysHere && info.kind == CheckpointKind::AtStop;

@@ -93,6 +93,7 @@ class ReplayLayer {
     void calledByOtherThread(Events events);
     [[nodiscard]] TimeNs now() const;
     [[nodiscard]] bool checkpointIsDue();
+    void awaitShadow() const;
     void checkpoint(trace::CheckpointKind kind);
     void startReplay(trace::ReplayControl& control);
     void becomePast(trace::PastControl& past, const trace::CheckpointInfo& info);
@@ -107,6 +108,7 @@ class ReplayLayer {
     Word m_result = 0;
     TimeNs m_replayOrigin = 0;
     std::uint64_t m_eventAtEntry = 0; ///< of the call in progress
+    bool m_mpiIsReady = false;        ///< false in a replay that has started before MPI_Init
     unsigned m_gapCheckpoints = 0;
     unsigned m_callbacks = 0; ///< in progress
     LogState m_state;

@@ -42,8 +42,9 @@ bool CheckpointSchedule::isDueBefore(std::uint64_t goal, std::uint64_t event, Ti
            now - m_time >= std::max(kShortestReplayInterval, 4 * m_cost);
 }
 
-void CheckpointSchedule::taken(std::uint64_t event, TimeNs now, TimeNs cost) {
-    m_event = event;
+void CheckpointSchedule::taken(const trace::CheckpointInfo& info, TimeNs now, TimeNs cost) {
+    m_event = info.event;
+    m_logBytes = info.position.totalBytes();
     m_time = m_next = now;
     m_cost = cost;
     m_processorTime = kernelTime(CLOCK_THREAD_CPUTIME_ID);

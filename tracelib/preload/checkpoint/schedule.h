@@ -7,8 +7,12 @@ namespace stopline::preload {
 
 class CheckpointSchedule {
   public:
-    /// For the live rank: as often as the interval allows, but only at a small share of the run time.
-    bool isDue(const trace::DataControl& control, std::uint64_t event, TimeNs now) {
+    /// For the live rank: as often as the interval allows, but only at a small share of the run time. The
+    /// recent past must also stay reachable when old log is discarded.
+    bool isDue(const trace::DataControl& control, std::uint64_t event, std::uint64_t logBytes, TimeNs now) {
+        if (logBytes >= m_logBytes + control.logStep) {
+            return true;
+        }
         if (control.everyEvents != 0) {
             return event >= m_event + control.everyEvents;
         }
@@ -17,12 +21,13 @@ class CheckpointSchedule {
     /// For a replay on its way to `goal`: each time the remaining distance has halved.
     [[nodiscard]] bool isDueBefore(std::uint64_t goal, std::uint64_t event, TimeNs now) const;
     /// `cost` is the time that the fork took.
-    void taken(std::uint64_t event, TimeNs now, TimeNs cost);
+    void taken(const trace::CheckpointInfo& info, TimeNs now, TimeNs cost);
 
   private:
     bool hasPaidOff(const trace::DataControl& control, TimeNs now);
 
     std::uint64_t m_event = 0;
+    std::uint64_t m_logBytes = 0;
     TimeNs m_time = 0;
     TimeNs m_next = 0;
     TimeNs m_cost = 0;

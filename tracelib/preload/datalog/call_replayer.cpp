@@ -1,5 +1,6 @@
 #include "tracelib/preload/datalog/call_replayer.h"
 
+#include "tracelib/format/log_file.h"
 #include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/datalog/probe.h"
 #include "tracelib/preload/datalog/window_table.h"
@@ -47,14 +48,28 @@ void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control,
         const long file = reopenDescriptor(data.agent, data.streams[i].descriptor, O_RDONLY | O_CLOEXEC);
         const std::uint64_t size = control.end.bytes[i];
         const void* bytes = file < 0 ? nullptr : mapAside(file, std::max<std::uint64_t>(size, 1), PROT_READ);
-        if (bytes == nullptr) {
+        const std::uint64_t ring = data.streams[i].ringBytes;
+        const auto map = [](auto... arguments) { return fromWord<void*>(kernel(SYS_mmap, arguments...)); };
+        if (bytes == nullptr || !trace::unrollRing(bytes, size, ring, static_cast<int>(file), map)) {
             end(PastEnd::Failed, "cannot map its data log");
         }
-        if (kernel(SYS_lseek, file, 0, SEEK_END) < toWord(size) || state.position.bytes[i] > size) {
+        if (kernel(SYS_lseek, file, 0, SEEK_END) < toWord(trace::fileBytesOf(size, ring)) ||
+            state.position.bytes[i] > size) {
             damaged();
         }
         kernel(SYS_close, file);
         m_streams[i] = {static_cast<const std::byte*>(bytes), size};
+    }
+}
+
+void CallReplayer::awaitLog() {
+    while (m_control->follows != 0 && atEndOfLog()) {
+        m_control->awaitsLog.store(1);
+        kernel(SYS_kill, m_data->agent, SIGCHLD);
+        while (m_control->awaitsLog.load() != 0) {
+            futexWait(m_control->awaitsLog, 1, 1'000'000'000);
+        }
+        open(*m_data, *m_control, *m_state);
     }
 }
 
@@ -196,6 +211,14 @@ void CallReplayer::enterCall() {
 
 void CallReplayer::finishCall() {
     m_extraReadings = 0;
+    // Batch systems count the mapped pages of the log as memory of the job.
+    constexpr std::uint64_t kMostMappedBytes = std::uint64_t{8} << 20;
+    if (m_state->position.totalBytes() > m_releasedAt + kMostMappedBytes) [[unlikely]] {
+        m_releasedAt = m_state->position.totalBytes();
+        for (const std::span<const std::byte> stream : m_streams) {
+            kernel(SYS_madvise, stream.data(), stream.size(), MADV_DONTNEED);
+        }
+    }
     m_control->calls.store(++m_state->position.calls, std::memory_order_release);
 }
 

@@ -16,6 +16,8 @@ class CallReplayer {
 
     /// The callback that MPI made next in this call, if any. perform() follows the last one.
     std::optional<Callback> nextCallback(const LoggedCall& call);
+    /// A replay that follows the live rank waits here until its next call is logged.
+    void awaitLog();
     Word perform(const LoggedCall& call);
     /// Replays a clock reading, or random bytes into `buffer`.
     std::int64_t value(std::uint32_t kind, std::span<std::byte> buffer);
@@ -59,6 +61,7 @@ class CallReplayer {
     std::uint64_t m_start = 0;                 ///< position in the call stream, as the next one
     std::uint64_t m_afterEvent = 0;            ///< of the end of the last call that made an event
     std::uint64_t m_extraReadings = 0;         ///< of clocks, since the last logged call
+    std::uint64_t m_releasedAt = 0;            ///< bytes of log
     std::uint64_t m_sendsLength = 0;
     std::atomic<bool> m_differs{false};
     trace::Difference m_difference;

@@ -1,5 +1,6 @@
 #include "tracelib/preload/datalog/stream_writer.h"
 
+#include "tracelib/format/log_file.h"
 #include "tracelib/preload/datalog/kernel.h"
 
 #include <algorithm>
@@ -21,11 +22,16 @@ void StreamWriter::open(StreamRing& ring, std::int32_t agent) {
 
 int StreamWriter::writeToFile(const std::byte* bytes, std::size_t size, std::uint64_t position) const {
     rlimit limit{};
-    if (kernel(SYS_prlimit64, 0, RLIMIT_FSIZE, 0, &limit) == 0 && position + size > limit.rlim_cur) {
+    if (kernel(SYS_prlimit64, 0, RLIMIT_FSIZE, 0, &limit) == 0 &&
+        trace::fileBytesOf(position + size, m_ring->ringBytes) > limit.rlim_cur) {
         return EFBIG; // the write would raise SIGXFSZ
     }
     const long file = reopenDescriptor(m_agent, m_descriptor, O_WRONLY | O_CLOEXEC);
-    const int error = file < 0 ? static_cast<int>(-file) : writeFully(file, bytes, size, position);
+    int error = file < 0 ? static_cast<int>(-file) : 0;
+    trace::forEachFilePart(position, size, m_ring->ringBytes,
+                           [&](std::uint64_t offset, std::uint64_t done, std::uint64_t part) {
+                               error = error != 0 ? error : writeFully(file, bytes + done, part, offset);
+                           });
     kernel(SYS_close, file);
     return error;
 }

@@ -1,4 +1,5 @@
 #include "gdbmi/host/checkpoint_policy.h"
+#include "gdbmi/host/host_limits.h"
 
 #include <gtest/gtest.h>
 
@@ -40,6 +41,23 @@ TEST(CheckpointPolicy, FullBudgetsDropTheOldestHistory) {
     EXPECT_FALSE(nearestCheckpoint(few, 99)) << "the program has run on since that event";
 }
 
+TEST(CheckpointPolicy, AProcessLimitThinsCheckpointsOut) {
+    const auto few = survivingCheckpoints(100, {.memoryBytes = 1000, .processes = 6});
+    ASSERT_EQ(few.size(), 6U);
+    EXPECT_EQ(few.front().event, 2U);
+}
+
+TEST(CheckpointPolicy, ADestinationCostsNoHistory) {
+    std::vector<trace::CheckpointInfo> all(3);
+    all[0].bytes = 1;
+    all[1].bytes = all[2].bytes = 60;
+    EXPECT_EQ(chooseVictim(all, {.memoryBytes = 100}), 1U) << "the tiny one reaches the whole run";
+    all[2].kind = trace::CheckpointKind::AtStop;
+    all[2].replayed = 1;
+    EXPECT_EQ(chooseVictim(all, {.memoryBytes = 100}), 2U);
+    EXPECT_EQ(chooseVictim(all, {.memoryBytes = 100, .sparesDestination = true}), std::nullopt);
+}
+
 TEST(HostMemory, RespectsTheLimitOfAnEnclosingCgroup) {
     const QTemporaryDir folder;
     const std::filesystem::path root = folder.path().toStdString();
@@ -55,6 +73,9 @@ TEST(HostMemory, RespectsTheLimitOfAnEnclosingCgroup) {
     write("sys/fs/cgroup/job/memory.stat", "anon 1000\nfile 7000\nshmem 500\n");
     EXPECT_EQ(HostMemory::read(root).total, 9000U);
     EXPECT_EQ(HostMemory::read(root).available, 7500U);
+    write("sys/fs/cgroup/job/pids.max", "50\n");
+    write("sys/fs/cgroup/job/pids.current", "43\n");
+    EXPECT_EQ(freeTasks(100, root), 7U);
     write("proc/self/cgroup", "5:memory:/job\n");
     write("sys/fs/cgroup/memory/job/memory.limit_in_bytes", "4000\n");
     EXPECT_EQ(HostMemory::read(root).total, 4000U);

@@ -1,0 +1,101 @@
+#include "gdbmi/host/host_limits.h"
+
+#include "gdbmi/host/process_census.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <fstream>
+#include <sys/resource.h>
+#include <unistd.h>
+
+namespace stopline::agent {
+
+namespace {
+
+/// The number after `key` in a file of words, or its first number if `key` is empty.
+std::optional<std::uint64_t> numberInFile(const std::string& path, const std::string& key = {}) {
+    std::ifstream file(path);
+    for (std::string word; word != key && file >> word;) {
+    }
+    std::uint64_t number = 0;
+    return file >> number ? std::optional(number) : std::nullopt;
+}
+
+/// Calls `visit(directory, is version 2)` for this process's cgroup of a controller, and for its ancestors.
+template <typename Visit>
+void forEachCgroup(const std::string& root, const std::string& controller, Visit visit) {
+    std::ifstream groups(root + "/proc/self/cgroup");
+    for (std::string line; std::getline(groups, line);) {
+        const bool unified = line.starts_with("0::");
+        if ((!unified && line.find(":" + controller + ":") == std::string::npos) ||
+            line.find('/') == std::string::npos) {
+            continue;
+        }
+        const std::string mount = root + (unified ? "/sys/fs/cgroup" : "/sys/fs/cgroup/" + controller);
+        for (std::string group = mount + line.substr(line.find('/')); group.size() >= mount.size();
+             group.resize(group.rfind('/'))) {
+            visit(group, unified);
+        }
+    }
+}
+
+std::uint64_t numberInVariable(const char* name) {
+    const char* text = std::getenv(name);
+    return text != nullptr ? std::strtoull(text, nullptr, 10) : 0;
+}
+
+std::uint64_t tasksOfHost() {
+    std::ifstream load("/proc/loadavg");
+    std::uint64_t tasks = 0;
+    load.ignore(64, '/') >> tasks;
+    return tasks;
+}
+
+} // namespace
+
+HostMemory HostMemory::read(const std::string& root) {
+    HostMemory memory{numberInFile(root + "/proc/meminfo", "MemTotal:").value_or(0) * 1024,
+                      numberInFile(root + "/proc/meminfo", "MemAvailable:").value_or(0) * 1024};
+    forEachCgroup(root, "memory", [&](const std::string& group, bool unified) {
+        if (const auto limit = numberInFile(group + (unified ? "/memory.max" : "/memory.limit_in_bytes"))) {
+            // The page cache does not count: the kernel reclaims it.
+            const std::string statistics = group + "/memory.stat";
+            const std::uint64_t used =
+                numberInFile(statistics, unified ? "anon" : "total_rss").value_or(0) +
+                numberInFile(statistics, unified ? "shmem" : "total_shmem").value_or(0);
+            memory.total = std::min(memory.total, *limit);
+            memory.available = std::min(memory.available, *limit - std::min(used, *limit));
+        }
+    });
+    return memory;
+}
+
+std::optional<std::uint64_t> slurmMemoryLimit() {
+    for (const std::uint64_t megabytes :
+         {numberInVariable("SLURM_MEM_PER_NODE"),
+          numberInVariable("SLURM_MEM_PER_CPU") * numberInVariable("SLURM_CPUS_ON_NODE"),
+          numberInVariable("SLURM_MEM_PER_GPU") * numberInVariable("SLURM_GPUS_ON_NODE")}) {
+        if (megabytes != 0) {
+            return megabytes << 20;
+        }
+    }
+    return std::nullopt;
+}
+
+std::uint64_t freeTasks(std::uint64_t enough, const std::string& root) {
+    std::uint64_t free = enough;
+    const auto narrow = [&free](std::uint64_t limit, std::uint64_t used) {
+        free = std::min(free, limit - std::min(limit, used));
+    };
+    forEachCgroup(root, "pids", [&](const std::string& group, bool) {
+        if (const auto limit = numberInFile(group + "/pids.max")) {
+            narrow(*limit, numberInFile(group + "/pids.current").value_or(0));
+        }
+    });
+    if (rlimit limit{}; ::getrlimit(RLIMIT_NPROC, &limit) == 0 && limit.rlim_cur < tasksOfHost() + enough) {
+        narrow(limit.rlim_cur, tasksOfUser());
+    }
+    return free;
+}
+
+} // namespace stopline::agent

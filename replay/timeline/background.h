@@ -1,0 +1,23 @@
+#pragma once
+
+#include <system_error>
+#include <thread>
+
+namespace stopline::replay {
+
+/// Starts `work` on a thread. At the limit of processes it does the work at once, and returns no thread.
+template <typename Thread = std::thread, typename Work>
+[[nodiscard]] Thread inBackground(const Work& work) {
+    try {
+        return Thread(work);
+    } catch (const std::system_error&) {
+        if constexpr (std::is_invocable_v<Work>) {
+            work();
+        } else {
+            work(std::stop_token());
+        }
+        return {};
+    }
+}
+
+} // namespace stopline::replay

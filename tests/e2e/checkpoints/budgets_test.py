@@ -1,0 +1,106 @@
+"""Going back stays within the job's memory, disk and processes."""
+import contextlib
+import os
+import re
+import subprocess
+import time
+import unittest
+from pathlib import Path
+
+from checkpoint_case import FINISH, NO_RERUN, RING, STOPLINE, Case, job, line
+
+BIG = RING.with_name("big")
+TO_END = f"break {line('LATE', 'big.c')}; run; wait"
+
+
+class Tests(Case):
+    def megabytes_of_copies(self):
+        """The private memory of all forks of the ranks."""
+        total = 0
+        for pid in self.processes():
+            with contextlib.suppress(OSError, TypeError):
+                if Path(f"/proc/{pid}/oom_score_adj").read_text() == "1000\n":
+                    total += int(re.search(r"RssAnon:\s+(\d+)", Path(f"/proc/{pid}/status").read_text())[1])
+        return total / 1024
+
+    def test_rank_larger_than_its_budget(self):
+        samples = []
+
+        def watch():
+            end = time.monotonic() + 1.4
+            samples.append([])
+            while time.monotonic() < end:
+                samples[-1].append(self.megabytes_of_copies())
+                time.sleep(0.01)
+
+        output = self.script(f"{TO_END}; sleep 1.5; focus 0; reverse-step; expect print step rank 0 = 9; "
+                             "checkpoints 0; present; sleep 1.5",
+                             *NO_RERUN, "--checkpoint-memory", "64M", *job(BIG, 64, 10, 1), meanwhile=watch)
+        self.assertLessEqual(max(samples[0]), 64)
+        self.assertLessEqual(samples[1][-1], 64)
+        self.assertGreaterEqual(float(re.search(r"memory at most ([\d.]+) MiB", output)[1]), 64)
+
+    def test_move_without_room(self):
+        self.environment["SLURM_MEM_PER_NODE"] = "1000"
+        output = self.script(f"{TO_END}; -rollback; focus 0; -reverse-step; expect print step = 3; {FINISH}", *NO_RERUN,
+                             *job(BIG, 300, 3, 1))
+        refusal = r"[Rr]ank \d needs \d+ MiB for its replay, and only \d+ MiB of Slurm's limit of 1000 MiB are free"
+        for answer in re.split(r"^> -", output, flags=re.M)[1:]:
+            self.assertRegex(answer, refusal)
+        self.assertIn("finished 3 steps", output)
+
+    def keeps_the_recent_past(self, *options):
+        output = self.script(f"{TO_END}; checkpoints 0; rollback; rollback; expect print step rank 0 = 198; focus 0; "
+                             "reverse-next; present; origin table[0] rank 0", *NO_RERUN, "--log-size", "16M",
+                             "--checkpoint-interval", "100s", *options, *job(BIG, 4, 200, 250))
+        self.assertLessEqual(float(re.search(r"log ([\d.]+) MiB of 8", output)[1]), 8)
+        self.assertIn("contribution of rank 1 = 200", output)
+
+    def test_full_log(self):
+        self.keeps_the_recent_past()
+
+    def test_full_log_without_hole_punching(self):
+        logs = self.folder / "logs"
+        logs.mkdir()
+        if subprocess.run(["mount", "-t", "ramfs", "ramfs", logs], check=False).returncode:
+            self.skipTest("mounting is not allowed")
+        self.addCleanup(subprocess.run, ["umount", logs])
+        self.keeps_the_recent_past("--log-directory", logs)
+
+    def test_message_larger_than_the_log(self):
+        self.script(f"{TO_END}; rollback; expect print step rank 0 = 9", *NO_RERUN, "--log-size", "8M",
+                    "--checkpoint-interval", "100s", *job(BIG, 8, 10, 6000))
+
+    def with_process_limit(self, limit):
+        """Runs as a user who has no other processes. The limit does not bind root."""
+        user = 2_000_000 + os.getpid()
+        become = ["setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups"]
+        if subprocess.run([*become, "test", "-x", STOPLINE], check=False).returncode:
+            self.skipTest("needs root, and a build that other users can read")
+        os.chown(self.folder, user, user)
+        verbs = f"{TO_END}; rollback; expect print step rank 0 = 99; focus 0; reverse-next; present; {FINISH}"
+        (self.folder / "script").write_text(verbs.replace("; ", "\n"))
+        environment = {name: value for name, value in self.environment.items() if not name.startswith("XDG_")}
+        command = [*become, "prlimit", f"--nproc={limit}", STOPLINE, "--wait", 20, "--batch", "script", *NO_RERUN,
+                   "--checkpoint-interval", "4events", *job(BIG, 1, 100, 1, 10)]
+        return subprocess.run(list(map(str, command)), cwd=self.folder, text=True, timeout=120, check=False,
+                              env=dict(environment, HOME=str(self.folder), TMPDIR=str(self.folder)),
+                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+    def test_process_limit(self):
+        result = self.with_process_limit(45)
+        self.assertEqual(result.returncode, 0, result.stdout)
+        self.assertIn("finished 100 steps", result.stdout)
+
+    def test_too_few_processes(self):
+        for limit in (1, 2, 8, 12, 16, 22, 26):
+            with self.subTest(limit):
+                result = self.with_process_limit(limit)
+                self.assertIn(result.returncode, (0, 1), result.stdout)
+                self.assertNotIn("std::system_error", result.stdout)
+                self.assertRegex(result.stdout, "finished 100 steps|ulimit -u")
+                self.tearDown()
+
+
+if __name__ == "__main__":
+    unittest.main()
