@@ -11,6 +11,7 @@ namespace stopline::replay {
 
 FileProtection::FileProtection(std::function<void(const QString&)> warn) : m_warn(std::move(warn)) {
     m_worker.setMaxThreadCount(1);
+    m_worker.setExpiryTimeout(-1); // the job may leave no room for another thread
 }
 
 FileProtection::~FileProtection() {

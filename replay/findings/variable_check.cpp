@@ -1,6 +1,7 @@
 #include "replay/findings/variable_check.h"
 
 #include "replay/symbols/debug_file.h"
+#include "replay/timeline/background.h"
 
 #include <QThreadPool>
 
@@ -93,8 +94,8 @@ VariableCheck::VariableCheck(const std::vector<CheckResults>& results) : m_resul
     if (!queries.empty()) {
         const auto answer = std::make_shared<std::promise<VariablesByBuffer>>();
         m_variables = answer->get_future();
-        QThreadPool::globalInstance()->start(
-            [answer, queries] { answer->set_value(lookUpVariables(queries)); });
+        const auto lookUp = [answer, queries] { answer->set_value(lookUpVariables(queries)); };
+        canStartThread() ? QThreadPool::globalInstance()->start(lookUp) : lookUp();
     }
 }
 

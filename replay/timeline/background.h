@@ -20,4 +20,9 @@ template <typename Thread = std::thread, typename Work>
     }
 }
 
+/// QThreadPool loses a task if it cannot start a thread for it.
+[[nodiscard]] inline bool canStartThread() {
+    return inBackground<std::jthread>([] {}).joinable();
+}
+
 } // namespace stopline::replay
