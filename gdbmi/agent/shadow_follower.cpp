@@ -41,7 +41,7 @@ void ShadowFollower::update(std::uint64_t lead) {
     trace::ReplayControl& replay = m_process->replay();
     if (const trace::PastEnd ended = m_process->ended(); ended != trace::PastEnd::None) {
         m_over = true;
-        m_failure = ended == trace::PastEnd::Present ? "" : reasonOf(replay);
+        m_failure = reasonOf(replay) + (ended == trace::PastEnd::Present ? " beyond the end of its log" : "");
         stop();
         return;
     }

@@ -126,6 +126,9 @@ void ReplayLayer::leaveCall() {
         checkpoint(m_state.event != m_eventAtEntry && !m_state.pollOpen ? CheckpointKind::AtEvent
                                                                         : CheckpointKind::AfterLocalCall);
     }
+    if (replays()) {
+        m_replayer.awaitLog();
+    }
     setInCall(false);
     if (isProbe() && m_replay->probe.afterCalls == m_state.position.calls) [[unlikely]] {
         trapProbe(m_replay->probe, trace::ProbeTrap::AfterCall);
@@ -142,9 +145,7 @@ void ReplayLayer::enterCall(const LoggedCall* call) {
         trapProbe(m_replay->probe, trace::ProbeTrap::BeforeCall);
     }
     setInCall(true);
-    if (replays()) {
-        m_replayer.awaitLog();
-    } else if (m_state.position.totalBytes() > m_control->logCeiling.load(std::memory_order_relaxed))
+    if (!replays() && m_state.position.totalBytes() > m_control->logCeiling.load(std::memory_order_relaxed))
         [[unlikely]] {
         awaitShadow();
     }
@@ -368,6 +369,7 @@ void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointIn
     past.header.pollOpen.store(m_state.pollOpen ? 1 : 0);
     startReplay(past.replay);
     setInCall(true);
+    m_replayer.awaitLog();
     m_replayOrigin = info.time;
     m_schedule.taken(info, info.time, 0);
     // To show a stop exactly, the other threads must stay where they were until the user goes on.

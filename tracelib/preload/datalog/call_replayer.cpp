@@ -47,7 +47,12 @@ void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control,
         // An earlier mapping stays: a thread may be copying an input from it.
         const long file = reopenDescriptor(data.agent, data.streams[i].descriptor, O_RDONLY | O_CLOEXEC);
         const std::uint64_t size = control.end.bytes[i];
-        const void* bytes = file < 0 ? nullptr : mapAside(file, std::max<std::uint64_t>(size, 1), PROT_READ);
+        const void* bytes = m_streams[i].data();
+        if (control.follows == 0 || size >= m_mappedBytes[i]) {
+            kernel(SYS_madvise, bytes, m_streams[i].size(), MADV_DONTNEED);
+            m_mappedBytes[i] = (control.follows != 0 ? 2 * size : size) + 1; // its log will grow
+            bytes = file < 0 ? nullptr : mapAside(file, m_mappedBytes[i], PROT_READ);
+        }
         const std::uint64_t ring = data.streams[i].ringBytes;
         const auto map = [](auto... arguments) { return fromWord<void*>(kernel(SYS_mmap, arguments...)); };
         if (bytes == nullptr || !trace::unrollRing(bytes, size, ring, static_cast<int>(file), map)) {

@@ -16,7 +16,8 @@ class CallReplayer {
 
     /// The callback that MPI made next in this call, if any. perform() follows the last one.
     std::optional<Callback> nextCallback(const LoggedCall& call);
-    /// A replay that follows the live rank waits here until its next call is logged.
+    /// A replay that follows the live rank waits here until its next call is logged, and
+    /// with it the inputs before that call.
     void awaitLog();
     Word perform(const LoggedCall& call);
     /// Replays a clock reading, or random bytes into `buffer`.
@@ -56,6 +57,7 @@ class CallReplayer {
     trace::ReplayControl* m_control = nullptr;
     LogState* m_state = nullptr;
     std::span<const std::byte> m_streams[trace::kDataStreams];
+    std::uint64_t m_mappedBytes[trace::kDataStreams] = {};
     const trace::CallRecord* m_next = nullptr; ///< validated, not used yet
     std::uint64_t m_eventAfter = 0;            ///< of the call in progress
     std::uint64_t m_start = 0;                 ///< position in the call stream, as the next one

@@ -37,7 +37,7 @@ int main(int argc, char** argv) {
         sums[step % 1000] = sum;
         buffer[0] = sum % 1000 + (long)(MPI_Wtime() * 1e6) % 1000; /* FILL */
         MPI_Sendrecv_replace(buffer, COUNT, MPI_LONG, 1 - rank, 0, 1 - rank, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
-        sum += buffer[0];
+        sum += buffer[0] + access(".", F_OK); /* an input that the shadow has to wait for */
     }
     MPI_Barrier(MPI_COMM_WORLD); /* LATE */
     printf("rank %d was %s\n", rank, is_shared_with_a_fork(unchanged) ? "forked" : "never forked");
