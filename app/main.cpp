@@ -9,7 +9,9 @@
 #include "app/commands/replay_main.h"
 #include "app/script/script_files.h"
 #include "app/window/window_main.h"
+#include "gdbmi/host/host_limits.h"
 #include "replay/session/session_parts.h"
+#include "replay/timeline/background.h"
 #include "app/prompt/prompt.h"
 
 #include <QCoreApplication>
@@ -88,6 +90,10 @@ int runWithoutWindow(const app::CommandLine& line, char** argv) {
 } // namespace
 
 int main(int argc, char* argv[]) {
+    if (stopline::agent::freeTasks(1) == 0 && !stopline::replay::canStartThread()) {
+        std::fputs("stopline: cannot start a thread. End other programs, or raise `ulimit -u` or the cgroup's pids.max.\n", stderr);
+        return 1;
+    }
     std::signal(SIGPIPE, SIG_IGN); // a reader of our output that goes away must not end the session
     QStringList arguments;
     for (int i = 1; i < argc; ++i) {

@@ -71,6 +71,11 @@ HostMemory HostMemory::read(const std::string& root) {
 }
 
 std::optional<std::uint64_t> slurmMemoryLimit() {
+    // Slurm gives its tasks the step's limit in this way. The variables come from sbatch and salloc only.
+    if (rlimit limit{}; numberInVariable("SLURM_JOB_ID") != 0 && ::getrlimit(RLIMIT_RSS, &limit) == 0 &&
+                        limit.rlim_cur != RLIM_INFINITY) {
+        return limit.rlim_cur;
+    }
     for (const std::uint64_t megabytes :
          {numberInVariable("SLURM_MEM_PER_NODE"),
           numberInVariable("SLURM_MEM_PER_CPU") * numberInVariable("SLURM_CPUS_ON_NODE"),

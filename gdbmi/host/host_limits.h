@@ -16,7 +16,7 @@ struct HostMemory {
     static HostMemory read(const std::string& root = {});
 };
 
-/// The job's memory on this node, from Slurm's environment variables.
+/// The memory that Slurm allows the job step on this node.
 [[nodiscard]] std::optional<std::uint64_t> slurmMemoryLimit();
 
 /// How many more processes and threads RLIMIT_NPROC and the cgroups allow. It counts only up to `enough`.
