@@ -252,6 +252,33 @@ def local_entry(result: str, name: str, arguments: Arguments) -> str:
     return "\n".join(lines + END_LINES + ["}"])
 
 
+def fortran_attribute_entry(kind: str) -> str:
+    """The Fortran layers read attributes from MPI's objects, which a replay lacks. Log version 1 has no such calls."""
+    name, symbol = f"{kind}_get_attr_f", f"mpi_{kind.lower()}_get_attr_"
+    arguments = [("const MPI_Fint*", "object"), ("const MPI_Fint*", "key"), ("MPI_Aint*", "value"),
+                 ("MPI_Fint*", "found"), ("MPI_Fint*", "error")]
+    prototype = ", ".join(" ".join(argument) for argument in arguments)
+    names = ", ".join(argument for _, argument in arguments)
+    return f"""{spec(name, arguments, "None")}
+STOPLINE_EXPORT void {symbol}({prototype}) {{
+    const LibraryScope scope;
+    const bool logged = InputCall::enabled() && replayLayer.concerns(Events::None);
+    if (logged && replayLayer.begin(kSpec_{name}, __builtin_return_address(0), {names})) {{
+        return;
+    }}
+    static void* next;
+    if (next != nullptr || (next = nextLocalFunction("p{symbol}")) != nullptr) {{
+        reinterpret_cast<decltype(&{symbol})>(next)({names});
+    }} else {{
+        *error = MPI_ERR_UNSUPPORTED_OPERATION;
+    }}
+    if (logged) {{
+        replayLayer.end(MPI_SUCCESS);
+    }}
+}}
+STOPLINE_EXPORT void p{symbol}({prototype}) __attribute__((alias("{symbol}")));"""
+
+
 def name_table(names: list[str]) -> str:
     cases = "".join(f'    case {function_id(name)}U: return "MPI_{name}";\n' for name in names)
     return ("const char* stopline::preload::loggedFunctionName(std::uint32_t id) {\n"
@@ -265,8 +292,10 @@ def write_local_entries(dialect: str, traced: list[str], path: str) -> None:
              '#include "tracelib/preload/checkpoint/replay_layer.h"',
              '#include "tracelib/preload/checks/checks.h"',
              '#include "tracelib/preload/datalog/datatypes.h"',
+             '#include "tracelib/preload/inputs/input_call.h"',
              '#define STOPLINE_EXPORT extern "C" __attribute__((visibility("default")))',
              "using namespace stopline::preload;",
              *(local_entry(*function) for function in functions),
+             *map(fortran_attribute_entry, ("Comm", "Win")),
              name_table(traced + [name for _, name, _ in functions])]
     pathlib.Path(path).write_text("\n\n".join(parts), encoding="utf-8")

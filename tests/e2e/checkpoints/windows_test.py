@@ -93,6 +93,14 @@ class Tests(Case):
                     f"expect print table[99] rank 2 = 0; present; expect print table[99] rank 2 = 99; {FINISH}",
                     *NO_RERUN, *job(TABLE, ranks=3))
 
+    def test_skipped_comparisons_are_marked(self):
+        output = self.script(f"{TO_END}; rollback; ranks", *NO_RERUN, "--checkpoint-interval", "100s",
+                             *job(WINDOWS, "shared", 400, 8_000_000, "idle"))
+        self.assertRegex(output, "may differ.*too large to compare")
+
+    def test_fortran(self):
+        self.runs_alone(RING.with_name("windows_f"))
+
     def test_polling(self):
         self.runs_alone(TABLE, 40)
 

@@ -27,6 +27,10 @@ void setInInput(bool inside) {
 
 } // namespace
 
+bool InputCall::enabled() {
+    return inputsEnabled;
+}
+
 void InputCall::enable() {
     // A log that has inputs begins with an empty one.
     if (!replayLayer.replays()) {

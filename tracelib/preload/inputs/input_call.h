@@ -32,6 +32,7 @@ class InputCall {
 
     /// Starts logging or replaying inputs, unless the log is of version 1.
     static void enable();
+    [[nodiscard]] static bool enabled();
 
     /// False if run() just makes the call: there is no log, or the caller is not the program.
     [[nodiscard]] bool active() const { return m_active; }

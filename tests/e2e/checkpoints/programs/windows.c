@@ -1,4 +1,4 @@
-/* Usage: windows FLAVOR STEPS [CELLS]. Each step moves data in every kind of epoch. `sum` depends on all that
+/* Usage: windows FLAVOR STEPS [CELLS [idle]]. Each step moves data in every kind of epoch. `sum` depends on all that
  * the rank reads, and through the clock on the run, so only a faithful replay repeats it. */
 #include <mpi.h>
 #include <stdio.h>
@@ -120,7 +120,9 @@ int main(int argc, char** argv) {
             outgoing[i] = ((step * 1000L + noise) * 10 + rank) * 10 + i; /* OUTGOING */
             cells[OWN + i] = -outgoing[i];                               /* OWN */
         }
-        memset(cells + CELLS, step, (size_t)(count - CELLS) * sizeof(long));
+        if (argc <= 4) {
+            memset(cells + CELLS, step, (size_t)(count - CELLS) * sizeof(long));
+        }
         with_fences();
         with_groups();
         with_locks();

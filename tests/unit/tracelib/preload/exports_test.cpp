@@ -110,7 +110,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
                                      "fopen64", "fdopen", "fileno", "_ZNSt13random_device9_M_getvalEv"};
     allowed.insert({"__start_stopline_next", "__stop_stopline_next"}); // hidden, but GNU ld lists them
     allowed.insert({"getrusage", "times"});
-    allowed.insert("madvise");
+    allowed.insert({"madvise", "mpi_comm_get_attr_", "pmpi_comm_get_attr_", "mpi_win_get_attr_", "pmpi_win_get_attr_"});
     // File protection and timed waits.
     allowed.insert({
         "_ZNSt28__atomic_futex_unsigned_base19_M_futex_wait_untilEPjjbNSt6chrono8durationIlSt5ratioILl1ELl1EEEENS2_IlS3_ILl1ELl1000000000EEEE",
