@@ -21,6 +21,15 @@ std::string reasonOf(const trace::ReplayControl& replay) {
     return {replay.reason, ::strnlen(replay.reason, sizeof replay.reason)};
 }
 
+std::int64_t processorTime(pid_t pid) {
+    clockid_t clock{};
+    timespec used{};
+    if (pid > 0 && ::clock_getcpuclockid(pid, &clock) == 0) {
+        ::clock_gettime(clock, &used);
+    }
+    return used.tv_sec * 1'000'000'000 + used.tv_nsec;
+}
+
 long blockingCall(pid_t thread) {
     long number = 0;
     return std::ifstream("/proc/" + std::to_string(thread) + "/syscall") >> number ? number : -1;
@@ -100,6 +109,19 @@ void ReplayProcess::reaped(pid_t pid, int status) {
     }
 }
 
+void ReplayProcess::checkForEndlessLoop(std::int64_t liveProcessorTime) {
+    constexpr std::int64_t kMostSlowdown = 4;
+    const std::int64_t used = processorTime(m_pid);
+    if (replay().calls.load() != m_calls || replay().inCall.load() != 0) {
+        m_calls = replay().calls.load();
+        m_cpuTimeAtCall = used;
+    } else if (used > m_cpuTimeAtCall + kStallNs + kMostSlowdown * liveProcessorTime &&
+               tracerOf(m_pid) == 0) {
+        fail(
+            "stays in a loop that it left in the live run; it may poll a shared window without MPI_Win_sync");
+    }
+}
+
 void ReplayProcess::checkProgress() {
     if (m_pid <= 0) {
         return;
@@ -109,12 +131,7 @@ void ReplayProcess::checkProgress() {
         reaped(m_pid, zombieStatus(m_pid)); // gdb does not notice the death of a stopped process
         return;
     }
-    clockid_t clock{};
-    timespec used{};
-    if (::clock_getcpuclockid(m_pid, &clock) == 0) {
-        ::clock_gettime(clock, &used);
-    }
-    const std::int64_t cpuTime = used.tv_sec * 1'000'000'000 + used.tv_nsec;
+    const std::int64_t cpuTime = processorTime(m_pid);
     if (cpuTime != m_cpuTime || traced || blockingCall(m_pid) != SYS_futex) {
         m_cpuTime = cpuTime;
         m_progressTime = monotonicNs();

@@ -30,6 +30,8 @@ class ReplayProcess {
     void reaped(pid_t pid, int status);
     /// Fails a replay that has died, or whose threads all wait for each other.
     void checkProgress();
+    /// Ends a replay that has spent far longer between two calls than the live rank in its whole run.
+    void checkForEndlessLoop(std::int64_t liveProcessorTime);
 
     [[nodiscard]] pid_t pid() const { return m_pid; }
     [[nodiscard]] trace::PastEnd ended() const { return replay().ended.load(); }
@@ -44,10 +46,14 @@ class ReplayProcess {
     pid_t m_pid = 0;
     std::int64_t m_cpuTime = 0;
     std::int64_t m_progressTime = 0;
+    std::uint64_t m_calls = 0;
+    std::int64_t m_cpuTimeAtCall = 0;
 };
 
 /// The reason in a control block, which the program may have overwritten.
 [[nodiscard]] std::string reasonOf(const trace::ReplayControl& replay);
+/// In nanoseconds; 0 for a process that has gone.
+[[nodiscard]] std::int64_t processorTime(pid_t pid);
 /// The system call in which a thread waits; -1 if it runs or was stopped outside one.
 [[nodiscard]] long blockingCall(pid_t thread);
 

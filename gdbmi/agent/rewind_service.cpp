@@ -323,6 +323,12 @@ void RewindService::update() {
     m_files.spill();
     enforceBudgets();
     follow();
+    m_liveProcessorTime = std::max(m_liveProcessorTime, processorTime(m_mapping.guard().header().pid.load()));
+    for (ReplayProcess* replay : {m_past ? &m_past->process() : nullptr, m_shadow.get()}) {
+        if (replay != nullptr) {
+            replay->checkForEndlessLoop(m_liveProcessorTime);
+        }
+    }
     if (m_shadow && m_shadow->ended() != trace::PastEnd::None) {
         m_shadow.reset();
     }

@@ -84,6 +84,7 @@ class RewindService {
     std::uint64_t m_movers = 1; ///< ranks of this host in the move under way
     std::int64_t m_destinationUntil =
         0; ///< a search has left a checkpoint that a past process is to start from
+    std::int64_t m_liveProcessorTime = 0;
     RetentionLimits m_limits;
     trace::LogPosition m_sent;
     Fields m_lastReport;

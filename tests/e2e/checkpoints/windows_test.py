@@ -104,6 +104,11 @@ class Tests(Case):
     def test_polling(self):
         self.runs_alone(TABLE, 40)
 
+    def test_polling_without_calls(self):
+        output = self.script(f"break {at('PRINT', 'shared_table.c')}; run; wait; -rollback; {FINISH}", *NO_RERUN,
+                             "--checkpoint-interval", "100s", *job(TABLE, 40, "bare"))
+        self.assertIn("may poll a shared window without MPI_Win_sync", output)
+
     def test_coarrays(self):
         if MPI != "openmpi":
             self.skipTest("OpenCoarrays is installed for Open MPI")

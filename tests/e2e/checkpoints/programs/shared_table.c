@@ -1,4 +1,4 @@
-/* Usage: shared_table [POLLS]. Rank 0 fills a table in a shared window. The others read it once too early and
+/* Usage: shared_table [POLLS [bare]]. Rank 0 fills a table in a shared window. The others read it once too early and
  * once after a barrier. Then ranks 0 and 1 pass a counter back and forth by polling. */
 #include <mpi.h>
 #include <stdio.h>
@@ -25,7 +25,9 @@ int main(int argc, char** argv) {
     MPI_Win_lock_all(0, window); /* LATE */
     for (int turn = rank; argc > 1 && rank < 2 && turn < atoi(argv[1]); turn += 2) {
         do {
-            MPI_Win_sync(window);
+            if (argc < 3) {
+                MPI_Win_sync(window);
+            }
             usleep(200); /* so the write nearly always lands outside the call */
         } while (table[0] != turn);
         MPI_Win_sync(window);
