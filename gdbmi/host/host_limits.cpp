@@ -24,6 +24,7 @@ std::optional<std::uint64_t> numberInFile(const std::string& path, const std::st
 /// Calls `visit(directory, is version 2)` for this process's cgroup of a controller, and for its ancestors.
 template <typename Visit>
 void forEachCgroup(const std::string& root, const std::string& controller, Visit visit) {
+    const std::string ownMount = "/sys/fs/cgroup/" + controller;
     std::ifstream groups(root + "/proc/self/cgroup");
     for (std::string line; std::getline(groups, line);) {
         const bool unified = line.starts_with("0::");
@@ -31,7 +32,7 @@ void forEachCgroup(const std::string& root, const std::string& controller, Visit
             line.find('/') == std::string::npos) {
             continue;
         }
-        const std::string mount = root + (unified ? "/sys/fs/cgroup" : "/sys/fs/cgroup/" + controller);
+        const std::string mount = root + (unified ? "/sys/fs/cgroup" : ownMount);
         for (std::string group = mount + line.substr(line.find('/')); group.size() >= mount.size();
              group.resize(group.rfind('/'))) {
             visit(group, unified);
