@@ -15,12 +15,17 @@ struct SearchError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
+inline constexpr const char* kUnevenThreads = "; its threads may divide their work differently each time, so "
+                                              "use a watchpoint, a static schedule or one thread";
+
 struct Inquiry {
     trace::DataControl& control;
     /// Called often. It reports progress, and throws if the query has been cancelled.
     std::function<void()> tick = {};
     QueryContext context = {};
     std::set<std::string> doubts = {};
+    std::string gdb = {};    ///< the program
+    bool sawThreads = false; ///< in any probe so far
     // For the progress report.
     std::uint64_t event = 0;
     std::uint64_t passes = 0;

@@ -58,6 +58,7 @@ Probe::~Probe() {
         m_inquiry.doubts.emplace(cause, ::strnlen(cause, sizeof cause));
     }
     if (m_tracee->hasThreads()) {
+        m_inquiry.sawThreads = true;
         m_inquiry.doubts.insert("has several threads, whose order a replay does not repeat");
     }
 }
@@ -78,6 +79,10 @@ Trap Probe::run(const Resumption& how) {
 void Probe::fail() const {
     const trace::PastEnd end = replay().ended.load();
     const std::string reason(replay().reason, ::strnlen(replay().reason, sizeof replay().reason));
+    if (end <= trace::PastEnd::Present && m_tracee && m_tracee->hasThreads()) {
+        throw SearchError("takes another path in the replay after event " + std::to_string(event()) +
+                          kUnevenThreads);
+    }
     throw SearchError(end == trace::PastEnd::None
                           ? "takes another path in the replay after event " + std::to_string(event())
                       : end == trace::PastEnd::Present ? "has no history from where it " + reason
@@ -86,8 +91,9 @@ void Probe::fail() const {
 
 void Probe::returnTo(user_regs_struct interrupted) {
     do {
-        if (const Trap::Kind kind = run({{}, true}).kind;
-            kind != Trap::Kind::CallEntry && kind != Trap::Kind::CallExit) {
+        if (const Trap::Kind kind = run({{}, true}).kind; kind != Trap::Kind::CallEntry &&
+                                                          kind != Trap::Kind::CallExit &&
+                                                          kind != Trap::Kind::OtherThread) {
             fail();
         }
     } while (registers().rip != interrupted.rip || registers().rsp != interrupted.rsp);
@@ -106,6 +112,7 @@ bool Probe::takeCheckpoint(const std::function<bool()>& ready) {
 void Probe::publishCheckpoint(std::uint64_t stop) {
     replay().probe.privateCheckpoint = 0;
     replay().probe.stop = stop;
+    replay().shownThread = m_tracee->followsWorker() ? registers().fs_base : 0;
     const auto isPending = [stop](const CheckpointSlot& slot) {
         return slot.info.stop == stop && slot.state.load() == CheckpointSlot::State::Claimed;
     };

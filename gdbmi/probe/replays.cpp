@@ -27,6 +27,11 @@ std::vector<Moment> stagesTo(const Moment& moment) {
     return stages;
 }
 
+bool holdsStop(const trace::CheckpointSlot& slot, std::uint64_t stop) {
+    return slot.state.load() == trace::CheckpointSlot::State::Ready && slot.info.stop == stop &&
+           slot.info.afterAssignment != 0;
+}
+
 } // namespace
 
 void Replays::refresh() {
@@ -47,6 +52,25 @@ void Replays::refresh() {
         throw SearchError("has no checkpoints (raise --log-size or --checkpoint-memory)");
     }
     m_snapshots.remove_if([](const Snapshot& one) { return agent::hasEnded(one.slot->pid.load()); });
+    std::erase_if(m_assignments, [](const auto& one) { return !holdsStop(*one.second.slot, one.first); });
+}
+
+bool Replays::addAssignment(const Moment& moment, const Probe& probe, std::uint64_t stop) {
+    for (trace::CheckpointSlot& slot : m_inquiry.control.slots) {
+        if (holdsStop(slot, stop) && !m_assignments.contains(stop)) {
+            m_assignments[stop] = {
+                moment, rootOf(moment.calls).lineage, probe.registers(), {std::shared_ptr<void>(), &slot}};
+            m_snapshots.remove_if([&](const Snapshot& one) { return moment.leadsTo(one.moment); });
+        }
+    }
+    return m_assignments.contains(stop);
+}
+
+std::vector<Moment> Replays::assignments() const {
+    std::vector<Moment> moments;
+    std::ranges::transform(m_assignments, std::back_inserter(moments),
+                           [](const auto& one) { return one.second.moment; });
+    return moments;
 }
 
 const Root& Replays::rootOf(std::uint64_t segment) const {
@@ -66,6 +90,14 @@ std::unique_ptr<Probe> Replays::startBefore(const Moment& moment, Moment& start)
         if (one->lineage == root.lineage && one->moment.leadsTo(moment) && start.leadsTo(one->moment)) {
             start = one->moment;
             best = one;
+        }
+    }
+    for (const auto& [stop, one] : m_assignments) {
+        if (one.moment.leadsTo(moment) && start.leadsTo(one.moment)) {
+            start = one.moment;
+            auto probe = std::make_unique<Probe>(m_inquiry, *one.slot);
+            probe->returnTo(one.registers);
+            return probe;
         }
     }
     if (best != m_snapshots.end()) {

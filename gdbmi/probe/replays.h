@@ -32,6 +32,11 @@ class Replays {
     /// For a walk that stops at each of many hits: now and then it keeps a snapshot at the hit, so that they
     /// need not be counted again. If it returns true, the walk must go on with a new probe.
     bool keepOnTheWay(Probe& probe, const Hit& hit);
+    /// The user assigned to a variable at this moment, at which `probe` is. Replays through it will start
+    /// from the checkpoint of that stop. False if there is none.
+    bool addAssignment(const Moment& moment, const Probe& probe, std::uint64_t stop);
+    /// Those moments, latest first.
+    [[nodiscard]] std::vector<Moment> assignments() const;
 
   private:
     struct Snapshot {
@@ -51,7 +56,8 @@ class Replays {
     Clock::duration m_forkTime{};
     Clock::time_point m_reached; ///< the end of the last reach()
     std::vector<Root> m_roots;
-    std::list<Snapshot> m_snapshots; ///< most recently used first
+    std::list<Snapshot> m_snapshots;                                 ///< most recently used first
+    std::map<std::uint64_t, Snapshot, std::greater<>> m_assignments; ///< by stop; the agent owns the slots
 };
 
 } // namespace stopline::seek

@@ -20,6 +20,8 @@ constexpr long kTraceOptions =
     PTRACE_O_EXITKILL | PTRACE_O_TRACECLONE | PTRACE_O_TRACEEXIT | PTRACE_O_TRACESYSGOOD;
 /// RF: the processor ignores hardware breakpoints for one instruction. The kernel sets it after a hit.
 constexpr unsigned long long kResumeFlag = 1 << 16;
+/// The wait status of a thread that has merely been interrupted.
+constexpr int kInterrupted = PTRACE_EVENT_STOP << 16 | W_STOPCODE(SIGTRAP);
 
 void restartThread(int request, int thread, long signal = 0) {
     ::syscall(SYS_ptrace, request, thread, 0, signal);
@@ -33,6 +35,13 @@ bool stoppedByInt3(int thread) {
 
 bool isWrite(const Trigger& trigger) {
     return trigger.kind == Trigger::Kind::Write;
+}
+
+bool isFatal(int signal, const user_regs_struct& registers) {
+    if (signal == SIGSYS) { // the filter of a past process has caught a system call
+        return registers.orig_rax == SYS_tgkill && registers.rdx == SIGABRT;
+    }
+    return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGILL || signal == SIGABRT;
 }
 
 std::vector<Trigger> takeWrites(int thread, const std::vector<Trigger>& triggers) {
@@ -89,11 +98,15 @@ void Tracee::adoptThreads() {
     }
 }
 
-void Tracee::signalAllThreads(int signal) const {
+void Tracee::signalAllThreads(int signal) {
+    for (const auto& ended : std::exchange(m_ended, {})) {
+        m_threads[ended.first];
+        m_threadStops.emplace_back(ended.first, kInterrupted);
+    }
     for (const auto& thread : m_threads) {
         ::syscall(SYS_tgkill, m_pid, thread.first, signal);
     }
-    ::syscall(SYS_tgkill, m_pid, m_pid, signal);
+    ::syscall(SYS_tgkill, m_pid, m_followed, signal);
 }
 
 void Tracee::release() {
@@ -104,10 +117,11 @@ void Tracee::release() {
             awaitThread(thread.first);
         }
         setDebugRegisters(thread.first, {});
+        ::syscall(SYS_tgkill, m_pid, thread.first, SIGSTOP);
         restartThread(PTRACE_DETACH, thread.first);
     }
-    ::syscall(SYS_tgkill, m_pid, m_pid, SIGSTOP);
-    restartThread(PTRACE_DETACH, m_pid);
+    ::syscall(SYS_tgkill, m_pid, m_followed, SIGSTOP);
+    restartThread(PTRACE_DETACH, m_followed);
 }
 
 std::array<std::uint64_t, 17> Tracee::dwarfRegisters() const {
@@ -119,16 +133,20 @@ std::array<std::uint64_t, 17> Tracee::dwarfRegisters() const {
 void Tracee::setHardware(const std::vector<Trigger>& triggers) {
     if (triggers != m_hardware) {
         m_hardware = triggers;
-        setDebugRegisters(m_pid, triggers);
-        std::ignore = takeDebugStatus(m_pid);
+        setDebugRegisters(m_followed, triggers);
+        std::ignore = takeDebugStatus(m_followed);
     }
 }
 
 void Tracee::resume(const Resumption& how) {
     m_threadWatches.clear();
     std::ranges::copy_if(how.hardware, std::back_inserter(m_threadWatches), isWrite);
+    if (how.othersCode != 0) {
+        m_threadWatches.push_back(Trigger::code(how.othersCode));
+    }
+    m_wanted = how.follow;
     for (auto& [thread, watches] : m_threads) {
-        if (watches != m_threadWatches &&
+        if ((watches != m_threadWatches || m_wanted != 0) &&
             std::ranges::count(m_threadStops, thread, &std::pair<int, int>::first) == 0) {
             restartThread(PTRACE_INTERRUPT, thread); // onThreadStop() updates its registers
             m_threadStops.emplace_back(thread, awaitThread(thread));
@@ -139,7 +157,7 @@ void Tracee::resume(const Resumption& how) {
     const bool patched = m_patches.isActive(here.address);
     if (how.counted && m_canCount && (!patched || how.counted->trigger == here)) {
         m_counted = *how.counted;
-        m_canCount = m_counter.emplace(m_pid, m_counted.trigger, m_counted.count).valid();
+        m_canCount = m_counter.emplace(m_followed, m_counted.trigger, m_counted.count).valid();
         if (m_canCount) {
             std::erase(hardware, m_counted.trigger);
         } else {
@@ -149,21 +167,28 @@ void Tracee::resume(const Resumption& how) {
     setHardware(hardware);
     if ((m_registers.eflags & kResumeFlag) == 0 && (m_counter || std::ranges::count(hardware, here) != 0)) {
         m_registers.eflags |= kResumeFlag;
-        ::ptrace(PTRACE_SETREGS, m_pid, nullptr, &m_registers);
+        ::ptrace(PTRACE_SETREGS, m_followed, nullptr, &m_registers);
     }
     if (patched) {
         m_patches.setActive(m_lifted = here.address, false);
     }
     m_request = patched && !m_counter ? PTRACE_SINGLESTEP : how.systemCalls ? PTRACE_SYSCALL : PTRACE_CONT;
-    restartThread(m_request, m_pid);
+    restartThread(m_request, m_followed);
 }
 
 Trap Tracee::run(const Resumption& how) {
     if (!std::exchange(m_running, true)) {
         resume(how);
     }
-    while (true) {
+    // How far the followed thread gets before another one crashes differs between replays, so it may go on
+    // until it has been silent for some ticks.
+    constexpr int kSilentTicks = 5;
+    for (int silent = 0;;) {
         m_tick();
+        if (!m_ended.empty() && (silent >= kSilentTicks ||
+                                 (how.awaitsEnd && (!followsWorker() || m_ended.back().first == m_pid)))) {
+            return followEnded();
+        }
         int status = 0;
         int thread = 0;
         if (m_threadStops.empty()) {
@@ -173,19 +198,44 @@ Trap Tracee::run(const Resumption& how) {
             m_threadStops.pop_back();
         }
         if (thread < 0 && errno == EINTR) {
+            silent += m_ended.empty() ? 0 : 1;
             continue;
         }
-        if (thread < 0 || (thread == m_pid && !WIFSTOPPED(status))) {
+        if (thread < 0 || (thread == m_followed && !WIFSTOPPED(status))) {
             m_gone = true;
             throw SearchError("lost a replay process; the host may be out of memory");
         }
-        if (auto trap = thread == m_pid ? onMainStop(status) : onThreadStop(thread, status)) {
-            if (thread == m_pid) {
+        if (auto trap = thread == m_followed ? onFollowedStop(status) : onThreadStop(thread, status)) {
+            if (thread == m_followed) {
                 endResumption(*trap);
             }
             return *std::move(trap);
         }
     }
+}
+
+void Tracee::follow(int thread) {
+    std::erase_if(m_threadStops, [thread](const auto& stop) { return stop.first == thread; });
+    m_threads[m_followed] = std::exchange(m_hardware, m_threads[thread]);
+    m_threads.erase(thread);
+    m_followed = thread;
+    m_running = false;
+    m_counter.reset();
+    m_patches.setActive(std::exchange(m_lifted, 0), true);
+    ::ptrace(PTRACE_GETREGS, thread, nullptr, &m_registers);
+}
+
+Trap Tracee::followEnded() {
+    const auto [thread, kind] = m_ended.back();
+    m_ended.pop_back();
+    const std::uint64_t counted = m_counter ? m_counter->count() : 0;
+    follow(thread);
+    return {kind, m_registers.rip, {}, counted};
+}
+
+void Tracee::jumpTo(Address pc) {
+    m_registers.rip = pc;
+    ::ptrace(PTRACE_SETREGS, m_followed, nullptr, &m_registers);
 }
 
 void Tracee::endResumption(Trap& trap) {
@@ -201,18 +251,11 @@ void Tracee::endResumption(Trap& trap) {
     }
 }
 
-bool Tracee::isFatal(int signal) const {
-    if (signal == SIGSYS) { // the filter of a past process has caught a system call
-        return m_registers.orig_rax == SYS_tgkill && m_registers.rdx == SIGABRT;
-    }
-    return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGILL || signal == SIGABRT;
-}
-
-std::optional<Trap> Tracee::onMainStop(int status) {
-    ::ptrace(PTRACE_GETREGS, m_pid, nullptr, &m_registers);
+std::optional<Trap> Tracee::onFollowedStop(int status) {
+    ::ptrace(PTRACE_GETREGS, m_followed, nullptr, &m_registers);
     const int event = status >> 16;
     const int signal = event == 0 ? WSTOPSIG(status) : 0;
-    if (event == PTRACE_EVENT_EXIT || isFatal(signal)) {
+    if (event == PTRACE_EVENT_EXIT || isFatal(signal, m_registers)) {
         return Trap{Trap::Kind::Failure};
     }
     if (signal == SIGTRAP) {
@@ -225,19 +268,19 @@ std::optional<Trap> Tracee::onMainStop(int status) {
     if (signal == SIGSTOP && m_counter && m_counter->count() >= m_counted.count) {
         return Trap{Trap::Kind::Arrival};
     }
-    restartThread(m_request, m_pid, signal == SIGSTOP ? 0 : signal);
+    restartThread(m_request, m_followed, signal == SIGSTOP ? 0 : signal);
     return std::nullopt;
 }
 
 Trap Tracee::classifyTrap() {
-    if ((m_registers.eflags & kResumeFlag) != 0 || !stoppedByInt3(m_pid)) {
-        return {Trap::Kind::Arrival, 0, takeWrites(m_pid, m_hardware)};
+    if ((m_registers.eflags & kResumeFlag) != 0 || !stoppedByInt3(m_followed)) {
+        return {Trap::Kind::Arrival, 0, takeWrites(m_followed, m_hardware)};
     }
     if (!m_patches.has(m_registers.rip - 1)) {
         return {Trap::Kind::Library};
     }
     --m_registers.rip;
-    ::ptrace(PTRACE_SETREGS, m_pid, nullptr, &m_registers);
+    ::ptrace(PTRACE_SETREGS, m_followed, nullptr, &m_registers);
     return {Trap::Kind::Arrival};
 }
 
@@ -247,25 +290,40 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
         return std::nullopt;
     }
     const int signal = status >> 16 == 0 ? WSTOPSIG(status) : 0;
-    std::optional<Trap> trap;
-    if (signal == SIGTRAP) {
-        user_regs_struct own{};
-        ::ptrace(PTRACE_GETREGS, thread, nullptr, &own);
-        if (!stoppedByInt3(thread)) {
-            trap = {Trap::Kind::ThreadWrite, own.rip, takeWrites(thread, m_threads[thread])};
-        } else if (m_patches.has(--own.rip)) {
-            m_patches.setActive(m_sharedCode.emplace_back(own.rip), false);
-            ::ptrace(PTRACE_SETREGS, thread, nullptr, &own);
-        } else {
-            throw SearchError("has a thread that crashes or cannot be replayed");
-        }
+    std::vector<Trigger>& watches = m_threads[thread];
+    user_regs_struct own{};
+    ::ptrace(PTRACE_GETREGS, thread, nullptr, &own);
+    const bool wanted = m_wanted != 0 && own.fs_base == m_wanted;
+    if (wanted && signal == 0) {
+        follow(thread);
+        return Trap{Trap::Kind::Followed};
     }
-    if (m_threads[thread] != m_threadWatches) {
-        m_threads[thread] = m_threadWatches;
+    if (signal == SIGTRAP && !stoppedByInt3(thread)) {
+        std::vector<Trigger> hit = takeWrites(thread, watches);
+        if (const Trigger here = Trigger::code(own.rip);
+            (own.eflags & kResumeFlag) != 0 && std::ranges::count(watches, here) != 0) {
+            hit.push_back(here);
+        }
+        m_threadStops.emplace_back(thread, kInterrupted);
+        return Trap{Trap::Kind::OtherThread, own.rip, hit, 0, own.fs_base};
+    }
+    if (signal == SIGTRAP && m_patches.has(--own.rip)) {
+        m_patches.setActive(m_sharedCode.emplace_back(own.rip), false);
+        ::ptrace(PTRACE_SETREGS, thread, nullptr, &own);
+    } else if (signal == SIGTRAP || isFatal(signal, own)) {
+        m_ended.emplace_back(thread, signal == SIGTRAP ? Trap::Kind::Library : Trap::Kind::Failure);
+        m_threads.erase(thread);
+        return std::nullopt;
+    }
+    if (watches != m_threadWatches) {
+        watches = m_threadWatches;
         setDebugRegisters(thread, m_threadWatches);
     }
-    restartThread(PTRACE_CONT, thread, signal == SIGTRAP || signal == SIGSTOP ? 0 : signal);
-    return trap;
+    if (wanted) {
+        restartThread(PTRACE_INTERRUPT, thread);
+    }
+    restartThread(PTRACE_CONT, thread, (signal & 0x7f) == SIGTRAP || signal == SIGSTOP ? 0 : signal);
+    return std::nullopt;
 }
 
 } // namespace stopline::seek

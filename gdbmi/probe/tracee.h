@@ -18,12 +18,14 @@ struct Trap {
         CallEntry, ///< of a system call, as the next one
         CallExit,
         Failure,     ///< at a fatal signal, or about to exit
-        ThreadWrite, ///< another thread has written to watched memory; the main thread still runs
+        OtherThread, ///< has hit the triggers in `written`, and waits; the followed thread still runs
+        Followed,    ///< the thread of Resumption::follow is followed now
     };
     Kind kind = Kind::Arrival;
     Address pc = 0;
     std::vector<Trigger> written = {};
     std::uint64_t counted = 0; ///< occurrences of Resumption::counted before this stop
+    Address thread = 0;        ///< the pointer of the other thread
 };
 
 struct Resumption {
@@ -31,9 +33,13 @@ struct Resumption {
     bool systemCalls = false;
     /// May pass up to `count` times without a stop.
     std::optional<Hop> counted = {};
+    Address othersCode = 0; ///< a breakpoint for the other threads, which also get the watchpoints
+    Address follow = 0;     ///< the pointer of the thread to follow, as soon as it exists
+    bool awaitsEnd = false; ///< the crash or library trap of any thread is the destination
 };
 
-/// A process under ptrace. Only its main thread stops for the caller.
+/// A process under ptrace. One thread, at first the main one, is followed and stops for the caller. A thread
+/// that crashes or traps in the library becomes that thread.
 class Tracee {
   public:
     /// The process goes on running until run(). `tick` is called while waiting, and may throw.
@@ -44,7 +50,11 @@ class Tracee {
     Tracee& operator=(const Tracee&) = delete;
 
     Trap run(const Resumption& how);
-    void signalAllThreads(int signal) const;
+    /// After Trap::Kind::OtherThread.
+    void followOther() { follow(m_threadStops.back().first); }
+    void jumpTo(Address pc);
+    /// Those that have crashed or trapped run the handler too.
+    void signalAllThreads(int signal);
     /// Leaves the process stopped, for gdb.
     void release();
 
@@ -54,7 +64,8 @@ class Tracee {
     [[nodiscard]] const user_regs_struct& registers() const { return m_registers; }
     /// rax to r15, and rip.
     [[nodiscard]] std::array<std::uint64_t, 17> dwarfRegisters() const;
-    [[nodiscard]] bool hasThreads() const { return !m_threads.empty(); }
+    [[nodiscard]] bool hasThreads() const { return !m_threads.empty() || !m_ended.empty(); }
+    [[nodiscard]] bool followsWorker() const { return m_followed != m_pid; }
     /// Patches that were removed because other threads hit them.
     [[nodiscard]] const std::vector<Address>& sharedCode() const { return m_sharedCode; }
     /// Traces the threads that exist by now. Later ones are traced automatically.
@@ -63,13 +74,16 @@ class Tracee {
   private:
     void resume(const Resumption& how);
     void setHardware(const std::vector<Trigger>& triggers);
-    std::optional<Trap> onMainStop(int status);
+    std::optional<Trap> onFollowedStop(int status);
+    /// `thread` is stopped, and the followed one runs.
+    void follow(int thread);
+    Trap followEnded();
     std::optional<Trap> onThreadStop(int thread, int status);
     [[nodiscard]] Trap classifyTrap();
-    [[nodiscard]] bool isFatal(int signal) const;
     void endResumption(Trap& trap);
 
     int m_pid;
+    int m_followed = m_pid;
     std::function<void()> m_tick;
     ProcessMemory m_memory;
     CodePatches m_patches{m_memory};
@@ -79,11 +93,13 @@ class Tracee {
     std::map<int, std::vector<Trigger>> m_threads;  ///< the others, with their debug registers
     std::vector<std::pair<int, int>> m_threadStops; ///< thread and wait status, not handled yet
     std::vector<Address> m_sharedCode;
+    std::vector<std::pair<int, Trap::Kind>> m_ended; ///< other threads that cannot go on
     bool m_running = true;
     bool m_gone = false;
     bool m_canCount = true;
     // Of the resumption in progress.
     int m_request;
+    Address m_wanted = 0; ///< Resumption::follow
     Address m_lifted = 0; ///< a patch that is out of the way
     Hop m_counted;
     std::optional<KernelCounter> m_counter;

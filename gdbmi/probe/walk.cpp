@@ -70,8 +70,18 @@ Resumption Walk::plan() const {
         }
     };
     std::ranges::for_each(m_observed.others, add);
+    how.othersCode = m_observed.othersCode;
     if (inSegment()) {
-        add(m_hops.front().trigger);
+        const Trigger& goal = m_hops.front().trigger;
+        how.awaitsEnd = goal.kind == Trigger::Kind::End;
+        if (goal.kind == Trigger::Kind::Thread) {
+            how.follow = goal.address;
+        } else {
+            add(sharedGoal().value_or(goal));
+        }
+        if (how.follow != 0 || sharedGoal()) {
+            return how; // the kernel counts for one thread
+        }
     }
     const Trigger& hot = m_streak.trigger;
     const std::uint64_t left = isGoal(hot) ? m_hops.front().count : UINT64_MAX;
@@ -99,7 +109,10 @@ void Walk::advance() {
     replay.probe.afterCalls = m_segment;
     replay.probe.beforeCall =
         (how.counted ? m_base.passed.calls : m_segment) + 1; // counts end with their segment
-    const Trap trap = m_probe.run(how);
+    const std::optional<Trigger> shared = sharedGoal();
+    const std::string old = shared ? m_probe.memory().read(shared->address, shared->size) : std::string();
+    const Trap trap =
+        how.follow == m_probe.registers().fs_base ? Trap{Trap::Kind::Followed} : m_probe.run(how);
     if (trap.counted > 0) {
         occurred({m_streak.trigger}, trap.counted);
         for (Hit& hit : m_hits) {
@@ -114,12 +127,17 @@ void Walk::advance() {
         onLibraryTrap();
     } else if (trap.kind == Trap::Kind::Failure) {
         onSegmentEnd();
-    } else if (const bool thread = trap.kind == Trap::Kind::ThreadWrite;
+    } else if (trap.kind == Trap::Kind::Followed) {
+        occurred({m_hops.front().trigger}, 1);
+    } else if (shared && std::ranges::count(trap.written, *shared) != 0) {
+        onSharedWrite(trap, old);
+    } else if (const bool thread = trap.kind == Trap::Kind::OtherThread;
                thread || replay.inCall.load() != 0) {
         for (const Trigger& trigger : trap.written) {
-            if (observes(trigger)) {
+            if (trigger.kind == Trigger::Kind::Code ? trigger.address == m_observed.othersCode
+                                                    : observes(trigger)) {
                 m_hits.push_back({trigger, thread ? m_base : Position::on(Moment::endOf(m_base.at.calls)),
-                                  !thread, thread ? trap.pc : 0});
+                                  !thread, thread ? trap.pc : 0, false, trap.thread});
             }
         }
     } else if (trap.kind == Trap::Kind::Arrival) {
@@ -130,6 +148,32 @@ void Walk::advance() {
                trap.kind == Trap::Kind::CallEntry && (call == SYS_write || call == SYS_writev)) {
         occurred({{Trigger::Kind::Output, m_probe.registers().rdi, 0, 0}}, 1);
     }
+}
+
+std::optional<Trigger> Walk::sharedGoal() const {
+    const Trigger goal = inSegment() && !m_hops.empty() ? m_hops.front().trigger : Trigger();
+    if (goal.kind != Trigger::Kind::SharedWrite && goal.kind != Trigger::Kind::Store) {
+        return std::nullopt;
+    }
+    return Trigger{Trigger::Kind::Write, goal.address, goal.size, goal.lineage};
+}
+
+void Walk::onSharedWrite(const Trap& trap, const std::string& old) {
+    const Trigger goal = m_hops.front().trigger;
+    if (trap.kind == Trap::Kind::OtherThread) {
+        m_probe.tracee().followOther();
+    }
+    std::vector<Trigger> triggers{goal};
+    // A watchpoint fires after its instruction, so the store is taken back. Racing threads can make another
+    // instruction the writer.
+    constexpr Address kLongestInstruction = 15;
+    if (goal.kind == Trigger::Kind::SharedWrite) {
+        triggers.insert(triggers.end(), trap.written.begin(), trap.written.end());
+    } else if (trap.pc - goal.instruction <= kLongestInstruction &&
+               m_probe.memory().write(goal.address, old)) {
+        m_probe.tracee().jumpTo(goal.instruction);
+    }
+    occurred(triggers, 1);
 }
 
 void Walk::onLibraryTrap() {

@@ -22,6 +22,7 @@ struct Hit {
     bool inCall = false;  ///< a replayed call wrote; the position is its entry
     Address threadPc = 0; ///< another thread wrote; the position is some earlier one
     bool skimmed = false; ///< the probe may have left the position
+    Address thread = 0;   ///< the pointer of that other thread
 };
 
 struct Observed {
@@ -29,6 +30,7 @@ struct Observed {
     std::vector<Trigger> others = {};
     /// Of many equal hits in a row, only the last need be reported. The probe may have left it by then.
     bool skims = false;
+    Address othersCode = 0; ///< observed in all threads but the followed one
 };
 
 /// Runs a probe to a moment, and reports the observed triggers on the way. Code counts at the start but not
@@ -52,6 +54,10 @@ class Walk {
     [[nodiscard]] Resumption plan() const;
     void promoteHotCode();
     void advance();
+    /// The watchpoint that the next hop needs, if any thread can take that hop.
+    [[nodiscard]] std::optional<Trigger> sharedGoal() const;
+    /// `old` is the memory before the write.
+    void onSharedWrite(const Trap& trap, const std::string& old);
     void onLibraryTrap();
     void onSegmentEnd();
     void occurred(const std::vector<Trigger>& triggers, std::uint64_t times);

@@ -1,9 +1,10 @@
 #include "gdbmi/seeker/breakpoint_search.h"
 
-#include "gdbmi/seeker/gdb_helper.h"
 #include "gdbmi/seeker/stop_resolver.h"
+#include "gdbmi/seeker/thread_search.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace stopline::seek {
 
@@ -11,8 +12,8 @@ namespace {
 
 class BreakpointSearch {
   public:
-    BreakpointSearch(Inquiry& inquiry, const HistorySearch& search, const std::string& gdb)
-        : m_inquiry(inquiry), m_search(search), m_gdb(gdb) {}
+    BreakpointSearch(Inquiry& inquiry, const HistorySearch& search)
+        : m_inquiry(inquiry), m_search(search), m_threads(inquiry, search) {}
 
     void add(const Site& site, Probe& probe) {
         if (site.size == 0) {
@@ -36,14 +37,21 @@ class BreakpointSearch {
     }
 
     void run(const Moment& from, Answer& answer) {
+        Moment searched = from; // for the hits of other threads
         for (Window window : m_search.windowsBefore(from)) {
             carryInto(window);
-            std::optional<Found> found = has(false) ? m_search.lastIn(window, wanted(false)) : std::nullopt;
+            std::optional<Found> found = has(false) ? m_threads.lastIn(window, wanted(false)) : std::nullopt;
+            const Moment start = window.from.at;
             if (found) {
                 window.from = found->hit.position;
+                window.from.passed = window.from.passed.leadsTo(window.to) ? window.from.passed
+                                                                           : Moment{found->moment().calls};
             }
             if (auto later = has(true) ? lastConditional(window) : std::nullopt) {
                 found = std::move(later);
+            }
+            if (m_inquiry.sawThreads && (found || start.hops.empty())) {
+                addOtherThreads(start.calls, std::exchange(searched, start), from, found);
             }
             if (found) {
                 answer.site = entryOf(found->hit).site->id;
@@ -109,27 +117,24 @@ class BreakpointSearch {
 
     /// Counts the hits, has gdb find the last one whose condition holds, and goes to that one.
     [[nodiscard]] std::optional<Found> lastConditional(const Window& window) const {
-        std::uint64_t hits = 0;
-        m_search.forEach(window, wanted(true), [&](const Hit& hit, Probe&) {
-            hits += hit.threadPc == 0 ? 1 : 0;
+        ThreadCounts counts;
+        m_search.forEach(window, wanted(true), [&](const Hit& hit, Probe& probe) {
+            if (hit.threadPc == 0) {
+                ++counts[probe.registers().fs_base];
+            } else {
+                m_inquiry.doubts.insert("has writes by other threads, at which the condition of watchpoint " +
+                                        std::to_string(entryOf(hit).site->id) + " was not evaluated");
+            }
             return true;
         });
-        if (hits == 0) {
-            return std::nullopt;
-        }
-        std::string arguments = "[" + std::to_string(hits);
+        std::string sites;
         for (const Entry& entry : m_entries) {
-            if (!entry.site->rule.empty()) {
-                arguments += ",[" + std::to_string(entry.trigger.address) + "," +
-                             std::to_string(entry.trigger.size) + "," + entry.site->rule + "]";
-            }
+            sites += entry.site->rule.empty() ? "" : siteArgument(entry.trigger, *entry.site);
         }
-        hits = callGdbHelper(m_inquiry, m_gdb, *m_search.replays().reach(window.from.at), "reverse.last_hit",
-                             arguments + "]");
         std::optional<Found> found;
-        if (hits > 0) {
+        if (auto last = counts.empty() ? std::nullopt : m_threads.lastThatHolds(window, counts, sites)) {
             m_search.forEach(window, wanted(true), [&](const Hit& hit, Probe& probe) {
-                if (hit.threadPc == 0 && --hits == 0) {
+                if (hit.threadPc == 0 && probe.registers().fs_base == last->first && --last->second == 0) {
                     found = m_search.describe(hit, probe);
                 }
                 return !found;
@@ -138,7 +143,36 @@ class BreakpointSearch {
         return found;
     }
 
+    /// Replaces `found` by a later hit of another thread. Threads in one function run side by side, and the
+    /// followed one is preferred there, so that repeated searches make progress.
+    void addOtherThreads(std::uint64_t segment, const Moment& to, const Moment& from,
+                         std::optional<Found>& found) const {
+        for (const Entry& entry : m_entries) {
+            const Function* function =
+                entry.site->size == 0 ? m_search.image().functionAt(entry.site->address) : nullptr;
+            if (function == nullptr) {
+                continue;
+            }
+            const std::uint64_t first =
+                !found ? segment
+                       : found->moment().calls +
+                             (found->hit.trigger == entry.trigger && entry.site->rule.empty() ? 1 : 0);
+            if (first > to.calls || Moment{first} == to ||
+                (to == from && first == to.calls && !to.endsWith(Trigger::Kind::End) &&
+                 std::ranges::count(m_search.at(from).stack, function, &StackFrame::function) != 0)) {
+                continue;
+            }
+            if (auto other = m_threads.lastByOthers(first, to, *entry.site);
+                other && (!found || m_threads.follows(*other, found->moment()))) {
+                found = std::move(other);
+            }
+        }
+    }
+
     [[nodiscard]] Found beforeChange(const Found& write) const {
+        if (write.moment().endsWith(Trigger::Kind::Store)) {
+            return write;
+        }
         const StackFrame* frame = authorFrame(write.stack);
         if (write.hit.threadPc != 0 || frame == nullptr) {
             throw SearchError("had its watched memory changed outside the lines of its main thread, by " +
@@ -150,16 +184,16 @@ class BreakpointSearch {
 
     Inquiry& m_inquiry;
     const HistorySearch& m_search;
-    const std::string& m_gdb;
+    ThreadSearch m_threads;
     std::vector<Entry> m_entries;
     std::size_t m_watches = 0;
 };
 
 } // namespace
 
-void findLastHit(Inquiry& inquiry, const HistorySearch& search, const std::string& gdb, const Moment& from,
+void findLastHit(Inquiry& inquiry, const HistorySearch& search, const Moment& from,
                  const std::vector<Site>& sites, Answer& answer) {
-    BreakpointSearch hits(inquiry, search, gdb);
+    BreakpointSearch hits(inquiry, search);
     for (const auto probe = search.replays().reach(from); const Site& site : sites) {
         hits.add(site, *probe);
     }

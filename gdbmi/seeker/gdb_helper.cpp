@@ -62,7 +62,7 @@ class ChildProgram {
 
 } // namespace
 
-std::uint64_t callGdbHelper(Inquiry& inquiry, const std::string& gdb, Probe& probe, const std::string& name,
+std::uint64_t callGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name,
                             const std::string& arguments) {
     constexpr std::string_view kReply = "stopline-reply [";
     constexpr std::string_view kDigits = "0123456789abcdef";
@@ -70,12 +70,11 @@ std::uint64_t callGdbHelper(Inquiry& inquiry, const std::string& gdb, Probe& pro
     for (const unsigned char byte : arguments) {
         command += {kDigits[byte / 16], kDigits[byte % 16]};
     }
-    probe.replay().probe.beforeCall = 0;
     probe.replay().probe.afterCalls = UINT64_MAX;
     probe.tracee().release();
     const std::string script =
         std::filesystem::read_symlink("/proc/self/exe").replace_filename("stopline_init.py");
-    const ChildProgram child({gdb, "--nx", "--batch", "-iex", "set auto-load no", "-iex",
+    const ChildProgram child({inquiry.gdb, "--nx", "--batch", "-iex", "set auto-load no", "-iex",
                               "set auto-solib-add off", "-iex", "set debug-file-directory /nonexistent",
                               "-ix", script, "-p", std::to_string(probe.tracee().pid()), "-ex", command});
     const std::string output = child.readAll(inquiry.tick);

@@ -50,11 +50,19 @@ class FilteredWalk {
 std::vector<Window> HistorySearch::windowsBefore(const Moment& moment) const {
     std::vector<Window> windows;
     Moment to = moment;
-    const auto extend = [&](const Moment& from) {
+    const auto add = [&](const Moment& from) {
         if (from != to && from.leadsTo(to)) {
             windows.push_back({Position::on(from), to});
             to = from;
         }
+    };
+    const auto extend = [&](const Moment& from) {
+        for (const Moment& assignment : m_replays.assignments()) {
+            if (from.leadsTo(assignment)) {
+                add(assignment);
+            }
+        }
+        add(from);
     };
     for (const std::uint64_t occurrences : {1UL, 16UL, UINT64_MAX}) {
         extend(moment.back(occurrences));

@@ -2,6 +2,7 @@
 
 #include "gdbmi/probe/relocation.h"
 #include "gdbmi/seeker/stop_resolver.h"
+#include "gdbmi/seeker/thread_search.h"
 #include "gdbmi/seeker/window_search.h"
 
 #include <algorithm>
@@ -103,7 +104,7 @@ std::optional<Found> OriginSearch::lastWrite() {
                 ", where its heap block is not found; it is probably unset since its allocation");
         }
         m_address = wanted.observed.others.front().address;
-        if (auto found = m_search.lastIn(window, wanted)) {
+        if (auto found = ThreadSearch(m_inquiry, m_search).lastIn(window, wanted)) {
             return found;
         }
     }
@@ -129,6 +130,13 @@ bool OriginSearch::followOnce() {
         add(Link::Kind::Unset, spotOf(*write));
         return false;
     }
+    if (write->moment().endsWith(Trigger::Kind::Store)) {
+        const StackFrame& top = write->stack.front();
+        const bool own = authorFrame(write->stack) == &top;
+        add(own ? Link::Kind::Assigned : Link::Kind::Produced, spotOf(*write),
+            own ? "" : m_search.image().nameAt(top.pc));
+        return false;
+    }
     if (const Address pc = write->hit.threadPc; pc != 0) {
         add(Link::Kind::Thread,
             spotOf({{}, {{0, pc - 1, 0, m_search.image().functionAt(pc - 1)}}, write->event}));
@@ -141,7 +149,7 @@ bool OriginSearch::followOnce() {
     if (probe->memory().read(m_address, m_value.size()) != m_value) {
         // A pointer can differ between checkpoints, and a wide value can be stored in parts.
         m_inquiry.doubts.insert("wrote another value at the last write that was found; a system call such as "
-                                "read may have replaced it");
+                                "read, or an assignment of yours, may have replaced it");
         m_value = probe->memory().read(m_address, m_value.size());
     }
     const StackFrame* frame = authorFrame(write->stack);

@@ -6,6 +6,7 @@
 #include "gdbmi/seeker/output_search.h"
 #include "gdbmi/seeker/reverse_stepper.h"
 #include "gdbmi/seeker/stop_resolver.h"
+#include "gdbmi/seeker/thread_search.h"
 
 namespace stopline::seek {
 
@@ -43,18 +44,19 @@ void Seeker::perform(const Query& query, Answer& result) {
         m_image.readLines(newest, query.libraries, m_inquiry.tick);
     }
     const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.trail); };
+    const auto ownStop = [&] { return ThreadSearch(m_inquiry, m_search).inOwnThread(stop()); };
     switch (query.kind) {
     case Kind::Step:
-        result.spot = spotOf(ReverseStepper(m_search).step(stop()));
+        result.spot = spotOf(ReverseStepper(m_search).step(ownStop()));
         break;
     case Kind::Next:
-        result.spot = spotOf(ReverseStepper(m_search).next(stop()));
+        result.spot = spotOf(ReverseStepper(m_search).next(ownStop()));
         break;
     case Kind::Finish:
-        result.spot = spotOf(ReverseStepper(m_search).finish(stop()));
+        result.spot = spotOf(ReverseStepper(m_search).finish(ownStop()));
         break;
     case Kind::Continue:
-        findLastHit(m_inquiry, m_search, m_gdb, stop(), query.sites, result);
+        findLastHit(m_inquiry, m_search, stop(), query.sites, result);
         break;
     case Kind::Origin:
     case Kind::SentOrigin:

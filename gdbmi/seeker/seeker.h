@@ -7,7 +7,7 @@ namespace stopline::seek {
 /// Answers the queries about one rank. It keeps line tables and snapshots from one to the next.
 class Seeker {
   public:
-    Seeker(Inquiry& inquiry, std::string gdb) : m_inquiry(inquiry), m_gdb(std::move(gdb)) {}
+    explicit Seeker(Inquiry& inquiry) : m_inquiry(inquiry) {}
 
     Answer answer(const Query& query);
     bool trimSnapshots(std::uint64_t bytes) { return m_replays.trimSnapshots(bytes); }
@@ -17,7 +17,6 @@ class Seeker {
     [[nodiscard]] Address translate(Address address, int from, int to);
 
     Inquiry& m_inquiry;
-    std::string m_gdb;
     Replays m_replays{m_inquiry};
     ProgramImage m_image;
     HistorySearch m_search{m_replays, m_image};

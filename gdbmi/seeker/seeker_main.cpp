@@ -80,7 +80,8 @@ void awaitQuery(seek::Seeker& seeker, const trace::DataControl& control) {
 void serve(trace::DataControl& control, const char* gdb) {
     seek::Inquiry inquiry{control};
     inquiry.tick = [&inquiry] { reportProgress(inquiry); };
-    seek::Seeker seeker(inquiry, gdb);
+    inquiry.gdb = gdb;
+    seek::Seeker seeker(inquiry);
     agent::FrameReader reader;
     while (true) {
         awaitQuery(seeker, control);

@@ -1,6 +1,7 @@
 #include "gdbmi/seeker/stop_resolver.h"
 
 #include "gdbmi/probe/relocation.h"
+#include "gdbmi/seeker/thread_search.h"
 
 #include <algorithm>
 #include <cstring>
@@ -75,6 +76,11 @@ class StopResolver {
                 return std::nullopt;
             }
             moment = *next;
+            if (clue.assignedStop != 0 &&
+                m_search.replays().addAssignment(moment, *probe, clue.assignedStop)) {
+                probe.reset();
+                m_inquiry.doubts.erase(trace::kLacksAssignment);
+            }
         }
         return moment;
     }
@@ -202,6 +208,11 @@ Moment resolveStop(Inquiry& inquiry, const HistorySearch& search, const Trail& t
     StopResolver resolver(inquiry, search);
     if (trail.crashed) {
         resolver.checkCrash(trail);
+    }
+    if (!trail.clues.empty() && trail.state.pc != 0 && (trail.thread != 0 || changesThread(trail.known))) {
+        Trail own = trail;
+        own.known = trail.thread != 0 ? inThread(trail.known.calls, trail.thread) : Moment{trail.known.calls};
+        return resolver.matchState(own);
     }
     const auto moment = trail.broken ? std::nullopt : resolver.followClues(trail);
     if (!moment && trail.state.pc == 0) {

@@ -67,8 +67,8 @@ const std::vector<AssignmentLog::Assignment>& AssignmentLog::shown() const {
 }
 
 void AssignmentLog::noteStop(RankId rank, const Target& target, bool byRewind) {
-    if (RankProcess* past = m_pasts.process(rank); byRewind && past != nullptr && target.stop != 0) {
-        repeatInCall(past, target.stop);
+    if (RankProcess* past = m_pasts.process(rank); byRewind && past != nullptr) {
+        repeatInCall(past, target.place.event.value());
     }
     Route& route = m_routes[rank];
     if (byRewind || route.event != target.place.event) {
@@ -119,14 +119,16 @@ void AssignmentLog::add(const RankProcess& rank, const QString& expression, int 
 }
 
 /// A stop inside a call has no checkpoint of its own, so a past process arrives there without the assignment.
-void AssignmentLog::repeatInCall(RankProcess* past, quint64 stop) {
+void AssignmentLog::repeatInCall(RankProcess* past, quint64 event) {
     std::vector<Assignment> here;
     for (const Assignment& one : shown()) {
-        if (one.stop == stop && !(one.inPast && one.madeInJob == m_job)) {
+        if (one.route.event.value() == event && one.route.stops.empty() && one.route.repeatable &&
+            !(one.inPast && one.madeInJob == m_job)) {
             here.emplace_back(one).route = {};
         }
     }
-    if (past->link()->status().replay.way == agent::PastWay::Call && !here.empty() &&
+    const bool atBegin = event % 2 == 1; // at the end of the call, the checkpoint has the assignment
+    if (!here.empty() && past->link()->status().inHold && atBegin &&
         std::exchange(m_repeatedIn[past->rank()], past) != past) {
         install(past, here);
     }

@@ -34,7 +34,7 @@ void StopHandler::onArrived(RankProcess* rank) {
         }
         if (m_rewind.moving()) {
             m_rewind.active()->arrived(guarded);
-        } else {
+        } else if (!guarded->view().past) { // that one is released once gdb has joined it
             guarded->release();
         }
     });

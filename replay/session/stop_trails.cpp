@@ -160,16 +160,10 @@ void StopTrails::trailOf(RankProcess* rank, const ResultHandler<seek::Trail>& ha
     const auto found = m_current.find(rank->rank());
     if (found == m_current.end()) {
         handler(Error{ErrorCode::Unavailable, rankSentence(rank->rank(), "has not run yet")});
-    } else if (rank->thread() != 1 || rank->lastStop().threadId > 1) {
-        handler(Error{
-            ErrorCode::Unavailable,
-            rankSentence(
-                rank->rank(),
-                "is stopped in another thread than its main one, and the order of threads is not recorded")});
     } else if (found->second->clue.pc == 0 && !found->second->crashed) {
         handler(trailTo(*found->second));
     } else { // the answers for the clue come first
-        mi::callHelper(*rank->gdb(), {1, 0}, "reverse.state", {},
+        mi::callHelper(*rank->gdb(), {std::max(rank->lastStop().threadId, 1), 0}, "reverse.state", {},
                        [stops = m_stops, stop = found->second, pc = rank->stopAddress(),
                         handler](const Result<QJsonValue>& state) {
                            constexpr std::size_t kStackPointer = 7;
@@ -183,6 +177,7 @@ void StopTrails::trailOf(RankProcess* rank, const ResultHandler<seek::Trail>& ha
                            }
                            trail.state = {pc, trail.registers.at(kStackPointer)};
                            appendCells(trail.state.cells, state.value()[u"cells"]);
+                           trail.thread = quint64(state.value()[u"thread"].toInteger());
                            handler(trail);
                        });
     }

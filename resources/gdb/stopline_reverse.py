@@ -1,7 +1,7 @@
 """What the seeker needs from gdb: the state at a stop, addresses of breakpoints, and their conditions."""
 import contextlib
 import re
-from typing import Any, Dict, List
+from typing import Any, Dict, Iterator, List
 
 import gdb  # type: ignore
 
@@ -14,6 +14,18 @@ _REGISTERS = ["rax", "rdx", "rcx", "rbx", "rsi", "rdi", "rbp", "rsp"] + [f"r{num
 _MOST_CELLS = 32
 
 
+def _thread_pointer() -> int:
+    return int(gdb.newest_frame().read_register("fs_base"))
+
+
+def store_before(function: int, after: int) -> int:
+    """The address of the instruction that ends at `after`, or 0 unless it changes only memory and flags."""
+    last = gdb.newest_frame().architecture().disassemble(function, after - 1)[-1]
+    gdb.execute("kill", to_string=True)
+    plain = re.match(r"v?(?:mask)?mov|v?p?extr|add|sub|inc|dec|and|or|xor|set", last["asm"])
+    return last["addr"] if plain and "%es:" not in last["asm"] and last["addr"] + last["length"] == after else 0
+
+
 def state() -> Dict[str, Any]:
     """The registers, and the scalars of the innermost frame."""
     frame = gdb.newest_frame()
@@ -22,6 +34,7 @@ def state() -> Dict[str, Any]:
         with contextlib.suppress(gdb.error, ValueError):
             cells.append(cell_of(symbol.name, symbol.value(frame)))
     return {"registers": [f"{int(frame.read_register(name)) % 2 ** 64:x}" for name in _REGISTERS],
+            "thread": _thread_pointer() if gdb.selected_thread().num != 1 else 0,
             "cells": cells[:_MOST_CELLS]}
 
 
@@ -52,20 +65,25 @@ def sites(number: int) -> Dict[str, Any]:
 
 
 class _Tally:
-    """Counts the hits of the main thread, and remembers the last one at which a rule held."""
+    """Counts the hits of some threads, and remembers the last one at which a rule held."""
 
-    def __init__(self, total: int) -> None:
-        self.total, self.seen, self.last = total, 0, 0
+    def __init__(self, totals: List[List[int]]) -> None:
+        self.numbers: Dict[int, Iterator[int]] = {}
+        self.total, self.seen, self.last = 0, 0, 0
+        for thread, count in totals:
+            self.numbers[thread] = iter(range(self.total + 1, self.total + count + 1))
+            self.total += count
 
     def hit(self, rules: List[Dict[str, Any]]) -> bool:
-        if gdb.selected_thread().num == 1 and self.seen < self.total:
+        number = next(self.numbers.get(_thread_pointer(), iter(())), 0)
+        if number:
             self.seen += 1
             for rule in rules:
                 stopline_breakpoints.define(0, rule)
                 with contextlib.suppress(gdb.GdbError):  # as going forward, a condition that fails stops
                     if not stopline_breakpoints.hit(0, *rule["masks"]):
                         continue
-                self.last = self.seen
+                self.last = number
         return self.seen == self.total
 
 
@@ -79,9 +97,12 @@ class _Site(gdb.Breakpoint):  # type: ignore
         return self.tally.hit(self.rules)
 
 
-def last_hit(total: int, *entries: Any) -> int:
-    """Runs a probe through `total` hits. Returns the number of the last one whose rule held, or 0."""
-    tally = _Tally(total)
+def last_hit(totals: List[List[int]], *entries: Any) -> int:
+    """Runs a probe through some hits of each thread, which are numbered one thread after the other.
+
+    Returns the number of the last one whose rule held, or 0. A number beyond all hits means that some did not come.
+    """
+    tally = _Tally(totals)
     rules: Dict[Any, List[Dict[str, Any]]] = {}
     for address, size, rule in entries:
         rules.setdefault((address, size), []).append(rule)
@@ -93,10 +114,12 @@ def last_hit(total: int, *entries: Any) -> int:
     for (address, size), own in rules.items():
         _Site(address, size, tally, own)
     gdb.execute("set language auto", to_string=True)
+    for thread in gdb.selected_inferior().threads():  # gdb steps over a breakpoint in the selected thread
+        thread.switch()
+        if _thread_pointer() == totals[0][0]:
+            break
     here = rules.get((gdb.newest_frame().pc(), 0))
     if here is None or not tally.hit(here):
         gdb.execute("continue", to_string=True)
     gdb.execute("kill", to_string=True)
-    if tally.seen != total:
-        raise ValueError("The replay took another path.")
-    return tally.last
+    return tally.last if tally.seen == tally.total else tally.total + 1

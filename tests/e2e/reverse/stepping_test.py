@@ -149,17 +149,17 @@ class Tests(ReverseCase):
         self.assertRegex(output, r"Reverse step: searching rank 0 at event \d+, \d+ hits")
 
     def test_threads(self) -> None:
-        output = self.debug(f"""break {at('LAST')}; run; wait; origin cells[90]; {stands('LAST')}
+        output = self.debug(f"""break {at('LAST')}; run; wait; origin cells[90]; {stands('PARALLEL', i=90)}; present
             origin cells[10]; {stands('PARALLEL', i=10)}; reverse-step; {stands('PARALLEL', i=0)}; present
             reverse-next; {stands('FLUSH')}""", "loops_c threads 100", exact=False)
-        self.assertIn(f"{at('PARALLEL')}  -90  assigned by another thread", output)
+        self.assertIn(f"{at('PARALLEL')}  -90  assigned to cells[i]", output)
         self.assertIn("may not be exact: rank 0 has several threads", output)
 
     def test_refusals(self) -> None:
         output = self.debug(f"""-reverse-step; start; -reverse-step; -reverse-finish; -reverse-continue
             runto {at('EARLY')}; break {at('LAST')}; -reverse-continue; -origin nothing; -origin length + 1
             -origin sum++; -operand; -visit 3; -payload 0 999; -payload 0 1; -goto-output none; {stands('EARLY')}
-            print sum = 1; -reverse-step""", "loops_c plain 100", exact=False)
+            reverse-step; print sum = 1; -reverse-step""", "loops_c plain 100", exact=False)
         reasons = ["there is no job", "has no earlier line", "outermost function", "has no breakpoint",
                    "has no earlier hit", 'No symbol "nothing"', "is not in memory", "would change the program",
                    "no value is being followed", "has no link 3", "has no event 999", "no data has been sent",

@@ -99,6 +99,10 @@ bool ReplayLayer::concernsAbort() {
         for (const timespec pause{0, 1'000'000}; m_replay->calls.load() < m_replay->end.calls;) {
             kernel(SYS_nanosleep, &pause, 0);
         }
+        if (!isProbe()) {
+            rank.header->eventCount.store(m_state.event + 1);
+            holdIfWanted(m_state.event + 1);
+        }
         m_replayer.end(PastEnd::Present, "calls MPI_Abort");
     }
     return false;
