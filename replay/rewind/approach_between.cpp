@@ -16,6 +16,11 @@ void Approach::runOnFrom(const std::vector<RankProcess*>& ranks) {
     }
     for (RankProcess* rank : ranks) {
         of(rank).process = rank;
+        if (targetOf(rank->rank()).runOn.kind == RunOn::Kind::Signal) {
+            of(rank).leg = Leg::Failing;
+            stopped(rank);
+            continue;
+        }
         targetOf(rank->rank()).runOn.kind == RunOn::Kind::Start ? runToMain(rank) : runOn(rank);
     }
     finishIfDone();

@@ -26,6 +26,9 @@ Relation relationOf(const Target& target, const RankProcess& live, const Target&
     if (target.stop != 0 && target.stop == present.stop) {
         return Relation::Present;
     }
+    if (kind == Kind::Signal && live.ended()) {
+        return Relation::Behind;
+    }
     if (kind == Kind::Signal || kind == Kind::Abort) {
         return stoppedByFailure(view) ? Relation::Present : Relation::Ahead;
     }
@@ -47,7 +50,9 @@ bool needsItsCheckpoint(const Target& target) {
 QString whyNoCheckpoint(const RankProcess& live, const Target& target) {
     const agent::RewindState& state = live.link()->rewindState();
     const QString rank = QStringLiteral("rank %1 ").arg(rankText(live.rank()));
-    if (target.runOn.kind == RunOn::Kind::Signal || target.runOn.kind == RunOn::Kind::Abort) {
+    // A replay repeats a crash in the program's own code.
+    if ((target.runOn.kind == RunOn::Kind::Signal && target.place.inside) ||
+        target.runOn.kind == RunOn::Kind::Abort) {
         return rank + QObject::tr("has to fail again");
     }
     if (needsItsCheckpoint(target)) {
@@ -85,6 +90,11 @@ RankArrival CheckpointRewinder::presentOf(const RankProcess& live, const RewindR
         return *present;
     }
     const Target& last = request.from[std::size_t(live.rank().value())];
+    if (live.view().phase == RankPhase::Exited && last.runOn.kind != RunOn::Kind::Exit) {
+        RankArrival exit = unrememberedStop(live); // its last events are still being read
+        exit.target.runOn.kind = RunOn::Kind::Exit;
+        return exit;
+    }
     const bool known = (live.stopped() || live.ended()) && last.place == live.view().place;
     return known ? RankArrival{last, true, last.runOn.ordinal} : unrememberedStop(live);
 }
@@ -125,6 +135,7 @@ void CheckpointRewinder::start(const RewindRequest& request) {
     m_request = request;
     m_note.clear();
     m_cancelled = false;
+    m_advanced = false;
     m_states.assign(request.to.size(), {});
     enter(Stage::Pausing);
     emit started();
@@ -185,6 +196,7 @@ void CheckpointRewinder::advance() {
         return;
     }
     enter(Stage::Advancing);
+    m_advanced = true;
     m_forward.start(forward);
 }
 
@@ -331,7 +343,8 @@ void CheckpointRewinder::runOn() {
         Target& target = targets[std::size_t(rank->rank().value())];
         const agent::PastWay way = rank->link()->status().replay.way;
         const RunOn::Kind kind = target.runOn.kind;
-        if (way == agent::PastWay::Call || (kind != RunOn::Kind::Address && kind != RunOn::Kind::Start)) {
+        if (way == agent::PastWay::Call ||
+            (kind != RunOn::Kind::Address && kind != RunOn::Kind::Start && kind != RunOn::Kind::Signal)) {
             if (target.place.inside) {
                 rank->showInsideCall();
             }
@@ -409,7 +422,7 @@ void CheckpointRewinder::stopShort(const QString& why, bool restartHelps) {
     }
     RewindOutcome outcome;
     outcome.text = why;
-    outcome.refused = true;
+    outcome.refused = !m_advanced;
     outcome.restartReason = restartHelps ? why : QString();
     finish(outcome);
 }

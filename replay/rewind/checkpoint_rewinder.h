@@ -69,6 +69,7 @@ class CheckpointRewinder : public Rewinder {
     std::vector<RankState> m_states;
     std::set<RankId> m_awaited;
     QPointer<Approach> m_approach;
+    bool m_advanced = false; ///< this rewind has moved the live job
     bool m_cancelled = false;
     QString m_note;
 };

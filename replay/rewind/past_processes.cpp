@@ -1,6 +1,7 @@
 #include "replay/rewind/past_processes.h"
 
 #include "gdbmi/host/checkpoint_policy.h"
+#include "replay/describe/signals.h"
 #include "replay/describe/words.h"
 
 #include <QTimer>
@@ -123,7 +124,8 @@ QString PastProcesses::whyUnusable() const {
             return tr("rank %1 %2").arg(rankText(live->rank()), state.explain(state.limit));
         }
         // The job could not go on from the present.
-        if (!live->link()->connected() || view.phase == RankPhase::Failed || view.exitSignal != 0) {
+        if (!live->link()->connected() || view.phase == RankPhase::Failed ||
+            (view.exitSignal != 0 && !isOwnFault(view.exitSignal))) {
             return tr("rank %1 has been killed").arg(rankText(live->rank()));
         }
         if (live->link()->status().recordingOff != 0) {

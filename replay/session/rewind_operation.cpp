@@ -164,7 +164,7 @@ void RewindOperation::onMoved(const RewindOutcome& outcome) {
 void RewindOperation::offerRestart(const QString& reason) {
     m_guard.askForMove(reason, m_goal, [this, reason](bool yes) {
         if (m_rewind.state() == RewindControl::State::Arriving) {
-            m_refused = !yes;
+            m_refused = m_refused && !yes;
             yes ? moveTo(m_goal) : finish(false, reason, m_verb);
         }
     });

@@ -91,6 +91,14 @@ class Tests(Case):
             undo; expect state 1 exited; break {line('SEND')}; reverse-continue; expect print step = 19""",
                      *job(RING, 20, 10))
 
+    def test_after_a_crash(self) -> None:
+        # Open MPI's handler raises the signal again.
+        output = self.script(f"""run; wait; focus 1; print sum; continue; wait; -continue; wait exited; undo
+            expect checkpoints 1 contains in the past; expect where 1 contains {line('CRASH')}; print sum
+            reverse-finish; expect print step rank 1 = 5""", *NO_RERUN, *job(RING, 20, 10, "crash"))
+        live, past = re.findall(r"^\[1\] sum = (.*)", output, re.M)
+        self.assertEqual(live, past)
+
     def test_release_after_exit(self) -> None:
         output = self.script(f"start; {TO_EXIT}; rollback; present; kill; expect checkpoints 0 contains no checkpoints",
                              *job(PROGRAM, "fails"))

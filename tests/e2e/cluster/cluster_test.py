@@ -100,6 +100,14 @@ class Tests(unittest.TestCase):
         self.story("--env", "OMPI_MCA_pml=ob1", "--env", "OMPI_MCA_btl=self,tcp", "--env",
                    "OMPI_MCA_mpi_yield_when_idle=1", "srun", "-N", 2, "-n", 4, *ROWS, ways=["checkpoint"])
 
+    def test_srun_after_exit(self):
+        os.environ.update(self.cluster.start_slurm())
+        self.start_script("start; continue; wait exited; checkpoints; undo; expect checkpoints 3 contains in the past; "
+                          "redo; show 3; rollback; expect checkpoints 3 contains in the past",
+                          "--rewind", "checkpoint", "srun", "-N", 2, "-n", 4, BUILD / "demo/ring")
+        self.assertIn("job ended: the launcher exited with code 0", self.finish())
+        self.expect_clean()
+
     def test_salloc(self):
         os.environ.update(self.cluster.start_slurm())
         del os.environ["OMPI_MCA_plm_rsh_agent"]
