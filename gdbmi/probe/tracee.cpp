@@ -152,6 +152,15 @@ void Tracee::resume(const Resumption& how) {
             m_threadStops.emplace_back(thread, awaitThread(thread));
         }
     }
+    // The followed thread must not run before it has the breakpoints of the others.
+    m_handsOver =
+        m_wanted != 0 && std::ranges::any_of(m_threadStops, [this](const auto& stop) {
+            user_regs_struct own{};
+            return ::ptrace(PTRACE_GETREGS, stop.first, nullptr, &own) == 0 && own.fs_base == m_wanted;
+        });
+    if (m_handsOver) {
+        return;
+    }
     std::vector<Trigger> hardware = how.hardware;
     const Trigger here = Trigger::code(m_registers.rip);
     const bool patched = m_patches.isActive(here.address);
@@ -218,6 +227,9 @@ void Tracee::follow(int thread) {
     std::erase_if(m_threadStops, [thread](const auto& stop) { return stop.first == thread; });
     m_threads[m_followed] = std::exchange(m_hardware, m_threads[thread]);
     m_threads.erase(thread);
+    if (std::exchange(m_handsOver, false)) {
+        m_threadStops.emplace_back(m_followed, kInterrupted);
+    }
     m_followed = thread;
     m_running = false;
     m_counter.reset();

@@ -75,7 +75,7 @@ class Tracee {
     void resume(const Resumption& how);
     void setHardware(const std::vector<Trigger>& triggers);
     std::optional<Trap> onFollowedStop(int status);
-    /// `thread` is stopped, and the followed one runs.
+    /// `thread` is stopped.
     void follow(int thread);
     Trap followEnded();
     std::optional<Trap> onThreadStop(int thread, int status);
@@ -99,8 +99,9 @@ class Tracee {
     bool m_canCount = true;
     // Of the resumption in progress.
     int m_request;
-    Address m_wanted = 0; ///< Resumption::follow
-    Address m_lifted = 0; ///< a patch that is out of the way
+    bool m_handsOver = false; ///< the followed thread stays stopped until the wanted one takes over
+    Address m_wanted = 0;     ///< Resumption::follow
+    Address m_lifted = 0;     ///< a patch that is out of the way
     Hop m_counted;
     std::optional<KernelCounter> m_counter;
 };
