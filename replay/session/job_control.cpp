@@ -173,11 +173,22 @@ void JobControl::listenTo(Job* started, bool replay) {
         }
     });
     started->setRetires([this, started] {
-        return m_ranks.job() == started && m_pasts.whyUnusable().isEmpty() &&
-               std::ranges::all_of(m_ranks.liveProcesses(), [](const RankProcess* rank) {
-                   return rank->view().place.event.value() > 0 &&
-                          !rank->link()->rewindState().checkpoints.empty();
-               });
+        const bool retires = m_ranks.job() == started && m_pasts.whyUnusable().isEmpty() &&
+                             std::ranges::all_of(m_ranks.liveProcesses(), [](const RankProcess* rank) {
+                                 return rank->view().place.event.value() > 0 &&
+                                        !rank->link()->rewindState().checkpoints.empty();
+                             });
+        if (retires) { // now, because a script may be in the past before the agents have answered
+            std::vector<RankView> views = m_ranks.lastViews();
+            for (const RankProcess* rank : m_ranks.liveProcesses()) {
+                views[std::size_t(rank->rank().value())] = rank->view();
+            }
+            m_ranks.setLastViews(std::move(views));
+            if (!m_ranks.inPast()) {
+                m_outcome.noteEnd();
+            }
+        }
+        return retires;
     });
     connect(started, &Job::retired_, this, [this, started] {
         if (m_ranks.job() == started) {
@@ -202,11 +213,6 @@ void JobControl::listenTo(Job* started, bool replay) {
 }
 
 void JobControl::onRetired() {
-    std::vector<RankView> views = m_ranks.lastViews();
-    for (const RankProcess* rank : m_ranks.liveProcesses()) {
-        views[std::size_t(rank->rank().value())] = rank->view();
-    }
-    m_ranks.setLastViews(std::move(views));
     m_files.endJob(true);
     emit m_events.verbsChanged();
     if (m_ranks.inPast() || m_rewind.state() != RewindControl::State::Idle) {

@@ -235,3 +235,8 @@ foreach(victim window agent gdb mpirun rank)
         set_tests_properties(e2e.kill.${victim}.${how} PROPERTIES RESOURCE_LOCK mpi TIMEOUT 200 LABELS e2e)
     endforeach()
 endforeach()
+
+# These go back after the exit in order to test re-execution.
+get_directory_property(re_executing TESTS)
+list(FILTER re_executing INCLUDE REGEX "^e2e[.](mpich[.])?(cancel|choices|gives_up|cut|wildcard|data|freed|tasks|particles|search|table)([.]|$)")
+set_property(TEST ${re_executing} APPEND PROPERTY ENVIRONMENT STOPLINE_REWIND=rerun)
