@@ -23,7 +23,7 @@ def store_before(function: int, after: int) -> int:
     last = gdb.newest_frame().architecture().disassemble(function, after - 1)[-1]
     gdb.execute("kill", to_string=True)
     plain = re.match(r"v?(?:mask)?mov|v?p?extr|add|sub|inc|dec|and|or|xor|set", last["asm"])
-    return last["addr"] if plain and "%es:" not in last["asm"] and last["addr"] + last["length"] == after else 0
+    return int(last["addr"]) if plain and "%es:" not in last["asm"] and last["addr"] + last["length"] == after else 0
 
 
 def state() -> Dict[str, Any]:

@@ -170,7 +170,8 @@ class Tests(Case):
         output = self.script(f"""{TO_STEP_8}; focus 0; print sum = 5000000; next; step into; reverse-step
             expect print sums[8] rank 0 = 5000000; expect compared contains first; focus all; break {line('LATE')}
             continue; wait; origin sums[3] rank 0; expect print step rank 0 = 3; present
-            origin sums[8] rank 0; expect print sum rank 0 = 5000000; origin sum rank 0""", *NO_RERUN, *RARELY, *job(RING, 20, 10))
+            origin sums[8] rank 0; expect print sum rank 0 = 5000000
+            origin sum rank 0""", *NO_RERUN, *RARELY, *job(RING, 20, 10))
         self.assertRegex(output, r"(?s)> origin sum rank.*an assignment of yours")
 
     def test_assignment_in_the_past(self) -> None:
