@@ -85,7 +85,7 @@ void FileProtection::noteRepetition(bool differs) {
     m_worker.start([this, differs] {
         const files::Standing standing = differs ? files::Standing::Differs : files::Standing::Repeats;
         if (m_lease) {
-            m_lease->setStanding(m_run, m_lacksResult ? files::Standing::Furthest : standing);
+            m_lease->setStanding(m_run, m_lacksResult && !differs ? files::Standing::Furthest : standing);
         }
     });
 }

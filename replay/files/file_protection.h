@@ -34,7 +34,7 @@ class FileProtection : public QObject {
     void publish(const std::function<void()>& then);
     /// The present replay has done everything that earlier executions did, so their other files are stale.
     void noteFinished();
-    /// The present replay has finished, and so had the furthest execution, whose files stay.
+    /// The present replay has repeated the furthest execution or differed from it. The real files stay.
     void noteRepetition(bool differs);
     /// The live ranks have ended. Publishes their files for the last time.
     void finishRun();

@@ -72,7 +72,7 @@ void JobFiles::confirm(const std::function<void(bool)>& then) {
 
 void JobFiles::report(const FileFindings& found, const std::function<void(bool)>& then) {
     m_launchFiles.noteAccesses(found.changedInputs, found.outputs);
-    m_inputsChanged = !found.changedInputs.isEmpty();
+    m_variant.changedInputs = found.changedInputs;
     QStringList fresh = found.unprotected;
     fresh.removeIf([this](const QString& text) { return m_accepted.contains(text); });
     constexpr qsizetype kMostNamed = 10;
@@ -108,9 +108,10 @@ void JobFiles::beginJob(bool replay, const LaunchSpec& launch, const std::functi
         m_unloaded.reset();
         m_accepted.clear();
         m_furthest = m_run;
-        m_inputsChanged = false;
+        m_variant.changedInputs.clear();
         m_protection.open(launch.workingDirectory, true, launcherOutputFiles(launch));
     }
+    m_run->variant = m_variant;
     m_protection.beginRun(replay, [this, then](const QByteArray& variable) {
         m_settings = variable;
         then();
@@ -140,26 +141,14 @@ void JobFiles::noteStatus(const RankProcess& rank) {
     m_run->lastActiveNs = fileTimeNow();
     m_run->progress.note(rank.rank().value(), std::max(status.event, view.place.event).value(),
                          end.has_value());
-    const bool finished = end && !end->isFailure() && m_run->succeeded.insert(rank.rank().value()).second &&
-                          std::ssize(m_run->succeeded) == m_ranks.count();
-    if (finished) {
-        m_run->finishedAs = m_variant;
+    if (end && !end->isFailure()) {
+        m_run->succeeded.insert(rank.rank().value());
     }
-    if (!m_run->publishes) {
-        return;
+    if (!m_run->finished) {
+        m_run->finished = std::ssize(m_run->succeeded) == m_ranks.count();
+        m_run->variant.assignments = m_variant.assignments;
     }
-    if (finished && m_run->progress.reaches(m_furthest->progress)) {
-        m_protection.noteFinished();
-    }
-    // A branch may make more calls than a finished run, but its partial files must not replace complete ones.
-    if (m_run != m_furthest && m_furthest->finishedAs) {
-        if (finished) {
-            compareFinishedRuns();
-        }
-    } else if (finished || (m_run != m_furthest && m_run->progress.passes(m_furthest->progress))) {
-        m_furthest = m_run;
-        publish();
-    }
+    updateStanding();
 }
 
 void JobFiles::noteExecution(int number, bool chosen) {
@@ -168,26 +157,37 @@ void JobFiles::noteExecution(int number, bool chosen) {
 }
 
 void JobFiles::noteBranch(int number) {
-    m_variant.execution = number;
-    // The last events may be compared only after the exit.
-    if (m_run && m_run->finishedAs) {
-        m_run->finishedAs = m_variant;
-        compareFinishedRuns();
+    if (m_run) {
+        m_run->variant.execution = number;
+        updateStanding(); // the last events may be compared only after the exit
     }
 }
 
-void JobFiles::compareFinishedRuns() {
-    if (!m_run->publishes || m_run == m_furthest) {
+void JobFiles::updateStanding() {
+    if (!m_run->publishes) {
         return;
     }
-    const Variant earlier = m_furthest->finishedAs.value_or(Variant{});
-    const bool otherExecution = m_variant.execution != earlier.execution;
-    if (m_variant.assignments != earlier.assignments ||
-        (otherExecution && (m_variant.chosen || earlier.chosen))) {
-        m_furthest = m_run; // the user has asked for another result
+    const bool completes = m_run->finished && m_run->progress.reaches(m_furthest->progress);
+    if (completes) {
+        m_protection.noteFinished();
+    }
+    if (m_run == m_furthest || (!m_run->finished && !m_run->progress.passes(m_furthest->progress))) {
+        return;
+    }
+    const Variant& own = m_run->variant;
+    const Variant& earlier = m_furthest->variant;
+    const bool requested = own.assignments != earlier.assignments ||
+                           (own.execution != earlier.execution && (own.chosen || earlier.chosen));
+    const bool same =
+        !requested && own.execution == earlier.execution && own.changedInputs == earlier.changedInputs;
+    // A branch may make more calls than another run, but its partial files must not replace complete ones.
+    const bool replaces = m_furthest->finished ? requested && m_run->finished
+                                               : requested || completes || (same && !m_run->finished);
+    if (replaces) {
+        m_furthest = m_run;
         publish();
-    } else {
-        m_protection.noteRepetition(otherExecution || m_inputsChanged);
+    } else if (m_run->finished || !std::exchange(m_run->setAside, true)) {
+        m_protection.noteRepetition(!same || !completes);
     }
 }
 

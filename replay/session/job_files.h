@@ -47,9 +47,12 @@ class JobFiles : public QObject {
         int execution = 0;
         bool chosen = false;
         int assignments = 0;
+        QStringList changedInputs;
     };
     struct Run {
-        std::optional<Variant> finishedAs; ///< set when all ranks have succeeded
+        Variant variant;
+        bool finished = false; ///< all ranks have succeeded
+        bool setAside = false; ///< its files are to go beside the real ones
         RunProgress progress;
         std::set<int> succeeded; ///< ranks that exited with code 0
         bool publishes = false;  ///< a replay of this session's own job
@@ -65,7 +68,7 @@ class JobFiles : public QObject {
     void loadRecording();
     void report(const FileFindings& found, const std::function<void(bool)>& then);
     void noteStatus(const RankProcess& rank);
-    void compareFinishedRuns();
+    void updateStanding();
     void publish();
 
     const RankTable& m_ranks;
@@ -78,8 +81,7 @@ class JobFiles : public QObject {
     std::shared_ptr<Run> m_furthest; ///< null for a recording file
     std::set<QString> m_accepted;
     QTimer m_nextPublish;
-    Variant m_variant;
-    bool m_inputsChanged = false;
+    Variant m_variant; ///< of the next job
     bool m_closed = false;
 };
 

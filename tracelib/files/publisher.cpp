@@ -136,7 +136,7 @@ void Publisher::publishAll() {
     }
 }
 
-/// For a run that has finished after another one, whose files stay.
+/// For a run that has repeated another one or differed from it. The real files stay.
 void Publisher::compareAll() {
     const Name published = publishedFlag(m_layer, m_store.settings().host);
     if (m_store.flag(published)) {
@@ -149,7 +149,7 @@ void Publisher::compareAll() {
         if (differs && item.wanted.exists() && !item.real.exists()) {
             S_ISDIR(item.wanted.mode) ? publishDirectory(item) : publishFile(item);
         } else if (differs && S_ISREG(item.wanted.mode)) {
-            keepBoth(item, "it is the result of a finished run, from which the replay differed");
+            keepBoth(item, "it is the result of an earlier run, from which the replay differed");
         } else if (S_ISREG(item.wanted.mode) && !holdsNothingNew(item)) {
             dropped.push_back(name);
         }

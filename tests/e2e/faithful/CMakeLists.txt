@@ -45,7 +45,8 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} files ""
     repeated piped_output)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} files long
     language:streams.cpp:auto language:units.f90:auto python:auto quit_in_the_past:auto opened_without_journal
-    killed:2:9 killed:8:15 input_edited quota:close:exited quota:probe:exited quota:exit:exited quota:exit:paused)
+    killed:2:9 killed:8:15 input_edited unfinished_branch
+    quota:close:exited quota:probe:exited quota:exit:exited quota:exit:paused)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs "" wtime timed_waits python_random assignment:auto)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs long
     assignment:rerun assignment_at_stopline assignment_in_fortran assignment_dropped)

@@ -163,6 +163,16 @@ def input_edited():
                       "results.csv.stopline-replay": b"header\nA,7\n"}, tree()
 
 
+def unfinished_branch():
+    """A replay with another input gets further than the first run, but does not finish."""
+    Path("in.txt").write_text("5\n")
+    out = interleaved(f"break {line_of('sweep.c', 'MPI_Barrier')}; run; wait; !echo 7 >in.txt; rollback; delete all; "
+                      f"break {line_of('sweep.c', 'MPI_Finalize')}; continue; wait",
+                      rewinding("rerun") + job(2, "sweep", "A", "r"))
+    expect(out, "results.csv was not replaced")
+    assert tree() == {"in.txt": b"7\n", "results.csv": b"A,5\n", "results.csv.stopline-replay": b"A,7\n"}, tree()
+
+
 def repeated():
     """Only an assignment makes a replay replace the result of a finished run."""
     RESTART.write_text("100\n")
