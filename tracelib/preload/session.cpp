@@ -29,7 +29,7 @@ using trace::Gate;
 using trace::MappingHeader;
 using trace::RankState;
 
-__thread ThreadState thread;
+__thread ThreadState thread __attribute__((tls_model("initial-exec"))); // GCC ignores the model of the declaration
 constinit Rank rank{}; // no constructor may run after load()
 
 namespace {

@@ -98,15 +98,21 @@ class Tests(ReverseCase):
             rs; rs; {stands('STORE', turn=3, i=93)}; delete all
             watch sum if i == 9; reverse-continue; {stands('ADD', turn=3, i=9)}""", "loops_c plain 100")
 
-    def test_watchpoints(self) -> None:
+    def watch_cells(self, mode: str) -> list[str]:
+        """Returns the addresses of the array, live and in the past."""
         output = self.debug(f"""break {at('TURN')} if turn == 3; run; wait; delete all; print (long)cells
             watch cells[700]; continue; wait; reverse-continue; {stands('STORE', turn=4, i=700)}
             expect print cells[700] = 3700; rc; rc; rc; rc; {stands('STORE', turn=0, i=700)}; print (long)cells
             continue; wait; continue; wait; expect print cells[700] = 1700; expect print i = 700
             present; delete all; watch cells[1]; reverse-continue; {stands('EARLY')}""",
-                            "loops_c plain 10000", "--checkpoint-interval", "6events")
-        live, past = answers(output, "print")
-        self.assertNotEqual(live, past, "the array is meant to move")
+                            f"loops_c {mode} 10000", "--checkpoint-interval", "6events")
+        return answers(output, "print")
+
+    def test_watchpoints(self) -> None:
+        self.assertEqual(*self.watch_cells("plain"))
+
+    def test_watchpoints_on_a_moved_block(self) -> None:
+        self.assertNotEqual(*self.watch_cells("moved"))
 
     def test_undo_beyond_the_kept_checkpoints(self) -> None:
         back, again = "reverse-step; " * 21, "undo; " * 20

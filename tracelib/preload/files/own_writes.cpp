@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/files/descriptors.h"
 #include "tracelib/preload/files/view.h"
+#include "tracelib/preload/lazy_table.h"
 
 #include <algorithm>
 
@@ -25,7 +26,7 @@ struct WrittenFile {
     std::int64_t lastWriteNs = 0;
     std::optional<WriteRecord> burst;
 };
-constinit WrittenFile writtenFiles[kWatchedDescriptors];
+constinit LazyTable<WrittenFile, kWatchedDescriptors> writtenFiles;
 constinit std::atomic<int> highestWritten = -1;
 
 struct UnseenWrites {
@@ -34,7 +35,7 @@ struct UnseenWrites {
     std::optional<WriteRecord> record;
     char path[512] = {}; ///< a mapping outlives its descriptor
 };
-constinit UnseenWrites unseenWrites[128];
+constinit LazyTable<UnseenWrites, 128> unseenWrites;
 constinit std::atomic<int> unseenCount = 0;
 
 constinit std::atomic<bool> hasWriteLog = true;
@@ -43,7 +44,8 @@ constinit std::atomic<bool> exiting = false;
 __attribute__((tls_model("initial-exec"))) constinit thread_local bool insideOwnWrite = false;
 
 WrittenFile* writtenFile(int fd) {
-    return fd >= 0 && fd < kWatchedDescriptors ? &writtenFiles[fd] : nullptr;
+    const std::span<WrittenFile> files = writtenFiles.entries();
+    return fd >= 0 && fd < std::ssize(files) ? &files[static_cast<std::size_t>(fd)] : nullptr;
 }
 
 const View* loggingView() {
@@ -77,7 +79,8 @@ bool isLogged(int fd) {
     const View* view = type == Type::Ignored ? nullptr : loggingView();
     if (view != nullptr && type == Type::Unknown) {
         type = isProtectedFile(*view, fd) ? Type::Logged : Type::Ignored;
-        if (file != nullptr) {
+        writtenFiles.map();
+        if (file = writtenFile(fd); file != nullptr) {
             file->type = type;
             highestWritten = std::max(highestWritten.load(), fd);
         }
@@ -115,7 +118,7 @@ void endBurst(int fd, WrittenFile& file) {
 __attribute__((destructor)) void endAllWrites() {
     exiting = true;
     endOwnWrites();
-    for (const UnseenWrites& writes : unseenWrites) {
+    for (const UnseenWrites& writes : unseenWrites.entries()) {
         endUnseenWrites(writes.key);
     }
 }
@@ -207,7 +210,8 @@ void beginUnseenWrites(const void* key, int fd, std::uint64_t largestSize) {
     if (!isLogged(fd)) {
         return;
     }
-    for (UnseenWrites& writes : unseenWrites) {
+    unseenWrites.map();
+    for (UnseenWrites& writes : unseenWrites.entries()) {
         if (const void* unused = nullptr; writes.key.compare_exchange_strong(unused, key)) {
             ++unseenCount;
             const long length = syscall(SYS_readlinkat, AT_FDCWD, sys::descriptorLink(fd).c_str(),
@@ -225,7 +229,7 @@ void endUnseenWrites(const void* key) {
         return;
     }
     const KeepErrno keep;
-    for (UnseenWrites& writes : unseenWrites) {
+    for (UnseenWrites& writes : unseenWrites.entries()) {
         if (writes.key != key || !writes.record) {
             continue;
         }

@@ -3,6 +3,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+void* padding;
 
 static long descend(int depth) {
     if (depth == 0) {
@@ -25,7 +29,10 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     const int length = atoi(argv[2]);
     MPI_Comm copy;
-    MPI_Comm_dup(MPI_COMM_WORLD, &copy); /* MPI allocates, so the array lies elsewhere in a replay */
+    MPI_Comm_dup(MPI_COMM_WORLD, &copy); /* MPI allocates only in the live rank */
+    if (strcmp(argv[1], "moved") == 0 && syscall(SYS_getpid) != getpid()) {
+        padding = malloc(1000); /* only in a past process */
+    }
     double* cells = calloc((size_t)length, sizeof *cells);
     cells[1] = -1; /* EARLY */
     long sum = 0;

@@ -67,7 +67,7 @@ const std::multimap<std::string, std::string> kFortran = {{"mpi_", ""},
 constexpr const char* kFortranLayers = "libmpichfort.so.12";
 #else
 const std::set<std::string> kOfThisMpi = {
-    "usleep", "ompi_errhandler_invoke", "ompi_mpi_abort", "ompi_mpi_errors_are_fatal_comm_handler",
+    "ompi_errhandler_invoke", "ompi_mpi_abort", "ompi_mpi_errors_are_fatal_comm_handler",
     "ompi_mpi_errors_are_fatal_win_handler", "ompi_mpi_errors_are_fatal_file_handler"};
 const std::multimap<std::string, std::string> kFortran = {
     {"mpi_", ""},  {"mpi_", "_"},  {"mpi_", "__"},  {"mpi_", "_f08_"},
@@ -134,6 +134,27 @@ TEST(Exports, OnlyWhatIsDocumented) {
         "symlinkat", "telldir", "timespec_get", "truncate", "truncate64", "unlink", "unlinkat", "utime", "utimensat",
         "utimes", "vdprintf", "write", "writev"});
     allowed.insert({"aio_error", "aio_error64", "fchmod", "fdatasync", "fsync", "futimens", "munmap"});
+    // The separate heap of MPI.
+    allowed.insert({
+        "aligned_alloc", "calloc", "free", "malloc", "malloc_usable_size", "memalign", "posix_memalign",
+        "pthread_create", "realloc"});
+    // The checkpoint signal, and threads that sleep during a checkpoint.
+    allowed.insert({
+        "epoll_pwait", "epoll_wait", "nanosleep", "pause", "pthread_sigmask", "recvmsg", "sigaction", "signal",
+        "sigprocmask", "sigtimedwait", "sigwait", "sigwaitinfo", "sleep", "usleep"});
+    // Logged inputs: descriptors, sockets, child processes and look-ups.
+    allowed.insert({
+        "__fxstat", "__fxstat64", "__getcwd_chk", "__gethostname_chk", "__poll_chk", "__pread64_chk", "__pread_chk",
+        "__readlink_chk", "__recv_chk", "__recvfrom_chk", "accept", "accept4", "bind", "connect", "fchown", "flock",
+        "fork", "fsetxattr", "fstat", "fstat64", "fstatfs", "fstatfs64", "fstatvfs", "fstatvfs64", "getaddrinfo",
+        "getgrgid", "getgrgid_r", "getgrnam", "getgrnam_r", "gethostbyaddr", "gethostbyaddr_r", "gethostbyname",
+        "gethostbyname_r", "gethostid", "gethostname", "getifaddrs", "getlogin", "getlogin_r", "getnameinfo",
+        "getpeername", "getppid", "getpwnam", "getpwnam_r", "getpwuid", "getpwuid_r", "getsockname", "getsockopt",
+        "ioctl", "isatty", "kill", "listen", "lockf", "lockf64", "lseek", "lseek64", "pclose", "pipe", "pipe2",
+        "poll", "popen", "posix_spawn", "posix_spawnp", "ppoll", "pselect", "recv", "recvfrom", "sched_getaffinity",
+        "select", "send", "sendto", "setsockopt", "shm_open", "shm_unlink", "shutdown", "socket", "socketpair",
+        "sysinfo", "system", "tcgetattr", "tmpfile", "tmpfile64", "ttyname_r", "uname", "vfork", "wait", "wait4",
+        "waitid", "waitpid"});
     allowed.insert(kOfThisMpi.begin(), kOfThisMpi.end());
     for (const std::string& name : kTracedNames) {
         allowed.insert(name);
