@@ -47,6 +47,11 @@ void TraceFollower::setWatching(bool on) {
 
 void TraceFollower::refresh(std::function<void()> done) {
     m_waiting.push_back(std::move(done));
+    for (const RankProcess* rank : m_ranks.processes()) {
+        if (rank->view().past && !rank->stopped()) {
+            lookAt(rank->rank()); // it has no trace, but its place moves
+        }
+    }
     if (!fetch([](RankProcess* rank) { return !rank->ended(); })) {
         finished();
     }

@@ -40,10 +40,11 @@ const InputRecord* InputFinder::find(const InputQuery& query, std::uint64_t even
         found = scan(stream, from, after(kNearRecords), sameKey);
     } else if (query.mainThread || !query.sleeps) {
         found = scan(stream, from, atNextEvent, sameKey);
-        if (found == nullptr) { // the threads of a parallel region have shared the work differently
-            found = scan(stream, afterEvent, atNextEvent, [&](const InputRecord& input) {
-                return sameKey(input) && (input.byOtherThread != 0 || !query.mainThread);
-            });
+        // The threads of a parallel region may have shared the work differently, and in another order.
+        const auto byOtherThread = [](const InputRecord& input) { return input.byOtherThread != 0; };
+        if (found == nullptr &&
+            (!query.mainThread || scan(stream, afterEvent, atNextEvent, byOtherThread) != nullptr)) {
+            found = scan(stream, afterEvent, atNextEvent, sameKey);
         }
     }
     if (found == nullptr && query.mainThread && query.anyName) {

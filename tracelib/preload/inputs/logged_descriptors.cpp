@@ -17,6 +17,8 @@ namespace {
 using Kind = LoggedDescriptors::Kind;
 
 constexpr off_t kLargeFileBytes = off_t{32} << 20;
+/// The identity of a placeholder that another thread may be about to close. place() must not take it over.
+constexpr std::uint64_t kClosedInReplay = 1;
 
 long openPlaceholder(Kind kind, files::At at) {
     const std::string_view path = at.path;
@@ -68,8 +70,8 @@ int LoggedDescriptors::place(long placeholder, int number) const {
     }
     long moved = -1;
     if (placeholder != number) {
-        const bool leftOver =
-            number > STDERR_FILENO && kindOf(number) == Kind::Unlogged && isDisconnected(number);
+        const bool leftOver = number > STDERR_FILENO && number < kEntries && kindOf(number) == Kind::Unlogged &&
+                              m_entries[number].identity != kClosedInReplay && isDisconnected(number);
         moved = leftOver ? kernel(SYS_dup3, placeholder, number, 0)
                          : kernel(SYS_fcntl, placeholder, F_DUPFD, number);
     }
@@ -138,7 +140,7 @@ int LoggedDescriptors::duplicate(int fd, Call<> call) {
 
 void LoggedDescriptors::close(int fd) {
     if (!thread.inInput && kindOf(fd) != Kind::Unlogged) {
-        m_entries[fd] = {};
+        m_entries[fd] = {replayLayer.replays() ? kClosedInReplay : 0, 0, 0, Kind::Unlogged};
     }
 }
 

@@ -52,6 +52,13 @@ TEST_F(InputFinderTest, TheMainThreadTakesOverTheWorkOfAnother) {
     EXPECT_EQ(answerToMain(5), 0);
 }
 
+TEST_F(InputFinderTest, TheMainThreadFindsItsOwnWorkAfterThatOfAnother) {
+    add(6);
+    add(5, 0, true);
+    EXPECT_EQ(answerToMain(5), 1);
+    EXPECT_EQ(answerToMain(6), 0);
+}
+
 TEST_F(InputFinderTest, OnlyOtherThreadsLookBeyondTheNextEvent) {
     add(5, 2, true);
     EXPECT_EQ(answerToMain(5), kNotFound);
