@@ -81,6 +81,15 @@ void FileProtection::noteFinished() {
     });
 }
 
+void FileProtection::noteCutShort() {
+    m_worker.start([this] {
+        const files::Layer layer = files::Layer::ofRun(m_run);
+        if (m_lease && !m_lease->ofRun(m_run).setFlag(layer.cutShort())) {
+            m_lease->ofRun(m_run).clearFlag(layer.intact());
+        }
+    });
+}
+
 void FileProtection::noteRepetition(bool differs) {
     m_worker.start([this, differs] {
         const files::Standing standing = differs ? files::Standing::Differs : files::Standing::Repeats;

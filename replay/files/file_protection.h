@@ -34,6 +34,8 @@ class FileProtection : public QObject {
     void publish(const std::function<void()>& then);
     /// The present replay has done everything that earlier executions did, so their other files are stale.
     void noteFinished();
+    /// A rank of the present replay has failed where the furthest execution may have written more.
+    void noteCutShort();
     /// The present replay has repeated the furthest execution or differed from it. The real files stay.
     void noteRepetition(bool differs);
     /// The live ranks have ended. Publishes their files for the last time.

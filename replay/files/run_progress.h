@@ -20,17 +20,25 @@ class RunProgress {
             return (own == m_steps.end() ? 0 : own->second) >= theirs.second;
         });
     }
+    /// The rank has ended between the same two calls at which it was stopped in `other`. If it has failed,
+    /// it may not have come as far.
+    [[nodiscard]] bool endsAtStopOf(const RunProgress& other, int rank) const {
+        const auto theirs = other.m_steps.find(rank);
+        return theirs != other.m_steps.end() && isBetweenCalls(theirs->second) &&
+               m_steps.at(rank) == theirs->second + 1;
+    }
     /// Some rank is further, and none can be behind. A rank that has returned from the same last call as in
     /// `other` may not have written as much yet.
     [[nodiscard]] bool passes(const RunProgress& other) const {
         return reaches(other) && !other.reaches(*this) &&
                std::ranges::none_of(other.m_steps, [this](const auto& theirs) {
-                   const bool betweenCalls = theirs.second != 0 && theirs.second % 4 == 0;
-                   return betweenCalls && m_steps.at(theirs.first) == theirs.second;
+                   return isBetweenCalls(theirs.second) && m_steps.at(theirs.first) == theirs.second;
                });
     }
 
   private:
+    static bool isBetweenCalls(std::uint64_t step) { return step != 0 && step % 4 == 0; }
+
     std::map<int, std::uint64_t> m_steps;
 };
 

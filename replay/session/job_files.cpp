@@ -143,6 +143,9 @@ void JobFiles::noteStatus(const RankProcess& rank) {
                          end.has_value());
     if (end && !end->isFailure()) {
         m_run->succeeded.insert(rank.rank().value());
+    } else if (end && m_run->publishes &&
+               m_run->progress.endsAtStopOf(m_furthest->progress, rank.rank().value())) {
+        m_protection.noteCutShort();
     }
     if (!m_run->finished) {
         m_run->finished = std::ssize(m_run->succeeded) == m_ranks.count();

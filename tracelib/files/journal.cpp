@@ -29,6 +29,21 @@ bool writeLinkTarget(const Path& link, int to) {
            syscall(SYS_write, to, target.c_str(), target.size()) == static_cast<long>(target.size());
 }
 
+/// Whether the file was written or put at its path after the first run had begun. Moving a directory changes
+/// its status time only.
+bool arrivedDuringSession(const Store& store, Path path) {
+    const FileState start = FileState::of(store.at(Layer::ofRun(0).intact()).c_str());
+    for (sys::Status status; start.exists() && path.size() > 1 && sys::status(path.c_str(), status);
+         path.shorten(parentOf(path).size())) {
+        const std::int64_t changedNs = sys::nanoseconds(status.st_ctim);
+        if (changedNs > start.modifiedNs &&
+            (!S_ISDIR(status.st_mode) || changedNs > sys::nanoseconds(status.st_mtim))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 } // namespace
 
 bool isSystemFile(std::string_view path) {
@@ -81,6 +96,10 @@ FileState Journal::beforeChange(const Path& path, Change change, std::uint32_t w
         } else if (!isSystemFile(path) && !m_store.has(kInputs, path)) {
             now.flags = FileState::kDiscarded;
         }
+    }
+    if (m_store.settings().run != 0 && now.size != 0 && !S_ISDIR(now.mode) &&
+        arrivedDuringSession(m_store, path)) {
+        now.flags = FileState::kArrived;
     }
     const std::optional<FileState> original = m_store.add(kOriginals, path, now);
     if (!original) {

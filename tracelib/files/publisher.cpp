@@ -71,6 +71,9 @@ Publisher::Item Publisher::itemAt(const std::string& name) const {
         item.linked = *noted;
     }
     item.real = FileState::ofCanonical(item.path);
+    if (item.real.exists() && item.real.inode == item.linked.inode) {
+        item.real.flags = FileState::kLinked;
+    }
     item.wanted = FileState::of(item.own.c_str());
     return item;
 }
@@ -118,13 +121,8 @@ void Publisher::publishAll() {
         return; // the old name of a renamed file stays until the new one exists
     }
     const Name published = publishedFlag(m_layer, m_store.settings().host);
-    if (m_final && m_store.flag(m_layer.finished()) && !m_store.flag(published)) {
-        const std::vector<std::string> earlier = pathsIn(kOriginals);
-        std::for_each(earlier.rbegin(), earlier.rend(), [&](const std::string& name) {
-            if (!std::ranges::binary_search(m_changed, name)) {
-                revert(itemAt(name));
-            }
-        });
+    if (m_final && !m_store.flag(published)) {
+        revertEarlierRuns();
     }
     std::for_each(removed.rbegin(), removed.rend(),
                   [&](const std::string& name) { publishRemoval(itemAt(name)); });
@@ -133,6 +131,20 @@ void Publisher::publishAll() {
     }
     if (m_final && m_report.complete) {
         m_store.setFlag(published);
+    }
+}
+
+/// A missing original always comes back, because this run may have replaced it under its new name.
+void Publisher::revertEarlierRuns() {
+    std::vector<std::string> earlier;
+    std::ranges::set_difference(pathsIn(kOriginals), m_changed, std::back_inserter(earlier));
+    for (const std::string& name : earlier) {
+        if (const Item item = itemAt(name); !item.real.exists()) {
+            revert(item);
+        }
+    }
+    if (m_store.flag(m_layer.finished()) && m_report.complete) {
+        std::for_each(earlier.rbegin(), earlier.rend(), [&](const std::string& name) { revert(itemAt(name)); });
     }
 }
 
@@ -189,12 +201,18 @@ std::string_view Publisher::reasonToKeep(const Item& item) {
     if (author == Provenance::Author::Other || (!S_ISREG(item.real.mode) && !S_ISLNK(item.real.mode))) {
         return kChangedByOthers;
     }
-    if (author == Provenance::Author::Unknown &&
-        !haveSameStart(item.path.c_str(), item.own.c_str(), item.real.size)) {
-        return "it may hold contents that the replay has not reproduced";
+    // A replay that repeats `rm *.out` also meets the files that were put there since.
+    const FileState original = m_store.get(kOriginals, item.path).value_or(FileState{});
+    const bool arrived = original.flags == FileState::kArrived && original.sameVersion(item.real);
+    const bool isPublished = item.real.flags == FileState::kLinked;
+    const bool doubtful =
+        author == Provenance::Author::Unknown || (!isPublished && m_store.flag(m_layer.cutShort()));
+    if ((arrived || doubtful) && !haveSameStart(item.path.c_str(), item.own.c_str(), item.real.size)) {
+        return arrived ? "another program has put it there since the job first started"
+                       : "it may hold contents that the replay has not reproduced";
     }
     // The run's own checkpoints keep its earlier files open.
-    if (item.real.inode != item.linked.inode && isOpenForWriting(item.path.c_str())) {
+    if (!isPublished && isOpenForWriting(item.path.c_str())) {
         return "another program has it open for writing";
     }
     return {};
@@ -251,9 +269,10 @@ void Publisher::replaceFile(const Item& item) {
         fail(item);
         return;
     }
+    const bool breaksLink = hasOutsideLinks(item);
     const StagedFile staged(m_store, item.path);
     const bool linked = staged.link(item.own.c_str());
-    if (!linked && !m_final && item.wanted.size > kInterimCopyBytes) {
+    if (!m_final && (breaksLink || (!linked && item.wanted.size > kInterimCopyBytes))) {
         m_report.complete = false;
         return;
     }
@@ -269,11 +288,31 @@ void Publisher::replaceFile(const Item& item) {
     if (commit(staged, item)) {
         noteLink(item, linked ? published : FileState{});
         settle(item);
+        if (breaksLink) {
+            m_report.warnings.push_back(std::string(item.path) +
+                                        " was replaced, but its other hard links keep the earlier contents.");
+        }
     } else if (errno == EBUSY) {
         keepBoth(item, kChangedByOthers);
     } else {
         fail(item);
     }
+}
+
+bool Publisher::hasOutsideLinks(const Item& item) {
+    sys::Status status;
+    if (!S_ISREG(item.real.mode) || item.real.flags == FileState::kLinked ||
+        !sys::status(item.path.c_str(), status) || status.st_nlink == 1) {
+        return false;
+    }
+    if (m_outsideLinks.empty()) {
+        for (const std::string& name : pathsIn(kOriginals)) {
+            if (sys::Status own; sys::status(name.c_str(), own)) {
+                --m_outsideLinks.try_emplace(own.st_ino, own.st_nlink).first->second;
+            }
+        }
+    }
+    return m_outsideLinks[item.real.inode] > 0;
 }
 
 bool Publisher::takesReplaysMode(const Item& item) {
@@ -375,6 +414,8 @@ void Publisher::revert(const Item& item) {
     const StagedFile staged(m_store, item.path);
     if (!original->exists()) {
         S_ISDIR(item.real.mode) ? rmdir(item.path.c_str()) == 0 : staged.remove(item.path.c_str(), item.real);
+    } else if (S_ISDIR(original->mode)) {
+        sys::makeDirectory(item.path.c_str(), original->mode & ALLPERMS);
     } else if (Path source; S_ISREG(original->mode) && m_journal.findContents(item.path, *original, source)) {
         if (!staged.copy(source.c_str(), *original) ||
             (S_ISREG(item.real.mode) && !staged.takeAttributesOf(item.path.c_str())) ||

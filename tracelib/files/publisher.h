@@ -4,6 +4,7 @@
 #include "tracelib/files/journal.h"
 #include "tracelib/files/provenance.h"
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -50,6 +51,7 @@ class Publisher {
 
     bool checkIntact();
     void publishAll();
+    void revertEarlierRuns();
     void compareAll();
     void checkOtherHosts();
     void publishDirectory(const Item& item);
@@ -63,6 +65,8 @@ class Publisher {
     std::string_view reasonToKeep(const Item& item);
     /// The private file equals the real one or the original.
     [[nodiscard]] bool holdsNothingNew(const Item& item) const;
+    /// The real file also has a name that the job has never changed.
+    bool hasOutsideLinks(const Item& item);
     /// False if the user has chosen the permissions of the real file.
     bool takesReplaysMode(const Item& item);
     bool giveAttributes(const StagedFile& staged, const Item& item);
@@ -81,6 +85,7 @@ class Publisher {
     bool m_final;
     std::vector<std::string> m_changed; ///< sorted, so that a directory precedes its entries
     std::optional<Provenance> m_provenance;
+    std::map<std::uint64_t, std::int64_t> m_outsideLinks; ///< by inode; counted at the first use
     PublishReport m_report;
 };
 

@@ -23,6 +23,12 @@ bool isInState(const char* path, const FileState& expected) {
     return now.sameVersion(expected) && now.inode == expected.inode;
 }
 
+/// The writers are checked first, because one may write and close in between.
+bool isUntouched(const char* path, const FileState& expected) {
+    const bool inUse = expected.flags != FileState::kLinked && isOpenForWriting(path);
+    return isInState(path, expected) && !inUse;
+}
+
 bool moveWithFlags(const char* from, const char* to, unsigned flags) {
     return syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, flags) == 0;
 }
@@ -159,13 +165,13 @@ bool StagedFile::replace(const char* path, const FileState& expected) const {
     }
     // The old version goes only when the new one is on the disk.
     if (const sys::File file(m_path.c_str(), O_RDONLY | O_NOFOLLOW);
-        (file && fdatasync(file.fd()) != 0 && errno != EINVAL) || !isInState(path, expected)) {
+        (file && fdatasync(file.fd()) != 0 && errno != EINVAL) || !isUntouched(path, expected)) {
         return false;
     }
     if (!moveWithFlags(m_path.c_str(), path, RENAME_EXCHANGE)) {
         return sys::move(m_path.c_str(), path);
     }
-    if (isInState(m_path.c_str(), expected)) {
+    if (isUntouched(m_path.c_str(), expected)) {
         return true;
     }
     sys::move(m_path.c_str(), path);
@@ -174,10 +180,10 @@ bool StagedFile::replace(const char* path, const FileState& expected) const {
 }
 
 bool StagedFile::remove(const char* path, const FileState& expected) const {
-    if (!isInState(path, expected) || !sys::move(path, m_path.c_str())) {
+    if (!isUntouched(path, expected) || !sys::move(path, m_path.c_str())) {
         return false;
     }
-    if (isInState(m_path.c_str(), expected)) {
+    if (isUntouched(m_path.c_str(), expected)) {
         return true;
     }
     moveToFreeName(m_path.c_str(), path);

@@ -33,7 +33,8 @@ class StagedFile {
     void inheritAttributes() const;
     void setMode(std::uint32_t mode) const { sys::setMode(m_path.c_str(), mode); }
 
-    /// Takes the place of `path`. Fails with EBUSY unless that is still in the state `expected`.
+    /// Takes the place of `path`. Fails with EBUSY unless that is still in the state `expected`, and nobody
+    /// has it open for writing. The job itself may hold a file open that has the flag kLinked.
     bool replace(const char* path, const FileState& expected) const;
     /// Removes `path` under the same condition. Nothing must be staged.
     bool remove(const char* path, const FileState& expected) const;

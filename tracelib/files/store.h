@@ -45,6 +45,7 @@ struct FileState {
     enum Flag : std::uint32_t {
         kDiscarded = 1, ///< the contents were destroyed unread, so a replay does not need them
         kLinked = 2,    ///< the real file is a hard link to a replay's file
+        kArrived = 4,   ///< a replay found this version, which appeared after the first run had begun
     };
     std::uint32_t mode = 0; ///< 0: the file does not exist
     std::uint64_t size = 0;
@@ -114,6 +115,8 @@ class Layer {
     }
     /// Flag: every rank has exited successfully.
     [[nodiscard]] Name finished() const { return part("finished"); }
+    /// Flag: a rank has failed, perhaps before it had written as much as in an earlier run.
+    [[nodiscard]] Name cutShort() const { return part("cut-short"); }
 
   private:
     explicit Layer(const Name& name) : m_name(name) {}

@@ -23,7 +23,7 @@ function(faithful_tests mpi launcher topic labels)
 endfunction()
 
 foreach(program assigned cancel_no_wait fails remainder_truncated restart_file result_truncated root_returns_early
-        fails_late quota sweep wtime_backwards)
+        commands fails_late quota sweep wtime_backwards)
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c)
 endforeach()
 foreach(program threads_blame_heap threads_poll threads_share_collective)
@@ -42,10 +42,10 @@ faithful_program(openmpi ${STOPLINE_MPICXX} all_abort.cpp OPTIONS -DOMPI_SKIP_MP
 faithful_tests(openmpi ${MPIRUN_OPENMPI} files ""
     restart:rerun restart:auto language:streams.cpp:rerun language:units.f90:rerun python:rerun quit_in_the_past:rerun
     opened_result opened_restart warnings killed:8:9 full_disk others_write:exited others_write:paused quota:probe:paused
-    repeated piped_output)
+    repeated piped_output replay_fails_early)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} files long
     language:streams.cpp:auto language:units.f90:auto python:auto quit_in_the_past:auto opened_without_journal
-    killed:2:9 killed:8:15 input_edited unfinished_branch
+    killed:2:9 killed:8:15 input_edited unfinished_branch clean_up_at_start
     quota:close:exited quota:probe:exited quota:exit:exited quota:exit:paused)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs "" wtime timed_waits python_random assignment:auto)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs long

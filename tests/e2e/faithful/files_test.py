@@ -173,6 +173,24 @@ def unfinished_branch():
     assert tree() == {"in.txt": b"7\n", "results.csv": b"A,5\n", "results.csv.stopline-replay": b"A,7\n"}, tree()
 
 
+def replay_fails_early():
+    """The replay exits after the first run's last MPI call, but before its last write."""
+    out = interleaved(f"break {line_of('commands.c')}; run; wait; !touch fail; rollback; delete all; continue; wait; "
+                      "continue; wait exited",
+                      rewinding("rerun") + job(1, "commands", "seq 1 >result; test ! -e fail && seq 2 >result"))
+    expect(out, "result was not replaced")
+    assert tree() == {"fail": b"", "result": b"1\n2\n", "result.stopline-replay": b"1\n"}, tree()
+
+
+def clean_up_at_start():
+    Path("out").mkdir()
+    out = interleaved(f"break {line_of('commands.c', 'MPI_Barrier')} if step == 2; run; wait; !echo mine >out/notes; "
+                      f"rollback; {FINISH}",
+                      rewinding("rerun") + job(2, "commands", "rm -r out; mkdir out; echo 1 >out/1", "echo 2 >out/2"))
+    expect(out, "out/notes was not removed, because another program has put it there")
+    assert tree() == {"out": True, "out/1": b"1\n", "out/2": b"2\n", "out/notes": b"mine\n"}, tree()
+
+
 def repeated():
     """Only an assignment makes a replay replace the result of a finished run."""
     RESTART.write_text("100\n")

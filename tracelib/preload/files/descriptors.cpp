@@ -88,6 +88,11 @@ void handleWrite(int fd, off_t offset) {
 void beforeTruncate(int fd, off_t length) {
     const KeepErrno keep;
     View* view = View::current();
+    // The program may have read another program's change since it opened the file, and write it back now.
+    if (Path path; view != nullptr && (fcntl(fd, F_GETFL) & O_ACCMODE) == O_RDWR && length == 0 &&
+                   protectedPathOf(*view, fd, path)) {
+        view->noteRead(path, view->find(path));
+    }
     if (view != nullptr && !view->redirects()) {
         journalWrite(*view, fd, length, length == 0 ? Change::Truncate : Change::Update);
     } else {

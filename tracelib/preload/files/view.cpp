@@ -275,32 +275,33 @@ bool View::detachPublished(const Path& path, std::uint64_t inode, Change change)
 int View::beforeChange(const Path& path, const Node& node, Change change, int readable) {
     if (!redirects()) {
         m_journal.beforeChange(path, change, m_writer, readable);
-    } else {
-        int error = permissionError(path, node, change);
-        error =
-            error != 0 ? error : makePrivate(path, node, change == Change::Keep || change == Change::Update);
-        if (error != 0) {
-            return error;
-        }
-        if (node.place == Node::Place::Real) {
-            if (node.exists()) {
-                m_journal.beforeChange(path, Change::Keep, m_writer);
-            } else {
-                m_journal.noteCreated(path, m_writer);
-            }
-        }
-        FileState real = FileState::ofCanonical(path);
-        real.writer = m_writer;
-        const auto first = m_store.add(m_own.changes(), path, real);
-        if (!first) {
-            noteWriteError(ENOSPC);
-            return ENOSPC;
-        }
-        if (first->flags == FileState::kLinked && first->inode != real.inode && change != Change::Remove &&
-            !detachPublished(path, first->inode, change)) {
-            noteWriteError(errno);
-            return errno;
-        }
+        return 0;
+    }
+    if (const int error = permissionError(path, node, change); error != 0) {
+        return error;
+    }
+    // The entry precedes the copy, so that whatever is written meanwhile counts as another program's.
+    Node source = node;
+    if (node.place == Node::Place::Real && node.exists()) {
+        source.state = m_journal.beforeChange(path, Change::Keep, m_writer);
+    } else if (node.place == Node::Place::Real) {
+        m_journal.noteCreated(path, m_writer);
+    }
+    if (const int error = makePrivate(path, source, change == Change::Keep || change == Change::Update);
+        error != 0) {
+        return error;
+    }
+    FileState real = FileState::ofCanonical(path);
+    real.writer = m_writer;
+    const auto first = m_store.add(m_own.changes(), path, real);
+    if (!first) {
+        noteWriteError(ENOSPC);
+        return ENOSPC;
+    }
+    if (first->flags == FileState::kLinked && first->inode != real.inode && change != Change::Remove &&
+        !detachPublished(path, first->inode, change)) {
+        noteWriteError(errno);
+        return errno;
     }
     return 0;
 }

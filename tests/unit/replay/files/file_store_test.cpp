@@ -2,6 +2,7 @@
 #include "replay/files/file_check.h"
 #include "replay/files/journal_archive.h"
 #include "replay/files/run_progress.h"
+#include "tracelib/files/staged_file.h"
 #include "tracelib/files/store_lease.h"
 
 #include <QProcess>
@@ -174,6 +175,69 @@ TEST_F(FileStore, AFileThatAnotherProgramHoldsOpenStays) {
     EXPECT_EQ(publish(1).warnings.size(), 1U);
     other << "other\n" << std::flush;
     EXPECT_EQ(shell("cat log"), "1\nother\n");
+}
+
+TEST_F(FileStore, AFileThatIsOpenedDuringPublishingStays) {
+    shell("echo 1 >log; echo 2 >new");
+    const files::Path log(path("log"));
+    const files::FileState checked = files::FileState::of(log.c_str());
+    std::ofstream other(path("log"), std::ios::app);
+    EXPECT_FALSE(files::StagedFile(store(), log).remove(log.c_str(), checked));
+    const files::StagedFile staged(store(), log);
+    ASSERT_TRUE(staged.link(path("new").c_str()));
+    EXPECT_FALSE(staged.replace(log.c_str(), checked));
+    other << "other\n" << std::flush;
+    EXPECT_EQ(shell("cat log"), "1\nother\n");
+}
+
+TEST_F(FileStore, ALineThatArrivesWhileTheReplayCopiesSurvives) {
+    shell("echo header >log");
+    const std::string lock = store().lockFor(path("log")).c_str();
+    // The lock holds the replay just before its copy. /proc/locks marks a waiting process with "->".
+    run(1, "LD_PRELOAD= flock " + lock + " sh -c 'touch .held; until grep -q -- \"->.*:$(stat -c %i " + lock +
+               ") \" /proc/locks; do sleep 0.01; done; echo other >>log' &"
+               "until test -e .held; do :; done; echo job >>log; wait");
+    EXPECT_EQ(publish(1).warnings.size(), 1U);
+    EXPECT_EQ(shell("cat log log.stopline-replay"), "header\nother\nheader\njob\n");
+}
+
+TEST_F(FileStore, ARepeatedCleanUpSparesFilesThatCameLater) {
+    shell("mkdir out data; echo old >out/1; echo mine >data/moved; echo mine >old; echo old >last");
+    const std::string first = "rm -rf out *.tmp summary; mkdir out; echo 1 >out/1; sleep 0.02;";
+    run(0, first);
+    shell("echo mine | tee out/notes a.tmp summary shared; mv data old out");
+    run(1, first + "echo 2 | tee last out/2; echo job >>shared");
+    store().setFlag(files::Layer::ofRun(1).finished());
+    EXPECT_EQ(publish(1).warnings.size(), 5U);
+    EXPECT_EQ(shell("grep -r . * | LC_ALL=C sort"),
+              "a.tmp:mine\nlast:2\nout/1:1\nout/2:2\nout/data/moved:mine\nout/notes:mine\nout/old:mine\n"
+              "shared:job\nshared:mine\nsummary:mine\n");
+}
+
+TEST_F(FileStore, ALineThatTheJobRewritesThroughAnOpenFileSurvives) {
+    const std::string rewrite = "/usr/bin/python3 -S -c \"import os; f = open('table', 'r+'); os.system('$other');"
+                                "text = f.read(); f.seek(0); f.truncate(); f.write(text + 'job'); f.close()\"";
+    run(0, "echo header >table; other='echo other | LD_PRELOAD= tee -a table';" + rewrite);
+    run(1, "echo header >table; other=:;" + rewrite);
+    EXPECT_EQ(publish(1).warnings.size(), 1U);
+    EXPECT_EQ(shell("cat table"), "header\nother\njob");
+}
+
+TEST_F(FileStore, AnOriginalThatOnlyAnEarlierRunRenamedComesBack) {
+    shell("mkdir d; echo first >a; echo second >d/a");
+    run(0, "mv a b; mv d e");
+    run(1, "mkdir e; echo new | tee b e/a");
+    EXPECT_EQ(publish(1).warnings, std::vector<std::string>());
+    EXPECT_EQ(shell("cat a b d/a e/a"), "first\nnew\nsecond\nnew\n");
+}
+
+TEST_F(FileStore, AHardLinkThatKeepsTheOldContentsIsReported) {
+    run(0, "echo 1 | tee out own; ln own second");
+    shell("ln out mine");
+    run(1, "echo 22 | tee out own; ln own second");
+    EXPECT_EQ(publish(1).warnings,
+              std::vector{path("out") + " was replaced, but its other hard links keep the earlier contents."});
+    EXPECT_EQ(shell("cat out mine own second"), "22\n1\n22\n22\n");
 }
 
 TEST_F(FileStore, APublishedFileThatIsMovedAwayIsNotOverwritten) {
