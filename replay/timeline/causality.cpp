@@ -53,9 +53,8 @@ Pattern patternOf(const TimelineData& data, std::uint32_t collective, Relation r
         break;
     }
     const CallClass callClass = trace::functionClass(function);
-    if (callClass == CallClass::Neighbor || callClass == CallClass::Ineighbor ||
-        callClass == CallClass::FileCollective || callClass == CallClass::FileIcollective) {
-        return Pattern::None; // who gets data from whom is not recorded, or nobody does
+    if (callClass == CallClass::Neighbor || callClass == CallClass::Ineighbor) {
+        return Pattern::None; // who gets data from whom is not recorded
     }
     const bool exchange = callClass == CallClass::Collective || callClass == CallClass::Icollective;
     return rules.inter && exchange ? Pattern::OtherGroup : Pattern::All;

@@ -296,6 +296,13 @@ TEST(OneSided, WhatMpiRefusedNeverWas) {
     EXPECT_EQ(text(timeline.pastFrontier(after(1, 4))), text(cut({14, 10})));
 }
 
+TEST(Files, ARollbackAcrossACollectiveWriteTakesAllMembers) {
+    WindowJob job(2, FunctionId::File_open);
+    job.sync(0, FunctionId::File_write_all);
+    job.sync(1, FunctionId::File_write_all);
+    EXPECT_EQ(text(*job.timeline().rollback(cut({6, 6}), RankId{0})), text(cut({5, 5})));
+}
+
 TEST(Files, SplitCollectivesAreOneFromBeginToEnd) {
     WindowJob job(2, FunctionId::File_open);
     for (std::size_t rank : {std::size_t{0}, std::size_t{1}}) {
