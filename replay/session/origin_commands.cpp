@@ -34,12 +34,14 @@ OriginCommands::OriginCommands(const RankTable& ranks, const CurrentRecording& r
     : m_ranks(ranks), m_recording(recording), m_targets(targets), m_trails(trails), m_follower(follower),
       m_inspector(inspector), m_search(search) {
     connect(&search, &SearchOperation::finished, this, &OriginCommands::onFinished);
+    connect(&search, &SearchOperation::cancelling, this, &OriginCommands::onCancelling);
 }
 
 void OriginCommands::clear() {
     m_chain = {};
     m_current.reset();
     m_reading.reset();
+    setRepeats(false);
     emit changed();
 }
 
@@ -72,7 +74,7 @@ void OriginCommands::onLocated(RankId rank, const Scalar& scalar) {
         const Target& here = m_targets.all().at(std::size_t(rank.value()));
         const bool extends = here.stop != 0 && !m_chain.links.isEmpty() &&
                              m_chain.links.last().target.value_or(Target()).stop == here.stop;
-        m_repeats = false;
+        setRepeats(false);
         m_draft = extends ? m_chain : OriginChain();
         m_draft->newest = m_draft->links.size();
         if (!extends) {
@@ -97,8 +99,8 @@ Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {
     if (const QString why = m_search.whyNot(); !why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
-    return m_search.begin(Verb::Origin, [this, repeats, chain = m_chain, chosen = m_chain.choices[*choice]] {
-        m_repeats = repeats;
+    setRepeats(repeats);
+    return m_search.begin(Verb::Origin, [this, chain = m_chain, chosen = m_chain.choices[*choice]] {
         m_draft = chain;
         m_draft->newest = chain.links.size();
         search(chosen);
@@ -263,6 +265,9 @@ void OriginCommands::conclude() {
 void OriginCommands::onFinished(bool ok) {
     const auto draft = std::exchange(m_draft, std::nullopt);
     const auto destination = std::exchange(m_destination, std::nullopt);
+    if (!ok || !draft) {
+        setRepeats(false);
+    }
     if (!ok || (!draft && !destination)) {
         return;
     }
@@ -280,14 +285,29 @@ void OriginCommands::onFinished(bool ok) {
     emit changed();
 }
 
+void OriginCommands::onCancelling() {
+    const bool betweenSearches = m_repeats && !m_search.active();
+    setRepeats(false);
+    if (betweenSearches) {
+        m_search.endCancelled();
+    }
+}
+
+void OriginCommands::setRepeats(bool repeats) {
+    m_repeats = repeats;
+    m_search.setSeriesProgress(repeats ? tr("%1: following operands").arg(verbName(Verb::Origin))
+                                       : QString());
+}
+
 void OriginCommands::showChoices() {
+    setRepeats(m_repeats && m_chain.likelyChoice());
     emit changed();
-    if (m_repeats && m_chain.likelyChoice()) {
+    if (m_repeats) {
         const auto token = std::make_shared<bool>();
         m_reading = token;
         QTimer::singleShot(0, this, [this, token] {
-            if (std::exchange(m_reading, {}).lock() == token) {
-                follow({}, true);
+            if (std::exchange(m_reading, {}).lock() == token && m_repeats && !follow({}, true)) {
+                setRepeats(false);
             }
         });
     }
@@ -311,6 +331,7 @@ void OriginCommands::readOperands(const seek::Link& last, seek::Address address)
             OriginLink& end = m_chain.links.last();
             if (!found) {
                 m_chain.notes << found.error().text;
+                setRepeats(false);
                 emit changed();
                 return;
             }

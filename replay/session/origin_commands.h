@@ -49,6 +49,8 @@ class OriginCommands : public QObject {
     void addNote(const QString& note);
     void conclude();
     void onFinished(bool ok);
+    void onCancelling();
+    void setRepeats(bool repeats);
     void showChoices();
     void readOperands(const seek::Link& last, seek::Address address);
 
@@ -63,10 +65,10 @@ class OriginCommands : public QObject {
     OriginChain m_chain;
     std::optional<qsizetype> m_current;
     std::weak_ptr<bool> m_reading;
+    bool m_repeats = false; ///< a series of searches is under way
     // Of the operation under way. They replace the above if it succeeds.
     std::optional<OriginChain> m_draft;
     std::optional<qsizetype> m_destination;
-    bool m_repeats = false;
     Scalar m_scalar;
     seek::Answer m_lastAnswer;
 };

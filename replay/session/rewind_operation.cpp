@@ -89,6 +89,7 @@ void RewindOperation::start(Verb verb, std::vector<Target> to, std::function<voi
 }
 
 void RewindOperation::cancel() {
+    emit cancelling();
     if (m_order.preparing()) {
         cancelBeforeLaunch();
         return;
@@ -108,6 +109,12 @@ void RewindOperation::setSearchProgress(const QString& text) {
     emit m_events.operationChanged();
 }
 
+void RewindOperation::setSeriesProgress(const QString& text) {
+    if (std::exchange(m_series, text) != text) {
+        emit m_events.operationChanged();
+    }
+}
+
 QString RewindOperation::progress() const {
     if (m_rewind.state() == RewindControl::State::Surveying && !m_search.isEmpty()) {
         return m_search;
@@ -119,7 +126,7 @@ QString RewindOperation::progress() const {
         return tr("%1: %2").arg(verbName(m_rewind.moving() ? m_verb : Verb::Replay), text);
     }
     if (!m_rewind.moving()) {
-        return {};
+        return m_series;
     }
     return tr("%1: %2").arg(verbName(m_verb), m_rewind.active()->progress());
 }

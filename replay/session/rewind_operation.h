@@ -52,11 +52,15 @@ class RewindOperation : public QObject {
     void abandon();
     /// The text for progress() while a survey searches the past.
     void setSearchProgress(const QString& text);
+    /// The text for progress() between the searches of a series. Empty when the series is over.
+    void setSeriesProgress(const QString& text);
     /// Empty if nothing is under way.
     [[nodiscard]] QString progress() const;
 
   signals:
     void aboutToMove();
+    /// cancel() was called. A move that is arriving still succeeds, but nothing may follow it.
+    void cancelling();
 
   private:
     void moveTo(std::vector<Target> to);
@@ -86,6 +90,7 @@ class RewindOperation : public QObject {
     std::vector<Command> m_doneBefore; ///< at the survey, as the next one
     std::vector<Command> m_undoneBefore;
     QString m_search;
+    QString m_series;
     QString m_note; ///< why the first attempt was repeated
     std::function<void(bool)> m_done;
 };

@@ -28,6 +28,10 @@ SearchOperation::SearchOperation(SessionEvents& events, const RankTable& ranks, 
       m_recording(recording), m_planner(planner), m_tracker(tracker), m_rules(rules), m_operation(operation),
       m_travel(travel), m_trails(trails) {
     connect(&events, &SessionEvents::operationFinished, this, &SearchOperation::onOperationFinished);
+    connect(&operation, &RewindOperation::cancelling, this, [this] {
+        m_cancelled = true;
+        emit cancelling();
+    });
     connect(&events, &SessionEvents::jobEnded, this, [this] {
         if (m_stage == Stage::Searching) {
             end(tr("the job has ended"));
@@ -55,6 +59,7 @@ Status SearchOperation::begin(Verb verb, const std::function<void()>& work, std:
     }
     m_verb = verb;
     m_inHistory = false;
+    m_cancelled = false;
     m_stage = Stage::Surveying;
     ++m_serial;
     cancelQueries();
@@ -130,7 +135,9 @@ void SearchOperation::moveAndSearch(const std::vector<Target>& to, const std::fu
     m_stage = Stage::Reviving;
     m_operation.start(m_verb, to, [this, work](bool arrived) {
         if (arrived) {
-            QTimer::singleShot(0, this, [this, work] { whyNot().isEmpty() ? search(work) : end(whyNot()); });
+            QTimer::singleShot(0, this, [this, work] {
+                m_cancelled ? endCancelled() : whyNot().isEmpty() ? search(work) : end(whyNot());
+            });
         }
     });
 }
@@ -185,6 +192,14 @@ void SearchOperation::end(const QString& problem) {
     m_rewind.cancelSurvey();
     emit m_events.verbsChanged();
     emit m_events.operationFinished(problem.isEmpty(), problem);
+}
+
+void SearchOperation::setSeriesProgress(const QString& text) {
+    m_operation.setSeriesProgress(text);
+}
+
+void SearchOperation::endCancelled() {
+    end(tr("cancelled; the ranks stay where they are"));
 }
 
 void SearchOperation::onOperationFinished(bool ok, const QString& text) {

@@ -54,9 +54,15 @@ class SearchOperation : public QObject {
     void moveTo(const std::map<RankId, Target>& targets);
     /// Without a move. An empty `problem` means success.
     void end(const QString& problem);
+    /// While the text is not empty, the searches and the pauses between them count as one operation.
+    void setSeriesProgress(const QString& text);
+    /// Reports a series as cancelled between two of its searches.
+    void endCancelled();
 
   signals:
     void finished(bool ok);
+    /// The user has asked to cancel. A search that is already arriving still succeeds.
+    void cancelling();
 
   private:
     enum class Stage { Idle, Surveying, Reviving, Searching, Moving };
@@ -81,6 +87,7 @@ class SearchOperation : public QObject {
     TravelCommands& m_travel;
     StopTrails& m_trails;
     bool m_inHistory = false; ///< the operation has moved ranks before its search
+    bool m_cancelled = false;
     Stage m_stage = Stage::Idle;
     Verb m_verb = Verb::ReverseStep;
     quint64 m_serial = 0;
