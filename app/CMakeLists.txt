@@ -1,6 +1,9 @@
 # Only the executable links the session: the window's tests replace it with a scripted one.
 stopline_component(stopline_script script QT core USES stopline_words)
-stopline_component(stopline_app_core cli QT core USES stopline_script)
+stopline_component(stopline_dispatch dispatch QT core USES stopline_script)
+stopline_component(stopline_verbs verbs QT core USES stopline_dispatch)
+stopline_component(stopline_batch batch QT core USES stopline_verbs)
+stopline_component(stopline_app_core cli QT core USES stopline_batch)
 stopline_component(stopline_commands commands QT core USES stopline_app_core stopline_job stopline_export stopline_report)
 
 find_package(PkgConfig REQUIRED)

@@ -1,5 +1,5 @@
 // Entry point: reads the command line and becomes the window or the batch runner.
-#include "app/script/batch.h"
+#include "app/batch/script_runner.h"
 #include "app/cli/command_line.h"
 #include "app/cli/quit_on_signal.h"
 #include "app/commands/check_main.h"
@@ -7,8 +7,10 @@
 #include "app/commands/record_main.h"
 #include "app/commands/recording_mains.h"
 #include "app/commands/replay_main.h"
-#include "app/script/script_files.h"
+#include "app/batch/script_files.h"
+#include "app/verbs/verbs.h"
 #include "app/window/window_main.h"
+#include "app/window/window_script.h"
 #include "gdbmi/host/host_limits.h"
 #include "replay/session/session_parts.h"
 #include "replay/timeline/background.h"
@@ -24,9 +26,18 @@ namespace {
 
 using namespace stopline;
 
+/// The window's verbs are known without a window too, for the help and for the error that names the remedy.
+app::Registry allCommands() {
+#if STOPLINE_GUI
+    return app::commandsWithWindow();
+#else
+    return app::standardCommands();
+#endif
+}
+
 int runBatch(const app::CommandLine& line) {
     QString error;
-    const bool prompt = line.prompt || (line.scriptFile == u"-" && ::isatty(STDIN_FILENO) != 0);
+    const bool prompt = line.prompt || (line.scriptFile == u"-" && !line.json && ::isatty(STDIN_FILENO) != 0);
     const auto text = prompt ? QString() : app::readScript(line.scriptFile, error);
     app::TextSink sink;
     if (!text) {
@@ -45,23 +56,24 @@ int runBatch(const app::CommandLine& line) {
     session.parts().pasts.setSettings(line.rewind);
     session.parts().importer.setAlone(line.alone);
     session.parts().importer.setLauncher(line.replayLauncher);
-    app::BatchOptions options;
+    app::ScriptOptions options;
+    options.json = line.json;
     options.verbose = line.verbose;
     options.wait = line.wait;
     options.out = [&sink](const QString& one) { sink.write(stdout, one); };
     options.err = [&sink](const QString& one) { sink.write(stderr, one); };
     app::quitOnSignals(&session);
     if (prompt) {
-        return app::runPrompt(session, line, sink);
+        return app::runPrompt(session, allCommands(), line, sink);
     }
-    app::BatchRunner runner(&session, options);
+    app::ScriptRunner runner(session, allCommands(), options);
     if (!line.openFile.isEmpty() && !runner.openRecording(line.openFile)) {
         return app::kScriptFailed;
     }
     if (line.external && !runner.openExternal(*line.external)) {
         return app::kScriptFailed;
     }
-    return runner.run(app::parseScript(*text, false));
+    return runner.run(*text);
 }
 
 int runWithoutWindow(const app::CommandLine& line, char** argv) {
@@ -103,6 +115,9 @@ int main(int argc, char* argv[]) {
     switch (line.mode) {
     case app::RunMode::Print:
         std::fputs(line.text.toUtf8().constData(), stdout);
+        return 0;
+    case app::RunMode::ScriptHelp:
+        std::fputs(app::scriptHelp(allCommands()).toUtf8().constData(), stdout);
         return 0;
     case app::RunMode::Invalid:
         std::fprintf(stderr, "stopline: %s\n", qPrintable(line.text));

@@ -1,6 +1,5 @@
 #include "app/cli/command_line.h"
 
-#include "app/script/batch_language.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/rewind_options.h"
@@ -23,6 +22,7 @@ struct Options {
         QStringLiteral("batch"),
         QStringLiteral("Run a script without a window; - reads standard input. `--batch --help` lists the verbs."),
         QStringLiteral("file")};
+    QCommandLineOption json{QStringLiteral("json"), QStringLiteral("With --batch, print one JSON object per verb.")};
     QCommandLineOption wait{QStringLiteral("wait"),
                             QStringLiteral("Time limit of each wait in a script (default 60)."),
                             QStringLiteral("seconds")};
@@ -57,7 +57,7 @@ struct Options {
     QCommandLineOption version{QStringLiteral("version"), QStringLiteral("Show the version.")};
 
     [[nodiscard]] QList<QCommandLineOption> all() const {
-        return launch.all() + rewindOptions() + aloneOptions() + QList<QCommandLineOption>{run,         stopAtStart, cli, batch,      wait,  verbose, sessionScript,
+        return launch.all() + rewindOptions() + aloneOptions() + QList<QCommandLineOption>{run,         stopAtStart, cli, batch, json, wait,  verbose, sessionScript,
                                                         screenshots, transcript,  screenshot, style, historyEvents, replayBy, help, version};
     }
 };
@@ -147,7 +147,9 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     // `--batch --help` reads as "a script called --help": nobody has one.
     if (parser.value(options.batch) == QLatin1StringView("--help") ||
         (parser.isSet(options.help) && parser.isSet(options.batch))) {
-        return print(scriptHelp());
+        CommandLine result;
+        result.mode = RunMode::ScriptHelp;
+        return result;
     }
     if (!parsed) {
         return invalid(parser.errorText() + QStringLiteral(" `stopline --help` lists the options."));
@@ -194,6 +196,10 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     result.prompt = parser.isSet(options.cli);
     if (result.prompt && (parser.isSet(options.batch) || parser.isSet(options.sessionScript))) {
         return invalid(QStringLiteral("--cli reads verbs from the terminal, so it takes no script."));
+    }
+    result.json = parser.isSet(options.json);
+    if (result.json && !parser.isSet(options.batch)) {
+        return invalid(QStringLiteral("--json needs a script: stopline --batch FILE --json -n 4 ./app"));
     }
     if (result.prompt || parser.isSet(options.batch)) {
         result.mode = RunMode::Batch;

@@ -24,7 +24,8 @@ enum class RunMode {
     Export,  ///< export: `openFile` in `exportFormat` to `exportTo`
     Doctor,  ///< doctor: check the installation and `launch`
     Check,   ///< check: run `launch` with all checks and report the findings
-    Print,   ///< `text` is all there is to do: help, version, the batch language
+    Print,   ///< `text` is all there is to do: help, version
+    ScriptHelp, ///< --batch --help: list the verbs
     Invalid, ///< `text` says what is wrong and the remedy
 };
 
@@ -51,6 +52,7 @@ struct CommandLine {
     ColourStyle style = ColourStyle::System;
     bool styleGiven = false;
     bool prompt = false; ///< of Batch: --cli, in place of a script
+    bool json = false;   ///< of Batch: one JSON object per verb
     bool verbose = false;
     bool stopAtStart = false;
     bool runAtOnce = false;

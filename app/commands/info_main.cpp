@@ -1,4 +1,4 @@
-#include "app/script/batch.h"
+#include "app/batch/exit_codes.h"
 #include "app/commands/recording_mains.h"
 
 #include "replay/findings/analysis.h"

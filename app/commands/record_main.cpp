@@ -1,7 +1,7 @@
 #include "app/commands/record_main.h"
 
 #include "replay/files/journal_archive.h"
-#include "app/script/batch.h"
+#include "app/batch/exit_codes.h"
 
 #include "replay/job/recording_job.h"
 

@@ -1,12 +1,14 @@
 #include "app/prompt/prompt.h"
 
+#include "app/batch/script_runner.h"
 #include "app/cli/program_memory.h"
+#include "app/dispatch/completion.h"
 #include "app/prompt/job_reporter.h"
 #include "app/prompt/line_editor.h"
-#include "app/script/batch.h"
-#include "app/script/line_spelling.h"
+#include "app/script/program_path.h"
 #include "app/script/selected_frame.h"
 #include "app/script/text.h"
+#include "app/verbs/source_library.h"
 #include "replay/inspect/source_index.h"
 #include "replay/session/session_parts.h"
 
@@ -32,10 +34,11 @@ QString historyFile() {
 
 class Prompt : public QObject {
   public:
-    Prompt(Session& session, const CommandLine& line, TextSink& sink)
+    Prompt(Session& session, const Registry& registry, const CommandLine& line, TextSink& sink)
         : m_session(session), m_sink(sink),
           m_editor(historyFile(), [this](const QString& before) { return completions(before); }),
-          m_reporter(session), m_runner(&session, options(line)), m_memory(session.parts(), nullptr) {
+          m_reporter(session), m_runner(session, registry, options(line)),
+          m_memory(session.parts(), nullptr) {
         connect(&m_editor, &LineEditor::entered, this, &Prompt::perform);
         connect(&m_editor, &LineEditor::ended, this, [this] { perform(u"quit"_s); });
         connect(&m_editor, &LineEditor::interrupted, this, &Prompt::interrupt);
@@ -57,8 +60,8 @@ class Prompt : public QObject {
         });
     }
 
-    BatchOptions options(const CommandLine& line) {
-        BatchOptions result;
+    ScriptOptions options(const CommandLine& line) {
+        ScriptOptions result;
         result.verbose = line.verbose;
         result.interactive = true;
         result.asking = [this] { return m_editor.asking(); };
@@ -91,7 +94,7 @@ class Prompt : public QObject {
     void perform(const QString& typed) {
         const QString text = typed.trimmed().isEmpty() ? m_repeated : typed;
         m_repeated.clear();
-        const Script script = parseScript(text, false);
+        const Script script = m_runner.parse(text);
         for (ScriptError error : script.errors) {
             print(stderr, error.text.replace(u"stopline --batch --help"_s, u"help"_s));
         }
@@ -100,10 +103,7 @@ class Prompt : public QObject {
                 QCoreApplication::exit(*code);
                 return;
             }
-            m_repeated =
-                line.verb == ScriptVerb::Step || line.name.startsWith(u"reverse-") || line.text == u"operand"
-                    ? text
-                    : QString();
+            m_repeated = line.command->repeatable && line.command->repeatable(line.words) ? text : QString();
         }
         m_reporter.flush();
         m_editor.read(u"(stopline %1) "_s.arg(focusText(m_session.focus())));
@@ -111,8 +111,10 @@ class Prompt : public QObject {
 
     void interrupt() {
         m_repeated.clear();
+        const bool operating = !m_session.operation().isEmpty();
         m_runner.abort();
-        if (!m_session.operation().isEmpty()) {
+        // The job may also be moving on behalf of an earlier line.
+        if (operating) {
             m_session.cancel();
         } else if (m_session.whyNot(Verb::Pause).isEmpty()) {
             m_session.pause();
@@ -120,8 +122,9 @@ class Prompt : public QObject {
     }
 
     void showStop() {
-        for (const QString& line : m_runner.sources().excerpt(m_session, selectedLocation(m_session), 0)) {
-            print(stdout, line);
+        auto& sources = m_runner.dispatcher().state<SourceLibrary>();
+        for (const SourceLibrary::Line& line : sources.excerpt(selectedLocation(m_session), 0)) {
+            print(stdout, line.numbered());
         }
         m_session.variables(m_session.shownRank(), -1,
                             [self = QPointer(this)](const Result<QVector<mi::Variable>>& found) {
@@ -131,21 +134,21 @@ class Prompt : public QObject {
                             });
     }
 
-    [[nodiscard]] QStringList completions(const QString& before) const {
-        const QString verb = normalizeLine(before).section(u' ', 0, 0);
-        if (verb.isEmpty() || verb == u"help") {
-            return verbNames() << u"next"_s << u"finish"_s << u"exit"_s;
-        }
-        if (verb == u"focus" || verb == u"ungroup" || before.endsWith(u" rank")) {
-            return m_session.parts().groups.all().keys() << u"all"_s;
-        }
+    /// Readline completes file names when there is no word.
+    [[nodiscard]] QStringList completions(const QString& before) {
+        return completeLine(m_runner.dispatcher().registry(), before,
+                            std::bind_front(&Prompt::knownWords, this));
+    }
+
+    [[nodiscard]] QStringList knownWords(ArgumentKind kind) const {
         QStringList words;
-        if (QStringList{u"break"_s, u"tbreak"_s, u"log"_s, u"list"_s, u"runto"_s}.contains(verb)) {
+        if (kind == arg::Ranks) {
+            words << m_session.parts().groups.all().keys() << u"all"_s;
+        } else if (kind == arg::Location || kind == arg::FileLine) {
             for (const SourceLocation& entry : m_index->entries()) {
                 words << (entry.known() ? entry.function.section(u'(', 0, 0) : entry.file.section(u'/', -1));
             }
-        } else if (verb != u"open" &&
-                   verb != u"sourcemap") { // Readline completes file names when there is no word
+        } else if (kind == arg::Expression) {
             for (const mi::Variable& variable : m_variables) {
                 words << variable.name;
             }
@@ -157,7 +160,7 @@ class Prompt : public QObject {
     TextSink& m_sink;
     LineEditor m_editor;
     JobReporter m_reporter;
-    BatchRunner m_runner;
+    ScriptRunner m_runner;
     ProgramMemory m_memory;
     std::unique_ptr<SourceIndex> m_index;
     QVector<mi::Variable> m_variables;
@@ -166,9 +169,9 @@ class Prompt : public QObject {
 
 } // namespace
 
-int runPrompt(Session& session, const CommandLine& line, TextSink& sink) {
+int runPrompt(Session& session, const Registry& registry, const CommandLine& line, TextSink& sink) {
     QCoreApplication::setOrganizationName(u"stopline"_s);
-    Prompt prompt(session, line, sink);
+    Prompt prompt(session, registry, line, sink);
     return QCoreApplication::exec();
 }
 

@@ -1,6 +1,6 @@
 #include "app/views/findings_dock.h"
 
-#include "app/script/finding_verbs.h"
+#include "app/script/finding_stopline.h"
 #include "app/views/wait_graph_view.h"
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"

@@ -1,5 +1,6 @@
 #include "app/widgets/actions.h"
 
+#include "app/widgets/command_launcher.h"
 #include "app/widgets/icons.h"
 #include "app/widgets/key_bindings.h"
 #include "app/script/text.h"
@@ -20,7 +21,8 @@ constexpr const char* kWhyNot = "stoplineWhyNot";
 
 } // namespace
 
-Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session(session), m_window(window) {
+Actions::Actions(Session* session, QWidget* window)
+    : QObject(window), m_session(session), m_window(window), m_commands(new CommandLauncher(*session, this)) {
     const auto key = [](const char* text) { return QKeySequence(QString::fromLatin1(text)); };
     launch = add(tr("&New launch…"), QStringLiteral("launch"), key("Ctrl+N"),
                  tr("Choose the program, the number of ranks and how they are started"));
@@ -68,14 +70,6 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
     addReverse(Verb::ReverseStep, "reverse-step", "Ctrl+Shift+F11", tr("Go back to the previous line, also into a called function"));
     addReverse(Verb::ReverseFinish, "reverse-finish", "Ctrl+Shift+F12", tr("Go back to the call of this function"));
     goAlone = add(tr("Go to point a&lone"), {}, {}, tr("Move only the rank of the point to the point. The other ranks stay"));
-    connect(present, &QAction::triggered, this, [this] {
-        emit commandGiven(Verb::Present);
-        m_session->parts().travel.present();
-    });
-    connect(goAlone, &QAction::triggered, this, [this] {
-        emit commandGiven(Verb::Go);
-        m_session->parts().travel.goAlone();
-    });
     pointBefore =
         add(tr("Point &before selected call"), QStringLiteral("point-before"), {},
             tr("Set the point before the selected call and show its frontiers (B in the diagram)"));
@@ -95,7 +89,7 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
              tr("Bring every rank to its place on the stopline"));
     cancel = add(tr("&Cancel"), QStringLiteral("cancel"), key("Shift+Esc"),
                  tr("End the operation; the ranks stay where they are"));
-    connect(cancel, &QAction::triggered, session, &Session::cancel);
+    connect(cancel, &QAction::triggered, this, [this] { m_commands->start(QStringLiteral("cancel")); });
 
     nextRace = add(tr("Next ra&ce"), QStringLiteral("next-race"), key("Ctrl+E"),
                    tr("Stop before the next wildcard receive or probe that races. If none is recorded, run until one "
@@ -103,10 +97,6 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
     takeInstead = add(tr("&Take this message first"), QStringLiteral("take-instead"), {},
                       tr("Replay with the message selected in the Races panel in place of the recorded match. The "
                          "current execution is kept"));
-    connect(nextRace, &QAction::triggered, this, [this] {
-        emit commandGiven(Verb::Go);
-        m_session->stopAtNextRace();
-    });
 
     nextRank = add(tr("&Next rank"), {}, key("Ctrl+PgDown"), tr("Show the next rank"));
     previousRank = add(tr("&Previous rank"), {}, key("Ctrl+PgUp"), tr("Show the previous rank"));
@@ -124,10 +114,13 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
         action->setCheckable(true);
         scope->addAction(action);
     }
-    connect(scopeAll, &QAction::triggered, session, [session] { session->setFocus({}); });
-    connect(scopeGroup, &QAction::triggered, this, [this] { m_session->setFocus(m_group); });
-    connect(scopeRank, &QAction::triggered, session,
-            [session] { session->setFocus({session->shownRank()}); });
+    const auto setFocus = [this](const QString& ranks) {
+        m_commands->start(QStringLiteral("focus ") + ranks);
+        update(); // the only rank of a job is all of them
+    };
+    connect(scopeAll, &QAction::triggered, this, [setFocus] { setFocus(QStringLiteral("all")); });
+    connect(scopeGroup, &QAction::triggered, this, [this, setFocus] { setFocus(rankSetText(rankNumbers(m_group.group))); });
+    connect(scopeRank, &QAction::triggered, this, [this, setFocus] { setFocus(rankText(m_session->shownRank())); });
 
     views = {add(tr("&Stacks of all ranks"), {}, key("Ctrl+Shift+S"), tr("Show the stacks of all ranks as one tree")),
              add(tr("&Compare across ranks"), {}, key("Ctrl+Shift+C"), tr("Show one expression on all ranks")),
@@ -181,8 +174,9 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
     follow = add(tr("Follo&w"), QStringLiteral("follow"), {},
                  tr("Update the diagram twice a second while the ranks run"));
     follow->setCheckable(true);
-    connect(refresh, &QAction::triggered, session, [session] { session->refreshTimeline(); });
-    connect(follow, &QAction::toggled, session, &Session::setFollowing);
+    connect(refresh, &QAction::triggered, this, [this] { m_commands->start(QStringLiteral("refresh")); });
+    connect(follow, &QAction::toggled, this,
+            [this](bool on) { m_commands->start(on ? QStringLiteral("follow on") : QStringLiteral("follow off")); });
 
     setCommandName(runOrContinue, tr("Run, Continue"));
     setCommandName(scopeRank, tr("Focus: shown rank only"));
@@ -195,26 +189,30 @@ Actions::Actions(Session* session, QWidget* window) : QObject(window), m_session
     });
     connect(runOrContinue, &QAction::triggered, this, [this] {
         emit commandGiven(m_session->jobExists() ? Verb::Continue : Verb::Run);
-        m_session->jobExists() ? m_session->continueRun() : m_session->run();
+        m_commands->start(m_session->jobExists() ? QStringLiteral("continue") : QStringLiteral("run"));
     });
-    bind(pause, Verb::Pause, &Session::pause);
-    bind(stepOver, Verb::StepOver, &Session::stepOver);
-    bind(stepInto, Verb::StepInto, &Session::stepInto);
-    bind(stepOut, Verb::StepOut, &Session::stepOut);
-    bind(kill, Verb::Kill, &Session::kill);
-    bind(restart, Verb::Restart, &Session::restart);
-    bind(replay, Verb::Replay, &Session::replay);
-    bind(undo, Verb::Undo, &Session::undo);
-    bind(redo, Verb::Redo, &Session::redo);
-    bind(rollback, Verb::Rollback, &Session::rollback);
-    bind(forward, Verb::Forward, &Session::forward);
-    bind(go, Verb::Go, &Session::go);
+    bind(pause, "pause", Verb::Pause);
+    bind(stepOver, "step over", Verb::StepOver);
+    bind(stepInto, "step into", Verb::StepInto);
+    bind(stepOut, "step out", Verb::StepOut);
+    bind(kill, "kill", Verb::Kill);
+    bind(restart, "restart", Verb::Restart);
+    bind(replay, "replay", Verb::Replay);
+    bind(undo, "undo", Verb::Undo);
+    bind(redo, "redo", Verb::Redo);
+    bind(rollback, "rollback", Verb::Rollback);
+    bind(forward, "forward", Verb::Forward);
+    bind(go, "go", Verb::Go);
+    bind(goAlone, "go alone", Verb::Go);
+    bind(present, "present", Verb::Present);
+    bind(nextRace, "nextrace", Verb::Go);
 
     for (const auto signal :
          {&Session::racesChanged, &Session::verbsChanged, &Session::focusChanged, &Session::historyChanged, &Session::ranksChanged,
           &Session::stoplineChanged, &Session::operationChanged}) {
         connect(session, signal, this, &Actions::update);
     }
+    connect(session, &Session::operationFinished, this, &Actions::update);
     update();
 }
 
@@ -236,12 +234,8 @@ QAction* Actions::add(const QString& text, const QString& iconName, const QKeySe
 void Actions::addReverse(Verb verb, const char* name, const char* key, const QString& help) {
     QAction* action = add(verbName(verb), QString::fromLatin1(name), QKeySequence(QString::fromLatin1(key)), help);
     action->setObjectName(QString::fromLatin1(name));
-    action->setData(int(verb));
     action->setPriority(QAction::LowPriority); // the tool bar shows only its icon
-    connect(action, &QAction::triggered, this, [this, verb] {
-        emit commandGiven(verb);
-        m_session->parts().reverse.run(verb);
-    });
+    bind(action, name, verb);
     reverse << action;
 }
 
@@ -316,12 +310,13 @@ void Actions::nameAll() {
     }
 }
 
-void Actions::bind(QAction* action, Verb verb, void (Session::*method)()) {
-    connect(action, &QAction::triggered, this, [this, verb, method] {
-        emit commandGiven(verb);
-        (m_session->*method)();
+void Actions::bind(QAction* action, const char* command, Verb verb) {
+    const Binding binding{action, QString::fromLatin1(command), verb};
+    connect(action, &QAction::triggered, this, [this, binding] {
+        emit commandGiven(binding.verb);
+        m_commands->start(binding.command);
     });
-    m_verbs.append({action, verb});
+    m_bindings << binding;
 }
 
 void Actions::setWhyNot(QAction* action, const QString& why) {
@@ -341,11 +336,6 @@ void Actions::setWhyNot(QAction* action, const QString& why) {
     action->setEnabled(why.isEmpty());
 }
 
-void Actions::updateVerb(QAction* action, Verb verb, const QString& text) {
-    action->setText(text);
-    setWhyNot(action, m_session->whyNot(verb));
-}
-
 void Actions::setSelectionAvailable(bool callSelected) {
     m_callSelected = callSelected;
     update();
@@ -361,10 +351,11 @@ void Actions::update() {
     const QString who = focusText(focus);
     const bool job = m_session->jobExists();
     runOrContinue->setIcon(icon(job ? QStringLiteral("continue") : QStringLiteral("run")));
-    updateVerb(runOrContinue, job ? Verb::Continue : Verb::Run,
-               job ? tr("&Continue %1").arg(who) : tr("&Run"));
-    for (const auto& [action, verb] : m_verbs) {
+    runOrContinue->setText(job ? tr("&Continue %1").arg(who) : tr("&Run"));
+    setWhyNot(runOrContinue, m_commands->whyNot(job ? QStringLiteral("continue") : QStringLiteral("run")));
+    for (const auto& [action, command, verb] : std::as_const(m_bindings)) {
         QString text = action->text();
+        QString why = m_commands->whyNot(command);
         switch (verb) {
         case Verb::Kill: {
             const RankTable::External external = m_session->parts().ranks.external();
@@ -372,6 +363,9 @@ void Actions::update() {
             text = attached ? tr("&Detach") : external == RankTable::External::Cores ? tr("&Close") : tr("&Kill");
             action->setIconText(QString(text).remove(u'&'));
             action->setProperty(kHelp, attached ? tr("Let the job continue without Stopline") : tr("End all ranks of the job"));
+            if (const QString fuller = m_session->whyNot(verb); !fuller.isEmpty()) {
+                why = fuller; // it also explains an opened recording
+            }
             break;
         }
         case Verb::Pause:
@@ -403,13 +397,17 @@ void Actions::update() {
             text = tr("&Forward rank %1 one call").arg(rankText(m_session->shownRank()));
             break;
         default:
+            if (reverse.contains(action)) {
+                text = tr("%1, %2").arg(verbName(verb), who);
+            }
             break;
         }
-        updateVerb(action, verb, text);
+        action->setText(text);
+        setWhyNot(action, why);
     }
     const QString noCall = tr("Select a call in the diagram first.");
     const bool point = m_session->point().has_value();
-    setWhyNot(runToCursor, m_session->whyNot(Verb::RunTo));
+    setWhyNot(runToCursor, m_commands->whyNot(QStringLiteral("runto")));
     setWhyNot(openRecording, job ? tr("There is a job: kill it first.") : QString());
     setWhyNot(pointBefore, m_callSelected ? QString() : noCall);
     setWhyNot(pointAfter, m_callSelected ? QString() : noCall);
@@ -419,17 +417,9 @@ void Actions::update() {
     setWhyNot(refresh, m_session->allStopped() || !m_session->openedRecording().isEmpty()
                            ? tr("No rank is running, so the diagram is up to date.")
                            : QString());
-    setWhyNot(present, m_session->whyNot(Verb::Present));
-    const QString noReverse = m_session->parts().reverse.whyNot(Verb::ReverseStep);
-    for (QAction* action : std::as_const(reverse)) {
-        action->setText(tr("%1, %2").arg(verbName(Verb(action->data().toInt())), who));
-        setWhyNot(action, noReverse);
-    }
-    setWhyNot(goAlone, m_session->parts().travel.whyNotAlone());
-    setWhyNot(nextRace, m_session->whyNotNextRace());
     setWhyNot(takeInstead, !m_alternativeChosen ? tr("Select an alternative message in the Races panel first.")
-                                                : m_session->whyNot(Verb::Replay));
-    setWhyNot(cancel, m_session->operation().isEmpty() ? tr("No operation is in progress.") : QString());
+                                                : m_commands->whyNot(QStringLiteral("replay")));
+    setWhyNot(cancel, m_commands->whyNot(QStringLiteral("cancel")));
     const QString noRanks =
         m_session->rankCount() > 0 ? QString() : tr("There are no ranks yet: run the program.");
     for (QAction* action : {nextRank, previousRank, chooseRank, scopeRank}) {

@@ -12,11 +12,12 @@ class QWidget;
 
 namespace stopline::app {
 
+class CommandLauncher;
 class KeyBindings;
 
 /// Keys are those of the conventions (F5, F10, F11, …) or what the user has made of them. Each action has a
-/// name. Actions that act on the session do so themselves; the others are connected by whoever owns the
-/// widget concerned.
+/// name. Actions that act on the session start a command of the registry, and are enabled while it is
+/// available. The others are connected by whoever owns the widget concerned.
 class Actions : public QObject {
     Q_OBJECT
   public:
@@ -47,7 +48,7 @@ class Actions : public QObject {
     QAction* rollback;
     QAction* forward;
     QAction* present;
-    QList<QAction*> reverse; ///< continue, next, step and finish; the data of each is its verb
+    QList<QAction*> reverse; ///< continue, next, step and finish
     QAction* goAlone;
     QAction* pointBefore; ///< owner: diagram
     QAction* pointAfter;  ///< owner: diagram
@@ -104,16 +105,22 @@ class Actions : public QObject {
     QAction* add(const QString& text, const QString& icon, const QKeySequence& key, const QString& help);
     void addReverse(replay::Verb verb, const char* name, const char* key, const QString& help);
     void nameAll();
-    void bind(QAction* action, replay::Verb verb, void (replay::Session::*method)());
+    /// `verb` is announced by commandGiven().
+    void bind(QAction* action, const char* command, replay::Verb verb);
     void update();
-    void updateVerb(QAction* action, replay::Verb verb, const QString& text);
     void setWhyNot(QAction* action, const QString& why);
 
     replay::Session* m_session;
     QWidget* m_window;
     QVector<QAction*> m_all;
     KeyBindings* m_keys;
-    QVector<QPair<QAction*, replay::Verb>> m_verbs;
+    CommandLauncher* m_commands;
+    struct Binding {
+        QAction* action;
+        QString command;
+        replay::Verb verb;
+    };
+    QVector<Binding> m_bindings;
     replay::Focus m_group; ///< chosen last; all(): none yet
     bool m_callSelected = false;
     bool m_alternativeChosen = false;

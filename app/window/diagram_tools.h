@@ -1,6 +1,6 @@
 #pragma once
 
-#include "app/script/diagram_verbs.h"
+#include "app/dispatch/window_link.h"
 
 #include <QObject>
 

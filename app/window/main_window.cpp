@@ -34,7 +34,7 @@
 #include "replay/describe/words.h"
 #include "app/panels/past_banner.h"
 #include "app/cli/program_memory.h"
-#include "app/script/source_verbs.h"
+#include "app/script/program_path.h"
 #include "app/source/quick_open.h"
 #include "app/window/inspection_panels.h"
 #include "replay/session/session_parts.h"

@@ -3,7 +3,8 @@
 #include "app/window/question_dialog.h"
 #include "app/window/main_window.h"
 #include "app/cli/quit_on_signal.h"
-#include "app/script/script_files.h"
+#include "app/batch/script_files.h"
+#include "app/batch/script_runner.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
 #include "replay/session/session_parts.h"
@@ -64,14 +65,15 @@ int performScript(MainWindow& window, replay::Session& session, const CommandLin
         std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));
         return kScriptWrong;
     }
-    BatchOptions options;
+    ScriptOptions options;
     options.verbose = line.verbose;
     options.wait = line.wait;
     options.out = [&sink](const QString& one) { sink.write(stdout, one); };
     options.err = [&sink](const QString& one) { sink.write(stderr, one); };
     WindowScript verbs(&window, line.screenshotDirectory);
-    BatchRunner runner(&session, options, &verbs);
-    QObject::connect(&window, &MainWindow::closing, &runner, &BatchRunner::abort);
+    options.window = &verbs;
+    ScriptRunner runner(session, commandsWithWindow(), options);
+    QObject::connect(&window, &MainWindow::closing, &runner, &ScriptRunner::abort);
     if (!line.openFile.isEmpty() && !runner.openRecording(line.openFile)) {
         return kScriptFailed;
     }
@@ -79,7 +81,7 @@ int performScript(MainWindow& window, replay::Session& session, const CommandLin
         return kScriptFailed;
     }
     settleWindow(&window);
-    const int code = runner.run(parseScript(*text, true));
+    const int code = runner.run(*text);
     for (const QString& picture : verbs.pictures()) {
         sink.write(stdout, QStringLiteral("saved %1").arg(picture));
     }

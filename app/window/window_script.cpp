@@ -1,112 +1,191 @@
 #include "app/window/window_script.h"
 
-#include "app/window/diagram_tools.h"
-#include "viewer/widget/diagram_widget.h"
-#include "app/widgets/actions.h"
-#include "app/panels/diagram_pane.h"
-#include "app/widgets/look.h"
-#include "app/window/main_window.h"
+#include "app/batch/script_runner.h"
 #include "app/source/source_view.h"
+#include "app/verbs/analysis_scope.h"
+#include "app/verbs/verbs.h"
+#include "app/widgets/actions.h"
+#include "app/widgets/look.h"
+#include "app/window/diagram_tools.h"
 #include "app/window/inspection_panels.h"
+#include "app/window/main_window.h"
 
-#include <QDeadlineTimer>
 #include <QDir>
 #include <QDockWidget>
-#include <QEventLoop>
 #include <QPixmap>
-#include <QTimer>
 
 namespace stopline::app {
 
-void settleWindow(MainWindow* window) {
-    const auto spin = [](int ms) {
-        QEventLoop loop;
-        QTimer::singleShot(ms, &loop, &QEventLoop::quit);
-        loop.exec();
-    };
-    const QDeadlineTimer deadline(5000);
-    do {
-        spin(150);
-    } while ((window->look()->stale() || window->inspection()->busy()) && !deadline.hasExpired());
-    spin(250); // variables come after the stack
-    for (const QDeadlineTimer patience(60'000); window->diagramTools()->busy() && !patience.hasExpired();) {
-        spin(20);
-    }
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+WindowScript& windowScriptOf(const Context& c) {
+    return dynamic_cast<WindowScript&>(*c.options().window);
 }
 
-WindowScript::WindowScript(MainWindow* window, const QString& directory, QObject* parent)
-    : QObject(parent), m_window(window), m_directory(directory.isEmpty() ? QDir::currentPath() : directory) {}
+Task<> awaitSettled(Context& c, MainWindow& window) {
+    using namespace std::chrono_literals;
+    co_await c.sleep(150ms);
+    co_await c.untilAtMost([&] { return !window.look()->stale() && !window.inspection()->busy(); }, 5s);
+    co_await c.sleep(250ms); // variables come after the stack
+    co_await c.untilAtMost([&] { return !window.diagramTools()->busy(); }, 60s);
+    co_return Unit{};
+}
 
-QString WindowScript::screenshot(const QString& name) {
-    if (!QDir().mkpath(m_directory)) {
-        return tr("%1 cannot be made").arg(m_directory);
+Task<> screenshotVerb(Context& c) {
+    co_await awaitSettled(c, windowScriptOf(c).window());
+    const QString path = co_await windowScriptOf(c).saveScreenshot(c.line.rest);
+    c.reply.set(u"file", path);
+    co_return Unit{};
+}
+
+Task<> selectVerb(Context& c) {
+    const CallRef call = co_await readCall(c.session, c.line.words.at(0), c.line.words.at(1));
+    windowScriptOf(c).window().look()->selectCall(call, true);
+    co_return Unit{};
+}
+
+Task<> resizeVerb(Context& c) {
+    const QSize size(c.line.words.at(0).toInt(), c.line.words.at(1).toInt());
+    if (size.isEmpty()) {
+        co_return failure(u"needs a width and a height"_s);
     }
-    settleWindow(m_window);
-    const QString path = QDir(m_directory).absoluteFilePath(name + QStringLiteral(".png"));
+    windowScriptOf(c).window().resize(size);
+    co_return Unit{};
+}
+
+Task<> axisVerb(Context& c) {
+    const Actions* actions = windowScriptOf(c).window().actions();
+    const QString& name = c.line.words.first();
+    (name == u"time"     ? actions->axisTime
+     : name == u"events" ? actions->axisEvents
+                         : actions->axisLogical)
+        ->trigger();
+    co_return Unit{};
+}
+
+Task<> zoomVerb(Context& c) {
+    const AnalysisScope* scope = co_await awaitScope(c);
+    co_return failureIfAny(scope->diagram->zoom(c.line.words.first()));
+}
+
+Task<> pictureVerb(Context& c) {
+    const AnalysisScope* scope = co_await awaitScope(c);
+    co_return failureIfAny(scope->diagram->savePicture(c.line.words.first()));
+}
+
+Task<> styleVerb(Context& c) {
+    windowScriptOf(c).window().setColourStyle(
+        c.line.words.first() == u"dark" ? ColourStyle::Dark : ColourStyle::Light, false);
+    co_return Unit{};
+}
+
+Task<> dockVerb(Context& c) {
+    const MainWindow& window = windowScriptOf(c).window();
+    auto* dock = window.findChild<QDockWidget*>(c.line.rest);
+    if (dock == nullptr) {
+        QStringList names;
+        for (const auto* one : window.findChildren<QDockWidget*>()) {
+            names << one->objectName();
+        }
+        co_return failure(u"there is no panel %1; there are %2"_s.arg(c.line.rest, names.join(u", "_s)));
+    }
+    dock->show();
+    dock->raise();
+    co_return Unit{};
+}
+
+} // namespace
+
+Registry commandsWithWindow() {
+    Registry registry = standardCommands();
+    registry.add({.usage = u"screenshot NAME",
+                  .help = u"save the window as NAME.png",
+                  .arguments = {arg::required(arg::Word)},
+                  .needsWindow = true,
+                  .handler = screenshotVerb});
+    registry.add({.usage = u"select RANK EVENT",
+                  .help = u"select a call in the diagram",
+                  .arguments = {arg::required(arg::Ranks), arg::required(arg::Word)},
+                  .needsWindow = true,
+                  .handler = selectVerb});
+    registry.add({.usage = u"resize WIDTH HEIGHT",
+                  .help = u"size of the window in pixels",
+                  .arguments = {arg::required(arg::Word), arg::required(arg::Word)},
+                  .needsWindow = true,
+                  .handler = resizeVerb});
+    registry.add({.usage = u"axis time|events|logical",
+                  .help = u"axis of the diagram",
+                  .arguments = {arg::required(arg::Keyword, u"time|events|logical")},
+                  .needsWindow = true,
+                  .handler = axisVerb});
+    registry.add({.usage = u"zoom all|recent|range|FACTOR",
+                  .help = u"show the whole run, the last calls or the range, or zoom around the centre",
+                  .arguments = {arg::required(arg::Word, u"all|recent|range")},
+                  .waits = true,
+                  .needsWindow = true,
+                  .whyNot = whyNoHistory,
+                  .handler = zoomVerb});
+    registry.add({.usage = u"picture FILE",
+                  .help = u"save the diagram as .svg, .png or .pdf",
+                  .arguments = {arg::required(arg::File)},
+                  .waits = true,
+                  .needsWindow = true,
+                  .whyNot = whyNoHistory,
+                  .handler = pictureVerb});
+    registry.add({.usage = u"style light|dark",
+                  .help = u"colours",
+                  .arguments = {arg::required(arg::Keyword, u"light|dark")},
+                  .needsWindow = true,
+                  .handler = styleVerb});
+    registry.add({.usage = u"dock NAME",
+                  .help = u"bring a panel to the front: variables, stack, call, output, openMessages, races, "
+                          u"breakpoints,\n"
+                          "        history, executions, log, calls, matrix, profile, findings, origin, "
+                          "stacks, threads, across, array or console",
+                  .arguments = {arg::required(arg::Word)},
+                  .needsWindow = true,
+                  .handler = dockVerb});
+    return registry;
+}
+
+void settleWindow(MainWindow* window) {
+    Registry registry;
+    registry.add({.usage = u"settle", .help = {}, .handler = [window](Context& c) {
+                      return awaitSettled(c, *window);
+                  }});
+    Dispatcher dispatcher(*window->look()->session(), registry);
+    Invocation settling(dispatcher, dispatcher.line(u"settle"_s));
+    runToEnd(settling);
+}
+
+WindowScript::WindowScript(MainWindow* window, const QString& directory)
+    : m_window(window), m_directory(directory.isEmpty() ? QDir::currentPath() : directory) {}
+
+Result<QString> WindowScript::saveScreenshot(const QString& name) {
+    if (!QDir().mkpath(m_directory)) {
+        return failure(u"%1 cannot be made"_s.arg(m_directory));
+    }
+    const QString path = QDir(m_directory).absoluteFilePath(name + u".png"_s);
     if (!m_window->grab().save(path)) {
-        return tr("%1 cannot be written").arg(path);
+        return failure(u"%1 cannot be written"_s.arg(path));
     }
     m_pictures << path;
-    return {};
+    return path;
 }
 
-QString WindowScript::select(replay::CallRef call) {
-    m_window->look()->selectCall(call, true);
-    return {};
+void WindowScript::showPanel(const QString& name, const QString& text, const QVector<RankId>& ranks) {
+    m_window->inspection()->open(name, text, ranks);
 }
 
-QString WindowScript::resize(int width, int height) {
-    m_window->resize(width, height);
-    return {};
-}
-
-QString WindowScript::axis(const QString& name) {
-    Actions* actions = m_window->actions();
-    if (name == QLatin1StringView("time")) {
-        actions->axisTime->trigger();
-    } else if (name == QLatin1StringView("events")) {
-        actions->axisEvents->trigger();
-    } else if (name == QLatin1StringView("logical")) {
-        actions->axisLogical->trigger();
-    } else {
-        return tr("time, events or logical, not `%1`").arg(name);
-    }
-    return {};
-}
-
-QString WindowScript::style(const QString& name) {
-    if (name != QLatin1StringView("light") && name != QLatin1StringView("dark")) {
-        return tr("light or dark, not `%1`").arg(name);
-    }
-    m_window->setColourStyle(name == QLatin1StringView("dark") ? ColourStyle::Dark : ColourStyle::Light,
-                             false);
-    return {};
-}
-
-void WindowScript::inspect(const QString& verb, const QString& text, const QVector<RankId>& ranks) {
-    m_window->inspection()->open(verb, text, ranks);
-}
-
-ScriptedDiagram* WindowScript::diagram() {
-    return m_window->diagramTools();
+ScriptedDiagram& WindowScript::diagram() {
+    return *m_window->diagramTools();
 }
 
 void WindowScript::mapSources(const QString& from, const QString& to) {
     m_window->sourceView()->mapSources(from, to);
-}
-
-QString WindowScript::dock(const QString& name) {
-    auto* dock = m_window->findChild<QDockWidget*>(name);
-    if (dock == nullptr) {
-        QStringList names;
-        for (const auto* one : m_window->findChildren<QDockWidget*>()) {
-            names << one->objectName();
-        }
-        return tr("there is no panel %1; there are %2").arg(name, names.join(QStringLiteral(", ")));
-    }
-    dock->show();
-    dock->raise();
-    return {};
 }
 
 } // namespace stopline::app

@@ -1,29 +1,25 @@
-// Runs a script inside the real window, with pictures.
+// The window as commands see it, and the verbs that need it.
 #pragma once
 
-#include "app/script/batch.h"
-
-#include <QObject>
+#include "app/dispatch/registry.h"
+#include "app/dispatch/window_link.h"
 
 namespace stopline::app {
 
 class MainWindow;
 
-class WindowScript : public QObject, public WindowVerbs {
-    Q_OBJECT
+class WindowScript : public WindowLink {
   public:
     /// `directory` is made when it does not exist; empty: the current one.
-    WindowScript(MainWindow* window, const QString& directory, QObject* parent = nullptr);
+    WindowScript(MainWindow* window, const QString& directory);
 
-    QString screenshot(const QString& name) override;
-    QString select(replay::CallRef call) override;
-    QString resize(int width, int height) override;
-    QString axis(const QString& name) override;
-    QString style(const QString& name) override;
-    QString dock(const QString& name) override;
-    void inspect(const QString& verb, const QString& text, const QVector<RankId>& ranks) override;
-    ScriptedDiagram* diagram() override;
+    void showPanel(const QString& name, const QString& text, const QVector<RankId>& ranks) override;
+    ScriptedDiagram& diagram() override;
     void mapSources(const QString& from, const QString& to) override;
+
+    [[nodiscard]] MainWindow& window() const { return *m_window; }
+    /// Saves the window as NAME.png, and returns the path.
+    Result<QString> saveScreenshot(const QString& name);
     [[nodiscard]] const QStringList& pictures() const { return m_pictures; } ///< paths saved so far
 
   private:
@@ -32,7 +28,11 @@ class WindowScript : public QObject, public WindowVerbs {
     QStringList m_pictures;
 };
 
-/// Lets the window load stack and variables, complete the diagram and paint. The wait is bounded.
+/// The standard commands and those of the window. Without a WindowScript, the latter only say that they need
+/// the window.
+[[nodiscard]] Registry commandsWithWindow();
+/// Lets the window load stack and variables, complete the diagram and paint. The wait is bounded, and runs
+/// the event loop.
 void settleWindow(MainWindow* window);
 
 } // namespace stopline::app

@@ -1,8 +1,9 @@
 // The panels, operated by mouse and keyboard on real ranks.
+#include "app/batch/script_runner.h"
 #include "app/panels/variables_dock.h"
-#include "app/script/batch.h"
 #include "app/source/quick_open.h"
 #include "app/source/source_view.h"
+#include "app/verbs/verbs.h"
 #include "app/views/array_plot.h"
 #include "app/widgets/look.h"
 #include "app/window/main_window.h"
@@ -40,7 +41,7 @@ class InspectWindowTest : public QObject {
     QTemporaryDir m_folder;
     std::unique_ptr<Session> m_session;
     std::unique_ptr<MainWindow> m_window;
-    std::unique_ptr<BatchRunner> m_runner;
+    std::unique_ptr<ScriptRunner> m_runner;
     QStringList m_said;
 
     void open(const QString& program, int ranks) {
@@ -53,14 +54,14 @@ class InspectWindowTest : public QObject {
         m_window->setLaunch(launch);
         m_window->show();
         QVERIFY(QTest::qWaitForWindowActive(m_window.get()));
-        BatchOptions options;
+        ScriptOptions options;
         options.out = options.err = [this](const QString& line) { m_said << line; };
-        m_runner = std::make_unique<BatchRunner>(m_session.get(), options);
+        m_runner = std::make_unique<ScriptRunner>(*m_session, standardCommands(), options);
     }
 
     QString perform(const QString& script) {
         m_said.clear();
-        for (const ScriptLine& line : parseScript(script, false).lines) {
+        for (const ScriptLine& line : m_runner->parse(script).lines) {
             m_runner->runLine(line);
         }
         return m_said.join(u'\n');

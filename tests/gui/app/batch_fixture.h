@@ -1,7 +1,8 @@
 // What all tests of the script runner begin with.
 #pragma once
 
-#include "app/script/batch.h"
+#include "app/batch/script_runner.h"
+#include "app/verbs/verbs.h"
 #include "tests/gui/app/scripted_session.h"
 
 #include <QTest>
@@ -22,13 +23,13 @@ class BatchFixture : public QObject {
     int perform(const QString& text, std::chrono::milliseconds wait = std::chrono::seconds(20)) {
         m_out.clear();
         m_err.clear();
-        BatchOptions options;
+        ScriptOptions options;
         options.echoLines = false;
         options.wait = wait;
         options.out = [this](const QString& line) { m_out << line; };
         options.err = [this](const QString& line) { m_err << line; };
-        BatchRunner runner(m_session.get(), options);
-        return runner.run(parseScript(text, false));
+        ScriptRunner runner(*m_session, standardCommands(), options);
+        return runner.run(text);
     }
 
     void setPhase(int rank, RankPhase phase, StopWhy why = StopWhy::None) {

@@ -189,9 +189,9 @@ class BatchTest : public BatchFixture {
                             {},
                             {}};
         m_err.clear();
-        BatchOptions options;
+        ScriptOptions options;
         options.err = [this](const QString& line) { m_err << line; };
-        const BatchRunner runner(m_session.get(), options);
+        const ScriptRunner runner(*m_session, standardCommands(), options);
         emit m_session->departed(departure);
         departure.where = {QStringLiteral("/src/solver.c"), 118, QStringLiteral("work"), {}};
         emit m_session->departed(departure);

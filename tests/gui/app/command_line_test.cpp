@@ -1,6 +1,7 @@
 // Command line and script language: what belongs to whom, and what is said of mistakes.
 #include "tests/gui/suite.h"
-#include "app/script/batch_language.h"
+#include "app/batch/script.h"
+#include "app/window/window_script.h"
 #include "app/cli/command_line.h"
 #include "app/script/text.h"
 
@@ -60,6 +61,10 @@ class CommandLineTest : public QObject {
         QCOMPARE(line.mode, RunMode::Batch);
         QCOMPARE(line.scriptFile, QStringLiteral("story"));
         QCOMPARE(line.launch.ranks, 4);
+        QVERIFY(!line.json);
+        QVERIFY(parse("--batch story --json ./app").json);
+        QCOMPARE(parse("--json --cli ./app").text,
+                 QStringLiteral("--json needs a script: stopline --batch FILE --json -n 4 ./app"));
     }
 
     void recordTakesBothForms() {
@@ -118,15 +123,15 @@ class CommandLineTest : public QObject {
     }
 
     void batchHelpListsEveryVerb() {
-        const CommandLine line = parse("--batch --help");
-        QCOMPARE(line.mode, RunMode::Print);
+        QCOMPARE(parse("--batch --help").mode, RunMode::ScriptHelp);
+        const QString help = scriptHelp(commandsWithWindow());
         for (const char* verb : {"rollback", "expect", "runto", "screenshot", "stopline"}) {
-            QVERIFY2(line.text.contains(QString::fromUtf8(verb)), verb);
+            QVERIFY2(help.contains(QString::fromUtf8(verb)), verb);
         }
     }
 
     void theHelpOfScriptsSaysWhatHappens() {
-        const QString text = parse("--batch --help").text;
+        const QString text = scriptHelp(commandsWithWindow());
         QVERIFY(!text.contains(QStringLiteral("prints both frontiers"))); // `frontier` does
         QVERIFY(text.contains(QStringLiteral("set the point before or after a call")));
     }
@@ -175,7 +180,7 @@ class CommandLineTest : public QObject {
 
     void scriptLines() {
         const Script script =
-            parseScript(QStringLiteral("# story\n\nrun\n-wait stopped within 2.5\nprint a within 3\n"
+            parseScript(commandsWithWindow(), QStringLiteral("# story\n\nrun\n-wait stopped within 2.5\nprint a within 3\n"
                                        "echo within 5\nbreak a.c:3 if x > 2\n"),
                         false);
         QVERIFY(script.errors.isEmpty());
@@ -206,7 +211,7 @@ class CommandLineTest : public QObject {
     void scriptMistakes() {
         QFETCH(QString, text);
         QFETCH(QString, says);
-        const Script script = parseScript(text, false);
+        const Script script = parseScript(commandsWithWindow(), text, false);
         QCOMPARE(script.errors.size(), 1);
         QCOMPARE(script.errors.first().line, 2);
         QVERIFY2(script.errors.first().text.contains(says), qPrintable(script.errors.first().text));

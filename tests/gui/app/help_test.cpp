@@ -1,6 +1,7 @@
 // What the window says of itself: the Help menu, the ticked style, lasting names of commands.
 #include "tests/gui/suite.h"
-#include "app/script/batch_language.h"
+#include "app/batch/script.h"
+#include "app/window/window_script.h"
 #include "app/panels/diagram_pane.h"
 #include "app/window/guide.h"
 #include "viewer/widget/diagram_widget.h"
@@ -144,7 +145,7 @@ class HelpTest : public WindowFixture {
             names << dock->objectName();
         }
         QCOMPARE(names.size(), 20);
-        const QString help = scriptHelp();
+        const QString help = scriptHelp(commandsWithWindow());
         const qsizetype begin = help.indexOf(QStringLiteral("dock NAME"));
         const QString of = help.mid(begin, help.indexOf(QStringLiteral("(only"), begin) - begin);
         const QRegularExpression word(

@@ -1,8 +1,9 @@
 // The parsers of script lines, breakpoint commands and hovered expressions.
-#include "app/script/batch_language.h"
+#include "app/batch/script.h"
+#include "app/dispatch/line_spelling.h"
 #include "app/script/breakpoint_syntax.h"
-#include "app/script/line_spelling.h"
 #include "app/script/source_expression.h"
+#include "app/verbs/verbs.h"
 #include "tests/gui/suite.h"
 
 #include <QRandomGenerator>
@@ -28,20 +29,22 @@ class SpellingTest : public QObject {
                                            {"expect output contains a # b", "expect output contains a # b"},
                                            {"p/x n", "console p/x n"},
                                            {"exit 3", "quit 3"}}) {
-            QCOMPARE(normalizeLine(QString::fromLatin1(typed)), QString::fromLatin1(meant));
+            QCOMPARE(normalizeLine(standardCommands(), QString::fromLatin1(typed)),
+                     QString::fromLatin1(meant));
         }
     }
 
     void everyLineEndCounts() {
-        const Script script = parseScript(u"\uFEFF# comment\rrun\r\nwait\rquit\n"_s, false);
+        const Script script =
+            parseScript(standardCommands(), u"\uFEFF# comment\rrun\r\nwait\rquit\n"_s, false);
         QVERIFY(script.errors.isEmpty());
         QCOMPARE(script.lines.size(), 3);
         QCOMPARE(script.lines.last().number, 4);
     }
 
     void typosGetSuggestions() {
-        QCOMPARE(closestWord(u"pirnt"_s, verbNames()), u"print"_s);
-        QCOMPARE(closestWord(u"xyzzy"_s, verbNames()), QString());
+        QCOMPARE(closestWord(u"pirnt"_s, standardCommands().names()), u"print"_s);
+        QCOMPARE(closestWord(u"xyzzy"_s, standardCommands().names()), QString());
     }
 
     void hoverTakesThePathToAName() {
@@ -69,7 +72,7 @@ class SpellingTest : public QObject {
                 text.replace(random.bounded(text.size()), random.bounded(3),
                              alphabet[random.bounded(alphabet.size())]);
             }
-            const auto spec = parse(normalizeLine(text));
+            const auto spec = parse(normalizeLine(standardCommands(), text));
             QVERIFY(text.contains(expressionAt(text, random.bounded(text.size()))));
             if (!spec) {
                 QVERIFY(!spec.error().text.isEmpty());

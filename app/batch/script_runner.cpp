@@ -1,0 +1,174 @@
+#include "app/batch/script_runner.h"
+
+#include "app/batch/json_lines.h"
+#include "replay/session/session_parts.h"
+
+#include <QEventLoop>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace std::chrono_literals;
+
+void runToEnd(Invocation& invocation) {
+    QEventLoop loop;
+    invocation.start();
+    while (!invocation.isFinished()) {
+        loop.processEvents(QEventLoop::WaitForMoreEvents);
+    }
+}
+
+ScriptRunner::ScriptRunner(replay::Session& session, const Registry& registry, ScriptOptions options)
+    : m_options(std::move(options)), m_dispatcher(session, registry,
+                                                  {.verbose = m_options.verbose,
+                                                   .interactive = m_options.interactive,
+                                                   .longLists = m_options.json,
+                                                   .wait = m_options.wait,
+                                                   .asking = m_options.asking,
+                                                   .warn = m_options.err,
+                                                   .window = m_options.window}) {}
+
+Script ScriptRunner::parse(const QString& text) const {
+    return parseScript(m_dispatcher.registry(), text, m_options.window != nullptr);
+}
+
+bool ScriptRunner::openRecording(const QString& file) {
+    ScriptLine line = m_dispatcher.line(u"open"_s);
+    line.words = {file};
+    const std::optional<Error> error = perform(line, Output::Hidden).error;
+    if (error) {
+        printJson(failureJsonLine(*error));
+        if (error->code == ErrorCode::TimedOut) { // the session reports other failures itself
+            m_options.err(error->text);
+        }
+    }
+    return !error;
+}
+
+bool ScriptRunner::openExternal(const replay::ExternalRanks& job) {
+    m_dispatcher.session().parts().external.open(job);
+    std::optional<Error> error = perform(m_dispatcher.line(u"wait"_s, u"stopped"_s), Output::Hidden).error;
+    if (error) {
+        error->text.prepend(u"the ranks could not be opened: ");
+        printJson(failureJsonLine(*error));
+        m_options.err(u"error: "_s + error->text);
+    }
+    return !error;
+}
+
+int ScriptRunner::run(const QString& text) {
+    const Script script = parse(text);
+    for (const ScriptError& error : script.errors) {
+        printJson(invalidJsonLine(error.line, error.text));
+        m_options.err(u"line %1: %2"_s.arg(error.line).arg(error.text));
+    }
+    if (!script.errors.isEmpty()) {
+        return kScriptWrong;
+    }
+    const int code = runLines(script.lines);
+    endJob();
+    return code;
+}
+
+int ScriptRunner::runLines(const QVector<ScriptLine>& lines) {
+    for (const ScriptLine& line : lines) {
+        if (m_options.echoLines && !m_options.json) {
+            m_options.out(u"> "_s + line.text);
+        }
+        const Reply reply = perform(line, Output::Shown);
+        if (reply.exitCode && !line.words.isEmpty()) {
+            return *reply.exitCode;
+        }
+        if (reply.exitCode) {
+            break;
+        }
+        if (reply.error) {
+            reportFailure(line, *reply.error);
+            if (!line.mayFail) {
+                return reply.error->code == ErrorCode::TimedOut ? kScriptTimedOut : kScriptFailed;
+            }
+        }
+        if (m_aborted) {
+            return kScriptFailed;
+        }
+    }
+    if (m_dispatcher.tracker().launchRequired() && m_dispatcher.tracker().neverBegan()) {
+        const Error error = failure(u"no rank has been started"_s);
+        printJson(failureJsonLine(error));
+        m_options.err(u"error: "_s + error.text);
+        return kScriptFailed;
+    }
+    return kScriptOk;
+}
+
+std::optional<int> ScriptRunner::runLine(const ScriptLine& line) {
+    m_aborted = false;
+    const Reply reply = perform(line, Output::Shown);
+    if (reply.exitCode) {
+        endJob();
+    } else if (reply.error && !m_aborted) {
+        m_options.err(u"%1: %2"_s.arg(line.name, reply.error->text));
+    }
+    return reply.exitCode;
+}
+
+void ScriptRunner::abort() {
+    m_aborted = true;
+    if (m_current != nullptr) {
+        m_current->cancel(u"the script was ended"_s);
+    }
+}
+
+Reply ScriptRunner::perform(const ScriptLine& line, Output output) {
+    Invocation invocation(m_dispatcher, line);
+    qsizetype printed = 0;
+    const auto printText = [&] {
+        while (printed < invocation.reply().text.size()) {
+            m_options.out(invocation.reply().text[printed++]);
+        }
+    };
+    if (output == Output::Shown && !m_options.json) {
+        connect(&invocation, &Invocation::published, this, printText);
+        connect(&invocation, &Invocation::finished, this, printText);
+    }
+    m_current = &invocation;
+    if (m_aborted) {
+        abort();
+    }
+    runToEnd(invocation);
+    m_current = nullptr;
+    if (output == Output::Shown && m_options.json) {
+        m_options.out(replyJsonLine(line, invocation.reply()));
+    }
+    return invocation.reply();
+}
+
+void ScriptRunner::reportFailure(const ScriptLine& line, const Error& error) {
+    m_options.err(u"line %1: %2: %3"_s.arg(line.number).arg(line.text, error.text));
+    if (error.code == ErrorCode::TimedOut && m_dispatcher.session().rankCount() > 0) {
+        const Reply ranks = perform(m_dispatcher.line(u"ranks"_s), Output::Hidden);
+        for (const QString& text : ranks.text) {
+            m_options.err(text);
+        }
+    }
+}
+
+void ScriptRunner::printJson(const QString& object) const {
+    if (m_options.json) {
+        m_options.out(object);
+    }
+}
+
+void ScriptRunner::endJob() {
+    if (jobIsGone(m_dispatcher.session())) {
+        return;
+    }
+    m_aborted = false;
+    ScriptLine kill = m_dispatcher.line(u"kill"_s);
+    kill.within = 20s;
+    if (perform(kill, Output::Hidden).error) {
+        m_options.err(u"warning: the job did not end within 20 s"_s);
+    }
+}
+
+} // namespace stopline::app

@@ -1,0 +1,59 @@
+#pragma once
+
+#include "app/batch/exit_codes.h"
+#include "app/batch/notice_printer.h"
+#include "app/batch/script.h"
+#include "app/dispatch/invocation.h"
+#include "replay/job/external_ranks.h"
+
+namespace stopline::app {
+
+struct ScriptOptions {
+    bool verbose = false;
+    bool interactive = false;
+    bool echoLines = true; ///< prints "> verb …" before each verb
+    bool json = false;     ///< prints one object per verb instead of the echo and the text
+    std::chrono::milliseconds wait{60000};
+    std::function<bool()> asking;
+    std::function<void(const QString& line)> out; ///< results
+    std::function<void(const QString& line)> err; ///< warnings, errors, failures
+    WindowLink* window = nullptr;
+};
+
+/// Starts a command and runs the event loop until it has finished. No handler may call this.
+void runToEnd(Invocation& invocation);
+
+/// Performs script lines one after the other, and prints their replies.
+class ScriptRunner : public QObject {
+  public:
+    ScriptRunner(replay::Session& session, const Registry& registry, ScriptOptions options);
+
+    [[nodiscard]] Dispatcher& dispatcher() { return m_dispatcher; }
+    [[nodiscard]] Script parse(const QString& text) const;
+
+    /// These two prepare the session for the script. They report a failure and return false.
+    bool openRecording(const QString& file);
+    bool openExternal(const replay::ExternalRanks& job);
+    /// Performs the script, kills the job and returns the exit code.
+    int run(const QString& text);
+    /// Performs one line and reports its failure. Returns the exit code if the line was `quit`.
+    std::optional<int> runLine(const ScriptLine& line);
+    /// Cancels the current line, and makes run() fail.
+    void abort();
+
+  private:
+    enum class Output { Shown, Hidden };
+    Reply perform(const ScriptLine& line, Output output);
+    int runLines(const QVector<ScriptLine>& lines);
+    void reportFailure(const ScriptLine& line, const Error& error);
+    void printJson(const QString& object) const;
+    void endJob();
+
+    ScriptOptions m_options;
+    Dispatcher m_dispatcher;
+    NoticePrinter m_notices{m_dispatcher};
+    Invocation* m_current = nullptr;
+    bool m_aborted = false;
+};
+
+} // namespace stopline::app

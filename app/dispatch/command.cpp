@@ -1,0 +1,85 @@
+#include "app/dispatch/command.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+QStringList Argument::choiceList() const {
+    return choices.toString().split(u'|', Qt::SkipEmptyParts);
+}
+
+QString Argument::whyWrong(const QString& text) const {
+    bool ok = true;
+    QString usual;
+    if (kind == ArgumentKind::Keyword) {
+        QStringList allowed = choiceList();
+        ok = allowed.contains(text);
+        const QString last = allowed.takeLast();
+        usual = (allowed.isEmpty() ? last : allowed.join(u", "_s) + u" or "_s + last) + u", not `%1`"_s;
+    } else if (kind == ArgumentKind::Integer) {
+        text.toInt(&ok);
+        usual = u"needs a number"_s;
+    } else if (kind == ArgumentKind::FileLine) {
+        const qsizetype colon = text.lastIndexOf(u':');
+        text.mid(colon + 1).toInt(&ok);
+        ok = ok && colon > 0;
+        usual = u"needs FILE:LINE"_s;
+    }
+    return ok ? QString() : (complaint.isEmpty() ? usual : complaint.toString()).replace(u"%1"_s, text);
+}
+
+Argument arg::required(ArgumentKind kind, QStringView choices, QStringView complaint) {
+    return {.kind = kind, .choices = choices, .complaint = complaint};
+}
+
+Argument arg::optional(ArgumentKind kind, QStringView choices, QStringView complaint) {
+    return {.kind = kind, .choices = choices, .complaint = complaint, .optional = true};
+}
+
+Argument arg::words(ArgumentKind kind, QStringView choices, int mostWords) {
+    return {.kind = kind, .choices = choices, .repeats = true, .mostWords = mostWords};
+}
+
+Argument arg::anyWords(ArgumentKind kind) {
+    return {.kind = kind, .optional = true, .repeats = true};
+}
+
+Argument arg::clause(QStringView keyword, ArgumentKind kind, QStringView choices) {
+    return {.kind = kind, .choices = choices, .keyword = keyword, .optional = true};
+}
+
+QString Command::name() const {
+    return usage.left(usage.indexOf(u' ')).toString();
+}
+
+bool Command::acceptsCount(qsizetype words) const {
+    qsizetype least = 0;
+    qsizetype most = 0;
+    for (const Argument& argument : arguments) {
+        if (argument.mostWords > 0 && words > argument.mostWords) {
+            return false;
+        }
+        least += argument.optional ? 0 : 1;
+        most += argument.repeats ? words : argument.keyword.isEmpty() ? 1 : 2;
+    }
+    return least <= words && words <= most;
+}
+
+QString Command::whyWrong(const QStringList& words) const {
+    qsizetype index = 0;
+    for (const Argument& argument : arguments) {
+        if (index == words.size() || argument.repeats || !argument.keyword.isEmpty()) {
+            break;
+        }
+        if (QString why = argument.whyWrong(words[index++]); !why.isEmpty()) {
+            return why;
+        }
+    }
+    return {};
+}
+
+QString Command::helpText() const {
+    return u"%1\n        %2"_s.arg(usage, help);
+}
+
+} // namespace stopline::app

@@ -1,0 +1,61 @@
+#pragma once
+
+#include "app/dispatch/run_tracker.h"
+#include "app/dispatch/script_line.h"
+
+#include <typeindex>
+
+namespace stopline::app {
+
+class WindowLink;
+
+/// What differs between front ends.
+struct DispatchOptions {
+    bool verbose = false;
+    bool interactive = false; ///< shows addresses and notes, and uses the settings
+    bool longLists = false;   ///< also fills lists that grow with the recording into the data
+    /// `run` and `replay` leave the user's "Stop before main" as it is.
+    bool keepsStopAtStart = false;
+    /// The limit of each wait in a line without "within". Nothing means no limit.
+    std::optional<std::chrono::milliseconds> wait{};
+    std::function<bool()> asking{}; ///< no wait times out while a question waits for the user
+    std::function<void(const QString&)> warn{};
+    WindowLink* window = nullptr;
+};
+
+/// Joins a registry to a session for one front end, and keeps the state that lasts from command to command.
+/// The session must outlive it, and it must outlive its invocations.
+class Dispatcher {
+  public:
+    Dispatcher(replay::Session& session, Registry registry, DispatchOptions options = {});
+
+    [[nodiscard]] replay::Session& session() const { return m_session; }
+    [[nodiscard]] const Registry& registry() const { return m_registry; }
+    [[nodiscard]] const DispatchOptions& options() const { return m_options; }
+    [[nodiscard]] RunTracker& tracker() { return m_tracker; }
+
+    [[nodiscard]] Result<ScriptLine> parse(const QString& text) const;
+    /// A line for a verb that the caller knows to exist.
+    [[nodiscard]] ScriptLine line(const QString& verb, const QString& rest = {}) const;
+    /// Why the line cannot run now; empty if it can.
+    [[nodiscard]] QString whyNot(const ScriptLine& line);
+
+    /// A feature's own state, constructed from this dispatcher at its first use.
+    template <typename State>
+    State& state() {
+        std::shared_ptr<void>& slot = m_states[typeid(State)];
+        if (!slot) {
+            slot = std::make_shared<State>(*this);
+        }
+        return *static_cast<State*>(slot.get());
+    }
+
+  private:
+    replay::Session& m_session;
+    Registry m_registry;
+    DispatchOptions m_options;
+    RunTracker m_tracker;
+    std::map<std::type_index, std::shared_ptr<void>> m_states;
+};
+
+} // namespace stopline::app

@@ -1,0 +1,89 @@
+#include "app/dispatch/invocation.h"
+
+#include <QScopedValueRollback>
+
+namespace stopline::app {
+
+using replay::Session;
+
+namespace {
+
+Task<> checkAndPerform(Context& c) {
+    const Command& command = *c.line.command;
+    co_await failureIfAny(command.whyWrong(c.line.words));
+    if (command.prepare) {
+        co_await command.prepare(c);
+    }
+    co_await failureIfAny(c.dispatcher.whyNot(c.line));
+    co_await command.handler(c);
+    co_return Unit{};
+}
+
+} // namespace
+
+Invocation::Invocation(Dispatcher& dispatcher, const ScriptLine& line, QObject* parent)
+    : QObject(parent), m_context(dispatcher, line) {
+    connect(&m_context, &Context::progressed, this, &Invocation::progressed);
+    connect(&m_context, &Context::published, this, &Invocation::published);
+    Waiter& waiter = m_context.waiter;
+    waiter.setDriver([this] { advance(); });
+    const Session* session = &m_context.session;
+    for (const auto signal :
+         {&Session::ranksChanged, &Session::verbsChanged, &Session::operationChanged, &Session::stopped,
+          &Session::breakpointsChanged, &Session::racesChanged, &Session::timelineChanged}) {
+        waiter.wakeOn(session, signal);
+    }
+    waiter.wakeOn(session, &Session::rankChanged);
+    waiter.wakeOn(session, &Session::operationFinished);
+    waiter.wakeOn(session, &Session::jobEnded);
+}
+
+void Invocation::start() {
+    if (!m_failure) {
+        const QScopedValueRollback running(m_running, true);
+        m_task.emplace(checkAndPerform(m_context)).start(m_failure);
+    }
+    advance();
+}
+
+void Invocation::cancel(const QString& why) {
+    if (m_finished || m_failure) {
+        return;
+    }
+    m_failure = Error{ErrorCode::Cancelled, why};
+    if (m_context.m_onCancel) {
+        m_context.m_onCancel();
+    }
+    m_context.waiter.wake();
+}
+
+void Invocation::advance() {
+    if (m_finished || m_running || (!m_task && !m_failure)) {
+        return;
+    }
+    {
+        const QScopedValueRollback running(m_running, true);
+        m_context.waiter.advance(m_failure);
+    }
+    if (!m_failure && !m_task->done()) {
+        return;
+    }
+    m_finished = true;
+    m_context.waiter.stop();
+    m_task.reset();
+    m_context.reply.error = m_failure;
+    emit finished();
+}
+
+Task<Reply> performNested(Context& c, const ScriptLine& line) {
+    Invocation inner(c.dispatcher, line);
+    QObject::connect(&inner, &Invocation::progressed, &c, &Context::progressed);
+    c.waiter.wakeOn(&inner, &Invocation::finished);
+    c.onCancel([&inner] { inner.cancel(); });
+    inner.start();
+    co_await c.untilAtMost([&] { return inner.isFinished(); }, std::nullopt);
+    c.onCancel(nullptr);
+    co_return inner.reply();
+}
+
+} // namespace stopline::app

@@ -1,0 +1,94 @@
+#include "app/dispatch/line_spelling.h"
+
+#include <QRegularExpression>
+
+#include <numeric>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+QString withoutTabsAndComment(QString text, bool comments) {
+    QChar quote;
+    for (qsizetype at = 0; at < text.size(); ++at) {
+        const QChar c = text[at];
+        if (!quote.isNull()) {
+            at += c == u'\\' ? 1 : 0;
+            quote = c == quote ? QChar() : quote;
+        } else if (c == u'"' || c == u'\'') {
+            quote = c;
+        } else if (c == u'\t') {
+            text[at] = u' ';
+        } else if (comments && c == u'#' && (at == 0 || text[at - 1] == u' ') &&
+                   text.mid(at + 1, 1).trimmed().isEmpty()) {
+            return text.left(at).trimmed();
+        }
+    }
+    return text;
+}
+
+/// Insertions, deletions, replacements and swaps of neighbours count one each.
+qsizetype editDistance(const QString& a, const QString& b) {
+    QVector<QVector<qsizetype>> cost(a.size() + 1, QVector<qsizetype>(b.size() + 1));
+    std::iota(cost[0].begin(), cost[0].end(), 0);
+    for (qsizetype i = 1; i <= a.size(); ++i) {
+        cost[i][0] = i;
+        for (qsizetype j = 1; j <= b.size(); ++j) {
+            cost[i][j] = std::min({cost[i - 1][j] + 1, cost[i][j - 1] + 1,
+                                   cost[i - 1][j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1)});
+            if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1]) {
+                cost[i][j] = std::min(cost[i][j], cost[i - 2][j - 2] + 1);
+            }
+        }
+    }
+    return cost.last().last();
+}
+
+} // namespace
+
+QString normalizeLine(const Registry& registry, const QString& line) {
+    static const QRegularExpression space(u"\\s"_s);
+    const QString typed = line.left(line.indexOf(space));
+    QString verb = registry.aliases().value(typed.toLower(), typed.toLower());
+    QString rest = line.mid(typed.size()).trimmed();
+    const Registry::Entry command = registry.find(verb);
+    const Spelling spelling = command ? command->spelling : Spelling::Plain;
+    const qsizetype contains = spelling == Spelling::Condition ? rest.indexOf(u" contains ") : -1;
+    if (contains >= 0) {
+        rest = withoutTabsAndComment(rest.left(contains), false) + rest.mid(contains);
+    } else if (spelling != Spelling::FreeText && spelling != Spelling::KeywordAndText) {
+        rest = withoutTabsAndComment(rest, true);
+    }
+    if (spelling == Spelling::Keywords) {
+        rest = rest.toLower();
+    } else if (spelling != Spelling::Plain && spelling != Spelling::FreeText) {
+        const QString first = rest.left(rest.indexOf(space));
+        rest = first.toLower() + u' ' + rest.mid(first.size() + 1);
+    } else if (verb.startsWith(u"p/") || verb.startsWith(u"print/") || verb.startsWith(u"x/") ||
+               verb == u"ptype") {
+        verb.prepend(u"console ");
+    } else if (verb == u"info") {
+        return rest == u"locals" || rest == u"threads" ? rest
+               : rest.startsWith(u'b')                 ? u"breakpoints"_s
+                                                       : u"console info "_s + rest;
+    }
+    return (verb + u' ' + rest).trimmed();
+}
+
+QString closestWord(const QString& word, const QStringList& candidates) {
+    QString best;
+    qsizetype least = word.size() > 5 ? 3 : 2;
+    for (const QString& candidate : candidates) {
+        const qsizetype distance =
+            word.size() > 2 && candidate.startsWith(word) ? 0 : editDistance(word.left(40), candidate);
+        if (distance < least) {
+            least = distance;
+            best = candidate;
+        }
+    }
+    return best;
+}
+
+} // namespace stopline::app

@@ -1,0 +1,63 @@
+#pragma once
+
+#include "replay/session/session.h"
+
+#include <set>
+
+namespace stopline::app {
+
+[[nodiscard]] bool hasEnded(replay::RankPhase phase);
+/// With its launcher and its checkpoints.
+[[nodiscard]] bool jobIsGone(const replay::Session& session);
+
+/// Follows requests that outlive their command. Right after `continue` or `run`, the session still shows the
+/// previous stop or job, and a later `wait` must not take that for the next one.
+class RunTracker : public QObject {
+  public:
+    explicit RunTracker(replay::Session& session);
+
+    /// Each of these is called just before the request that it names.
+    void expectLaunch();
+    void expectResume();
+    void expectOperation();
+    /// The request has been answered without a launch, or without resuming the ranks.
+    void dropLaunch() { m_launching = false; }
+    void dropResume() { m_resuming.clear(); }
+
+    /// No rank of the requested launch has been seen yet.
+    [[nodiscard]] bool launching() const { return m_launching; }
+    /// The last launch has come to nothing: no rank has run, and none will.
+    [[nodiscard]] bool neverBegan() const;
+    /// Whether a launch that comes to nothing fails the script.
+    [[nodiscard]] bool launchRequired() const { return m_launchRequired; }
+    void setLaunchRequired(bool required) { m_launchRequired = required; }
+
+    /// The rank was told to run, and has not been seen running.
+    [[nodiscard]] bool resuming(RankId rank) const { return m_resuming.contains(rank); }
+    /// The ranks that the last resume was to move.
+    [[nodiscard]] const QVector<RankId>& moved() const { return m_moved; }
+    /// Some of those have not gone on.
+    [[nodiscard]] bool someStayed() const { return m_stayed; }
+
+    /// The requested operation has not finished. Session::operation() may not show it yet.
+    [[nodiscard]] bool operationPending() const { return m_operationInLaunch == m_session.launches(); }
+
+  private:
+    void noteRank(RankId rank);
+    void noteAllRanks();
+    void clearResume();
+    [[nodiscard]] bool showsPreviousJob() const;
+
+    replay::Session& m_session;
+    bool m_launching = false;
+    bool m_launchRequired = false;
+    bool m_begun = false; ///< a rank of the last launch has run
+    std::uint32_t m_launchesBefore = 0;
+    std::set<RankId> m_resuming;
+    QVector<RankId> m_moved;
+    bool m_stayed = false;
+    /// A restart drops an operation without reporting its end, so the request holds for one launch.
+    std::optional<std::uint32_t> m_operationInLaunch;
+};
+
+} // namespace stopline::app

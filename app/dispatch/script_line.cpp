@@ -1,0 +1,108 @@
+#include "app/dispatch/script_line.h"
+
+#include "app/dispatch/line_spelling.h"
+
+#include <QRegularExpression>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+/// Removes "within SECONDS" from the end of `rest`; false when the number is not one.
+bool takeWithin(ScriptLine& line) {
+    const qsizetype at = line.rest.lastIndexOf(QLatin1StringView("within "));
+    if (at < 0 || (at > 0 && !line.rest.at(at - 1).isSpace())) {
+        return true;
+    }
+    const QString number = line.rest.mid(at + 7).trimmed();
+    if (number.contains(u' ')) {
+        return true; // the words belong to the verb: `echo`-like text, a condition
+    }
+    bool ok = false;
+    const double seconds = number.toDouble(&ok);
+    if (!ok || seconds < 0 || seconds > 86400) {
+        return false;
+    }
+    line.within = std::chrono::milliseconds(static_cast<qint64>(seconds * 1000));
+    line.rest = line.rest.left(at).trimmed();
+    return true;
+}
+
+} // namespace
+
+QStringList splitWords(const QString& text) {
+    QStringList words;
+    QString word;
+    bool inWord = false;
+    bool quoted = false;
+    for (const QChar c : text) {
+        if (c == u'"') {
+            quoted = !quoted;
+            inWord = true;
+        } else if (c.isSpace() && !quoted) {
+            if (inWord) {
+                words << word;
+            }
+            word.clear();
+            inWord = false;
+        } else {
+            word += c;
+            inWord = true;
+        }
+    }
+    if (inWord) {
+        words << word;
+    }
+    return words;
+}
+
+Result<ScriptLine> parseScriptLine(const Registry& registry, const QString& text, bool inWindow) {
+    ScriptLine line;
+    line.text = text.trimmed();
+    if (line.text.startsWith(u'-')) {
+        line.mayFail = true;
+        line.text = line.text.mid(1).trimmed();
+    }
+    const QString normal = normalizeLine(registry, line.text);
+    line.name = normal.section(u' ', 0, 0);
+    line.command = registry.find(line.name);
+    if (!line.command) {
+        const QString meant = closestWord(line.name, registry.names() + registry.aliases().keys());
+        return failure(u"`%1` is not a verb; `stopline --batch --help` lists them"_s.arg(line.name) +
+                       (meant.isEmpty() ? QString() : u". Did you mean `%1`?"_s.arg(meant)));
+    }
+    if (line.command->needsWindow && !inWindow) {
+        return failure(u"`%1` needs the window: use --session-script instead of --batch"_s.arg(line.name));
+    }
+    line.rest = normal.mid(line.name.size()).trimmed();
+    if (line.command->waits && !takeWithin(line)) {
+        return failure(u"`within` needs a number of seconds"_s);
+    }
+    line.words = splitWords(line.rest);
+    if (!line.command->acceptsCount(line.words.size())) {
+        return failure(u"usage: %1"_s.arg(line.command->usage));
+    }
+    return line;
+}
+
+ScriptLine makeScriptLine(const Registry::Entry& command, const QString& rest) {
+    ScriptLine line;
+    line.command = command;
+    line.name = command->name();
+    line.text = QString(line.name + u' ' + rest).trimmed();
+    line.rest = rest;
+    line.words = splitWords(rest);
+    return line;
+}
+
+QString takeRankSuffix(QString& text, const QString& otherwise) {
+    static const QRegularExpression suffix(u"\\srank\\s+([A-Za-z_]\\w*|[0-9][0-9:,.\\-]*)\\s*$"_s);
+    const auto match = suffix.match(text);
+    QString ranks = match.hasMatch() ? match.captured(1) : otherwise;
+    text = text.left(match.capturedStart()).trimmed();
+    return ranks;
+}
+
+} // namespace stopline::app

@@ -1,0 +1,31 @@
+// One command as text. resources/docs/scripting.md describes the syntax.
+#pragma once
+
+#include "app/dispatch/registry.h"
+
+#include <chrono>
+
+namespace stopline::app {
+
+struct ScriptLine {
+    Registry::Entry command;
+    int number = 0;       ///< in its script, from 1
+    bool mayFail = false; ///< began with "-"
+    QString text;         ///< as written, without the "-"
+    QString name;         ///< of the verb, in its documented spelling
+    QString rest;         ///< after the verb, without "within SECONDS"
+    QStringList words;    ///< of `rest`
+    std::optional<std::chrono::milliseconds> within;
+};
+
+/// Finds the command and checks the number of words. The words themselves are checked when it starts.
+[[nodiscard]] Result<ScriptLine> parseScriptLine(const Registry& registry, const QString& text,
+                                                 bool inWindow);
+/// A line for a command and arguments that need no normalizing. Nothing is checked.
+[[nodiscard]] ScriptLine makeScriptLine(const Registry::Entry& command, const QString& rest = {});
+/// Splits at blanks; double quotes group. An unclosed quote ends with the line.
+[[nodiscard]] QStringList splitWords(const QString& text);
+/// Removes a trailing "rank RANKS" from `text` and returns RANKS, or else `otherwise`.
+QString takeRankSuffix(QString& text, const QString& otherwise = {});
+
+} // namespace stopline::app

@@ -1,0 +1,10 @@
+#pragma once
+
+#include "replay/job/launch_spec.h"
+
+namespace stopline::app {
+
+/// The absolute path of the launched program, or empty if it is not found.
+[[nodiscard]] QString programPath(const replay::LaunchSpec& launch);
+
+} // namespace stopline::app

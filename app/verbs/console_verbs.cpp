@@ -1,0 +1,90 @@
+// Text to and from gdb and the program.
+#include "app/verbs/json_values.h"
+#include "app/verbs/rank_questions.h"
+#include "app/verbs/verbs.h"
+#include "replay/describe/words.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+Task<> consoleVerb(Context& c) {
+    const QVector<RankId> ranks = co_await readJobRanks(c.session, QString());
+    const auto groups = co_await c.ask<QVector<AnswerGroup>>(
+        [&](const auto& done) { consoleAcross(c.session.parts(), ranks, c.line.rest, done); });
+    co_await listAnswers(c, groups);
+    for (const QString& line : answerLines(groups)) {
+        c.print(c.tidy(line));
+    }
+    co_return Unit{};
+}
+
+Task<> gdbVerb(Context& c) {
+    const RankId rank = co_await readRank(c.session, c.line.words.first());
+    const Pending<QString> answer(c.waiter);
+    c.session.gdbCommand(rank, c.line.rest.section(u' ', 1).trimmed(), answer);
+    co_await c.until([&] { return answer.ready(); });
+    if (!answer.result()) {
+        co_return failure(answer.result().error().text);
+    }
+    c.reply.set(u"answer", answer.result().value());
+    for (const QString& line : answer.result().value().split(u'\n', Qt::SkipEmptyParts)) {
+        c.print(rank, c.tidy(line));
+    }
+    co_return Unit{};
+}
+
+Task<> outputVerb(Context& c) {
+    const bool launcher = c.line.rest == u"launcher";
+    QVector<RankId> ranks{RankId(-1)};
+    if (!launcher) {
+        ranks = co_await readRanks(c.session, c.line.rest);
+    }
+    QJsonArray& list = c.reply.list(u"output");
+    for (const RankId rank : std::as_const(ranks)) {
+        QString text = QString::fromUtf8(c.session.output(rank));
+        list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"text"_s, text}};
+        text.chop(text.endsWith(u'\n') ? 1 : 0);
+        const QString tag = u"[%1] "_s.arg(launcher ? c.line.rest : rankText(rank));
+        for (const QString& line : text.isEmpty() ? QStringList() : text.split(u'\n')) {
+            c.print(tag + line);
+        }
+    }
+    co_return Unit{};
+}
+
+Task<> inputVerb(Context& c) {
+    c.session.writeInput(c.line.rest.toUtf8() + '\n');
+    co_return Unit{};
+}
+
+} // namespace
+
+void addConsoleVerbs(Registry& registry) {
+    registry.add({.usage = u"console COMMAND",
+                  .help = u"run a gdb command on the focused ranks and merge equal answers",
+                  .arguments = {arg::words(arg::Expression)},
+                  .spelling = Spelling::FreeText,
+                  .waits = true,
+                  .handler = consoleVerb});
+    registry.add({.usage = u"gdb RANK COMMAND",
+                  .help = u"a command for the rank's gdb",
+                  .arguments = {arg::required(arg::Ranks), arg::words(arg::Expression)},
+                  .spelling = Spelling::KeywordAndText,
+                  .waits = true,
+                  .handler = gdbVerb});
+    registry.add({.usage = u"output [RANKS]",
+                  .help = u"print the ranks' output; `launcher` prints mpirun's own",
+                  .arguments = {arg::optional(arg::Ranks, u"launcher")},
+                  .handler = outputVerb});
+    registry.add({.usage = u"input TEXT",
+                  .help = u"a line for the job's standard input",
+                  .arguments = {arg::anyWords(arg::Word)},
+                  .spelling = Spelling::FreeText,
+                  .handler = inputVerb});
+}
+
+} // namespace stopline::app

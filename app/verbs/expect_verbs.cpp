@@ -1,0 +1,181 @@
+// `expect` and its conditions. The text of a difference starts with "is ", which lets `not` tell it from a
+// mistake in the line.
+#include "app/dispatch/invocation.h"
+#include "app/script/text.h"
+#include "app/verbs/json_values.h"
+#include "app/verbs/rank_report.h"
+#include "app/verbs/verbs.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+/// Why a condition does not hold. It is a value, because `not` and `within` go on after it.
+using Mismatch = std::optional<Error>;
+
+Error differsOn(const QString& rank, const QString& actual) {
+    return failure(u"is %1 on rank %2"_s.arg(actual, rank));
+}
+
+Mismatch compareWhere(const Context& c, const QVector<RankId>& ranks, const QStringList& words) {
+    if (words.size() != 3) {
+        return failure(u"usage: expect where RANKS FILE:LINE"_s);
+    }
+    for (const RankId rank : ranks) {
+        const SourceLocation location = c.session.rank(rank).location;
+        if (locationText(location) != words.at(2) && locationText(location, true) != words.at(2)) {
+            return differsOn(rankText(rank), whereText(c, rank));
+        }
+    }
+    return std::nullopt;
+}
+
+Mismatch comparePlace(const Context& c, const QVector<RankId>& ranks, const QStringList& words) {
+    const QString side = words.value(2);
+    // A rank with a process and without an event matches both of these.
+    const bool beforeInit = side == u"before" && words.value(3) == u"MPI_Init";
+    const bool notStarted = side == u"not" && words.value(3) == u"started";
+    bool isNumber = false;
+    const quint64 event = words.value(3).toULongLong(&isNumber);
+    const bool isSide = side == u"before" || side == u"after" || side == u"inside";
+    if (words.size() != 4 || !(notStarted || beforeInit || (isNumber && isSide))) {
+        return failure(
+            u"usage: expect place RANKS before|after|inside EVENT, or: before MPI_Init, not started"_s);
+    }
+    const Timeline& timeline = c.session.timeline();
+    for (const RankId rank : ranks) {
+        const RankView view = shownView(c.session, rank);
+        const bool same = view.place.event.value() == event &&
+                          (notStarted || (beforeInit ? view.phase != RankPhase::NotStarted
+                                                     : sideName(timeline, rank, view.place) == side));
+        if (!same) {
+            return differsOn(rankText(rank), placeText(timeline, view));
+        }
+    }
+    return std::nullopt;
+}
+
+Mismatch compareState(const Context& c, const QVector<RankId>& ranks, const QStringList& words) {
+    if (words.size() < 3) {
+        return failure(u"usage: expect state RANKS WORDS"_s);
+    }
+    for (const RankId rank : ranks) {
+        if (const QString state = fullStateText(shownView(c.session, rank));
+            !state.contains(words.mid(2).join(u' '))) {
+            return differsOn(rankText(rank), state);
+        }
+    }
+    return std::nullopt;
+}
+
+Task<Mismatch> compareValue(Context& c, QString condition) {
+    const qsizetype equals = condition.lastIndexOf(u" = ");
+    if (equals < 0) {
+        co_return Mismatch(failure(u"usage: expect print EXPRESSION [rank RANKS] = VALUE"_s));
+    }
+    ScriptLine print = c.dispatcher.line(u"print"_s, condition.left(equals).mid(6));
+    print.within = c.line.within;
+    const Reply reply = co_await performNested(c, print);
+    if (reply.error) {
+        co_return reply.error;
+    }
+    const QJsonArray values = reply.data().value(u"values").toArray();
+    for (const QJsonValue entry : values) {
+        if (const QString value = c.tidy(entry[u"value"].toString());
+            value != condition.mid(equals + 3).trimmed()) {
+            co_return Mismatch(differsOn(entry[u"rank"].toVariant().toString(), value));
+        }
+    }
+    co_return values.isEmpty() ? Mismatch(failure(u"there are no ranks"_s)) : Mismatch();
+}
+
+Task<Mismatch> compareOutput(Context& c, QString command, QString wanted) {
+    const Result<ScriptLine> line = c.dispatcher.parse(command);
+    if (!line) {
+        co_return Mismatch(line.error());
+    }
+    const Reply reply = co_await performNested(c, line.value());
+    c.reply.exitCode = reply.exitCode;
+    if (reply.error || reply.exitCode) {
+        co_return reply.error;
+    }
+    if (wanted.size() >= 2 && wanted.startsWith(u'"') && wanted.endsWith(u'"')) {
+        wanted = wanted.mid(1, wanted.size() - 2);
+    }
+    if (!reply.text.filter(wanted).isEmpty()) {
+        co_return Mismatch();
+    }
+    co_return Mismatch(
+        failure(u"is without it: "_s + (reply.text.isEmpty() ? u"empty"_s : reply.text.join(u'\n'))));
+}
+
+Task<Mismatch> compareOnce(Context& c, QString condition) {
+    const QString separator = u" contains "_s;
+    if (const qsizetype at = condition.indexOf(separator); at > 0) {
+        const Mismatch found =
+            co_await compareOutput(c, condition.left(at), condition.mid(at + separator.size()).trimmed());
+        co_return found;
+    }
+    const QStringList words = splitWords(condition);
+    const QString subject = words.value(0);
+    if (subject == u"print") {
+        const Mismatch found = co_await compareValue(c, condition);
+        co_return found;
+    }
+    const auto compare = subject == u"where"   ? compareWhere
+                         : subject == u"place" ? comparePlace
+                         : subject == u"state" ? compareState
+                                               : nullptr;
+    if (compare == nullptr) {
+        co_return Mismatch(failure(u"expect where, place, state, print, or VERB … contains TEXT"_s));
+    }
+    const auto ranks = readRanks(c.session, words.value(1));
+    if (!ranks) {
+        co_return Mismatch(ranks.error());
+    }
+    co_await lookAtRunning(c, ranks.value());
+    co_return compare(c, ranks.value(), words);
+}
+
+Task<> expectVerb(Context& c) {
+    const bool negated = c.line.rest.startsWith(u"not ");
+    const QString condition = negated ? c.line.rest.mid(4).trimmed() : c.line.rest;
+    const QDeadlineTimer deadline(c.line.within.value_or(std::chrono::milliseconds(0)));
+    for (;;) {
+        Mismatch mismatch = co_await compareOnce(c, condition);
+        if (negated && !mismatch) {
+            mismatch = failure(u"it is so"_s);
+        } else if (negated && mismatch->code != ErrorCode::TimedOut && mismatch->text.startsWith(u"is ")) {
+            mismatch.reset();
+        }
+        if (!mismatch) {
+            co_return Unit{};
+        }
+        if (deadline.hasExpired()) {
+            co_return *mismatch;
+        }
+        co_await c.sleep(std::chrono::milliseconds(50));
+    }
+}
+
+} // namespace
+
+void addExpectVerbs(Registry& registry) {
+    registry.add({.usage =
+                      u"expect [not] where RANK FILE:LINE\n"
+                      "  expect [not] place RANK before|after|inside N (or: before MPI_Init, not started)\n"
+                      "  expect [not] state RANK WORDS\n"
+                      "  expect [not] print EXPRESSION [rank RANKS] = VALUE\n"
+                      "  expect [not] VERB … contains TEXT",
+                  .help = u"fail unless the condition holds; `within` waits for it",
+                  .arguments = {arg::required(arg::Verb, u"not|place|state"), arg::words(arg::Expression),
+                                arg::clause(u"rank", arg::Ranks)},
+                  .spelling = Spelling::Condition,
+                  .waits = true,
+                  .handler = expectVerb});
+}
+
+} // namespace stopline::app

@@ -1,0 +1,113 @@
+// The defects that the analyses have found.
+#include "app/dispatch/context.h"
+#include "app/script/finding_stopline.h"
+#include "app/verbs/json_values.h"
+#include "app/verbs/verbs.h"
+#include "replay/session/session_parts.h"
+
+#include <QScopeGuard>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+QJsonObject findingJson(const Session& session, const Finding& finding, std::size_t number) {
+    QJsonArray places;
+    for (const FindingSide& side : finding.sides) {
+        const SourceLocation location{side.source.file, side.source.line, side.source.function, {}};
+        places << QJsonObject{{u"ranks"_s, toJson(side.ranks)},
+                              {u"action"_s, side.action},
+                              {u"call"_s, callJson(session, side.call)},
+                              {u"location"_s, toJson(location)}};
+    }
+    return {{u"number"_s, qint64(number)},
+            {u"id"_s, finding.rule().id.toString()},
+            {u"level"_s, levelText(finding.level)},
+            {u"text"_s, finding.text},
+            {u"ranks"_s, toJson(finding.ranks)},
+            {u"count"_s, qint64(finding.count)},
+            {u"places"_s, places}};
+}
+
+Task<> awaitDeadlockOrEnd(Context& c, FindingMonitor& monitor) {
+    const auto restore =
+        qScopeGuard([&monitor, watched = monitor.watching()] { monitor.setWatching(watched); });
+    monitor.setWatching(true);
+    co_await c.until([&] { return monitor.deadlock() != nullptr || !c.session.jobExists(); },
+                     failure(u"the job has neither deadlocked nor ended"_s));
+    co_return Unit{};
+}
+
+Task<> updateFindings(Context& c, FindingMonitor& monitor) {
+    auto stop = qScopeGuard([&monitor] { monitor.cancel(); });
+    const QObject receiver;
+    QObject::connect(&monitor, &FindingMonitor::progressed, &receiver, [&] {
+        c.progress(u"Analysing: %1%"_s.arg(monitor.percent()));
+        c.waiter.wake();
+    });
+    monitor.update();
+    co_await c.until([&] { return !monitor.busy(); },
+                     failure(u"the analysis has not finished; give `findings` more time"_s));
+    stop.dismiss();
+    co_return Unit{};
+}
+
+Task<> findingsVerb(Context& c) {
+    FindingMonitor& monitor = c.session.parts().findings;
+    c.waiter.wakeOn(&monitor, &FindingMonitor::changed);
+    const QString word = c.line.words.value(0);
+    if (word == u"wait") {
+        co_await awaitDeadlockOrEnd(c, monitor);
+    } else if (!word.isEmpty() && word.toInt() < 1) {
+        co_return failure(u"expected `wait` or the number of a finding, not `%1`"_s.arg(word));
+    }
+    co_await updateFindings(c, monitor);
+    const std::vector<Finding> findings = monitor.findings();
+    QJsonArray& list = c.reply.list(u"findings");
+    if (const std::size_t number = word.toUInt(); number > 0) {
+        if (number > findings.size() || !setStoplineBefore(c.session, findings[number - 1])) {
+            co_return failure(
+                u"there is no finding %1 with a place in the recording; `findings` lists them"_s.arg(number));
+        }
+        c.print(u"the stopline is just before finding %1 (%2); `go` takes the ranks there"_s.arg(number).arg(
+            findings[number - 1].rule().id));
+        list << findingJson(c.session, findings[number - 1], number);
+        co_return Unit{};
+    }
+    for (std::size_t i = 0; i < findings.size(); ++i) {
+        QString prefix = u"%1  "_s.arg(i + 1);
+        for (const QString& line : findingLines({findings[i]}, false)) {
+            c.print(prefix + line);
+            prefix.fill(u' ');
+        }
+        list << findingJson(c.session, findings[i], i + 1);
+    }
+    c.print(findingTotals(findings, monitor.suppressed()));
+    c.reply.set(u"suppressed", qint64(monitor.suppressed()));
+    c.showPanel(u"findings"_s);
+    co_return Unit{};
+}
+
+Task<> suppressVerb(Context& c) {
+    co_return failureIfAny(c.session.parts().findings.suppress(c.line.rest, false));
+}
+
+} // namespace
+
+void addFindingVerbs(Registry& registry) {
+    registry.add({.usage = u"findings [wait|NUMBER]",
+                  .help = u"list the defects found, now or once the job deadlocks or ends; or set the "
+                          u"stopline just before one",
+                  .arguments = {arg::optional(arg::Word, u"wait")},
+                  .waits = true,
+                  .handler = findingsVerb});
+    registry.add({.usage = u"suppress ID [PLACE]",
+                  .help = u"hide a finding, everywhere or in a FILE, FILE:LINE or function",
+                  .arguments = {arg::required(arg::Word), arg::anyWords(arg::Location)},
+                  .handler = suppressVerb});
+}
+
+} // namespace stopline::app

@@ -1,0 +1,29 @@
+// The values that occur in the data of many replies. resources/docs/scripting.md describes their shapes.
+#pragma once
+
+#include "replay/inspect/rank_values.h"
+#include "replay/session/session.h"
+
+#include <QJsonArray>
+#include <QJsonObject>
+
+namespace stopline::app {
+
+/// A number, or a name such as "1:0" for a spawned rank. Null for a rank that is not known.
+[[nodiscard]] QJsonValue toJson(RankId rank);
+[[nodiscard]] QJsonValue toJson(EventIndex event);
+[[nodiscard]] QJsonArray toJson(const QVector<RankId>& ranks);
+[[nodiscard]] QJsonObject toJson(const replay::SourceLocation& location);
+[[nodiscard]] QJsonObject toJson(const mi::Frame& frame);
+[[nodiscard]] QJsonArray toJson(const QVector<replay::AnswerGroup>& groups);
+[[nodiscard]] QString whyName(replay::StopWhy why);
+/// Null if there is no call.
+[[nodiscard]] QJsonValue callJson(const replay::Session& session, replay::MaybeCall call);
+/// "before", "inside" or "after"
+[[nodiscard]] QString sideName(const replay::Timeline& timeline, RankId rank, const replay::Place& place);
+[[nodiscard]] QJsonObject placeJson(const replay::Timeline& timeline, RankId rank,
+                                    const replay::Place& place);
+[[nodiscard]] QJsonArray cutJson(const replay::Timeline& timeline, const replay::Cut& cut);
+[[nodiscard]] QJsonObject rankJson(const replay::Timeline& timeline, const replay::RankView& view);
+
+} // namespace stopline::app

@@ -1,0 +1,37 @@
+// Waiting for the session's operations: moves, searches and the reading of a recording.
+#pragma once
+
+#include "app/dispatch/context.h"
+
+namespace stopline::app {
+
+/// Availability by the session's rules.
+template <replay::Verb kVerb>
+QString whyNotVerb(const Context& c) {
+    return c.session.whyNot(kVerb);
+}
+
+/// Cancels the operation under way, or else pauses the focus.
+void interruptJob(replay::Session& session);
+
+/// Receives the end of the operation that is requested next, and reports its progress as the command's.
+class OperationWatch : public QObject {
+  public:
+    explicit OperationWatch(Context& c);
+    [[nodiscard]] bool finished() const { return m_result.has_value(); }
+    [[nodiscard]] bool failed() const { return m_result && !*m_result; }
+    /// The session's sentence about the outcome.
+    [[nodiscard]] const Result<QString>& result() const { return *m_result; }
+
+  private:
+    std::optional<Result<QString>> m_result;
+};
+
+/// Calls `request`, and gives the sentence with which its operation ends. Cancelling the command cancels it.
+Task<QString> performOperation(Context& c, std::function<void()> request);
+/// The same for a move of the ranks. It prints the sentence, and puts the ranks into the data.
+Task<> performMove(Context& c, std::function<void()> request);
+/// Waits for the search of the past that has `begun`, and for the move to its result.
+Task<> awaitSearch(Context& c, Status begun);
+
+} // namespace stopline::app

@@ -1,0 +1,23 @@
+#include "app/verbs/rank_questions.h"
+
+#include "app/verbs/json_values.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+Task<QVector<ThreadStack>> askStacks(Context& c, QString ranks, Threads threads) {
+    const QVector<RankId> chosen = co_await readJobRanks(c.session, ranks);
+    const auto stacks = co_await c.ask<QVector<ThreadStack>>(
+        [&](const auto& done) { collectStacks(c.session.parts(), chosen, threads, done); });
+    co_return stacks;
+}
+
+Status listAnswers(Context& c, const QVector<AnswerGroup>& groups) {
+    c.reply.set(u"answers", toJson(groups));
+    return std::ranges::all_of(groups, &AnswerGroup::failed) ? failure(answerLines(groups).join(u'\n'))
+                                                             : Status(Unit{});
+}
+
+} // namespace stopline::app

@@ -1,0 +1,14 @@
+// Steps of the verbs that ask many ranks at once.
+#pragma once
+
+#include "app/dispatch/context.h"
+#include "replay/inspect/rank_queries.h"
+
+namespace stopline::app {
+
+/// `ranks` is a rank list; an empty one is the focus.
+Task<QVector<replay::ThreadStack>> askStacks(Context& c, QString ranks, replay::Threads threads);
+/// Puts the answers into the data. It fails only if no rank could answer.
+Status listAnswers(Context& c, const QVector<replay::AnswerGroup>& groups);
+
+} // namespace stopline::app

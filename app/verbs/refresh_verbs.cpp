@@ -1,0 +1,35 @@
+// Reading the traces of running ranks.
+#include "app/dispatch/context.h"
+#include "app/verbs/verbs.h"
+
+namespace stopline::app {
+
+namespace {
+
+Task<> refreshVerb(Context& c) {
+    const Pending<> read(c.waiter);
+    c.session.refreshTimeline(read);
+    co_await c.until([&] { return read.ready(); });
+    co_return Unit{};
+}
+
+Task<> followVerb(Context& c) {
+    c.session.setFollowing(c.line.words.first() == u"on");
+    co_return Unit{};
+}
+
+} // namespace
+
+void addRefreshVerbs(Registry& registry) {
+    registry.add({.usage = u"refresh",
+                  .help = u"update the history without stopping the ranks; waits",
+                  .waits = true,
+                  .handler = refreshVerb});
+    registry.add({.usage = u"follow on|off",
+                  .help = u"refresh twice a second while the ranks run",
+                  .arguments = {arg::required(arg::Keyword, u"on|off", u"says on or off")},
+                  .spelling = Spelling::Keywords,
+                  .handler = followVerb});
+}
+
+} // namespace stopline::app

@@ -1,0 +1,224 @@
+// Searches of the past: reverse execution, the origin of values, message data and output.
+#include "app/verbs/json_values.h"
+#include "app/verbs/operations.h"
+#include "app/verbs/rank_report.h"
+#include "app/verbs/verbs.h"
+#include "replay/inspect/message_data.h"
+#include "replay/session/session_parts.h"
+
+#include <QScopeGuard>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+Task<> searchAndListRanks(Context& c, Status begun) {
+    co_await awaitSearch(c, std::move(begun));
+    listRanks(c, allRanks(c.session));
+    co_return Unit{};
+}
+
+template <Verb kVerb>
+QString whyNotReverse(const Context& c) {
+    return c.session.parts().reverse.whyNot(kVerb);
+}
+
+template <Verb kVerb>
+Task<> reverseVerb(Context& c) {
+    return searchAndListRanks(c, c.session.parts().reverse.run(kVerb));
+}
+
+void printChain(Context& c, qsizetype first) {
+    const OriginChain& chain = c.session.parts().origin.chain();
+    for (const QString& line : chain.lines(first)) {
+        c.print(c.tidy(line));
+    }
+    QJsonArray& links = c.reply.list(u"links");
+    for (qsizetype i = first; i < chain.links.size(); ++i) {
+        const OriginLink& link = chain.links[i];
+        links << QJsonObject{{u"number"_s, qint64(i + 1)},     {u"rank"_s, toJson(link.rank)},
+                             {u"event"_s, toJson(link.event)}, {u"location"_s, toJson(link.location)},
+                             {u"value"_s, link.value},         {u"what"_s, link.what}};
+    }
+    QJsonArray& operands = c.reply.list(u"operands");
+    for (qsizetype i = 0; i < chain.choices.size(); ++i) {
+        const OriginChoice& choice = chain.choices[i];
+        operands << QJsonObject{{u"number"_s, qint64(i + 1)},
+                                {u"rank"_s, toJson(choice.rank)},
+                                {u"expression"_s, choice.scalar.expression},
+                                {u"value"_s, choice.scalar.text()},
+                                {u"suggested"_s, i == chain.likelyChoice()}};
+    }
+    c.reply.set(u"notes", QJsonArray::fromStringList(chain.notes));
+}
+
+Task<> originVerb(Context& c) {
+    OriginCommands& origin = c.session.parts().origin;
+    QString expression = c.line.rest;
+    RankId rank = c.session.shownRank();
+    if (const QString suffix = takeRankSuffix(expression); !suffix.isEmpty()) {
+        rank = co_await readRank(c.session, suffix);
+    }
+    co_await awaitSearch(c, origin.start(rank, expression));
+    printChain(c, origin.chain().newest);
+    c.showPanel(u"origin"_s);
+    co_return Unit{};
+}
+
+Task<> operandVerb(Context& c) {
+    OriginCommands& origin = c.session.parts().origin;
+    const bool repeats = c.line.rest == u"auto";
+    std::optional<qsizetype> choice;
+    if (!repeats && !c.line.rest.isEmpty()) {
+        choice = qsizetype(c.line.rest.toInt()) - 1;
+    }
+    // The links that were found are also printed after a failure, a timeout or a cancel.
+    const auto print = qScopeGuard([&c, &origin, first = origin.chain().links.size()] {
+        if (origin.chain().links.size() > first) {
+            printChain(c, first);
+        }
+    });
+    co_await awaitSearch(c, origin.follow(choice, repeats));
+    co_return Unit{};
+}
+
+QString whyNoChain(const Context& c) {
+    return c.session.parts().origin.chain().links.isEmpty()
+               ? u"no value is being followed; start with `origin`"_s
+               : QString();
+}
+
+Task<> chainVerb(Context& c) {
+    printChain(c, 0);
+    c.showPanel(u"origin"_s);
+    co_return Unit{};
+}
+
+Task<> visitVerb(Context& c) {
+    return searchAndListRanks(c, c.session.parts().origin.visit(qsizetype(c.line.rest.toInt()) - 1));
+}
+
+QJsonObject payloadJson(const Payload& payload) {
+    constexpr qsizetype kListed = 1000;
+    QJsonArray elements;
+    for (qsizetype i = 0; i < std::min(payload.elements(), kListed); ++i) {
+        elements << QJsonArray::fromStringList(payload.element(i));
+    }
+    return {{u"title"_s, payload.title},
+            {u"rank"_s, toJson(payload.rank)},
+            {u"type"_s, payload.typeText()},
+            {u"bytes"_s, qint64(payload.size)},
+            {u"elements"_s, elements}};
+}
+
+Task<> payloadVerb(Context& c) {
+    constexpr qsizetype kShownValues = 32;
+    SessionParts& parts = c.session.parts();
+    const PayloadRequest request = co_await PayloadRequest::parse(parts, c.line.rest);
+    if (!parts.ranks.anyoneLives() && movesData(parts, request.call)) {
+        const Status reviving = parts.search.begin(Verb::Replay, [&parts] { parts.search.end({}); });
+        co_await awaitSearch(c, reviving);
+    }
+    const auto payloads =
+        co_await c.ask<QVector<Payload>>([&](const auto& done) { readPayloads(parts, request, done); });
+    QJsonArray& list = c.reply.list(u"payloads");
+    for (const Payload& payload : payloads) {
+        c.reply.text << payload.lines(kShownValues);
+        list << payloadJson(payload);
+        if (const auto array = payloadArray(payload); array->count() > kShownValues) {
+            c.print(u"  "_s + array->statisticsText());
+            c.showPanel(u"array"_s, u"payload "_s + c.line.rest);
+        }
+    }
+    co_return Unit{};
+}
+
+Task<> gotoOutputVerb(Context& c) {
+    QString text = c.line.rest;
+    const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(text, u"all"_s));
+    const QStringList words = splitWords(text);
+    const int nth = words.value(1, u"1"_s).toInt();
+    if (words.size() > 2 || nth < 1) {
+        co_return failure(u"usage: "_s + c.line.command->helpText());
+    }
+    OutputMoments& output = c.session.parts().outputMoments;
+    const QVector<qint64> lines = output.find(ranks, words.value(0));
+    if (nth > lines.size()) {
+        co_return failure(u"the output has %1 such lines"_s.arg(lines.size()));
+    }
+    co_await searchAndListRanks(c, output.goTo(lines[nth - 1]));
+    co_return Unit{};
+}
+
+} // namespace
+
+void addReverseVerbs(Registry& registry) {
+    registry.add({.usage = u"reverse-step",
+                  .help = u"move the focus back one source line, into called functions; waits",
+                  .aliases = {{u"rs"}},
+                  .waits = true,
+                  .repeatable = alwaysRepeatable,
+                  .whyNot = whyNotReverse<Verb::ReverseStep>,
+                  .handler = reverseVerb<Verb::ReverseStep>});
+    registry.add({.usage = u"reverse-next",
+                  .help = u"move the focus back one line of the current function; waits",
+                  .aliases = {{u"rn"}},
+                  .waits = true,
+                  .repeatable = alwaysRepeatable,
+                  .whyNot = whyNotReverse<Verb::ReverseNext>,
+                  .handler = reverseVerb<Verb::ReverseNext>});
+    registry.add({.usage = u"reverse-finish",
+                  .help = u"move the focus back to the call of the current function; waits",
+                  .waits = true,
+                  .repeatable = alwaysRepeatable,
+                  .whyNot = whyNotReverse<Verb::ReverseFinish>,
+                  .handler = reverseVerb<Verb::ReverseFinish>});
+    registry.add({.usage = u"reverse-continue",
+                  .help = u"move the focus back to the previous breakpoint or watchpoint hit; waits",
+                  .aliases = {{u"rc"}},
+                  .waits = true,
+                  .repeatable = alwaysRepeatable,
+                  .whyNot = whyNotReverse<Verb::ReverseContinue>,
+                  .handler = reverseVerb<Verb::ReverseContinue>});
+    registry.add({.usage = u"origin EXPRESSION [rank RANK]",
+                  .help = u"follow a value through messages and copies to the line that assigned it; waits",
+                  .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
+                  .waits = true,
+                  .handler = originVerb});
+    registry.add(
+        {.usage = u"operand [N|auto]",
+         .help =
+             u"follow operand N of that line, or the one marked *; `auto` repeats while one is marked; waits",
+         .arguments = {arg::optional(arg::Word, u"auto")},
+         .waits = true,
+         .repeatable = [](const QStringList& words) { return words.isEmpty(); },
+         .handler = operandVerb});
+    registry.add({.usage = u"chain",
+                  .help = u"print all links of the value that is being followed",
+                  .waits = true,
+                  .whyNot = whyNoChain,
+                  .handler = chainVerb});
+    registry.add({.usage = u"visit N",
+                  .help = u"take the rank of link N to that link; waits",
+                  .arguments = {arg::required(arg::Word)},
+                  .waits = true,
+                  .handler = visitVerb});
+    registry.add(
+        {.usage = u"payload RANK EVENT [as TYPE]",
+         .help = u"print the data that a call sends or receives, decoded by its datatype",
+         .arguments = {arg::required(arg::Ranks), arg::required(arg::Word), arg::optional(arg::Word, u"as"),
+                       arg::optional(arg::Word), arg::optional(arg::Word)},
+         .waits = true,
+         .handler = payloadVerb});
+    registry.add(
+        {.usage = u"goto-output \"TEXT\" [N] [rank RANKS]",
+         .help = u"take a rank to where it printed the first, or Nth, line that contains TEXT; waits",
+         .arguments = {arg::required(arg::Word), arg::optional(arg::Word), arg::clause(u"rank", arg::Ranks)},
+         .waits = true,
+         .handler = gotoOutputVerb});
+}
+
+} // namespace stopline::app

@@ -1,0 +1,232 @@
+// Starting, resuming and ending the job, and choosing the ranks that take part.
+#include "app/script/text.h"
+#include "app/verbs/json_values.h"
+#include "app/verbs/operations.h"
+#include "app/verbs/rank_waits.h"
+#include "app/verbs/verbs.h"
+#include "replay/session/session_parts.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+Task<> launchBy(Context& c, void (Session::*request)()) {
+    c.tracker().setLaunchRequired(!c.line.mayFail);
+    c.tracker().expectLaunch();
+    (c.session.*request)();
+    return awaitLaunch(c);
+}
+
+template <void (Session::*kRequest)()>
+Task<> launchRunning(Context& c) {
+    if (!c.options().keepsStopAtStart) {
+        c.session.setStopAtStart(false);
+    }
+    return launchBy(c, kRequest);
+}
+
+Task<> startVerb(Context& c) {
+    c.session.setStopAtStart(true);
+    co_await launchBy(c, &Session::run);
+    co_await awaitStop(c, QVector<RankId>(), Ending::Fails);
+    co_return Unit{};
+}
+
+Task<> restartVerb(Context& c) {
+    return launchBy(c, &Session::restart);
+}
+
+Task<> openVerb(Context& c) {
+    const QString summary =
+        co_await performOperation(c, [&] { c.session.openRecording(c.line.words.first()); });
+    c.print(summary);
+    c.reply.set(u"file", c.session.openedRecording());
+    c.reply.set(u"rankCount", c.session.rankCount());
+    co_return Unit{};
+}
+
+Task<> continueVerb(Context& c) {
+    c.tracker().expectResume();
+    c.session.continueRun();
+    co_return Unit{};
+}
+
+Task<> pauseVerb(Context& c) {
+    c.session.pause();
+    return awaitStop(c, focusRanks(c.session), Ending::Allowed);
+}
+
+Verb stepKind(const Context& c) {
+    const QString how = c.line.words.value(0);
+    return how == u"into" ? Verb::StepInto : how == u"out" ? Verb::StepOut : Verb::StepOver;
+}
+
+QString whyNotStep(const Context& c) {
+    return c.session.whyNot(stepKind(c));
+}
+
+Task<> stepVerb(Context& c) {
+    const auto step = [&c] {
+        const Verb kind = stepKind(c);
+        kind == Verb::StepInto  ? c.session.stepInto()
+        : kind == Verb::StepOut ? c.session.stepOut()
+                                : c.session.stepOver();
+    };
+    return resumeAndArrive(c, step, u"the step was over"_s);
+}
+
+Task<> runToVerb(Context& c) {
+    const auto run = [&c] {
+        const QString& place = c.line.words.first();
+        c.session.runTo(place.section(u':', 0, -2), place.section(u':', -1).toInt());
+    };
+    return resumeAndArrive(c, run, u"coming to "_s + c.line.rest);
+}
+
+QString whyNotKill(const Context& c) {
+    return jobIsGone(c.session) ? u"there is no job"_s : QString();
+}
+
+QString whyNotDetach(const Context& c) {
+    return jobIsGone(c.session) || c.session.parts().ranks.isExternal()
+               ? whyNotKill(c)
+               : u"Stopline started this job, so it cannot detach; `kill` ends it"_s;
+}
+
+Task<> killVerb(Context& c) {
+    c.session.kill();
+    co_await c.until([&] { return jobIsGone(c.session); });
+    co_return Unit{};
+}
+
+Task<> comparedVerb(Context& c) {
+    const Session::Comparison now = c.session.comparison();
+    const auto difference = [&c](RankId rank) {
+        return rank.value() < c.session.rankCount() ? differenceText(c.session.rank(rank)) : QString();
+    };
+    c.reply.set(u"replay", now.again);
+    c.reply.set(u"equal", now.equal);
+    QJsonArray& list = c.reply.list(u"ranks");
+    if (!now.again && std::ranges::all_of(allRanks(c.session), &QString::isEmpty, difference)) {
+        c.print(u"the first execution: there is nothing to compare it with"_s);
+    }
+    for (int number = 0; number < std::max<qsizetype>(c.session.rankCount(), now.compared.size()); ++number) {
+        const RankId rank(number);
+        if (const QString text = difference(rank); !text.isEmpty()) {
+            c.print(rank, text);
+            list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"difference"_s, text}};
+        } else if (number < now.compared.size()) {
+            const bool live = now.live.contains(rank);
+            c.print(rank, (!now.equal ? u"equal through event %1, as far as compared before the departure"_s
+                           : live     ? u"identical through event %1, live behind it"_s
+                                      : u"identical through event %1"_s)
+                              .arg(now.compared[number].value()));
+            list << QJsonObject{{u"rank"_s, toJson(rank)},
+                                {u"equalThrough"_s, toJson(now.compared[number])},
+                                {u"live"_s, live}};
+        }
+    }
+    co_return Unit{};
+}
+
+Task<> focusVerb(Context& c) {
+    const QVector<RankId> chosen = co_await readRanks(c.session, c.line.rest);
+    const Focus focus = chosen.size() == c.session.rankCount() ? Focus{} : Focus::of(chosen);
+    c.session.setFocus(focus);
+    if (!focus.contains(c.session.shownRank())) {
+        c.session.setShownRank(chosen.first());
+    }
+    c.reply.set(u"focus", toJson(chosen));
+    c.reply.set(u"shown", toJson(c.session.shownRank()));
+    co_return Unit{};
+}
+
+Task<> showVerb(Context& c) {
+    const RankId rank = co_await readRank(c.session, c.line.rest);
+    c.session.setShownRank(rank);
+    c.reply.set(u"shown", toJson(rank));
+    co_return Unit{};
+}
+
+} // namespace
+
+void addRunVerbs(Registry& registry) {
+    registry.add({.usage = u"run",
+                  .help = u"start the job; waits only until all ranks have their breakpoints",
+                  .aliases = {{u"r"}},
+                  .waits = true,
+                  .whyNot = whyNotVerb<Verb::Run>,
+                  .handler = launchRunning<&Session::run>});
+    registry.add({.usage = u"start",
+                  .help = u"start the job and wait until all ranks stop before main",
+                  .waits = true,
+                  .whyNot = whyNotVerb<Verb::Run>,
+                  .handler = startVerb});
+    registry.add({.usage = u"open FILE",
+                  .help = u"open a recording and wait until it is loaded",
+                  .arguments = {arg::required(arg::File)},
+                  .waits = true,
+                  .handler = openVerb});
+    registry.add({.usage = u"continue",
+                  .help = u"continue the focused ranks; does not wait",
+                  .aliases = {{u"c"}},
+                  .whyNot = whyNotVerb<Verb::Continue>,
+                  .handler = continueVerb});
+    registry.add({.usage = u"pause",
+                  .help = u"stop the focus and wait until it has stopped",
+                  .waits = true,
+                  .whyNot = whyNotVerb<Verb::Pause>,
+                  .handler = pauseVerb});
+    registry.add(
+        {.usage = u"step [over|into|out]",
+         .help = u"one source line; waits",
+         .aliases = {{u"n", u"over"}, {u"next", u"over"}, {u"s", u"into"}, {u"finish", u"out"}},
+         .arguments = {arg::optional(arg::Keyword, u"over|into|out", u"step over, into or out, not `%1`")},
+         .spelling = Spelling::Keywords,
+         .waits = true,
+         .repeatable = alwaysRepeatable,
+         .whyNot = whyNotStep,
+         .handler = stepVerb});
+    registry.add({.usage = u"runto FILE:LINE",
+                  .help = u"run to a line; waits",
+                  .arguments = {arg::required(arg::FileLine)},
+                  .waits = true,
+                  .whyNot = whyNotVerb<Verb::RunTo>,
+                  .handler = runToVerb});
+    registry.add({.usage = u"kill",
+                  .help = u"end all ranks, or discard the checkpoints of a finished job; waits",
+                  .waits = true,
+                  .whyNot = whyNotKill,
+                  .handler = killVerb});
+    registry.add({.usage = u"detach",
+                  .help = u"let the job of `stopline attach` run on alone; waits",
+                  .waits = true,
+                  .whyNot = whyNotDetach,
+                  .handler = killVerb});
+    registry.add({.usage = u"restart",
+                  .help = u"kill and run again, as `run`",
+                  .waits = true,
+                  .whyNot = whyNotVerb<Verb::Restart>,
+                  .handler = restartVerb});
+    registry.add({.usage = u"replay",
+                  .help = u"restart with the recorded message order; waits like `run`",
+                  .waits = true,
+                  .whyNot = whyNotVerb<Verb::Replay>,
+                  .handler = launchRunning<&Session::replay>});
+    registry.add({.usage = u"compared",
+                  .help = u"print, per rank, how far the replay matches the recording",
+                  .handler = comparedVerb});
+    registry.add({.usage = u"focus RANKS",
+                  .help = u"select the ranks for run control",
+                  .arguments = {arg::required(arg::Ranks)},
+                  .handler = focusVerb});
+    registry.add({.usage = u"show RANK",
+                  .help = u"select the shown rank without changing the focus",
+                  .arguments = {arg::required(arg::Ranks)},
+                  .handler = showVerb});
+}
+
+} // namespace stopline::app

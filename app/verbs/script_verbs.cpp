@@ -1,0 +1,84 @@
+// Verbs about the script itself.
+#include "app/dispatch/context.h"
+#include "app/dispatch/line_spelling.h"
+#include "app/verbs/verbs.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+Task<> sleepVerb(Context& c) {
+    bool ok = false;
+    const double seconds = c.line.words.first().toDouble(&ok);
+    if (!ok || !(seconds >= 0 && seconds <= 3600)) {
+        co_return failure(u"needs a number of seconds from 0 to 3600"_s);
+    }
+    co_await c.sleep(std::chrono::milliseconds(qint64(seconds * 1000)));
+    co_return Unit{};
+}
+
+Task<> echoVerb(Context& c) {
+    c.print(c.line.rest);
+    co_return Unit{};
+}
+
+Task<> helpVerb(Context& c) {
+    constexpr qsizetype kPerLine = 6;
+    const Registry& registry = c.dispatcher.registry();
+    if (!c.line.rest.isEmpty()) {
+        const Registry::Entry command =
+            registry.find(normalizeLine(registry, c.line.rest).section(u' ', 0, 0));
+        if (!command) {
+            co_return failure(u"there is no such verb; `help` lists them"_s);
+        }
+        c.print(command->helpText());
+        c.reply.set(u"usage", command->usage.toString());
+        c.reply.set(u"help", command->help.toString());
+        co_return Unit{};
+    }
+    const QStringList names = registry.names();
+    for (qsizetype first = 0; first < names.size(); first += kPerLine) {
+        QString line;
+        for (const QString& name : names.mid(first, kPerLine)) {
+            line += name.leftJustified(12) + u' ';
+        }
+        c.print(line.trimmed());
+    }
+    c.print(u"`help VERB` explains a verb. gdb's b, c, n, s, finish, p, bt and q work too."_s);
+    c.reply.set(u"verbs", QJsonArray::fromStringList(names));
+    co_return Unit{};
+}
+
+Task<> quitVerb(Context& c) {
+    c.reply.exitCode = c.line.words.value(0).toInt();
+    co_return Unit{};
+}
+
+} // namespace
+
+void addScriptVerbs(Registry& registry) {
+    registry.add({.usage = u"sleep SECONDS",
+                  .help = u"let the job run that long",
+                  .arguments = {arg::required(arg::Word)},
+                  .handler = sleepVerb});
+    registry.add({.usage = u"echo TEXT",
+                  .help = u"print the text",
+                  .arguments = {arg::anyWords(arg::Word)},
+                  .spelling = Spelling::FreeText,
+                  .handler = echoVerb});
+    registry.add({.usage = u"help [VERB]",
+                  .help = u"list the verbs, or explain one",
+                  .aliases = {{u"h"}},
+                  .arguments = {arg::optional(arg::Verb)},
+                  .handler = helpVerb});
+    registry.add({.usage = u"quit [CODE]",
+                  .help = u"kill the job and exit with CODE (0)",
+                  .aliases = {{u"q"}, {u"exit"}},
+                  .arguments = {arg::optional(arg::Integer)},
+                  .handler = quitVerb});
+}
+
+} // namespace stopline::app

@@ -1,0 +1,35 @@
+#pragma once
+
+#include "app/dispatch/context.h"
+#include "app/script/source_finder.h"
+
+namespace stopline::app {
+
+/// The program's source files, as the commands of one dispatcher know them.
+class SourceLibrary {
+  public:
+    explicit SourceLibrary(const Dispatcher& dispatcher);
+
+    /// Sources that were compiled below `from` are found below `to`, also by `origin`.
+    void map(const QString& from, const QString& to);
+    /// The files and functions that match, best first. It fails if there are none.
+    Task<QVector<replay::SourceLocation>> search(Context& c, QString pattern);
+
+    struct Line {
+        int number = 0;
+        QString text;
+        bool current = false; ///< the selected frame is here
+
+        [[nodiscard]] QString numbered() const;
+    };
+    /// Empty if the file is not found or is too short.
+    [[nodiscard]] QVector<Line> excerpt(const replay::SourceLocation& location, int around);
+
+  private:
+    replay::Session& m_session;
+    SourceFinder m_finder;
+    QVector<replay::SourceLocation> m_index;
+    std::uint32_t m_indexedLaunch = 0;
+};
+
+} // namespace stopline::app

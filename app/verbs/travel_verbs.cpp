@@ -1,0 +1,66 @@
+// Taking the ranks to recorded places.
+#include "app/verbs/operations.h"
+#include "app/verbs/verbs.h"
+#include "replay/session/session_parts.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+QString whyNotGo(const Context& c) {
+    const TravelCommands& travel = c.session.parts().travel;
+    const QString how = c.line.words.value(0);
+    return how == u"alone"   ? travel.whyNotAlone()
+           : how == u"exact" ? travel.whyNotExact()
+                             : c.session.whyNot(Verb::Go);
+}
+
+Task<> goVerb(Context& c) {
+    return performMove(c, [&c] {
+        TravelCommands& travel = c.session.parts().travel;
+        const QString how = c.line.words.value(0);
+        how == u"alone" ? travel.goAlone() : how == u"exact" ? travel.goExact() : c.session.go();
+    });
+}
+
+template <void (Session::*kRequest)()>
+Task<> moveVerb(Context& c) {
+    return performMove(c, [&c] { (c.session.*kRequest)(); });
+}
+
+} // namespace
+
+void addTravelVerbs(Registry& registry) {
+    registry.add({.usage = u"go [alone|exact]",
+                  .help = u"bring all ranks to the stopline; alone: one rank to the point; exact: differing "
+                          u"ranks to a checkpoint; waits",
+                  .arguments = {arg::optional(arg::Keyword, u"alone|exact", u"usage: go [alone|exact]")},
+                  .waits = true,
+                  .whyNot = whyNotGo,
+                  .handler = goVerb});
+    registry.add({.usage = u"undo",
+                  .help = u"return to the places before the last command; waits",
+                  .waits = true,
+                  .whyNot = whyNotVerb<Verb::Undo>,
+                  .handler = moveVerb<&Session::undo>});
+    registry.add({.usage = u"redo",
+                  .help = u"repeat the command that was undone; waits",
+                  .waits = true,
+                  .whyNot = whyNotVerb<Verb::Redo>,
+                  .handler = moveVerb<&Session::redo>});
+    registry.add({.usage = u"rollback",
+                  .help = u"move the shown rank back one call; waits",
+                  .waits = true,
+                  .whyNot = whyNotVerb<Verb::Rollback>,
+                  .handler = moveVerb<&Session::rollback>});
+    registry.add({.usage = u"forward",
+                  .help = u"move the shown rank forward one call; waits",
+                  .waits = true,
+                  .whyNot = whyNotVerb<Verb::Forward>,
+                  .handler = moveVerb<&Session::forward>});
+}
+
+} // namespace stopline::app

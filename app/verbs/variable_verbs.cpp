@@ -1,0 +1,189 @@
+// The values and the stack of each rank.
+#include "app/dispatch/context.h"
+#include "app/script/variable_node.h"
+#include "app/verbs/json_values.h"
+#include "app/verbs/verbs.h"
+#include "replay/describe/words.h"
+#include "replay/session/session_parts.h"
+
+#include <QFileInfo>
+#include <QScopeGuard>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+int frameOf(const Session& session, RankId rank) {
+    const auto selected = session.parts().inspector.selectedFrame(rank);
+    return selected ? selected->level : session.rank(rank).userFrame; // negative: the session finds it
+}
+
+template <typename T>
+Waiter::Wait answerOfRank(Context& c, RankId rank, const Pending<T>& answer) {
+    return c.until([&answer] { return answer.ready(); },
+                   timeout(u"no answer from the gdb of rank "_s + rankText(rank)));
+}
+
+/// Lists a rank that could not answer, and returns the command's error.
+Error rankFailure(QJsonArray& list, RankId rank, const Error& error) {
+    list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"error"_s, error.text}};
+    return failure(u"rank %1: %2"_s.arg(rankText(rank), error.text));
+}
+
+Task<> printVerb(Context& c) {
+    QString expression = c.line.rest;
+    const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(expression));
+    std::vector<Pending<QString>> answers;
+    for (const RankId rank : ranks) {
+        c.session.evaluate(rank, frameOf(c.session, rank), expression, answers.emplace_back(c.waiter));
+    }
+    co_await c.until([&] { return std::ranges::all_of(answers, &Pending<QString>::ready); },
+                     noAnswerFromGdb());
+    c.reply.set(u"expression", expression);
+    QJsonArray& list = c.reply.list(u"values");
+    Status status = Unit{};
+    for (qsizetype i = 0; i < ranks.size(); ++i) {
+        if (const Result<QString>& answer = answers[std::size_t(i)].result()) {
+            c.print(ranks[i], expression + u" = "_s + c.tidy(answer.value()));
+            list << QJsonObject{{u"rank"_s, toJson(ranks[i])}, {u"value"_s, answer.value()}};
+        } else {
+            status = rankFailure(list, ranks[i], answer.error());
+        }
+    }
+    co_return status;
+}
+
+Task<> printPartsOf(Context& c, RankId rank, QString expression) {
+    constexpr int kMost = 200;
+    QJsonArray& list = c.reply.list(u"ranks");
+    const Pending<mi::ValueTree> opened(c.waiter);
+    c.session.openValue(rank, frameOf(c.session, rank), expression, opened);
+    co_await answerOfRank(c, rank, opened);
+    if (!opened.result()) {
+        co_return rankFailure(list, rank, opened.result().error());
+    }
+    const mi::ValueTree& whole = opened.result().value();
+    const auto close = qScopeGuard([&] { c.session.closeValue(rank, whole.handle); });
+    const Pending<QVector<mi::ValueTree>> inside(c.waiter);
+    c.session.valueParts(rank, whole.handle, 0, kMost, inside);
+    co_await c.until([&] { return inside.ready(); }, noAnswerFromGdb());
+    if (!inside.result()) {
+        co_return failure(inside.result().error().text);
+    }
+    VariableNode node;
+    node.kind = VariableNode::Kind::Variable;
+    node.type = whole.type;
+    QJsonArray parts;
+    for (const mi::ValueTree& part : inside.result().value()) {
+        const QString name = partName(node, part.name);
+        c.print(rank, u"%1 = %2  %3"_s.arg(name, c.tidy(part.value), shortType(part.type)));
+        parts << QJsonObject{{u"name"_s, name}, {u"type"_s, shortType(part.type)}, {u"value"_s, part.value}};
+    }
+    if (parts.isEmpty()) {
+        c.print(rank, expression + u" has no parts"_s);
+    }
+    list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"variables"_s, parts}};
+    co_return Unit{};
+}
+
+Task<> partsVerb(Context& c) {
+    QString expression = c.line.rest;
+    const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(expression));
+    for (const RankId rank : ranks) {
+        co_await printPartsOf(c, rank, expression);
+    }
+    co_return Unit{};
+}
+
+Task<> localsVerb(Context& c) {
+    const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
+    QJsonArray& list = c.reply.list(u"ranks");
+    Status status = Unit{};
+    for (const RankId rank : ranks) {
+        const Pending<QVector<mi::Variable>> answer(c.waiter);
+        c.session.variables(rank, frameOf(c.session, rank), answer);
+        co_await answerOfRank(c, rank, answer);
+        if (!answer.result()) {
+            status = rankFailure(list, rank, answer.result().error());
+            continue;
+        }
+        QJsonArray variables;
+        for (const mi::Variable& variable : answer.result().value()) {
+            c.print(rank, u"%1%2 = %3"_s.arg(variable.argument ? u"argument "_s : QString(), variable.name,
+                                             c.tidy(variable.value)));
+            variables << QJsonObject{{u"name"_s, variable.name},
+                                     {u"type"_s, shortType(variable.type)},
+                                     {u"value"_s, variable.value},
+                                     {u"argument"_s, variable.argument}};
+        }
+        list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"variables"_s, variables}};
+    }
+    co_return status;
+}
+
+QString stackFrameText(const mi::Frame& frame, bool verbose) {
+    QString text = verbose ? u"#%1 0x%2 "_s.arg(frame.level).arg(frame.address, 0, 16) : QString();
+    text += frame.function;
+    if (frame.line > 0) {
+        const QString file =
+            verbose && !frame.fullName.isEmpty() ? frame.fullName : QFileInfo(frame.file).fileName();
+        text += u" %1:%2"_s.arg(file, QString::number(frame.line));
+    }
+    return text;
+}
+
+Task<> stackVerb(Context& c) {
+    const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
+    QJsonArray& list = c.reply.list(u"ranks");
+    Status status = Unit{};
+    for (const RankId rank : ranks) {
+        const Pending<QVector<mi::Frame>> answer(c.waiter);
+        c.session.stack(rank, answer);
+        co_await answerOfRank(c, rank, answer);
+        if (!answer.result()) {
+            status = rankFailure(list, rank, answer.result().error());
+            continue;
+        }
+        QJsonArray frames;
+        for (const mi::Frame& frame : answer.result().value()) {
+            frames << toJson(frame);
+            if (c.options().verbose || !Session::isInternalFrame(frame)) {
+                c.print(rank, stackFrameText(frame, c.options().verbose));
+            }
+        }
+        list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"frames"_s, frames}};
+    }
+    co_return status;
+}
+
+} // namespace
+
+void addVariableVerbs(Registry& registry) {
+    registry.add({.usage = u"print EXPRESSION [rank RANKS]",
+                  .help = u"evaluate an expression in the program's innermost frame",
+                  .aliases = {{u"p"}},
+                  .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
+                  .waits = true,
+                  .handler = printVerb});
+    registry.add({.usage = u"parts EXPRESSION [rank RANKS]",
+                  .help = u"members of a structure, elements of an array: at most 200",
+                  .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
+                  .waits = true,
+                  .handler = partsVerb});
+    registry.add({.usage = u"locals [RANKS]",
+                  .help = u"arguments and local variables",
+                  .arguments = {arg::optional(arg::Ranks)},
+                  .waits = true,
+                  .handler = localsVerb});
+    registry.add({.usage = u"stack [RANKS]",
+                  .help = u"frames, innermost first; MPI's own only with --verbose",
+                  .aliases = {{u"bt"}, {u"backtrace"}},
+                  .arguments = {arg::optional(arg::Ranks)},
+                  .waits = true,
+                  .handler = stackVerb});
+}
+
+} // namespace stopline::app

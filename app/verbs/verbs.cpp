@@ -1,0 +1,22 @@
+#include "app/verbs/verbs.h"
+
+namespace stopline::app {
+
+const Registry& standardCommands() {
+    static const Registry all = [] {
+        Registry registry;
+        // This is the order of the help.
+        for (const auto add :
+             {addRunVerbs,     addBreakpointVerbs, addRankVerbs,     addVariableVerbs,   addAcrossVerbs,
+              addThreadVerbs,  addGroupVerbs,      addSourceVerbs,   addConsoleVerbs,    addEventVerbs,
+              addFindingVerbs, addRaceVerbs,       addTimelineVerbs, addAnalysisVerbs,   addStoplineVerbs,
+              addRefreshVerbs, addTravelVerbs,     addReverseVerbs,  addCheckpointVerbs, addHistoryVerbs,
+              addWaitVerbs,    addExpectVerbs,     addScriptVerbs}) {
+            add(registry);
+        }
+        return registry;
+    }();
+    return all;
+}
+
+} // namespace stopline::app

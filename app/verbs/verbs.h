@@ -1,0 +1,35 @@
+#pragma once
+
+#include "app/dispatch/registry.h"
+
+namespace stopline::app {
+
+/// All commands that work without the window.
+[[nodiscard]] const Registry& standardCommands();
+
+// Each of these is defined in the file of its name, with the handlers of its verbs.
+void addRunVerbs(Registry& registry);
+void addBreakpointVerbs(Registry& registry);
+void addRankVerbs(Registry& registry);
+void addVariableVerbs(Registry& registry);
+void addAcrossVerbs(Registry& registry);
+void addThreadVerbs(Registry& registry);
+void addGroupVerbs(Registry& registry);
+void addSourceVerbs(Registry& registry);
+void addConsoleVerbs(Registry& registry);
+void addEventVerbs(Registry& registry);
+void addFindingVerbs(Registry& registry);
+void addRaceVerbs(Registry& registry);
+void addTimelineVerbs(Registry& registry);
+void addAnalysisVerbs(Registry& registry);
+void addStoplineVerbs(Registry& registry);
+void addRefreshVerbs(Registry& registry);
+void addTravelVerbs(Registry& registry);
+void addReverseVerbs(Registry& registry);
+void addCheckpointVerbs(Registry& registry);
+void addHistoryVerbs(Registry& registry);
+void addWaitVerbs(Registry& registry);
+void addExpectVerbs(Registry& registry);
+void addScriptVerbs(Registry& registry);
+
+} // namespace stopline::app
