@@ -5,7 +5,7 @@ stopline_mpi_program(${folder}/waits COMPILER ${STOPLINE_MPICC} SOURCES programs
 add_custom_target(stopline_inspect_programs ALL DEPENDS ${folder}/cells ${folder}/fields ${folder}/waits)
 
 set(environment "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};QT_QPA_PLATFORM=offscreen;${root_environment}")
-foreach(name verbs prompt external)
+foreach(name verbs prompt external json)
     add_test(NAME e2e.inspect.${name} COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()
 
@@ -18,5 +18,5 @@ target_compile_definitions(inspect_window_test PRIVATE PROGRAMS="${folder}" SAMP
 target_link_libraries(inspect_window_test PRIVATE stopline_warnings stopline_sanitizers)
 add_test(NAME e2e.inspect.window COMMAND inspect_window_test)
 
-set_tests_properties(e2e.inspect.verbs e2e.inspect.prompt e2e.inspect.external e2e.inspect.window
+set_tests_properties(e2e.inspect.verbs e2e.inspect.prompt e2e.inspect.external e2e.inspect.json e2e.inspect.window
     PROPERTIES LABELS "e2e;inspect" TIMEOUT 300 ENVIRONMENT "${environment}")

@@ -82,6 +82,16 @@ class Tests(ReverseCase):
         self.assertEqual({link[0] for link in chain}, set("0123"))
         self.assertEqual(chain[-1][::3], ("3", "assigned to u[5]"))
 
+    def test_cancel(self) -> None:
+        """Each `cancel` must find the series under way, whichever phase it is in."""
+        rounds = "".join(f"-operand auto within {delay}; cancel; chain; sleep 0.3; chain; "
+                         for delay in (0, 0.03, 0.06, 0.09, 0.12, 0.15))
+        output = self.debug(f"run; wait exited; goto-output nan; origin u[1]; {rounds}",
+                            "demo/nan_through_halo", ranks=4, exact=False)
+        chains = [links(answer) for answer in answers(output, "chain")]
+        self.assertEqual(len(chains), 12)
+        self.assertEqual(chains[0::2], chains[1::2])
+
     def test_missing_history(self) -> None:
         output = self.debug(f"break {at('LAST')}; run; wait; origin cells[1]; expect where 0 {at('LAST')}",
                             "loops_c plain 2000000", "--checkpoint-interval", "2events", "--checkpoint-memory", "45M")

@@ -122,6 +122,43 @@ class ReverseWindowTest : public QObject {
         SOON(table->rowCount() == 1 && table->index(0, 0).data().toString() == u"1");
     }
 
+    /// Without a cancel, each of these series would go on for many links.
+    void cancelEndsASeriesInEveryPhase_data() {
+        QTest::addColumn<QString>("phase");
+        QTest::newRow("while ranks arrive") << u"arriving"_s;
+        QTest::newRow("while operands are read") << u"reading"_s;
+        QTest::newRow("before the next search") << u"next"_s;
+    }
+
+    void cancelEndsASeriesInEveryPhase() {
+        QFETCH(QString, phase);
+        SessionParts& parts = m_session->parts();
+        const auto idle = [&] { return !parts.search.active() && !parts.origin.reading(); };
+        m_window->findChild<QAction*>(u"present"_s)->trigger();
+        SOON(standsAt(kPrintLine + 1));
+        QVERIFY(parts.origin.start(RankId(0), u"u[1]"_s));
+        SOON(idle());
+        const qsizetype links = parts.origin.chain().links.size();
+        auto* cancel = m_window->findChild<QAction*>(u"cancel"_s);
+        bool cancelled = false;
+        const auto cancelIf = [&](const QString& now) {
+            if (now == phase && !std::exchange(cancelled, true)) {
+                QVERIFY(cancel->isEnabled());
+                cancel->trigger();
+            }
+        };
+        const QObject receiver;
+        connect(&parts.rewind, &RewindControl::finished, &receiver, [&] { cancelIf(u"arriving"_s); });
+        connect(&parts.origin, &OriginCommands::changed, &receiver,
+                [&] { cancelIf(parts.origin.chain().choices.isEmpty() ? u"reading"_s : u"next"_s); });
+        QVERIFY(parts.origin.follow({}, true));
+        SOON(idle());
+        QVERIFY(cancelled);
+        QCOMPARE(parts.origin.chain().links.size(), links + 1);
+        QVERIFY(parts.origin.chain().likelyChoice());
+        QCOMPARE(m_session->operation(), QString());
+    }
+
     void cleanupTestCase() {
         m_session->kill();
         SOON(!m_session->jobExists());
