@@ -50,7 +50,8 @@ Task<> printVerb(Context& c) {
             c.print(ranks[i], expression + u" = "_s + c.tidy(answer.value()));
             list << QJsonObject{{u"rank"_s, toJson(ranks[i])}, {u"value"_s, answer.value()}};
         } else {
-            status = rankFailure(list, ranks[i], answer.error());
+            list << QJsonObject{{u"rank"_s, toJson(ranks[i])}, {u"error"_s, answer.error().text}};
+            status = failure(u"rank %1: %2"_s.arg(ranks[i].value()).arg(answer.error().text));
         }
     }
     co_return status;

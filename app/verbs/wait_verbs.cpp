@@ -108,8 +108,10 @@ Task<> waitVerb(Context& c) {
         co_await awaitStop(c, ranks, Ending::Fails);
     } else if (what == u"running") {
         co_await waitForRunning(c, ranks);
-    } else {
+    } else if (what == u"exited") {
         co_await waitForExit(c, ranks);
+    } else {
+        co_return failure(u"wait for stopped, running, exited or events, not `%1`"_s.arg(what));
     }
     co_return Unit{};
 }
@@ -120,8 +122,7 @@ void addWaitVerbs(Registry& registry) {
     registry.add({.usage = u"wait [stopped [RANKS]|running [RANKS]|exited [RANKS]|events RANK N]",
                   .help = u"wait for a condition, by default until the focused ranks stop or exit; fails if "
                           u"no rank started",
-                  .arguments = {arg::optional(arg::Keyword, u"stopped|running|exited|events",
-                                              u"wait for stopped, running, exited or events, not `%1`"),
+                  .arguments = {arg::optional(arg::Word, u"stopped|running|exited|events"),
                                 arg::optional(arg::Ranks), arg::optional(arg::Word)},
                   .spelling = Spelling::FirstKeyword,
                   .waits = true,
