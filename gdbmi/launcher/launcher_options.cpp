@@ -120,6 +120,7 @@ const Table& srunLong() {
         {1, "ntasks", OptionRole::Ranks},
         {1, "nodelist nodefile nodes exclude", OptionRole::Hosts},
         {0, "multi-prog", OptionRole::Programs},
+        {1, "ou out outp outpu er err erro"}, // srun accepts abbreviations, and these are common
         {1,
          "accel-bind account acctg-freq bb bbf bcast-exclude begin chdir cluster-constraint clusters comment "
          "constraint container container-id core-spec cores-per-socket cpu-bind cpu-freq cpus-per-gpu "

@@ -77,7 +77,7 @@ void takeEnvArguments(QStringList& program, QStringList& taken) {
 } // namespace
 
 QStringList takeOutputFiles(LauncherCommand& command) {
-    static const QStringList kOfSrun = u"o e output error"_s.split(u' ');
+    static const QStringList kOfSrun = u"o ou out outp outpu output e er err erro error"_s.split(u' ');
     static const QStringList kOfOthers =
         u"output-filename output-directory xml-file report-pid report-uri outfile errfile outfile-pattern errfile-pattern"_s
             .split(u' ');

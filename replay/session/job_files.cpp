@@ -102,6 +102,11 @@ void JobFiles::beginJob(bool replay, const LaunchSpec& launch, const std::functi
     m_run = std::make_shared<Run>();
     m_run->beginNs = m_run->lastActiveNs = fileTimeNow();
     m_run->publishes = replay && m_furthest != nullptr;
+    if (m_run->publishes && !m_furthest->finished && !launcherOutputFiles(launch).isEmpty() &&
+        m_notices.firstTimeInRecording(QStringLiteral("launcher log"))) {
+        m_notices.say(Severity::Warning, tr("The launcher's output files keep the output of the first run. A "
+                                            "re-execution does not write them."));
+    }
     if (replay) {
         loadRecording();
     } else {

@@ -19,6 +19,7 @@ std::string rewritten(QStringList (*take)(LauncherCommand&), const char* line) {
 TEST(LauncherRewrite, OutputFilesAreTakenFromOptionsOnly) {
     EXPECT_EQ(rewritten(takeOutputFiles, "srun -lo a -eb --output=c --error d -J -o app -o e"),
               "srun -l -J -o app -o e | a b c d");
+    EXPECT_EQ(rewritten(takeOutputFiles, "srun --out=a --err b -- app"), "srun app | a b");
     EXPECT_EQ(rewritten(takeOutputFiles, "mpirun --output-filename a --new 1 -- app"),
               "mpirun --new 1 -- app | a");
     EXPECT_EQ(rewritten(takeOutputFiles, "prterun --output tag --output file=a:nocopy app"),
