@@ -61,7 +61,14 @@ QCborValue packContents(const char* saved, const QDir& large, qint64& room) {
     const QString name = QUuid::createUuid().toString(QUuid::Id128) + QStringLiteral(".original");
     QDir().mkdir(large.path());
     QFile::setPermissions(large.path(), QFile::ReadOwner | QFile::WriteOwner | QFile::ExeOwner);
-    file.rename(large.filePath(name));
+    const QString kept = large.filePath(name);
+    // A link leads to the original of the replayed recording, which may be deleted before this one.
+    if (const QString linked = file.symLinkTarget(); linked.isEmpty()) {
+        file.rename(kept);
+    } else if (!files::sys::makeLink(QFile::encodeName(linked).constData(),
+                                     QFile::encodeName(kept).constData())) {
+        file.copy(kept);
+    }
     return name;
 }
 

@@ -144,7 +144,8 @@ void Publisher::revertEarlierRuns() {
         }
     }
     if (m_store.flag(m_layer.finished()) && m_report.complete) {
-        std::for_each(earlier.rbegin(), earlier.rend(), [&](const std::string& name) { revert(itemAt(name)); });
+        std::for_each(earlier.rbegin(), earlier.rend(),
+                      [&](const std::string& name) { revert(itemAt(name)); });
     }
 }
 

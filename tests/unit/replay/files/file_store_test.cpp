@@ -215,8 +215,9 @@ TEST_F(FileStore, ARepeatedCleanUpSparesFilesThatCameLater) {
 }
 
 TEST_F(FileStore, ALineThatTheJobRewritesThroughAnOpenFileSurvives) {
-    const std::string rewrite = "/usr/bin/python3 -S -c \"import os; f = open('table', 'r+'); os.system('$other');"
-                                "text = f.read(); f.seek(0); f.truncate(); f.write(text + 'job'); f.close()\"";
+    const std::string rewrite =
+        "/usr/bin/python3 -S -c \"import os; f = open('table', 'r+'); os.system('$other');"
+        "text = f.read(); f.seek(0); f.truncate(); f.write(text + 'job'); f.close()\"";
     run(0, "echo header >table; other='echo other | LD_PRELOAD= tee -a table';" + rewrite);
     run(1, "echo header >table; other=:;" + rewrite);
     EXPECT_EQ(publish(1).warnings.size(), 1U);
@@ -235,8 +236,9 @@ TEST_F(FileStore, AHardLinkThatKeepsTheOldContentsIsReported) {
     run(0, "echo 1 | tee out own; ln own second");
     shell("ln out mine");
     run(1, "echo 22 | tee out own; ln own second");
-    EXPECT_EQ(publish(1).warnings,
-              std::vector{path("out") + " was replaced, but its other hard links keep the earlier contents."});
+    EXPECT_EQ(
+        publish(1).warnings,
+        std::vector{path("out") + " was replaced, but its other hard links keep the earlier contents."});
     EXPECT_EQ(shell("cat out mine own second"), "22\n1\n22\n22\n");
 }
 
@@ -340,8 +342,13 @@ TEST_F(FileStore, AnArchiveRestoresSmallAndLargeOriginals) {
     m_lease = files::StoreLease::create(path(""), files::kDefaultCopyLimit);
     replay::unpackJournal(archive, recording, store());
     EXPECT_EQ(run(1, command), output);
+    const QString second = QString::fromStdString(path("second.stopline"));
+    const QByteArray repacked = replay::packJournal(store(), second);
     replay::removeLargeOriginals(recording);
     EXPECT_TRUE(replay::checkFiles(store()).unprotected.value(0).contains(u"/large is not protected"));
+    m_lease = files::StoreLease::create(path(""), files::kDefaultCopyLimit);
+    replay::unpackJournal(repacked, second, store());
+    EXPECT_EQ(run(1, command), output);
 }
 
 TEST_F(FileStore, DamagedArchivesChangeNothingOutsideTheStore) {
