@@ -310,6 +310,11 @@ CommandLine parseExport(const QStringList& arguments) {
                         .arg(result.exportFormat));
     }
     result.openFile = parser.positionalArguments().first();
+    for (const QString& written : {result.exportTo, QString(result.exportTo + QStringLiteral(".part"))}) {
+        if (QFileInfo::exists(written) && QFileInfo(written) == QFileInfo(result.openFile)) {
+            return only(RunMode::Invalid, QStringLiteral("-o must name another file than the recording."));
+        }
+    }
     return result;
 }
 

@@ -6,7 +6,7 @@
 #include "replay/recording/recording_reader.h"
 #include "replay/recording/recording_writer.h"
 
-#include <QFileInfo>
+#include <QFile>
 
 namespace stopline::replay {
 
@@ -84,11 +84,6 @@ QStringList publicCommand(const RecordingFile& file) {
 }
 
 QString writeStrippedCopy(const QString& from, const QString& to) {
-    for (const QString& written : {to, QString(to + u".part"_s)}) {
-        if (QFileInfo::exists(written) && QFileInfo(written) == QFileInfo(from)) {
-            return u"the copy would replace it; give -o another name"_s;
-        }
-    }
     const std::string source = QFile::encodeName(from).toStdString();
     RecordingFile file;
     RecordingWriter writer;

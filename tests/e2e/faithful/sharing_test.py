@@ -6,7 +6,7 @@ import zlib
 from pathlib import Path
 
 import pexpect
-from support import LAUNCHER, OPEN, PROGRAMS, STOPLINE, batch, expect, job, main, record, run, tree
+from support import LAUNCHER, OPEN, PROGRAMS, STOPLINE, batch, expect, job, line_of, main, record, run, tree
 
 RECORDING = Path("run.stopline")
 REPLAY = "replay; wait exited; expect compared contains identical"
@@ -61,7 +61,8 @@ def stripped():
     expect(run([STOPLINE, "info", RECORDING]), r"^  standard input \(7 bytes\)$", "^  value of TOKEN$",
            "^  value of KEY$", "^  original contents of /.*/restart.dat$", "^  data log: contents of /.*/restart.dat$")
     export = [STOPLINE, "export", RECORDING, "--format"]
-    expect(run([*export, "stripped", "-o", RECORDING], code=1), "would replace it")
+    for form in ("stripped", "chrome"):
+        expect(run([*export, form, "-o", RECORDING], code=2), "must name another file")
     run([*export, "stripped", "-o", "copy"])
     run([*export, "chrome", "-o", "json"])
     assert b"SECRET" not in contents("copy") + Path("json").read_bytes() and mode("copy") == 0o644
@@ -109,6 +110,9 @@ def launcher_log(option):
     assert b"final 10\n" in before.values()
     out = batch("point 0 call 3 after; stopline past; go; continue; wait exited; expect output 0 contains final", OPEN)
     assert tree() == before and "not protected" not in out
+    expect(batch(f"break {line_of('restart_file.c', 'MPI_Barrier')}; run; wait; rollback",
+                 ["--rewind", "rerun", LAUNCHER, option, "job.out", *job(2, "restart_file")[1:]]),
+           "output files keep the output of the first run")
 
 
 def other_launcher():
