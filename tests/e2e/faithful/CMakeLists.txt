@@ -72,3 +72,13 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     faithful_tests(mpich ${STOPLINE_MPIRUN_MPICH} failures long wildcard:recv wildcard:waitall wildcard:test)
 endif()
 add_custom_target(faithful_programs ALL DEPENDS ${built})
+
+find_package(Qt6 6.4 REQUIRED COMPONENTS Test)
+add_executable(question_window_test question_window_test.cpp)
+set_target_properties(question_window_test PROPERTIES AUTOMOC ON)
+target_link_libraries(question_window_test PRIVATE stopline_app stopline_replay Qt6::Test stopline_warnings stopline_sanitizers)
+target_compile_definitions(question_window_test PRIVATE
+    STOPLINE="$<TARGET_FILE:stopline>" PROGRAM="${CMAKE_CURRENT_BINARY_DIR}/openmpi/commands")
+add_test(NAME e2e.sharing.window COMMAND question_window_test)
+set_tests_properties(e2e.sharing.window PROPERTIES LABELS "e2e;faithful" TIMEOUT 180
+    ENVIRONMENT "QT_QPA_PLATFORM=offscreen;${root_environment}")

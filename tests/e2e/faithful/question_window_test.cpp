@@ -1,0 +1,55 @@
+// The window asks before it runs the command of somebody else's recording.
+#include "app/window/main_window.h"
+#include "app/window/question_dialog.h"
+#include "replay/session/session.h"
+
+#include <QAction>
+#include <QMessageBox>
+#include <QPointer>
+#include <QProcess>
+#include <QPushButton>
+#include <QTemporaryDir>
+#include <QTest>
+
+using namespace stopline;
+using namespace Qt::StringLiterals;
+
+class QuestionWindowTest : public QObject {
+    Q_OBJECT
+
+  private slots:
+    void aForeignCommandRunsOnlyAfterConsent() {
+        const QTemporaryDir folder;
+        QProcess recorder;
+        recorder.setWorkingDirectory(folder.path());
+        // The other configuration directory stands for another user.
+        recorder.start(u"env"_s, {u"XDG_CONFIG_HOME="_s + folder.path(), QStringLiteral(STOPLINE),
+                                  u"record"_s, u"-n"_s, u"1"_s, QStringLiteral(PROGRAM), u"echo '<b>'"_s});
+        recorder.closeWriteChannel();
+        QVERIFY(recorder.waitForFinished(60000) && recorder.exitCode() == 0);
+
+        replay::Session session;
+        app::MainWindow window(&session, app::MainWindow::Memory::None);
+        app::askInDialogs(session, &window);
+        window.show();
+        session.openRecording(folder.filePath(u"run.stopline"_s));
+        auto* rollback = window.findChild<QAction*>(u"rollback"_s);
+        for (const bool consents : {false, true}) {
+            QVERIFY(QTest::qWaitFor([&] { return rollback->isEnabled(); }, 30000));
+            rollback->trigger();
+            const QPointer box = window.findChild<QMessageBox*>();
+            QVERIFY(box && box->isVisible());
+            QVERIFY2(box->text().contains(QStringLiteral("-n 1 " PROGRAM)), qPrintable(box->text()));
+            QVERIFY(box->text().contains(u"<b>") && box->textFormat() == Qt::PlainText);
+            QCOMPARE(box->defaultButton(), box->button(QMessageBox::Cancel));
+            const auto buttons = box->buttons();
+            (consents ? *std::ranges::find(buttons, u"Run"_s, &QAbstractButton::text) : box->defaultButton())
+                ->click();
+            QVERIFY(QTest::qWaitFor([&] { return !box && session.allStopped() == consents; }, 60000));
+            QCOMPARE(session.openedRecording().isEmpty(), consents);
+        }
+    }
+};
+
+QTEST_MAIN(QuestionWindowTest)
+#include "question_window_test.moc"
