@@ -72,6 +72,14 @@ QString StoredRank::prepareLaunch(const RecordingFile& file, const RecordedRank&
     if (!rank.threads.empty()) {
         m_launch.environment.append({u"OMP_NUM_THREADS"_s, QString::fromStdString(rank.threads)});
     }
+    // Under a tool or an interpreter, the agent tells the MPI by the launcher's variables.
+    for (const CodeModule& module : rank.modules) {
+        if (module.path.ends_with("/libstopline-mpi-mpich.so")) {
+            m_launch.environment.append({u"PMI_RANK"_s, QString::number(m_options.rank)});
+        } else if (module.path.ends_with("/libstopline-mpi-openmpi5.so")) {
+            m_launch.environment.append({u"OMPI_VERSION"_s, u"5"_s});
+        }
+    }
     if (m_options.rank != 0) {
         m_launch.inputFile = u"/dev/null"_s; // launchers give the input to rank 0
     }

@@ -72,6 +72,7 @@ enum class EffectKind : std::uint8_t {
     WindowProperty, ///< stores a pointer to the integer `value`
     ScanSkipped,    ///< changes to large windows are logged later
     PollEnded,      ///< the changes before it may have ended a loop around the call whose key is `value`
+    HandlersRan,    ///< the program's signal handlers have run `value` times, last for signal `offset`
     Count,          ///< not an effect
 };
 

@@ -60,6 +60,12 @@ class Tests(Case):
     def test_other_output(self) -> None:
         self.other_output("stdout")
 
+    def test_going_to_other_output(self) -> None:
+        output = self.script(f'{TO_LATE}; goto-output "cycle " rank 0; where', *NO_RERUN, *RARELY,
+                             *job(PROGRAM, "stdout", ranks=1))
+        self.assertIn("may not be exact: rank 0 prints this line with other numbers in a replay", output)
+        self.assertIn(f"> where\n[0] {line('CYCLE', 'unrepeatable.c')} ", output)
+
     def test_other_buffered_output(self) -> None:
         self.other_output("stdout", "buffered")
         self.other_output("stderr")

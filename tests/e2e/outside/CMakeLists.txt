@@ -1,6 +1,6 @@
 # A past process takes its inputs from the data log, and keeps the state of the live process.
-checkpoint_tests(outside openmpi ${MPIRUN_OPENMPI} "all_kinds|alone|fortran|workers")
-checkpoint_tests(process openmpi ${MPIRUN_OPENMPI} "signals|helpers|callbacks|heap")
+checkpoint_tests(outside openmpi ${MPIRUN_OPENMPI} "all_kinds|alone|fortran|workers|mapped_files")
+checkpoint_tests(process openmpi ${MPIRUN_OPENMPI} "signals|signal_from_outside|helpers|callbacks|heap")
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH AND STOPLINE_MPIFORT_MPICH)
     checkpoint_tests(outside mpich ${STOPLINE_MPIRUN_MPICH} "")
     checkpoint_tests(process mpich ${STOPLINE_MPIRUN_MPICH} "")

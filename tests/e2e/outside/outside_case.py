@@ -14,7 +14,7 @@ FROM_MIDDLE = ("--checkpoint-interval", "10events")
 class OutsideCase(Case):
     def build(self, source, *options):
         self.source = PROGRAMS / source
-        compiler = "mpifort" if source.endswith("f90") else "mpicc"
+        compiler = {".f90": "mpifort", ".cpp": "mpicxx", ".c": "mpicc"}[self.source.suffix]
         subprocess.run([f"{compiler}.{MPI}", "-g", "-fopenmp", *options, self.source, "-o", "program"],
                        cwd=self.folder, env=self.environment, check=True, timeout=120)
         (self.folder / "in.txt").write_text("5\n")

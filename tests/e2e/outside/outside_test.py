@@ -54,6 +54,35 @@ class Tests(OutsideCase):
                              *job("/usr/bin/python3", PROGRAMS / "inputs.py"))
         self.assertNotIn("may differ", output)
 
+    def test_python_threads(self):
+        """The interpreter reads a clock whenever it waits for its lock."""
+        self.need_mpi4py()
+        (self.folder / "in.txt").write_text("5\n")
+        output = self.script("run; wait; rollback; expect checkpoints 0 contains in the past", *NO_RERUN, *FROM_START,
+                             *job("/usr/bin/python3", PROGRAMS / "thread_pool.py"))
+        self.assertNotIn("sends other data", output)
+
+    def test_cxx(self):
+        self.build("library.cpp", "-O2", "-DOMPI_SKIP_MPICXX")
+        for interval in (FROM_START, FROM_MIDDLE):
+            self.expect_exact_past(options=interval, shell=EDIT, shown=["digest"])
+
+    def test_mapped_files(self):
+        self.build("inputs.c")
+        self.expect_exact_past("mappings", options=FROM_MIDDLE, shell="echo 7 1<> in.txt")
+        self.assertEqual((self.folder / "total").read_bytes()[0], 28)
+
+    def test_redirected_output(self):
+        self.build("inputs.c")
+        self.expect_exact_past("redirected")
+
+    def test_unknown_system_call_is_marked(self):
+        self.build("inputs.c")
+        output = self.script(f"{self.to_end()}; print digest; rollback; print digest; ranks", *NO_RERUN, *FROM_START,
+                             *job("./program", "raw_socket"))
+        self.assertEqual(*values(output, "digest"))
+        self.assertIn("since event 2: it makes system call 41, which fails in a replay", output)
+
     def test_workers(self):
         self.build("inputs.c")
         self.expect_exact_past("workers", shown=["digest"])

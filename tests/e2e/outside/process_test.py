@@ -19,6 +19,15 @@ class Tests(OutsideCase):
     def test_signals_set_before_the_checkpoint(self):
         self.searchable("signals", FROM_MIDDLE)
 
+    def test_signal_from_outside(self):
+        self.build("process.c")
+        output = self.script(f"{self.to_end()}; print digest rank 0; rollback; print digest rank 0; "
+                             "expect compared contains first; point 0 9 before; stopline past; go; "
+                             "expect print digest rank 0 = 0; expect compared contains first; "
+                             "point 0 11 before; go alone; ranks", *NO_RERUN, *FROM_START, *job("./program", "child"))
+        self.assertEqual(values(output, "digest"), ["17", "17"])
+        self.assertIn("since event 10: it lacks signal 17, which the live run handled", output)
+
     def test_handlers_of_fortran_in_a_rank_alone(self):
         self.build("units.f90")
         self.record()

@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/checkpoint/confinement.h"
 #include "tracelib/preload/checkpoint/descriptors.h"
+#include "tracelib/preload/checkpoint/mapped_files.h"
 #include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/datalog/kernel.h"
 #include "tracelib/preload/files/past.h"
@@ -110,7 +111,7 @@ trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::Check
     const std::uint64_t all =
         ~(std::uint64_t{1} << (SIGSYS - 1)); // the filter of a past process needs that one
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &all, &m_signalMask, sizeof all);
-    info.bytes = privateBytes() + (info.replayed == 0 ? WindowCopies::bytes() : 0);
+    info.bytes = privateBytes() + mappedFiles.bytes() + (info.replayed == 0 ? WindowCopies::bytes() : 0);
     DataLimit refusal = admitted ? DataLimit::None : exceededLimit(control, info);
     CheckpointSlot* slot = refusal != DataLimit::None ? nullptr
                            : ownSlot != nullptr       ? ownSlot
@@ -123,11 +124,13 @@ trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::Check
         slot->info = info;
         m_forkedNs = files::isPast() ? m_forkedNs : kernelTime(CLOCK_REALTIME_COARSE);
         noteDescriptorOffsets();
-        const long child = info.replayed != 0 || m_windows.make() ? forkForAgent(control.agent) : -ENOMEM;
+        const bool copied = mappedFiles.copy() && (info.replayed != 0 || m_windows.make());
+        const long child = copied ? forkForAgent(control.agent) : -ENOMEM;
         if (child == 0) {
             return serve(control, *slot);
         }
         m_windows.discard();
+        mappedFiles.discardCopies();
         refusal = child < 0 ? DataLimit::Fork : DataLimit::None;
     }
     if (slot != nullptr && refusal != DataLimit::None) {
@@ -146,7 +149,7 @@ trace::PastControl* Checkpointer::serve(trace::DataControl& control, CheckpointS
     kernel(SYS_prctl, PR_GET_NAME, m_name);
     kernel(SYS_prctl, PR_SET_NAME, "stopline-ckpt");
     becomeExpendable();
-    if (!m_windows.install() || !detachDescriptors()) {
+    if (!mappedFiles.install() || !m_windows.install() || !detachDescriptors()) {
         slot.state.store(CheckpointSlot::State::Free);
         kernel(SYS_exit_group, 1);
     }

@@ -62,6 +62,7 @@ constexpr std::uint32_t kPrivateCalls[] = {
     SYS_futex, SYS_write, SYS_writev, SYS_pwrite64, SYS_pwritev, SYS_lseek, SYS_close, SYS_fstat,
     SYS_fadvise64, SYS_dup, SYS_dup2, SYS_dup3,
     SYS_pipe, SYS_pipe2, SYS_eventfd2, SYS_epoll_create1, SYS_memfd_create, SYS_getcwd, SYS_chdir, SYS_fchdir, SYS_umask,
+    SYS_timerfd_create, SYS_timerfd_settime, SYS_timerfd_gettime,
     SYS_readlink, SYS_readlinkat, SYS_statfs, SYS_fstatfs, SYS_brk, SYS_munmap, SYS_mremap, SYS_mprotect,
     SYS_madvise, SYS_msync, SYS_mincore, SYS_mlock, SYS_munlock, SYS_mbind, SYS_get_mempolicy,
     SYS_set_mempolicy, SYS_membarrier, SYS_rt_sigreturn,
@@ -81,7 +82,7 @@ constexpr std::uint32_t kIgnoredCalls[] = {
     SYS_unlink, SYS_unlinkat, SYS_rename, SYS_renameat, SYS_renameat2, SYS_link, SYS_linkat, SYS_symlink,
     SYS_symlinkat, SYS_mkdir, SYS_mkdirat, SYS_mknodat, SYS_rmdir, SYS_chmod, SYS_fchmodat, SYS_utimensat,
     SYS_truncate, SYS_setpriority, SYS_alarm, SYS_setitimer, SYS_timer_create,
-    SYS_timer_settime, SYS_timer_delete};
+    SYS_timer_settime, SYS_timer_delete, SYS_mlockall, SYS_munlockall};
 // clang-format on
 
 constinit std::int64_t unchangedBeforeNs = 0;
@@ -144,7 +145,7 @@ class TrappedCall {
             return integer(1) == TCGETS || integer(1) == TIOCGWINSZ || integer(1) == FIOCLEX ||
                            integer(1) == FIONCLEX
                        ? perform()
-                       : refuse();
+                       : omit(ENOTTY);
         case SYS_sched_setaffinity: // libomp visits each processor to learn the topology
             return integer(0) == 0 ? perform() : 0;
         case SYS_prlimit64:
@@ -186,8 +187,13 @@ class TrappedCall {
             return openWithoutEffect(AT_FDCWD, m_words[0], integer(1));
         case SYS_openat:
             return openWithoutEffect(integer(0), m_words[1], integer(2));
+        case SYS_clone:
+        case SYS_fork:
+        case SYS_vfork:
+        case SYS_execve:
+            return refuse("starts another program");
         default:
-            return refuse();
+            return omit(ENOSYS);
         }
     }
 
@@ -222,12 +228,14 @@ class TrappedCall {
         kernel(SYS_rt_sigpending, &pending, sizeof pending);
         return pending != 0;
     }
-    [[nodiscard]] long refuse() const {
-        const bool starts =
-            m_number == SYS_clone || m_number == SYS_fork || m_number == SYS_vfork || m_number == SYS_execve;
+    /// Programs often cope with the failure of a call that they make without libc, and so does libc itself.
+    [[nodiscard]] long omit(int error) const {
+        replayLayer.replayer().noteDifference("makes system call %ld, which fails in a replay", m_number);
+        return -error;
+    }
+    [[nodiscard]] long refuse(const char* action = "acts outside its process") const {
         replayLayer.replayer().end(trace::PastEnd::Failed,
-                                   "%s (system call %ld), which a replay must not repeat",
-                                   starts ? "starts another program" : "acts outside its process", m_number);
+                                   "%s (system call %ld), which a replay must not repeat", action, m_number);
     }
 
     long m_number;

@@ -36,6 +36,10 @@ STOPLINE_EXPORT int pause() {
     return asleep(STOPLINE_NEXT(pause));
 }
 
+STOPLINE_EXPORT int sigsuspend(const sigset_t* mask) {
+    return asleep(STOPLINE_NEXT(sigsuspend), mask);
+}
+
 STOPLINE_EXPORT int sigwait(const sigset_t* signals, int* number) {
     return asleep(STOPLINE_NEXT(sigwait), signals, number);
 }

@@ -5,6 +5,7 @@
 
 #include <cstdio>
 #include <fcntl.h>
+#include <stdio_ext.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 
@@ -64,7 +65,8 @@ void OutputCheck::start(const trace::DataControl& data, trace::ReplayControl& re
 }
 
 void OutputCheck::unbuffer() const {
-    if (m_cursors != nullptr && m_cursors[0].inode != 0 && ftrylockfile(stdout) == 0) {
+    // In a file that the program has put in its place, early flushes would change the result of ftell.
+    if (m_cursors != nullptr && __flbf(stdout) == 0 && collected(0) >= 0 && ftrylockfile(stdout) == 0) {
         makeStdoutLineBuffered();
         funlockfile(stdout);
     }

@@ -1,6 +1,7 @@
 #include "tracelib/preload/checkpoint/replay_layer.h"
 
 #include "tracelib/preload/checkpoint/fork_safety.h"
+#include "tracelib/preload/checkpoint/handler_counter.h"
 #include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/datalog/probe.h"
 #include "tracelib/preload/inputs/input_call.h"
@@ -51,6 +52,7 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
         m_mode = Mode::Log;
     }
     InputCall::enable();
+    handlerCounter.start();
     if (m_control->interval != 0) {
         programSignals.reserve(trace::kCheckpointSignal, onSignal, true);
         setInCall(true);
@@ -258,12 +260,12 @@ int ReplayLayer::runCallback(const Callback& callback, void* copy, int* flag) {
     return result;
 }
 
-bool ReplayLayer::beginValue(std::uint32_t kind, std::span<std::byte> buffer) {
+bool ReplayLayer::beginValue(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current) {
     enterCall(nullptr);
     if (!replays()) {
         return false;
     }
-    m_result = m_replayer.value(kind, buffer);
+    m_result = m_replayer.value(kind, buffer, current);
     leaveCall();
     return true;
 }

@@ -57,7 +57,7 @@ class ReplayLayer {
     int callBack(Callback callback, void* copy, int* flag);
 
     /// The same for a clock reading or random bytes, of a trace::ValueKind.
-    bool beginValue(std::uint32_t kind, std::span<std::byte> buffer);
+    bool beginValue(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current = 0);
     void endValue(std::uint32_t kind, std::int64_t value, std::span<const std::byte> bytes);
 
     /// The agent has no thread that watches the state of a past process.

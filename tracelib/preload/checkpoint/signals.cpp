@@ -1,6 +1,7 @@
 #include "tracelib/preload/checkpoint/signals.h"
 
 #include "tracelib/format/checkpoint_control.h"
+#include "tracelib/preload/checkpoint/handler_counter.h"
 #include "tracelib/preload/datalog/kernel.h"
 #include "tracelib/preload/interpose.h"
 
@@ -34,6 +35,35 @@ const sigset_t* withoutCheckpointSignal(int how, const sigset_t* change, sigset_
     copy = *change;
     sigdelset(&copy, trace::kCheckpointSignal);
     return &copy;
+}
+
+int setCountedAction(int number, const struct sigaction* action, struct sigaction* old) {
+    struct sigaction next {};
+    struct sigaction last {};
+    if (action != nullptr) {
+        next = *action;
+    }
+    int result = 0;
+    const sighandler_t previous = handlerCounter.install(number, next.sa_handler, [&](sighandler_t used) {
+        next.sa_handler = used;
+        result = STOPLINE_NEXT(sigaction)(number, action != nullptr ? &next : nullptr, &last);
+        return last.sa_handler;
+    });
+    if (old != nullptr && result == 0) {
+        *old = last;
+        old->sa_handler = previous;
+    }
+    return result;
+}
+
+sighandler_t setHandler(int number, sighandler_t handler, sighandler_t (*set)(int, sighandler_t)) {
+    if (!programSignals.isReserved(number)) {
+        return handlerCounter.install(number, handler, [&](sighandler_t used) { return set(number, used); });
+    }
+    const SignalAction next{reinterpret_cast<void*>(handler), SA_RESTART, nullptr, 0};
+    SignalAction last{};
+    programSignals.setAction(number, &next, &last);
+    return reinterpret_cast<sighandler_t>(last.handler);
 }
 
 } // namespace
@@ -123,7 +153,7 @@ using namespace stopline::preload;
 
 STOPLINE_EXPORT int sigaction(int number, const struct sigaction* action, struct sigaction* old) noexcept {
     if (number != stopline::trace::kCheckpointSignal || !programSignals.isReserved(number)) {
-        return STOPLINE_NEXT(sigaction)(number, action, old);
+        return setCountedAction(number, action, old);
     }
     SignalAction next{};
     SignalAction last{};
@@ -143,14 +173,13 @@ STOPLINE_EXPORT int sigaction(int number, const struct sigaction* action, struct
 }
 
 STOPLINE_EXPORT sighandler_t signal(int number, sighandler_t handler) noexcept {
-    if (!programSignals.isReserved(number)) {
-        return STOPLINE_NEXT(signal)(number, handler);
-    }
-    const SignalAction next{reinterpret_cast<void*>(handler), SA_RESTART, nullptr, 0};
-    SignalAction last{};
-    programSignals.setAction(number, &next, &last);
-    return reinterpret_cast<sighandler_t>(last.handler);
+    return setHandler(number, handler, STOPLINE_NEXT(signal));
 }
+
+STOPLINE_EXPORT sighandler_t sysv_signal(int number, sighandler_t handler) noexcept {
+    return setHandler(number, handler, STOPLINE_NEXT(sysv_signal));
+}
+STOPLINE_ALIAS(__sysv_signal, sysv_signal); // signal() of programs that are compiled as strict ISO C
 
 STOPLINE_EXPORT int sigprocmask(int how, const sigset_t* change, sigset_t* old) noexcept {
     sigset_t copy;

@@ -1,5 +1,6 @@
 #include "tracelib/preload/datalog/call_logger.h"
 
+#include "tracelib/preload/checkpoint/handler_counter.h"
 #include "tracelib/preload/datalog/annotations.h"
 #include "tracelib/preload/datalog/transfers.h"
 #include "tracelib/preload/rank.h"
@@ -77,7 +78,8 @@ void CallLogger::commit(std::uint32_t function, std::uint64_t key) {
     const std::span<const std::byte> effects = bytes.subspan(sizeof(CallRecord));
     const std::uint64_t event = rank.recorder.lastEvent();
     const bool eventless = event == m_state->event;
-    const RepeatedCalls::Entry* last = eventless ? m_state->repeated.find(key) : nullptr;
+    const RepeatedCalls::Entry* last =
+        eventless && !RepeatedCalls::alwaysHasRecord(function) ? m_state->repeated.find(key) : nullptr;
     const SpinGuard guard(m_writesCalls);
     ++m_state->position.calls;
     m_state->event = event;
@@ -192,8 +194,19 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
     } else if (call.events == Events::None && rank.recorder.lastEvent() != m_state->event) {
         interrupt(EffectKind::Gap); // an error handler has communicated
     }
+    if (call.events == Events::Call && handlerCounter.runs() != m_handlerRuns) [[unlikely]] {
+        logHandlerRuns();
+    }
     commit(spec.id, call.key());
     return m_replayable;
+}
+
+/// A checkpoint after the call makes later places exact again. A periodic timer would cause too many.
+void CallLogger::logHandlerRuns() {
+    constexpr std::uint64_t kRunsWithCheckpoint = 16;
+    m_replayable = m_replayable && m_handlerRuns >= kRunsWithCheckpoint;
+    m_handlerRuns = handlerCounter.runs();
+    m_record.add(EffectKind::HandlersRan, 0, handlerCounter.lastSignal(), m_handlerRuns);
 }
 
 void CallLogger::interrupt(EffectKind kind) {

@@ -59,6 +59,7 @@ class CallLogger {
 
     void act(const LoggedCall& call);
     void logOutputs(const LoggedCall& call);
+    void logHandlerRuns();
     void logError(const LoggedCall& call);
     void store(const LoggedCall& call, std::uint32_t argument, std::size_t offset, std::size_t bytes);
     void storeHandle(const LoggedCall& call, std::uint32_t argument, std::size_t index, std::size_t bytes);
@@ -87,6 +88,7 @@ class CallLogger {
     std::uint32_t m_nextKept = 0;
     InterruptedCall m_interrupted[kMostNestedCallbacks];
     bool m_hasErrorHandlers = false;
+    std::uint64_t m_handlerRuns = 0; ///< as last logged
 
     // Of the call in progress.
     EffectList m_record;

@@ -1,6 +1,7 @@
 #include "tracelib/preload/datalog/call_replayer.h"
 
 #include "tracelib/format/log_file.h"
+#include "tracelib/preload/checkpoint/handler_counter.h"
 #include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/datalog/probe.h"
 #include "tracelib/preload/datalog/window_table.h"
@@ -83,6 +84,11 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
     va_start(arguments, format);
     std::vsnprintf(m_control->reason, sizeof m_control->reason, format, arguments);
     va_end(arguments);
+    if (how == PastEnd::Failed && differs()) {
+        const std::size_t used = std::strlen(m_control->reason);
+        std::snprintf(m_control->reason + used, sizeof m_control->reason - used, "; before that it %s",
+                      m_difference.cause);
+    }
     if (how == PastEnd::Failed && m_control->nearAssignment.load() != 0) {
         how = PastEnd::Gap; // the assignment has led the live process elsewhere
     } else if (how == PastEnd::Failed) {
@@ -237,7 +243,7 @@ std::uint32_t CallReplayer::upcomingFunction(std::uint32_t otherwise) {
     return record != nullptr ? record->function : otherwise;
 }
 
-std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer) {
+std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current) {
     enterCall();
     if (atEndOfLog()) {
         end(PastEnd::Present, "calls %s", kValueFunction);
@@ -245,11 +251,15 @@ std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer
     // A further reading repeats the last one. The limit ends a loop that waits for the clock.
     constexpr std::uint64_t kMostExtraReadings = 1'000'000;
     const RepeatedCalls::Entry* last = m_state->repeated.find(kind + 1);
-    const bool extra = m_data->alone == 0 && buffer.empty() && last != nullptr &&
-                       upcomingFunction(kind) != kind && ++m_extraReadings < kMostExtraReadings;
-    std::int64_t result = 0;
+    const bool mayLackRecord = last != nullptr && !RepeatedCalls::alwaysHasRecord(kind);
+    const bool extra = m_data->alone == 0 && buffer.empty() &&
+                       upcomingFunction(mayLackRecord ? kind : trace::kCallbackRecord) != kind &&
+                       ++m_extraReadings < kMostExtraReadings;
+    std::int64_t result = current;
     trace::forEachEffect(
-        extra ? std::span(last->effects, last->size) : nextEffects(kValueFunction, kind, kind + 1),
+        !extra            ? nextEffects(kValueFunction, kind, kind + 1)
+        : last != nullptr ? std::span(last->effects, last->size)
+                          : std::span<const std::byte>(),
         [&](const Effect& effect) {
             if (effect.kind == EffectKind::Result) {
                 result = toWord(effect.value);
@@ -343,6 +353,8 @@ Word CallReplayer::perform(const LoggedCall& call) {
     trace::forEachEffect(effects, [&](const Effect& effect) {
         if (effect.kind == EffectKind::Sent) {
             checkSent(call, effect);
+        } else if (effect.kind == EffectKind::HandlersRan && handlerCounter.runs() < effect.value) {
+            noteDifference("lacks signal %d, which the live run handled", static_cast<int>(effect.offset));
         }
         ends = ends && effect.kind != EffectKind::PollFailed;
     });
@@ -449,6 +461,7 @@ void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& res
     case EffectKind::WindowTarget:
     case EffectKind::WindowWriter:
     case EffectKind::PollEnded:
+    case EffectKind::HandlersRan:
     case EffectKind::Count:
     case EffectKind::PollFailed:
     case EffectKind::Sent:

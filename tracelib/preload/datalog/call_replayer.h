@@ -20,8 +20,8 @@ class CallReplayer {
     /// with it the inputs before that call.
     void awaitLog();
     Word perform(const LoggedCall& call);
-    /// Replays a clock reading, or random bytes into `buffer`.
-    std::int64_t value(std::uint32_t kind, std::span<std::byte> buffer);
+    /// Replays a clock reading, or random bytes into `buffer`. `current` is what the clock shows now.
+    std::int64_t value(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current);
     /// See InputFinder. Any thread may call this.
     const trace::InputRecord* findInput(const InputQuery& query, std::uint64_t& cursor) const;
     [[nodiscard]] std::uint64_t calls() const { return m_control->calls.load(); }

@@ -1,6 +1,7 @@
 // State that logging and replay keep alike, so that a fork of a logging process can replay.
 #pragma once
 
+#include "tracelib/format/values.h"
 #include "tracelib/preload/datalog/call.h"
 #include "tracelib/preload/pool.h"
 
@@ -52,6 +53,12 @@ class RepeatedCalls {
         std::uint64_t size;
         std::byte effects[112];
     };
+
+    /// True for readings of the precise clocks. A replay can thus tell them from repeated local calls.
+    static bool alwaysHasRecord(std::uint32_t function) {
+        constexpr auto kFirst = static_cast<std::uint32_t>(trace::ValueKind::Clock);
+        return function >= kFirst && function <= kFirst + CLOCK_MONOTONIC_RAW;
+    }
 
     [[nodiscard]] const Entry* find(std::uint64_t key) const {
         const Entry& entry = m_entries[key % kEntries];

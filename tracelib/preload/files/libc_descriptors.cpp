@@ -1,6 +1,7 @@
 // libc functions that read or write a descriptor. read, close and fdopen are in inputs/values_random.cpp.
 #undef _FORTIFY_SOURCE // its inline wrappers would clash with the definitions here
 #include "tracelib/preload/checkpoint/library_heap.h"
+#include "tracelib/preload/checkpoint/mapped_files.h"
 #include "tracelib/preload/files/descriptors.h"
 #include "tracelib/preload/files/own_writes.h"
 #include "tracelib/preload/files/view.h"
@@ -262,6 +263,7 @@ STOPLINE_ALIAS(mmap64, mmap);
 
 STOPLINE_EXPORT int munmap(void* address, size_t length) noexcept {
     endUnseenWrites(address);
+    mappedFiles.remove({reinterpret_cast<std::uint64_t>(address), length});
     return nextMunmap != nullptr ? nextMunmap(address, length)
                                  : static_cast<int>(syscall(SYS_munmap, address, length));
 }

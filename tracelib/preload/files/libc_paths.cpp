@@ -3,6 +3,7 @@
 #undef _FORTIFY_SOURCE // its inline wrappers would clash with the definitions here
 #include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/files/operations.h"
+#include "tracelib/preload/files/past.h"
 #include "tracelib/preload/inputs/logged_descriptors.h"
 #include "tracelib/preload/interpose.h"
 
@@ -174,7 +175,15 @@ STOPLINE_EXPORT int chdir(const char* path) noexcept {
     InputCall input("chdir");
     const long result =
         inspect({AT_FDCWD, path}, Follow::Yes, [&](const char* used) { return STOPLINE_NEXT(chdir)(used); });
-    return static_cast<int>(input.named(mayBeNull(path)).changes().run([result] { return result; }));
+    const long logged = input.named(mayBeNull(path)).changes().run([result] { return result; });
+    // If a directory is gone by now, a later ".." would lead the replay astray.
+    char reached[PATH_MAX];
+    const auto find = [&reached] { return syscall(SYS_getcwd, reached, sizeof reached); };
+    if (logged == 0 && input.active() &&
+        input.of(0).run(find, Filled::counted(reached, sizeof reached)) > 0 && isPast()) {
+        syscall(SYS_chdir, reached);
+    }
+    return static_cast<int>(logged);
 }
 
 STOPLINE_EXPORT int execve(const char* path, char* const* arguments, char* const* environment) noexcept {

@@ -4,6 +4,7 @@
 #include "tracelib/preload/inputs/input_call.h"
 #include "tracelib/preload/interpose.h"
 
+#include <algorithm>
 #include <climits>
 #include <cstdlib>
 #include <cstring>
@@ -296,4 +297,42 @@ STOPLINE_EXPORT int sched_getaffinity(pid_t process, size_t size, cpu_set_t* set
         InputCall("sched_getaffinity")
             .of(static_cast<long>(size))
             .run([&] { return STOPLINE_NEXT(sched_getaffinity)(process, size, set); }, {set, size}));
+}
+
+STOPLINE_EXPORT int sched_getcpu() noexcept {
+    return static_cast<int>(InputCall("sched_getcpu").run([] { return STOPLINE_NEXT(sched_getcpu)(); }));
+}
+
+STOPLINE_EXPORT int getloadavg(double loads[], int count) noexcept {
+    const auto bytes = static_cast<std::size_t>(std::clamp(count, 0, 3)) * sizeof(double);
+    return static_cast<int>(
+        InputCall("getloadavg")
+            .of(count)
+            .run([&] { return STOPLINE_NEXT(getloadavg)(loads, count); }, {loads, bytes}));
+}
+
+/// Allocators call it while they start, when dlsym is not safe. The other values do not change in a run.
+STOPLINE_EXPORT long sysconf(int name) noexcept {
+    return name == _SC_AVPHYS_PAGES ? InputCall("sysconf").run([name] { return __sysconf(name); })
+                                    : __sysconf(name);
+}
+
+STOPLINE_EXPORT char* get_current_dir_name() noexcept {
+    InputCall input("get_current_dir_name");
+    if (!input.active()) {
+        return STOPLINE_NEXT(get_current_dir_name)();
+    }
+    char* name = nullptr;
+    const auto find = [&name] {
+        name = STOPLINE_NEXT(get_current_dir_name)();
+        return name != nullptr ? 0 : -1;
+    };
+    if (lookUp(input, find, Filled::object(&name)) == 0) {
+        PointerExchange(input).text(name);
+    }
+    return name;
+}
+
+STOPLINE_EXPORT unsigned alarm(unsigned seconds) noexcept {
+    return static_cast<unsigned>(InputCall("alarm").run([seconds] { return STOPLINE_NEXT(alarm)(seconds); }));
 }

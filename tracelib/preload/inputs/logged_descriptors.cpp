@@ -1,6 +1,7 @@
 #include "tracelib/preload/inputs/logged_descriptors.h"
 
 #include "tracelib/preload/checkpoint/descriptors.h"
+#include "tracelib/preload/checkpoint/mapped_files.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/files/past.h"
 #include "tracelib/preload/inputs/large_files.h"
@@ -32,6 +33,11 @@ long openPlaceholder(Kind kind, files::At at) {
         fd = fd >= 0 ? fd : kernel(SYS_openat, AT_FDCWD, "/proc/self", O_RDONLY);
     }
     return fd >= 0 ? fd : openDisconnected();
+}
+
+/// Other processes write to it, so a private copy would silently lack their changes.
+bool isSharedMemory(int fd) {
+    return files::pathOfDescriptor(fd).view().starts_with("/dev/shm/");
 }
 
 } // namespace
@@ -70,7 +76,8 @@ int LoggedDescriptors::place(long placeholder, int number) const {
     }
     long moved = -1;
     if (placeholder != number) {
-        const bool leftOver = number > STDERR_FILENO && number < kEntries && kindOf(number) == Kind::Unlogged &&
+        const bool leftOver = number > STDERR_FILENO && number < kEntries &&
+                              kindOf(number) == Kind::Unlogged &&
                               m_entries[number].identity != kClosedInReplay && isDisconnected(number);
         moved = leftOver ? kernel(SYS_dup3, placeholder, number, 0)
                          : kernel(SYS_fcntl, placeholder, F_DUPFD, number);
@@ -241,6 +248,8 @@ void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int 
     }
     if (input.replayed()) {
         kernel(SYS_mprotect, address, length, protection);
+    } else if (S_ISREG(status.st_mode) && !large && protection != PROT_NONE && !isSharedMemory(fd)) {
+        mappedFiles.add({static_cast<std::uint64_t>(address), length}, protection);
     }
     return fromWord<void*>(address);
 }

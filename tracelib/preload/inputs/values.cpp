@@ -3,6 +3,7 @@
 #include "tracelib/preload/aside.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/inputs/heap.h"
+#include "tracelib/preload/inputs/input_call.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/real.h"
 #include "tracelib/preload/inputs/sent.h"
@@ -219,7 +220,7 @@ std::int64_t takeGiven() {
 
 bool replayValue(ValueKind kind, std::int64_t& value, std::span<std::byte> bytes) {
     values.logged = replayLayer.concerns(Events::None);
-    if (!values.logged || !replayLayer.beginValue(static_cast<std::uint32_t>(kind), bytes)) {
+    if (!values.logged || !replayLayer.beginValue(static_cast<std::uint32_t>(kind), bytes, value)) {
         return replayLayer.replays();
     }
     const std::int64_t system = std::exchange(value, static_cast<std::int64_t>(replayLayer.result()));
@@ -421,14 +422,18 @@ STOPLINE_EXPORT int clock_gettime(clockid_t clock, timespec* time) noexcept {
     return 0;
 }
 
-/// Not recorded, but shifted like the other clocks, because deadlines are computed from it.
+/// Only the data log has it. It is shifted like the other clocks, because deadlines are computed from it.
 STOPLINE_EXPORT int timespec_get(timespec* time, int base) noexcept {
-    const int result = STOPLINE_NEXT(timespec_get)(time, base);
-    if (result == TIME_UTC && usesShiftedClocks(__builtin_return_address(0))) {
-        const std::int64_t ns = toProgramClock(kindOfClock(CLOCK_REALTIME), time->tv_sec * kNsPerSecond + time->tv_nsec);
-        *time = {ns / kNsPerSecond, ns % kNsPerSecond};
-    }
-    return result;
+    const void* caller = __builtin_return_address(0);
+    const auto read = [&] {
+        const int result = STOPLINE_NEXT(timespec_get)(time, base);
+        if (result == TIME_UTC && usesShiftedClocks(caller)) {
+            const std::int64_t ns = toProgramClock(kindOfClock(CLOCK_REALTIME), time->tv_sec * kNsPerSecond + time->tv_nsec);
+            *time = {ns / kNsPerSecond, ns % kNsPerSecond};
+        }
+        return result;
+    };
+    return isMainThread() ? static_cast<int>(InputCall("timespec_get").run(read, Filled::object(time))) : read();
 }
 
 STOPLINE_EXPORT time_t time(time_t* result) noexcept {

@@ -75,7 +75,7 @@ int main(int argc, char** argv) {
         ghost_sum = sum_with_unset_ghosts();
         printf("sum = %ld\n", ghost_sum);
     } else if (strcmp(kind, "stdout") == 0 || strcmp(kind, "stderr") == 0) {
-        fprintf(strcmp(kind, "stdout") == 0 ? stdout : stderr, "cycle %llu\n", __rdtsc());
+        fprintf(strcmp(kind, "stdout") == 0 ? stdout : stderr, "cycle %llu\n", __rdtsc()); /* CYCLE */
     }
     MPI_Barrier(MPI_COMM_WORLD); /* PRINTED */
     MPI_Finalize();              /* LATE */

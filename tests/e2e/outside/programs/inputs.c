@@ -12,6 +12,7 @@
 #include <netdb.h>
 #include <poll.h>
 #include <pwd.h>
+#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +20,7 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -84,6 +86,33 @@ static void scratch(void) {
     fclose(unnamed);
 }
 
+static void mappings(void) {
+    static char *input;
+    static long *total;
+    if (step == 0) {
+        const int in = open("in.txt", O_RDONLY), out = open("total", O_RDWR | O_CREAT, 0666);
+        see(ftruncate(out, sizeof *total));
+        input = mmap(NULL, 1, PROT_READ, MAP_PRIVATE, in, 0);
+        total = mmap(NULL, 1 << 20, PROT_READ | PROT_WRITE, MAP_SHARED, out, 0);
+        close(in);
+        close(out);
+    }
+    see(*input);
+    see(*total += step);
+}
+
+static void redirected(void) {
+    if (step == 0) see(freopen("output.txt", "w", stdout) != NULL);
+    printf("step %d\n", step);
+    see(ftell(stdout));
+    if (step == STEPS - 1) fprintf(stderr, "digest %lu\n", digest);
+}
+
+static void raw_socket(void) {
+    close((int)syscall(SYS_socket, AF_UNIX, SOCK_STREAM, 0));
+    see(step);
+}
+
 static void full_disk(void) {
     FILE *file = fopen("/dev/full", "w");
     fputs("lost", file);
@@ -104,6 +133,10 @@ static void directories(void) {
     char *whole = realpath(name, NULL);
     see_text(whole);
     free(whole);
+    see(chdir(name));
+    see_text(whole = get_current_dir_name());
+    free(whole);
+    see(chdir(".."));
     sprintf(name, "time%d", step - 2);
     see(access(name, F_OK));
     see(rmdir(name));
@@ -183,6 +216,14 @@ static void lookups(void) {
     freeifaddrs(interfaces);
     getrusage(RUSAGE_SELF, &usage);
     see(usage.ru_minflt);
+    struct timespec now;
+    double load;
+    timespec_get(&now, TIME_UTC);
+    see(now.tv_nsec);
+    see(getloadavg(&load, 1) + (long)(100 * load));
+    see(sysconf(_SC_AVPHYS_PAGES));
+    see(sched_getcpu());
+    see(alarm(1000) != 0);
     FILE *status = fopen("/proc/self/status", "r");
     see_stream(status);
     fclose(status);
@@ -237,7 +278,7 @@ int main(int argc, char **argv) {
         for (int i = 1; i < argc && rank == 0; ++i) {
             KIND(edited); KIND(log_file); KIND(scratch); KIND(full_disk); KIND(directories); KIND(tree_walk);
             KIND(standard_input); KIND(children); KIND(sockets); KIND(lookups); KIND(large); KIND(overwrite_large);
-            KIND(workers); KIND(worker_timers);
+            KIND(workers); KIND(worker_timers); KIND(mappings); KIND(redirected); KIND(raw_socket);
         }
         block = (unsigned long)malloc(100 + 400 * step);
         MPI_Bcast(&digest, 1, MPI_UNSIGNED_LONG, 0, MPI_COMM_WORLD);

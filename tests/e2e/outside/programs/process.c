@@ -42,6 +42,13 @@ static void signals(void) {
     fclose(fopen("signals.out", "w"));
 }
 
+static void on_child(int number) { see(number); }
+
+static void child(void) {
+    if (signal(SIGCHLD, on_child) != (step == 0 ? SIG_DFL : on_child)) abort();
+    if (step == 4 && system("true") != 0) abort();
+}
+
 static pthread_t threads[3];
 static int quiet_pipe[2];
 static _Atomic int asked, answered;
@@ -162,7 +169,7 @@ int main(int argc, char **argv) {
     if (strcmp(argv[1], "helpers") == 0) pthread_create(&threads[0], NULL, watchdog, NULL);
     MPI_Init_thread(&argc, &argv, MPI_THREAD_FUNNELED, &provided);
     for (step = 0; step < STEPS; ++step) {
-        KIND(signals); KIND(helpers); KIND(callbacks); KIND(heap); KIND(openmp);
+        KIND(signals); KIND(helpers); KIND(callbacks); KIND(heap); KIND(openmp); KIND(child);
         block = (unsigned long)malloc(100 + 400 * step);
         MPI_Barrier(MPI_COMM_WORLD);
     }

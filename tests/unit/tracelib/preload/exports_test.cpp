@@ -155,6 +155,8 @@ TEST(Exports, OnlyWhatIsDocumented) {
         "select", "send", "sendto", "setsockopt", "shm_open", "shm_unlink", "shutdown", "socket", "socketpair",
         "sysinfo", "system", "tcgetattr", "tmpfile", "tmpfile64", "ttyname_r", "uname", "vfork", "wait", "wait4",
         "waitid", "waitpid"});
+    allowed.insert({"__sysv_signal", "alarm", "get_current_dir_name", "getloadavg", "sched_getcpu", "sigsuspend",
+                    "sysconf", "sysv_signal"});
     allowed.insert(kOfThisMpi.begin(), kOfThisMpi.end());
     for (const std::string& name : kTracedNames) {
         allowed.insert(name);

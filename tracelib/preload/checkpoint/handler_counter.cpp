@@ -1,0 +1,55 @@
+#include "tracelib/preload/checkpoint/handler_counter.h"
+
+#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/preload/checkpoint/signals.h"
+#include "tracelib/preload/datalog/kernel.h"
+#include "tracelib/preload/rank.h"
+
+#include <algorithm>
+
+namespace stopline::preload {
+
+constinit HandlerCounter handlerCounter{};
+
+void HandlerCounter::start() {
+    m_started = true;
+    for (int number = 1; number < NSIG; ++number) {
+        SignalAction action{};
+        if (counts(number) && kernel(SYS_rt_sigaction, number, 0, &action, sizeof(SignalMask)) == 0 &&
+            toWord(action.handler) > toWord(SIG_IGN)) {
+            m_handlers[number] = reinterpret_cast<sighandler_t>(action.handler);
+            action.handler = reinterpret_cast<void*>(&onSignal);
+            kernel(SYS_rt_sigaction, number, &action, 0, sizeof(SignalMask));
+        }
+    }
+}
+
+/// A replay repeats faults by itself. The signals between SIGSYS and SIGRTMIN belong to libc.
+bool HandlerCounter::counts(int number) const {
+    constexpr int kFaults[] = {SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV};
+    return m_started && number > 0 && number < NSIG && (number < SIGSYS || number >= SIGRTMIN) &&
+           number != trace::kCheckpointSignal && std::ranges::count(kFaults, number) == 0;
+}
+
+sighandler_t HandlerCounter::substitute(int number, sighandler_t handler) {
+    const bool isFunction = toWord(handler) > toWord(SIG_IGN) && handler != SIG_HOLD;
+    if (!isFunction || handler == countingHandler() || thread.inLibrary) {
+        return handler;
+    }
+    m_handlers[number] = handler;
+    return countingHandler();
+}
+
+sighandler_t HandlerCounter::countingHandler() {
+    return fromWord<sighandler_t>(toWord(&onSignal));
+}
+
+/// The kernel passes three arguments to either kind of handler. The tail call leaves no frame on the stack.
+void HandlerCounter::onSignal(int number, siginfo_t* info, void* context) {
+    handlerCounter.m_lastSignal = number;
+    ++handlerCounter.m_runs;
+    fromWord<ProgramSignals::Handler>(toWord(handlerCounter.m_handlers[number].load()))(number, info,
+                                                                                        context);
+}
+
+} // namespace stopline::preload
