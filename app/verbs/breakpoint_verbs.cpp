@@ -4,6 +4,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/rank_waits.h"
 #include "app/verbs/verbs.h"
+#include "replay/describe/words.h"
 #include "replay/inspect/stack_tree.h"
 #include "replay/session/session_parts.h"
 
