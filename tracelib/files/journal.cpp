@@ -30,13 +30,13 @@ bool writeLinkTarget(const Path& link, int to) {
 }
 
 /// Whether the file was written or put at its path after the first run had begun. Moving a directory changes
-/// its status time only.
+/// its status time only, and so does the job's own chmod.
 bool arrivedDuringSession(const Store& store, Path path) {
     const FileState start = FileState::of(store.at(Layer::ofRun(0).intact()).c_str());
     for (sys::Status status; start.exists() && path.size() > 1 && sys::status(path.c_str(), status);
          path.shorten(parentOf(path).size())) {
         const std::int64_t changedNs = sys::nanoseconds(status.st_ctim);
-        if (changedNs > start.modifiedNs &&
+        if (changedNs > start.modifiedNs && !store.has(kOriginals, path) &&
             (!S_ISDIR(status.st_mode) || changedNs > sys::nanoseconds(status.st_mtim))) {
             return true;
         }

@@ -214,6 +214,11 @@ TEST_F(FileStore, ARepeatedCleanUpSparesFilesThatCameLater) {
               "shared:job\nshared:mine\nsummary:mine\n");
 }
 
+TEST_F(FileStore, TheJobsOwnChmodDoesNotMakeADirectoryForeign) {
+    const std::string first = "sleep 0.02; chmod 700 d;";
+    compareWithPlainRun("mkdir d; echo old >d/result", first, first, first + "echo new >d/result");
+}
+
 TEST_F(FileStore, ALineThatTheJobRewritesThroughAnOpenFileSurvives) {
     const std::string rewrite =
         "/usr/bin/python3 -S -c \"import os; f = open('table', 'r+'); os.system('$other');"
