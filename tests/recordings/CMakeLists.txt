@@ -5,7 +5,7 @@ foreach(sample IN LISTS samples)
     add_test(NAME ${name} COMMAND Python3::Interpreter released_test.py $<TARGET_FILE:stopline> ${sample}
         WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
     set_tests_properties(${name} PROPERTIES LABELS recording TIMEOUT 120)
-    if(sample MATCHES "/reader")
+    if(sample MATCHES "-data[0-9]+/")
         add_test(NAME ${name}.replay COMMAND Python3::Interpreter replay_test.py $<TARGET_FILE:stopline> ${STOPLINE_MPICC}
             ${CMAKE_CURRENT_SOURCE_DIR}/${sample} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
         set_tests_properties(${name}.replay PROPERTIES LABELS recording TIMEOUT 120 SKIP_RETURN_CODE 77)

@@ -1,4 +1,7 @@
-"""Checks that a stored data log still replays. usage: replay_test.py STOPLINE MPICC SAMPLE"""
+"""Checks that a stored data log still replays. usage: replay_test.py STOPLINE MPICC SAMPLE
+
+The sample's source lies beside it. The log fits only that code, compiled in /tmp/sample, so it must not change.
+"""
 import re
 import shutil
 import subprocess
@@ -8,23 +11,26 @@ from pathlib import Path
 
 stopline, mpicc, sample = sys.argv[1:]
 SKIPPED = 77
+# By program: the output of rank 1, a line after its loop, and a value one call before that line.
+EXPECTED = {"ring": ("rank 1 sum 5790\n", 79, "step = 4"), "reader": ("total 104, first 11\n", 26, "total = 63")}
 
+source = Path(sample).with_suffix(".c")
+printed, line, earlier = EXPECTED[source.stem]
 with tempfile.TemporaryDirectory() as folder:
     def run(*command, script=""):
         done = subprocess.run(command, input=script, cwd=folder, stdout=subprocess.PIPE, text=True, timeout=50)
         assert done.returncode == 0, done.stdout
         return done.stdout
 
-    shutil.copy(Path(__file__).with_name("reader.c"), folder)
-    Path(folder, "in.txt").write_text("5\n")
-    run(mpicc, "-g", f"-ffile-prefix-map={folder}=.", "reader.c", "-o", "reader")
-    if re.search(r"Build ID: (\w+)", run("readelf", "-n", "reader"))[1] not in run(stopline, "info", sample):
+    shutil.copy(source, folder)
+    run(mpicc, "-g", f"-ffile-prefix-map={folder}=/tmp/sample", source.name, "-o", "program")
+    if re.search(r"Build ID: (\w+)", run("readelf", "-n", "program"))[1] not in run(stopline, "info", sample):
         print("This compiler does not make the recorded program.")
         sys.exit(SKIPPED)
-    alone = (sample, "--rank", "1", "--executable", f"{folder}/reader")
-    assert run(stopline, "replay", *alone) == "total 104, first 11\n"
+    alone = (sample, "--rank", "1", "--executable", f"{folder}/program")
+    assert run(stopline, "replay", *alone) == printed
     output = run(stopline, "--batch", "-", "open", *alone,
-                 script="break reader.c:26\nreplay\nwait stopped 1\ndelete all\nfocus 1\nrollback\n"
-                        "expect print total = 63\nexpect checkpoints 1 contains in the past\n")
+                 script=f"break {source.name}:{line}\nreplay\nwait stopped 1\ndelete all\nfocus 1\nrollback\n"
+                        f"expect print {earlier}\nexpect checkpoints 1 contains in the past\n")
     assert "may differ" not in output, output
-    assert not Path(folder, "out1.txt").exists()
+    assert {path.name for path in Path(folder).iterdir()} == {source.name, "program"}
