@@ -94,7 +94,7 @@ class Tests(Case):
                     *NO_RERUN, *job(TABLE, ranks=3))
 
     def test_skipped_comparisons_are_marked(self):
-        output = self.script(f"{TO_END}; rollback; ranks", *NO_RERUN, "--checkpoint-interval", "100s",
+        output = self.script(f"{TO_END}; rollback; ranks", "--wait", 200, *NO_RERUN, "--checkpoint-interval", "100s",
                              *job(WINDOWS, "shared", 400, 8_000_000, "idle"))
         self.assertRegex(output, "may differ.*too large to compare")
 

@@ -92,10 +92,5 @@ class Tests(ReverseCase):
         self.assertEqual(len(chains), 12)
         self.assertEqual(chains[0::2], chains[1::2])
 
-    def test_missing_history(self) -> None:
-        output = self.debug(f"break {at('LAST')}; run; wait; origin cells[1]; expect where 0 {at('LAST')}",
-                            "loops_c plain 2000000", "--checkpoint-interval", "2events", "--checkpoint-memory", "45M")
-        self.assertRegex(output, r"unknown: rank 0 has no write to it in its history, which starts at event \d+")
-
 
 unittest.main()

@@ -3,6 +3,7 @@
 #include "tracelib/format/log_file.h"
 #include "tracelib/preload/checkpoint/handler_counter.h"
 #include "tracelib/preload/checkpoint/library_heap.h"
+#include "tracelib/preload/datalog/fortran_keys.h"
 #include "tracelib/preload/datalog/probe.h"
 #include "tracelib/preload/datalog/window_table.h"
 #include "tracelib/preload/rank.h"
@@ -361,6 +362,9 @@ Word CallReplayer::perform(const LoggedCall& call) {
     countBegin(call);
     if (!logged) {
         end(PastEnd::Present, "calls %s", spec.name);
+    }
+    if (mayRunFortranCallback(spec.name)) [[unlikely]] {
+        noteDifference("omits the Fortran attribute callbacks that %s may have run", spec.name);
     }
     if (spec.action == Action::Allocate) {
         *fromWord<void**>(call.words[2]) = nullptr; // version 1 does not log the address

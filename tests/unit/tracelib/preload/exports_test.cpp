@@ -157,6 +157,8 @@ TEST(Exports, OnlyWhatIsDocumented) {
         "waitid", "waitpid"});
     allowed.insert({"__sysv_signal", "alarm", "get_current_dir_name", "getloadavg", "sched_getcpu", "sigsuspend",
                     "sysconf", "sysv_signal"});
+    allowed.insert({"mpi_keyval_create_", "mpi_comm_create_keyval_", "mpi_type_create_keyval_", "mpi_win_create_keyval_",
+                    "mpi_comm_create_keyval_f08_", "mpi_type_create_keyval_f08_", "mpi_win_create_keyval_f08_"});
     allowed.insert(kOfThisMpi.begin(), kOfThisMpi.end());
     for (const std::string& name : kTracedNames) {
         allowed.insert(name);
