@@ -3,7 +3,7 @@
 #include "app/script/selected_frame.h"
 #include "app/widgets/icons.h"
 #include "replay/inspect/rank_queries.h"
-#include "replay/session/assignment_log.h"
+#include "replay/session/stops/assignment_log.h"
 
 #include <QHeaderView>
 #include <QSplitter>

@@ -3,7 +3,7 @@
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
 #include "replay/inspect/rank_queries.h"
-#include "replay/session/assignment_log.h"
+#include "replay/session/stops/assignment_log.h"
 
 #include <QBoxLayout>
 #include <QPointer>

@@ -1,9 +1,7 @@
 #include "replay/inspect/array_reader.h"
 
-#include "gdbmi/gdb/gdb_requests.h"
 #include "replay/inspect/rank_queries.h"
 #include "replay/job/countdown.h"
-#include "replay/session/session_parts.h"
 
 #include <QFile>
 #include <QPointer>
@@ -40,9 +38,9 @@ std::optional<QByteArray> readDirectly(qint64 pid, quint64 address, qsizetype si
 
 } // namespace
 
-ArrayReader::ArrayReader(SessionParts& parts, const QVector<RankId>& ranks, const QString& function,
+ArrayReader::ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
                          const QString& expression)
-    : m_parts(parts) {
+    : m_inspector(inspector) {
     const auto descriptions = std::make_shared<std::map<RankId, Result<QJsonValue>>>();
     const Countdown described([self = QPointer(this), descriptions] {
         if (self) {
@@ -51,14 +49,15 @@ ArrayReader::ArrayReader(SessionParts& parts, const QVector<RankId>& ranks, cons
     });
     for (const RankId rank : ranks) {
         described.begin();
-        findFrame(parts, rank, function, [&parts, rank, expression, descriptions, described](int level) {
-            parts.inspector.describeArray(
-                rank, level, expression,
-                [rank, descriptions, described](const Result<QJsonValue>& description) {
-                    descriptions->emplace(rank, description);
-                    described();
-                });
-        });
+        findFrame(inspector, rank, function,
+                  [&inspector, rank, expression, descriptions, described](int level) {
+                      inspector.describeArray(
+                          rank, level, expression,
+                          [rank, descriptions, described](const Result<QJsonValue>& description) {
+                              descriptions->emplace(rank, description);
+                              described();
+                          });
+                  });
     }
     QTimer::singleShot(0, this, described);
 }
@@ -98,8 +97,7 @@ void ArrayReader::readWindow() {
         return;
     }
     const ArrayData& data = *m_sources.front().data;
-    const RankProcess* process = m_parts.ranks.current(data.rank());
-    if (process == nullptr || !process->stopped()) {
+    if (!m_inspector.readable(data.rank())) {
         takeWindow(0, Error{ErrorCode::NotStopped, u"The rank resumed while its array was read."_s});
         return;
     }
@@ -113,12 +111,12 @@ void ArrayReader::readWindow() {
     } else if (const auto bytes = readDirectly(m_sources.front().pid, from, qsizetype(to - from))) {
         takeWindow(from, *bytes);
     } else {
-        mi::readMemory(*process->gdb(), from, qsizetype(to - from),
-                       [self = QPointer(this), from](const Result<QByteArray>& read) {
-                           if (self) {
-                               self->takeWindow(from, read);
-                           }
-                       });
+        m_inspector.readMemory(data.rank(), from, qsizetype(to - from),
+                               [self = QPointer(this), from](const Result<QByteArray>& read) {
+                                   if (self) {
+                                       self->takeWindow(from, read);
+                                   }
+                               });
     }
 }
 

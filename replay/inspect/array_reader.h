@@ -9,14 +9,14 @@
 
 namespace stopline::replay {
 
-class SessionParts;
+class InspectorApi;
 
 /// Copies an array out of stopped ranks, a few milliseconds at a time. Deleting the reader cancels it.
 class ArrayReader : public QObject {
     Q_OBJECT
   public:
     /// `function` selects each rank's frame, as for evaluateAcross().
-    ArrayReader(SessionParts& parts, const QVector<RankId>& ranks, const QString& function,
+    ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
                 const QString& expression);
 
     [[nodiscard]] bool done() const { return m_done; }
@@ -37,7 +37,7 @@ class ArrayReader : public QObject {
     void readWindow();
     void takeWindow(quint64 address, const Result<QByteArray>& bytes);
 
-    SessionParts& m_parts;
+    InspectorApi& m_inspector;
     std::deque<Source> m_sources;
     Arrays m_arrays;
     QVector<RankAnswer> m_problems;

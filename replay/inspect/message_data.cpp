@@ -2,7 +2,7 @@
 
 #include "replay/describe/words.h"
 #include "replay/job/countdown.h"
-#include "replay/session/session_parts.h"
+#include "replay/reverse/seek_client.h"
 
 namespace stopline::replay {
 
@@ -64,7 +64,7 @@ QVector<Payload> payloadsOf(const PayloadSource& source, const seek::Answer& ans
 
 } // namespace
 
-Result<PayloadRequest> PayloadRequest::parse(const SessionParts& parts, const QString& text) {
+Result<PayloadRequest> PayloadRequest::parse(const Timeline& timeline, const QString& text) {
     const QStringList words = text.simplified().split(u' ');
     const auto rank = rankOfName(words.first().toStdString());
     const auto as = basicTypeNamed(words.mid(3).join(u' '));
@@ -72,7 +72,6 @@ Result<PayloadRequest> PayloadRequest::parse(const SessionParts& parts, const QS
         return Error{ErrorCode::Unavailable,
                      u"usage: payload RANK EVENT [as byte|char|int|long|float|double|int16|uint32|…]"_s};
     }
-    const Timeline& timeline = parts.recording.timeline();
     const auto call = rank->value() < timeline.rankCount()
                           ? timeline.callAt(*rank, EventIndex(words[1].toULongLong()))
                           : std::nullopt;
@@ -82,22 +81,22 @@ Result<PayloadRequest> PayloadRequest::parse(const SessionParts& parts, const QS
     return PayloadRequest{*call, as};
 }
 
-bool movesData(const SessionParts& parts, CallRef call) {
-    return !payloadSources(parts.recording.timeline(), call).empty();
+bool movesData(const Timeline& timeline, CallRef call) {
+    return !payloadSources(timeline, call).empty();
 }
 
-void readPayloads(SessionParts& parts, const PayloadRequest& request,
+void readPayloads(Uses<RecordingApi, SearchApi> session, const PayloadRequest& request,
                   const ResultHandler<QVector<Payload>>& handler) {
     constexpr std::size_t kMostMessages = 64;
-    const std::vector<PayloadSource> sources = payloadSources(parts.recording.timeline(), request.call);
+    const std::vector<PayloadSource> sources = payloadSources(session.recording().timeline(), request.call);
     const bool absent = std::ranges::any_of(
-        sources, [&](const PayloadSource& one) { return parts.ranks.live(one.sender.rank) == nullptr; });
+        sources, [&](const PayloadSource& one) { return !session.searches().hasSeeker(one.sender.rank); });
     const QString why =
         sources.empty() ? u"no data has been sent by or to this call"_s
         : sources.size() > kMostMessages
             ? u"this call has %1 messages; choose the call that starts one of them"_s.arg(sources.size())
         : absent ? u"the sender has no process; replay the job to a stop after this call"_s
-                 : parts.search.whyNot();
+                 : session.searches().whyNotSearch();
     if (!why.isEmpty()) {
         handler(Error{ErrorCode::Unavailable, why});
         return;
@@ -121,11 +120,11 @@ void readPayloads(SessionParts& parts, const PayloadRequest& request,
         seek::Query query{seek::Query::Kind::Payload};
         query.sent = sources[i].sender.element;
         answered.begin();
-        SeekClient::of(*parts.ranks.live(sources[i].sender.rank))
-            .ask(query, [answers, i, answered](const seek::Answer& answer) {
-                answers->at(i) = answer;
-                answered();
-            });
+        session.searches().askSeeker(sources[i].sender.rank, query,
+                                     [answers, i, answered](const seek::Answer& answer) {
+                                         answers->at(i) = answer;
+                                         answered();
+                                     });
     }
     answered();
 }

@@ -3,24 +3,23 @@
 
 #include "replay/inspect/array_data.h"
 #include "replay/reverse/payload.h"
-#include "replay/session/session_types.h"
+#include "replay/session/api/session_types.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::replay {
-
-class SessionParts;
 
 struct PayloadRequest {
     CallRef call;
     std::optional<trace::ValueType> as = {}; ///< in place of the datatype
 
     /// Reads "RANK EVENT [as TYPE]".
-    [[nodiscard]] static Result<PayloadRequest> parse(const SessionParts& parts, const QString& text);
+    [[nodiscard]] static Result<PayloadRequest> parse(const Timeline& timeline, const QString& text);
 };
 
-[[nodiscard]] bool movesData(const SessionParts& parts, CallRef call);
+[[nodiscard]] bool movesData(const Timeline& timeline, CallRef call);
 /// The messages that the call sends, posts or completes, or both sides of its collective. The handler may be
 /// called at once.
-void readPayloads(SessionParts& parts, const PayloadRequest& request,
+void readPayloads(Uses<RecordingApi, SearchApi> session, const PayloadRequest& request,
                   const ResultHandler<QVector<Payload>>& handler);
 /// For the array viewer. A structure becomes a row of doubles.
 [[nodiscard]] std::shared_ptr<const ArrayData> payloadArray(const Payload& payload);

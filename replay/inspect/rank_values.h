@@ -1,7 +1,7 @@
 // One expression or gdb command on many ranks.
 #pragma once
 
-#include "replay/session/session_types.h"
+#include "replay/session/api/session_types.h"
 
 namespace stopline::replay {
 

@@ -2,7 +2,6 @@
 
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "gdbmi/gdb/gdb_requests.h"
-#include "replay/session/session_parts.h"
 
 #include <QRegularExpression>
 #include <QSet>
@@ -34,18 +33,12 @@ std::optional<int> matchQuality(const QString& name, const QString& pattern) {
 
 } // namespace
 
-SourceIndex::SourceIndex(const SessionParts& parts, const QString& program) {
-    QStringList files{program};
-    if (const RankProcess* process = parts.ranks.current(parts.focus.shown())) {
-        for (const mi::Library& library : process->gdb()->libraries()) {
-            if (!mi::isRuntimeLibrary(library.path)) {
-                files << library.path;
-            }
-        }
-    }
+SourceIndex::SourceIndex(Uses<RankApi, JobApi, InspectorApi> session, const QString& program) {
+    const QStringList files =
+        QStringList(program) + session.inspector().ownLibraries(session.ranks().shownRank());
     m_pending = files.size();
     m_gdb.initialise([](const Status&) {});
-    for (const QString& file : std::as_const(files)) {
+    for (const QString& file : files) {
         mi::listFunctions(m_gdb, file, [this](const Result<QVector<mi::Frame>>& functions) {
             if (functions) {
                 add(functions.value());
@@ -56,7 +49,7 @@ SourceIndex::SourceIndex(const SessionParts& parts, const QString& program) {
             }
         });
     }
-    m_process.start(parts.launch.installation().gdb);
+    m_process.start(session.job().gdbPath());
 }
 
 void SourceIndex::add(const QVector<mi::Frame>& functions) {

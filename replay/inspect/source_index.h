@@ -2,17 +2,16 @@
 
 #include "gdbmi/gdb/gdb_process.h"
 #include "replay/job/rank_view.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::replay {
-
-class SessionParts;
 
 /// The source files and functions of a program and its own libraries. A gdb of its own reads them, so this
 /// works before the first run and delays no rank.
 class SourceIndex : public QObject {
     Q_OBJECT
   public:
-    SourceIndex(const SessionParts& parts, const QString& program);
+    SourceIndex(Uses<RankApi, JobApi, InspectorApi> session, const QString& program);
     [[nodiscard]] bool done() const { return m_pending == 0; }
     /// A file has no function and line 0.
     [[nodiscard]] const QVector<SourceLocation>& entries() const { return m_entries; }

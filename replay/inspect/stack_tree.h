@@ -1,16 +1,10 @@
 // The stacks of many ranks and threads, merged into one tree.
 #pragma once
 
-#include "replay/session/session_types.h"
+#include "replay/session/api/session_types.h"
+#include "replay/session/api/thread_api.h"
 
 namespace stopline::replay {
-
-struct ThreadStack {
-    RankId rank{0};
-    int thread = 0;            ///< gdb's number
-    QVector<mi::Frame> frames; ///< innermost first
-    QString problem;           ///< why there are no frames
-};
 
 struct StackNode {
     struct Member {

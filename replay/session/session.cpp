@@ -1,12 +1,12 @@
 #include "replay/session/session.h"
 
 #include "replay/job/user_frames.h"
-#include "replay/session/session_parts.h"
+#include "replay/session/subsystems.h"
 
 namespace stopline::replay {
 
-Session::Session(QObject* parent) : QObject(parent), m_parts(std::make_unique<SessionParts>()) {
-    const SessionEvents* events = &m_parts->events;
+Session::Session(QObject* parent) : QObject(parent), m_systems(std::make_unique<Subsystems>()) {
+    const SessionEvents* events = api().events();
     connect(events, &SessionEvents::ranksChanged, this, &Session::ranksChanged);
     connect(events, &SessionEvents::rankChanged, this, &Session::rankChanged);
     connect(events, &SessionEvents::focusChanged, this, &Session::focusChanged);
@@ -31,204 +31,201 @@ Session::Session(QObject* parent) : QObject(parent), m_parts(std::make_unique<Se
 }
 
 Session::~Session() {
-    m_parts->shutDown();
+    m_systems->shutDown();
+}
+
+UsesAll Session::api() const {
+    return UsesAll(m_systems->api);
 }
 
 void Session::setLaunch(const LaunchSpec& spec) {
-    m_parts->launch.setNext(spec);
-    m_parts->importer.leave();
-    emit m_parts->events.verbsChanged();
+    api().job().setLaunch(spec);
 }
 
 const LaunchSpec& Session::launch() const {
-    return m_parts->launch.next();
+    return api().job().launch();
 }
 
 int Session::rankCount() const {
-    return m_parts->ranks.count();
+    return api().ranks().rankCount();
 }
 
 RankView Session::rank(RankId rank) const {
-    return m_parts->views.view(rank);
+    return api().ranks().rank(rank);
 }
 
 RankView Session::live(RankId rank) const {
-    return m_parts->views.latest(rank);
+    return api().ranks().live(rank);
 }
 
 void Session::lookAt(RankId rank) {
-    m_parts->follower.lookAt(rank);
+    api().ranks().lookAt(rank);
 }
 
 bool Session::jobExists() const {
-    return m_parts->ranks.alive();
+    return api().ranks().jobExists();
 }
 
 std::uint32_t Session::launches() const {
-    return m_parts->jobControl.launches();
+    return api().job().launches();
 }
 
 bool Session::allStopped() const {
-    return m_parts->views.allStopped();
+    return api().ranks().allStopped();
 }
 
 Cut Session::places() const {
-    return m_parts->views.places();
+    return api().ranks().places();
 }
 
 void Session::setHistoryEvents(quint64 most) {
-    m_parts->recording.setHistoryEvents(most);
+    api().job().setHistoryEvents(most);
 }
 
 void Session::setReplayBy(ReplayBy how) {
-    m_parts->order.setReplayBy(how);
+    api().job().setReplayBy(how);
 }
 
 const OrderMarks* Session::orderMarks() const {
-    return m_parts->order.marks();
+    return api().recording().orderMarks();
 }
 
 void Session::openRecording(const QString& file) {
-    if (!m_parts->ranks.alive()) {
-        m_parts->jobControl.end(); // one that keeps its checkpoints
-    }
-    m_parts->importer.open(file);
+    api().job().openRecording(file);
 }
 
 QString Session::openedRecording() const {
-    return m_parts->opener.openedPath();
+    return api().recording().openedRecording();
 }
 
 void Session::setFocus(Focus focus) {
-    m_parts->focus.set(std::move(focus));
+    api().ranks().setFocus(std::move(focus));
 }
 
 Focus Session::focus() const {
-    return m_parts->focus.get();
+    return api().ranks().focus();
 }
 
 RankId Session::shownRank() const {
-    return m_parts->focus.shown();
+    return api().ranks().shownRank();
 }
 
 void Session::setShownRank(RankId rank) {
-    m_parts->focus.setShown(rank);
+    api().ranks().setShownRank(rank);
 }
 
 void Session::setStopAtStart(bool stop) {
-    m_parts->starter.setStopAtStart(stop);
+    api().job().setStopAtStart(stop);
 }
 
 void Session::run() {
-    m_parts->jobCommands.run();
+    api().control().run();
 }
 
 void Session::continueRun() {
-    m_parts->runControl.continueRun();
+    api().control().continueRun();
 }
 
 void Session::pause() {
-    m_parts->runControl.pause();
+    api().control().pause();
 }
 
 void Session::stepOver() {
-    m_parts->runControl.stepOver();
+    api().control().stepOver();
 }
 
 void Session::stepInto() {
-    m_parts->runControl.stepInto();
+    api().control().stepInto();
 }
 
 void Session::stepOut() {
-    m_parts->runControl.stepOut();
+    api().control().stepOut();
 }
 
 void Session::runTo(const QString& file, int line) {
-    m_parts->runControl.runTo(file, line);
+    api().control().runTo(file, line);
 }
 
 void Session::kill() {
-    m_parts->jobCommands.kill();
+    api().control().kill();
 }
 
 void Session::restart() {
-    m_parts->jobCommands.restart();
+    api().control().restart();
 }
 
 void Session::replay() {
-    m_parts->jobCommands.replay();
+    api().control().replay();
 }
 
 Session::Comparison Session::comparison() const {
-    return m_parts->departures.comparison();
+    return api().executions().comparison();
 }
 
 QString Session::whyNot(Verb verb) const {
-    return m_parts->rules.whyNot(verb);
+    return api().control().whyNot(verb);
 }
 
 QString Session::operation() const {
-    const QString reading = m_parts->opener.progress();
-    return reading.isEmpty() ? m_parts->operation.progress() : reading;
+    return api().control().operation();
 }
 
 void Session::cancel() {
-    m_parts->opener.cancel();
-    m_parts->operation.cancel();
+    api().control().cancel();
 }
 
 int Session::addBreakpoint(const QString& location, const QString& condition,
                            std::optional<RankId> onlyRank) {
-    return m_parts->breakpoints.add(location, condition, onlyRank);
+    return api().breakpoints().addAt(location, condition, onlyRank);
 }
 
 void Session::removeBreakpoint(int id) {
-    m_parts->breakpoints.remove(id);
+    api().breakpoints().remove(id);
 }
 
 void Session::setBreakpointEnabled(int id, bool enabled) {
-    m_parts->breakpoints.setEnabled(id, enabled);
+    api().breakpoints().setEnabled(id, enabled);
 }
 
 QVector<UserBreakpoint> Session::breakpoints() const {
-    return m_parts->breakpoints.list();
+    return api().breakpoints().list();
 }
 
 bool Session::breakpointSettled(int id) const {
-    return m_parts->breakpoints.settled(id);
+    return api().breakpoints().settled(id);
 }
 
 void Session::stack(RankId rank, Handler<QVector<mi::Frame>> handler) {
-    m_parts->inspector.stack(rank, std::move(handler));
+    api().inspector().stack(rank, handler);
 }
 
 void Session::variables(RankId rank, int frame, Handler<QVector<mi::Variable>> handler) {
-    m_parts->inspector.variables(rank, frame, std::move(handler));
+    api().inspector().variables(rank, frame, handler);
 }
 
 void Session::evaluate(RankId rank, int frame, const QString& expression, Handler<QString> handler) {
-    m_parts->inspector.evaluate(rank, frame, expression, std::move(handler));
+    api().inspector().evaluate(rank, frame, expression, handler);
 }
 
 void Session::openValue(RankId rank, int frame, const QString& expression, Handler<mi::ValueTree> handler) {
-    m_parts->inspector.openValue(rank, frame, expression, handler);
+    api().inspector().openValue(rank, frame, expression, handler);
 }
 
 void Session::valueParts(RankId rank, const QString& handle, int from, int to,
                          Handler<QVector<mi::ValueTree>> handler) {
-    m_parts->inspector.valueParts(rank, handle, from, to, handler);
+    api().inspector().valueParts(rank, handle, from, to, handler);
 }
 
 void Session::updateValues(RankId rank, Handler<QVector<mi::ValueChange>> handler) {
-    m_parts->inspector.updateValues(rank, handler);
+    api().inspector().updateValues(rank, handler);
 }
 
 void Session::closeValue(RankId rank, const QString& handle) {
-    m_parts->inspector.closeValue(rank, handle);
+    api().inspector().closeValue(rank, handle);
 }
 
 void Session::gdbCommand(RankId rank, const QString& command, Handler<QString> handler) {
-    m_parts->inspector.gdbCommand(rank, command, std::move(handler));
+    api().inspector().gdbCommand(rank, command, std::move(handler));
 }
 
 bool Session::isInternalFrame(const mi::Frame& frame) {
@@ -240,170 +237,167 @@ const mi::Frame* Session::userFrame(const QVector<mi::Frame>& frames) {
 }
 
 const Timeline& Session::timeline() const {
-    return m_parts->recording.timeline();
+    return api().recording().timeline();
 }
 
 std::vector<Session::OpenMessage> Session::openMessages() const {
-    return m_parts->messages.list();
+    return api().messages().openMessages();
 }
 
 QStringList Session::deadlocks() const {
-    return m_parts->messages.deadlocks();
+    return api().messages().deadlocks();
 }
 
 QString Session::heldFor(CallRef call) const {
-    return m_parts->executions.heldFor(call);
+    return api().messages().heldFor(call);
 }
 
 void Session::refreshTimeline(std::function<void()> done) {
-    m_parts->follower.refresh(done ? std::move(done) : [] {});
+    api().recording().refreshTimeline(std::move(done));
 }
 
 void Session::setFollowing(bool on) {
-    m_parts->follower.setOn(on);
+    api().recording().setFollowing(on);
 }
 
 bool Session::following() const {
-    return m_parts->follower.on();
+    return api().recording().following();
 }
 
 SourceLocation Session::sourceOf(CallRef call) const {
-    return m_parts->sources.sourceOf(call);
+    return api().recording().sourceOf(call);
 }
 
 QString Session::callText(CallRef call) const {
-    return m_parts->recording.callText(call);
+    return api().recording().callText(call);
 }
 
 void Session::setPoint(std::optional<Point> point) {
-    m_parts->selection.setPoint(point);
+    api().stoplines().setPoint(point);
 }
 
 std::optional<Point> Session::point() const {
-    return m_parts->selection.point();
+    return api().stoplines().point();
 }
 
 std::optional<Line> Session::frontier(Frontier which) const {
-    return m_parts->selection.frontier(which);
+    return api().stoplines().frontier(which);
 }
 
 void Session::setStopline(Frontier which) {
-    m_parts->selection.setStopline(which);
+    api().stoplines().setStopline(which);
 }
 
 void Session::setStopline(const Line& line) {
-    m_parts->selection.setStopline(line);
+    api().stoplines().setStopline(line);
 }
 
 std::optional<Line> Session::stopline() const {
-    return m_parts->selection.stopline();
+    return api().stoplines().stopline();
 }
 
 void Session::go() {
-    m_parts->travel.go();
+    api().travel().go();
 }
 
 void Session::undo() {
-    m_parts->undoCommands.undo();
+    api().travel().undo();
 }
 
 void Session::redo() {
-    m_parts->undoCommands.redo();
+    api().travel().redo();
 }
 
 void Session::rollback() {
-    m_parts->travel.rollback();
+    api().travel().rollback();
 }
 
 void Session::forward() {
-    m_parts->travel.forward();
+    api().travel().forward();
 }
 
 std::optional<Cut> Session::undoTarget() const {
-    return m_parts->undoCommands.undoTarget();
+    return api().travel().undoTarget();
 }
 
 std::optional<Cut> Session::rollbackTarget() const {
-    return m_parts->travel.rollbackTarget();
+    return api().travel().rollbackTarget();
 }
 
 QVector<HistoryEntry> Session::history() const {
-    return m_parts->history.entries();
+    return api().history().entries();
 }
 
 std::optional<HistoryEntry> Session::nextUndo() const {
-    return m_parts->history.nextUndo();
+    return api().history().nextUndo();
 }
 
 std::optional<HistoryEntry> Session::nextRedo() const {
-    return m_parts->history.nextRedo();
+    return api().history().nextRedo();
 }
 
 std::optional<Departure> Session::departure() const {
-    return m_parts->departures.departure();
+    return api().executions().departure();
 }
 
 const QVector<Session::StopSummary>& Session::stops() const {
-    return m_parts->history.stops();
+    return api().history().stops();
 }
 
 const RaceAnalysis& Session::races() const {
-    return m_parts->raceFinder.analysis();
+    return api().races().analysis();
 }
 
 void Session::lookForRaces() {
-    m_parts->raceFinder.findSoon();
+    api().races().lookForRaces();
 }
 
 const std::vector<Race>& Session::foundRaces() const {
-    return m_parts->raceFinder.found();
+    return api().races().foundRaces();
 }
 
 void Session::stopAtNextRace() {
-    m_parts->raceExplorer.stopAtNextRace();
+    api().races().stopAtNextRace();
 }
 
 QString Session::whyNotNextRace() const {
-    return m_parts->raceExplorer.whyNot();
+    return api().races().whyNotNextRace();
 }
 
 bool Session::runsToNextRace() const {
-    return m_parts->raceExplorer.searching();
+    return api().races().runsToNextRace();
 }
 
 QString Session::noRacesText() const {
-    return m_parts->raceFinder.noRacesText();
+    return api().races().noRacesText();
 }
 
 void Session::takeInstead(CallRef call, CallRef send, MaybeCall insteadOf) {
-    m_parts->raceChooser.takeInstead(call, send, insteadOf);
+    api().races().takeInstead(call, send, insteadOf);
 }
 
 QVector<Session::Execution> Session::executions() const {
-    return m_parts->executions.list(m_parts->outcome.text());
+    return api().executions().executions();
 }
 
 void Session::showExecution(int number) {
-    m_parts->undoCommands.showExecution(number);
+    api().travel().showExecution(number);
 }
 
 QVector<Session::ExecutionDifference> Session::differences(int number) const {
-    return m_parts->executions.differences(number);
+    return api().executions().differences(number);
 }
 
 QByteArray Session::output(RankId rank) const {
-    return m_parts->io.output(rank);
+    return api().job().output(rank);
 }
 
 void Session::writeInput(const QByteArray& bytes) {
-    m_parts->io.writeInput(bytes);
+    api().job().writeInput(bytes);
 }
 
 QString raceText(const Session& session, const Race& race) {
-    return session.parts().raceFinder.describe(race);
+    return session.api().races().raceText(race);
 }
 
 } // namespace stopline::replay
-
-// All of Session is in this object file, so that window tests can link a scripted one with the real parts.
-#include "moc_session.cpp"

@@ -1,5 +1,5 @@
-// A debugging session: one job, its recording, its control history. Everything the window and the batch script can do
-// is a method here, and everything they show comes from here. Nothing blocks; results come by signals or handlers.
+// A debugging session: one job, its recording, its control history. It owns the subsystems, and repeats the most
+// used functions of their interfaces. Nothing blocks; results come by signals or handlers.
 #pragma once
 
 #include "gdbmi/gdb/gdb_session.h"
@@ -8,7 +8,8 @@
 #include "replay/races/races.h"
 #include "replay/order/replay_by.h"
 #include "replay/job/launch_spec.h"
-#include "replay/session/session_types.h"
+#include "replay/session/api/session_types.h"
+#include "replay/session/api/uses.h"
 #include "replay/timeline/timeline.h"
 
 #include <QObject>
@@ -26,7 +27,7 @@
 namespace stopline::replay {
 
 struct OrderMarks;
-class SessionParts;
+struct Subsystems;
 
 class Session : public QObject {
     Q_OBJECT
@@ -34,9 +35,8 @@ class Session : public QObject {
     explicit Session(QObject* parent = nullptr);
     ~Session() override;
 
-    /// The classes behind this facade (session_parts.h). Give a new panel or verb the part that it needs.
-    [[nodiscard]] SessionParts& parts() { return *m_parts; }
-    [[nodiscard]] const SessionParts& parts() const { return *m_parts; }
+    /// The session as interfaces. They offer more than this class, and the front ends use only them.
+    [[nodiscard]] UsesAll api() const;
 
     // --- The job ---
     void setLaunch(const LaunchSpec& spec); ///< for the next Run or Restart
@@ -226,7 +226,7 @@ class Session : public QObject {
     void jobEnded(const QString& summary);
 
   private:
-    std::unique_ptr<SessionParts> m_parts;
+    std::unique_ptr<Subsystems> m_systems;
 };
 
 /// "rank 2's MPI_Recv at event 17 (tasks.c:41) raced: 2 other messages could have come"

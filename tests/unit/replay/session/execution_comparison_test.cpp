@@ -1,7 +1,7 @@
 // Two executions of a rank, whose code may be elsewhere in each.
 #include "tests/bench/timeline/halo.h"
 
-#include "replay/session/execution_comparison.h"
+#include "replay/session/record/execution_comparison.h"
 #include "replay/recording/recording.h"
 
 #include <gtest/gtest.h>

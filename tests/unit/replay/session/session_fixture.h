@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replay/session/notices.h"
-#include "replay/session/session_events.h"
+#include "replay/session/api/session_events.h"
+#include "replay/session/core/notices.h"
 
 #include <gtest/gtest.h>
 

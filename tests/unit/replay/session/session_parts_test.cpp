@@ -2,7 +2,7 @@
 
 #include "gdbmi/protocol/agent_frames.h"
 #include "replay/rewind/cuts.h"
-#include "replay/session/session_parts.h"
+#include "replay/session/subsystems.h"
 #include "tests/unit/replay/rewind/fake_rewinder.h"
 #include "tests/unit/replay/session/session_fixture.h"
 
@@ -47,22 +47,22 @@ trace::RankImage racingRank(std::int32_t rank) {
 class ConnectedParts : public testing::Test {
   protected:
     ConnectedParts() {
-        parts.setup.resize(3);
+        parts.jobs.setup.resize(3);
         std::vector<RankView> views;
         for (std::int32_t rank = 0; rank < 3; ++rank) {
             QString error;
-            parts.recording.edit().feed(RankId(rank), racingRank(rank), error);
+            parts.record.recording.edit().feed(RankId(rank), racingRank(rank), error);
             EXPECT_EQ(error, QString());
             RankView& view = views.emplace_back();
             view.phase = RankPhase::Exited;
             view.exitCode = 0;
-            view.place.event = parts.recording.timeline().lastEvent(RankId(rank));
+            view.place.event = parts.record.recording.timeline().lastEvent(RankId(rank));
         }
-        parts.ranks.setLastViews(views);
+        parts.core.ranks.setLastViews(views);
     }
 
     bool finished() {
-        return eventually([this] { return !parts.rules.busy(); });
+        return eventually([this] { return !parts.control.rules.busy(); });
     }
 
     /// A process whose agent says Hello over loopback and nothing more.
@@ -84,33 +84,34 @@ class ConnectedParts : public testing::Test {
     }
 
     agent::AgentServer server;
-    SessionParts parts;
-    UserLog user{parts.events};
-    FakeRewinder& rewinder = FakeRewinder::addTo(parts.rewind);
+    Subsystems parts;
+    UserLog user{parts.core.events};
+    FakeRewinder& rewinder = FakeRewinder::addTo(parts.core.rewind);
 };
 
 TEST_F(ConnectedParts, RollbackOfASendTakesTheReceiverAlong) {
-    parts.focus.setShown(RankId(2));
-    parts.travel.rollback();
+    parts.core.focus.setShown(RankId(2));
+    parts.control.travel.rollback();
     EXPECT_EQ(placesOf(rewinder.requests.at(0).to), cutAt({5, 4, 3}));
-    EXPECT_EQ(parts.operation.progress(), u"Roll back: halfway"_s);
-    EXPECT_EQ(parts.rules.whyNot(Verb::Undo), u"the job is on its way to a place; cancel that first"_s);
+    EXPECT_EQ(parts.control.operation.progress(), u"Roll back: halfway"_s);
+    EXPECT_EQ(parts.control.rules.whyNot(Verb::Undo),
+              u"the job is on its way to a place; cancel that first"_s);
     rewinder.succeed();
-    EXPECT_EQ(parts.operation.progress(), u"Roll back: looking around"_s);
+    EXPECT_EQ(parts.control.operation.progress(), u"Roll back: looking around"_s);
     ASSERT_TRUE(finished());
     EXPECT_EQ(user.results, QStringList{u"ok: "_s});
-    EXPECT_EQ(parts.history.entries().at(0).verb, Verb::Rollback);
-    EXPECT_EQ(parts.jobControl.launches(), 0U);
+    EXPECT_EQ(parts.record.history.entries().at(0).verb, Verb::Rollback);
+    EXPECT_EQ(parts.jobs.jobControl.launches(), 0U);
 }
 
 TEST_F(ConnectedParts, StoplineIsClosedBeforeTheRewinderSeesIt) {
-    parts.selection.setStopline(Line{cutAt({6, 2, 4}), {}});
-    parts.travel.go();
+    parts.record.selection.setStopline(Line{cutAt({6, 2, 4}), {}});
+    parts.control.travel.go();
     EXPECT_EQ(placesOf(rewinder.requests.at(0).to), cutAt({3, 2, 4}));
 }
 
 TEST_F(ConnectedParts, RepeatedRewindReportsBothNotes) {
-    parts.travel.rollback();
+    parts.control.travel.rollback();
     emit rewinder.finished({false, u"overshot"_s, {}, targetsOf(cutAt({2, 2, 2}))});
     EXPECT_EQ(placesOf(rewinder.requests.at(1).to), cutAt({2, 2, 2}));
     emit rewinder.finished({true, u"near"_s, {}, {}});
@@ -119,27 +120,27 @@ TEST_F(ConnectedParts, RepeatedRewindReportsBothNotes) {
 }
 
 TEST_F(ConnectedParts, PauseCancelsARewind) {
-    parts.travel.rollback();
-    parts.runControl.pause();
+    parts.control.travel.rollback();
+    parts.control.runControl.pause();
     emit rewinder.finished({false, rewinder.cancelled, {}, {}});
     ASSERT_TRUE(finished());
     EXPECT_EQ(user.results, QStringList{u"failed: cancelled; the ranks stay where they are"_s});
 }
 
 TEST_F(ConnectedParts, UndoOfRunEndsTheJobAndRedoReturns) {
-    parts.tracker.begin(Verb::Run);
-    parts.io.addOutput(RankId(0), 1, "result");
-    parts.undoCommands.undo();
+    parts.stops.tracker.begin(Verb::Run);
+    parts.record.io.addOutput(RankId(0), 1, "result");
+    parts.control.undoCommands.undo();
     EXPECT_EQ(user.results, QStringList{u"ok: not started"_s});
-    EXPECT_EQ(parts.views.places(), cutAt({0, 0, 0}));
-    EXPECT_TRUE(parts.io.output(RankId(0)).isEmpty());
-    parts.undoCommands.redo();
+    EXPECT_EQ(parts.stops.views.places(), cutAt({0, 0, 0}));
+    EXPECT_TRUE(parts.record.io.output(RankId(0)).isEmpty());
+    parts.control.undoCommands.redo();
     EXPECT_EQ(placesOf(rewinder.requests.at(0).to), cutAt({6, 4, 4}));
 }
 
 TEST_F(ConnectedParts, NextRaceGoesBeforeTheRacingReceive) {
-    ASSERT_TRUE(eventually([this] { return !parts.raceFinder.found().empty(); }));
-    parts.raceExplorer.stopAtNextRace();
+    ASSERT_TRUE(eventually([this] { return !parts.api.races.foundRaces().empty(); }));
+    parts.api.races.stopAtNextRace();
     EXPECT_EQ(
         user.messages,
         QStringList{u"Next race: rank 0's MPI_Recv at event 3 raced: another message could have come."_s});
@@ -147,21 +148,30 @@ TEST_F(ConnectedParts, NextRaceGoesBeforeTheRacingReceive) {
 }
 
 TEST_F(ConnectedParts, DepartureBranchesAndKeepsTheRecordedExecution) {
-    parts.io.addOutput(RankId(0), 1, "recorded");
-    parts.outcome.noteEnd();
-    emit parts.jobControl.starting({true, {}, {}});
+    parts.record.io.addOutput(RankId(0), 1, "recorded");
+    parts.jobs.outcome.noteEnd();
+    parts.core.job.begin({true, {}, {}});
     QString error;
-    const auto difference = parts.recording.edit().feed(RankId(0), racingRank(1), error);
+    const auto difference = parts.record.recording.edit().feed(RankId(0), racingRank(1), error);
     ASSERT_TRUE(difference);
-    parts.departures.onDifference(difference.value_or(Difference{}));
+    parts.record.departures.onDifference(difference.value_or(Difference{}));
     ASSERT_TRUE(eventually([this] { return !user.results.isEmpty(); }));
-    EXPECT_FALSE(parts.departures.comparison().equal);
-    EXPECT_EQ(parts.executions.shown().text, u"departed at event 3 of rank 0"_s);
-    parts.undoCommands.showExecution(1);
-    EXPECT_EQ(parts.outcome.text(), u"ended well; left at event 3 of rank 0"_s);
-    EXPECT_EQ(parts.views.places(), cutAt({6, 4, 4}));
-    EXPECT_EQ(parts.io.output(RankId(0)), "recorded");
-    EXPECT_FALSE(parts.departures.departure());
+    EXPECT_FALSE(parts.record.departures.comparison().equal);
+    EXPECT_EQ(parts.record.executions.shown().text, u"departed at event 3 of rank 0"_s);
+    parts.control.undoCommands.showExecution(1);
+    EXPECT_EQ(parts.jobs.outcome.text(), u"ended well; left at event 3 of rank 0"_s);
+    EXPECT_EQ(parts.stops.views.places(), cutAt({6, 4, 4}));
+    EXPECT_EQ(parts.record.io.output(RankId(0)), "recorded");
+    EXPECT_FALSE(parts.record.departures.departure());
+}
+
+TEST_F(ConnectedParts, AnOpenedRecordingInheritsNothingFromTheLastJob) {
+    parts.record.io.addOutput(RankId(0), 1, "of the job");
+    parts.jobs.setup.install(JobTable(2), std::make_unique<Recording>(2));
+    EXPECT_TRUE(parts.api.job.output(RankId(0)).isEmpty());
+    parts.core.job.begin({true, {}, {}});
+    parts.record.io.addOutput(RankId(0), 1, "of the recording");
+    EXPECT_EQ(user.messages, QStringList());
 }
 
 TEST_F(ConnectedParts, OnlyTheCurrentProcessOfARankIsHeard) {
@@ -169,19 +179,19 @@ TEST_F(ConnectedParts, OnlyTheCurrentProcessOfARankIsHeard) {
     RankProcess* first = silentProcess(rank);
     RankProcess* second = silentProcess(rank);
     ASSERT_TRUE(first && second);
-    parts.travel.rollback();
+    parts.control.travel.rollback();
     for (RankProcess* current : {first, second, first}) {
-        parts.ranks.enterPast(current);
+        parts.core.ranks.enterPast(current);
         emit first->joined();
         emit second->joined();
     }
     EXPECT_EQ(rewinder.joinedRanks, (std::vector{first, second, first}));
-    EXPECT_EQ(parts.views.view(rank).phase, RankPhase::Starting);
+    EXPECT_EQ(parts.stops.views.view(rank).phase, RankPhase::Starting);
     emit first->link()->output(1, "printed again");
-    EXPECT_TRUE(parts.io.output(rank).isEmpty());
-    parts.jobControl.end();
-    EXPECT_FALSE(parts.ranks.inPast());
-    EXPECT_EQ(parts.views.view(rank).phase, RankPhase::Exited);
+    EXPECT_TRUE(parts.record.io.output(rank).isEmpty());
+    parts.jobs.jobControl.end();
+    EXPECT_FALSE(parts.core.ranks.inPast());
+    EXPECT_EQ(parts.stops.views.view(rank).phase, RankPhase::Exited);
 }
 
 } // namespace

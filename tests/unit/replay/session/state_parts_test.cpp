@@ -1,16 +1,5 @@
-#include "replay/job/rank_table.h"
 #include "replay/rewind/cuts.h"
-#include "replay/rewind/rewind_control.h"
-#include "replay/session/breakpoint_table.h"
-#include "replay/session/command_history.h"
-#include "replay/session/current_recording.h"
-#include "replay/session/execution_store.h"
-#include "replay/session/launch_files.h"
-#include "replay/session/launch_settings.h"
-#include "replay/session/rank_focus.h"
-#include "replay/session/recording_opener.h"
-#include "replay/session/source_locator.h"
-#include "replay/session/variable_inspector.h"
+#include "replay/session/stops/stop_system.h"
 #include "tests/unit/replay/session/session_fixture.h"
 
 #include <QTemporaryFile>
@@ -23,10 +12,13 @@ class SessionPart : public testing::Test {
   protected:
     SessionPart() { ranks.setJobs(JobTable(2)); }
 
-    SessionEvents events;
+    void beginJob(bool replay) { core.job.begin({replay, {}, {}}); }
+
+    Core core;
+    SessionEvents& events = core.events;
     UserLog user{events};
-    Notices notices{events};
-    RankTable ranks;
+    Notices& notices = core.notices;
+    RankTable& ranks = core.ranks;
 };
 
 Command commandFrom(Verb verb, const Cut& cut) {
@@ -37,16 +29,30 @@ Command commandFrom(Verb verb, const Cut& cut) {
     return command;
 }
 
-TEST_F(SessionPart, NoticesRepeatPerJobOrPerRecording) {
-    const auto firstTimes = [this] {
-        return std::pair(notices.firstTime(u"a"_s), notices.firstTimeInRecording(u"a"_s));
+TEST_F(SessionPart, NoticesRepeatPerJob) {
+    EXPECT_TRUE(notices.firstTime(u"a"_s));
+    EXPECT_FALSE(notices.firstTime(u"a"_s));
+    beginJob(true);
+    EXPECT_TRUE(notices.firstTime(u"a"_s));
+}
+
+TEST_F(SessionPart, EachJobConstructsAndDestroysItsOwnState) {
+    struct State {
+        bool replay;
+        std::shared_ptr<int> token = std::make_shared<int>();
     };
-    EXPECT_EQ(firstTimes(), std::pair(true, true));
-    EXPECT_EQ(firstTimes(), std::pair(false, false));
-    notices.beginJob(true);
-    EXPECT_EQ(firstTimes(), std::pair(true, false));
-    notices.beginJob(false);
-    EXPECT_EQ(firstTimes(), std::pair(true, true));
+    PerJob<State> state(core.job,
+                        [](const JobStart& how) { return std::make_shared<State>(State{how.replay}); });
+    const std::weak_ptr<int> first = state->token;
+    EXPECT_FALSE(state->replay);
+    EXPECT_FALSE(first.expired());
+    beginJob(true);
+    EXPECT_TRUE(first.expired());
+    EXPECT_TRUE(state->replay);
+    const std::weak_ptr<int> second = state->token;
+    core.job.clear();
+    EXPECT_TRUE(second.expired());
+    EXPECT_FALSE(state->replay);
 }
 
 TEST_F(SessionPart, NoticesOfAnExecutionAreWithdrawn) {
@@ -57,7 +63,7 @@ TEST_F(SessionPart, NoticesOfAnExecutionAreWithdrawn) {
 }
 
 TEST_F(SessionPart, HistoryUndoAndRedoSwapPositions) {
-    CommandHistory history(events);
+    CommandHistory history(core);
     history.begin(commandFrom(Verb::Continue, cutAt({2})));
     history.finish(cutAt({8}));
     history.finish(cutAt({9}));
@@ -72,7 +78,7 @@ TEST_F(SessionPart, HistoryUndoAndRedoSwapPositions) {
 }
 
 TEST_F(SessionPart, HistoryFollowsTheNumberOfRanks) {
-    CommandHistory history(events);
+    CommandHistory history(core);
     history.begin(commandFrom(Verb::Continue, cutAt({2})));
     history.addStop(cutAt({4}), {StopWhy::Step});
     history.growTo(2);
@@ -86,21 +92,19 @@ TEST_F(SessionPart, HistoryFollowsTheNumberOfRanks) {
 }
 
 TEST_F(SessionPart, BreakpointsAreValidatedAndKeepTheirIds) {
-    const RewindControl rewind;
-    const LaunchSettings launch;
-    BreakpointTable table(events, ranks, rewind, notices, launch);
-    EXPECT_EQ(table.add(u"main"_s, {}, RankId(2)), 0);
+    BreakpointTable table(core);
+    EXPECT_EQ(table.addAt(u"main"_s, {}, RankId(2)), 0);
     EXPECT_EQ(user.messages,
               QStringList{
                   u"There can be no breakpoint at main: there is no rank 2; the job has 2 ranks, 0 to 1."_s});
-    EXPECT_EQ(table.add(u"-t"_s), 0);
-    EXPECT_EQ(table.add(u"a.c:1"_s), 1);
-    EXPECT_EQ(table.add(u"a.c:2"_s), 2);
+    EXPECT_EQ(table.addAt(u"-t"_s), 0);
+    EXPECT_EQ(table.addAt(u"a.c:1"_s), 1);
+    EXPECT_EQ(table.addAt(u"a.c:2"_s), 2);
     table.remove(1);
-    EXPECT_EQ(table.add(u"a.c:3"_s), 3);
+    EXPECT_EQ(table.addAt(u"a.c:3"_s), 3);
     table.setEnabled(2, false);
     table.setHitCounts({{1, 9}, {2, 5}});
-    table.beginJob();
+    beginJob(false);
     EXPECT_FALSE(table.list().at(0).enabled);
     EXPECT_EQ(table.hitCounts(), (std::map<int, int>{{2, 5}, {3, 0}}));
 }
@@ -117,17 +121,19 @@ TEST_F(SessionPart, FocusLeavesARankThatIsGone) {
 }
 
 TEST_F(SessionPart, OutputIsComparedWithTheLongestRun) {
-    ProgramIo io(events, ranks, notices);
+    RecordSystem record(core);
+    ProgramIo& io = record.io;
     io.addOutput(RankId(1), 1, "abcdef");
-    io.beginJob(true);
+    beginJob(true);
     io.addOutput(RankId(1), 1, "ab");
-    io.beginJob(true);
+    beginJob(true);
     io.addOutput(RankId(1), 1, "abcd");
     EXPECT_TRUE(user.messages.isEmpty());
     io.addOutput(RankId(1), 1, "X");
     io.addOutput(RankId(1), 1, "Y");
     EXPECT_EQ(io.output(RankId(1)), "abcdXY");
-    io.beginJob(false);
+    record.recording.execution() = {};
+    beginJob(false);
     io.addOutput(RankId(1), 1, "a new run");
     EXPECT_EQ(user.messages,
               QStringList{u"Rank 1 writes something else than before to its standard output."_s});
@@ -138,7 +144,7 @@ TEST_F(SessionPart, ChangedArgumentFileIsReportedOnce) {
     ASSERT_TRUE(file.open());
     LaunchSpec spec;
     spec.arguments << file.fileName();
-    LaunchFiles files(notices);
+    LaunchFiles files(core);
     files.note(spec);
     files.warnOfChanges();
     EXPECT_TRUE(user.messages.isEmpty());
@@ -150,13 +156,10 @@ TEST_F(SessionPart, ChangedArgumentFileIsReportedOnce) {
 }
 
 TEST_F(SessionPart, StoreDropsPartsBeforeOldExecutions) {
-    const CurrentRecording recording;
-    const RecordingOpener opener;
-    const SourceLocator sources(notices, recording, opener);
-    ExecutionStore store(events, recording, sources);
+    RecordSystem record(core);
+    ExecutionStore& store = record.executions;
     for (int number = 1; number <= 9; ++number) {
-        KeptExecution kept;
-        kept.head = store.shown();
+        KeptExecution kept = store.snapshot();
         kept.recording = std::make_unique<Recording>(0);
         kept.part = number == 5;
         store.keep(std::move(kept));
@@ -187,7 +190,7 @@ TEST_F(SessionPart, OpenerDropsASupersededRead) {
 }
 
 TEST_F(SessionPart, InspectorRefusesFromTheEventLoop) {
-    VariableInspector inspector(ranks);
+    VariableInspector inspector(core);
     QString error;
     inspector.evaluate(RankId(0), -1, u"x"_s,
                        [&](const Result<QString>& result) { error = result.error().text; });

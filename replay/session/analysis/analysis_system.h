@@ -1,0 +1,34 @@
+#pragma once
+
+#include "replay/session/analysis/execution_evidence.h"
+#include "replay/session/analysis/finding_monitor.h"
+#include "replay/session/analysis/pending_messages.h"
+#include "replay/session/analysis/race_chooser.h"
+#include "replay/session/analysis/race_explorer.h"
+#include "replay/session/analysis/race_finder.h"
+#include "replay/session/analysis/race_service.h"
+#include "replay/session/control/control_system.h"
+
+namespace stopline::replay {
+
+/// Open messages, findings and races of the execution on show.
+class AnalysisSystem {
+  public:
+    AnalysisSystem(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs,
+                   ControlSystem& control);
+
+    [[nodiscard]] MessageApi& messageApi() { return m_messages; }
+    [[nodiscard]] FindingApi& findingApi() { return m_findings; }
+    [[nodiscard]] RaceApi& raceApi() { return m_raceService; }
+
+  private:
+    PendingMessages m_messages;
+    RaceFinder m_raceFinder;
+    ExecutionEvidence m_evidence;
+    FindingMonitor m_findings;
+    RaceExplorer m_raceExplorer;
+    RaceChooser m_raceChooser;
+    RaceService m_raceService;
+};
+
+} // namespace stopline::replay

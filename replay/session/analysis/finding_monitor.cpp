@@ -1,0 +1,168 @@
+#include "replay/session/analysis/finding_monitor.h"
+
+#include "replay/findings/deadlocks.h"
+#include "replay/session/analysis/execution_evidence.h"
+#include "replay/session/analysis/race_finder.h"
+#include "replay/session/api/session_events.h"
+#include "replay/session/core/core.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/record/replay_order.h"
+#include "replay/session/record/trace_follower.h"
+
+namespace stopline::replay {
+
+FindingMonitor::FindingMonitor(Core& core, RecordSystem& record, ExecutionEvidence& evidence,
+                               RaceFinder& races)
+    : m_evidence(evidence), m_follower(record.follower), m_races(races), m_order(record.order) {
+    m_watch.setInterval(100);
+    m_rest.setInterval(150); // the stop itself is shown first
+    m_rest.setSingleShot(true);
+    connect(&m_watch, &QTimer::timeout, this, &FindingMonitor::onTick);
+    connect(&m_rest, &QTimer::timeout, this, &FindingMonitor::onRest);
+    connect(&m_slice, &QTimer::timeout, this, &FindingMonitor::work);
+    connect(&races, &RaceFinder::finished, this, &FindingMonitor::start);
+    connect(&core.events, &SessionEvents::stopped, &m_rest, qOverload<>(&QTimer::start));
+    connect(&core.events, &SessionEvents::jobEnded, &m_rest, qOverload<>(&QTimer::start));
+    connect(&core.events, &SessionEvents::timelineReplaced, this, [this] {
+        m_analysis.reset();
+        m_evidence.forget();
+        m_analysed = 0;
+        m_all.clear();
+        publish();
+        m_rest.start();
+    });
+}
+
+void FindingMonitor::setWatching(bool on) {
+    on ? m_watch.start() : m_watch.stop();
+}
+
+void FindingMonitor::setShown(bool shown) {
+    if (!std::exchange(m_shown, shown) && shown && !upToDate()) {
+        m_rest.start();
+    }
+}
+
+bool FindingMonitor::upToDate() const {
+    return m_analysed == m_evidence.events();
+}
+
+void FindingMonitor::onTick() {
+    if (m_evidence.observe()) {
+        m_follower.refresh([this] { searchDeadlock(); });
+    } else if (m_inDeadlock != (deadlock() != nullptr)) {
+        searchDeadlock();
+    }
+}
+
+void FindingMonitor::searchDeadlock() {
+    if (m_order.preparing()) {
+        return;
+    }
+    FindingList list;
+    findDeadlock(m_evidence.collect(), list);
+    const std::vector<Finding> found = list.sorted();
+    const auto known = std::ranges::find(m_all, FindingKind::Deadlock, &Finding::kind);
+    if ((found.empty() ? QString() : found.front().text) !=
+        (known == m_all.end() ? QString() : known->text)) {
+        std::erase_if(m_all, [](const Finding& one) {
+            return one.kind == FindingKind::Deadlock || one.kind == FindingKind::NearMatch;
+        });
+        m_all.insert(m_all.begin(), found.begin(), found.end());
+        m_analysis.reset();
+        m_analysed = 0;
+        m_rest.start();
+        publish();
+    } else if (m_inDeadlock != (deadlock() != nullptr)) {
+        publish();
+    }
+}
+
+void FindingMonitor::onRest() {
+    constexpr std::uint64_t kShortRecording = 500'000;
+    if (!watching() || m_evidence.events() == 0) {
+        return;
+    }
+    searchDeadlock();
+    // How a rank ended can change without a new event.
+    if (m_wanted || m_evidence.events() <= kShortRecording || (m_shown && !upToDate())) {
+        request();
+    }
+}
+
+void FindingMonitor::update() {
+    m_analysis.reset();
+    m_wanted = m_reading = true;
+    m_follower.refresh([this] {
+        m_reading = false;
+        request();
+    });
+}
+
+void FindingMonitor::request() {
+    m_wanted = true;
+    m_races.findSoon();
+    emit progressed();
+}
+
+void FindingMonitor::cancel() {
+    m_wanted = false;
+    m_analysis.reset();
+    emit progressed();
+}
+
+void FindingMonitor::start() {
+    if (m_wanted && !m_reading && !m_analysis) {
+        m_analysing = m_evidence.events();
+        m_analysis = std::make_unique<FindingAnalysis>(m_evidence.collect());
+        m_follower.setPaused(true);
+        m_slice.start(0);
+    }
+}
+
+void FindingMonitor::work() {
+    const bool valid = m_analysis && m_analysing == m_evidence.events() && !m_order.preparing();
+    if (valid && !m_analysis->advance(std::chrono::milliseconds(8))) {
+        emit progressed();
+        return;
+    }
+    m_slice.stop();
+    m_follower.setPaused(false);
+    if (valid) {
+        m_all = m_analysis->findings();
+        m_analysed = m_analysing;
+        cancel();
+        publish();
+    } else if (m_wanted) {
+        m_analysis.reset();
+        request();
+    }
+}
+
+void FindingMonitor::publish() {
+    Suppressions rules = m_suppressions;
+    const QString wrong = m_all.empty() ? m_lastProblem : rules.loadDefault(m_evidence.directory());
+    if (std::exchange(m_lastProblem, wrong) != wrong && !wrong.isEmpty()) {
+        emit problem(wrong);
+    }
+    m_findings = m_all;
+    rules.apply(m_findings);
+    m_inDeadlock = deadlock() != nullptr;
+    emit changed();
+}
+
+const Finding* FindingMonitor::deadlock() const {
+    const auto found = std::ranges::find(m_findings, FindingKind::Deadlock, &Finding::kind);
+    const auto stays = [&](const std::pair<int, int>& wait) {
+        return m_evidence.isInside(*found->sides[std::size_t(wait.first)].call);
+    };
+    return found != m_findings.end() && std::ranges::all_of(found->waits, stays) ? &*found : nullptr;
+}
+
+QString FindingMonitor::suppress(const QString& rule, bool keep) {
+    QString wrong = keep ? Suppressions::save(m_evidence.directory(), rule) : m_suppressions.add(rule);
+    publish();
+    return wrong;
+}
+
+} // namespace stopline::replay

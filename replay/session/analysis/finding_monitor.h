@@ -1,0 +1,74 @@
+#pragma once
+
+#include "replay/findings/analysis.h"
+#include "replay/findings/suppressions.h"
+#include "replay/session/api/finding_api.h"
+
+#include <QObject>
+#include <QTimer>
+
+namespace stopline::replay {
+
+struct Core;
+class ExecutionEvidence;
+class RaceFinder;
+class RecordSystem;
+class ReplayOrder;
+class TraceFollower;
+
+/// Keeps the findings of the recording on show, and notices a deadlock while the job runs.
+class FindingMonitor final : public QObject, public FindingApi {
+    Q_OBJECT
+  public:
+    FindingMonitor(Core& core, RecordSystem& record, ExecutionEvidence& evidence, RaceFinder& races);
+
+    void setWatching(bool on) override;
+    [[nodiscard]] bool watching() const override { return m_watch.isActive(); }
+    void setShown(bool shown) override;
+    void update() override;
+    void cancel() override;
+    [[nodiscard]] bool busy() const override { return m_wanted; }
+    [[nodiscard]] int percent() const override { return m_analysis ? m_analysis->percent() : 0; }
+    [[nodiscard]] bool upToDate() const override;
+
+    [[nodiscard]] const std::vector<Finding>& findings() const override { return m_findings; }
+    [[nodiscard]] std::size_t suppressed() const override { return m_all.size() - m_findings.size(); }
+    [[nodiscard]] const Finding* deadlock() const override;
+    [[nodiscard]] QString suppress(const QString& rule, bool keep) override;
+
+  signals:
+    void changed();
+    void progressed();
+    void problem(const QString& text);
+
+  private:
+    void onTick();
+    void searchDeadlock();
+    void onRest();
+    void request();
+    void start();
+    void work();
+    void publish();
+
+    ExecutionEvidence& m_evidence;
+    TraceFollower& m_follower;
+    RaceFinder& m_races;
+    const ReplayOrder& m_order;
+
+    QTimer m_watch;
+    QTimer m_rest;
+    QTimer m_slice;
+    std::unique_ptr<FindingAnalysis> m_analysis;
+    std::uint64_t m_analysing = 0; ///< the number of events when it began
+    std::uint64_t m_analysed = 0;
+    bool m_wanted = false;
+    bool m_reading = false;
+    bool m_shown = false;
+    bool m_inDeadlock = false;
+    std::vector<Finding> m_all;
+    std::vector<Finding> m_findings;
+    Suppressions m_suppressions; ///< of this session, without those of the file
+    QString m_lastProblem;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,36 @@
+#pragma once
+
+#include "replay/session/api/interface.h"
+#include "replay/session/api/session_types.h"
+
+#include <deque>
+#include <map>
+
+namespace stopline::replay {
+
+/// The user's breakpoints, watchpoints and logpoints. They outlast the job.
+class BreakpointApi : public Interface {
+  public:
+    /// Returns the id, or 0 after telling the user why there can be no such breakpoint. A watched expression
+    /// is evaluated in each rank's level of `frames`, or else in the program's innermost frame.
+    virtual int add(const BreakpointSpec& spec, const std::map<RankId, int>& frames = {}) = 0;
+    /// As add(), for a line or function.
+    int addAt(const QString& location, const QString& condition = {}, std::optional<RankId> onlyRank = {}) {
+        BreakpointSpec spec;
+        spec.location = location;
+        spec.condition = condition;
+        if (onlyRank) {
+            spec.ranks << *onlyRank;
+        }
+        return add(spec);
+    }
+    virtual void remove(int id) = 0;
+    virtual void setEnabled(int id, bool enabled) = 0;
+    [[nodiscard]] virtual QVector<UserBreakpoint> list() const = 0;
+    /// Every gdb concerned has accepted or refused the breakpoint.
+    [[nodiscard]] virtual bool settled(int id) const = 0;
+    /// The most recent messages of logpoints in this job.
+    [[nodiscard]] virtual const std::deque<std::pair<RankId, QString>>& log() const = 0;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,32 @@
+#pragma once
+
+#include "replay/findings/finding.h"
+#include "replay/session/api/interface.h"
+
+namespace stopline::replay {
+
+/// The findings of the recording on show. SessionEvents::findingsChanged() announces new results.
+class FindingApi : public Interface {
+  public:
+    /// While on, it watches for deadlocks and analyses the recording at each stop.
+    virtual void setWatching(bool on) = 0;
+    [[nodiscard]] virtual bool watching() const = 0;
+    /// A long recording is analysed only while somebody looks at the findings.
+    virtual void setShown(bool shown) = 0;
+    /// Reads the ranks and analyses everything, in the background.
+    virtual void update() = 0;
+    virtual void cancel() = 0;
+    [[nodiscard]] virtual bool busy() const = 0;
+    [[nodiscard]] virtual int percent() const = 0;
+    /// False if the recording has events that the findings do not cover.
+    [[nodiscard]] virtual bool upToDate() const = 0;
+
+    [[nodiscard]] virtual const std::vector<Finding>& findings() const = 0;
+    [[nodiscard]] virtual std::size_t suppressed() const = 0;
+    /// The deadlock that the ranks are in now, or null.
+    [[nodiscard]] virtual const Finding* deadlock() const = 0;
+    /// Returns what is wrong. With `keep`, the rule also goes into the working directory's file.
+    [[nodiscard]] virtual QString suppress(const QString& rule, bool keep) = 0;
+};
+
+} // namespace stopline::replay

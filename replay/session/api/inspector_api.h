@@ -1,0 +1,50 @@
+#pragma once
+
+#include "replay/session/api/interface.h"
+#include "replay/session/api/session_types.h"
+
+#include <QJsonValue>
+
+namespace stopline::replay {
+
+/// Stacks, variables and memory of a stopped rank. A negative `frame` means the selected one, which is the
+/// program's innermost one after each stop. Handlers are called from the event loop.
+class InspectorApi : public Interface {
+  public:
+    virtual void stack(RankId rank, const ResultHandler<QVector<mi::Frame>>& handler) = 0;
+    virtual void selectFrame(RankId rank, const std::optional<mi::Frame>& frame) = 0;
+    [[nodiscard]] virtual std::optional<mi::Frame> selectedFrame(RankId rank) const = 0;
+
+    virtual void variables(RankId rank, int frame, const ResultHandler<QVector<mi::Variable>>& handler) = 0;
+    /// One row for each Fortran module. openValue() accepts their names.
+    virtual void modules(RankId rank, int frame, const ResultHandler<QVector<mi::Variable>>& handler) = 0;
+    virtual void evaluate(RankId rank, int frame, const QString& expression,
+                          const ResultHandler<QString>& handler) = 0;
+
+    /// The rank's gdb keeps the value until it is closed, its frame is left or the process ends.
+    virtual void openValue(RankId rank, int frame, const QString& expression,
+                           const ResultHandler<mi::ValueTree>& handler) = 0;
+    virtual void valueParts(RankId rank, const QString& handle, int from, int to,
+                            const ResultHandler<QVector<mi::ValueTree>>& handler) = 0;
+    virtual void updateValues(RankId rank, const ResultHandler<QVector<mi::ValueChange>>& handler) = 0;
+    virtual void closeValue(RankId rank, const QString& handle) = 0;
+
+    /// The input for ArrayLayout.
+    virtual void describeArray(RankId rank, int frame, const QString& expression,
+                               const ResultHandler<QJsonValue>& handler) = 0;
+    /// The rank's process stands still, so its memory can be read.
+    [[nodiscard]] virtual bool readable(RankId rank) const = 0;
+    virtual void readMemory(RankId rank, quint64 address, qsizetype size,
+                            const ResultHandler<QByteArray>& handler) = 0;
+    /// The paths of the loaded libraries that do not belong to the system or to MPI.
+    [[nodiscard]] virtual QStringList ownLibraries(RankId rank) const = 0;
+
+    virtual void gdbCommand(RankId rank, const QString& command, ResultHandler<QString> handler) = 0;
+    /// As gdbCommand(), in the selected frame.
+    virtual void console(RankId rank, const QString& command, const ResultHandler<QString>& handler) = 0;
+};
+
+/// True if evaluating the expression changes the program.
+[[nodiscard]] bool isAssignment(const QString& expression);
+
+} // namespace stopline::replay

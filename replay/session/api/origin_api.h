@@ -1,0 +1,29 @@
+#pragma once
+
+#include "replay/reverse/origin_chain.h"
+#include "replay/session/api/interface.h"
+#include "replay/session/api/session_types.h"
+
+namespace stopline::replay {
+
+/// Follows a value from rank to rank to the statement that computed it. The commands begin a search, as those
+/// of SearchApi do. SessionEvents::originChanged() announces changes of the chain.
+class OriginApi : public Interface {
+  public:
+    /// Evaluates in the rank's selected frame. It extends the chain if the rank stands at its last link.
+    virtual Status start(RankId rank, const QString& expression) = 0;
+    /// Without an index, the likely choice. `repeats`: goes on for as long as there is a likely one.
+    virtual Status follow(std::optional<qsizetype> choice, bool repeats = false) = 0;
+    virtual Status visit(qsizetype link) = 0;
+    virtual void clear() = 0;
+
+    [[nodiscard]] virtual const OriginChain& chain() const = 0;
+    /// The link that a rank was last taken to.
+    [[nodiscard]] virtual std::optional<qsizetype> current() const = 0;
+    /// The operands of the last link are still being read, or the next search is about to begin.
+    [[nodiscard]] virtual bool reading() const = 0;
+    /// The finder returns the path of a source file that has moved, or an empty one.
+    virtual void setSourceFinder(std::function<QString(const QString&)> finder) = 0;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,97 @@
+#include "replay/session/control/restart_guard.h"
+
+#include "replay/rewind/cuts.h"
+#include "replay/rewind/past_processes.h"
+#include "replay/session/core/core.h"
+#include "replay/session/core/notices.h"
+#include "replay/session/record/current_recording.h"
+#include "replay/session/record/record_system.h"
+
+namespace stopline::replay {
+
+namespace {
+
+QString aboutSeconds(TimeNs time) {
+    return QObject::tr("about %1 s").arg(time / 1'000'000'000 + 1);
+}
+
+} // namespace
+
+RestartGuard::RestartGuard(Core& core, RecordSystem& record)
+    : m_ranks(core.ranks), m_pasts(core.pasts), m_notices(core.notices), m_recording(record.recording) {}
+
+bool RestartGuard::forbidden() const {
+    return m_pasts.settings().mode == RewindMode::Checkpoint && m_ranks.jobLives();
+}
+
+bool RestartGuard::hasCheckpoints() const {
+    return m_ranks.retired() || m_pasts.whyUnusable().isEmpty();
+}
+
+bool RestartGuard::asks() const {
+    return m_notices.canAsk() && m_pasts.settings().mode != RewindMode::Rerun && !m_ranks.killed() &&
+           (m_ranks.jobLives() || hasCheckpoints());
+}
+
+bool RestartGuard::allows() const {
+    return !m_agreed.isEmpty() || (!forbidden() && !asks());
+}
+
+bool RestartGuard::negotiable() const {
+    return !allows() && !forbidden();
+}
+
+TimeNs RestartGuard::timeTo(const Cut& cut) const {
+    const Timeline& timeline = m_recording.timeline();
+    TimeNs longest = 0;
+    for (std::size_t i = 0; i < cut.size(); ++i) {
+        if (const auto call = timeline.callAt(RankId(int(i)), cut[i].event)) {
+            longest = std::max(longest, timeline.call(*call).beginTime);
+        }
+    }
+    return longest;
+}
+
+void RestartGuard::askForMove(const QString& reason, const std::vector<Target>& targets,
+                              const std::function<void(bool)>& then) {
+    const QString text =
+        QObject::tr(
+            "This move needs a re-execution, because %1.\n\nThat %2 and takes %3. A program that does "
+            "not repeat itself may not return to its present state.")
+            .arg(reason,
+                 m_ranks.jobLives() ? QObject::tr("ends the live job")
+                                    : QObject::tr("discards the checkpoints"),
+                 aboutSeconds(timeTo(placesOf(targets))));
+    m_notices.ask({QObject::tr("Re-execute the job?"), text, QObject::tr("Re-execute")},
+                  [this, reason, then](bool yes) {
+                      m_agreed = yes ? reason : QString();
+                      then(yes);
+                  });
+}
+
+void RestartGuard::askForCommand(const QString& command, const std::function<void(bool)>& then) {
+    if (!asks() || !m_ranks.jobLives()) {
+        then(true);
+        return;
+    }
+    Cut present(std::size_t(m_ranks.count()));
+    for (const RankProcess* live : m_ranks.liveProcesses()) {
+        present[std::size_t(live->rank().value())] = live->view().place;
+    }
+    const QString text =
+        QObject::tr("%1 ends the live job. Re-executing it up to its present state takes %2.")
+            .arg(command, aboutSeconds(timeTo(present)));
+    m_notices.ask({QObject::tr("End the live job?"), text, QObject::tr("End the Job")}, then);
+}
+
+void RestartGuard::announce(const QString& reason, const std::vector<Target>& targets) {
+    if (m_pasts.settings().mode == RewindMode::Rerun || reason.isEmpty()) {
+        return;
+    }
+    const TimeNs expected = timeTo(placesOf(targets));
+    const bool surprises = m_agreed.isEmpty() && (m_ranks.anyoneLives() || hasCheckpoints()) && expected > 0;
+    m_notices.say(surprises ? Severity::Warning : Severity::Info,
+                  QObject::tr("Re-executing the job (%1), because %2.").arg(aboutSeconds(expected), reason));
+}
+
+} // namespace stopline::replay

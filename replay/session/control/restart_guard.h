@@ -1,0 +1,49 @@
+#pragma once
+
+#include "replay/job/rank_process.h"
+
+namespace stopline::replay {
+
+struct Core;
+class CurrentRecording;
+class Notices;
+class PastProcesses;
+class RankTable;
+class RecordSystem;
+
+/// Decides whether the job may be ended in favour of a re-execution, and asks the user where there is one.
+class RestartGuard {
+  public:
+    RestartGuard(Core& core, RecordSystem& record);
+
+    /// A move may re-execute the job without a further question.
+    [[nodiscard]] bool allows() const;
+    /// The user can allow what allows() does not.
+    [[nodiscard]] bool negotiable() const;
+    /// `reason` follows "because". A yes holds until endMove().
+    void askForMove(const QString& reason, const std::vector<Target>& targets,
+                    const std::function<void(bool)>& then);
+    /// The reason of the re-execution that the user has agreed to.
+    [[nodiscard]] const QString& agreedReason() const { return m_agreed; }
+    void endMove() { m_agreed.clear(); }
+
+    /// For a command that always ends the job. `command` is the subject of a sentence. Without a live job or
+    /// a user, the answer is yes and comes at once.
+    void askForCommand(const QString& command, const std::function<void(bool)>& then);
+    /// Tells why a move restarts the job, and how long that will take.
+    void announce(const QString& reason, const std::vector<Target>& targets);
+
+  private:
+    [[nodiscard]] bool forbidden() const;
+    [[nodiscard]] bool asks() const;
+    [[nodiscard]] bool hasCheckpoints() const;
+    [[nodiscard]] TimeNs timeTo(const Cut& cut) const;
+
+    const RankTable& m_ranks;
+    const PastProcesses& m_pasts;
+    Notices& m_notices;
+    const CurrentRecording& m_recording;
+    QString m_agreed;
+};
+
+} // namespace stopline::replay

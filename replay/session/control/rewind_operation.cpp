@@ -1,0 +1,226 @@
+#include "replay/session/control/rewind_operation.h"
+
+#include "replay/describe/words.h"
+#include "replay/rewind/cuts.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/api/session_events.h"
+#include "replay/session/api/session_types.h"
+#include "replay/session/control/restart_guard.h"
+#include "replay/session/core/core.h"
+#include "replay/session/core/notices.h"
+#include "replay/session/jobs/job_control.h"
+#include "replay/session/jobs/job_system.h"
+#include "replay/session/record/command_history.h"
+#include "replay/session/record/departure_monitor.h"
+#include "replay/session/record/launch_files.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/record/replay_order.h"
+#include "replay/session/stops/arrival_handler.h"
+#include "replay/session/stops/command_tracker.h"
+#include "replay/session/stops/cut_planner.h"
+#include "replay/session/stops/rank_targets.h"
+#include "replay/session/stops/stop_system.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace stopline::replay {
+
+RewindOperation::RewindOperation(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs,
+                                 RestartGuard& guard)
+    : m_events(core.events), m_rewind(core.rewind), m_notices(core.notices),
+      m_launchFiles(record.launchFiles), m_targets(stops.targets), m_history(record.history),
+      m_order(record.order), m_departures(record.departures), m_planner(stops.planner),
+      m_tracker(stops.tracker), m_jobControl(jobs.jobControl), m_arrivals(stops.arrivals), m_guard(guard) {
+    connect(&m_rewind, &RewindControl::started, this, [this] {
+        emit m_events.operationChanged();
+        emit m_events.verbsChanged();
+    });
+    connect(&m_rewind, &RewindControl::progressed, &m_events, &SessionEvents::operationChanged);
+    connect(&m_rewind, &RewindControl::silent, this, [this](RankId rank) {
+        m_notices.say(Severity::Warning,
+                      QStringLiteral("Rank %1 is not there yet: its agent or its gdb does not answer.")
+                          .arg(rankText(rank)),
+                      QStringLiteral("Wait, or Cancel and go again, or Kill."));
+    });
+    connect(&m_rewind, &RewindControl::finished, this, &RewindOperation::onMoved);
+}
+
+void RewindOperation::survey(std::function<void()> then) {
+    if (m_launchFiles.refusesProgram()) {
+        return;
+    }
+    m_doneBefore = m_history.done();
+    m_undoneBefore = m_history.undone();
+    m_jobControl.confirmReplay([this, surveyed = m_rewind.survey(std::move(then))](bool confirmed) {
+        if (confirmed) {
+            m_targets.refresh(surveyed);
+        } else {
+            cancelSurvey(tr("cancelled; the ranks stay where they are"));
+        }
+    });
+    emit m_events.verbsChanged();
+}
+
+void RewindOperation::confirmEndOfJob(const QString& command, const std::function<void()>& then) {
+    m_guard.askForCommand(command, [this, confirmed = m_rewind.survey(then)](bool yes) {
+        yes ? confirmed() : cancelSurvey(tr("cancelled; the ranks stay where they are"));
+    });
+}
+
+void RewindOperation::surveyToEndJob(const QString& command, const std::function<void()>& then) {
+    confirmEndOfJob(command, [this, then] { survey(then); });
+}
+
+void RewindOperation::cancelSurvey(const QString& why) {
+    if (!m_rewind.cancelSurvey()) {
+        return;
+    }
+    emit m_events.verbsChanged();
+    emit m_events.operationFinished(false, why);
+}
+
+void RewindOperation::start(Verb verb, std::vector<Target> to, std::function<void(bool)> done) {
+    m_verb = verb;
+    m_done = std::move(done);
+    m_note.clear();
+    m_refused = false;
+    m_guard.endMove();
+    m_history.close();
+    moveTo(m_planner.closed(std::move(to)));
+}
+
+void RewindOperation::cancel() {
+    emit cancelling();
+    if (m_order.preparing()) {
+        cancelBeforeLaunch();
+        return;
+    }
+    cancelSurvey(tr("cancelled; the ranks stay where they are"));
+    m_rewind.cancel(tr("cancelled; the ranks stay where they are"));
+}
+
+void RewindOperation::abandon() {
+    m_rewind.reset();
+    m_done = nullptr;
+    emit m_events.operationChanged();
+}
+
+void RewindOperation::setSearchProgress(const QString& text) {
+    m_search = text;
+    emit m_events.operationChanged();
+}
+
+void RewindOperation::setSeriesProgress(const QString& text) {
+    if (std::exchange(m_series, text) != text) {
+        emit m_events.operationChanged();
+    }
+}
+
+QString RewindOperation::progress() const {
+    if (m_rewind.state() == RewindControl::State::Surveying && !m_search.isEmpty()) {
+        return m_search;
+    }
+    if (m_rewind.state() == RewindControl::State::Arriving) {
+        return tr("%1: looking around").arg(verbName(m_verb));
+    }
+    if (const QString text = m_order.progress(); !text.isEmpty()) {
+        return tr("%1: %2").arg(verbName(m_rewind.moving() ? m_verb : Verb::Replay), text);
+    }
+    if (!m_rewind.moving()) {
+        return m_series;
+    }
+    return tr("%1: %2").arg(verbName(m_verb), m_rewind.active()->progress());
+}
+
+void RewindOperation::moveTo(std::vector<Target> to) {
+    emit aboutToMove();
+    if (isNotStarted(to)) {
+        notStarted();
+        if (m_done) {
+            std::exchange(m_done, nullptr)(true);
+        }
+        emit m_events.operationFinished(true, QStringLiteral("not started"));
+        emit m_events.stopped();
+        return;
+    }
+    m_goal = to;
+    RewindRequest request = m_planner.request(std::move(to));
+    request.restartReason = m_guard.agreedReason();
+    m_rewind.start(request);
+}
+
+void RewindOperation::onMoved(const RewindOutcome& outcome) {
+    const bool departed = m_departures.departure().has_value();
+    if (outcome.retry && !departed) {
+        m_note = outcome.text;
+        moveTo(*outcome.retry);
+        return;
+    }
+    QString text = outcome.text;
+    if (!m_note.isEmpty()) {
+        text = text.isEmpty() ? m_note : m_note + QStringLiteral("; ") + text;
+    }
+    m_refused = outcome.refused;
+    m_arrivals.settle(
+        outcome.arrivals, departed,
+        [this, ok = outcome.ok && !departed, text, verb = m_verb, reason = outcome.restartReason] {
+            !reason.isEmpty() && m_guard.negotiable() ? offerRestart(reason) : finish(ok, text, verb);
+        });
+}
+
+/// The state stays Arriving meanwhile, which keeps other commands out.
+void RewindOperation::offerRestart(const QString& reason) {
+    m_guard.askForMove(reason, m_goal, [this, reason](bool yes) {
+        if (m_rewind.state() == RewindControl::State::Arriving) {
+            m_refused = m_refused && !yes;
+            yes ? moveTo(m_goal) : finish(false, reason, m_verb);
+        }
+    });
+}
+
+void RewindOperation::finish(bool ok, const QString& text, Verb verb) {
+    m_rewind.reset();
+    if (m_done) {
+        std::exchange(m_done, nullptr)(ok);
+    }
+    if (m_refused) {
+        m_history.restore(m_doneBefore, m_undoneBefore);
+    }
+    m_tracker.listStop();
+    emit m_events.operationChanged();
+    emit m_events.verbsChanged();
+    emit m_events.historyChanged();
+    if (ok) {
+        m_departures.sayCompared();
+    }
+    if (!ok && !m_departures.departure()) {
+        m_notices.say(Severity::Warning,
+                      QStringLiteral("%1: not every rank is at its place: %2").arg(verbName(verb), text),
+                      m_refused ? tr("The job has not been re-executed.") : QString());
+    }
+    emit m_events.operationFinished(ok, text);
+    emit m_events.stopped();
+}
+
+void RewindOperation::cancelBeforeLaunch() {
+    m_order.cancel();
+    notStarted();
+    if (m_done) {
+        std::exchange(m_done, nullptr)(false);
+    }
+    m_history.close();
+    emit m_events.operationChanged();
+    emit m_events.verbsChanged();
+    emit m_events.historyChanged();
+    emit m_events.operationFinished(false, QStringLiteral("cancelled; the job has not been started"));
+    emit m_events.stopped();
+}
+
+void RewindOperation::notStarted() {
+    m_rewind.reset();
+    m_targets.clear();
+    m_jobControl.clear();
+}
+
+} // namespace stopline::replay

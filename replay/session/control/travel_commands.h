@@ -1,0 +1,67 @@
+#pragma once
+
+#include "replay/job/rank_process.h"
+#include "replay/job/rank_view.h"
+#include "replay/timeline/timeline.h"
+
+#include <optional>
+#include <vector>
+
+namespace stopline::replay {
+
+class CommandHistory;
+class CommandTracker;
+struct Core;
+class CutPlanner;
+class Notices;
+class PastProcesses;
+class RankFocus;
+class RankViews;
+class RecordSystem;
+class RewindOperation;
+class StopSystem;
+class StoplineSelection;
+class VerbRules;
+
+/// Go to stopline, Roll back and Forward.
+class TravelCommands {
+
+  public:
+    TravelCommands(Core& core, RecordSystem& record, StopSystem& stops, const VerbRules& rules,
+                   RewindOperation& operation);
+
+    void go();
+    void rollback();
+    void forward();
+    /// Returns all ranks to their live processes.
+    void present();
+    /// Takes each rank that may differ from the live run to its nearest exact place.
+    void goExact();
+    [[nodiscard]] QString whyNotExact() const;
+    /// Moves only the point's rank to the point.
+    void goAlone();
+    [[nodiscard]] QString whyNotAlone() const;
+    [[nodiscard]] std::optional<Cut> rollbackTarget() const;
+    /// Refuses the operation if the targets cannot be reached.
+    bool refusesPlaces(const std::vector<Target>& to);
+    /// Starts a rewind that can be undone. Call it at the end of a survey.
+    void travelTo(Verb verb, std::vector<Target> to);
+    /// The same as a further leg of the last command.
+    void travelOn(Verb verb, std::vector<Target> to);
+
+  private:
+    void oneCall(Verb verb);
+
+    Notices& m_notices;
+    RankFocus& m_focus;
+    const RankViews& m_views;
+    CommandHistory& m_history;
+    const StoplineSelection& m_selection;
+    const CutPlanner& m_planner;
+    CommandTracker& m_tracker;
+    const VerbRules& m_rules;
+    RewindOperation& m_operation;
+    PastProcesses& m_pasts;
+};
+
+} // namespace stopline::replay

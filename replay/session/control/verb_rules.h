@@ -1,0 +1,53 @@
+#pragma once
+
+#include "replay/job/rank_view.h"
+#include "replay/session/api/session_types.h"
+
+#include <QString>
+
+namespace stopline::replay {
+
+class CommandHistory;
+struct Core;
+class CurrentRecording;
+class CutPlanner;
+class LaunchSettings;
+class RankFocus;
+class RankTable;
+class RecordSystem;
+class RecordingOpener;
+class ReplayOrder;
+class RewindControl;
+class StopSystem;
+class StoplineSelection;
+
+/// Decides which commands are available, and explains why the others are not.
+class VerbRules {
+
+  public:
+    VerbRules(Core& core, RecordSystem& record, StopSystem& stops);
+
+    /// Empty if the verb can be used now.
+    [[nodiscard]] QString whyNot(Verb verb) const;
+    /// A rewind or the preparation of a replay is under way.
+    [[nodiscard]] bool busy() const;
+    /// The verb is unavailable wherever the ranks are.
+    [[nodiscard]] bool blocked(Verb verb) const;
+    [[nodiscard]] static Refusal outermost(const QString& function);
+
+  private:
+    [[nodiscard]] QString whyNoEarlierCall() const;
+
+    const RankTable& m_ranks;
+    const RewindControl& m_rewind;
+    const LaunchSettings& m_launch;
+    const RankFocus& m_focus;
+    const CurrentRecording& m_recording;
+    const RecordingOpener& m_opener;
+    const CommandHistory& m_history;
+    const StoplineSelection& m_selection;
+    const ReplayOrder& m_order;
+    const CutPlanner& m_planner;
+};
+
+} // namespace stopline::replay

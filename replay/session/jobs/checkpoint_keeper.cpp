@@ -1,0 +1,238 @@
+#include "replay/session/jobs/checkpoint_keeper.h"
+
+#include "gdbmi/host/host_limits.h"
+#include "replay/describe/words.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/api/session_events.h"
+#include "replay/session/core/core.h"
+#include "replay/session/core/notices.h"
+#include "replay/session/core/rank_focus.h"
+#include "replay/session/record/current_recording.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/record/trace_follower.h"
+
+namespace stopline::replay {
+
+namespace {
+
+constexpr int kIdleMs = 300;
+constexpr int kPruneMs = 2000;
+/// Each prepared rank has a second gdb, so in a larger job only the shown rank is prepared.
+constexpr std::size_t kMostPreparedRanks = 8;
+
+} // namespace
+
+CheckpointKeeper::CheckpointKeeper(Core& core, RecordSystem& record)
+    : m_ranks(core.ranks), m_rewind(core.rewind), m_pasts(core.pasts), m_notices(core.notices),
+      m_focus(core.focus), m_recording(record.recording), m_follower(record.follower), m_job(core.job) {
+    for (QTimer* timer : {&m_idle, &m_prune, &m_changed}) {
+        timer->setSingleShot(true);
+    }
+    connect(&m_idle, &QTimer::timeout, this, &CheckpointKeeper::prepareRewind);
+    connect(&m_prune, &QTimer::timeout, this, &CheckpointKeeper::pruneAndWait);
+    connect(&m_changed, &QTimer::timeout, &core.events, &SessionEvents::checkpointsChanged);
+    connect(&core.events, &SessionEvents::stopped, this, &CheckpointKeeper::warnOfDifferences);
+    for (const auto signal : {&SessionEvents::stopped, &SessionEvents::focusChanged}) {
+        connect(&core.events, signal, this, [this] { m_idle.start(kIdleMs); });
+    }
+    connect(&core.job, &JobScope::begun, this, &CheckpointKeeper::beginJob);
+}
+
+void CheckpointKeeper::beginJob() {
+    constexpr quint64 kAmpleTasks = 100;
+    if (const quint64 free = agent::freeTasks(kAmpleTasks);
+        free < kAmpleTasks && m_notices.firstTime(QStringLiteral("process limit"))) {
+        m_notices.say(Severity::Warning,
+                      tr("Only %1 more processes and threads may be started on this host.").arg(free),
+                      tr("Each rank needs about 8, and going back as many again. Raise `ulimit -u` or the "
+                         "cgroup's pids.max."));
+    }
+    m_pasts.distrust({}, false);
+    if (m_pasts.settings().domino && !m_ranks.alone()) {
+        m_job->domino = std::make_unique<DominoLog>(
+            m_ranks, m_pasts, [this]() -> const Timeline& { return m_recording.timeline(); });
+        m_prune.start(kPruneMs);
+    }
+}
+
+void CheckpointKeeper::configure(agent::RankConfig& config) const {
+    const RewindSettings& settings = m_pasts.settings();
+    if (settings.mode == RewindMode::Rerun) {
+        return;
+    }
+    config.data.use = settings.domino ? agent::DataUse::Domino : agent::DataUse::Rewind;
+    config.data.intervalNs = std::chrono::nanoseconds(settings.interval).count();
+    config.data.everyEvents = settings.everyEvents;
+    config.data.memoryBytes = settings.memoryBytes;
+    config.data.diskBytes = settings.logBytes;
+    config.data.directory = settings.logDirectory;
+}
+
+void CheckpointKeeper::watch(RankProcess* live) {
+    if (m_job->domino) {
+        m_job->domino->watch(live);
+    }
+    connect(live->link(), &agent::AgentLink::rewindStateChanged, this, [this, live] {
+        const agent::RewindState& state = live->link()->rewindState();
+        if (state.limit == trace::DataLimit::Disk && m_notices.firstTime(QStringLiteral("data log"))) {
+            m_notices.say(Severity::Warning,
+                          tr("Rank %1 %2.").arg(rankText(live->rank()), state.explain(state.limit)),
+                          tr("The job goes on. Going back will re-execute it."));
+        }
+        if (!state.forkHazard.isEmpty() && m_notices.firstTime(state.forkHazard)) {
+            m_notices.say(
+                Severity::Info,
+                tr("Rank %1 %2, so a shadow replay takes its checkpoints.")
+                    .arg(rankText(live->rank()), state.forkHazard),
+                tr("The shadow repeats the rank's computation. `--rewind rerun` avoids that cost."));
+        }
+        if (!state.shadowFailure.isEmpty() && m_notices.firstTime(QStringLiteral("shadow failure"))) {
+            m_notices.say(Severity::Warning,
+                          tr("The shadow has stopped taking checkpoints: rank %1 %2.")
+                              .arg(rankText(live->rank()), state.shadowFailure),
+                          tr("Going back to a later place may need a re-execution."));
+        }
+        if (state.alone.ended != trace::PastEnd::None && m_notices.firstTime(state.alone.why)) {
+            m_notices.say(Severity::Warning, state.alone.endText(rankText(live->rank())));
+        }
+        if (!m_changed.isActive()) {
+            m_changed.start(kIdleMs);
+        }
+    });
+}
+
+void CheckpointKeeper::warnOfDifferences() {
+    QVector<RankId> fresh;
+    for (const RankProcess* rank : m_ranks.inPast() ? m_ranks.processes() : std::vector<RankProcess*>()) {
+        const QString text = differenceText(rank->view());
+        if (!text.isEmpty() && m_notices.firstTime(rankText(rank->rank()) + text)) {
+            fresh << rank->rank();
+        }
+    }
+    if (fresh.isEmpty()) {
+        return;
+    }
+    const RankId first = fresh.takeAt(std::max<qsizetype>(fresh.indexOf(m_focus.shown()), 0));
+    const auto exact = m_pasts.nearestExactEvent(first);
+    m_notices.say(Severity::Warning,
+                  tr("Rank %1 %2.%3")
+                      .arg(rankText(first), differenceText(m_ranks.current(first)->view()),
+                           fresh.isEmpty() ? QString() : tr(" So may %1.").arg(rankListText(fresh))),
+                  exact ? tr("Its nearest exact place is event %1 (`go exact`).").arg(exact->value())
+                        : QString());
+}
+
+/// Starts the gdbs for past processes, and shadow replays that lay checkpoints just before the ranks' places.
+void CheckpointKeeper::prepareRewind() {
+    if (m_rewind.state() != RewindControl::State::Idle || !m_pasts.whyUnusable().isEmpty()) {
+        return;
+    }
+    for (const RankProcess* rank : m_ranks.processes()) {
+        if ((rank->stopped() || m_ranks.retired()) &&
+            (m_ranks.processes().size() <= kMostPreparedRanks || rank->rank() == m_focus.shown())) {
+            agent::AgentLink* link = m_ranks.live(rank->rank())->link();
+            link->requestRewind({{"do", "warm"}});
+            if (!m_job->domino) {
+                link->requestRewind(
+                    {{"do", "shadow"}, {"event", std::to_string(rank->view().place.event.value())}});
+            }
+        }
+    }
+}
+
+void CheckpointKeeper::refresh(const std::function<void()>& done) {
+    m_follower.refresh([this, done] {
+        if (m_job->domino) {
+            m_job->domino->prune([this, done] { m_follower.refresh(done); });
+        } else {
+            done();
+        }
+    });
+}
+
+/// Pruning looks at all messages so far, so it comes less often as they grow in number.
+void CheckpointKeeper::pruneAndWait() {
+    constexpr quint64 kEventsPerMs = 200;
+    if (!m_job->domino || m_ranks.job() == nullptr) {
+        return;
+    }
+    quint64 events = 0;
+    for (const RankProcess* live : m_ranks.liveProcesses()) {
+        events += live->link()->status().event.value();
+    }
+    if (m_rewind.state() == RewindControl::State::Idle &&
+        std::exchange(m_job->prunedEvents, events) != events) {
+        refresh([] {});
+    }
+    m_prune.start(kPruneMs + int(events / kEventsPerMs));
+}
+
+std::vector<EventIndex> CheckpointKeeper::checkpointEvents(RankId rank) const {
+    std::set<EventIndex> events;
+    if (const RankProcess* live = m_ranks.live(rank); live != nullptr && m_pasts.whyUnusable().isEmpty()) {
+        for (const trace::CheckpointInfo& one : live->link()->rewindState().checkpoints) {
+            events.emplace(one.event);
+        }
+    }
+    return {events.begin(), events.end()};
+}
+
+std::optional<Place> CheckpointKeeper::logEnd(RankId rank) const {
+    const RankProcess* live = m_ranks.live(rank);
+    return live != nullptr ? std::optional(live->view().place) : std::nullopt;
+}
+
+std::optional<DominoShare> CheckpointKeeper::domino() const {
+    if (!m_job->domino) {
+        return std::nullopt;
+    }
+    const DominoLog::Counts kept = m_job->domino->kept();
+    const DominoLog::Counts all = m_job->domino->received();
+    return DominoShare{kept.messages, kept.bytes, all.messages, all.bytes};
+}
+
+QString CheckpointKeeper::summary(RankId rank) const {
+    const RankProcess* live = m_ranks.live(rank);
+    if (const QString why = m_pasts.whyUnusable(); !why.isEmpty() || live == nullptr) {
+        return tr("no checkpoints: %1").arg(why.isEmpty() ? tr("the rank has no process") : why);
+    }
+    const agent::RewindState& state = live->link()->rewindState();
+    if (state.checkpoints.empty()) {
+        return tr("no checkpoints: rank %1 %2").arg(rankText(rank), state.explain(state.refusal));
+    }
+    QStringList events;
+    for (const EventIndex event : checkpointEvents(rank)) {
+        events << QString::number(event.value());
+    }
+    quint64 memory = state.replayBytes;
+    for (const trace::CheckpointInfo& one : state.checkpoints) {
+        memory += one.bytes;
+    }
+    return tr("%1; checkpoints at events %2; memory at most %3 of %4; log %5 of %6")
+               .arg(m_pasts.process(rank) != nullptr ? tr("in the past") : tr("in the present"),
+                    events.join(u' '), bytesText(memory), bytesText(state.memoryBudget),
+                    bytesText(state.logBytes), bytesText(state.diskBudget)) +
+           (state.replayBytes == 0
+                ? QString()
+                : tr("; replays take %1 of that memory").arg(bytesText(state.replayBytes))) +
+           (state.forkHazard.isEmpty()
+                ? QString()
+                : tr("; checkpoints from a shadow, because the rank %1").arg(state.forkHazard));
+}
+
+QStringList CheckpointKeeper::dependenceSet(RankId rank, EventIndex event) const {
+    const DominoGraph graph = m_job->domino->graph();
+    const CheckpointInterval own = graph.intervalOf(rank.value(), event.value());
+    auto intervals = graph.dependences(own).lastSends;
+    intervals[own] = std::min(graph.lastEvent(own), m_recording.timeline().lastEvent(rank).value());
+    QStringList lines;
+    for (const auto& [interval, last] : intervals) {
+        lines << tr("rank %1 events %2-%3")
+                     .arg(rankText(RankId(interval.rank)))
+                     .arg(graph.firstEvent(interval))
+                     .arg(last);
+    }
+    return lines;
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,61 @@
+#pragma once
+
+#include "replay/rewind/domino_log.h"
+#include "replay/session/api/checkpoint_api.h"
+#include "replay/session/core/job_scope.h"
+
+#include <QTimer>
+
+namespace stopline::replay {
+
+struct Core;
+class CurrentRecording;
+class Notices;
+class RankFocus;
+class RecordSystem;
+class RewindControl;
+class TraceFollower;
+
+/// Looks after the job's data logs and checkpoints: configures them, prepares the next rewind while the user
+/// is idle, and says when they cannot be used.
+class CheckpointKeeper final : public QObject, public CheckpointApi {
+    Q_OBJECT
+  public:
+    CheckpointKeeper(Core& core, RecordSystem& record);
+
+    void configure(agent::RankConfig& config) const;
+    void watch(RankProcess* live);
+
+    [[nodiscard]] std::vector<EventIndex> checkpointEvents(RankId rank) const override;
+    [[nodiscard]] std::optional<Place> logEnd(RankId rank) const override;
+    [[nodiscard]] std::optional<DominoShare> domino() const override;
+    void refresh(const std::function<void()>& done) override;
+
+    [[nodiscard]] QString summary(RankId rank) const override;
+    [[nodiscard]] QStringList dependenceSet(RankId rank, EventIndex event) const override;
+
+  private:
+    void beginJob();
+    void warnOfDifferences();
+    void prepareRewind();
+    void pruneAndWait();
+
+    const RankTable& m_ranks;
+    const RewindControl& m_rewind;
+    PastProcesses& m_pasts;
+    Notices& m_notices;
+    const RankFocus& m_focus;
+    const CurrentRecording& m_recording;
+    TraceFollower& m_follower;
+    QTimer m_idle;
+    QTimer m_prune;
+    QTimer m_changed;
+
+    struct JobState {
+        std::unique_ptr<DominoLog> domino;
+        quint64 prunedEvents = 0;
+    };
+    PerJob<JobState> m_job;
+};
+
+} // namespace stopline::replay

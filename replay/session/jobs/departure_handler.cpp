@@ -1,0 +1,50 @@
+#include "replay/session/jobs/departure_handler.h"
+
+#include "replay/job/rank_process.h"
+#include "replay/job/rank_table.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/api/session_events.h"
+#include "replay/session/core/core.h"
+#include "replay/session/core/notices.h"
+#include "replay/session/jobs/execution_switcher.h"
+#include "replay/session/record/departure_monitor.h"
+#include "replay/session/record/launch_files.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/record/trace_follower.h"
+
+namespace stopline::replay {
+
+DepartureHandler::DepartureHandler(Core& core, RecordSystem& record, ExecutionSwitcher& switcher)
+    : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_notices(core.notices),
+      m_launchFiles(record.launchFiles), m_departures(record.departures), m_follower(record.follower),
+      m_switcher(switcher) {}
+
+void DepartureHandler::handle(const Departure& found, const QString& text, const QString& remedy) {
+    m_follower.forget();
+    if (m_launchFiles.rebuilt().isEmpty()) {
+        m_notices.say(Severity::Error, text, remedy);
+    } else {
+        m_notices.say(
+            Severity::Error, text,
+            QStringLiteral("%1 has been built anew since the run was recorded, which may be all there is to "
+                           "it: Restart records the "
+                           "new program. The diagram now shows this execution; you can go on from here.")
+                .arg(m_launchFiles.rebuilt().join(QStringLiteral(" and "))));
+    }
+    m_departures.conclude(found);
+    for (const RankProcess* rank : m_ranks.liveProcesses()) {
+        rank->link()->leaveOrder();
+        if (!m_rewind.moving()) {
+            rank->link()->setThreshold(kNoThreshold); // its data may have differed as well, just now
+        }
+    }
+    m_switcher.branchAt(found);
+    emit m_events.departed(found);
+    if (m_rewind.moving()) {
+        m_rewind.cancel(text);
+    } else {
+        emit m_events.operationFinished(false, text);
+    }
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <QString>
+
+namespace stopline::replay {
+
+struct Core;
+class DepartureMonitor;
+class ExecutionStore;
+class RankTable;
+class RankViews;
+class RecordSystem;
+class StopSystem;
+
+/// Describes how the execution on show stands or has ended.
+class ExecutionOutcome {
+
+  public:
+    ExecutionOutcome(Core& core, RecordSystem& record, StopSystem& stops);
+
+    /// An execution that has ended keeps that outcome while it is replayed.
+    [[nodiscard]] QString text() const;
+    /// How the ranks stand, or have ended.
+    [[nodiscard]] QString ofRanks() const;
+    /// "rank 1 killed by SIGKILL (Killed)" of a rank that has ended while others have not, or badly; empty of
+    /// any other.
+    [[nodiscard]] QString goneText(RankId rank) const;
+    /// Call when the job is gone.
+    void noteEnd();
+    /// Call before the user ends the job.
+    void noteKill();
+
+  private:
+    const RankTable& m_ranks;
+    const RankViews& m_views;
+    const DepartureMonitor& m_departures;
+    ExecutionStore& m_executions;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,211 @@
+#include "replay/session/jobs/recording_importer.h"
+
+#include "replay/job/launch_spec.h"
+#include "replay/job/rank_table.h"
+#include "replay/job/rank_view.h"
+#include "replay/job/recording_seal.h"
+#include "replay/job/stored_rank.h"
+#include "replay/session/api/session_events.h"
+#include "replay/session/api/session_types.h"
+#include "replay/session/core/core.h"
+#include "replay/session/core/launch_settings.h"
+#include "replay/session/core/notices.h"
+#include "replay/session/jobs/recording_setup.h"
+#include "replay/session/record/current_recording.h"
+#include "replay/session/record/launch_files.h"
+#include "replay/session/record/program_io.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/record/recorded_values.h"
+#include "replay/session/record/recording_opener.h"
+#include "replay/timeline/timeline.h"
+
+#include <QByteArray>
+#include <QFileInfo>
+
+#include <algorithm>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <sys/wait.h>
+#include <utility>
+#include <vector>
+
+namespace stopline::replay {
+
+RecordingImporter::RecordingImporter(Core& core, RecordSystem& record, RecordingSetup& setup)
+    : m_events(core.events), m_ranks(core.ranks), m_notices(core.notices), m_launch(core.launch),
+      m_recording(record.recording), m_opener(record.opener), m_io(record.io),
+      m_launchFiles(record.launchFiles), m_values(record.recording.execution().values), m_setup(setup) {}
+
+void RecordingImporter::open(const QString& file) {
+    if (m_ranks.alive()) {
+        const QString why = tr("there is a job: kill it before a recording is opened");
+        m_notices.say(Severity::Warning, why, {});
+        emit m_events.operationFinished(false, why);
+        return;
+    }
+    leave();
+    m_opener.read(file, m_recording.historyEvents(),
+                  [this](std::unique_ptr<LoadedRecording> loaded, QString error) {
+                      const AloneOptions alone = std::exchange(m_nextAlone, {});
+                      if (error.isEmpty() && alone.rank >= 0) {
+                          m_stored = StoredRank::unpack(loaded->path, loaded->file, alone, error);
+                      }
+                      onOpened(std::move(loaded), error);
+                  },
+                  {[this](std::unique_ptr<Recording> start) { onPreview(std::move(start)); },
+                   [this] { emit m_events.operationChanged(); }});
+    emit m_events.operationChanged();
+    emit m_events.verbsChanged();
+}
+
+void RecordingImporter::leave() {
+    const bool wasShown = std::exchange(m_previewing, false) || m_opener.opened() != nullptr;
+    m_opener.close();
+    m_stored.reset();
+    m_confirmed = false;
+    ++m_openings;
+    if (wasShown) {
+        m_setup.resize(0);
+        emit m_events.verbsChanged();
+    }
+}
+
+void RecordingImporter::confirmCommand(const std::function<void(bool)>& then) {
+    const LoadedRecording* loaded = m_opener.opened();
+    if (loaded == nullptr || m_confirmed || isOwnRecording(loaded->path, loaded->file)) {
+        then(true);
+        return;
+    }
+    const QString command = shellLineOf(
+        m_stored ? m_stored->launch() : withoutLauncherOutput(recordedLaunch(loaded->file, m_launcher)));
+    if (!m_notices.canAsk()) {
+        m_notices.say(Severity::Info, tr("Running the command stored in the recording: %1").arg(command));
+        then(true);
+        return;
+    }
+    const QString text =
+        tr("%1 is not known as one of your recordings. Replaying it runs this command as you:\n\n%2\n\n"
+           "The recording can also supply the command's input and the contents of files. Run it only if you "
+           "trust its source.")
+            .arg(printable(QFileInfo(loaded->path).fileName()), command);
+    m_notices.ask({tr("Run the recorded command?"), text, tr("Run")},
+                  [this, then, opening = m_openings](bool yes) {
+                      m_confirmed = yes && opening == m_openings;
+                      then(m_confirmed);
+                  });
+}
+
+void RecordingImporter::prepareReplay() {
+    if (m_opener.opened() == nullptr) {
+        return;
+    }
+    const LoadedRecording& loaded = m_opener.beginReplay();
+    const LaunchSpec launch = recordedLaunch(loaded.file, m_launcher);
+    if (loaded.file.stripped) {
+        m_notices.say(Severity::Warning, tr("Standard input, variable values and file contents were removed "
+                                            "from this recording, so the replay may differ."));
+    }
+    m_recording.execution().spec = m_stored ? std::exchange(m_stored, nullptr)->launch() : launch;
+    m_launch.setNext(launch);
+    m_io.setInput(QByteArray::fromStdString(loaded.file.input), loaded.file.inputEnded);
+    std::vector<FoundRaces> found;
+    for (std::size_t i = 0; i < loaded.file.ranks.size(); ++i) {
+        m_values.set(RankId(std::int32_t(i)), QByteArray::fromStdString(loaded.file.ranks[i].values));
+        found.push_back(foundRacesOf(std::as_bytes(std::span(loaded.file.ranks[i].values))));
+    }
+    if (areComplete(found)) {
+        std::size_t raced = 0;
+        for (const FoundRaces& one : found) {
+            raced += one.raced.size();
+        }
+        m_notices.say(Severity::Info, QStringLiteral("The ranks found out while they ran which receives and "
+                                                     "probes raced (%1): replays are told of the messages of "
+                                                     "those alone.")
+                                          .arg(raced));
+        m_recording.edit().setFoundRaces(std::move(found));
+    } else if (const auto limited =
+                   std::find_if(found.begin(), found.end(),
+                                [](const FoundRaces& one) { return one.looked && !one.complete; });
+               limited != found.end()) {
+        m_notices.say(Severity::Info, QStringLiteral("The ranks could not find out while they ran which "
+                                                     "receives raced (%1): replays are told of the "
+                                                     "messages of all.")
+                                          .arg(QString::fromUtf8(limitText(limited->limit))));
+    }
+    m_recording.edit().setSitesMoved();
+    emit replayPrepared();
+}
+
+void RecordingImporter::onPreview(std::unique_ptr<Recording> start) {
+    m_previewing = true;
+    emit previewing();
+    const JobTable jobs = start->jobs();
+    m_setup.install(jobs, std::move(start));
+    emit m_events.timelineReplaced();
+    emit m_events.timelineChanged();
+    emit m_events.ranksChanged();
+}
+
+void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong) {
+    if (!wrong.isEmpty()) {
+        leave();
+        m_notices.say(Severity::Error, wrong);
+        emit m_events.operationChanged();
+        emit m_events.verbsChanged();
+        emit m_events.operationFinished(false, wrong);
+        return;
+    }
+    m_previewing = false;
+    emit installing(*loaded);
+    m_setup.install(loaded->file.jobs(), std::move(loaded->recording));
+    m_launchFiles.noteBuilds(*loaded);
+    m_opener.show(std::move(loaded));
+    std::vector<RankView> views(static_cast<std::size_t>(m_ranks.count()));
+    const Timeline& timeline = m_recording.timeline();
+    for (std::size_t i = 0; i < views.size(); ++i) {
+        const RecordedRank& from = m_opener.opened()->file.ranks[i];
+        RankView& view = views[i];
+        view.rank = RankId(std::int32_t(i));
+        view.phase = RankPhase::Exited;
+        if (from.waitStatus == -1 || WIFSIGNALED(from.waitStatus)) {
+            view.exitSignal = from.waitStatus == -1 ? -1 : WTERMSIG(from.waitStatus);
+            view.detail = endText(from);
+        } else {
+            view.exitCode = WEXITSTATUS(from.waitStatus);
+        }
+        const EventIndex last = timeline.lastEvent(view.rank);
+        view.insideMpi =
+            m_opener.opened()->ranks[i].insideCall && last.value() > 0 && timeline.isBegin(view.rank, last);
+        view.place = {last, view.insideMpi};
+    }
+    m_ranks.setLastViews(std::move(views));
+    for (const QString& problem : m_opener.opened()->problems) {
+        m_notices.say(Severity::Warning, problem, QStringLiteral("What is sound is shown."));
+    }
+    for (const QString& note : m_opener.opened()->notes) {
+        m_notices.say(Severity::Warning, note);
+    }
+    m_ranks.setAlone(m_stored ? std::optional(m_stored->rank()) : std::nullopt);
+    if (m_stored) {
+        m_notices.say(
+            Severity::Info,
+            tr("Replay and Go run rank %1 alone, from its data log.").arg(m_stored->rank().value()));
+        if (!m_stored->warning().isEmpty()) {
+            m_notices.say(Severity::Warning, m_stored->warning());
+        }
+        emit openedAlone(m_stored->rank());
+    }
+    emit m_events.timelineReplaced();
+    emit m_events.timelineChanged();
+    emit m_events.ranksChanged();
+    emit m_events.operationChanged();
+    emit m_events.verbsChanged();
+    emit m_events.operationFinished(
+        true, QStringLiteral("%1: %2 %3")
+                  .arg(QFileInfo(m_opener.opened()->path).fileName())
+                  .arg(m_ranks.count())
+                  .arg(m_ranks.count() == 1 ? QStringLiteral("rank") : QStringLiteral("ranks")));
+}
+
+} // namespace stopline::replay

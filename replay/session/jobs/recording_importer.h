@@ -1,0 +1,72 @@
+#pragma once
+
+#include <QObject>
+#include <QString>
+
+#include "replay/job/replay_launch.h"
+#include "replay/recording/loaded_recording.h"
+
+#include <memory>
+
+namespace stopline::replay {
+
+struct Core;
+class CurrentRecording;
+class LaunchFiles;
+class LaunchSettings;
+class Notices;
+class ProgramIo;
+class RankTable;
+class RecordSystem;
+class RecordedValues;
+class RecordingOpener;
+class RecordingSetup;
+class SessionEvents;
+
+/// Shows a recording file in place of a job, and prepares its replay.
+class RecordingImporter : public QObject {
+    Q_OBJECT
+  public:
+    RecordingImporter(Core& core, RecordSystem& record, RecordingSetup& setup);
+
+    /// Applies to the next file that is opened.
+    void setAlone(const AloneOptions& options) { m_nextAlone = options; }
+    void setLauncher(const LauncherChoice& choice) { m_launcher = choice; }
+    void open(const QString& file);
+    void leave();
+    /// If somebody else's file is shown, asks whether its command may run.
+    void confirmCommand(const std::function<void(bool)>& then);
+    /// If a file is shown, takes its command, input and values for the job that is about to start.
+    void prepareReplay();
+
+  signals:
+    /// The recording is about to be replaced by the file's.
+    void installing(const stopline::replay::LoadedRecording& loaded);
+    /// The same for the start of the file.
+    void previewing();
+    void replayPrepared();
+    void openedAlone(stopline::RankId rank);
+
+  private:
+    void onPreview(std::unique_ptr<Recording> start);
+    void onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong);
+
+    SessionEvents& m_events;
+    RankTable& m_ranks;
+    Notices& m_notices;
+    LaunchSettings& m_launch;
+    CurrentRecording& m_recording;
+    RecordingOpener& m_opener;
+    ProgramIo& m_io;
+    LaunchFiles& m_launchFiles;
+    RecordedValues& m_values;
+    RecordingSetup& m_setup;
+    AloneOptions m_nextAlone;
+    std::shared_ptr<const StoredRank> m_stored;
+    LauncherChoice m_launcher;
+    int m_openings = 0;
+    bool m_confirmed = false;
+    bool m_previewing = false; ///< the start of a file is shown while the rest is read
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,107 @@
+#include "replay/session/record/source_locator.h"
+
+#include "replay/describe/words.h"
+#include "replay/recording/loaded_recording.h"
+#include "replay/session/api/session_types.h"
+#include "replay/session/core/core.h"
+#include "replay/session/core/notices.h"
+#include "replay/session/record/current_recording.h"
+#include "replay/session/record/recording_opener.h"
+
+namespace stopline::replay {
+
+SourceLocator::SourceLocator(Core& core, CurrentRecording& recording, const RecordingOpener& opener)
+    : m_notices(core.notices), m_recording(recording), m_opener(opener),
+      m_programOf(recording.execution().programs) {}
+
+SourceLocation SourceLocator::siteOf(RankId rank, CodeAddress address) const {
+    if (address.value() == 0) {
+        return {};
+    }
+    const auto key = std::make_pair(int(rank.value()), address.value());
+    if (const auto it = m_sites.find(key); it != m_sites.end()) {
+        return it->second;
+    }
+    SourceLocation location;
+    if (const LoadedRecording* file = m_opener.file(); file != nullptr) {
+        const SiteText found = file->sites.of(rank, address);
+        location.file = QString::fromStdString(found.file);
+        location.line = found.line;
+        location.function = QString::fromStdString(found.function);
+        if (m_opener.opened() != nullptr || location.line != 0 || !location.function.isEmpty()) {
+            m_sites[key] = location;
+            return location;
+        }
+    }
+    if (m_programOf.contains(rank.value())) {
+        const auto lines = m_symbols.find(layoutOf(rank));
+        if (lines != m_symbols.end() && lines->second && lines->second->loaded()) {
+            const SourceLine found = lines->second->ofReturnAddress(address);
+            location.file = found.file;
+            location.line = found.line;
+            location.function = found.function;
+            location.module = found.module;
+            m_sites[key] = location;
+        }
+    }
+    return location;
+}
+
+SourceLocation SourceLocator::sourceOf(CallRef call) const {
+    const Timeline& timeline = m_recording.timeline();
+    if (call.rank.value() >= timeline.rankCount() || call.call.value() >= timeline.callCount(call.rank)) {
+        return {};
+    }
+    const Call& one = timeline.call(call);
+    return siteOf(call.rank, timeline.details(call.rank, one.beginDetails).site);
+}
+
+void SourceLocator::loadLines(RankProcess* rank) {
+    m_hostOf[rank->rank().value()] = rank->view().host;
+    auto& lines = m_symbols[layoutOf(rank->rank())];
+    if (!lines) {
+        lines = std::make_shared<SourceLines>();
+    }
+    if (lines->loaded()) {
+        return;
+    }
+    if (rank->view().host.isEmpty()) {
+        lines->loadProcess(rank->view().pid);
+        return;
+    }
+    for (const CodeModule& module : parseModules(rank->link()->modules())) {
+        lines->addModule(module.begin, module.end, module.offset, module.path, module.build);
+    }
+}
+
+QString SourceLocator::layoutOf(RankId rank) const {
+    const auto host = m_hostOf.find(rank.value());
+    return (host == m_hostOf.end() ? QString() : host->second) + u':' + program(rank);
+}
+
+QString SourceLocator::program(RankId rank) const {
+    const auto it = m_programOf.find(rank.value());
+    return it == m_programOf.end() ? QString() : it->second;
+}
+
+void SourceLocator::onProgramReplaced(RankId rank, const QString& path, bool recorded) {
+    if (!recorded) { // else the recording's call sites are the old program's
+        m_programOf[rank.value()] = path;
+        m_sites.erase(m_sites.lower_bound({int(rank.value()), 0}),
+                      m_sites.lower_bound({int(rank.value()) + 1, 0}));
+    }
+    if (recorded && m_notices.firstTime(path)) {
+        m_notices.say(Severity::Warning,
+                      QStringLiteral("Rank %1 has replaced its program by %2 after it had called MPI.")
+                          .arg(rankText(rank))
+                          .arg(path),
+                      QStringLiteral("Breakpoints work in the new program; its messages are not recorded."));
+    }
+}
+
+void SourceLocator::forgetSymbols() {
+    m_symbols.clear();
+    m_sites.clear();
+}
+
+} // namespace stopline::replay

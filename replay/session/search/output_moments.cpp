@@ -1,0 +1,90 @@
+#include "replay/session/search/output_moments.h"
+
+#include "replay/job/rank_table.h"
+#include "replay/session/api/session_events.h"
+#include "replay/session/core/core.h"
+#include "replay/session/core/notices.h"
+#include "replay/session/search/stop_trails.h"
+
+namespace stopline::replay {
+
+OutputMoments::OutputMoments(Core& core, StopTrails& trails, SearchOperation& search)
+    : m_ranks(core.ranks), m_notices(core.notices), m_trails(trails), m_search(search) {
+    connect(&core.events, &SessionEvents::outputAdded, this, &OutputMoments::add);
+    connect(&core.events, &SessionEvents::outputCleared, this, [this] {
+        m_lines.clear();
+        m_unfinished.clear();
+        m_dropped = m_bytes = 0;
+    });
+}
+
+void OutputMoments::add(RankId rank, int stream, const QByteArray& bytes) {
+    constexpr std::size_t kMostLines = 200'000;
+    constexpr qsizetype kMostBytes = 32 << 20;
+    constexpr qsizetype kLongestLine = 1 << 20;
+    const RankProcess* live = rank.value() >= 0 ? m_ranks.live(rank) : nullptr;
+    QByteArray& rest = m_unfinished[{rank, stream}];
+    QByteArrayList parts = bytes.split('\n');
+    const QByteArray last = parts.takeLast();
+    for (const QByteArray& part : std::as_const(parts)) {
+        m_lines.push_back({rank, stream, live != nullptr ? live->link()->status().event : EventIndex(0),
+                           std::exchange(rest, {}).append(part).replace('\r', "")});
+        m_bytes += m_lines.back().text.size();
+    }
+    rest.append(last).truncate(kLongestLine);
+    for (; m_lines.size() > kMostLines || m_bytes > kMostBytes; ++m_dropped) {
+        m_bytes -= m_lines.front().text.size();
+        m_lines.pop_front();
+    }
+}
+
+QVector<qint64> OutputMoments::find(const QVector<RankId>& ranks, const QString& text) const {
+    QVector<qint64> found;
+    const QByteArray wanted = text.toUtf8();
+    for (std::size_t i = 0; i < m_lines.size(); ++i) {
+        if (m_lines[i].text.contains(wanted) && ranks.contains(m_lines[i].rank)) {
+            found << m_dropped + qint64(i);
+        }
+    }
+    return found;
+}
+
+Status OutputMoments::goTo(qint64 number) {
+    if (number < m_dropped || number - m_dropped >= std::ssize(m_lines)) {
+        return Error{ErrorCode::Unavailable, tr("that line is unfinished or no longer kept")};
+    }
+    const auto line = m_lines.begin() + (number - m_dropped);
+    if (line->rank.value() < 0) {
+        return Error{ErrorCode::Unavailable, tr("the launcher printed that line")};
+    }
+    const auto isEqual = [line](const Printed& one) {
+        return one.rank == line->rank && one.stream == line->stream && one.text == line->text;
+    };
+    seek::Query query{seek::Query::Kind::Output};
+    query.text = line->text.toStdString();
+    query.stream = line->stream;
+    query.nearEvent = line->seenAt.value();
+    query.occurrence = std::ranges::count_if(m_lines, isEqual) == 1
+                           ? 0
+                           : quint64(std::count_if(m_lines.begin(), line + 1, isEqual));
+    if (query.occurrence != 0 && m_dropped != 0) {
+        return Error{ErrorCode::Unavailable, tr("the oldest output is gone, so equal lines cannot be told "
+                                                "apart; choose a line that is unique")};
+    }
+    const auto search = [this, query, rank = line->rank] {
+        m_search.ask(rank, query, [this, rank](const seek::Answer& answer) {
+            if (!answer.error.empty()) {
+                m_search.end(rankSentence(rank, answer.error));
+                return;
+            }
+            for (const std::string& doubt : answer.doubts) {
+                m_notices.say(Severity::Warning,
+                              tr("The place may not be exact: %1.").arg(rankSentence(rank, doubt)));
+            }
+            m_search.moveTo({{rank, m_trails.targetOf(answer.spot, StopWhy::Step)}});
+        });
+    };
+    return m_search.begin(Verb::GoToOutput, search, line->rank);
+}
+
+} // namespace stopline::replay

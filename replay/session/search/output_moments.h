@@ -1,0 +1,43 @@
+#pragma once
+
+#include "replay/session/search/search_operation.h"
+
+#include <deque>
+
+namespace stopline::replay {
+
+struct Core;
+class Notices;
+class StopTrails;
+
+/// Takes a rank to the statement that printed a line. Lines are numbered from 0 in the order in which
+/// SessionEvents::outputAdded() completes them.
+class OutputMoments : public QObject {
+  public:
+    OutputMoments(Core& core, StopTrails& trails, SearchOperation& search);
+
+    /// The lines of these ranks that contain the text.
+    [[nodiscard]] QVector<qint64> find(const QVector<RankId>& ranks, const QString& text) const;
+    /// If it succeeds, the search operation has begun.
+    Status goTo(qint64 number);
+
+  private:
+    struct Printed {
+        RankId rank;
+        int stream;
+        EventIndex seenAt; ///< roughly the rank's event when the line arrived
+        QByteArray text;
+    };
+    void add(RankId rank, int stream, const QByteArray& bytes);
+
+    const RankTable& m_ranks;
+    Notices& m_notices;
+    StopTrails& m_trails;
+    SearchOperation& m_search;
+    std::deque<Printed> m_lines;
+    qint64 m_dropped = 0;
+    qsizetype m_bytes = 0;
+    std::map<std::pair<RankId, int>, QByteArray> m_unfinished;
+};
+
+} // namespace stopline::replay

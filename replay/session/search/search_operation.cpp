@@ -1,0 +1,220 @@
+#include "replay/session/search/search_operation.h"
+
+#include "replay/job/countdown.h"
+#include "replay/job/rank_table.h"
+#include "replay/rewind/cuts.h"
+#include "replay/rewind/past_processes.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/api/session_events.h"
+#include "replay/session/control/control_system.h"
+#include "replay/session/control/rewind_operation.h"
+#include "replay/session/control/travel_commands.h"
+#include "replay/session/control/verb_rules.h"
+#include "replay/session/core/core.h"
+#include "replay/session/core/rank_focus.h"
+#include "replay/session/record/current_recording.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/search/stop_trails.h"
+#include "replay/session/stops/command_tracker.h"
+#include "replay/session/stops/cut_planner.h"
+#include "replay/session/stops/stop_system.h"
+
+#include <QTimer>
+
+namespace stopline::replay {
+
+SearchOperation::SearchOperation(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control,
+                                 StopTrails& trails)
+    : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_pasts(core.pasts),
+      m_focus(core.focus), m_recording(record.recording), m_planner(stops.planner), m_tracker(stops.tracker),
+      m_rules(control.rules), m_operation(control.operation), m_travel(control.travel), m_trails(trails) {
+    connect(&core.events, &SessionEvents::operationFinished, this, &SearchOperation::onOperationFinished);
+    connect(&control.operation, &RewindOperation::cancelling, this, [this] {
+        m_cancelled = true;
+        emit cancelling();
+    });
+    connect(&core.events, &SessionEvents::jobEnded, this, [this] {
+        if (m_stage == Stage::Searching) {
+            end(tr("the job has ended"));
+        }
+    });
+}
+
+QString SearchOperation::whyNot() const {
+    if (m_rules.blocked(Verb::Go)) {
+        return m_rules.whyNot(Verb::Go);
+    }
+    if (m_pasts.settings().domino) {
+        return tr("searching the past needs every message, so run without --data=domino");
+    }
+    const QString why = m_pasts.whyUnusable();
+    return why.isEmpty() ? why : tr("searching the past needs checkpoints, but %1").arg(why);
+}
+
+Status SearchOperation::begin(Verb verb, const std::function<void()>& work, std::optional<RankId> whole) {
+    const bool revives = !m_ranks.anyoneLives() && !m_pasts.whyUnusable().isEmpty() &&
+                         m_recording.hasEvents() && !m_rules.blocked(Verb::Go) &&
+                         m_pasts.settings().mode != RewindMode::Rerun;
+    if (const QString why = whyNot(); !why.isEmpty() && !revives) {
+        return Error{ErrorCode::Unavailable, why};
+    }
+    m_verb = verb;
+    m_inHistory = false;
+    m_cancelled = false;
+    m_stage = Stage::Surveying;
+    ++m_serial;
+    cancelQueries();
+    m_operation.survey([this, revives, work, whole] { revives ? revive(work, whole) : search(work); });
+    return Unit{};
+}
+
+void SearchOperation::revive(const std::function<void()>& work, std::optional<RankId> whole) {
+    const Timeline& timeline = m_recording.timeline();
+    Cut before;
+    Cut finalized;
+    for (int number = 0; number < timeline.rankCount(); ++number) {
+        const RankId rank(number);
+        const auto found = timeline.callAt(rank, timeline.lastEvent(rank));
+        const Call call = found ? timeline.call(*found) : Call();
+        before.push_back({call.begin, false});
+        if (call.end.value() != 0 &&
+            timeline.details(rank, call.beginDetails).function == trace::FunctionId::Finalize) {
+            finalized.push_back({call.end, false});
+        }
+    }
+    // A rank that fails after MPI_Finalize would take the job down with it.
+    const bool exits = whole && before.size() > 1 && finalized.size() == before.size() && !m_ranks.alone() &&
+                       (m_ranks.live(*whole) != nullptr ? m_ranks.live(*whole)->view()
+                                                        : m_ranks.lastViews().at(std::size_t(whole->value())))
+                               .exitCode == 0;
+    std::vector<Target> to = targetsOf(exits ? finalized : before);
+    if (exits) {
+        to[std::size_t(whole->value())].runOn.kind = RunOn::Kind::Exit;
+    }
+    if (m_travel.refusesPlaces(to)) {
+        return;
+    }
+    m_tracker.begin(Verb::Go);
+    moveAndSearch(to, work);
+}
+
+void SearchOperation::leaveExit(const QVector<RankId>& ranks, const std::function<void()>& work) {
+    const auto found = std::make_shared<std::map<RankId, Target>>();
+    const Countdown answered([this, found, work] {
+        if (!work) {
+            moveTo(*found);
+            return;
+        }
+        m_rewind.cancelSurvey();
+        m_tracker.begin(m_verb);
+        m_inHistory = true;
+        moveAndSearch(presentWith(*found), work);
+    });
+    for (const RankId rank : ranks) {
+        answered.begin();
+        ask(rank, {seek::Query::Kind::LastLine}, [this, rank, found, answered](const seek::Answer& answer) {
+            if (!answer.error.empty()) {
+                end(rankSentence(rank, answer.error));
+                return;
+            }
+            (*found)[rank] = m_trails.targetOf(answer.spot, StopWhy::Step);
+            answered();
+        });
+    }
+    answered();
+}
+
+std::vector<Target> SearchOperation::presentWith(const std::map<RankId, Target>& targets) const {
+    std::vector<Target> to = m_planner.present();
+    for (const auto& [rank, target] : targets) {
+        (to.at(std::size_t(rank.value())) = target).alone = true;
+    }
+    return to;
+}
+
+void SearchOperation::moveAndSearch(const std::vector<Target>& to, const std::function<void()>& work) {
+    m_stage = Stage::Reviving;
+    m_operation.start(m_verb, to, [this, work](bool arrived) {
+        if (arrived) {
+            QTimer::singleShot(0, this, [this, work] {
+                m_cancelled ? endCancelled() : whyNot().isEmpty() ? search(work) : end(whyNot());
+            });
+        }
+    });
+}
+
+void SearchOperation::search(const std::function<void()>& work) {
+    m_stage = Stage::Searching;
+    m_survey = m_rewind.survey([] {});
+    showProgress(tr("searching"));
+    work();
+}
+
+void SearchOperation::showProgress(const QString& text) {
+    if (m_stage == Stage::Searching) {
+        m_operation.setSearchProgress(tr("%1: %2").arg(verbName(m_verb), text));
+    }
+}
+
+void SearchOperation::ask(RankId rank, const seek::Query& query, const SeekClient::Handler& handler) {
+    if (RankProcess* live = m_ranks.live(rank)) {
+        connect(&SeekClient::of(*live), &SeekClient::progressed, this, &SearchOperation::showProgress,
+                Qt::UniqueConnection);
+        SeekClient::of(*live).ask(query, whileSearching(handler));
+    } else {
+        seek::Answer answer;
+        answer.error = "has no process; replay the whole job to search it";
+        handler(answer);
+    }
+}
+
+void SearchOperation::cancelQueries() {
+    for (RankProcess* live : m_ranks.liveProcesses()) {
+        SeekClient::of(*live).cancel();
+    }
+}
+
+void SearchOperation::moveTo(const std::map<RankId, Target>& targets) {
+    if (const QString why = m_pasts.whyUnusable(); !why.isEmpty()) {
+        end(why);
+        return;
+    }
+    const std::vector<Target> to = presentWith(targets);
+    if (const RankId first = targets.begin()->first; !targets.contains(m_focus.shown())) {
+        m_focus.get().contains(first) ? m_focus.setShown(first) : m_focus.set({first});
+    }
+    m_stage = Stage::Moving;
+    m_rewind.cancelSurvey();
+    m_inHistory ? m_travel.travelOn(m_verb, to) : m_travel.travelTo(m_verb, to);
+}
+
+void SearchOperation::end(const QString& problem) {
+    m_stage = Stage::Moving;
+    m_rewind.cancelSurvey();
+    emit m_events.verbsChanged();
+    emit m_events.operationFinished(problem.isEmpty(), problem);
+}
+
+void SearchOperation::setSeriesProgress(const QString& text) {
+    m_operation.setSeriesProgress(text);
+}
+
+void SearchOperation::endCancelled() {
+    end(tr("cancelled; the ranks stay where they are"));
+}
+
+void SearchOperation::onOperationFinished(bool ok, const QString& text) {
+    // A command that is refused meanwhile reports its failure by the same signal.
+    if (m_stage == Stage::Idle || m_rules.busy() || (m_stage == Stage::Reviving && ok)) {
+        return;
+    }
+    m_stage = Stage::Idle;
+    m_result = ok ? Status(Unit{}) : Error{ErrorCode::Unavailable, text};
+    if (!ok) {
+        cancelQueries();
+    }
+    m_operation.setSearchProgress({});
+    emit finished(ok);
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,100 @@
+#pragma once
+
+#include "replay/reverse/seek_client.h"
+
+namespace stopline::replay {
+
+class CommandTracker;
+class ControlSystem;
+struct Core;
+class CurrentRecording;
+class CutPlanner;
+class PastProcesses;
+class RankFocus;
+class RankTable;
+class RecordSystem;
+class RewindControl;
+class RewindOperation;
+class SessionEvents;
+class StopSystem;
+class StopTrails;
+class TravelCommands;
+class VerbRules;
+
+/// A search of the past and the move to its result, as one operation that can be cancelled and undone. No
+/// rank moves during the search.
+class SearchOperation : public QObject {
+    Q_OBJECT
+  public:
+    SearchOperation(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control,
+                    StopTrails& trails);
+
+    /// Why the past cannot be searched now; empty if it can.
+    [[nodiscard]] QString whyNot() const;
+    /// Calls `work`, which must lead to moveTo() or end(). If the job has ended without checkpoints, it is
+    /// first re-executed up to its last calls. The rank `whole` then runs to its exit, if another one can
+    /// keep the job alive.
+    Status begin(Verb verb, const std::function<void()>& work, std::optional<RankId> whole = {});
+    [[nodiscard]] bool active() const { return m_stage != Stage::Idle; }
+    /// Of the last operation.
+    [[nodiscard]] const Status& result() const { return m_result; }
+
+    /// Wraps a handler so that it is dropped once this search is over.
+    template <typename Handler>
+    auto whileSearching(const Handler& handler) {
+        return [this, serial = m_serial, handler](const auto&... answer) {
+            if (serial == m_serial && m_stage == Stage::Searching) {
+                handler(answer...);
+            }
+        };
+    }
+    void ask(RankId rank, const seek::Query& query, const SeekClient::Handler& handler);
+    /// During a search: takes ranks that have exited to the last line of their program, where gdb can look at
+    /// them. The search then goes on with `work`, or ends there if that is empty.
+    void leaveExit(const QVector<RankId>& ranks, const std::function<void()>& work);
+    /// The other ranks stay where they are. One of these becomes the shown rank.
+    void moveTo(const std::map<RankId, Target>& targets);
+    /// Without a move. An empty `problem` means success.
+    void end(const QString& problem);
+    /// While the text is not empty, the searches and the pauses between them count as one operation.
+    void setSeriesProgress(const QString& text);
+    /// Reports a series as cancelled between two of its searches.
+    void endCancelled();
+
+  signals:
+    void finished(bool ok);
+    /// The user has asked to cancel. A search that is already arriving still succeeds.
+    void cancelling();
+
+  private:
+    enum class Stage { Idle, Surveying, Reviving, Searching, Moving };
+    void revive(const std::function<void()>& work, std::optional<RankId> whole);
+    void moveAndSearch(const std::vector<Target>& to, const std::function<void()>& work);
+    [[nodiscard]] std::vector<Target> presentWith(const std::map<RankId, Target>& targets) const;
+    void search(const std::function<void()>& work);
+    void showProgress(const QString& text);
+    void cancelQueries();
+    void onOperationFinished(bool ok, const QString& text);
+
+    SessionEvents& m_events;
+    const RankTable& m_ranks;
+    RewindControl& m_rewind;
+    const PastProcesses& m_pasts;
+    RankFocus& m_focus;
+    const CurrentRecording& m_recording;
+    const CutPlanner& m_planner;
+    CommandTracker& m_tracker;
+    const VerbRules& m_rules;
+    RewindOperation& m_operation;
+    TravelCommands& m_travel;
+    StopTrails& m_trails;
+    bool m_inHistory = false; ///< the operation has moved ranks before its search
+    bool m_cancelled = false;
+    Stage m_stage = Stage::Idle;
+    Verb m_verb = Verb::ReverseStep;
+    quint64 m_serial = 0;
+    std::function<void()> m_survey; ///< keeps other commands out
+    Status m_result = Unit{};
+};
+
+} // namespace stopline::replay

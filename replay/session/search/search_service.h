@@ -1,0 +1,41 @@
+#pragma once
+
+#include "replay/job/rank_table.h"
+#include "replay/session/api/search_api.h"
+#include "replay/session/search/output_moments.h"
+#include "replay/session/search/reverse_commands.h"
+#include "replay/session/search/search_operation.h"
+
+namespace stopline::replay {
+
+class SearchService final : public SearchApi {
+  public:
+    SearchService(const RankTable& ranks, SearchOperation& search, ReverseCommands& reverse,
+                  OutputMoments& output)
+        : m_ranks(ranks), m_search(search), m_reverse(reverse), m_output(output) {}
+
+    QString whyNotSearch() const override { return m_search.whyNot(); }
+    bool searching() const override { return m_search.active(); }
+    const Status& searchResult() const override { return m_search.result(); }
+    Status revive() override {
+        return m_search.begin(Verb::Replay, [this] { m_search.end({}); });
+    }
+    QString whyNotReverse(Verb verb) const override { return m_reverse.whyNot(verb); }
+    Status reverse(Verb verb) override { return m_reverse.run(verb); }
+    QVector<qint64> findOutput(const QVector<RankId>& ranks, const QString& text) const override {
+        return m_output.find(ranks, text);
+    }
+    Status goToOutput(qint64 line) override { return m_output.goTo(line); }
+    bool hasSeeker(RankId rank) const override { return m_ranks.live(rank) != nullptr; }
+    void askSeeker(RankId rank, const seek::Query& query, const SeekClient::Handler& handler) override {
+        SeekClient::of(*m_ranks.live(rank)).ask(query, handler);
+    }
+
+  private:
+    const RankTable& m_ranks;
+    SearchOperation& m_search;
+    ReverseCommands& m_reverse;
+    OutputMoments& m_output;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,14 @@
+#include "replay/session/search/search_system.h"
+
+namespace stopline::replay {
+
+SearchSystem::SearchSystem(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control)
+    : m_trails(core, record, stops), m_search(core, record, stops, control, m_trails),
+      m_reverse(core, stops, control, m_trails, m_search), m_origin(core, record, stops, m_trails, m_search),
+      m_output(core, m_trails, m_search), m_service(core.ranks, m_search, m_reverse, m_output) {
+    QObject::connect(&stops.assignments, &AssignmentLog::changedLive, &m_trails, &StopTrails::noteAssignment);
+    QObject::connect(&core.job, &JobScope::renewed, &m_origin, &OriginCommands::clear);
+    QObject::connect(&m_origin, &OriginCommands::changed, &core.events, &SessionEvents::originChanged);
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,30 @@
+#pragma once
+
+#include "replay/session/control/control_system.h"
+#include "replay/session/search/origin_commands.h"
+#include "replay/session/search/output_moments.h"
+#include "replay/session/search/reverse_commands.h"
+#include "replay/session/search/search_operation.h"
+#include "replay/session/search/search_service.h"
+#include "replay/session/search/stop_trails.h"
+
+namespace stopline::replay {
+
+/// Searches of the past: reverse execution, the origin of a value, and the statement that printed a line.
+class SearchSystem {
+  public:
+    SearchSystem(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control);
+
+    [[nodiscard]] SearchApi& searchApi() { return m_service; }
+    [[nodiscard]] OriginApi& originApi() { return m_origin; }
+
+  private:
+    StopTrails m_trails;
+    SearchOperation m_search;
+    ReverseCommands m_reverse;
+    OriginCommands m_origin;
+    OutputMoments m_output;
+    SearchService m_service;
+};
+
+} // namespace stopline::replay

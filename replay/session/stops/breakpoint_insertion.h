@@ -1,0 +1,48 @@
+// Turns one user breakpoint into breakpoints of one gdb.
+#pragma once
+
+#include "replay/job/rank_process.h"
+#include "replay/session/api/session_types.h"
+
+namespace stopline::replay {
+
+/// An MPI function, with one bit for each argument that is a peer or a tag.
+struct MpiEntry {
+    QString name;
+    unsigned peers = 0;
+    unsigned tags = 0;
+};
+
+/// The traced functions that an MPI breakpoint selects.
+[[nodiscard]] QVector<MpiEntry> mpiEntries(const BreakpointSpec& spec);
+
+struct WatchedMemory {
+    QString expression; ///< C with a plain address; empty for a local variable, which gdb tracks itself
+    int registers = 0;  ///< debug registers that it takes
+    qint64 bytes = 0;
+    quint64 address = 0;     ///< in the process that has the watchpoint
+    quint64 liveAddress = 0; ///< a heap block can lie elsewhere in a past process
+};
+
+inline constexpr int kDebugRegisters = 4;
+
+struct InsertRequest {
+    int id = 0;
+    BreakpointSpec spec;
+    int frame = -1;       ///< of a watched expression; negative means the program's innermost one
+    WatchedMemory memory; ///< from an earlier process of the rank, if any
+    int freeRegisters = kDebugRegisters;
+    RankProcess* live = nullptr; ///< of a past process
+};
+
+struct Insertion {
+    QVector<int> numbers; ///< gdb's
+    mi::Breakpoint first;
+    WatchedMemory memory;
+};
+
+/// The process must be stopped. A resume that is asked for meanwhile waits for the insertion.
+void insertUserBreakpoint(RankProcess* process, const InsertRequest& request,
+                          const ResultHandler<Insertion>& handler);
+
+} // namespace stopline::replay

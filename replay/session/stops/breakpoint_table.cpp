@@ -1,0 +1,523 @@
+#include "replay/session/stops/breakpoint_table.h"
+
+#include "gdbmi/gdb/gdb_session.h"
+#include "replay/describe/words.h"
+#include "replay/job/countdown.h"
+#include "replay/job/rank_table.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/api/session_events.h"
+#include "replay/session/core/core.h"
+#include "replay/session/core/launch_settings.h"
+#include "replay/session/core/notices.h"
+
+#include <QObject>
+#include <QPointer>
+
+#include <algorithm>
+#include <utility>
+
+namespace stopline::replay {
+
+namespace {
+
+/// A place that gdb does not know yet is no reason to refuse: what is left is one that it cannot read, or the
+/// condition.
+QString refusalRemedy(const QString& error, bool conditional) {
+    if (error.contains(QStringLiteral("symbol table"))) {
+        return QStringLiteral("Compile the program with -g.");
+    }
+    const bool place =
+        error.contains(QStringLiteral("linespec")) || error.contains(QStringLiteral("Junk at end"));
+    return conditional && !place ? QStringLiteral("Check the condition: it is read where the breakpoint is.")
+                                 : QStringLiteral("Check the location: FILE:LINE or a function.");
+}
+
+constexpr std::size_t kLogEntries = 100'000;
+
+void deleteFromGdb(RankProcess* rank, const QVector<int>& numbers, std::function<void()> done) {
+    const Countdown deleted(std::move(done));
+    for (const int number : numbers) {
+        deleted.begin();
+        rank->gdb()->deleteBreakpoint(number, [deleted](const Status&) { deleted(); });
+    }
+    deleted();
+}
+
+} // namespace
+
+const BreakpointTable::Copy& BreakpointTable::BreakpointState::on(RankId rank) const {
+    static const Copy none;
+    const auto copy = job->copies.find(rank);
+    return copy == job->copies.end() ? none : copy->second;
+}
+
+bool BreakpointTable::BreakpointState::isSet() const {
+    return std::any_of(job->copies.begin(), job->copies.end(),
+                       [](const auto& copy) { return !copy.second.numbers.isEmpty(); });
+}
+
+bool BreakpointTable::BreakpointState::wantedOn(RankId rank) const {
+    return shown.enabled && shown.appliesTo(rank) && !spent.contains(rank);
+}
+
+bool BreakpointTable::BreakpointState::stopped(const RankProcess* rank) const {
+    const QVector<int>& numbers = on(rank->rank()).numbers;
+    return std::any_of(numbers.begin(), numbers.end(),
+                       [rank](int number) { return rank->lastStop().breakpoints.contains(number); });
+}
+
+BreakpointTable::BreakpointTable(Core& core)
+    : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_notices(core.notices),
+      m_launch(core.launch), m_scope(core.job), m_job(core.job) {
+    QObject::connect(&core.job, &JobScope::begun, [this] { beginJob(); });
+}
+
+QString BreakpointTable::whyNot(const BreakpointSpec& spec) const {
+    if (spec.location.trimmed().startsWith(u'-')) { // gdb would take it for an option
+        return QObject::tr("a place is FILE:LINE, a function or *ADDRESS.");
+    }
+    if (spec.kind == BreakpointKind::Mpi && mpiEntries(spec).isEmpty()) {
+        return QObject::tr("no traced MPI function has this name and these arguments. Name a function such "
+                           "as MPI_Send, or send, recv or message.");
+    }
+    // How many ranks a launcher's own command line gives is known only when they are there.
+    const bool told =
+        !m_ranks.alive() && m_launch.next().command.isEmpty() && !m_launch.next().program.isEmpty();
+    const int count = told ? m_launch.next().ranks : m_ranks.count();
+    for (const RankId rank : spec.ranks) {
+        if (count > 0 && (rank.value() < 0 || rank.value() >= count)) {
+            return count == 1
+                       ? QObject::tr("there is no rank %1; the job has only rank 0.").arg(rankText(rank))
+                       : QObject::tr("there is no rank %1; the job has %2 ranks, 0 to %3.")
+                             .arg(rankText(rank))
+                             .arg(count)
+                             .arg(count - 1);
+        }
+    }
+    return {};
+}
+
+int BreakpointTable::add(const BreakpointSpec& spec, const std::map<RankId, int>& frames) {
+    if (const QString why = whyNot(spec); !why.isEmpty()) {
+        m_notices.say(Severity::Warning,
+                      QObject::tr("There can be no breakpoint at %1: %2").arg(spec.location, why));
+        return 0;
+    }
+    UserBreakpoint& shown = m_breakpoints.emplace_back(m_scope).shown;
+    static_cast<BreakpointSpec&>(shown) = spec;
+    const int id = shown.id = m_nextBreakpoint++;
+    if (spec.ranks.size() == 1) {
+        shown.onlyRank = spec.ranks.first();
+    }
+    if (!m_rewind.moving()) { // else they are set on arrival
+        for (RankProcess* rank : m_ranks.processes()) {
+            insertWhileStopped(id, rank, frames.contains(rank->rank()) ? frames.at(rank->rank()) : -1);
+        }
+    }
+    emit m_events.breakpointsChanged();
+    return id;
+}
+
+void BreakpointTable::remove(int id) {
+    setEnabled(id, false);
+    auto& all = m_breakpoints;
+    all.erase(
+        std::remove_if(all.begin(), all.end(), [id](const BreakpointState& b) { return b.shown.id == id; }),
+        all.end());
+    emit m_events.breakpointsChanged();
+}
+
+void BreakpointTable::setEnabled(int id, bool enabled) {
+    BreakpointState* state = find(id);
+    if (state == nullptr || state->shown.enabled == enabled) {
+        return;
+    }
+    state->shown.enabled = enabled;
+    auto copies = std::exchange(state->job->copies, {});
+    for (RankProcess* rank : m_rewind.moving() ? std::vector<RankProcess*>() : m_ranks.processes()) {
+        if (enabled) {
+            insertWhileStopped(id, rank);
+        } else if (const QVector<int> numbers = copies[rank->rank()].numbers; !numbers.isEmpty()) {
+            rank->whileStopped(
+                [rank, numbers](const std::function<void()>& done) { deleteFromGdb(rank, numbers, done); });
+        }
+    }
+    emit m_events.breakpointsChanged();
+}
+
+QVector<UserBreakpoint> BreakpointTable::list() const {
+    QVector<UserBreakpoint> all;
+    for (const BreakpointState& state : m_breakpoints) {
+        if (isSpent(state)) {
+            continue;
+        }
+        all.push_back(state.shown);
+        QVector<RankId> ranks;
+        for (const auto& [rank, copy] : state.job->copies) {
+            if (!copy.refused.isEmpty()) {
+                ranks << rank;
+            }
+        }
+        if (!ranks.isEmpty()) {
+            const QString why = state.on(ranks.first()).refused;
+            all.back().refused =
+                !state.isSet() ? why : QStringLiteral("%1 (%2)").arg(why, rankListText(ranks));
+        }
+    }
+    return all;
+}
+
+bool BreakpointTable::settled(int id) const {
+    const auto state = std::find_if(m_breakpoints.begin(), m_breakpoints.end(),
+                                    [id](const BreakpointState& one) { return one.shown.id == id; });
+    if (state == m_breakpoints.end() || !state->shown.enabled || m_rewind.moving()) {
+        return true; // on a journey they are set on arrival
+    }
+    const auto all = m_ranks.processes();
+    return std::all_of(all.begin(), all.end(), [state](const RankProcess* rank) {
+        const bool answered =
+            state->job->copies.contains(rank->rank()) && state->on(rank->rank()).request == 0;
+        // A rank that has not joined gets its breakpoints then, before it goes on.
+        const bool live = rank->attached() && !rank->ended() && rank->view().phase != RankPhase::Failed;
+        return !state->wantedOn(rank->rank()) || !live || answered;
+    });
+}
+
+void BreakpointTable::beginJob() {
+    dropSpent();
+    if (m_rewind.moving()) {
+        return;
+    }
+    for (BreakpointState& state : m_breakpoints) {
+        state.watched.clear();
+        state.hit.clear();
+        state.spent.clear();
+        state.shown.pending = state.shown.pending || state.shown.kind == BreakpointKind::Watch;
+    }
+}
+
+void BreakpointTable::applyTo(RankProcess* rank, std::function<void()> done) {
+    const Countdown one(std::move(done));
+    for (BreakpointState& state : m_breakpoints) {
+        one.begin();
+        insert(state, rank, one);
+    }
+    one();
+}
+
+void BreakpointTable::clearFrom(RankProcess* rank, std::function<void()> done) {
+    const Countdown one(std::move(done));
+    for (BreakpointState& state : m_breakpoints) {
+        if (const auto copy = state.job->copies.extract(rank->rank())) {
+            one.begin();
+            deleteFromGdb(rank, copy.mapped().numbers, one);
+        }
+    }
+    one();
+}
+
+void BreakpointTable::leaveProcess(RankId rank, RankProcess* previous) {
+    if (previous != nullptr && !previous->ended()) {
+        clearFrom(previous, [] {});
+    }
+    for (BreakpointState& state : m_breakpoints) {
+        state.job->copies.erase(rank);
+    }
+}
+
+bool BreakpointTable::holdsAtStart(RankProcess* rank) {
+    const bool refuses =
+        std::any_of(m_breakpoints.begin(), m_breakpoints.end(), [rank](const BreakpointState& state) {
+            return state.shown.enabled && !state.on(rank->rank()).refused.isEmpty();
+        });
+    if (refuses && !m_job->heldAtStart) {
+        m_job->heldAtStart = true;
+        m_notices.say(Severity::Warning,
+                      QStringLiteral("The job is held at its start, as a breakpoint could not be set."),
+                      QStringLiteral("Correct or remove the breakpoint, then Continue."));
+        for (RankProcess* other : m_ranks.processes()) {
+            if (other != rank && other->view().phase == RankPhase::Running) {
+                other->pause(); // let go before this one was asked
+            }
+        }
+    }
+    return m_job->heldAtStart;
+}
+
+void BreakpointTable::warnOfMissingRanks() {
+    for (const BreakpointState& state : m_breakpoints) {
+        if (!state.shown.ranks.isEmpty() && state.shown.ranks.last().value() >= m_ranks.count()) {
+            m_notices.say(Severity::Warning,
+                          QStringLiteral("The breakpoint at %1 is for rank %2; the job has ranks 0 to %3.")
+                              .arg(state.shown.location)
+                              .arg(rankText(state.shown.ranks.last()))
+                              .arg(m_ranks.count() - 1));
+        }
+    }
+}
+
+void BreakpointTable::onConditionFailed(RankProcess* rank, int number, const QString& why) {
+    for (const BreakpointState& state : m_breakpoints) {
+        if (!state.on(rank->rank()).numbers.contains(number)) {
+            continue;
+        }
+        const QString what = QStringLiteral("%1 if %2").arg(state.shown.location, state.shown.condition);
+        if (m_notices.firstTime(QStringLiteral("condition ") + what + why)) {
+            m_notices.say(
+                Severity::Warning,
+                QStringLiteral(
+                    "Rank %1 stops at the breakpoint at %2, as its condition cannot be evaluated: %3")
+                    .arg(rankText(rank->rank()))
+                    .arg(what, why),
+                QStringLiteral("Change the condition, for example to one that first tests what it needs, or "
+                               "remove it."));
+        }
+    }
+}
+
+void BreakpointTable::onStopped(RankProcess* rank) {
+    if (m_rewind.moving()) {
+        return;
+    }
+    const mi::StopEvent& stop = rank->lastStop();
+    bool changed = false;
+    for (BreakpointState& state : m_breakpoints) {
+        UserBreakpoint& shown = state.shown;
+        if (!state.stopped(rank)) {
+            if (shown.kind == BreakpointKind::Watch) {
+                insert(state, rank, [] {});
+            }
+            continue;
+        }
+        const bool outOfScope = stop.cause == mi::StopCause::WatchpointScope;
+        if (outOfScope) {
+            rank->setDetail(QStringLiteral("%1 went out of scope").arg(shown.location));
+        } else if (shown.kind == BreakpointKind::Watch) {
+            rank->setDetail(
+                QStringLiteral("%1 changed from %2 to %3").arg(shown.location, stop.oldValue, stop.newValue));
+        } else if (shown.kind == BreakpointKind::Mpi) {
+            rank->setDetail(stop.frame.function.mid(stop.frame.function.startsWith(u'P') ? 1 : 0));
+        } else if (shown.kind == BreakpointKind::Throw) {
+            rank->setDetail(QStringLiteral("C++ throw"));
+        }
+        changed = true;
+        shown.hits += outOfScope ? 0 : 1;
+        state.hit.insert(rank->rank());
+        if (shown.temporary || outOfScope) {
+            state.spent.insert(rank->rank());
+            deleteFromGdb(rank, state.on(rank->rank()).numbers,
+                          [] {}); // the numbers still identify this stop
+            state.watched.erase(rank->rank());
+        }
+    }
+    if (changed) {
+
+        emit m_events.breakpointsChanged();
+    }
+}
+
+void BreakpointTable::onLogged(RankId rank, int id, const QString& text) {
+    m_job->log.emplace_back(rank, text);
+    if (m_job->log.size() > kLogEntries) {
+        m_job->log.pop_front();
+    }
+    // Shown with the output, but not stored with it: a replay compares the stored output.
+    emit m_events.outputAdded(rank, 1, "log: " + text.toUtf8() + '\n');
+    if (BreakpointState* state = find(id)) {
+        ++state->shown.hits;
+        state->hit.insert(rank);
+        emit m_events.breakpointsChanged();
+    }
+}
+
+void BreakpointTable::onIgnored(RankId rank, int id) {
+    if (BreakpointState* state = find(id)) {
+        ++state->job->ignored[rank];
+    }
+}
+
+std::map<int, int> BreakpointTable::hitCounts() const {
+    std::map<int, int> hits;
+    for (const BreakpointState& state : m_breakpoints) {
+        hits[state.shown.id] = state.shown.hits;
+    }
+    return hits;
+}
+
+void BreakpointTable::setHitCounts(const std::map<int, int>& hits) {
+    dropSpent();
+    for (BreakpointState& state : m_breakpoints) {
+        const auto it = hits.find(state.shown.id);
+        state.shown.hits = it == hits.end() ? 0 : it->second;
+        if (state.shown.hits == 0) {
+            state.hit.clear();
+            state.spent.clear();
+        }
+    }
+    emit m_events.breakpointsChanged();
+}
+
+QString BreakpointTable::conditionHit(RankProcess* rank) const {
+    QString condition;
+    for (const BreakpointState& state : m_breakpoints) {
+        if (state.shown.kind != BreakpointKind::Line || !state.stopped(rank)) {
+            continue;
+        }
+        if (state.shown.condition.isEmpty()) {
+            return {};
+        }
+        condition = state.shown.condition;
+    }
+    return condition;
+}
+
+bool BreakpointTable::skipsHits(const RankProcess* rank) const {
+    return std::ranges::any_of(m_breakpoints, [rank](const BreakpointState& state) {
+        const UserBreakpoint& shown = state.shown;
+        return state.stopped(rank) && shown.kind != BreakpointKind::Mpi &&
+               (shown.ignore > 0 || shown.kind == BreakpointKind::Watch ||
+                (shown.kind == BreakpointKind::Throw && !shown.condition.isEmpty()));
+    });
+}
+
+bool BreakpointTable::allVisitsWereStops(RankProcess* rank) const {
+    return !skipsHits(rank) && std::ranges::any_of(m_breakpoints, [rank](const BreakpointState& state) {
+        const auto since = state.on(rank->rank()).since;
+        return state.stopped(rank) && (!since || *since < rank->view().place.event);
+    });
+}
+
+std::vector<BreakpointTable::Inserted> BreakpointTable::insertedIn(const RankProcess* rank) const {
+    const RankId id = rank->rank();
+    std::vector<Inserted> all;
+    for (const BreakpointState& state : m_breakpoints) {
+        // A watched local waits while the rank is in a function that it has called.
+        const bool waits = state.wantedOn(id) && state.watched.contains(id) && state.watched.at(id).bytes > 0;
+        if (const Copy& copy = state.on(id); waits || !copy.numbers.isEmpty()) {
+            const bool misses = state.shown.ignore > 0 ||
+                                (state.job->late.contains(id) && copy.since >= rank->view().place.event);
+            all.push_back({state.shown, copy.numbers,
+                           state.watched.contains(id) ? state.watched.at(id) : WatchedMemory(),
+                           state.stopped(rank), misses, state.spent.contains(id)});
+        }
+    }
+    return all;
+}
+
+bool BreakpointTable::isSpent(const BreakpointState& state) const {
+    return !state.spent.empty() &&
+           std::ssize(state.spent) ==
+               (state.shown.ranks.isEmpty() ? m_ranks.count() : state.shown.ranks.size());
+}
+
+void BreakpointTable::dropSpent() {
+    std::erase_if(m_breakpoints, [this](const BreakpointState& state) { return isSpent(state); });
+}
+
+BreakpointTable::BreakpointState* BreakpointTable::find(int id) {
+    const auto it = std::find_if(m_breakpoints.begin(), m_breakpoints.end(),
+                                 [id](const BreakpointState& b) { return b.shown.id == id; });
+    return it == m_breakpoints.end() ? nullptr : &*it;
+}
+
+void BreakpointTable::insert(BreakpointState& state, RankProcess* rank, const std::function<void()>& done,
+                             std::optional<int> frame) {
+    const RankId id = rank->rank();
+    if (!state.wantedOn(id) || !state.on(id).numbers.isEmpty() || state.on(id).request != 0) {
+        done();
+        return;
+    }
+    InsertRequest request{state.shown.id, state.shown, frame.value_or(-1), state.watched[id]};
+    request.live = rank->view().past ? m_ranks.live(id) : nullptr;
+    if (m_rewind.state() != RewindControl::State::Idle) {
+        state.job->ignored.erase(id);
+    }
+    request.spec.ignore =
+        state.hit.contains(id) ? 0 : std::max(0, request.spec.ignore - state.job->ignored[id]);
+    for (BreakpointState& other : m_breakpoints) {
+        request.freeRegisters -= other.on(id).numbers.isEmpty() ? 0 : other.watched[id].registers;
+    }
+    const int serial = state.job->copies[id].request = ++m_requests;
+    const bool mayWait = state.shown.kind == BreakpointKind::Watch && !frame;
+    // The process owns its gdb, so it exists whenever gdb answers.
+    insertUserBreakpoint(
+        rank, request,
+        [this, breakpoint = request.id, rank, serial, mayWait, done](const Result<Insertion>& made) {
+            BreakpointState* now = find(breakpoint);
+            if (now == nullptr || now->on(rank->rank()).request != serial) { // withdrawn meanwhile
+                deleteFromGdb(rank, made ? made.value().numbers : QVector<int>(), done);
+                return;
+            }
+            now->job->copies[rank->rank()] = {};
+            if (made) {
+                onInserted(*now, rank, made.value());
+            } else if (!mayWait && made.error().code != ErrorCode::GdbDied &&
+                       made.error().code != ErrorCode::Cancelled) {
+                onRefused(*now, rank, made.error().text);
+            }
+            emit m_events.breakpointsChanged();
+            done();
+        });
+}
+
+void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, const Insertion& made) {
+    UserBreakpoint& shown = state.shown;
+    // The program may have been rebuilt since the last job: the first rank says where it is in this one.
+    const bool first = !state.isSet();
+    Copy& copy = state.job->copies[rank->rank()];
+    copy.numbers = made.numbers;
+    state.watched[rank->rank()] = made.memory;
+    if (!rank->link()->status().atGate) {
+        copy.since = std::max(rank->view().place.event, rank->link()->status().event);
+    }
+    if (made.first.pending) {
+        shown.pending = shown.pending || first;
+        if (m_notices.firstTime(QStringLiteral("pending ") + shown.location)) {
+            m_notices.say(
+                Severity::Warning, QStringLiteral("There is no code at %1 yet.").arg(shown.location),
+                shown.location.contains(u".py:")
+                    ? QStringLiteral("Python lines have no breakpoints. Stop at an MPI call with `catch`, or "
+                                     "use a stopline.")
+                    : QStringLiteral(
+                          "The breakpoint is set when a library that has it is loaded; else check the "
+                          "name and the line, and that the file is compiled with -g."));
+        }
+    } else if (first || shown.pending) {
+        shown.pending = false;
+        shown.file = made.first.fullName.isEmpty() ? made.first.file : made.first.fullName;
+        shown.line = made.first.line;
+    }
+}
+
+void BreakpointTable::onRefused(BreakpointState& state, RankProcess* rank, const QString& why) {
+    const UserBreakpoint& shown = state.shown;
+    state.job->copies[rank->rank()].refused = why;
+    const QString what = shown.condition.isEmpty()
+                             ? shown.location
+                             : QStringLiteral("%1 if %2").arg(shown.location, shown.condition);
+    if (rank->ended() || !m_notices.firstTime(what + why)) {
+        return;
+    }
+    if (shown.kind == BreakpointKind::Watch) {
+        m_notices.say(Severity::Warning, QStringLiteral("Cannot watch %1: %2").arg(what, why));
+    } else {
+        m_notices.say(Severity::Warning,
+                      QStringLiteral("The breakpoint at %1 could not be set: %2").arg(what, why),
+                      refusalRemedy(why, !shown.condition.isEmpty()));
+    }
+}
+
+void BreakpointTable::insertWhileStopped(int id, RankProcess* rank, int frame) {
+    if (rank->view().phase == RankPhase::Running) {
+        find(id)->job->late.insert(rank->rank());
+    }
+    rank->whileStopped([this, id, rank, frame](const std::function<void()>& done) {
+        if (BreakpointState* state = find(id)) {
+            insert(*state, rank, done, frame);
+        } else {
+            done();
+        }
+    });
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,123 @@
+#include "replay/session/stops/cut_planner.h"
+
+#include "replay/describe/signals.h"
+#include "replay/job/rank_table.h"
+#include "replay/rewind/cuts.h"
+#include "replay/session/core/core.h"
+#include "replay/session/record/current_recording.h"
+#include "replay/session/record/execution_store.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/stops/early_exits.h"
+#include "replay/session/stops/rank_targets.h"
+#include "replay/session/stops/rank_views.h"
+
+#include <utility>
+
+namespace stopline::replay {
+
+namespace {
+
+/// Its end was not its own doing, as far as that can be seen of it.
+bool wasKilled(const RankView& view) {
+    return view.phase == RankPhase::Exited && view.exitSignal != 0 && !isOwnFault(view.exitSignal);
+}
+
+} // namespace
+
+CutPlanner::CutPlanner(Core& core, RecordSystem& record, const RankTargets& targets, const RankViews& views,
+                       const EarlyExits& exits)
+    : m_ranks(core.ranks), m_recording(record.recording), m_targets(targets), m_views(views), m_exits(exits),
+      m_executions(record.executions) {}
+
+std::vector<Target> CutPlanner::present() const {
+    std::vector<Target> now(static_cast<std::size_t>(m_ranks.count()));
+    const bool killed = killedFromOutside();
+    for (int i = 0; i < m_ranks.count(); ++i) {
+        const RankView view = m_views.view(RankId(i));
+        Target& target = now[std::size_t(i)];
+        target.place = view.place;
+        target.why = StopWhy::Paused; // one that runs is brought back to be looked at
+        const bool remembered = std::size_t(i) < m_targets.all().size() &&
+                                (view.phase == RankPhase::Stopped || view.phase == RankPhase::Exited) &&
+                                m_targets.all()[std::size_t(i)].place.event == view.place.event;
+        if (remembered) {
+            target = m_targets.all()[std::size_t(i)];
+        }
+        if (killed &&
+            wasKilled(view)) { // nobody kills it there again: it is brought back to where it was then
+            target = {view.place, {}, StopWhy::Paused};
+        }
+        if (m_ranks.alive() && m_ranks.current(RankId(i)) !=
+                                   nullptr) { // one that is yet to be spawned has no start to come back to
+            keepStarted(target);
+        }
+    }
+    const bool alone = m_ranks.inPast() && !m_recording.timeline().isClosed(placesOf(now));
+    for (Target& target : now) {
+        target.alone = alone;
+    }
+    return now;
+}
+
+std::vector<Target> CutPlanner::closed(std::vector<Target> to) const {
+    if (const auto only = m_ranks.alone()) {
+        std::vector<Target> one(to.size());
+        Target& target = one.at(std::size_t(only->value())) = to.at(std::size_t(only->value()));
+        target.alone = false;
+        return one;
+    }
+    if (std::ranges::any_of(to, &Target::alone)) {
+        return to;
+    }
+    return closeTargets(m_recording.timeline(), std::move(to), [this](RankId rank, EventIndex event) {
+        return !m_executions.heldText(rank, event).isEmpty();
+    });
+}
+
+QString CutPlanner::whyNot(const std::vector<Target>& to) const {
+    return m_ranks.alone() ? QString() : whyUnreachable(m_recording.timeline(), placesOf(closed(to)));
+}
+
+std::optional<Cut> CutPlanner::oneCall(Verb verb, RankId rank) const {
+    const Timeline& timeline = m_recording.timeline();
+    if (rank.value() >= timeline.rankCount()) {
+        return std::nullopt;
+    }
+    Cut places = m_views.places();
+    if (const auto only = m_ranks.alone()) {
+        rank = *only;
+        for (int i = 0; verb == Verb::Rollback && i < timeline.rankCount(); ++i) {
+            if (RankId(i) != rank) { // the data log has all that the absent peers ever sent
+                places[std::size_t(i)] = {timeline.lastEvent(RankId(i)), false};
+            }
+        }
+    }
+    const auto line =
+        verb == Verb::Rollback ? timeline.rollback(places, rank) : timeline.forward(places, rank);
+    return line ? std::optional<Cut>(line->cut) : std::nullopt;
+}
+
+Place CutPlanner::placeOf(const Point& point) const {
+    return m_recording.timeline().placeOf(point);
+}
+
+RewindRequest CutPlanner::request(std::vector<Target> to) const {
+    RewindRequest result{m_targets.all(), std::move(to), m_views.allStopped()};
+    result.from.resize(result.to.size());
+    return result;
+}
+
+bool CutPlanner::killedFromOutside() const {
+    bool killed = false;
+    for (int i = 0; i < m_ranks.count(); ++i) {
+        const RankView view = m_views.view(RankId(i));
+        if (view.phase == RankPhase::Exited && !wasKilled(view) &&
+            (view.exitSignal != 0 || view.exitCode > 0)) {
+            return false;
+        }
+        killed = killed || wasKilled(view);
+    }
+    return killed && !m_exits.any();
+}
+
+} // namespace stopline::replay

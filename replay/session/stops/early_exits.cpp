@@ -1,0 +1,87 @@
+#include "replay/session/stops/early_exits.h"
+
+#include "replay/describe/words.h"
+#include "replay/job/rank_table.h"
+#include "replay/session/api/session_types.h"
+#include "replay/session/core/core.h"
+#include "replay/session/core/notices.h"
+#include "replay/session/stops/rank_views.h"
+
+#include <QString>
+#include <QStringList>
+#include <QTimer>
+#include <QVector>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace stopline::replay {
+
+namespace {
+
+constexpr int kTogetherMs = 300; ///< exits within this time are reported together
+
+} // namespace
+
+EarlyExits::EarlyExits(Core& core, const RankViews& views)
+    : m_ranks(core.ranks), m_notices(core.notices), m_views(views), m_job(core.job) {}
+
+bool EarlyExits::bringsDown(const RankProcess* rank) const {
+    if (!stoppedByFailure(rank->view())) {
+        return false;
+    }
+    return rank->view().why != StopWhy::ExitNoFinalize ||
+           std::none_of(m_job->leaving.begin(), m_job->leaving.end(), [&](int number) {
+               const RankProcess* other = m_ranks.current(RankId(number));
+               return other != nullptr && other != rank && !other->stopped();
+           });
+}
+
+void EarlyExits::onLeaving(const RankProcess* rank) {
+    const bool first = m_job->leaving.empty();
+    m_job->leaving.insert(int(rank->rank().value()));
+    if (first && m_ranks.count() > 1) {
+        m_notices.say(
+            Severity::Info,
+            QStringLiteral("Rank %1 %2; the others have been paused.")
+                .arg(rankText(rank->rank()), rank->view().detail),
+            QStringLiteral(
+                "Continue lets it go. mpirun alone would end the job then; here the other ranks stay."));
+    }
+}
+
+void EarlyExits::onLeft(const RankProcess* rank) {
+    if (m_job->leaving.count(int(rank->rank().value())) == 0 || rank->view().exitSignal != 0) {
+        return;
+    }
+    if (m_job->leftNow.empty()) {
+        QTimer::singleShot(kTogetherMs, this, [this] { sayLeft(); });
+    }
+    m_job->leftNow.insert(int(rank->rank().value()));
+}
+
+void EarlyExits::sayLeft() {
+    std::map<int, QVector<RankId>> byCode;
+    for (const int number : std::exchange(m_job->leftNow, {})) {
+        byCode[m_views.view(RankId(number)).exitCode] << RankId(number);
+    }
+    QStringList parts;
+    for (const auto& [code, who] : byCode) {
+        parts << QStringLiteral("%1 exited with code %2").arg(rankListText(who)).arg(code);
+    }
+    if (parts.isEmpty()) {
+        return;
+    }
+    QString text = parts.join(QStringLiteral(", ")) + QStringLiteral(" without MPI_Finalize.");
+    text[0] = text[0].toUpper();
+    const bool others = m_ranks.anyoneLives();
+    m_notices.say(
+        Severity::Warning, text,
+        others ? QStringLiteral("mpirun alone would have ended the job; here the other ranks stay, to be "
+                                "looked at. Who waits for one that "
+                                "has left waits for ever: Kill ends the job, Restart begins it anew.")
+               : QString());
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,50 @@
+#pragma once
+
+#include "replay/job/rank_process.h"
+
+#include <QObject>
+
+#include <set>
+
+namespace stopline::replay {
+
+class BreakpointTable;
+struct Core;
+class Notices;
+class ProgramIo;
+class RankStarter;
+class RankTable;
+class RecordSystem;
+class SessionEvents;
+class SourceLocator;
+class StopHandler;
+class TraceFollower;
+
+/// Routes the signals of rank processes to the parts that handle them. Only a rank's current process is
+/// heard, and only its live process supplies trace and output.
+class RankRouter : public QObject {
+
+  public:
+    RankRouter(Core& core, RecordSystem& record, BreakpointTable& breakpoints, RankStarter& starter,
+               StopHandler& stopHandler);
+
+    void addLive(RankProcess* rank);
+    void onCurrentChanged(RankId rank);
+
+  private:
+    void watch(RankProcess* rank);
+
+    SessionEvents& m_events;
+    const RankTable& m_ranks;
+    Notices& m_notices;
+    SourceLocator& m_sources;
+    ProgramIo& m_io;
+    BreakpointTable& m_breakpoints;
+    TraceFollower& m_follower;
+    RankStarter& m_starter;
+    StopHandler& m_stopHandler;
+
+    std::set<const RankProcess*> m_watched;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,79 @@
+#include "replay/session/stops/rank_starter.h"
+
+#include "replay/job/rank_table.h"
+#include "replay/rewind/rewind_control.h"
+#include "replay/session/core/core.h"
+#include "replay/session/stops/breakpoint_table.h"
+#include "replay/session/stops/command_tracker.h"
+
+#include <QPointer>
+
+namespace stopline::replay {
+
+RankStarter::RankStarter(Core& core, BreakpointTable& breakpoints, CommandTracker& tracker)
+    : m_ranks(core.ranks), m_rewind(core.rewind), m_breakpoints(breakpoints), m_tracker(tracker),
+      m_job(core.job, [this](const JobStart& how) { return std::make_shared<JobState>(m_ranks, how); }) {}
+
+RankStarter::JobState::JobState(const RankTable& ranks, const JobStart& how)
+    : firstToGo([&ranks] { return ranks.firstCount(); }, [&ranks](RankId rank) { return ranks.live(rank); }),
+      forJourney(!how.targets.empty()) {}
+
+void RankStarter::setStopAtStart(bool stop) {
+    m_stopAtStart = stop;
+}
+
+void RankStarter::onAdded(RankProcess* rank) {
+    if (m_rewind.moving()) {
+        m_rewind.active()->add(rank);
+    } else if (m_job->pauseComing) {
+        rank->pause();
+    }
+    m_job->firstToGo.onCome();
+}
+
+void RankStarter::onJoined(RankProcess* rank) {
+    if (m_rewind.moving()) {
+        m_rewind.active()->joined(rank);
+        return;
+    }
+    if (rank->view().past) { // it takes over a command, at its stop function
+        rank->release();
+        rank->letGo();
+        return;
+    }
+    if (m_job->forJourney) { // which was cancelled before this one had come: nobody has asked for a run
+        rank->keep();
+        m_tracker.noteStop();
+        return;
+    }
+    rank->gdb()->loadUserLibraries([](const Status&) {}); // first, so that breakpoints in them bind
+    m_breakpoints.applyTo(rank, [this, guarded = QPointer<RankProcess>(rank)] {
+        if (!guarded || guarded->ended()) {
+            return;
+        }
+        if (guarded->stopped()) {
+            return; // paused meanwhile
+        }
+        // Who asks for a start is to see the beginning of the run; what is spawned in it stops where there
+        // are breakpoints.
+        const bool first = guarded->rank().value() < m_ranks.firstCount();
+        if (!m_breakpoints.holdsAtStart(guarded) && !(m_stopAtStart && first)) {
+            if (first && !m_ranks.alone()) {
+                m_job->firstToGo.add(guarded);
+            } else {
+                guarded->letGo();
+            }
+        } else if (guarded->link()->status().mpiLinked) {
+            guarded->runToMain();
+        } else { // one that loads MPI late has long been in main: it is known from MPI_Init on
+            guarded->look([this, guarded] {
+                if (guarded && !guarded->ended() && !guarded->stopped()) {
+                    guarded->keep();
+                    m_tracker.noteStop();
+                }
+            });
+        }
+    });
+}
+
+} // namespace stopline::replay

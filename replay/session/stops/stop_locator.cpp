@@ -1,0 +1,148 @@
+#include "replay/session/stops/stop_locator.h"
+
+#include "gdbmi/gdb/gdb_session.h"
+#include "replay/describe/words.h"
+#include "replay/job/rank_table.h"
+#include "replay/job/rank_view.h"
+#include "replay/job/user_frames.h"
+#include "replay/session/api/session_types.h"
+#include "replay/session/core/core.h"
+#include "replay/session/core/notices.h"
+#include "replay/session/record/current_recording.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/record/source_locator.h"
+#include "replay/session/stops/python_frames.h"
+#include "replay/timeline/timeline.h"
+
+#include <QPointer>
+#include <QString>
+#include <QVector>
+
+#include <utility>
+
+namespace stopline::replay {
+
+namespace {
+
+SourceLocation locationOf(const mi::Frame& frame) {
+    SourceLocation location;
+    location.file = frame.fullName.isEmpty() ? frame.file : frame.fullName;
+    location.line = frame.line;
+    location.function = frame.function;
+    return location;
+}
+
+} // namespace
+
+StopLocator::StopLocator(Core& core, RecordSystem& record)
+    : m_ranks(core.ranks), m_notices(core.notices), m_recording(record.recording), m_sources(record.sources),
+      m_job(core.job) {}
+
+void StopLocator::locate(RankProcess* rank, const std::function<void()>& located) {
+    m_job->locating.insert(rank->rank().value());
+    findLine(rank, [this, located, guarded = QPointer<RankProcess>(rank)] {
+        if (!guarded || m_ranks.current(guarded->rank()) != guarded) {
+            return;
+        }
+        m_job->locating.erase(guarded->rank().value());
+        if (guarded->stopped()) {
+            warnOfMissingLines(guarded);
+            located();
+        }
+        checkLocated();
+    });
+}
+
+bool StopLocator::settled(const RankProcess* rank) const {
+    return (rank->stopped() && !pending(rank->rank())) || rank->ended() ||
+           rank->view().phase == RankPhase::Failed;
+}
+
+void StopLocator::onceLocated(std::function<void()> then) {
+    m_job->whenLocated = std::move(then);
+    checkLocated();
+}
+
+void StopLocator::forget(RankId rank) {
+    m_job->locating.erase(rank.value());
+    checkLocated();
+}
+
+void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
+    const RankView& view = rank->view();
+    // Where gdb gave a frame with a line the stop is in the user's code; else the trace knows the call's
+    // line.
+    const mi::Frame& frame = rank->lastStop().frame;
+    const bool python = runsPython(*rank->gdb());
+    if (!python && view.why != StopWhy::Stopline && !view.insideMpi && frame.line > 0 &&
+        !isLibraryFrame(frame)) {
+        rank->setLocation(locationOf(frame), 0);
+        done();
+        return;
+    }
+    const Timeline& timeline = m_recording.timeline();
+    const bool known = view.place.event.value() > 0 && view.place.event <= timeline.lastEvent(rank->rank());
+    const bool inLibrary = view.why == StopWhy::Stopline || view.insideMpi || view.why == StopWhy::Abort ||
+                           view.why == StopWhy::MpiError;
+    // An error may come from a call that is not recorded, and the last event may be another thread's.
+    if (!python && known && inLibrary && rank->insideCall() && !timeline.hasThreads(rank->rank())) {
+        const trace::EventDetails& details =
+            timeline.details(rank->rank(), timeline.eventDetails(rank->rank(), view.place.event));
+        const SourceLocation site = m_sources.siteOf(rank->rank(), details.site);
+        if (site.known()) {
+            rank->setLocation(site, -1);
+            done();
+            return;
+        }
+    }
+    rank->setLocation({}, -1);
+    readSourceStack(
+        rank, rank->thread(), 64,
+        [guarded = QPointer<RankProcess>(rank), done = std::move(done)](Result<QVector<mi::Frame>> frames) {
+            if (!guarded) {
+                return;
+            }
+            const mi::Frame* user =
+                frames && guarded->stopped() ? innermostUserFrame(frames.value()) : nullptr;
+            if (user != nullptr) {
+                guarded->setLocation(locationOf(*user), user->level);
+            }
+            done();
+        });
+}
+
+void StopLocator::warnOfMissingLines(RankProcess* rank) {
+    const QString program = m_sources.program(rank->rank());
+    const Timeline& timeline = m_recording.timeline();
+    const Place place = rank->view().place;
+    const bool recorded = place.event.value() > 0 && place.event <= timeline.lastEvent(rank->rank());
+    // Standing where there is no line is no news when the program's own calls have lines (exit handlers, for
+    // one).
+    const SourceLocation site =
+        recorded ? m_sources.siteOf(
+                       rank->rank(),
+                       timeline.details(rank->rank(), timeline.eventDetails(rank->rank(), place.event)).site)
+                 : SourceLocation{};
+    if (!rank->view().location.known() && recorded && !site.known() && m_notices.firstTime(program)) {
+        const bool library = !site.module.isEmpty() && site.module != program.section(u'/', -1);
+        m_notices.say(Severity::Warning,
+                      library ? QStringLiteral("Rank %1 calls MPI from %2, which has no line information.")
+                                    .arg(rankText(rank->rank()))
+                                    .arg(site.module)
+                              : QStringLiteral("%1 has no line information where rank %2 stands.")
+                                    .arg(program)
+                                    .arg(rankText(rank->rank())),
+                      library ? QStringLiteral("Python lines need the interpreter's debug package (Debian: "
+                                               "python3-dbg). A library of your own needs -g.")
+                              : QStringLiteral("Compile it with -g to see source lines and variables; "
+                                               "messages and stoplines work without."));
+    }
+}
+
+void StopLocator::checkLocated() {
+    if (m_job->locating.empty() && m_job->whenLocated) {
+        std::exchange(m_job->whenLocated, nullptr)();
+    }
+}
+
+} // namespace stopline::replay

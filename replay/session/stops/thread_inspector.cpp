@@ -1,0 +1,94 @@
+#include "replay/session/stops/thread_inspector.h"
+
+#include "replay/describe/words.h"
+#include "replay/job/countdown.h"
+#include "replay/job/user_frames.h"
+#include "replay/session/core/core.h"
+#include "replay/session/stops/python_frames.h"
+#include "replay/session/stops/rank_targets.h"
+#include "replay/session/stops/rank_views.h"
+#include "replay/session/stops/variable_inspector.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+constexpr int kMergedDepth = 256;
+
+} // namespace
+
+ThreadInspector::ThreadInspector(Core& core, RankTargets& targets, const RankViews& views,
+                                 VariableInspector& inspector)
+    : m_ranks(core.ranks), m_targets(targets), m_views(views), m_inspector(inspector) {}
+
+void ThreadInspector::collectStacks(const QVector<RankId>& ranks, Threads threads,
+                                    const ResultHandler<QVector<ThreadStack>>& handler) {
+    const auto stacks = std::make_shared<QVector<ThreadStack>>();
+    const Countdown read([stacks, handler] {
+        std::sort(stacks->begin(), stacks->end(), [](const ThreadStack& a, const ThreadStack& b) {
+            return std::pair(a.rank, a.thread) < std::pair(b.rank, b.thread);
+        });
+        handler(*stacks);
+    });
+    for (const RankId rank : ranks) {
+        RankProcess* process = m_ranks.current(rank);
+        if (process == nullptr || !process->stopped()) {
+            stacks->append({rank, 0, {}, stateText(m_views.view(rank))});
+            continue;
+        }
+        const auto unwind = [process, rank, stacks, read](int thread) {
+            read.begin();
+            readSourceStack(process, thread, kMergedDepth,
+                            [rank, thread, stacks, read](const Result<QVector<mi::Frame>>& frames) {
+                                stacks->append({rank, thread, frames ? frames.value() : QVector<mi::Frame>(),
+                                                frames.error().text});
+                                read();
+                            });
+        };
+        if (threads == Threads::Selected) {
+            unwind(process->thread());
+            continue;
+        }
+        read.begin();
+        process->gdb()->threads([rank, stacks, unwind, read](const Result<QVector<mi::Thread>>& listed) {
+            if (listed) {
+                for (const mi::Thread& thread : listed.value()) {
+                    unwind(thread.id);
+                }
+            } else {
+                stacks->append({rank, 0, {}, listed.error().text});
+            }
+            read();
+        });
+    }
+    read();
+}
+
+void ThreadInspector::selectThread(RankId rank, int thread, const ResultHandler<Unit>& handler) {
+    // Undo returns to the place of the thread that stopped, so that place is noted first.
+    m_targets.refresh([this, rank, thread, handler] {
+        RankProcess* process = m_ranks.current(rank);
+        if (process == nullptr || !process->stopped()) {
+            handler(Error{ErrorCode::NotStopped, u"Rank %1 is not stopped."_s.arg(rankText(rank))});
+            return;
+        }
+        readSourceStack(
+            process, thread, kMergedDepth,
+            [this, process, thread, handler](const Result<QVector<mi::Frame>>& frames) {
+                if (!frames) {
+                    handler(frames.error());
+                    return;
+                }
+                const mi::Frame* user = innermostUserFrame(frames.value());
+                const mi::Frame frame = user != nullptr ? *user : frames.value().value(0);
+                m_inspector.selectFrame(process->rank(), std::nullopt);
+                process->setLocation({frame.fullName, frame.line, frame.function, {}}, frame.level);
+                process->selectThread(thread);
+                handler(Unit{});
+            });
+    });
+}
+
+} // namespace stopline::replay

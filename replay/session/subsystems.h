@@ -1,0 +1,52 @@
+#pragma once
+
+#include "replay/session/analysis/analysis_system.h"
+#include "replay/session/api/uses.h"
+#include "replay/session/search/search_system.h"
+
+namespace stopline::replay {
+
+/// The subsystems of a session. Each one calls only those that are declared before it.
+struct Subsystems {
+    Subsystems() = default;
+    Subsystems(const Subsystems&) = delete;
+    Subsystems& operator=(const Subsystems&) = delete;
+    ~Subsystems() { shutDown(); }
+
+    /// Ends all processes. This may still emit events.
+    void shutDown() {
+        core.rewind.reset();
+        jobs.shutDown();
+    }
+
+    Core core;
+    RecordSystem record{core};
+    StopSystem stops{core, record};
+    JobSystem jobs{core, record, stops};
+    ControlSystem control{core, record, stops, jobs};
+    SearchSystem search{core, record, stops, control};
+    AnalysisSystem analysis{core, record, stops, jobs, control};
+
+    Implementations api{.events = core.events,
+                        .notices = core.notices,
+                        .ranks = stops.rankApi,
+                        .groups = core.groups,
+                        .job = jobs.jobApi,
+                        .control = control.controlApi,
+                        .travel = control.travelApi,
+                        .history = record.history,
+                        .breakpoints = stops.breakpoints,
+                        .inspector = stops.inspector,
+                        .threads = stops.threads,
+                        .recording = record.recordingApi,
+                        .stoplines = record.selection,
+                        .messages = analysis.messageApi(),
+                        .executions = jobs.executionApi,
+                        .checkpoints = jobs.checkpoints,
+                        .searches = search.searchApi(),
+                        .origin = search.originApi(),
+                        .races = analysis.raceApi(),
+                        .findings = analysis.findingApi()};
+};
+
+} // namespace stopline::replay
