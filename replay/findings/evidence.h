@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/findings/script_lines.h"
+#include "replay/timeline/deadlock_search.h"
 
 namespace stopline::replay {
 
@@ -9,12 +10,7 @@ struct LoadedRecording;
 
 /// What is known of an execution. The timeline and the races must outlive it and stay unchanged.
 struct Evidence {
-    enum class Activity {
-        Free,    ///< it computes, the debugger holds it, or nothing is known
-        InCall,  ///< inside its last recorded call
-        Stuck,   ///< the same, and it has been seen to stay there while it ran
-        Exiting, ///< it leaves without MPI_Finalize
-    };
+    using Activity = RankActivity;
     struct Rank {
         Activity activity = Activity::Free;
         QByteArray values; ///< its value log, with the results of its own checks

@@ -71,6 +71,16 @@ TEST(WaitCircles, ForItself) {
     EXPECT_EQ(circles(job), Texts({"rank 0 waits in MPI_Recv (x.c:10) for itself: a deadlock"}));
 }
 
+TEST(WaitCircles, AWaitForACancelledReceiveMayReturn) {
+    Job job(2);
+    const auto request = job[0].irecv(1);
+    job[0].cancel(request);
+    job[0].waitCancelled(request);
+    job[0].unfinished();
+    blockedRecv(job, 1, 0);
+    EXPECT_EQ(circles(job), Texts());
+}
+
 TEST(WaitCircles, ACollectiveWithAMemberThatWaits) {
     Job job(3);
     blockedBarrier(job, 0);
