@@ -1,5 +1,5 @@
-# Only the executable links the session: the window's tests replace it with a scripted one.
-stopline_component(stopline_script script QT core USES stopline_words)
+# Everything here uses the interfaces of a session. Only the two main functions construct one.
+stopline_component(stopline_script script QT core USES stopline_inspect)
 stopline_component(stopline_dispatch dispatch QT core USES stopline_script)
 stopline_component(stopline_verbs verbs QT core USES stopline_dispatch)
 stopline_component(stopline_batch batch QT core USES stopline_verbs)
@@ -33,7 +33,7 @@ stopline_component(stopline_source source QT widgets USES stopline_widgets ${QSC
 stopline_component(stopline_panels panels QT widgets USES stopline_widgets stopline_viewer)
 stopline_component(stopline_views views QT widgets USES stopline_widgets)
 stopline_component(stopline_analysis_panels analysis QT widgets USES stopline_widgets stopline_viewer)
-stopline_component(stopline_app window QT widgets USES stopline_analysis_panels stopline_views stopline_panels stopline_source ALONE window_main.cpp)
+stopline_component(stopline_app window QT widgets USES stopline_analysis_panels stopline_views stopline_panels stopline_source PRIVATE stopline_session ALONE window_main.cpp)
 target_include_directories(stopline_source SYSTEM PUBLIC ${QSCINTILLA_INCLUDE_DIR})
 target_sources(stopline_widgets PRIVATE ../resources/stopline.qrc)
 set_target_properties(stopline_widgets PROPERTIES AUTORCC ON)

@@ -12,9 +12,9 @@
 #include "app/window/window_main.h"
 #include "app/window/window_script.h"
 #include "gdbmi/host/host_limits.h"
-#include "replay/session/session_parts.h"
 #include "replay/timeline/background.h"
 #include "app/prompt/prompt.h"
+#include "replay/session/session.h"
 
 #include <QCoreApplication>
 
@@ -48,21 +48,21 @@ int runBatch(const app::CommandLine& line) {
         sink.write(stderr, QStringLiteral("stopline: ") + wrong);
         return app::kScriptWrong;
     }
-    replay::Session session;
-    session.setLaunch(line.launch);
-    session.setStopAtStart(line.stopAtStart);
-    session.setHistoryEvents(line.historyEvents);
-    session.setReplayBy(line.replayBy);
-    session.parts().pasts.setSettings(line.rewind);
-    session.parts().importer.setAlone(line.alone);
-    session.parts().importer.setLauncher(line.replayLauncher);
+    replay::Session owner;
+    const replay::UsesAll session = owner.api();
+    session.job().setLaunch(line.launch);
+    session.job().setStopAtStart(line.stopAtStart);
+    session.job().setHistoryEvents(line.historyEvents);
+    session.job().setReplayBy(line.replayBy);
+    session.job().setRewindSettings(line.rewind);
+    session.job().setReplayOptions(line.alone, line.replayLauncher);
     app::ScriptOptions options;
     options.json = line.json;
     options.verbose = line.verbose;
     options.wait = line.wait;
     options.out = [&sink](const QString& one) { sink.write(stdout, one); };
     options.err = [&sink](const QString& one) { sink.write(stderr, one); };
-    app::quitOnSignals(&session);
+    app::quitOnSignals(session);
     if (prompt) {
         return app::runPrompt(session, allCommands(), line, sink);
     }

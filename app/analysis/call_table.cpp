@@ -38,7 +38,7 @@ QVariant CallTable::data(const QModelIndex& index, int role) const {
 QString CallTable::text(CallRef ref, Column column) const {
     constexpr TimeNs kMicrosecond = 1000;
     constexpr TimeNs kSecond = 1'000'000'000;
-    const Timeline& timeline = m_session->timeline();
+    const Timeline& timeline = m_session.recording().timeline();
     const Call call = timeline.call(ref);
     const trace::EventDetails& begin = timeline.details(ref.rank, call.beginDetails);
     switch (column) {
@@ -55,7 +55,7 @@ QString CallTable::text(CallRef ref, Column column) const {
     case Communicator:
         return commText(timeline, ref.rank, begin.comm);
     case Source:
-        return siteText(*m_session, ref);
+        return siteText(m_session, ref);
     default:
         break;
     }
@@ -78,7 +78,7 @@ QString CallTable::text(CallRef ref, Column column) const {
 
 QString CallTable::messagesText(CallRef ref, Column column) const {
     constexpr qsizetype kMostListed = 4;
-    const Timeline& timeline = m_session->timeline();
+    const Timeline& timeline = m_session.recording().timeline();
     QStringList parts;
     std::uint64_t bytes = 0;
     for (const MessageIndex index : timeline.messagesOf(ref)) {

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QAbstractTableModel>
 
@@ -9,10 +9,11 @@ namespace stopline::app {
 /// One row for each of a list of calls.
 class CallTable : public QAbstractTableModel {
   public:
+    using Access = replay::Uses<replay::RecordingApi>;
+
     enum Column { Start, Duration, Rank, Event, Function, Peer, Tag, Size, Communicator, Source, Columns };
 
-    CallTable(const replay::Session& session, QObject* parent)
-        : QAbstractTableModel(parent), m_session(&session) {}
+    CallTable(Access session, QObject* parent) : QAbstractTableModel(parent), m_session(session) {}
     void setCalls(std::vector<replay::CallRef> calls);
     [[nodiscard]] std::optional<replay::CallRef> callAt(const QModelIndex& index) const;
     /// Invalid if the call is not listed.
@@ -29,7 +30,7 @@ class CallTable : public QAbstractTableModel {
     [[nodiscard]] QString text(replay::CallRef ref, Column column) const;
     [[nodiscard]] QString messagesText(replay::CallRef ref, Column column) const;
 
-    const replay::Session* m_session;
+    Access m_session;
     std::vector<replay::CallRef> m_calls;
 };
 

@@ -9,9 +9,10 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-EventsDock::EventsDock(Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
-    : RangeDock(tr("Events"), u"calls"_s, look, diagram, parent), m_table(new CallTable(session(), this)),
-      m_view(new NoteView(this)), m_oneRank(new QCheckBox(tr("Only the selected call's rank"), this)) {
+EventsDock::EventsDock(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
+    : RangeDock(tr("Events"), u"calls"_s, session, look, diagram, parent), m_session(session),
+      m_table(new CallTable(m_session, this)), m_view(new NoteView(this)),
+      m_oneRank(new QCheckBox(tr("Only the selected call's rank"), this)) {
     setContent(m_oneRank, m_view);
     m_view->setModel(m_table);
     m_view->setNote(tr("No MPI call lies in the range and passes the filter."));
@@ -60,7 +61,7 @@ void EventsDock::turnPageAtEdge() {
 }
 
 void EventsDock::begin() {
-    const Timeline& timeline = session().timeline();
+    const Timeline& timeline = m_session.recording().timeline();
     const RunRange range = diagram().range();
     CallFilter filter = diagram().filter();
     if (m_oneRank->isChecked()) {

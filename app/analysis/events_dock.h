@@ -4,6 +4,7 @@
 #include "app/analysis/range_dock.h"
 #include "app/widgets/note_view.h"
 #include "replay/analysis/call_cursor.h"
+#include "replay/session/api/uses.h"
 
 #include <QCheckBox>
 
@@ -13,7 +14,9 @@ namespace stopline::app {
 /// turns the page when the user scrolls to its edge.
 class EventsDock : public RangeDock {
   public:
-    EventsDock(Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
+    using Access = replay::Uses<replay::RecordingApi>;
+
+    EventsDock(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
 
   protected:
     void begin() override;
@@ -26,6 +29,7 @@ class EventsDock : public RangeDock {
     void showPage();
     [[nodiscard]] RankId chosenRank() const;
 
+    Access m_session;
     CallTable* m_table;
     NoteView* m_view;
     QCheckBox* m_oneRank;

@@ -3,7 +3,6 @@
 #include "app/script/breakpoint_syntax.h"
 #include "app/script/text.h"
 #include "replay/describe/argument_words.h"
-#include "replay/session/session_parts.h"
 
 #include <QAbstractItemView>
 #include <QHBoxLayout>
@@ -14,8 +13,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-FilterBar::FilterBar(Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
-    : QWidget(parent), m_look(look), m_diagram(diagram), m_ranks(new QLineEdit(this)),
+FilterBar::FilterBar(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
+    : QWidget(parent), m_session(session), m_look(look), m_diagram(diagram), m_ranks(new QLineEdit(this)),
       m_tag(new QLineEdit(this)), m_comm(new QComboBox(this)), m_clear(new QToolButton(this)) {
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(4, 0, 4, 0);
@@ -46,8 +45,8 @@ FilterBar::FilterBar(Look* look, viewer::DiagramWidget* diagram, QWidget* parent
     connect(m_clear, &QToolButton::clicked, this, [diagram] { diagram->setFilter({}); });
     connect(diagram, &viewer::DiagramWidget::filterChanged, this, &FilterBar::showFilter);
     for (const auto signal :
-         {&Session::timelineChanged, &Session::timelineReplaced, &Session::focusChanged}) {
-        connect(look->session(), signal, this, &FilterBar::listCommunicators);
+         {&SessionEvents::timelineChanged, &SessionEvents::timelineReplaced, &SessionEvents::focusChanged}) {
+        connect(m_session.events(), signal, this, &FilterBar::listCommunicators);
     }
     showFilter();
 }
@@ -55,10 +54,10 @@ FilterBar::FilterBar(Look* look, viewer::DiagramWidget* diagram, QWidget* parent
 void FilterBar::apply() {
     CallFilter filter;
     if (const QString text = m_ranks->text().trimmed(); !text.isEmpty() && text != u"all") {
-        const auto ranks = parseRanks(text, m_look->session()->parts().groups).value_or(QVector<RankId>());
+        const auto ranks = parseRanks(text, m_session.groups()).value_or(QVector<RankId>());
         filter.ranks.assign(ranks.begin(), ranks.end());
         std::ranges::sort(filter.ranks);
-        if (ranks.isEmpty() || filter.ranks.back().value() >= m_look->session()->rankCount()) {
+        if (ranks.isEmpty() || filter.ranks.back().value() >= m_session.ranks().rankCount()) {
             emit told(tr("The filter is unchanged: the job has no ranks `%1`. Give a list such as 0-3,7, or "
                          "a group.")
                           .arg(text));
@@ -93,7 +92,7 @@ void FilterBar::listCommunicators() {
     if (m_comm->view()->isVisible()) {
         return;
     }
-    const Timeline& timeline = m_look->session()->timeline();
+    const Timeline& timeline = m_session.recording().timeline();
     m_comm->clear();
     m_comm->addItem(tr("all communicators"));
     for (std::uint32_t i = 0; i < kMostListed; ++i) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
+#include "replay/session/api/uses.h"
 #include "viewer/widget/diagram_widget.h"
 
 #include <QComboBox>
@@ -13,7 +14,9 @@ namespace stopline::app {
 class FilterBar : public QWidget {
     Q_OBJECT
   public:
-    FilterBar(Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
+    using Access = replay::Uses<replay::RankApi, replay::RankGroups, replay::RecordingApi>;
+
+    FilterBar(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
 
   signals:
     void told(const QString& text);
@@ -23,6 +26,7 @@ class FilterBar : public QWidget {
     void showFilter();
     void listCommunicators();
 
+    Access m_session;
     Look* m_look;
     viewer::DiagramWidget* m_diagram;
     QLineEdit* m_ranks;

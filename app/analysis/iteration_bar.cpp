@@ -11,8 +11,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-IterationBar::IterationBar(Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
-    : QWidget(parent), m_look(look), m_diagram(diagram), m_number(new QSpinBox(this)),
+IterationBar::IterationBar(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
+    : QWidget(parent), m_session(session), m_look(look), m_diagram(diagram), m_number(new QSpinBox(this)),
       m_loops(new QComboBox(this)), m_first(new QToolButton(this)), m_next(new QToolButton(this)),
       m_finding([this](Deadline deadline) { return find(deadline); }),
       m_comparing([this](Deadline deadline) { return compare(deadline); }) {
@@ -42,15 +42,15 @@ IterationBar::IterationBar(Look* look, viewer::DiagramWidget* diagram, QWidget* 
     connect(m_next, &QToolButton::clicked, this, &IterationBar::showNextDifference);
     connect(diagram, &viewer::DiagramWidget::rangeChanged, this, [this] {
         const auto number = std::uint32_t(m_number->value());
-        const RunRange::Events events = m_diagram->range().events(m_look->session()->timeline(), m_rank);
+        const RunRange::Events events = m_diagram->range().events(m_session.recording().timeline(), m_rank);
         // Without a range, the iterations may belong to a timeline that has just been replaced.
         if (m_diagram->rangeText().isEmpty() ||
             (number > 0 && m_iterations->bounds(number) != std::pair(events.first, events.end))) {
             m_number->setValue(0);
         }
     });
-    connect(look->session(), &Session::timelineChanged, this, &IterationBar::noteGrowth);
-    connect(look->session(), &Session::focusChanged, this, [this] {
+    connect(m_session.events(), &SessionEvents::timelineChanged, this, &IterationBar::noteGrowth);
+    connect(m_session.events(), &SessionEvents::focusChanged, this, [this] {
         if (m_rank != m_look->rank()) {
             restart();
         }
@@ -60,7 +60,7 @@ IterationBar::IterationBar(Look* look, viewer::DiagramWidget* diagram, QWidget* 
         present(nullptr, {});
         restart();
     };
-    connect(look->session(), &Session::timelineReplaced, this, reset);
+    connect(m_session.events(), &SessionEvents::timelineReplaced, this, reset);
     reset();
 }
 
@@ -80,7 +80,7 @@ void IterationBar::noteGrowth() {
 
 bool IterationBar::find(Deadline deadline) {
     if (!m_search) {
-        m_search.emplace(m_look->session()->timeline(), m_rank, m_loop);
+        m_search.emplace(m_session.recording().timeline(), m_rank, m_loop);
         m_grown = false;
         m_searchTime.start();
     }
@@ -108,7 +108,7 @@ void IterationBar::present(std::shared_ptr<const Iterations> iterations, const s
     for (const Loop& loop : loops) {
         m_loops->addItem(tr("of %L1").arg(loop.iterations));
         m_loops->setItemData(m_loops->count() - 1,
-                             u"<p>%1</p>"_s.arg(loopText(*m_look->session(), m_rank, loop).toHtmlEscaped()),
+                             u"<p>%1</p>"_s.arg(loopText(m_session, m_rank, loop).toHtmlEscaped()),
                              Qt::ToolTipRole);
     }
     if (loops.empty()) {
@@ -140,8 +140,7 @@ void IterationBar::jump(std::uint32_t number) {
         difference ? difference->call : CallRef{rank, CallIndex{m_iterations->calls(number).first}}, true);
     const QSignalBlocker quiet(m_number);
     m_number->setValue(int(number));
-    emit told(
-        tr("Rank %1, %2").arg(rankText(rank), iterationText(*m_look->session(), *m_iterations, number)));
+    emit told(tr("Rank %1, %2").arg(rankText(rank), iterationText(m_session, *m_iterations, number)));
 }
 
 void IterationBar::showIteration(RankId rank, std::size_t loop, std::uint32_t number) {
@@ -167,12 +166,12 @@ void IterationBar::findFirstDifference() {
         return;
     }
     std::vector<RankId> ranks;
-    for (int rank = 0; rank < m_look->session()->rankCount(); ++rank) {
+    for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
         if (m_diagram->filter().hasRank(RankId{rank})) {
             ranks.emplace_back(rank);
         }
     }
-    m_differences.emplace(m_look->session()->timeline(), std::move(ranks), m_loop);
+    m_differences.emplace(m_session.recording().timeline(), std::move(ranks), m_loop);
     m_comparing.runNow();
 }
 

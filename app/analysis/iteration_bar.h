@@ -4,6 +4,7 @@
 #include "viewer/widget/diagram_widget.h"
 #ifndef Q_MOC_RUN
 #include "replay/analysis/iteration_search.h"
+#include "replay/session/api/uses.h"
 #include "viewer/widget/idle_task.h"
 #endif
 
@@ -18,7 +19,9 @@ namespace stopline::app {
 class IterationBar : public QWidget {
     Q_OBJECT
   public:
-    IterationBar(Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
+    using Access = replay::Uses<replay::RankApi, replay::RecordingApi>;
+
+    IterationBar(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
 
     /// Shows the rank, and jumps once its iterations are known.
     void showIteration(RankId rank, std::size_t loop, std::uint32_t number);
@@ -40,6 +43,7 @@ class IterationBar : public QWidget {
                  const std::vector<replay::Loop>& loops);
     void jump(std::uint32_t number);
 
+    Access m_session;
     Look* m_look;
     viewer::DiagramWidget* m_diagram;
     QSpinBox* m_number;

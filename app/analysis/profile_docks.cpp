@@ -20,7 +20,7 @@ constexpr int kSiteRole = Qt::UserRole + 1;
 } // namespace
 
 void ProfileDock::begin() {
-    m_profile.emplace(session().timeline(), diagram().range(), diagram().filter());
+    m_profile.emplace(m_session.recording().timeline(), diagram().range(), diagram().filter());
 }
 
 std::optional<double> ProfileDock::advance(Deadline deadline) {
@@ -32,8 +32,9 @@ std::optional<double> ProfileDock::advance(Deadline deadline) {
     return std::nullopt;
 }
 
-MatrixDock::MatrixDock(Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
-    : ProfileDock(tr("Message matrix"), u"matrix"_s, look, diagram, parent), m_view(new MatrixView(this)) {
+MatrixDock::MatrixDock(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
+    : ProfileDock(tr("Message matrix"), u"matrix"_s, session, look, diagram, parent), m_session(session),
+      m_view(new MatrixView(this)) {
     auto* measure = new QComboBox(this);
     measure->addItems({tr("Messages"), tr("Bytes")});
     connect(measure, &QComboBox::currentIndexChanged, this,
@@ -42,11 +43,11 @@ MatrixDock::MatrixDock(Look* look, viewer::DiagramWidget* diagram, QWidget* pare
 }
 
 void MatrixDock::present(const RangeProfile& profile) {
-    m_view->setTraffic(profile.traffic(), session().timeline().rankCount());
+    m_view->setTraffic(profile.traffic(), m_session.recording().timeline().rankCount());
 }
 
-CallSitesDock::CallSitesDock(Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
-    : ProfileDock(tr("Call sites"), u"profile"_s, look, diagram, parent),
+CallSitesDock::CallSitesDock(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent)
+    : ProfileDock(tr("Call sites"), u"profile"_s, session, look, diagram, parent), m_session(session),
       m_rows(new QStandardItemModel(this)), m_view(new NoteView(this)) {
     m_rows->setHorizontalHeaderLabels({tr("Total time"), tr("Of MPI time"), tr("Calls"), tr("Mean"),
                                        tr("Longest"), tr("On rank"), tr("Call"), tr("Source")});
@@ -66,7 +67,7 @@ CallSitesDock::CallSitesDock(Look* look, viewer::DiagramWidget* diagram, QWidget
 
 void CallSitesDock::present(const RangeProfile& profile) {
     clear();
-    m_sites = sitesOf(session(), profile);
+    m_sites = sitesOf(m_session, profile);
     double all = 0;
     for (const SiteTime& site : m_sites) {
         all += double(site.total);

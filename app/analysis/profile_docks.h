@@ -4,6 +4,7 @@
 #include "app/analysis/matrix_view.h"
 #include "app/analysis/range_dock.h"
 #include "app/widgets/note_view.h"
+#include "replay/session/api/uses.h"
 
 #include <QStandardItemModel>
 
@@ -11,7 +12,11 @@ namespace stopline::app {
 
 class ProfileDock : public RangeDock {
   public:
-    using RangeDock::RangeDock;
+    using Access = replay::Uses<replay::RecordingApi>;
+
+    ProfileDock(const QString& title, const QString& name, Access session, Look* look,
+                viewer::DiagramWidget* diagram, QWidget* parent)
+        : RangeDock(title, name, session, look, diagram, parent), m_session(session) {}
 
   protected:
     virtual void present(const replay::RangeProfile& profile) = 0;
@@ -19,31 +24,38 @@ class ProfileDock : public RangeDock {
     std::optional<double> advance(replay::Deadline deadline) override;
 
   private:
+    Access m_session;
     std::optional<replay::RangeProfile> m_profile;
 };
 
 class MatrixDock : public ProfileDock {
   public:
-    MatrixDock(Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
+    using Access = replay::Uses<replay::RecordingApi>;
+
+    MatrixDock(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
 
   protected:
     void present(const replay::RangeProfile& profile) override;
     void clear() override { m_view->setTraffic({}, 0); }
 
   private:
+    Access m_session;
     MatrixView* m_view;
 };
 
 /// A click on a site selects its longest call.
 class CallSitesDock : public ProfileDock {
   public:
-    CallSitesDock(Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
+    using Access = replay::Uses<replay::RecordingApi>;
+
+    CallSitesDock(Access session, Look* look, viewer::DiagramWidget* diagram, QWidget* parent);
 
   protected:
     void present(const replay::RangeProfile& profile) override;
     void clear() override { m_rows->setRowCount(0); }
 
   private:
+    Access m_session;
     QStandardItemModel* m_rows;
     NoteView* m_view;
     std::vector<replay::SiteTime> m_sites;

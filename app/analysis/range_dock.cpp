@@ -12,10 +12,11 @@ constexpr int kGatherGrowthMs = 300;
 
 } // namespace
 
-RangeDock::RangeDock(const QString& title, const QString& name, Look* look, viewer::DiagramWidget* diagram,
-                     QWidget* parent)
-    : QDockWidget(title, parent), m_look(look), m_diagram(diagram), m_caption(new QLabel(this)),
-      m_cancel(new QToolButton(this)), m_task([this](Deadline deadline) { return work(deadline); }) {
+RangeDock::RangeDock(const QString& title, const QString& name, Access session, Look* look,
+                     viewer::DiagramWidget* diagram, QWidget* parent)
+    : QDockWidget(title, parent), m_session(session), m_look(look), m_diagram(diagram),
+      m_caption(new QLabel(this)), m_cancel(new QToolButton(this)),
+      m_task([this](Deadline deadline) { return work(deadline); }) {
     setObjectName(name);
     m_caption->setSizePolicy(QSizePolicy::Ignored, QSizePolicy::Preferred);
     m_cancel->setText(tr("Cancel"));
@@ -32,11 +33,11 @@ RangeDock::RangeDock(const QString& title, const QString& name, Look* look, view
     });
     connect(diagram, &viewer::DiagramWidget::rangeChanged, this, &RangeDock::recompute);
     connect(diagram, &viewer::DiagramWidget::filterChanged, this, &RangeDock::recompute);
-    connect(&session(), &Session::timelineReplaced, this, [this] {
+    connect(m_session.events(), &SessionEvents::timelineReplaced, this, [this] {
         clear();
         recompute();
     });
-    connect(&session(), &Session::timelineChanged, this, [this] {
+    connect(m_session.events(), &SessionEvents::timelineChanged, this, [this] {
         m_outdated = true;
         resume(kGatherGrowthMs);
     });

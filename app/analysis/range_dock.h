@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
+#include "replay/session/api/uses.h"
 #include "viewer/widget/diagram_widget.h"
 #include "viewer/widget/idle_task.h"
 
@@ -13,8 +14,10 @@ namespace stopline::app {
 /// A panel about the diagram's selected range and filter. It computes in slices, and only while on screen.
 class RangeDock : public QDockWidget {
   public:
-    RangeDock(const QString& title, const QString& name, Look* look, viewer::DiagramWidget* diagram,
-              QWidget* parent);
+    using Access = replay::Uses<>;
+
+    RangeDock(const QString& title, const QString& name, Access session, Look* look,
+              viewer::DiagramWidget* diagram, QWidget* parent);
     [[nodiscard]] bool busy() const { return m_task.running(); }
 
   protected:
@@ -29,7 +32,6 @@ class RangeDock : public QDockWidget {
     /// `control` stands beside the caption, and may be null.
     void setContent(QWidget* control, QWidget* content);
     [[nodiscard]] Look& look() const { return *m_look; }
-    [[nodiscard]] replay::Session& session() const { return *m_look->session(); }
     [[nodiscard]] viewer::DiagramWidget& diagram() const { return *m_diagram; }
 
   private:
@@ -37,6 +39,7 @@ class RangeDock : public QDockWidget {
     void resume(int delayMs);
     void showCaption(const QString& state);
 
+    Access m_session;
     Look* m_look;
     viewer::DiagramWidget* m_diagram;
     QLabel* m_caption;

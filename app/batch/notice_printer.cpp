@@ -1,7 +1,6 @@
 #include "app/batch/notice_printer.h"
 
 #include "app/script/text.h"
-#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
@@ -9,10 +8,10 @@ using namespace Qt::StringLiterals;
 using namespace replay;
 
 NoticePrinter::NoticePrinter(const Dispatcher& dispatcher) {
-    const Session* session = &dispatcher.session();
+    const Uses<RankApi> session = dispatcher.session();
     const DispatchOptions& options = dispatcher.options();
-    connect(session, &Session::jobEnded, this, [session, &options](const QString& summary) {
-        if (!session->parts().ranks.retired()) {
+    connect(session.events(), &SessionEvents::jobEnded, this, [session, &options](const QString& summary) {
+        if (!session.ranks().retired()) {
             options.warn(u"job ended: %1"_s.arg(summary));
         } else if (options.interactive) { // a script gets one line, with the launcher's exit code
             options.warn(
@@ -20,14 +19,14 @@ NoticePrinter::NoticePrinter(const Dispatcher& dispatcher) {
                     summary));
         }
     });
-    connect(session, &Session::message, this,
+    connect(session.events(), &SessionEvents::message, this,
             [&options](Severity severity, const QString& text, const QString& remedy) {
                 if (severity != Severity::Info || options.verbose || options.interactive) {
                     options.warn(u"%1: %2%3"_s.arg(severityText(severity), text,
                                                    remedy.isEmpty() ? QString() : u" — "_s + remedy));
                 }
             });
-    connect(session, &Session::departed, this, [&options](const Departure& departure) {
+    connect(session.events(), &SessionEvents::departed, this, [&options](const Departure& departure) {
         const QString where = locationText(departure.where);
         options.warn(u"departure: rank %1 event %2: recorded %3, executed %4%5%6"_s.arg(
             rankText(departure.rank), QString::number(departure.event.value()), departure.recorded,

@@ -1,7 +1,6 @@
 #include "app/batch/script_runner.h"
 
 #include "app/batch/json_lines.h"
-#include "replay/session/session_parts.h"
 
 #include <QEventLoop>
 
@@ -18,7 +17,7 @@ void runToEnd(Invocation& invocation) {
     }
 }
 
-ScriptRunner::ScriptRunner(replay::Session& session, const Registry& registry, ScriptOptions options)
+ScriptRunner::ScriptRunner(replay::UsesAll session, const Registry& registry, ScriptOptions options)
     : m_options(std::move(options)), m_dispatcher(session, registry,
                                                   {.verbose = m_options.verbose,
                                                    .interactive = m_options.interactive,
@@ -46,7 +45,7 @@ bool ScriptRunner::openRecording(const QString& file) {
 }
 
 bool ScriptRunner::openExternal(const replay::ExternalRanks& job) {
-    m_dispatcher.session().parts().external.open(job);
+    m_dispatcher.session().job().openExternal(job);
     std::optional<Error> error = perform(m_dispatcher.line(u"wait"_s, u"stopped"_s), Output::Hidden).error;
     if (error) {
         error->text.prepend(u"the ranks could not be opened: ");
@@ -145,7 +144,7 @@ Reply ScriptRunner::perform(const ScriptLine& line, Output output) {
 
 void ScriptRunner::reportFailure(const ScriptLine& line, const Error& error) {
     m_options.err(u"line %1: %2: %3"_s.arg(line.number).arg(line.text, error.text));
-    if (error.code == ErrorCode::TimedOut && m_dispatcher.session().rankCount() > 0) {
+    if (error.code == ErrorCode::TimedOut && m_dispatcher.session().ranks().rankCount() > 0) {
         const Reply ranks = perform(m_dispatcher.line(u"ranks"_s), Output::Hidden);
         for (const QString& text : ranks.text) {
             m_options.err(text);

@@ -5,6 +5,7 @@
 #include "app/batch/script.h"
 #include "app/dispatch/invocation.h"
 #include "replay/job/external_ranks.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
@@ -26,7 +27,7 @@ void runToEnd(Invocation& invocation);
 /// Performs script lines one after the other, and prints their replies.
 class ScriptRunner : public QObject {
   public:
-    ScriptRunner(replay::Session& session, const Registry& registry, ScriptOptions options);
+    ScriptRunner(replay::UsesAll session, const Registry& registry, ScriptOptions options);
 
     [[nodiscard]] Dispatcher& dispatcher() { return m_dispatcher; }
     [[nodiscard]] Script parse(const QString& text) const;

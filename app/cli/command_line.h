@@ -2,7 +2,7 @@
 // args`.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 #include "app/cli/check_options.h"
 #include "replay/rewind/rewind_settings.h"
 #include "replay/job/external_ranks.h"

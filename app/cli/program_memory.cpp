@@ -2,7 +2,6 @@
 
 #include "app/script/breakpoint_syntax.h"
 #include "replay/inspect/stack_tree.h"
-#include "replay/session/session_parts.h"
 
 #include <QJsonArray>
 #include <QJsonDocument>
@@ -14,9 +13,9 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-ProgramMemory::ProgramMemory(SessionParts& parts, QObject* parent) : QObject(parent), m_parts(parts) {
-    connect(&parts.events, &SessionEvents::breakpointsChanged, this, &ProgramMemory::save);
-    connect(&parts.groups, &RankGroups::changed, this, &ProgramMemory::save);
+ProgramMemory::ProgramMemory(Access session, QObject* parent) : QObject(parent), m_session(session) {
+    connect(session.events(), &SessionEvents::breakpointsChanged, this, &ProgramMemory::save);
+    connect(&session.groups(), &RankGroups::changed, this, &ProgramMemory::save);
 }
 
 int ProgramMemory::setProgram(const QString& path) {
@@ -25,27 +24,27 @@ int ProgramMemory::setProgram(const QString& path) {
         return 0;
     }
     if (!std::exchange(m_key, {}).isEmpty()) {
-        for (const UserBreakpoint& breakpoint : m_parts.breakpoints.list()) {
-            m_parts.breakpoints.remove(breakpoint.id);
+        for (const UserBreakpoint& breakpoint : m_session.breakpoints().list()) {
+            m_session.breakpoints().remove(breakpoint.id);
         }
-        for (const QString& name : m_parts.groups.all().keys()) {
-            m_parts.groups.remove(name);
+        for (const QString& name : m_session.groups().all().keys()) {
+            m_session.groups().remove(name);
         }
     }
     const auto stored =
         QJsonDocument::fromJson(key.isEmpty() ? QByteArray() : QSettings().value(key).toByteArray());
     for (const QString& name : stored[u"groups"].toObject().keys()) {
-        if (const auto ranks = parseRanks(stored[u"groups"][name].toString(), m_parts.groups)) {
-            m_parts.groups.define(name, *ranks);
+        if (const auto ranks = parseRanks(stored[u"groups"][name].toString(), m_session.groups())) {
+            m_session.groups().define(name, *ranks);
         }
     }
     int restored = 0;
     for (const QJsonValue entry : stored[u"breakpoints"].toArray()) {
         const QString command = entry[u"command"].toString();
         const auto spec =
-            parseBreakpoint(command.section(u' ', 0, 0), command.section(u' ', 1), m_parts.groups);
-        if (const int id = spec ? m_parts.breakpoints.add(spec.value()) : 0) {
-            m_parts.breakpoints.setEnabled(id, entry[u"enabled"].toBool());
+            parseBreakpoint(command.section(u' ', 0, 0), command.section(u' ', 1), m_session.groups());
+        if (const int id = spec ? m_session.breakpoints().add(spec.value()) : 0) {
+            m_session.breakpoints().setEnabled(id, entry[u"enabled"].toBool());
             ++restored;
         }
     }
@@ -56,7 +55,7 @@ int ProgramMemory::setProgram(const QString& path) {
 
 QJsonObject ProgramMemory::current() const {
     QJsonArray breakpoints;
-    for (const UserBreakpoint& breakpoint : m_parts.breakpoints.list()) {
+    for (const UserBreakpoint& breakpoint : m_session.breakpoints().list()) {
         if (!breakpoint.temporary &&
             !breakpoint.location.contains(QRegularExpression(u"^\\*.*0x"_s))) { // addresses change
             breakpoints << QJsonObject{{u"command"_s, breakpointCommand(breakpoint)},
@@ -64,7 +63,7 @@ QJsonObject ProgramMemory::current() const {
         }
     }
     QJsonObject groups;
-    for (const auto& [name, ranks] : m_parts.groups.all().asKeyValueRange()) {
+    for (const auto& [name, ranks] : m_session.groups().all().asKeyValueRange()) {
         groups[name] = ranksText(ranks);
     }
     return breakpoints.isEmpty() && groups.isEmpty()

@@ -1,18 +1,17 @@
 #pragma once
 
+#include "replay/session/api/uses.h"
 #include <QJsonObject>
 #include <QObject>
-
-namespace stopline::replay {
-class SessionParts;
-}
 
 namespace stopline::app {
 
 /// Keeps the breakpoints and groups of a program in the settings, for the window and the prompt.
 class ProgramMemory : public QObject {
   public:
-    ProgramMemory(replay::SessionParts& parts, QObject* parent);
+    using Access = replay::Uses<replay::RankGroups, replay::BreakpointApi>;
+
+    ProgramMemory(Access session, QObject* parent);
     /// Replaces those of the previous program. Returns how many breakpoints were restored.
     int setProgram(const QString& path);
 
@@ -20,7 +19,7 @@ class ProgramMemory : public QObject {
     [[nodiscard]] QJsonObject current() const;
     void save();
 
-    replay::SessionParts& m_parts;
+    Access m_session;
     QString m_key; ///< empty while there is no program
     QJsonObject m_saved;
 };

@@ -1,7 +1,6 @@
 #include "app/cli/quit_on_signal.h"
 
-#include "replay/session/session_parts.h"
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QPointer>
 #include <QSocketNotifier>
@@ -28,32 +27,30 @@ void onSignal(int number) {
     }
 }
 
-[[noreturn]] void leave(replay::Session* session, int number) {
-    if (session != nullptr) {
-        session->parts().jobFiles.close();
-    }
+[[noreturn]] void leave(replay::Uses<replay::JobApi> session, int number) {
+    session.job().closeFiles();
     std::fflush(nullptr);
     std::quick_exit(128 + number); // the prompt restores the terminal
 }
 
 } // namespace
 
-void quitOnSignals(replay::Session* session) {
+void quitOnSignals(replay::Uses<replay::RankApi, replay::JobApi, replay::ControlApi> session) {
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, channel.data()) != 0) {
         return; // signals then do what they always do
     }
-    auto* notifier = new QSocketNotifier(channel[1], QSocketNotifier::Read, session);
-    QObject::connect(notifier, &QSocketNotifier::activated, session, [session = QPointer<replay::Session>(session)] {
+    auto* notifier = new QSocketNotifier(channel[1], QSocketNotifier::Read, session.events());
+    QObject::connect(notifier, &QSocketNotifier::activated, notifier, [session] {
         char number = 0;
         if (::read(channel[1], &number, 1) != 1) {
             return;
         }
-        if (session.isNull() || (!session->jobExists() && !session->parts().ranks.retired())) {
+        if (!session.ranks().jobExists() && !session.ranks().retired()) {
             leave(session, number);
         }
-        QObject::connect(session, &replay::Session::jobEnded, session, [session, number] { leave(session, number); });
-        QTimer::singleShot(kPatienceMs, session, [session, number] { leave(session, number); });
-        session->kill();
+        QObject::connect(session.events(), &replay::SessionEvents::jobEnded, [session, number] { leave(session, number); });
+        QTimer::singleShot(kPatienceMs, session.events(), [session, number] { leave(session, number); });
+        session.control().kill();
     });
     for (const int number : {SIGTERM, SIGHUP, SIGINT}) {
         // One that was ignored when the program was started (nohup) stays so.

@@ -38,7 +38,7 @@ void Context::showPanel(const QString& name, const QString& text, const QVector<
 
 Error Context::timedOut() const {
     const QString text = u"not so after %1 s"_s.arg(std::chrono::duration<double>(*limit()).count());
-    const QString operation = session.operation();
+    const QString operation = session.control().operation();
     return timeout(operation.isEmpty() ? text : text + u"; under way: "_s + operation);
 }
 

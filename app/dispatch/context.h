@@ -4,6 +4,7 @@
 #include "app/dispatch/pending.h"
 #include "app/dispatch/rank_lists.h"
 #include "app/dispatch/reply.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
@@ -18,7 +19,7 @@ class Context : public QObject {
     Context(Dispatcher& owner, ScriptLine given);
 
     Dispatcher& dispatcher;
-    replay::Session& session;
+    replay::UsesAll session;
     const ScriptLine line;
     Reply reply;
     Waiter waiter;

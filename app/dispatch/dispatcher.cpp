@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-Dispatcher::Dispatcher(replay::Session& session, Registry registry, DispatchOptions options)
+Dispatcher::Dispatcher(replay::UsesAll session, Registry registry, DispatchOptions options)
     : m_session(session), m_registry(std::move(registry)), m_options(std::move(options)), m_tracker(session) {
 }
 

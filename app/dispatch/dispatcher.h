@@ -2,6 +2,7 @@
 
 #include "app/dispatch/run_tracker.h"
 #include "app/dispatch/script_line.h"
+#include "replay/session/api/uses.h"
 
 #include <typeindex>
 
@@ -27,9 +28,9 @@ struct DispatchOptions {
 /// The session must outlive it, and it must outlive its invocations.
 class Dispatcher {
   public:
-    Dispatcher(replay::Session& session, Registry registry, DispatchOptions options = {});
+    Dispatcher(replay::UsesAll session, Registry registry, DispatchOptions options = {});
 
-    [[nodiscard]] replay::Session& session() const { return m_session; }
+    [[nodiscard]] replay::UsesAll session() const { return m_session; }
     [[nodiscard]] const Registry& registry() const { return m_registry; }
     [[nodiscard]] const DispatchOptions& options() const { return m_options; }
     [[nodiscard]] RunTracker& tracker() { return m_tracker; }
@@ -51,7 +52,7 @@ class Dispatcher {
     }
 
   private:
-    replay::Session& m_session;
+    replay::UsesAll m_session;
     Registry m_registry;
     DispatchOptions m_options;
     RunTracker m_tracker;

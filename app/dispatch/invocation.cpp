@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-using replay::Session;
+using replay::SessionEvents;
 
 namespace {
 
@@ -27,15 +27,16 @@ Invocation::Invocation(Dispatcher& dispatcher, const ScriptLine& line, QObject* 
     connect(&m_context, &Context::published, this, &Invocation::published);
     Waiter& waiter = m_context.waiter;
     waiter.setDriver([this] { advance(); });
-    const Session* session = &m_context.session;
+    const SessionEvents* events = m_context.session.events();
     for (const auto signal :
-         {&Session::ranksChanged, &Session::verbsChanged, &Session::operationChanged, &Session::stopped,
-          &Session::breakpointsChanged, &Session::racesChanged, &Session::timelineChanged}) {
-        waiter.wakeOn(session, signal);
+         {&SessionEvents::ranksChanged, &SessionEvents::verbsChanged, &SessionEvents::operationChanged,
+          &SessionEvents::stopped, &SessionEvents::breakpointsChanged, &SessionEvents::racesChanged,
+          &SessionEvents::timelineChanged}) {
+        waiter.wakeOn(events, signal);
     }
-    waiter.wakeOn(session, &Session::rankChanged);
-    waiter.wakeOn(session, &Session::operationFinished);
-    waiter.wakeOn(session, &Session::jobEnded);
+    waiter.wakeOn(events, &SessionEvents::rankChanged);
+    waiter.wakeOn(events, &SessionEvents::operationFinished);
+    waiter.wakeOn(events, &SessionEvents::jobEnded);
 }
 
 void Invocation::start() {

@@ -1,7 +1,6 @@
 #include "app/dispatch/run_tracker.h"
 
 #include "app/dispatch/rank_lists.h"
-#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
@@ -11,23 +10,23 @@ bool hasEnded(RankPhase phase) {
     return phase == RankPhase::Exited || phase == RankPhase::Failed || phase == RankPhase::Lost;
 }
 
-bool jobIsGone(const Session& session) {
-    return !session.jobExists() && session.parts().ranks.job() == nullptr;
+bool jobIsGone(Uses<RankApi> session) {
+    return !session.ranks().jobExists() && !session.ranks().hasLauncher();
 }
 
-RunTracker::RunTracker(Session& session) : m_session(session) {
-    connect(&session, &Session::rankChanged, this, &RunTracker::noteRank);
-    connect(&session, &Session::ranksChanged, this, &RunTracker::noteAllRanks);
-    connect(&session, &Session::stopped, this, [this] {
+RunTracker::RunTracker(Access session) : m_session(session) {
+    connect(session.events(), &SessionEvents::rankChanged, this, &RunTracker::noteRank);
+    connect(session.events(), &SessionEvents::ranksChanged, this, &RunTracker::noteAllRanks);
+    connect(session.events(), &SessionEvents::stopped, this, [this] {
         m_stayed = m_stayed || !m_resuming.empty();
         m_resuming.clear();
         m_launching = showsPreviousJob();
     });
-    connect(&session, &Session::jobEnded, this, [this] {
+    connect(session.events(), &SessionEvents::jobEnded, this, [this] {
         m_resuming.clear();
         m_launching = showsPreviousJob();
     });
-    connect(&session, &Session::operationFinished, this, [this](bool ok) {
+    connect(session.events(), &SessionEvents::operationFinished, this, [this](bool ok) {
         m_operationInLaunch.reset();
         if (!ok && showsPreviousJob()) { // the launch has been given up
             m_launching = false;
@@ -45,14 +44,14 @@ void RunTracker::clearResume() {
 void RunTracker::expectLaunch() {
     clearResume();
     m_launching = true;
-    m_launchesBefore = m_session.launches();
+    m_launchesBefore = m_session.job().launches();
     m_begun = false;
 }
 
 void RunTracker::expectResume() {
     clearResume();
     for (const RankId rank : focusRanks(m_session)) {
-        if (m_session.rank(rank).phase == RankPhase::Stopped) {
+        if (m_session.ranks().rank(rank).phase == RankPhase::Stopped) {
             m_resuming.insert(rank);
             m_moved << rank;
         }
@@ -60,7 +59,7 @@ void RunTracker::expectResume() {
 }
 
 void RunTracker::expectOperation() {
-    m_operationInLaunch = m_session.launches();
+    m_operationInLaunch = m_session.job().launches();
 }
 
 bool RunTracker::neverBegan() const {
@@ -68,12 +67,12 @@ bool RunTracker::neverBegan() const {
         return false;
     }
     const QVector<RankId> all = allRanks(m_session);
-    const auto ended = [this](RankId rank) { return hasEnded(m_session.rank(rank).phase); };
-    return !m_session.jobExists() || (!all.isEmpty() && std::ranges::all_of(all, ended));
+    const auto ended = [this](RankId rank) { return hasEnded(m_session.ranks().rank(rank).phase); };
+    return !m_session.ranks().jobExists() || (!all.isEmpty() && std::ranges::all_of(all, ended));
 }
 
 bool RunTracker::showsPreviousJob() const {
-    return m_launching && m_session.launches() == m_launchesBefore;
+    return m_launching && m_session.job().launches() == m_launchesBefore;
 }
 
 void RunTracker::noteAllRanks() {
@@ -86,7 +85,7 @@ void RunTracker::noteRank(RankId rank) {
     if (showsPreviousJob()) {
         return;
     }
-    const RankView view = m_session.rank(rank);
+    const RankView view = m_session.ranks().rank(rank);
     const RankPhase phase = view.phase;
     // A rank that a signal ended before it was seen running was taken down with a failed launch.
     m_begun = m_begun || phase == RankPhase::Running || phase == RankPhase::Holding ||

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <set>
 
@@ -8,13 +8,15 @@ namespace stopline::app {
 
 [[nodiscard]] bool hasEnded(replay::RankPhase phase);
 /// With its launcher and its checkpoints.
-[[nodiscard]] bool jobIsGone(const replay::Session& session);
+[[nodiscard]] bool jobIsGone(replay::Uses<replay::RankApi> session);
 
 /// Follows requests that outlive their command. Right after `continue` or `run`, the session still shows the
 /// previous stop or job, and a later `wait` must not take that for the next one.
 class RunTracker : public QObject {
   public:
-    explicit RunTracker(replay::Session& session);
+    using Access = replay::Uses<replay::RankApi, replay::JobApi>;
+
+    explicit RunTracker(Access session);
 
     /// Each of these is called just before the request that it names.
     void expectLaunch();
@@ -39,8 +41,8 @@ class RunTracker : public QObject {
     /// Some of those have not gone on.
     [[nodiscard]] bool someStayed() const { return m_stayed; }
 
-    /// The requested operation has not finished. Session::operation() may not show it yet.
-    [[nodiscard]] bool operationPending() const { return m_operationInLaunch == m_session.launches(); }
+    /// The requested operation has not finished. ControlApi::operation() may not show it yet.
+    [[nodiscard]] bool operationPending() const { return m_operationInLaunch == m_session.job().launches(); }
 
   private:
     void noteRank(RankId rank);
@@ -48,7 +50,7 @@ class RunTracker : public QObject {
     void clearResume();
     [[nodiscard]] bool showsPreviousJob() const;
 
-    replay::Session& m_session;
+    Access m_session;
     bool m_launching = false;
     bool m_launchRequired = false;
     bool m_begun = false; ///< a rank of the last launch has run

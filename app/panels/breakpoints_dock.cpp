@@ -5,7 +5,6 @@
 #include "app/widgets/note_view.h"
 #include "app/script/breakpoint_syntax.h"
 #include "app/script/selected_frame.h"
-#include "replay/session/session_parts.h"
 
 #include <QRegularExpression>
 #include <QAction>
@@ -19,7 +18,7 @@ namespace stopline::app {
 
 using namespace replay;
 
-BreakpointsDock::BreakpointsDock(Session* session, QWidget* parent)
+BreakpointsDock::BreakpointsDock(Access session, QWidget* parent)
     : QDockWidget(tr("Breakpoints"), parent), m_session(session),
       m_model(new BreakpointsModel(session, this)), m_view(new NoteView(this)), m_entry(new QLineEdit(this)) {
     setObjectName(QStringLiteral("breakpoints"));
@@ -58,7 +57,7 @@ BreakpointsDock::BreakpointsDock(Session* session, QWidget* parent)
     remove->setShortcutContext(Qt::WidgetShortcut);
     connect(remove, &QAction::triggered, this, [this] {
         if (const UserBreakpoint* b = m_model->at(m_view->currentIndex().row())) {
-            m_session->removeBreakpoint(b->id);
+            m_session.breakpoints().remove(b->id);
         }
     });
     m_view->addAction(remove);
@@ -91,10 +90,10 @@ void BreakpointsDock::addTyped() {
     const QString verb = text.section(u' ', 0, 0);
     const QString rest = text.section(u' ', 1);
     const bool named = isBreakpointVerb(verb) && !rest.isEmpty() && !rest.startsWith(u"if ");
-    const auto spec = parseBreakpoint(named ? verb : QStringLiteral("break"), named ? rest : text, m_session->parts().groups);
+    const auto spec = parseBreakpoint(named ? verb : QStringLiteral("break"), named ? rest : text, m_session.groups());
     if (!spec) {
-        m_session->parts().notices.say(Severity::Warning, tr("The breakpoint was not added: %1").arg(spec.error().text));
-    } else if (addBreakpointHere(*m_session, spec.value()) != 0) {
+        m_session.notices().say(Severity::Warning, tr("The breakpoint was not added: %1").arg(spec.error().text));
+    } else if (addBreakpointHere(m_session, spec.value()) != 0) {
         m_entry->clear();
     }
 }

@@ -1,7 +1,7 @@
 // List of breakpoints, and a field to add one by function or line.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QDockWidget>
 
@@ -15,7 +15,9 @@ class NoteView;
 class BreakpointsDock : public QDockWidget {
     Q_OBJECT
   public:
-    BreakpointsDock(replay::Session* session, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::RankGroups, replay::BreakpointApi, replay::InspectorApi>;
+
+    BreakpointsDock(Access session, QWidget* parent = nullptr);
     [[nodiscard]] BreakpointsModel* model() const { return m_model; }
 
   /// Puts a command into the entry field, and selects its last upper-case word.
@@ -27,7 +29,7 @@ class BreakpointsDock : public QDockWidget {
   private:
     void addTyped();
 
-    replay::Session* m_session;
+    Access m_session;
     BreakpointsModel* m_model;
     NoteView* m_view;
     QLineEdit* m_entry;

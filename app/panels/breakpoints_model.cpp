@@ -14,14 +14,14 @@ namespace stopline::app {
 
 using namespace replay;
 
-BreakpointsModel::BreakpointsModel(Session* session, QObject* parent)
+BreakpointsModel::BreakpointsModel(Access session, QObject* parent)
     : QAbstractTableModel(parent), m_session(session) {
-    connect(session, &Session::breakpointsChanged, this, &BreakpointsModel::reload);
+    connect(session.events(), &SessionEvents::breakpointsChanged, this, &BreakpointsModel::reload);
     reload();
 }
 
 void BreakpointsModel::reload() {
-    const QVector<UserBreakpoint> fresh = m_session->breakpoints();
+    const QVector<UserBreakpoint> fresh = m_session.breakpoints().list();
     const bool sameRows =
         fresh.size() == m_rows.size() &&
         std::equal(fresh.begin(), fresh.end(), m_rows.begin(),
@@ -137,7 +137,7 @@ bool BreakpointsModel::setData(const QModelIndex& index, const QVariant& value, 
     if (b == nullptr || role != Qt::CheckStateRole || index.column() != Location) {
         return false;
     }
-    m_session->setBreakpointEnabled(b->id, value.toInt() == Qt::Checked);
+    m_session.breakpoints().setEnabled(b->id, value.toInt() == Qt::Checked);
     return true;
 }
 

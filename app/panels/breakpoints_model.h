@@ -1,7 +1,7 @@
 // The breakpoints of a session as a table.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QAbstractTableModel>
 
@@ -11,8 +11,10 @@ namespace stopline::app {
 class BreakpointsModel : public QAbstractTableModel {
     Q_OBJECT
   public:
+    using Access = replay::Uses<replay::BreakpointApi>;
+
     enum Column { Location, Condition, Ranks, Hits, ColumnCount };
-    explicit BreakpointsModel(replay::Session* session, QObject* parent = nullptr);
+    explicit BreakpointsModel(Access session, QObject* parent = nullptr);
 
     [[nodiscard]] const replay::UserBreakpoint* at(int row) const;
 
@@ -26,7 +28,7 @@ class BreakpointsModel : public QAbstractTableModel {
   private:
     void reload();
 
-    replay::Session* m_session;
+    Access m_session;
     QVector<replay::UserBreakpoint> m_rows;
 };
 

@@ -40,14 +40,14 @@ class Table {
     QString m_html;
 };
 
-QString link(const Session& session, CallRef call) {
+QString link(Uses<RecordingApi> session, CallRef call) {
     return QStringLiteral("<a href='call:%1:%2'>%3</a>")
         .arg(rankText(call.rank))
         .arg(call.call.value())
         .arg(callPlaceText(session, call).toHtmlEscaped());
 }
 
-QString messageHtml(const Session& session, const Message& message, CallRef self, bool dark) {
+QString messageHtml(Uses<RecordingApi, MessageApi> session, const Message& message, CallRef self, bool dark) {
     QStringList parts;
     const bool open = message.state != MessageState::Matched && message.state != MessageState::Cancelled &&
                       message.state != MessageState::Early;
@@ -79,12 +79,12 @@ QString messageHtml(const Session& session, const Message& message, CallRef self
 }
 
 /// What the races of this call could have had, and the races that this send could have come to.
-QString racesHtml(const Session& session, CallRef self, bool dark) {
+QString racesHtml(Uses<RecordingApi, RaceApi> session, CallRef self, bool dark) {
     constexpr std::size_t kMost = 8;
     QStringList parts;
-    for (const Race& race : session.races().racesOf(self)) {
+    for (const Race& race : session.races().analysis().racesOf(self)) {
         QStringList others;
-        const std::vector<Alternative> all = session.races().alternatives(race);
+        const std::vector<Alternative> all = session.races().analysis().alternatives(race);
         for (std::size_t i = 0; i < std::min(all.size(), kMost); ++i) {
             others << link(session, all[i].send);
         }
@@ -99,7 +99,7 @@ QString racesHtml(const Session& session, CallRef self, bool dark) {
     return parts.join(QStringLiteral("<br>"));
 }
 
-QString collectiveHtml(const Session& session, const Collective& collective, CallRef self, bool dark) {
+QString collectiveHtml(Uses<RecordingApi> session, const Collective& collective, CallRef self, bool dark) {
     QVector<int> arrived;
     QVector<int> missing;
     for (std::size_t i = 0; i < collective.members.size(); ++i) {
@@ -132,9 +132,9 @@ QString collectiveHtml(const Session& session, const Collective& collective, Cal
 }
 
 /// What a Wait that hangs waits for, request by request: those first of which the other half is missing.
-void awaitedRows(const Session& session, CallRef ref, bool dark, Table& table) {
+void awaitedRows(Uses<RecordingApi, MessageApi> session, CallRef ref, bool dark, Table& table) {
     constexpr int kMost = 12;
-    const Timeline& timeline = session.timeline();
+    const Timeline& timeline = session.recording().timeline();
     const auto awaited = timeline.awaited(ref);
     if (awaited.empty()) {
         return;
@@ -175,7 +175,7 @@ void awaitedRows(const Session& session, CallRef ref, bool dark, Table& table) {
 }
 
 /// When the data that a one-sided call moves are where.
-void addTransfer(Table& table, const Session& session, const Transfer& transfer) {
+void addTransfer(Table& table, Uses<RecordingApi> session, const Transfer& transfer) {
     const auto row = [&](const QString& name, const MaybeCall& call) {
         if (call) {
             table.row(name, link(session, *call));
@@ -203,8 +203,8 @@ std::optional<CallRef> callOfLink(const QString& text) {
     return okRank && okCall ? std::optional(call) : std::nullopt;
 }
 
-QString callDetailsHtml(const Session& session, CallRef ref, const QPalette& palette) {
-    const Timeline& timeline = session.timeline();
+QString callDetailsHtml(Uses<RecordingApi, MessageApi, RaceApi> session, CallRef ref, const QPalette& palette) {
+    const Timeline& timeline = session.recording().timeline();
     if (!hasCall(timeline, ref)) {
         return {};
     }
@@ -223,7 +223,7 @@ QString callDetailsHtml(const Session& session, CallRef ref, const QPalette& pal
                     : QStringLiteral("%1, <b style='color:%2'>not finished</b>")
                           .arg(call.begin.value())
                           .arg(accent(Accent::Orange, dark).name()));
-    const SourceLocation where = session.sourceOf(ref);
+    const SourceLocation where = session.recording().sourceOf(ref);
     if (where.known()) {
         table.row(QStringLiteral("line"),
                   QStringLiteral("<a href='source'>%1</a> %2")

@@ -1,7 +1,7 @@
 // All that the recording knows of one call, as rich text with links.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QPalette>
 #include <QString>
@@ -9,7 +9,7 @@
 namespace stopline::app {
 
 /// Links: "call:RANK:INDEX" selects another call, "source" shows the line. Empty when there is no such call.
-[[nodiscard]] QString callDetailsHtml(const replay::Session& session, replay::CallRef call,
+[[nodiscard]] QString callDetailsHtml(replay::Uses<replay::RecordingApi, replay::MessageApi, replay::RaceApi> session, replay::CallRef call,
                                       const QPalette& palette);
 /// The call of a "call:RANK:INDEX" link.
 [[nodiscard]] std::optional<replay::CallRef> callOfLink(const QString& link);

@@ -10,8 +10,8 @@
 
 namespace stopline::app {
 
-CallDock::CallDock(Look* look, QWidget* parent)
-    : QDockWidget(tr("Call"), parent), m_look(look), m_view(new QTextBrowser(this)) {
+CallDock::CallDock(Access session, Look* look, QWidget* parent)
+    : QDockWidget(tr("Call"), parent), m_session(session), m_look(look), m_view(new QTextBrowser(this)) {
     setObjectName(QStringLiteral("call"));
     m_view->setFrameShape(QFrame::NoFrame);
     m_view->setOpenLinks(false);
@@ -22,7 +22,7 @@ CallDock::CallDock(Look* look, QWidget* parent)
     layout->setContentsMargins(0, 0, 0, 0);
     layout->setSpacing(0);
     layout->addWidget(m_view, 1);
-    layout->addWidget(new PayloadPreview(look, widget()));
+    layout->addWidget(new PayloadPreview(session, look, widget()));
     connect(m_view, &QTextBrowser::anchorClicked, this, [this](const QUrl& url) {
         if (const auto call = callOfLink(url.toString())) {
             m_look->selectCall(*call, true);
@@ -32,12 +32,12 @@ CallDock::CallDock(Look* look, QWidget* parent)
         }
     });
     connect(look, &Look::callChanged, this, &CallDock::reload);
-    connect(look->session(), &replay::Session::timelineChanged, this, &CallDock::reload);
+    connect(m_session.events(), &replay::SessionEvents::timelineChanged, this, &CallDock::reload);
 }
 
 void CallDock::reload() {
     const auto call = m_look->call();
-    const QString html = call ? callDetailsHtml(*m_look->session(), *call, palette()) : QString();
+    const QString html = call ? callDetailsHtml(m_session, *call, palette()) : QString();
     if (html.isEmpty()) {
         m_view->clear();
     } else if (html != m_view->property("shown").toString()) {

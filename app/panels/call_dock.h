@@ -2,6 +2,7 @@
 #pragma once
 
 #include <QDockWidget>
+#include "replay/session/api/uses.h"
 
 class QTextBrowser;
 
@@ -12,7 +13,9 @@ class Look;
 class CallDock : public QDockWidget {
     Q_OBJECT
   public:
-    CallDock(Look* look, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::RankApi, replay::RecordingApi, replay::MessageApi, replay::SearchApi, replay::RaceApi>;
+
+    CallDock(Access session, Look* look, QWidget* parent = nullptr);
     [[nodiscard]] QString text() const; ///< without markup
 
   signals:
@@ -24,6 +27,7 @@ class CallDock : public QDockWidget {
   private:
     void reload();
 
+    Access m_session;
     Look* m_look;
     QTextBrowser* m_view;
 };

@@ -5,7 +5,6 @@
 #include "app/widgets/actions.h"
 #include "app/widgets/look.h"
 #include "app/script/text.h"
-#include "replay/session/session_parts.h"
 
 #include <QEvent>
 #include <QLabel>
@@ -49,8 +48,8 @@ viewer::StopMark markOf(StopWhy why) {
 
 } // namespace
 
-DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
-    : QWidget(parent), m_look(look), m_session(look->session()), m_actions(actions),
+DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* parent)
+    : QWidget(parent), m_look(look), m_session(session), m_actions(actions),
       m_diagram(new viewer::DiagramWidget(this)), m_bar(new QToolBar(this)) {
     auto* layout = new QVBoxLayout(this);
     layout->setContentsMargins(0, 0, 0, 0);
@@ -59,15 +58,15 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
     layout->addWidget(m_diagram, 1);
     buildToolBar();
     followTimeline();
-    showOriginOn(m_diagram, m_session->parts());
+    showOriginOn(m_diagram, m_session);
 
     connect(m_diagram, &viewer::DiagramWidget::selectionChanged, this,
             [this](const std::optional<CallRef>& call) { m_look->selectCall(call, call.has_value()); });
     connect(m_diagram, &viewer::DiagramWidget::pointPicked, this,
-            [this](const Point& point) { m_session->setPoint(point); });
+            [this](const Point& point) { m_session.stoplines().setPoint(point); });
     connect(m_diagram, &viewer::DiagramWidget::frontierRequested, this, [this](bool future) {
         // The key shows a frontier and chooses it for the stopline; only the button hides it again.
-        if (!m_session->point()) {
+        if (!m_session.stoplines().point()) {
             setPoint(false);
         }
         (future ? m_actions->futureFrontier : m_actions->pastFrontier)->setChecked(true);
@@ -77,19 +76,19 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
     });
     connect(m_diagram, &viewer::DiagramWidget::stoplineRequested, this, [this] {
         // There the point is meant, which its menu has just set; F4 means the selected call.
-        if (m_session->point()) {
-            m_session->setStopline(m_chosen);
+        if (m_session.stoplines().point()) {
+            m_session.stoplines().setStopline(m_chosen);
         } else {
             setStopline();
         }
     });
-    m_diagram->setSiteText([this](const CallRef& call) { return locationText(m_session->sourceOf(call)); });
+    m_diagram->setSiteText([this](const CallRef& call) { return locationText(m_session.recording().sourceOf(call)); });
     connect(m_diagram, &viewer::DiagramWidget::goRequested, this,
-            [this] { perform(Verb::Go, &Session::go); });
+            [this] { perform(Verb::Go, &TravelApi::go); });
     connect(m_diagram, &viewer::DiagramWidget::undoRequested, this,
-            [this] { perform(Verb::Undo, &Session::undo); });
+            [this] { perform(Verb::Undo, &TravelApi::undo); });
     connect(m_diagram, &viewer::DiagramWidget::rollbackRequested, this,
-            [this] { perform(Verb::Rollback, &Session::rollback); });
+            [this] { perform(Verb::Rollback, &TravelApi::rollback); });
     connect(m_diagram, &viewer::DiagramWidget::sourceRequested, this,
             [this](const CallRef& call) { m_look->selectCall(call, true); });
     connect(m_diagram, &viewer::DiagramWidget::focusRequested, this,
@@ -106,12 +105,12 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
         m_actions->setSelectionAvailable(m_look->call().has_value());
     });
     // Another execution: places on the axis of the one before mean nothing.
-    connect(m_session, &Session::executionsChanged, m_diagram, &viewer::DiagramWidget::fitWork);
-    connect(m_session, &Session::racesChanged, this, &DiagramPane::updateRaces);
+    connect(m_session.events(), &SessionEvents::executionsChanged, m_diagram, &viewer::DiagramWidget::fitWork);
+    connect(m_session.events(), &SessionEvents::racesChanged, this, &DiagramPane::updateRaces);
     m_diagram->setAlternatives([this](const CallRef& call) {
         std::vector<CallRef> sends;
-        for (const Race& race : m_session->races().racesOf(call)) {
-            for (const Alternative& one : m_session->races().alternatives(race)) {
+        for (const Race& race : m_session.races().analysis().racesOf(call)) {
+            for (const Alternative& one : m_session.races().analysis().alternatives(race)) {
                 sends.push_back(one.send);
             }
         }
@@ -119,29 +118,29 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
     });
     connect(m_diagram, &viewer::DiagramWidget::otherMessageRequested, this, [this](const CallRef& call, const CallRef& send) {
         emit m_actions->commandGiven(Verb::Replay);
-        m_session->takeInstead(call, send);
+        m_session.races().takeInstead(call, send);
     });
-    connect(m_session, &Session::timelineChanged, m_diagram, &viewer::DiagramWidget::timelineChanged);
-    connect(m_session, &Session::stoplineChanged, this, &DiagramPane::updateLines);
-    connect(m_session, &Session::ranksChanged, this, &DiagramPane::scheduleRows);
-    connect(m_session, &Session::rankChanged, this, &DiagramPane::scheduleRows);
-    connect(&m_session->parts().checkpoints, &CheckpointKeeper::changed, this, &DiagramPane::scheduleRows);
-    connect(m_session, &Session::stopped, this, &DiagramPane::updateStops);
-    connect(m_session, &Session::stopped, this, [this] {
-        if (m_session->jobExists() && !m_diagram->viewChosen()) {
+    connect(m_session.events(), &SessionEvents::timelineChanged, m_diagram, &viewer::DiagramWidget::timelineChanged);
+    connect(m_session.events(), &SessionEvents::stoplineChanged, this, &DiagramPane::updateLines);
+    connect(m_session.events(), &SessionEvents::ranksChanged, this, &DiagramPane::scheduleRows);
+    connect(m_session.events(), &SessionEvents::rankChanged, this, &DiagramPane::scheduleRows);
+    connect(m_session.events(), &SessionEvents::checkpointsChanged, this, &DiagramPane::scheduleRows);
+    connect(m_session.events(), &SessionEvents::stopped, this, &DiagramPane::updateStops);
+    connect(m_session.events(), &SessionEvents::stopped, this, [this] {
+        if (m_session.ranks().jobExists() && !m_diagram->viewChosen()) {
             m_diagram->fitRecent();
         }
     });
-    connect(m_session, &Session::jobEnded, this, [this] {
+    connect(m_session.events(), &SessionEvents::jobEnded, this, [this] {
         if (!m_diagram->viewChosen()) {
             m_diagram->fitWork();
         }
     });
-    connect(m_session, &Session::historyChanged, this, &DiagramPane::updateStops);
-    connect(m_session, &Session::operationFinished, this, &DiagramPane::updateStops);
-    connect(m_session, &Session::focusChanged, this,
-            [this] { m_diagram->setFocusRank(m_session->shownRank()); });
-    m_diagram->setTimeline(&m_session->timeline());
+    connect(m_session.events(), &SessionEvents::historyChanged, this, &DiagramPane::updateStops);
+    connect(m_session.events(), &SessionEvents::operationFinished, this, &DiagramPane::updateStops);
+    connect(m_session.events(), &SessionEvents::focusChanged, this,
+            [this] { m_diagram->setFocusRank(m_session.ranks().shownRank()); });
+    m_diagram->setTimeline(&m_session.recording().timeline());
     updateRows();
     updateLines();
 }
@@ -149,19 +148,19 @@ DiagramPane::DiagramPane(Look* look, Actions* actions, QWidget* parent)
 /// The session may emit other signals between freeing a timeline and timelineReplaced(). These connections come first,
 /// so that no later one makes the diagram read the old timeline.
 void DiagramPane::followTimeline() {
-    const auto take = [this] { m_diagram->setTimeline(&m_session->timeline()); };
+    const auto take = [this] { m_diagram->setTimeline(&m_session.recording().timeline()); };
     const auto check = [this, take] {
-        if (m_diagram->timeline() != &m_session->timeline()) {
+        if (m_diagram->timeline() != &m_session.recording().timeline()) {
             take();
         }
     };
-    connect(m_session, &Session::timelineReplaced, this, take);
-    for (const auto signal : {&Session::executionsChanged, &Session::racesChanged, &Session::focusChanged, &Session::stoplineChanged,
-                              &Session::historyChanged, &Session::stopped, &Session::timelineChanged}) {
-        connect(m_session, signal, this, check);
+    connect(m_session.events(), &SessionEvents::timelineReplaced, this, take);
+    for (const auto signal : {&SessionEvents::executionsChanged, &SessionEvents::racesChanged, &SessionEvents::focusChanged, &SessionEvents::stoplineChanged,
+                              &SessionEvents::historyChanged, &SessionEvents::stopped, &SessionEvents::timelineChanged}) {
+        connect(m_session.events(), signal, this, check);
     }
-    connect(m_session, &Session::operationFinished, this, check);
-    connect(m_session, &Session::jobEnded, this, check);
+    connect(m_session.events(), &SessionEvents::operationFinished, this, check);
+    connect(m_session.events(), &SessionEvents::jobEnded, this, check);
     connect(m_look, &Look::callChanged, this, check);
 }
 
@@ -234,11 +233,11 @@ void DiagramPane::buildToolBar() {
     m_actions->futureFrontier->setChecked(true);
 }
 
-void DiagramPane::perform(Verb verb, void (Session::*method)()) {
-    const QString why = m_session->whyNot(verb);
+void DiagramPane::perform(Verb verb, void (TravelApi::*method)()) {
+    const QString why = m_session.control().whyNot(verb);
     if (why.isEmpty()) {
         emit m_actions->commandGiven(verb);
-        (m_session->*method)();
+        (m_session.travel().*method)();
     } else {
         emit hovered(tr("%1: not now. %2").arg(verbName(verb), why));
     }
@@ -246,19 +245,19 @@ void DiagramPane::perform(Verb verb, void (Session::*method)()) {
 
 void DiagramPane::setPoint(bool after) {
     const auto call = m_look->call();
-    if (!call || !hasCall(m_session->timeline(), *call)) {
+    if (!call || !hasCall(m_session.recording().timeline(), *call)) {
         emit hovered(tr("Select a call first."));
         return;
     }
-    if (after && m_session->timeline().call(*call).end.value() == 0) {
+    if (after && m_session.recording().timeline().call(*call).end.value() == 0) {
         emit hovered(tr("The call has not ended: there is no place after it yet."));
         return;
     }
-    m_session->setPoint(Point{*call, after});
+    m_session.stoplines().setPoint(Point{*call, after});
 }
 
 void DiagramPane::chooseFrontier(Frontier which, bool shown) {
-    if (!m_session->point() && m_look->call()) {
+    if (!m_session.stoplines().point() && m_look->call()) {
         setPoint(false);
     }
     const bool otherShown = which == Frontier::Past ? m_actions->futureFrontier->isChecked()
@@ -272,15 +271,15 @@ void DiagramPane::chooseFrontier(Frontier which, bool shown) {
 /// The selected call wins over a point set earlier: that is what the user looks at.
 void DiagramPane::setStopline() {
     const auto call = m_look->call();
-    const auto point = m_session->point();
+    const auto point = m_session.stoplines().point();
     if (call && (!point || point->call != *call)) {
         setPoint(false);
     }
-    if (!m_session->point()) {
+    if (!m_session.stoplines().point()) {
         emit hovered(tr("Select a call first: the stopline goes through it."));
         return;
     }
-    m_session->setStopline(m_chosen);
+    m_session.stoplines().setStopline(m_chosen);
 }
 
 void DiagramPane::preview(const std::optional<Cut>& places) {
@@ -293,23 +292,23 @@ bool DiagramPane::eventFilter(QObject* watched, QEvent* event) {
         const QAction* action = button != nullptr ? button->defaultAction() : nullptr;
         const bool enter = event->type() == QEvent::Enter;
         if (action == m_actions->undo) {
-            preview(enter ? m_session->undoTarget() : std::nullopt);
+            preview(enter ? m_session.travel().undoTarget() : std::nullopt);
         } else if (action == m_actions->rollback) {
-            preview(enter ? m_session->rollbackTarget() : std::nullopt);
+            preview(enter ? m_session.travel().rollbackTarget() : std::nullopt);
         }
     }
     return QWidget::eventFilter(watched, event);
 }
 
 void DiagramPane::updateLines() {
-    m_diagram->setPoint(m_session->point());
+    m_diagram->setPoint(m_session.stoplines().point());
     const auto shown = [this](QAction* action, Frontier which) {
-        return action->isChecked() ? m_session->frontier(which) : std::nullopt;
+        return action->isChecked() ? m_session.stoplines().frontier(which) : std::nullopt;
     };
     m_diagram->setPastFrontier(shown(m_actions->pastFrontier, Frontier::Past));
     m_diagram->setFutureFrontier(shown(m_actions->futureFrontier, Frontier::Future));
     m_diagram->setChosenFrontier(m_chosen == Frontier::Future);
-    m_diagram->setStopline(m_session->stopline());
+    m_diagram->setStopline(m_session.stoplines().stopline());
     m_actions->stoplineHere->setText(m_chosen == Frontier::Past ? tr("&Set stopline (past frontier)")
                                                                 : tr("&Set stopline (future frontier)"));
     m_actions->stoplineHere->setIconText(tr("Stopline"));
@@ -317,7 +316,7 @@ void DiagramPane::updateLines() {
 
 void DiagramPane::updateRaces() {
     std::vector<viewer::RaceMark> marks;
-    for (const Race& race : m_session->foundRaces()) {
+    for (const Race& race : m_session.races().foundRaces()) {
         marks.push_back({race.call, race.done, race.alternatives});
     }
     m_diagram->setRaces(std::move(marks));
@@ -333,10 +332,10 @@ void DiagramPane::scheduleRows() {
 
 void DiagramPane::updateRows() {
     m_rowsDue = false;
-    const auto& stops = m_session->stops();
+    const auto& stops = m_session.history().stops();
     std::vector<viewer::RowState> rows;
-    for (int i = 0; i < m_session->rankCount(); ++i) {
-        const RankView view = m_session->rank(RankId{i});
+    for (int i = 0; i < m_session.ranks().rankCount(); ++i) {
+        const RankView view = m_session.ranks().rank(RankId{i});
         viewer::RowState row;
         row.place = view.place;
         row.mark = view.phase == RankPhase::Stopped ? markOf(view.why) : viewer::StopMark::None;
@@ -346,9 +345,9 @@ void DiagramPane::updateRows() {
                     view.phase == RankPhase::Lost;
         row.stateLetter = QString(stateLetter(view));
         row.label = view.location.function.isEmpty() ? view.callName : shortFunction(view.location.function);
-        if (const RankProcess* live = m_session->parts().ranks.live(RankId{i})) {
-            row.checkpoints = m_session->parts().checkpoints.checkpointEvents(RankId{i});
-            row.logEnd = live->view().place;
+        if (const std::optional<Place> logEnd = m_session.checkpoints().logEnd(RankId{i})) {
+            row.checkpoints = m_session.checkpoints().checkpointEvents(RankId{i});
+            row.logEnd = *logEnd;
         }
         if (stops.size() >= 2) {
             const Cut& before = stops.at(stops.size() - 2).places;
@@ -359,12 +358,12 @@ void DiagramPane::updateRows() {
         rows.push_back(std::move(row));
     }
     m_diagram->setRowStates(rows);
-    m_diagram->setFocusRank(m_session->shownRank());
+    m_diagram->setFocusRank(m_session.ranks().shownRank());
 }
 
 void DiagramPane::updateStops() {
     std::vector<viewer::StopPost> posts;
-    for (const Session::StopSummary& stop : m_session->stops()) {
+    for (const StopSummary& stop : m_session.history().stops()) {
         viewer::StopPost post;
         post.number = stop.number;
         post.places = stop.places;

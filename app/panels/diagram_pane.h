@@ -1,7 +1,7 @@
 // The diagram with its own tool bar, fed from the session.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QWidget>
 
@@ -19,7 +19,9 @@ class Look;
 class DiagramPane : public QWidget {
     Q_OBJECT
   public:
-    DiagramPane(Look* look, Actions* actions, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::ControlApi, replay::TravelApi, replay::HistoryApi, replay::RecordingApi, replay::StoplineApi, replay::CheckpointApi, replay::OriginApi, replay::RaceApi>;
+
+    DiagramPane(Access session, Look* look, Actions* actions, QWidget* parent = nullptr);
 
     [[nodiscard]] viewer::DiagramWidget* diagram() const { return m_diagram; }
     /// Puts a second tool bar above the diagram.
@@ -46,10 +48,10 @@ class DiagramPane : public QWidget {
     void scheduleRows();
     void updateRows();
     void updateStops();
-    void perform(replay::Verb verb, void (replay::Session::*method)());
+    void perform(replay::Verb verb, void (replay::TravelApi::*method)());
 
     Look* m_look;
-    replay::Session* m_session;
+    Access m_session;
     Actions* m_actions;
     viewer::DiagramWidget* m_diagram;
     QToolBar* m_bar;

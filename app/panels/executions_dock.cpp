@@ -36,8 +36,8 @@ QTreeWidget* list(const QStringList& titles, QWidget* parent) {
 
 } // namespace
 
-ExecutionsDock::ExecutionsDock(Look* look, QWidget* parent)
-    : QDockWidget(tr("Executions"), parent), m_look(look), m_show(new QAction(tr("Show this execution"), this)) {
+ExecutionsDock::ExecutionsDock(Access session, Look* look, QWidget* parent)
+    : QDockWidget(tr("Executions"), parent), m_session(session), m_look(look), m_show(new QAction(tr("Show this execution"), this)) {
     setObjectName(QStringLiteral("executions"));
     auto* body = new QWidget(this);
     auto* layout = new QVBoxLayout(body);
@@ -71,17 +71,16 @@ ExecutionsDock::ExecutionsDock(Look* look, QWidget* parent)
     m_soon.setInterval(kCompareMs);
     connect(&m_soon, &QTimer::timeout, this, &ExecutionsDock::compare);
 
-    const Session* session = look->session();
-    connect(session, &Session::executionsChanged, this, &ExecutionsDock::reload);
-    connect(session, &Session::racesChanged, this, &ExecutionsDock::reload); // the one on show has grown
-    connect(session, &Session::stopped, this, &ExecutionsDock::reload);
-    connect(session, &Session::verbsChanged, this, &ExecutionsDock::reload); // it runs, it has ended
+    connect(m_session.events(), &SessionEvents::executionsChanged, this, &ExecutionsDock::reload);
+    connect(m_session.events(), &SessionEvents::racesChanged, this, &ExecutionsDock::reload); // the one on show has grown
+    connect(m_session.events(), &SessionEvents::stopped, this, &ExecutionsDock::reload);
+    connect(m_session.events(), &SessionEvents::verbsChanged, this, &ExecutionsDock::reload); // it runs, it has ended
     connect(m_list, &QTreeWidget::currentItemChanged, this, [this] { m_soon.start(); });
-    connect(m_show, &QAction::triggered, this, [this] { m_look->session()->showExecution(chosen()); });
+    connect(m_show, &QAction::triggered, this, [this] { m_session.travel().showExecution(chosen()); });
     connect(m_list, &QTreeWidget::itemActivated, m_show, &QAction::trigger);
     connect(m_ranks, &QTreeWidget::itemClicked, this, [this](QTreeWidgetItem* item) {
         const auto& one = m_differences.at(m_ranks->indexOfTopLevelItem(item));
-        const auto call = m_look->session()->timeline().callAt(one.rank, EventIndex(one.same.value() + (one.second.isEmpty() ? 0 : 1)));
+        const auto call = m_session.recording().timeline().callAt(one.rank, EventIndex(one.same.value() + (one.second.isEmpty() ? 0 : 1)));
         if (call) {
             m_look->selectCall(*call, true);
             emit callShown();
@@ -118,7 +117,7 @@ bool ExecutionsDock::event(QEvent* event) {
 }
 
 void ExecutionsDock::reload() {
-    const QVector<Session::Execution> all = m_look->session()->executions();
+    const QVector<ExecutionSummary> all = m_session.executions().executions();
     const int before = m_list->topLevelItemCount();
     while (m_list->topLevelItemCount() > all.size()) {
         delete m_list->takeTopLevelItem(m_list->topLevelItemCount() - 1);
@@ -140,7 +139,7 @@ void ExecutionsDock::reload() {
         item->setFont(1, font);
     }
     // A new one is compared with the one before, until another is chosen.
-    const bool chosenShown = std::any_of(all.begin(), all.end(), [this](const Session::Execution& one) { return one.shown && one.number == chosen(); });
+    const bool chosenShown = std::any_of(all.begin(), all.end(), [this](const ExecutionSummary& one) { return one.shown && one.number == chosen(); });
     if (all.size() > 1 && (chosenShown || chosen() == 0)) {
         for (auto it = all.rbegin(); it != all.rend(); ++it) {
             if (!it->shown) {
@@ -162,15 +161,15 @@ void ExecutionsDock::reload() {
 
 void ExecutionsDock::compare() {
     const int number = chosen();
-    const QVector<Session::Execution> all = m_look->session()->executions();
-    const bool other = std::any_of(all.begin(), all.end(), [number](const Session::Execution& one) { return one.number == number && !one.shown; });
+    const QVector<ExecutionSummary> all = m_session.executions().executions();
+    const bool other = std::any_of(all.begin(), all.end(), [number](const ExecutionSummary& one) { return one.number == number && !one.shown; });
     m_show->setEnabled(other);
     if (!isVisible() && other) {
         return; // when it is looked at
     }
-    m_differences = other ? m_look->session()->differences(number) : QVector<Session::ExecutionDifference>();
+    m_differences = other ? m_session.executions().differences(number) : QVector<ExecutionDifference>();
     m_ranks->clear();
-    for (const Session::ExecutionDifference& one : std::as_const(m_differences)) {
+    for (const ExecutionDifference& one : std::as_const(m_differences)) {
         const bool same = one.first.isEmpty() && one.second.isEmpty();
         auto* item = new QTreeWidgetItem(m_ranks);
         item->setText(0, rankText(one.rank));

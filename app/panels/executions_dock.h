@@ -1,7 +1,7 @@
 // The executions that are kept beside the one on show, and where they differ from it.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QDockWidget>
 #include <QTimer>
@@ -17,11 +17,13 @@ class NoteView;
 class ExecutionsDock : public QDockWidget {
     Q_OBJECT
   public:
-    ExecutionsDock(Look* look, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::TravelApi, replay::RecordingApi, replay::ExecutionApi>;
+
+    ExecutionsDock(Access session, Look* look, QWidget* parent = nullptr);
     /// By number, as listed.
     [[nodiscard]] QVector<int> numbers() const;
     void choose(int number);
-    [[nodiscard]] QVector<replay::Session::ExecutionDifference> differences() const { return m_differences; }
+    [[nodiscard]] QVector<replay::ExecutionDifference> differences() const { return m_differences; }
     [[nodiscard]] QAction* showAction() const { return m_show; }
 
   signals:
@@ -36,12 +38,13 @@ class ExecutionsDock : public QDockWidget {
     void compare();
     [[nodiscard]] int chosen() const;
 
+    Access m_session;
     Look* m_look;
     QTreeWidget* m_list;
     QTreeWidget* m_ranks;
     QAction* m_show;
     QTimer m_soon; ///< comparing goes over all events
-    QVector<replay::Session::ExecutionDifference> m_differences;
+    QVector<replay::ExecutionDifference> m_differences;
 };
 
 } // namespace stopline::app

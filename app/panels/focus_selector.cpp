@@ -14,14 +14,14 @@
 
 namespace stopline::app {
 
-using replay::Session;
+using replay::SessionEvents;
 
 namespace {
 constexpr int kMostInMenu = 64; ///< above, "Go to rank…" asks for the number
 }
 
-FocusSelector::FocusSelector(Look* look, Actions* actions, QWidget* parent)
-    : QWidget(parent), m_look(look), m_actions(actions), m_all(new QToolButton(this)),
+FocusSelector::FocusSelector(Access session, Look* look, Actions* actions, QWidget* parent)
+    : QWidget(parent), m_session(session), m_look(look), m_actions(actions), m_all(new QToolButton(this)),
       m_group(new QToolButton(this)), m_one(new QToolButton(this)) {
     auto* layout = new QHBoxLayout(this);
     layout->setContentsMargins(6, 0, 6, 0);
@@ -46,8 +46,8 @@ FocusSelector::FocusSelector(Look* look, Actions* actions, QWidget* parent)
     connect(m_one, &QToolButton::clicked, actions->scopeRank, &QAction::trigger);
     // After the actions, which remember the ranks chosen last.
     connect(actions->scopeGroup, &QAction::changed, this, &FocusSelector::update);
-    connect(look->session(), &Session::focusChanged, this, &FocusSelector::update);
-    connect(look->session(), &Session::ranksChanged, this, &FocusSelector::update);
+    connect(m_session.events(), &SessionEvents::focusChanged, this, &FocusSelector::update);
+    connect(m_session.events(), &SessionEvents::ranksChanged, this, &FocusSelector::update);
     update();
 }
 
@@ -81,8 +81,7 @@ void FocusSelector::changeEvent(QEvent* event) {
 }
 
 void FocusSelector::update() {
-    const Session* session = m_look->session();
-    const replay::Focus focus = session->focus();
+    const replay::Focus focus = m_session.ranks().focus();
     m_all->setChecked(focus.all());
     m_group->setChecked(!focus.group.isEmpty());
     m_one->setChecked(focus.rank.has_value());
@@ -94,8 +93,8 @@ void FocusSelector::update() {
             m_group->fontMetrics().elidedText(ranks, Qt::ElideRight, m_group->fontMetrics().averageCharWidth() * 18)));
         m_group->setToolTip(m_actions->scopeGroup->toolTip());
     }
-    m_one->setText(tr("Rank %1").arg(rankText(session->shownRank())));
-    m_one->setEnabled(session->rankCount() > 0);
+    m_one->setText(tr("Rank %1").arg(rankText(m_session.ranks().shownRank())));
+    m_one->setEnabled(m_session.ranks().rankCount() > 0);
     m_all->setToolTip(m_actions->scopeAll->toolTip());
     m_one->setToolTip(m_actions->scopeRank->toolTip());
 }
@@ -103,15 +102,14 @@ void FocusSelector::update() {
 void FocusSelector::fillMenu() {
     QMenu* menu = m_one->menu();
     menu->clear();
-    Session* session = m_look->session();
-    for (int rank = 0; rank < qMin(session->rankCount(), kMostInMenu); ++rank) {
-        menu->addAction(tr("Rank %1: %2").arg(rankText(RankId{rank})).arg(replay::stateText(session->rank(RankId{rank}))), this,
-                        [session, rank] {
-                            session->setFocus({RankId{rank}});
-                            session->setShownRank(RankId{rank});
+    for (int rank = 0; rank < qMin(m_session.ranks().rankCount(), kMostInMenu); ++rank) {
+        menu->addAction(tr("Rank %1: %2").arg(rankText(RankId{rank})).arg(replay::stateText(m_session.ranks().rank(RankId{rank}))), this,
+                        [this, rank] {
+                            m_session.ranks().setFocus({RankId{rank}});
+                            m_session.ranks().setShownRank(RankId{rank});
                         });
     }
-    if (session->rankCount() > kMostInMenu) {
+    if (m_session.ranks().rankCount() > kMostInMenu) {
         menu->addAction(m_actions->chooseRank);
     }
 }

@@ -1,7 +1,7 @@
 // Beside the run buttons: whom they act on.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QWidget>
 
@@ -17,7 +17,9 @@ class Look;
 class FocusSelector : public QWidget {
     Q_OBJECT
   public:
-    FocusSelector(Look* look, Actions* actions, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::RankApi>;
+
+    FocusSelector(Access session, Look* look, Actions* actions, QWidget* parent = nullptr);
 
   protected:
     void changeEvent(QEvent* event) override;
@@ -27,6 +29,7 @@ class FocusSelector : public QWidget {
     void update();
     void fillMenu();
 
+    Access m_session;
     Look* m_look;
     Actions* m_actions;
     QToolButton* m_all;

@@ -9,7 +9,7 @@
 
 namespace stopline::app {
 
-HistoryDock::HistoryDock(replay::Session* session, QWidget* parent)
+HistoryDock::HistoryDock(Access session, QWidget* parent)
     : QDockWidget(tr("History"), parent), m_model(new HistoryModel(session, this)),
       m_view(new NoteView(this)) {
     setObjectName(QStringLiteral("history"));

@@ -1,7 +1,7 @@
 // The control history: what undo would take back.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QDockWidget>
 
@@ -13,7 +13,9 @@ class NoteView;
 class HistoryDock : public QDockWidget {
     Q_OBJECT
   public:
-    HistoryDock(replay::Session* session, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::HistoryApi>;
+
+    HistoryDock(Access session, QWidget* parent = nullptr);
     [[nodiscard]] HistoryModel* model() const { return m_model; }
 
   signals:

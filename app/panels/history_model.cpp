@@ -39,16 +39,16 @@ QString movement(const HistoryEntry& entry) {
 
 } // namespace
 
-HistoryModel::HistoryModel(Session* session, QObject* parent)
+HistoryModel::HistoryModel(Access session, QObject* parent)
     : QAbstractTableModel(parent), m_session(session) {
-    connect(session, &Session::historyChanged, this, &HistoryModel::reload);
+    connect(session.events(), &SessionEvents::historyChanged, this, &HistoryModel::reload);
     reload();
 }
 
 void HistoryModel::reload() {
     beginResetModel();
-    m_rows = m_session->history();
-    m_redo = m_session->nextRedo();
+    m_rows = m_session.history().entries();
+    m_redo = m_session.history().nextRedo();
     endResetModel();
 }
 

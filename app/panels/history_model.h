@@ -1,7 +1,7 @@
 // The commands that can be undone, and what redo would do.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QAbstractTableModel>
 
@@ -10,8 +10,10 @@ namespace stopline::app {
 class HistoryModel : public QAbstractTableModel {
     Q_OBJECT
   public:
+    using Access = replay::Uses<replay::HistoryApi>;
+
     enum Column { Number, Command, Places, Note, ColumnCount };
-    explicit HistoryModel(replay::Session* session, QObject* parent = nullptr);
+    explicit HistoryModel(Access session, QObject* parent = nullptr);
 
     /// Where undo up to and with this command would lead; nullopt for the redo row and outside the table.
     [[nodiscard]] std::optional<replay::Cut> before(int row) const;
@@ -24,7 +26,7 @@ class HistoryModel : public QAbstractTableModel {
   private:
     void reload();
 
-    replay::Session* m_session;
+    Access m_session;
     QVector<replay::HistoryEntry> m_rows;
     std::optional<replay::HistoryEntry> m_redo;
 };

@@ -11,7 +11,7 @@ namespace stopline::app {
 
 using namespace replay;
 
-LogDock::LogDock(Session* session, QWidget* parent)
+LogDock::LogDock(Access session, QWidget* parent)
     : QDockWidget(tr("Log"), parent), m_model(new LogModel(this)), m_view(new NoteView(this)) {
     setObjectName(QStringLiteral("log"));
     setWidget(m_view);
@@ -19,11 +19,11 @@ LogDock::LogDock(Session* session, QWidget* parent)
     m_view->setNote(tr("Nothing to report."));
     m_view->header()->setSectionResizeMode(LogModel::When, QHeaderView::ResizeToContents);
     m_view->header()->resizeSection(LogModel::Text, 560);
-    connect(session, &Session::message, m_model, &LogModel::add);
-    connect(session, &Session::jobEnded, this, [this](const QString& summary) {
+    connect(session.events(), &SessionEvents::message, m_model, &LogModel::add);
+    connect(session.events(), &SessionEvents::jobEnded, this, [this](const QString& summary) {
         m_model->add(Severity::Info, tr("The job has ended: %1").arg(summary), {});
     });
-    connect(session, &Session::operationFinished, this, [this](bool ok, const QString& text) {
+    connect(session.events(), &SessionEvents::operationFinished, this, [this](bool ok, const QString& text) {
         if (!text.isEmpty()) {
             m_model->add(ok ? Severity::Info : Severity::Warning, text, {});
         }

@@ -1,7 +1,7 @@
 // Panel of the debugger's own messages.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QDockWidget>
 
@@ -13,7 +13,9 @@ class NoteView;
 class LogDock : public QDockWidget {
     Q_OBJECT
   public:
-    LogDock(replay::Session* session, QWidget* parent = nullptr);
+    using Access = replay::Uses<>;
+
+    LogDock(Access session, QWidget* parent = nullptr);
     [[nodiscard]] LogModel* model() const { return m_model; }
 
   private:

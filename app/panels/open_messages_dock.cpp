@@ -3,7 +3,6 @@
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
 #include "app/panels/open_messages_model.h"
-#include "replay/session/session_parts.h"
 
 #include <QHeaderView>
 #include <QLabel>
@@ -17,8 +16,8 @@ namespace stopline::app {
 
 using namespace replay;
 
-OpenMessagesDock::OpenMessagesDock(Look* look, QWidget* parent)
-    : QDockWidget(tr("Open messages"), parent), m_model(new OpenMessagesModel(look->session(), this)),
+OpenMessagesDock::OpenMessagesDock(Access session, Look* look, QWidget* parent)
+    : QDockWidget(tr("Open messages"), parent), m_session(session), m_model(new OpenMessagesModel(m_session, this)),
       m_order(new QSortFilterProxyModel(this)), m_view(new NoteView(this)), m_deadlocks(new QLabel(this)), m_naming(new QTimer(this)) {
     setObjectName(QStringLiteral("openMessages"));
     m_deadlocks->setObjectName(QStringLiteral("deadlocks"));
@@ -36,7 +35,7 @@ OpenMessagesDock::OpenMessagesDock(Look* look, QWidget* parent)
     // Who waits for whom is asked once for all that has changed, and only while it is seen: it looks through the open messages.
     m_naming->setSingleShot(true);
     connect(m_naming, &QTimer::timeout, this, [this, look] {
-        QStringList texts = look->session()->deadlocks();
+        QStringList texts = m_session.messages().deadlocks();
         for (QString& text : texts) {
             text[0] = text[0].toUpper();
             text += u'.';
@@ -49,12 +48,12 @@ OpenMessagesDock::OpenMessagesDock(Look* look, QWidget* parent)
             m_naming->start(0);
         }
     };
-    for (const auto signal : {&Session::timelineChanged, &Session::timelineReplaced, &Session::stopped, &Session::historyChanged,
-                              &Session::ranksChanged}) {
-        connect(look->session(), signal, this, nameDeadlocks);
+    for (const auto signal : {&SessionEvents::timelineChanged, &SessionEvents::timelineReplaced, &SessionEvents::stopped, &SessionEvents::historyChanged,
+                              &SessionEvents::ranksChanged}) {
+        connect(m_session.events(), signal, this, nameDeadlocks);
     }
-    connect(look->session(), &Session::operationFinished, this, nameDeadlocks);
-    connect(look->session(), &Session::jobEnded, this, nameDeadlocks);
+    connect(m_session.events(), &SessionEvents::operationFinished, this, nameDeadlocks);
+    connect(m_session.events(), &SessionEvents::jobEnded, this, nameDeadlocks);
     connect(this, &QDockWidget::visibilityChanged, this, [this, nameDeadlocks](bool seen) {
         m_seen = seen; // a panel behind another one counts as visible otherwise
         nameDeadlocks();
@@ -66,11 +65,11 @@ OpenMessagesDock::OpenMessagesDock(Look* look, QWidget* parent)
     m_view->header()->setSortIndicatorClearable(true); // back to the model's own order
     m_view->sortByColumn(-1, Qt::AscendingOrder);
     const auto explainEmpty = [this, look] {
-        m_view->setNote(look->session()->parts().ranks.isExternal()
+        m_view->setNote(m_session.ranks().isExternal()
                             ? tr("There is no message history, because Stopline did not start this job.")
                             : tr("No open messages: every message has been received, and no receive is pending."));
     };
-    connect(look->session(), &replay::Session::ranksChanged, this, explainEmpty);
+    connect(m_session.events(), &replay::SessionEvents::ranksChanged, this, explainEmpty);
     explainEmpty();
     for (const int column : {OpenMessagesModel::From, OpenMessagesModel::To, OpenMessagesModel::Tag}) {
         m_view->header()->setSectionResizeMode(column, QHeaderView::ResizeToContents);

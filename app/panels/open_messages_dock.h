@@ -2,6 +2,7 @@
 #pragma once
 
 #include <QDockWidget>
+#include "replay/session/api/uses.h"
 
 class QLabel;
 class QTimer;
@@ -16,7 +17,9 @@ class OpenMessagesModel;
 class OpenMessagesDock : public QDockWidget {
     Q_OBJECT
   public:
-    OpenMessagesDock(Look* look, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::RankApi, replay::RecordingApi, replay::MessageApi>;
+
+    OpenMessagesDock(Access session, Look* look, QWidget* parent = nullptr);
     [[nodiscard]] OpenMessagesModel* model() const { return m_model; }
 
   signals:
@@ -24,6 +27,7 @@ class OpenMessagesDock : public QDockWidget {
     void callShown();
 
   private:
+    Access m_session;
     OpenMessagesModel* m_model;
     QSortFilterProxyModel* m_order;
     NoteView* m_view;

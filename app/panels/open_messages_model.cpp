@@ -13,18 +13,18 @@ namespace stopline::app {
 
 using namespace replay;
 
-OpenMessagesModel::OpenMessagesModel(Session* session, QObject* parent)
+OpenMessagesModel::OpenMessagesModel(Access session, QObject* parent)
     : QAbstractTableModel(parent), m_session(session) {
     // What is open follows the recording, and where the ranks stand in it.
-    for (const auto signal : {&Session::timelineReplaced, &Session::stopped,
-                              &Session::historyChanged, &Session::ranksChanged}) {
-        connect(session, signal, this, &OpenMessagesModel::reload);
+    for (const auto signal : {&SessionEvents::timelineReplaced, &SessionEvents::stopped,
+                              &SessionEvents::historyChanged, &SessionEvents::ranksChanged}) {
+        connect(session.events(), signal, this, &OpenMessagesModel::reload);
     }
     // While the traces arrive rank by rank, nearly every message looks open. Listing them after each piece would block
     // the window.
     m_deferred.setSingleShot(true);
     connect(&m_deferred, &QTimer::timeout, this, &OpenMessagesModel::reload);
-    connect(session, &Session::timelineChanged, this, [this] {
+    connect(session.events(), &SessionEvents::timelineChanged, this, [this] {
         constexpr qsizetype kManyRows = 200;
         if (m_rows.size() < kManyRows) {
             reload();
@@ -32,14 +32,14 @@ OpenMessagesModel::OpenMessagesModel(Session* session, QObject* parent)
             m_deferred.start();
         }
     });
-    connect(session, &Session::operationFinished, this, &OpenMessagesModel::reload);
-    connect(session, &Session::jobEnded, this, &OpenMessagesModel::reload);
+    connect(session.events(), &SessionEvents::operationFinished, this, &OpenMessagesModel::reload);
+    connect(session.events(), &SessionEvents::jobEnded, this, &OpenMessagesModel::reload);
     // That a rank has ended is said of what it has not sent or received; many may end at once.
     m_ended.setSingleShot(true);
     m_ended.setInterval(100);
     connect(&m_ended, &QTimer::timeout, this, &OpenMessagesModel::reload);
-    connect(session, &Session::rankChanged, this, [this](RankId rank) {
-        const RankPhase phase = m_session->rank(rank).phase;
+    connect(session.events(), &SessionEvents::rankChanged, this, [this](RankId rank) {
+        const RankPhase phase = m_session.ranks().rank(rank).phase;
         if (phase == RankPhase::Exited || phase == RankPhase::Lost || phase == RankPhase::Failed) {
             m_ended.start();
         }
@@ -50,11 +50,11 @@ OpenMessagesModel::OpenMessagesModel(Session* session, QObject* parent)
 void OpenMessagesModel::reload() {
     QElapsedTimer clock;
     clock.start();
-    auto open = m_session->openMessages();
+    auto open = m_session.messages().openMessages();
     m_deferred.stop();
     m_deferred.setInterval(int(200 + 10 * clock.elapsed()));
     open.resize(std::min(open.size(), std::size_t{kMostRows}));
-    QVector<Session::OpenMessage> rows(open.begin(), open.end());
+    QVector<OpenMessage> rows(open.begin(), open.end());
     if (rows == m_rows) {
         return; // a selection stays
     }
@@ -86,7 +86,7 @@ QVariant OpenMessagesModel::data(const QModelIndex& index, int role) const {
     const Message& m = m_rows.at(index.row()).message;
     const bool made = m_rows.at(index.row()).made;
     if (role == Qt::ToolTipRole) {
-        return openMessageText(*m_session, m) + (made ? QString() : u'\n' + tr("recorded, not made again")) +
+        return openMessageText(m_session, m) + (made ? QString() : u'\n' + tr("recorded, not made again")) +
                (m_rows.at(index.row()).held.isEmpty() ? QString() : u'\n' + m_rows.at(index.row()).held) +
                (m_rows.at(index.row()).gone.isEmpty() ? QString() : u'\n' + m_rows.at(index.row()).gone);
     }
@@ -122,12 +122,12 @@ QVariant OpenMessagesModel::data(const QModelIndex& index, int role) const {
     case State:
         return !m_rows.at(index.row()).held.isEmpty() ? m_rows.at(index.row()).held
                : made && !m_rows.at(index.row()).gone.isEmpty()
-                   ? tr("%1; %2").arg(messageStateText(m_session->timeline(), m), m_rows.at(index.row()).gone)
-               : made ? messageStateText(m_session->timeline(), m)
-                    : tr("later: %1").arg(messageStateText(m_session->timeline(), m));
+                   ? tr("%1; %2").arg(messageStateText(m_session.recording().timeline(), m), m_rows.at(index.row()).gone)
+               : made ? messageStateText(m_session.recording().timeline(), m)
+                    : tr("later: %1").arg(messageStateText(m_session.recording().timeline(), m));
     case Where: {
         const auto call = callAt(index.row());
-        return call ? callPlaceText(*m_session, *call) : QString();
+        return call ? callPlaceText(m_session, *call) : QString();
     }
     default:
         return {};

@@ -3,7 +3,6 @@
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
 #include "replay/describe/words.h"
-#include "replay/session/session_parts.h"
 
 #include <QCheckBox>
 #include <QEvent>
@@ -21,7 +20,7 @@
 
 namespace stopline::app {
 
-OutputDock::OutputDock(replay::Session* session, QWidget* parent)
+OutputDock::OutputDock(Access session, QWidget* parent)
     : QDockWidget(tr("Output"), parent), m_session(session), m_log(new OutputLog(this)),
       m_view(new QPlainTextEdit(this)), m_ranks(new QLineEdit(this)), m_text(new QLineEdit(this)),
       m_stdout(new QCheckBox(tr("stdout"), this)), m_stderr(new QCheckBox(tr("stderr"), this)),
@@ -75,14 +74,14 @@ OutputDock::OutputDock(replay::Session* session, QWidget* parent)
     connect(m_stdout, &QCheckBox::toggled, this, &OutputDock::rebuild);
     connect(m_stderr, &QCheckBox::toggled, this, &OutputDock::rebuild);
     connect(m_input, &QLineEdit::returnPressed, this, [this] {
-        m_session->writeInput(m_input->text().toUtf8() + '\n');
+        m_session.job().writeInput(m_input->text().toUtf8() + '\n');
         m_input->clear();
     });
     connect(m_log, &OutputLog::linesAdded, this, &OutputDock::append);
     connect(m_log, &OutputLog::cleared, m_view, &QPlainTextEdit::clear);
-    connect(session, &replay::Session::outputAdded, m_log, &OutputLog::add);
-    connect(session, &replay::Session::outputCleared, m_log, &OutputLog::clear);
-    connect(session, &replay::Session::jobEnded, this, [this] {
+    connect(session.events(), &replay::SessionEvents::outputAdded, m_log, &OutputLog::add);
+    connect(session.events(), &replay::SessionEvents::outputCleared, m_log, &OutputLog::clear);
+    connect(session.events(), &replay::SessionEvents::jobEnded, this, [this] {
         for (const OutputLine& line : m_log->unfinished()) {
             if (matches(line)) {
                 appendLine(line);
@@ -169,7 +168,7 @@ bool OutputDock::eventFilter(QObject* watched, QEvent* event) {
         end.movePosition(QTextCursor::EndOfBlock);
         const QPoint corner = m_view->cursorRect(end).bottomRight();
         const bool onText = click->pos().x() <= corner.x() && click->pos().y() <= corner.y();
-        if (onText && (m_session->parts().ranks.anyoneLives() ? m_session->allStopped() : m_session->parts().ranks.retired())) {
+        if (onText && (m_session.ranks().anyoneLives() ? m_session.ranks().allStopped() : m_session.ranks().retired())) {
             goToLine(end.block().userState());
         } else if (onText) {
             QToolTip::showText(click->globalPosition().toPoint(), tr("The job is not stopped. Use the context menu to go to this line anyway."), m_view);
@@ -179,9 +178,8 @@ bool OutputDock::eventFilter(QObject* watched, QEvent* event) {
 }
 
 void OutputDock::goToLine(int number) {
-    replay::SessionParts& parts = m_session->parts();
-    if (const Status begun = parts.search.active() ? Unit{} : parts.outputMoments.goTo(number); !begun) {
-        parts.notices.say(replay::Severity::Warning, tr("Cannot go to that output: %1.").arg(begun.error().text));
+    if (const Status begun = m_session.searches().searching() ? Unit{} : m_session.searches().goToOutput(number); !begun) {
+        m_session.notices().say(replay::Severity::Warning, tr("Cannot go to that output: %1.").arg(begun.error().text));
     }
 }
 

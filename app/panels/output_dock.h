@@ -2,6 +2,7 @@
 #pragma once
 
 #include "app/panels/output_log.h"
+#include "replay/session/api/uses.h"
 
 #include <QDockWidget>
 #include <QSet>
@@ -12,16 +13,14 @@ class QLineEdit;
 class QPlainTextEdit;
 class QCheckBox;
 
-namespace stopline::replay {
-class Session;
-}
-
 namespace stopline::app {
 
 class OutputDock : public QDockWidget {
     Q_OBJECT
   public:
-    OutputDock(replay::Session* session, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::JobApi, replay::SearchApi>;
+
+    OutputDock(Access session, QWidget* parent = nullptr);
     [[nodiscard]] OutputLog* log() const { return m_log; }
     [[nodiscard]] QString shownText() const;
     /// As typed into the fields: ranks "0-3,7" (empty: all) and a text that lines must contain.
@@ -40,7 +39,7 @@ class OutputDock : public QDockWidget {
     void appendLine(const OutputLine& line, int number = -1);
     void goToLine(int number);
 
-    replay::Session* m_session;
+    Access m_session;
     OutputLog* m_log;
     QPlainTextEdit* m_view;
     QLineEdit* m_ranks;

@@ -1,8 +1,7 @@
 #include "app/panels/past_banner.h"
 
 #include "replay/describe/words.h"
-#include "replay/session/session.h"
-#include "replay/session/session_parts.h"
+#include "replay/session/api/uses.h"
 
 #include <QHBoxLayout>
 #include <QLabel>
@@ -11,7 +10,7 @@
 
 namespace stopline::app {
 
-PastBanner::PastBanner(replay::Session* session, QAction* present, QWidget* parent)
+PastBanner::PastBanner(Access session, QAction* present, QWidget* parent)
     : Banner(QColor::fromRgb(0x009e73), parent), m_session(session), m_text(new QLabel(this)),
       m_exact(new QToolButton(this)), m_present(new QToolButton(this)), m_release(new QToolButton(this)) {
     setObjectName(QStringLiteral("pastBanner"));
@@ -19,11 +18,11 @@ PastBanner::PastBanner(replay::Session* session, QAction* present, QWidget* pare
     m_present->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
     m_exact->setText(tr("Nearest exact place"));
     m_exact->setToolTip(tr("Take each rank that may differ to its nearest checkpoint of the live run"));
-    connect(m_exact, &QToolButton::clicked, this, [session] { session->parts().travel.goExact(); });
+    connect(m_exact, &QToolButton::clicked, this, [session] { session.travel().goExact(); });
     m_release->setText(tr("Release"));
     m_release->setToolTip(
         tr("Discard the checkpoints and let the launcher exit. Going back then re-executes the job."));
-    connect(m_release, &QToolButton::clicked, session, &replay::Session::kill);
+    connect(m_release, &QToolButton::clicked, this, [session] { session.control().kill(); });
     m_text->setWordWrap(true);
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 2, 4, 2);
@@ -35,16 +34,16 @@ PastBanner::PastBanner(replay::Session* session, QAction* present, QWidget* pare
     auto* due = new QTimer(this); // many ranks change at once
     due->setSingleShot(true);
     connect(due, &QTimer::timeout, this, &PastBanner::refresh);
-    connect(session, &replay::Session::verbsChanged, due, qOverload<>(&QTimer::start));
-    connect(session, &replay::Session::focusChanged, due, qOverload<>(&QTimer::start));
+    connect(session.events(), &replay::SessionEvents::verbsChanged, due, qOverload<>(&QTimer::start));
+    connect(session.events(), &replay::SessionEvents::focusChanged, due, qOverload<>(&QTimer::start));
     refresh();
 }
 
 void PastBanner::refresh() {
     QVector<RankId> past;
     QVector<RankId> differing;
-    for (int i = 0; i < m_session->rankCount(); ++i) {
-        const replay::RankView view = m_session->rank(RankId(i));
+    for (int i = 0; i < m_session.ranks().rankCount(); ++i) {
+        const replay::RankView view = m_session.ranks().rank(RankId(i));
         if (view.past) {
             past << RankId(i);
         }
@@ -52,7 +51,7 @@ void PastBanner::refresh() {
             differing << RankId(i);
         }
     }
-    const bool retired = m_session->parts().ranks.retired();
+    const bool retired = m_session.ranks().retired();
     setVisible(!past.isEmpty() || retired);
     m_exact->setVisible(!differing.isEmpty());
     m_present->setVisible(!past.isEmpty());
@@ -63,9 +62,10 @@ void PastBanner::refresh() {
                     : tr("The live job waits, and keeps its output and files.");
     if (!differing.isEmpty()) {
         const RankId rank =
-            differing.takeAt(std::max<qsizetype>(differing.indexOf(m_session->shownRank()), 0));
-        text += tr("<br><b>Rank %1</b> %2.")
-                    .arg(rankText(rank), replay::differenceText(m_session->rank(rank)).toHtmlEscaped());
+            differing.takeAt(std::max<qsizetype>(differing.indexOf(m_session.ranks().shownRank()), 0));
+        text +=
+            tr("<br><b>Rank %1</b> %2.")
+                .arg(rankText(rank), replay::differenceText(m_session.ranks().rank(rank)).toHtmlEscaped());
         text += differing.isEmpty() ? QString() : tr(" So may %1.").arg(replay::rankListText(differing));
     }
     m_text->setText(text);

@@ -1,13 +1,10 @@
 #pragma once
 
 #include "app/widgets/banner.h"
+#include "replay/session/api/uses.h"
 
 class QLabel;
 class QToolButton;
-
-namespace stopline::replay {
-class Session;
-}
 
 namespace stopline::app {
 
@@ -15,12 +12,14 @@ namespace stopline::app {
 /// job keeps its allocation.
 class PastBanner : public Banner {
   public:
-    PastBanner(replay::Session* session, QAction* present, QWidget* parent);
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::TravelApi>;
+
+    PastBanner(Access session, QAction* present, QWidget* parent);
 
   private:
     void refresh();
 
-    replay::Session* m_session;
+    Access m_session;
     QLabel* m_text;
     QToolButton* m_exact;
     QToolButton* m_present;

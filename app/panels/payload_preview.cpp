@@ -2,14 +2,14 @@
 
 #include "replay/describe/words.h"
 #include "replay/inspect/message_data.h"
-#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-PayloadPreview::PayloadPreview(Look* look, QWidget* parent) : QLabel(parent), m_look(look) {
+PayloadPreview::PayloadPreview(Access session, Look* look, QWidget* parent)
+    : QLabel(parent), m_session(session), m_look(look) {
     constexpr int kSettleMs = 120; // the arrow keys pass over many calls
     setObjectName(u"payload"_s);
     setTextFormat(Qt::RichText);
@@ -27,7 +27,7 @@ PayloadPreview::PayloadPreview(Look* look, QWidget* parent) : QLabel(parent), m_
         hide();
         m_due.start();
     });
-    connect(look->session(), &Session::stopped, this, [this] {
+    connect(m_session.events(), &SessionEvents::stopped, this, [this] {
         if (!m_hasData) {
             m_due.start();
         }
@@ -37,18 +37,17 @@ PayloadPreview::PayloadPreview(Look* look, QWidget* parent) : QLabel(parent), m_
 void PayloadPreview::reload() {
     constexpr qsizetype kShownValues = 8;
     constexpr qsizetype kShownMessages = 2;
-    SessionParts& parts = m_look->session()->parts();
     const auto call = m_look->call();
-    if (!call || !parentWidget()->isVisible() || !movesData(parts, *call)) {
+    if (!call || !parentWidget()->isVisible() || !movesData(m_session.recording().timeline(), *call)) {
         return;
     }
     show();
-    if (!parts.ranks.anyoneLives() && !parts.ranks.retired()) {
+    if (!m_session.ranks().anyoneLives() && !m_session.ranks().retired()) {
         setText(tr("<a href='replay'>Replay the job to see the data</a>"));
         return;
     }
     setText(tr("Reading the data…"));
-    readPayloads(parts, {*call},
+    readPayloads(m_session, {*call},
                  [self = QPointer(this), request = ++m_request](const Result<QVector<Payload>>& payloads) {
                      if (!self || self->m_request != request) {
                          return;
@@ -69,12 +68,10 @@ void PayloadPreview::reload() {
 }
 
 void PayloadPreview::onLink(const QString& link) {
-    SessionParts& parts = m_look->session()->parts();
     if (const auto call = m_look->call(); call && link == u"array") {
         emit m_look->viewWanted(link, u"payload %1 %2"_s.arg(rankText(call->rank))
-                                          .arg(parts.recording.timeline().call(*call).begin.value()));
-    } else if (const Status begun = parts.search.begin(Verb::Replay, [&parts] { parts.search.end({}); });
-               !begun) {
+                                          .arg(m_session.recording().timeline().call(*call).begin.value()));
+    } else if (const Status begun = m_session.searches().revive(); !begun) {
         setText(tr("No data: %1.").arg(begun.error().text.toHtmlEscaped()));
     }
 }

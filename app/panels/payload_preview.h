@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
+#include "replay/session/api/uses.h"
 
 #include <QLabel>
 
@@ -9,12 +10,15 @@ namespace stopline::app {
 /// The first values that the selected call moves, with a link to the array viewer.
 class PayloadPreview : public QLabel {
   public:
-    PayloadPreview(Look* look, QWidget* parent);
+    using Access = replay::Uses<replay::RankApi, replay::RecordingApi, replay::SearchApi>;
+
+    PayloadPreview(Access session, Look* look, QWidget* parent);
 
   private:
     void reload();
     void onLink(const QString& link);
 
+    Access m_session;
     Look* m_look;
     QTimer m_due;
     quint64 m_request = 0;

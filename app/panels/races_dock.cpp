@@ -15,8 +15,8 @@ namespace stopline::app {
 
 using namespace replay;
 
-RacesDock::RacesDock(Look* look, Actions* actions, QWidget* parent)
-    : QDockWidget(tr("Races"), parent), m_look(look), m_actions(actions), m_model(new RacesModel(look->session(), this)),
+RacesDock::RacesDock(Access session, Look* look, Actions* actions, QWidget* parent)
+    : QDockWidget(tr("Races"), parent), m_session(session), m_look(look), m_actions(actions), m_model(new RacesModel(m_session, this)),
       m_view(new NoteView(this)) {
     setObjectName(QStringLiteral("races"));
     m_view->setModel(m_model);
@@ -60,9 +60,9 @@ RacesDock::RacesDock(Look* look, Actions* actions, QWidget* parent)
         }
     });
     connect(m_model, &RacesModel::modelReset, this, &RacesDock::restore);
-    connect(look->session(), &Session::racesChanged, this, &RacesDock::updateNote);
-    connect(look->session(), &Session::timelineReplaced, this, &RacesDock::updateNote);
-    connect(look->session(), &Session::raceReached, this, [this](const CallRef& call) {
+    connect(m_session.events(), &SessionEvents::racesChanged, this, &RacesDock::updateNote);
+    connect(m_session.events(), &SessionEvents::timelineReplaced, this, &RacesDock::updateNote);
+    connect(m_session.events(), &SessionEvents::raceReached, this, [this](const CallRef& call) {
         m_look->selectCall(call, true);
         if (const QModelIndex index = m_model->find(call); index.isValid()) {
             m_view->setCurrentIndex(index);
@@ -73,7 +73,7 @@ RacesDock::RacesDock(Look* look, Actions* actions, QWidget* parent)
     connect(actions->takeInstead, &QAction::triggered, this, [this] {
         if (const auto it = m_model->chosenAt(m_view->currentIndex())) {
             emit m_actions->commandGiven(Verb::Replay);
-            m_look->session()->takeInstead(it->race, it->send, it->insteadOf);
+            m_session.races().takeInstead(it->race, it->send, it->insteadOf);
         }
     });
     restore();
@@ -114,17 +114,16 @@ void RacesDock::restore() {
 }
 
 void RacesDock::updateNote() {
-    const Session& session = *m_look->session();
     bool recorded = false;
-    for (int i = 0; i < session.timeline().rankCount() && !recorded; ++i) {
-        recorded = session.timeline().lastEvent(RankId(i)).value() > 0;
+    for (int i = 0; i < m_session.recording().timeline().rankCount() && !recorded; ++i) {
+        recorded = m_session.recording().timeline().lastEvent(RankId(i)).value() > 0;
     }
     QString note = tr("This panel lists wildcard receives and probes that could have matched another message.");
     if (recorded) {
-        note = session.noRacesText();
+        note = m_session.races().noRacesText();
         note[0] = note[0].toUpper();
         note += u'.';
-        if (QString chance = chanceText(session.timeline()); !chance.isEmpty()) {
+        if (QString chance = chanceText(m_session.recording().timeline()); !chance.isEmpty()) {
             chance[0] = chance[0].toUpper();
             note += QStringLiteral("\n\n%1.").arg(chance);
         }

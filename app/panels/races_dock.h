@@ -3,6 +3,7 @@
 
 #include <QDockWidget>
 #include <QSet>
+#include "replay/session/api/uses.h"
 
 class QAction;
 
@@ -16,7 +17,9 @@ class RacesModel;
 class RacesDock : public QDockWidget {
     Q_OBJECT
   public:
-    RacesDock(Look* look, Actions* actions, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::RecordingApi, replay::RaceApi>;
+
+    RacesDock(Access session, Look* look, Actions* actions, QWidget* parent = nullptr);
     [[nodiscard]] RacesModel* model() const { return m_model; }
     [[nodiscard]] NoteView* view() const { return m_view; }
 
@@ -30,6 +33,7 @@ class RacesDock : public QDockWidget {
     void updateNote();
     void updateTake();
 
+    Access m_session;
     Look* m_look;
     Actions* m_actions;
     RacesModel* m_model;

@@ -31,10 +31,10 @@ int raceOf(quintptr id) {
 
 } // namespace
 
-RacesModel::RacesModel(Session* session, QObject* parent) : QAbstractItemModel(parent), m_session(session) {
-    connect(session, &Session::racesChanged, this, &RacesModel::reload);
+RacesModel::RacesModel(Access session, QObject* parent) : QAbstractItemModel(parent), m_session(session) {
+    connect(session.events(), &SessionEvents::racesChanged, this, &RacesModel::reload);
     // Call and event numbers of a timeline that is gone mean nothing.
-    connect(session, &Session::timelineReplaced, this, [this] {
+    connect(session.events(), &SessionEvents::timelineReplaced, this, [this] {
         beginResetModel();
         m_lines.clear();
         m_shown.clear();
@@ -45,7 +45,7 @@ RacesModel::RacesModel(Session* session, QObject* parent) : QAbstractItemModel(p
 }
 
 void RacesModel::reload() {
-    std::vector<Race> races = m_session->foundRaces();
+    std::vector<Race> races = m_session.races().foundRaces();
     m_count = races.size();
     races.resize(std::min(races.size(), kMostRaces));
     if (races == m_shown && (!races.empty() || m_lines.empty())) {
@@ -56,7 +56,7 @@ void RacesModel::reload() {
     m_lines.clear();
     QHash<QString, std::size_t> known;
     for (const Race& race : races) {
-        const SourceLocation location = m_session->sourceOf(race.call);
+        const SourceLocation location = m_session.recording().sourceOf(race.call);
         const QString place = locationText(location);
         const auto at = known.find(place);
         if (at == known.end()) {
@@ -72,7 +72,7 @@ void RacesModel::reload() {
 
 const std::vector<Alternative>& RacesModel::alternatives(const RaceRow& row) const {
     if (!row.alternatives) {
-        row.alternatives = m_session->races().alternatives(row.race);
+        row.alternatives = m_session.races().analysis().alternatives(row.race);
     }
     return *row.alternatives;
 }
@@ -179,7 +179,7 @@ QString RacesModel::lineText(const LineRow& line, int column) const {
 }
 
 QString RacesModel::raceText(const RaceRow& row, int column) const {
-    const Timeline& timeline = m_session->timeline();
+    const Timeline& timeline = m_session.recording().timeline();
     switch (column) {
     case Where: {
         const Call call = timeline.call(row.race.call);
@@ -196,10 +196,10 @@ QString RacesModel::raceText(const RaceRow& row, int column) const {
 }
 
 QString RacesModel::alternativeText(const Alternative& one, int column) const {
-    const Timeline& timeline = m_session->timeline();
+    const Timeline& timeline = m_session.recording().timeline();
     switch (column) {
     case Where: {
-        const QString place = locationText(m_session->sourceOf(one.send));
+        const QString place = locationText(m_session.recording().sourceOf(one.send));
         const Call call = timeline.call(one.send);
         const QString text = tr("rank %1 event %2 %3")
                                  .arg(rankText(one.sender))
@@ -229,7 +229,7 @@ QVariant RacesModel::data(const QModelIndex& index, int role) const {
     }
     const RaceRow& row = line.races[std::size_t(raceOf(id))];
     const Alternative& one = alternatives(row)[std::size_t(index.row())];
-    return role == Qt::ToolTipRole ? QString::fromStdString(reasonText(m_session->timeline(), row.race, one))
+    return role == Qt::ToolTipRole ? QString::fromStdString(reasonText(m_session.recording().timeline(), row.race, one))
                                    : alternativeText(one, index.column());
 }
 

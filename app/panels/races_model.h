@@ -1,7 +1,7 @@
 // Receives and probes that raced, by the line of the source that makes them.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QAbstractItemModel>
 
@@ -12,9 +12,11 @@ namespace stopline::app {
 class RacesModel : public QAbstractItemModel {
     Q_OBJECT
   public:
+    using Access = replay::Uses<replay::RecordingApi, replay::RaceApi>;
+
     enum Column { Where, Got, Others, ColumnCount };
     static constexpr std::size_t kMostRaces = 10'000; ///< the earliest of each rank's are shown; the rest is counted
-    explicit RacesModel(replay::Session* session, QObject* parent = nullptr);
+    explicit RacesModel(Access session, QObject* parent = nullptr);
 
     /// The call to show: of a race its receive or probe, of an alternative its send; of a line its first race's.
     [[nodiscard]] std::optional<replay::CallRef> callAt(const QModelIndex& index) const;
@@ -56,7 +58,7 @@ class RacesModel : public QAbstractItemModel {
     [[nodiscard]] QString raceText(const RaceRow& row, int column) const;
     [[nodiscard]] QString alternativeText(const replay::Alternative& one, int column) const;
 
-    replay::Session* m_session;
+    Access m_session;
     std::vector<LineRow> m_lines;
     std::vector<replay::Race> m_shown;
     std::size_t m_count = 0;

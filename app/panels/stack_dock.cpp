@@ -13,8 +13,8 @@
 
 namespace stopline::app {
 
-StackDock::StackDock(Look* look, QWidget* parent)
-    : QDockWidget(tr("Stack"), parent), m_look(look), m_model(new StackModel(this)),
+StackDock::StackDock(Access session, Look* look, QWidget* parent)
+    : QDockWidget(tr("Stack"), parent), m_session(session), m_look(look), m_model(new StackModel(this)),
       m_view(new NoteView(this)),
       m_showInternal(new QAction(tr("Show frames of MPI and the debugger"), this)) {
     setObjectName(QStringLiteral("stack"));
@@ -42,13 +42,13 @@ StackDock::StackDock(Look* look, QWidget* parent)
     connect(look, &Look::stackChanged, this, &StackDock::reload);
     connect(look, &Look::frameChanged, this, &StackDock::markSelected);
     // The note names the state of the rank while there is no stack.
-    connect(look->session(), &replay::Session::rankChanged, this, [this](RankId rank) {
+    connect(m_session.events(), &replay::SessionEvents::rankChanged, this, [this](RankId rank) {
         if (rank == m_look->rank() && m_look->frames().isEmpty()) {
             reload();
         }
     });
-    for (const auto signal : {&replay::Session::ranksChanged, &replay::Session::verbsChanged}) {
-        connect(look->session(), signal, this, [this] {
+    for (const auto signal : {&replay::SessionEvents::ranksChanged, &replay::SessionEvents::verbsChanged}) {
+        connect(m_session.events(), signal, this, [this] {
             if (m_look->frames().isEmpty()) {
                 reload();
             }
@@ -59,13 +59,13 @@ StackDock::StackDock(Look* look, QWidget* parent)
 
 void StackDock::reload() {
     const RankId rank = m_look->rank();
-    setWindowTitle(m_look->session()->rankCount() > 0 ? tr("Stack — rank %1").arg(rankText(rank))
+    setWindowTitle(m_session.ranks().rankCount() > 0 ? tr("Stack — rank %1").arg(rankText(rank))
                                                       : tr("Stack"));
     m_model->setFrames(m_look->frames(), m_look->frame(), m_look->stale());
-    const replay::RankView view = m_look->session()->rank(rank);
+    const replay::RankView view = m_session.ranks().rank(rank);
     if (!m_look->problem().isEmpty()) {
         m_view->setNote(m_look->problem());
-    } else if (m_look->session()->rankCount() == 0) {
+    } else if (m_session.ranks().rankCount() == 0) {
         m_view->setNote(tr("The stack of the shown rank appears here when it has stopped."));
     } else if (view.phase == replay::RankPhase::Stopped) {
         m_view->setNote(tr("Reading the stack…"));

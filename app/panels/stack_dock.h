@@ -2,6 +2,7 @@
 #pragma once
 
 #include <QDockWidget>
+#include "replay/session/api/uses.h"
 
 class QAction;
 
@@ -14,13 +15,16 @@ class StackModel;
 class StackDock : public QDockWidget {
     Q_OBJECT
   public:
-    StackDock(Look* look, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::RankApi>;
+
+    StackDock(Access session, Look* look, QWidget* parent = nullptr);
     [[nodiscard]] StackModel* model() const { return m_model; }
 
   private:
     void reload();
     void markSelected();
 
+    Access m_session;
     Look* m_look;
     StackModel* m_model;
     NoteView* m_view;

@@ -1,6 +1,7 @@
 #include "app/panels/stack_model.h"
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
+#include "replay/job/user_frames.h"
 
 #include <QFileInfo>
 #include <QFont>
@@ -39,7 +40,7 @@ void StackModel::rebuild() {
     m_rows.clear();
     for (int i = 0; i < m_frames.size(); ++i) {
         const mi::Frame& frame = m_frames.at(i);
-        if (m_showInternal || !replay::Session::isInternalFrame(frame)) {
+        if (m_showInternal || !replay::isLibraryFrame(frame)) {
             m_rows.append({i, 0, {}});
         } else if (!m_rows.isEmpty() && m_rows.last().frame < 0) {
             ++m_rows.last().hidden;
@@ -121,7 +122,7 @@ QVariant StackModel::data(const QModelIndex& index, int role) const {
         return font;
     }
     case Qt::ForegroundRole:
-        if (m_stale || replay::Session::isInternalFrame(frame)) {
+        if (m_stale || replay::isLibraryFrame(frame)) {
             return palette.brush(QPalette::PlaceholderText);
         }
         return {};

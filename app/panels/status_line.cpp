@@ -13,7 +13,7 @@ namespace stopline::app {
 
 using namespace replay;
 
-StatusLine::StatusLine(Session* session, QStatusBar* bar, QAction* cancel)
+StatusLine::StatusLine(Access session, QStatusBar* bar, QAction* cancel)
     : QObject(bar), m_session(session), m_operation(new QLabel(bar)), m_cancel(new QToolButton(bar)),
       m_rank(new QLabel(bar)), m_stop(new QLabel(bar)), m_events(new QLabel(bar)), m_gdb(new QLabel(bar)) {
     m_cancel->setDefaultAction(cancel);
@@ -26,11 +26,11 @@ StatusLine::StatusLine(Session* session, QStatusBar* bar, QAction* cancel)
         bar->addPermanentWidget(label);
     }
     for (const auto signal :
-         {&Session::ranksChanged, &Session::focusChanged, &Session::stopped, &Session::timelineChanged,
-          &Session::timelineReplaced, &Session::operationChanged, &Session::historyChanged}) {
-        connect(session, signal, this, &StatusLine::update);
+         {&SessionEvents::ranksChanged, &SessionEvents::focusChanged, &SessionEvents::stopped, &SessionEvents::timelineChanged,
+          &SessionEvents::timelineReplaced, &SessionEvents::operationChanged, &SessionEvents::historyChanged}) {
+        connect(session.events(), signal, this, &StatusLine::update);
     }
-    connect(session, &Session::rankChanged, this, &StatusLine::update);
+    connect(session.events(), &SessionEvents::rankChanged, this, &StatusLine::update);
     update();
 }
 
@@ -45,8 +45,8 @@ QString StatusLine::text() const {
 }
 
 void StatusLine::update() {
-    const int count = m_session->rankCount();
-    const QString operation = m_session->operation();
+    const int count = m_session.ranks().rankCount();
+    const QString operation = m_session.control().operation();
     m_operation->setText(operation);
     m_operation->setVisible(!operation.isEmpty());
     m_cancel->setVisible(!operation.isEmpty());
@@ -59,24 +59,24 @@ void StatusLine::update() {
         }
         return;
     }
-    const RankId shown = m_session->shownRank();
+    const RankId shown = m_session.ranks().shownRank();
     m_rank->setText(
-        tr("rank %1 @ event %2").arg(rankText(shown)).arg(eventCountText(m_session->live(shown).place.event)));
-    const auto& stops = m_session->stops();
+        tr("rank %1 @ event %2").arg(rankText(shown)).arg(eventCountText(m_session.ranks().live(shown).place.event)));
+    const auto& stops = m_session.history().stops();
     m_stop->setText(stops.isEmpty() ? tr("no stop yet") : tr("stop #%1").arg(stops.last().number));
-    const Timeline& timeline = m_session->timeline();
+    const Timeline& timeline = m_session.recording().timeline();
     quint64 events = 0;
     for (int rank = 0; rank < count; ++rank) {
         // Of ranks that run, what they have recorded and nobody has read yet counts as well.
         const quint64 read = rank < timeline.rankCount() ? timeline.lastEvent(RankId{rank}).value() : 0;
-        events += qMax<quint64>(read, m_session->live(RankId{rank}).place.event.value());
+        events += qMax<quint64>(read, m_session.ranks().live(RankId{rank}).place.event.value());
     }
     m_events->setText(tr("%1 events").arg(QLocale().toString(events)));
     int live = 0;
     int well = 0;
     QVector<int> silent;
     for (int rank = 0; rank < count; ++rank) {
-        const RankView view = m_session->rank(RankId{rank});
+        const RankView view = m_session.ranks().rank(RankId{rank});
         if (view.phase == RankPhase::NotStarted || view.phase == RankPhase::Exited) {
             continue;
         }

@@ -1,7 +1,7 @@
 // The status bar: where the shown rank is, which stop, how much is recorded, whether the gdbs are well.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QObject>
 
@@ -15,15 +15,17 @@ namespace stopline::app {
 class StatusLine : public QObject {
     Q_OBJECT
   public:
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::HistoryApi, replay::RecordingApi>;
+
     /// Puts its widgets into `bar`, which owns them. `cancel` is offered while an operation is under way.
-    StatusLine(replay::Session* session, QStatusBar* bar, QAction* cancel);
+    StatusLine(Access session, QStatusBar* bar, QAction* cancel);
     [[nodiscard]] QString text() const; ///< all fields, for tests
 
   public slots:
     void update(); ///< also to be called when running ranks have got further
 
   private:
-    replay::Session* m_session;
+    Access m_session;
     QLabel* m_operation;
     QToolButton* m_cancel;
     QLabel* m_rank;

@@ -7,7 +7,6 @@
 #include "app/panels/watch_memory.h"
 #include "replay/describe/words.h"
 #include "app/widgets/value_actions.h"
-#include "replay/session/session_parts.h"
 
 #include <QAction>
 #include <QItemSelectionModel>
@@ -30,14 +29,14 @@ QString failureText(const Error& error) {
 }
 
 /// The variables of a frame. A Fortran frame also gets a row for each module.
-void readVariableRows(replay::Session* session, RankId rank, const mi::Frame& frame,
+void readVariableRows(replay::Uses<replay::InspectorApi> session, RankId rank, const mi::Frame& frame,
                       const replay::ResultHandler<QVector<mi::Variable>>& handler) {
-    session->variables(rank, frame.level, [session, rank, frame, handler](const Result<QVector<mi::Variable>>& locals) {
+    session.inspector().variables(rank, frame.level, [session, rank, frame, handler](const Result<QVector<mi::Variable>>& locals) {
         if (!locals || !frame.file.section(u'.', -1).startsWith(u'f', Qt::CaseInsensitive)) {
             handler(locals);
             return;
         }
-        session->parts().inspector.modules(rank, frame.level, [locals, handler](const Result<QVector<mi::Variable>>& modules) {
+        session.inspector().modules(rank, frame.level, [locals, handler](const Result<QVector<mi::Variable>>& modules) {
             handler(modules ? locals.value() + modules.value() : locals.value());
         });
     });
@@ -45,8 +44,8 @@ void readVariableRows(replay::Session* session, RankId rank, const mi::Frame& fr
 
 } // namespace
 
-VariablesDock::VariablesDock(Look* look, QWidget* parent)
-    : QDockWidget(tr("Variables"), parent), m_look(look), m_model(new VariablesModel(this)),
+VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
+    : QDockWidget(tr("Variables"), parent), m_session(session), m_look(look), m_model(new VariablesModel(this)),
       m_view(new NoteView(this)) {
     setObjectName(QStringLiteral("variables"));
     setWidget(m_view);
@@ -69,7 +68,7 @@ VariablesDock::VariablesDock(Look* look, QWidget* parent)
     connect(m_view, &QWidget::customContextMenuRequested, this, [this, remove](const QPoint& point) {
         auto* menu = new QMenu(this);
         menu->setAttribute(Qt::WA_DeleteOnClose);
-        addValueActions(*menu, *m_look, m_model->expression(m_view->indexAt(point)));
+        addValueActions(*menu, m_session, *m_look, m_model->expression(m_view->indexAt(point)));
         if (menu->isEmpty() || m_model->isWatch(m_view->indexAt(point))) {
             menu->addAction(remove);
         }
@@ -85,7 +84,7 @@ VariablesDock::VariablesDock(Look* look, QWidget* parent)
     connect(m_model, &VariablesModel::openWanted, this, &VariablesDock::open);
     connect(m_model, &VariablesModel::partsWanted, this, &VariablesDock::list);
     connect(m_model, &VariablesModel::valueDropped, this,
-            [this](const QString& handle) { m_look->session()->closeValue(m_rank, handle); });
+            [this](const QString& handle) { m_session.inspector().closeValue(m_rank, handle); });
     connect(m_model, &VariablesModel::rowsInserted, this, &VariablesDock::reopen);
     connect(m_model, &VariablesModel::openableChanged, m_view, &NoteView::scheduleDelayedItemsLayout);
     connect(m_model, &VariablesModel::dataChanged, this, [this](const QModelIndex& first) {
@@ -155,15 +154,15 @@ void VariablesDock::assign(const QString& expression, const QString& value) {
     if (m_look->frame() < 0 || m_look->stale()) {
         return;
     }
-    const auto done = [look = QPointer(m_look), expression](const Result<QString>& answer) {
+    const auto done = [session = m_session, look = QPointer(m_look), expression](const Result<QString>& answer) {
         if (look && answer) {
             emit look->valueEdited();
         } else if (look) {
-            look->session()->parts().notices.say(replay::Severity::Warning,
+            session.notices().say(replay::Severity::Warning,
                                                  tr("%1 was not changed: %2").arg(expression, answer.error().text));
         }
     };
-    m_look->session()->evaluate(m_look->rank(), m_look->frames().at(m_look->frame()).level,
+    m_session.inspector().evaluate(m_look->rank(), m_look->frames().at(m_look->frame()).level,
                                 QStringLiteral("%1 = %2").arg(expression, value), done);
 }
 
@@ -208,14 +207,14 @@ void VariablesDock::reload() {
     const QString function = QStringLiteral("%1 %2").arg(frame.function, frame.fullName);
     const QString scope =
         QStringLiteral("%1 %2 %3").arg(rankText(rank)).arg(m_look->frames().size() - level).arg(function) +
-                          QStringLiteral(" thread %1").arg(m_look->session()->rank(rank).thread);
-    const qint64 process = m_look->session()->rank(rank).pid;
+                          QStringLiteral(" thread %1").arg(m_session.ranks().rank(rank).thread);
+    const qint64 process = m_session.ranks().rank(rank).pid;
     if (scope != m_scope) {
         clearValues(); // under the new title they would be taken for this frame's
     }
     await();
     readVariableRows(
-        m_look->session(), rank, frame,
+        m_session, rank, frame,
         [self = QPointer(this), request, rank, function, scope, process](Result<QVector<mi::Variable>> answer) {
             if (!self || self->m_request != request) {
                 return;
@@ -238,7 +237,7 @@ void VariablesDock::reload() {
 }
 
 void VariablesDock::update(RankId rank) {
-    m_look->session()->updateValues(
+    m_session.inspector().updateValues(
         rank, [self = QPointer(this), request = m_request](Result<QVector<mi::ValueChange>> answer) {
             if (self && self->m_request == request && answer) {
                 self->m_model->applyChanges(answer.value());
@@ -252,7 +251,7 @@ void VariablesDock::open(quint64 row, const QString& expression) {
         m_model->partsFailed(row, {});
         return;
     }
-    m_look->session()->openValue(m_look->rank(), m_look->frames().at(level).level, expression,
+    m_session.inspector().openValue(m_look->rank(), m_look->frames().at(level).level, expression,
                                  [self = QPointer(this), row](Result<mi::ValueTree> answer) {
                                      if (self && answer) {
                                          self->m_model->valueOpened(row, answer.value());
@@ -263,7 +262,7 @@ void VariablesDock::open(quint64 row, const QString& expression) {
 }
 
 void VariablesDock::list(quint64 row, const QString& handle, int from, int to) {
-    m_look->session()->valueParts(m_rank, handle, from, to,
+    m_session.inspector().valueParts(m_rank, handle, from, to,
                                   [self = QPointer(this), row, from](Result<QVector<mi::ValueTree>> answer) {
                                       if (self && answer) {
                                           self->m_model->partsListed(row, from, answer.value());
@@ -281,7 +280,7 @@ void VariablesDock::evaluateWatches() {
     const int frame = m_look->frames().at(level).level;
     const quint64 request = m_request;
     for (const QString& expression : m_model->watches()) {
-        m_look->session()->evaluate(m_look->rank(), frame, expression,
+        m_session.inspector().evaluate(m_look->rank(), frame, expression,
                                     [self = QPointer(this), request, expression](Result<QString> answer) {
                                         if (!self || self->m_request != request) {
                                             return;

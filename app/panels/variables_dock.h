@@ -3,6 +3,7 @@
 
 #ifndef Q_MOC_RUN // moc stumbles over what <compare> includes, and needs none of it
 #include "tracelib/format/types.h"
+#include "replay/session/api/uses.h"
 #endif
 
 #include <QDockWidget>
@@ -24,7 +25,9 @@ class VariablesModel;
 class VariablesDock : public QDockWidget {
     Q_OBJECT
   public:
-    VariablesDock(Look* look, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::BreakpointApi, replay::InspectorApi>;
+
+    VariablesDock(Access session, Look* look, QWidget* parent = nullptr);
     /// The file that is run, whose watched expressions are shown from now on; empty: none is, and none are kept.
     void setProgram(const QString& path);
     [[nodiscard]] VariablesModel* model() const { return m_model; }
@@ -43,6 +46,7 @@ class VariablesDock : public QDockWidget {
     void reopen(const QModelIndex& parent, int first, int last);
     void followChoice(const QModelIndex& index);
 
+    Access m_session;
     Look* m_look;
     VariablesModel* m_model;
     NoteView* m_view;

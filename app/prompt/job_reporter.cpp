@@ -2,7 +2,6 @@
 
 #include "app/script/text.h"
 #include "replay/inspect/rank_values.h"
-#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
@@ -28,20 +27,21 @@ int interest(const RankView& view) {
 
 } // namespace
 
-JobReporter::JobReporter(Session& session) : m_session(session) {
+JobReporter::JobReporter(Access session) : m_session(session) {
     m_due.setSingleShot(true);
     connect(&m_due, &QTimer::timeout, this, &JobReporter::flush);
-    connect(&session, &Session::outputAdded, this, &JobReporter::onOutput);
-    connect(&session, &Session::rankChanged, this, &JobReporter::onRankChanged);
-    connect(&session, &Session::stopped, this, [this] { m_due.start(0); });
-    FindingMonitor& findings = session.parts().findings;
+    connect(session.events(), &SessionEvents::outputAdded, this, &JobReporter::onOutput);
+    connect(session.events(), &SessionEvents::rankChanged, this, &JobReporter::onRankChanged);
+    connect(session.events(), &SessionEvents::stopped, this, [this] { m_due.start(0); });
+    FindingApi& findings = session.findings();
     findings.setWatching(true);
-    connect(&findings, &FindingMonitor::changed, this, [this, &findings, last = QString()]() mutable {
-        const QString now = findings.deadlock() != nullptr ? findings.deadlock()->text : QString();
-        if (std::exchange(last, now) != now && !now.isEmpty()) {
-            emit text(now);
-        }
-    });
+    connect(session.events(), &SessionEvents::findingsChanged, this,
+            [this, &findings, last = QString()]() mutable {
+                const QString now = findings.deadlock() != nullptr ? findings.deadlock()->text : QString();
+                if (std::exchange(last, now) != now && !now.isEmpty()) {
+                    emit text(now);
+                }
+            });
 }
 
 void JobReporter::flushSoon() {
@@ -56,7 +56,7 @@ void JobReporter::printOutput(RankId rank, const QByteArray& lines) {
 }
 
 void JobReporter::onOutput(RankId rank, int stream, const QByteArray& bytes) {
-    if (!m_session.operation().isEmpty()) {
+    if (!m_session.control().operation().isEmpty()) {
         return; // a rewind repeats output that is already on the screen
     }
     QByteArray& pending = m_partialLines[{rank, stream}].append(bytes);
@@ -70,7 +70,7 @@ void JobReporter::onOutput(RankId rank, int stream, const QByteArray& bytes) {
 }
 
 void JobReporter::onRankChanged(RankId rank) {
-    if (isAtRest(m_session.rank(rank))) {
+    if (isAtRest(m_session.ranks().rank(rank))) {
         flushSoon();
     } else {
         m_reported.erase(rank);
@@ -84,13 +84,13 @@ void JobReporter::flush() {
             printOutput(source.first, bytes);
         }
     }
-    if (!m_session.operation().isEmpty()) {
+    if (!m_session.control().operation().isEmpty()) {
         return;
     }
     QVector<RankAnswer> news;
     bool shown = false;
-    for (int number = 0; number < m_session.rankCount(); ++number) {
-        const RankView view = m_session.rank(RankId(number));
+    for (int number = 0; number < m_session.ranks().rankCount(); ++number) {
+        const RankView view = m_session.ranks().rank(RankId(number));
         QString state = fullStateText(view);
         if (view.phase == RankPhase::Stopped && view.location.known()) {
             state += u"  %1 %2"_s.arg(lineText(view.location), view.location.function);
@@ -102,11 +102,11 @@ void JobReporter::flush() {
             continue;
         }
         news.append({view.rank, state});
-        if (m_session.focus().contains(view.rank) &&
-            interest(view) > interest(m_session.rank(m_session.shownRank()))) {
-            m_session.setShownRank(view.rank);
+        if (m_session.ranks().focus().contains(view.rank) &&
+            interest(view) > interest(m_session.ranks().rank(m_session.ranks().shownRank()))) {
+            m_session.ranks().setShownRank(view.rank);
         }
-        shown = shown || (view.rank == m_session.shownRank() && view.phase == RankPhase::Stopped);
+        shown = shown || (view.rank == m_session.ranks().shownRank() && view.phase == RankPhase::Stopped);
     }
     if (!news.isEmpty()) {
         emit text(answerLines(groupAnswers(news)).join(u'\n'));

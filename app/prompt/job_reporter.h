@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QTimer>
 
@@ -10,7 +10,9 @@ namespace stopline::app {
 class JobReporter : public QObject {
     Q_OBJECT
   public:
-    explicit JobReporter(replay::Session& session);
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::FindingApi>;
+
+    explicit JobReporter(Access session);
     /// Reports everything that has happened, including output without a line end.
     void flush();
 
@@ -24,7 +26,7 @@ class JobReporter : public QObject {
     void printOutput(RankId rank, const QByteArray& lines);
     void flushSoon();
 
-    replay::Session& m_session;
+    Access m_session;
     QTimer m_due;
     std::map<std::pair<RankId, int>, QByteArray> m_partialLines; ///< by rank and stream
     std::map<RankId, QString> m_reported;                        ///< of the ranks that have not run since

@@ -10,7 +10,6 @@
 #include "app/script/text.h"
 #include "app/verbs/source_library.h"
 #include "replay/inspect/source_index.h"
-#include "replay/session/session_parts.h"
 
 #include <QCoreApplication>
 #include <QDir>
@@ -34,25 +33,24 @@ QString historyFile() {
 
 class Prompt : public QObject {
   public:
-    Prompt(Session& session, const Registry& registry, const CommandLine& line, TextSink& sink)
+    Prompt(replay::UsesAll session, const Registry& registry, const CommandLine& line, TextSink& sink)
         : m_session(session), m_sink(sink),
           m_editor(historyFile(), [this](const QString& before) { return completions(before); }),
-          m_reporter(session), m_runner(session, registry, options(line)),
-          m_memory(session.parts(), nullptr) {
+          m_reporter(session), m_runner(session, registry, options(line)), m_memory(session, nullptr) {
         connect(&m_editor, &LineEditor::entered, this, &Prompt::perform);
         connect(&m_editor, &LineEditor::ended, this, [this] { perform(u"quit"_s); });
         connect(&m_editor, &LineEditor::interrupted, this, &Prompt::interrupt);
         connect(&m_reporter, &JobReporter::text, this, [this](const QString& text) { print(stdout, text); });
         connect(&m_reporter, &JobReporter::shownRankStopped, this, &Prompt::showStop);
         if (m_editor.onTerminal()) { // piped input is a script
-            session.parts().notices.setAsker(std::bind_front(&Prompt::ask, this));
+            session.notices().setAsker(std::bind_front(&Prompt::ask, this));
         }
         QTimer::singleShot(0, this, [this, line] { start(line); });
     }
-    ~Prompt() override { m_session.parts().notices.setAsker({}); }
+    ~Prompt() override { m_session.notices().setAsker({}); }
 
   private:
-    void ask(const Question& question, const Notices::Answer& answer) {
+    void ask(const Question& question, const NoticeApi::Answer& answer) {
         print(stdout, QString(question.text).replace(u"\n\n"_s, u"\n"_s));
         m_editor.ask(u"%1? (y or [n]) "_s.arg(question.acceptLabel), [answer](const QString& typed) {
             const QString word = typed.trimmed().toLower();
@@ -82,8 +80,8 @@ class Prompt : public QObject {
             QCoreApplication::exit(kScriptFailed);
             return;
         }
-        const QString program = programPath(m_session.launch());
-        m_index = std::make_unique<SourceIndex>(m_session.parts(), program);
+        const QString program = programPath(m_session.job().launch());
+        m_index = std::make_unique<SourceIndex>(m_session, program);
         if (const int restored = m_memory.setProgram(program)) {
             print(stdout, u"Breakpoints restored from the last session: %1. `delete all` removes them."_s.arg(
                               restored));
@@ -106,18 +104,18 @@ class Prompt : public QObject {
             m_repeated = line.command->repeatable && line.command->repeatable(line.words) ? text : QString();
         }
         m_reporter.flush();
-        m_editor.read(u"(stopline %1) "_s.arg(focusText(m_session.focus())));
+        m_editor.read(u"(stopline %1) "_s.arg(focusText(m_session.ranks().focus())));
     }
 
     void interrupt() {
         m_repeated.clear();
-        const bool operating = !m_session.operation().isEmpty();
+        const bool operating = !m_session.control().operation().isEmpty();
         m_runner.abort();
         // The job may also be moving on behalf of an earlier line.
         if (operating) {
-            m_session.cancel();
-        } else if (m_session.whyNot(Verb::Pause).isEmpty()) {
-            m_session.pause();
+            m_session.control().cancel();
+        } else if (m_session.control().whyNot(Verb::Pause).isEmpty()) {
+            m_session.control().pause();
         }
     }
 
@@ -126,12 +124,12 @@ class Prompt : public QObject {
         for (const SourceLibrary::Line& line : sources.excerpt(selectedLocation(m_session), 0)) {
             print(stdout, line.numbered());
         }
-        m_session.variables(m_session.shownRank(), -1,
-                            [self = QPointer(this)](const Result<QVector<mi::Variable>>& found) {
-                                if (self && found) {
-                                    self->m_variables = found.value();
-                                }
-                            });
+        m_session.inspector().variables(m_session.ranks().shownRank(), -1,
+                                        [self = QPointer(this)](const Result<QVector<mi::Variable>>& found) {
+                                            if (self && found) {
+                                                self->m_variables = found.value();
+                                            }
+                                        });
     }
 
     /// Readline completes file names when there is no word.
@@ -143,7 +141,7 @@ class Prompt : public QObject {
     [[nodiscard]] QStringList knownWords(ArgumentKind kind) const {
         QStringList words;
         if (kind == arg::Ranks) {
-            words << m_session.parts().groups.all().keys() << u"all"_s;
+            words << m_session.groups().all().keys() << u"all"_s;
         } else if (kind == arg::Location || kind == arg::FileLine) {
             for (const SourceLocation& entry : m_index->entries()) {
                 words << (entry.known() ? entry.function.section(u'(', 0, 0) : entry.file.section(u'/', -1));
@@ -156,7 +154,7 @@ class Prompt : public QObject {
         return words;
     }
 
-    Session& m_session;
+    replay::UsesAll m_session;
     TextSink& m_sink;
     LineEditor m_editor;
     JobReporter m_reporter;
@@ -169,7 +167,7 @@ class Prompt : public QObject {
 
 } // namespace
 
-int runPrompt(Session& session, const Registry& registry, const CommandLine& line, TextSink& sink) {
+int runPrompt(UsesAll session, const Registry& registry, const CommandLine& line, TextSink& sink) {
     QCoreApplication::setOrganizationName(u"stopline"_s);
     Prompt prompt(session, registry, line, sink);
     return QCoreApplication::exec();

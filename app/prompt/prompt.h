@@ -3,10 +3,11 @@
 #include "app/batch/script_files.h"
 #include "app/cli/command_line.h"
 #include "app/dispatch/registry.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
 /// Reads and performs verbs until `quit` or the end of the input. Returns the exit code.
-int runPrompt(replay::Session& session, const Registry& registry, const CommandLine& line, TextSink& sink);
+int runPrompt(replay::UsesAll session, const Registry& registry, const CommandLine& line, TextSink& sink);
 
 } // namespace stopline::app

@@ -15,9 +15,9 @@ const trace::EventDetails& argumentsOf(const Timeline& timeline, CallRef call) {
 }
 
 /// A call with the arguments that tell it from `other`.
-QString contrastText(const Session& session, CallRef call, CallRef other) {
-    const trace::EventDetails& own = argumentsOf(session.timeline(), call);
-    const trace::EventDetails& theirs = argumentsOf(session.timeline(), other);
+QString contrastText(Uses<RecordingApi> session, CallRef call, CallRef other) {
+    const trace::EventDetails& own = argumentsOf(session.recording().timeline(), call);
+    const trace::EventDetails& theirs = argumentsOf(session.recording().timeline(), other);
     QString text = detailsText(own);
     if (siteKey(own) == siteKey(theirs) && text == detailsText(theirs)) {
         text +=
@@ -30,40 +30,40 @@ QString contrastText(const Session& session, CallRef call, CallRef other) {
 
 } // namespace
 
-QString siteText(const Session& session, CallRef call) {
-    const SourceLocation location = session.sourceOf(call);
+QString siteText(Uses<RecordingApi> session, CallRef call) {
+    const SourceLocation location = session.recording().sourceOf(call);
     if (location.known()) {
         return locationText(location);
     }
     constexpr std::uint64_t kPageSize = 4096;
     const QString name = location.function.isEmpty() ? location.module : location.function;
-    const std::uint64_t address = argumentsOf(session.timeline(), call).site.value();
+    const std::uint64_t address = argumentsOf(session.recording().timeline(), call).site.value();
     return (name + u" (address …%1)"_s.arg(address % kPageSize, 3, 16, QLatin1Char('0'))).trimmed();
 }
 
-std::vector<SiteTime> sitesOf(const Session& session, const RangeProfile& profile) {
-    return profile.sites([&session](CallRef call) { return siteText(session, call).toStdString(); });
+std::vector<SiteTime> sitesOf(Uses<RecordingApi> session, const RangeProfile& profile) {
+    return profile.sites([session](CallRef call) { return siteText(session, call).toStdString(); });
 }
 
-QString loopText(const Session& session, RankId rank, const Loop& loop) {
+QString loopText(Uses<RecordingApi> session, RankId rank, const Loop& loop) {
     const CallRef first{rank, CallIndex{loop.firstCall}};
     return u"%1 iterations of %2 %3, from %4 at %5"_s.arg(loop.iterations)
         .arg(loop.length)
-        .arg(loop.length == 1 ? u"call"_s : u"calls"_s, functionText(session.timeline(), first),
+        .arg(loop.length == 1 ? u"call"_s : u"calls"_s, functionText(session.recording().timeline(), first),
              siteText(session, first));
 }
 
-QString iterationText(const Session& session, const Iterations& iterations, std::uint32_t number) {
+QString iterationText(Uses<RecordingApi> session, const Iterations& iterations, std::uint32_t number) {
     const auto [from, to] = iterations.bounds(number);
     QString text = u"iteration %1 of %2: events %3-%4"_s.arg(number)
                        .arg(iterations.count())
                        .arg(from.value())
                        .arg(to.value() - (number < iterations.count() ? 1 : 0));
     if (const auto difference = iterations.difference(number)) {
-        text +=
-            u"; event %1 is %2 instead of %3"_s.arg(beginEvent(session.timeline(), difference->call).value())
-                .arg(contrastText(session, difference->call, difference->usual),
-                     contrastText(session, difference->usual, difference->call));
+        text += u"; event %1 is %2 instead of %3"_s
+                    .arg(beginEvent(session.recording().timeline(), difference->call).value())
+                    .arg(contrastText(session, difference->call, difference->usual),
+                         contrastText(session, difference->usual, difference->call));
     }
     return text;
 }

@@ -4,20 +4,20 @@ namespace stopline::app {
 
 using namespace replay;
 
-bool setStoplineBefore(Session& session, const Finding& finding) {
+bool setStoplineBefore(Uses<RecordingApi, StoplineApi> session, const Finding& finding) {
     if (finding.sides.empty() || !finding.sides.front().call) {
         return false;
     }
-    const Timeline& timeline = session.timeline();
+    const Timeline& timeline = session.recording().timeline();
     const FindingSide& first = finding.sides.front();
     // A buffer is spoilt after the call that hands it to MPI.
     const bool spoiltLater =
         finding.kind == FindingKind::BufferModified || finding.kind == FindingKind::BufferFreed;
     const Point point{*first.call,
                       (first.after || spoiltLater) && timeline.call(*first.call).end.value() != 0};
-    session.setPoint(point);
+    session.stoplines().setPoint(point);
     if (finding.sides.size() == 1 && finding.kind != FindingKind::Deadlock) {
-        session.setStopline(Frontier::Past);
+        session.stoplines().setStopline(Frontier::Past);
         return true;
     }
     // Each other rank that takes part stands before its own call, if that does not depend on the first.
@@ -35,7 +35,7 @@ bool setStoplineBefore(Session& session, const Finding& finding) {
             }
         }
     }
-    session.setStopline(timeline.closeUp(wanted, first.call->rank));
+    session.stoplines().setStopline(timeline.closeUp(wanted, first.call->rank));
     return true;
 }
 

@@ -1,11 +1,12 @@
 #pragma once
 
 #include "replay/findings/finding.h"
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
 /// Sets the stopline just before a finding. False if it has no place in the recording.
-bool setStoplineBefore(replay::Session& session, const replay::Finding& finding);
+bool setStoplineBefore(replay::Uses<replay::RecordingApi, replay::StoplineApi> session,
+                       const replay::Finding& finding);
 
 } // namespace stopline::app

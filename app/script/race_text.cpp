@@ -50,12 +50,12 @@ QString raceLine(const Timeline& timeline, const Race& race) {
     return text;
 }
 
-QString executionTitle(const Session::Execution& execution) {
+QString executionTitle(const ExecutionSummary& execution) {
     return execution.text.isEmpty() ? QStringLiteral("as it was first run")
                                     : QStringLiteral("from %1: %2").arg(execution.from).arg(execution.text);
 }
 
-QString executionText(const Session::Execution& execution) {
+QString executionText(const ExecutionSummary& execution) {
     const QString text = QStringLiteral("%1, %2 %3")
                              .arg(executionTitle(execution))
                              .arg(execution.events)
@@ -63,7 +63,7 @@ QString executionText(const Session::Execution& execution) {
     return execution.outcome.isEmpty() ? text : QStringLiteral("%1: %2").arg(text, execution.outcome);
 }
 
-QString differenceText(const Session::ExecutionDifference& difference) {
+QString differenceText(const ExecutionDifference& difference) {
     const QString same = difference.same.value() == 0 ? QStringLiteral("different from the start")
                                                       : QStringLiteral("the same through event %1").arg(difference.same.value());
     if (difference.first.isEmpty() && difference.second.isEmpty()) {

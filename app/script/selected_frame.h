@@ -1,16 +1,18 @@
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
 /// Adds a breakpoint relative to the selected frames: a bare line number is in the shown rank's file, and a
 /// watched expression belongs to each rank's selected frame. Returns its id, or 0 after telling the user why
 /// not.
-int addBreakpointHere(replay::Session& session, replay::BreakpointSpec spec);
+int addBreakpointHere(replay::Uses<replay::RankApi, replay::BreakpointApi, replay::InspectorApi> session,
+                      replay::BreakpointSpec spec);
 /// The location of the shown rank's selected frame.
-[[nodiscard]] replay::SourceLocation selectedLocation(const replay::Session& session);
+[[nodiscard]] replay::SourceLocation
+selectedLocation(replay::Uses<replay::RankApi, replay::InspectorApi> session);
 /// The function in which views across ranks evaluate. Empty while the shown rank is in its innermost frame.
-[[nodiscard]] QString selectedFunction(const replay::Session& session);
+[[nodiscard]] QString selectedFunction(replay::Uses<replay::RankApi, replay::InspectorApi> session);
 
 } // namespace stopline::app

@@ -137,13 +137,13 @@ QString liveStateText(const RankView& view) {
     return fullStateText(view);
 }
 
-QString messageStateText(const Session& session, const Message& message) {
-    const QString held = message.state == MessageState::Unsent && message.post ? session.heldFor(*message.post) : QString();
-    return held.isEmpty() ? messageStateText(session.timeline(), message) : held;
+QString messageStateText(Uses<RecordingApi, MessageApi> session, const Message& message) {
+    const QString held = message.state == MessageState::Unsent && message.post ? session.messages().heldFor(*message.post) : QString();
+    return held.isEmpty() ? messageStateText(session.recording().timeline(), message) : held;
 }
 
-QString callPlaceText(const Session& session, CallRef call) {
-    const Timeline& timeline = session.timeline();
+QString callPlaceText(Uses<RecordingApi> session, CallRef call) {
+    const Timeline& timeline = session.recording().timeline();
     if (!hasCall(timeline, call)) {
         return QStringLiteral("rank %1").arg(rankText(call.rank));
     }
@@ -152,18 +152,18 @@ QString callPlaceText(const Session& session, CallRef call) {
                        .arg(rankText(call.rank))
                        .arg(data.begin.value())
                        .arg(functionText(timeline, call));
-    const QString where = locationText(session.sourceOf(call));
+    const QString where = locationText(session.recording().sourceOf(call));
     return where.isEmpty() ? text : text + QStringLiteral(" at ") + where;
 }
 
-QString openMessageText(const Session& session, const Message& message) {
+QString openMessageText(Uses<RecordingApi> session, const Message& message) {
     const auto end = [](RankId rank) {
         return rank.value() < 0 ? QStringLiteral("any") : rankText(rank);
     };
     QString text = QStringLiteral("%1 -> %2  tag %3  %4")
                        .arg(end(message.sender), end(message.receiver),
                             message.tag == kAnyTag ? QStringLiteral("any") : QString::number(message.tag),
-                            messageStateText(session.timeline(), message));
+                            messageStateText(session.recording().timeline(), message));
     if (message.send) {
         text += QStringLiteral("  %1  from %2")
                     .arg(bytesText(message.bytes), callPlaceText(session, *message.send));

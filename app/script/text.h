@@ -3,7 +3,7 @@
 
 #include "replay/describe/call_words.h"
 #include "replay/describe/message_words.h"
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 #include "replay/describe/words.h"
 
 #include <QString>
@@ -39,11 +39,11 @@ using replay::placeText;
 /// As fullStateText; of a rank that runs: "in MPI_Recv", "running, before MPI_Init".
 [[nodiscard]] QString liveStateText(const replay::RankView& view);
 /// The state of a message; of a receive that a choice holds for another message: for which.
-[[nodiscard]] QString messageStateText(const replay::Session& session, const replay::Message& message);
+[[nodiscard]] QString messageStateText(replay::Uses<replay::RecordingApi, replay::MessageApi> session, const replay::Message& message);
 /// One open message on one line: ends, tag, size, communicator state and what is missing.
-[[nodiscard]] QString openMessageText(const replay::Session& session, const replay::Message& message);
+[[nodiscard]] QString openMessageText(replay::Uses<replay::RecordingApi> session, const replay::Message& message);
 /// "rank 2 event 14 MPI_Recv at ring.c:31"
-[[nodiscard]] QString callPlaceText(const replay::Session& session, replay::CallRef call);
+[[nodiscard]] QString callPlaceText(replay::Uses<replay::RecordingApi> session, replay::CallRef call);
 [[nodiscard]] QString severityText(replay::Severity severity); ///< "info", "warning", "error"
 
 } // namespace stopline::app

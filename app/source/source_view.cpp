@@ -35,10 +35,10 @@ QLabel* notePage(QWidget* parent) {
 
 } // namespace
 
-SourceView::SourceView(Look* look, QWidget* parent)
-    : QWidget(parent), m_look(look), m_session(look->session()), m_stack(new QStackedWidget(this)),
+SourceView::SourceView(Access session, Look* look, QWidget* parent)
+    : QWidget(parent), m_look(look), m_session(session), m_stack(new QStackedWidget(this)),
       m_tabs(new QTabWidget(this)), m_notice(notePage(this)),
-      m_find(new FindBar(this)), m_watch(new SourceWatch(look->session(), this)) {
+      m_find(new FindBar(this)), m_watch(new SourceWatch(m_session, this)) {
     auto* layout = new QVBoxLayout(this);
     layout->setContentsMargins(0, 0, 0, 0);
     layout->setSpacing(0);
@@ -113,14 +113,14 @@ SourceView::SourceView(Look* look, QWidget* parent)
             editor->clearLines(SourceEditor::LineKind::Call);
         }
     });
-    connect(m_session, &Session::rankChanged, this, &SourceView::scheduleMarks);
-    connect(m_session, &Session::ranksChanged, this, &SourceView::scheduleMarks);
-    connect(m_session, &Session::focusChanged, this, &SourceView::scheduleMarks);
-    connect(m_session, &Session::breakpointsChanged, this, &SourceView::updateBreakpoints);
+    connect(m_session.events(), &SessionEvents::rankChanged, this, &SourceView::scheduleMarks);
+    connect(m_session.events(), &SessionEvents::ranksChanged, this, &SourceView::scheduleMarks);
+    connect(m_session.events(), &SessionEvents::focusChanged, this, &SourceView::scheduleMarks);
+    connect(m_session.events(), &SessionEvents::breakpointsChanged, this, &SourceView::updateBreakpoints);
     connect(m_watch, &SourceWatch::changed, this, &SourceView::reload);
     connect(m_watch, &SourceWatch::programsChanged, this, &SourceView::markOutdated);
-    connect(m_session, &Session::timelineReplaced, this, &SourceView::forgetOutdated);
-    connect(m_session, &Session::focusChanged, this, &SourceView::markOutdated);
+    connect(m_session.events(), &SessionEvents::timelineReplaced, this, &SourceView::forgetOutdated);
+    connect(m_session.events(), &SessionEvents::focusChanged, this, &SourceView::markOutdated);
 }
 
 QVector<SourceEditor*> SourceView::editors() const {
@@ -215,23 +215,23 @@ void SourceView::mapSources(const QString& from, const QString& to) {
 }
 
 void SourceView::connectEditor(SourceEditor* editor) {
-    new ValueHover(m_look, editor);
+    new ValueHover(m_session, m_look, editor);
     connect(editor, &SourceEditor::menuOpening, this, [this, editor](QMenu* menu, int line, const QString& expression) {
         const QString place = lineText({editor->debugPath(), line, {}, {}});
         menu->addAction(tr("Conditional breakpoint…"), this,
                         [this, place] { emit breakpointDrafted(QStringLiteral("break %1 if CONDITION").arg(place)); });
         menu->addAction(tr("Logpoint…"), this,
                         [this, place] { emit breakpointDrafted(QStringLiteral("log %1 \"{EXPRESSION}\"").arg(place)); });
-        addValueActions(*menu, *m_look, expression);
+        addValueActions(*menu, m_session, *m_look, expression);
     });
     connect(editor, &SourceEditor::breakpointToggled, this,
             [this, editor](int line) { toggleBreakpoint(editor, line); });
     connect(editor, &SourceEditor::runToRequested, this, [this, editor](int line) {
-        if (const QString why = m_session->whyNot(Verb::RunTo); !why.isEmpty()) {
+        if (const QString why = m_session.control().whyNot(Verb::RunTo); !why.isEmpty()) {
             emit problem(tr("Cannot run to line %1.").arg(line), why);
             return;
         }
-        m_session->runTo(editor->debugPath(), line);
+        m_session.control().runTo(editor->debugPath(), line);
     });
 }
 

@@ -1,7 +1,7 @@
 // The source files in tabs, following the shown rank.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 #include "app/source/source_editor.h"
 #include "app/script/source_finder.h"
 
@@ -26,7 +26,9 @@ class SourceWatch;
 class SourceView : public QWidget {
     Q_OBJECT
   public:
-    SourceView(Look* look, QWidget* parent = nullptr);
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::BreakpointApi, replay::InspectorApi>;
+
+    SourceView(Access session, Look* look, QWidget* parent = nullptr);
 
     /// `moduleKnown`: whether the file may be said to be newer than what is executed; else that is said
     /// later.
@@ -73,7 +75,7 @@ class SourceView : public QWidget {
     void forgetOutdated();
 
     Look* m_look;
-    replay::Session* m_session;
+    Access m_session;
     SourceFinder m_finder;
     QStackedWidget* m_stack;
     QTabWidget* m_tabs;

@@ -42,12 +42,12 @@ void SourceView::scheduleMarks() {
 
 void SourceView::updateMarks() {
     m_marksDue = false;
-    const int shown = m_session->shownRank().value();
+    const int shown = m_session.ranks().shownRank().value();
     for (SourceEditor* editor : editors()) {
         QMap<int, QVector<int>> byLine;
         QSet<int> strong;
-        for (int rank = 0; rank < m_session->rankCount(); ++rank) {
-            const RankView view = m_session->rank(RankId{rank});
+        for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
+            const RankView view = m_session.ranks().rank(RankId{rank});
             const bool stands = view.phase == RankPhase::Stopped || view.phase == RankPhase::Holding;
             if (!stands || !view.location.known() ||
                 !sameSourceFile(view.location.file, editor->debugPath())) {
@@ -69,7 +69,7 @@ void SourceView::updateMarks() {
 void SourceView::updateBreakpoints() {
     for (SourceEditor* editor : editors()) {
         QMap<int, SourceEditor::BreakpointKind> lines;
-        for (const UserBreakpoint& b : m_session->breakpoints()) {
+        for (const UserBreakpoint& b : m_session.breakpoints().list()) {
             QString file = b.file;
             int line = b.line;
             if (b.pending || line <= 0) {
@@ -109,7 +109,7 @@ void SourceView::reload(const QString& file) {
 }
 
 void SourceView::markOutdated() {
-    const RankId shown = m_session->shownRank();
+    const RankId shown = m_session.ranks().shownRank();
     for (SourceEditor* editor : editors()) {
         const QString file = editor->file();
         const bool outdated = m_watch->newerThanProgramOf(shown, file);
@@ -126,7 +126,7 @@ void SourceView::markOutdated() {
 /// Once for each change of a file and each run: going back in a run brings nothing new.
 void SourceView::sayIfOutdated(const SourceEditor* editor) {
     const QString file = editor->file();
-    const RankId shown = m_session->shownRank();
+    const RankId shown = m_session.ranks().shownRank();
     if (m_outdatedSaid.contains(file) || !m_watch->newerThanProgramOf(shown, file)) {
         return;
     }
@@ -148,17 +148,17 @@ void SourceView::forgetOutdated() {
 }
 
 void SourceView::toggleBreakpoint(SourceEditor* editor, int line) {
-    for (const UserBreakpoint& b : m_session->breakpoints()) {
+    for (const UserBreakpoint& b : m_session.breakpoints().list()) {
         const qsizetype colon = b.location.lastIndexOf(u':');
         const bool resolved = b.line == line && sameSourceFile(b.file, editor->debugPath());
         const bool written = colon > 0 && b.location.mid(colon + 1).toInt() == line &&
                              sameSourceFile(b.location.left(colon), editor->debugPath());
         if (resolved || written) {
-            m_session->removeBreakpoint(b.id);
+            m_session.breakpoints().remove(b.id);
             return;
         }
     }
-    m_session->addBreakpoint(QStringLiteral("%1:%2").arg(editor->debugPath()).arg(line));
+    m_session.breakpoints().addAt(QStringLiteral("%1:%2").arg(editor->debugPath()).arg(line));
 }
 
 } // namespace stopline::app

@@ -31,19 +31,19 @@ QString fileAt(qint64 pid, quint64 address) {
 
 } // namespace
 
-SourceWatch::SourceWatch(Session* session, QObject* parent) : QObject(parent), m_session(session) {
+SourceWatch::SourceWatch(Access session, QObject* parent) : QObject(parent), m_session(session) {
     m_settle.setSingleShot(true);
     m_settle.setInterval(kSettleMs);
     connect(&m_settle, &QTimer::timeout, this, &SourceWatch::check);
     connect(&m_watcher, &QFileSystemWatcher::fileChanged, &m_settle, qOverload<>(&QTimer::start));
-    connect(session, &Session::rankChanged, this, [this](RankId rank) {
+    connect(session.events(), &SessionEvents::rankChanged, this, [this](RankId rank) {
         if (noteProcess(rank)) {
             check();
             emit programsChanged();
         }
     });
-    connect(session, &Session::ranksChanged, this, &SourceWatch::noteProcesses);
-    connect(session, &Session::stopped, this, &SourceWatch::check);
+    connect(session.events(), &SessionEvents::ranksChanged, this, &SourceWatch::noteProcesses);
+    connect(session.events(), &SessionEvents::stopped, this, &SourceWatch::check);
 }
 
 SourceWatch::Stamp SourceWatch::stampOf(const QString& file) {
@@ -86,7 +86,7 @@ void SourceWatch::check() {
 }
 
 bool SourceWatch::noteProcess(RankId rank) {
-    const qint64 pid = m_session->rank(rank).pid;
+    const qint64 pid = m_session.ranks().rank(rank).pid;
     const auto known = m_processes.constFind(rank.value());
     if (pid == (known == m_processes.cend() ? 0 : known->pid)) {
         return false;
@@ -103,7 +103,7 @@ bool SourceWatch::noteProcess(RankId rank) {
 }
 
 void SourceWatch::noteProcesses() {
-    const int count = m_session->rankCount();
+    const int count = m_session.ranks().rankCount();
     bool others = m_processes.removeIf([count](const auto& one) { return one.key() >= count; }) > 0;
     for (int rank = 0; rank < count; ++rank) {
         others = noteProcess(RankId{rank}) || others;
@@ -116,8 +116,8 @@ void SourceWatch::noteProcesses() {
 
 void SourceWatch::learn(RankId rank, const QString& file, quint64 address) {
     const auto process = m_processes.find(rank.value());
-    if (process == m_processes.end() || process->pid != m_session->rank(rank).pid ||
-        process->libraries.contains(file) || !m_session->rank(rank).host.isEmpty()) {
+    if (process == m_processes.end() || process->pid != m_session.ranks().rank(rank).pid ||
+        process->libraries.contains(file) || !m_session.ranks().rank(rank).host.isEmpty()) {
         return;
     }
     QString module = fileAt(process->pid, address);
@@ -146,7 +146,7 @@ bool SourceWatch::newerThanProgramOf(RankId rank, const QString& file) const {
     const auto process = m_processes.constFind(rank.value());
     const auto stamp = m_files.constFind(file);
     // Whoever asks may have heard of a new process before this has.
-    if (process == m_processes.cend() || process->pid != m_session->rank(rank).pid ||
+    if (process == m_processes.cend() || process->pid != m_session.ranks().rank(rank).pid ||
         stamp == m_files.cend()) {
         return false;
     }

@@ -1,7 +1,7 @@
 // Whether the source files on show have changed on disk, and whether a rank's program knows of it.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QDateTime>
 #include <QFileSystemWatcher>
@@ -17,8 +17,10 @@ namespace stopline::app {
 class SourceWatch : public QObject {
     Q_OBJECT
   public:
+    using Access = replay::Uses<replay::RankApi>;
+
     /// Does not own the session, which must outlive it.
-    explicit SourceWatch(replay::Session* session, QObject* parent = nullptr);
+    explicit SourceWatch(Access session, QObject* parent = nullptr);
 
     /// The file that is run; empty when it cannot be told.
     void setProgram(const QString& path);
@@ -60,7 +62,7 @@ class SourceWatch : public QObject {
     bool noteProcess(RankId rank); ///< true: it has another one
     void noteProcesses();
 
-    replay::Session* m_session;
+    Access m_session;
     QFileSystemWatcher m_watcher;
     QTimer m_settle; ///< a file that is being written changes more than once
     QString m_program;

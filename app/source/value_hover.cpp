@@ -12,7 +12,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-ValueHover::ValueHover(Look* look, SourceEditor* editor) : QObject(editor), m_look(look), m_editor(editor) {
+ValueHover::ValueHover(Access session, Look* look, SourceEditor* editor)
+    : QObject(editor), m_session(session), m_look(look), m_editor(editor) {
     editor->viewport()->installEventFilter(this);
 }
 
@@ -31,18 +32,18 @@ bool ValueHover::eventFilter(QObject* /*watched*/, QEvent* event) {
         QToolTip::hideText();
         return false;
     }
-    m_look->session()->evaluate(m_look->rank(), frame.level, expression,
-                                [self = QPointer(this), moves = m_moves, expression,
-                                 at = help->globalPos()](const Result<QString>& value) {
-                                    constexpr qsizetype kLongest = 400;
-                                    if (self && self->m_moves == moves && value) {
-                                        const QString text =
-                                            expression + u" = "_s + value.value().left(kLongest) +
-                                            (value.value().size() > kLongest ? u"…"_s : QString());
-                                        QToolTip::showText(at, u"<code>%1</code>"_s.arg(text.toHtmlEscaped()),
-                                                           self->m_editor->viewport());
-                                    }
-                                });
+    m_session.inspector().evaluate(
+        m_look->rank(), frame.level, expression,
+        [self = QPointer(this), moves = m_moves, expression,
+         at = help->globalPos()](const Result<QString>& value) {
+            constexpr qsizetype kLongest = 400;
+            if (self && self->m_moves == moves && value) {
+                const QString text = expression + u" = "_s + value.value().left(kLongest) +
+                                     (value.value().size() > kLongest ? u"…"_s : QString());
+                QToolTip::showText(at, u"<code>%1</code>"_s.arg(text.toHtmlEscaped()),
+                                   self->m_editor->viewport());
+            }
+        });
     return true;
 }
 

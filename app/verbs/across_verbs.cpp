@@ -5,7 +5,6 @@
 #include "app/verbs/rank_questions.h"
 #include "app/verbs/verbs.h"
 #include "replay/inspect/array_reader.h"
-#include "replay/session/session_parts.h"
 
 #include <QScopeGuard>
 
@@ -47,7 +46,7 @@ Task<> acrossVerb(Context& c) {
     QString expression = c.line.rest;
     const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(expression, u"all"_s));
     const auto groups = co_await c.ask<QVector<AnswerGroup>>([&](const auto& done) {
-        evaluateAcross(c.session.parts(), ranks, selectedFunction(c.session), expression, done);
+        evaluateAcross(c.session.inspector(), ranks, selectedFunction(c.session), expression, done);
     });
     c.reply.set(u"expression", expression);
     co_await listAnswers(c, groups);
@@ -127,7 +126,7 @@ Task<> arrayVerb(Context& c) {
         co_return failure(u"`csv FILE` comes last; quote a name that has spaces"_s);
     }
     const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(expression));
-    const ArrayReader reader(c.session.parts(), ranks, selectedFunction(c.session), expression);
+    const ArrayReader reader(c.session.inspector(), ranks, selectedFunction(c.session), expression);
     QObject::connect(&reader, &ArrayReader::progressed, &c,
                      [&c](int percent) { c.progress(u"Reading the array: %1%"_s.arg(percent)); });
     c.waiter.wakeOn(&reader, &ArrayReader::finished);
@@ -150,8 +149,8 @@ Task<> arrayVerb(Context& c) {
 }
 
 Task<> modulesVerb(Context& c) {
-    VariableInspector& inspector = c.session.parts().inspector;
-    const RankId rank = c.session.shownRank();
+    InspectorApi& inspector = c.session.inspector();
+    const RankId rank = c.session.ranks().shownRank();
     if (c.line.words.isEmpty()) {
         const auto modules = co_await c.ask<QVector<mi::Variable>>(
             [&](const auto& done) { inspector.modules(rank, -1, done); });

@@ -15,11 +15,12 @@ Error analysisTimeout() {
 
 AnalysisScope::AnalysisScope(const Dispatcher& dispatcher)
     : diagram(dispatcher.options().window != nullptr ? &dispatcher.options().window->diagram() : nullptr) {
-    connect(&dispatcher.session(), &Session::timelineReplaced, this, [this] { range = {}; });
+    connect(dispatcher.session().events(), &SessionEvents::timelineReplaced, this, [this] { range = {}; });
 }
 
 QString whyNoHistory(const Context& c) {
-    return c.session.rankCount() == 0 ? u"there is no history; run the job or open a recording"_s : QString();
+    return c.session.ranks().rankCount() == 0 ? u"there is no history; run the job or open a recording"_s
+                                              : QString();
 }
 
 Task<AnalysisScope*> awaitScope(Context& c) {
@@ -34,7 +35,8 @@ Task<AnalysisScope*> awaitScope(Context& c) {
 Task<> runSlices(Context& c, std::function<bool(Deadline)> slice) {
     bool replaced = false;
     const QObject receiver;
-    QObject::connect(&c.session, &Session::timelineReplaced, &receiver, [&replaced] { replaced = true; });
+    QObject::connect(c.session.events(), &SessionEvents::timelineReplaced, &receiver,
+                     [&replaced] { replaced = true; });
     const auto complete = [&] {
         c.waiter.wake();
         return replaced || slice(Deadline::slice());

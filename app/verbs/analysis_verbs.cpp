@@ -39,16 +39,16 @@ Result<QHash<QString, QString>> readClauses(const Context& c, const QStringList&
     return values;
 }
 
-Result<std::uint64_t> communicatorId(const Session& session, const QString& name) {
+Result<std::uint64_t> communicatorId(Uses<RankApi, RecordingApi> session, const QString& name) {
     bool ok = true;
     const CommIndex index = name == u"world"  ? kCommWorld
                             : name == u"self" ? kCommSelf
                                               : CommIndex{name.toUInt(&ok)};
-    const trace::CommInfo& info = session.timeline().comm(session.shownRank(), index);
+    const trace::CommInfo& info = session.recording().timeline().comm(session.ranks().shownRank(), index);
     if (!ok || info.members.empty()) {
         return failure(
             u"rank %1 has no communicator `%2`; give world, self or a number that `events` prints"_s.arg(
-                rankText(session.shownRank()), name));
+                rankText(session.ranks().shownRank()), name));
     }
     return info.id;
 }
@@ -64,7 +64,7 @@ Task<> iterationsVerb(Context& c) {
     const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
     QJsonArray& list = c.reply.list(u"loops");
     for (const RankId rank : ranks) {
-        IterationSearch search(c.session.timeline(), rank, 0);
+        IterationSearch search(c.session.recording().timeline(), rank, 0);
         co_await runAnalysis(c, search);
         if (search.loops().empty()) {
             c.print(rank, u"no repeating calls"_s);
@@ -99,12 +99,13 @@ Task<> iterationVerb(Context& c) {
     if (loop == 0 || (number == 0 && !differs)) {
         co_return usageOf(c);
     }
-    const QString named = values.value(u"rank"_s, differs ? QString() : rankText(c.session.shownRank()));
+    const QString named =
+        values.value(u"rank"_s, differs ? QString() : rankText(c.session.ranks().shownRank()));
     const QVector<RankId> ranks = co_await readRanks(c.session, named);
     if (!differs && ranks.size() != 1) {
         co_return failure(u"an iteration number needs one rank"_s);
     }
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     DifferenceSearch search(timeline, {ranks.begin(), ranks.end()}, loop - 1);
     co_await runAnalysis(c, search);
     const auto found = search.earliest();
@@ -162,8 +163,9 @@ Task<> rangeVerb(Context& c) {
         byTime ? scope->diagram->selectTimes(nanoseconds(from), nanoseconds(to))
                : scope->diagram->selectEvents(events);
     } else {
-        scope->range = byTime ? RunRange::ofTime(c.session.timeline(), nanoseconds(from), nanoseconds(to))
-                              : RunRange(std::vector(std::size_t(c.session.rankCount()), events));
+        scope->range =
+            byTime ? RunRange::ofTime(c.session.recording().timeline(), nanoseconds(from), nanoseconds(to))
+                   : RunRange(std::vector(std::size_t(c.session.ranks().rankCount()), events));
     }
     co_return Unit{};
 }
@@ -196,7 +198,7 @@ Task<> filterVerb(Context& c) {
 }
 
 void printCall(Context& c, const LogicalClock& clock, CallRef ref) {
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     const Call call = timeline.call(ref);
     const auto begin = qint64(clock.step(ref.rank, call.begin));
     const bool ended = call.end.value() != 0;
@@ -215,7 +217,7 @@ Task<> callsVerb(Context& c) {
     constexpr qsizetype kMostCalls = 10'000;
     const AnalysisScope* scope = co_await awaitScope(c);
     const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     LogicalClock clock(timeline);
     co_await runAnalysis(c, clock);
     const QJsonArray& list = c.reply.list(u"calls");
@@ -250,7 +252,7 @@ Task<> callsVerb(Context& c) {
 
 Task<> matrixVerb(Context& c) {
     const AnalysisScope* scope = co_await awaitScope(c);
-    RangeProfile profile(c.session.timeline(), scope->range, scope->filter);
+    RangeProfile profile(c.session.recording().timeline(), scope->range, scope->filter);
     co_await runAnalysis(c, profile);
     QJsonArray& list = c.reply.list(u"pairs");
     for (const Traffic& pair : profile.traffic()) {
@@ -271,7 +273,7 @@ Task<> matrixVerb(Context& c) {
 
 Task<> profileVerb(Context& c) {
     const AnalysisScope* scope = co_await awaitScope(c);
-    RangeProfile profile(c.session.timeline(), scope->range, scope->filter);
+    RangeProfile profile(c.session.recording().timeline(), scope->range, scope->filter);
     co_await runAnalysis(c, profile);
     QJsonArray& list = c.reply.list(u"sites");
     for (const SiteTime& site : sitesOf(c.session, profile)) {

@@ -6,7 +6,6 @@
 #include "app/verbs/verbs.h"
 #include "replay/describe/words.h"
 #include "replay/inspect/stack_tree.h"
-#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
@@ -54,22 +53,22 @@ QString breakpointListText(const UserBreakpoint& b) {
 
 Result<int> namedBreakpoint(const Context& c) {
     const int id = c.line.rest.toInt();
-    return std::ranges::count(c.session.breakpoints(), id, &UserBreakpoint::id) > 0
+    return std::ranges::count(c.session.breakpoints().list(), id, &UserBreakpoint::id) > 0
                ? Result<int>(id)
                : failure(u"there is no breakpoint "_s + c.line.rest);
 }
 
 Task<> breakVerb(Context& c) {
-    const BreakpointSpec spec = co_await parseBreakpoint(c.line.name, c.line.rest, c.session.parts().groups);
+    const BreakpointSpec spec = co_await parseBreakpoint(c.line.name, c.line.rest, c.session.groups());
     const LastMessage refusal(c);
     const int id = addBreakpointHere(c.session, spec);
     if (id == 0) {
         co_return failure(refusal.text());
     }
-    co_await c.until([&] { return c.session.breakpointSettled(id); });
-    for (const UserBreakpoint& breakpoint : c.session.breakpoints()) {
+    co_await c.until([&] { return c.session.breakpoints().settled(id); });
+    for (const UserBreakpoint& breakpoint : c.session.breakpoints().list()) {
         if (breakpoint.id == id && !breakpoint.refused.isEmpty()) {
-            c.session.removeBreakpoint(id); // it would hold the next run
+            c.session.breakpoints().remove(id); // it would hold the next run
             co_return failure(breakpoint.refused);
         }
         if (breakpoint.id == id) {
@@ -84,7 +83,7 @@ Task<> logsVerb(Context& c) {
     const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
     QJsonArray& list = c.reply.list(u"messages");
     for (const RankId rank : ranks) {
-        for (const auto& [from, text] : c.session.parts().breakpoints.log()) {
+        for (const auto& [from, text] : c.session.breakpoints().log()) {
             if (from == rank) {
                 c.print(rank, c.tidy(text));
                 list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"text"_s, text}};
@@ -96,32 +95,32 @@ Task<> logsVerb(Context& c) {
 
 Task<> deleteVerb(Context& c) {
     if (c.line.rest == u"all") {
-        for (const UserBreakpoint& breakpoint : c.session.breakpoints()) {
-            c.session.removeBreakpoint(breakpoint.id);
+        for (const UserBreakpoint& breakpoint : c.session.breakpoints().list()) {
+            c.session.breakpoints().remove(breakpoint.id);
         }
         co_return Unit{};
     }
     const int id = co_await namedBreakpoint(c);
-    c.session.removeBreakpoint(id);
+    c.session.breakpoints().remove(id);
     co_return Unit{};
 }
 
 Task<> enableVerb(Context& c) {
     const int id = co_await namedBreakpoint(c);
-    c.session.setBreakpointEnabled(id, true);
-    co_await c.until([&] { return c.session.breakpointSettled(id); });
+    c.session.breakpoints().setEnabled(id, true);
+    co_await c.until([&] { return c.session.breakpoints().settled(id); });
     co_return Unit{};
 }
 
 Task<> disableVerb(Context& c) {
     const int id = co_await namedBreakpoint(c);
-    c.session.setBreakpointEnabled(id, false);
+    c.session.breakpoints().setEnabled(id, false);
     co_return Unit{};
 }
 
 Task<> breakpointsVerb(Context& c) {
     QJsonArray& list = c.reply.list(u"breakpoints");
-    for (const UserBreakpoint& breakpoint : c.session.breakpoints()) {
+    for (const UserBreakpoint& breakpoint : c.session.breakpoints().list()) {
         c.print(breakpointListText(breakpoint));
         list << breakpointJson(breakpoint);
     }

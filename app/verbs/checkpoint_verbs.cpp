@@ -3,7 +3,6 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
 #include "replay/describe/words.h"
-#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
@@ -13,12 +12,12 @@ using namespace replay;
 namespace {
 
 Task<> presentVerb(Context& c) {
-    return performMove(c, [&c] { c.session.parts().travel.present(); });
+    return performMove(c, [&c] { c.session.travel().present(); });
 }
 
 Task<> refreshCheckpoints(Context& c) {
     const Pending<> fresh(c.waiter);
-    c.session.parts().checkpoints.refresh(fresh);
+    c.session.checkpoints().refresh(fresh);
     co_await c.until([&] { return fresh.ready(); });
     co_return Unit{};
 }
@@ -26,39 +25,38 @@ Task<> refreshCheckpoints(Context& c) {
 Task<> checkpointsVerb(Context& c) {
     co_await refreshCheckpoints(c);
     const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
-    const SessionParts& parts = c.session.parts();
     QJsonArray& list = c.reply.list(u"ranks");
     for (const RankId rank : ranks) {
-        c.print(rank, parts.checkpoints.summary(rank));
+        c.print(rank, c.session.checkpoints().summary(rank));
         QJsonArray events;
-        for (const EventIndex event : parts.checkpoints.checkpointEvents(rank)) {
+        for (const EventIndex event : c.session.checkpoints().checkpointEvents(rank)) {
             events << toJson(event);
         }
         list << QJsonObject{
-            {u"rank"_s, toJson(rank)}, {u"past"_s, c.session.rank(rank).past}, {u"events"_s, events}};
+            {u"rank"_s, toJson(rank)}, {u"past"_s, c.session.ranks().rank(rank).past}, {u"events"_s, events}};
     }
     co_return Unit{};
 }
 
 QString whyNotDomino(const Context& c) {
-    return c.session.parts().checkpoints.domino() == nullptr || jobIsGone(c.session)
+    return !c.session.checkpoints().domino() || jobIsGone(c.session)
                ? u"needs a job that runs with --data=domino"_s
                : QString();
 }
 
 Task<> dominoVerb(Context& c) {
-    const CheckpointKeeper& keeper = c.session.parts().checkpoints;
+    const CheckpointApi& keeper = c.session.checkpoints();
     if (!c.line.words.isEmpty()) {
         const CallRef call = co_await readCall(c.session, c.line.words.first(), c.line.words.value(1));
         c.reply.text << keeper.dependenceSet(call.rank, EventIndex(c.line.words.at(1).toULongLong()));
         co_return Unit{};
     }
-    const DominoLog::Counts kept = keeper.domino()->kept();
-    const DominoLog::Counts all = keeper.domino()->received();
+    const DominoShare::Counts kept = keeper.domino()->kept;
+    const DominoShare::Counts all = keeper.domino()->received;
     c.print(u"kept %1 of %2 messages (%3 of %4)"_s.arg(kept.messages)
                 .arg(all.messages)
                 .arg(bytesText(kept.bytes), bytesText(all.bytes)));
-    const auto counts = [](const DominoLog::Counts& of) {
+    const auto counts = [](const DominoShare::Counts& of) {
         return QJsonObject{{u"messages"_s, qint64(of.messages)}, {u"bytes"_s, qint64(of.bytes)}};
     };
     c.reply.set(u"kept", counts(kept));

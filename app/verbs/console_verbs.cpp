@@ -14,7 +14,7 @@ namespace {
 Task<> consoleVerb(Context& c) {
     const QVector<RankId> ranks = co_await readJobRanks(c.session, QString());
     const auto groups = co_await c.ask<QVector<AnswerGroup>>(
-        [&](const auto& done) { consoleAcross(c.session.parts(), ranks, c.line.rest, done); });
+        [&](const auto& done) { consoleAcross(c.session.inspector(), ranks, c.line.rest, done); });
     co_await listAnswers(c, groups);
     for (const QString& line : answerLines(groups)) {
         c.print(c.tidy(line));
@@ -25,7 +25,7 @@ Task<> consoleVerb(Context& c) {
 Task<> gdbVerb(Context& c) {
     const RankId rank = co_await readRank(c.session, c.line.words.first());
     const Pending<QString> answer(c.waiter);
-    c.session.gdbCommand(rank, c.line.rest.section(u' ', 1).trimmed(), answer);
+    c.session.inspector().gdbCommand(rank, c.line.rest.section(u' ', 1).trimmed(), answer);
     co_await c.until([&] { return answer.ready(); });
     if (!answer.result()) {
         co_return failure(answer.result().error().text);
@@ -45,7 +45,7 @@ Task<> outputVerb(Context& c) {
     }
     QJsonArray& list = c.reply.list(u"output");
     for (const RankId rank : std::as_const(ranks)) {
-        QString text = QString::fromUtf8(c.session.output(rank));
+        QString text = QString::fromUtf8(c.session.job().output(rank));
         list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"text"_s, text}};
         text.chop(text.endsWith(u'\n') ? 1 : 0);
         const QString tag = u"[%1] "_s.arg(launcher ? c.line.rest : rankText(rank));
@@ -57,7 +57,7 @@ Task<> outputVerb(Context& c) {
 }
 
 Task<> inputVerb(Context& c) {
-    c.session.writeInput(c.line.rest.toUtf8() + '\n');
+    c.session.job().writeInput(c.line.rest.toUtf8() + '\n');
     co_return Unit{};
 }
 

@@ -13,14 +13,14 @@ using namespace replay;
 namespace {
 
 QString eventText(const Context& c, CallRef call, EventIndex event, const CompletionNames& names) {
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     const trace::EventDetails& details = timeline.details(call.rank, timeline.eventDetails(call.rank, event));
     if (timeline.isBegin(call.rank, event)) {
-        QString text = u"%1 begin %2"_s.arg(event.value()).arg(c.session.callText(call));
+        QString text = u"%1 begin %2"_s.arg(event.value()).arg(c.session.recording().callText(call));
         if (details.thread != 0) {
             text += u" (MPI thread %1)"_s.arg(details.thread);
         }
-        const QString where = locationText(c.session.sourceOf(call), c.options().verbose);
+        const QString where = locationText(c.session.recording().sourceOf(call), c.options().verbose);
         return where.isEmpty() ? text : text + u"  "_s + where;
     }
     QString text = u"%1 end   %2"_s.arg(event.value()).arg(functionText(details.function));
@@ -53,15 +53,15 @@ QJsonObject transferSideJson(int peer, int tag, std::uint64_t bytes) {
     return object;
 }
 
-QJsonObject eventJson(const Session& session, CallRef call, EventIndex event) {
-    const Timeline& timeline = session.timeline();
+QJsonObject eventJson(Uses<RecordingApi> session, CallRef call, EventIndex event) {
+    const Timeline& timeline = session.recording().timeline();
     const trace::EventDetails& details = timeline.details(call.rank, timeline.eventDetails(call.rank, event));
     const bool begin = timeline.isBegin(call.rank, event);
     QJsonObject object{{u"event"_s, toJson(event)},
                        {u"kind"_s, begin ? u"begin"_s : u"end"_s},
                        {u"function"_s, functionText(details.function)},
                        {u"thread"_s, details.thread},
-                       {u"location"_s, toJson(session.sourceOf(call))}};
+                       {u"location"_s, toJson(session.recording().sourceOf(call))}};
     if (begin && (details.sendPeer != kNoPeer || details.sendBytes > 0)) {
         object.insert(u"send", transferSideJson(details.sendPeer, details.sendTag, details.sendBytes));
     }
@@ -80,10 +80,10 @@ QJsonObject eventJson(const Session& session, CallRef call, EventIndex event) {
 
 Task<> eventsVerb(Context& c) {
     const RankId rank = co_await readRank(c.session, c.line.words.first());
-    if (rank.value() >= c.session.timeline().rankCount()) {
+    if (rank.value() >= c.session.recording().timeline().rankCount()) {
         co_return failure(u"nothing is recorded of rank "_s + rankText(rank));
     }
-    const quint64 last = c.session.timeline().lastEvent(rank).value();
+    const quint64 last = c.session.recording().timeline().lastEvent(rank).value();
     bool okFrom = true;
     bool okTo = true;
     const quint64 from = c.line.words.size() > 1 ? c.line.words.at(1).toULongLong(&okFrom) : 1;
@@ -95,15 +95,15 @@ Task<> eventsVerb(Context& c) {
     quint64 resolved = from;
     const auto linesKnown = [&] {
         for (; resolved <= to; ++resolved) {
-            const auto call = c.session.timeline().callAt(rank, EventIndex{resolved});
-            if (call && locationText(c.session.sourceOf(*call)).isEmpty()) {
+            const auto call = c.session.recording().timeline().callAt(rank, EventIndex{resolved});
+            if (call && locationText(c.session.recording().sourceOf(*call)).isEmpty()) {
                 return false;
             }
         }
         return true;
     };
     co_await c.untilAtMost(linesKnown, std::chrono::seconds(2));
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     const RequestMakers makers(timeline, rank);
     CompletionNames names = completionNames(timeline, rank);
     names.maker = [&makers](EventIndex at, trace::RequestRef request) { return makers.maker(at, request); };
@@ -138,7 +138,7 @@ QString messageStateName(MessageState state) {
     return {};
 }
 
-QJsonObject messageJson(const Session& session, const Message& message) {
+QJsonObject messageJson(Uses<RecordingApi> session, const Message& message) {
     return {{u"sender"_s, toJson(message.sender)},
             {u"receiver"_s, toJson(message.receiver)},
             {u"tag"_s, message.tag == kAnyTag ? QJsonValue() : message.tag},
@@ -151,7 +151,7 @@ QJsonObject messageJson(const Session& session, const Message& message) {
 Task<> messagesVerb(Context& c) {
     QJsonArray& list = c.reply.list(u"messages");
     if (c.line.rest == u"all") {
-        for (const Message& message : c.session.timeline().messages()) {
+        for (const Message& message : c.session.recording().timeline().messages()) {
             c.print(openMessageText(c.session, message));
             if (c.options().longLists) {
                 list << messageJson(c.session, message);
@@ -159,7 +159,7 @@ Task<> messagesVerb(Context& c) {
         }
         co_return Unit{};
     }
-    for (const Session::OpenMessage& open : c.session.openMessages()) {
+    for (const OpenMessage& open : c.session.messages().openMessages()) {
         const QString text = openMessageText(c.session, open.message);
         QStringList parts{open.made ? text : u"later: "_s + text, open.made ? open.held : QString(),
                           open.gone};
@@ -172,7 +172,7 @@ Task<> messagesVerb(Context& c) {
     if (list.isEmpty()) {
         c.print(u"no open messages"_s);
     }
-    const QStringList deadlocks = c.session.deadlocks();
+    const QStringList deadlocks = c.session.messages().deadlocks();
     c.reply.text << deadlocks;
     c.reply.set(u"deadlocks", QJsonArray::fromStringList(deadlocks));
     co_return Unit{};

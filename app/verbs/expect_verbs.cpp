@@ -25,7 +25,7 @@ Mismatch compareWhere(const Context& c, const QVector<RankId>& ranks, const QStr
         return failure(u"usage: expect where RANKS FILE:LINE"_s);
     }
     for (const RankId rank : ranks) {
-        const SourceLocation location = c.session.rank(rank).location;
+        const SourceLocation location = c.session.ranks().rank(rank).location;
         if (locationText(location) != words.at(2) && locationText(location, true) != words.at(2)) {
             return differsOn(rankText(rank), whereText(c, rank));
         }
@@ -45,7 +45,7 @@ Mismatch comparePlace(const Context& c, const QVector<RankId>& ranks, const QStr
         return failure(
             u"usage: expect place RANKS before|after|inside EVENT, or: before MPI_Init, not started"_s);
     }
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     for (const RankId rank : ranks) {
         const RankView view = shownView(c.session, rank);
         const bool same = view.place.event.value() == event &&

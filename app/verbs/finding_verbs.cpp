@@ -3,7 +3,6 @@
 #include "app/script/finding_stopline.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/session_parts.h"
 
 #include <QScopeGuard>
 
@@ -14,7 +13,7 @@ using namespace replay;
 
 namespace {
 
-QJsonObject findingJson(const Session& session, const Finding& finding, std::size_t number) {
+QJsonObject findingJson(Uses<RecordingApi> session, const Finding& finding, std::size_t number) {
     QJsonArray places;
     for (const FindingSide& side : finding.sides) {
         const SourceLocation location{side.source.file, side.source.line, side.source.function, {}};
@@ -32,19 +31,19 @@ QJsonObject findingJson(const Session& session, const Finding& finding, std::siz
             {u"places"_s, places}};
 }
 
-Task<> awaitDeadlockOrEnd(Context& c, FindingMonitor& monitor) {
+Task<> awaitDeadlockOrEnd(Context& c, FindingApi& monitor) {
     const auto restore =
         qScopeGuard([&monitor, watched = monitor.watching()] { monitor.setWatching(watched); });
     monitor.setWatching(true);
-    co_await c.until([&] { return monitor.deadlock() != nullptr || !c.session.jobExists(); },
+    co_await c.until([&] { return monitor.deadlock() != nullptr || !c.session.ranks().jobExists(); },
                      failure(u"the job has neither deadlocked nor ended"_s));
     co_return Unit{};
 }
 
-Task<> updateFindings(Context& c, FindingMonitor& monitor) {
+Task<> updateFindings(Context& c, FindingApi& monitor) {
     auto stop = qScopeGuard([&monitor] { monitor.cancel(); });
     const QObject receiver;
-    QObject::connect(&monitor, &FindingMonitor::progressed, &receiver, [&] {
+    QObject::connect(c.session.events(), &SessionEvents::findingsProgressed, &receiver, [&] {
         c.progress(u"Analysing: %1%"_s.arg(monitor.percent()));
         c.waiter.wake();
     });
@@ -56,8 +55,8 @@ Task<> updateFindings(Context& c, FindingMonitor& monitor) {
 }
 
 Task<> findingsVerb(Context& c) {
-    FindingMonitor& monitor = c.session.parts().findings;
-    c.waiter.wakeOn(&monitor, &FindingMonitor::changed);
+    FindingApi& monitor = c.session.findings();
+    c.waiter.wakeOn(c.session.events(), &SessionEvents::findingsChanged);
     const QString word = c.line.words.value(0);
     if (word == u"wait") {
         co_await awaitDeadlockOrEnd(c, monitor);
@@ -92,7 +91,7 @@ Task<> findingsVerb(Context& c) {
 }
 
 Task<> suppressVerb(Context& c) {
-    co_return failureIfAny(c.session.parts().findings.suppress(c.line.rest, false));
+    co_return failureIfAny(c.session.findings().suppress(c.line.rest, false));
 }
 
 } // namespace

@@ -3,7 +3,6 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/rank_questions.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
@@ -21,8 +20,8 @@ Task<QVector<RankId>> groupMembers(Context& c) {
     const QString how = c.line.words.at(1);
     const QString what = c.line.words.mid(2).join(u' ');
     if (what.isEmpty()) {
-        const auto unchecked = parseRanks(how, c.session.parts().groups);
-        if (c.session.rankCount() == 0 && unchecked) {
+        const auto unchecked = parseRanks(how, c.session.groups());
+        if (c.session.ranks().rankCount() == 0 && unchecked) {
             co_return *unchecked;
         }
         co_return readRanks(c.session, how);
@@ -36,26 +35,26 @@ Task<QVector<RankId>> groupMembers(Context& c) {
     if (how != u"comm" || !ok) {
         co_return failure(u"usage: "_s + c.line.command->helpText());
     }
-    co_return communicatorRanks(c.session.parts(), c.session.shownRank(), comm);
+    co_return communicatorRanks(c.session.recording().timeline(), c.session.ranks().shownRank(), comm);
 }
 
 Task<> groupVerb(Context& c) {
     const QVector<RankId> members = co_await groupMembers(c);
-    co_await c.session.parts().groups.define(c.line.words.first(), members);
+    co_await c.session.groups().define(c.line.words.first(), members);
     printGroup(c, c.line.words.first(), members);
     co_return Unit{};
 }
 
 Task<> groupsVerb(Context& c) {
     c.reply.list(u"groups");
-    for (const auto& [name, ranks] : c.session.parts().groups.all().asKeyValueRange()) {
+    for (const auto& [name, ranks] : c.session.groups().all().asKeyValueRange()) {
         printGroup(c, name, ranks);
     }
     co_return Unit{};
 }
 
 Task<> ungroupVerb(Context& c) {
-    if (!c.session.parts().groups.remove(c.line.rest)) {
+    if (!c.session.groups().remove(c.line.rest)) {
         co_return failure(u"there is no group "_s + c.line.rest);
     }
     co_return Unit{};

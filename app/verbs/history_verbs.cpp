@@ -17,29 +17,31 @@ Error nothingUnderWay() {
 }
 
 QString whyNotCancel(const Context& c) {
-    return c.session.operation().isEmpty() && !c.tracker().operationPending() ? nothingUnderWay().text
-                                                                              : QString();
+    return c.session.control().operation().isEmpty() && !c.tracker().operationPending()
+               ? nothingUnderWay().text
+               : QString();
 }
 
 /// Completes when the operation has ended and no rank runs, so that the next verb can be used.
 Task<> cancelVerb(Context& c) {
-    Session& session = c.session;
+    const UsesAll session = c.session;
     // A new operation first asks where the ranks are, and shows as under way only after that.
-    co_await c.untilAtMost([&] { return !session.operation().isEmpty() || !c.tracker().operationPending(); },
-                           c.limit());
-    if (session.operation().isEmpty()) {
+    co_await c.untilAtMost(
+        [&] { return !session.control().operation().isEmpty() || !c.tracker().operationPending(); },
+        c.limit());
+    if (session.control().operation().isEmpty()) {
         co_return nothingUnderWay();
     }
     const OperationWatch operation(c);
-    session.cancel();
-    co_await c.until([&] { return operation.finished() && session.operation().isEmpty(); });
+    session.control().cancel();
+    co_await c.until([&] { return operation.finished() && session.control().operation().isEmpty(); });
     // Ranks that had not started yet are stopped as they come.
     const QVector<RankId> all = allRanks(session);
-    const auto atRest = [&session](RankId rank) {
-        const RankPhase phase = session.rank(rank).phase;
+    const auto atRest = [session](RankId rank) {
+        const RankPhase phase = session.ranks().rank(rank).phase;
         return phase != RankPhase::NotStarted && phase != RankPhase::Starting && phase != RankPhase::Running;
     };
-    co_await c.until([&] { return !session.jobExists() || std::ranges::all_of(all, atRest); });
+    co_await c.until([&] { return !session.ranks().jobExists() || std::ranges::all_of(all, atRest); });
     co_await reportAllRanks(c);
     co_return Unit{};
 }
@@ -74,8 +76,8 @@ bool hadJob(const HistoryEntry& entry, const HistoryEntry* previous) {
 }
 
 Task<> historyVerb(Context& c) {
-    const Timeline& timeline = c.session.timeline();
-    const QVector<HistoryEntry> entries = c.session.history();
+    const Timeline& timeline = c.session.recording().timeline();
+    const QVector<HistoryEntry> entries = c.session.history().entries();
     QJsonArray& list = c.reply.list(u"commands");
     const HistoryEntry* previous = nullptr;
     for (const HistoryEntry& entry : entries) {
@@ -92,7 +94,7 @@ Task<> historyVerb(Context& c) {
                             {u"after"_s, cutJson(timeline, entry.after)}};
         previous = &entry;
     }
-    if (const auto redo = c.session.nextRedo()) {
+    if (const auto redo = c.session.history().nextRedo()) {
         c.print(u"redo would %1 %2"_s.arg(verbName(redo->verb), focusText(redo->focus)));
         c.reply.set(u"redo", verbName(redo->verb));
     }
@@ -100,9 +102,9 @@ Task<> historyVerb(Context& c) {
 }
 
 Task<> stopsVerb(Context& c) {
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     QJsonArray& list = c.reply.list(u"stops");
-    for (const Session::StopSummary& stop : c.session.stops()) {
+    for (const StopSummary& stop : c.session.history().stops()) {
         c.print(u"stop %1"_s.arg(stop.number));
         QJsonArray places;
         for (int i = 0; i < stop.why.size() && std::size_t(i) < stop.places.size(); ++i) {

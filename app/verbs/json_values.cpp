@@ -1,6 +1,7 @@
 #include "app/verbs/json_values.h"
 
 #include "app/script/text.h"
+#include "replay/job/user_frames.h"
 
 namespace stopline::app {
 
@@ -106,7 +107,7 @@ QJsonObject toJson(const mi::Frame& frame) {
                                   frame.function, frame.from};
     return {{u"level"_s, frame.level},
             {u"address"_s, u"0x%1"_s.arg(frame.address, 0, 16)},
-            {u"internal"_s, Session::isInternalFrame(frame)},
+            {u"internal"_s, isLibraryFrame(frame)},
             {u"location"_s, toJson(location)}};
 }
 
@@ -123,15 +124,15 @@ QJsonArray toJson(const QVector<AnswerGroup>& groups) {
     return list;
 }
 
-QJsonValue callJson(const Session& session, MaybeCall call) {
-    const Timeline& timeline = session.timeline();
+QJsonValue callJson(Uses<RecordingApi> session, MaybeCall call) {
+    const Timeline& timeline = session.recording().timeline();
     if (!call || !hasCall(timeline, *call)) {
         return {};
     }
     return QJsonObject{{u"rank"_s, toJson(call->rank)},
                        {u"event"_s, toJson(timeline.call(*call).begin)},
                        {u"function"_s, functionText(timeline, *call)},
-                       {u"location"_s, toJson(session.sourceOf(*call))}};
+                       {u"location"_s, toJson(session.recording().sourceOf(*call))}};
 }
 
 QString sideName(const Timeline& timeline, RankId rank, const Place& place) {

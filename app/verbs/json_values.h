@@ -2,7 +2,7 @@
 #pragma once
 
 #include "replay/inspect/rank_values.h"
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QJsonArray>
 #include <QJsonObject>
@@ -18,7 +18,7 @@ namespace stopline::app {
 [[nodiscard]] QJsonArray toJson(const QVector<replay::AnswerGroup>& groups);
 [[nodiscard]] QString whyName(replay::StopWhy why);
 /// Null if there is no call.
-[[nodiscard]] QJsonValue callJson(const replay::Session& session, replay::MaybeCall call);
+[[nodiscard]] QJsonValue callJson(replay::Uses<replay::RecordingApi> session, replay::MaybeCall call);
 /// "before", "inside" or "after"
 [[nodiscard]] QString sideName(const replay::Timeline& timeline, RankId rank, const replay::Place& place);
 [[nodiscard]] QJsonObject placeJson(const replay::Timeline& timeline, RankId rank,

@@ -1,26 +1,25 @@
 #include "app/verbs/operations.h"
 
 #include "app/verbs/rank_report.h"
-#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-void interruptJob(Session& session) {
-    if (!session.operation().isEmpty()) {
-        session.cancel();
-    } else if (session.whyNot(Verb::Pause).isEmpty()) {
-        session.pause();
+void interruptJob(Uses<ControlApi> session) {
+    if (!session.control().operation().isEmpty()) {
+        session.control().cancel();
+    } else if (session.control().whyNot(Verb::Pause).isEmpty()) {
+        session.control().pause();
     }
 }
 
 OperationWatch::OperationWatch(Context& c) {
-    connect(&c.session, &Session::operationFinished, this,
+    connect(c.session.events(), &SessionEvents::operationFinished, this,
             [this](bool ok, const QString& text) { m_result = ok ? Result<QString>(text) : failure(text); });
-    connect(&c.session, &Session::operationChanged, this, [&c] {
-        if (const QString text = c.session.operation(); !text.isEmpty()) {
+    connect(c.session.events(), &SessionEvents::operationChanged, this, [&c] {
+        if (const QString text = c.session.control().operation(); !text.isEmpty()) {
             c.progress(text);
         }
     });
@@ -28,7 +27,7 @@ OperationWatch::OperationWatch(Context& c) {
 
 Task<QString> performOperation(Context& c, std::function<void()> request) {
     const OperationWatch operation(c);
-    c.onCancel([&c] { c.session.cancel(); });
+    c.onCancel([&c] { c.session.control().cancel(); });
     c.tracker().expectOperation();
     request();
     co_await c.until([&] { return operation.finished(); });
@@ -47,19 +46,18 @@ Task<> performMove(Context& c, std::function<void()> request) {
 
 Task<> awaitSearch(Context& c, Status begun) {
     co_await begun;
-    const SessionParts& parts = c.session.parts();
     const OperationWatch progress(c);
-    c.onCancel([&c] { c.session.cancel(); });
-    c.waiter.wakeOn(&parts.origin, &OriginCommands::changed);
-    if (parts.search.active()) {
+    c.onCancel([&c] { c.session.control().cancel(); });
+    c.waiter.wakeOn(c.session.events(), &SessionEvents::originChanged);
+    if (c.session.searches().searching()) {
         c.tracker().expectOperation();
     }
-    const bool over =
-        co_await c.untilAtMost([&] { return !parts.search.active() && !parts.origin.reading(); }, c.limit());
+    const bool over = co_await c.untilAtMost(
+        [&] { return !c.session.searches().searching() && !c.session.origin().reading(); }, c.limit());
     if (!over) {
-        co_return timeout(u"still under way (%1); `cancel` ends it"_s.arg(c.session.operation()));
+        co_return timeout(u"still under way (%1); `cancel` ends it"_s.arg(c.session.control().operation()));
     }
-    co_return parts.search.result();
+    co_return c.session.searches().searchResult();
 }
 
 } // namespace stopline::app

@@ -2,17 +2,18 @@
 #pragma once
 
 #include "app/dispatch/context.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
 /// Availability by the session's rules.
 template <replay::Verb kVerb>
 QString whyNotVerb(const Context& c) {
-    return c.session.whyNot(kVerb);
+    return c.session.control().whyNot(kVerb);
 }
 
 /// Cancels the operation under way, or else pauses the focus.
-void interruptJob(replay::Session& session);
+void interruptJob(replay::Uses<replay::ControlApi> session);
 
 /// Receives the end of the operation that is requested next, and reports its progress as the command's.
 class OperationWatch : public QObject {

@@ -15,7 +15,7 @@ using namespace replay;
 
 namespace {
 
-QJsonObject raceJson(const Session& session, const RaceAnalysis& analysis, const Race& race) {
+QJsonObject raceJson(Uses<RecordingApi> session, const RaceAnalysis& analysis, const Race& race) {
     QJsonArray alternatives;
     for (const Alternative& alternative : analysis.alternatives(race)) {
         alternatives << QJsonObject{{u"send"_s, callJson(session, alternative.send)},
@@ -36,10 +36,10 @@ Task<> racesVerb(Context& c) {
     RaceAnalysis analysis; // the session's own may lag behind the recording
     const auto analysed = [&] {
         c.waiter.wake();
-        return analysis.update(c.session.timeline(), kEventsPerSlice);
+        return analysis.update(c.session.recording().timeline(), kEventsPerSlice);
     };
     co_await c.untilAtMost(analysed, std::nullopt);
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     QJsonArray& list = c.reply.list(u"races");
     for (const Race& race : analysis.races()) {
         if (rank && race.call.rank != *rank) {
@@ -66,50 +66,51 @@ Task<> racesVerb(Context& c) {
 Task<> updateRaces(Context& c) {
     bool covered = false;
     const QObject receiver;
-    QObject::connect(&c.session, &Session::racesChanged, &receiver, [&covered] { covered = true; });
-    c.session.lookForRaces();
+    QObject::connect(c.session.events(), &SessionEvents::racesChanged, &receiver,
+                     [&covered] { covered = true; });
+    c.session.races().lookForRaces();
     co_await c.until([&] { return covered; });
     co_return Unit{};
 }
 
 QString whyNotNextRace(const Context& c) {
-    return c.session.whyNotNextRace();
+    return c.session.races().whyNotNextRace();
 }
 
 Task<> nextRaceVerb(Context& c) {
-    Session& session = c.session;
+    const UsesAll session = c.session;
     const OperationWatch operation(c);
     std::optional<CallRef> reached;
-    QObject::connect(&session, &Session::raceReached, &operation,
+    QObject::connect(session.events(), &SessionEvents::raceReached, &operation,
                      [&reached](const CallRef& call) { reached = call; });
     const auto forget = qScopeGuard([&c] { c.tracker().dropResume(); });
-    if (session.jobExists()) {
+    if (session.ranks().jobExists()) {
         c.tracker().expectResume();
     }
-    c.onCancel([&session] { interruptJob(session); });
-    session.stopAtNextRace();
+    c.onCancel([session] { interruptJob(session); });
+    session.races().stopAtNextRace();
     const bool recorded = reached.has_value();
     co_await c.until([&] {
         if (recorded) {
-            return operation.finished() && session.operation().isEmpty();
+            return operation.finished() && session.control().operation().isEmpty();
         }
-        return operation.failed() ||
-               (!session.runsToNextRace() && (session.allStopped() || !session.jobExists()));
+        return operation.failed() || (!session.races().runsToNextRace() &&
+                                      (session.ranks().allStopped() || !session.ranks().jobExists()));
     });
     if (operation.failed()) {
         co_return operation.result().error();
     }
     if (!reached) {
-        const auto stopped = [&session](RankId rank) {
-            return session.rank(rank).phase == RankPhase::Stopped;
+        const auto stopped = [session](RankId rank) {
+            return session.ranks().rank(rank).phase == RankPhase::Stopped;
         };
         co_return failure(std::ranges::any_of(allRanks(session), stopped)
                               ? u"the ranks have stopped, and nothing more raced up to there"_s
                               : u"the job has ended, and nothing more raced"_s);
     }
-    for (const Race& race : session.races().racesOf(*reached)) {
-        c.print(raceLine(session.timeline(), race));
-        c.reply.list(u"races") << raceJson(session, session.races(), race);
+    for (const Race& race : session.races().analysis().racesOf(*reached)) {
+        c.print(raceLine(session.recording().timeline(), race));
+        c.reply.list(u"races") << raceJson(session, session.races().analysis(), race);
     }
     co_return Unit{};
 }
@@ -128,11 +129,11 @@ Task<> takeVerb(Context& c) {
         insteadOf = recorded;
     }
     co_await updateRaces(c);
-    c.session.setStopAtStart(false);
+    c.session.job().setStopAtStart(false);
     c.tracker().setLaunchRequired(!c.line.mayFail);
     c.tracker().expectLaunch();
     const OperationWatch operation(c);
-    c.session.takeInstead(race, send, insteadOf);
+    c.session.races().takeInstead(race, send, insteadOf);
     if (operation.finished()) { // refused, or the same choice was made before and is shown now
         c.tracker().dropLaunch();
         co_await operation.result();
@@ -145,7 +146,7 @@ Task<> takeVerb(Context& c) {
 
 Task<> executionsVerb(Context& c) {
     QJsonArray& list = c.reply.list(u"executions");
-    for (const Session::Execution& one : c.session.executions()) {
+    for (const ExecutionSummary& one : c.session.executions().executions()) {
         c.print(u"%1%2 %3"_s.arg(QChar(one.shown ? u'*' : u' ')).arg(one.number).arg(executionText(one)));
         list << QJsonObject{{u"number"_s, one.number}, {u"from"_s, one.from == 0 ? QJsonValue() : one.from},
                             {u"choice"_s, one.text},   {u"events"_s, qint64(one.events)},
@@ -154,8 +155,8 @@ Task<> executionsVerb(Context& c) {
     co_return Unit{};
 }
 
-Result<Session::Execution> namedExecution(const Context& c) {
-    for (const Session::Execution& one : c.session.executions()) {
+Result<ExecutionSummary> namedExecution(const Context& c) {
+    for (const ExecutionSummary& one : c.session.executions().executions()) {
         if (one.number == c.line.words.first().toInt()) {
             return one;
         }
@@ -164,19 +165,19 @@ Result<Session::Execution> namedExecution(const Context& c) {
 }
 
 Task<> executionVerb(Context& c) {
-    const Session::Execution execution = co_await namedExecution(c);
-    co_await performOperation(c, [&] { c.session.showExecution(execution.number); });
+    const ExecutionSummary execution = co_await namedExecution(c);
+    co_await performOperation(c, [&] { c.session.travel().showExecution(execution.number); });
     co_return Unit{};
 }
 
 Task<> differVerb(Context& c) {
-    const Session::Execution other = co_await namedExecution(c);
+    const ExecutionSummary other = co_await namedExecution(c);
     if (other.shown) {
         co_return failure(
             u"execution %1 is on show: name another one, to be compared with it"_s.arg(other.number));
     }
     QJsonArray& list = c.reply.list(u"ranks");
-    for (const Session::ExecutionDifference& one : c.session.differences(other.number)) {
+    for (const ExecutionDifference& one : c.session.executions().differences(other.number)) {
         c.print(one.rank, differenceText(one));
         list << QJsonObject{{u"rank"_s, toJson(one.rank)},
                             {u"equalThrough"_s, toJson(one.same)},

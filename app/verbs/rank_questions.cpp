@@ -10,7 +10,7 @@ using namespace replay;
 Task<QVector<ThreadStack>> askStacks(Context& c, QString ranks, Threads threads) {
     const QVector<RankId> chosen = co_await readJobRanks(c.session, ranks);
     const auto stacks = co_await c.ask<QVector<ThreadStack>>(
-        [&](const auto& done) { collectStacks(c.session.parts(), chosen, threads, done); });
+        [&](const auto& done) { c.session.threads().collectStacks(chosen, threads, done); });
     co_return stacks;
 }
 

@@ -20,7 +20,7 @@ QString runningText(const Context& c, const RankView& view) {
     if (view.place.event.value() == 0) {
         return liveStateText(view);
     }
-    QString text = fullStateText(view) + u"  "_s + placeText(c.session.timeline(), view);
+    QString text = fullStateText(view) + u"  "_s + placeText(c.session.recording().timeline(), view);
     if (view.insideMpi && view.location.known()) {
         text += u"  "_s + lineAndFunction(view.location, c.options().verbose);
     }
@@ -29,13 +29,13 @@ QString runningText(const Context& c, const RankView& view) {
 
 /// The line of the last recorded call of a rank that has not reached MPI_Finalize.
 QString lastCallText(const Context& c, const RankView& view) {
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     const auto call = timeline.callAt(view.rank, view.place.event);
     if (!call || timeline.details(view.rank, timeline.call(*call).beginDetails).function ==
                      trace::FunctionId::Finalize) {
         return {};
     }
-    const SourceLocation location = c.session.sourceOf(*call);
+    const SourceLocation location = c.session.recording().sourceOf(*call);
     return locationText(location).isEmpty() ? QString()
                                             : u"  "_s + lineAndFunction(location, c.options().verbose);
 }
@@ -44,11 +44,11 @@ QString rankStateText(const Context& c, RankId rank) {
     const RankView view = shownView(c.session, rank);
     QString text = view.phase == RankPhase::Running ? runningText(c, view) : fullStateText(view);
     if (view.phase != RankPhase::Running && view.phase != RankPhase::NotStarted) {
-        text += u"  "_s + placeText(c.session.timeline(), view);
+        text += u"  "_s + placeText(c.session.recording().timeline(), view);
     }
     if (view.location.known() && view.phase == RankPhase::Stopped) {
         text += u"  "_s + whereText(c, rank);
-    } else if (!c.session.openedRecording().isEmpty() && view.phase == RankPhase::Exited) {
+    } else if (!c.session.recording().openedRecording().isEmpty() && view.phase == RankPhase::Exited) {
         text += lastCallText(c, view);
     }
     if (!view.host.isEmpty()) {
@@ -66,26 +66,26 @@ QString rankStateText(const Context& c, RankId rank) {
 } // namespace
 
 Task<> lookAtRunning(Context& c, QVector<RankId> ranks) {
-    if (!c.session.operation().isEmpty()) {
+    if (!c.session.control().operation().isEmpty()) {
         co_return Unit{}; // the operation reads the traces, and nobody else may
     }
-    const auto runs = [&c](RankId rank) { return c.session.rank(rank).phase == RankPhase::Running; };
+    const auto runs = [&c](RankId rank) { return c.session.ranks().rank(rank).phase == RankPhase::Running; };
     std::set<RankId> asked;
     const QObject receiver;
-    QObject::connect(&c.session, &Session::rankChanged, &receiver,
+    QObject::connect(c.session.events(), &SessionEvents::rankChanged, &receiver,
                      [&asked](RankId rank) { asked.erase(rank); });
     for (const RankId rank : std::as_const(ranks)) {
         if (runs(rank)) {
             asked.insert(rank);
-            c.session.lookAt(rank);
+            c.session.ranks().lookAt(rank);
         }
     }
     co_await c.untilAtMost([&] { return std::ranges::none_of(asked, runs); }, std::chrono::seconds(2));
     co_return Unit{};
 }
 
-RankView shownView(const Session& session, RankId rank) {
-    return session.operation().isEmpty() ? session.rank(rank) : session.live(rank);
+RankView shownView(Uses<RankApi, ControlApi> session, RankId rank) {
+    return session.control().operation().isEmpty() ? session.ranks().rank(rank) : session.ranks().live(rank);
 }
 
 QString whereText(const Context& c, RankId rank) {
@@ -102,7 +102,7 @@ QString whereText(const Context& c, RankId rank) {
 void listRanks(Context& c, const QVector<RankId>& ranks) {
     QJsonArray& list = c.reply.list(u"ranks") = QJsonArray();
     for (const RankId rank : ranks) {
-        list << rankJson(c.session.timeline(), shownView(c.session, rank));
+        list << rankJson(c.session.recording().timeline(), shownView(c.session, rank));
     }
 }
 

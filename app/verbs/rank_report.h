@@ -2,13 +2,15 @@
 #pragma once
 
 #include "app/dispatch/context.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
 /// Asks the agents of running ranks where they are, and gives them a moment to answer.
 Task<> lookAtRunning(Context& c, QVector<RankId> ranks);
 /// During an operation, it is the agent's latest report.
-[[nodiscard]] replay::RankView shownView(const replay::Session& session, RankId rank);
+[[nodiscard]] replay::RankView shownView(replay::Uses<replay::RankApi, replay::ControlApi> session,
+                                         RankId rank);
 /// "rows.c:36 deal_rows", or what a running rank is doing.
 [[nodiscard]] QString whereText(const Context& c, RankId rank);
 /// Sets the list "ranks" in the data.

@@ -11,7 +11,7 @@ namespace {
 
 Task<> ranksVerb(Context& c) {
     co_await reportAllRanks(c);
-    if (c.session.rankCount() == 0) {
+    if (c.session.ranks().rankCount() == 0) {
         c.print(u"no job"_s);
     }
     co_return Unit{};

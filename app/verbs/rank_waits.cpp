@@ -3,7 +3,6 @@
 #include "app/script/text.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/rank_report.h"
-#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
@@ -12,8 +11,8 @@ using namespace replay;
 
 namespace {
 
-QString refusedBreakpoint(const Session& session) {
-    for (const UserBreakpoint& breakpoint : session.breakpoints()) {
+QString refusedBreakpoint(Uses<BreakpointApi> session) {
+    for (const UserBreakpoint& breakpoint : session.breakpoints().list()) {
         if (breakpoint.enabled && !breakpoint.refused.isEmpty()) {
             return u"the job is held at its start, as breakpoint %1 could not be set: %2"_s.arg(breakpoint.id)
                 .arg(breakpoint.refused);
@@ -24,16 +23,16 @@ QString refusedBreakpoint(const Session& session) {
 
 QVector<RankId> endedOnTheWay(const Context& c) {
     QVector<RankId> ranks = c.tracker().moved();
-    ranks.removeIf([&c](RankId rank) { return !hasEnded(c.session.rank(rank).phase); });
+    ranks.removeIf([&c](RankId rank) { return !hasEnded(c.session.ranks().rank(rank).phase); });
     return ranks;
 }
 
 /// Nothing while a rank is still on its way.
 std::optional<Status> stopOutcome(const Context& c, const QVector<RankId>& ranks, Ending ending) {
-    if (c.tracker().launching() || !c.session.operation().isEmpty()) {
+    if (c.tracker().launching() || !c.session.control().operation().isEmpty()) {
         return std::nullopt;
     }
-    if (!c.session.jobExists()) {
+    if (!c.session.ranks().jobExists()) {
         return ending == Ending::Allowed ? Status(Unit{}) : failure(u"the job has ended"_s);
     }
     const QVector<RankId> wanted = awaitedRanks(c.session, ranks.isEmpty() ? focusRanks(c.session) : ranks);
@@ -42,7 +41,7 @@ std::optional<Status> stopOutcome(const Context& c, const QVector<RankId>& ranks
     }
     bool anyStopped = false;
     for (const RankId rank : wanted) {
-        const RankPhase phase = c.session.rank(rank).phase;
+        const RankPhase phase = c.session.ranks().rank(rank).phase;
         if (phase == RankPhase::Stopped && !c.tracker().resuming(rank)) {
             anyStopped = true;
         } else if (!hasEnded(phase)) {
@@ -60,17 +59,18 @@ std::optional<Status> stopOutcome(const Context& c, const QVector<RankId>& ranks
 
 LastMessage::LastMessage(const Context& c) {
     const bool notes = c.options().verbose || c.options().interactive;
-    connect(&c.session, &Session::message, this, [this, notes](Severity severity, const QString& text) {
-        if (severity != Severity::Info || notes) {
-            m_text = text;
-        }
-    });
+    connect(c.session.events(), &SessionEvents::message, this,
+            [this, notes](Severity severity, const QString& text) {
+                if (severity != Severity::Info || notes) {
+                    m_text = text;
+                }
+            });
 }
 
-QVector<RankId> awaitedRanks(const Session& session, QVector<RankId> ranks) {
-    ranks.removeIf([&session](RankId rank) {
-        return session.rank(rank).phase == RankPhase::NotStarted &&
-               (rankText(rank).contains(u':') || session.parts().ranks.alone().value_or(rank) != rank);
+QVector<RankId> awaitedRanks(Uses<RankApi> session, QVector<RankId> ranks) {
+    ranks.removeIf([session](RankId rank) {
+        return session.ranks().rank(rank).phase == RankPhase::NotStarted &&
+               (rankText(rank).contains(u':') || session.ranks().alone().value_or(rank) != rank);
     });
     return ranks;
 }
@@ -80,17 +80,17 @@ Status checkLaunchBegan(const Context& c) {
 }
 
 Task<> awaitLaunch(Context& c) {
-    if (c.session.breakpoints().isEmpty()) {
+    if (c.session.breakpoints().list().isEmpty()) {
         co_return Unit{};
     }
     // A rank that runs has been given all of its breakpoints.
     const auto begun = [&c] {
-        if (!c.session.jobExists() || !refusedBreakpoint(c.session).isEmpty()) {
+        if (!c.session.ranks().jobExists() || !refusedBreakpoint(c.session).isEmpty()) {
             return true;
         }
         const QVector<RankId> all = awaitedRanks(c.session, allRanks(c.session));
         return !c.tracker().launching() && !all.isEmpty() && std::ranges::all_of(all, [&c](RankId rank) {
-            const RankPhase phase = c.session.rank(rank).phase;
+            const RankPhase phase = c.session.ranks().rank(rank).phase;
             return phase != RankPhase::NotStarted && phase != RankPhase::Starting;
         });
     };

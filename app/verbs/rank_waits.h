@@ -2,6 +2,7 @@
 #pragma once
 
 #include "app/dispatch/context.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
@@ -16,7 +17,7 @@ class LastMessage : public QObject {
 };
 
 /// Without the ranks that have yet to be spawned again, and without the peers of a rank that runs alone.
-[[nodiscard]] QVector<RankId> awaitedRanks(const replay::Session& session, QVector<RankId> ranks);
+[[nodiscard]] QVector<RankId> awaitedRanks(replay::Uses<replay::RankApi> session, QVector<RankId> ranks);
 [[nodiscard]] Status checkLaunchBegan(const Context& c);
 
 /// Waits until the ranks of a launch have their breakpoints. One that cannot be set is a failure.

@@ -8,13 +8,13 @@ namespace {
 
 Task<> refreshVerb(Context& c) {
     const Pending<> read(c.waiter);
-    c.session.refreshTimeline(read);
+    c.session.recording().refreshTimeline(read);
     co_await c.until([&] { return read.ready(); });
     co_return Unit{};
 }
 
 Task<> followVerb(Context& c) {
-    c.session.setFollowing(c.line.words.first() == u"on");
+    c.session.recording().setFollowing(c.line.words.first() == u"on");
     co_return Unit{};
 }
 

@@ -4,7 +4,6 @@
 #include "app/verbs/rank_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/inspect/message_data.h"
-#include "replay/session/session_parts.h"
 
 #include <QScopeGuard>
 
@@ -23,16 +22,16 @@ Task<> searchAndListRanks(Context& c, Status begun) {
 
 template <Verb kVerb>
 QString whyNotReverse(const Context& c) {
-    return c.session.parts().reverse.whyNot(kVerb);
+    return c.session.searches().whyNotReverse(kVerb);
 }
 
 template <Verb kVerb>
 Task<> reverseVerb(Context& c) {
-    return searchAndListRanks(c, c.session.parts().reverse.run(kVerb));
+    return searchAndListRanks(c, c.session.searches().reverse(kVerb));
 }
 
 void printChain(Context& c, qsizetype first) {
-    const OriginChain& chain = c.session.parts().origin.chain();
+    const OriginChain& chain = c.session.origin().chain();
     for (const QString& line : chain.lines(first)) {
         c.print(c.tidy(line));
     }
@@ -56,9 +55,9 @@ void printChain(Context& c, qsizetype first) {
 }
 
 Task<> originVerb(Context& c) {
-    OriginCommands& origin = c.session.parts().origin;
+    OriginApi& origin = c.session.origin();
     QString expression = c.line.rest;
-    RankId rank = c.session.shownRank();
+    RankId rank = c.session.ranks().shownRank();
     if (const QString suffix = takeRankSuffix(expression); !suffix.isEmpty()) {
         rank = co_await readRank(c.session, suffix);
     }
@@ -69,7 +68,7 @@ Task<> originVerb(Context& c) {
 }
 
 Task<> operandVerb(Context& c) {
-    OriginCommands& origin = c.session.parts().origin;
+    OriginApi& origin = c.session.origin();
     const bool repeats = c.line.rest == u"auto";
     std::optional<qsizetype> choice;
     if (!repeats && !c.line.rest.isEmpty()) {
@@ -86,9 +85,8 @@ Task<> operandVerb(Context& c) {
 }
 
 QString whyNoChain(const Context& c) {
-    return c.session.parts().origin.chain().links.isEmpty()
-               ? u"no value is being followed; start with `origin`"_s
-               : QString();
+    return c.session.origin().chain().links.isEmpty() ? u"no value is being followed; start with `origin`"_s
+                                                      : QString();
 }
 
 Task<> chainVerb(Context& c) {
@@ -98,7 +96,7 @@ Task<> chainVerb(Context& c) {
 }
 
 Task<> visitVerb(Context& c) {
-    return searchAndListRanks(c, c.session.parts().origin.visit(qsizetype(c.line.rest.toInt()) - 1));
+    return searchAndListRanks(c, c.session.origin().visit(qsizetype(c.line.rest.toInt()) - 1));
 }
 
 QJsonObject payloadJson(const Payload& payload) {
@@ -116,14 +114,14 @@ QJsonObject payloadJson(const Payload& payload) {
 
 Task<> payloadVerb(Context& c) {
     constexpr qsizetype kShownValues = 32;
-    SessionParts& parts = c.session.parts();
-    const PayloadRequest request = co_await PayloadRequest::parse(parts, c.line.rest);
-    if (!parts.ranks.anyoneLives() && movesData(parts, request.call)) {
-        const Status reviving = parts.search.begin(Verb::Replay, [&parts] { parts.search.end({}); });
+    const PayloadRequest request =
+        co_await PayloadRequest::parse(c.session.recording().timeline(), c.line.rest);
+    if (!c.session.ranks().anyoneLives() && movesData(c.session.recording().timeline(), request.call)) {
+        const Status reviving = c.session.searches().revive();
         co_await awaitSearch(c, reviving);
     }
     const auto payloads =
-        co_await c.ask<QVector<Payload>>([&](const auto& done) { readPayloads(parts, request, done); });
+        co_await c.ask<QVector<Payload>>([&](const auto& done) { readPayloads(c.session, request, done); });
     QJsonArray& list = c.reply.list(u"payloads");
     for (const Payload& payload : payloads) {
         c.reply.text << payload.lines(kShownValues);
@@ -144,12 +142,12 @@ Task<> gotoOutputVerb(Context& c) {
     if (words.size() > 2 || nth < 1) {
         co_return failure(u"usage: "_s + c.line.command->helpText());
     }
-    OutputMoments& output = c.session.parts().outputMoments;
-    const QVector<qint64> lines = output.find(ranks, words.value(0));
+    SearchApi& searches = c.session.searches();
+    const QVector<qint64> lines = searches.findOutput(ranks, words.value(0));
     if (nth > lines.size()) {
         co_return failure(u"the output has %1 such lines"_s.arg(lines.size()));
     }
-    co_await searchAndListRanks(c, output.goTo(lines[nth - 1]));
+    co_await searchAndListRanks(c, searches.goToOutput(lines[nth - 1]));
     co_return Unit{};
 }
 

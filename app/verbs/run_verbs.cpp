@@ -4,7 +4,6 @@
 #include "app/verbs/operations.h"
 #include "app/verbs/rank_waits.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
@@ -13,49 +12,49 @@ using namespace replay;
 
 namespace {
 
-Task<> launchBy(Context& c, void (Session::*request)()) {
+Task<> launchBy(Context& c, void (ControlApi::*request)()) {
     c.tracker().setLaunchRequired(!c.line.mayFail);
     c.tracker().expectLaunch();
-    (c.session.*request)();
+    (c.session.control().*request)();
     return awaitLaunch(c);
 }
 
-template <void (Session::*kRequest)()>
+template <void (ControlApi::*kRequest)()>
 Task<> launchRunning(Context& c) {
     if (!c.options().keepsStopAtStart) {
-        c.session.setStopAtStart(false);
+        c.session.job().setStopAtStart(false);
     }
     return launchBy(c, kRequest);
 }
 
 Task<> startVerb(Context& c) {
-    c.session.setStopAtStart(true);
-    co_await launchBy(c, &Session::run);
+    c.session.job().setStopAtStart(true);
+    co_await launchBy(c, &ControlApi::run);
     co_await awaitStop(c, QVector<RankId>(), Ending::Fails);
     co_return Unit{};
 }
 
 Task<> restartVerb(Context& c) {
-    return launchBy(c, &Session::restart);
+    return launchBy(c, &ControlApi::restart);
 }
 
 Task<> openVerb(Context& c) {
     const QString summary =
-        co_await performOperation(c, [&] { c.session.openRecording(c.line.words.first()); });
+        co_await performOperation(c, [&] { c.session.job().openRecording(c.line.words.first()); });
     c.print(summary);
-    c.reply.set(u"file", c.session.openedRecording());
-    c.reply.set(u"rankCount", c.session.rankCount());
+    c.reply.set(u"file", c.session.recording().openedRecording());
+    c.reply.set(u"rankCount", c.session.ranks().rankCount());
     co_return Unit{};
 }
 
 Task<> continueVerb(Context& c) {
     c.tracker().expectResume();
-    c.session.continueRun();
+    c.session.control().continueRun();
     co_return Unit{};
 }
 
 Task<> pauseVerb(Context& c) {
-    c.session.pause();
+    c.session.control().pause();
     return awaitStop(c, focusRanks(c.session), Ending::Allowed);
 }
 
@@ -65,15 +64,15 @@ Verb stepKind(const Context& c) {
 }
 
 QString whyNotStep(const Context& c) {
-    return c.session.whyNot(stepKind(c));
+    return c.session.control().whyNot(stepKind(c));
 }
 
 Task<> stepVerb(Context& c) {
     const auto step = [&c] {
         const Verb kind = stepKind(c);
-        kind == Verb::StepInto  ? c.session.stepInto()
-        : kind == Verb::StepOut ? c.session.stepOut()
-                                : c.session.stepOver();
+        kind == Verb::StepInto  ? c.session.control().stepInto()
+        : kind == Verb::StepOut ? c.session.control().stepOut()
+                                : c.session.control().stepOver();
     };
     return resumeAndArrive(c, step, u"the step was over"_s);
 }
@@ -81,7 +80,7 @@ Task<> stepVerb(Context& c) {
 Task<> runToVerb(Context& c) {
     const auto run = [&c] {
         const QString& place = c.line.words.first();
-        c.session.runTo(place.section(u':', 0, -2), place.section(u':', -1).toInt());
+        c.session.control().runTo(place.section(u':', 0, -2), place.section(u':', -1).toInt());
     };
     return resumeAndArrive(c, run, u"coming to "_s + c.line.rest);
 }
@@ -91,21 +90,22 @@ QString whyNotKill(const Context& c) {
 }
 
 QString whyNotDetach(const Context& c) {
-    return jobIsGone(c.session) || c.session.parts().ranks.isExternal()
+    return jobIsGone(c.session) || c.session.ranks().isExternal()
                ? whyNotKill(c)
                : u"Stopline started this job, so it cannot detach; `kill` ends it"_s;
 }
 
 Task<> killVerb(Context& c) {
-    c.session.kill();
+    c.session.control().kill();
     co_await c.until([&] { return jobIsGone(c.session); });
     co_return Unit{};
 }
 
 Task<> comparedVerb(Context& c) {
-    const Session::Comparison now = c.session.comparison();
+    const ReplayComparison now = c.session.executions().comparison();
     const auto difference = [&c](RankId rank) {
-        return rank.value() < c.session.rankCount() ? differenceText(c.session.rank(rank)) : QString();
+        return rank.value() < c.session.ranks().rankCount() ? differenceText(c.session.ranks().rank(rank))
+                                                            : QString();
     };
     c.reply.set(u"replay", now.again);
     c.reply.set(u"equal", now.equal);
@@ -113,7 +113,8 @@ Task<> comparedVerb(Context& c) {
     if (!now.again && std::ranges::all_of(allRanks(c.session), &QString::isEmpty, difference)) {
         c.print(u"the first execution: there is nothing to compare it with"_s);
     }
-    for (int number = 0; number < std::max<qsizetype>(c.session.rankCount(), now.compared.size()); ++number) {
+    for (int number = 0; number < std::max<qsizetype>(c.session.ranks().rankCount(), now.compared.size());
+         ++number) {
         const RankId rank(number);
         if (const QString text = difference(rank); !text.isEmpty()) {
             c.print(rank, text);
@@ -134,19 +135,19 @@ Task<> comparedVerb(Context& c) {
 
 Task<> focusVerb(Context& c) {
     const QVector<RankId> chosen = co_await readRanks(c.session, c.line.rest);
-    const Focus focus = chosen.size() == c.session.rankCount() ? Focus{} : Focus::of(chosen);
-    c.session.setFocus(focus);
-    if (!focus.contains(c.session.shownRank())) {
-        c.session.setShownRank(chosen.first());
+    const Focus focus = chosen.size() == c.session.ranks().rankCount() ? Focus{} : Focus::of(chosen);
+    c.session.ranks().setFocus(focus);
+    if (!focus.contains(c.session.ranks().shownRank())) {
+        c.session.ranks().setShownRank(chosen.first());
     }
     c.reply.set(u"focus", toJson(chosen));
-    c.reply.set(u"shown", toJson(c.session.shownRank()));
+    c.reply.set(u"shown", toJson(c.session.ranks().shownRank()));
     co_return Unit{};
 }
 
 Task<> showVerb(Context& c) {
     const RankId rank = co_await readRank(c.session, c.line.rest);
-    c.session.setShownRank(rank);
+    c.session.ranks().setShownRank(rank);
     c.reply.set(u"shown", toJson(rank));
     co_return Unit{};
 }
@@ -159,7 +160,7 @@ void addRunVerbs(Registry& registry) {
                   .aliases = {{u"r"}},
                   .waits = true,
                   .whyNot = whyNotVerb<Verb::Run>,
-                  .handler = launchRunning<&Session::run>});
+                  .handler = launchRunning<&ControlApi::run>});
     registry.add({.usage = u"start",
                   .help = u"start the job and wait until all ranks stop before main",
                   .waits = true,
@@ -215,7 +216,7 @@ void addRunVerbs(Registry& registry) {
                   .help = u"restart with the recorded message order; waits like `run`",
                   .waits = true,
                   .whyNot = whyNotVerb<Verb::Replay>,
-                  .handler = launchRunning<&Session::replay>});
+                  .handler = launchRunning<&ControlApi::replay>});
     registry.add({.usage = u"compared",
                   .help = u"print, per rank, how far the replay matches the recording",
                   .handler = comparedVerb});

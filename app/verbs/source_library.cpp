@@ -3,7 +3,6 @@
 #include "app/script/program_path.h"
 #include "app/script/selected_frame.h"
 #include "replay/inspect/source_index.h"
-#include "replay/session/session_parts.h"
 
 #include <QDir>
 #include <QFile>
@@ -19,16 +18,16 @@ SourceLibrary::SourceLibrary(const Dispatcher& dispatcher)
 
 void SourceLibrary::map(const QString& from, const QString& to) {
     m_finder.map(from, to);
-    m_session.parts().origin.setSourceFinder(std::bind_front(&SourceFinder::find, m_finder));
+    m_session.origin().setSourceFinder(std::bind_front(&SourceFinder::find, m_finder));
 }
 
 Task<QVector<SourceLocation>> SourceLibrary::search(Context& c, QString pattern) {
-    if (m_index.isEmpty() || m_indexedLaunch != m_session.launches()) {
-        const SourceIndex index(m_session.parts(), programPath(m_session.launch()));
+    if (m_index.isEmpty() || m_indexedLaunch != m_session.job().launches()) {
+        const SourceIndex index(m_session, programPath(m_session.job().launch()));
         c.waiter.wakeOn(&index, &SourceIndex::finished);
         co_await c.until([&] { return index.done(); }, noAnswerFromGdb());
         m_index = index.entries();
-        m_indexedLaunch = m_session.launches();
+        m_indexedLaunch = m_session.job().launches();
     }
     if (m_index.isEmpty()) {
         co_return failure(u"the program has no debug information; compile it with -g"_s);
@@ -45,8 +44,8 @@ QString SourceLibrary::Line::numbered() const {
 }
 
 QVector<SourceLibrary::Line> SourceLibrary::excerpt(const SourceLocation& location, int around) {
-    m_finder.setSearchDirectories({QDir(m_session.launch().workingDirectory).absolutePath(),
-                                   QFileInfo(programPath(m_session.launch())).path()});
+    m_finder.setSearchDirectories({QDir(m_session.job().launch().workingDirectory).absolutePath(),
+                                   QFileInfo(programPath(m_session.job().launch())).path()});
     QFile file(m_finder.find(location.file));
     if (file.fileName().isEmpty() || !file.open(QIODevice::ReadOnly | QIODevice::Text)) {
         return {};

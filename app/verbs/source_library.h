@@ -2,12 +2,15 @@
 
 #include "app/dispatch/context.h"
 #include "app/script/source_finder.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
 /// The program's source files, as the commands of one dispatcher know them.
 class SourceLibrary {
   public:
+    using Access = replay::Uses<replay::RankApi, replay::JobApi, replay::InspectorApi, replay::OriginApi>;
+
     explicit SourceLibrary(const Dispatcher& dispatcher);
 
     /// Sources that were compiled below `from` are found below `to`, also by `origin`.
@@ -26,7 +29,7 @@ class SourceLibrary {
     [[nodiscard]] QVector<Line> excerpt(const replay::SourceLocation& location, int around);
 
   private:
-    replay::Session& m_session;
+    Access m_session;
     SourceFinder m_finder;
     QVector<replay::SourceLocation> m_index;
     std::uint32_t m_indexedLaunch = 0;

@@ -12,7 +12,7 @@ using namespace replay;
 namespace {
 
 void printLine(Context& c, const QString& title, const Line& line) {
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     c.print(title);
     for (std::size_t i = 0; i < line.cut.size(); ++i) {
         const RankId rank{int(i)};
@@ -30,7 +30,7 @@ void printLine(Context& c, const QString& title, const Line& line) {
 Task<> pointVerb(Context& c) {
     const QStringList& words = c.line.words;
     const RankId rank = co_await readRank(c.session, words.first());
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     const bool byCall = words.at(1) == u"call";
     if (words.size() != (byCall ? 4 : 3)) {
         co_return failure(u"usage: point RANK EVENT before|after, or point RANK call N before|after"_s);
@@ -59,7 +59,7 @@ Task<> pointVerb(Context& c) {
     if (after && timeline.call(*call).end.value() == 0) {
         co_return failure(u"the call has not ended: there is no place after it yet"_s);
     }
-    c.session.setPoint(Point{*call, after});
+    c.session.stoplines().setPoint(Point{*call, after});
     c.print(u"point %1 %2"_s.arg(side, callPlaceText(c.session, *call)));
     c.reply.set(u"call", callJson(c.session, *call));
     c.reply.set(u"side", side);
@@ -71,12 +71,13 @@ Frontier namedFrontier(const Context& c) {
 }
 
 QString whyNoFrontier(const Context& c) {
-    return c.session.frontier(namedFrontier(c)) ? QString()
-                                                : u"there is no point: `point RANK EVENT before` picks one"_s;
+    return c.session.stoplines().frontier(namedFrontier(c))
+               ? QString()
+               : u"there is no point: `point RANK EVENT before` picks one"_s;
 }
 
 Task<> frontierVerb(Context& c) {
-    printLine(c, c.line.words.first() + u" frontier"_s, *c.session.frontier(namedFrontier(c)));
+    printLine(c, c.line.words.first() + u" frontier"_s, *c.session.stoplines().frontier(namedFrontier(c)));
     co_return Unit{};
 }
 
@@ -86,9 +87,9 @@ QString whyNotStopline(const Context& c) {
 
 Task<> stoplineVerb(Context& c) {
     if (!c.line.words.isEmpty()) {
-        c.session.setStopline(namedFrontier(c));
+        c.session.stoplines().setStopline(namedFrontier(c));
     }
-    const auto line = c.session.stopline();
+    const auto line = c.session.stoplines().stopline();
     if (!line) {
         co_return failure(u"there is no stopline: `stopline past` or `stopline future` sets one"_s);
     }
@@ -97,7 +98,7 @@ Task<> stoplineVerb(Context& c) {
 }
 
 Task<> clearVerb(Context& c) {
-    c.session.setPoint(std::nullopt);
+    c.session.stoplines().setPoint(std::nullopt);
     co_return Unit{};
 }
 

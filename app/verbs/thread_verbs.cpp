@@ -2,7 +2,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/rank_questions.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/session_parts.h"
+#include "replay/job/user_frames.h"
 
 namespace stopline::app {
 
@@ -15,7 +15,7 @@ Task<> threadsVerb(Context& c) {
     const QVector<ThreadStack> stacks = co_await askStacks(c, c.line.rest, Threads::All);
     QJsonArray& list = c.reply.list(u"threads");
     for (const ThreadStack& stack : stacks) {
-        const bool selected = stack.thread == c.session.rank(stack.rank).thread;
+        const bool selected = stack.thread == c.session.ranks().rank(stack.rank).thread;
         const QString number =
             stack.thread == 0 ? QString() : u"%1 %2 "_s.arg(QChar(selected ? u'*' : u' ')).arg(stack.thread);
         c.print(stack.rank, number + threadPlaceText(stack));
@@ -43,7 +43,7 @@ Task<> threadVerb(Context& c) {
     }
     for (const RankId rank : ranks) {
         co_await c.ask<Unit>(
-            [&](const auto& done) { selectThread(c.session.parts(), rank, number.toInt(), done); });
+            [&](const auto& done) { c.session.threads().selectThread(rank, number.toInt(), done); });
     }
     co_return Unit{};
 }
@@ -51,11 +51,11 @@ Task<> threadVerb(Context& c) {
 /// Selects the program's frame `distance` above the selected one, or above the innermost one.
 Task<> moveFrame(Context& c, qsizetype distance, bool fromInnermost) {
     const QVector<ThreadStack> stacks = co_await askStacks(c, QString(), Threads::Selected);
-    VariableInspector& inspector = c.session.parts().inspector;
+    InspectorApi& inspector = c.session.inspector();
     QJsonArray& list = c.reply.list(u"ranks");
     QVector<RankAnswer> answers;
     for (ThreadStack stack : stacks) {
-        stack.frames.removeIf(Session::isInternalFrame);
+        stack.frames.removeIf(isLibraryFrame);
         const int level = inspector.selectedFrame(stack.rank).value_or(mi::Frame{}).level;
         const auto isInner = [level](const mi::Frame& frame) { return frame.level < level; };
         const qsizetype index = distance + (fromInnermost ? 0 : std::ranges::count_if(stack.frames, isInner));

@@ -31,7 +31,7 @@ QString transferText(const Timeline& timeline, const Transfer& transfer) {
     return text;
 }
 
-QJsonObject transferJson(const Session& session, const Transfer& transfer) {
+QJsonObject transferJson(Uses<RecordingApi> session, const Transfer& transfer) {
     return {
         {u"call"_s, callJson(session, transfer.call)},      {u"target"_s, toJson(transfer.target)},
         {u"bytesPut"_s, qint64(transfer.bytesOut)},         {u"bytesGot"_s, qint64(transfer.bytesIn)},
@@ -40,7 +40,7 @@ QJsonObject transferJson(const Session& session, const Transfer& transfer) {
 }
 
 Task<> transfersVerb(Context& c) {
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     std::vector<Transfer> all;
     for (std::uint32_t i = 0; i < timeline.transferCount(); ++i) {
         if (const Transfer transfer = timeline.transfer(TransferIndex{i}); transfer.target.value() >= 0) {
@@ -66,7 +66,7 @@ QString secondsText(TimeNs time) {
 }
 
 void printTimeSpan(Context& c, RankId rank) {
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     const EventIndex first = timeline.firstEvent(rank);
     const EventIndex last = timeline.lastEvent(rank);
     const TimeNs from = timeline.axisTime(rank, first);
@@ -91,7 +91,7 @@ void printTimeSpan(Context& c, RankId rank) {
 }
 
 Task<> timesVerb(Context& c) {
-    const Timeline& timeline = c.session.timeline();
+    const Timeline& timeline = c.session.recording().timeline();
     c.reply.list(u"ranks");
     for (int rank = 0; rank < timeline.rankCount(); ++rank) {
         printTimeSpan(c, RankId(rank));

@@ -1,7 +1,6 @@
 // Taking the ranks to recorded places.
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
-#include "replay/session/session_parts.h"
 
 namespace stopline::app {
 
@@ -11,24 +10,24 @@ using namespace replay;
 namespace {
 
 QString whyNotGo(const Context& c) {
-    const TravelCommands& travel = c.session.parts().travel;
+    const TravelApi& travel = c.session.travel();
     const QString how = c.line.words.value(0);
     return how == u"alone"   ? travel.whyNotAlone()
            : how == u"exact" ? travel.whyNotExact()
-                             : c.session.whyNot(Verb::Go);
+                             : c.session.control().whyNot(Verb::Go);
 }
 
 Task<> goVerb(Context& c) {
     return performMove(c, [&c] {
-        TravelCommands& travel = c.session.parts().travel;
+        TravelApi& travel = c.session.travel();
         const QString how = c.line.words.value(0);
-        how == u"alone" ? travel.goAlone() : how == u"exact" ? travel.goExact() : c.session.go();
+        how == u"alone" ? travel.goAlone() : how == u"exact" ? travel.goExact() : travel.go();
     });
 }
 
-template <void (Session::*kRequest)()>
+template <void (TravelApi::*kRequest)()>
 Task<> moveVerb(Context& c) {
-    return performMove(c, [&c] { (c.session.*kRequest)(); });
+    return performMove(c, [&c] { (c.session.travel().*kRequest)(); });
 }
 
 } // namespace
@@ -45,22 +44,22 @@ void addTravelVerbs(Registry& registry) {
                   .help = u"return to the places before the last command; waits",
                   .waits = true,
                   .whyNot = whyNotVerb<Verb::Undo>,
-                  .handler = moveVerb<&Session::undo>});
+                  .handler = moveVerb<&TravelApi::undo>});
     registry.add({.usage = u"redo",
                   .help = u"repeat the command that was undone; waits",
                   .waits = true,
                   .whyNot = whyNotVerb<Verb::Redo>,
-                  .handler = moveVerb<&Session::redo>});
+                  .handler = moveVerb<&TravelApi::redo>});
     registry.add({.usage = u"rollback",
                   .help = u"move the shown rank back one call; waits",
                   .waits = true,
                   .whyNot = whyNotVerb<Verb::Rollback>,
-                  .handler = moveVerb<&Session::rollback>});
+                  .handler = moveVerb<&TravelApi::rollback>});
     registry.add({.usage = u"forward",
                   .help = u"move the shown rank forward one call; waits",
                   .waits = true,
                   .whyNot = whyNotVerb<Verb::Forward>,
-                  .handler = moveVerb<&Session::forward>});
+                  .handler = moveVerb<&TravelApi::forward>});
 }
 
 } // namespace stopline::app

@@ -4,7 +4,7 @@
 #include "app/verbs/json_values.h"
 #include "app/verbs/verbs.h"
 #include "replay/describe/words.h"
-#include "replay/session/session_parts.h"
+#include "replay/job/user_frames.h"
 
 #include <QFileInfo>
 #include <QScopeGuard>
@@ -16,9 +16,10 @@ using namespace replay;
 
 namespace {
 
-int frameOf(const Session& session, RankId rank) {
-    const auto selected = session.parts().inspector.selectedFrame(rank);
-    return selected ? selected->level : session.rank(rank).userFrame; // negative: the session finds it
+int frameOf(Uses<RankApi, InspectorApi> session, RankId rank) {
+    const auto selected = session.inspector().selectedFrame(rank);
+    return selected ? selected->level
+                    : session.ranks().rank(rank).userFrame; // negative: the session finds it
 }
 
 template <typename T>
@@ -38,7 +39,8 @@ Task<> printVerb(Context& c) {
     const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(expression));
     std::vector<Pending<QString>> answers;
     for (const RankId rank : ranks) {
-        c.session.evaluate(rank, frameOf(c.session, rank), expression, answers.emplace_back(c.waiter));
+        c.session.inspector().evaluate(rank, frameOf(c.session, rank), expression,
+                                       answers.emplace_back(c.waiter));
     }
     co_await c.until([&] { return std::ranges::all_of(answers, &Pending<QString>::ready); },
                      noAnswerFromGdb());
@@ -61,15 +63,15 @@ Task<> printPartsOf(Context& c, RankId rank, QString expression) {
     constexpr int kMost = 200;
     QJsonArray& list = c.reply.list(u"ranks");
     const Pending<mi::ValueTree> opened(c.waiter);
-    c.session.openValue(rank, frameOf(c.session, rank), expression, opened);
+    c.session.inspector().openValue(rank, frameOf(c.session, rank), expression, opened);
     co_await answerOfRank(c, rank, opened);
     if (!opened.result()) {
         co_return rankFailure(list, rank, opened.result().error());
     }
     const mi::ValueTree& whole = opened.result().value();
-    const auto close = qScopeGuard([&] { c.session.closeValue(rank, whole.handle); });
+    const auto close = qScopeGuard([&] { c.session.inspector().closeValue(rank, whole.handle); });
     const Pending<QVector<mi::ValueTree>> inside(c.waiter);
-    c.session.valueParts(rank, whole.handle, 0, kMost, inside);
+    c.session.inspector().valueParts(rank, whole.handle, 0, kMost, inside);
     co_await c.until([&] { return inside.ready(); }, noAnswerFromGdb());
     if (!inside.result()) {
         co_return failure(inside.result().error().text);
@@ -105,7 +107,7 @@ Task<> localsVerb(Context& c) {
     Status status = Unit{};
     for (const RankId rank : ranks) {
         const Pending<QVector<mi::Variable>> answer(c.waiter);
-        c.session.variables(rank, frameOf(c.session, rank), answer);
+        c.session.inspector().variables(rank, frameOf(c.session, rank), answer);
         co_await answerOfRank(c, rank, answer);
         if (!answer.result()) {
             status = rankFailure(list, rank, answer.result().error());
@@ -142,7 +144,7 @@ Task<> stackVerb(Context& c) {
     Status status = Unit{};
     for (const RankId rank : ranks) {
         const Pending<QVector<mi::Frame>> answer(c.waiter);
-        c.session.stack(rank, answer);
+        c.session.inspector().stack(rank, answer);
         co_await answerOfRank(c, rank, answer);
         if (!answer.result()) {
             status = rankFailure(list, rank, answer.result().error());
@@ -151,7 +153,7 @@ Task<> stackVerb(Context& c) {
         QJsonArray frames;
         for (const mi::Frame& frame : answer.result().value()) {
             frames << toJson(frame);
-            if (c.options().verbose || !Session::isInternalFrame(frame)) {
+            if (c.options().verbose || !isLibraryFrame(frame)) {
                 c.print(rank, stackFrameText(frame, c.options().verbose));
             }
         }

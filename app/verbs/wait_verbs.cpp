@@ -24,17 +24,17 @@ Task<> waitForEvents(Context& c) {
     bool reached = false;
     co_await c.until([&] {
         if (turn++ % 10 == 0) { // running ranks report new events only when asked
-            c.session.refreshTimeline();
+            c.session.recording().refreshTimeline();
         }
-        if (rank.value() >= c.session.rankCount()) {
+        if (rank.value() >= c.session.ranks().rankCount()) {
             return false;
         }
-        view = c.session.rank(rank);
+        view = c.session.ranks().rank(rank);
         if (view.place.event.value() < number) {
             return hasEnded(view.phase);
         }
         if (!std::exchange(reached, true)) {
-            c.session.refreshTimeline(read);
+            c.session.recording().refreshTimeline(read);
         }
         return read.ready();
     });
@@ -45,19 +45,19 @@ Task<> waitForEvents(Context& c) {
 }
 
 /// True if the job is over, or if the phase of each rank passes the test.
-bool phasesReached(const Session& session, const QVector<RankId>& ranks, bool (*test)(RankPhase)) {
-    if (!session.jobExists() && session.operation().isEmpty()) {
+bool phasesReached(Uses<RankApi, ControlApi> session, const QVector<RankId>& ranks, bool (*test)(RankPhase)) {
+    if (!session.ranks().jobExists() && session.control().operation().isEmpty()) {
         return true;
     }
     const QVector<RankId> awaited = awaitedRanks(session, ranks.isEmpty() ? focusRanks(session) : ranks);
     return !awaited.isEmpty() &&
-           std::ranges::all_of(awaited, [&](RankId rank) { return test(session.rank(rank).phase); });
+           std::ranges::all_of(awaited, [&](RankId rank) { return test(session.ranks().rank(rank).phase); });
 }
 
 Task<> waitForRunning(Context& c, QVector<RankId> ranks) {
     const auto runs = [](RankPhase phase) { return phase == RankPhase::Running; };
     co_await c.until([&] { return phasesReached(c.session, ranks, runs); });
-    if (!c.session.jobExists()) {
+    if (!c.session.ranks().jobExists()) {
         co_return failure(u"the job has ended"_s);
     }
     co_return Unit{};
@@ -65,13 +65,14 @@ Task<> waitForRunning(Context& c, QVector<RankId> ranks) {
 
 bool nobodyCanExit(const Context& c) {
     const QVector<RankId> all = awaitedRanks(c.session, allRanks(c.session));
-    return !all.isEmpty() && c.session.operation().isEmpty() && std::ranges::all_of(all, [&c](RankId rank) {
-        const RankView view = c.session.rank(rank);
-        // Launchers send these signals shortly before they kill a job.
-        const bool doomed = view.detail.startsWith(u"SIGTERM") || view.detail.startsWith(u"SIGCONT");
-        return hasEnded(view.phase) ||
-               (view.phase == RankPhase::Stopped && !doomed && !c.tracker().resuming(rank));
-    });
+    return !all.isEmpty() && c.session.control().operation().isEmpty() &&
+           std::ranges::all_of(all, [&c](RankId rank) {
+               const RankView view = c.session.ranks().rank(rank);
+               // Launchers send these signals shortly before they kill a job.
+               const bool doomed = view.detail.startsWith(u"SIGTERM") || view.detail.startsWith(u"SIGCONT");
+               return hasEnded(view.phase) ||
+                      (view.phase == RankPhase::Stopped && !doomed && !c.tracker().resuming(rank));
+           });
 }
 
 Task<> waitForExit(Context& c, QVector<RankId> ranks) {

@@ -3,7 +3,6 @@
 #include "app/script/selected_frame.h"
 #include "app/widgets/icons.h"
 #include "replay/inspect/rank_queries.h"
-#include "replay/session/stops/assignment_log.h"
 
 #include <QHeaderView>
 #include <QSplitter>
@@ -14,8 +13,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-AcrossDock::AcrossDock(Look* look, QWidget* parent)
-    : FollowingDock(tr("Across ranks"), u"across"_s, look, parent) {
+AcrossDock::AcrossDock(Access session, Look* look, QWidget* parent)
+    : FollowingDock(tr("Across ranks"), u"across"_s, session, look, parent), m_session(session) {
     m_entry->setPlaceholderText(tr("Expression"));
     m_rows.setHorizontalHeaderLabels({tr("Ranks"), tr("Value"), tr("Note")});
     m_view->setModel(&m_rows);
@@ -31,7 +30,7 @@ AcrossDock::AcrossDock(Look* look, QWidget* parent)
     connect(m_entry, &QLineEdit::returnPressed, this, [this] { setExpression(m_entry->text()); });
     connect(m_plot, &RankPlot::rankClicked, look, &Look::showRank);
     const auto choose = [this, look](const QModelIndex& index) {
-        focusOnRanks(*look, m_groups.value(index.row()).ranks);
+        focusOnRanks(m_session, *look, m_groups.value(index.row()).ranks);
     };
     connect(m_view, &QTreeView::clicked, this, choose);
     connect(m_view, &QTreeView::activated, this, choose);
@@ -44,14 +43,14 @@ void AcrossDock::setExpression(const QString& expression) {
 }
 
 void AcrossDock::reload() {
-    const bool assigns = AssignmentLog::isAssignment(m_expression);
+    const bool assigns = isAssignment(m_expression);
     m_view->setNote(
         assigns ? tr("This expression would change the program at every stop. Assign in the gdb console.")
                 : tr("Type an expression to compare its value on all stopped ranks."));
-    SessionParts& parts = session().parts();
     evaluateAcross(
-        parts, assigns || m_expression.isEmpty() ? QVector<RankId>() : everyRank(parts),
-        selectedFunction(session()), m_expression,
+        m_session.inspector(),
+        assigns || m_expression.isEmpty() ? QVector<RankId>() : everyRank(m_session.ranks()),
+        selectedFunction(m_session), m_expression,
         whenCurrent([this](const Result<QVector<AnswerGroup>>& groups) { showGroups(groups.value()); }));
 }
 
@@ -72,7 +71,7 @@ void AcrossDock::showGroups(const QVector<AnswerGroup>& groups) {
     m_view->resizeColumnToContents(0);
     m_view->setColumnWidth(0, std::min(m_view->columnWidth(0) + fontMetrics().height(), width() / 4));
     m_extremes->setText(fontMetrics().elidedText(extremesText(groups), Qt::ElideRight, width() * 3 / 4));
-    m_plot->setValues(groups, session().rankCount());
+    m_plot->setValues(groups, m_session.ranks().rankCount());
 }
 
 } // namespace stopline::app

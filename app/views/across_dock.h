@@ -3,6 +3,7 @@
 #include "app/views/following_dock.h"
 #include "app/views/rank_plot.h"
 #include "app/widgets/note_view.h"
+#include "replay/session/api/uses.h"
 
 #include <QLabel>
 #include <QLineEdit>
@@ -13,13 +14,16 @@ namespace stopline::app {
 /// One expression on all ranks.
 class AcrossDock : public FollowingDock {
   public:
-    AcrossDock(Look* look, QWidget* parent);
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::InspectorApi>;
+
+    AcrossDock(Access session, Look* look, QWidget* parent);
     void setExpression(const QString& expression);
 
   private:
     void reload() override;
     void showGroups(const QVector<replay::AnswerGroup>& groups);
 
+    Access m_session;
     QString m_expression;
     QVector<replay::AnswerGroup> m_groups;
     QStandardItemModel m_rows;

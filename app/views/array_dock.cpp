@@ -7,7 +7,6 @@
 #include "app/views/csv_export.h"
 #include "replay/inspect/message_data.h"
 #include "replay/inspect/rank_queries.h"
-#include "replay/session/session_parts.h"
 
 #include <QFileDialog>
 #include <QHeaderView>
@@ -20,7 +19,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-ArrayDock::ArrayDock(Look* look, QWidget* parent) : FollowingDock(tr("Array"), u"array"_s, look, parent) {
+ArrayDock::ArrayDock(Access session, Look* look, QWidget* parent)
+    : FollowingDock(tr("Array"), u"array"_s, session, look, parent), m_session(session) {
     m_entry->setPlaceholderText(tr("Array or slice"));
     m_rankEntry->setPlaceholderText(tr("shown rank"));
     m_rankEntry->setToolTip(tr("The ranks to show side by side: all, 0-3,7 or a group"));
@@ -43,7 +43,7 @@ ArrayDock::ArrayDock(Look* look, QWidget* parent) : FollowingDock(tr("Array"), u
     setContent({m_entry, new QLabel(tr("Ranks"), this), m_rankEntry, m_page, m_button}, pages);
     widget()->layout()->addWidget(m_status);
     followValues();
-    connect(&session(), &Session::focusChanged, this, [this] {
+    connect(m_session.events(), &SessionEvents::focusChanged, this, [this] {
         if (m_ranks.isEmpty()) {
             invalidate();
         }
@@ -77,16 +77,16 @@ void ArrayDock::reload() {
         readMessage(m_expression.section(u' ', 1));
         return;
     }
-    SessionParts& parts = session().parts();
     const auto ranks = m_ranks.isEmpty()   ? QVector<RankId>{look().rank()}
-                       : m_ranks == u"all" ? everyRank(parts)
-                                           : parseRanks(m_ranks, parts.groups);
+                       : m_ranks == u"all" ? everyRank(m_session.ranks())
+                                           : parseRanks(m_ranks, m_session.groups());
     if (m_expression.isEmpty() || !ranks) {
         showArrays({}, {ranks ? tr("Type an array or a slice: grid, p[0:n], p[0:rows][0:columns], u(1,:,:)")
                               : tr("Ranks are all, a list like 0-3,7, or a group.")});
         return;
     }
-    m_reader = std::make_unique<ArrayReader>(parts, *ranks, selectedFunction(session()), m_expression);
+    m_reader = std::make_unique<ArrayReader>(m_session.inspector(), *ranks, selectedFunction(m_session),
+                                             m_expression);
     m_status->setText(tr("Reading…"));
     m_button->setText(tr("Cancel"));
     m_button->setEnabled(true);
@@ -97,14 +97,13 @@ void ArrayDock::reload() {
 }
 
 void ArrayDock::readMessage(const QString& words) {
-    const auto request = PayloadRequest::parse(session().parts(), words);
+    const auto request = PayloadRequest::parse(m_session.recording().timeline(), words);
     if (!request) {
         showArrays({}, {request.error().text});
         return;
     }
     m_status->setText(tr("Reading…"));
-    readPayloads(session().parts(), request.value(),
-                 whenCurrent([this](const Result<QVector<Payload>>& payloads) {
+    readPayloads(m_session, request.value(), whenCurrent([this](const Result<QVector<Payload>>& payloads) {
                      Arrays arrays;
                      QStringList titles;
                      for (const Payload& payload : payloads ? payloads.value() : QVector<Payload>()) {
@@ -182,7 +181,7 @@ void ArrayDock::watchElement() {
         spec.kind = BreakpointKind::Watch;
         spec.location = array->layout().memoryOf(element);
         spec.ranks << array->rank();
-        session().parts().breakpoints.add(spec);
+        m_session.breakpoints().add(spec);
     }
 }
 

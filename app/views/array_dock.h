@@ -4,6 +4,7 @@
 #include "app/views/array_table.h"
 #include "app/views/following_dock.h"
 #include "replay/inspect/array_reader.h"
+#include "replay/session/api/uses.h"
 
 #include <QComboBox>
 #include <QLabel>
@@ -17,7 +18,11 @@ namespace stopline::app {
 /// A slice of an array on one or more ranks.
 class ArrayDock : public FollowingDock {
   public:
-    ArrayDock(Look* look, QWidget* parent);
+    using Access =
+        replay::Uses<replay::RankApi, replay::RankGroups, replay::ControlApi, replay::BreakpointApi,
+                     replay::InspectorApi, replay::RecordingApi, replay::SearchApi>;
+
+    ArrayDock(Access session, Look* look, QWidget* parent);
     /// Empty `ranks` follow the shown rank.
     void setSlice(const QString& expression, const QString& ranks);
 
@@ -29,6 +34,7 @@ class ArrayDock : public FollowingDock {
     void traceElement();
     void watchElement();
 
+    Access m_session;
     QString m_expression;
     QString m_ranks;
     std::unique_ptr<replay::ArrayReader> m_reader;

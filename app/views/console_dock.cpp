@@ -3,7 +3,6 @@
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
 #include "replay/inspect/rank_queries.h"
-#include "replay/session/stops/assignment_log.h"
 
 #include <QBoxLayout>
 #include <QPointer>
@@ -14,7 +13,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-ConsoleDock::ConsoleDock(Look* look, QWidget* parent) : QDockWidget(tr("gdb"), parent), m_look(look) {
+ConsoleDock::ConsoleDock(Access session, Look* look, QWidget* parent)
+    : QDockWidget(tr("gdb"), parent), m_session(session), m_look(look) {
     setObjectName(u"console"_s);
     m_text->setReadOnly(true);
     m_text->setFont(fixedFont());
@@ -48,22 +48,21 @@ void ConsoleDock::send() {
     }
     m_history << command;
     recall(int(m_history.size()));
-    Session& session = *m_look->session();
-    QVector<RankId> ranks = everyRank(session.parts());
-    ranks.removeIf([focus = session.focus()](RankId rank) { return !focus.contains(rank); });
-    m_text->appendPlainText(u"(gdb %1) %2"_s.arg(focusText(session.focus()), command));
+    QVector<RankId> ranks = everyRank(m_session.ranks());
+    ranks.removeIf([focus = m_session.ranks().focus()](RankId rank) { return !focus.contains(rank); });
+    m_text->appendPlainText(u"(gdb %1) %2"_s.arg(focusText(m_session.ranks().focus()), command));
     if (ranks.isEmpty()) {
         m_text->appendPlainText(tr("There is no job."));
         return;
     }
-    consoleAcross(session.parts(), ranks, command,
+    consoleAcross(m_session.inspector(), ranks, command,
                   [self = QPointer(this), command](const Result<QVector<AnswerGroup>>& groups) {
                       if (!self) {
                           return;
                       }
                       self->m_text->appendPlainText(groups ? answerLines(groups.value()).join(u'\n')
                                                            : groups.error().text);
-                      if (AssignmentLog::isAssignment(command)) {
+                      if (isAssignment(command)) {
                           emit self->m_look->valueEdited();
                       }
                   });

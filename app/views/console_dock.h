@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
+#include "replay/session/api/uses.h"
 
 #include <QDockWidget>
 #include <QLineEdit>
@@ -11,12 +12,15 @@ namespace stopline::app {
 /// gdb commands for the focused ranks. Up and Down recall earlier ones.
 class ConsoleDock : public QDockWidget {
   public:
-    ConsoleDock(Look* look, QWidget* parent);
+    using Access = replay::Uses<replay::RankApi, replay::InspectorApi>;
+
+    ConsoleDock(Access session, Look* look, QWidget* parent);
 
   private:
     void send();
     void recall(int by);
 
+    Access m_session;
     Look* m_look;
     QPlainTextEdit* m_text = new QPlainTextEdit(this);
     QLineEdit* m_entry = new QLineEdit(this);

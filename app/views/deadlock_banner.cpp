@@ -2,7 +2,6 @@
 
 #include "app/views/findings_dock.h"
 #include "app/widgets/look.h"
-#include "replay/session/session_parts.h"
 
 #include <QHBoxLayout>
 #include <QLabel>
@@ -13,7 +12,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-DeadlockBanner::DeadlockBanner(Look* look, QWidget* parent) : Banner(QColor::fromRgb(0xd55e00), parent) {
+DeadlockBanner::DeadlockBanner(Access session, Look* look, QWidget* parent)
+    : Banner(QColor::fromRgb(0xd55e00), parent), m_session(session) {
     setObjectName(u"deadlockBanner"_s);
     auto* text = new QLabel(this);
     text->setTextFormat(Qt::PlainText);
@@ -28,12 +28,12 @@ DeadlockBanner::DeadlockBanner(Look* look, QWidget* parent) : Banner(QColor::fro
     row->addWidget(back);
     hide();
 
-    const FindingMonitor* monitor = &look->session()->parts().findings;
-    connect(monitor, &FindingMonitor::changed, this, [this, look, monitor, text] {
+    const FindingApi* monitor = &m_session.findings();
+    connect(session.events(), &SessionEvents::findingsChanged, this, [this, look, monitor, text] {
         const Finding* deadlock = monitor->deadlock();
         text->setText(deadlock != nullptr ? deadlock->text : QString());
         if (deadlock != nullptr && isHidden() && !look->call() &&
-            look->session()->rank(look->rank()).phase == RankPhase::Running) {
+            m_session.ranks().rank(look->rank()).phase == RankPhase::Running) {
             if (const FindingSource& place = deadlock->sides.front().source; place.line > 0) {
                 emit look->callSourceWanted({place.file, place.line, place.function, {}});
             }
@@ -41,9 +41,9 @@ DeadlockBanner::DeadlockBanner(Look* look, QWidget* parent) : Banner(QColor::fro
         setVisible(deadlock != nullptr);
     });
     connect(details, &QPushButton::clicked, look, [look] { emit look->viewWanted(u"findings"_s, {}); });
-    connect(back, &QPushButton::clicked, look, [look, monitor] {
+    connect(back, &QPushButton::clicked, this, [this, look, monitor] {
         if (const Finding* deadlock = monitor->deadlock()) {
-            goBeforeFinding(look, *deadlock);
+            goBeforeFinding(m_session, look, *deadlock);
         }
     });
 }

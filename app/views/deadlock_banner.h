@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/widgets/banner.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
@@ -9,7 +10,13 @@ class Look;
 /// Stands above the source while ranks are in a proven deadlock.
 class DeadlockBanner : public Banner {
   public:
-    DeadlockBanner(Look* look, QWidget* parent);
+    using Access = replay::Uses<replay::RankApi, replay::TravelApi, replay::RecordingApi, replay::StoplineApi,
+                                replay::FindingApi>;
+
+    DeadlockBanner(Access session, Look* look, QWidget* parent);
+
+  private:
+    Access m_session;
 };
 
 } // namespace stopline::app

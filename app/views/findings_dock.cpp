@@ -5,7 +5,7 @@
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
 #include "app/widgets/wrapping_delegate.h"
-#include "replay/session/session_parts.h"
+#include "replay/findings/suppressions.h"
 
 #include <QHeaderView>
 #include <QSplitter>
@@ -18,18 +18,18 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-void goBeforeFinding(Look* look, const Finding& finding) {
-    if (setStoplineBefore(*look->session(), finding)) {
+void goBeforeFinding(Uses<TravelApi, RecordingApi, StoplineApi> session, Look* look, const Finding& finding) {
+    if (setStoplineBefore(session, finding)) {
         const CallRef call = *finding.sides.front().call;
         look->showRank(call.rank);
         look->selectCall(call, true);
-        look->session()->go();
+        session.travel().go();
     }
 }
 
-FindingsDock::FindingsDock(Look* look, QWidget* parent)
-    : QDockWidget(tr("Findings"), parent), m_look(look), m_model(new QStandardItemModel(this)),
-      m_view(new NoteView(this)), m_graph(new WaitGraphView(this)),
+FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
+    : QDockWidget(tr("Findings"), parent), m_session(session), m_look(look),
+      m_model(new QStandardItemModel(this)), m_view(new NoteView(this)), m_graph(new WaitGraphView(this)),
       m_go(new QAction(tr("Go to just before this"), this)), m_suppress(new QAction(tr("Suppress"), this)),
       m_update(new QAction(this)), m_checks(new QCheckBox(this)) {
     setObjectName(u"findings"_s);
@@ -61,12 +61,12 @@ FindingsDock::FindingsDock(Look* look, QWidget* parent)
     layout->addWidget(splitter, 1);
     buildActions();
 
-    FindingMonitor* monitor = &look->session()->parts().findings;
-    monitor->setWatching(true);
-    connect(monitor, &FindingMonitor::changed, this, &FindingsDock::fill);
-    connect(monitor, &FindingMonitor::progressed, this, &FindingsDock::updateControls);
-    connect(look->session(), &Session::verbsChanged, this, &FindingsDock::updateControls);
-    connect(this, &QDockWidget::visibilityChanged, monitor, &FindingMonitor::setShown);
+    m_session.findings().setWatching(true);
+    connect(m_session.events(), &SessionEvents::findingsChanged, this, &FindingsDock::fill);
+    connect(m_session.events(), &SessionEvents::findingsProgressed, this, &FindingsDock::updateControls);
+    connect(m_session.events(), &SessionEvents::verbsChanged, this, &FindingsDock::updateControls);
+    connect(this, &QDockWidget::visibilityChanged, this,
+            [this](bool shown) { m_session.findings().setShown(shown); });
     connect(m_graph, &WaitGraphView::sideChosen, this, &FindingsDock::showSide);
     const auto showRow = [this](const QModelIndex& index) {
         showSide(index.parent().isValid() ? index.row() : 0);
@@ -83,28 +83,25 @@ FindingsDock::FindingsDock(Look* look, QWidget* parent)
 }
 
 void FindingsDock::buildActions() {
-    SessionParts& parts = m_look->session()->parts();
     m_go->setObjectName(u"goBeforeFinding"_s);
     m_suppress->setToolTip(
         tr("Hide this finding at this line. The rule goes into %1 in the working directory.")
             .arg(Suppressions::kDefaultFile));
     m_checks->setToolTip(
         tr("From the next Run or Restart on, each rank checks its arguments, datatypes and buffers."));
-    connect(m_go, &QAction::triggered, this, [this] { goBeforeFinding(m_look, *current()); });
+    connect(m_go, &QAction::triggered, this, [this] { goBeforeFinding(m_session, m_look, *current()); });
     connect(m_suppress, &QAction::triggered, this, &FindingsDock::suppress);
-    connect(m_update, &QAction::triggered, this,
-            [&parts] { parts.findings.busy() ? parts.findings.cancel() : parts.findings.update(); });
-    connect(m_checks, &QCheckBox::clicked, this, [this, &parts](bool on) {
-        LaunchSpec launch = parts.launch.next();
-        launch.alsoNoted =
-            on ? launch.alsoNoted | trace::kNoteChecks : launch.alsoNoted & ~trace::kNoteChecks;
-        parts.launch.setNext(launch);
+    connect(m_update, &QAction::triggered, this, [this] {
+        m_session.findings().busy() ? m_session.findings().cancel() : m_session.findings().update();
+    });
+    connect(m_checks, &QCheckBox::clicked, this, [this](bool on) {
+        m_session.job().setChecks(on);
         updateControls();
     });
 }
 
 void FindingsDock::fill() {
-    const std::vector<Finding>& findings = m_look->session()->parts().findings.findings();
+    const std::vector<Finding>& findings = m_session.findings().findings();
     const auto summary = [](const Finding& one) { return QString(one.text + one.extentText()); };
     const QString selected = current() != nullptr ? Suppressions::ruleFor(*current()) : QString();
     const bool same = std::ranges::equal(findings, m_findings, {}, summary, summary);
@@ -141,24 +138,21 @@ const Finding* FindingsDock::current() const {
 }
 
 void FindingsDock::updateControls() {
-    const SessionParts& parts = m_look->session()->parts();
-    const FindingMonitor& monitor = parts.findings;
+    const FindingApi& monitor = m_session.findings();
     const Finding* finding = current();
-    const LoadedRecording* file = parts.opener.opened();
-    const bool checked =
-        ((file != nullptr ? file->file.noted : parts.launch.recorded().alsoNoted) & trace::kNoteChecks) != 0;
+    const bool opened = !m_session.recording().openedRecording().isEmpty();
+    const bool checked = m_session.recording().hasChecks();
     m_go->setEnabled(finding != nullptr && !finding->sides.empty() && finding->sides.front().call &&
-                     m_look->session()->operation().isEmpty());
+                     m_session.control().operation().isEmpty());
     m_suppress->setEnabled(finding != nullptr);
     m_update->setText(monitor.busy() ? tr("Cancel (%1%)").arg(monitor.percent()) : tr("Update"));
-    m_checks->setEnabled(file == nullptr);
-    m_checks->setChecked(file != nullptr ? checked
-                                         : (parts.launch.next().alsoNoted & trace::kNoteChecks) != 0);
-    const bool pending = m_checks->isChecked() != checked && parts.recording.hasEvents();
+    m_checks->setEnabled(!opened);
+    m_checks->setChecked(opened ? checked : (m_session.job().launch().alsoNoted & trace::kNoteChecks) != 0);
+    const bool pending = m_checks->isChecked() != checked && m_session.recording().hasEvents();
     m_checks->setText(tr("Check buffers and types") + (pending ? tr(" (from the next Restart)") : QString()));
     m_graph->setVisible(finding != nullptr && !finding->waits.empty());
     m_graph->setFinding(finding != nullptr ? *finding : Finding());
-    m_view->setNote(!parts.recording.hasEvents() || !monitor.upToDate()
+    m_view->setNote(!m_session.recording().hasEvents() || !monitor.upToDate()
                         ? tr("Deadlocks, mismatches and leaks appear here when the job stops or hangs.")
                         : tr("So far: %1.").arg(findingTotals({}, monitor.suppressed())) +
                               (checked ? QString() : tr(" This run did not check buffers and types.")));
@@ -177,12 +171,11 @@ void FindingsDock::showSide(int index) {
 }
 
 void FindingsDock::suppress() {
-    SessionParts& parts = m_look->session()->parts();
     const QString rule = Suppressions::ruleFor(*current());
-    const QString wrong = parts.findings.suppress(rule, true);
-    parts.notices.say(wrong.isEmpty() ? Severity::Info : Severity::Warning,
-                      wrong.isEmpty() ? tr("Added `%1` to %2.").arg(rule, Suppressions::kDefaultFile)
-                                      : wrong);
+    const QString wrong = m_session.findings().suppress(rule, true);
+    m_session.notices().say(wrong.isEmpty() ? Severity::Info : Severity::Warning,
+                            wrong.isEmpty() ? tr("Added `%1` to %2.").arg(rule, Suppressions::kDefaultFile)
+                                            : wrong);
 }
 
 } // namespace stopline::app

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/findings/finding.h"
+#include "replay/session/api/uses.h"
 
 #include <QCheckBox>
 #include <QDockWidget>
@@ -16,7 +17,10 @@ class WaitGraphView;
 class FindingsDock : public QDockWidget {
     Q_OBJECT
   public:
-    FindingsDock(Look* look, QWidget* parent);
+    using Access = replay::Uses<replay::NoticeApi, replay::JobApi, replay::ControlApi, replay::TravelApi,
+                                replay::RecordingApi, replay::StoplineApi, replay::FindingApi>;
+
+    FindingsDock(Access session, Look* look, QWidget* parent);
 
   private:
     void buildActions();
@@ -27,6 +31,7 @@ class FindingsDock : public QDockWidget {
     /// Null if nothing is selected.
     [[nodiscard]] const replay::Finding* current() const;
 
+    Access m_session;
     Look* m_look;
     std::vector<replay::Finding> m_findings;
     QStandardItemModel* m_model;
@@ -39,6 +44,7 @@ class FindingsDock : public QDockWidget {
 };
 
 /// Takes the ranks to the moment before a finding.
-void goBeforeFinding(Look* look, const replay::Finding& finding);
+void goBeforeFinding(replay::Uses<replay::TravelApi, replay::RecordingApi, replay::StoplineApi> session,
+                     Look* look, const replay::Finding& finding);
 
 } // namespace stopline::app

@@ -1,7 +1,5 @@
 #include "app/views/following_dock.h"
 
-#include "replay/session/session_parts.h"
-
 #include <QBoxLayout>
 
 namespace stopline::app {
@@ -15,8 +13,9 @@ constexpr int kGatherStopsMs = 300;
 
 } // namespace
 
-FollowingDock::FollowingDock(const QString& title, const QString& name, Look* look, QWidget* parent)
-    : QDockWidget(title, parent), m_look(look) {
+FollowingDock::FollowingDock(const QString& title, const QString& name, Access session, Look* look,
+                             QWidget* parent)
+    : QDockWidget(title, parent), m_session(session), m_look(look) {
     setObjectName(name);
     m_due.setSingleShot(true);
     connect(&m_due, &QTimer::timeout, this, &FollowingDock::reloadIfDue);
@@ -24,12 +23,13 @@ FollowingDock::FollowingDock(const QString& title, const QString& name, Look* lo
         m_onScreen = visible;
         m_due.start(0);
     });
-    for (const auto signal : {&Session::stopped, &Session::ranksChanged}) {
-        connect(&session(), signal, this, &FollowingDock::invalidate);
+    for (const auto signal : {&SessionEvents::stopped, &SessionEvents::ranksChanged}) {
+        connect(m_session.events(), signal, this, &FollowingDock::invalidate);
     }
-    connect(&session(), &Session::operationChanged, this, [this] { m_due.start(kGatherStopsMs); });
-    connect(&session(), &Session::rankChanged, this, [this](RankId rank) {
-        const RankView view = session().rank(rank);
+    connect(m_session.events(), &SessionEvents::operationChanged, this,
+            [this] { m_due.start(kGatherStopsMs); });
+    connect(m_session.events(), &SessionEvents::rankChanged, this, [this](RankId rank) {
+        const RankView view = m_session.ranks().rank(rank);
         const QString state = u"%1 %2 %3"_s.arg(int(view.phase)).arg(view.thread).arg(view.pid);
         if (std::exchange(m_states[rank.value()], state) != state) {
             m_outdated = true;
@@ -39,8 +39,7 @@ FollowingDock::FollowingDock(const QString& title, const QString& name, Look* lo
 }
 
 void FollowingDock::followValues() {
-    const VariableInspector& inspector = session().parts().inspector;
-    connect(&inspector, &VariableInspector::frameSelected, this, &FollowingDock::invalidate);
+    connect(m_session.events(), &SessionEvents::frameSelected, this, &FollowingDock::invalidate);
     connect(m_look, &Look::valueEdited, this, &FollowingDock::invalidate);
 }
 
@@ -50,7 +49,7 @@ void FollowingDock::invalidate() {
 }
 
 void FollowingDock::reloadIfDue() {
-    if (m_outdated && m_onScreen && session().operation().isEmpty()) {
+    if (m_outdated && m_onScreen && m_session.control().operation().isEmpty()) {
         m_outdated = false;
         m_waiting = true;
         ++m_request;
@@ -75,11 +74,11 @@ void FollowingDock::setContent(const QList<QWidget*>& controls, QWidget* content
     setFocusProxy(controls.first());
 }
 
-void focusOnRanks(Look& look, const QVector<RankId>& ranks) {
+void focusOnRanks(Uses<RankApi> session, Look& look, const QVector<RankId>& ranks) {
     if (ranks.isEmpty()) {
         return;
     }
-    look.session()->setFocus(ranks.size() == look.session()->rankCount() ? Focus{} : Focus::of(ranks));
+    session.ranks().setFocus(ranks.size() == session.ranks().rankCount() ? Focus{} : Focus::of(ranks));
     look.showRank(ranks.contains(look.rank()) ? look.rank() : ranks.first());
 }
 

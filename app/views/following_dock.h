@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
+#include "replay/session/api/uses.h"
 
 #include <QDockWidget>
 #include <QHash>
@@ -13,7 +14,9 @@ namespace stopline::app {
 class FollowingDock : public QDockWidget {
     Q_OBJECT
   public:
-    FollowingDock(const QString& title, const QString& name, Look* look, QWidget* parent);
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi>;
+
+    FollowingDock(const QString& title, const QString& name, Access session, Look* look, QWidget* parent);
     /// On screen, and its answer has not arrived yet.
     [[nodiscard]] bool busy() const { return m_onScreen && (m_outdated || m_waiting); }
 
@@ -35,13 +38,13 @@ class FollowingDock : public QDockWidget {
         };
     }
     [[nodiscard]] Look& look() const { return *m_look; }
-    [[nodiscard]] replay::Session& session() const { return *m_look->session(); }
     /// A row of controls above the content. Its first control takes the spare width.
     void setContent(const QList<QWidget*>& controls, QWidget* content);
 
   private:
     void reloadIfDue();
 
+    Access m_session;
     Look* m_look;
     QTimer m_due;
     QHash<int, QString> m_states; ///< by rank
@@ -52,6 +55,6 @@ class FollowingDock : public QDockWidget {
 };
 
 /// Focuses the ranks, and shows one of them.
-void focusOnRanks(Look& look, const QVector<RankId>& ranks);
+void focusOnRanks(replay::Uses<replay::RankApi> session, Look& look, const QVector<RankId>& ranks);
 
 } // namespace stopline::app

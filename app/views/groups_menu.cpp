@@ -4,7 +4,6 @@
 #include "app/script/text.h"
 #include "app/views/following_dock.h"
 #include "replay/inspect/rank_queries.h"
-#include "replay/session/session_parts.h"
 
 #include <QDialog>
 #include <QDialogButtonBox>
@@ -17,35 +16,35 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-GroupsMenu::GroupsMenu(Look* look, QWidget* parent) : QMenu(tr("G&roups"), parent), m_look(look) {
+GroupsMenu::GroupsMenu(Access session, Look* look, QWidget* parent)
+    : QMenu(tr("G&roups"), parent), m_session(session), m_look(look) {
     setObjectName(u"groups"_s);
     connect(this, &QMenu::aboutToShow, this, &GroupsMenu::fill);
 }
 
 QVector<RankId> GroupsMenu::ranksOfSelectedCall() const {
-    const Timeline& timeline = m_look->session()->timeline();
+    const Timeline& timeline = m_session.recording().timeline();
     const auto call = m_look->call();
     if (!call || !hasCall(timeline, *call)) {
         return {};
     }
-    return communicatorRanks(m_look->session()->parts(), call->rank,
+    return communicatorRanks(m_session.recording().timeline(), call->rank,
                              timeline.details(call->rank, timeline.call(*call).beginDetails).comm);
 }
 
 void GroupsMenu::fill() {
     clear();
     m_remove->clear();
-    Session& session = *m_look->session();
-    RankGroups& groups = session.parts().groups;
+    RankGroups& groups = m_session.groups();
     for (const QString& name : groups.all().keys()) {
         const QVector<RankId> ranks = groups.all().value(name);
         addAction(u"%1: %2"_s.arg(name, ranksText(ranks)), this, [this, ranks] {
-            focusOnRanks(*m_look, ranks);
-        })->setEnabled(ranks.last().value() < session.rankCount());
+            focusOnRanks(m_session, *m_look, ranks);
+        })->setEnabled(ranks.last().value() < m_session.ranks().rankCount());
         m_remove->addAction(name, this, [&groups, name] { groups.remove(name); });
     }
     addSeparator();
-    addAction(tr("New group…"), this, [this, focus = session.focus()] {
+    addAction(tr("New group…"), this, [this, focus = m_session.ranks().focus()] {
         createGroup(focus.rank ? QVector<RankId>{*focus.rank} : focus.group);
     });
     addAction(tr("New group from the selected call's communicator…"), this, [this] {
@@ -72,7 +71,7 @@ void GroupsMenu::createGroup(const QVector<RankId>& ranks) {
     form->addRow(buttons);
     connect(buttons, &QDialogButtonBox::rejected, dialog, &QDialog::reject);
     connect(buttons, &QDialogButtonBox::accepted, dialog, [=, this] {
-        RankGroups& groups = m_look->session()->parts().groups;
+        RankGroups& groups = m_session.groups();
         const auto chosen = parseRanks(members->text(), groups);
         const Status defined = chosen ? groups.define(name->text().trimmed(), *chosen)
                                       : Error{ErrorCode::Unavailable, tr("Ranks are a list like 0-3,7.")};

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
+#include "replay/session/api/uses.h"
 
 #include <QMenu>
 
@@ -9,7 +10,9 @@ namespace stopline::app {
 /// Focuses, creates and removes named groups.
 class GroupsMenu : public QMenu {
   public:
-    GroupsMenu(Look* look, QWidget* parent);
+    using Access = replay::Uses<replay::RankApi, replay::RankGroups, replay::RecordingApi>;
+
+    GroupsMenu(Access session, Look* look, QWidget* parent);
     /// Asks for a name.
     void createGroup(const QVector<RankId>& ranks);
 
@@ -17,6 +20,7 @@ class GroupsMenu : public QMenu {
     void fill();
     [[nodiscard]] QVector<RankId> ranksOfSelectedCall() const;
 
+    Access m_session;
     Look* m_look;
     QMenu* m_remove = new QMenu(tr("Remove"), this);
 };

@@ -2,7 +2,6 @@
 
 #include "app/script/source_finder.h"
 #include "replay/describe/words.h"
-#include "replay/session/session_parts.h"
 
 #include <QBoxLayout>
 #include <QHeaderView>
@@ -13,7 +12,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-OriginDock::OriginDock(Look* look, QWidget* parent) : QDockWidget(tr("Origin"), parent), m_look(look) {
+OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
+    : QDockWidget(tr("Origin"), parent), m_session(session), m_look(look) {
     setObjectName(u"origin"_s);
     m_entry->setPlaceholderText(
         tr("Where did this value come from? Type a variable or an element of the shown rank."));
@@ -46,18 +46,18 @@ OriginDock::OriginDock(Look* look, QWidget* parent) : QDockWidget(tr("Origin"), 
     column->addWidget(m_notes);
     setFocusProxy(m_entry);
 
-    SessionParts& parts = look->session()->parts();
-    parts.origin.setSourceFinder([](const QString& path) { return SourceFinder().find(path); });
-    connect(&parts.origin, &OriginCommands::changed, this, &OriginDock::reload, Qt::QueuedConnection);
+    m_session.origin().setSourceFinder([](const QString& path) { return SourceFinder().find(path); });
+    connect(m_session.events(), &SessionEvents::originChanged, this, &OriginDock::reload,
+            Qt::QueuedConnection);
     connect(m_entry, &QLineEdit::returnPressed, this, [this] { trace(m_entry->text()); });
-    connect(clear, &QPushButton::clicked, &parts.origin, &OriginCommands::clear);
-    connect(m_follow, &QPushButton::clicked, this, [this, &parts] { report(parts.origin.follow({}, true)); });
+    connect(clear, &QPushButton::clicked, this, [this] { m_session.origin().clear(); });
+    connect(m_follow, &QPushButton::clicked, this, [this] { report(m_session.origin().follow({}, true)); });
     for (const auto signal : {&QTreeWidget::clicked, &QTreeWidget::activated}) { // a double click sends both
-        connect(m_links, signal, this, [this, &parts](const QModelIndex& index) {
-            report(parts.search.active() ? Unit{} : parts.origin.visit(index.row()));
+        connect(m_links, signal, this, [this](const QModelIndex& index) {
+            report(m_session.searches().searching() ? Unit{} : m_session.origin().visit(index.row()));
         });
-        connect(m_operands, signal, this, [this, &parts](const QModelIndex& index) {
-            report(parts.search.active() ? Unit{} : parts.origin.follow(index.row()));
+        connect(m_operands, signal, this, [this](const QModelIndex& index) {
+            report(m_session.searches().searching() ? Unit{} : m_session.origin().follow(index.row()));
         });
     }
     reload();
@@ -66,18 +66,18 @@ OriginDock::OriginDock(Look* look, QWidget* parent) : QDockWidget(tr("Origin"), 
 void OriginDock::trace(const QString& expression) {
     m_entry->setText(expression);
     if (!expression.trimmed().isEmpty()) {
-        report(m_look->session()->parts().origin.start(m_look->rank(), expression.trimmed()));
+        report(m_session.origin().start(m_look->rank(), expression.trimmed()));
     }
 }
 
 void OriginDock::report(const Status& begun) {
     if (!begun) {
-        m_look->session()->parts().notices.say(Severity::Warning, tr("Origin: %1.").arg(begun.error().text));
+        m_session.notices().say(Severity::Warning, tr("Origin: %1.").arg(begun.error().text));
     }
 }
 
 void OriginDock::reload() {
-    const OriginCommands& origin = m_look->session()->parts().origin;
+    const OriginApi& origin = m_session.origin();
     const OriginChain& chain = origin.chain();
     m_links->clear();
     m_operands->clear();

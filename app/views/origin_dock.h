@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/widgets/look.h"
+#include "replay/session/api/uses.h"
 
 #include <QDockWidget>
 #include <QLabel>
@@ -13,7 +14,9 @@ namespace stopline::app {
 /// The chain of a value. A click on a link visits it, and one on an operand follows it.
 class OriginDock : public QDockWidget {
   public:
-    OriginDock(Look* look, QWidget* parent);
+    using Access = replay::Uses<replay::NoticeApi, replay::SearchApi, replay::OriginApi>;
+
+    OriginDock(Access session, Look* look, QWidget* parent);
     /// On the shown rank.
     void trace(const QString& expression);
 
@@ -21,6 +24,7 @@ class OriginDock : public QDockWidget {
     void reload();
     void report(const Status& begun);
 
+    Access m_session;
     Look* m_look;
     QLineEdit* m_entry = new QLineEdit(this);
     QPushButton* m_follow = new QPushButton(tr("Follow to the source"), this);

@@ -11,8 +11,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-StacksDock::StacksDock(Look* look, QWidget* parent)
-    : FollowingDock(tr("Stacks of all ranks"), u"stacks"_s, look, parent),
+StacksDock::StacksDock(Access session, Look* look, QWidget* parent)
+    : FollowingDock(tr("Stacks of all ranks"), u"stacks"_s, session, look, parent), m_session(session),
       m_allThreads(tr("Include all threads")), m_view(new NoteView(this)) {
     setWidget(m_view);
     m_rows.setHorizontalHeaderLabels({tr("Function"), tr("Line"), tr("Count"), tr("Ranks")});
@@ -33,20 +33,19 @@ StacksDock::StacksDock(Look* look, QWidget* parent)
 }
 
 void StacksDock::reload() {
-    SessionParts& parts = session().parts();
-    collectStacks(parts, everyRank(parts), m_allThreads.isChecked() ? Threads::All : Threads::Selected,
-                  whenCurrent([this](const Result<QVector<ThreadStack>>& stacks) {
-                      m_rows.setRowCount(0);
-                      m_tree = mergeStacks(stacks.value());
-                      addRows(m_rows.invisibleRootItem(), m_tree);
-                      m_view->expandAll();
-                      for (int column = 0; column < 3; ++column) {
-                          m_view->resizeColumnToContents(column);
-                          m_view->setColumnWidth(
-                              column,
-                              std::min(m_view->columnWidth(column) + fontMetrics().height(), width() / 2));
-                      }
-                  }));
+    m_session.threads().collectStacks(
+        everyRank(m_session.ranks()), m_allThreads.isChecked() ? Threads::All : Threads::Selected,
+        whenCurrent([this](const Result<QVector<ThreadStack>>& stacks) {
+            m_rows.setRowCount(0);
+            m_tree = mergeStacks(stacks.value());
+            addRows(m_rows.invisibleRootItem(), m_tree);
+            m_view->expandAll();
+            for (int column = 0; column < 3; ++column) {
+                m_view->resizeColumnToContents(column);
+                m_view->setColumnWidth(
+                    column, std::min(m_view->columnWidth(column) + fontMetrics().height(), width() / 2));
+            }
+        }));
 }
 
 void StacksDock::addRows(QStandardItem* parent, const StackNode& node) {
@@ -71,17 +70,17 @@ const StackNode& StacksDock::nodeAt(const QModelIndex& index) const {
 
 void StacksDock::choose(const QModelIndex& index) {
     const StackNode& node = nodeAt(index);
-    focusOnRanks(look(), node.ranks());
+    focusOnRanks(m_session, look(), node.ranks());
     const auto member = std::ranges::find(node.members, look().rank(), &StackNode::Member::rank);
     if (member == node.members.end() || member->thread == 0) {
         return;
     }
-    selectThread(session().parts(), member->rank, member->thread,
-                 [self = QPointer(this), level = member->level](const Status& selected) {
-                     if (self && selected) {
-                         self->look().selectLevel(level);
-                     }
-                 });
+    m_session.threads().selectThread(member->rank, member->thread,
+                                     [self = QPointer(this), level = member->level](const Status& selected) {
+                                         if (self && selected) {
+                                             self->look().selectLevel(level);
+                                         }
+                                     });
 }
 
 } // namespace stopline::app

@@ -3,6 +3,7 @@
 #include "app/views/following_dock.h"
 #include "app/widgets/note_view.h"
 #include "replay/inspect/stack_tree.h"
+#include "replay/session/api/uses.h"
 
 #include <QAction>
 #include <QStandardItemModel>
@@ -13,7 +14,9 @@ namespace stopline::app {
 class StacksDock : public FollowingDock {
     Q_OBJECT
   public:
-    StacksDock(Look* look, QWidget* parent);
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::ThreadApi>;
+
+    StacksDock(Access session, Look* look, QWidget* parent);
     void setAllThreads(bool on) { m_allThreads.setChecked(on); }
 
   signals:
@@ -25,6 +28,7 @@ class StacksDock : public FollowingDock {
     [[nodiscard]] const replay::StackNode& nodeAt(const QModelIndex& index) const;
     void choose(const QModelIndex& index);
 
+    Access m_session;
     replay::StackNode m_tree;
     QStandardItemModel m_rows;
     QAction m_allThreads;

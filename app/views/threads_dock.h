@@ -2,6 +2,7 @@
 
 #include "app/views/following_dock.h"
 #include "app/widgets/note_view.h"
+#include "replay/session/api/uses.h"
 
 #include <QStandardItemModel>
 
@@ -10,11 +11,14 @@ namespace stopline::app {
 /// The threads of the shown rank. A click selects the one to inspect and step.
 class ThreadsDock : public FollowingDock {
   public:
-    ThreadsDock(Look* look, QWidget* parent);
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::ThreadApi>;
+
+    ThreadsDock(Access session, Look* look, QWidget* parent);
 
   private:
     void reload() override;
 
+    Access m_session;
     QStandardItemModel m_rows;
     NoteView* m_view;
 };

@@ -5,7 +5,6 @@
 #include "app/widgets/key_bindings.h"
 #include "app/script/text.h"
 #include "replay/describe/words.h"
-#include "replay/session/session_parts.h"
 
 #include <QActionGroup>
 #include <QWidget>
@@ -21,8 +20,8 @@ constexpr const char* kWhyNot = "stoplineWhyNot";
 
 } // namespace
 
-Actions::Actions(Session* session, QWidget* window)
-    : QObject(window), m_session(session), m_window(window), m_commands(new CommandLauncher(*session, this)) {
+Actions::Actions(replay::UsesAll session, QWidget* window)
+    : QObject(window), m_session(session), m_window(window), m_commands(new CommandLauncher(session, this)) {
     const auto key = [](const char* text) { return QKeySequence(QString::fromLatin1(text)); };
     launch = add(tr("&New launch…"), QStringLiteral("launch"), key("Ctrl+N"),
                  tr("Choose the program, the number of ranks and how they are started"));
@@ -54,7 +53,7 @@ Actions::Actions(Session* session, QWidget* window)
                  tr("Restart the job with the recorded message order and the current breakpoints"));
     stopAtStart = add(tr("Stop before &main"), {}, {}, tr("The next Run stops every rank before main"));
     stopAtStart->setCheckable(true);
-    connect(stopAtStart, &QAction::toggled, session, &Session::setStopAtStart);
+    connect(stopAtStart, &QAction::toggled, this, [session](bool stop) { session.job().setStopAtStart(stop); });
 
     undo = add(tr("&Undo"), QStringLiteral("undo"), key("Ctrl+Z"),
                tr("Return all ranks to their places before the last command"));
@@ -120,7 +119,7 @@ Actions::Actions(Session* session, QWidget* window)
     };
     connect(scopeAll, &QAction::triggered, this, [setFocus] { setFocus(QStringLiteral("all")); });
     connect(scopeGroup, &QAction::triggered, this, [this, setFocus] { setFocus(rankSetText(rankNumbers(m_group.group))); });
-    connect(scopeRank, &QAction::triggered, this, [this, setFocus] { setFocus(rankText(m_session->shownRank())); });
+    connect(scopeRank, &QAction::triggered, this, [this, setFocus] { setFocus(rankText(m_session.ranks().shownRank())); });
 
     views = {add(tr("&Stacks of all ranks"), {}, key("Ctrl+Shift+S"), tr("Show the stacks of all ranks as one tree")),
              add(tr("&Compare across ranks"), {}, key("Ctrl+Shift+C"), tr("Show one expression on all ranks")),
@@ -188,8 +187,8 @@ Actions::Actions(Session* session, QWidget* window)
         }
     });
     connect(runOrContinue, &QAction::triggered, this, [this] {
-        emit commandGiven(m_session->jobExists() ? Verb::Continue : Verb::Run);
-        m_commands->start(m_session->jobExists() ? QStringLiteral("continue") : QStringLiteral("run"));
+        emit commandGiven(m_session.ranks().jobExists() ? Verb::Continue : Verb::Run);
+        m_commands->start(m_session.ranks().jobExists() ? QStringLiteral("continue") : QStringLiteral("run"));
     });
     bind(pause, "pause", Verb::Pause);
     bind(stepOver, "step over", Verb::StepOver);
@@ -208,11 +207,11 @@ Actions::Actions(Session* session, QWidget* window)
     bind(nextRace, "nextrace", Verb::Go);
 
     for (const auto signal :
-         {&Session::racesChanged, &Session::verbsChanged, &Session::focusChanged, &Session::historyChanged, &Session::ranksChanged,
-          &Session::stoplineChanged, &Session::operationChanged}) {
-        connect(session, signal, this, &Actions::update);
+         {&SessionEvents::racesChanged, &SessionEvents::verbsChanged, &SessionEvents::focusChanged, &SessionEvents::historyChanged, &SessionEvents::ranksChanged,
+          &SessionEvents::stoplineChanged, &SessionEvents::operationChanged}) {
+        connect(session.events(), signal, this, &Actions::update);
     }
-    connect(session, &Session::operationFinished, this, &Actions::update);
+    connect(session.events(), &SessionEvents::operationFinished, this, &Actions::update);
     update();
 }
 
@@ -347,9 +346,9 @@ void Actions::setAlternativeAvailable(bool chosen) {
 }
 
 void Actions::update() {
-    const Focus focus = m_session->focus();
+    const Focus focus = m_session.ranks().focus();
     const QString who = focusText(focus);
-    const bool job = m_session->jobExists();
+    const bool job = m_session.ranks().jobExists();
     runOrContinue->setIcon(icon(job ? QStringLiteral("continue") : QStringLiteral("run")));
     runOrContinue->setText(job ? tr("&Continue %1").arg(who) : tr("&Run"));
     setWhyNot(runOrContinue, m_commands->whyNot(job ? QStringLiteral("continue") : QStringLiteral("run")));
@@ -358,12 +357,12 @@ void Actions::update() {
         QString why = m_commands->whyNot(command);
         switch (verb) {
         case Verb::Kill: {
-            const RankTable::External external = m_session->parts().ranks.external();
+            const RankTable::External external = m_session.ranks().external();
             const bool attached = external == RankTable::External::Attached;
             text = attached ? tr("&Detach") : external == RankTable::External::Cores ? tr("&Close") : tr("&Kill");
             action->setIconText(QString(text).remove(u'&'));
             action->setProperty(kHelp, attached ? tr("Let the job continue without Stopline") : tr("End all ranks of the job"));
-            if (const QString fuller = m_session->whyNot(verb); !fuller.isEmpty()) {
+            if (const QString fuller = m_session.control().whyNot(verb); !fuller.isEmpty()) {
                 why = fuller; // it also explains an opened recording
             }
             break;
@@ -381,20 +380,20 @@ void Actions::update() {
             text = tr("Step o&ut, %1").arg(who);
             break;
         case Verb::Undo: {
-            const auto entry = m_session->nextUndo();
+            const auto entry = m_session.history().nextUndo();
             text = entry ? tr("&Undo %1").arg(verbName(entry->verb)) : tr("&Undo");
             break;
         }
         case Verb::Redo: {
-            const auto entry = m_session->nextRedo();
+            const auto entry = m_session.history().nextRedo();
             text = entry ? tr("Re&do %1").arg(verbName(entry->verb)) : tr("Re&do");
             break;
         }
         case Verb::Rollback:
-            text = tr("Roll &back rank %1 one call").arg(rankText(m_session->shownRank()));
+            text = tr("Roll &back rank %1 one call").arg(rankText(m_session.ranks().shownRank()));
             break;
         case Verb::Forward:
-            text = tr("&Forward rank %1 one call").arg(rankText(m_session->shownRank()));
+            text = tr("&Forward rank %1 one call").arg(rankText(m_session.ranks().shownRank()));
             break;
         default:
             if (reverse.contains(action)) {
@@ -406,7 +405,7 @@ void Actions::update() {
         setWhyNot(action, why);
     }
     const QString noCall = tr("Select a call in the diagram first.");
-    const bool point = m_session->point().has_value();
+    const bool point = m_session.stoplines().point().has_value();
     setWhyNot(runToCursor, m_commands->whyNot(QStringLiteral("runto")));
     setWhyNot(openRecording, job ? tr("There is a job: kill it first.") : QString());
     setWhyNot(pointBefore, m_callSelected ? QString() : noCall);
@@ -414,28 +413,28 @@ void Actions::update() {
     setWhyNot(pastFrontier, point || m_callSelected ? QString() : noCall);
     setWhyNot(futureFrontier, point || m_callSelected ? QString() : noCall);
     setWhyNot(stoplineHere, point || m_callSelected ? QString() : noCall);
-    setWhyNot(refresh, m_session->allStopped() || !m_session->openedRecording().isEmpty()
+    setWhyNot(refresh, m_session.ranks().allStopped() || !m_session.recording().openedRecording().isEmpty()
                            ? tr("No rank is running, so the diagram is up to date.")
                            : QString());
     setWhyNot(takeInstead, !m_alternativeChosen ? tr("Select an alternative message in the Races panel first.")
                                                 : m_commands->whyNot(QStringLiteral("replay")));
     setWhyNot(cancel, m_commands->whyNot(QStringLiteral("cancel")));
     const QString noRanks =
-        m_session->rankCount() > 0 ? QString() : tr("There are no ranks yet: run the program.");
+        m_session.ranks().rankCount() > 0 ? QString() : tr("There are no ranks yet: run the program.");
     for (QAction* action : {nextRank, previousRank, chooseRank, scopeRank}) {
         setWhyNot(action, noRanks);
     }
-    scopeRank->setText(tr("Focus: rank %1 &only").arg(rankText(m_session->shownRank())));
+    scopeRank->setText(tr("Focus: rank %1 &only").arg(rankText(m_session.ranks().shownRank())));
     if (!focus.group.isEmpty()) {
         m_group = focus;
-    } else if (!m_group.all() && m_group.group.last().value() >= m_session->rankCount()) {
+    } else if (!m_group.all() && m_group.group.last().value() >= m_session.ranks().rankCount()) {
         m_group = {}; // of a larger job
     }
     scopeGroup->setText(m_group.all() ? tr("Focus: c&hosen ranks") : tr("Focus: %1").arg(focusText(m_group)));
     setWhyNot(scopeGroup, m_group.all()
                               ? tr("Select ranks first, with Ctrl+click or Shift+click in the rank strip.")
                               : QString());
-    follow->setChecked(m_session->following());
+    follow->setChecked(m_session.recording().following());
     scopeAll->setChecked(focus.all());
     scopeGroup->setChecked(!focus.group.isEmpty());
     scopeRank->setChecked(focus.rank.has_value());

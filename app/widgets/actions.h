@@ -2,7 +2,7 @@
 // cannot.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QAction>
 #include <QObject>
@@ -22,7 +22,7 @@ class Actions : public QObject {
     Q_OBJECT
   public:
     /// The actions become children of `window`, which shortcuts refer to.
-    Actions(replay::Session* session, QWidget* window);
+    Actions(replay::UsesAll session, QWidget* window);
 
     // Session
     QAction* launch;
@@ -110,7 +110,7 @@ class Actions : public QObject {
     void update();
     void setWhyNot(QAction* action, const QString& why);
 
-    replay::Session* m_session;
+    replay::UsesAll m_session;
     QWidget* m_window;
     QVector<QAction*> m_all;
     KeyBindings* m_keys;

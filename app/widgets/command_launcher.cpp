@@ -4,7 +4,7 @@
 
 namespace stopline::app {
 
-CommandLauncher::CommandLauncher(replay::Session& session, QObject* parent)
+CommandLauncher::CommandLauncher(replay::UsesAll session, QObject* parent)
     : QObject(parent),
       m_dispatcher(session, standardCommands(), {.interactive = true, .keepsStopAtStart = true}) {}
 

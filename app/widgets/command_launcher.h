@@ -1,6 +1,7 @@
 #pragma once
 
 #include "app/dispatch/invocation.h"
+#include "replay/session/api/uses.h"
 
 namespace stopline::app {
 
@@ -8,7 +9,7 @@ namespace stopline::app {
 /// not used.
 class CommandLauncher : public QObject {
   public:
-    CommandLauncher(replay::Session& session, QObject* parent);
+    CommandLauncher(replay::UsesAll session, QObject* parent);
 
     /// `command` is a verb of the standard commands, in its documented spelling, and its arguments.
     void start(const QString& command);

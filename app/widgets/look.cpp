@@ -1,5 +1,6 @@
 #include "app/widgets/look.h"
-#include "replay/session/session_parts.h"
+
+#include "replay/job/user_frames.h"
 
 #include <QPointer>
 
@@ -31,39 +32,39 @@ bool isOwnStop(StopWhy why) {
            why == StopWhy::Step;
 }
 
-Look::Look(Session* session, QObject* parent) : QObject(parent), m_session(session) {
+Look::Look(Access session, QObject* parent) : QObject(parent), m_session(session) {
     m_decision.setSingleShot(true);
     m_decision.setInterval(kDecisionMs);
     connect(&m_decision, &QTimer::timeout, this, &Look::follow);
-    connect(session, &Session::rankChanged, this, [this](RankId rank) {
+    connect(session.events(), &SessionEvents::rankChanged, this, [this](RankId rank) {
         noteStop(rank);
-        if (rank == m_session->shownRank()) {
+        if (rank == m_session.ranks().shownRank()) {
             refresh();
         }
     });
-    connect(session, &Session::ranksChanged, this, [this] {
-        for (int rank = 0; rank < m_session->rankCount(); ++rank) {
+    connect(session.events(), &SessionEvents::ranksChanged, this, [this] {
+        for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
             noteStop(RankId{rank});
         }
         refresh();
     });
-    connect(&session->parts().inspector, &VariableInspector::frameSelected, this, [this](RankId rank, int level) {
-        if (rank == m_session->shownRank()) {
+    connect(session.events(), &SessionEvents::frameSelected, this, [this](RankId rank, int level) {
+        if (rank == m_session.ranks().shownRank()) {
             selectLevel(level);
         }
     });
-    connect(session, &Session::focusChanged, this, &Look::refresh);
-    connect(session, &Session::stopped, this, [this] {
+    connect(session.events(), &SessionEvents::focusChanged, this, &Look::refresh);
+    connect(session.events(), &SessionEvents::stopped, this, [this] {
         ++m_stop;
         follow();
         refresh();
     });
     // A rank that is brought back to its breakpoint has not run into it: on a journey the shown rank stays
     // the user's.
-    connect(session, &Session::operationChanged, this, [this] {
-        const bool travels = !m_session->operation().isEmpty();
+    connect(session.events(), &SessionEvents::operationChanged, this, [this] {
+        const bool travels = !m_session.control().operation().isEmpty();
         if (m_travels && !travels) {
-            for (int rank = 0; rank < m_session->rankCount(); ++rank) {
+            for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
                 noteStop(RankId{rank}); // as they stand now is how they are known
             }
         }
@@ -73,14 +74,14 @@ Look::Look(Session* session, QObject* parent) : QObject(parent), m_session(sessi
             refresh();
         }
     });
-    connect(session, &Session::timelineReplaced, this, [this] { selectCall(std::nullopt); });
+    connect(session.events(), &SessionEvents::timelineReplaced, this, [this] { selectCall(std::nullopt); });
 }
 
 /// A rank that stops anew at a breakpoint or because something went wrong may become the shown one. The
 /// decision waits a moment: ranks that run into the same breakpoint do so within milliseconds, and the shown
 /// one then stays.
 void Look::noteStop(RankId rank) {
-    const RankView view = m_session->rank(rank);
+    const RankView view = m_session.ranks().rank(rank);
     if (view.phase != RankPhase::Stopped) {
         m_stopped.remove(rank.value());
         m_candidates.remove(rank.value());
@@ -96,11 +97,11 @@ void Look::noteStop(RankId rank) {
 }
 
 void Look::showRank(RankId rank) {
-    if (m_session->focus().rank && *m_session->focus().rank != rank) {
-        m_session->setFocus({rank});
+    if (m_session.ranks().focus().rank && *m_session.ranks().focus().rank != rank) {
+        m_session.ranks().setFocus({rank});
     }
     m_asked = true;
-    m_session->setShownRank(rank);
+    m_session.ranks().setShownRank(rank);
     refresh();
 }
 
@@ -111,13 +112,13 @@ void Look::follow() {
     QVector<int> candidates(m_candidates.cbegin(), m_candidates.cend());
     m_candidates.clear();
     std::sort(candidates.begin(), candidates.end());
-    const RankView shown = m_session->rank(m_session->shownRank());
+    const RankView shown = m_session.ranks().rank(m_session.ranks().shownRank());
     const bool shownHasReason = shown.phase == RankPhase::Stopped && isOwnStop(shown.why);
     const bool shownIsError = shownHasReason && isErrorStop(shown.why);
     std::optional<RankId> best;
     bool bestIsError = false;
     for (const int rank : candidates) {
-        const RankView view = m_session->rank(RankId{rank});
+        const RankView view = m_session.ranks().rank(RankId{rank});
         if (view.rank != shown.rank && (!best || (isErrorStop(view.why) && !bestIsError))) {
             best = view.rank;
             bestIsError = isErrorStop(view.why);
@@ -126,17 +127,17 @@ void Look::follow() {
     if (!best || shownIsError || (shownHasReason && !bestIsError)) {
         return;
     }
-    if (!m_session->focus().contains(*best)) {
+    if (!m_session.ranks().focus().contains(*best)) {
         emit otherRankStopped(*best);
         return;
     }
-    m_session->setShownRank(*best);
+    m_session.ranks().setShownRank(*best);
 }
 
 /// Where a rank stops on the way of a journey is not where it was to be taken: it is shown when all are
 /// there, unless the user asks for a rank meanwhile.
 void Look::refresh() {
-    const RankView view = m_session->rank(m_session->shownRank());
+    const RankView view = m_session.ranks().rank(m_session.ranks().shownRank());
     const bool stopped = view.phase == RankPhase::Stopped && (!m_travels || m_asked);
     const Standing now{
         view.rank,           stopped, view.pid, view.place, view.why, view.location.file, view.location.line,
@@ -181,9 +182,9 @@ void Look::loadStack() {
     const quint64 request = ++m_request;
     m_stale = true;
     m_reading = true;
-    const auto selected = m_session->parts().inspector.selectedFrame(m_standing.rank);
+    const auto selected = m_session.inspector().selectedFrame(m_standing.rank);
     m_wantedLevel = selected ? selected->level : -1;
-    m_session->stack(m_standing.rank, [self = QPointer(this), request](Result<QVector<mi::Frame>> answer) {
+    m_session.inspector().stack(m_standing.rank, [self = QPointer(this), request](Result<QVector<mi::Frame>> answer) {
         if (!self || self->m_request != request) {
             return;
         }
@@ -191,11 +192,11 @@ void Look::loadStack() {
         self->m_reading = false;
         self->m_frames = answer ? answer.value() : QVector<mi::Frame>{};
         self->m_problem = answer ? QString() : answer.error().text;
-        const int user = self->m_session->rank(self->m_standing.rank).userFrame;
+        const int user = self->m_session.ranks().rank(self->m_standing.rank).userFrame;
         self->m_frame = user;
         if (user < 0 || user >= self->m_frames.size()) {
             const auto first = std::find_if(self->m_frames.begin(), self->m_frames.end(),
-                                            [](const mi::Frame& f) { return !Session::isInternalFrame(f); });
+                                            [](const mi::Frame& f) { return !isLibraryFrame(f); });
             self->m_frame = self->m_frames.isEmpty() ? -1
                             : first == self->m_frames.end()
                                 ? 0
@@ -214,7 +215,7 @@ void Look::selectFrame(int level) {
     m_frame = level;
     announceFrame();
     if (!m_stale) {
-        m_session->parts().inspector.selectFrame(rank(), m_frames.at(level));
+        m_session.inspector().selectFrame(rank(), m_frames.at(level));
     }
 }
 
@@ -235,7 +236,7 @@ void Look::announceFrame() {
         return;
     }
     const bool innermost = std::all_of(m_frames.begin(), m_frames.begin() + m_frame,
-                                       [](const mi::Frame& f) { return Session::isInternalFrame(f); });
+                                       [](const mi::Frame& f) { return isLibraryFrame(f); });
     emit executionAt({frame.fullName.isEmpty() ? frame.file : frame.fullName, frame.line, frame.function, {}},
                      innermost);
 }
@@ -246,7 +247,7 @@ void Look::selectCall(std::optional<CallRef> call, bool showSource) {
         emit callChanged();
     }
     if (call && showSource) {
-        const SourceLocation location = m_session->sourceOf(*call);
+        const SourceLocation location = m_session.recording().sourceOf(*call);
         if (location.known()) {
             emit callSourceWanted(location);
         }

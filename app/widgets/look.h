@@ -2,7 +2,7 @@
 // these.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QHash>
 #include <QObject>
@@ -19,11 +19,12 @@ namespace stopline::app {
 class Look : public QObject {
     Q_OBJECT
   public:
-    /// Does not own the session, which must outlive it.
-    explicit Look(replay::Session* session, QObject* parent = nullptr);
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::InspectorApi, replay::RecordingApi>;
 
-    [[nodiscard]] replay::Session* session() const { return m_session; }
-    [[nodiscard]] RankId rank() const { return m_session->shownRank(); }
+    /// Does not own the session, which must outlive it.
+    explicit Look(Access session, QObject* parent = nullptr);
+
+    [[nodiscard]] RankId rank() const { return m_session.ranks().shownRank(); }
     /// Innermost first; of the last stop while the rank runs (then stale() is true).
     [[nodiscard]] const QVector<mi::Frame>& frames() const { return m_frames; }
     [[nodiscard]] bool stale() const { return m_stale; }
@@ -64,7 +65,7 @@ class Look : public QObject {
     void follow();
     void announceFrame();
 
-    replay::Session* m_session;
+    Access m_session;
     QVector<mi::Frame> m_frames;
     QString m_problem;
     int m_frame = -1;

@@ -8,7 +8,9 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-void addValueActions(QMenu& menu, Look& look, const QString& expression) {
+void addValueActions(QMenu& menu,
+                     replay::Uses<replay::RankApi, replay::BreakpointApi, replay::InspectorApi> session,
+                     Look& look, const QString& expression) {
     if (expression.isEmpty()) {
         return;
     }
@@ -20,12 +22,12 @@ void addValueActions(QMenu& menu, Look& look, const QString& expression) {
     menu.addAction(QMenu::tr("Where did this value come from?"), &look,
                    [&look, expression] { emit look.viewWanted(u"origin"_s, expression); });
     menu.addAction(QMenu::tr("Stop when it changes on rank %1").arg(rankText(look.rank())), &look,
-                   [&look, expression] {
+                   [session, &look, expression] {
                        BreakpointSpec spec;
                        spec.kind = BreakpointKind::Watch;
                        spec.location = expression;
                        spec.ranks << look.rank();
-                       addBreakpointHere(*look.session(), spec);
+                       addBreakpointHere(session, spec);
                    });
 }
 

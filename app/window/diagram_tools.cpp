@@ -22,20 +22,20 @@ using namespace replay;
 DiagramTools::DiagramTools(MainWindow* window, QDockWidget* bottom, QDockWidget* side)
     : QObject(window), m_window(window), m_diagram(window->diagramPane()->diagram()),
       m_bar(new QToolBar(window->diagramPane())),
-      m_iterations(new IterationBar(window->look(), m_diagram, m_bar)) {
+      m_iterations(new IterationBar(window->session(), window->look(), m_diagram, m_bar)) {
     const auto add = [this](RangeDock* dock, QDockWidget* neighbour) {
         m_docks.push_back(dock);
         m_window->inspection()->add(dock, neighbour);
     };
-    add(new EventsDock(window->look(), m_diagram, window), bottom);
-    add(new CallSitesDock(window->look(), m_diagram, window), bottom);
-    add(new MatrixDock(window->look(), m_diagram, window), side);
+    add(new EventsDock(window->session(), window->look(), m_diagram, window), bottom);
+    add(new CallSitesDock(window->session(), window->look(), m_diagram, window), bottom);
+    add(new MatrixDock(window->session(), window->look(), m_diagram, window), side);
     buildBar();
 }
 
 void DiagramTools::buildBar() {
     const Actions& actions = *m_window->actions();
-    auto* filter = new FilterBar(m_window->look(), m_diagram, m_bar);
+    auto* filter = new FilterBar(m_window->session(), m_window->look(), m_diagram, m_bar);
     m_bar->addWidget(m_iterations);
     m_bar->addSeparator();
     m_bar->addWidget(filter);

@@ -17,16 +17,18 @@ namespace stopline::app {
 
 using namespace replay;
 
-InspectionPanels::InspectionPanels(Look* look, QMainWindow* window, QDockWidget* bottom, QDockWidget* side)
-    : QObject(window), m_window(window), m_stacks(new StacksDock(look, window)),
-      m_across(new AcrossDock(look, window)), m_array(new ArrayDock(look, window)),
-      m_groups(new GroupsMenu(look, window)), m_neighbours{{m_stacks, bottom},
-                                                           {new FindingsDock(look, window), bottom},
+InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWindow* window,
+                                   QDockWidget* bottom, QDockWidget* side)
+    : QObject(window), m_window(window), m_stacks(new StacksDock(session, look, window)),
+      m_across(new AcrossDock(session, look, window)), m_array(new ArrayDock(session, look, window)),
+      m_groups(new GroupsMenu(session, look, window)), m_neighbours{
+                                                           {m_stacks, bottom},
+                                                           {new FindingsDock(session, look, window), bottom},
                                                            {m_across, bottom},
                                                            {m_array, bottom},
-                                                           {new OriginDock(look, window), bottom},
-                                                           {new ConsoleDock(look, window), bottom},
-                                                           {new ThreadsDock(look, window), side}} {
+                                                           {new OriginDock(session, look, window), bottom},
+                                                           {new ConsoleDock(session, look, window), bottom},
+                                                           {new ThreadsDock(session, look, window), side}} {
     placeMissing({});
     connect(m_stacks, &StacksDock::groupWanted, m_groups, &GroupsMenu::createGroup);
     connect(look, &Look::viewWanted, this,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/session/api/uses.h"
 #include "replay/timeline/place.h"
 
 #include <QDockWidget>
@@ -19,7 +20,8 @@ class StacksDock;
 class InspectionPanels : public QObject {
   public:
     /// New panels become tabs beside `bottom`, and the threads beside `side`.
-    InspectionPanels(Look* look, QMainWindow* window, QDockWidget* bottom, QDockWidget* side);
+    InspectionPanels(replay::UsesAll session, Look* look, QMainWindow* window, QDockWidget* bottom,
+                     QDockWidget* side);
     /// Adds a hidden panel as a tab beside `neighbour`.
     void add(QDockWidget* dock, QDockWidget* neighbour);
     /// Gives their default places to the panels that a saved window state does not know.

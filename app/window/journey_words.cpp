@@ -14,10 +14,10 @@ constexpr qsizetype kMostPlaces = 4; ///< beyond these it is no sentence any mor
 
 } // namespace
 
-JourneyWords::JourneyWords(Session* session, QObject* parent) : QObject(parent), m_session(session) {
+JourneyWords::JourneyWords(Access session, QObject* parent) : QObject(parent), m_session(session) {
     // Where ranks that ran are is known only when they have been asked, with which the operation begins.
-    connect(session, &Session::operationChanged, this, [this] {
-        if (m_verb && !m_begun && !m_session->operation().isEmpty()) {
+    connect(session.events(), &SessionEvents::operationChanged, this, [this] {
+        if (m_verb && !m_begun && !m_session.control().operation().isEmpty()) {
             m_begun = true;
             m_before = stands();
         }
@@ -26,8 +26,8 @@ JourneyWords::JourneyWords(Session* session, QObject* parent) : QObject(parent),
 
 QVector<JourneyWords::Stand> JourneyWords::stands() const {
     QVector<Stand> all;
-    for (int rank = 0; rank < m_session->rankCount(); ++rank) {
-        const RankView view = m_session->rank(RankId{rank});
+    for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
+        const RankView view = m_session.ranks().rank(RankId{rank});
         all.append({view.phase, view.place, view.location.file, view.location.line});
     }
     return all;
@@ -38,10 +38,10 @@ void JourneyWords::begin(Verb verb) {
     std::optional<HistoryEntry> entry;
     switch (verb) {
     case Verb::Undo:
-        entry = m_session->nextUndo();
+        entry = m_session.history().nextUndo();
         break;
     case Verb::Redo:
-        entry = m_session->nextRedo();
+        entry = m_session.history().nextRedo();
         break;
     case Verb::Rollback:
     case Verb::Forward:
@@ -60,19 +60,19 @@ void JourneyWords::begin(Verb verb) {
 }
 
 int JourneyWords::shownExecution() const {
-    const QVector<Session::Execution> all = m_session->executions();
-    const auto shown = std::find_if(all.begin(), all.end(), [](const Session::Execution& one) { return one.shown; });
+    const QVector<ExecutionSummary> all = m_session.executions().executions();
+    const auto shown = std::find_if(all.begin(), all.end(), [](const ExecutionSummary& one) { return one.shown; });
     return shown == all.end() ? 0 : shown->number;
 }
 
 /// Where the rank is now; empty when it has stayed where it was.
 QString JourneyWords::where(int rank, const Stand& before) const {
-    const RankView view = m_session->rank(RankId{rank});
+    const RankView view = m_session.ranks().rank(RankId{rank});
     if (view.phase == RankPhase::Exited || view.phase == RankPhase::Failed || view.phase == RankPhase::Lost) {
         return before.phase == view.phase ? QString() : stateText(view);
     }
     if (view.place != before.place || before.phase == RankPhase::NotStarted) {
-        return placeText(m_session->timeline(), view);
+        return placeText(m_session.recording().timeline(), view);
     }
     const bool moved =
         view.location.known() && (view.location.line != before.line || view.location.file != before.file);
@@ -99,8 +99,8 @@ QString JourneyWords::end() {
     QVector<int> stayed;
     QVector<QPair<QString, QVector<int>>> moved; // by where they are now
     bool started = false;
-    for (int rank = 0; rank < m_session->rankCount(); ++rank) {
-        started = started || m_session->rank(RankId{rank}).phase != RankPhase::NotStarted;
+    for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
+        started = started || m_session.ranks().rank(RankId{rank}).phase != RankPhase::NotStarted;
         const QString now = where(rank, m_before.value(rank));
         if (now.isEmpty()) {
             stayed << rank;
@@ -117,7 +117,7 @@ QString JourneyWords::end() {
         return tr("%1: the job is not started").arg(text);
     }
     // The shown rank is the one that was meant.
-    const int shown = m_session->shownRank().value();
+    const int shown = m_session.ranks().shownRank().value();
     std::stable_partition(moved.begin(), moved.end(),
                           [shown](const auto& group) { return group.second.contains(shown); });
     const auto who = [](const QVector<int>& ranks) {

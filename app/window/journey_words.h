@@ -1,7 +1,7 @@
 // What going back and forth has done, in a sentence for the status bar and the log.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QObject>
 
@@ -13,8 +13,10 @@ namespace stopline::app {
 class JourneyWords : public QObject {
     Q_OBJECT
   public:
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::HistoryApi, replay::RecordingApi, replay::ExecutionApi>;
+
     /// Does not own the session, which must outlive it.
-    explicit JourneyWords(replay::Session* session, QObject* parent = nullptr);
+    explicit JourneyWords(Access session, QObject* parent = nullptr);
     void begin(replay::Verb verb);
     /// The sentence; of other commands than those that go back and forth: empty.
     [[nodiscard]] QString end();
@@ -30,7 +32,7 @@ class JourneyWords : public QObject {
     [[nodiscard]] int shownExecution() const;
     [[nodiscard]] QString where(int rank, const Stand& before) const;
 
-    replay::Session* m_session;
+    Access m_session;
     std::optional<replay::Verb> m_verb; ///< given and not yet finished
     QString m_command;                  ///< what is undone or done again
     int m_execution = 0; ///< on show then

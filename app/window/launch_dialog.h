@@ -1,7 +1,7 @@
 // What to start and how.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QDialog>
 

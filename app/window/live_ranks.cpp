@@ -12,30 +12,30 @@ bool moves(RankPhase phase) {
 
 } // namespace
 
-LiveRanks::LiveRanks(Session* session, QObject* parent) : QObject(parent), m_session(session) {
+LiveRanks::LiveRanks(Access session, QObject* parent) : QObject(parent), m_session(session) {
     m_timer.setInterval(kPeriodMs);
     connect(&m_timer, &QTimer::timeout, this, &LiveRanks::tick);
-    for (const auto signal : {&Session::ranksChanged, &Session::verbsChanged, &Session::operationChanged}) {
-        connect(session, signal, this, &LiveRanks::schedule);
+    for (const auto signal : {&SessionEvents::ranksChanged, &SessionEvents::verbsChanged, &SessionEvents::operationChanged}) {
+        connect(session.events(), signal, this, &LiveRanks::schedule);
     }
-    connect(session, &Session::rankChanged, this, &LiveRanks::schedule);
+    connect(session.events(), &SessionEvents::rankChanged, this, &LiveRanks::schedule);
     schedule();
 }
 
 void LiveRanks::schedule() {
-    if (m_session->jobExists() && !m_timer.isActive()) {
+    if (m_session.ranks().jobExists() && !m_timer.isActive()) {
         m_timer.start();
     }
 }
 
 void LiveRanks::tick() {
-    const int count = m_session->rankCount();
+    const int count = m_session.ranks().rankCount();
     m_seen.resize(static_cast<std::size_t>(count));
     bool differs = false;
     bool anyMoves = false;
     for (int i = 0; i < count; ++i) {
         const RankId rank{i};
-        const RankView view = m_session->live(rank);
+        const RankView view = m_session.ranks().live(rank);
         Seen& seen = m_seen[static_cast<std::size_t>(i)];
         anyMoves = anyMoves || moves(view.phase);
         const bool same =
@@ -50,17 +50,17 @@ void LiveRanks::tick() {
         if (view.phase != RankPhase::Running || !view.place.inside || named || seen.asked) {
             continue;
         }
-        const Timeline& timeline = m_session->timeline();
+        const Timeline& timeline = m_session.recording().timeline();
         const quint64 known = i < timeline.rankCount() ? timeline.lastEvent(rank).value() : 0;
         if (view.place.event.value() > known && view.place.event.value() - known <= kMostToRead) {
             seen.asked = true;
-            m_session->lookAt(rank);
+            m_session.ranks().lookAt(rank);
         }
     }
     if (differs) {
         emit changed();
     }
-    if (!m_session->jobExists() || !anyMoves) {
+    if (!m_session.ranks().jobExists() || !anyMoves) {
         m_timer.stop();
     }
 }

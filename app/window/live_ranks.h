@@ -1,7 +1,7 @@
 // Watches ranks that run: their event numbers, and the calls they sit in.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QObject>
 #include <QTimer>
@@ -15,7 +15,9 @@ namespace stopline::app {
 class LiveRanks : public QObject {
     Q_OBJECT
   public:
-    explicit LiveRanks(replay::Session* session, QObject* parent = nullptr);
+    using Access = replay::Uses<replay::RankApi, replay::RecordingApi>;
+
+    explicit LiveRanks(Access session, QObject* parent = nullptr);
 
     static constexpr int kPeriodMs = 200;
     /// More events than this are not read for the sake of a name: it would take the window longer than a tenth of a
@@ -37,7 +39,7 @@ class LiveRanks : public QObject {
         bool named = false;
         bool asked = false; ///< its trace has been asked for at this place
     };
-    replay::Session* m_session;
+    Access m_session;
     std::vector<Seen> m_seen;
     QTimer m_timer;
 };

@@ -37,7 +37,6 @@
 #include "app/script/program_path.h"
 #include "app/source/quick_open.h"
 #include "app/window/inspection_panels.h"
-#include "replay/session/session_parts.h"
 
 #include <QApplication>
 #include <QCloseEvent>
@@ -59,7 +58,7 @@ namespace {
 constexpr int kEndPatienceMs = 10'000; ///< then the window closes anyway; the agents end what is left
 } // namespace
 
-MainWindow::MainWindow(Session* session, Memory memory, QWidget* parent)
+MainWindow::MainWindow(replay::UsesAll session, Memory memory, QWidget* parent)
     : QMainWindow(parent), m_session(session), m_look(new Look(session, this)),
       m_actions(new Actions(session, this)), m_programSource(new ProgramSource(this)), m_memory(memory) {
     setWindowIcon(programIcon());
@@ -70,7 +69,7 @@ MainWindow::MainWindow(Session* session, Memory memory, QWidget* parent)
     buildToolBars();
     m_status = new StatusLine(session, statusBar(), m_actions->cancel);
     m_journey = new JourneyWords(session, this);
-    m_programMemory = new ProgramMemory(session->parts(), this);
+    m_programMemory = new ProgramMemory(session, this);
     buildMenus();
     connectSession();
     resize(1440, 900);
@@ -83,7 +82,7 @@ MainWindow::MainWindow(Session* session, Memory memory, QWidget* parent)
 }
 
 MainWindow::~MainWindow() {
-    m_session->disconnect(this);
+    m_session.events()->disconnect(this);
 }
 
 void MainWindow::buildCentre() {
@@ -94,15 +93,15 @@ void MainWindow::buildCentre() {
     m_bar = new MessageBar(centre);
     m_splitter = new QSplitter(Qt::Vertical, centre);
     m_splitter->setObjectName(QStringLiteral("centre"));
-    m_source = new SourceView(m_look, m_splitter);
-    m_diagram = new DiagramPane(m_look, m_actions, m_splitter);
+    m_source = new SourceView(m_session, m_look, m_splitter);
+    m_diagram = new DiagramPane(m_session, m_look, m_actions, m_splitter);
     m_splitter->addWidget(m_source);
     m_splitter->addWidget(m_diagram);
     m_splitter->setSizes({460, 540});
     m_splitter->setStretchFactor(0, 1);
     m_splitter->setStretchFactor(1, 1);
     layout->addWidget(m_bar);
-    layout->addWidget(new DeadlockBanner(m_look, centre));
+    layout->addWidget(new DeadlockBanner(m_session, m_look, centre));
     layout->addWidget(new PastBanner(m_session, m_actions->present, centre));
     layout->addWidget(m_splitter, 1);
     setCentralWidget(centre);
@@ -116,16 +115,16 @@ void MainWindow::buildCentre() {
 }
 
 void MainWindow::buildDocks() {
-    m_variablesDock = new VariablesDock(m_look, this);
-    m_stackDock = new StackDock(m_look, this);
-    m_callDock = new CallDock(m_look, this);
+    m_variablesDock = new VariablesDock(m_session, m_look, this);
+    m_stackDock = new StackDock(m_session, m_look, this);
+    m_callDock = new CallDock(m_session, m_look, this);
     m_outputDock = new OutputDock(m_session, this);
-    m_openMessagesDock = new OpenMessagesDock(m_look, this);
+    m_openMessagesDock = new OpenMessagesDock(m_session, m_look, this);
     m_breakpointsDock = new BreakpointsDock(m_session, this);
     m_logDock = new LogDock(m_session, this);
     m_historyDock = new HistoryDock(m_session, this);
-    m_racesDock = new RacesDock(m_look, m_actions, this);
-    m_executionsDock = new ExecutionsDock(m_look, this);
+    m_racesDock = new RacesDock(m_session, m_look, m_actions, this);
+    m_executionsDock = new ExecutionsDock(m_session, m_look, this);
     for (QDockWidget* dock :
          {static_cast<QDockWidget*>(m_variablesDock), static_cast<QDockWidget*>(m_stackDock),
           static_cast<QDockWidget*>(m_callDock)}) {
@@ -144,7 +143,7 @@ void MainWindow::buildDocks() {
             first = dock;
         }
     }
-    m_inspection = new InspectionPanels(m_look, this, m_outputDock, m_stackDock);
+    m_inspection = new InspectionPanels(m_session, m_look, this, m_outputDock, m_stackDock);
     m_diagramTools = new DiagramTools(this, m_outputDock, m_variablesDock);
     connect(m_source, &SourceView::breakpointDrafted, m_breakpointsDock, &BreakpointsDock::draft);
     m_outputDock->raise();
@@ -163,12 +162,12 @@ void MainWindow::buildDocks() {
 }
 
 void MainWindow::connectSession() {
-    for (const auto signal : {&Session::ranksChanged, &Session::focusChanged, &Session::timelineChanged}) {
-        connect(m_session, signal, this, &MainWindow::scheduleStrip);
+    for (const auto signal : {&SessionEvents::ranksChanged, &SessionEvents::focusChanged, &SessionEvents::timelineChanged}) {
+        connect(m_session.events(), signal, this, &MainWindow::scheduleStrip);
     }
-    connect(m_session, &Session::rankChanged, this, &MainWindow::scheduleStrip);
-    connect(m_session, &Session::ranksChanged, this, [this] {
-        if (const bool external = m_session->parts().ranks.isExternal(); external != m_diagram->isHidden()) {
+    connect(m_session.events(), &SessionEvents::rankChanged, this, &MainWindow::scheduleStrip);
+    connect(m_session.events(), &SessionEvents::ranksChanged, this, [this] {
+        if (const bool external = m_session.ranks().isExternal(); external != m_diagram->isHidden()) {
             m_diagram->setHidden(external); // there is no history to draw
             if (external) {
                 m_inspection->open(QStringLiteral("stacks"));
@@ -176,17 +175,17 @@ void MainWindow::connectSession() {
         }
     });
     auto* live = new LiveRanks(m_session, this);
-    connect(&m_session->parts().findings, &FindingMonitor::changed, this, &MainWindow::updateStrip);
+    connect(m_session.events(), &SessionEvents::findingsChanged, this, &MainWindow::updateStrip);
     connect(live, &LiveRanks::changed, this, &MainWindow::updateStrip);
     connect(live, &LiveRanks::changed, m_status, &StatusLine::update);
-    connect(m_session, &Session::message, this, &MainWindow::showMessage);
-    connect(m_session, &Session::messageGone, m_bar, &MessageBar::withdraw);
+    connect(m_session.events(), &SessionEvents::message, this, &MainWindow::showMessage);
+    connect(m_session.events(), &SessionEvents::messageGone, m_bar, &MessageBar::withdraw);
     // What was said of the last command is in the log; the next one begins without it.
     connect(m_actions, &Actions::commandGiven, m_bar, &MessageBar::clear);
     connect(m_actions, &Actions::commandGiven, statusBar(), &QStatusBar::clearMessage); // of the job before
     connect(m_actions, &Actions::commandGiven, m_journey, &JourneyWords::begin);
     connect(m_actions->keys(), &KeyBindings::keysChanged, this, &MainWindow::updateStrip); // notices name keys
-    connect(m_session, &Session::operationFinished, this, [this](bool ok, const QString& text) {
+    connect(m_session.events(), &SessionEvents::operationFinished, this, [this](bool ok, const QString& text) {
         const QString words = m_journey->end();
         if (ok && !words.isEmpty()) {
             statusBar()->showMessage(words);
@@ -197,8 +196,8 @@ void MainWindow::connectSession() {
             m_bar->show(Severity::Warning, text, {});
         }
     });
-    connect(m_session, &Session::timelineReplaced, this, &MainWindow::onRecordingOpened);
-    connect(m_session, &Session::stopped, this, &MainWindow::splitForRecording);
+    connect(m_session.events(), &SessionEvents::timelineReplaced, this, &MainWindow::onRecordingOpened);
+    connect(m_session.events(), &SessionEvents::stopped, this, &MainWindow::splitForRecording);
     connect(m_look, &Look::callSourceWanted, this, [this] {
         if (!m_debugSplit.isEmpty() && m_source->openCount() > 0 && m_splitter->sizes().value(0) == 0) {
             m_splitter->setSizes({2000, 8000});
@@ -209,8 +208,8 @@ void MainWindow::connectSession() {
         m_executionsDock->show();
         m_executionsDock->raise();
     });
-    connect(m_session, &Session::jobEnded, this, [this](const QString& summary) {
-        const Session::Comparison now = m_session->comparison();
+    connect(m_session.events(), &SessionEvents::jobEnded, this, [this](const QString& summary) {
+        const ReplayComparison now = m_session.executions().comparison();
         const bool identical = now.again && now.equal && now.live.isEmpty();
         statusBar()->showMessage((identical ? tr("The job has ended: %1; identical to the recording")
                                             : tr("The job has ended: %1"))
@@ -219,12 +218,12 @@ void MainWindow::connectSession() {
     });
     connect(m_look, &Look::readingStarted, this, [this] {
         // The rank strip has too little room for two long numbers.
-        if (const RankView view = m_session->rank(m_look->rank()); view.why == StopWhy::Watchpoint && !view.detail.isEmpty()) {
+        if (const RankView view = m_session.ranks().rank(m_look->rank()); view.why == StopWhy::Watchpoint && !view.detail.isEmpty()) {
             statusBar()->showMessage(tr("Rank %1: %2").arg(rankText(view.rank), view.detail));
         }
     });
     connect(m_look, &Look::otherRankStopped, this, [this](RankId rank) {
-        const RankView view = m_session->rank(rank);
+        const RankView view = m_session.ranks().rank(rank);
         m_bar->offer(
             tr("Rank %1: %2 %3").arg(rankText(rank)).arg(fullStateText(view), locationText(view.location)),
             tr("Show rank %1").arg(rankText(rank)), [this, rank] { m_look->showRank(rank); });
@@ -238,7 +237,7 @@ void MainWindow::connectSession() {
 
 void MainWindow::setLaunch(const LaunchSpec& spec) {
     m_bar->clear(); // what was wrong with another launch
-    m_session->setLaunch(spec);
+    m_session.job().setLaunch(spec);
     const QString program =
         spec.command.isEmpty() ? spec.program : programOfCommand(spec.command, spec.workingDirectory);
     const QString directory = spec.workingDirectory.isEmpty() ? QDir::currentPath() : spec.workingDirectory;
@@ -257,7 +256,7 @@ void MainWindow::setLaunch(const LaunchSpec& spec) {
 }
 
 QString MainWindow::emptyNotice() const {
-    const LaunchSpec& spec = m_session->launch();
+    const LaunchSpec& spec = m_session.job().launch();
     if (spec.program.isEmpty() && spec.command.isEmpty()) {
         return tr("No program yet. Session > New launch%1 chooses one, or start Stopline as: "
                   "stopline -n 4 ./my_app")
@@ -268,8 +267,8 @@ QString MainWindow::emptyNotice() const {
 
 void MainWindow::showMessage(Severity severity, const QString& text, const QString& remedy) {
     m_bar->show(severity, text, remedy);
-    for (int rank = 0; rank < m_session->rankCount(); ++rank) {
-        if (m_session->rank(RankId{rank}).silent && text.contains(tr("rank %1 does not answer").arg(rankText(RankId{rank})))) {
+    for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
+        if (m_session.ranks().rank(RankId{rank}).silent && text.contains(tr("rank %1 does not answer").arg(rankText(RankId{rank})))) {
             m_silenceSaid.insert(rank, text);
         }
     }
@@ -278,7 +277,7 @@ void MainWindow::showMessage(Severity severity, const QString& text, const QStri
 /// A debugger that was said not to answer and does so again is no trouble any more.
 void MainWindow::withdrawSilence() {
     for (auto it = m_silenceSaid.begin(); it != m_silenceSaid.end();) {
-        if (m_session->rank(RankId{it.key()}).silent) {
+        if (m_session.ranks().rank(RankId{it.key()}).silent) {
             ++it;
         } else {
             m_bar->withdraw(it.value());
@@ -298,32 +297,32 @@ void MainWindow::updateStrip() {
     m_stripDue = false;
     withdrawSilence();
     RankStrip::Content content;
-    for (int rank = 0; rank < m_session->rankCount(); ++rank) {
-        content.ranks << m_session->live(RankId{rank});
+    for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
+        content.ranks << m_session.ranks().live(RankId{rank});
     }
-    if (const Finding* deadlock = m_session->parts().findings.deadlock()) {
+    if (const Finding* deadlock = m_session.findings().deadlock()) {
         for (RankView& view : content.ranks) {
             view.deadlocked = view.phase == RankPhase::Running && deadlock->ranks.contains(view.rank);
         }
     }
-    content.shown = m_session->shownRank();
-    content.focus = m_session->focus();
+    content.shown = m_session.ranks().shownRank();
+    content.focus = m_session.ranks().focus();
     if (!content.ranks.isEmpty()) {
-        content.place = placeText(m_session->timeline(), m_session->live(content.shown));
+        content.place = placeText(m_session.recording().timeline(), m_session.ranks().live(content.shown));
     }
     content.notice = emptyNotice();
     m_strip->setContent(std::move(content));
-    const bool program = !m_session->launch().program.isEmpty() || !m_session->launch().command.isEmpty();
+    const bool program = !m_session.job().launch().program.isEmpty() || !m_session.job().launch().command.isEmpty();
     m_source->setNotice(
-        !m_session->openedRecording().isEmpty()
+        !m_session.recording().openedRecording().isEmpty()
             ? tr("<p><b>Select a call in the diagram to see its source line.</b></p><p>%1 is a recording. Replay run%2 "
                  "runs it again to its end. Go to stopline and Roll back run it to an earlier place.</p>")
-                  .arg(QFileInfo(m_session->openedRecording()).fileName().toHtmlEscaped(),
+                  .arg(QFileInfo(m_session.recording().openedRecording()).fileName().toHtmlEscaped(),
                        keyNote(QStringLiteral("replay")))
-        : m_session->jobExists()
+        : m_session.ranks().jobExists()
             ? tr("<p><b>No source to show.</b></p><p>It appears when a rank stops in code that was compiled with "
                  "<code>-g</code>.</p>")
-        : !program && !m_session->jobExists() && !m_session->operation().isEmpty() && m_session->timeline().callCount(RankId(0)) != 0
+        : !program && !m_session.ranks().jobExists() && !m_session.control().operation().isEmpty() && m_session.recording().timeline().callCount(RankId(0)) != 0
             ? tr("<p><b>The recording is being read.</b></p><p>Meanwhile the diagram shows the start of the run.</p>")
         : program
             ? tr("<p><b>Press Run%1 to start the job.</b></p>"
@@ -338,8 +337,8 @@ void MainWindow::updateStrip() {
 }
 
 void MainWindow::updateTitle() {
-    const LaunchSpec& spec = m_session->launch();
-    const QString opened = m_session->openedRecording();
+    const LaunchSpec& spec = m_session.job().launch();
+    const QString opened = m_session.recording().openedRecording();
     const QString program = !opened.isEmpty()        ? opened
                             : spec.command.isEmpty() ? spec.program
                                                      : programOfCommand(spec.command, spec.workingDirectory);
@@ -350,30 +349,30 @@ void MainWindow::updateTitle() {
 void MainWindow::showLaunchDialog() {
     auto* dialog = new LaunchDialog(this);
     dialog->setAttribute(Qt::WA_DeleteOnClose);
-    const LaunchSpec& now = m_session->launch();
+    const LaunchSpec& now = m_session.job().launch();
     if (!now.program.isEmpty() || !now.command.isEmpty()) {
         dialog->setSpec(now);
     }
     dialog->setStopAtStart(m_actions->stopAtStart->isChecked());
-    dialog->setJobExists(m_session->jobExists());
+    dialog->setJobExists(m_session.ranks().jobExists());
     connect(dialog, &QDialog::accepted, this, [this, dialog] {
         m_actions->stopAtStart->setChecked(dialog->stopAtStart());
         setLaunch(dialog->spec());
         if (dialog->runWanted()) {
-            m_session->jobExists() ? m_session->restart() : m_session->run();
-        } else if (m_session->jobExists()) {
+            m_session.ranks().jobExists() ? m_session.control().restart() : m_session.control().run();
+        } else if (m_session.ranks().jobExists()) {
             m_bar->offer(tr("The new launch is used by the next Run or Restart."), tr("Restart now"),
-                         [this] { m_session->restart(); });
+                         [this] { m_session.control().restart(); });
         }
     });
     dialog->open();
 }
 
 void MainWindow::quickOpen() {
-    const QString program = programPath(m_session->launch());
-    const QString key = QStringLiteral("%1 %2").arg(m_session->launches()).arg(program);
+    const QString program = programPath(m_session.job().launch());
+    const QString key = QStringLiteral("%1 %2").arg(m_session.job().launches()).arg(program);
     if (std::exchange(m_indexed, key) != key) {
-        m_sourceIndex = std::make_unique<SourceIndex>(m_session->parts(), program);
+        m_sourceIndex = std::make_unique<SourceIndex>(m_session, program);
     }
     auto* dialog = new QuickOpen(*m_sourceIndex, this);
     connect(dialog, &QuickOpen::chosen, m_source, &SourceView::goTo);
@@ -386,15 +385,15 @@ void MainWindow::chooseRank() {
     dialog->setWindowTitle(tr("Go to rank"));
     dialog->setLabelText(tr("Rank:"));
     dialog->setInputMode(QInputDialog::IntInput);
-    dialog->setIntRange(0, qMax(0, m_session->rankCount() - 1));
-    dialog->setIntValue(m_session->shownRank().value());
+    dialog->setIntRange(0, qMax(0, m_session.ranks().rankCount() - 1));
+    dialog->setIntValue(m_session.ranks().shownRank().value());
     connect(dialog, &QInputDialog::intValueSelected, this,
             [this](int rank) { m_look->showRank(RankId{rank}); });
     dialog->open();
 }
 
 void MainWindow::closeEvent(QCloseEvent* event) {
-    if (m_closing || !m_session->jobExists()) {
+    if (m_closing || !m_session.ranks().jobExists()) {
         if (m_memory == Memory::Keep) {
             saveLayout();
         }
@@ -403,7 +402,7 @@ void MainWindow::closeEvent(QCloseEvent* event) {
         return;
     }
     event->ignore();
-    if (!m_askBeforeClose || m_session->parts().ranks.isExternal() || m_session->parts().ranks.retired()) { // no rank is killed
+    if (!m_askBeforeClose || m_session.ranks().isExternal() || m_session.ranks().retired()) { // no rank is killed
         endJobThenClose();
         return;
     }
@@ -425,9 +424,9 @@ void MainWindow::endJobThenClose() {
     }
     m_closing = true;
     statusBar()->showMessage(tr("Ending the job…"));
-    connect(m_session, &Session::jobEnded, this, &QWidget::close, Qt::QueuedConnection);
+    connect(m_session.events(), &SessionEvents::jobEnded, this, &QWidget::close, Qt::QueuedConnection);
     QTimer::singleShot(kEndPatienceMs, this, &QWidget::close);
-    m_session->kill();
+    m_session.control().kill();
 }
 
 } // namespace stopline::app

@@ -1,7 +1,7 @@
 // The window: builds docks and actions and connects them. What they do is in their own files.
 #pragma once
 
-#include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 #include "app/cli/command_line.h"
 #include "replay/inspect/source_index.h"
 
@@ -43,7 +43,7 @@ class MainWindow : public QMainWindow {
     /// Whether layout and launches are taken from and put into the settings. Scripts do neither: they look
     /// the same on every machine and leave nothing behind.
     enum class Memory { Keep, None };
-    explicit MainWindow(replay::Session* session, Memory memory = Memory::Keep, QWidget* parent = nullptr);
+    explicit MainWindow(replay::UsesAll session, Memory memory = Memory::Keep, QWidget* parent = nullptr);
     ~MainWindow() override;
 
     void setLaunch(const replay::LaunchSpec& spec);
@@ -55,6 +55,7 @@ class MainWindow : public QMainWindow {
     void cycleSplitter();
 
     [[nodiscard]] Actions* actions() const { return m_actions; }
+    [[nodiscard]] replay::UsesAll session() const { return m_session; }
     [[nodiscard]] Look* look() const { return m_look; }
     [[nodiscard]] InspectionPanels* inspection() const { return m_inspection; }
     [[nodiscard]] RankStrip* rankStrip() const { return m_strip; }
@@ -100,7 +101,7 @@ class MainWindow : public QMainWindow {
     void endJobThenClose();
     [[nodiscard]] QString emptyNotice() const;
 
-    replay::Session* m_session;
+    replay::UsesAll m_session;
     Look* m_look;
     Actions* m_actions;
     RankStrip* m_strip;

@@ -33,7 +33,7 @@ void MainWindow::buildToolBars() {
     run->setMovable(false);
     run->setIconSize(QSize(20, 20));
     run->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
-    run->addWidget(new FocusSelector(m_look, m_actions, run));
+    run->addWidget(new FocusSelector(m_session, m_look, m_actions, run));
     run->addAction(m_actions->runOrContinue);
     run->addAction(m_actions->pause);
     run->addSeparator();
@@ -67,10 +67,10 @@ void MainWindow::buildToolBars() {
     ranks->addWidget(m_strip);
     connect(m_strip, &RankStrip::rankChosen, m_look, &Look::showRank);
     connect(m_strip, &RankStrip::rankFocused, this, [this](RankId rank) {
-        m_session->setFocus({rank});
-        m_session->setShownRank(rank);
+        m_session.ranks().setFocus({rank});
+        m_session.ranks().setShownRank(rank);
     });
-    connect(m_strip, &RankStrip::focusWanted, m_session, &Session::setFocus);
+    connect(m_strip, &RankStrip::focusWanted, this, [this](const Focus& focus) { m_session.ranks().setFocus(focus); });
 }
 
 /// In the source, or among the calls when the diagram has the keyboard.
@@ -172,9 +172,9 @@ void MainWindow::buildMenus() {
     connect(a.cycleSplitter, &QAction::triggered, this, &MainWindow::cycleSplitter);
     connect(a.chooseRank, &QAction::triggered, this, &MainWindow::chooseRank);
     connect(&a, &Actions::rankStepRequested, this, [this](int by) {
-        const int count = m_session->rankCount();
+        const int count = m_session.ranks().rankCount();
         if (count > 0) {
-            m_look->showRank(RankId{(m_session->shownRank().value() + by + count) % count});
+            m_look->showRank(RankId{(m_session.ranks().shownRank().value() + by + count) % count});
         }
     });
 }

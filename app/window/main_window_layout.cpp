@@ -25,7 +25,7 @@ void MainWindow::cycleSplitter() {
 
 /// A recording is read in the diagram. The source opens with the first selected call, and gets its room back when a job stops.
 void MainWindow::splitForRecording() {
-    const bool reading = !m_session->openedRecording().isEmpty() && !m_session->jobExists();
+    const bool reading = !m_session.recording().openedRecording().isEmpty() && !m_session.ranks().jobExists();
     if (reading && m_debugSplit.isEmpty()) {
         m_debugSplit = m_splitter->saveState();
         m_splitter->setSizes({0, 1});

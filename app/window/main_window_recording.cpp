@@ -19,14 +19,14 @@ void MainWindow::chooseRecording() {
     dialog->setNameFilters({tr("Recordings (*.stopline *.stopline.part)"), tr("All files (*)")});
     connect(dialog, &QFileDialog::fileSelected, this, [this](const QString& file) {
         m_bar->clear();
-        m_session->openRecording(file);
+        m_session.job().openRecording(file);
     });
     dialog->open();
 }
 
 /// Sources are looked for where the recording says, and beside it: it may come from another machine.
 void MainWindow::onRecordingOpened() {
-    const QString file = m_session->openedRecording();
+    const QString file = m_session.recording().openedRecording();
     if (!file.isEmpty()) {
         m_source->setSearchDirectories({QFileInfo(file).absolutePath(), QDir::currentPath()});
         m_source->setProgram({});

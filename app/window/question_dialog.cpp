@@ -1,7 +1,6 @@
 #include "app/window/question_dialog.h"
 
-#include "replay/session/session.h"
-#include "replay/session/session_parts.h"
+#include "replay/session/api/uses.h"
 
 #include <QMessageBox>
 #include <QPointer>
@@ -9,10 +8,9 @@
 
 namespace stopline::app {
 
-void askInDialogs(replay::Session& session, QWidget* window) {
-    session.parts().notices.setAsker([parent =
-                                          QPointer<QWidget>(window)](const replay::Question& question,
-                                                                     const replay::Notices::Answer& answer) {
+void askInDialogs(replay::Uses<replay::NoticeApi> session, QWidget* window) {
+    session.notices().setAsker([parent = QPointer<QWidget>(window)](const replay::Question& question,
+                                                                    const replay::NoticeApi::Answer& answer) {
         auto* box =
             new QMessageBox(QMessageBox::Warning, question.title, question.text, QMessageBox::Cancel, parent);
         box->setTextFormat(Qt::PlainText);

@@ -1,14 +1,12 @@
 #pragma once
 
-class QWidget;
+#include "replay/session/api/uses.h"
 
-namespace stopline::replay {
-class Session;
-}
+class QWidget;
 
 namespace stopline::app {
 
 /// Shows the session's questions as dialogs of this window.
-void askInDialogs(replay::Session& session, QWidget* window);
+void askInDialogs(replay::Uses<replay::NoticeApi> session, QWidget* window);
 
 } // namespace stopline::app

@@ -7,7 +7,7 @@
 #include "app/batch/script_runner.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
-#include "replay/session/session_parts.h"
+#include "replay/session/session.h"
 
 #include <QApplication>
 #include <QSettings>
@@ -53,7 +53,7 @@ void quietHandler(QtMsgType type, const QMessageLogContext& context, const QStri
 }
 
 /// Performs the script in the shown window; the exit code.
-int performScript(MainWindow& window, replay::Session& session, const CommandLine& line) {
+int performScript(MainWindow& window, replay::UsesAll session, const CommandLine& line) {
     QString error;
     const auto text = readScript(line.scriptFile, error);
     if (!text) {
@@ -115,15 +115,15 @@ int runWindow(char* programName, const CommandLine& line) {
     QApplication::setDesktopFileName(QStringLiteral("org.stopline.Stopline"));
     applyStyle(line.styleGiven ? line.style : unattended ? ColourStyle::Light : rememberedStyle());
 
-    replay::Session session;
-    session.setStopAtStart(line.stopAtStart);
-    session.setHistoryEvents(line.historyEvents);
-    session.setReplayBy(line.replayBy);
-    session.parts().pasts.setSettings(line.rewind);
-    session.parts().importer.setAlone(line.alone);
-    session.parts().importer.setLauncher(line.replayLauncher);
-    quitOnSignals(&session);
-    MainWindow window(&session, unattended ? MainWindow::Memory::None : MainWindow::Memory::Keep);
+    replay::Session owner;
+    const replay::UsesAll session = owner.api();
+    session.job().setStopAtStart(line.stopAtStart);
+    session.job().setHistoryEvents(line.historyEvents);
+    session.job().setReplayBy(line.replayBy);
+    session.job().setRewindSettings(line.rewind);
+    session.job().setReplayOptions(line.alone, line.replayLauncher);
+    quitOnSignals(session);
+    MainWindow window(session, unattended ? MainWindow::Memory::None : MainWindow::Memory::Keep);
     window.setAskBeforeClose(!unattended);
     if (!unattended) {
         askInDialogs(session, &window);
@@ -133,9 +133,9 @@ int runWindow(char* programName, const CommandLine& line) {
     }
     window.show();
     if (!line.openFile.isEmpty() && line.scriptFile.isEmpty()) {
-        session.openRecording(line.openFile);
+        session.job().openRecording(line.openFile);
     } else if (line.external && line.scriptFile.isEmpty()) {
-        session.parts().external.open(*line.external);
+        session.job().openExternal(*line.external);
     } else if (!line.hasProgram() && !unattended) {
         QTimer::singleShot(0, &window, &MainWindow::showLaunchDialog);
     }
@@ -143,7 +143,7 @@ int runWindow(char* programName, const CommandLine& line) {
         return performScript(window, session, line);
     }
     if (!line.screenshotFile.isEmpty()) {
-        while (!session.operation().isEmpty()) {
+        while (!session.control().operation().isEmpty()) {
             QCoreApplication::processEvents(QEventLoop::WaitForMoreEvents);
         }
         settleWindow(&window);
@@ -154,7 +154,7 @@ int runWindow(char* programName, const CommandLine& line) {
         return saved ? kScriptOk : kScriptFailed;
     }
     if (line.runAtOnce) {
-        QTimer::singleShot(0, &session, &replay::Session::run);
+        QTimer::singleShot(0, &owner, &replay::Session::run);
     }
     return QApplication::exec();
 }

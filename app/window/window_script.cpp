@@ -156,7 +156,7 @@ void settleWindow(MainWindow* window) {
     registry.add({.usage = u"settle", .help = {}, .handler = [window](Context& c) {
                       return awaitSettled(c, *window);
                   }});
-    Dispatcher dispatcher(*window->look()->session(), registry);
+    Dispatcher dispatcher(window->session(), registry);
     Invocation settling(dispatcher, dispatcher.line(u"settle"_s));
     runToEnd(settling);
 }

@@ -30,18 +30,44 @@ std::vector<WaitClause> DeadlockSearch::unmet(RankId rank) const {
     return clauses;
 }
 
-DeadlockSearch::examine(RankId(i), m_ranks[std::size_t(i)]);
-}
-for (bool changed = true; changed;) {
-    changed = false;
-    for (State& rank : m_ranks) {
-        if (!rank.clauses.empty() &&
-            std::ranges::all_of(rank.clauses, [this](const WaitClause& one) { return canBeMet(one); })) {
-            rank.clauses.clear();
-            changed = true;
+void DeadlockSearch::examine(RankId rank, State& state) {
+    if (m_timeline.callCount(rank) == 0 || m_timeline.brokenOff(rank)) {
+        return;
+    }
+    const CallRef call{rank, CallIndex(m_timeline.callCount(rank) - 1)};
+    const RankActivity activity = m_assumptions.activities[std::size_t(rank.value())];
+    const RankEnd* end = m_timeline.endOf(rank);
+    const bool finalizes = classOf(call) == trace::CallClass::Finalize;
+    const bool finished = m_timeline.call(call).end.value() != 0;
+    // Ranks that wait for one that crashed or aborted are victims, so that one counts as free.
+    state.gone = activity == RankActivity::Exiting || (finalizes && finished) ||
+                 (end != nullptr && end->kind == RankEnd::Kind::ExitWithoutFinalize);
+    if (state.gone || (end != nullptr && end->kind != RankEnd::Kind::Exit) ||
+        activity == RankActivity::Free || finished || (m_timeline.hasThreads(rank) && !finalizes)) {
+        return;
+    }
+    if (activity != RankActivity::Stuck && mayAwaitCancellation(call)) {
+        return;
+    }
+    state.clauses = m_timeline.waits(call);
+    if (activity != RankActivity::Stuck && !m_assumptions.keepsDoubtfulWaits) {
+        std::erase_if(state.clauses, [](const WaitClause& clause) {
+            const WaitDoubts& doubts = clause.doubts;
+            return doubts.emptyPiece || doubts.neighbours || doubts.fence || doubts.opensEarly ||
+                   doubts.hasLock;
+        });
+    } else if (activity == RankActivity::Stuck && state.clauses.empty()) {
+        explainStay(call, state);
+    }
+    for (const Timeline::Awaited& one : openWorkOf(call)) {
+        const Message message = one.message ? m_timeline.messages()[one.message->value()] : Message();
+        if (message.sender == rank && message.state == MessageState::Unreceived &&
+            wildcardMayTake(message, activity == RankActivity::Stuck)) {
+            std::erase_if(state.clauses, [&](const WaitClause& clause) {
+                return std::ranges::count(clause.ranks, message.receiver.value()) > 0;
+            });
         }
     }
-}
 }
 
 trace::CallClass DeadlockSearch::classOf(CallRef call) const {
@@ -71,51 +97,76 @@ bool DeadlockSearch::mayAwaitCancellation(CallRef call) const {
     return false;
 }
 
-            DeadlockSearch::wildcardMayTake(message, activity == Activity::Stuck)) {
-                std::erase_if(state.clauses, [&](const WaitClause& clause) {
-                    return std::ranges::count(clause.ranks, message.receiver.value()) > 0;
-                });
+/// The timeline matches a wildcard receive only when it completes. If there are more messages than such
+/// receives, a sender that is stuck is one of those left over.
+bool DeadlockSearch::wildcardMayTake(const Message& sent, bool stuck) {
+    if (m_openByReceiver.empty()) {
+        for (const MessageIndex index : m_timeline.openMessages()) {
+            const Message message = m_timeline.messages()[index.value()];
+            if (message.state == MessageState::Unreceived ||
+                (message.state == MessageState::Unsent && (message.wildcardSource || message.wildcardTag))) {
+                m_openByReceiver[{message.receiver, message.state}].push_back(message);
             }
-            }
-            }
+        }
+    }
+    const auto fits = [](const Message& receive, const Message& send) {
+        return receive.commId == send.commId && (receive.wildcardSource || receive.sender == send.sender) &&
+               (receive.wildcardTag || receive.tag == send.tag);
+    };
+    const std::vector<Message>& receives = m_openByReceiver[{sent.receiver, MessageState::Unsent}];
+    const auto first = std::ranges::find_if(receives, [&](const Message& one) { return fits(one, sent); });
+    return first != receives.end() &&
+           (!stuck || std::ranges::count_if(m_openByReceiver[{sent.receiver, MessageState::Unreceived}],
+                                            [&](const Message& one) { return fits(*first, one); }) <=
+                          std::ssize(receives));
+}
 
-            DeadlockSearch::explainStay(*call, state);
+/// The call could have returned by buffering, but it stays. So it waits for one of those that MPI may
+/// wait for.
+void DeadlockSearch::explainStay(CallRef call, State& state) {
+    const trace::CallClass kind = classOf(call);
+    if (kind == trace::CallClass::Init || kind == trace::CallClass::Finalize || trace::isPoll(kind) ||
+        trace::createsRequest(kind)) {
+        return;
+    }
+    WaitClause clause;
+    for (const Timeline::Awaited& one : openWorkOf(call)) {
+        if (one.collective && !one.done) {
+            addMembers(*one.collective, call.rank, clause);
+        } else if (one.message && !one.done) {
+            const Message message = m_timeline.messages()[one.message->value()];
+            if (message.state == MessageState::Posted) {
+                return; // a transfer is under way
             }
-            for (const Timeline::Awaited& one : openWorkOf(*call)) {
-                const Message message = one.message ? m_timeline.messages()[one.message->value()] : Message();
-                if (message.sender == rank && message.state == MessageState::Unreceived &&
-                    wildcardMayTake(message, activity == Activity::Stuck)) {
-                    std::erase_if(state.clauses, [&](const WaitClause& clause) {
-                        return std::ranges::count(clause.ranks, message.receiver.value()) > 0;
-                    });
-                }
+            if (message.state == MessageState::Unreceived) {
+                clause.ranks.push_back(message.receiver.value());
             }
-            }
+        }
+    }
+    if (!clause.ranks.empty()) {
+        state.clauses.push_back(clause);
+    }
+}
 
-            DeadlockSearch::addMembers(*one.collective, call.rank, clause);
-            }
-            else if (one.message && !one.done) {
-                const Message message = m_timeline.messages()[one.message->value()];
-                if (message.state == MessageState::Posted) {
-                    return; // a transfer is under way
-                }
-                if (message.state == MessageState::Unreceived) {
-                    clause.ranks.push_back(message.receiver.value());
-                }
-            }
-            }
-            if (!clause.ranks.empty()) {
-                state.clauses.push_back(clause);
-            }
-            }
+void DeadlockSearch::addMembers(CollectiveIndex index, RankId waiting, WaitClause& clause) {
+    const Collective& collective = m_timeline.collectives()[index.value()];
+    const auto [mismatch, isNew] = m_mismatched.try_emplace(index);
+    if (isNew) {
+        mismatch->second =
+            m_assumptions.mismatched ? m_assumptions.mismatched(collective) : collective.mismatch;
+    }
+    for (std::size_t i = 0; i < collective.members.size() && !collective.early; ++i) {
+        if (collective.members[i] != waiting && (mismatch->second || !collective.arrived[i])) {
+            clause.ranks.push_back(collective.members[i].value());
+        }
+    }
+}
 
-            return DeadlockSearch::canBeMet(one);
-            })) {
-                rank.clauses.clear();
-                changed = true;
-            }
-            }
-            }
-            }
+bool DeadlockSearch::canBeMet(const WaitClause& clause) const {
+    return std::ranges::any_of(clause.ranks, [this](std::int32_t rank) {
+        const auto index = std::size_t(rank);
+        return index >= m_ranks.size() || (!m_ranks[index].gone && m_ranks[index].clauses.empty());
+    });
+}
 
-            } // namespace stopline::replay
+} // namespace stopline::replay

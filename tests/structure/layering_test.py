@@ -12,6 +12,7 @@ ROWS = [line.split() for line in Path(sys.argv[2]).read_text().splitlines() if l
 FOLDER = {row[0]: row[1] for row in ROWS}
 USES = {row[1]: [FOLDER[name] for name in row[2:] if name in FOLDER] for row in ROWS}
 TOP_LEVEL = ["tracelib", "gdbmi", "replay", "viewer", "app"]
+SESSION_OWNERS = ["app/main.cpp", "app/window/window_main.cpp"]
 
 
 def reachable(folder):
@@ -24,7 +25,9 @@ def allowed(source, header):
         return False
     if TOP_LEVEL.index(header.parts[0]) > TOP_LEVEL.index(source.parts[0]):
         return False
-    # Only the executable links app/ with the session, so app/ declares just its inner dependencies.
+    if source.parts[0] == "app" and header.parts[:2] == ("replay", "session") and header.parts[2] != "api":
+        return str(source) in SESSION_OWNERS and header.name == "session.h"
+    # Outside replay/, a folder declares just its dependencies within its own top-level folder.
     declared = str(source.parent) in USES and source.parts[0] in ("replay", header.parts[0])
     return not declared or str(header.parent) in reachable(str(source.parent))
 
@@ -34,6 +37,12 @@ class Layering(unittest.TestCase):
         self.assertTrue(allowed("replay/session/a.cpp", "replay/timeline/b.h"))
         for header in ("replay/session/b.h", "gdbmi/gdb/b.h", "app/cli/b.h", "b.h", "../races/b.h"):
             self.assertFalse(allowed("replay/timeline/a.cpp", header), header)
+
+    def test_front_ends_see_only_the_interfaces(self):
+        self.assertTrue(allowed("app/panels/a.cpp", "replay/session/api/b.h"))
+        self.assertTrue(allowed("app/main.cpp", "replay/session/session.h"))
+        for header in ("replay/session/session.h", "replay/session/stops/b.h"):
+            self.assertFalse(allowed("app/panels/a.cpp", header), header)
 
     def test_every_replay_folder_is_a_component(self):
         folders = {str(path.parent.relative_to(ROOT)) for path in ROOT.glob("replay/**/*.cpp")}

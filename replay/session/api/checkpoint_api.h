@@ -7,10 +7,12 @@ namespace stopline::replay {
 
 /// How much of the received messages domino logging has kept.
 struct DominoShare {
-    quint64 keptMessages = 0;
-    quint64 keptBytes = 0;
-    quint64 messages = 0;
-    quint64 bytes = 0;
+    struct Counts {
+        quint64 messages = 0;
+        quint64 bytes = 0;
+    };
+    Counts kept;
+    Counts received;
 };
 
 /// The job's checkpoints and data logs.

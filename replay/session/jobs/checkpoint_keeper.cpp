@@ -188,7 +188,7 @@ std::optional<DominoShare> CheckpointKeeper::domino() const {
     }
     const DominoLog::Counts kept = m_job->domino->kept();
     const DominoLog::Counts all = m_job->domino->received();
-    return DominoShare{kept.messages, kept.bytes, all.messages, all.bytes};
+    return DominoShare{{kept.messages, kept.bytes}, {all.messages, all.bytes}};
 }
 
 QString CheckpointKeeper::summary(RankId rank) const {

@@ -3,7 +3,7 @@
 #include "app/views/wait_graph_view.h"
 #include "app/widgets/look.h"
 #include "app/window/main_window.h"
-#include "replay/session/session_parts.h"
+#include "replay/session/session.h"
 
 #include <QAbstractButton>
 #include <QLabel>
@@ -28,7 +28,7 @@ class FindingsWindowTest : public QObject {
 
     void open(const QString& program) {
         m_session = std::make_unique<Session>();
-        m_window = std::make_unique<MainWindow>(m_session.get(), MainWindow::Memory::None);
+        m_window = std::make_unique<MainWindow>(m_session->api(), MainWindow::Memory::None);
         m_dock = m_window->findChild<FindingsDock*>();
         LaunchSpec launch;
         launch.program = QStringLiteral(PROGRAMS "/") + program;

@@ -2,7 +2,7 @@
 #include "app/widgets/look.h"
 #include "app/widgets/value_actions.h"
 #include "app/window/main_window.h"
-#include "replay/session/session_parts.h"
+#include "replay/session/session.h"
 #include "viewer/widget/diagram_widget.h"
 
 #include <QDockWidget>
@@ -38,9 +38,8 @@ class ReverseWindowTest : public QObject {
         return m_window->findChild<QDockWidget*>(name)->findChild<Widget*>();
     }
     bool standsAt(int line) {
-        const SessionParts& parts = m_session->parts();
-        return !parts.rules.busy() && !parts.origin.reading() && m_session->allStopped() &&
-               m_session->rank(RankId(0)).location.line == line;
+        return m_session->whyNot(Verb::Replay).isEmpty() && !m_session->api().origin().reading() &&
+               m_session->allStopped() && m_session->rank(RankId(0)).location.line == line;
     }
     static void askOrigin(const QWidget& menu) {
         const QList<QAction*> actions = menu.actions();
@@ -57,7 +56,7 @@ class ReverseWindowTest : public QObject {
     void initTestCase() {
         QSettings::setPath(QSettings::NativeFormat, QSettings::UserScope, m_folder.path());
         m_session = std::make_unique<Session>();
-        m_window = std::make_unique<MainWindow>(m_session.get());
+        m_window = std::make_unique<MainWindow>(m_session->api());
         LaunchSpec launch;
         launch.program = QStringLiteral(DEMO);
         launch.ranks = 2;
@@ -108,7 +107,7 @@ class ReverseWindowTest : public QObject {
         table->setCurrentIndex(table->model()->index(5, 0));
         askOrigin(*table);
         SOON(m_session->shownRank() == RankId(1) && standsAt(kPrintLine));
-        QCOMPARE(m_session->parts().origin.chain().links.last().what.section(u':', 0, 0),
+        QCOMPARE(m_session->api().origin().chain().links.last().what.section(u':', 0, 0),
                  u"assigned to u[1]"_s);
     }
 
@@ -132,13 +131,13 @@ class ReverseWindowTest : public QObject {
 
     void cancelEndsASeriesInEveryPhase() {
         QFETCH(QString, phase);
-        SessionParts& parts = m_session->parts();
-        const auto idle = [&] { return !parts.search.active() && !parts.origin.reading(); };
+        const UsesAll api = m_session->api();
+        const auto idle = [&] { return !api.searches().searching() && !api.origin().reading(); };
         m_window->findChild<QAction*>(u"present"_s)->trigger();
         SOON(standsAt(kPrintLine + 1));
-        QVERIFY(parts.origin.start(RankId(0), u"u[1]"_s));
+        QVERIFY(api.origin().start(RankId(0), u"u[1]"_s));
         SOON(idle());
-        const qsizetype links = parts.origin.chain().links.size();
+        const qsizetype links = api.origin().chain().links.size();
         auto* cancel = m_window->findChild<QAction*>(u"cancel"_s);
         bool cancelled = false;
         const auto cancelIf = [&](const QString& now) {
@@ -148,14 +147,20 @@ class ReverseWindowTest : public QObject {
             }
         };
         const QObject receiver;
-        connect(&parts.rewind, &RewindControl::finished, &receiver, [&] { cancelIf(u"arriving"_s); });
-        connect(&parts.origin, &OriginCommands::changed, &receiver,
-                [&] { cancelIf(parts.origin.chain().choices.isEmpty() ? u"reading"_s : u"next"_s); });
-        QVERIFY(parts.origin.follow({}, true));
+        QTimer eachTurn;
+        connect(&eachTurn, &QTimer::timeout, [&] {
+            if (m_session->operation().endsWith(u"looking around")) {
+                cancelIf(u"arriving"_s);
+            }
+        });
+        eachTurn.start(0);
+        connect(api.events(), &SessionEvents::originChanged, &receiver,
+                [&] { cancelIf(api.origin().chain().choices.isEmpty() ? u"reading"_s : u"next"_s); });
+        QVERIFY(api.origin().follow({}, true));
         SOON(idle());
         QVERIFY(cancelled);
-        QCOMPARE(parts.origin.chain().links.size(), links + 1);
-        QVERIFY(parts.origin.chain().likelyChoice());
+        QCOMPARE(api.origin().chain().links.size(), links + 1);
+        QVERIFY(api.origin().chain().likelyChoice());
         QCOMPARE(m_session->operation(), QString());
     }
 

@@ -16,7 +16,7 @@ class BatchFixture : public QObject {
     Q_OBJECT
 
   protected:
-    std::unique_ptr<Session> m_session;
+    std::unique_ptr<ScriptedSession> m_session;
     QStringList m_out;
     QStringList m_err;
 
@@ -28,7 +28,7 @@ class BatchFixture : public QObject {
         options.wait = wait;
         options.out = [this](const QString& line) { m_out << line; };
         options.err = [this](const QString& line) { m_err << line; };
-        ScriptRunner runner(*m_session, standardCommands(), options);
+        ScriptRunner runner(m_session->api(), standardCommands(), options);
         return runner.run(text);
     }
 
@@ -41,7 +41,7 @@ class BatchFixture : public QObject {
 
   private slots:
     void init() {
-        m_session = std::make_unique<Session>();
+        m_session = std::make_unique<ScriptedSession>();
         standAt(*m_session, QStringLiteral("/src/solver.c"), {118, 120});
         scriptOf(*m_session).values[QStringLiteral("n")] = QStringLiteral("16");
         scriptOf(*m_session).values[QStringLiteral("p")] = QStringLiteral("(double *) 0x7ffc0123abcd");

@@ -191,7 +191,7 @@ class BatchTest : public BatchFixture {
         m_err.clear();
         ScriptOptions options;
         options.err = [this](const QString& line) { m_err << line; };
-        const ScriptRunner runner(*m_session, standardCommands(), options);
+        const ScriptRunner runner(m_session->api(), standardCommands(), options);
         emit m_session->departed(departure);
         departure.where = {QStringLiteral("/src/solver.c"), 118, QStringLiteral("work"), {}};
         emit m_session->departed(departure);

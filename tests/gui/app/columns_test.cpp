@@ -39,15 +39,15 @@ class ColumnsTest : public QObject {
     }
 
     void noNumberIsCut() {
-        Session session;
+        ScriptedSession session;
         standAt(session, QStringLiteral("/src/solver.c"), {10, 10});
         scriptOf(session).variables = {
             {QStringLiteral("residual"), QStringLiteral("double"), QStringLiteral("-6.9533558073733491e-123"),
              false, false},
             {QStringLiteral("an_array_of_pointers_to_cells"), QStringLiteral("struct cell *[3]"),
              QStringLiteral("{0x55555557a2c0, 0x55555557a2e0, 0x55555557a300}"), false, true}};
-        Look look(&session);
-        VariablesDock dock(&look);
+        Look look(session.api());
+        VariablesDock dock(session.api(), &look);
         dock.show();
         emit session.ranksChanged();
         QTreeView* view = dock.view();

@@ -20,7 +20,7 @@ using namespace Qt::StringLiterals;
 class DispatchTest : public QObject {
     Q_OBJECT
 
-    std::unique_ptr<Session> m_session;
+    std::unique_ptr<ScriptedSession> m_session;
     std::unique_ptr<Dispatcher> m_dispatcher;
     std::function<void(Result<QString>)> m_answer;
     QStringList m_steps;
@@ -50,7 +50,7 @@ class DispatchTest : public QObject {
 
   private slots:
     void init() {
-        m_session = std::make_unique<Session>();
+        m_session = std::make_unique<ScriptedSession>();
         standAt(*m_session, u"/src/solver.c"_s, {118, 120});
         m_steps.clear();
         Registry registry = standardCommands();
@@ -61,7 +61,7 @@ class DispatchTest : public QObject {
                       .waits = true,
                       .whyNot = [](const Context& c) { return c.session.operation(); },
                       .handler = [this](Context& c) { return slowVerb(c); }});
-        m_dispatcher = std::make_unique<Dispatcher>(*m_session, registry);
+        m_dispatcher = std::make_unique<Dispatcher>(m_session->api(), registry);
     }
 
     void cleanup() { m_dispatcher.reset(); }

@@ -77,30 +77,30 @@ class ModelsTest : public QObject {
     }
 
     void breakpoints() {
-        Session session;
-        BreakpointsModel model(&session);
+        ScriptedSession session;
+        BreakpointsModel model(session.api());
         check(&model);
         const int id =
-            session.addBreakpoint(QStringLiteral("/src/solver.c:118"), QStringLiteral("n > 3"), RankId{2});
+            session.addAt(QStringLiteral("/src/solver.c:118"), QStringLiteral("n > 3"), RankId{2});
         QCOMPARE(model.rowCount(), 1);
         QCOMPARE(cell(model, 0, BreakpointsModel::Location), QStringLiteral("solver.c:118"));
         QCOMPARE(cell(model, 0, BreakpointsModel::Condition), QStringLiteral("n > 3"));
         QCOMPARE(cell(model, 0, BreakpointsModel::Ranks), QStringLiteral("2"));
         QCOMPARE(cell(model, 0, BreakpointsModel::Hits), QStringLiteral("pending"));
         QVERIFY(model.setData(model.index(0, 0), Qt::Unchecked, Qt::CheckStateRole));
-        QVERIFY(!session.breakpoints().first().enabled);
-        session.removeBreakpoint(id);
+        QVERIFY(!session.list().first().enabled);
+        session.remove(id);
         QCOMPARE(model.rowCount(), 0);
     }
 
     void refusedBreakpointsSayWhy() {
-        Session session;
-        BreakpointsModel model(&session);
+        ScriptedSession session;
+        BreakpointsModel model(session.api());
         check(&model);
         scriptOf(session).refuses = QStringLiteral("No symbol \"nosuch\" in current context.");
-        session.addBreakpoint(QStringLiteral("solver.c:118"), QStringLiteral("nosuch > 3"));
+        session.addAt(QStringLiteral("solver.c:118"), QStringLiteral("nosuch > 3"));
         scriptOf(session).refuses.clear();
-        session.addBreakpoint(QStringLiteral("solver.c:119"));
+        session.addAt(QStringLiteral("solver.c:119"));
         const auto at = [&model](int row, int role) {
             return model.index(row, BreakpointsModel::Location).data(role);
         };
@@ -135,8 +135,8 @@ class ModelsTest : public QObject {
     }
 
     void history() {
-        Session session;
-        HistoryModel model(&session);
+        ScriptedSession session;
+        HistoryModel model(session.api());
         check(&model);
         HistoryEntry entry;
         entry.verb = Verb::Continue;
@@ -153,8 +153,8 @@ class ModelsTest : public QObject {
     }
 
     void openMessages() {
-        Session session;
-        OpenMessagesModel model(&session);
+        ScriptedSession session;
+        OpenMessagesModel model(session.api());
         check(&model);
         QCOMPARE(model.rowCount(), 0);
         recordMessages(session, 3);
@@ -173,24 +173,24 @@ class ModelsTest : public QObject {
     }
 
     void callDetails() {
-        Session session;
+        ScriptedSession session;
         recordMessages(session, 3);
         const CallRef send{RankId{0}, CallIndex{1}};
-        const QString html = callDetailsHtml(session, send, QPalette());
+        const QString html = callDetailsHtml(session.api(), send, QPalette());
         for (const char* part : {"MPI_Send", "ring.c:31", "rank 1", "64 B", "received", "call:1:1"}) {
             QVERIFY2(html.contains(QString::fromUtf8(part)), part);
         }
         QCOMPARE(*callOfLink(QStringLiteral("call:1:1")), (CallRef{RankId{1}, CallIndex{1}}));
         QVERIFY(!callOfLink(QStringLiteral("source")));
         QVERIFY(!callOfLink(QStringLiteral("call:x:1")));
-        QVERIFY(callDetailsHtml(session, {RankId{7}, CallIndex{0}}, QPalette()).isEmpty());
-        const QString open = callDetailsHtml(session, {RankId{2}, CallIndex{1}}, QPalette());
+        QVERIFY(callDetailsHtml(session.api(), {RankId{7}, CallIndex{0}}, QPalette()).isEmpty());
+        const QString open = callDetailsHtml(session.api(), {RankId{2}, CallIndex{1}}, QPalette());
         QVERIFY(open.contains(QStringLiteral("not finished")));
     }
 
     /// A receive that a choice holds is told of in the same words as in the list of open messages.
     void callDetailsOfAHeldReceive() {
-        Session session;
+        ScriptedSession session;
         scriptOf(session).timeline = std::make_unique<Timeline>(2);
         Timeline& timeline = *scriptOf(session).timeline;
         trace::CommInfo world;
@@ -208,18 +208,18 @@ class ModelsTest : public QObject {
         const CallRef receive{RankId{0}, CallIndex{0}};
         QCOMPARE(timeline.messagesOf(receive).size(), std::size_t(1));
         const Message& message = timeline.messages()[timeline.messagesOf(receive).front().value()];
-        QCOMPARE(messageStateText(session, message), QStringLiteral("receive waits, not sent"));
-        QVERIFY(callDetailsHtml(session, receive, QPalette()).contains(QStringLiteral("receive waits, not sent")));
+        QCOMPARE(messageStateText(session.api(), message), QStringLiteral("receive waits, not sent"));
+        QVERIFY(callDetailsHtml(session.api(), receive, QPalette()).contains(QStringLiteral("receive waits, not sent")));
         const QString held = QStringLiteral("held for the message from rank 2, event 7");
         scriptOf(session).held[receive] = held;
-        QCOMPARE(messageStateText(session, message), held);
-        const QString html = callDetailsHtml(session, receive, QPalette());
+        QCOMPARE(messageStateText(session.api(), message), held);
+        const QString html = callDetailsHtml(session.api(), receive, QPalette());
         QVERIFY(html.contains(held));
         QVERIFY(!html.contains(QStringLiteral("not sent")));
     }
 
     void callDetailsOfErrors() {
-        Session session;
+        ScriptedSession session;
         recordMessages(session, 3);
         Timeline& timeline = *scriptOf(session).timeline;
         const RankId rank{1};
@@ -234,14 +234,14 @@ class ModelsTest : public QObject {
         end.completions = {{{0}, 2, {}, trace::ErrorClass::Truncate, 15}};
         timeline.addEvent(rank, timeline.addDetails(rank, end), 910);
         const CallRef call{rank, CallIndex{timeline.callCount(rank) - 1}};
-        const QString html = callDetailsHtml(session, call, QPalette());
+        const QString html = callDetailsHtml(session.api(), call, QPalette());
         for (const char* part : {"MPI_ERR_IN_STATUS (code 18)", "request 2", "MPI_ERR_TRUNCATE (code 15)"}) {
             QVERIFY2(html.contains(QString::fromUtf8(part)), qPrintable(html));
         }
     }
 
     void callDetailsOfAWindow() {
-        Session session;
+        ScriptedSession session;
         recordMessages(session, 3);
         Timeline& timeline = *scriptOf(session).timeline;
         const RankId rank{1};
@@ -261,7 +261,7 @@ class ModelsTest : public QObject {
             begin.comm = timeline.addComm(rank, info);
             begin.function = trace::FunctionId::Win_fence;
             timeline.addEvent(rank, timeline.addDetails(rank, begin), 900);
-            const QString html = callDetailsHtml(session, {rank, CallIndex{timeline.callCount(rank) - 1}}, QPalette());
+            const QString html = callDetailsHtml(session.api(), {rank, CallIndex{timeline.callCount(rank) - 1}}, QPalette());
             QVERIFY2(html.contains(QString::fromUtf8(text).arg(begin.comm.value())), qPrintable(html));
             trace::EventDetails end;
             end.kind = trace::EventKind::End;

@@ -11,7 +11,7 @@ class OpenedTest : public WindowFixture {
 
   private slots:
     void init() {
-        m_session = std::make_unique<Session>();
+        m_session = std::make_unique<ScriptedSession>();
         open();
     }
     void cleanup() {

@@ -24,8 +24,8 @@ class RacesTest : public WindowFixture {
 
   private slots:
     void listedByLineWithWhatCouldHaveCome() {
-        Session& session = *m_session;
-        RacesModel model(&session);
+        ScriptedSession& session = *m_session;
+        RacesModel model(session.api());
         QAbstractItemModelTester tester(&model, QAbstractItemModelTester::FailureReportingMode::QtTest);
         QCOMPARE(model.rowCount(), 0);
         recordRace(session);
@@ -121,10 +121,10 @@ class RacesTest : public WindowFixture {
 
     void theCallSaysWhatCouldHaveCome() {
         recordRace(*m_session);
-        const QString html = callDetailsHtml(*m_session, call(0, 1), QApplication::palette());
+        const QString html = callDetailsHtml(m_session->api(), call(0, 1), QApplication::palette());
         QVERIFY(html.contains(QStringLiteral("another message could have come instead")));
         QVERIFY(html.contains(QStringLiteral("<a href='call:2:1'>rank 2 event 3 MPI_Send at ring.c:31</a>")));
-        QVERIFY(!callDetailsHtml(*m_session, call(0, 2), QApplication::palette()).contains(QStringLiteral("could have come")));
+        QVERIFY(!callDetailsHtml(m_session->api(), call(0, 2), QApplication::palette()).contains(QStringLiteral("could have come")));
     }
 
     void whatWasOpenStaysOpenWhenMoreIsFound() {

@@ -19,7 +19,7 @@ class ReadingTest : public QObject {
     Q_OBJECT
 
     OwnSettings m_settings{QStringLiteral("reading")};
-    std::unique_ptr<Session> m_session;
+    std::unique_ptr<ScriptedSession> m_session;
     std::unique_ptr<Look> m_look;
     std::unique_ptr<VariablesDock> m_dock;
 
@@ -46,7 +46,7 @@ class ReadingTest : public QObject {
     void init() {
         QSettings().clear();
         rememberWatches(QStringLiteral("/bin/solver"), {QStringLiteral("n")});
-        m_session = std::make_unique<Session>();
+        m_session = std::make_unique<ScriptedSession>();
         standAt(*m_session, QStringLiteral("/src/solver.c"), {10, 20});
         mi::Frame inner;
         inner.function = QStringLiteral("solve");
@@ -59,8 +59,8 @@ class ReadingTest : public QObject {
         script().variables = {
             {QStringLiteral("i"), QStringLiteral("int"), QStringLiteral("1"), false, false}};
         script().values[QStringLiteral("n")] = QStringLiteral("16");
-        m_look = std::make_unique<Look>(m_session.get());
-        m_dock = std::make_unique<VariablesDock>(m_look.get());
+        m_look = std::make_unique<Look>(m_session->api());
+        m_dock = std::make_unique<VariablesDock>(m_session->api(), m_look.get());
         m_dock->setProgram(QStringLiteral("/bin/solver"));
         new QAbstractItemModelTester(m_dock->model(), QAbstractItemModelTester::FailureReportingMode::QtTest,
                                      m_dock->model());

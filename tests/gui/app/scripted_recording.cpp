@@ -3,7 +3,7 @@
 
 namespace stopline::replay {
 
-void standAt(Session& session, const QString& file, const std::vector<int>& lines) {
+void standAt(ScriptedSession& session, const QString& file, const std::vector<int>& lines) {
     Scripted& s = scriptOf(session);
     s.job = true;
     s.ranks.clear();
@@ -29,7 +29,7 @@ void standAt(Session& session, const QString& file, const std::vector<int>& line
     s.frames = {frame, outer};
 }
 
-void recordMessages(Session& session, int ranks) {
+void recordMessages(ScriptedSession& session, int ranks) {
     Scripted& s = scriptOf(session);
     s.timeline = std::make_unique<Timeline>(ranks);
     Timeline& t = *s.timeline;
@@ -98,7 +98,7 @@ void recordMessages(Session& session, int ranks) {
     emit session.timelineReplaced();
 }
 
-void recordRace(Session& session) {
+void recordRace(ScriptedSession& session) {
     Scripted& s = scriptOf(session);
     s.timeline = std::make_unique<Timeline>(3);
     s.analysis = RaceAnalysis();

@@ -1,7 +1,5 @@
 #include "tests/gui/app/scripted_session.h"
 
-#include "replay/session/session_parts.h"
-
 #include <QCoreApplication>
 
 #include <utility>
@@ -9,11 +7,6 @@
 namespace stopline::replay {
 
 namespace {
-
-std::map<const Session*, Scripted>& scripts() {
-    static std::map<const Session*, Scripted> all;
-    return all;
-}
 
 QString focusName(const Scripted& s) {
     QStringList names;
@@ -34,54 +27,47 @@ void answer(const Scripted& s, const std::function<void(Result<T>)>& handler, Re
 
 } // namespace
 
-Scripted& scriptOf(const Session& session) {
-    return scripts().at(&session);
+ScriptedSession::ScriptedSession()
+    : m_api{*this, *this, *this, m_idle.api().groups(), *this, *this, *this, *this, *this, *this, m_idle.api().threads(),
+            *this, *this, *this, *this, m_idle.api().checkpoints(), m_idle.api().searches(), m_idle.api().origin(), *this,
+            m_idle.api().findings()} {}
+
+void ScriptedSession::setLaunch(const LaunchSpec& spec) {
+    m_script.launch = spec;
+}
+const LaunchSpec& ScriptedSession::launch() const {
+    return m_script.launch;
+}
+int ScriptedSession::rankCount() const {
+    return static_cast<int>(m_script.ranks.size());
 }
 
-Session::Session(QObject* parent) : QObject(parent), m_parts(std::make_unique<SessionParts>()) {
-    scripts().try_emplace(this);
-}
-
-Session::~Session() {
-    scripts().erase(this);
-}
-
-void Session::setLaunch(const LaunchSpec& spec) {
-    scriptOf(*this).launch = spec;
-}
-const LaunchSpec& Session::launch() const {
-    return scriptOf(*this).launch;
-}
-int Session::rankCount() const {
-    return static_cast<int>(scriptOf(*this).ranks.size());
-}
-
-RankView Session::rank(RankId rank) const {
+RankView ScriptedSession::rank(RankId rank) const {
     const bool known = rank.value() >= 0 && rank.value() < rankCount();
-    RankView view = known ? scriptOf(*this).ranks[static_cast<std::size_t>(rank.value())] : RankView{};
+    RankView view = known ? m_script.ranks[static_cast<std::size_t>(rank.value())] : RankView{};
     view.rank = rank;
     return view;
 }
 
-void Session::openRecording(const QString& file) {
-    scriptOf(*this).calls << QStringLiteral("open ") + file;
-    scriptOf(*this).opened = file;
+void ScriptedSession::openRecording(const QString& file) {
+    m_script.calls << QStringLiteral("open ") + file;
+    m_script.opened = file;
     emit timelineReplaced();
-    emit operationFinished(scriptOf(*this).operationOk, scriptOf(*this).operationText);
+    emit operationFinished(m_script.operationOk, m_script.operationText);
 }
-QString Session::openedRecording() const {
-    return scriptOf(*this).opened;
+QString ScriptedSession::openedRecording() const {
+    return m_script.opened;
 }
-bool Session::jobExists() const {
-    return scriptOf(*this).job;
-}
-
-std::uint32_t Session::launches() const {
-    return scriptOf(*this).launches;
+bool ScriptedSession::jobExists() const {
+    return m_script.job;
 }
 
-bool Session::allStopped() const {
-    for (const RankView& view : scriptOf(*this).ranks) {
+std::uint32_t ScriptedSession::launches() const {
+    return m_script.launches;
+}
+
+bool ScriptedSession::allStopped() const {
+    for (const RankView& view : m_script.ranks) {
         if (view.phase == RankPhase::Running) {
             return false;
         }
@@ -89,112 +75,99 @@ bool Session::allStopped() const {
     return true;
 }
 
-Cut Session::places() const {
+Cut ScriptedSession::places() const {
     Cut cut;
-    for (const RankView& view : scriptOf(*this).ranks) {
+    for (const RankView& view : m_script.ranks) {
         cut.push_back(view.place);
     }
     return cut;
 }
 
-void Session::setFocus(Focus focus) {
-    scriptOf(*this).focus = focus;
+void ScriptedSession::setFocus(Focus focus) {
+    m_script.focus = focus;
     if (focus.rank) {
-        scriptOf(*this).shown = *focus.rank;
+        m_script.shown = *focus.rank;
     }
     emit focusChanged();
 }
 
-Focus Session::focus() const {
-    return scriptOf(*this).focus;
+Focus ScriptedSession::focus() const {
+    return m_script.focus;
 }
-RankId Session::shownRank() const {
-    return scriptOf(*this).shown;
+RankId ScriptedSession::shownRank() const {
+    return m_script.shown;
 }
 
-void Session::setShownRank(RankId rank) {
-    scriptOf(*this).shown = rank;
+void ScriptedSession::setShownRank(RankId rank) {
+    m_script.shown = rank;
     emit focusChanged();
 }
 
-void Session::setStopAtStart(bool stop) {
-    scriptOf(*this).calls << QStringLiteral("stopAtStart %1").arg(stop);
+void ScriptedSession::setStopAtStart(bool stop) {
+    m_script.calls << QStringLiteral("stopAtStart %1").arg(stop);
 }
-void Session::run() {
-    scriptOf(*this).calls << QStringLiteral("run");
-    scriptOf(*this).countLaunch();
+void ScriptedSession::run() {
+    m_script.calls << QStringLiteral("run");
+    m_script.countLaunch();
 }
-void Session::continueRun() {
-    scriptOf(*this).calls << QStringLiteral("continue ") + focusName(scriptOf(*this));
+void ScriptedSession::continueRun() {
+    m_script.calls << QStringLiteral("continue ") + focusName(m_script);
 }
-void Session::pause() {
-    scriptOf(*this).calls << QStringLiteral("pause ") + focusName(scriptOf(*this));
+void ScriptedSession::pause() {
+    m_script.calls << QStringLiteral("pause ") + focusName(m_script);
 }
-void Session::stepOver() {
-    scriptOf(*this).calls << QStringLiteral("stepOver ") + focusName(scriptOf(*this));
+void ScriptedSession::stepOver() {
+    m_script.calls << QStringLiteral("stepOver ") + focusName(m_script);
 }
-void Session::stepInto() {
-    scriptOf(*this).calls << QStringLiteral("stepInto ") + focusName(scriptOf(*this));
+void ScriptedSession::stepInto() {
+    m_script.calls << QStringLiteral("stepInto ") + focusName(m_script);
 }
-void Session::stepOut() {
-    scriptOf(*this).calls << QStringLiteral("stepOut ") + focusName(scriptOf(*this));
+void ScriptedSession::stepOut() {
+    m_script.calls << QStringLiteral("stepOut ") + focusName(m_script);
 }
-void Session::runTo(const QString& file, int line) {
-    scriptOf(*this).calls << QStringLiteral("runTo %1 %2").arg(file.section(u'/', -1)).arg(line);
+void ScriptedSession::runTo(const QString& file, int line) {
+    m_script.calls << QStringLiteral("runTo %1 %2").arg(file.section(u'/', -1)).arg(line);
 }
 
-void Session::kill() {
-    scriptOf(*this).calls << QStringLiteral("kill");
-    scriptOf(*this).job = false;
+void ScriptedSession::kill() {
+    m_script.calls << QStringLiteral("kill");
+    m_script.job = false;
     emit jobEnded(QStringLiteral("killed"));
 }
 
-void Session::restart() {
-    scriptOf(*this).calls << QStringLiteral("restart");
-    scriptOf(*this).countLaunch();
+void ScriptedSession::restart() {
+    m_script.calls << QStringLiteral("restart");
+    m_script.countLaunch();
 }
 
-void Session::replay() {
-    scriptOf(*this).calls << QStringLiteral("replay");
-    scriptOf(*this).countLaunch();
+void ScriptedSession::replay() {
+    m_script.calls << QStringLiteral("replay");
+    m_script.countLaunch();
 }
 
-Session::Comparison Session::comparison() const {
+ReplayComparison ScriptedSession::comparison() const {
     return {};
 }
 
-QString Session::whyNot(Verb verb) const {
-    const auto found = scriptOf(*this).whyNot.find(verb);
-    return found == scriptOf(*this).whyNot.end() ? QString() : found->second;
+QString ScriptedSession::whyNot(Verb verb) const {
+    const auto found = m_script.whyNot.find(verb);
+    return found == m_script.whyNot.end() ? QString() : found->second;
 }
 
-QString Session::operation() const {
-    return scriptOf(*this).operation;
+QString ScriptedSession::operation() const {
+    return m_script.operation;
 }
-void Session::cancel() {
-    scriptOf(*this).calls << QStringLiteral("cancel");
-}
-
-int Session::addBreakpoint(const QString& location, const QString& condition,
-                           std::optional<RankId> onlyRank) {
-    UserBreakpoint b;
-    b.id = scriptOf(*this).breakpoints.isEmpty() ? 1 : scriptOf(*this).breakpoints.last().id + 1;
-    b.location = location;
-    b.condition = condition;
-    b.onlyRank = onlyRank;
-    b.refused = scriptOf(*this).refuses;
-    scriptOf(*this).breakpoints << b;
-    emit breakpointsChanged();
-    return b.id;
+void ScriptedSession::cancel() {
+    m_script.calls << QStringLiteral("cancel");
 }
 
-void Session::removeBreakpoint(int id) {
-    scriptOf(*this).breakpoints.removeIf([id](const UserBreakpoint& b) { return b.id == id; });
+void ScriptedSession::remove(int id) {
+    m_script.breakpoints.removeIf([id](const UserBreakpoint& b) { return b.id == id; });
     emit breakpointsChanged();
 }
 
-void Session::setBreakpointEnabled(int id, bool enabled) {
-    for (UserBreakpoint& b : scriptOf(*this).breakpoints) {
+void ScriptedSession::setEnabled(int id, bool enabled) {
+    for (UserBreakpoint& b : m_script.breakpoints) {
         if (b.id == id) {
             b.enabled = enabled;
         }
@@ -202,79 +175,295 @@ void Session::setBreakpointEnabled(int id, bool enabled) {
     emit breakpointsChanged();
 }
 
-QVector<UserBreakpoint> Session::breakpoints() const {
-    return scriptOf(*this).breakpoints;
+QVector<UserBreakpoint> ScriptedSession::list() const {
+    return m_script.breakpoints;
 }
 
-void Session::stack(RankId, Handler<QVector<mi::Frame>> handler) {
-    answer<QVector<mi::Frame>>(scriptOf(*this), handler, scriptOf(*this).frames);
+void ScriptedSession::stack(RankId, const ResultHandler<QVector<mi::Frame>>& handler) {
+    answer<QVector<mi::Frame>>(m_script, handler, m_script.frames);
 }
 
-void Session::variables(RankId, int, Handler<QVector<mi::Variable>> handler) {
-    answer<QVector<mi::Variable>>(scriptOf(*this), handler, scriptOf(*this).variables);
+void ScriptedSession::variables(RankId, int, const ResultHandler<QVector<mi::Variable>>& handler) {
+    answer<QVector<mi::Variable>>(m_script, handler, m_script.variables);
 }
 
-void Session::evaluate(RankId, int, const QString& expression, Handler<QString> handler) {
-    const auto found = scriptOf(*this).values.find(expression);
-    if (found == scriptOf(*this).values.end()) {
-        answer<QString>(scriptOf(*this), handler,
+void ScriptedSession::evaluate(RankId, int, const QString& expression, const ResultHandler<QString>& handler) {
+    const auto found = m_script.values.find(expression);
+    if (found == m_script.values.end()) {
+        answer<QString>(m_script, handler,
                         Error{ErrorCode::GdbError,
                               QStringLiteral("No symbol \"%1\" in current context.").arg(expression)});
     } else {
-        answer<QString>(scriptOf(*this), handler, found->second);
+        answer<QString>(m_script, handler, found->second);
     }
 }
 
-void Session::openValue(RankId, int, const QString& expression, Handler<mi::ValueTree> handler) {
-    const auto found = scriptOf(*this).trees.find(expression);
-    scriptOf(*this).calls << QStringLiteral("openValue ") + expression;
-    if (found == scriptOf(*this).trees.end()) {
-        answer<mi::ValueTree>(scriptOf(*this), handler, Error{ErrorCode::GdbError, QStringLiteral("unable to open")});
+void ScriptedSession::openValue(RankId, int, const QString& expression, const ResultHandler<mi::ValueTree>& handler) {
+    const auto found = m_script.trees.find(expression);
+    m_script.calls << QStringLiteral("openValue ") + expression;
+    if (found == m_script.trees.end()) {
+        answer<mi::ValueTree>(m_script, handler, Error{ErrorCode::GdbError, QStringLiteral("unable to open")});
     } else {
-        answer<mi::ValueTree>(scriptOf(*this), handler, found->second);
+        answer<mi::ValueTree>(m_script, handler, found->second);
     }
 }
 
-void Session::valueParts(RankId, const QString& handle, int from, int to,
-                         Handler<QVector<mi::ValueTree>> handler) {
-    scriptOf(*this).calls << QStringLiteral("valueParts %1 %2 %3").arg(handle).arg(from).arg(to);
-    answer<QVector<mi::ValueTree>>(scriptOf(*this), handler, scriptOf(*this).parts[handle].mid(from, to - from));
+void ScriptedSession::valueParts(RankId, const QString& handle, int from, int to,
+                         const ResultHandler<QVector<mi::ValueTree>>& handler) {
+    m_script.calls << QStringLiteral("valueParts %1 %2 %3").arg(handle).arg(from).arg(to);
+    answer<QVector<mi::ValueTree>>(m_script, handler, m_script.parts[handle].mid(from, to - from));
 }
 
-void Session::updateValues(RankId, Handler<QVector<mi::ValueChange>> handler) {
-    answer<QVector<mi::ValueChange>>(scriptOf(*this), handler, std::exchange(scriptOf(*this).changes, {}));
+void ScriptedSession::updateValues(RankId, const ResultHandler<QVector<mi::ValueChange>>& handler) {
+    answer<QVector<mi::ValueChange>>(m_script, handler, std::exchange(m_script.changes, {}));
 }
 
-void Session::closeValue(RankId, const QString& handle) {
-    scriptOf(*this).calls << QStringLiteral("closeValue ") + handle;
+void ScriptedSession::closeValue(RankId, const QString& handle) {
+    m_script.calls << QStringLiteral("closeValue ") + handle;
 }
 
-RankView Session::live(RankId rank) const {
-    const auto found = scriptOf(*this).live.find(rank.value());
-    return found == scriptOf(*this).live.end() ? this->rank(rank) : found->second;
+RankView ScriptedSession::live(RankId rank) const {
+    const auto found = m_script.live.find(rank.value());
+    return found == m_script.live.end() ? this->rank(rank) : found->second;
 }
 
-void Session::lookAt(RankId rank) {
-    scriptOf(*this).calls << QStringLiteral("lookAt %1").arg(rank.value());
-    if (const auto found = scriptOf(*this).seen.find(rank.value()); found != scriptOf(*this).seen.end()) {
+void ScriptedSession::lookAt(RankId rank) {
+    m_script.calls << QStringLiteral("lookAt %1").arg(rank.value());
+    if (const auto found = m_script.seen.find(rank.value()); found != m_script.seen.end()) {
         const auto see = [this, rank, view = found->second] {
-            scriptOf(*this).ranks[static_cast<std::size_t>(rank.value())] = view;
+            m_script.ranks[static_cast<std::size_t>(rank.value())] = view;
             emit rankChanged(rank);
         };
         QMetaObject::invokeMethod(this, see, Qt::QueuedConnection);
     }
 }
 
-bool Session::breakpointSettled(int) const {
-    return scriptOf(*this).settled;
+bool ScriptedSession::settled(int) const {
+    return m_script.settled;
 }
 
-void Session::gdbCommand(RankId, const QString& command, Handler<QString> handler) {
-    answer<QString>(scriptOf(*this), handler, command + QStringLiteral(" done\n"));
+void ScriptedSession::gdbCommand(RankId, const QString& command, ResultHandler<QString> handler) {
+    answer<QString>(m_script, handler, command + QStringLiteral(" done\n"));
 }
 
-bool Session::isInternalFrame(const mi::Frame& frame) {
-    return frame.from.contains(QStringLiteral("libmpi"));
+
+const Timeline& ScriptedSession::timeline() const {
+    return *m_script.timeline;
+}
+std::vector<OpenMessage> ScriptedSession::openMessages() const {
+    std::vector<OpenMessage> open;
+    for (const MessageIndex index : m_script.timeline->openMessages()) {
+        const Message& message = m_script.timeline->messages()[index.value()];
+        const auto gone = m_script.gone.find((message.send ? message.receiver : message.sender).value());
+        open.push_back({message, true, {}, gone != m_script.gone.end() ? gone->second : QString()});
+    }
+    return open;
+}
+QStringList ScriptedSession::deadlocks() const {
+    return m_script.deadlocks;
+}
+QString ScriptedSession::heldFor(CallRef call) const {
+    const auto held = m_script.held.find(call);
+    return held == m_script.held.end() ? QString() : held->second;
+}
+void ScriptedSession::refreshTimeline(std::function<void()> done) {
+    m_script.calls << QStringLiteral("refresh");
+    if (done) {
+        done();
+    }
+}
+void ScriptedSession::setFollowing(bool on) {
+    if (on != m_script.following) {
+        m_script.calls << (on ? QStringLiteral("follow") : QStringLiteral("follow no more"));
+    }
+    m_script.following = on;
+}
+bool ScriptedSession::following() const {
+    return m_script.following;
+}
+
+SourceLocation ScriptedSession::sourceOf(CallRef call) const {
+    return {QStringLiteral("/src/ring.c"), 30 + static_cast<int>(call.call.value()), QStringLiteral("main"), {}};
+}
+
+QString ScriptedSession::callText(CallRef call) const {
+    const Call& data = m_script.timeline->call(call);
+    const auto name = trace::functionName(m_script.timeline->details(call.rank, data.beginDetails).function);
+    return QString::fromUtf8(name.data(), static_cast<qsizetype>(name.size()));
+}
+
+void ScriptedSession::setPoint(std::optional<Point> point) {
+    m_script.point = point;
+    m_script.past = point ? std::optional(m_script.timeline->pastFrontier(*point)) : std::nullopt;
+    m_script.future = point ? std::optional(m_script.timeline->futureFrontier(*point)) : std::nullopt;
+    emit stoplineChanged();
+    emit verbsChanged();
+}
+
+std::optional<Point> ScriptedSession::point() const {
+    return m_script.point;
+}
+std::optional<Line> ScriptedSession::frontier(Frontier which) const {
+    return which == Frontier::Past ? m_script.past : m_script.future;
+}
+
+void ScriptedSession::setStopline(Frontier which) {
+    m_script.calls << (which == Frontier::Past ? QStringLiteral("stopline past")
+                                              : QStringLiteral("stopline future"));
+    m_script.stopline = frontier(which);
+    emit stoplineChanged();
+}
+
+void ScriptedSession::setStopline(const Line& line) {
+    m_script.stopline = line;
+    emit stoplineChanged();
+}
+
+std::optional<Line> ScriptedSession::stopline() const {
+    return m_script.stopline;
+}
+
+void ScriptedSession::go() {
+    m_script.calls << QStringLiteral("go");
+    if (m_script.finishesOperations) {
+        emit operationFinished(m_script.operationOk, m_script.operationText);
+    }
+}
+
+void ScriptedSession::undo() {
+    m_script.calls << QStringLiteral("undo");
+    if (m_script.finishesOperations) {
+        emit operationFinished(m_script.operationOk, m_script.operationText);
+    }
+}
+
+void ScriptedSession::redo() {
+    m_script.calls << QStringLiteral("redo");
+}
+void ScriptedSession::rollback() {
+    m_script.calls << QStringLiteral("rollback");
+}
+void ScriptedSession::forward() {
+    m_script.calls << QStringLiteral("forward");
+}
+std::optional<Cut> ScriptedSession::undoTarget() const {
+    return m_script.undo ? std::optional(m_script.undo->before) : std::nullopt;
+}
+std::optional<Cut> ScriptedSession::rollbackTarget() const {
+    return std::nullopt;
+}
+QVector<HistoryEntry> ScriptedSession::entries() const {
+    return m_script.history;
+}
+std::optional<HistoryEntry> ScriptedSession::nextUndo() const {
+    return m_script.undo;
+}
+std::optional<HistoryEntry> ScriptedSession::nextRedo() const {
+    return m_script.redo;
+}
+std::optional<Departure> ScriptedSession::departure() const {
+    return std::nullopt;
+}
+const QVector<StopSummary>& ScriptedSession::stops() const {
+    return m_script.stops;
+}
+
+QByteArray ScriptedSession::output(RankId rank) const {
+    const auto found = m_script.output.find(rank.value());
+    return found == m_script.output.end() ? QByteArray() : found->second;
+}
+
+void ScriptedSession::writeInput(const QByteArray& bytes) {
+    m_script.input += bytes;
+}
+
+
+const RaceAnalysis& ScriptedSession::analysis() const {
+    m_script.analysis.update(*m_script.timeline);
+    return m_script.analysis;
+}
+
+void ScriptedSession::lookForRaces() {
+    emit racesChanged();
+}
+
+const std::vector<Race>& ScriptedSession::foundRaces() const {
+    m_script.found = analysis().races();
+    return m_script.found;
+}
+
+QString ScriptedSession::noRacesText() const {
+    return QStringLiteral("nothing raced");
+}
+
+QString ScriptedSession::whyNotNextRace() const {
+    return m_script.noNextRace;
+}
+
+bool ScriptedSession::runsToNextRace() const {
+    return false;
+}
+
+void ScriptedSession::stopAtNextRace() {
+    m_script.calls << QStringLiteral("next race");
+    const std::vector<Race> all = analysis().races();
+    if (!all.empty()) {
+        emit raceReached(all.front().call);
+    }
+}
+
+void ScriptedSession::takeInstead(CallRef call, CallRef send, MaybeCall) {
+    m_script.calls << QStringLiteral("take %1.%2 %3.%4")
+                         .arg(call.rank.value())
+                         .arg(call.call.value())
+                         .arg(send.rank.value())
+                         .arg(send.call.value());
+    m_script.countLaunch();
+}
+
+QVector<ExecutionSummary> ScriptedSession::executions() const {
+    return m_script.executions;
+}
+
+void ScriptedSession::showExecution(int number) {
+    m_script.calls << QStringLiteral("execution %1").arg(number);
+    emit operationFinished(true, {});
+}
+
+QVector<ExecutionDifference> ScriptedSession::differences(int number) const {
+    return m_script.differences.value(number);
+}
+
+int ScriptedSession::add(const BreakpointSpec& spec, const std::map<RankId, int>&) {
+    UserBreakpoint b;
+    static_cast<BreakpointSpec&>(b) = spec;
+    b.id = m_script.breakpoints.isEmpty() ? 1 : m_script.breakpoints.last().id + 1;
+    if (spec.ranks.size() == 1) {
+        b.onlyRank = spec.ranks.first();
+    }
+    b.refused = m_script.refuses;
+    m_script.breakpoints << b;
+    emit breakpointsChanged();
+    return b.id;
+}
+
+void ScriptedSession::selectFrame(RankId rank, const std::optional<mi::Frame>& frame) {
+    m_script.selected[rank] = frame;
+    if (frame) {
+        emit frameSelected(rank, frame->level);
+    }
+}
+
+void ScriptedSession::modules(RankId, int, const ResultHandler<QVector<mi::Variable>>& handler) {
+    answer<QVector<mi::Variable>>(m_script, handler, QVector<mi::Variable>());
+}
+
+void ScriptedSession::describeArray(RankId, int, const QString&, const ResultHandler<QJsonValue>& handler) {
+    answer<QJsonValue>(m_script, handler, Error{ErrorCode::GdbError, QStringLiteral("not an array")});
+}
+
+void ScriptedSession::readMemory(RankId, quint64, qsizetype, const ResultHandler<QByteArray>& handler) {
+    answer<QByteArray>(m_script, handler, Error{ErrorCode::GdbError, QStringLiteral("no memory")});
 }
 
 } // namespace stopline::replay

@@ -1,6 +1,4 @@
-// A session that does what a test says: the same class, another implementation. Window tests link it instead
-// of the real one, so that 64 ranks cost nothing and every state can be had at once.
-// parts() gives real parts without a job; they know nothing of the script.
+// A session that does what a test says, so that 64 ranks cost nothing and every state can be had at once.
 #pragma once
 
 #include "replay/session/session.h"
@@ -28,6 +26,7 @@ struct Scripted {
     std::map<Verb, QString> whyNot;
     QVector<UserBreakpoint> breakpoints;
     QVector<mi::Frame> frames;
+    std::map<RankId, std::optional<mi::Frame>> selected;
     QVector<mi::Variable> variables;
     std::map<QString, QString> values; ///< of evaluate(), by expression; others are an error
     std::map<QString, mi::ValueTree> trees;            ///< of openValue(), by expression; others are an error
@@ -42,7 +41,7 @@ struct Scripted {
     std::optional<Line> past, future, stopline;
     QVector<HistoryEntry> history;
     std::optional<HistoryEntry> undo, redo;
-    QVector<Session::StopSummary> stops;
+    QVector<StopSummary> stops;
     std::map<int, QByteArray> output;
     QByteArray input;
     RaceAnalysis analysis;
@@ -51,8 +50,8 @@ struct Scripted {
     std::map<int, QString> gone; ///< OpenMessage::gone, by rank
     QString noNextRace;                             ///< whyNotNextRace()
     std::map<CallRef, QString> held; ///< heldFor(); nothing for other calls
-    QVector<Session::Execution> executions{{1, 0, {}, 0, true}};
-    QMap<int, QVector<Session::ExecutionDifference>> differences; ///< by number of the kept one
+    QVector<ExecutionSummary> executions{{1, 0, {}, 0, true}};
+    QMap<int, QVector<ExecutionDifference>> differences; ///< by number of the kept one
     QStringList calls;              ///< "continue all", "runTo a.c 12", … in order
     bool following = false;
     bool answers = true;            ///< false: handlers are never called
@@ -61,15 +60,147 @@ struct Scripted {
     QString operationText;
 };
 
-[[nodiscard]] Scripted& scriptOf(const Session& session);
+/// Threads, checkpoints, searches and findings are those of a real session without a job.
+class ScriptedSession final : public SessionEvents, public NoticeApi, public RankApi, public JobApi, public ControlApi,
+                              public TravelApi, public HistoryApi, public BreakpointApi, public InspectorApi,
+                              public RecordingApi, public StoplineApi, public MessageApi, public ExecutionApi, public RaceApi {
+  public:
+    ScriptedSession();
+    [[nodiscard]] UsesAll api() const { return UsesAll(m_api); }
+    friend Scripted& scriptOf(const ScriptedSession& session) { return session.m_script; }
+
+    void setLaunch(const LaunchSpec& spec) override;
+    const LaunchSpec& launch() const override;
+    int rankCount() const override;
+    RankView rank(RankId rank) const override;
+    void openRecording(const QString& file) override;
+    QString openedRecording() const override;
+    bool jobExists() const override;
+    std::uint32_t launches() const override;
+    bool allStopped() const override;
+    Cut places() const override;
+    void setFocus(Focus focus) override;
+    Focus focus() const override;
+    RankId shownRank() const override;
+    void setShownRank(RankId rank) override;
+    void setStopAtStart(bool stop) override;
+    void run() override;
+    void continueRun() override;
+    void pause() override;
+    void stepOver() override;
+    void stepInto() override;
+    void stepOut() override;
+    void runTo(const QString& file, int line) override;
+    void kill() override;
+    void restart() override;
+    void replay() override;
+    ReplayComparison comparison() const override;
+    QString whyNot(Verb verb) const override;
+    QString operation() const override;
+    void cancel() override;
+    void remove(int id) override;
+    void setEnabled(int id, bool enabled) override;
+    QVector<UserBreakpoint> list() const override;
+    void stack(RankId, const ResultHandler<QVector<mi::Frame>>& handler) override;
+    void variables(RankId, int, const ResultHandler<QVector<mi::Variable>>& handler) override;
+    void evaluate(RankId, int, const QString& expression, const ResultHandler<QString>& handler) override;
+    void openValue(RankId, int, const QString& expression, const ResultHandler<mi::ValueTree>& handler) override;
+    void valueParts(RankId, const QString& handle, int from, int to, const ResultHandler<QVector<mi::ValueTree>>& handler) override;
+    void updateValues(RankId, const ResultHandler<QVector<mi::ValueChange>>& handler) override;
+    void closeValue(RankId, const QString& handle) override;
+    RankView live(RankId rank) const override;
+    void lookAt(RankId rank) override;
+    bool settled(int) const override;
+    void gdbCommand(RankId, const QString& command, ResultHandler<QString> handler) override;
+    const Timeline& timeline() const override;
+    std::vector<OpenMessage> openMessages() const override;
+    QStringList deadlocks() const override;
+    QString heldFor(CallRef call) const override;
+    void refreshTimeline(std::function<void()> done = {}) override;
+    void setFollowing(bool on) override;
+    bool following() const override;
+    SourceLocation sourceOf(CallRef call) const override;
+    QString callText(CallRef call) const override;
+    void setPoint(std::optional<Point> point) override;
+    std::optional<Point> point() const override;
+    std::optional<Line> frontier(Frontier which) const override;
+    void setStopline(Frontier which) override;
+    void setStopline(const Line& line) override;
+    std::optional<Line> stopline() const override;
+    void go() override;
+    void undo() override;
+    void redo() override;
+    void rollback() override;
+    void forward() override;
+    std::optional<Cut> undoTarget() const override;
+    std::optional<Cut> rollbackTarget() const override;
+    QVector<HistoryEntry> entries() const override;
+    std::optional<HistoryEntry> nextUndo() const override;
+    std::optional<HistoryEntry> nextRedo() const override;
+    std::optional<Departure> departure() const override;
+    const QVector<StopSummary>& stops() const override;
+    QByteArray output(RankId rank) const override;
+    void writeInput(const QByteArray& bytes) override;
+    const RaceAnalysis& analysis() const override;
+    void lookForRaces() override;
+    const std::vector<Race>& foundRaces() const override;
+    QString noRacesText() const override;
+    QString whyNotNextRace() const override;
+    bool runsToNextRace() const override;
+    void stopAtNextRace() override;
+    void takeInstead(CallRef call, CallRef send, MaybeCall = {}) override;
+    QVector<ExecutionSummary> executions() const override;
+    void showExecution(int number) override;
+    QVector<ExecutionDifference> differences(int number) const override;
+    int add(const BreakpointSpec& spec, const std::map<RankId, int>& = {}) override;
+    void selectFrame(RankId rank, const std::optional<mi::Frame>& frame) override;
+    void modules(RankId, int, const ResultHandler<QVector<mi::Variable>>& handler) override;
+    void describeArray(RankId, int, const QString&, const ResultHandler<QJsonValue>& handler) override;
+    void readMemory(RankId, quint64, qsizetype, const ResultHandler<QByteArray>& handler) override;
+
+    void say(Severity severity, const QString& text, const QString& remedy) override { emit message(severity, text, remedy); }
+    void setAsker(Asker) override {}
+    bool anyoneLives() const override { return m_script.job; }
+    bool retired() const override { return false; }
+    bool hasLauncher() const override { return m_script.job; }
+    RankTable::External external() const override { return RankTable::External::None; }
+    std::optional<RankId> alone() const override { return {}; }
+    void setChecks(bool on) override { m_script.calls << QStringLiteral("checks %1").arg(on); }
+    void setRewindSettings(const RewindSettings&) override {}
+    void setReplayBy(ReplayBy) override {}
+    void setHistoryEvents(quint64) override {}
+    QString gdbPath() const override { return m_idle.api().job().gdbPath(); }
+    void setReplayOptions(const AloneOptions&, const LauncherChoice&) override {}
+    void openExternal(const ExternalRanks&) override { m_script.calls << QStringLiteral("attach"); }
+    void closeFiles() override {}
+    void goAlone() override { m_script.calls << QStringLiteral("go alone"); }
+    QString whyNotAlone() const override { return m_idle.api().travel().whyNotAlone(); }
+    void goExact() override { m_script.calls << QStringLiteral("go exact"); }
+    QString whyNotExact() const override { return m_idle.api().travel().whyNotExact(); }
+    void present() override { m_script.calls << QStringLiteral("present"); }
+    const std::deque<std::pair<RankId, QString>>& log() const override { return m_idle.api().breakpoints().log(); }
+    std::optional<mi::Frame> selectedFrame(RankId rank) const override { return m_script.selected[rank]; }
+    bool readable(RankId) const override { return false; }
+    QStringList ownLibraries(RankId) const override { return {}; }
+    void console(RankId rank, const QString& command, const ResultHandler<QString>& handler) override { gdbCommand(rank, command, handler); }
+    bool hasEvents() const override { return m_script.timeline->rankCount() > 0; }
+    bool hasChecks() const override { return false; }
+    const OrderMarks* orderMarks() const override { return nullptr; }
+    QString raceText(const Race& race) const override { return QStringLiteral("race of rank %1").arg(race.call.rank.value()); }
+
+  private:
+    mutable Scripted m_script;
+    Session m_idle;
+    Implementations m_api;
+};
 
 /// Ranks standing at lines of one file, all stopped by Pause.
-void standAt(Session& session, const QString& file, const std::vector<int>& lines);
+void standAt(ScriptedSession& session, const QString& file, const std::vector<int>& lines);
 /// A small recording: on `ranks` ranks Init, then rank 0 sends one message to each other rank; the last one
 /// is not received. Rank r > 0 is inside its receive when nothing came.
-void recordMessages(Session& session, int ranks);
+void recordMessages(ScriptedSession& session, int ranks);
 
 /// Three ranks: 1 and then 2 send to rank 0, which receives twice from any source; the first receive raced.
-void recordRace(Session& session);
+void recordRace(ScriptedSession& session);
 
 } // namespace stopline::replay

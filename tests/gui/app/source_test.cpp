@@ -53,16 +53,16 @@ class SourceTest : public WindowFixture {
         open();
         stop({118, 120});
         QTRY_VERIFY(editor() != nullptr && editor()->cursorLine() == 118);
-        m_session->addBreakpoint(m_source + QStringLiteral(":130"));
+        m_session->addAt(m_source + QStringLiteral(":130"));
         scriptOf(*m_session).refuses = QStringLiteral("No symbol \"nosuch\" in current context.");
         const int refused =
-            m_session->addBreakpoint(m_source + QStringLiteral(":131"), QStringLiteral("nosuch"));
+            m_session->addAt(m_source + QStringLiteral(":131"), QStringLiteral("nosuch"));
         QVERIFY(marked(editor(), 130) && marked(editor(), 131));
         const unsigned mark = markOf(editor(), 131);
         QVERIFY(mark != markOf(editor(), 130));
-        m_session->setBreakpointEnabled(refused, false);
+        m_session->setEnabled(refused, false);
         QVERIFY(marked(editor(), 131) && markOf(editor(), 131) != mark); // nobody is asked to set it any more
-        m_session->removeBreakpoint(refused);
+        m_session->remove(refused);
         QVERIFY(!marked(editor(), 131));
     }
 
@@ -135,7 +135,7 @@ class SourceTest : public WindowFixture {
         LaunchSpec spec;
         spec.program = m_program;
         m_window->setLaunch(spec);
-        m_session->addBreakpoint(m_source + QStringLiteral(":115"));
+        m_session->addAt(m_source + QStringLiteral(":115"));
         stop({118, 120});
         setPid(100);
         QTRY_VERIFY(editor() != nullptr && editor()->cursorLine() == 118);

@@ -69,12 +69,12 @@ class StyleTest : public WindowFixture {
         };
         for (const auto style : {ColourStyle::Dark, ColourStyle::Light}) {
             m_window.reset();
-            m_session = std::make_unique<Session>();
+            m_session = std::make_unique<ScriptedSession>();
             applyStyle(style);
             prepare();
             const QImage fresh = picture();
             m_window.reset();
-            m_session = std::make_unique<Session>();
+            m_session = std::make_unique<ScriptedSession>();
             applyStyle(style == ColourStyle::Dark ? ColourStyle::Light : ColourStyle::Dark);
             prepare();
             QVERIFY(picture() != fresh);
@@ -155,7 +155,7 @@ class StyleTest : public WindowFixture {
         const QString directory = qEnvironmentVariable("STOPLINE_TEST_PICTURES", passing.path());
         for (const int ranks : {4, 64}) {
             for (const auto style : {ColourStyle::Light, ColourStyle::Dark}) {
-                m_session = std::make_unique<Session>();
+                m_session = std::make_unique<ScriptedSession>();
                 applyStyle(style);
                 open();
                 std::vector<int> lines;

@@ -57,7 +57,7 @@ class VariablesTest : public QObject {
     }
 
     /// Two ranks at a line, whose frame has an integer and a structure of two members and an array in it.
-    static void fill(Session& session) {
+    static void fill(ScriptedSession& session) {
         standAt(session, QStringLiteral("/src/solver.c"), {10, 10});
         Scripted& s = scriptOf(session);
         s.variables = {variable("i", "int", QStringLiteral("1")),
@@ -72,7 +72,7 @@ class VariablesTest : public QObject {
         s.parts[QStringLiteral("7/var1.a")] = elements(QStringLiteral("7/var1.a"), 450);
     }
 
-    static void tellStop(Session& session) {
+    static void tellStop(ScriptedSession& session) {
         emit session.ranksChanged();
         emit session.stopped();
     }
@@ -343,10 +343,10 @@ class VariablesTest : public QObject {
     }
 
     void expansionSurvivesAStepAndComesBackOnAnotherRank() {
-        Session session;
+        ScriptedSession session;
         fill(session);
-        Look look(&session);
-        VariablesDock dock(&look);
+        Look look(session.api());
+        VariablesDock dock(session.api(), &look);
         dock.resize(400, 300);
         dock.show();
         tellStop(session);

@@ -20,7 +20,7 @@ class WatchesTest : public QObject {
     Q_OBJECT
 
     OwnSettings m_settings{QStringLiteral("watches")};
-    std::unique_ptr<Session> m_session;
+    std::unique_ptr<ScriptedSession> m_session;
     std::unique_ptr<Look> m_look;
     std::unique_ptr<VariablesDock> m_dock;
 
@@ -48,7 +48,7 @@ class WatchesTest : public QObject {
     /// A rank in a frame with one integer; there is an array that can be watched.
     void init() {
         QSettings().clear();
-        m_session = std::make_unique<Session>();
+        m_session = std::make_unique<ScriptedSession>();
         standAt(*m_session, QStringLiteral("/src/solver.c"), {10});
         Scripted& s = scriptOf(*m_session);
         s.variables = {{QStringLiteral("i"), QStringLiteral("int"), QStringLiteral("1"), false, false}};
@@ -59,8 +59,8 @@ class WatchesTest : public QObject {
         s.parts[QStringLiteral("7/var1")] = {
             {QStringLiteral("7/var1.0"), QStringLiteral("0"), QStringLiteral("int"), QStringLiteral("1"), 0},
             {QStringLiteral("7/var1.1"), QStringLiteral("1"), QStringLiteral("int"), QStringLiteral("2"), 0}};
-        m_look = std::make_unique<Look>(m_session.get());
-        m_dock = std::make_unique<VariablesDock>(m_look.get());
+        m_look = std::make_unique<Look>(m_session->api());
+        m_dock = std::make_unique<VariablesDock>(m_session->api(), m_look.get());
         new QAbstractItemModelTester(m_dock->model(), QAbstractItemModelTester::FailureReportingMode::QtTest,
                                      m_dock->model());
         m_dock->setProgram(QStringLiteral("/bin/one"));
@@ -146,7 +146,7 @@ class WatchesTest : public QObject {
         m_dock->setProgram(QStringLiteral("/bin/one"));
         QCOMPARE(m_dock->model()->watches(), QStringList{QStringLiteral("n")});
         QTRY_COMPARE(row(0).siblingAtColumn(VariablesModel::Value).data().toString(), QStringLiteral("16"));
-        VariablesDock next(m_look.get());           // of the next window
+        VariablesDock next(m_session->api(), m_look.get());           // of the next window
         QVERIFY(next.model()->watches().isEmpty()); // no program yet
         next.setProgram(QStringLiteral("/bin/other"));
         QCOMPARE(next.model()->watches(), (QStringList{QStringLiteral("a"), QStringLiteral("a[1]")}));

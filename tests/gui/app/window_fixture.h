@@ -25,11 +25,11 @@ class WindowFixture : public QObject {
   protected:
     QTemporaryDir m_directory;
     QString m_source;
-    std::unique_ptr<Session> m_session;
+    std::unique_ptr<ScriptedSession> m_session;
     std::unique_ptr<MainWindow> m_window;
 
     void open() {
-        m_window = std::make_unique<MainWindow>(m_session.get());
+        m_window = std::make_unique<MainWindow>(m_session->api());
         m_window->setAskBeforeClose(false);
         m_window->resize(1400, 900);
         m_window->show();
@@ -62,7 +62,7 @@ class WindowFixture : public QObject {
     void init() {
         QSettings().clear();
         applyStyle(ColourStyle::Light);
-        m_session = std::make_unique<Session>();
+        m_session = std::make_unique<ScriptedSession>();
     }
 
     void cleanup() {

@@ -144,13 +144,13 @@ class WindowTest : public WindowFixture {
         const int first = static_cast<int>(editor->SendScintilla(QsciScintilla::SCI_GETFIRSTVISIBLELINE));
         const QPoint inMargin(editor->marginWidth(SourceEditor::kNumberMargin) + 4, height * 2 + height / 2);
         QTest::mouseClick(editor->viewport(), Qt::LeftButton, {}, inMargin);
-        QCOMPARE(m_session->breakpoints().size(), 1);
-        QCOMPARE(m_session->breakpoints().first().location,
+        QCOMPARE(m_session->list().size(), 1);
+        QCOMPARE(m_session->list().first().location,
                  QStringLiteral("%1:%2").arg(m_source).arg(first + 3));
-        QVERIFY(!m_session->breakpoints().first().onlyRank); // all ranks
+        QVERIFY(!m_session->list().first().onlyRank); // all ranks
         QVERIFY(editor->markersAtLine(first + 2) != 0);
         QTest::mouseClick(editor->viewport(), Qt::LeftButton, {}, inMargin);
-        QVERIFY(m_session->breakpoints().isEmpty());
+        QVERIFY(m_session->list().isEmpty());
         QCOMPARE(editor->markersAtLine(first + 2), 0U);
     }
 
