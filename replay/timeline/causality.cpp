@@ -52,10 +52,8 @@ Pattern patternOf(const TimelineData& data, std::uint32_t collective, Relation r
     default:
         break;
     }
+    // The neighbours in a neighbourhood collective are not recorded, so it needs every member.
     const CallClass callClass = trace::functionClass(function);
-    if (callClass == CallClass::Neighbor || callClass == CallClass::Ineighbor) {
-        return Pattern::None; // who gets data from whom is not recorded
-    }
     const bool exchange = callClass == CallClass::Collective || callClass == CallClass::Icollective;
     return rules.inter && exchange ? Pattern::OtherGroup : Pattern::All;
 }

@@ -303,6 +303,13 @@ TEST(Files, ARollbackAcrossACollectiveWriteTakesAllMembers) {
     EXPECT_EQ(text(*job.timeline().rollback(cut({6, 6}), RankId{0})), text(cut({5, 5})));
 }
 
+TEST(Neighbourhoods, ARollbackAcrossAnExchangeTakesAllMembers) {
+    Job job(2);
+    job[0].collective(FunctionId::Neighbor_alltoall);
+    job[1].collective(FunctionId::Neighbor_alltoall);
+    EXPECT_EQ(text(*job.timeline().rollback(cut({4, 4}), RankId{0})), text(cut({3, 3})));
+}
+
 TEST(Files, SplitCollectivesAreOneFromBeginToEnd) {
     WindowJob job(2, FunctionId::File_open);
     for (std::size_t rank : {std::size_t{0}, std::size_t{1}}) {
