@@ -105,7 +105,7 @@ void JobFiles::beginJob(bool replay, const LaunchSpec& launch, const std::functi
     m_run->beginNs = m_run->lastActiveNs = fileTimeNow();
     m_run->publishes = replay && m_furthest != nullptr;
     if (m_run->publishes && !m_furthest->finished && !launcherOutputFiles(launch).isEmpty() &&
-        m_notices.firstTimeInRecording(QStringLiteral("launcher log"))) {
+        !std::exchange(m_launcherLogsReported, true)) {
         m_notices.say(Severity::Warning, tr("The launcher's output files keep the output of the first run. A "
                                             "re-execution does not write them."));
     }
@@ -114,6 +114,7 @@ void JobFiles::beginJob(bool replay, const LaunchSpec& launch, const std::functi
     } else {
         m_unloaded.reset();
         m_accepted.clear();
+        m_launcherLogsReported = false;
         m_furthest = m_run;
         m_variant.changedInputs.clear();
         m_protection.open(launch.workingDirectory, true, launcherOutputFiles(launch));

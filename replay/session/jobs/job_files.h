@@ -84,6 +84,7 @@ class JobFiles : public QObject {
     std::set<QString> m_accepted;
     QTimer m_nextPublish;
     Variant m_variant; ///< of the next job
+    bool m_launcherLogsReported = false;
     bool m_closed = false;
 };
 

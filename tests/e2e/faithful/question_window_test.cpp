@@ -29,8 +29,8 @@ class QuestionWindowTest : public QObject {
         QVERIFY(recorder.waitForFinished(60000) && recorder.exitCode() == 0);
 
         replay::Session session;
-        app::MainWindow window(&session, app::MainWindow::Memory::None);
-        app::askInDialogs(session, &window);
+        app::MainWindow window(session.api(), app::MainWindow::Memory::None);
+        app::askInDialogs(session.api(), &window);
         window.show();
         session.openRecording(folder.filePath(u"run.stopline"_s));
         auto* rollback = window.findChild<QAction*>(u"rollback"_s);

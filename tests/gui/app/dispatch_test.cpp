@@ -59,7 +59,7 @@ class DispatchTest : public QObject {
                       .aliases = {{u"sl", u"b"}},
                       .arguments = {arg::optional(arg::Keyword, u"a|b|c")},
                       .waits = true,
-                      .whyNot = [](const Context& c) { return c.session.operation(); },
+                      .whyNot = [](const Context& c) { return c.session.control().operation(); },
                       .handler = [this](Context& c) { return slowVerb(c); }});
         m_dispatcher = std::make_unique<Dispatcher>(m_session->api(), registry);
     }
