@@ -15,6 +15,7 @@
 #include "replay/timeline/background.h"
 #include "app/prompt/prompt.h"
 #include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QCoreApplication>
 
@@ -49,7 +50,7 @@ int runBatch(const app::CommandLine& line) {
         return app::kScriptWrong;
     }
     replay::Session owner;
-    const replay::UsesAll session = owner.api();
+    const replay::UsesAll session(owner.api());
     session.job().setLaunch(line.launch);
     session.job().setStopAtStart(line.stopAtStart);
     session.job().setHistoryEvents(line.historyEvents);

@@ -8,6 +8,7 @@
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
 #include "replay/session/session.h"
+#include "replay/session/api/uses.h"
 
 #include <QApplication>
 #include <QSettings>
@@ -116,7 +117,7 @@ int runWindow(char* programName, const CommandLine& line) {
     applyStyle(line.styleGiven ? line.style : unattended ? ColourStyle::Light : rememberedStyle());
 
     replay::Session owner;
-    const replay::UsesAll session = owner.api();
+    const replay::UsesAll session(owner.api());
     session.job().setStopAtStart(line.stopAtStart);
     session.job().setHistoryEvents(line.historyEvents);
     session.job().setReplayBy(line.replayBy);

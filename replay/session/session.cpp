@@ -6,7 +6,7 @@
 namespace stopline::replay {
 
 Session::Session(QObject* parent) : QObject(parent), m_systems(std::make_unique<Subsystems>()) {
-    const SessionEvents* events = api().events();
+    const SessionEvents* events = &api().events;
     connect(events, &SessionEvents::ranksChanged, this, &Session::ranksChanged);
     connect(events, &SessionEvents::rankChanged, this, &Session::rankChanged);
     connect(events, &SessionEvents::focusChanged, this, &Session::focusChanged);
@@ -34,198 +34,198 @@ Session::~Session() {
     m_systems->shutDown();
 }
 
-UsesAll Session::api() const {
-    return UsesAll(m_systems->api);
+const Implementations& Session::api() const {
+    return m_systems->api;
 }
 
 void Session::setLaunch(const LaunchSpec& spec) {
-    api().job().setLaunch(spec);
+    api().job.setLaunch(spec);
 }
 
 const LaunchSpec& Session::launch() const {
-    return api().job().launch();
+    return api().job.launch();
 }
 
 int Session::rankCount() const {
-    return api().ranks().rankCount();
+    return api().ranks.rankCount();
 }
 
 RankView Session::rank(RankId rank) const {
-    return api().ranks().rank(rank);
+    return api().ranks.rank(rank);
 }
 
 RankView Session::live(RankId rank) const {
-    return api().ranks().live(rank);
+    return api().ranks.live(rank);
 }
 
 void Session::lookAt(RankId rank) {
-    api().ranks().lookAt(rank);
+    api().ranks.lookAt(rank);
 }
 
 bool Session::jobExists() const {
-    return api().ranks().jobExists();
+    return api().ranks.jobExists();
 }
 
 std::uint32_t Session::launches() const {
-    return api().job().launches();
+    return api().job.launches();
 }
 
 bool Session::allStopped() const {
-    return api().ranks().allStopped();
+    return api().ranks.allStopped();
 }
 
 Cut Session::places() const {
-    return api().ranks().places();
+    return api().ranks.places();
 }
 
 void Session::setHistoryEvents(quint64 most) {
-    api().job().setHistoryEvents(most);
+    api().job.setHistoryEvents(most);
 }
 
 void Session::setReplayBy(ReplayBy how) {
-    api().job().setReplayBy(how);
+    api().job.setReplayBy(how);
 }
 
 const OrderMarks* Session::orderMarks() const {
-    return api().recording().orderMarks();
+    return api().recording.orderMarks();
 }
 
 void Session::openRecording(const QString& file) {
-    api().job().openRecording(file);
+    api().job.openRecording(file);
 }
 
 QString Session::openedRecording() const {
-    return api().recording().openedRecording();
+    return api().recording.openedRecording();
 }
 
 void Session::setFocus(Focus focus) {
-    api().ranks().setFocus(std::move(focus));
+    api().ranks.setFocus(std::move(focus));
 }
 
 Focus Session::focus() const {
-    return api().ranks().focus();
+    return api().ranks.focus();
 }
 
 RankId Session::shownRank() const {
-    return api().ranks().shownRank();
+    return api().ranks.shownRank();
 }
 
 void Session::setShownRank(RankId rank) {
-    api().ranks().setShownRank(rank);
+    api().ranks.setShownRank(rank);
 }
 
 void Session::setStopAtStart(bool stop) {
-    api().job().setStopAtStart(stop);
+    api().job.setStopAtStart(stop);
 }
 
 void Session::run() {
-    api().control().run();
+    api().control.run();
 }
 
 void Session::continueRun() {
-    api().control().continueRun();
+    api().control.continueRun();
 }
 
 void Session::pause() {
-    api().control().pause();
+    api().control.pause();
 }
 
 void Session::stepOver() {
-    api().control().stepOver();
+    api().control.stepOver();
 }
 
 void Session::stepInto() {
-    api().control().stepInto();
+    api().control.stepInto();
 }
 
 void Session::stepOut() {
-    api().control().stepOut();
+    api().control.stepOut();
 }
 
 void Session::runTo(const QString& file, int line) {
-    api().control().runTo(file, line);
+    api().control.runTo(file, line);
 }
 
 void Session::kill() {
-    api().control().kill();
+    api().control.kill();
 }
 
 void Session::restart() {
-    api().control().restart();
+    api().control.restart();
 }
 
 void Session::replay() {
-    api().control().replay();
+    api().control.replay();
 }
 
 Session::Comparison Session::comparison() const {
-    return api().executions().comparison();
+    return api().executions.comparison();
 }
 
 QString Session::whyNot(Verb verb) const {
-    return api().control().whyNot(verb);
+    return api().control.whyNot(verb);
 }
 
 QString Session::operation() const {
-    return api().control().operation();
+    return api().control.operation();
 }
 
 void Session::cancel() {
-    api().control().cancel();
+    api().control.cancel();
 }
 
 int Session::addBreakpoint(const QString& location, const QString& condition,
                            std::optional<RankId> onlyRank) {
-    return api().breakpoints().addAt(location, condition, onlyRank);
+    return api().breakpoints.addAt(location, condition, onlyRank);
 }
 
 void Session::removeBreakpoint(int id) {
-    api().breakpoints().remove(id);
+    api().breakpoints.remove(id);
 }
 
 void Session::setBreakpointEnabled(int id, bool enabled) {
-    api().breakpoints().setEnabled(id, enabled);
+    api().breakpoints.setEnabled(id, enabled);
 }
 
 QVector<UserBreakpoint> Session::breakpoints() const {
-    return api().breakpoints().list();
+    return api().breakpoints.list();
 }
 
 bool Session::breakpointSettled(int id) const {
-    return api().breakpoints().settled(id);
+    return api().breakpoints.settled(id);
 }
 
 void Session::stack(RankId rank, Handler<QVector<mi::Frame>> handler) {
-    api().inspector().stack(rank, handler);
+    api().inspector.stack(rank, handler);
 }
 
 void Session::variables(RankId rank, int frame, Handler<QVector<mi::Variable>> handler) {
-    api().inspector().variables(rank, frame, handler);
+    api().inspector.variables(rank, frame, handler);
 }
 
 void Session::evaluate(RankId rank, int frame, const QString& expression, Handler<QString> handler) {
-    api().inspector().evaluate(rank, frame, expression, handler);
+    api().inspector.evaluate(rank, frame, expression, handler);
 }
 
 void Session::openValue(RankId rank, int frame, const QString& expression, Handler<mi::ValueTree> handler) {
-    api().inspector().openValue(rank, frame, expression, handler);
+    api().inspector.openValue(rank, frame, expression, handler);
 }
 
 void Session::valueParts(RankId rank, const QString& handle, int from, int to,
                          Handler<QVector<mi::ValueTree>> handler) {
-    api().inspector().valueParts(rank, handle, from, to, handler);
+    api().inspector.valueParts(rank, handle, from, to, handler);
 }
 
 void Session::updateValues(RankId rank, Handler<QVector<mi::ValueChange>> handler) {
-    api().inspector().updateValues(rank, handler);
+    api().inspector.updateValues(rank, handler);
 }
 
 void Session::closeValue(RankId rank, const QString& handle) {
-    api().inspector().closeValue(rank, handle);
+    api().inspector.closeValue(rank, handle);
 }
 
 void Session::gdbCommand(RankId rank, const QString& command, Handler<QString> handler) {
-    api().inspector().gdbCommand(rank, command, std::move(handler));
+    api().inspector.gdbCommand(rank, command, std::move(handler));
 }
 
 bool Session::isInternalFrame(const mi::Frame& frame) {
@@ -237,167 +237,167 @@ const mi::Frame* Session::userFrame(const QVector<mi::Frame>& frames) {
 }
 
 const Timeline& Session::timeline() const {
-    return api().recording().timeline();
+    return api().recording.timeline();
 }
 
 std::vector<Session::OpenMessage> Session::openMessages() const {
-    return api().messages().openMessages();
+    return api().messages.openMessages();
 }
 
 QStringList Session::deadlocks() const {
-    return api().messages().deadlocks();
+    return api().messages.deadlocks();
 }
 
 QString Session::heldFor(CallRef call) const {
-    return api().messages().heldFor(call);
+    return api().messages.heldFor(call);
 }
 
 void Session::refreshTimeline(std::function<void()> done) {
-    api().recording().refreshTimeline(std::move(done));
+    api().recording.refreshTimeline(std::move(done));
 }
 
 void Session::setFollowing(bool on) {
-    api().recording().setFollowing(on);
+    api().recording.setFollowing(on);
 }
 
 bool Session::following() const {
-    return api().recording().following();
+    return api().recording.following();
 }
 
 SourceLocation Session::sourceOf(CallRef call) const {
-    return api().recording().sourceOf(call);
+    return api().recording.sourceOf(call);
 }
 
 QString Session::callText(CallRef call) const {
-    return api().recording().callText(call);
+    return api().recording.callText(call);
 }
 
 void Session::setPoint(std::optional<Point> point) {
-    api().stoplines().setPoint(point);
+    api().stoplines.setPoint(point);
 }
 
 std::optional<Point> Session::point() const {
-    return api().stoplines().point();
+    return api().stoplines.point();
 }
 
 std::optional<Line> Session::frontier(Frontier which) const {
-    return api().stoplines().frontier(which);
+    return api().stoplines.frontier(which);
 }
 
 void Session::setStopline(Frontier which) {
-    api().stoplines().setStopline(which);
+    api().stoplines.setStopline(which);
 }
 
 void Session::setStopline(const Line& line) {
-    api().stoplines().setStopline(line);
+    api().stoplines.setStopline(line);
 }
 
 std::optional<Line> Session::stopline() const {
-    return api().stoplines().stopline();
+    return api().stoplines.stopline();
 }
 
 void Session::go() {
-    api().travel().go();
+    api().travel.go();
 }
 
 void Session::undo() {
-    api().travel().undo();
+    api().travel.undo();
 }
 
 void Session::redo() {
-    api().travel().redo();
+    api().travel.redo();
 }
 
 void Session::rollback() {
-    api().travel().rollback();
+    api().travel.rollback();
 }
 
 void Session::forward() {
-    api().travel().forward();
+    api().travel.forward();
 }
 
 std::optional<Cut> Session::undoTarget() const {
-    return api().travel().undoTarget();
+    return api().travel.undoTarget();
 }
 
 std::optional<Cut> Session::rollbackTarget() const {
-    return api().travel().rollbackTarget();
+    return api().travel.rollbackTarget();
 }
 
 QVector<HistoryEntry> Session::history() const {
-    return api().history().entries();
+    return api().history.entries();
 }
 
 std::optional<HistoryEntry> Session::nextUndo() const {
-    return api().history().nextUndo();
+    return api().history.nextUndo();
 }
 
 std::optional<HistoryEntry> Session::nextRedo() const {
-    return api().history().nextRedo();
+    return api().history.nextRedo();
 }
 
 std::optional<Departure> Session::departure() const {
-    return api().executions().departure();
+    return api().executions.departure();
 }
 
 const QVector<Session::StopSummary>& Session::stops() const {
-    return api().history().stops();
+    return api().history.stops();
 }
 
 const RaceAnalysis& Session::races() const {
-    return api().races().analysis();
+    return api().races.analysis();
 }
 
 void Session::lookForRaces() {
-    api().races().lookForRaces();
+    api().races.lookForRaces();
 }
 
 const std::vector<Race>& Session::foundRaces() const {
-    return api().races().foundRaces();
+    return api().races.foundRaces();
 }
 
 void Session::stopAtNextRace() {
-    api().races().stopAtNextRace();
+    api().races.stopAtNextRace();
 }
 
 QString Session::whyNotNextRace() const {
-    return api().races().whyNotNextRace();
+    return api().races.whyNotNextRace();
 }
 
 bool Session::runsToNextRace() const {
-    return api().races().runsToNextRace();
+    return api().races.runsToNextRace();
 }
 
 QString Session::noRacesText() const {
-    return api().races().noRacesText();
+    return api().races.noRacesText();
 }
 
 void Session::takeInstead(CallRef call, CallRef send, MaybeCall insteadOf) {
-    api().races().takeInstead(call, send, insteadOf);
+    api().races.takeInstead(call, send, insteadOf);
 }
 
 QVector<Session::Execution> Session::executions() const {
-    return api().executions().executions();
+    return api().executions.executions();
 }
 
 void Session::showExecution(int number) {
-    api().travel().showExecution(number);
+    api().travel.showExecution(number);
 }
 
 QVector<Session::ExecutionDifference> Session::differences(int number) const {
-    return api().executions().differences(number);
+    return api().executions.differences(number);
 }
 
 QByteArray Session::output(RankId rank) const {
-    return api().job().output(rank);
+    return api().job.output(rank);
 }
 
 void Session::writeInput(const QByteArray& bytes) {
-    api().job().writeInput(bytes);
+    api().job.writeInput(bytes);
 }
 
 QString raceText(const Session& session, const Race& race) {
-    return session.api().races().raceText(race);
+    return session.api().races.raceText(race);
 }
 
 } // namespace stopline::replay

@@ -9,7 +9,6 @@
 #include "replay/order/replay_by.h"
 #include "replay/job/launch_spec.h"
 #include "replay/session/api/session_types.h"
-#include "replay/session/api/uses.h"
 #include "replay/timeline/timeline.h"
 
 #include <QObject>
@@ -26,6 +25,7 @@
 
 namespace stopline::replay {
 
+struct Implementations;
 struct OrderMarks;
 struct Subsystems;
 
@@ -35,8 +35,8 @@ class Session : public QObject {
     explicit Session(QObject* parent = nullptr);
     ~Session() override;
 
-    /// The session as interfaces. They offer more than this class, and the front ends use only them.
-    [[nodiscard]] UsesAll api() const;
+    /// The session as interfaces (api/uses.h). They offer more than this class, and the front ends use only them.
+    [[nodiscard]] const Implementations& api() const;
 
     // --- The job ---
     void setLaunch(const LaunchSpec& spec); ///< for the next Run or Restart

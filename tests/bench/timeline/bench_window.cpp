@@ -25,7 +25,7 @@ int main(int argc, char** argv) {
         return 2;
     }
     replay::Session session;
-    app::MainWindow window(session.api(), app::MainWindow::Memory::None);
+    app::MainWindow window(replay::UsesAll(session.api()), app::MainWindow::Memory::None);
     window.show();
     const auto* diagram = window.findChild<viewer::DiagramWidget*>();
 
@@ -55,13 +55,13 @@ int main(int argc, char** argv) {
     reach("empty window", loaded);
     session.openRecording(arguments[1]);
     reach("first picture",
-          [&] { return loaded() || (session.api().recording().hasEvents() && !diagram->busy()); });
+          [&] { return loaded() || (session.api().recording.hasEvents() && !diagram->busy()); });
     if (arguments.size() > 2 && !window.grab().save(arguments[2])) {
         std::puts("the picture cannot be written");
     }
     reach("indexed", loaded);
     reach("summarized", [&] { return !diagram->busy(); });
-    if (!session.api().recording().hasEvents()) {
+    if (!session.api().recording.hasEvents()) {
         std::puts("the file cannot be opened, or has no events");
         return 1;
     }

@@ -29,8 +29,8 @@ class QuestionWindowTest : public QObject {
         QVERIFY(recorder.waitForFinished(60000) && recorder.exitCode() == 0);
 
         replay::Session session;
-        app::MainWindow window(session.api(), app::MainWindow::Memory::None);
-        app::askInDialogs(session.api(), &window);
+        app::MainWindow window(replay::UsesAll(session.api()), app::MainWindow::Memory::None);
+        app::askInDialogs(window.session(), &window);
         window.show();
         session.openRecording(folder.filePath(u"run.stopline"_s));
         auto* rollback = window.findChild<QAction*>(u"rollback"_s);

@@ -28,7 +28,7 @@ class FindingsWindowTest : public QObject {
 
     void open(const QString& program) {
         m_session = std::make_unique<Session>();
-        m_window = std::make_unique<MainWindow>(m_session->api(), MainWindow::Memory::None);
+        m_window = std::make_unique<MainWindow>(UsesAll(m_session->api()), MainWindow::Memory::None);
         m_dock = m_window->findChild<FindingsDock*>();
         LaunchSpec launch;
         launch.program = QStringLiteral(PROGRAMS "/") + program;

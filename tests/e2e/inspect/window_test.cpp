@@ -47,7 +47,7 @@ class InspectWindowTest : public QObject {
     void open(const QString& program, int ranks) {
         cleanup();
         m_session = std::make_unique<Session>();
-        m_window = std::make_unique<MainWindow>(m_session->api());
+        m_window = std::make_unique<MainWindow>(UsesAll(m_session->api()));
         LaunchSpec launch;
         launch.program = QStringLiteral(PROGRAMS "/") + program;
         launch.ranks = ranks;
@@ -56,7 +56,7 @@ class InspectWindowTest : public QObject {
         QVERIFY(QTest::qWaitForWindowActive(m_window.get()));
         ScriptOptions options;
         options.out = options.err = [this](const QString& line) { m_said << line; };
-        m_runner = std::make_unique<ScriptRunner>(m_session->api(), standardCommands(), options);
+        m_runner = std::make_unique<ScriptRunner>(UsesAll(m_session->api()), standardCommands(), options);
     }
 
     QString perform(const QString& script) {

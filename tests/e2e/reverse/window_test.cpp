@@ -38,7 +38,7 @@ class ReverseWindowTest : public QObject {
         return m_window->findChild<QDockWidget*>(name)->findChild<Widget*>();
     }
     bool standsAt(int line) {
-        return m_session->whyNot(Verb::Replay).isEmpty() && !m_session->api().origin().reading() &&
+        return m_session->whyNot(Verb::Replay).isEmpty() && !m_session->api().origin.reading() &&
                m_session->allStopped() && m_session->rank(RankId(0)).location.line == line;
     }
     static void askOrigin(const QWidget& menu) {
@@ -56,7 +56,7 @@ class ReverseWindowTest : public QObject {
     void initTestCase() {
         QSettings::setPath(QSettings::NativeFormat, QSettings::UserScope, m_folder.path());
         m_session = std::make_unique<Session>();
-        m_window = std::make_unique<MainWindow>(m_session->api());
+        m_window = std::make_unique<MainWindow>(UsesAll(m_session->api()));
         LaunchSpec launch;
         launch.program = QStringLiteral(DEMO);
         launch.ranks = 2;
@@ -88,7 +88,7 @@ class ReverseWindowTest : public QObject {
         auto* operands = m_window->findChild<QTreeWidget*>(u"originOperands"_s);
         QMenu menu;
         m_window->look()->showRank(RankId(0));
-        addValueActions(menu, *m_window->look(), u"u[1]"_s);
+        addValueActions(menu, m_window->session(), *m_window->look(), u"u[1]"_s);
         askOrigin(menu);
         SOON(standsAt(kCopyLine) && operands->topLevelItemCount() == 2);
         QCOMPARE(operands->topLevelItem(0)->text(0), u"v[i]"_s);
@@ -107,7 +107,7 @@ class ReverseWindowTest : public QObject {
         table->setCurrentIndex(table->model()->index(5, 0));
         askOrigin(*table);
         SOON(m_session->shownRank() == RankId(1) && standsAt(kPrintLine));
-        QCOMPARE(m_session->api().origin().chain().links.last().what.section(u':', 0, 0),
+        QCOMPARE(m_session->api().origin.chain().links.last().what.section(u':', 0, 0),
                  u"assigned to u[1]"_s);
     }
 
@@ -131,7 +131,7 @@ class ReverseWindowTest : public QObject {
 
     void cancelEndsASeriesInEveryPhase() {
         QFETCH(QString, phase);
-        const UsesAll api = m_session->api();
+        const UsesAll api(m_session->api());
         const auto idle = [&] { return !api.searches().searching() && !api.origin().reading(); };
         m_window->findChild<QAction*>(u"present"_s)->trigger();
         SOON(standsAt(kPrintLine + 1));

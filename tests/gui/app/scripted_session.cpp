@@ -28,9 +28,9 @@ void answer(const Scripted& s, const std::function<void(Result<T>)>& handler, Re
 } // namespace
 
 ScriptedSession::ScriptedSession()
-    : m_api{*this, *this, *this, m_idle.api().groups(), *this, *this, *this, *this, *this, *this, m_idle.api().threads(),
-            *this, *this, *this, *this, m_idle.api().checkpoints(), m_idle.api().searches(), m_idle.api().origin(), *this,
-            m_idle.api().findings()} {}
+    : m_api{*this, *this, *this, m_idle.api().groups, *this, *this, *this, *this, *this, *this, m_idle.api().threads,
+            *this, *this, *this, *this, m_idle.api().checkpoints, m_idle.api().searches, m_idle.api().origin, *this,
+            m_idle.api().findings} {}
 
 void ScriptedSession::setLaunch(const LaunchSpec& spec) {
     m_script.launch = spec;

@@ -1,6 +1,7 @@
 // A session that does what a test says, so that 64 ranks cost nothing and every state can be had at once.
 #pragma once
 
+#include "replay/session/api/uses.h"
 #include "replay/session/session.h"
 
 #include <QMap>
@@ -169,16 +170,16 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     void setRewindSettings(const RewindSettings&) override {}
     void setReplayBy(ReplayBy) override {}
     void setHistoryEvents(quint64) override {}
-    QString gdbPath() const override { return m_idle.api().job().gdbPath(); }
+    QString gdbPath() const override { return m_idle.api().job.gdbPath(); }
     void setReplayOptions(const AloneOptions&, const LauncherChoice&) override {}
     void openExternal(const ExternalRanks&) override { m_script.calls << QStringLiteral("attach"); }
     void closeFiles() override {}
     void goAlone() override { m_script.calls << QStringLiteral("go alone"); }
-    QString whyNotAlone() const override { return m_idle.api().travel().whyNotAlone(); }
+    QString whyNotAlone() const override { return m_idle.api().travel.whyNotAlone(); }
     void goExact() override { m_script.calls << QStringLiteral("go exact"); }
-    QString whyNotExact() const override { return m_idle.api().travel().whyNotExact(); }
+    QString whyNotExact() const override { return m_idle.api().travel.whyNotExact(); }
     void present() override { m_script.calls << QStringLiteral("present"); }
-    const std::deque<std::pair<RankId, QString>>& log() const override { return m_idle.api().breakpoints().log(); }
+    const std::deque<std::pair<RankId, QString>>& log() const override { return m_idle.api().breakpoints.log(); }
     std::optional<mi::Frame> selectedFrame(RankId rank) const override { return m_script.selected[rank]; }
     bool readable(RankId) const override { return false; }
     QStringList ownLibraries(RankId) const override { return {}; }
