@@ -260,6 +260,14 @@ void Approach::stopped(RankProcess* rank) {
         there(rank);
     } else if (place && (view.why == StopWhy::Stopline || view.why == StopWhy::Paused)) {
         there(rank);
+    } else if (target.runOn.kind == RunOn::Kind::Inside && view.why == StopWhy::Stopline &&
+               view.place.event.value() == target.place.event.value() + 1) {
+        // The plan assumes the smallest eager limit. A transport with a larger one completes the send by itself.
+        Target& reached = m_targets[std::size_t(rank->rank().value())];
+        reached.place = view.place;
+        reached.runOn = {};
+        m_unblocked << rank->rank();
+        there(rank);
     } else if (view.why == StopWhy::Signal && isOwnFault(signalOfName(rank->lastStop().signalName))) {
         // MPI goes on delivering messages while a rank is held, so a freed receive buffer can crash it there.
         m_broken = true;

@@ -201,6 +201,9 @@ QString Approach::note() const {
     if (!m_rounds.isEmpty()) {
         notes << QStringLiteral("%1: the line is that of the old place, but whether the values are cannot be told: it may be another round of a loop").arg(rankListText(m_rounds));
     }
+    if (!m_unblocked.isEmpty()) {
+        notes << QStringLiteral("%1: MPI completed the call without waiting, so the place is after the call").arg(rankListText(m_unblocked));
+    }
     return notes.join(QStringLiteral("; "));
 }
 

@@ -23,6 +23,14 @@ def states(output: str) -> dict[str, str]:
     return dict(re.findall(r"> point (.*?)\n.*?> ranks\n(.*?)> echo", output, re.S))
 
 
+def without_eager_sends(past: str, rerun: str) -> list[str]:
+    """A checkpoint can stand inside a send that MPI completes at once. The variables are the same after it."""
+    for rank, event in re.findall(r"(?m)^\[(\d)\] .*  inside (\d+) ", past):
+        rerun, count = re.subn(rf"(?m)^\[{rank}\] .*  after {int(event) + 1} MPI_Send .*\n", "", rerun)
+        past = re.sub(rf"(?m)^\[{rank}\] .*  inside .*\n", "", past) if count else past
+    return [past, rerun]
+
+
 class Tests(Case):
     maxDiff = None
 
@@ -44,7 +52,7 @@ class Tests(Case):
                              draw.choice(["all", "domino"]), "--checkpoint-interval", f"{draw.randint(10, 90)}events",
                              *command)
         for point, state in states(output).items():
-            self.assertEqual(state, expected[point], point)
+            self.assertEqual(*without_eager_sends(state, expected[point]), point)
 
     def test_one_program(self) -> None:
         self.compare(1, 3)
