@@ -46,6 +46,11 @@ class Tests(Case):
     def test_other_sends_optimised(self) -> None:
         self.other_sends(OPTIMISED)
 
+    def test_decision_of_a_root(self) -> None:
+        output = self.script(f"{TO_LATE}; print x; rollback; print x; expect ranks contains other data in MPI_Bcast",
+                             *NO_RERUN, *RARELY, *job(PROGRAM, "decides"))
+        self.expect_constant(output, "x", 2)
+
     def test_reduction_by_threads(self) -> None:
         for program in (PROGRAM, OPTIMISED):
             output = self.script(f"{TO_LATE}; print x; rollback; print x", *NO_RERUN, *RARELY, *job(program, "sum"))

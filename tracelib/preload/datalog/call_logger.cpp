@@ -17,6 +17,7 @@ namespace {
 
 /// Lower addresses are null or sentinels such as MPI_UNWEIGHTED.
 constexpr Word kFirstAddress = 4096;
+constexpr std::uint64_t kMostRestoredBroadcastBytes = 256;
 
 Role requestRole(const LoggedCall& call) {
     return call.has(Role::Requests) ? Role::Requests : Role::Request;
@@ -362,6 +363,13 @@ void CallLogger::logPayload(const LoggedCall& call, const Effect& described, std
     if (effect->kind != EffectKind::Sent) {
         payload->position = m_streams[trace::kContentStream].length();
         write(trace::kContentStream, bytes, size);
+    } else if (size <= kMostRestoredBroadcastBytes && call.spec->action == Action::Bcast &&
+               call.spec->timing == Timing::Now) {
+        // A root often broadcasts a decision that it takes by cycle counts. Its replay must follow the live
+        // one.
+        trace::forEachBlock(described, [&](std::int64_t offset, std::uint64_t part) {
+            store(call, described.base, static_cast<std::size_t>(offset), part);
+        });
     }
 }
 

@@ -426,7 +426,10 @@ void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& res
         result = handle(call, effect.value);
         return;
     case EffectKind::Store:
-        std::memcpy(target, &effect + 1, effect.value);
+        // MPI does not write the buffer of a root, so a watchpoint must not see a store of equal bytes.
+        if (call.spec->action != Action::Bcast || std::memcmp(target, &effect + 1, effect.value) != 0) {
+            std::memcpy(target, &effect + 1, effect.value);
+        }
         return;
     case EffectKind::StoreHandle:
         return storeWord(handle(call, effect.value));

@@ -29,6 +29,16 @@ static void balance_by_cycles(void) {
     x = (double)(worst % 1000003);
 }
 
+/* The root decides by cycle counts how many calls all ranks make. */
+static void decide_by_cycles(void) {
+    long rounds = (long)(__rdtsc() / 64 % 3);
+    MPI_Bcast(&rounds, 1, MPI_LONG, 0, MPI_COMM_WORLD);
+    for (long i = 0; i < rounds; i++) {
+        MPI_Barrier(MPI_COMM_WORLD);
+    }
+    x += (double)rounds;
+}
+
 /* A replay makes other calls. */
 static void tag_by_cycles(void) {
     MPI_Send(NULL, 0, MPI_INT, MPI_PROC_NULL, (int)(__rdtsc() % 30011), MPI_COMM_WORLD);
@@ -60,6 +70,8 @@ int main(int argc, char** argv) {
             sum_by_threads();
         } else if (strcmp(kind, "cycles") == 0) {
             balance_by_cycles();
+        } else if (strcmp(kind, "decides") == 0) {
+            decide_by_cycles();
         } else if (strcmp(kind, "tags") == 0) {
             tag_by_cycles();
         } else if (strcmp(kind, "steady") == 0) {
