@@ -55,8 +55,9 @@ class Tests(Case):
                         *job(RING, 200, 30_000), start=f"{TO_END}; rollback; expect checkpoints 0 contains in the past")
 
     def test_origin_before_the_history(self) -> None:
-        output = self.script(f"{TO_END}; origin sums[1] rank 0; expect checkpoints 0 contains in the present", *NO_RERUN,
-                             "--log-size", "16M", "--checkpoint-interval", "30events", *job(RING, 200, 30_000))
+        output = self.script(f"{TO_END}; origin sums[1] rank 0; expect checkpoints 0 contains in the present",
+                             *NO_RERUN, "--log-size", "16M", "--checkpoint-interval", "30events",
+                             *job(RING, 200, 30_000))
         self.assertRegex(output, r"unknown: rank 0 has no write to it in its history, which starts at event \d+")
 
     def test_full_disk(self) -> None:

@@ -10,6 +10,11 @@
 #include <unistd.h>
 
 enum { STEPS = 8 };
+#ifdef MPICH
+enum { LARGEST_BLOCK = 100 << 10 }; /* larger ones lie among the mappings that UCX makes without libc's mmap */
+#else
+enum { LARGEST_BLOCK = 4 << 20 };
+#endif
 volatile unsigned long digest;
 unsigned long block;
 int step;
@@ -44,7 +49,16 @@ static void signals(void) {
 
 static void on_child(int number) { see(number); }
 
+/* MPI's threads must not take the signal, because they would handle it at any time. */
+static void mask_child_signal(int how) {
+    sigset_t set;
+    sigemptyset(&set);
+    sigaddset(&set, SIGCHLD);
+    sigprocmask(how, &set, NULL);
+}
+
 static void child(void) {
+    mask_child_signal(SIG_UNBLOCK);
     if (signal(SIGCHLD, on_child) != (step == 0 ? SIG_DFL : on_child)) abort();
     if (step == 4 && system("true") != 0) abort();
 }
@@ -145,7 +159,7 @@ static void heap(void) {
     MPI_Alloc_mem(3 << 20, MPI_INFO_NULL, &special);
     memset(special, 1, 3 << 20);
     see((long)special);
-    for (size_t bytes = 8; bytes < 4 << 20; bytes *= 3) see((long)malloc(bytes));
+    for (size_t bytes = 8; bytes < LARGEST_BLOCK; bytes *= 3) see((long)malloc(bytes));
     MPI_Free_mem(special);
     if (step == STEPS - 1) {
         enum { N = 9001 };
@@ -167,6 +181,7 @@ static void openmp(void) {
 int main(int argc, char **argv) {
     int provided;
     if (strcmp(argv[1], "helpers") == 0) pthread_create(&threads[0], NULL, watchdog, NULL);
+    if (strcmp(argv[1], "child") == 0) mask_child_signal(SIG_BLOCK);
     MPI_Init_thread(&argc, &argv, MPI_THREAD_FUNNELED, &provided);
     for (step = 0; step < STEPS; ++step) {
         KIND(signals); KIND(helpers); KIND(callbacks); KIND(heap); KIND(openmp); KIND(child);
