@@ -19,6 +19,7 @@ set(STOPLINE_PRIVATE_DIR lib/stopline)
 option(STOPLINE_GUI "Build the window (needs Qt Widgets and QScintilla)" ON)
 option(STOPLINE_TESTS "Build the tests and benchmarks" ON)
 option(STOPLINE_WARNINGS_AS_ERRORS "Treat compiler warnings as errors" OFF)
+option(STOPLINE_ASSERTIONS "Check the invariants of rewinding and searching" OFF)
 set(STOPLINE_SANITIZE "" CACHE STRING "Sanitizers (not in what is preloaded): address,undefined or thread")
 
 # Every target links this interface; nothing else sets warning flags.

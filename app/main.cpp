@@ -1,6 +1,7 @@
 // Entry point: reads the command line and becomes the window or the batch runner.
 #include "app/batch/script_runner.h"
 #include "app/cli/command_line.h"
+#include "app/cli/debug_log_option.h"
 #include "app/cli/quit_on_signal.h"
 #include "app/commands/check_main.h"
 #include "app/commands/doctor_main.h"
@@ -113,6 +114,10 @@ int main(int argc, char* argv[]) {
         arguments << QString::fromLocal8Bit(argv[i]);
     }
     const app::CommandLine line = app::parseCommandLine(arguments);
+    if (const QString wrong = app::startDebugLog(line.debugLog, arguments); !wrong.isEmpty()) {
+        std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));
+        return app::kScriptWrong;
+    }
     switch (line.mode) {
     case app::RunMode::Print:
         std::fputs(line.text.toUtf8().constData(), stdout);

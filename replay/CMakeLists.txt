@@ -1,7 +1,6 @@
 find_package(PkgConfig REQUIRED)
-pkg_check_modules(LIBDW REQUIRED IMPORTED_TARGET libdw libelf)
 
-stopline_component(stopline_source_lines symbols QT core USES stopline_trace_format PRIVATE PkgConfig::LIBDW)
+stopline_component(stopline_source_lines symbols QT core USES stopline_image)
 stopline_component(stopline_timeline timeline USES stopline_trace_reader ALONE data_order.cpp)
 # With -fPIC alone, GCC inlines none of the small functions that run for every event.
 target_compile_options(stopline_timeline PRIVATE -fno-semantic-interposition)

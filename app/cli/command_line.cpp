@@ -1,5 +1,6 @@
 #include "app/cli/command_line.h"
 
+#include "app/cli/debug_log_option.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/rewind_options.h"
@@ -58,7 +59,7 @@ struct Options {
 
     [[nodiscard]] QList<QCommandLineOption> all() const {
         return launch.all() + rewindOptions() + aloneOptions() + QList<QCommandLineOption>{run,         stopAtStart, cli, batch, json, wait,  verbose, sessionScript,
-                                                        screenshots, transcript,  screenshot, style, historyEvents, replayBy, help, version};
+                                                        screenshots, transcript,  screenshot, style, historyEvents, replayBy, debugLogOption(), help, version};
     }
 };
 
@@ -164,6 +165,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
     }
 
     CommandLine result;
+    result.debugLog = parser.value(debugLogOption());
     const QStringList words = parser.positionalArguments();
     if (!words.isEmpty() && words.first() == QLatin1StringView("open")) {
         if (words.size() != 2) {

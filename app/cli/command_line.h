@@ -48,6 +48,7 @@ struct CommandLine {
     QString scriptFile;        ///< of --batch or --session-script; "-" is stdin
     QString screenshotDirectory;
     QString screenshotFile; ///< window only: save a picture of it and quit
+    QString debugLog;       ///< empty: none
     QString transcript;     ///< batch: write the text here instead of to stdout
     ColourStyle style = ColourStyle::System;
     bool styleGiven = false;

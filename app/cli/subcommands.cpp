@@ -1,5 +1,6 @@
 #include "app/cli/subcommands.h"
 
+#include "app/cli/debug_log_option.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
 #include "tracelib/format/mapping.h"
@@ -73,11 +74,13 @@ CommandLine parseReplay(const QStringList& arguments) {
     const LaunchOptions launch;
     parser.addOptions(aloneOptions() + QList{under, dataOption(), output, launch.launcher, launch.launcherArgs});
     parser.addPositionalArgument(QStringLiteral("file"), QStringLiteral("File written by `stopline record`."));
+    parser.addOption(debugLogOption());
     if (const auto done = parse(parser, QStringLiteral("replay"), arguments)) {
         return *done;
     }
     CommandLine result;
     result.mode = RunMode::Replay;
+    result.debugLog = parser.value(debugLogOption());
     result.openFile = parser.positionalArguments().value(0);
     result.recordFile = parser.value(output);
     result.replayLauncher = {parser.value(launch.launcher), QProcess::splitCommand(parser.value(launch.launcherArgs))};
@@ -139,11 +142,13 @@ CommandLine parseRecord(const QStringList& arguments) {
                                  QStringLiteral("Program to run, or an MPI launcher."));
     parser.addPositionalArgument(QStringLiteral("args"), QStringLiteral("Its arguments."),
                                  QStringLiteral("[args…]"));
+    parser.addOption(debugLogOption());
     if (const auto done = parse(parser, QStringLiteral("record"), arguments)) {
         return *done;
     }
     CommandLine result;
     result.mode = RunMode::Record;
+    result.debugLog = parser.value(debugLogOption());
     result.recordFile = parser.value(output);
     if (const QString wrong = launch.read(parser, result.launch); !wrong.isEmpty()) {
         return only(RunMode::Invalid, wrong);
@@ -206,11 +211,13 @@ CommandLine parseCheck(const QStringList& arguments) {
     parser.addOptions(launch.all());
     parser.addPositionalArgument(QStringLiteral("command"), QStringLiteral("Program or launcher, with its arguments."),
                                  QStringLiteral("command…"));
+    parser.addOption(debugLogOption());
     if (const auto done = parse(parser, QStringLiteral("check"), arguments)) {
         return *done;
     }
     CommandLine result;
     result.mode = RunMode::Check;
+    result.debugLog = parser.value(debugLogOption());
     result.recordFile = parser.value(QStringLiteral("output"));
     result.launch.alsoNoted = trace::kNoteChecks;
     for (const QString& wrong : {launch.read(parser, result.launch), result.check.read(parser)}) {

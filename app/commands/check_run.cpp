@@ -1,11 +1,11 @@
 #include "app/commands/check_run.h"
 
 #include "gdbmi/gdb/gdb_libraries.h"
+#include "gdbmi/image/process_image.h"
 #include "replay/files/journal_archive.h"
 #include "replay/findings/analysis.h"
 #include "replay/findings/deadlocks.h"
 #include "replay/job/recording_job.h"
-#include "replay/symbols/stack_sample.h"
 
 #include <QFile>
 
@@ -93,7 +93,7 @@ void CheckRun::endJob(RecordingJob& job, std::string_view why) {
     for (std::int32_t i = 0; i < job.rankCount() && m_outputMode != Output::Direct; ++i) {
         if (const agent::AgentLink* link = job.link(RankId(i));
             link != nullptr && !link->hello().remote && link->status().alive) {
-            m_stacks[RankId(i)] = sampleStack(int(link->status().pid));
+            m_stacks[RankId(i)] = image::sampleStack(int(link->status().pid));
         }
     }
     job.setEndedBy(QString::fromLatin1(why));

@@ -1,5 +1,7 @@
 #include "app/dispatch/invocation.h"
 
+#include "gdbmi/diagnostics/debug_log.h"
+
 #include <QScopedValueRollback>
 
 namespace stopline::app {
@@ -40,6 +42,7 @@ Invocation::Invocation(Dispatcher& dispatcher, const ScriptLine& line, QObject* 
 }
 
 void Invocation::start() {
+    STOPLINE_LOG("verb: ", m_context.line.text.toStdString());
     if (!m_failure) {
         const QScopedValueRollback running(m_running, true);
         m_task.emplace(checkAndPerform(m_context)).start(m_failure);
@@ -73,6 +76,8 @@ void Invocation::advance() {
     m_context.waiter.stop();
     m_task.reset();
     m_context.reply.error = m_failure;
+    STOPLINE_LOG("verb ", m_context.line.name.toStdString(),
+                 m_failure ? " failed: " + m_failure->text.toStdString() : " done");
     emit finished();
 }
 

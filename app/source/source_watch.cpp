@@ -1,5 +1,7 @@
 #include "app/source/source_watch.h"
 
+#include "gdbmi/image/process_maps.h"
+
 #include <QFile>
 #include <QFileInfo>
 
@@ -10,20 +12,11 @@ using namespace replay;
 namespace {
 constexpr int kSettleMs = 150;
 
-/// The file that a process of this machine has mapped at an address; empty where that cannot be told.
-QString fileAt(qint64 pid, quint64 address) {
-    QFile maps(QStringLiteral("/proc/%1/maps").arg(pid));
-    if (address == 0 || !maps.open(QIODevice::ReadOnly)) {
-        return {};
-    }
-    for (const QByteArray& line : maps.readAll().split('\n')) {
-        const QByteArray range = line.left(line.indexOf(' '));
-        const qsizetype dash = range.indexOf('-');
-        const quint64 from = range.left(dash).toULongLong(nullptr, 16);
-        const quint64 to = range.mid(dash + 1).toULongLong(nullptr, 16);
-        const qsizetype path = line.indexOf('/');
-        if (dash > 0 && from <= address && address < to && path > 0) {
-            return QString::fromLocal8Bit(line.mid(path));
+/// The file that a process of this machine has mapped at an address; its path is empty where that cannot be told.
+image::Mapping fileAt(qint64 pid, quint64 address) {
+    for (const image::Mapping& mapping : image::mapsOf(pid)) {
+        if (mapping.begin <= address && address < mapping.end && mapping.isFile()) {
+            return mapping;
         }
     }
     return {};
@@ -120,16 +113,15 @@ void SourceWatch::learn(RankId rank, const QString& file, quint64 address) {
         process->libraries.contains(file) || !m_session.ranks().rank(rank).host.isEmpty()) {
         return;
     }
-    QString module = fileAt(process->pid, address);
+    const image::Mapping mapping = fileAt(process->pid, address);
+    const QString module = QString::fromLocal8Bit(mapping.path.c_str());
     const QString executed = QFile::symLinkTarget(QStringLiteral("/proc/%1/exe").arg(process->pid));
-    if (module.isEmpty() || module == executed) {
+    if (module.isEmpty() || module == executed || !image::pathOfDeleted(process->pid, mapping).empty()) {
         return;
     }
     // One that has been replaced or written over since is not the one that is loaded, which is older than the
     // process.
-    const QLatin1StringView replaced(" (deleted)");
-    const QDateTime now = module.endsWith(replaced) ? QDateTime() : stampOf(module).time;
-    module.remove(replaced);
+    const QDateTime now = mapping.deleted ? QDateTime() : stampOf(module).time;
     process->libraries.insert(file, {module, now.isValid() && now < process->seen ? now : process->seen});
 }
 

@@ -1,5 +1,6 @@
 #include "gdbmi/agent/agent_connection.h"
 
+#include "gdbmi/agent/agent_diagnostics.h"
 #include "gdbmi/host/agent_hold.h"
 
 #include <cerrno>
@@ -85,6 +86,7 @@ void Connection::send(Channel channel, std::string_view body) {
     if (!m_open) {
         return;
     }
+    logFrame("sends", channel, body);
     std::string frame = encodeFrame(channel, m_address, body);
     enqueue(m_tls ? m_tls->encrypt(frame) : std::move(frame));
 }

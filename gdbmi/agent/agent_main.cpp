@@ -1,5 +1,6 @@
 // stopline-agent: started by the MPI launcher in place of each rank's program, which it then starts itself.
 #include "tracelib/format/mapping.h"
+#include "gdbmi/agent/agent_diagnostics.h"
 #include "gdbmi/agent/remote_dial.h"
 #include "gdbmi/protocol/link_timeout.h"
 #include "tracelib/files/store_lease.h"
@@ -254,6 +255,8 @@ int main(int argc, char** argv) {
     self.job = frame.header.job;
     self.incarnation = static_cast<std::uint32_t>(unsignedField(config, "incarnation", 1));
     window.setAddress(self);
+    connectDiagnostics(window, config);
+    logFrame("gets", Channel::Config, frame.body);
 
     setup.rank = place.rank;
     setup.launcher = launcher;

@@ -24,8 +24,4 @@ class ModuleReader {
     std::map<std::string, std::string> m_known; ///< by path, device, inode, size and time
 };
 
-/// GNU build id of an ELF file of this machine's word size, in hexadecimal; empty when it has none or is no
-/// such file.
-[[nodiscard]] std::string readBuildId(const std::string& path);
-
 } // namespace stopline::agent

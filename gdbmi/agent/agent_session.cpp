@@ -1,5 +1,6 @@
 #include "gdbmi/agent/agent_session.h"
 
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/host/preload_plan.h"
 #include "tracelib/format/check_log.h"
 
@@ -70,6 +71,7 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
     if (auto problem = planPreload(program, textField(config, "library"), preload)) {
         return problem;
     }
+    STOPLINE_LOG("starts ", program.path, " with ", preload.module);
     std::string library = preloadName(preload.module);
     if (!library.empty() && (unsignedField(config, "noted", 0) & trace::kNoteChecks) != 0) {
         library += ':' + preloadName(textField(config, "library") + '/' + trace::kCheckLibrary);
@@ -299,6 +301,7 @@ int Session::leave() {
     if (m_retired && m_leaving == Leaving::WindowGone && !launcherGone()) {
         m_leaving = Leaving::Finished; // the launcher gets the rank's own exit code
     }
+    STOPLINE_LOG("leaves for reason ", m_leaving);
     const bool forced = m_leaving != Leaving::Finished;
     m_endedWithJob = !m_rankEnded && (m_leaving == Leaving::Terminated || m_leaving == Leaving::LauncherGone);
     std::vector<std::string> shared;

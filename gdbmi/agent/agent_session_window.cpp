@@ -1,6 +1,8 @@
 // What the window asks for.
 #include "gdbmi/agent/agent_session.h"
 
+#include "gdbmi/agent/agent_diagnostics.h"
+
 #include <climits>
 #include <csignal>
 #include <linux/futex.h>
@@ -32,6 +34,7 @@ void Session::readWindow() {
     }
     Frame frame;
     while (m_window.next(frame)) {
+        logFrame("gets", frame.channel(), frame.body);
         if (m_rewind) {
             m_rewind->handle(frame, m_rankEnded ? 0 : rankPid());
         }

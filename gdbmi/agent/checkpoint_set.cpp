@@ -1,5 +1,7 @@
 #include "gdbmi/agent/checkpoint_set.h"
 
+#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/host/agent_process.h"
 
 #include <algorithm>
@@ -43,6 +45,8 @@ void CheckpointSet::update(const RetentionLimits& limits) {
         CheckpointSlot& slot = m_control.slots[i];
         // The program can overwrite the slot, and this number will be used to kill.
         if (const pid_t pid = slot.pid.load(); pid > 0 && isDescendant(pid)) {
+            STOPLINE_LOG("checkpoint ", pid, " taken at event ", slot.info.event, ", call ",
+                         slot.info.position.calls, ", stop ", slot.info.stop);
             m_infos.push_back(slot.info);
             m_processes.push_back({i, pid});
             const sched_param normal{};
@@ -63,7 +67,10 @@ std::vector<pid_t> CheckpointSet::pids() const {
 }
 
 void CheckpointSet::remove(std::size_t index) {
+    STOPLINE_ASSERT(index < m_processes.size() && m_infos.size() == m_processes.size(),
+                    "each checkpoint has one process");
     const Process process = m_processes[index];
+    STOPLINE_LOG("checkpoint ", process.pid, " dropped at event ", m_infos[index].event);
     if (process.pid > 0) {
         ::kill(process.pid, SIGKILL);
         m_dying.push_back(process.pid);
@@ -130,7 +137,9 @@ void CheckpointSet::markStop(std::uint64_t stop, pid_t process, std::uint64_t ca
 }
 
 bool CheckpointSet::start(ReplayProcess& process, std::size_t index) {
+    STOPLINE_ASSERT(index < m_processes.size(), "a replay starts from a checkpoint that is kept");
     const bool usable = process.start(m_control.slots[m_processes[index].slot]);
+    STOPLINE_LOG("replay from event ", m_infos[index].event, usable ? " started" : " failed");
     if (!usable) {
         remove(index);
     }
@@ -139,6 +148,7 @@ bool CheckpointSet::start(ReplayProcess& process, std::size_t index) {
 
 void CheckpointSet::startBefore(ReplayProcess& process, std::uint64_t event) {
     while (const auto nearest = nearestCheckpoint(m_infos, event)) {
+        STOPLINE_ASSERT(m_infos[*nearest].event <= event, "a replay starts before its target");
         if (start(process, *nearest)) {
             return;
         }

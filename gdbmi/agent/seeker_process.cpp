@@ -1,5 +1,6 @@
 #include "gdbmi/agent/seeker_process.h"
 
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/protocol/rewind_protocol.h"
 #include "gdbmi/protocol/wire.h"
 
@@ -31,11 +32,14 @@ void SeekerProcess::start() {
     std::string program =
         std::filesystem::read_symlink("/proc/self/exe", ignored).replace_filename("stopline-seeker");
     std::string descriptor = std::to_string(m_controlDescriptor);
-    char* arguments[] = {program.data(), descriptor.data(), m_gdb.data(), nullptr};
+    std::string log = "log";
+    char* arguments[] = {program.data(), descriptor.data(), m_gdb.data(),
+                         diagnostics::logIsOn ? log.data() : nullptr, nullptr};
     posix_spawn_file_actions_t actions;
     ::posix_spawn_file_actions_init(&actions);
     ::posix_spawn_file_actions_adddup2(&actions, ends[1], STDIN_FILENO);
     m_startError = ::posix_spawn(&m_pid, program.c_str(), &actions, nullptr, arguments, environ);
+    STOPLINE_LOG("seeker ", m_pid, " started, error ", m_startError);
     if (m_startError == 0) {
         m_control.seeker = m_pid;
         m_socket = ends[0];
@@ -79,6 +83,10 @@ std::vector<std::string> SeekerProcess::receive() {
         m_reader.append({buffer.data(), static_cast<std::size_t>(got)});
     }
     for (Frame frame; m_reader.next(frame);) {
+        if (frame.channel() == Channel::Log) {
+            diagnostics::relayLogLine("seeker", frame.body);
+            continue;
+        }
         std::string_view body = frame.body;
         if (DataHeader header{}; takeDataHeader(body, header) && header.kind == DataHeader::Kind::Answer) {
             m_unanswered.erase(header.value);
@@ -90,6 +98,7 @@ std::vector<std::string> SeekerProcess::receive() {
 
 void SeekerProcess::reaped(pid_t pid) {
     if (pid == m_pid) {
+        STOPLINE_LOG("seeker ", pid, " has ended");
         m_pid = 0;
         ::close(std::exchange(m_socket, -1));
         m_reader = FrameReader();

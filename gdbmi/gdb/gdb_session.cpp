@@ -1,3 +1,4 @@
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/gdb/gdb_session_impl.h"
 #include "gdbmi/gdb/gdb_values.h"
 
@@ -61,6 +62,9 @@ GdbSession::Impl::Impl(GdbSession* owner, MiTransport* mi) : q(owner), transport
     QObject::connect(&queue, &CommandQueue::send, q, [this](const QByteArray& line) {
         if (transcript) {
             transcript->sent(line);
+        }
+        if (diagnostics::logIsOn) {
+            diagnostics::writeLog("to " + q->objectName().toStdString(), line.toStdString());
         }
         transport->send(line);
     });

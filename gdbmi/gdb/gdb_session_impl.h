@@ -109,6 +109,7 @@ struct GdbSession::Impl {
     LineReader reader;
     LibraryList libraries;
     std::unique_ptr<TranscriptWriter> transcript;
+    QByteArray unlogged; ///< the start of a line from gdb, for the debug log
     GdbState state = GdbState::Starting;
 
     bool promptSeen = false;

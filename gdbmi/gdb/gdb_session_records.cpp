@@ -1,4 +1,5 @@
 // What gdb says: its records as they come, stops, notices.
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/gdb/gdb_session_impl.h"
 #include "gdbmi/gdb/gdb_values.h"
 
@@ -26,6 +27,11 @@ void GdbSession::Impl::receive(const QByteArray& bytes) {
     }
     if (transcript) {
         transcript->received(bytes);
+    }
+    if (diagnostics::logIsOn) {
+        const qsizetype complete = unlogged.append(bytes).lastIndexOf('\n') + 1;
+        diagnostics::writeLog(q->objectName().toStdString(), unlogged.first(complete).toStdString());
+        unlogged.remove(0, complete);
     }
     // All records first: a handler may delete the session, and the reader with it.
     std::vector<Record> records;

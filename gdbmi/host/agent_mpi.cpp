@@ -1,11 +1,9 @@
 #include "gdbmi/host/agent_mpi.h"
 
-#include "gdbmi/host/agent_elf.h"
+#include "gdbmi/image/elf_file.h"
 
 #include <algorithm>
 #include <cstdlib>
-#include <elf.h>
-#include <link.h>
 #include <vector>
 
 namespace stopline::agent {
@@ -15,98 +13,6 @@ namespace {
 std::string versionOf(const std::string& name) {
     const std::size_t at = name.find(".so.");
     return at == std::string::npos ? std::string() : name.substr(at + 4);
-}
-
-std::vector<ElfW(Phdr)> segmentsOf(const FileBytes& file, const ElfW(Ehdr) & header) {
-    std::vector<ElfW(Phdr)> segments;
-    for (unsigned i = 0; i < header.e_phnum && i < 256; ++i) {
-        ElfW(Phdr) segment{};
-        if (!file.read(header.e_phoff + std::uint64_t{i} * sizeof segment, segment)) {
-            return {};
-        }
-        segments.push_back(segment);
-    }
-    return segments;
-}
-
-/// The names of the libraries that a binary needs.
-std::vector<std::string> neededLibraries(const FileBytes& file, const ElfW(Ehdr) & header) {
-    const std::vector<ElfW(Phdr)> segments = segmentsOf(file, header);
-    std::vector<std::uint64_t> names;
-    std::uint64_t strings = 0;
-    for (const ElfW(Phdr) & dynamic : segments) {
-        for (std::uint64_t at = 0;
-             dynamic.p_type == PT_DYNAMIC && at + sizeof(ElfW(Dyn)) <= dynamic.p_filesz && at < 65536;
-             at += sizeof(ElfW(Dyn))) {
-            ElfW(Dyn) entry{};
-            if (!file.read(dynamic.p_offset + at, entry) || entry.d_tag == DT_NULL) {
-                break;
-            }
-            if (entry.d_tag == DT_NEEDED) {
-                names.push_back(entry.d_un.d_val);
-            } else if (entry.d_tag == DT_STRTAB) {
-                strings = entry.d_un.d_ptr;
-            }
-        }
-    }
-    std::vector<std::string> result;
-    for (const ElfW(Phdr) & load : segments) {
-        if (load.p_type == PT_LOAD && strings >= load.p_vaddr && strings < load.p_vaddr + load.p_filesz) {
-            for (const std::uint64_t name : names) {
-                result.push_back(file.text(strings - load.p_vaddr + load.p_offset + name));
-            }
-            break;
-        }
-    }
-    return result;
-}
-
-/// Whether a table of symbols has MPI_Init, in C or Fortran, as a function of the binary's own.
-bool definesInit(const FileBytes& file, const ElfW(Shdr) & table, const ElfW(Shdr) & strings) {
-    constexpr std::size_t kAtOnce = 4096;
-    std::vector<ElfW(Sym)> symbols(kAtOnce);
-    for (std::uint64_t at = 0; at < table.sh_size; at += kAtOnce * sizeof(ElfW(Sym))) {
-        const std::size_t wanted = std::min<std::uint64_t>(kAtOnce * sizeof(ElfW(Sym)), table.sh_size - at);
-        const std::size_t count = file.read(table.sh_offset + at, symbols.data(), wanted) / sizeof(ElfW(Sym));
-        for (std::size_t i = 0; i < count; ++i) {
-            const ElfW(Sym)& symbol = symbols[i];
-            if (symbol.st_shndx == SHN_UNDEF || (symbol.st_info & 0xfU) != STT_FUNC) {
-                continue;
-            }
-            // Most are told apart by their first letters, which are read with one call.
-            std::uint64_t begin = 0;
-            if (!file.read(strings.sh_offset + symbol.st_name, begin) ||
-                std::memcmp(&begin, "PMPI_Ini", 8) != 0) {
-                continue;
-            }
-            if (file.text(strings.sh_offset + symbol.st_name) == "PMPI_Init") {
-                return true;
-            }
-        }
-        if (count * sizeof(ElfW(Sym)) < wanted) {
-            break;
-        }
-    }
-    return false;
-}
-
-bool hasMpiInside(const FileBytes& file, const ElfW(Ehdr) & header) {
-    if (header.e_shentsize != sizeof(ElfW(Shdr))) {
-        return false;
-    }
-    for (unsigned i = 0; i < header.e_shnum; ++i) {
-        ElfW(Shdr) table{};
-        ElfW(Shdr) strings{};
-        if (!file.read(header.e_shoff + std::uint64_t{i} * sizeof table, table)) {
-            return false;
-        }
-        if ((table.sh_type == SHT_SYMTAB || table.sh_type == SHT_DYNSYM) && table.sh_link < header.e_shnum &&
-            file.read(header.e_shoff + std::uint64_t{table.sh_link} * sizeof strings, strings) &&
-            definesInit(file, table, strings)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 bool isSet(const char* name) {
@@ -138,30 +44,14 @@ std::optional<LinkedMpi> mpiOfLibrary(const std::string& name) {
     return std::nullopt; // libmpirun_helper.so and the like
 }
 
-std::string interpreterOf(const FileBytes& file) {
-    ElfW(Ehdr) header{};
-    if (file.read(0, header)) {
-        for (const ElfW(Phdr) & segment : segmentsOf(file, header)) {
-            if (segment.p_type == PT_INTERP) {
-                return file.text(segment.p_offset);
-            }
-        }
-    }
-    return {};
-}
-
-LinkedMpi findMpi(const FileBytes& file) {
-    ElfW(Ehdr) header{};
-    if (!file.read(0, header) || header.e_phentsize != sizeof(ElfW(Phdr))) {
-        return {};
-    }
-    for (const std::string& name : neededLibraries(file, header)) {
+LinkedMpi findMpi(const image::ElfFile& file) {
+    for (const std::string& name : file.neededLibraries()) {
         if (const std::optional<LinkedMpi> mpi = mpiOfLibrary(name)) {
             return *mpi;
         }
     }
     LinkedMpi none;
-    none.isStatic = hasMpiInside(file, header);
+    none.isStatic = file.definesFunction("PMPI_Init");
     return none;
 }
 

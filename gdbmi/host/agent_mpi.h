@@ -4,9 +4,11 @@
 #include <optional>
 #include <string>
 
-namespace stopline::agent {
+namespace stopline::image {
+class ElfFile;
+}
 
-class FileBytes;
+namespace stopline::agent {
 
 /// Something the user must know: goes into a Fault frame.
 struct FaultText {
@@ -24,12 +26,10 @@ struct LinkedMpi {
 
 /// MPI by the name of a library; nothing for any other library.
 [[nodiscard]] std::optional<LinkedMpi> mpiOfLibrary(const std::string& name);
-/// The path of a binary's dynamic loader; empty for a static one.
-[[nodiscard]] std::string interpreterOf(const FileBytes& file);
 
 /// Reads the libraries that a binary of this host's class names and, where none is MPI, whether it defines
 /// MPI_Init.
-[[nodiscard]] LinkedMpi findMpi(const FileBytes& file);
+[[nodiscard]] LinkedMpi findMpi(const image::ElfFile& file);
 
 /// Name in the recording library's file name: what the program is linked with decides; where that says
 /// nothing the launcher's environment, and then Open MPI.

@@ -1,5 +1,7 @@
 #include "gdbmi/host/agent_process.h"
 
+#include "gdbmi/image/process_maps.h"
+
 #include <array>
 #include <cerrno>
 #include <charconv>
@@ -276,16 +278,9 @@ void killDescendants() {
 
 std::vector<std::string> mappedSharedFiles(pid_t pid) {
     std::vector<std::string> files;
-    const std::string maps = readFile(procPath(pid, "maps"));
-    std::string_view rest = maps;
-    while (!rest.empty()) {
-        const std::size_t end = rest.find('\n');
-        const std::string_view line = rest.substr(0, end);
-        rest.remove_prefix(end == std::string_view::npos ? rest.size() : end + 1);
-        const std::size_t slash = line.find('/');
-        if (slash != std::string_view::npos && isMpiSharedFile(line.substr(slash)) &&
-            (files.empty() || files.back() != line.substr(slash))) {
-            files.emplace_back(line.substr(slash));
+    for (const image::Mapping& mapping : image::mapsOf(pid)) {
+        if (!mapping.deleted && isMpiSharedFile(mapping.path) && (files.empty() || files.back() != mapping.path)) {
+            files.push_back(mapping.path);
         }
     }
     return files;

@@ -1,14 +1,12 @@
 #include "gdbmi/host/agent_program.h"
 
-#include "gdbmi/host/agent_elf.h"
+#include "gdbmi/image/elf_file.h"
 
 #include <cerrno>
 #include <charconv>
 #include <cstdlib>
 #include <cstring>
-#include <elf.h>
 #include <fcntl.h>
-#include <link.h>
 #include <string_view>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -34,27 +32,6 @@ int firstNumber(std::initializer_list<const char*> names, int fallback) {
 bool isExecutableFile(const std::string& path) {
     struct stat info {};
     return ::stat(path.c_str(), &info) == 0 && S_ISREG(info.st_mode) && ::access(path.c_str(), X_OK) == 0;
-}
-
-std::string machineName(unsigned machine) {
-    switch (machine) {
-    case EM_386:
-        return "32-bit x86";
-    case EM_X86_64:
-        return "x86-64";
-    case EM_ARM:
-        return "32-bit ARM";
-    case EM_AARCH64:
-        return "AArch64";
-    case EM_PPC64:
-        return "PowerPC 64";
-    case EM_RISCV:
-        return "RISC-V";
-    case EM_S390:
-        return "S/390";
-    default:
-        return "machine type " + std::to_string(machine);
-    }
 }
 
 } // namespace
@@ -113,24 +90,17 @@ std::optional<FaultText> checkProgram(const std::string& name, ProgramInfo& info
         return FaultText{"program-not-executable", "\"" + name + "\" is not executable.",
                          "Make it executable (chmod +x), or give the program that runs it."};
     }
-    const FileBytes file(info.path);
-    unsigned char ident[EI_NIDENT] = {};
-    if (!file.isOpen() || !file.read(0, ident) || std::memcmp(ident, ELFMAG, SELFMAG) != 0) {
+    const image::ElfFile file(info.path);
+    if (!file.valid()) {
         // Unreadable but executable, or a script: whether it runs is for exec to say.
         return std::nullopt;
     }
     info.elf = true;
-    ElfW(Half) machine = 0;
-    ElfW(Ehdr) own{};
-    const FileBytes self("/proc/self/exe");
-    if (!file.read(offsetof(ElfW(Ehdr), e_machine), machine) || !self.isOpen() || !self.read(0, own)) {
-        return std::nullopt;
-    }
-    if (ident[EI_CLASS] != own.e_ident[EI_CLASS] || ident[EI_DATA] != own.e_ident[EI_DATA] ||
-        machine != own.e_machine) {
+    const image::ElfFile self("/proc/self/exe");
+    if (self.valid() && file.architecture() != self.architecture()) {
         return FaultText{"program-architecture",
-                         "\"" + info.path + "\" is built for " + machineName(machine) + ", this host is " +
-                             machineName(own.e_machine) + ".",
+                         "\"" + info.path + "\" is built for " + file.architecture().name() + ", this host is " +
+                             self.architecture().name() + ".",
                          "Build it for this machine."};
     }
     info.mpi = findMpi(file);

@@ -1,21 +1,23 @@
 #include "gdbmi/host/preload_plan.h"
 
-#include "gdbmi/host/agent_elf.h"
 #include "gdbmi/host/agent_process.h"
+#include "gdbmi/image/elf_file.h"
 
 #include <array>
 #include <cstdlib>
+#include <fcntl.h>
 #include <filesystem>
 #include <spawn.h>
 #include <sstream>
 #include <sys/wait.h>
+#include <unistd.h>
 
 namespace stopline::agent {
 namespace {
 
 /// Empty for a static program, or if the loader cannot be started.
 std::string loaderListing(const std::string& program) {
-    std::string loader = interpreterOf(FileBytes(program));
+    std::string loader = image::ElfFile(program).interpreter();
     std::error_code error;
     std::string path = std::filesystem::canonical(program, error); // $ORIGIN is the real directory
     std::array<int, 2> ends{};

@@ -1,5 +1,6 @@
 #include "gdbmi/link/agent_link_impl.h"
 
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/protocol/link_timeout.h"
 #include "tracelib/reader/clock_shift.h"
@@ -139,6 +140,7 @@ void AgentLink::configure(const RankConfig& config) {
                         {"noted", std::to_string(config.alsoNoted)},
                         {"files", config.files.toStdString()},
                         {"remote", hello().host == QSysInfo::machineHostName() ? "0" : "1"},
+                        {"log", diagnostics::logIsOn ? "1" : "0"},
                         {"jitter", std::to_string(config.jitter)},
                         {"races", config.findRaces ? "1" : "0"},
                         {"record", config.record ? "1" : "0"}}));
@@ -257,6 +259,9 @@ void AgentLink::Impl::handle(const Frame& frame) {
         break;
     case Channel::Data:
         handleData(frame.body);
+        break;
+    case Channel::Log:
+        diagnostics::relayLogLine(diagnostics::joinText("agent ", name.toStdString(), "@", hello.host.toStdString()), frame.body);
         break;
     case Channel::Fault: {
         const Fields fields = decodeFields(frame.body);

@@ -1,6 +1,7 @@
 // The door: who may connect, and what it takes.
 #include "gdbmi/link/agent_link_impl.h"
 
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/link/listen_address.h"
 #include "gdbmi/protocol/link_timeout.h"
 
@@ -90,6 +91,7 @@ void AgentServer::renewToken() {
     quint32 words[8];
     QRandomGenerator::system()->fillRange(words);
     m_impl->token = QByteArray(reinterpret_cast<const char*>(words), sizeof words).toHex();
+    diagnostics::hideInLog(m_impl->token.toStdString());
 }
 
 void AgentServer::close() {

@@ -1,13 +1,14 @@
 #include "gdbmi/probe/breakpoints.h"
 
+#include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/probe/inquiry.h"
+#include "gdbmi/probe/ptrace_calls.h"
 
 #include <algorithm>
 #include <csignal>
 #include <fcntl.h>
 #include <linux/hw_breakpoint.h>
 #include <linux/perf_event.h>
-#include <sys/ptrace.h>
 #include <sys/syscall.h>
 #include <sys/user.h>
 #include <unistd.h>
@@ -25,16 +26,19 @@ std::size_t debugRegisterOffset(std::size_t number) {
     return offsetof(user, u_debugreg) + number * sizeof(long);
 }
 
-void pokeDebugRegister(int thread, std::size_t number, std::uint64_t value) {
-    if (::ptrace(PTRACE_POKEUSER, thread, debugRegisterOffset(number), value) != 0 && errno != ESRCH) {
+bool pokeDebugRegister(int thread, std::size_t number, std::uint64_t value) {
+    const int error = ptraceError({PTRACE_POKEUSER, thread, value, debugRegisterOffset(number)});
+    if (error != 0 && error != ESRCH) {
         throw SearchError("cannot be searched, because its host offers no hardware breakpoints");
     }
+    return error == 0;
 }
 
 } // namespace
 
 void CodePatches::insert(std::span<const Address> addresses) {
     constexpr Address kChunk = 64 << 10;
+    STOPLINE_ASSERT(std::ranges::is_sorted(addresses), "patches are looked up by binary search");
     while (!addresses.empty()) {
         const Address first = addresses.front();
         const std::span chunk(addresses.begin(), std::ranges::lower_bound(addresses, first + kChunk));
@@ -87,28 +91,31 @@ std::vector<Trigger> writeTriggers(Address address, std::uint64_t size) {
     return pieces;
 }
 
-void setDebugRegisters(int thread, std::span<const Trigger> triggers) {
-    pokeDebugRegister(thread, kControlRegister, 0); // the kernel checks a new address against the old length
+bool setDebugRegisters(int thread, std::span<const Trigger> triggers) {
+    if (triggers.size() > kDebugRegisters) {
+        throw SearchError("needs more hardware breakpoints than the processor has; watch less memory");
+    }
+    bool alive = pokeDebugRegister(thread, kControlRegister,
+                                   0); // the kernel checks a new address against the old length
     std::uint64_t control = 0;
     for (std::size_t i = 0; i < triggers.size(); ++i) {
-        pokeDebugRegister(thread, i, triggers[i].address);
+        alive = alive && pokeDebugRegister(thread, i, triggers[i].address);
         control |= std::uint64_t{1} << (2 * i);
         if (triggers[i].kind == Trigger::Kind::Write) {
             const std::uint64_t length = triggers[i].size == 8 ? 2 : triggers[i].size - 1;
             control |= (length << 2 | 1) << (16 + 4 * i);
         }
     }
-    pokeDebugRegister(thread, kControlRegister, control);
+    return alive && pokeDebugRegister(thread, kControlRegister, control);
 }
 
 unsigned takeDebugStatus(int thread) {
-    const auto status =
-        static_cast<unsigned>(::ptrace(PTRACE_PEEKUSER, thread, debugRegisterOffset(kStatusRegister), 0)) &
-        15;
-    if (status != 0) {
-        pokeDebugRegister(thread, kStatusRegister, 0);
+    std::uint64_t status = 0;
+    checkedPtrace({PTRACE_PEEKUSER, thread, &status, debugRegisterOffset(kStatusRegister)});
+    if ((status & 15) != 0) {
+        checkedPtrace({PTRACE_POKEUSER, thread, std::uintptr_t{0}, debugRegisterOffset(kStatusRegister)});
     }
-    return status;
+    return static_cast<unsigned>(status & 15);
 }
 
 KernelCounter::KernelCounter(int thread, const Trigger& trigger, std::uint64_t limit) {

@@ -39,8 +39,8 @@ inline constexpr std::size_t kDebugRegisters = 4;
 
 /// Covers memory with the aligned pieces that debug registers can watch.
 [[nodiscard]] std::vector<Trigger> writeTriggers(Address address, std::uint64_t size);
-/// The thread must be stopped.
-void setDebugRegisters(int thread, std::span<const Trigger> triggers);
+/// The thread must be stopped. False if it is being killed.
+[[nodiscard]] bool setDebugRegisters(int thread, std::span<const Trigger> triggers);
 /// One bit for each register that has caused the present stop.
 [[nodiscard]] unsigned takeDebugStatus(int thread);
 

@@ -1,5 +1,7 @@
 #include "gdbmi/probe/process_memory.h"
 
+#include "gdbmi/image/process_maps.h"
+
 #include <fcntl.h>
 #include <fstream>
 #include <iterator>
@@ -38,20 +40,14 @@ Address ProcessMemory::stackPointer() const {
 
 std::vector<ProcessMemory::Region> ProcessMemory::regions() const {
     std::vector<Region> all;
-    std::ifstream maps("/proc/" + std::to_string(m_pid) + "/maps");
-    for (std::string line; std::getline(maps, line);) {
-        char* rest = nullptr;
-        Region region;
-        region.begin = std::strtoull(line.c_str(), &rest, 16);
-        region.end = std::strtoull(rest + 1, &rest, 16);
-        if (rest[2] != 'w' || rest[4] != 'p') {
-            continue;
-        }
+    for (const image::Mapping& mapping : image::mapsOf(m_pid)) {
         // The kernel can merge .bss with a neighbour that malloc has mapped, so it counts as heap.
-        region.kind = line.ends_with("[stack]")             ? Region::Kind::Stack
-                      : line.find('/') != std::string::npos ? Region::Kind::Static
-                                                            : Region::Kind::Heap;
-        all.push_back(region);
+        if (mapping.writable && !mapping.shared) {
+            all.push_back({mapping.begin, mapping.end,
+                           mapping.path == "[stack]" ? Region::Kind::Stack
+                           : mapping.isFile()        ? Region::Kind::Static
+                                                     : Region::Kind::Heap});
+        }
     }
     return all;
 }

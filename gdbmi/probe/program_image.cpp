@@ -1,59 +1,21 @@
 #include "gdbmi/probe/program_image.h"
+
+#include "gdbmi/image/function_names.h"
 #include "gdbmi/probe/inquiry.h"
 
 #include <algorithm>
-#include <cxxabi.h>
-#include <dwarf.h>
-#include <elfutils/libdwfl.h>
 #include <filesystem>
-#include <memory>
 
 namespace stopline::seek {
 
 namespace {
 
-constexpr unsigned kDwarfSp = 7;
-
-/// Only the program's own modules have user data. The system's debug files are large and not needed.
-int findOwnDebugFile(Dwfl_Module* module, void** user, const char* name, Dwarf_Addr base, const char* file,
-                     const char* link, GElf_Word checksum, char** found) {
-    return *user == nullptr
-               ? -1
-               : dwfl_standard_find_debuginfo(module, user, name, base, file, link, checksum, found);
-}
-
-constexpr Dwfl_Callbacks kFileCallbacks{dwfl_linux_proc_find_elf, findOwnDebugFile, nullptr, nullptr};
-
-/// The argument points to ProgramImage::m_unwound.
-constexpr Dwfl_Thread_Callbacks kThreadCallbacks{
-    [](Dwfl*, void* tracee, void** thread) -> pid_t {
-        *thread = tracee;
-        return 1;
-    },
-    nullptr,
-    [](Dwfl*, Dwarf_Addr address, Dwarf_Word* value, void* tracee) {
-        *value = (*static_cast<const Tracee**>(tracee))->memory().word(address);
-        return true;
-    },
-    [](Dwfl_Thread* thread, void* tracee) {
-        const auto registers = (*static_cast<const Tracee**>(tracee))->dwarfRegisters();
-        return dwfl_thread_state_registers(thread, 0, registers.size(), registers.data());
-    },
-    nullptr,
-    nullptr};
-
-std::string modulePath(Dwfl_Module* module, void*** user = nullptr, Dwarf_Addr* begin = nullptr) {
-    return dwfl_module_info(module, user, begin, nullptr, nullptr, nullptr, nullptr, nullptr);
-}
-
+/// Fortran procedures are named without their module.
 std::string readableName(const std::string& symbol) {
-    const std::unique_ptr<char, void (*)(void*)> text(
-        symbol.starts_with("_Z") ? abi::__cxa_demangle(symbol.c_str(), nullptr, nullptr, nullptr) : nullptr,
-        std::free);
-    const std::string name = text ? text.get() : symbol;
-    const std::size_t module = name.find("_MOD_"); // gfortran
-    return module != std::string::npos ? name.substr(module + 5)
-                                       : name.substr(0, name.find_first_of("(@", 1));
+    const std::string name = image::readableFunctionName(symbol.substr(0, symbol.find('@', 1)));
+    const std::size_t module =
+        symbol.find("_MOD_") != std::string::npos ? name.find("::") : std::string::npos;
+    return module != std::string::npos && !symbol.starts_with("_Z") ? name.substr(module + 2) : name;
 }
 
 template <typename Map>
@@ -63,43 +25,23 @@ auto* functionIn(Map& functions, Address address) {
                                                                                 : nullptr;
 }
 
-std::vector<Row> rowsOfUnit(Dwarf_Die* unit, Address bias, std::set<std::string>& files) {
-    Dwarf_Lines* lines = nullptr;
-    std::size_t count = 0;
+std::vector<Row> rowsOfUnit(const char* directory, std::span<const image::LineRow> table,
+                            std::set<std::string>& files) {
     std::vector<Row> rows;
-    if (dwarf_getsrclines(unit, &lines, &count) != 0) {
-        return rows;
-    }
-    Dwarf_Attribute attribute;
-    const char* directory = dwarf_formstring(dwarf_attr(unit, DW_AT_comp_dir, &attribute));
     std::map<const char*, const std::string*> paths;
     Row before;
     bool discriminated = false;
-    for (std::size_t i = 0; i < count; ++i) {
-        Dwarf_Line* line = dwarf_onesrcline(lines, i);
-        Row row;
-        bool ends = false;
-        unsigned discriminator = 0;
-        dwarf_lineendsequence(line, &ends);
-        dwarf_lineaddr(line, &row.address);
-        dwarf_lineno(line, &row.line);
-        dwarf_linebeginstatement(line, &row.statement);
-        dwarf_linediscriminator(line, &discriminator);
-        const char* name = dwarf_linesrc(line, nullptr, nullptr);
-        if (ends || name == nullptr || row.line == 0) {
+    for (const image::LineRow& entry : table) {
+        if (entry.endsSequence || entry.file == nullptr || entry.line == 0) {
             before = {};
             continue;
         }
-        const std::string*& path = paths[name];
+        const std::string*& path = paths[entry.file];
         if (path == nullptr) {
-            path = &*files
-                         .insert((std::filesystem::path(directory != nullptr ? directory : "") / name)
-                                     .lexically_normal())
-                         .first;
+            path = &*files.insert((std::filesystem::path(directory) / entry.file).lexically_normal()).first;
         }
-        row.file = path;
-        row.address += bias;
-        discriminated = discriminator != 0 || (discriminated && row.sameLine(before));
+        Row row{entry.address, path, entry.line, entry.statement};
+        discriminated = entry.discriminator != 0 || (discriminated && row.sameLine(before));
         row.continues = discriminated && row.sameLine(before);
         rows.push_back(before = row);
     }
@@ -142,31 +84,6 @@ const StackFrame* programFrame(const Stack& stack, std::size_t level) {
     return level < stack.size() ? &stack[level] : nullptr;
 }
 
-ProgramImage::ProgramImage() : m_dwfl(dwfl_begin(&kFileCallbacks)) {}
-
-ProgramImage::~ProgramImage() {
-    dwfl_end(m_dwfl);
-}
-
-void ProgramImage::map(int pid) {
-    dwfl_report_begin(m_dwfl);
-    dwfl_linux_proc_report(m_dwfl, pid);
-    dwfl_report_end(m_dwfl, nullptr, nullptr);
-    if (dwfl_pid(m_dwfl) < 0) {
-        dwfl_attach_state(m_dwfl, nullptr, pid, &kThreadCallbacks, static_cast<void*>(&m_unwound));
-    }
-}
-
-std::vector<Dwfl_Module*> ProgramImage::modules() const {
-    std::vector<Dwfl_Module*> all;
-    const auto add = [](Dwfl_Module* module, void**, const char*, Dwarf_Addr, void* list) -> int {
-        static_cast<std::vector<Dwfl_Module*>*>(list)->push_back(module);
-        return DWARF_CB_OK;
-    };
-    dwfl_getmodules(m_dwfl, add, &all, 0);
-    return all;
-}
-
 void ProgramImage::readLines(int pid, const std::vector<std::string>& libraries,
                              const std::function<void()>& tick) {
     std::error_code error;
@@ -174,34 +91,25 @@ void ProgramImage::readLines(int pid, const std::vector<std::string>& libraries,
     for (const std::string& path : libraries) {
         own.insert(std::filesystem::canonical(path, error));
     }
-    for (Dwfl_Module* module : modules()) {
-        void** user = nullptr;
-        if (const std::string path = modulePath(module, &user);
-            own.contains(path) && !m_read.contains(path)) {
-            *user = this;
-            readModule(module, ProcessMemory(pid), tick);
+    for (const std::string& path : m_process.files()) {
+        if (own.contains(path) && !m_read.contains(path)) {
+            readModule(path, ProcessMemory(pid), tick);
             m_read.insert(path);
         }
     }
 }
 
-void ProgramImage::readModule(Dwfl_Module* module, const ProcessMemory& memory,
+void ProgramImage::readModule(const std::string& path, const ProcessMemory& memory,
                               const std::function<void()>& tick) {
     std::map<Address, Function> functions;
-    for (int i = 1, count = dwfl_module_getsymtab(module); i < count; ++i) {
-        GElf_Sym symbol;
-        GElf_Addr address = 0;
-        const char* name = dwfl_module_getsym_info(module, i, &symbol, &address, nullptr, nullptr, nullptr);
-        if (name != nullptr && GELF_ST_TYPE(symbol.st_info) == STT_FUNC && symbol.st_size > 0) {
-            functions[address] = {address, address + symbol.st_size, address, name};
-        }
+    for (const auto& [begin, size, name] : m_process.functionsOf(path)) {
+        functions[begin] = {begin, begin + size, begin, name};
     }
-    Dwarf_Addr bias = 0;
-    for (Dwarf_Die* unit = nullptr; (unit = dwfl_module_nextcu(module, unit, &bias)) != nullptr;) {
+    m_process.forEachUnit(path, [&](const char* directory, std::span<const image::LineRow> table) {
         tick();
         // Only the first unit that starts a function describes it. Others have discarded copies.
         Function* function = nullptr;
-        for (const Row& row : rowsOfUnit(unit, bias, m_files)) {
+        for (const Row& row : rowsOfUnit(directory, table, m_files)) {
             if (function == nullptr || row.address >= function->end) {
                 const auto found = functions.find(row.address);
                 function = found != functions.end() && found->second.rows.empty() ? &found->second : nullptr;
@@ -215,7 +123,7 @@ void ProgramImage::readModule(Dwfl_Module* module, const ProcessMemory& memory,
                 function->rows.back() = row;
             }
         }
-    }
+    });
     std::erase_if(functions, [](const auto& entry) { return entry.second.rows.empty(); });
     for (auto& [begin, function] : functions) {
         function.rows.front().statement = true;
@@ -232,13 +140,9 @@ const Function* ProgramImage::functionAt(Address address) const {
 }
 
 std::string ProgramImage::nameAt(Address address) const {
-    Dwfl_Module* module = dwfl_addrmodule(m_dwfl, address);
-    if (module == nullptr) {
-        return "unknown code";
-    }
-    const char* symbol = dwfl_module_addrname(module, address);
-    return symbol != nullptr ? readableName(symbol)
-                             : std::filesystem::path(modulePath(module)).filename().string();
+    const std::filesystem::path file = m_process.fileAt(address);
+    const std::string symbol = m_process.symbolAt(address);
+    return file.empty() ? "unknown code" : symbol.empty() ? file.filename().string() : readableName(symbol);
 }
 
 bool ProgramImage::isFixed(const ProcessMemory& memory, Address address) const {
@@ -248,46 +152,18 @@ bool ProgramImage::isFixed(const ProcessMemory& memory, Address address) const {
             return true;
         }
     }
-    Dwfl_Module* below = nullptr; // its .bss is an anonymous mapping
-    for (Dwfl_Module* module : modules()) {
-        Dwarf_Addr begin = 0;
-        modulePath(module, nullptr, &begin);
-        below = begin <= address ? module : below;
-    }
-    GElf_Addr bias = 0;
-    Elf* elf = below != nullptr ? dwfl_module_getelf(below, &bias) : nullptr;
-    GElf_Phdr segment;
-    for (int i = 0; elf != nullptr && gelf_getphdr(elf, i, &segment) != nullptr; ++i) {
-        if (segment.p_type == PT_LOAD && address - bias - segment.p_vaddr < segment.p_memsz) {
-            return true;
-        }
-    }
-    return false;
+    return m_process.isInSegment(address);
 }
 
 Stack ProgramImage::unwind(const Tracee& tracee, std::size_t most) {
-    m_unwound = &tracee;
+    const image::ThreadState thread{tracee.dwarfRegisters(),
+                                    [&tracee](Address address) { return tracee.memory().word(address); }};
     Stack stack;
-    auto add = [&](Dwfl_Frame* state) {
-        StackFrame frame{0, 0, UINT64_MAX};
-        bool interrupted = false;
-        if (!stack.empty()) {
-            dwfl_frame_reg(state, kDwarfSp, &stack.back().cfa);
-        }
-        if (stack.size() == most || !dwfl_frame_pc(state, &frame.pc, &interrupted)) {
-            return DWARF_CB_ABORT;
-        }
-        frame.code = frame.pc - (interrupted ? 0 : 1);
-        frame.function = functionAt(frame.code);
-        stack.push_back(frame);
-        return DWARF_CB_OK;
-    };
-    dwfl_getthread_frames(
-        m_dwfl, 1,
-        [](Dwfl_Frame* state, void* call) -> int { return (*static_cast<decltype(add)*>(call))(state); },
-        &add);
+    for (const image::UnwoundFrame& frame : m_process.unwind(thread, most)) {
+        stack.push_back({frame.pc, frame.code, frame.cfa, functionAt(frame.code)});
+    }
     if (stack.empty()) {
-        throw SearchError(std::string("has a stack that cannot be read: ") + dwfl_errmsg(-1));
+        throw SearchError("has a stack that cannot be read: " + image::ProcessImage::lastError());
     }
     return stack;
 }

@@ -1,12 +1,10 @@
-// Line tables and stack unwinding for probes, by libdw.
+// The program's functions and lines as gdb steps through them, and the stacks of probes.
 #pragma once
 
+#include "gdbmi/image/process_image.h"
 #include "gdbmi/probe/tracee.h"
 
 #include <set>
-
-struct Dwfl;
-struct Dwfl_Module;
 
 namespace stopline::seek {
 
@@ -47,13 +45,8 @@ using Stack = std::vector<StackFrame>; ///< innermost first
 
 class ProgramImage {
   public:
-    ProgramImage();
-    ~ProgramImage();
-    ProgramImage(const ProgramImage&) = delete;
-    ProgramImage& operator=(const ProgramImage&) = delete;
-
     /// Notes where the process has mapped its files.
-    void map(int pid);
+    void map(int pid) { m_process.map(pid); }
     /// Reads the lines of its program and of these libraries, once.
     void readLines(int pid, const std::vector<std::string>& libraries, const std::function<void()>& tick);
 
@@ -67,11 +60,9 @@ class ProgramImage {
     [[nodiscard]] Stack unwind(const Tracee& tracee, std::size_t most = 256);
 
   private:
-    void readModule(Dwfl_Module* module, const ProcessMemory& memory, const std::function<void()>& tick);
-    [[nodiscard]] std::vector<Dwfl_Module*> modules() const;
+    void readModule(const std::string& path, const ProcessMemory& memory, const std::function<void()>& tick);
 
-    Dwfl* m_dwfl;
-    const Tracee* m_unwound = nullptr;
+    image::ProcessImage m_process;
     std::set<std::string> m_read;
     std::set<std::string> m_files;
     std::map<Address, Function> m_functions;

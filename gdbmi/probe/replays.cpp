@@ -1,5 +1,7 @@
 #include "gdbmi/probe/replays.h"
 
+#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/host/process_census.h"
 
@@ -74,6 +76,7 @@ std::vector<Moment> Replays::assignments() const {
 }
 
 const Root& Replays::rootOf(std::uint64_t segment) const {
+    STOPLINE_ASSERT(!m_roots.empty(), "refresh() precedes each query");
     const auto later = std::ranges::upper_bound(m_roots, segment, {}, &Root::firstSegment);
     if (later == m_roots.begin()) {
         throw SearchError("has no history before event " + std::to_string(later->info.event) +
@@ -140,6 +143,7 @@ bool Replays::keep(Probe& probe, const Moment& moment) {
     }
     const auto slot = probe.snapshot();
     if (slot) {
+        STOPLINE_LOG("snapshot at ", moment.text());
         m_snapshots.push_front({moment, rootOf(moment.calls).lineage, probe.registers(), slot});
         trimSnapshots(std::max(m_inquiry.control.spareBytes.load(), slot->info.bytes));
     }
@@ -155,6 +159,8 @@ std::unique_ptr<Probe> Replays::reach(const Moment& moment) {
     auto begin = Clock::now();
     Moment at;
     auto probe = startBefore(moment, at);
+    STOPLINE_ASSERT(at.leadsTo(moment), "a probe starts on the way to its destination");
+    STOPLINE_LOG("probe ", probe->tracee().pid(), " goes from ", at.text(), " to ", moment.text());
     m_forkTime = Clock::now() - begin;
     const auto worthKeeping = 2 * m_forkTime + std::chrono::milliseconds(2);
     begin = Clock::now();
@@ -172,6 +178,7 @@ std::unique_ptr<Probe> Replays::reach(const Moment& moment) {
             begin = Clock::now();
         }
     }
+    STOPLINE_ASSERT(at == moment, "the last stage is the destination");
     m_reached = Clock::now();
     return probe;
 }

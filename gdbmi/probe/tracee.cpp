@@ -1,12 +1,13 @@
 #include "gdbmi/probe/tracee.h"
 
+#include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/probe/inquiry.h"
+#include "gdbmi/probe/ptrace_calls.h"
 
 #include <algorithm>
 #include <csignal>
-#include <cstring>
 #include <filesystem>
-#include <sys/ptrace.h>
+#include <fstream>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -16,20 +17,34 @@ namespace stopline::seek {
 
 namespace {
 
-constexpr long kTraceOptions =
+constexpr std::uintptr_t kTraceOptions =
     PTRACE_O_EXITKILL | PTRACE_O_TRACECLONE | PTRACE_O_TRACEEXIT | PTRACE_O_TRACESYSGOOD;
 /// RF: the processor ignores hardware breakpoints for one instruction. The kernel sets it after a hit.
 constexpr unsigned long long kResumeFlag = 1 << 16;
 /// The wait status of a thread that has merely been interrupted.
 constexpr int kInterrupted = PTRACE_EVENT_STOP << 16 | W_STOPCODE(SIGTRAP);
 
-void restartThread(int request, int thread, long signal = 0) {
-    ::syscall(SYS_ptrace, request, thread, 0, signal);
+void restartThread(int request, int thread, int signal = 0) {
+    std::ignore = ptraceIfAlive({request, thread, static_cast<std::uintptr_t>(signal)});
+}
+
+/// The kernel refuses to attach to a thread that is ours already, and to one that has exited.
+bool isOursOrDead(int thread) {
+    std::ifstream status("/proc/" + std::to_string(thread) + "/status");
+    for (std::string word, value; status >> word;) {
+        if (word == "State:" && status >> value && (value == "Z" || value == "X")) {
+            return true;
+        }
+        if (word == "TracerPid:" && status >> value) {
+            return value == std::to_string(::gettid());
+        }
+    }
+    return true;
 }
 
 bool stoppedByInt3(int thread) {
     siginfo_t info{};
-    ::ptrace(PTRACE_GETSIGINFO, thread, nullptr, &info);
+    checkedPtrace({PTRACE_GETSIGINFO, thread, &info});
     return info.si_code == SI_KERNEL;
 }
 
@@ -66,10 +81,10 @@ int awaitThread(int thread) {
 
 Tracee::Tracee(int pid, std::function<void()> tick)
     : m_pid(pid), m_tick(std::move(tick)), m_memory(pid), m_request(PTRACE_CONT) {
-    if (::ptrace(PTRACE_SEIZE, pid, nullptr, kTraceOptions) != 0) {
-        const std::string why = std::strerror(errno);
+    const PtraceCall seize{PTRACE_SEIZE, pid, kTraceOptions};
+    if (const int error = ptraceError(seize); error != 0) {
         ::kill(pid, SIGKILL);
-        throw SearchError("cannot be searched, because ptrace failed: " + why);
+        throwPtraceError(seize, error);
     }
 }
 
@@ -78,11 +93,11 @@ Tracee::~Tracee() {
         return;
     }
     ::kill(m_pid, SIGKILL);
-    restartThread(PTRACE_CONT, m_pid); // a stop at its exit outlasts the signal
+    std::ignore = ptraceError({PTRACE_CONT, m_pid}); // a stop at its exit outlasts the signal
     int status = 0;
     for (int thread = 0; (thread = ::waitpid(-m_pid, &status, __WALL)) > 0 || errno == EINTR;) {
         if (thread > 0 && WIFSTOPPED(status)) {
-            restartThread(PTRACE_CONT, thread);
+            std::ignore = ptraceError({PTRACE_CONT, thread});
         }
     }
 }
@@ -92,7 +107,10 @@ void Tracee::adoptThreads() {
     for (const auto& entry :
          std::filesystem::directory_iterator("/proc/" + std::to_string(m_pid) + "/task", error)) {
         if (const int thread = std::stoi(entry.path().filename()); thread != m_pid) {
-            ::ptrace(PTRACE_SEIZE, thread, nullptr, kTraceOptions);
+            const PtraceCall seize{PTRACE_SEIZE, thread, kTraceOptions};
+            if (const int failure = ptraceError(seize); failure != 0 && !isOursOrDead(thread)) {
+                throwPtraceError(seize, failure);
+            }
             m_threads[thread];
         }
     }
@@ -116,12 +134,12 @@ void Tracee::release() {
             restartThread(PTRACE_INTERRUPT, thread.first);
             awaitThread(thread.first);
         }
-        setDebugRegisters(thread.first, {});
+        std::ignore = setDebugRegisters(thread.first, {});
         ::syscall(SYS_tgkill, m_pid, thread.first, SIGSTOP);
         restartThread(PTRACE_DETACH, thread.first);
     }
     ::syscall(SYS_tgkill, m_pid, m_followed, SIGSTOP);
-    restartThread(PTRACE_DETACH, m_followed);
+    checkedPtrace({PTRACE_DETACH, m_followed});
 }
 
 std::array<std::uint64_t, 17> Tracee::dwarfRegisters() const {
@@ -133,7 +151,9 @@ std::array<std::uint64_t, 17> Tracee::dwarfRegisters() const {
 void Tracee::setHardware(const std::vector<Trigger>& triggers) {
     if (triggers != m_hardware) {
         m_hardware = triggers;
-        setDebugRegisters(m_followed, triggers);
+        if (!setDebugRegisters(m_followed, triggers)) {
+            throwPtraceError({PTRACE_POKEUSER, m_followed}, ESRCH);
+        }
         std::ignore = takeDebugStatus(m_followed);
     }
 }
@@ -153,11 +173,10 @@ void Tracee::resume(const Resumption& how) {
         }
     }
     // The followed thread must not run before it has the breakpoints of the others.
-    m_handsOver =
-        m_wanted != 0 && std::ranges::any_of(m_threadStops, [this](const auto& stop) {
-            user_regs_struct own{};
-            return ::ptrace(PTRACE_GETREGS, stop.first, nullptr, &own) == 0 && own.fs_base == m_wanted;
-        });
+    m_handsOver = m_wanted != 0 && std::ranges::any_of(m_threadStops, [this](const auto& stop) {
+                      user_regs_struct own{};
+                      return ptraceIfAlive({PTRACE_GETREGS, stop.first, &own}) && own.fs_base == m_wanted;
+                  });
     if (m_handsOver) {
         return;
     }
@@ -176,7 +195,7 @@ void Tracee::resume(const Resumption& how) {
     setHardware(hardware);
     if ((m_registers.eflags & kResumeFlag) == 0 && (m_counter || std::ranges::count(hardware, here) != 0)) {
         m_registers.eflags |= kResumeFlag;
-        ::ptrace(PTRACE_SETREGS, m_followed, nullptr, &m_registers);
+        checkedPtrace({PTRACE_SETREGS, m_followed, &m_registers});
     }
     if (patched) {
         m_patches.setActive(m_lifted = here.address, false);
@@ -234,7 +253,7 @@ void Tracee::follow(int thread) {
     m_running = false;
     m_counter.reset();
     m_patches.setActive(std::exchange(m_lifted, 0), true);
-    ::ptrace(PTRACE_GETREGS, thread, nullptr, &m_registers);
+    checkedPtrace({PTRACE_GETREGS, thread, &m_registers});
 }
 
 Trap Tracee::followEnded() {
@@ -246,8 +265,9 @@ Trap Tracee::followEnded() {
 }
 
 void Tracee::jumpTo(Address pc) {
+    STOPLINE_ASSERT(!m_running, "only a stopped thread can jump");
     m_registers.rip = pc;
-    ::ptrace(PTRACE_SETREGS, m_followed, nullptr, &m_registers);
+    checkedPtrace({PTRACE_SETREGS, m_followed, &m_registers});
 }
 
 void Tracee::endResumption(Trap& trap) {
@@ -264,7 +284,7 @@ void Tracee::endResumption(Trap& trap) {
 }
 
 std::optional<Trap> Tracee::onFollowedStop(int status) {
-    ::ptrace(PTRACE_GETREGS, m_followed, nullptr, &m_registers);
+    checkedPtrace({PTRACE_GETREGS, m_followed, &m_registers});
     const int event = status >> 16;
     const int signal = event == 0 ? WSTOPSIG(status) : 0;
     if (event == PTRACE_EVENT_EXIT || isFatal(signal, m_registers)) {
@@ -292,7 +312,7 @@ Trap Tracee::classifyTrap() {
         return {Trap::Kind::Library};
     }
     --m_registers.rip;
-    ::ptrace(PTRACE_SETREGS, m_followed, nullptr, &m_registers);
+    checkedPtrace({PTRACE_SETREGS, m_followed, &m_registers});
     return {Trap::Kind::Arrival};
 }
 
@@ -304,7 +324,9 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
     const int signal = status >> 16 == 0 ? WSTOPSIG(status) : 0;
     std::vector<Trigger>& watches = m_threads[thread];
     user_regs_struct own{};
-    ::ptrace(PTRACE_GETREGS, thread, nullptr, &own);
+    if (!ptraceIfAlive({PTRACE_GETREGS, thread, &own})) {
+        return std::nullopt;
+    }
     const bool wanted = m_wanted != 0 && own.fs_base == m_wanted;
     if (wanted && signal == 0) {
         follow(thread);
@@ -321,7 +343,7 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
     }
     if (signal == SIGTRAP && m_patches.has(--own.rip)) {
         m_patches.setActive(m_sharedCode.emplace_back(own.rip), false);
-        ::ptrace(PTRACE_SETREGS, thread, nullptr, &own);
+        std::ignore = ptraceIfAlive({PTRACE_SETREGS, thread, &own});
     } else if (signal == SIGTRAP || isFatal(signal, own)) {
         m_ended.emplace_back(thread, signal == SIGTRAP ? Trap::Kind::Library : Trap::Kind::Failure);
         m_threads.erase(thread);
@@ -329,7 +351,7 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
     }
     if (watches != m_threadWatches) {
         watches = m_threadWatches;
-        setDebugRegisters(thread, m_threadWatches);
+        std::ignore = setDebugRegisters(thread, m_threadWatches); // a killed thread writes no more
     }
     if (wanted) {
         restartThread(PTRACE_INTERRUPT, thread);

@@ -1,5 +1,7 @@
 #include "gdbmi/probe/walk.h"
 
+#include "gdbmi/diagnostics/assertion.h"
+
 #include <algorithm>
 
 namespace stopline::seek {
@@ -19,6 +21,8 @@ Moment Position::onTo(const Moment& destination) const {
 
 Walk::Walk(Probe& probe, Position from, const Moment& to, Observed observed)
     : m_probe(probe), m_base(std::move(from)), m_segment(to.calls), m_observed(std::move(observed)) {
+    STOPLINE_ASSERT(m_base.at.calls == m_base.passed.calls, "both moments of a position lie in one segment");
+    STOPLINE_ASSERT(std::ranges::count(to.hops, 0U, &Hop::count) == 0, "every hop moves");
     std::ranges::copy(to.after(m_base.passed), std::back_inserter(m_hops));
     // One register is for the hops, and one for the kernel's counter.
     if (m_observed.code.size() + m_observed.others.size() <= kDebugRegisters - 2) {
@@ -103,6 +107,7 @@ void Walk::promoteHotCode() {
 }
 
 void Walk::advance() {
+    STOPLINE_ASSERT(m_base.passed.calls <= m_segment && !arrived(), "a walk never passes its destination");
     promoteHotCode();
     trace::ReplayControl& replay = m_probe.replay();
     const Resumption how = plan();
@@ -218,6 +223,7 @@ void Walk::occurred(const std::vector<Trigger>& triggers, std::uint64_t times) {
     if (times > 1 && times >= m_hops.front().count) {
         throw SearchError("has perf events that stop too late; set STOPLINE_NO_PERF_EVENTS=1");
     }
+    STOPLINE_ASSERT(times > 0 && times <= m_hops.front().count, "a hop is not overrun");
     m_hops.front().count -= times;
     if (m_hops.front().count == 0) {
         m_hops.pop_front();

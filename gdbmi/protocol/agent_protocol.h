@@ -44,6 +44,7 @@ enum class Channel : std::uint8_t {
     Rewind = 13,  ///< both ways: fields, see rewind_protocol.h
     Past = 14,    ///< both ways: a frame of a past process
     Data = 15,    ///< both ways: DataHeader, then bytes
+    Log = 16,     ///< agent, if the Config has log 1: diagnostics::encodeLogLine()
 };
 
 /// Over TLS and before Hello, the window answers an empty frame of this channel with the field clock. Hello then has the

@@ -1,6 +1,9 @@
 #include "gdbmi/protocol/moment.h"
 
+#include "gdbmi/diagnostics/assertion.h"
+
 #include <algorithm>
+#include <sstream>
 
 namespace stopline::seek {
 
@@ -40,6 +43,7 @@ bool Moment::leadsTo(const Moment& other) const {
 }
 
 std::vector<Hop> Moment::after(const Moment& passed) const {
+    STOPLINE_ASSERT(passed.leadsTo(*this), "the passed moment lies on the way");
     std::uint64_t skip = passed.calls == calls ? passed.length() : 0;
     std::vector<Hop> rest;
     for (const Hop& hop : hops) {
@@ -49,6 +53,18 @@ std::vector<Hop> Moment::after(const Moment& passed) const {
         skip -= std::min(skip, hop.count);
     }
     return rest;
+}
+
+std::string Moment::text() const {
+    constexpr const char* kTriggerNames[] = {"code",   "write",        "output", "end",
+                                             "thread", "shared write", "store"};
+    std::ostringstream out;
+    out << "call " << calls;
+    for (const Hop& hop : hops) {
+        out << ", " << kTriggerNames[static_cast<std::size_t>(hop.trigger.kind) % std::size(kTriggerNames)]
+            << ' ' << std::hex << hop.trigger.address << std::dec << " x" << hop.count;
+    }
+    return out.str();
 }
 
 } // namespace stopline::seek

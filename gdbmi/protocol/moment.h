@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <tuple>
 #include <vector>
 
@@ -63,6 +64,8 @@ struct Moment {
     [[nodiscard]] bool leadsTo(const Moment& other) const;
     /// The hops that remain after a moment that leads here.
     [[nodiscard]] std::vector<Hop> after(const Moment& passed) const;
+    /// For the debug log: "call 7, code 401a2c x3".
+    [[nodiscard]] std::string text() const;
 
     friend bool operator==(const Moment&, const Moment&) = default;
     auto fields() { return std::tie(calls, hops); }

@@ -180,8 +180,8 @@ struct Link {
 /// Packed data of a call.
 struct PayloadPart {
     bool sent = false;
-    std::uint64_t signature = 0; ///< a trace::TypePattern
-    std::uint64_t size = 0;      ///< `bytes` can be shorter
+    trace::TypeSignature signature = {};
+    std::uint64_t size = 0; ///< `bytes` can be shorter
     std::string bytes = {};
     bool differs = false; ///< from the data that the live rank sent
     auto fields() { return std::tie(sent, signature, size, bytes, differs); }

@@ -1,5 +1,7 @@
-// Encodes numbers, strings, vectors, and structures that list their members in fields().
+// Encodes numbers, strings, vectors, type signatures, and structures that list their members in fields().
 #pragma once
+
+#include "tracelib/format/type_signature.h"
 
 #include <cstdint>
 #include <optional>
@@ -7,6 +9,7 @@
 #include <string_view>
 #include <tuple>
 #include <type_traits>
+#include <vector>
 
 namespace stopline::wire {
 
@@ -15,6 +18,11 @@ void put(std::string& out, T& value) {
     if constexpr (std::is_scalar_v<T>) {
         const auto word = static_cast<std::uint64_t>(value);
         out.append(reinterpret_cast<const char*>(&word), sizeof word);
+    } else if constexpr (std::is_same_v<T, trace::TypeSignature>) {
+        trace::StoredSignature stored(value);
+        std::vector<std::uint64_t> further(stored.further().begin(), stored.further().end());
+        put(out, stored.words[0]);
+        put(out, further);
     } else if constexpr (requires { value.fields(); }) {
         std::apply([&out](auto&... field) { (wire::put(out, field), ...); }, value.fields());
     } else {
@@ -38,6 +46,11 @@ bool take(std::string_view& in, T& value) {
         in.remove_prefix(got);
         value = static_cast<T>(word);
         return got == sizeof word;
+    } else if constexpr (std::is_same_v<T, trace::TypeSignature>) {
+        std::vector<std::uint64_t> further;
+        const bool ok = take(in, word) && take(in, further);
+        value = trace::StoredSignature::decode(word, further);
+        return ok;
     } else if constexpr (requires { value.fields(); }) {
         return std::apply([&in](auto&... field) { return (wire::take(in, field) && ...); }, value.fields());
     } else {

@@ -1,5 +1,7 @@
 #include "gdbmi/seeker/history_search.h"
 
+#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/probe/relocation.h"
 
 #include <algorithm>
@@ -76,6 +78,8 @@ std::vector<Window> HistorySearch::windowsBefore(const Moment& moment) const {
         }
         extend({root->firstSegment});
     }
+    STOPLINE_ASSERT(m_replays.roots().front().firstSegment > moment.calls || to.hops.empty(),
+                    "the windows reach back to the start of a segment");
     return windows;
 }
 
@@ -162,6 +166,11 @@ std::optional<Found> HistorySearch::lastIn(const Window& window, const Wanted& w
     Wanted any{wanted.observed, {}, wanted.onlyChanges};
     any.observed.skims = !wanted.onlyChanges;
     auto hit = narrow(window, any);
+    STOPLINE_LOG("window from ", window.from.at.text(), " to ", window.to.text(), ": ",
+                 hit ? hit->position.at.text() : "no hit");
+    STOPLINE_ASSERT(
+        !hit || (window.from.at.calls <= hit->position.at.calls && hit->position.at.calls <= window.to.calls),
+        "a hit lies in its window");
     if (hit) {
         const auto probe = m_replays.reach(hit->position.at);
         if (!wanted.accepts || hit->threadPc != 0 || wanted.accepts(*hit, *probe)) {

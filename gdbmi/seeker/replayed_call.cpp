@@ -21,7 +21,8 @@ ReplayedCall::Piece pieceOf(const Effect& effect, Address base) {
              {runs.begin(), runs.end()}},
             effect.base,
             payload.position,
-            payload.hash};
+            payload.hash,
+            trace::signatureOf(effect)};
 }
 
 bool isCollective(Movement movement) {
@@ -96,11 +97,13 @@ void ReplayedCall::addUnloggedData() {
     if (buffer.bytes > 0 && (call.inPlace ? oneBlock : unfinished)) {
         m_sent = {{{call.words[buffer.argument % trace::kArgumentBases], buffer.bytes},
                    buffer.argument,
+                   0,
+                   0,
                    buffer.signature}};
     } else if (call.inPlace) {
         m_sent = m_filled;
         for (Piece& piece : m_sent) {
-            piece.position = buffer.signature;
+            piece.signature = buffer.signature;
             piece.hash = 0;
         }
     }
@@ -199,7 +202,8 @@ std::optional<ReceivedElement> ReplayedCall::receivedElement(std::size_t index, 
 std::vector<PayloadPart> ReplayedCall::payload(int message) const {
     std::vector<PayloadPart> parts;
     std::uint64_t room = kMostPayloadBytes;
-    const auto partFor = [&parts](bool sent, std::uint64_t signature, std::uint64_t size) -> std::string& {
+    const auto partFor = [&parts](bool sent, const trace::TypeSignature& signature,
+                                  std::uint64_t size) -> std::string& {
         if (parts.empty() || parts.back().sent != sent || parts.back().signature != signature) {
             parts.push_back({sent, signature});
         }
@@ -212,7 +216,7 @@ std::vector<PayloadPart> ReplayedCall::payload(int message) const {
                        : i != static_cast<std::size_t>(message)) {
             continue;
         }
-        std::string& bytes = partFor(true, m_sent[i].position, m_sent[i].layout.bytes);
+        std::string& bytes = partFor(true, m_sent[i].signature, m_sent[i].layout.bytes);
         const std::size_t first = bytes.size();
         m_sent[i].layout.forEachBlock([&](Address block, std::uint64_t size) {
             bytes += m_probe->memory().read(block, std::min(size, room));
@@ -224,8 +228,9 @@ std::vector<PayloadPart> ReplayedCall::payload(int message) const {
             parts.back().differs = true;
         }
     }
-    const std::uint64_t signature =
-        facts().receive.signature != 0 || m_sent.empty() ? facts().receive.signature : m_sent[0].position;
+    const trace::TypeSignature& signature = facts().receive.signature.length != 0 || m_sent.empty()
+                                                ? facts().receive.signature
+                                                : m_sent[0].signature;
     for (const Piece& piece : collective ? m_filled : std::vector<Piece>()) {
         const std::uint64_t size = std::min(piece.layout.bytes, room);
         partFor(false, signature, piece.layout.bytes) += m_log.contents(piece.position, size);

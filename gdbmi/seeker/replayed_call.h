@@ -12,8 +12,9 @@ class ReplayedCall {
     struct Piece {
         BufferLayout layout;
         std::uint32_t base = 0;
-        std::uint64_t position = 0; ///< as in trace::Payload
-        std::uint64_t hash = 0;     ///< 0: unknown
+        std::uint64_t position = 0;          ///< of delivered data, in the content stream
+        std::uint64_t hash = 0;              ///< 0: unknown
+        trace::TypeSignature signature = {}; ///< of sent data
     };
 
     ReplayedCall(Replays& replays, const CallLog& log, std::uint64_t call);

@@ -1,5 +1,6 @@
 #include "gdbmi/seeker/seeker.h"
 
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/probe/relocation.h"
 #include "gdbmi/seeker/breakpoint_search.h"
 #include "gdbmi/seeker/origin_search.h"
@@ -14,6 +15,8 @@ Answer Seeker::answer(const Query& query) {
     Answer result;
     m_inquiry.doubts.clear();
     m_inquiry.passes = 0;
+    STOPLINE_LOG("query ", m_inquiry.context.number, " of kind ", query.kind, " from ",
+                 query.trail.known.text(), " with ", query.trail.clues.size(), " clues");
     try {
         m_inquiry.tick();
         perform(query, result);
@@ -23,6 +26,14 @@ Answer Seeker::answer(const Query& query) {
         result.error = std::string("cannot be searched: ") + error.what();
     }
     result.doubts.assign(m_inquiry.doubts.begin(), m_inquiry.doubts.end());
+    STOPLINE_LOG("answer ", m_inquiry.context.number, " after ", m_inquiry.passes, " hits: ",
+                 result.error.empty()
+                     ? diagnostics::joinText(result.spot.moment.text(), ", line ", result.spot.line, ", ",
+                                             result.links.size(), " links")
+                     : result.error);
+    for (const std::string& doubt : result.doubts) {
+        STOPLINE_LOG("doubt: ", doubt);
+    }
     return result;
 }
 

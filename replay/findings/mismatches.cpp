@@ -11,8 +11,9 @@ namespace {
 
 /// Names for the same representation, such as MPI_LONG and MPI_INT64_T, count as equal.
 bool sameRepresentation(const trace::TypeSignature::Run& one, const trace::TypeSignature::Run& other) {
-    const bool sameClass = trace::basicTypes()[one.type].values == trace::basicTypes()[other.type].values;
-    return one.type == 0 || other.type == 0 || (one.bytes == other.bytes && (sameClass || one.bytes == 1));
+    const bool sameClass = one.basic().values == other.basic().values;
+    return one.basic().matchesAnything || other.basic().matchesAnything ||
+           (one.bytes == other.bytes && (sameClass || one.bytes == 1));
 }
 
 struct SignatureCursor {

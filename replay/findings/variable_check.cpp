@@ -1,6 +1,6 @@
 #include "replay/findings/variable_check.h"
 
-#include "replay/symbols/debug_file.h"
+#include "gdbmi/image/debug_file.h"
 #include "replay/timeline/background.h"
 
 #include <QThreadPool>
@@ -10,6 +10,8 @@
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
+using image::DebugFile;
+using image::ProgramVariable;
 
 namespace {
 
@@ -41,7 +43,8 @@ bool canHold(const ProgramVariable& variable, const trace::TypeSignature& signat
     using enum trace::ValueClass;
     const trace::ValueClass sent = trace::basicTypes()[signature.runs[0].type].values;
     // Datatypes of one byte serve to send raw memory.
-    if (!signature.uniform() || signature.runs[0].bytes == 1 || sent == Character || variable.values == Raw) {
+    if (!signature.uniform() || signature.runs[0].bytes == 1 || sent == Character ||
+        signature.runs[0].basic().matchesAnything || variable.values == Raw) {
         return true;
     }
     const auto stored = [](trace::ValueClass values, std::uint64_t bytes) {
@@ -66,7 +69,7 @@ void compareWithVariables(const CheckResults& rank, const trace::CheckRecord& re
                                           : u"%1 reads %2 bytes, but `%3` ends after %4."_s;
         findings
             .add(FindingKind::BufferTooSmall,
-                 text.arg(function, QString::number(place.bytes), largest.name,
+                 text.arg(function, QString::number(place.bytes), QString::fromStdString(largest.name),
                           QString::number(room(largest))),
                  {side})
             .count = 1;
@@ -76,7 +79,8 @@ void compareWithVariables(const CheckResults& rank, const trace::CheckRecord& re
         findings
             .add(FindingKind::BufferType,
                  u"%1 uses %2 for `%3`, which holds %4."_s.arg(function, basicTypeName(record.sent.runs[0]),
-                                                               largest.name, largest.elementType),
+                                                               QString::fromStdString(largest.name),
+                                                               QString::fromStdString(largest.elementType)),
                  {side})
             .count = 1;
     }

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "gdbmi/image/variables.h"
 #include "replay/findings/check_results.h"
-#include "replay/symbols/variables.h"
 
 #include <future>
 
@@ -16,7 +16,8 @@ class VariableCheck {
 
   private:
     const std::vector<CheckResults>& m_results;
-    std::future<std::vector<std::vector<ProgramVariable>>> m_variables; ///< for each buffer of each rank
+    std::future<std::vector<std::vector<image::ProgramVariable>>>
+        m_variables; ///< for each buffer of each rank
 };
 
 } // namespace stopline::replay

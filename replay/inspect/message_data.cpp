@@ -7,7 +7,6 @@
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
-using trace::TypePattern;
 using trace::ValueType;
 
 namespace {
@@ -48,15 +47,13 @@ QVector<Payload> payloadsOf(const PayloadSource& source, const seek::Answer& ans
     const RankId rank = source.sender.rank;
     QVector<Payload> payloads;
     for (const seek::PayloadPart& part : answer.parts) {
-        const TypePattern logged{part.signature};
         QString title = !source.title.isEmpty()
                             ? source.title
                             : (part.sent ? u"sent by rank "_s : u"received by rank "_s) + rankText(rank);
         if (part.differs) {
             title += u" (the replay differs from the live message; parts may be uninitialised)"_s;
         }
-        payloads.append({title, rank,
-                         as || logged.fields() == 0 ? TypePattern::of(as.value_or(ValueType::Byte)) : logged,
+        payloads.append({title, rank, as ? std::vector{ValueField{*as}} : valueFieldsOf(part.signature),
                          part.size, QByteArray::fromStdString(part.bytes)});
     }
     return payloads;
@@ -131,8 +128,8 @@ void readPayloads(Uses<RecordingApi, SearchApi> session, const PayloadRequest& r
 
 std::shared_ptr<const ArrayData> payloadArray(const Payload& payload) {
     constexpr qsizetype kMostConverted = 200'000; // values; the conversion runs on the window's thread
-    const ValueType type = payload.signature.type(0);
-    const bool uniform = payload.signature.fields() == 1 && type < ValueType::LongDouble;
+    const ValueType type = payload.fields[0].type;
+    const bool uniform = payload.fields.size() == 1 && type < ValueType::LongDouble;
     const qsizetype columns = payload.elements() > 0 ? payload.element(0).size() : 1;
     const qsizetype rows =
         uniform ? payload.elements() : std::min(payload.elements(), kMostConverted / columns);

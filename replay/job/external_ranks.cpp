@@ -1,11 +1,13 @@
 #include "replay/job/external_ranks.h"
 
+#include "gdbmi/image/elf_file.h"
+#include "gdbmi/image/process_maps.h"
+
 #include <QDir>
 #include <QFile>
 #include <QFileInfo>
 
-#include <cstring>
-#include <elf.h>
+#include <algorithm>
 
 namespace stopline::replay {
 
@@ -49,10 +51,14 @@ bool addByEnvironment(ExternalRanks& job, const QByteArray& environment, const E
     return true;
 }
 
-int elfTypeOf(QFile& file) {
-    Elf64_Ehdr header{};
-    file.read(reinterpret_cast<char*>(&header), sizeof header);
-    return std::memcmp(header.e_ident, ELFMAG, SELFMAG) == 0 ? header.e_type : ET_NONE;
+image::ElfFile::Kind elfKindOf(const QString& path) {
+    return image::ElfFile(QFile::encodeName(path).toStdString()).kind();
+}
+
+bool hasLoadedMpi(qint64 pid) {
+    return std::ranges::any_of(image::mapsOf(pid), [](const image::Mapping& mapping) {
+        return mapping.path.find("/libmpi") != std::string::npos;
+    });
 }
 
 } // namespace
@@ -73,7 +79,7 @@ Result<ExternalRanks> findRunningRanks(const QList<qint64>& roots) {
     for (QList<qint64> queue = roots; !queue.isEmpty();) {
         const qint64 pid = queue.takeFirst();
         // A wrapper script has the rank's environment too, but no MPI library.
-        if (!processFile(pid, "maps").contains("/libmpi") ||
+        if (!hasLoadedMpi(pid) ||
             !addByEnvironment(job, '\0' + processFile(pid, "environ"),
                               {QFile::symLinkTarget(u"/proc/%1/exe"_s.arg(pid)), pid, {}})) {
             queue << children[pid];
@@ -89,9 +95,7 @@ Result<ExternalRanks> findRunningRanks(const QList<qint64>& roots) {
 }
 
 Result<ExternalRanks> findCoreRanks(const QString& program, const QStringList& cores) {
-    QFile executable(program);
-    if (const int type = executable.open(QIODevice::ReadOnly) ? elfTypeOf(executable) : ET_NONE;
-        type != ET_EXEC && type != ET_DYN) {
+    if (elfKindOf(program) != image::ElfFile::Kind::Program) {
         return Error{
             ErrorCode::Unavailable,
             u"%1 is not a readable program. Name the program first, then its core files."_s.arg(program)};
@@ -103,7 +107,7 @@ Result<ExternalRanks> findCoreRanks(const QString& program, const QStringList& c
         if (!file.open(QIODevice::ReadOnly)) {
             return Error{ErrorCode::Unavailable, u"Cannot read %1: %2."_s.arg(path, file.errorString())};
         }
-        if (elfTypeOf(file) != ET_CORE) {
+        if (elfKindOf(path) != image::ElfFile::Kind::Core) {
             return Error{
                 ErrorCode::Unavailable,
                 u"%1 is not a core file. Decompress it, or get it with `coredumpctl dump`."_s.arg(path)};

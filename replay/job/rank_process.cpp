@@ -53,6 +53,11 @@ QString overwrittenText() {
     return QStringLiteral("its recording was overwritten by the program");
 }
 
+const char* nameOfPhase(RankPhase phase) {
+    constexpr const char* kPhaseNames[] = {"not started", "starting", "running", "holding", "stopped", "exited", "failed", "lost"};
+    return kPhaseNames[std::size_t(phase) % std::size(kPhaseNames)];
+}
+
 } // namespace
 
 RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankConfig& config, QObject* parent)
@@ -62,6 +67,7 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
     m_view.rank = rank;
     m_view.phase = RankPhase::Starting;
     m_gdb = new mi::GdbSession(link->gdb(), this);
+    m_gdb->setObjectName(QStringLiteral("gdb %1.%2").arg(rankText(rank)).arg(config.incarnation.value()));
     if (link->hello().remote) {
         m_view.host = link->hello().host;
         m_gdb->setDeadline(agent::linkTimeout() + std::chrono::seconds(20)); // a request outlasts an outage
@@ -173,7 +179,7 @@ void RankProcess::setPhase(RankPhase phase, StopWhy why, const QString& detail) 
     m_view.silent = m_view.silent && !ended() && phase != RankPhase::Failed;
     m_view.why = why;
     m_view.detail = detail.isEmpty() && !ended() && isOverwritten(m_link->status()) ? overwrittenText() : detail;
-    qCDebug(logRank) << "rank" << m_rank.value() << "phase" << int(phase) << "why" << int(why);
+    qCDebug(logRank) << "rank" << m_rank.value() << (m_view.past ? "past phase" : "phase") << nameOfPhase(phase) << "why" << int(why) << m_view.detail;
     emit phaseChanged();
 }
 

@@ -2,7 +2,7 @@
 
 #include "tracelib/reader/decode.h"
 #include "tracelib/format/signatures.h"
-#include "replay/symbols/debug_file.h"
+#include "gdbmi/image/debug_file.h"
 
 #include <algorithm>
 #include <cstring>
@@ -59,8 +59,8 @@ void takeInlineSites(const trace::RankImage& image, std::set<std::uint64_t>& sit
     takeSites(reader, sites);
 }
 
-SiteText textOf(const SourceLine& line) {
-    return {line.file.toStdString(), line.line, line.function.toStdString()};
+SiteText textOf(const image::CodeLine& line) {
+    return {line.file, line.line, line.function};
 }
 
 } // namespace
@@ -96,7 +96,7 @@ BuildMatch matchBuild(const std::string& path, const std::string& build, std::in
     if (::stat(path.c_str(), &info) != 0) {
         return BuildMatch::Missing;
     }
-    const std::string found = buildIdOfFile(path);
+    const std::string found = image::ElfFile(path).buildId();
     if (now != nullptr) {
         *now = found;
     }
@@ -109,11 +109,11 @@ BuildMatch matchBuild(const std::string& path, const std::string& build, std::in
 
 SiteTable resolveSites(const std::set<SiteKey>& sites, std::int64_t notAfter) {
     SiteTable table;
-    std::shared_ptr<DebugFile> file;
+    std::shared_ptr<image::DebugFile> file;
     const SiteKey* last = nullptr;
     for (const SiteKey& key : sites) {
         if (last == nullptr || last->path != key.path || last->build != key.build) {
-            file = matchBuild(key.path, key.build, notAfter) == BuildMatch::Same ? DebugFile::atPath(key.path)
+            file = matchBuild(key.path, key.build, notAfter) == BuildMatch::Same ? image::DebugFile::atPath(key.path)
                                                                                  : nullptr;
             last = &key;
         }

@@ -1,7 +1,9 @@
 #include "replay/reverse/payload.h"
 
+#include "gdbmi/protocol/seek_protocol.h"
 #include "replay/describe/words.h"
 
+#include <algorithm>
 #include <charconv>
 #include <cstring>
 
@@ -27,7 +29,64 @@ QString storedNumberText(const char* bytes) {
     return QString::fromLatin1(text, std::to_chars(text, std::end(text), number).ptr - text);
 }
 
+/// The fields of one element of a run; none if there is no ValueType for it.
+std::vector<ValueField> basicFieldsOf(const trace::TypeSignature::Run& run) {
+    using Shape = trace::BasicType::Shape;
+    using trace::ValueClass;
+    const trace::BasicType& basic = run.basic();
+    const int count = basic.shape == Shape::Two ? 2 : 1;
+    const int bytes = (run.bytes - (basic.shape == Shape::WithIndex ? int(sizeof(int)) : 0)) / count;
+    ValueType type = trace::integerType(bytes, basic.values != ValueClass::Unsigned);
+    if (basic.values == ValueClass::Real || basic.values == ValueClass::Complex) {
+        type = basic.longDouble ? ValueType::LongDouble : bytes == 4 ? ValueType::Float : ValueType::Double;
+    } else if (basic.values == ValueClass::Character && bytes == 1) {
+        type = ValueType::Char;
+    } else if (basic.values == ValueClass::Raw) {
+        type = ValueType::Byte;
+    }
+    if (int(trace::sizeOf(type)) != bytes) {
+        return {};
+    }
+    std::vector<ValueField> fields{{type, quint64(count)}};
+    if (basic.shape == Shape::WithIndex) {
+        fields.push_back({ValueType::Int32});
+    }
+    return fields;
+}
+
 } // namespace
+
+std::vector<ValueField> valueFieldsOf(const trace::TypeSignature& signature) {
+    const std::span runs(signature.runs, signature.truncated ? 0 : signature.length);
+    if (runs.empty() ||
+        std::ranges::any_of(runs, [](const auto& run) { return basicFieldsOf(run).empty(); })) {
+        return {{ValueType::Byte}};
+    }
+    std::vector<ValueField> first = basicFieldsOf(runs[0]);
+    if (runs.size() > 1 &&
+        std::ranges::all_of(runs, [&](const auto& run) { return basicFieldsOf(run) == first; })) {
+        return first; // several names for one representation
+    }
+    std::vector<ValueField> fields;
+    quint64 bytes = 0;
+    for (const trace::TypeSignature::Run& run : runs) {
+        bytes += quint64(run.count) * run.bytes;
+        if (bytes > seek::kMostPayloadBytes) {
+            return {{ValueType::Byte}}; // no whole element is read
+        }
+        const std::vector<ValueField> basic = basicFieldsOf(run);
+        const quint64 atOnce = basic.size() == 1 ? run.count : 1;
+        for (quint64 done = 0; done < run.count; done += atOnce) {
+            for (const ValueField& field : basic) {
+                if (fields.empty() || fields.back().type != field.type) {
+                    fields.push_back({field.type, 0});
+                }
+                fields.back().count += field.count * atOnce;
+            }
+        }
+    }
+    return fields;
+}
 
 QString basicTypeName(ValueType type) {
     return basicTypeNames().value(int(type), u"byte"_s);
@@ -68,28 +127,35 @@ QString basicValueText(ValueType type, const char* bytes) {
     }
 }
 
+qsizetype Payload::elementBytes() const {
+    quint64 sum = 0;
+    for (const ValueField& field : fields) {
+        sum += field.count * trace::sizeOf(field.type);
+    }
+    return qsizetype(sum);
+}
+
 QStringList Payload::element(qsizetype index) const {
     QStringList values;
-    const char* at = bytes.constData() + index * signature.bytes();
-    for (unsigned field = 0; field < signature.fields(); ++field) {
-        for (unsigned i = 0; i < signature.count(field); ++i, at += trace::sizeOf(signature.type(field))) {
-            values << basicValueText(signature.type(field), at);
+    const char* at = bytes.constData() + index * elementBytes();
+    for (const ValueField& field : fields) {
+        for (quint64 i = 0; i < field.count; ++i, at += trace::sizeOf(field.type)) {
+            values << basicValueText(field.type, at);
         }
     }
     return values;
 }
 
 QString Payload::typeText() const {
-    QStringList fields;
-    for (unsigned field = 0; field < signature.fields(); ++field) {
-        fields << (signature.count(field) > 1 ? u"%1 "_s.arg(signature.count(field)) : QString()) +
-                      basicTypeName(signature.type(field));
+    QStringList texts;
+    for (const ValueField& field : fields) {
+        texts << (field.count > 1 ? u"%1 "_s.arg(field.count) : QString()) + basicTypeName(field.type);
     }
-    return fields.size() == 1 && signature.count(0) == 1 ? fields.first() : u'{' + fields.join(u", ") + u'}';
+    return fields.size() == 1 && fields[0].count == 1 ? texts.first() : u'{' + texts.join(u", ") + u'}';
 }
 
 QStringList Payload::lines(qsizetype mostValues) const {
-    QString head = u"%1: %2 x %3"_s.arg(title).arg(size / signature.bytes()).arg(typeText());
+    QString head = u"%1: %2 x %3"_s.arg(title).arg(size / quint64(elementBytes())).arg(typeText());
     if (quint64(bytes.size()) < size) {
         head += u", of which %1 were read"_s.arg(bytesText(quint64(bytes.size())));
     }
@@ -108,7 +174,11 @@ QStringList Payload::lines(qsizetype mostValues) const {
         shown << QString::fromLatin1(bytes.left(count).toHex(' '));
     } else {
         for (qsizetype values = 0; count < elements() && values < mostValues; ++count) {
-            const QStringList parts = element(count);
+            constexpr qsizetype kMostOfElement = 1280;
+            QStringList parts = element(count);
+            if (parts.size() > kMostOfElement) {
+                parts = parts.first(kMostOfElement) << u"…"_s;
+            }
             values += parts.size();
             shown << (parts.size() == 1 ? parts.first() : u'{' + parts.join(u", ") + u'}');
         }

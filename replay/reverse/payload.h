@@ -1,12 +1,14 @@
 // Packed message data as values.
 #pragma once
 
-#include "tracelib/format/type_pattern.h"
+#include "tracelib/format/type_signature.h"
 #include "tracelib/format/types.h"
+#include "tracelib/format/value_type.h"
 
 #include <QStringList>
 
 #include <optional>
+#include <vector>
 
 namespace stopline::replay {
 
@@ -15,16 +17,26 @@ namespace stopline::replay {
 /// `bytes` has the size of the type.
 [[nodiscard]] QString basicValueText(trace::ValueType type, const char* bytes);
 
+/// Consecutive values of one representation.
+struct ValueField {
+    trace::ValueType type;
+    quint64 count = 1;
+    friend bool operator==(const ValueField&, const ValueField&) = default;
+};
+/// How one repetition of a signature is shown. It is a single byte if the types are unknown.
+[[nodiscard]] std::vector<ValueField> valueFieldsOf(const trace::TypeSignature& signature);
+
 /// The data of one message, or of one side of a collective.
 struct Payload {
     QString title; ///< "rank 3 to rank 2, tag 0"
     RankId rank{0};
-    trace::TypePattern signature; ///< has fields
-    quint64 size = 0;             ///< `bytes` is shorter if the message is very large
+    std::vector<ValueField> fields; ///< not empty
+    quint64 size = 0;               ///< `bytes` is shorter if the message is very large
     QByteArray bytes;
 
-    /// An element is one repetition of the signature.
-    [[nodiscard]] qsizetype elements() const { return bytes.size() / signature.bytes(); }
+    /// An element is one repetition of the fields.
+    [[nodiscard]] qsizetype elementBytes() const;
+    [[nodiscard]] qsizetype elements() const { return bytes.size() / elementBytes(); }
     [[nodiscard]] QStringList element(qsizetype index) const;
     [[nodiscard]] QString typeText() const; ///< "double" or "{int32, 3 double}"
     /// The title with count and type, then the first values.

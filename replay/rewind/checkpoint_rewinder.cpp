@@ -1,5 +1,7 @@
 #include "replay/rewind/checkpoint_rewinder.h"
 
+#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/host/checkpoint_policy.h"
 #include "replay/describe/words.h"
 #include "replay/rewind/cuts.h"
@@ -89,6 +91,8 @@ RankArrival CheckpointRewinder::presentOf(const RankProcess& live, const RewindR
     if (const RankArrival* present = m_pasts.present(live.rank())) {
         return *present;
     }
+    STOPLINE_ASSERT(std::size_t(live.rank().value()) < request.from.size(),
+                    "a request covers every live rank");
     const Target& last = request.from[std::size_t(live.rank().value())];
     if (live.view().phase == RankPhase::Exited && last.runOn.kind != RunOn::Kind::Exit) {
         RankArrival exit = unrememberedStop(live); // its last events are still being read
@@ -122,6 +126,7 @@ QString CheckpointRewinder::whyNot(const RewindRequest& request) const {
 }
 
 void CheckpointRewinder::enter(Stage stage) {
+    STOPLINE_LOG("rewind: checkpoint stage ", stage);
     m_stage = stage;
     m_stageContext = std::make_unique<QObject>();
     m_awaited.clear();

@@ -1,5 +1,6 @@
 #include "replay/rewind/cuts.h"
 
+#include "gdbmi/diagnostics/assertion.h"
 #include "replay/describe/words.h"
 
 #include <algorithm>
@@ -44,7 +45,9 @@ std::vector<Target> closeTargets(const Timeline& timeline, std::vector<Target> t
     for (bool changed = true; changed;) {
         changed = false;
         const Line lowered = timeline.closeDown(placesOf(to));
+        STOPLINE_ASSERT(lowered.cut.size() >= to.size(), "a cut has a place for each rank");
         for (std::size_t i = 0; i < to.size(); ++i) {
+            STOPLINE_ASSERT(lowered.cut[i].event <= to[i].place.event, "closing a cut moves no rank forward");
             if (lowered.cut[i].event != to[i].place.event) {
                 to[i] = {{}, {}, whyNear(to[i].why)};
             }

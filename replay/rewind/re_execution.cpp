@@ -1,5 +1,7 @@
 #include "replay/rewind/re_execution.h"
 
+#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/diagnostics/debug_log.h"
 #include "replay/job/countdown.h"
 #include "replay/rewind/cuts.h"
 
@@ -26,6 +28,7 @@ void ReExecution::start(const RewindRequest& request) {
         return;
     }
     const bool continues = canContinue(request);
+    STOPLINE_LOG("rewind: ", continues ? "the live ranks run forward" : "the job is executed again");
     m_approach = new Approach(m_services.recording(), request.to, this);
     if (const auto only = m_ranks.alone()) {
         m_approach->expectOnly(*only);
@@ -78,6 +81,7 @@ void ReExecution::continueJob(const RewindRequest& request) {
 
 void ReExecution::onFinished(const Approach::Outcome& result) {
     Approach* approach = std::exchange(m_approach, nullptr);
+    STOPLINE_ASSERT(approach != nullptr, "an approach finishes once");
     approach->deleteLater();
     RewindOutcome outcome;
     outcome.ok = result.ok;

@@ -1,8 +1,30 @@
 #include "replay/rewind/rewind_control.h"
 
+#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/image/function_names.h"
+
+#include <typeinfo>
 #include <utility>
 
 namespace stopline::replay {
+
+namespace {
+
+std::string classOfRewinder(const Rewinder& rewinder) {
+    return image::readableFunctionName(std::string("_Z") + typeid(rewinder).name());
+}
+
+std::string eventsOfTargets(const std::vector<Target>& targets) {
+    std::string text;
+    for (const Target& target : targets) {
+        text += diagnostics::joinText(" ", target.place.event.value(),
+                                      target.runOn.kind != RunOn::Kind::None ? "+" : "");
+    }
+    return text;
+}
+
+} // namespace
 
 void RewindControl::add(std::unique_ptr<Rewinder> rewinder) {
     connect(rewinder.get(), &Rewinder::started, this, &RewindControl::started);
@@ -16,6 +38,7 @@ void RewindControl::add(std::unique_ptr<Rewinder> rewinder) {
             });
     connect(rewinder.get(), &Rewinder::declined, this, [this, from = rewinder.get()](const QString& why) {
         if (from == m_active) {
+            STOPLINE_LOG("rewind: ", classOfRewinder(*from), " gives up: ", why.toStdString());
             m_reasons << why;
             m_request.allStopped = false; // ranks may have moved
             startNext();
@@ -29,6 +52,8 @@ RewindControl::State RewindControl::state() const {
 }
 
 std::function<void()> RewindControl::survey(std::function<void()> then) {
+    STOPLINE_ASSERT(!moving(), "no survey begins while ranks move");
+    STOPLINE_LOG("rewind: surveying");
     const auto token = std::make_shared<bool>();
     m_survey = token;
     m_state = State::Surveying;
@@ -49,6 +74,9 @@ bool RewindControl::cancelSurvey() {
 }
 
 void RewindControl::start(const RewindRequest& request) {
+    STOPLINE_ASSERT(!moving() && m_active == nullptr, "one rewind is under way at a time");
+    STOPLINE_ASSERT(request.from.size() == request.to.size(), "each rank has an origin and a target");
+    STOPLINE_LOG("rewind: from", eventsOfTargets(request.from), " to", eventsOfTargets(request.to));
     m_request = request;
     m_next = 0;
     m_reasons.clear();
@@ -57,12 +85,14 @@ void RewindControl::start(const RewindRequest& request) {
 
 void RewindControl::cancel(const QString& why) {
     if (m_active != nullptr) {
+        STOPLINE_LOG("rewind: cancelled: ", why.toStdString());
         m_next = m_rewinders.size(); // no fallback after a cancel
         m_active->cancel(why);
     }
 }
 
 void RewindControl::reset() {
+    STOPLINE_ASSERT(moving() == (m_active != nullptr), "a rewinder is active exactly while ranks move");
     m_state = State::Idle;
     if (Rewinder* rewinder = std::exchange(m_active, nullptr)) {
         rewinder->abandon();
@@ -73,6 +103,8 @@ void RewindControl::startNext() {
     while (m_next < m_rewinders.size()) {
         Rewinder* rewinder = m_rewinders[m_next++].get();
         const QString why = rewinder->whyNot(m_request);
+        STOPLINE_LOG("rewind: ", classOfRewinder(*rewinder),
+                     why.isEmpty() ? " accepts" : " refuses: ", why.toStdString());
         if (why.isEmpty()) {
             m_active = rewinder;
             m_state = State::Moving;
@@ -89,6 +121,10 @@ void RewindControl::startNext() {
 }
 
 void RewindControl::finish(const RewindOutcome& outcome) {
+    STOPLINE_ASSERT(!(outcome.ok && outcome.refused), "a refused rewind has not succeeded");
+    STOPLINE_ASSERT(outcome.arrivals.empty() || outcome.arrivals.size() >= m_request.to.size(),
+                    "all ranks arrive, or none");
+    STOPLINE_LOG("rewind: ", outcome.ok ? "arrived " : "failed ", outcome.text.toStdString());
     m_active = nullptr;
     m_state = State::Arriving;
     emit finished(outcome);

@@ -56,62 +56,6 @@ bool hasEmptyRun(const TypeSignature& type) {
 
 } // namespace
 
-std::span<const BasicType> basicTypes() {
-    using enum ValueClass;
-    static constexpr BasicType kTypes[] = {{"MPI_BYTE", Raw},
-                                           {"MPI_CHAR", Character},
-                                           {"MPI_CHARACTER", Character},
-                                           {"MPI_WCHAR", Character},
-                                           {"MPI_SIGNED_CHAR", Signed},
-                                           {"MPI_SHORT", Signed},
-                                           {"MPI_INT", Signed},
-                                           {"MPI_LONG", Signed},
-                                           {"MPI_LONG_LONG_INT", Signed},
-                                           {"MPI_LONG_LONG", Signed},
-                                           {"MPI_INT8_T", Signed},
-                                           {"MPI_INT16_T", Signed},
-                                           {"MPI_INT32_T", Signed},
-                                           {"MPI_INT64_T", Signed},
-                                           {"MPI_AINT", Signed},
-                                           {"MPI_OFFSET", Signed},
-                                           {"MPI_COUNT", Signed},
-                                           {"MPI_INTEGER", Signed},
-                                           {"MPI_INTEGER1", Signed},
-                                           {"MPI_INTEGER2", Signed},
-                                           {"MPI_INTEGER4", Signed},
-                                           {"MPI_INTEGER8", Signed},
-                                           {"MPI_UNSIGNED_CHAR", Unsigned},
-                                           {"MPI_UNSIGNED_SHORT", Unsigned},
-                                           {"MPI_UNSIGNED", Unsigned},
-                                           {"MPI_UNSIGNED_LONG", Unsigned},
-                                           {"MPI_UNSIGNED_LONG_LONG", Unsigned},
-                                           {"MPI_UINT8_T", Unsigned},
-                                           {"MPI_UINT16_T", Unsigned},
-                                           {"MPI_UINT32_T", Unsigned},
-                                           {"MPI_UINT64_T", Unsigned},
-                                           {"MPI_C_BOOL", Logical},
-                                           {"MPI_CXX_BOOL", Logical},
-                                           {"MPI_LOGICAL", Logical},
-                                           {"MPI_FLOAT", Real},
-                                           {"MPI_DOUBLE", Real},
-                                           {"MPI_LONG_DOUBLE", Real},
-                                           {"MPI_REAL", Real},
-                                           {"MPI_DOUBLE_PRECISION", Real},
-                                           {"MPI_REAL4", Real},
-                                           {"MPI_REAL8", Real},
-                                           {"MPI_REAL16", Real},
-                                           {"MPI_C_COMPLEX", Complex},
-                                           {"MPI_C_FLOAT_COMPLEX", Complex},
-                                           {"MPI_C_DOUBLE_COMPLEX", Complex},
-                                           {"MPI_CXX_FLOAT_COMPLEX", Complex},
-                                           {"MPI_CXX_DOUBLE_COMPLEX", Complex},
-                                           {"MPI_COMPLEX", Complex},
-                                           {"MPI_DOUBLE_COMPLEX", Complex},
-                                           {"MPI_COMPLEX8", Complex},
-                                           {"MPI_COMPLEX16", Complex}};
-    return kTypes;
-}
-
 std::span<const std::string_view> operationNames() {
     static constexpr std::string_view kOperations[] = {
         "",    "",     "MAX",  "MIN",    "SUM",    "PROD",    "LAND",  "BAND",   "LOR",

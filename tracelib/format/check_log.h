@@ -2,6 +2,8 @@
 // The numbers of all enumerators here are stored in recordings: append only.
 #pragma once
 
+#include "tracelib/format/type_signature.h"
+
 #include <cstdint>
 #include <span>
 #include <string_view>
@@ -11,33 +13,8 @@ namespace stopline::trace {
 /// The name of the library that follows allocations and threads. It is preloaded only with checks.
 inline constexpr const char* kCheckLibrary = "libstopline-checks.so";
 
-enum class ValueClass : std::uint8_t { Raw, Character, Signed, Unsigned, Logical, Real, Complex };
-
-struct BasicType {
-    std::string_view name;
-    ValueClass values;
-};
-/// The predefined datatypes. Index 0 stands for all that match anything, such as MPI_BYTE and MPI_PACKED.
-[[nodiscard]] std::span<const BasicType> basicTypes();
 /// "SUM" and so on. Index 0 is no operation, and 1 is one that the program defined.
 [[nodiscard]] std::span<const std::string_view> operationNames();
-
-/// A sequence of basic types. A datatype's type signature is a repetition of it.
-struct TypeSignature {
-    struct Run {
-        std::uint8_t type = 0;  ///< index in basicTypes()
-        std::uint8_t bytes = 0; ///< of one element
-        std::uint32_t count = 0;
-        friend bool operator==(const Run&, const Run&) = default;
-    };
-    static constexpr std::size_t kMostRuns = 16;
-    std::uint8_t length = 0; ///< 0: unknown
-    bool truncated = false;  ///< only the start of the sequence is known
-    Run runs[kMostRuns] = {};
-
-    [[nodiscard]] bool uniform() const { return length == 1 && !truncated; }
-    friend bool operator==(const TypeSignature&, const TypeSignature&) = default;
-};
 
 /// Names a call before it has an event: it is the thread's first call after `event`.
 struct CallMark {

@@ -25,6 +25,11 @@ std::uint64_t contentHash(const void* bytes, std::size_t size) {
     return XXH3_64bits(bytes, size);
 }
 
+std::uint64_t chainHash(std::uint64_t before, const void* bytes, std::size_t size) {
+    const std::uint64_t both[] = {before, contentHash(bytes, size)};
+    return XXH3_64bits(both, sizeof both);
+}
+
 std::uint32_t recordChecksum(const CallRecord& record) {
     const auto* start = reinterpret_cast<const std::byte*>(&record);
     const std::size_t bytes = asInput(record) != nullptr ? sizeof(InputRecord) : record.bytes;
@@ -44,6 +49,7 @@ const CallRecord* validRecord(std::span<const std::byte> bytes) {
         }
         const auto& effect = *reinterpret_cast<const Effect*>(rest.data());
         if (effect.kind >= EffectKind::Count || (hasBytes(effect.kind) && effect.value > rest.size()) ||
+            (hasPayload(effect.kind) && rest.size() < sizeof(Effect) + sizeof(Payload)) ||
             effectBytes(effect) > rest.size()) {
             return nullptr;
         }

@@ -6,6 +6,8 @@
 // effects of the last call with the same arguments has no record, so a polling loop costs no space.
 #pragma once
 
+#include "tracelib/format/type_signature.h"
+
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -90,7 +92,7 @@ static_assert(sizeof(Effect) == 24);
 
 struct Payload {
     std::uint64_t hash;     ///< XXH3 of the packed bytes
-    std::uint64_t position; ///< in the content stream; of Sent and Packed: a TypePattern
+    std::uint64_t position; ///< in the content stream; see hasSignature() for Sent and Packed
     std::int64_t extent;    ///< distance between two elements of the datatype
 };
 
@@ -103,7 +105,13 @@ struct Run {
 };
 
 [[nodiscard]] std::uint64_t contentHash(const void* bytes, std::size_t size);
+/// Extends a running hash by the contentHash() of further bytes.
+[[nodiscard]] std::uint64_t chainHash(std::uint64_t before, const void* bytes, std::size_t size);
 
+/// Payload::position is the first word of a StoredSignature, whose further words follow the runs.
+[[nodiscard]] constexpr bool hasSignature(EffectKind kind) {
+    return kind == EffectKind::Sent || kind == EffectKind::Packed;
+}
 [[nodiscard]] constexpr bool hasPayload(EffectKind kind) {
     return (kind >= EffectKind::Sent && kind <= EffectKind::Packed) ||
            (kind >= EffectKind::WindowWritten && kind <= EffectKind::WindowTarget);
@@ -118,18 +126,28 @@ struct Run {
 [[nodiscard]] constexpr std::uint64_t paddedTo8(std::uint64_t bytes) {
     return (bytes + 7) / 8 * 8;
 }
-/// Size of an effect with the data that follows it.
-[[nodiscard]] constexpr std::uint64_t effectBytes(const Effect& effect) {
-    if (hasPayload(effect.kind)) {
-        return sizeof(Effect) + sizeof(Payload) + std::uint64_t{effect.runs} * sizeof(Run);
-    }
-    return sizeof(Effect) + (hasBytes(effect.kind) ? paddedTo8(effect.value) : 0);
-}
 [[nodiscard]] inline const Payload& payloadOf(const Effect& effect) {
     return *reinterpret_cast<const Payload*>(&effect + 1);
 }
 [[nodiscard]] inline std::span<const Run> runsOf(const Effect& effect) {
     return {reinterpret_cast<const Run*>(&payloadOf(effect) + 1), effect.runs};
+}
+[[nodiscard]] inline std::span<const std::uint64_t> furtherSignatureOf(const Effect& effect) {
+    return {reinterpret_cast<const std::uint64_t*>(runsOf(effect).data() + effect.runs),
+            hasSignature(effect.kind) ? StoredSignature::furtherWords(payloadOf(effect).position) : 0};
+}
+[[nodiscard]] inline TypeSignature signatureOf(const Effect& effect) {
+    return hasSignature(effect.kind)
+               ? StoredSignature::decode(payloadOf(effect).position, furtherSignatureOf(effect))
+               : TypeSignature();
+}
+/// Size of an effect with the data that follows it.
+[[nodiscard]] inline std::uint64_t effectBytes(const Effect& effect) {
+    if (hasPayload(effect.kind)) {
+        return sizeof(Effect) + sizeof(Payload) + runsOf(effect).size_bytes() +
+               furtherSignatureOf(effect).size_bytes();
+    }
+    return sizeof(Effect) + (hasBytes(effect.kind) ? paddedTo8(effect.value) : 0);
 }
 [[nodiscard]] inline std::span<const std::byte> effectsOf(const CallRecord& record) {
     return {reinterpret_cast<const std::byte*>(&record + 1), record.bytes - sizeof record};

@@ -27,9 +27,9 @@ enum class Movement : std::uint8_t {
 struct CallFacts {
     struct Buffer {
         std::uint32_t argument;
-        std::uint64_t counts;    ///< pointer to one count for each peer; 0: one count for all
-        std::uint64_t bytes;     ///< of one count of a contiguous type; 0: unknown
-        std::uint64_t signature; ///< a TypePattern
+        std::uint64_t counts; ///< pointer to one count for each peer; 0: one count for all
+        std::uint64_t bytes;  ///< of one count of a contiguous type; 0: unknown
+        TypeSignature signature;
     };
     char name[48];
     Movement movement;

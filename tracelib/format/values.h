@@ -45,7 +45,10 @@ enum class ValueKind : std::uint8_t {
     EarlyBegin = 26, ///< hash of the command line
     EarlyEnd = 27,
     Check = 28, ///< the length of a record of check_log.h, then its bytes
+    SentVersion = 29, ///< kSentVersion; it precedes all Sent items, but is absent in version 1
 };
+/// Version 2 hashes with chainHash().
+inline constexpr std::int64_t kSentVersion = 2;
 /// A positive value of these kinds is followed by so many bytes.
 [[nodiscard]] constexpr bool carriesBytes(ValueKind kind) {
     return kind == ValueKind::Random || kind == ValueKind::Check;

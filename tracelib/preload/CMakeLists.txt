@@ -39,6 +39,7 @@ function(stopline_preload_module dialect)
         ../format/history_start.cpp
         ../format/recorder.cpp
         ../format/signatures.cpp
+        ../format/type_signature.cpp
         clock.cpp
         comms.cpp
         comms_jobs.cpp
@@ -89,6 +90,7 @@ function(stopline_preload_module dialect)
         real.cpp
         requests.cpp
         inputs/sent.cpp
+        inputs/sent_version1.cpp
         segments.cpp
         spawn.cpp
         session.cpp

@@ -1,9 +1,9 @@
 #include "replay/session/record/launch_files.h"
 
+#include "gdbmi/image/elf_file.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
-#include "replay/symbols/debug_file.h"
 
 #include <QDateTime>
 #include <QDir>
@@ -27,7 +27,7 @@ void LaunchFiles::note(const LaunchSpec& launch) {
         if (!name.isEmpty() && !name.startsWith(u'-') && file.isFile()) {
             m_files[file.absoluteFilePath()] = {file.size(), file.lastModified().toMSecsSinceEpoch()};
             if (const std::string build =
-                    buildIdOfFile(QFile::encodeName(file.absoluteFilePath()).toStdString());
+                    image::ElfFile(QFile::encodeName(file.absoluteFilePath()).toStdString()).buildId();
                 !build.empty()) {
                 m_builds[file.absoluteFilePath()] = build;
             }
@@ -75,7 +75,7 @@ void LaunchFiles::warnOfChanges() {
 
 bool LaunchFiles::refusesProgram() {
     for (auto& [name, was] : m_builds) {
-        std::string now = buildIdOfFile(QFile::encodeName(name).toStdString());
+        std::string now = image::ElfFile(QFile::encodeName(name).toStdString()).buildId();
         if (now != was && !now.empty()) {
             was = std::move(now);
             m_rebuilt.insert(name);

@@ -33,6 +33,16 @@ stopline_unit_tests(gdbmi_tests FOLDERS mi gdb protocol host probe link launcher
 target_compile_definitions(gdbmi_tests PRIVATE ${definitions})
 add_dependencies(gdbmi_tests ${programs})
 
+add_executable(fake_rank seeker/fake_rank.cpp seeker/fake_library.cpp)
+set_source_files_properties(seeker/fake_rank.cpp PROPERTIES COMPILE_OPTIONS "-O0;-g")
+set_source_files_properties(seeker/fake_library.cpp PROPERTIES COMPILE_OPTIONS -g0)
+set_target_properties(fake_rank PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/programs)
+target_link_options(fake_rank PRIVATE LINKER:--build-id=0x0123456789abcdef LINKER:-z,now)
+stopline_unit_tests(seeker_tests FOLDERS diagnostics image seeker LIBRARIES stopline_seeker)
+target_compile_definitions(seeker_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_rank>" AGENT="$<TARGET_FILE:stopline-agent>"
+    FAKE_RANK_SOURCE="${CMAKE_CURRENT_SOURCE_DIR}/seeker/fake_rank.cpp")
+add_dependencies(seeker_tests fake_rank stopline-agent)
+
 add_executable(record_transcripts EXCLUDE_FROM_ALL gdb/gdb_fixture.h gdb/record_transcripts.cpp gdb/scenes.cpp gdb/scenes.h)
 target_compile_definitions(record_transcripts PRIVATE ${definitions})
 target_link_libraries(record_transcripts PRIVATE stopline_gdbmi stopline_warnings stopline_sanitizers GTest::gtest)

@@ -197,7 +197,8 @@ bool CallBuffers::checkSize(const CheckedCall& call, const Extent& extent, bool 
 void CallBuffers::findNan(const CheckedCall& call, const Transfer& transfer) {
     const TypeFacts& facts = m_types.factsOf(transfer.type);
     const trace::TypeSignature::Run element = facts.signature.runs[0];
-    const trace::ValueClass values = trace::basicTypes()[element.type].values;
+    const trace::ValueClass values =
+        element.basic().matchesAnything ? trace::ValueClass::Raw : element.basic().values;
     const std::int64_t width = values == trace::ValueClass::Real      ? element.bytes
                                : values == trace::ValueClass::Complex ? element.bytes / 2
                                                                       : 0;

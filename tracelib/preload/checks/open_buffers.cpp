@@ -24,8 +24,7 @@ std::uint64_t OpenBuffers::hashOf(const Region& region) const {
     }
     std::uint64_t hash = 0;
     for (std::int64_t i = 0; i < region.count; ++i) {
-        hash =
-            hash * 31 + trace::contentHash(fromWord<const void*>(region.block(i)), std::size_t(region.bytes));
+        hash = trace::chainHash(hash, fromWord<const void*>(region.block(i)), std::size_t(region.bytes));
     }
     return hash | 1U;
 }

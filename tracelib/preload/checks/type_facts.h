@@ -2,13 +2,9 @@
 
 #include "tracelib/preload/checks/reporter.h"
 #include "tracelib/preload/datalog/datatypes.h"
+#include "tracelib/preload/datalog/type_walk.h"
 
 namespace stopline::preload {
-
-struct TypeFacts {
-    trace::TypeSignature signature;
-    bool byteOffsets = false; ///< it has displacements in bytes, so it may span several variables
-};
 
 /// Knows the datatypes that the program uses, and which of them it has yet to free.
 class TypeCatalog {

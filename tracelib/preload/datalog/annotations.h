@@ -2,13 +2,10 @@
 // them.
 #pragma once
 
-#include "tracelib/format/type_pattern.h"
 #include "tracelib/preload/datalog/effects.h"
 
 namespace stopline::preload {
 
-/// Empty if the type has too many fields.
-trace::TypePattern basicTypesOf(MPI_Datatype type);
 /// Appends the Packed effect of an MPI_Pack that succeeded.
 void annotatePacking(const LoggedCall& call, EffectList& effects);
 /// Appends the Neighbors effect of a neighbourhood collective that succeeded.

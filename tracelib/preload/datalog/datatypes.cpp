@@ -1,7 +1,7 @@
 #include "tracelib/preload/datalog/datatypes.h"
 
-#include "tracelib/preload/datalog/annotations.h"
 #include "tracelib/preload/datalog/type_contents.h"
+#include "tracelib/preload/datalog/type_walk.h"
 #include "tracelib/preload/rank.h"
 
 #include <algorithm>
@@ -23,6 +23,19 @@ TypeLayouts::Entry& TypeLayouts::entryOf(MPI_Datatype type) {
     return m_entries[keyOf(type) % kEntries];
 }
 
+void TypeLayout::describe(EffectList& effects, EffectKind kind, std::uint32_t argument, std::int64_t offset,
+                          std::int64_t count) const {
+    const trace::StoredSignature stored(signature);
+    const trace::Payload payload{0, trace::hasSignature(kind) ? stored.words[0] : 0, extent};
+    effects.add(kind, argument, start + offset, static_cast<std::uint64_t>(count * size),
+                static_cast<std::uint32_t>(runs.size()));
+    effects.append(&payload, sizeof payload);
+    effects.append(runs.data(), runs.size_bytes());
+    if (trace::hasSignature(kind)) {
+        effects.append(stored.further().data(), stored.further().size_bytes());
+    }
+}
+
 const TypeLayout* TypeLayouts::known(MPI_Datatype type) {
     const Entry& entry = entryOf(type);
     const bool current = entry.generation == m_generation.load(std::memory_order_relaxed) + 1;
@@ -41,7 +54,7 @@ const TypeLayout* TypeLayouts::of(MPI_Datatype type) {
     if (!bounds.valid || !flatten(type) || !entry.runs.reserve(m_count)) {
         return nullptr;
     }
-    entry.layout = {bounds.size, bounds.extent, bounds.start, {}, basicTypesOf(type)};
+    entry.layout = {bounds.size, bounds.extent, bounds.start, {}, examineType(type).signature};
     if (m_count != 1 || m_runs[0].count != 1 || bounds.size != bounds.extent) {
         std::copy_n(m_runs.data(), m_count, entry.runs.data());
         entry.layout.start = 0;

@@ -1,7 +1,6 @@
 // The memory layout of MPI datatypes, so that a replay can fill a buffer without MPI.
 #pragma once
 
-#include "tracelib/format/type_pattern.h"
 #include "tracelib/preload/datalog/effects.h"
 
 namespace stopline::preload {
@@ -13,7 +12,11 @@ struct TypeLayout {
     std::int64_t extent = 0;
     std::int64_t start = 0;           ///< of a contiguous type
     std::span<const trace::Run> runs; ///< empty: consecutive elements are contiguous
-    trace::TypePattern signature{};
+    trace::TypeSignature signature{};
+
+    /// Appends the effect of `count` elements that begin `offset` bytes after an argument's pointer.
+    void describe(EffectList& effects, EffectKind kind, std::uint32_t argument, std::int64_t offset,
+                  std::int64_t count) const;
 };
 
 class TypeLayouts {

@@ -101,7 +101,7 @@ trace::CallFacts describeForProbe(const LoggedCall& call, LogState& state, bool 
     facts.position =
         call.get(Role::Position) != 0 ? static_cast<std::uint64_t>(call.element(Role::Position, 0)) : 0;
     const auto describe = [&](Role buffer, Role count, Role counts, Role type) {
-        trace::CallFacts::Buffer found{call.argument(buffer), call.get<std::uint64_t>(counts), 0, 0};
+        trace::CallFacts::Buffer found{call.argument(buffer), call.get<std::uint64_t>(counts), 0, {}};
         if (call.has(counts)) {
             facts.countBytes = (call.spec->wide >> call.argument(counts) & 1) != 0 ? 8 : 4;
         }
@@ -111,7 +111,7 @@ trace::CallFacts describeForProbe(const LoggedCall& call, LogState& state, bool 
         if (const TypeLayout* layout = askable ? typeLayouts.of(handle) : nullptr) {
             found.bytes =
                 layout->runs.empty() ? static_cast<std::uint64_t>(call.get(count) * layout->size) : 0;
-            found.signature = layout->signature.word;
+            found.signature = layout->signature;
         }
         return found;
     };

@@ -17,13 +17,8 @@ bool describeTransfers(const LoggedCall& call, EffectList& effects) {
         if (layout == nullptr) {
             known = false;
         } else if (layout->size > 0 && transfer.count > 0) {
-            const trace::Payload payload{0, layout->signature.word, layout->extent};
-            effects.add(roles.kind, call.argument(roles.buffer),
-                        layout->start + transfer.offset * (call.has(roles.types) ? 1 : layout->extent),
-                        static_cast<std::uint64_t>(transfer.count * layout->size),
-                        static_cast<std::uint32_t>(layout->runs.size()));
-            effects.append(&payload, sizeof payload);
-            effects.append(layout->runs.data(), layout->runs.size_bytes());
+            layout->describe(effects, roles.kind, call.argument(roles.buffer),
+                             transfer.offset * (call.has(roles.types) ? 1 : layout->extent), transfer.count);
         }
     };
     return forEachTransfer(call, describe) && known;

@@ -1,12 +1,12 @@
 #include "tracelib/preload/inputs/sent.h"
 
+#include "tracelib/format/data_log.h"
 #include "tracelib/preload/inputs/heap.h"
+#include "tracelib/preload/inputs/sent_version1.h"
 #include "tracelib/preload/inputs/values_impl.h"
 #include "tracelib/preload/wrappers/wrappers.h"
 
-#include <bit>
 #include <climits>
-#include <cstring>
 
 namespace stopline::preload {
 
@@ -14,44 +14,20 @@ using trace::FunctionId;
 
 constinit Sent sent{};
 
-namespace {
-
-constexpr std::uint64_t kMultiplier = 0x9fb21c651e98df25ULL; // odd, half of its bits set
-
-std::uint64_t step(std::uint64_t state, std::uint64_t word) {
-    return std::rotl(state ^ word, 29) * kMultiplier;
-}
-
-std::uint64_t wordAt(const std::byte* at) {
-    std::uint64_t word = 0;
-    std::memcpy(&word, at, sizeof word);
-    return word;
-}
-
-/// Four lanes side by side: each waits only for its own last product.
-std::uint64_t hashOf(std::uint64_t seed, const std::byte* at, std::size_t bytes) {
-    std::uint64_t hash = step(seed, bytes);
-    if (bytes >= 32) {
-        std::uint64_t lanes[4] = {hash, hash ^ 1, hash ^ 2, hash ^ 3};
-        for (; bytes >= 32; at += 32, bytes -= 32) {
-            for (unsigned lane = 0; lane < 4; ++lane) {
-                lanes[lane] = step(lanes[lane], wordAt(at + std::size_t{8} * lane));
-            }
-        }
-        for (const std::uint64_t lane : lanes) {
-            hash = step(hash, lane ^ (lane >> 32));
-        }
+void Sent::begin(trace::ValueReader given) {
+    while (given.kind() != trace::ValueKind::None && given.kind() != trace::ValueKind::Sent &&
+           given.kind() != trace::ValueKind::SentVersion) {
+        given.next();
     }
-    for (; bytes >= 8; at += 8, bytes -= 8) {
-        hash = step(hash, wordAt(at));
+    m_version1 = given.kind() == trace::ValueKind::Sent;
+    if (hashes && !m_version1) {
+        noteValue(trace::ValueKind::SentVersion, trace::kSentVersion);
     }
-    std::uint64_t rest = 0;
-    std::memcpy(&rest, at, bytes);
-    hash = step(hash, rest);
-    return hash ^ (hash >> 32);
 }
 
-} // namespace
+void Sent::extend(const std::byte* bytes, std::size_t size) {
+    m_hash = m_version1 ? version1SentHash(m_hash, bytes, size) : trace::chainHash(m_hash, bytes, size);
+}
 
 void Sent::publish() {
     // Whoever copies the words while they change can tell: the upper bits of one are the lower bits of the other.
@@ -77,10 +53,10 @@ void Sent::add(const void* buffer, std::int64_t count, MPI_Datatype datatype, MP
                       real.Type_get_extent(datatype, &low, &extent) == MPI_SUCCESS &&
                       real.Type_get_true_extent(datatype, &trueLow, &trueExtent) == MPI_SUCCESS;
     if (!some) {
-        m_hash = step(m_hash, 0);
+        extend(nullptr, 0);
     } else if (extent == size && trueExtent == size) { // one piece of memory, whatever the order of its parts
         const auto* from = reinterpret_cast<const std::byte*>(reinterpret_cast<std::intptr_t>(buffer) + trueLow);
-        m_hash = hashOf(m_hash, from, static_cast<std::size_t>(count) * static_cast<std::size_t>(size));
+        extend(from, static_cast<std::size_t>(count) * static_cast<std::size_t>(size));
     } else {
         hashPacked(buffer, count, datatype, comm);
     }
@@ -108,10 +84,10 @@ void Sent::hashPacked(const void* buffer, std::int64_t count, MPI_Datatype datat
         if (real.Pack_size(now, datatype, comm, &room) != MPI_SUCCESS || room < 0 || !m_packed.reserve(static_cast<std::size_t>(room)) ||
             real.Pack(reinterpret_cast<const void*>(reinterpret_cast<std::intptr_t>(buffer) + done * extent), now, datatype, m_packed.data(),
                       room, &used, comm) != MPI_SUCCESS) {
-            m_hash = step(m_hash, 0);
+            extend(nullptr, 0);
             return;
         }
-        m_hash = hashOf(m_hash, m_packed.data(), static_cast<std::size_t>(used));
+        extend(m_packed.data(), static_cast<std::size_t>(used));
     }
 }
 

@@ -6,6 +6,7 @@
 #include "tracelib/preload/pool.h"
 
 #include "tracelib/format/functions.h"
+#include "tracelib/format/values.h"
 
 #include <atomic>
 #include <cstddef>
@@ -26,6 +27,8 @@ class Sent {
     [[nodiscard]] bool on() const { return m_on.load(std::memory_order_relaxed); }
     void setOn(bool on) { m_on.store(on, std::memory_order_relaxed); }
 
+    /// Chooses the version of the hashes in the log that is followed, and notes it in the new one.
+    void begin(trace::ValueReader given);
     /// A message that is about to be sent, its begin recorded.
     void add(const void* buffer, std::int64_t count, MPI_Datatype datatype, MPI_Comm comm);
     /// What the rank contributes to a collective, if that is one piece of memory.
@@ -49,9 +52,11 @@ class Sent {
     };
     Persistent* find(std::uint32_t serial);
     void hashPacked(const void* buffer, std::int64_t count, MPI_Datatype datatype, MPI_Comm comm);
+    void extend(const std::byte* bytes, std::size_t size);
     void publish();
 
     std::atomic<bool> m_on{false};
+    bool m_version1 = false;
     std::uint64_t m_hash = 0;
     std::uint64_t m_count = 0;
     std::size_t m_persistents = 0;

@@ -146,7 +146,8 @@ constinit Following following{};
 /// What an earlier execution has found out about itself is not for this one.
 void Following::passFindings() {
     while (log.kind() == ValueKind::Raced || log.kind() == ValueKind::Guarded || log.kind() == ValueKind::RacesEnd ||
-           trace::isWrittenWhole(log.kind()) || trace::describesFatalEnd(log.kind()) || log.kind() == ValueKind::Check) {
+           trace::isWrittenWhole(log.kind()) || trace::describesFatalEnd(log.kind()) || log.kind() == ValueKind::Check ||
+           log.kind() == ValueKind::SentVersion) {
         log.next();
     }
 }
@@ -350,6 +351,7 @@ void openValues(trace::MappingHeader& header, int (*openFile)(std::int32_t numbe
     }
     if (valueState.noting) {
         following.log = mapGiven(header, openFile);
+        sent.begin(following.log);
         following.on = following.log.kind() != ValueKind::None;
         if (following.log.kind() == ValueKind::EarlyBegin) {
             skipEarlyValuesUntil(ValueKind::EarlyEnd);

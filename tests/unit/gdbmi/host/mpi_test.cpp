@@ -1,7 +1,7 @@
 // Which MPI a program is linked with, and what is said of it.
-#include "gdbmi/host/agent_elf.h"
 #include "gdbmi/host/agent_mpi.h"
 #include "gdbmi/host/agent_program.h"
+#include "gdbmi/image/elf_file.h"
 
 #include <gtest/gtest.h>
 
@@ -50,7 +50,7 @@ class Environment {
 LinkedMpi mpiOf(const std::string& program) {
     const std::string path = std::string(LINKED_PROGRAMS) + "/" + program;
     EXPECT_TRUE(std::filesystem::exists(path)) << path;
-    return findMpi(FileBytes(path));
+    return findMpi(image::ElfFile(path));
 }
 
 std::string noticeOf(const std::string& program) {
@@ -88,8 +88,8 @@ TEST(AgentMpi, MpiInsideOfTheProgramIsSeen) {
     EXPECT_TRUE(mpiOf("static").isStatic);
     EXPECT_EQ(mpiOf("static").dialect, "");
     EXPECT_FALSE(mpiOf("without").isStatic);
-    EXPECT_FALSE(findMpi(FileBytes("/nonexistent/program")).isStatic);
-    EXPECT_FALSE(findMpi(FileBytes(__FILE__)).isStatic); // no binary
+    EXPECT_FALSE(findMpi(image::ElfFile("/nonexistent/program")).isStatic);
+    EXPECT_FALSE(findMpi(image::ElfFile(__FILE__)).isStatic); // no binary
 }
 
 TEST(AgentMpi, WhereTheProgramShowsNoneTheLauncherDecides) {

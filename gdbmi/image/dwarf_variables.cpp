@@ -1,4 +1,4 @@
-#include "replay/symbols/dwarf_variables.h"
+#include "gdbmi/image/dwarf_variables.h"
 
 #include <dwarf.h>
 
@@ -6,7 +6,7 @@
 #include <array>
 #include <optional>
 
-namespace stopline::replay {
+namespace stopline::image {
 
 namespace {
 
@@ -18,6 +18,11 @@ void forEachChild(Dwarf_Die parent, Visit visit) {
     for (int end = dwarf_child(&parent, &child); end == 0; end = dwarf_siblingof(&child, &child)) {
         visit(child);
     }
+}
+
+std::string dieName(Dwarf_Die die) {
+    const char* name = dwarf_diename(&die);
+    return name != nullptr ? name : "";
 }
 
 /// Replaces a DIE by its type, without typedefs and qualifiers.
@@ -49,9 +54,9 @@ trace::ValueClass valueClassOf(Dwarf_Die type) {
 
 std::optional<ProgramVariable> describeVariable(Dwarf_Die die, std::uint64_t address) {
     ProgramVariable variable;
-    variable.name = QString::fromUtf8(dwarf_diename(&die));
+    variable.name = dieName(die);
     variable.address = address;
-    if (variable.name.isEmpty() || !moveToType(die) || dwarf_hasattr(&die, DW_AT_data_location) != 0 ||
+    if (variable.name.empty() || !moveToType(die) || dwarf_hasattr(&die, DW_AT_data_location) != 0 ||
         dwarf_aggregate_size(&die, &variable.bytes) != 0) {
         return std::nullopt;
     }
@@ -59,7 +64,7 @@ std::optional<ProgramVariable> describeVariable(Dwarf_Die die, std::uint64_t add
         moveToType(die);
     }
     if (dwarf_tag(&die) == DW_TAG_base_type) {
-        variable.elementType = QString::fromUtf8(dwarf_diename(&die));
+        variable.elementType = dieName(die);
         variable.values = valueClassOf(die);
         variable.elementBytes = std::uint64_t(dwarf_bytesize(&die));
     }
@@ -168,4 +173,4 @@ std::vector<ProgramVariable> DwarfVariables::localsAt(Dwarf_Die function, const 
     return found;
 }
 
-} // namespace stopline::replay
+} // namespace stopline::image

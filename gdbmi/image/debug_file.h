@@ -2,8 +2,9 @@
 // that run it.
 #pragma once
 
-#include "replay/symbols/source_lines.h"
-#include "replay/symbols/variables.h"
+#include "gdbmi/image/code_line.h"
+#include "gdbmi/image/elf_file.h"
+#include "gdbmi/image/variables.h"
 
 #include <cstdint>
 #include <memory>
@@ -13,28 +14,7 @@
 #include <unordered_map>
 #include <vector>
 
-namespace stopline::replay {
-
-/// Closed on destruction.
-class FileDescriptor {
-  public:
-    FileDescriptor() = default;
-    explicit FileDescriptor(int fd) : m_fd(fd) {}
-    FileDescriptor(FileDescriptor&& other) noexcept : m_fd(std::exchange(other.m_fd, -1)) {}
-    FileDescriptor& operator=(FileDescriptor&& other) noexcept {
-        std::swap(m_fd, other.m_fd);
-        return *this;
-    }
-    ~FileDescriptor();
-    [[nodiscard]] int get() const { return m_fd; }
-    [[nodiscard]] bool valid() const { return m_fd >= 0; }
-
-  private:
-    int m_fd = -1;
-};
-
-/// GNU build id of an ELF file in hexadecimal; empty when it has none, or is no such file. Reads no debug information.
-[[nodiscard]] std::string buildIdOfFile(const std::string& path);
+namespace stopline::image {
 
 /// Thread-safe. The file is opened at the first look-up. It is read, not mapped: a file that is overwritten
 /// in place then gives wrong answers at worst, not a bus error. So its debug information takes its own size
@@ -49,9 +29,9 @@ class DebugFile {
     ~DebugFile();
 
     /// Its name without folders.
-    [[nodiscard]] QString name() const;
+    [[nodiscard]] std::string name() const;
     /// What is known about the code at an offset in the file. The first call for an offset may take long.
-    [[nodiscard]] SourceLine at(std::uint64_t fileOffset);
+    [[nodiscard]] CodeLine at(std::uint64_t fileOffset);
     /// The variables of fixed size that hold the first byte of a buffer.
     [[nodiscard]] std::vector<ProgramVariable> variablesAt(const trace::BufferPlace& place);
 
@@ -67,7 +47,7 @@ class DebugFile {
     std::mutex m_openLock; ///< for m_contents
     std::unique_ptr<Contents> m_contents;
     std::shared_mutex m_cacheLock;
-    std::unordered_map<std::uint64_t, SourceLine> m_cache;
+    std::unordered_map<std::uint64_t, CodeLine> m_cache;
 };
 
-} // namespace stopline::replay
+} // namespace stopline::image

@@ -1,12 +1,12 @@
 #pragma once
 
-#include "replay/symbols/variables.h"
+#include "gdbmi/image/variables.h"
 
 #include <elfutils/libdw.h>
 
 #include <vector>
 
-namespace stopline::replay {
+namespace stopline::image {
 
 /// Finds variables of fixed size by address in the DWARF of one file. Not thread-safe.
 class DwarfVariables {
@@ -26,4 +26,4 @@ class DwarfVariables {
     std::vector<ProgramVariable> m_statics;
 };
 
-} // namespace stopline::replay
+} // namespace stopline::image

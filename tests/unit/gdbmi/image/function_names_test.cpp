@@ -1,8 +1,8 @@
-#include "replay/symbols/function_names.h"
+#include "gdbmi/image/function_names.h"
 
 #include <gtest/gtest.h>
 
-namespace stopline::replay {
+namespace stopline::image {
 namespace {
 
 TEST(FunctionNames, LeavesPlainNamesAlone) {
@@ -49,4 +49,4 @@ TEST(FunctionNames, WithoutParameters) {
 }
 
 } // namespace
-} // namespace stopline::replay
+} // namespace stopline::image

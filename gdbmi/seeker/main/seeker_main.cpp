@@ -1,6 +1,8 @@
-// stopline-seeker DESCRIPTOR GDB: searches the past of one rank for its agent, which is its parent.
+// stopline-seeker DESCRIPTOR GDB [log]: searches the past of one rank for its agent, which is its parent.
 // DESCRIPTOR is the agent's trace::DataControl, and standard input is a socket to the agent. This is a
 // process of its own, because the agent would collect the ptrace stops of its children.
+#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/protocol/agent_frames.h"
 #include "gdbmi/protocol/rewind_protocol.h"
 #include "gdbmi/protocol/wire.h"
@@ -20,14 +22,28 @@ using agent::DataHeader;
 
 volatile std::sig_atomic_t progressIsDue = 0;
 
-void sendToAgent(DataHeader header, std::string_view body) {
-    const std::string frame = agent::encodeFrame(agent::Channel::Data, {}, agent::encodeData(header, body));
+void sendFrame(agent::Channel channel, std::string_view body) {
+    const std::string frame = agent::encodeFrame(channel, {}, body);
     for (std::string_view rest = frame; !rest.empty();) {
         const ssize_t sent = ::write(STDIN_FILENO, rest.data(), rest.size());
         if (sent < 0 && errno != EINTR) {
             ::_exit(0);
         }
         rest.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(sent, 0)));
+    }
+}
+
+void sendToAgent(DataHeader header, std::string_view body) {
+    sendFrame(agent::Channel::Data, agent::encodeData(header, body));
+}
+
+void connectDiagnostics(bool log) {
+    // It becomes the error of the query. It is no SearchError, which some searches catch.
+    diagnostics::setAssertionHandler([](const std::string& text) { throw std::logic_error(text); });
+    if (log) {
+        diagnostics::setLogSink([](std::string_view source, std::string_view text) {
+            sendFrame(agent::Channel::Log, diagnostics::encodeLogLine(source, text));
+        });
     }
 }
 
@@ -109,15 +125,17 @@ void serve(trace::DataControl& control, const char* gdb) {
 } // namespace
 
 int main(int argc, char** argv) {
-    const int file = argc == 3 ? ::open(("/proc/" + std::to_string(::getppid()) + "/fd/" + argv[1]).c_str(),
-                                        O_RDWR | O_CLOEXEC)
-                               : -1;
+    const int file =
+        argc == 3 || argc == 4
+            ? ::open(("/proc/" + std::to_string(::getppid()) + "/fd/" + argv[1]).c_str(), O_RDWR | O_CLOEXEC)
+            : -1;
     void* control = ::mmap(nullptr, sizeof(trace::DataControl), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
     if (control == MAP_FAILED) {
         std::fputs("stopline-seeker is started by stopline-agent.\n", stderr);
         return 2;
     }
     prepareProcess();
+    connectDiagnostics(argc == 4);
     serve(*static_cast<trace::DataControl*>(control), argv[2]);
     return 0;
 }

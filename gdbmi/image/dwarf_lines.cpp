@@ -1,17 +1,16 @@
-#include "replay/symbols/dwarf_lines.h"
+#include "gdbmi/image/dwarf_lines.h"
 
-#include "replay/symbols/function_names.h"
-
-#include <QDir>
+#include "gdbmi/image/function_names.h"
 
 #include <dwarf.h>
 
 #include <algorithm>
 #include <cstdlib>
+#include <filesystem>
 #include <memory>
 #include <string>
 
-namespace stopline::replay {
+namespace stopline::image {
 
 namespace {
 
@@ -20,13 +19,13 @@ constexpr int kDeepest =
 
 constexpr int kFortran18 = 0x2d; // DW_LANG_Fortran18, which older versions of dwarf.h lack
 
-bool isSystemFile(const QString& file) {
-    return file.startsWith(QLatin1StringView("/usr/include/")) ||
-           file.startsWith(QLatin1StringView("/usr/lib/"));
+bool isSystemFile(const std::string& file) {
+    return file.starts_with("/usr/include/") ||
+           file.starts_with("/usr/lib/");
 }
 
-QString pathFrom(const char* text) {
-    return text == nullptr ? QString() : QDir::cleanPath(QString::fromLocal8Bit(text));
+std::string pathFrom(const char* text) {
+    return text == nullptr ? std::string() : std::filesystem::path(text).lexically_normal().string();
 }
 
 bool isC(Dwarf_Die* unit) {
@@ -96,34 +95,22 @@ std::string scopeOf(Dwarf_Die* die) {
 }
 
 /// The line table's entry for an address. Code that the compiler made up has line 0: then the line before it.
-SourceLine lineAt(Dwarf_Die* unit, std::uint64_t address) {
-    SourceLine result;
+CodeLine lineAt(Dwarf_Die* unit, std::uint64_t address) {
+    CodeLine result;
     Dwarf_Line* line = dwarf_getsrc_die(unit, address);
     int number = 0;
     if (line == nullptr || dwarf_lineno(line, &number) != 0) {
         return result;
     }
-    Dwarf_Lines* lines = nullptr;
-    std::size_t count = 0;
-    if (number == 0 && dwarf_getsrclines(unit, &lines, &count) == 0) {
-        Dwarf_Line* before = nullptr;
-        for (std::size_t i = 0; i < count; ++i) {
-            Dwarf_Line* entry = dwarf_onesrcline(lines, i);
-            Dwarf_Addr start = 0;
-            bool ends = false;
-            if (dwarf_lineaddr(entry, &start) != 0 || start > address) {
-                break;
-            }
-            if (dwarf_lineendsequence(entry, &ends) == 0 && ends) {
-                before = nullptr;
-            } else if (dwarf_lineno(entry, &number) == 0 && number > 0) {
-                before = entry;
+    if (number == 0) {
+        for (const LineRow& row : lineRowsOf(unit)) {
+            if (row.address <= address && (row.endsSequence || row.line > 0)) {
+                result.line = row.endsSequence ? 0 : row.line;
+                result.file = pathFrom(row.file);
             }
         }
-        number = 0;
-        if (before != nullptr) {
-            line = before;
-            dwarf_lineno(line, &number);
+        if (result.line > 0) {
+            return result;
         }
     }
     result.file = pathFrom(dwarf_linesrc(line, nullptr, nullptr));
@@ -132,6 +119,23 @@ SourceLine lineAt(Dwarf_Die* unit, std::uint64_t address) {
 }
 
 } // namespace
+
+std::vector<LineRow> lineRowsOf(Dwarf_Die* unit) {
+    Dwarf_Lines* lines = nullptr;
+    std::size_t count = 0;
+    std::vector<LineRow> rows(dwarf_getsrclines(unit, &lines, &count) == 0 ? count : 0);
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        Dwarf_Line* line = dwarf_onesrcline(lines, i);
+        LineRow& row = rows[i];
+        dwarf_lineendsequence(line, &row.endsSequence);
+        dwarf_lineaddr(line, &row.address);
+        dwarf_lineno(line, &row.line);
+        dwarf_linebeginstatement(line, &row.statement);
+        dwarf_linediscriminator(line, &row.discriminator);
+        row.file = dwarf_linesrc(line, nullptr, nullptr);
+    }
+    return rows;
+}
 
 DwarfLines::DwarfLines(Dwarf* dwarf) {
     Dwarf_CU* unit = nullptr;
@@ -188,13 +192,13 @@ std::optional<Dwarf_Die> DwarfLines::functionOf(std::uint64_t address) {
     return function != nullptr ? std::optional(function->die) : std::nullopt;
 }
 
-std::optional<SourceLine> DwarfLines::at(std::uint64_t address) {
+std::optional<CodeLine> DwarfLines::at(std::uint64_t address) {
     const auto unit = unitAt(address);
     if (!unit) {
         return std::nullopt;
     }
     const std::size_t number = *unit;
-    SourceLine found = lineAt(&m_units[number].root, address);
+    CodeLine found = lineAt(&m_units[number].root, address);
     const Function* function = functionAt(address, number);
     if (function == nullptr) {
         return found;
@@ -306,7 +310,7 @@ std::vector<DwarfLines::Scope> DwarfLines::scopesAt(const Function& function, st
     return scopes;
 }
 
-QString DwarfLines::nameOf(Dwarf_Die* die) {
+std::string DwarfLines::nameOf(Dwarf_Die* die) {
     // Linkage names are missing where nothing outside the file may link: then the enclosing scopes give the
     // name.
     const char* linkage = stringOf(die, DW_AT_linkage_name);
@@ -314,11 +318,11 @@ QString DwarfLines::nameOf(Dwarf_Die* die) {
         linkage = stringOf(die, DW_AT_MIPS_linkage_name);
     }
     if (linkage != nullptr && linkage[0] == '_' && linkage[1] == 'Z') {
-        return QString::fromStdString(readableFunctionName(linkage));
+        return readableFunctionName(linkage);
     }
     const char* name = stringOf(die, DW_AT_name);
     if (name == nullptr) {
-        return linkage == nullptr ? QString() : QString::fromStdString(readableFunctionName(linkage));
+        return linkage == nullptr ? std::string() : readableFunctionName(linkage);
     }
     Dwarf_Die declaration = *die;
     for (const unsigned reference : {DW_AT_abstract_origin, DW_AT_specification}) {
@@ -328,7 +332,7 @@ QString DwarfLines::nameOf(Dwarf_Die* die) {
             declaration = target;
         }
     }
-    return QString::fromStdString(scopeOf(&declaration)) + QString::fromUtf8(name);
+    return scopeOf(&declaration) + name;
 }
 
-} // namespace stopline::replay
+} // namespace stopline::image

@@ -1,7 +1,7 @@
 // Source lines and function names from the DWARF debug information of one file. Not thread-safe.
 #pragma once
 
-#include "replay/symbols/source_lines.h"
+#include "gdbmi/image/code_line.h"
 
 #include <elfutils/libdw.h>
 
@@ -9,7 +9,10 @@
 #include <optional>
 #include <vector>
 
-namespace stopline::replay {
+namespace stopline::image {
+
+/// The line table of a unit, ascending.
+[[nodiscard]] std::vector<LineRow> lineRowsOf(Dwarf_Die* unit);
 
 class DwarfLines {
   public:
@@ -20,7 +23,7 @@ class DwarfLines {
     /// Line and function of the instruction at an address as the linker assigned it. Where functions have
     /// been inlined there, the innermost one whose source is not a system header. Nothing if no unit covers
     /// the address.
-    [[nodiscard]] std::optional<SourceLine> at(std::uint64_t address);
+    [[nodiscard]] std::optional<CodeLine> at(std::uint64_t address);
     /// The function whose code has the address.
     [[nodiscard]] std::optional<Dwarf_Die> functionOf(std::uint64_t address);
 
@@ -44,7 +47,7 @@ class DwarfLines {
     /// A function body that covers the address: the function itself, or one inlined into it.
     struct Scope {
         Dwarf_Die die;
-        QString callFile;
+        std::string callFile;
         int callLine = 0;
     };
 
@@ -55,11 +58,11 @@ class DwarfLines {
     void indexChildren(std::size_t unit, Dwarf_Die* parent, int depth);
     [[nodiscard]] const Function* functionAt(std::uint64_t address, std::size_t unit) const;
     [[nodiscard]] static std::vector<Scope> scopesAt(const Function& function, std::uint64_t address);
-    [[nodiscard]] static QString nameOf(Dwarf_Die* die);
+    [[nodiscard]] static std::string nameOf(Dwarf_Die* die);
 
     std::vector<Unit> m_units;
     std::vector<Range> m_ranges; ///< by begin
     std::vector<Function> m_functions;
 };
 
-} // namespace stopline::replay
+} // namespace stopline::image

@@ -3,18 +3,18 @@
 
 #include "tracelib/format/check_log.h"
 
-#include <QString>
+#include <string>
 
-namespace stopline::replay {
+namespace stopline::image {
 
 struct ProgramVariable {
-    QString name;
+    std::string name;
     std::uint64_t address = 0;
     std::uint64_t bytes = 0;
     // Of a number or an array of numbers; otherwise `values` is Raw.
-    QString elementType;
+    std::string elementType;
     trace::ValueClass values = trace::ValueClass::Raw;
     std::uint64_t elementBytes = 0;
 };
 
-} // namespace stopline::replay
+} // namespace stopline::image

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace stopline::replay {
+namespace stopline::image {
 
 /// Demangles C++ names and gfortran's module procedures (`__heat_MOD_step` becomes `heat::step`). Parameters
 /// and, for templates, the return type are left out, as gdb does in a stack. Other names come back unchanged.
@@ -13,4 +13,4 @@ namespace stopline::replay {
 /// What is left of a demangled C++ function without its parameters, qualifiers and return type.
 [[nodiscard]] std::string withoutParameters(std::string_view demangled);
 
-} // namespace stopline::replay
+} // namespace stopline::image

@@ -1,10 +1,10 @@
-#include "replay/symbols/function_names.h"
+#include "gdbmi/image/function_names.h"
 
 #include <cstdlib>
 #include <cxxabi.h>
 #include <memory>
 
-namespace stopline::replay {
+namespace stopline::image {
 
 namespace {
 
@@ -127,4 +127,4 @@ std::string readableFunctionName(std::string_view linkageName) {
     return std::string(linkageName);
 }
 
-} // namespace stopline::replay
+} // namespace stopline::image

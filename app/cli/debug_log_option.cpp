@@ -1,0 +1,51 @@
+#include "app/cli/debug_log_option.h"
+
+#include "gdbmi/diagnostics/debug_log.h"
+
+#include <QFile>
+#include <QLoggingCategory>
+#include <QSysInfo>
+
+namespace stopline::app {
+
+namespace {
+
+QtMessageHandler handlerBeforeLog = nullptr;
+
+/// Warnings go to standard error as well, as they do without a log.
+void logQtMessage(QtMsgType type, const QMessageLogContext& context, const QString& text) {
+    constexpr std::string_view kOwn = "stopline.";
+    const std::string_view category = context.category != nullptr ? context.category : "";
+    const bool own = category.starts_with(kOwn);
+    diagnostics::writeLog(diagnostics::joinText("debugger ", own ? category.substr(kOwn.size()) : "qt"),
+                          text.toStdString());
+    if (!own || (type != QtDebugMsg && type != QtInfoMsg)) {
+        handlerBeforeLog(type, context, text);
+    }
+}
+
+} // namespace
+
+QCommandLineOption debugLogOption() {
+    return {QStringLiteral("debug-log"),
+            QStringLiteral("Log the work of the debugger, gdb, agents and seekers, for a bug report."),
+            QStringLiteral("file")};
+}
+
+QString startDebugLog(const QString& path, const QStringList& arguments) {
+    if (path.isEmpty()) {
+        return {};
+    }
+    if (const std::string wrong = diagnostics::openLogFile(QFile::encodeName(path).toStdString());
+        !wrong.empty()) {
+        return QString::fromStdString(wrong);
+    }
+    STOPLINE_LOG("Stopline " STOPLINE_VERSION ", Qt ", qVersion(), ", Linux ",
+                 QSysInfo::kernelVersion().toStdString());
+    STOPLINE_LOG("stopline ", arguments.join(u' ').toStdString());
+    QLoggingCategory::setFilterRules(QStringLiteral("stopline.*=true\nstopline.viewer.*=false"));
+    handlerBeforeLog = qInstallMessageHandler(logQtMessage);
+    return {};
+}
+
+} // namespace stopline::app

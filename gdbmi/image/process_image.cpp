@@ -1,0 +1,194 @@
+#include "gdbmi/image/process_image.h"
+
+#include "gdbmi/image/dwarf_lines.h"
+
+#include <algorithm>
+#include <dwarf.h>
+#include <elfutils/libdwfl.h>
+#include <memory>
+
+namespace stopline::image {
+
+namespace {
+
+constexpr unsigned kDwarfSp = 7;
+
+/// Only the program's own modules have user data. The system's debug files are large and not needed.
+int findOwnDebugFile(Dwfl_Module* module, void** user, const char* name, Dwarf_Addr base, const char* file,
+                     const char* link, GElf_Word checksum, char** found) {
+    return *user == nullptr
+               ? -1
+               : dwfl_standard_find_debuginfo(module, user, name, base, file, link, checksum, found);
+}
+
+constexpr Dwfl_Callbacks kFileCallbacks{dwfl_linux_proc_find_elf, findOwnDebugFile, nullptr, nullptr};
+
+/// The argument points to ProcessImage::m_unwound.
+constexpr Dwfl_Thread_Callbacks kThreadCallbacks{
+    [](Dwfl*, void* state, void** thread) -> pid_t {
+        *thread = state;
+        return 1;
+    },
+    nullptr,
+    [](Dwfl*, Dwarf_Addr address, Dwarf_Word* value, void* state) {
+        *value = (*static_cast<const ThreadState**>(state))->readWord(address);
+        return true;
+    },
+    [](Dwfl_Thread* thread, void* state) {
+        const auto& registers = (*static_cast<const ThreadState**>(state))->registers;
+        return dwfl_thread_state_registers(thread, 0, registers.size(), registers.data());
+    },
+    nullptr,
+    nullptr};
+
+std::string modulePath(Dwfl_Module* module, void*** user = nullptr, Dwarf_Addr* begin = nullptr) {
+    return dwfl_module_info(module, user, begin, nullptr, nullptr, nullptr, nullptr, nullptr);
+}
+
+std::vector<UnwoundFrame> framesOf(Dwfl* process, pid_t thread, std::size_t most) {
+    std::vector<UnwoundFrame> stack;
+    auto add = [&](Dwfl_Frame* state) {
+        UnwoundFrame frame;
+        bool interrupted = false;
+        if (!stack.empty()) {
+            dwfl_frame_reg(state, kDwarfSp, &stack.back().cfa);
+        }
+        if (stack.size() == most || !dwfl_frame_pc(state, &frame.pc, &interrupted)) {
+            return DWARF_CB_ABORT;
+        }
+        frame.code = frame.pc - (interrupted ? 0 : 1);
+        stack.push_back(frame);
+        return DWARF_CB_OK;
+    };
+    dwfl_getthread_frames(
+        process, thread,
+        [](Dwfl_Frame* state, void* call) -> int { return (*static_cast<decltype(add)*>(call))(state); },
+        &add);
+    return stack;
+}
+
+} // namespace
+
+ProcessImage::ProcessImage() : m_dwfl(dwfl_begin(&kFileCallbacks)) {}
+
+ProcessImage::~ProcessImage() {
+    dwfl_end(m_dwfl);
+}
+
+void ProcessImage::map(int pid) {
+    dwfl_report_begin(m_dwfl);
+    dwfl_linux_proc_report(m_dwfl, pid);
+    dwfl_report_end(m_dwfl, nullptr, nullptr);
+    if (dwfl_pid(m_dwfl) < 0) {
+        dwfl_attach_state(m_dwfl, nullptr, pid, &kThreadCallbacks, static_cast<void*>(&m_unwound));
+    }
+}
+
+std::vector<Dwfl_Module*> ProcessImage::modules() const {
+    std::vector<Dwfl_Module*> all;
+    const auto add = [](Dwfl_Module* module, void**, const char*, Dwarf_Addr, void* list) -> int {
+        static_cast<std::vector<Dwfl_Module*>*>(list)->push_back(module);
+        return DWARF_CB_OK;
+    };
+    dwfl_getmodules(m_dwfl, add, &all, 0);
+    return all;
+}
+
+std::vector<std::string> ProcessImage::files() const {
+    std::vector<std::string> paths;
+    std::ranges::transform(modules(), std::back_inserter(paths),
+                           [](Dwfl_Module* one) { return modulePath(one); });
+    return paths;
+}
+
+Dwfl_Module* ProcessImage::withDebugInformation(const std::string& file) {
+    for (Dwfl_Module* module : modules()) {
+        if (void** user = nullptr; modulePath(module, &user) == file) {
+            *user = this;
+            return module;
+        }
+    }
+    return nullptr;
+}
+
+std::vector<FunctionSymbol> ProcessImage::functionsOf(const std::string& file) {
+    Dwfl_Module* module = withDebugInformation(file);
+    std::vector<FunctionSymbol> functions;
+    for (int i = 1, count = dwfl_module_getsymtab(module); i < count; ++i) {
+        GElf_Sym symbol;
+        GElf_Addr address = 0;
+        const char* name = dwfl_module_getsym_info(module, i, &symbol, &address, nullptr, nullptr, nullptr);
+        if (name != nullptr && GELF_ST_TYPE(symbol.st_info) == STT_FUNC && symbol.st_size > 0) {
+            functions.push_back({address, symbol.st_size, name});
+        }
+    }
+    return functions;
+}
+
+void ProcessImage::forEachUnit(const std::string& file, const UnitVisitor& visit) {
+    Dwfl_Module* module = withDebugInformation(file);
+    Dwarf_Addr bias = 0;
+    for (Dwarf_Die* unit = nullptr; (unit = dwfl_module_nextcu(module, unit, &bias)) != nullptr;) {
+        std::vector<LineRow> rows = lineRowsOf(unit);
+        for (LineRow& row : rows) {
+            row.address += bias;
+        }
+        Dwarf_Attribute attribute;
+        const char* directory = dwarf_formstring(dwarf_attr(unit, DW_AT_comp_dir, &attribute));
+        visit(directory != nullptr ? directory : "", rows);
+    }
+}
+
+std::string ProcessImage::fileAt(std::uint64_t address) const {
+    Dwfl_Module* module = dwfl_addrmodule(m_dwfl, address);
+    return module != nullptr ? modulePath(module) : "";
+}
+
+std::string ProcessImage::symbolAt(std::uint64_t address) const {
+    Dwfl_Module* module = dwfl_addrmodule(m_dwfl, address);
+    const char* symbol = module != nullptr ? dwfl_module_addrname(module, address) : nullptr;
+    return symbol != nullptr ? symbol : "";
+}
+
+bool ProcessImage::isInSegment(std::uint64_t address) const {
+    Dwfl_Module* below = nullptr; // its .bss is an anonymous mapping
+    for (Dwfl_Module* module : modules()) {
+        Dwarf_Addr begin = 0;
+        modulePath(module, nullptr, &begin);
+        below = begin <= address ? module : below;
+    }
+    GElf_Addr bias = 0;
+    Elf* elf = below != nullptr ? dwfl_module_getelf(below, &bias) : nullptr;
+    GElf_Phdr segment;
+    for (int i = 0; elf != nullptr && gelf_getphdr(elf, i, &segment) != nullptr; ++i) {
+        if (segment.p_type == PT_LOAD && address - bias - segment.p_vaddr < segment.p_memsz) {
+            return true;
+        }
+    }
+    return false;
+}
+
+std::vector<UnwoundFrame> ProcessImage::unwind(const ThreadState& thread, std::size_t most) {
+    m_unwound = &thread;
+    return framesOf(m_dwfl, 1, most);
+}
+
+std::string ProcessImage::lastError() {
+    return dwfl_errmsg(-1);
+}
+
+std::vector<CodeAddress> sampleStack(int pid) {
+    constexpr std::size_t kMostFrames = 128;
+    const std::unique_ptr<Dwfl, decltype(&dwfl_end)> process(dwfl_begin(&kFileCallbacks), dwfl_end);
+    std::vector<CodeAddress> stack;
+    if (process && dwfl_linux_proc_report(process.get(), pid) == 0 &&
+        dwfl_report_end(process.get(), nullptr, nullptr) == 0 &&
+        dwfl_linux_proc_attach(process.get(), pid, false) == 0) {
+        for (const UnwoundFrame& frame : framesOf(process.get(), pid, kMostFrames)) {
+            stack.emplace_back(frame.code + 1);
+        }
+    }
+    return stack;
+}
+
+} // namespace stopline::image

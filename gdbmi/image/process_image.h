@@ -1,0 +1,69 @@
+// The files that a process has loaded, at their run-time addresses: symbols, line tables and unwinding, by
+// libdwfl.
+#pragma once
+
+#include "gdbmi/image/code_line.h"
+#include "gdbmi/image/elf_file.h"
+#include "tracelib/format/types.h"
+
+#include <array>
+#include <functional>
+#include <span>
+
+struct Dwfl;
+struct Dwfl_Module;
+
+namespace stopline::image {
+
+/// A stopped thread.
+struct ThreadState {
+    std::array<std::uint64_t, 17> registers; ///< rax to r15 in DWARF's order, and rip
+    std::function<std::uint64_t(std::uint64_t address)> readWord;
+};
+
+struct UnwoundFrame {
+    std::uint64_t pc = 0;           ///< of an outer frame: the return address
+    std::uint64_t code = 0;         ///< inside the current instruction
+    std::uint64_t cfa = UINT64_MAX; ///< the caller's stack pointer
+};
+
+/// Unlike DebugFile it maps the files, so the many seekers of a host share their memory.
+class ProcessImage {
+  public:
+    /// Gets the directory of a compilation unit and its line table.
+    using UnitVisitor = std::function<void(const char* directory, std::span<const LineRow> rows)>;
+
+    ProcessImage();
+    ~ProcessImage();
+    ProcessImage(const ProcessImage&) = delete;
+    ProcessImage& operator=(const ProcessImage&) = delete;
+
+    /// Notes where the process has mapped its files. Files at unchanged addresses stay loaded.
+    void map(int pid);
+    [[nodiscard]] std::vector<std::string> files() const;
+    /// Only files that these two are asked about get their separate debug information loaded.
+    [[nodiscard]] std::vector<FunctionSymbol> functionsOf(const std::string& file);
+    void forEachUnit(const std::string& file, const UnitVisitor& visit);
+
+    /// Empty where there is none, as the next one.
+    [[nodiscard]] std::string fileAt(std::uint64_t address) const;
+    [[nodiscard]] std::string symbolAt(std::uint64_t address) const;
+    /// It lies in a segment of a loaded file, which includes the .bss.
+    [[nodiscard]] bool isInSegment(std::uint64_t address) const;
+    /// Innermost first. If it is empty, lastError() says why.
+    [[nodiscard]] std::vector<UnwoundFrame> unwind(const ThreadState& thread, std::size_t most);
+    [[nodiscard]] static std::string lastError();
+
+  private:
+    [[nodiscard]] std::vector<Dwfl_Module*> modules() const;
+    [[nodiscard]] Dwfl_Module* withDebugInformation(const std::string& file);
+
+    Dwfl* m_dwfl;
+    const ThreadState* m_unwound = nullptr;
+};
+
+/// The return addresses of the main thread of a process on this host, innermost first. The thread stops for a
+/// moment. Empty if the system forbids that, or a debugger is attached.
+[[nodiscard]] std::vector<CodeAddress> sampleStack(int pid);
+
+} // namespace stopline::image

@@ -1,0 +1,44 @@
+#include "gdbmi/probe/ptrace_calls.h"
+
+#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/probe/inquiry.h"
+
+#include <cerrno>
+#include <cstring>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+namespace stopline::seek {
+
+int ptraceError(const PtraceCall& call) {
+    // Unlike libc's function, the system call stores the result of a PEEK, so -1 always means a failure.
+    if (::syscall(SYS_ptrace, call.request, call.thread, call.address, call.data) == 0) {
+        return 0;
+    }
+    const int error = errno;
+    STOPLINE_LOG("ptrace request ", call.request, " on thread ", call.thread, ": ", std::strerror(error));
+    return error;
+}
+
+void throwPtraceError(const PtraceCall& call, int error) {
+    throw SearchError(
+        std::string("cannot be searched, because ptrace failed: ") + std::strerror(error) + " (request " +
+        std::to_string(call.request) + ")" +
+        (error == ESRCH ? "; a replay process was killed, and the host may be out of memory" : ""));
+}
+
+void checkedPtrace(const PtraceCall& call) {
+    if (const int error = ptraceError(call); error != 0) {
+        throwPtraceError(call, error);
+    }
+}
+
+bool ptraceIfAlive(const PtraceCall& call) {
+    const int error = ptraceError(call);
+    if (error != 0 && error != ESRCH) {
+        throwPtraceError(call, error);
+    }
+    return error == 0;
+}
+
+} // namespace stopline::seek

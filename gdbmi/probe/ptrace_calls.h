@@ -1,0 +1,29 @@
+// Every ptrace call of the seeker goes through these functions. A failure ends the query with an error.
+#pragma once
+
+#include <cstdint>
+#include <sys/ptrace.h>
+
+namespace stopline::seek {
+
+struct PtraceCall {
+    int request;
+    int thread;
+    std::uintptr_t data;
+    std::uintptr_t address;
+
+    PtraceCall(int what, int whom, std::uintptr_t value = 0, std::uintptr_t where = 0)
+        : request(what), thread(whom), data(value), address(where) {}
+    PtraceCall(int what, int whom, void* buffer, std::uintptr_t where = 0)
+        : PtraceCall(what, whom, reinterpret_cast<std::uintptr_t>(buffer), where) {}
+};
+
+/// Returns errno, or 0. For destructors, and for callers that explain a failure themselves.
+[[nodiscard]] int ptraceError(const PtraceCall& call);
+[[noreturn]] void throwPtraceError(const PtraceCall& call, int error);
+/// Throws SearchError on any failure.
+void checkedPtrace(const PtraceCall& call);
+/// The same, but returns false for a thread that is being killed. waitpid() then reports its end.
+[[nodiscard]] bool ptraceIfAlive(const PtraceCall& call);
+
+} // namespace stopline::seek
