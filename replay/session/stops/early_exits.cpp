@@ -55,10 +55,16 @@ void EarlyExits::onLeft(const RankProcess* rank) {
     if (m_job->leaving.count(int(rank->rank().value())) == 0 || rank->view().exitSignal != 0) {
         return;
     }
-    if (m_job->leftNow.empty()) {
+    m_job->leftNow.insert(int(rank->rank().value()));
+    const bool moreFollow = std::ranges::any_of(m_job->leaving, [&](int number) {
+        const RankPhase phase = m_views.view(RankId(number)).phase;
+        return phase == RankPhase::Running || phase == RankPhase::Stopped;
+    });
+    if (!moreFollow) {
+        sayLeft(); // a restart or the end of a script would lose a delayed warning
+    } else if (m_job->leftNow.size() == 1) {
         QTimer::singleShot(kTogetherMs, this, [this] { sayLeft(); });
     }
-    m_job->leftNow.insert(int(rank->rank().value()));
 }
 
 void EarlyExits::sayLeft() {
