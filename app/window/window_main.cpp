@@ -110,6 +110,9 @@ int runWindow(char* programName, const CommandLine& line) {
     int argc = 1;
     char* argv[] = {programName, nullptr};
     QApplication application(argc, argv);
+    if (unattended) {
+        QApplication::setCursorFlashTime(0); // a blinking cursor would make screenshots differ between runs
+    }
     QApplication::setOrganizationName(QStringLiteral("stopline"));
     QApplication::setApplicationName(QStringLiteral("stopline"));
     QApplication::setApplicationDisplayName(QStringLiteral("Stopline"));

@@ -12,7 +12,6 @@ import tempfile
 
 STOPLINE = sys.argv[1]
 PROGRAM = "/bin/true"  # without debug information: no source comes into view sooner or later
-ATTEMPTS = 4  # a cursor may blink just when a picture is taken; settings that are read are read each time
 
 SCRIPT = """resize 1200 800
 dock log
@@ -83,19 +82,13 @@ def main():
         before = tree(config)
         for home in (one, other):
             perform(home, batch=True)
-        equal = False
-        for _ in range(ATTEMPTS):
-            for home in (one, other):
-                perform(home, batch=False)
-            equal = same_pictures(one, other)
-            if equal:
-                break
+            perform(home, batch=False)
         wrong = []
         if tree(config) != before:
             wrong.append("the settings have been changed")
         if tree(os.path.join(other, "config")):
             wrong.append(f"settings have been written: {sorted(tree(os.path.join(other, 'config')))}")
-        if not equal:
+        if not same_pictures(one, other):
             wrong.append("the pictures differ: settings have been read")
         if wrong:
             print("\n".join(wrong))
