@@ -8,7 +8,8 @@ from record_support import FILE
 PROGRAMS = ["wildcard", "wildcard 5 7", "tasks", "particles", "search 9", "table", "probe", "p2p", "comms", "collectives", "unordered",
             "table1/det", "table1/line", "table1/mesh 100 50", "table1/mult", "table1/sys", "table1/tycho"]
 RACING = {"wildcard", "tasks", "table1/sys", "table1/tycho"}  # whatever the order is
-LIMITS = [("onesided", "it uses one-sided communication"), ("threads", "several threads of a rank called MPI"),
+# The threads take turns, because Open MPI 4.1 sometimes hangs when two of them wait at once.
+LIMITS = [("onesided", "it uses one-sided communication"), ("threads in-turn", "several threads of a rank called MPI"),
           ("spawn", "it exchanges messages with another job")]
 RANDOM_PROGRAM = "random_mpi {}"
 RACING_PROGRAM = "racing {} 1"

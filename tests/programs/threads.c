@@ -1,5 +1,5 @@
 /* MPI_THREAD_MULTIPLE where there is one: each of two extra threads trades messages with the same thread of the next
- * rank on a communicator of its own, while the main thread waits for them. */
+ * rank on a communicator of its own, while the main thread waits for them. With an argument they take turns. */
 #include <mpi.h>
 #include <pthread.h>
 #include <stdio.h>
@@ -45,10 +45,12 @@ int main(int argc, char **argv)
             trade(&works[i]);
         } else if (pthread_create(&threads[i], NULL, trade, &works[i]) != 0) {
             MPI_Abort(MPI_COMM_WORLD, 1);
+        } else if (argc > 1) {
+            pthread_join(threads[i], NULL);
         }
     }
     for (int i = 0; i < THREADS; i++) {
-        if (provided == MPI_THREAD_MULTIPLE) {
+        if (provided == MPI_THREAD_MULTIPLE && argc == 1) {
             pthread_join(threads[i], NULL);
         }
         own += works[i].sum;

@@ -34,8 +34,10 @@ def main():
         expect(said, re.search(r"^failing: .*, 0 receives and probes raced, 2 of 2 replays equal$", said, re.MULTILINE))
         expect(said, said.endswith("2 of 2 runs came out the same in every replay\n"))
 
+        # File protection would hide the file from the replay, and make it equal to the recording.
+        os.environ["STOPLINE_FILE_STORE"] = "off"
         runs = "".join(f"{how} 2 {LATER} {folder}/{how}.made {how}\n" for how in ("calls", "line", "code", "nothing"))
-        code, said = compare(folder, runs, "--replays", "1", "--seconds", "8")
+        code, said = compare(folder, runs, "--replays", "1")
         expect(said, code == 1)
         expect(said, re.findall(r"^(\w+): .* (\d) of 1 replays equal$", said, re.MULTILINE) ==
                [("calls", "0"), ("line", "0"), ("code", "0"), ("nothing", "1")])
