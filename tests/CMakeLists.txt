@@ -1,5 +1,6 @@
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
-set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_SOURCE_DIR}/long.cmake)
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES
+    ${CMAKE_CURRENT_SOURCE_DIR}/mpi_env.cmake ${CMAKE_CURRENT_SOURCE_DIR}/long.cmake)
 
 add_subdirectory(programs)
 add_subdirectory(suite)

@@ -21,10 +21,13 @@ set(STOPLINE_SMOKE_SET
     "^e2e.wildcard.tag$" "^e2e.cluster.open_mpi$"
     "^e2e.(story.8.shm|story.65536.tcp|frontiers.large.shm|gives_up.freed_persistent|cut.both)$"
     "^e2e.(overwrite.random|byaddress.shown)$"
-    "^e2e.kill.(window.running|gdb.stopped|rank.running|agent.last|mpirun.last|window.starting.0.5)$")
+    "^e2e.kill.(window.running|gdb.stopped|rank.running|agent.last|mpirun.last|window.starting.agent)$")
 
 # CTest calls this while it reads the tests. Labels that are set there add to the earlier ones.
 function(stopline_mark_long name)
+    if(name MATCHES "[.]long$")
+        return() # labelled soak
+    endif()
     foreach(pattern IN LISTS STOPLINE_SMOKE_SET)
         if(name MATCHES "${pattern}")
             return()

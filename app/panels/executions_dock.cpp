@@ -67,6 +67,7 @@ ExecutionsDock::ExecutionsDock(Access session, Look* look, QWidget* parent)
     m_list->addAction(m_show);
     m_list->setContextMenuPolicy(Qt::ActionsContextMenu);
     m_show->setToolTip(tr("End the job and show this execution. Replay run or Go to stopline runs it again."));
+    m_soon.setParent(this);
     m_soon.setSingleShot(true);
     m_soon.setInterval(kCompareMs);
     connect(&m_soon, &QTimer::timeout, this, &ExecutionsDock::compare);

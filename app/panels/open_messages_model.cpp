@@ -22,6 +22,7 @@ OpenMessagesModel::OpenMessagesModel(Access session, QObject* parent)
     }
     // While the traces arrive rank by rank, nearly every message looks open. Listing them after each piece would block
     // the window.
+    m_deferred.setParent(this);
     m_deferred.setSingleShot(true);
     connect(&m_deferred, &QTimer::timeout, this, &OpenMessagesModel::reload);
     connect(session.events(), &SessionEvents::timelineChanged, this, [this] {
@@ -35,6 +36,7 @@ OpenMessagesModel::OpenMessagesModel(Access session, QObject* parent)
     connect(session.events(), &SessionEvents::operationFinished, this, &OpenMessagesModel::reload);
     connect(session.events(), &SessionEvents::jobEnded, this, &OpenMessagesModel::reload);
     // That a rank has ended is said of what it has not sent or received; many may end at once.
+    m_ended.setParent(this);
     m_ended.setSingleShot(true);
     m_ended.setInterval(100);
     connect(&m_ended, &QTimer::timeout, this, &OpenMessagesModel::reload);

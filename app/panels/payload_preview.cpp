@@ -17,6 +17,7 @@ PayloadPreview::PayloadPreview(Access session, Look* look, QWidget* parent)
     setWordWrap(true);
     setMargin(4);
     hide();
+    m_due.setParent(this);
     m_due.setSingleShot(true);
     m_due.setInterval(kSettleMs);
     connect(&m_due, &QTimer::timeout, this, &PayloadPreview::reload);

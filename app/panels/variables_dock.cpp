@@ -103,6 +103,7 @@ VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
         }
     });
     connect(m_view, &QTreeView::activated, this, &VariablesDock::followChoice);
+    m_patience.setParent(this);
     m_patience.setSingleShot(true);
     m_patience.setInterval(kPatienceMs);
     connect(&m_patience, &QTimer::timeout, this, [this] { m_model->setNote(tr("reading…")); });

@@ -17,6 +17,7 @@ FollowingDock::FollowingDock(const QString& title, const QString& name, Access s
                              QWidget* parent)
     : QDockWidget(title, parent), m_session(session), m_look(look) {
     setObjectName(name);
+    m_due.setParent(this);
     m_due.setSingleShot(true);
     connect(&m_due, &QTimer::timeout, this, &FollowingDock::reloadIfDue);
     connect(this, &QDockWidget::visibilityChanged, this, [this](bool visible) {

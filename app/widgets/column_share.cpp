@@ -33,6 +33,7 @@ ColumnWidths shareWidth(int width, const ColumnWidths& wanted, int longestNumber
 }
 
 ColumnShare::ColumnShare(QTreeView* view) : QObject(view), m_view(view) {
+    m_due.setParent(this);
     m_due.setSingleShot(true);
     m_due.setInterval(0);
     connect(&m_due, &QTimer::timeout, this, &ColumnShare::apply);

@@ -33,6 +33,7 @@ bool isOwnStop(StopWhy why) {
 }
 
 Look::Look(Access session, QObject* parent) : QObject(parent), m_session(session) {
+    m_decision.setParent(this);
     m_decision.setSingleShot(true);
     m_decision.setInterval(kDecisionMs);
     connect(&m_decision, &QTimer::timeout, this, &Look::follow);

@@ -168,17 +168,16 @@ set_tests_properties(e2e.app_run e2e.settings PROPERTIES TIMEOUT 300 LABELS e2e)
 # What a script cannot do: commands given before the last one has begun.
 stopline_session_driver(session_test)
 stopline_session_driver(start_test)
-set(root_environment "OMPI_ALLOW_RUN_AS_ROOT=1;OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1;OMPI_MCA_mpi_yield_when_idle=1")
 add_test(NAME e2e.session COMMAND session_test ${programs}/longrun)
 add_test(NAME e2e.start COMMAND start_test ${programs}/longrun)
-set_tests_properties(e2e.session e2e.start PROPERTIES RESOURCE_LOCK mpi TIMEOUT 300 LABELS e2e ENVIRONMENT "${root_environment}")
+set_tests_properties(e2e.session e2e.start PROPERTIES RESOURCE_LOCK mpi TIMEOUT 300 LABELS e2e)
 
 # Random points of random programs, executed.
 stopline_session_driver(random_points)
 add_test(NAME e2e.random_points COMMAND random_points ${programs}/random_mpi 1 4 4)
-set_tests_properties(e2e.random_points PROPERTIES TIMEOUT 600 LABELS e2e ENVIRONMENT "${root_environment}")
+set_tests_properties(e2e.random_points PROPERTIES TIMEOUT 600 LABELS e2e)
 add_test(NAME e2e.random_points.long COMMAND random_points ${programs}/random_mpi 100 20 10)
-set_tests_properties(e2e.random_points.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 3000 LABELS long ENVIRONMENT "${root_environment}")
+set_tests_properties(e2e.random_points.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 3000 LABELS soak)
 set_property(TEST e2e.random_points e2e.random_points.long APPEND PROPERTY ENVIRONMENT STOPLINE_REWIND=rerun)
 
 include(racing.cmake)
@@ -189,7 +188,7 @@ add_test(NAME e2e.racing_replay.smoke COMMAND racing_replay ${programs}/racing 1
 add_test(NAME e2e.racing_travel.smoke COMMAND racing_travel ${programs}/wildcard 1)
 add_test(NAME e2e.racing_choice.smoke COMMAND racing_choice ${programs}/racing 1 1 1)
 foreach(name random_points racing_replay racing_travel racing_choice)
-    set_tests_properties(e2e.${name}.smoke PROPERTIES TIMEOUT 300 LABELS e2e ENVIRONMENT "${root_environment}")
+    set_tests_properties(e2e.${name}.smoke PROPERTIES TIMEOUT 300 LABELS e2e)
 endforeach()
 
 # Each test_* method of <name>_test.py is one test.
@@ -201,7 +200,7 @@ function(stopline_python_tests name)
     foreach(method IN LISTS methods)
         add_test(NAME e2e.${name}.${method} COMMAND Python3::Interpreter ${script} Tests.test_${method})
         set_tests_properties(e2e.${name}.${method} PROPERTIES LABELS "e2e;${name}" SKIP_RETURN_CODE 77
-            ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};${root_environment}" ${ARGN})
+            ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR}" ${ARGN})
     endforeach()
 endfunction()
 
@@ -213,7 +212,7 @@ foreach(feature IN LISTS features)
 endforeach()
 
 # Whatever is killed, nothing stays behind.
-foreach(after 0.2 0.5 1.2)
+foreach(after mpirun agent gdb)
     add_test(NAME e2e.kill.window.starting.${after}
         COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/kill_test.py --stopline $<TARGET_FILE:stopline>
             --program ${programs}/longrun --victim window --starting ${after})

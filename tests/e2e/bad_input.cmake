@@ -8,6 +8,8 @@ function(stopline_bad_input name)
     set_tests_properties(e2e.bad.${name} PROPERTIES FIXTURES_REQUIRED bad_programs)
 endfunction()
 
+set(no_oversubscription OMPI_MCA_rmaps_base_oversubscribe= PRTE_MCA_rmaps_default_mapping_policy=)
+
 stopline_bad_input(missing PROGRAM ${bad}/missing EXIT 1 ERRORS "missing\" does not exist.*Check the path")
 stopline_bad_input(not_executable PROGRAM ${bad}/not_executable EXIT 1 ERRORS "is not executable.*chmod")
 stopline_bad_input(architecture PROGRAM ${bad}/other_architecture EXIT 1 ERRORS "built for AArch64, this host is")
@@ -15,7 +17,7 @@ stopline_bad_input(no_mpi PROGRAM ${programs}/nompi ERRORS "exited with code 0 w
 stopline_bad_input(no_calls PROGRAM ${programs}/nocalls ERRORS "exited with code 0 without calling MPI_Init")
 stopline_bad_input(no_gdb PROGRAM ${programs}/barrier ENVIRONMENT STOPLINE_GDB=/nonexistent/gdb EXIT 1 ERRORS "gdb\" was not found.*Install")
 stopline_bad_input(no_mpirun LAUNCH --launcher /nonexistent/mpirun -n 2 ${programs}/barrier EXIT 1 ERRORS "mpirun\" was not found.*Install an MPI")
-stopline_bad_input(slots LAUNCH -n 64 ${programs}/barrier ENVIRONMENT OMPI_MCA_rmaps_base_oversubscribe=
+stopline_bad_input(slots LAUNCH -n 64 ${programs}/barrier ENVIRONMENT ${no_oversubscription}
                    EXIT 1 ERRORS "slots.*oversubscribe")
 stopline_bad_input(root PROGRAM ${programs}/barrier
                    ENVIRONMENT OMPI_ALLOW_RUN_AS_ROOT= EXIT 1 ERRORS "refuses to start a job for the user root.*allow-run-as-root")
@@ -23,7 +25,7 @@ stopline_bad_input(root PROGRAM ${programs}/barrier
 stopline_script_test(bad.never_started never_started RANKS 2 PROGRAM ${bad}/missing EXIT 1
                      ERRORS "missing\" does not exist" "line 2: wait within 60: no rank has been started")
 stopline_script_test(bad.never_started.slots never_started LAUNCH -n 64 ${programs}/barrier
-                     ENVIRONMENT OMPI_MCA_rmaps_base_oversubscribe= EXIT 1 ERRORS "slots.*oversubscribe" "line 2: wait within 60: no rank has been started")
+                     ENVIRONMENT ${no_oversubscription} EXIT 1 ERRORS "slots.*oversubscribe" "line 2: wait within 60: no rank has been started")
 stopline_script_test(bad.never_started.root never_started RANKS 2 PROGRAM ${programs}/barrier
                      ENVIRONMENT OMPI_ALLOW_RUN_AS_ROOT= EXIT 1 ERRORS "refuses to start a job for the user root" "line 2: wait within 60: no rank has been started")
 stopline_script_test(bad.never_started.no_wait never_started_no_wait RANKS 2 PROGRAM ${bad}/missing EXIT 1

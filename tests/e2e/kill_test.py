@@ -3,10 +3,10 @@
 
 usage: kill_test.py --stopline BIN --program LONGRUN --victim window|agent|gdb|mpirun|rank [--stopped] [--launcher MPIRUN]
        kill_test.py --stopline BIN --program LONGRUN --victim agent|mpirun|job --last [--launcher MPIRUN]
-       kill_test.py --stopline BIN --program LONGRUN --victim window --starting SECONDS
+       kill_test.py --stopline BIN --program LONGRUN --victim window --starting mpirun|agent|gdb
 
 For a rank the session must go on: the rank is shown as killed, the others stay as they were. With --starting the window
-gets a SIGTERM that long after its start, wherever the job is then, and must end with 143. With --last the ranks have come
+gets a SIGTERM as soon as such a process exists, and must end with 143. With --last the ranks have come
 far since anybody looked at them; all that they have done must be there afterwards, and come again in a replay.
 """
 import argparse
@@ -25,6 +25,12 @@ from run_script import marked, ownerless, shared_files, states  # noqa: E402
 
 LIMIT = 5.0
 ROUNDS = 1000
+PATTERNS = {
+    "agent": r"\S*stopline-agent .*longrun",
+    "gdb": r"\S*gdb .*--interpreter=mi3",
+    "mpirun": r"\S*(mpirun(\.\w+)?|prterun) ",
+    "rank": r"\S*longrun ",
+}
 
 
 def until(seconds, condition):
@@ -49,16 +55,13 @@ def main():
     parser.add_argument("--program", required=True)
     parser.add_argument("--victim", required=True, choices=["window", "agent", "gdb", "mpirun", "rank", "job"])
     parser.add_argument("--stopped", action="store_true")
-    parser.add_argument("--starting", type=float)
+    parser.add_argument("--starting", choices=["mpirun", "agent", "gdb"])
     parser.add_argument("--last", action="store_true")
     parser.add_argument("--launcher", help="other than the usual one")
     options = parser.parse_args()
 
     mark = uuid.uuid4().hex
     environment = dict(os.environ, STOPLINE_TEST_MARK=mark, QT_QPA_PLATFORM="offscreen")
-    for name in ("OMPI_ALLOW_RUN_AS_ROOT", "OMPI_ALLOW_RUN_AS_ROOT_CONFIRM", "OMPI_MCA_rmaps_base_oversubscribe",
-                 "OMPI_MCA_mpi_yield_when_idle"):
-        environment.setdefault(name, "1")
     before = shared_files()
     lines = ["run", "wait events 0 10", "wait events 3 10"]
     if options.stopped:
@@ -96,24 +99,20 @@ def main():
     reader = threading.Thread(target=read, daemon=True)
     reader.start()
     if options.starting is not None:
-        time.sleep(options.starting)
-    elif not until(120, lambda: ready.is_set() or process.poll() is not None) or not ready.is_set():
+        started = until(120, lambda: any(re.match(PATTERNS[options.starting], line) for _, line in marked(mark)))
+    else:
+        started = until(120, lambda: ready.is_set() or process.poll() is not None) and ready.is_set()
+    if not started:
         print("the job did not start:", *output, sep="\n")
         states(marked(mark))
         for pid, _ in marked(mark):
             os.kill(pid, signal.SIGKILL)
         return 1
     running = marked(mark)
-    patterns = {
-        "agent": r"\S*stopline-agent .*longrun",
-        "gdb": r"\S*gdb .*--interpreter=mi3",
-        "mpirun": r"\S*mpirun(\.\w+)? ",
-        "rank": r"\S*longrun ",
-    }
     if options.victim in ("window", "job"):
         victim = process.pid
     else:
-        found = sorted(pid for pid, command in running if re.match(patterns[options.victim], command))
+        found = sorted(pid for pid, command in running if re.match(PATTERNS[options.victim], command))
         found = [pid for pid in found if not is_checkpoint(pid)]
         if not found:
             print("no such process among", *running, sep="\n")

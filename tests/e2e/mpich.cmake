@@ -62,7 +62,7 @@ add_test(NAME e2e.mpich.copies COMMAND copies ${programs_mpich}/copies ${STOPLIN
 add_test(NAME e2e.mpich.racing_replay COMMAND racing_replay ${programs_mpich}/racing 1 20 2 4 10 ${STOPLINE_MPIRUN_MPICH})
 set_tests_properties(e2e.mpich.copies e2e.mpich.racing_replay PROPERTIES TIMEOUT 600 LABELS e2e)
 add_test(NAME e2e.mpich.racing_replay.long COMMAND racing_replay ${programs_mpich}/racing 1000 500 5 4 25 ${STOPLINE_MPIRUN_MPICH})
-set_tests_properties(e2e.mpich.racing_replay.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 7200 LABELS long)
+set_tests_properties(e2e.mpich.racing_replay.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 7200 LABELS soak)
 # What MPICH has allocated when MPI_Init returns is the same each time; Open MPI's is not.
 foreach(how shown hidden sent plain)
     add_test(NAME e2e.mpich.byaddress.${how} COMMAND byaddress ${programs_mpich}/byaddress ${how} ${STOPLINE_MPIRUN_MPICH})

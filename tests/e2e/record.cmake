@@ -14,4 +14,4 @@ endforeach()
 add_test(NAME e2e.record.races_seeds.long
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/record_test.py --stopline $<TARGET_FILE:stopline>
         --demo ${demo} --programs ${programs} --scripts ${CMAKE_CURRENT_SOURCE_DIR}/scripts races_seeds_long)
-set_tests_properties(e2e.record.races_seeds.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 3600 LABELS long)
+set_tests_properties(e2e.record.races_seeds.long PROPERTIES RESOURCE_LOCK mpi TIMEOUT 3600 LABELS soak)

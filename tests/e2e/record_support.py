@@ -25,10 +25,6 @@ class Case:
         self.mark = uuid.uuid4().hex
         self.failures = []
         self.environment = dict(os.environ, STOPLINE_TEST_MARK=self.mark, LC_ALL="C.UTF-8", QT_QPA_PLATFORM="offscreen")
-        for name, value in (("OMPI_ALLOW_RUN_AS_ROOT", "1"), ("OMPI_ALLOW_RUN_AS_ROOT_CONFIRM", "1"),
-                            ("OMPI_MCA_rmaps_base_oversubscribe", "1"), ("OMPI_MCA_mpi_yield_when_idle", "1"),
-                            ("OMPI_MCA_hwloc_base_binding_policy", "none")):
-            self.environment.setdefault(name, value)
         self.before = shared_files()
 
     # --- Checks ---
@@ -140,7 +136,7 @@ def mapped(pid):
     """True when a process has mapped Open MPI's shared memory."""
     try:
         with open(f"/proc/{pid}/maps") as f:
-            return "vader_segment" in f.read()
+            return re.search("(vader|sm)_segment", f.read()) is not None
     except OSError:
         return False
 

@@ -40,7 +40,7 @@ def marked(mark):
 
 
 def shared_files():
-    files = {f"/dev/shm/{n}" for n in os.listdir("/dev/shm") if "vader" in n or "stopline" in n or "mpich" in n}
+    files = {f"/dev/shm/{n}" for n in os.listdir("/dev/shm") if re.search("vader|sm_segment|stopline|mpich", n)}
     for name in os.listdir("/tmp"):
         if name.startswith("ompi."):
             try:
@@ -153,11 +153,6 @@ def main():
 
     mark = "STOPLINE_TEST_MARK=" + uuid.uuid4().hex
     environment = dict(os.environ)
-    environment.setdefault("OMPI_ALLOW_RUN_AS_ROOT", "1")
-    environment.setdefault("OMPI_ALLOW_RUN_AS_ROOT_CONFIRM", "1")
-    environment.setdefault("OMPI_MCA_rmaps_base_oversubscribe", "1")
-    environment.setdefault("OMPI_MCA_mpi_yield_when_idle", "1")
-    environment.setdefault("OMPI_MCA_hwloc_base_binding_policy", "none")
     environment["QT_QPA_PLATFORM"] = "offscreen"
     environment["LC_ALL"] = "C.UTF-8"
     for pair in options.env + [mark]:

@@ -13,6 +13,9 @@ import signal
 import subprocess
 import sys
 
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from mpi_env import OPEN_MPI  # noqa: E402
+
 HANG_SECONDS = 2
 GRACE_SECONDS = 120
 HANGS = "hangs"
@@ -85,12 +88,6 @@ MPICH = {
     "neverinit 1": (HANGS, ""),
 }
 RANDOM_SEEDS = [1, 2, 3, 4]
-OPEN_MPI = {
-    "OMPI_ALLOW_RUN_AS_ROOT": "1", "OMPI_ALLOW_RUN_AS_ROOT_CONFIRM": "1",
-    "OMPI_MCA_rmaps_base_oversubscribe": "1", "OMPI_MCA_mpi_yield_when_idle": "1",
-    "OMPI_MCA_hwloc_base_binding_policy": "none", "OMPI_MCA_pml": "ob1", "OMPI_MCA_btl": "self,vader,tcp",
-    "OMPI_MCA_btl_tcp_if_include": "lo", "OMPI_MCA_oob_tcp_if_include": "lo",
-}
 
 
 # Open MPI 4.1 now and then loses the text of an error on its way to mpirun; that is not what is looked at here.

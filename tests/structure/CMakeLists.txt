@@ -3,3 +3,6 @@ file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/components.txt "${components}")
 add_test(NAME structure.layering
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/layering_test.py ${PROJECT_SOURCE_DIR} components.txt)
 set_tests_properties(structure.layering PROPERTIES LABELS structure)
+add_test(NAME structure.long_sample
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/long_sample_test.py)
+set_tests_properties(structure.long_sample PROPERTIES LABELS structure)

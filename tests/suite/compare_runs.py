@@ -27,10 +27,9 @@ import subprocess
 import sys
 import tempfile
 
-OPEN_MPI = {
-    "OMPI_ALLOW_RUN_AS_ROOT": "1", "OMPI_ALLOW_RUN_AS_ROOT_CONFIRM": "1", "OMPI_MCA_rmaps_base_oversubscribe": "1",
-    "OMPI_MCA_mpi_yield_when_idle": "1", "OMPI_MCA_hwloc_base_binding_policy": "none",
-}
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from mpi_env import OPEN_MPI  # noqa: E402
+
 # What is different in every run, or names the process in between.
 VARYING = [
     (re.compile(r"run_recorded"), "PROGRAM"),

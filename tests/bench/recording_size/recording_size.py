@@ -24,13 +24,14 @@ import sys
 import tempfile
 import time
 
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../.."))
+from mpi_env import OPEN_MPI  # noqa: E402
+
 TOLERANCES = (1_000_000, 100_000, 25_000, 10_000)
 
 
 def run(options, program, tolerance, folder):
-    environment = dict(os.environ, STOPLINE_TIME_TOLERANCE_NS=str(tolerance), OMPI_ALLOW_RUN_AS_ROOT="1",
-                       OMPI_ALLOW_RUN_AS_ROOT_CONFIRM="1", OMPI_MCA_rmaps_base_oversubscribe="1",
-                       OMPI_MCA_mpi_yield_when_idle="1", OMPI_MCA_hwloc_base_binding_policy="none")
+    environment = {**OPEN_MPI, **os.environ, "STOPLINE_TIME_TOLERANCE_NS": str(tolerance)}
     command = ["mpirun", "-n", str(options.ranks), os.path.join(options.bin, "run_recorded"), "--library",
                os.path.join(options.bin, "libstopline-mpi-openmpi.so"), "--folder", folder, program]
     begin = time.monotonic()

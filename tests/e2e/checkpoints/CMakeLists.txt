@@ -28,7 +28,7 @@ function(checkpoint_tests topic mpi launcher quick)
         set(name e2e.${topic}.${mpi}.${method})
         add_test(NAME ${name} COMMAND Python3::Interpreter -B ${script} Tests.test_${method})
         set_tests_properties(${name} PROPERTIES LABELS "e2e;checkpoints" TIMEOUT 300 SKIP_REGULAR_EXPRESSION "skipped=1"
-            ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_MPI=${mpi};TEST_LAUNCHER=${launcher};${root_environment}")
+            ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_MPI=${mpi};TEST_LAUNCHER=${launcher}")
         if(NOT method MATCHES "^(${quick})$")
             set_tests_properties(${name} PROPERTIES LABELS "checkpoints;long" TIMEOUT 3600)
         endif()

@@ -7,7 +7,7 @@ import time
 import unittest
 from pathlib import Path
 
-from checkpoint_case import FINISH, NO_RERUN, RING, STOPLINE, Case, job, line
+from checkpoint_case import FINISH, MEANWHILE, NO_RERUN, RING, STOPLINE, Case, job, line
 
 BIG = RING.with_name("big")
 TO_END = f"break {line('LATE', 'big.c')}; run; wait"
@@ -26,18 +26,16 @@ class Tests(Case):
     def test_rank_larger_than_its_budget(self):
         samples = []
 
-        def watch():
-            end = time.monotonic() + 1.4
-            samples.append([])
-            while time.monotonic() < end:
-                samples[-1].append(self.megabytes_of_copies())
+        def sample():
+            for _ in range(100):
+                samples.append(self.megabytes_of_copies())
                 time.sleep(0.01)
 
-        output = self.script(f"{TO_END}; sleep 1.5; focus 0; reverse-step; expect print step rank 0 = 9; "
-                             "checkpoints 0; present; sleep 1.5",
-                             *NO_RERUN, "--checkpoint-memory", "64M", *job(BIG, 64, 10, 1), meanwhile=watch)
-        self.assertLessEqual(max(samples[0]), 64)
-        self.assertLessEqual(samples[1][-1], 64)
+        steps = iter((sample, lambda: self.wait_until(lambda: self.megabytes_of_copies() <= 64)))
+        output = self.script(f"{TO_END}; {MEANWHILE}; focus 0; reverse-step; expect print step rank 0 = 9; "
+                             f"checkpoints 0; present; {MEANWHILE}", *NO_RERUN, "--checkpoint-memory", "64M",
+                             *job(BIG, 64, 10, 1), meanwhile=lambda: next(steps)())
+        self.assertLessEqual(max(samples), 64)
         self.assertGreaterEqual(float(re.search(r"memory at most ([\d.]+) MiB", output)[1]), 64)
 
     def test_move_without_room(self):

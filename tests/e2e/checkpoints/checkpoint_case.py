@@ -1,5 +1,6 @@
 """Runs stopline in a temporary folder, and checks that no process is left."""
 import contextlib
+import itertools
 import os
 import re
 import subprocess
@@ -41,6 +42,8 @@ def values(output: str, expression: str) -> list[str]:
 
 
 TO_END = f"break {line('LATE')}; run; wait"
+# The script waits here until the test's `meanwhile` has returned.
+MEANWHILE = "echo MEANWHILE"
 FINISH = "focus all; delete all; continue; wait exited; expect state 0 exited; output"
 
 
@@ -66,24 +69,50 @@ class Case(unittest.TestCase):
                     found[int(entry.name)] = (entry / "comm").read_text().strip()
         return found
 
+    def wait_until(self, condition: Callable[[], bool]) -> None:
+        deadline = time.monotonic() + 60
+        while not condition():
+            self.assertLess(time.monotonic(), deadline, "the condition did not hold within 60 s")
+            time.sleep(0.05)
+
+    def let_rank_0_compute(self) -> None:
+        """Waits until rank 0 has used two more clock ticks of CPU time."""
+        def ticks() -> int:
+            total = 0
+            for pid, name in self.processes().items():
+                with contextlib.suppress(OSError):
+                    if (not name.startswith(("stopline", "gdb")) and os.sched_getscheduler(pid) == os.SCHED_OTHER and
+                            re.search(rb"\0PMIX?_RANK=0\0", b"\0" + Path(f"/proc/{pid}/environ").read_bytes())):
+                        total += sum(map(int, Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()[11:13]))
+            return total
+
+        goal = ticks() + 2
+        self.wait_until(lambda: ticks() >= goal)
+
     def need_mpi4py(self) -> None:
         if MPI != "openmpi" or subprocess.run([PYTHON_RING[0], "-c", "import mpi4py"], check=False).returncode:
             self.skipTest("no mpi4py for this MPI")
 
     def stopline(self, *arguments: object, code: int | None = 0, meanwhile: Callable[[], None] | None = None) -> str:
-        """Calls `meanwhile` when a script begins to sleep."""
+        """Calls `meanwhile` when a script reaches MEANWHILE."""
         output = ""
+        gates = (self.folder / f"gate{number}.txt" for number in itertools.count())
         with subprocess.Popen([STOPLINE, *map(str, arguments)], cwd=self.folder, env=self.environment, text=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
             for text in process.stdout or ():
                 output += text
-                if meanwhile and text.startswith("> sleep"):
+                if meanwhile and text == "MEANWHILE\n":
                     meanwhile()
+                    next(gates).write_text("open\n")
         if code is not None:
             self.assertEqual(process.returncode, code, f"{arguments}\n{output}")
         return output
 
     def script(self, verbs: str, *arguments: object, code: int = 0, meanwhile: Callable[[], None] | None = None) -> str:
+        verbs, *rest = verbs.split(MEANWHILE)
+        for number, part in enumerate(rest):
+            (self.folder / f"gate{number}.txt").write_text("closed\n")
+            verbs += f"{MEANWHILE}; expect list ./gate{number}.txt contains open within 120{part}"
         (self.folder / "script").write_text(verbs.replace("; ", "\n") + "\n")
         return self.stopline("--wait", 20, "--batch", "script", *arguments, code=code, meanwhile=meanwhile)
 

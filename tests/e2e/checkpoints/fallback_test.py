@@ -7,7 +7,7 @@ import unittest
 from collections.abc import Callable
 from pathlib import Path
 
-from checkpoint_case import FINISH, NO_RERUN, RING, TO_END, Case, go_to, job
+from checkpoint_case import FINISH, MEANWHILE, NO_RERUN, RING, TO_END, Case, go_to, job
 
 RARELY = ("--checkpoint-interval", "100s")
 
@@ -15,7 +15,9 @@ RARELY = ("--checkpoint-interval", "100s")
 class Tests(Case):
     def falls_back(self, reason: str, *arguments: object, start: str = TO_END,
                    meanwhile: Callable[[], None] | None = None) -> None:
-        output = self.script(f"{start}; print sums[8]; sleep {2 if meanwhile else 0}; {go_to(8)}; print sum; {FINISH}",
+        if meanwhile:
+            start += f"; {MEANWHILE}"
+        output = self.script(f"{start}; print sums[8]; {go_to(8)}; print sum; {FINISH}",
                              *RARELY, *arguments, meanwhile=meanwhile)
         self.assertRegex(output, rf"Re-executing the job \(about \d+ s\), because .*{reason}")
         self.expect_true_past(output, "sums[8]")
@@ -26,7 +28,8 @@ class Tests(Case):
                 os.kill(pid, signal.SIGKILL)
 
     def killed_in_the_past(self, name: str, newest: int = 1) -> None:
-        output = self.script(f"{TO_END}; print sums[8]; {go_to(12)}; sleep 8; {go_to(8)}; print sum",
+        output = self.script(f"{TO_END}; print sums[8]; {go_to(12)}; {MEANWHILE}; "
+                             f"expect not state all stopped at stopline within 60; {go_to(8)}; print sum",
                              *job(RING, 20, 10), meanwhile=lambda: self.kill(name, newest))
         self.assertRegex(output, "warning: |error: ")
         self.expect_true_past(output, "sums[8]")
@@ -109,7 +112,7 @@ class Tests(Case):
         def kill() -> None:
             os.kill(next(pid for pid, name in self.processes().items() if name == "stopline"), signal.SIGKILL)
 
-        self.script(f"{TO_END}; {go_to(8)}; sleep 30", *job(RING, 20, 10), meanwhile=kill, code=-signal.SIGKILL)
+        self.script(f"{TO_END}; {go_to(8)}; {MEANWHILE}", *job(RING, 20, 10), meanwhile=kill, code=-signal.SIGKILL)
 
 
 if __name__ == "__main__":

@@ -2,7 +2,8 @@
 import re
 import unittest
 
-from checkpoint_case import FINISH, NO_RERUN, PYTHON_RING, RING, TO_END, Case, before_send, go_to, job, line, values
+from checkpoint_case import (FINISH, MEANWHILE, NO_RERUN, PYTHON_RING, RING, TO_END, Case, before_send, go_to, job,
+                             line, values)
 
 OFTEN = (*NO_RERUN, "--checkpoint-interval", "30events")
 
@@ -37,9 +38,9 @@ class Tests(Case):
         self.assertEqual(output.count("rank 0 sum"), 1, output)
 
     def test_pause_in_loop(self) -> None:
-        output = self.script("break oddity; run; wait; delete all; continue; sleep 0.3; pause; print spins; continue; "
-                             "sleep 0.3; pause; print spins; undo; print spins; redo; print spins",
-                             *NO_RERUN, *job(RING, 20, 1, "spin"))
+        output = self.script(f"break oddity; run; wait; delete all; continue; {MEANWHILE}; pause; print spins; "
+                             f"continue; {MEANWHILE}; pause; print spins; undo; print spins; redo; print spins",
+                             *NO_RERUN, *job(RING, 20, 1, "spin"), meanwhile=self.let_rank_0_compute)
         first, second, undone, redone = values(output, "spins")
         self.assertNotEqual(first, second)
         self.assertEqual((undone, redone), (first, second), output)
@@ -63,8 +64,8 @@ class Tests(Case):
                     *NO_RERUN, *job(RING, 20, 10, "crash"))
 
     def test_shadow(self) -> None:
-        output = self.script(f"{TO_END}; checkpoints 0; sleep 5; checkpoints 0", *NO_RERUN, "--checkpoint-interval",
-                             "100s", *job(RING, 100, 200_000))
+        output = self.script(f'{TO_END}; checkpoints 0; expect checkpoints 0 contains 302 452 528 within 60; '
+                             "checkpoints 0", *NO_RERUN, "--checkpoint-interval", "100s", *job(RING, 100, 200_000))
         before, after = map(int, re.findall(r"(\d+); memory", output))
         self.assertEqual(before, 2)
         self.assertGreater(after, 500)

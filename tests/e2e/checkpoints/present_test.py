@@ -7,7 +7,8 @@ import signal
 import subprocess
 import unittest
 
-from checkpoint_case import FINISH, NO_RERUN, RING, STOPLINE, TO_END, Case, before_send, go_to, job, line, values
+from checkpoint_case import (FINISH, MEANWHILE, NO_RERUN, RING, STOPLINE, TO_END, Case, before_send, go_to, job, line,
+                             values)
 
 PROGRAM = RING.with_name("unrepeatable")
 OPTIMISED = RING.with_name("unrepeatable_O2")
@@ -117,14 +118,14 @@ class Tests(Case):
 
     def test_exit_of_a_re_execution(self) -> None:
         self.script(f"{TO_STEP_8}; replay; wait exited; checkpoints; {go_to(12)}; "
-                    "expect checkpoints 0 contains in the past; sleep 1", *job(RING, 20, 10),
+                    f"expect checkpoints 0 contains in the past; {MEANWHILE}", *job(RING, 20, 10),
                     meanwhile=lambda: self.expect_steps_written_once(20))
 
     def test_killed_debugger_after_exit(self) -> None:
         def kill() -> None:
             os.kill(next(pid for pid, name in self.processes().items() if name == "stopline"), signal.SIGKILL)
 
-        self.script(f"start; {TO_EXIT}; undo; sleep 30", *job(RING, 20, 10), meanwhile=kill, code=-signal.SIGKILL)
+        self.script(f"start; {TO_EXIT}; undo; {MEANWHILE}", *job(RING, 20, 10), meanwhile=kill, code=-signal.SIGKILL)
 
     def test_failed_move(self) -> None:
         output = self.script(f"{TO_LATE}; focus 0; ranks; history; -rollback; ranks; history; {FINISH}",

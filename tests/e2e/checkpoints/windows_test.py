@@ -25,10 +25,6 @@ def leads_to(expression, rank, marker, index):
 
 
 class Tests(Case):
-    def setUp(self):
-        super().setUp()
-        self.environment["OMPI_MCA_osc"] = "sm,pt2pt"
-
     def goes_back(self, flavor, interval):
         output = self.script(f"{TO_END}; print sums[4]; print (long)cells; focus 0; break {at('STEP')} if step == 4; "
                              f"reverse-continue; print sum; print (long)cells; ranks; {FINISH}",
@@ -60,7 +56,7 @@ class Tests(Case):
                     self.goes_back(flavor, interval)
 
     def test_window_in_the_heap_of_mpi(self):
-        self.environment["OMPI_MCA_osc"] = "pt2pt"
+        self.environment["OMPI_MCA_osc"] = "^ucx,sm"
         self.goes_back("allocate", "100s")
         self.runs_alone(WINDOWS, "allocate", 20)
 

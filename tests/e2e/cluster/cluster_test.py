@@ -46,8 +46,7 @@ class Tests(unittest.TestCase):
         os.environ.pop("TMPDIR", None)
         os.environ.update(OMPI_MCA_plm_rsh_agent=str(self.cluster.ssh), OMPI_MCA_plm_rsh_no_tree_spawn="1",
                           OMPI_MCA_btl_tcp_if_include="cluster", OMPI_MCA_oob_tcp_if_include="cluster",
-                          OMPI_MCA_pml="ob1", OMPI_MCA_btl="self,vader,tcp", OMPI_MCA_routed="direct",
-                          OMPI_MCA_hwloc_base_binding_policy="none", OMPI_MCA_rtc="^hwloc", UCX_TLS="tcp,self")
+                          OMPI_MCA_routed="direct", OMPI_MCA_rtc="^hwloc", UCX_TLS="tcp,self")
 
     def start(self, *command):
         with open("printed", "w") as printed:
@@ -138,7 +137,8 @@ class Tests(unittest.TestCase):
             self.assertEqual(Path("job.out").read_text(), "token = 30 after 5 rounds\n")
 
     def test_slurm_memory_limit(self):
-        """Slurm adds up the resident memory of all checkpoints, although they share it."""
+        """Slurm adds up the resident memory of all checkpoints, although they share it.
+        The job stays in the past for two of Slurm's sampling periods."""
         os.environ.update(self.cluster.start_slurm(*KILLS_BY_RSS), STOPLINE_REWIND="checkpoint")
         for options in (["srun", "--mem=800M"], ["--checkpoint-memory", "10G", "srun", "-c2", "--mem-per-cpu=400M"]):
             self.start_script(f"break {line_of('big.c', 'LATE')}; run; wait; rollback; expect print step rank 0 = 149; "
@@ -156,7 +156,7 @@ class Tests(unittest.TestCase):
 
     def test_windows(self):
         """Rank 2's left neighbour is on the other host, so its writes are found by comparing."""
-        os.environ.update(OMPI_MCA_osc="pt2pt", STOPLINE_REWIND="checkpoint")
+        os.environ.update(OMPI_MCA_osc="^ucx,sm", STOPLINE_REWIND="checkpoint")
         for flavor in ("create", "allocate", "dynamic"):
             self.start_script(f"break {line_of('windows.c', 'LATE')}; run; wait; delete all; print sums[4] rank 2; "
                               f"origin cells[12] rank 2; expect where 1 {line_of('windows.c', 'OUTGOING')}; "

@@ -81,4 +81,4 @@ target_compile_definitions(question_window_test PRIVATE
     STOPLINE="$<TARGET_FILE:stopline>" PROGRAM="${CMAKE_CURRENT_BINARY_DIR}/openmpi/commands")
 add_test(NAME e2e.sharing.window COMMAND question_window_test)
 set_tests_properties(e2e.sharing.window PROPERTIES LABELS "e2e;faithful" TIMEOUT 180
-    ENVIRONMENT "QT_QPA_PLATFORM=offscreen;${root_environment}")
+    ENVIRONMENT "QT_QPA_PLATFORM=offscreen")

@@ -37,4 +37,4 @@ target_link_libraries(findings_window_test PRIVATE stopline_app stopline_replay 
 target_compile_definitions(findings_window_test PRIVATE PROGRAMS="${folder}")
 add_test(NAME e2e.findings.window COMMAND findings_window_test)
 set_tests_properties(e2e.findings.window PROPERTIES LABELS "e2e;findings" TIMEOUT 180
-    ENVIRONMENT "QT_QPA_PLATFORM=offscreen;${root_environment}")
+    ENVIRONMENT "QT_QPA_PLATFORM=offscreen")

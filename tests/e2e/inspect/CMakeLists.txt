@@ -4,7 +4,7 @@ stopline_mpi_program(${folder}/fields COMPILER ${STOPLINE_MPIFORT} SOURCES progr
 stopline_mpi_program(${folder}/waits COMPILER ${STOPLINE_MPICC} SOURCES programs/waits.c)
 add_custom_target(stopline_inspect_programs ALL DEPENDS ${folder}/cells ${folder}/fields ${folder}/waits)
 
-set(environment "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};QT_QPA_PLATFORM=offscreen;${root_environment}")
+set(environment "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};QT_QPA_PLATFORM=offscreen")
 foreach(name verbs prompt external json)
     add_test(NAME e2e.inspect.${name} COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
 endforeach()

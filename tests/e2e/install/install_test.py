@@ -76,6 +76,7 @@ class Tests(Case):
 
     def test_failed_launch_matches_doctor(self):
         self.environment.pop("OMPI_MCA_rmaps_base_oversubscribe", None)
+        self.environment.pop("PRTE_MCA_rmaps_default_mapping_policy", None)
         self.same_findings(["slots"], "mpirun", "--host", "localhost:1", "-n", 2, RING)
         self.environment["STOPLINE_LIBRARIES"] = str(self.folder)
         self.assertIn("stopline-add-mpi", self.same_findings(["MPI module"], "-n", 1, RING))

@@ -24,10 +24,8 @@ class Tests(Case):
                 sys.stdout.flush()
                 os._exit(77)
             self.call("micromamba", "create", "-y", "-p", prefix, "-c", "conda-forge", *PACKAGES[name], seconds=1800)
-        self.environment = {key: value for key, value in self.environment.items() if not key.startswith("OMPI_MCA")}
         self.environment.update(PATH=f"{prefix}/bin:{self.environment['PATH']}", OMPI_CC="gcc", MPICH_CC="gcc",
-                                OMPI_MCA_pml="ob1", OMPI_MCA_btl="self,sm", OMPI_MCA_mpi_yield_when_idle="1",
-                                PRTE_MCA_rmaps_default_mapping_policy=":oversubscribe", LD_RUN_PATH=f"{prefix}/lib")
+                                LD_RUN_PATH=f"{prefix}/lib")
         return prefix
 
     def check_mpi(self, *options):
@@ -47,6 +45,10 @@ class Tests(Case):
     def test_openmpi5(self):
         self.use("openmpi5")
         self.check_mpi("--unset-env", "UNUSED", "--hetero-nodes", "--gpu-support", "false")
+        # The settings of tests/mpi.env must allow every flavor of window.
+        self.call("mpicc", "-g", ROOT / "tests/e2e/checkpoints/programs/windows.c", "-o", "windows")
+        for flavor in ("create", "allocate", "shared", "dynamic"):
+            self.script("run; wait exited; expect state all exited with code 0", "-n", 3, "./windows", flavor, 6)
 
     def test_mpich42(self):
         self.use("mpich42")
@@ -65,7 +67,7 @@ class Tests(Case):
 
     def add_module(self, name):
         prefix = self.install("my tools")
-        for module in prefix.glob("lib/stopline/*.so"):
+        for module in prefix.glob("lib/stopline/libstopline-mpi-*.so"):
             module.unlink()
         self.use(name)
         self.assertIn("stopline-add-mpi", self.call(self.stopline, "doctor", code=1))
@@ -87,7 +89,8 @@ class Tests(Case):
         self.call(*inside, "cmake", "--build", build, "--parallel", os.cpu_count(), seconds=2400)
         prefix = self.install("prefix", build)
         shutil.rmtree(self.folder / "checkout")
-        self.assertEqual([path.name for path in prefix.glob("lib/stopline/*.so")], ["libstopline-mpi-mpich.so"])
+        self.assertEqual(sorted(path.name for path in prefix.glob("lib/stopline/*.so")),
+                         ["libstopline-checks.so", "libstopline-mpi-mpich.so"])
         self.assertNotRegex(self.call("ldd", self.stopline), "Widgets|Qt6Gui|libX11|libE?GL|scintilla")
         self.story("-n", 4, prefix / "lib/stopline/demo/rows")
         self.assertIn("this build has no window", self.call(self.stopline, code=2))

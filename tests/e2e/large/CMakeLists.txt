@@ -4,4 +4,4 @@ add_custom_target(stopline_large_programs ALL DEPENDS ${program})
 
 add_test(NAME e2e.large.recording COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/recording_test.py)
 set_tests_properties(e2e.large.recording PROPERTIES LABELS "e2e;large" TIMEOUT 300
-    ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_LAUNCHER=${MPIRUN_OPENMPI};PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/../install;${root_environment}")
+    ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_LAUNCHER=${MPIRUN_OPENMPI};PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/../install")

@@ -19,7 +19,7 @@ function(reverse_tests topic mpi launcher all quick)
         set(name e2e.${topic}.${mpi}.${method})
         add_test(NAME ${name} COMMAND Python3::Interpreter -B ${script} Tests.test_${method})
         set_tests_properties(${name} PROPERTIES LABELS "e2e;reverse" TIMEOUT 600
-            ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_MPI=${mpi};TEST_LAUNCHER=${launcher};${root_environment}")
+            ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_MPI=${mpi};TEST_LAUNCHER=${launcher}")
         if(NOT method MATCHES "^(${quick})$")
             set_tests_properties(${name} PROPERTIES LABELS "reverse;long")
         endif()
@@ -59,4 +59,4 @@ target_link_libraries(reverse_window_test PRIVATE stopline_app stopline_replay Q
 target_compile_definitions(reverse_window_test PRIVATE DEMO="${CMAKE_BINARY_DIR}/demo/nan_through_halo")
 add_test(NAME e2e.origin.window COMMAND reverse_window_test)
 set_tests_properties(e2e.origin.statements e2e.origin.window PROPERTIES LABELS "e2e;reverse" TIMEOUT 300
-    ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto;${root_environment}")
+    ENVIRONMENT "QT_QPA_PLATFORM=offscreen;STOPLINE_REWIND=auto")

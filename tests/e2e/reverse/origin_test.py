@@ -84,7 +84,7 @@ class Tests(ReverseCase):
 
     def test_cancel(self) -> None:
         """Each `cancel` must find the series under way, whichever phase it is in."""
-        rounds = "".join(f"-operand auto within {delay}; cancel; chain; sleep 0.3; chain; "
+        rounds = "".join(f"-operand auto within {delay}; cancel; chain; wait; chain; "
                          for delay in (0, 0.03, 0.06, 0.09, 0.12, 0.15))
         output = self.debug(f"run; wait exited; goto-output nan; origin u[1]; {rounds}",
                             "demo/nan_through_halo", ranks=4, exact=False)

@@ -1,6 +1,7 @@
 """Runs scripts on the programs of this folder. No move may re-execute a live job."""
 import re
 import sys
+from collections.abc import Callable
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
@@ -26,8 +27,9 @@ class ReverseCase(Case):
         name, *arguments = words.split()
         return job(BUILD / name if "/" in name else BUILD / "tests/e2e/reverse" / MPI / name, *arguments, ranks=ranks)
 
-    def debug(self, verbs: str, command: str, *options: object, ranks: int = 1, exact: bool = True) -> str:
-        output = self.script(verbs, *NO_RERUN, *options, *self.command(command, ranks))
+    def debug(self, verbs: str, command: str, *options: object, ranks: int = 1, exact: bool = True,
+              meanwhile: Callable[[], None] | None = None) -> str:
+        output = self.script(verbs, *NO_RERUN, *options, *self.command(command, ranks), meanwhile=meanwhile)
         if exact:
             self.assertNotRegex(output, "warning:|note:", output)
         return output

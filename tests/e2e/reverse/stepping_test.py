@@ -4,6 +4,7 @@ import re
 import unittest
 
 from reverse_case import SOURCES, ReverseCase, answers, at
+from checkpoint_case import MEANWHILE
 
 LOOK = "stack 0; locals 0"
 
@@ -124,8 +125,9 @@ class Tests(ReverseCase):
             rs; {stands('ADD', i=29)}""", "loops_c plain 30")
 
     def test_from_a_pause(self) -> None:
-        output = self.debug(f"""tbreak {at('ADD')}; run; wait; break {at('ADD')} if i < 0; continue; sleep 0.3; pause
-            delete all; runto {at('STORE')}; print i; rs; {stands('ADD')}; print i""", "loops_c plain 15000")
+        output = self.debug(f"""tbreak {at('ADD')}; run; wait; break {at('ADD')} if i < 0; continue; {MEANWHILE}
+            pause; delete all; runto {at('STORE')}; print i; rs; {stands('ADD')}; print i""", "loops_c plain 15000",
+                            meanwhile=self.let_rank_0_compute)
         before, after = answers(output, "print")
         self.assertEqual(before, after)
 

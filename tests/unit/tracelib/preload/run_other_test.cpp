@@ -26,7 +26,7 @@ std::string word(const std::string& line, std::size_t number) {
 } // namespace
 
 TEST(OtherCalls, Windows) {
-    const JobRun r = run(2, "", "trace_windows", "OMPI_MCA_osc=sm,pt2pt");
+    const JobRun r = run(2, "", "trace_windows");
     expectEvents(r, "windows", {0, 1});
     // Three windows, each an object of its own on the same two ranks, the same for both.
     ASSERT_EQ(r.ranks[0].comms.size(), 5U);

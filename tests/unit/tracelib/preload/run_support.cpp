@@ -65,11 +65,7 @@ std::string mpirun(int ranks) {
 #else
 std::string mpirun(int ranks) {
     static const SessionFolder sessions;
-    return "OMPI_MCA_orte_tmpdir_base=" + sessions.path() +
-           " OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1 OMPI_MCA_mpi_yield_when_idle=1 "
-           "timeout "
-           "-k 5 120 "
-           STOPLINE_MPIRUN " --oversubscribe -n " +
+    return "OMPI_MCA_orte_tmpdir_base=" + sessions.path() + " timeout -k 5 120 " STOPLINE_MPIRUN " -n " +
            std::to_string(ranks) + " ";
 }
 #endif

@@ -1,0 +1,68 @@
+"""Chooses about three minutes of the long tests by a commit's hash, for `tests/run --sample`.
+
+usage: long_sample.py BUILD HASH
+
+Standard output has two lines: a pattern for `ctest -R`, and the Debian packages that the chosen tests need.
+Standard error lists the tests.
+"""
+import hashlib
+import json
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+BUDGET_SECONDS = 300  # the sum over all tests; two run at a time
+LONGEST_SECONDS = 60
+
+
+def long_tests(build: str) -> list[str]:
+    listing = subprocess.check_output(["ctest", "--show-only=json-v1", "-L", "^long$", "-FA", ".*"], cwd=build)
+    return [test["name"] for test in json.loads(listing)["tests"]]
+
+
+def seconds(name: str) -> int:
+    lines = (HERE / "long-times.txt").read_text().splitlines()
+    rules = (line.split() for line in lines if line and not line.startswith("#"))
+    return next(int(cost) for cost, pattern in rules if re.search(pattern, name))
+
+
+def choose(names: list[str], commit: str) -> list[str]:
+    """Takes the tests in an order that depends only on the commit and their names, until the budget is spent."""
+    chosen = []
+    left = BUDGET_SECONDS
+    for name in sorted(names, key=lambda name: hashlib.sha256(f"{commit} {name}".encode()).digest()):
+        cost = seconds(name)
+        if cost <= min(left, LONGEST_SECONDS):
+            chosen.append(name)
+            left -= cost
+    return sorted(chosen)
+
+
+def packages(names: list[str]) -> list[str]:
+    needed = []
+    wanted = False
+    for line in (HERE / "packages-long.txt").read_text().splitlines():
+        if line.startswith("# for "):
+            wanted = any(re.search(line.removeprefix("# for "), name) for name in names)
+        elif wanted and line and not line.startswith("#"):
+            needed.append(line)
+    return needed
+
+
+def main() -> None:
+    if len(sys.argv) != 3:
+        sys.exit(__doc__)
+    build, commit = sys.argv[1:]
+    names = long_tests(build)
+    chosen = choose(names, commit)
+    if not chosen:
+        sys.exit(f"{build} has no long tests; install the packages of tests/packages.txt and configure it again")
+    print(f"{len(chosen)} of {len(names)} long tests:", *chosen, sep="\n  ", file=sys.stderr)
+    print(f"^({'|'.join(map(re.escape, chosen))})$")
+    print(*packages(chosen))
+
+
+if __name__ == "__main__":
+    main()
