@@ -35,6 +35,7 @@ Task<> cancelVerb(Context& c) {
     const OperationWatch operation(c);
     session.control().cancel();
     co_await c.until([&] { return operation.finished() && session.control().operation().isEmpty(); });
+    co_await c.until([&] { return !session.origin().reading(); }); // completes the last link
     // Ranks that had not started yet are stopped as they come.
     const QVector<RankId> all = allRanks(session);
     const auto atRest = [session](RankId rank) {
