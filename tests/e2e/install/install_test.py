@@ -32,7 +32,7 @@ class Tests(Case):
     def test_manual_links(self):
         for page in [ROOT / "README.md", *ROOT.glob("resources/docs/*.md")]:
             text = page.read_text()
-            for target in re.findall(r"\]\(([^):#]+)[#)]", text):
+            for target in re.findall(r"\]\(([^):#]+)[#)]", re.sub(r"(?s)```.*?```", "", text)):
                 self.assertTrue((page.parent / target).exists(), f"{page.name}: {target}")
             for path in re.findall(r"`((?:app|gdbmi|replay|resources|tests|tracelib|viewer)/[\w/.-]+\.\w+)`", text):
                 self.assertTrue((ROOT / path).exists(), f"{page.name}: {path}")
