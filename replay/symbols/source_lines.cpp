@@ -28,6 +28,18 @@ struct Module {
     std::shared_ptr<DebugFile> file;
 };
 
+/// The call sites of all ranks hold these texts, so equal ones share their memory.
+QString sharedText(const std::string& text) {
+    static std::mutex lock;
+    static std::unordered_map<std::string, QString> known;
+    const std::lock_guard guard(lock);
+    const auto [entry, added] = known.try_emplace(text);
+    if (added) {
+        entry->second = QString::fromLocal8Bit(text.c_str());
+    }
+    return entry->second;
+}
+
 std::shared_ptr<DebugFile> fileOf(const image::Mapping& mapping, qint64 pid) {
     const std::string& path = mapping.path;
     if (mapping.deleted) {
@@ -108,8 +120,7 @@ SourceLine SourceLines::ofReturnAddress(CodeAddress address) const {
         offset = call - next->begin + next->fileOffset;
     }
     const image::CodeLine found = file->at(offset);
-    return {QString::fromLocal8Bit(found.file.c_str()), found.line, QString::fromStdString(found.function),
-            found.line == 0 ? QString::fromStdString(file->name()) : QString()};
+    return {sharedText(found.file), found.line, sharedText(found.function), found.line == 0 ? sharedText(file->name()) : QString()};
 }
 
 bool SourceLines::loaded() const {

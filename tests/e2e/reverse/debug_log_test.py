@@ -29,7 +29,8 @@ class Tests(ReverseCase):
             self.assertRegex(line, r"^\d\d:\d\d:\d\d\.\d{6} \[[^]]+\] ")
         for pattern in (r"\[debugger\] verb: reverse-next$", r"\[debugger\] verb print failed: ",
                         r"\[debugger rank\] rank 0 phase stopped", r"\[debugger\] rewind: .*CheckpointRewinder accepts",
-                        r"\[to gdb 0\.1\] \d+-break-insert", r"\[gdb 0\.1\] \*stopped", r"\[gdb 0\.1\] .*token <hidden>",
+                        r"\[to gdb 0\.1\] \d+-break-insert", r"\[gdb 0\.1\] \*stopped",
+                        r"\[gdb 0\.1\] .*token <hidden>",
                         r"\[agent 0@\S+\] checkpoint \d+ taken", r"\[agent 0@\S+ seeker\] answer \d+ after"):
             self.assertTrue(re.search(pattern, text, re.M), pattern)
 

@@ -1,8 +1,10 @@
+#include "gdbmi/image/debug_file.h"
 #include "gdbmi/image/elf_file.h"
 #include "gdbmi/image/process_maps.h"
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <fstream>
 #include <random>
 #include <sstream>
@@ -29,7 +31,7 @@ TEST(ProcessMaps, ParsesEachKindOfLine) {
 }
 
 TEST(ProcessMaps, SurvivesMutation) {
-    std::mt19937 random(1);
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): repeatable
     for (int round = 0; round < 5000; ++round) {
         std::string text(kMaps.substr(0, 1 + random() % kMaps.size()));
         text[random() % text.size()] = " -\nf/"[random() % 6];
@@ -54,7 +56,7 @@ TEST(ElfFile, ReadsAProgram) {
 TEST(ElfFile, SurvivesTruncationAndMutation) {
     std::ostringstream whole;
     whole << std::ifstream(FAKE_RANK).rdbuf();
-    std::mt19937 random(1);
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): repeatable
     int identified = 0;
     for (int round = 0; round < 500; ++round) {
         std::string bytes = whole.str();
@@ -71,6 +73,12 @@ TEST(ElfFile, SurvivesTruncationAndMutation) {
                                  file.hasSection(".text"));
     }
     EXPECT_GT(identified, 250);
+}
+
+TEST(DebugFile, IsSharedByAllWhoOpenIt) {
+    const auto file = DebugFile::atPath(FAKE_RANK);
+    ASSERT_NE(file, nullptr);
+    EXPECT_EQ(file, DebugFile::atPath(FAKE_RANK));
 }
 
 TEST(ElfFile, TheAgentLoadsNoLibdw) {

@@ -88,6 +88,7 @@ class SeekerSearch : public testing::Test {
             .followOperand(Moment::endOf(2),
                            {addressOf(member), std::string(reinterpret_cast<char*>(&value), sizeof value)});
         std::vector<std::pair<Link::Kind, std::string>> links;
+        links.reserve(answer.links.size());
         for (const Link& link : answer.links) {
             links.emplace_back(link.kind, link.by + markerOf(link.spot.line));
         }

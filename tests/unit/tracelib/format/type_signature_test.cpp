@@ -31,7 +31,7 @@ TEST(TypeSignature, DecodesTheWordOfVersion1) {
 }
 
 TEST(TypeSignature, DamagedWordsGiveNoInvalidRun) {
-    std::mt19937_64 random(1);
+    std::mt19937_64 random(1); // NOLINT(bugprone-random-generator-seed): repeatable
     for (int round = 0; round < 20000; ++round) {
         const std::uint64_t first = random();
         const std::vector<std::uint64_t> further(random() % 17, random());
