@@ -6,6 +6,8 @@
 #include "replay/describe/words.h"
 #include "replay/rewind/cuts.h"
 
+#include <QHash>
+
 namespace stopline::replay {
 
 namespace {
