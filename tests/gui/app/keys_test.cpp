@@ -195,7 +195,7 @@ class KeysTest : public WindowFixture {
         QCOMPARE(actions().stepOver->shortcut(), key("F6"));
         edit->setFocus();
         QTest::keyClick(edit, Qt::Key_Escape);
-        QTest::qWait(50);
+        QVERIFY(stopline::test::becomesIdle(dialog));
         QCOMPARE(list->currentItem()->text(1), QStringLiteral("F6"));
         QVERIFY(dialog.isVisible() && list->hasFocus());
         choose(list, actions().pause);

@@ -281,13 +281,13 @@ class RanksTest : public WindowFixture {
             view.why = view.rank == RankId{1} ? StopWhy::Breakpoint : StopWhy::Stopline;
             emit m_session->rankChanged(view.rank);
         }
-        QTest::qWait(300); // longer than the window takes to decide
+        QVERIFY(stopline::test::becomesIdle(*m_window));
         QCOMPARE(m_session->shownRank(), RankId{0});
         s.operation.clear();
         emit m_session->operationChanged();
         emit m_session->operationFinished(true, QStringLiteral("there"));
         emit m_session->stopped();
-        QTest::qWait(300);
+        QVERIFY(stopline::test::becomesIdle(*m_window));
         QCOMPARE(m_session->shownRank(), RankId{0});
         // A breakpoint that is run into afterwards is news again.
         s.ranks[2].phase = RankPhase::Running;

@@ -116,7 +116,7 @@ class SourceTest : public WindowFixture {
         QTRY_VERIFY(editor() != nullptr && editor()->cursorLine() == 180);
         for (int i = 0; i < 8; ++i) {
             m_window->cycleSplitter();
-            QTest::qWait(20);
+            QVERIFY(stopline::test::becomesIdle(*m_window));
             if (m_window->findChild<QSplitter*>(QStringLiteral("centre"))->sizes().first() == 0) {
                 continue;
             }
@@ -266,7 +266,7 @@ class SourceTest : public WindowFixture {
         emit m_session->operationChanged();
         rankAt(RankPhase::Running, {}, 0);
         rankAt(RankPhase::Stopped, other, 20);
-        QTest::qWait(50);
+        QVERIFY(stopline::test::becomesIdle(*m_window));
         QCOMPARE(m_window->sourceView()->openCount(), 1);
         m_window->look()->showRank(RankId{1}); // unless it is asked for
         QCOMPARE(m_window->sourceView()->openCount(), 2);

@@ -3,17 +3,35 @@
 #include "app/widgets/icons.h"
 #include "app/panels/output_dock.h"
 #include "app/source/source_view.h"
+#include "app/window/diagram_tools.h"
+#include "app/window/inspection_panels.h"
 #include "tests/gui/app/window_fixture.h"
 
 #include <QDir>
 #include <QImage>
 #include <QLineEdit>
+#include <QToolButton>
 
 #include <algorithm>
 #include <cmath>
 
 class StyleTest : public WindowFixture {
     Q_OBJECT
+
+    /// The clear button of a line edit fades with an animation that has no parent.
+    [[nodiscard]] bool aButtonFades() const {
+        return std::ranges::any_of(m_window->findChildren<QToolButton*>(), [](const QToolButton* button) {
+            const QVariant opacity = button->property("opacity");
+            return button->isVisible() && opacity.isValid() && opacity.toReal() < 1;
+        });
+    }
+
+    void settle() {
+        QTRY_VERIFY_WITH_TIMEOUT(stopline::test::becomesIdle(*m_window) && !m_window->look()->stale() &&
+                                     !m_window->inspection()->busy() && !m_window->diagramTools()->busy() &&
+                                     !aButtonFades(),
+                                 30'000);
+    }
 
   private slots:
     void bothStylesDraw() {
@@ -55,17 +73,8 @@ class StyleTest : public WindowFixture {
             QTRY_VERIFY(!m_window->look()->stale());
         };
         const auto picture = [this] {
-            QTest::qWait(300); // stacks, variables, tool bars
-            QImage last = m_window->grab().toImage();
-            for (int i = 0; i < 50; ++i) { // a button that fades in takes longer on a crowded machine
-                QTest::qWait(100);
-                const QImage now = m_window->grab().toImage();
-                if (now == last) {
-                    break;
-                }
-                last = now;
-            }
-            return last;
+            settle();
+            return m_window->grab().toImage();
         };
         for (const auto style : {ColourStyle::Dark, ColourStyle::Light}) {
             m_window.reset();
@@ -171,7 +180,7 @@ class StyleTest : public WindowFixture {
                 scriptOf(*m_session).ranks[2].why = StopWhy::Breakpoint;
                 emit m_session->ranksChanged();
                 m_window->look()->selectCall(CallRef{RankId{0}, CallIndex{1}}, false);
-                QTest::qWait(500);
+                settle();
                 const QString name =
                     QStringLiteral("%1-%2.png")
                         .arg(ranks)

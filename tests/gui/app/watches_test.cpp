@@ -5,6 +5,7 @@
 #include "app/panels/variables_model.h"
 #include "app/panels/watch_memory.h"
 #include "tests/gui/app/own_settings.h"
+#include "tests/gui/app/idle.h"
 #include "tests/gui/app/scripted_session.h"
 
 #include <QAbstractItemModelTester>
@@ -85,7 +86,8 @@ class WatchesTest : public QObject {
         QTRY_COMPARE(row(0).siblingAtColumn(VariablesModel::Value).data().toString(), QStringLiteral("16"));
         // The other rows are only chosen by a click.
         click(row(1));
-        QTest::qWait(2 * QApplication::doubleClickInterval());
+        // A view opens its editor from a timer, once the click cannot become a double click.
+        QTRY_VERIFY(QAbstractEventDispatcher::instance()->registeredTimers(view()).isEmpty());
         QVERIFY(editor() == nullptr);
     }
 
@@ -100,7 +102,7 @@ class WatchesTest : public QObject {
         QTRY_VERIFY(editor() == nullptr);
         view()->setCurrentIndex(row(0)); // a letter there does not replace what is watched
         QTest::keyClick(view(), Qt::Key_I);
-        QTest::qWait(50);
+        QVERIFY(stopline::test::becomesIdle(*m_dock));
         QVERIFY(editor() == nullptr);
         QCOMPARE(m_dock->model()->watches(), QStringList{QStringLiteral("n")});
     }

@@ -7,6 +7,7 @@
 #include "app/panels/message_bar.h"
 #include "app/panels/rank_strip.h"
 #include "app/widgets/theme.h"
+#include "tests/gui/app/idle.h"
 #include "tests/gui/app/scripted_session.h"
 
 #include <QFile>

@@ -322,7 +322,7 @@ class WindowTest : public WindowFixture {
         QTRY_VERIFY(!seen);
         scriptOf(*m_session).deadlocks = {QStringLiteral("rank 1 waits")};
         emit m_session->timelineChanged();
-        QTest::qWait(1);
+        QVERIFY(stopline::test::becomesIdle(*m_window));
         QVERIFY(named->isHidden());
         dock->raise();
         QTRY_COMPARE(named->text(), QStringLiteral("Rank 1 waits."));
