@@ -52,6 +52,9 @@ class Case(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
+        gates = tempfile.TemporaryDirectory()  # Stopline warns of foreign changes in the job's own folder
+        self.addCleanup(gates.cleanup)
+        self.gates = Path(gates.name)
         self.environment = dict(os.environ, CHECKPOINT_TEST=folder.name, OMP_NUM_THREADS="1", STOPLINE_REWIND="auto")
 
     def tearDown(self) -> None:
@@ -96,7 +99,7 @@ class Case(unittest.TestCase):
     def stopline(self, *arguments: object, code: int | None = 0, meanwhile: Callable[[], None] | None = None) -> str:
         """Calls `meanwhile` when a script reaches MEANWHILE."""
         output = ""
-        gates = (self.folder / f"gate{number}.txt" for number in itertools.count())
+        gates = (self.gates / f"gate{number}.txt" for number in itertools.count())
         with subprocess.Popen([STOPLINE, *map(str, arguments)], cwd=self.folder, env=self.environment, text=True,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
             for text in process.stdout or ():
@@ -111,8 +114,8 @@ class Case(unittest.TestCase):
     def script(self, verbs: str, *arguments: object, code: int = 0, meanwhile: Callable[[], None] | None = None) -> str:
         verbs, *rest = verbs.split(MEANWHILE)
         for number, part in enumerate(rest):
-            (self.folder / f"gate{number}.txt").write_text("closed\n")
-            verbs += f"{MEANWHILE}; expect list ./gate{number}.txt contains open within 120{part}"
+            (self.gates / f"gate{number}.txt").write_text("closed\n")
+            verbs += f"{MEANWHILE}; expect list {self.gates}/gate{number}.txt contains open within 120{part}"
         (self.folder / "script").write_text(verbs.replace("; ", "\n") + "\n")
         return self.stopline("--wait", 20, "--batch", "script", *arguments, code=code, meanwhile=meanwhile)
 

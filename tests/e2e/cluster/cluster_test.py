@@ -3,6 +3,7 @@ import os
 import re
 import socket
 import subprocess
+import tempfile
 import time
 import unittest
 from pathlib import Path
@@ -86,7 +87,10 @@ class Tests(unittest.TestCase):
         self.assertEqual([float(start) < 500 for start in re.findall(r"events from (\S+)", printed)], [True] * 4)
 
     def test_open_mpi(self):
-        self.story(*MPIEXEC, *ROWS)
+        with tempfile.NamedTemporaryFile("r", errors="replace") as log:
+            self.story("--debug-log", log.name, *MPIEXEC, *ROWS)
+            self.assertEqual(set(re.findall(r"\[agent (\d@\w+)\] starts ", log.read())),
+                             {"0@node1", "1@node1", "2@node2", "3@node2"})
 
     def test_mpich(self):
         self.story("mpirun.mpich", "-launcher", "rsh", "-launcher-exec", self.cluster.ssh, "-hosts", "node1:2,node2:2",

@@ -88,7 +88,8 @@ class Tests(ReverseCase):
                          for delay in (0, 0.03, 0.06, 0.09, 0.12, 0.15))
         output = self.debug(f"run; wait exited; goto-output nan; origin u[1]; {rounds}",
                             "demo/nan_through_halo", ranks=4, exact=False)
-        chains = [links(answer) for answer in answers(output, "chain")]
+        # The name of the last link's target may still arrive after `cancel`.
+        chains = [[link[:3] for link in links(answer)] for answer in answers(output, "chain")]
         self.assertEqual(len(chains), 12)
         self.assertEqual(chains[0::2], chains[1::2])
 

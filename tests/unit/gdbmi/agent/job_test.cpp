@@ -19,7 +19,6 @@ const QString kProgram = QStringLiteral(RANK_PROGRAM);
 
 QByteArray plainRun(int ranks, const QStringList& program) {
     QProcess mpirun;
-    mpirun.setProcessEnvironment(launcherEnvironment());
     mpirun.start(QStringLiteral("mpirun"),
                  QStringList{QStringLiteral("-n"), QString::number(ranks)} + program);
     mpirun.closeWriteChannel();

@@ -11,24 +11,6 @@
 
 namespace stopline::agent::test {
 
-QProcessEnvironment launcherEnvironment() {
-    QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
-    const QMap<QString, QString> settings = {
-        {QStringLiteral("OMPI_ALLOW_RUN_AS_ROOT"), QStringLiteral("1")},
-        {QStringLiteral("OMPI_ALLOW_RUN_AS_ROOT_CONFIRM"), QStringLiteral("1")},
-        {QStringLiteral("OMPI_MCA_rmaps_base_oversubscribe"), QStringLiteral("1")},
-        {QStringLiteral("OMPI_MCA_pml"), QStringLiteral("ob1")},
-        {QStringLiteral("OMPI_MCA_btl"), QStringLiteral("self,vader,tcp")},
-        {QStringLiteral("OMPI_MCA_btl_tcp_if_include"), QStringLiteral("lo")},
-        {QStringLiteral("OMPI_MCA_oob_tcp_if_include"), QStringLiteral("lo")},
-        {QStringLiteral("OMPI_MCA_mpi_yield_when_idle"), QStringLiteral("1")},
-        {QStringLiteral("OMPI_MCA_hwloc_base_binding_policy"), QStringLiteral("none")}};
-    for (auto it = settings.begin(); it != settings.end(); ++it) {
-        environment.insert(it.key(), it.value());
-    }
-    return environment;
-}
-
 Window::Window() {
     clock.start();
     config.libraryDirectory = QStringLiteral(FAKE_LIBRARIES);
@@ -75,7 +57,7 @@ Window::~Window() {
 
 void Window::start(int count, const QStringList& program, const QByteArray& input,
                    const QStringList& options) {
-    QProcessEnvironment variables = launcherEnvironment();
+    QProcessEnvironment variables = QProcessEnvironment::systemEnvironment();
     variables.insert(QLatin1StringView(kConnectVariable), server.connectAddress());
     variables.insert(QLatin1StringView(kTokenVariable), server.token());
     for (auto it = environment.begin(); it != environment.end(); ++it) {
@@ -181,7 +163,8 @@ void Leftovers::watchJob(const Window& window) {
         QFile maps(QStringLiteral("/proc/%1/maps").arg(rank.link->status().pid));
         if (maps.open(QIODevice::ReadOnly)) {
             const QByteArray text = maps.readAll();
-            const qsizetype at = text.indexOf("/dev/shm/vader_segment.");
+            const qsizetype at =
+                std::max(text.indexOf("/dev/shm/vader_segment."), text.indexOf("/dev/shm/sm_segment."));
             if (at > 0) {
                 const QByteArray path = text.mid(at, text.indexOf('\n', at) - at);
                 m_segments = QString::fromLocal8Bit(path.mid(9, path.lastIndexOf('.') - 8));

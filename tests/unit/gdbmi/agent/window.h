@@ -48,9 +48,6 @@ class Window {
     QElapsedTimer clock;
 };
 
-/// Environment of a launcher that works on a small machine and as root.
-[[nodiscard]] QProcessEnvironment launcherEnvironment();
-
 /// What a job has left behind: processes by id that still run, shared-memory files, session directories.
 class Leftovers {
   public:
