@@ -20,7 +20,7 @@ set(STOPLINE_SMOKE_SET
     "^Mpich.(Exports|.*Table|Mpi4)" "^e2e.mpich.(story|fortran08|mpi_error|under_open_mpi|kill.window|nobody.tag)$"
     "^e2e.wildcard.tag$" "^e2e.cluster.open_mpi$"
     "^e2e.(story.8.shm|story.65536.tcp|frontiers.large.shm|gives_up.freed_persistent|cut.both)$"
-    "^e2e.(overwrite.random|byaddress.shown)$"
+    "^e2e.(overwrite.random|byaddress.shown|byaddress.hidden)$"
     "^e2e.kill.(window.running|gdb.stopped|rank.running|agent.last|mpirun.last|window.starting.agent)$")
 
 # CTest calls this while it reads the tests. Labels that are set there add to the earlier ones.

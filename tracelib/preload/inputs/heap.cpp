@@ -34,10 +34,14 @@ const void* fileOf(const void* address) {
     return address != nullptr && dladdr(address, &info) != 0 ? info.dli_fbase : nullptr;
 }
 
+/// This library has a malloc of its own, which passes the program's requests on to the next one.
 bool mallocIsLibcs() {
     const void* libc = fileOf(dlsym(RTLD_DEFAULT, "gnu_get_libc_version"));
-    return libc != nullptr && fileOf(dlsym(RTLD_DEFAULT, "malloc")) == libc &&
-           fileOf(dlsym(RTLD_DEFAULT, "mallinfo2")) == libc;
+    const void* allocator = fileOf(dlsym(RTLD_DEFAULT, "malloc"));
+    if (allocator == fileOf(&heap)) {
+        allocator = fileOf(dlsym(RTLD_NEXT, "malloc"));
+    }
+    return libc != nullptr && allocator == libc && fileOf(dlsym(RTLD_DEFAULT, "mallinfo2")) == libc;
 }
 
 /// Allocated, as far as can be told: stacks lie above what is mapped, and that above the heap.
