@@ -285,8 +285,12 @@ void Session::killRank() {
 /// by itself has left behind what it wanted to.
 void Session::killAll() {
     const bool endedWell = m_rankEnded && m_rankStatus == 0;
-    killGdb();
+    // The rank goes first, because it would run on, and write files, between gdb's death and its own.
+    if (m_gdb.pid > 0) {
+        ::kill(m_gdb.pid, SIGSTOP); // so that it does not report the rank's death as a crash
+    }
     killRank();
+    killGdb();
     m_segments.remove();
     killOwnGroup();
     if (!endedWell) {

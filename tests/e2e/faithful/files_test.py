@@ -111,7 +111,7 @@ def killed(step, number):
         finally:
             process.send_signal(int(number))
     wait_until(lambda: os.listdir() == ["restart.dat"])
-    assert RESTART.read_text() == expected
+    assert RESTART.read_text() == expected, RESTART.read_text()
 
 
 def on_small_disk(size, launch, script, afterwards):
