@@ -117,7 +117,7 @@ class Case(unittest.TestCase):
             (self.gates / f"gate{number}.txt").write_text("closed\n")
             verbs += f"{MEANWHILE}; expect list {self.gates}/gate{number}.txt contains open within 120{part}"
         (self.folder / "script").write_text(verbs.replace("; ", "\n") + "\n")
-        return self.stopline("--wait", 20, "--batch", "script", *arguments, code=code, meanwhile=meanwhile)
+        return self.stopline("--batch", "script", *arguments, code=code, meanwhile=meanwhile)
 
     def expect_true_past(self, output: str, live: str) -> None:
         """The past's `sum` is what the live job had stored in the expression `live`."""

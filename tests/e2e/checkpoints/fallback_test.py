@@ -27,9 +27,9 @@ class Tests(Case):
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
 
-    def killed_in_the_past(self, name: str, newest: int = 1) -> None:
-        output = self.script(f"{TO_END}; print sums[8]; {go_to(12)}; {MEANWHILE}; "
-                             f"expect not state all stopped at stopline within 60; {go_to(8)}; print sum",
+    def killed_in_the_past(self, name: str, newest: int = 1,
+                           noticed: str = "expect not state all stopped at stopline within 60") -> None:
+        output = self.script(f"{TO_END}; print sums[8]; {go_to(12)}; {MEANWHILE}; {noticed}; {go_to(8)}; print sum",
                              *job(RING, 20, 10), meanwhile=lambda: self.kill(name, newest))
         self.assertRegex(output, "warning: |error: ")
         self.expect_true_past(output, "sums[8]")
@@ -106,7 +106,7 @@ class Tests(Case):
         self.killed_in_the_past("stopline-agent")
 
     def test_killed_launcher(self) -> None:
-        self.killed_in_the_past("mpirun")
+        self.killed_in_the_past("mpirun", noticed="wait exited within 60")
 
     def test_killed_debugger(self) -> None:
         def kill() -> None:

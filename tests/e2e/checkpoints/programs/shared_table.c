@@ -34,6 +34,7 @@ int main(int argc, char** argv) {
         table[0] = turn + 1;
     }
     MPI_Win_unlock_all(window);
+    MPI_Barrier(MPI_COMM_WORLD); /* with MPICH, unlocking needs the other rank, which must not stop before */
     printf("rank %d read %g and %g\n", rank, early, late); /* PRINT */
     MPI_Win_free(&window);
     return MPI_Finalize();

@@ -15,7 +15,7 @@ int main(int argc, char** argv) {
 #pragma omp parallel num_threads(2)
     {
         int thread = omp_get_thread_num(), part = thread ? 100 : 1, sum = 0;
-        usleep(100000 * (rank == 0 ? thread : 3 - thread));
+        usleep(100000 * (rank == 0 ? 1 - thread : 2 + thread));
         MPI_Allreduce(&part, &sum, 1, MPI_INT, MPI_SUM, MPI_COMM_WORLD); /* BUG */
         printf("rank %d thread %d: %d, wanted %d\n", rank, thread, sum, part * size);
     }
