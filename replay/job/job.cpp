@@ -72,8 +72,11 @@ Job::Job(const LaunchSpec& spec, const Installation& installation, Incarnation i
     connect(&m_launcher, &QProcess::errorOccurred, this, [this](QProcess::ProcessError error) {
         if (error == QProcess::FailedToStart) {
             m_failed = true;
+            const QString folder = m_launcher.workingDirectory();
             emit failed(tr("The launcher %1 could not be started: %2").arg(m_launcher.program(), m_launcher.errorString()),
-                        tr("Install an MPI (Debian: openmpi-bin) or name the launcher with --launcher."));
+                        !folder.isEmpty() && !QFileInfo(folder).isDir()
+                            ? tr("The job's working directory, %1, does not exist. Create it.").arg(folder)
+                            : tr("Install an MPI (Debian: openmpi-bin) or name the launcher with --launcher."));
             onLauncherFinished();
         }
     });

@@ -127,4 +127,12 @@ def other_launcher():
     batch(REPLAY, [*OPEN, "--launcher", LAUNCHER, "--launcher-args", "--bind-to none"])
 
 
+def missing_directory():
+    folder = Path("scratch").resolve()
+    folder.mkdir()
+    run(["env", "-C", folder, STOPLINE, "record", "-o", RECORDING.resolve(), *job(1, "restart_file")])
+    folder.rename("moved")
+    expect(batch("replay; wait exited", OPEN, code=None), f"working directory, {folder}, does not exist")
+
+
 main(globals())
