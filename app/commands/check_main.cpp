@@ -1,7 +1,7 @@
 #include "app/commands/check_main.h"
 
-#include "app/commands/race_trials.h"
 #include "app/batch/exit_codes.h"
+#include "app/commands/race_trials.h"
 #include "replay/job/private_contents.h"
 #include "replay/report/report.h"
 

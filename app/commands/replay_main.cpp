@@ -1,7 +1,7 @@
 #include "app/commands/replay_main.h"
 
-#include "app/commands/record_main.h"
 #include "app/batch/exit_codes.h"
+#include "app/commands/record_main.h"
 #include "replay/files/journal_archive.h"
 #include "replay/files/store_setup.h"
 #include "replay/job/alone_run.h"

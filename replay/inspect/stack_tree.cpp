@@ -5,6 +5,8 @@
 
 #include <QRegularExpression>
 
+#include <set>
+
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;

@@ -122,7 +122,7 @@ void LibraryHeap::release(void* pointer) {
     }
     const BlockHeader block = headerOf(pointer);
     std::size_t kept = block.bytes < kLargeBytes ? 0 : block.bytes;
-    if (kept != 0 && (m_keptBytes += kept) > kMostKeptBytes) {
+    if (kept != 0 && m_keptBytes.fetch_add(kept) + kept > kMostKeptBytes) {
         m_keptBytes -= kept;
         kept = 0;
         const int savedErrno = errno;

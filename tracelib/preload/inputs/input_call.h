@@ -17,7 +17,7 @@ struct Filled {
 
     template <typename Object>
     static Filled object(Object* pointer) {
-        return {pointer, sizeof(Object)};
+        return {static_cast<void*>(pointer), sizeof(Object)};
     }
     static Filled counted(void* buffer, std::size_t capacity) { return {buffer, capacity, true}; }
 };

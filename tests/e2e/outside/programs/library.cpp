@@ -44,7 +44,7 @@ int main(int argc, char** argv) {
         }
         MPI_Bcast(&digest, 1, MPI_UNSIGNED_LONG, 0, MPI_COMM_WORLD);
     }
-    std::cout << "digest " << digest << std::endl;
+    std::cout << "digest " << digest << '\n' << std::flush;
     MPI_Barrier(MPI_COMM_WORLD);
     MPI_Finalize(); /* LATE */
 }
