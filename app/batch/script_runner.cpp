@@ -130,6 +130,10 @@ Reply ScriptRunner::perform(const ScriptLine& line, Output output) {
         connect(&invocation, &Invocation::published, this, printText);
         connect(&invocation, &Invocation::finished, this, printText);
     }
+    if (m_options.progress) {
+        connect(&invocation, &Invocation::progressed, this, m_options.progress);
+        connect(&invocation, &Invocation::finished, this, [this] { m_options.progress({}); });
+    }
     m_current = &invocation;
     if (m_aborted) {
         abort();

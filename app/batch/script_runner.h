@@ -18,6 +18,7 @@ struct ScriptOptions {
     std::function<bool()> asking;
     std::function<void(const QString& line)> out; ///< results
     std::function<void(const QString& line)> err; ///< warnings, errors, failures
+    std::function<void(const QString& text)> progress; ///< optional; an empty text ends the display
     WindowLink* window = nullptr;
 };
 

@@ -32,6 +32,7 @@ class Context : public QObject {
     void print(RankId rank, const QString& text);
     /// Lets the front end show the reply so far, which from then on may only grow.
     void publish() { emit published(); }
+    /// An empty text withdraws the last report.
     void progress(const QString& text) { emit progressed(text); }
     /// Goes to the user at once, and is no part of the reply.
     void warn(const QString& text) const;

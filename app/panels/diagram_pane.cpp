@@ -3,6 +3,7 @@
 #include "app/panels/origin_overlay.h"
 #include "viewer/widget/diagram_widget.h"
 #include "app/widgets/actions.h"
+#include "app/widgets/command_launcher.h"
 #include "app/widgets/look.h"
 #include "app/script/text.h"
 
@@ -62,8 +63,7 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
 
     connect(m_diagram, &viewer::DiagramWidget::selectionChanged, this,
             [this](const std::optional<CallRef>& call) { m_look->selectCall(call, call.has_value()); });
-    connect(m_diagram, &viewer::DiagramWidget::pointPicked, this,
-            [this](const Point& point) { m_session.stoplines().setPoint(point); });
+    connect(m_diagram, &viewer::DiagramWidget::pointPicked, this, &DiagramPane::pickPoint);
     connect(m_diagram, &viewer::DiagramWidget::frontierRequested, this, [this](bool future) {
         // The key shows a frontier and chooses it for the stopline; only the button hides it again.
         if (!m_session.stoplines().point()) {
@@ -77,18 +77,18 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
     connect(m_diagram, &viewer::DiagramWidget::stoplineRequested, this, [this] {
         // There the point is meant, which its menu has just set; F4 means the selected call.
         if (m_session.stoplines().point()) {
-            m_session.stoplines().setStopline(m_chosen);
+            makeChosenFrontierTheStopline();
         } else {
             setStopline();
         }
     });
     m_diagram->setSiteText([this](const CallRef& call) { return locationText(m_session.recording().sourceOf(call)); });
     connect(m_diagram, &viewer::DiagramWidget::goRequested, this,
-            [this] { perform(Verb::Go, &TravelApi::go); });
+            [this] { perform(Verb::Go, QStringLiteral("go")); });
     connect(m_diagram, &viewer::DiagramWidget::undoRequested, this,
-            [this] { perform(Verb::Undo, &TravelApi::undo); });
+            [this] { perform(Verb::Undo, QStringLiteral("undo")); });
     connect(m_diagram, &viewer::DiagramWidget::rollbackRequested, this,
-            [this] { perform(Verb::Rollback, &TravelApi::rollback); });
+            [this] { perform(Verb::Rollback, QStringLiteral("rollback")); });
     connect(m_diagram, &viewer::DiagramWidget::sourceRequested, this,
             [this](const CallRef& call) { m_look->selectCall(call, true); });
     connect(m_diagram, &viewer::DiagramWidget::focusRequested, this,
@@ -116,10 +116,8 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
         }
         return sends;
     });
-    connect(m_diagram, &viewer::DiagramWidget::otherMessageRequested, this, [this](const CallRef& call, const CallRef& send) {
-        emit m_actions->commandGiven(Verb::Replay);
-        m_session.races().takeInstead(call, send);
-    });
+    connect(m_diagram, &viewer::DiagramWidget::otherMessageRequested, this,
+            [this](const CallRef& call, const CallRef& send) { m_actions->take(call, send); });
     connect(m_session.events(), &SessionEvents::timelineChanged, m_diagram, &viewer::DiagramWidget::timelineChanged);
     connect(m_session.events(), &SessionEvents::stoplineChanged, this, &DiagramPane::updateLines);
     connect(m_session.events(), &SessionEvents::ranksChanged, this, &DiagramPane::scheduleRows);
@@ -233,11 +231,11 @@ void DiagramPane::buildToolBar() {
     m_actions->futureFrontier->setChecked(true);
 }
 
-void DiagramPane::perform(Verb verb, void (TravelApi::*method)()) {
-    const QString why = m_session.control().whyNot(verb);
+void DiagramPane::perform(Verb verb, const QString& command) {
+    const QString why = m_actions->commands()->whyNot(command);
     if (why.isEmpty()) {
         emit m_actions->commandGiven(verb);
-        (m_session.travel().*method)();
+        m_actions->commands()->start(command);
     } else {
         emit hovered(tr("%1: not now. %2").arg(verbName(verb), why));
     }
@@ -253,7 +251,7 @@ void DiagramPane::setPoint(bool after) {
         emit hovered(tr("The call has not ended: there is no place after it yet."));
         return;
     }
-    m_session.stoplines().setPoint(Point{*call, after});
+    pickPoint(Point{*call, after});
 }
 
 void DiagramPane::chooseFrontier(Frontier which, bool shown) {
@@ -279,7 +277,19 @@ void DiagramPane::setStopline() {
         emit hovered(tr("Select a call first: the stopline goes through it."));
         return;
     }
-    m_session.stoplines().setStopline(m_chosen);
+    makeChosenFrontierTheStopline();
+}
+
+void DiagramPane::pickPoint(const Point& point) {
+    m_actions->commands()->start(QStringLiteral("point %1 call %2 %3")
+                                     .arg(rankText(point.call.rank))
+                                     .arg(point.call.call.value())
+                                     .arg(point.after ? u"after" : u"before"));
+}
+
+void DiagramPane::makeChosenFrontierTheStopline() {
+    m_actions->commands()->start(m_chosen == Frontier::Past ? QStringLiteral("stopline past")
+                                                            : QStringLiteral("stopline future"));
 }
 
 void DiagramPane::preview(const std::optional<Cut>& places) {

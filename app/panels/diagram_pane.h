@@ -48,7 +48,9 @@ class DiagramPane : public QWidget {
     void scheduleRows();
     void updateRows();
     void updateStops();
-    void perform(replay::Verb verb, void (replay::TravelApi::*method)());
+    void perform(replay::Verb verb, const QString& command);
+    void pickPoint(const replay::Point& point);
+    void makeChosenFrontierTheStopline();
 
     Look* m_look;
     Access m_session;

@@ -77,7 +77,7 @@ ExecutionsDock::ExecutionsDock(Access session, Look* look, QWidget* parent)
     connect(m_session.events(), &SessionEvents::stopped, this, &ExecutionsDock::reload);
     connect(m_session.events(), &SessionEvents::verbsChanged, this, &ExecutionsDock::reload); // it runs, it has ended
     connect(m_list, &QTreeWidget::currentItemChanged, this, [this] { m_soon.start(); });
-    connect(m_show, &QAction::triggered, this, [this] { m_session.travel().showExecution(chosen()); });
+    connect(m_show, &QAction::triggered, this, [this] { emit m_look->commandWanted(QStringLiteral("execution"), {QString::number(chosen())}); });
     connect(m_list, &QTreeWidget::itemActivated, m_show, &QAction::trigger);
     connect(m_ranks, &QTreeWidget::itemClicked, this, [this](QTreeWidgetItem* item) {
         const auto& one = m_differences.at(m_ranks->indexOfTopLevelItem(item));

@@ -17,7 +17,7 @@ class NoteView;
 class ExecutionsDock : public QDockWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::TravelApi, replay::RecordingApi, replay::ExecutionApi>;
+    using Access = replay::Uses<replay::RecordingApi, replay::ExecutionApi>;
 
     ExecutionsDock(Access session, Look* look, QWidget* parent = nullptr);
     /// By number, as listed.

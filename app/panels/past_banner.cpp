@@ -1,5 +1,7 @@
 #include "app/panels/past_banner.h"
 
+#include "app/widgets/actions.h"
+#include "app/widgets/command_launcher.h"
 #include "replay/describe/words.h"
 #include "replay/session/api/uses.h"
 
@@ -10,19 +12,19 @@
 
 namespace stopline::app {
 
-PastBanner::PastBanner(Access session, QAction* present, QWidget* parent)
+PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
     : Banner(QColor::fromRgb(0x009e73), parent), m_session(session), m_text(new QLabel(this)),
       m_exact(new QToolButton(this)), m_present(new QToolButton(this)), m_release(new QToolButton(this)) {
     setObjectName(QStringLiteral("pastBanner"));
-    m_present->setDefaultAction(present);
+    m_present->setDefaultAction(actions->present);
     m_present->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
     m_exact->setText(tr("Nearest exact place"));
     m_exact->setToolTip(tr("Take each rank that may differ to its nearest checkpoint of the live run"));
-    connect(m_exact, &QToolButton::clicked, this, [session] { session.travel().goExact(); });
+    connect(m_exact, &QToolButton::clicked, this, [actions] { actions->commands()->start(QStringLiteral("go exact")); });
     m_release->setText(tr("Release"));
     m_release->setToolTip(
         tr("Discard the checkpoints and let the launcher exit. Going back then re-executes the job."));
-    connect(m_release, &QToolButton::clicked, this, [session] { session.control().kill(); });
+    connect(m_release, &QToolButton::clicked, this, [actions] { actions->commands()->start(QStringLiteral("kill")); });
     m_text->setWordWrap(true);
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 2, 4, 2);

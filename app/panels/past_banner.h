@@ -8,13 +8,15 @@ class QToolButton;
 
 namespace stopline::app {
 
+class Actions;
+
 /// Stands above the source while ranks are in the past, and offers the way back. It also says when a finished
 /// job keeps its allocation.
 class PastBanner : public Banner {
   public:
-    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::TravelApi>;
+    using Access = replay::Uses<replay::RankApi>;
 
-    PastBanner(Access session, QAction* present, QWidget* parent);
+    PastBanner(Access session, Actions* actions, QWidget* parent);
 
   private:
     void refresh();

@@ -72,8 +72,7 @@ RacesDock::RacesDock(Access session, Look* look, Actions* actions, QWidget* pare
     });
     connect(actions->takeInstead, &QAction::triggered, this, [this] {
         if (const auto it = m_model->chosenAt(m_view->currentIndex())) {
-            emit m_actions->commandGiven(Verb::Replay);
-            m_session.races().takeInstead(it->race, it->send, it->insteadOf);
+            m_actions->take(it->race, it->send, it->insteadOf);
         }
     });
     restore();

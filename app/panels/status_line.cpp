@@ -1,6 +1,8 @@
 #include "app/panels/status_line.h"
 
 #include "app/script/text.h"
+#include "app/widgets/actions.h"
+#include "app/widgets/command_launcher.h"
 #include "replay/describe/words.h"
 
 #include <QAction>
@@ -13,10 +15,10 @@ namespace stopline::app {
 
 using namespace replay;
 
-StatusLine::StatusLine(Access session, QStatusBar* bar, QAction* cancel)
-    : QObject(bar), m_session(session), m_operation(new QLabel(bar)), m_cancel(new QToolButton(bar)),
+StatusLine::StatusLine(Access session, QStatusBar* bar, Actions* actions)
+    : QObject(bar), m_session(session), m_commands(actions->commands()), m_operation(new QLabel(bar)), m_cancel(new QToolButton(bar)),
       m_rank(new QLabel(bar)), m_stop(new QLabel(bar)), m_events(new QLabel(bar)), m_gdb(new QLabel(bar)) {
-    m_cancel->setDefaultAction(cancel);
+    m_cancel->setDefaultAction(actions->cancel);
     m_cancel->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
     m_cancel->setAutoRaise(true);
     bar->addPermanentWidget(m_operation);
@@ -31,6 +33,7 @@ StatusLine::StatusLine(Access session, QStatusBar* bar, QAction* cancel)
         connect(session.events(), signal, this, &StatusLine::update);
     }
     connect(session.events(), &SessionEvents::rankChanged, this, &StatusLine::update);
+    connect(m_commands, &CommandLauncher::progressChanged, this, &StatusLine::update);
     update();
 }
 
@@ -46,7 +49,10 @@ QString StatusLine::text() const {
 
 void StatusLine::update() {
     const int count = m_session.ranks().rankCount();
-    const QString operation = m_session.control().operation();
+    QString operation = m_session.control().operation();
+    if (operation.isEmpty()) {
+        operation = m_commands->progress();
+    }
     m_operation->setText(operation);
     m_operation->setVisible(!operation.isEmpty());
     m_cancel->setVisible(!operation.isEmpty());

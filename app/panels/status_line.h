@@ -5,20 +5,22 @@
 
 #include <QObject>
 
-class QAction;
 class QLabel;
 class QStatusBar;
 class QToolButton;
 
 namespace stopline::app {
 
+class Actions;
+class CommandLauncher;
+
 class StatusLine : public QObject {
     Q_OBJECT
   public:
     using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::HistoryApi, replay::RecordingApi>;
 
-    /// Puts its widgets into `bar`, which owns them. `cancel` is offered while an operation is under way.
-    StatusLine(Access session, QStatusBar* bar, QAction* cancel);
+    /// Puts its widgets into `bar`, which owns them. Cancel is offered while an operation or a command is at work.
+    StatusLine(Access session, QStatusBar* bar, Actions* actions);
     [[nodiscard]] QString text() const; ///< all fields, for tests
 
   public slots:
@@ -26,6 +28,7 @@ class StatusLine : public QObject {
 
   private:
     Access m_session;
+    const CommandLauncher* m_commands;
     QLabel* m_operation;
     QToolButton* m_cancel;
     QLabel* m_rank;

@@ -5,6 +5,7 @@
 #include "app/dispatch/completion.h"
 #include "app/prompt/job_reporter.h"
 #include "app/prompt/line_editor.h"
+#include "app/prompt/progress_line.h"
 #include "app/script/program_path.h"
 #include "app/script/selected_frame.h"
 #include "app/script/text.h"
@@ -51,6 +52,7 @@ class Prompt : public QObject {
 
   private:
     void ask(const Question& question, const NoticeApi::Answer& answer) {
+        m_progress.set({});
         print(stdout, QString(question.text).replace(u"\n\n"_s, u"\n"_s));
         m_editor.ask(u"%1? (y or [n]) "_s.arg(question.acceptLabel), [answer](const QString& typed) {
             const QString word = typed.trimmed().toLower();
@@ -66,10 +68,12 @@ class Prompt : public QObject {
         result.wait = line.wait;
         result.out = [this](const QString& text) { print(stdout, text); };
         result.err = [this](const QString& text) { print(stderr, text); };
+        result.progress = [this](const QString& text) { m_progress.set(m_editor.asking() ? QString() : text); };
         return result;
     }
 
     void print(std::FILE* stream, const QString& text) {
+        m_progress.erase();
         m_editor.print([&] { m_sink.write(stream, text); });
     }
 
@@ -156,6 +160,7 @@ class Prompt : public QObject {
 
     replay::UsesAll m_session;
     TextSink& m_sink;
+    ProgressLine m_progress;
     LineEditor m_editor;
     JobReporter m_reporter;
     ScriptRunner m_runner;

@@ -231,7 +231,7 @@ void SourceView::connectEditor(SourceEditor* editor) {
             emit problem(tr("Cannot run to line %1.").arg(line), why);
             return;
         }
-        m_session.control().runTo(editor->debugPath(), line);
+        emit m_look->commandWanted(QStringLiteral("runto"), {editor->debugPath() + u':' + QString::number(line)});
     });
 }
 

@@ -18,11 +18,8 @@ void interruptJob(Uses<ControlApi> session) {
 OperationWatch::OperationWatch(Context& c) {
     connect(c.session.events(), &SessionEvents::operationFinished, this,
             [this](bool ok, const QString& text) { m_result = ok ? Result<QString>(text) : failure(text); });
-    connect(c.session.events(), &SessionEvents::operationChanged, this, [&c] {
-        if (const QString text = c.session.control().operation(); !text.isEmpty()) {
-            c.progress(text);
-        }
-    });
+    connect(c.session.events(), &SessionEvents::operationChanged, this,
+            [&c] { c.progress(c.session.control().operation()); });
 }
 
 Task<QString> performOperation(Context& c, std::function<void()> request) {

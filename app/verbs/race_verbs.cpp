@@ -34,6 +34,7 @@ Task<> racesVerb(Context& c) {
         rank = co_await readRank(c.session, c.line.rest);
     }
     RaceAnalysis analysis; // the session's own may lag behind the recording
+    c.progress(u"Looking for races"_s);
     const auto analysed = [&] {
         c.waiter.wake();
         return analysis.update(c.session.recording().timeline(), kEventsPerSlice);
@@ -69,7 +70,11 @@ Task<> updateRaces(Context& c) {
     QObject::connect(c.session.events(), &SessionEvents::racesChanged, &receiver,
                      [&covered] { covered = true; });
     c.session.races().lookForRaces();
-    co_await c.until([&] { return covered; });
+    if (!covered) {
+        c.progress(u"Looking for races"_s);
+        co_await c.until([&] { return covered; });
+        c.progress({});
+    }
     co_return Unit{};
 }
 
@@ -129,7 +134,9 @@ Task<> takeVerb(Context& c) {
         insteadOf = recorded;
     }
     co_await updateRaces(c);
-    c.session.job().setStopAtStart(false);
+    if (!c.options().keepsStopAtStart) {
+        c.session.job().setStopAtStart(false);
+    }
     c.tracker().setLaunchRequired(!c.line.mayFail);
     c.tracker().expectLaunch();
     const OperationWatch operation(c);

@@ -23,7 +23,7 @@ void goBeforeFinding(Uses<TravelApi, RecordingApi, StoplineApi> session, Look* l
         const CallRef call = *finding.sides.front().call;
         look->showRank(call.rank);
         look->selectCall(call, true);
-        session.travel().go();
+        emit look->commandWanted(u"go"_s);
     }
 }
 

@@ -88,7 +88,8 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
              tr("Bring every rank to its place on the stopline"));
     cancel = add(tr("&Cancel"), QStringLiteral("cancel"), key("Shift+Esc"),
                  tr("End the operation; the ranks stay where they are"));
-    connect(cancel, &QAction::triggered, this, [this] { m_commands->start(QStringLiteral("cancel")); });
+    connect(cancel, &QAction::triggered, m_commands, &CommandLauncher::cancel);
+    connect(m_commands, &CommandLauncher::progressChanged, this, &Actions::update);
 
     nextRace = add(tr("Next ra&ce"), QStringLiteral("next-race"), key("Ctrl+E"),
                    tr("Stop before the next wildcard receive or probe that races. If none is recorded, run until one "
@@ -318,6 +319,19 @@ void Actions::bind(QAction* action, const char* command, Verb verb) {
     m_bindings << binding;
 }
 
+void Actions::take(CallRef race, CallRef send, MaybeCall insteadOf) {
+    const auto words = [this](const CallRef& call) {
+        const EventIndex begin = m_session.recording().timeline().call(call).begin;
+        return QStringList{rankText(call.rank), QString::number(begin.value())};
+    };
+    QStringList all = words(race) + words(send);
+    if (insteadOf) {
+        all << QStringLiteral("instead") << words(*insteadOf);
+    }
+    emit commandGiven(Verb::Replay);
+    m_commands->start(QStringLiteral("take"), all);
+}
+
 void Actions::setWhyNot(QAction* action, const QString& why) {
     QString tip = action->text();
     tip.remove(u'&');
@@ -418,7 +432,7 @@ void Actions::update() {
                            : QString());
     setWhyNot(takeInstead, !m_alternativeChosen ? tr("Select an alternative message in the Races panel first.")
                                                 : m_commands->whyNot(QStringLiteral("replay")));
-    setWhyNot(cancel, m_commands->whyNot(QStringLiteral("cancel")));
+    setWhyNot(cancel, m_commands->progress().isEmpty() ? m_commands->whyNot(QStringLiteral("cancel")) : QString());
     const QString noRanks =
         m_session.ranks().rankCount() > 0 ? QString() : tr("There are no ranks yet: run the program.");
     for (QAction* action : {nextRank, previousRank, chooseRank, scopeRank}) {

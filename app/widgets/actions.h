@@ -90,6 +90,9 @@ class Actions : public QObject {
 
     [[nodiscard]] const QVector<QAction*>& all() const { return m_all; }
     [[nodiscard]] KeyBindings* keys() const { return m_keys; }
+    [[nodiscard]] CommandLauncher* commands() const { return m_commands; }
+    /// Replays with `send` as the match of `race`. `insteadOf` names the recorded match.
+    void take(replay::CallRef race, replay::CallRef send, replay::MaybeCall insteadOf = {});
     /// The few ranks chosen last, to which Ctrl+2 goes back; all() when there are none.
     [[nodiscard]] const replay::Focus& chosenGroup() const { return m_group; }
     /// Whether there is a call or a point that a stopline could be made of; told by the diagram's owner.

@@ -13,14 +13,45 @@ ScriptLine CommandLauncher::lineOf(const QString& command) const {
 }
 
 void CommandLauncher::start(const QString& command) {
-    const ScriptLine line = lineOf(command);
+    launch(lineOf(command));
+}
+
+void CommandLauncher::start(const QString& verb, const QStringList& words) {
+    ScriptLine line = m_dispatcher.line(verb, words.join(u' '));
+    line.words = words;
+    launch(line);
+}
+
+void CommandLauncher::launch(const ScriptLine& line) {
     auto* invocation = new Invocation(m_dispatcher, line, &m_invocations);
     connect(invocation, &Invocation::finished, invocation, &QObject::deleteLater);
+    connect(invocation, &Invocation::finished, this, [this, invocation] { report(invocation, {}); });
+    connect(invocation, &Invocation::progressed, this,
+            [this, invocation](const QString& text) { report(invocation, text); });
     // One that still waits, such as a step into a deadlock, has been overtaken.
     if (Invocation* previous = std::exchange(m_latest[line.name], invocation)) {
+        previous->disconnect(this);
+        report(previous, {});
         previous->deleteLater();
     }
     invocation->start();
+}
+
+void CommandLauncher::report(Invocation* invocation, const QString& text) {
+    if (text.isEmpty() && m_reporting != invocation) {
+        return;
+    }
+    m_reporting = text.isEmpty() ? nullptr : invocation;
+    m_progress = text;
+    emit progressChanged();
+}
+
+void CommandLauncher::cancel() {
+    if (m_reporting && m_dispatcher.session().control().operation().isEmpty()) {
+        m_reporting->cancel();
+    } else {
+        start(QStringLiteral("cancel"));
+    }
 }
 
 QString CommandLauncher::whyNot(const QString& command) {

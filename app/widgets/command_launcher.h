@@ -8,17 +8,32 @@ namespace stopline::app {
 /// Starts commands for the window, without a time limit. The panels show their effects, so the replies are
 /// not used.
 class CommandLauncher : public QObject {
+    Q_OBJECT
   public:
     CommandLauncher(replay::UsesAll session, QObject* parent);
 
     /// `command` is a verb of the standard commands, in its documented spelling, and its arguments.
     void start(const QString& command);
+    /// For arguments that may contain blanks or quotes, such as file names.
+    void start(const QString& verb, const QStringList& words);
     [[nodiscard]] QString whyNot(const QString& command);
+
+    /// The latest report of a command that is still at work; empty if there is none.
+    [[nodiscard]] const QString& progress() const { return m_progress; }
+    /// Cancels the session's operation, or else the command that reports progress.
+    void cancel();
+
+  signals:
+    void progressChanged();
 
   private:
     [[nodiscard]] ScriptLine lineOf(const QString& command) const;
+    void launch(const ScriptLine& line);
+    void report(Invocation* invocation, const QString& text);
 
     Dispatcher m_dispatcher;
+    QString m_progress;
+    QPointer<Invocation> m_reporting;
     QObject m_invocations;                         ///< their parent, which is destroyed before the dispatcher
     QHash<QString, QPointer<Invocation>> m_latest; ///< by verb
 };

@@ -51,6 +51,8 @@ class Look : public QObject {
     void callChanged();
     void valueEdited(); ///< the user has assigned to a variable
     void viewWanted(const QString& panel, const QString& expression);
+    /// A panel asks the window to start a command of the registry.
+    void commandWanted(const QString& verb, const QStringList& words = {});
     /// Execution stands here (`frame` 0 of the user's frames: innermost).
     void executionAt(const stopline::replay::SourceLocation& location, bool innermost);
     void executionGone(); ///< the shown rank runs or has ended

@@ -27,6 +27,7 @@
 #include "app/panels/stack_dock.h"
 #include "app/panels/status_line.h"
 #include "app/script/text.h"
+#include "app/widgets/command_launcher.h"
 #include "app/widgets/theme.h"
 #include "app/panels/variables_dock.h"
 
@@ -67,7 +68,7 @@ MainWindow::MainWindow(replay::UsesAll session, Memory memory, QWidget* parent)
     buildCentre();
     buildDocks();
     buildToolBars();
-    m_status = new StatusLine(session, statusBar(), m_actions->cancel);
+    m_status = new StatusLine(session, statusBar(), m_actions);
     m_journey = new JourneyWords(session, this);
     m_programMemory = new ProgramMemory(session, this);
     buildMenus();
@@ -102,7 +103,7 @@ void MainWindow::buildCentre() {
     m_splitter->setStretchFactor(1, 1);
     layout->addWidget(m_bar);
     layout->addWidget(new DeadlockBanner(m_session, m_look, centre));
-    layout->addWidget(new PastBanner(m_session, m_actions->present, centre));
+    layout->addWidget(new PastBanner(m_session, m_actions, centre));
     layout->addWidget(m_splitter, 1);
     setCentralWidget(centre);
     connect(m_diagram, &DiagramPane::hovered, this,
@@ -180,6 +181,8 @@ void MainWindow::connectSession() {
     connect(live, &LiveRanks::changed, m_status, &StatusLine::update);
     connect(m_session.events(), &SessionEvents::message, this, &MainWindow::showMessage);
     connect(m_session.events(), &SessionEvents::messageGone, m_bar, &MessageBar::withdraw);
+    connect(m_look, &Look::commandWanted, m_actions->commands(),
+            qOverload<const QString&, const QStringList&>(&CommandLauncher::start));
     // What was said of the last command is in the log; the next one begins without it.
     connect(m_actions, &Actions::commandGiven, m_bar, &MessageBar::clear);
     connect(m_actions, &Actions::commandGiven, statusBar(), &QStatusBar::clearMessage); // of the job before
@@ -359,10 +362,10 @@ void MainWindow::showLaunchDialog() {
         m_actions->stopAtStart->setChecked(dialog->stopAtStart());
         setLaunch(dialog->spec());
         if (dialog->runWanted()) {
-            m_session.ranks().jobExists() ? m_session.control().restart() : m_session.control().run();
+            m_actions->commands()->start(m_session.ranks().jobExists() ? QStringLiteral("restart") : QStringLiteral("run"));
         } else if (m_session.ranks().jobExists()) {
             m_bar->offer(tr("The new launch is used by the next Run or Restart."), tr("Restart now"),
-                         [this] { m_session.control().restart(); });
+                         [this] { m_actions->commands()->start(QStringLiteral("restart")); });
         }
     });
     dialog->open();

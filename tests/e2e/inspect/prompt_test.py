@@ -1,6 +1,8 @@
 """The prompt, through a pseudo-terminal."""
+import tempfile
 import termios
 import unittest
+from pathlib import Path
 
 import pexpect
 
@@ -8,9 +10,9 @@ from inspect_support import PROGRAMS, InspectCase, placed
 
 
 class Tests(InspectCase):
-    def start(self, *options):
+    def start(self, *options, wrapper=()):
         environment = dict(self.environment, XDG_CONFIG_HOME=str(self.folder), TERM="xterm", INPUTRC="/dev/null")
-        self.terminal = pexpect.spawn(str(self.stopline), [*options, "-n", "2", str(PROGRAMS / "waits")],
+        self.terminal = pexpect.spawn(str(self.stopline), [*options, "-n", "2", *wrapper, str(PROGRAMS / "waits")],
                                       cwd=self.folder, env=environment, encoding="utf-8", timeout=60)
         self.addCleanup(self.terminal.close)
         self.terminal.expect_exact("(stopline all) ")
@@ -48,6 +50,20 @@ class Tests(InspectCase):
         self.start("--batch", "-")
         self.type("\x1b[A", "q 7")
         self.type("\x15info b\rgroups\r", "1 @DONE pending", "root: 0")
+        self.type("\x04")
+        self.expect_exit(0)
+
+    def test_progress_of_a_long_verb(self):
+        (self.folder / "go").touch()
+        self.environment["STOPLINE_REWIND"] = "rerun"
+        # A new file in the job's own directory would make going back ask for consent.
+        hold = Path(self.enterContext(tempfile.TemporaryDirectory())) / "hold"
+        self.start("--cli", wrapper=("/bin/sh", "-c", f'while [ -e {hold} ]; do sleep 0.1; done; exec "$0"'))
+        self.type("break @DONE\rrun\r", "stopped at breakpoint  @DONE main")
+        hold.touch()
+        self.type("wait\rrollback\r", " (Ctrl+C cancels)")
+        hold.unlink()
+        self.type("", "   \r", "(stopline all) ")
         self.type("\x04")
         self.expect_exit(0)
 

@@ -6,6 +6,7 @@
 #include "app/widgets/note_view.h"
 #include "app/panels/races_dock.h"
 #include "app/panels/races_model.h"
+#include "app/panels/status_line.h"
 #include "viewer/widget/diagram_widget.h"
 #include "viewer/geometry/geometry.h"
 #include "tests/gui/app/window_fixture.h"
@@ -73,6 +74,33 @@ class RacesTest : public WindowFixture {
         QVERIFY(take->isEnabled());
         take->trigger();
         QCOMPARE(calls().last(), QStringLiteral("take 0.1 2.1"));
+    }
+
+    void takingAMessageKeepsStopBeforeMain() {
+        open();
+        recordRace(*m_session);
+        m_window->actions()->stopAtStart->setChecked(true);
+        m_window->actions()->take(call(0, 1), call(2, 1));
+        QCOMPARE(calls().last(), QStringLiteral("take 0.1 2.1"));
+        QVERIFY(!calls().contains(u"stopAtStart 0"));
+    }
+
+    void theStatusLineShowsTheProgressOfACommandAndCancelsIt() {
+        open();
+        recordRace(*m_session);
+        scriptOf(*m_session).racesLag = true;
+        const auto* status = m_window->findChild<StatusLine*>();
+        QAction* cancel = m_window->actions()->cancel;
+        QVERIFY(!cancel->isEnabled());
+        m_window->actions()->take(call(0, 1), call(2, 1));
+        QVERIFY2(status->text().startsWith(u"Looking for races"), qPrintable(status->text()));
+        QVERIFY(cancel->isEnabled());
+        cancel->trigger();
+        QTRY_VERIFY(!status->text().contains(u"Looking for races"));
+        QVERIFY(!cancel->isEnabled());
+        emit m_session->racesChanged();
+        QCoreApplication::processEvents();
+        QVERIFY(!calls().contains(u"take 0.1 2.1"));
     }
 
     void theNextRaceIsShownInListAndDiagram() {

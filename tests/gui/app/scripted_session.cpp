@@ -384,7 +384,9 @@ const RaceAnalysis& ScriptedSession::analysis() const {
 }
 
 void ScriptedSession::lookForRaces() {
-    emit racesChanged();
+    if (!m_script.racesLag) {
+        emit racesChanged();
+    }
 }
 
 const std::vector<Race>& ScriptedSession::foundRaces() const {

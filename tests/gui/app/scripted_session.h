@@ -49,6 +49,7 @@ struct Scripted {
     std::vector<Race> found; ///< foundRaces()
     QStringList deadlocks;
     std::map<int, QString> gone; ///< OpenMessage::gone, by rank
+    bool racesLag = false; ///< lookForRaces() gives no answer
     QString noNextRace;                             ///< whyNotNextRace()
     std::map<CallRef, QString> held; ///< heldFor(); nothing for other calls
     QVector<ExecutionSummary> executions{{1, 0, {}, 0, true}};
