@@ -4,6 +4,7 @@
 #include "app/cli/debug_log_option.h"
 #include "app/cli/quit_on_signal.h"
 #include "app/commands/check_main.h"
+#include "app/commands/diff_main.h"
 #include "app/commands/doctor_main.h"
 #include "app/commands/record_main.h"
 #include "app/commands/recording_mains.h"
@@ -16,6 +17,7 @@
 #include "replay/timeline/background.h"
 #include "app/prompt/prompt.h"
 #include "replay/session/session.h"
+#include "replay/session/api/comparison_api.h"
 #include "replay/session/api/uses.h"
 
 #include <QCoreApplication>
@@ -58,6 +60,7 @@ int runBatch(const app::CommandLine& line) {
     session.job().setReplayBy(line.replayBy);
     session.job().setRewindSettings(line.rewind);
     session.job().setReplayOptions(line.alone, line.replayLauncher);
+    session.comparison().setOptions(line.comparison);
     app::ScriptOptions options;
     options.json = line.json;
     options.verbose = line.verbose;
@@ -90,6 +93,8 @@ int runWithoutWindow(const app::CommandLine& line, char** argv) {
         return app::runReplay(line);
     case app::RunMode::Info:
         return app::runInfo(line);
+    case app::RunMode::Diff:
+        return app::runDiff(line);
     case app::RunMode::Export:
         return app::runExport(line);
     case app::RunMode::Doctor:
@@ -134,6 +139,7 @@ int main(int argc, char* argv[]) {
     case app::RunMode::Doctor:
     case app::RunMode::Record:
     case app::RunMode::Info:
+    case app::RunMode::Diff:
     case app::RunMode::Export:
         return runWithoutWindow(line, argv);
     case app::RunMode::Window:

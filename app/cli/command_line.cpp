@@ -1,6 +1,7 @@
 #include "app/cli/command_line.h"
 
 #include "app/cli/debug_log_option.h"
+#include "app/cli/diff_options.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/subcommands.h"
 #include "app/cli/rewind_options.h"
@@ -58,7 +59,8 @@ struct Options {
     QCommandLineOption version{QStringLiteral("version"), QStringLiteral("Show the version.")};
 
     [[nodiscard]] QList<QCommandLineOption> all() const {
-        return launch.all() + rewindOptions() + aloneOptions() + QList<QCommandLineOption>{run,         stopAtStart, cli, batch, json, wait,  verbose, sessionScript,
+        return launch.all() + rewindOptions() + aloneOptions() + QList{referenceOption()} + diffOptions() +
+               QList<QCommandLineOption>{run,         stopAtStart, cli, batch, json, wait,  verbose, sessionScript,
                                                         screenshots, transcript,  screenshot, style, historyEvents, replayBy, debugLogOption(), help, version};
     }
 };
@@ -125,6 +127,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
                        "  stopline open run.stopline            view and replay a recording\n"
                        "  stopline replay run.stopline --rank 3 run one rank alone, from its data log\n"
                        "  stopline info run.stopline            summarise a recording\n"
+                       "  stopline diff good.stopline bad.stopline  find the first difference between two runs\n"
                        "  stopline export --help                convert a recording for other tools\n"
                        "  stopline check -n 4 ./app             report deadlocks and misuse of MPI\n"
                        "  stopline doctor -n 4 ./app            check the installation and the job\n\n"
@@ -236,6 +239,9 @@ CommandLine parseCommandLine(const QStringList& arguments) {
                            .arg(given ? QStringLiteral("--replay-by") : QStringLiteral("STOPLINE_REPLAY_BY"), how));
     }
     if (const QString wrong = readRewindOptions(parser, result.rewind); !wrong.isEmpty()) {
+        return invalid(wrong);
+    }
+    if (const QString wrong = readReferenceOptions(parser, result.comparison); !wrong.isEmpty()) {
         return invalid(wrong);
     }
     if (parser.isSet(options.style)) {

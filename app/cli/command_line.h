@@ -4,6 +4,7 @@
 
 #include "replay/session/api/uses.h"
 #include "app/cli/check_options.h"
+#include "replay/compare/options.h"
 #include "replay/rewind/rewind_settings.h"
 #include "replay/job/external_ranks.h"
 #include "replay/job/replay_launch.h"
@@ -21,6 +22,7 @@ enum class RunMode {
     Record,  ///< record: run a job without a debugger, into `recordFile`
     Replay,  ///< replay: run one rank of `openFile` alone, or record it again with a data log
     Info,    ///< info: print what `openFile` holds
+    Diff,    ///< diff: compare `openFile` with the reference of `comparison`
     Export,  ///< export: `openFile` in `exportFormat` to `exportTo`
     Doctor,  ///< doctor: check the installation and `launch`
     Check,   ///< check: run `launch` with all checks and report the findings
@@ -53,13 +55,14 @@ struct CommandLine {
     ColourStyle style = ColourStyle::System;
     bool styleGiven = false;
     bool prompt = false; ///< of Batch: --cli, in place of a script
-    bool json = false;   ///< of Batch: one JSON object per verb
+    bool json = false;   ///< of Batch: one JSON object per verb; of Diff: the report as JSON
     bool verbose = false;
     bool stopAtStart = false;
     bool runAtOnce = false;
     quint64 historyEvents = replay::kDefaultHistoryEvents; ///< see Session::setHistoryEvents()
     replay::ReplayBy replayBy = replay::ReplayBy::Source;  ///< see Session::setReplayBy()
     CheckOptions check;
+    compare::Options comparison;
     replay::RewindSettings rewind;
     replay::AloneOptions alone; ///< of open and replay
     replay::LauncherChoice replayLauncher; ///< of open and replay

@@ -1,6 +1,7 @@
 #include "app/cli/subcommands.h"
 
 #include "app/cli/debug_log_option.h"
+#include "app/cli/diff_options.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
 #include "tracelib/format/mapping.h"
@@ -282,6 +283,33 @@ CommandLine parseInfo(const QStringList& arguments) {
     return result;
 }
 
+CommandLine parseDiff(const QStringList& arguments) {
+    QCommandLineParser parser;
+    parser.setApplicationDescription(QStringLiteral(
+        "Finds the causally first call or value in which a bad run differs from a good one.\n\n"
+        "  stopline record --data=all -o good.stopline -n 4 ./old_app\n"
+        "  stopline record --data=all -o bad.stopline -n 4 ./new_app\n"
+        "  stopline diff --rtol 1e-9 good.stopline bad.stopline\n\n"
+        "The exit code is 0 if the runs agree, 1 if they differ, and 2 if they could not be compared."));
+    const QCommandLineOption json(QStringLiteral("json"), QStringLiteral("Print the result as one JSON object."));
+    parser.addOptions(diffOptions() << json);
+    parser.addPositionalArgument(QStringLiteral("good"), QStringLiteral("Recording of the good run, with --data=all."));
+    parser.addPositionalArgument(QStringLiteral("bad"), QStringLiteral("Recording of the bad run, with --data=all."));
+    if (const auto done = parse(parser, QStringLiteral("diff"), arguments)) {
+        return *done;
+    }
+    if (parser.positionalArguments().size() != 2) {
+        return only(RunMode::Invalid, QStringLiteral("diff needs two recordings: stopline diff good.stopline bad.stopline"));
+    }
+    CommandLine result;
+    result.mode = RunMode::Diff;
+    result.comparison.reference = parser.positionalArguments().first();
+    result.openFile = parser.positionalArguments().last();
+    result.json = parser.isSet(json);
+    const QString wrong = readDiffOptions(parser, result.comparison);
+    return wrong.isEmpty() ? result : only(RunMode::Invalid, wrong);
+}
+
 CommandLine parseExport(const QStringList& arguments) {
     const QCommandLineOption format(QStringLiteral("format"),
                                     QStringLiteral("chrome: JSON for ui.perfetto.dev and chrome://tracing. "
@@ -343,6 +371,9 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
     }
     if (name == QLatin1StringView("info")) {
         return parseInfo(arguments);
+    }
+    if (name == QLatin1StringView("diff")) {
+        return parseDiff(arguments);
     }
     if (name == QLatin1StringView("export")) {
         return parseExport(arguments);

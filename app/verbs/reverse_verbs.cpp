@@ -1,6 +1,7 @@
 // Searches of the past: reverse execution, the origin of values, message data and output.
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
+#include "app/verbs/origin_report.h"
 #include "app/verbs/rank_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/inspect/message_data.h"
@@ -30,30 +31,6 @@ Task<> reverseVerb(Context& c) {
     return searchAndListRanks(c, c.session.searches().reverse(kVerb));
 }
 
-void printChain(Context& c, qsizetype first) {
-    const OriginChain& chain = c.session.origin().chain();
-    for (const QString& line : chain.lines(first)) {
-        c.print(c.tidy(line));
-    }
-    QJsonArray& links = c.reply.list(u"links");
-    for (qsizetype i = first; i < chain.links.size(); ++i) {
-        const OriginLink& link = chain.links[i];
-        links << QJsonObject{{u"number"_s, qint64(i + 1)},     {u"rank"_s, toJson(link.rank)},
-                             {u"event"_s, toJson(link.event)}, {u"location"_s, toJson(link.location)},
-                             {u"value"_s, link.value},         {u"what"_s, link.what}};
-    }
-    QJsonArray& operands = c.reply.list(u"operands");
-    for (qsizetype i = 0; i < chain.choices.size(); ++i) {
-        const OriginChoice& choice = chain.choices[i];
-        operands << QJsonObject{{u"number"_s, qint64(i + 1)},
-                                {u"rank"_s, toJson(choice.rank)},
-                                {u"expression"_s, choice.scalar.expression},
-                                {u"value"_s, choice.scalar.text()},
-                                {u"suggested"_s, i == chain.likelyChoice()}};
-    }
-    c.reply.set(u"notes", QJsonArray::fromStringList(chain.notes));
-}
-
 Task<> originVerb(Context& c) {
     OriginApi& origin = c.session.origin();
     QString expression = c.line.rest;
@@ -62,7 +39,7 @@ Task<> originVerb(Context& c) {
         rank = co_await readRank(c.session, suffix);
     }
     co_await awaitSearch(c, origin.start(rank, expression));
-    printChain(c, origin.chain().newest);
+    printOriginChain(c, origin.chain().newest);
     c.showPanel(u"origin"_s);
     co_return Unit{};
 }
@@ -77,7 +54,7 @@ Task<> operandVerb(Context& c) {
     // The links that were found are also printed after a failure, a timeout or a cancel.
     const auto print = qScopeGuard([&c, &origin, first = origin.chain().links.size()] {
         if (origin.chain().links.size() > first) {
-            printChain(c, first);
+            printOriginChain(c, first);
         }
     });
     co_await awaitSearch(c, origin.follow(choice, repeats));
@@ -90,7 +67,7 @@ QString whyNoChain(const Context& c) {
 }
 
 Task<> chainVerb(Context& c) {
-    printChain(c, 0);
+    printOriginChain(c, 0);
     c.showPanel(u"origin"_s);
     co_return Unit{};
 }

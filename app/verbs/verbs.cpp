@@ -10,7 +10,7 @@ const Registry& standardCommands() {
              {addRunVerbs,     addBreakpointVerbs, addRankVerbs,     addVariableVerbs,   addAcrossVerbs,
               addThreadVerbs,  addGroupVerbs,      addSourceVerbs,   addConsoleVerbs,    addEventVerbs,
               addFindingVerbs, addRaceVerbs,       addTimelineVerbs, addAnalysisVerbs,   addStoplineVerbs,
-              addRefreshVerbs, addTravelVerbs,     addReverseVerbs,  addCheckpointVerbs, addHistoryVerbs,
+              addRefreshVerbs, addTravelVerbs,     addReverseVerbs,  addDiffVerbs, addCheckpointVerbs, addHistoryVerbs,
               addWaitVerbs,    addExpectVerbs,     addScriptVerbs}) {
             add(registry);
         }

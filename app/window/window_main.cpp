@@ -7,6 +7,7 @@
 #include "app/batch/script_runner.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
+#include "replay/session/api/comparison_api.h"
 #include "replay/session/session.h"
 #include "replay/session/api/uses.h"
 
@@ -126,6 +127,7 @@ int runWindow(char* programName, const CommandLine& line) {
     session.job().setReplayBy(line.replayBy);
     session.job().setRewindSettings(line.rewind);
     session.job().setReplayOptions(line.alone, line.replayLauncher);
+    session.comparison().setOptions(line.comparison);
     quitOnSignals(session);
     MainWindow window(session, unattended ? MainWindow::Memory::None : MainWindow::Memory::Keep);
     window.setAskBeforeClose(!unattended);

@@ -150,10 +150,31 @@ trace::LogPosition DataLogFiles::flush() {
 
 std::string DataLogFiles::read(std::size_t stream, ContentRange range) const {
     std::string bytes(range.bytes, '\0');
-    const ssize_t got =
-        ::pread(m_files[stream], bytes.data(), bytes.size(), static_cast<off_t>(range.position));
-    bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+    std::size_t size = 0;
+    trace::forEachFilePart(range.position, range.bytes, m_ringBytes,
+                           [&](std::uint64_t offset, std::uint64_t done, std::uint64_t part) {
+                               const ssize_t got = size == done ? ::pread(m_files[stream], &bytes[done], part,
+                                                                          static_cast<off_t>(offset))
+                                                                : 0;
+                               size += static_cast<std::size_t>(std::max<ssize_t>(got, 0));
+                           });
+    bytes.resize(size);
     return bytes;
+}
+
+seek::Answer DataLogFiles::answer(const seek::Query& query) {
+    const std::size_t stream = query.stream == 0 ? trace::kCallStream : trace::kContentStream;
+    const std::uint64_t end = flush().bytes[stream];
+    const std::uint64_t position = std::min(query.range.position, end);
+    seek::Answer result;
+    result.address = m_first.bytes[stream];
+    if (query.range.bytes > 0 && (position < result.address || (wraps() && position + m_ringBytes < end))) {
+        result.error = "has discarded that part of its data log; pause the job, or raise --log-size";
+    } else {
+        result.data =
+            read(stream, {position, std::min({query.range.bytes, end - position, seek::kMostPayloadBytes})});
+    }
+    return result;
 }
 
 void DataLogFiles::discard(std::size_t stream, ContentRange range) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/protocol/rewind_protocol.h"
+#include "gdbmi/protocol/seek_protocol.h"
 #include "tracelib/format/checkpoint_control.h"
 
 namespace stopline::agent {
@@ -28,8 +29,9 @@ class DataLogFiles {
     trace::LogPosition flush();
     [[nodiscard]] trace::LogPosition end() const;
 
-    /// Only of a log that does not wrap.
     [[nodiscard]] std::string read(std::size_t stream, ContentRange range) const;
+    /// To a query of the kind ReadLog.
+    [[nodiscard]] seek::Answer answer(const seek::Query& query);
     void write(std::size_t stream, std::uint64_t position, std::string_view bytes);
     void discard(std::size_t stream, ContentRange range);
     void discardBefore(const trace::LogPosition& position);

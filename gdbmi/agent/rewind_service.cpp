@@ -266,9 +266,14 @@ std::string RewindService::shortageForPast(std::uint64_t event) {
 
 void RewindService::search(std::uint64_t number, std::string_view query, pid_t live) {
     using Kind = seek::Query::Kind;
+    const seek::Query asked = wire::decode<seek::Query>(query).value_or(seek::Query());
+    const Kind kind = asked.kind;
+    if (kind == Kind::ReadLog) {
+        sendData({DataHeader::Kind::Answer, number}, wire::encode(m_files.answer(asked)));
+        return;
+    }
     m_shadow.reset();
     measure();
-    const Kind kind = wire::decode<seek::Query>(query).value_or(seek::Query()).kind;
     const std::uint64_t probes = kind == Kind::ToLive || kind == Kind::ToPast       ? 0
                                  : kind <= Kind::Finish || kind == Kind::Checkpoint ? 2
                                                                                     : 3;

@@ -55,6 +55,7 @@ struct DataHeader {
         CancelQueries, ///< window: all up to this one
         QueryProgress, ///< agent: a text
         Answer,        ///< agent
+        PartialAnswer, ///< agent: one that further ones follow
     };
     Kind kind;
     std::uint64_t value;

@@ -107,6 +107,12 @@ struct WindowElement {
     return function.find("ccumulate") != std::string::npos || function == "MPI_Fetch_and_op";
 }
 
+struct LogRange {
+    std::uint64_t position = 0;
+    std::uint64_t bytes = 0;
+    auto fields() { return std::tie(position, bytes); }
+};
+
 struct Query {
     enum class Kind : std::uint8_t {
         Step, ///< from `trail`, as the next four
@@ -121,9 +127,11 @@ struct Query {
         Payload,      ///< of the call of `sent`
         Output,       ///< the line `text` of `stream`
         LastLine,     ///< of a rank that has exited
+        Visits,       ///< `text` is an encoded VisitRequest; see visit_protocol.h
         Checkpoint,   ///< takes one at `trail`, for the stop number `stop`
         ToLive,       ///< translates the address of `cell` from the past process to the live one
         ToPast,
+        ReadLog, ///< the `range` of `stream`; the agent answers, with the first kept position as `address`
     };
     Kind kind = Kind::Step;
     std::vector<std::string> libraries = {}; ///< the program's own
@@ -137,9 +145,10 @@ struct Query {
     std::uint64_t occurrence = 0; ///< among equal lines, from 1; 0: the line is unique
     std::uint64_t nearEvent = 0;  ///< where to look first
     WindowElement window = {};
+    LogRange range = {};
     auto fields() {
         return std::tie(kind, libraries, trail, sites, cell, sent, stop, text, stream, occurrence, nearEvent,
-                        window);
+                        window, range);
     }
 };
 
@@ -197,7 +206,11 @@ struct Answer {
     ReceivedElement received; ///< if the last link is Received
     WindowElement window;     ///< in its place, for one-sided communication
     std::vector<PayloadPart> parts;
-    auto fields() { return std::tie(error, doubts, spot, site, address, links, received, window, parts); }
+    std::string data;     ///< of ReadLog and Visits
+    bool partial = false; ///< further answers to this query follow
+    auto fields() {
+        return std::tie(error, doubts, spot, site, address, links, received, window, parts, data, partial);
+    }
 };
 
 } // namespace stopline::seek

@@ -64,7 +64,8 @@ void ReplayedCall::readEffects(std::span<const std::byte> effects) {
         const Address base = effect.base < trace::kArgumentBases
                                  ? facts().words[effect.base]
                                  : m_probe->memory().word(facts().bases + effect.base * sizeof(Address));
-        if (trace::hasPayload(effect.kind) && effect.base < trace::kRegionBases) {
+        if (trace::hasPayload(effect.kind) && effect.base < trace::kRegionBases &&
+            (effect.kind != EffectKind::Packed || effect.value != 0)) {
             (effect.kind == EffectKind::Sent || effect.kind == EffectKind::Packed ? m_sent : m_filled)
                 .push_back(pieceOf(effect, base));
         } else if (effect.kind == EffectKind::Neighbors) {

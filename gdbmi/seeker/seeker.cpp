@@ -99,6 +99,9 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::Checkpoint:
         m_replays.reach(stop())->publishCheckpoint(query.stop);
         break;
+    case Kind::Visits:
+    case Kind::ReadLog:
+        throw SearchError("has a seeker that does not know this query");
     case Kind::ToLive:
         result.address = translate(query.cell.address, context.past, context.live);
         break;

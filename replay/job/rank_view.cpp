@@ -147,6 +147,10 @@ QString verbName(Verb verb) {
         return QStringLiteral("Reverse continue");
     case Verb::Origin:
         return QStringLiteral("Origin");
+    case Verb::Values:
+        return QStringLiteral("Past values");
+    case Verb::When:
+        return QStringLiteral("When");
     case Verb::GoToOutput:
         return QStringLiteral("Go to output");
     case Verb::Present:

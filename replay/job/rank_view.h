@@ -104,6 +104,8 @@ enum class Verb {
     ReverseFinish,
     ReverseContinue,
     Origin,
+    Values,
+    When,
     GoToOutput
 };
 [[nodiscard]] QString verbName(Verb verb); ///< "Continue", "Step over", …

@@ -54,6 +54,11 @@ void SeekClient::cancel() {
 void SeekClient::onData(DataHeader header, const QByteArray& bytes) {
     if (header.kind == DataHeader::Kind::QueryProgress) {
         emit progressed(tr("searching rank %1 %2").arg(rankText(m_live.rank()), QString::fromUtf8(bytes)));
+    } else if (header.kind == DataHeader::Kind::PartialAnswer && m_open.contains(header.value)) {
+        if (const auto answer = wire::decode<seek::Answer>({bytes.constData(), std::size_t(bytes.size())})) {
+            const Handler handler = m_open[header.value];
+            handler(*answer);
+        }
     } else if (header.kind == DataHeader::Kind::Answer && m_open.contains(header.value)) {
         m_open.extract(header.value)
             .mapped()(wire::decode<seek::Answer>({bytes.constData(), std::size_t(bytes.size())})

@@ -18,7 +18,8 @@ class SeekClient : public QObject {
     /// The client that belongs to a live process and ends with it.
     static SeekClient& of(RankProcess& live);
 
-    /// The handler is called once, from the event loop, unless the process is deleted first.
+    /// The handler is called from the event loop for each partial answer and for the last one, unless the
+    /// process is deleted first.
     void ask(seek::Query query, Handler handler);
     /// The open queries get errors as their answers.
     void cancel();

@@ -46,7 +46,9 @@ struct Subsystems {
                         .searches = search.searchApi(),
                         .origin = search.originApi(),
                         .races = analysis.raceApi(),
-                        .findings = analysis.findingApi()};
+                        .findings = analysis.findingApi(),
+                        .comparison = search.comparisonApi(),
+                        .pastValues = search.pastValuesApi()};
 };
 
 } // namespace stopline::replay

@@ -57,7 +57,8 @@ enum class EffectKind : std::uint8_t {
     Sent,     ///< the program sent these bytes
     Received, ///< a point-to-point message arrived
     Produced, ///< the result of a collective, a file read or an unpacking
-    Packed,   ///< MPI_Pack read this memory; there is no hash
+    /// MPI_Pack read this memory; there is no hash. If it is empty, it names the type of data sent in place.
+    Packed,
     /// `value` bytes follow: the ranks of `offset` sources, then those of the destinations. `base` is 1 for a
     /// Cartesian topology, which lists no destinations.
     Neighbors,

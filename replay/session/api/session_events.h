@@ -39,6 +39,8 @@ class SessionEvents : public QObject {
     void frameSelected(stopline::RankId rank, int level);
     void checkpointsChanged();
     void originChanged();
+    void comparisonChanged();
+    void pastValuesChanged();
     void findingsChanged();
     void findingsProgressed(); ///< FindingApi::busy() or percent() may differ
 };

@@ -25,6 +25,10 @@
 
 namespace stopline::replay {
 
+// Few files need these two, so those include the headers themselves.
+class ComparisonApi;
+class PastValuesApi;
+
 /// One implementation of each interface. A session has one, and so has a test that plays a session.
 struct Implementations {
     SessionEvents& events;
@@ -47,6 +51,8 @@ struct Implementations {
     OriginApi& origin;
     RaceApi& races;
     FindingApi& findings;
+    ComparisonApi& comparison;
+    PastValuesApi& pastValues;
 };
 
 /// Access to the named interfaces of a session, and to its events. It converts to any subset, so a class can
@@ -82,6 +88,8 @@ class Uses {
     [[nodiscard]] OriginApi& origin() const { return granted(m_all->origin); }
     [[nodiscard]] RaceApi& races() const { return granted(m_all->races); }
     [[nodiscard]] FindingApi& findings() const { return granted(m_all->findings); }
+    [[nodiscard]] ComparisonApi& comparison() const { return granted(m_all->comparison); }
+    [[nodiscard]] PastValuesApi& pastValues() const { return granted(m_all->pastValues); }
 
   private:
     template <typename...>
@@ -99,6 +107,6 @@ class Uses {
 /// For the classes that assemble a front end.
 using UsesAll = Uses<NoticeApi, RankApi, RankGroups, JobApi, ControlApi, TravelApi, HistoryApi, BreakpointApi,
                      InspectorApi, ThreadApi, RecordingApi, StoplineApi, MessageApi, ExecutionApi,
-                     CheckpointApi, SearchApi, OriginApi, RaceApi, FindingApi>;
+                     CheckpointApi, SearchApi, OriginApi, RaceApi, FindingApi, ComparisonApi, PastValuesApi>;
 
 } // namespace stopline::replay

@@ -118,6 +118,8 @@ QString VerbRules::whyNot(Verb verb) const {
                    ? QString()
                    : nobody(QStringLiteral("running"));
     case Verb::Origin:
+    case Verb::Values:
+    case Verb::When:
     case Verb::GoToOutput:
         return {};
     case Verb::ReverseStep:

@@ -5,7 +5,8 @@ namespace stopline::replay {
 SearchSystem::SearchSystem(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control)
     : m_trails(core, record, stops), m_search(core, record, stops, control, m_trails),
       m_reverse(core, stops, control, m_trails, m_search), m_origin(core, record, stops, m_trails, m_search),
-      m_output(core, m_trails, m_search), m_service(core.ranks, m_search, m_reverse, m_output) {
+      m_output(core, m_trails, m_search), m_service(core.ranks, m_search, m_reverse, m_output),
+      m_comparison(core, record, m_search, m_origin), m_pastValues(core, record, m_trails, m_search) {
     QObject::connect(&stops.assignments, &AssignmentLog::changedLive, &m_trails, &StopTrails::noteAssignment);
     QObject::connect(&core.job, &JobScope::renewed, &m_origin, &OriginCommands::clear);
     QObject::connect(&m_origin, &OriginCommands::changed, &core.events, &SessionEvents::originChanged);

@@ -3,6 +3,8 @@
 #include "replay/session/control/control_system.h"
 #include "replay/session/search/origin_commands.h"
 #include "replay/session/search/output_moments.h"
+#include "replay/session/search/past_value_search.h"
+#include "replay/session/search/reference_comparison.h"
 #include "replay/session/search/reverse_commands.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/search/search_service.h"
@@ -17,6 +19,8 @@ class SearchSystem {
 
     [[nodiscard]] SearchApi& searchApi() { return m_service; }
     [[nodiscard]] OriginApi& originApi() { return m_origin; }
+    [[nodiscard]] ComparisonApi& comparisonApi() { return m_comparison; }
+    [[nodiscard]] PastValuesApi& pastValuesApi() { return m_pastValues; }
 
   private:
     StopTrails m_trails;
@@ -25,6 +29,8 @@ class SearchSystem {
     OriginCommands m_origin;
     OutputMoments m_output;
     SearchService m_service;
+    ReferenceComparison m_comparison;
+    PastValueSearch m_pastValues;
 };
 
 } // namespace stopline::replay

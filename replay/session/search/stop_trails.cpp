@@ -15,6 +15,7 @@
 #include "replay/session/stops/stop_system.h"
 
 #include <QJsonArray>
+#include <QScopeGuard>
 
 namespace stopline::replay {
 
@@ -47,6 +48,11 @@ void StopTrails::onRemembered(RankId rank, const Target& target, bool byRewind) 
         !process->stopped()) {
         return;
     }
+    const auto noteLive = qScopeGuard([&] {
+        if (process == m_ranks.live(rank)) {
+            m_job->live[rank] = m_job->current[rank];
+        }
+    });
     const agent::ReplayStatus& status = process->link()->status().replay;
     if (!status.inCall && m_job->numbered.contains(target.stop)) {
         m_job->current[rank] = m_job->numbered[target.stop];
@@ -155,11 +161,26 @@ void StopTrails::trailOf(RankProcess* rank, const ResultHandler<seek::Trail>& ha
     const auto found = m_job->current.find(rank->rank());
     if (found == m_job->current.end()) {
         handler(Error{ErrorCode::Unavailable, rankSentence(rank->rank(), "has not run yet")});
-    } else if (found->second->clue.pc == 0 && !found->second->crashed) {
-        handler(trailTo(*found->second));
+    } else {
+        describe(rank, *found->second, handler);
+    }
+}
+
+void StopTrails::liveTrailOf(RankProcess* live, const ResultHandler<seek::Trail>& handler) const {
+    const auto found = m_job->live.find(live->rank());
+    if (found == m_job->live.end() || !live->stopped()) {
+        handler(seek::Trail{{UINT64_MAX}});
+    } else {
+        describe(live, *found->second, handler);
+    }
+}
+
+void StopTrails::describe(RankProcess* rank, const Stop& at, const ResultHandler<seek::Trail>& handler) const {
+    if (at.clue.pc == 0 && !at.crashed) {
+        handler(trailTo(at));
     } else { // the answers for the clue come first
         mi::callHelper(*rank->gdb(), {std::max(rank->lastStop().threadId, 1), 0}, "reverse.state", {},
-                       [stops = m_job->stops, stop = found->second, pc = rank->stopAddress(),
+                       [stops = m_job->stops, stop = &at, pc = rank->stopAddress(),
                         handler](const Result<QJsonValue>& state) {
                            constexpr std::size_t kStackPointer = 7;
                            if (!state) {

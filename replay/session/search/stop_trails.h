@@ -28,6 +28,8 @@ class StopTrails : public QObject {
     void noteAssignment(RankId rank, quint64 stop);
     /// Of a stopped process.
     void trailOf(RankProcess* rank, const ResultHandler<seek::Trail>& handler) const;
+    /// Of a live process, also while its rank is in the past. For one that runs, the trail lies beyond its log.
+    void liveTrailOf(RankProcess* live, const ResultHandler<seek::Trail>& handler) const;
     /// Makes a result of the seeker a stop that a rewind can go to.
     [[nodiscard]] Target targetOf(const seek::Spot& spot, StopWhy why);
 
@@ -43,6 +45,7 @@ class StopTrails : public QObject {
 
     void onRemembered(RankId rank, const Target& target, bool byRewind);
     [[nodiscard]] seek::Moment momentInCall(const RankProcess& rank) const;
+    void describe(RankProcess* rank, const Stop& at, const ResultHandler<seek::Trail>& handler) const;
     void collectClue(RankProcess& rank, Stop& stop);
     [[nodiscard]] static seek::Trail trailTo(const Stop& stop);
     void provideCheckpoint(RankId rank, const Target& target,
@@ -59,6 +62,7 @@ class StopTrails : public QObject {
             std::make_shared<std::deque<Stop>>(); ///< late answers keep it
         std::map<quint64, Stop*> numbered;
         std::map<RankId, Stop*> current;
+        std::map<RankId, Stop*> live; ///< the last stop of each live process
         bool used = false; ///< the seeker has found a stop in this job
     };
     PerJob<JobState> m_job;

@@ -1,6 +1,7 @@
 #include "tracelib/preload/datalog/annotations.h"
 
 #include "tracelib/preload/datalog/datatypes.h"
+#include "tracelib/preload/datalog/transfer_walk.h"
 #include "tracelib/preload/rank.h"
 
 #include <algorithm>
@@ -12,6 +13,18 @@ void annotatePacking(const LoggedCall& call, EffectList& effects) {
     if (const TypeLayout* layout =
             native ? typeLayouts.of(call.get<MPI_Datatype>(Role::SendType)) : nullptr) {
         layout->describe(effects, EffectKind::Packed, 0, 0, call.words[1]);
+    }
+}
+
+void annotateInPlaceType(const LoggedCall& call, EffectList& effects) {
+    const bool inPlace = exchangesData(call.spec->action) && call.has(Role::SendBuffer) &&
+                         call.has(Role::RecvType) && call.get(Role::RecvBuffer) != 0 &&
+                         (replacesItsMessage(call) || isInPlace(call.get<const void*>(Role::SendBuffer)));
+    // describeTransfers() has looked the type up, unless the call moves no data.
+    if (const TypeLayout* layout =
+            inPlace ? typeLayouts.known(call.get<MPI_Datatype>(Role::RecvType)) : nullptr) {
+        const TypeLayout plain{0, 0, 0, {}, layout->signature};
+        plain.describe(effects, EffectKind::Packed, call.argument(Role::RecvBuffer), 0, 0);
     }
 }
 

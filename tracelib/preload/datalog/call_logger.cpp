@@ -388,6 +388,7 @@ void CallLogger::transfer(const LoggedCall& call) {
     if (call.spec->action == Action::NeighborGather || call.spec->action == Action::NeighborAlltoall) {
         annotateNeighbors(call, m_record);
     }
+    annotateInPlaceType(call, m_record);
     const Timing timing = call.spec->timing;
     std::uint32_t number = 0;
     std::uint32_t lastBase = 0;

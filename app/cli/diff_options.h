@@ -1,0 +1,17 @@
+// The options of a comparison, for `stopline diff` and for a debugging run with --reference.
+#pragma once
+
+#include "replay/compare/options.h"
+
+#include <QCommandLineParser>
+
+namespace stopline::app {
+
+[[nodiscard]] QList<QCommandLineOption> diffOptions();
+[[nodiscard]] QCommandLineOption referenceOption();
+/// Reads diffOptions(). Returns what is wrong, or an empty string.
+[[nodiscard]] QString readDiffOptions(const QCommandLineParser& parser, compare::Options& options);
+/// The same with referenceOption(), for a debugging run.
+[[nodiscard]] QString readReferenceOptions(const QCommandLineParser& parser, compare::Options& options);
+
+} // namespace stopline::app

@@ -1,0 +1,34 @@
+#include "app/verbs/origin_report.h"
+
+#include "app/verbs/json_values.h"
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+void printOriginChain(Context& c, qsizetype first) {
+    const OriginChain& chain = c.session.origin().chain();
+    for (const QString& line : chain.lines(first)) {
+        c.print(c.tidy(line));
+    }
+    QJsonArray& links = c.reply.list(u"links");
+    for (qsizetype i = first; i < chain.links.size(); ++i) {
+        const OriginLink& link = chain.links[i];
+        links << QJsonObject{{u"number"_s, qint64(i + 1)},     {u"rank"_s, toJson(link.rank)},
+                             {u"event"_s, toJson(link.event)}, {u"location"_s, toJson(link.location)},
+                             {u"value"_s, link.value},         {u"what"_s, link.what}};
+    }
+    QJsonArray& operands = c.reply.list(u"operands");
+    for (qsizetype i = 0; i < chain.choices.size(); ++i) {
+        const OriginChoice& choice = chain.choices[i];
+        operands << QJsonObject{{u"number"_s, qint64(i + 1)},
+                                {u"rank"_s, toJson(choice.rank)},
+                                {u"expression"_s, choice.scalar.expression},
+                                {u"value"_s, choice.scalar.text()},
+                                {u"suggested"_s, i == chain.likelyChoice()}};
+    }
+    c.reply.set(u"notes", QJsonArray::fromStringList(chain.notes));
+}
+
+} // namespace stopline::app

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "replay/compare/operation.h"
+#include "replay/compare/run_source.h"
+#include "tracelib/format/data_log.h"
+
+namespace stopline::compare {
+
+/// The data that one call has sent and delivered, by the base numbers of its buffers.
+struct CallData {
+    struct Piece {
+        Block block;
+        trace::TypeSignature signature;
+    };
+    std::multimap<std::uint32_t, Piece> sent;
+    std::multimap<std::uint32_t, Piece> filled;
+    std::vector<std::uint32_t> remembered; ///< the bases under which later calls use its buffers
+    trace::TypeSignature inPlaceType;
+};
+
+/// Reads the call stream of a data log once, from the start.
+class LogCursor {
+  public:
+    explicit LogCursor(RankSource& source) : m_source(source) {}
+
+    /// Of the call that ends with this event; empty if the log lacks it. Events must ascend.
+    [[nodiscard]] CallData dataOf(std::uint64_t endEvent);
+
+  private:
+    /// Null at the end of the log.
+    [[nodiscard]] const trace::CallRecord* current();
+    /// Makes the buffer hold `size` bytes from the current position on, if the log has them.
+    bool fill(std::uint64_t size);
+
+    RankSource& m_source;
+    bool m_started = false;
+    bool m_ended = false;
+    std::uint64_t m_position = 0;
+    std::uint64_t m_bufferStart = 0;
+    std::string m_buffer;
+};
+
+} // namespace stopline::compare

@@ -1,0 +1,30 @@
+#pragma once
+
+#include "replay/recording/recording_file.h"
+
+#include <QStringList>
+
+namespace stopline::compare {
+
+/// Two floating-point numbers are equal if |good - bad| <= absolute + relative * |good|.
+struct Tolerance {
+    double relative = 0;
+    double absolute = 0;
+
+    [[nodiscard]] bool exact() const { return relative == 0 && absolute == 0; }
+};
+
+struct Options {
+    QString reference; ///< the recording of the good run
+    QString noise;     ///< that of a second good run; may be empty
+    Tolerance tolerance;
+    QStringList ignored; ///< each a FILE:LINE, a FILE or a function
+
+    /// Sets `rtol`, `atol`, `ignore`, `noise` or `reference`. Returns what is wrong, or an empty string.
+    [[nodiscard]] QString set(const QString& name, const QString& value);
+};
+
+/// Whether an entry of Options::ignored names the call site.
+[[nodiscard]] bool namesSite(const QString& rule, const replay::SiteText& site);
+
+} // namespace stopline::compare

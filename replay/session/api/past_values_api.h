@@ -1,0 +1,43 @@
+#pragma once
+
+#include "gdbmi/protocol/visit_protocol.h"
+#include "replay/session/api/interface.h"
+#include "replay/session/api/session_types.h"
+
+namespace stopline::replay {
+
+struct VisitQuery {
+    QString expression;
+    QString file;
+    int line = 0;
+    QVector<RankId> ranks;
+    bool untilTrue = false; ///< go to the first visit at which the expression is not 0
+};
+
+struct RankVisits {
+    RankId rank{0};
+    std::vector<seek::Visit> visits = {}; ///< so far; with VisitQuery::untilTrue at most one
+    std::optional<seek::VisitSummary> summary = {}; ///< once the rank's search is complete
+    QString error = {};
+};
+
+struct PastValues {
+    VisitQuery query;
+    std::vector<RankVisits> ranks = {};
+    QStringList notes = {};
+    /// The rank and index of the visit that a rank was last taken to.
+    std::optional<std::pair<RankId, std::size_t>> current = {};
+};
+
+/// Evaluates an expression at the past visits of a line. The commands begin a search, as those of SearchApi do.
+/// SessionEvents::pastValuesChanged() announces new results.
+class PastValuesApi : public Interface {
+  public:
+    virtual Status start(const VisitQuery& query) = 0;
+    /// `index` is one of RankVisits::visits.
+    virtual Status goTo(RankId rank, std::size_t index) = 0;
+    /// Of the last query. They stay after a cancel.
+    [[nodiscard]] virtual const PastValues& values() const = 0;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,154 @@
+#include "replay/session/search/past_value_search.h"
+
+#include "gdbmi/protocol/wire.h"
+#include "replay/describe/words.h"
+#include "replay/job/countdown.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/search/stop_trails.h"
+
+namespace stopline::replay {
+
+PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopTrails& trails, SearchOperation& search)
+    : m_signals(core.events), m_ranks(core.ranks), m_recording(record.recording), m_trails(trails),
+      m_search(search) {
+    connect(&core.job, &JobScope::renewed, this, [this] {
+        m_values = {};
+        emit m_signals.pastValuesChanged();
+    });
+    connect(&search, &SearchOperation::finished, this, [this](bool ok) {
+        if (const auto destination = std::exchange(m_destination, {}); destination && ok) {
+            m_values.current = destination;
+            emit m_signals.pastValuesChanged();
+        }
+    });
+}
+
+Status PastValueSearch::start(const VisitQuery& query) {
+    return m_search.begin(query.untilTrue ? Verb::When : Verb::Values, [this, query] { searchAll(query); });
+}
+
+void PastValueSearch::searchAll(const VisitQuery& query) {
+    m_values = {query};
+    m_doubts.clear();
+    for (const RankId rank : query.ranks) {
+        m_values.ranks.push_back({rank});
+    }
+    emit m_signals.pastValuesChanged();
+    const Countdown answered(m_search.whileSearching([this] { conclude(); }));
+    for (std::size_t index = 0; index < m_values.ranks.size(); ++index) {
+        answered.begin();
+        RankProcess* live = m_ranks.live(m_values.ranks[index].rank);
+        if (live == nullptr || live->ended()) {
+            ask(index, {}, answered);
+            continue;
+        }
+        m_trails.liveTrailOf(live, m_search.whileSearching([this, index, answered](const Result<seek::Trail>& trail) {
+            if (trail) {
+                ask(index, trail.value(), answered);
+            } else {
+                m_values.ranks[index].error = trail.error().text;
+                answered();
+            }
+        }));
+    }
+    answered();
+}
+
+void PastValueSearch::ask(std::size_t index, const seek::Trail& trail, const std::function<void()>& done) {
+    const VisitQuery& query = m_values.query;
+    const RankId rank = m_values.ranks[index].rank;
+    const RankProcess* live = m_ranks.live(rank);
+    const auto sharesHost = [&](RankId other) {
+        return live != nullptr && m_ranks.live(other) != nullptr &&
+               m_ranks.live(other)->view().host == live->view().host;
+    };
+    seek::Query question{seek::Query::Kind::Visits, {}, trail};
+    question.text = wire::encode(seek::VisitRequest{
+        query.expression.toStdString(), query.file.toStdString(), query.line, query.untilTrue,
+        live != nullptr && live->ended(), int(std::ranges::count_if(query.ranks, sharesHost))});
+    m_search.ask(rank, question, [this, index, done](const seek::Answer& answer) {
+        onAnswer(m_values.ranks[index], answer);
+        emit m_signals.pastValuesChanged();
+        if (!answer.partial) {
+            done();
+        }
+    });
+}
+
+void PastValueSearch::onAnswer(RankVisits& rank, const seek::Answer& answer) {
+    if (answer.partial) {
+        auto visits = wire::decode<std::vector<seek::Visit>>(answer.data).value_or(std::vector<seek::Visit>());
+        std::ranges::move(visits, std::back_inserter(rank.visits));
+        return;
+    }
+    if (!answer.error.empty()) {
+        rank.error = rankSentence(rank.rank, answer.error);
+        return;
+    }
+    rank.summary = wire::decode<seek::VisitSummary>(answer.data);
+    for (const std::string& doubt : answer.doubts) {
+        m_doubts[doubt] << rank.rank.value();
+    }
+}
+
+void PastValueSearch::conclude() {
+    const auto failed = std::ranges::find_if(m_values.ranks, [](const RankVisits& one) { return !one.summary; });
+    const bool hasResults = std::ranges::any_of(
+        m_values.ranks, [](const RankVisits& one) { return one.summary || !one.visits.empty(); });
+    for (const auto& [doubt, ranks] : m_doubts) {
+        m_values.notes << (ranks.size() == 1 ? rankSentence(RankId(ranks.first()), doubt)
+                                             : tr("each of ranks %1 %2")
+                                                   .arg(rankSetText(ranks), QString::fromStdString(doubt)));
+    }
+    emit m_signals.pastValuesChanged();
+    if (failed != m_values.ranks.end() && !hasResults) {
+        m_search.end(failed->error);
+    } else if (!m_values.query.untilTrue) {
+        m_search.end({});
+    } else if (const RankVisits* first = causallyFirst()) {
+        moveTo(first->rank, 0);
+    } else {
+        m_search.end(failed != m_values.ranks.end() ? failed->error
+                                                    : tr("the condition held at no past visit of that line"));
+    }
+}
+
+/// The lowest rank whose visit no other rank's visit happened before.
+const RankVisits* PastValueSearch::causallyFirst() const {
+    const Timeline& timeline = m_recording.timeline();
+    const RankVisits* first = nullptr;
+    const auto precedes = [&timeline](const RankVisits& one, const RankVisits& other) {
+        const auto call = timeline.callAt(other.rank, EventIndex(other.visits.front().event));
+        if (!call || timeline.call(*call).end.value() == 0) {
+            return false;
+        }
+        const Line past = timeline.pastFrontier({*call, true});
+        return past.cut.at(std::size_t(one.rank.value())).event.value() > one.visits.front().event;
+    };
+    // Each change goes to a strictly earlier visit, and nothing that was passed over precedes that one.
+    for (const RankVisits& rank : m_values.ranks) {
+        if (!rank.visits.empty() && (first == nullptr || precedes(rank, *first))) {
+            first = &rank;
+        }
+    }
+    return first;
+}
+
+Status PastValueSearch::goTo(RankId rank, std::size_t index) {
+    const auto found = std::ranges::find(m_values.ranks, rank, &RankVisits::rank);
+    if (found == m_values.ranks.end() || index >= found->visits.size()) {
+        return Error{ErrorCode::Unavailable, rankSentence(rank, "has no such visit")};
+    }
+    if (const QString why = m_search.whyNot(); !why.isEmpty()) {
+        return Error{ErrorCode::Unavailable, why};
+    }
+    return m_search.begin(Verb::Go, [this, rank, index] { moveTo(rank, index); });
+}
+
+void PastValueSearch::moveTo(RankId rank, std::size_t index) {
+    const seek::Visit& visit = std::ranges::find(m_values.ranks, rank, &RankVisits::rank)->visits[index];
+    m_destination = {rank, index};
+    m_search.moveTo({{rank, m_trails.targetOf({visit.moment, visit.event, visit.pc}, StopWhy::Step)}});
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,35 @@
+#pragma once
+
+#include "replay/session/api/past_values_api.h"
+#include "replay/session/search/search_operation.h"
+
+namespace stopline::replay {
+
+/// Asks the seekers of several ranks for the values at the visits of a line, and keeps the answers.
+class PastValueSearch final : public QObject, public PastValuesApi {
+  public:
+    PastValueSearch(Core& core, RecordSystem& record, StopTrails& trails, SearchOperation& search);
+
+    Status start(const VisitQuery& query) override;
+    Status goTo(RankId rank, std::size_t index) override;
+    [[nodiscard]] const PastValues& values() const override { return m_values; }
+
+  private:
+    void searchAll(const VisitQuery& query);
+    void ask(std::size_t index, const seek::Trail& trail, const std::function<void()>& done);
+    void onAnswer(RankVisits& rank, const seek::Answer& answer);
+    void conclude();
+    [[nodiscard]] const RankVisits* causallyFirst() const;
+    void moveTo(RankId rank, std::size_t index);
+
+    SessionEvents& m_signals;
+    const RankTable& m_ranks;
+    const CurrentRecording& m_recording;
+    StopTrails& m_trails;
+    SearchOperation& m_search;
+    PastValues m_values;
+    std::map<std::string, QVector<int>> m_doubts;
+    std::optional<std::pair<RankId, std::size_t>> m_destination;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,181 @@
+#include "replay/session/search/reference_comparison.h"
+
+#include "replay/compare/comparison.h"
+#include "replay/compare/recorded_run.h"
+#include "replay/rewind/cuts.h"
+#include "replay/session/api/origin_api.h"
+#include "replay/session/record/record_system.h"
+#include "replay/session/search/live_run.h"
+
+#include <QFile>
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+using trace::ValueType;
+
+ReferenceComparison::ReferenceComparison(Core& core, RecordSystem& record, SearchOperation& search,
+                                         OriginApi& origin)
+    : m_signals(core.events), m_ranks(core.ranks), m_record(record), m_search(search), m_origin(origin) {
+    connect(&core.events, &SessionEvents::timelineReplaced, this,
+            [this] { finish({}, m_percent ? tr("the run has been replaced") : QString()); });
+    connect(&search, &SearchOperation::finished, this, [this](bool ok) {
+        if (const auto next = std::exchange(m_afterSearch, {}); next && ok) {
+            next();
+        }
+    });
+}
+
+ReferenceComparison::~ReferenceComparison() {
+    if (m_calls) {
+        m_calls->cancel();
+    }
+    for (auto& worker : m_workers) {
+        worker.first.join();
+    }
+}
+
+void ReferenceComparison::setOptions(const compare::Options& options) {
+    m_options = options;
+    finish({}, m_percent ? tr("the options have changed") : QString());
+}
+
+QString ReferenceComparison::whyNot() const {
+    return m_options.reference.isEmpty()       ? tr("no recording of a good run has been chosen")
+           : !m_record.recording.hasEvents()   ? tr("the job has made no MPI call yet")
+           : m_record.opener.opened() != nullptr ? QString()
+                                                 : m_search.whyNot();
+}
+
+std::uint64_t ReferenceComparison::eventCount() const {
+    const Timeline& timeline = m_record.recording.timeline();
+    std::uint64_t sum = 0;
+    for (int rank = 0; rank < timeline.rankCount(); ++rank) {
+        sum += timeline.lastEvent(RankId(rank)).value();
+    }
+    return sum;
+}
+
+Status ReferenceComparison::start() {
+    if (const QString why = whyNot(); !why.isEmpty()) {
+        return Error{ErrorCode::Unavailable, why};
+    }
+    if (m_calls) {
+        m_calls->cancel();
+    }
+    m_calls = std::make_shared<MainThreadCalls>(*this);
+    m_percent = 0;
+    m_error.clear();
+    emit m_signals.comparisonChanged();
+    m_record.follower.refresh([this, calls = m_calls] { calls == m_calls ? launch() : void(); });
+    return Unit{};
+}
+
+void ReferenceComparison::launch() {
+    std::erase_if(m_workers, [](auto& worker) {
+        const bool ended = *worker.second;
+        ended ? worker.first.join() : void();
+        return ended;
+    });
+    const std::uint64_t events = eventCount();
+    const std::string path = QFile::encodeName(m_record.opener.openedPath()).toStdString();
+    std::shared_ptr<compare::RunSource> live;
+    if (path.empty()) {
+        live = std::make_shared<LiveRun>(m_calls, m_record.recording, m_record.sources, m_ranks);
+    }
+    const auto post = [this, calls = m_calls](const std::function<void()>& action) {
+        QMetaObject::invokeMethod(
+            this, [this, calls, action] { calls == m_calls ? action() : void(); }, Qt::QueuedConnection);
+    };
+    const auto ended = std::make_shared<std::atomic<bool>>(false);
+    const auto work = [this, post, live, path, events, ended, calls = m_calls, options = m_options] {
+        int shown = 0;
+        const auto progress = [&](int percent) {
+            calls->throwIfCancelled();
+            if (std::exchange(shown, percent) != percent) {
+                post([this, percent] {
+                    m_percent = percent;
+                    emit m_signals.comparisonChanged();
+                });
+            }
+        };
+        try {
+            const auto bad = live ? live : std::make_shared<compare::RecordedRun>(path);
+            post([this, events, report = compare::compareWithReference(*bad, options, progress)] {
+                m_events = events;
+                finish(report, {});
+            });
+        } catch (const std::exception& error) {
+            post([this, text = QString::fromUtf8(error.what())] { finish({}, text); });
+        }
+        *ended = true;
+    };
+    m_workers.emplace_back(std::thread(work), ended);
+}
+
+void ReferenceComparison::cancel() {
+    if (m_percent) {
+        finish({}, tr("cancelled"));
+    }
+}
+
+void ReferenceComparison::finish(std::optional<compare::Report> report, const QString& error) {
+    if (const auto calls = std::exchange(m_calls, nullptr)) {
+        calls->cancel();
+    }
+    m_percent.reset();
+    m_report = std::move(report);
+    m_error = error;
+    emit m_signals.comparisonChanged();
+}
+
+Status ReferenceComparison::follow(const compare::Difference& difference, const compare::ValuePair& value) {
+    const bool isSigned = value.type >= ValueType::Char && value.type <= ValueType::Int64;
+    const Scalar scalar{difference.positionText(value),
+                        value.isReal() ? u"real"_s : isSigned ? u"signed"_s : u"unsigned"_s,
+                        {0, value.bad}};
+    return goToCall(difference.call);
+}
+
+Status ReferenceComparison::goTo(std::size_t index) {
+    if (!m_report || index >= m_report->differences.size()) {
+        return Error{ErrorCode::Unavailable, tr("there is no difference %1").arg(index + 1)};
+    }
+    const compare::Difference difference = m_report->differences[index];
+    m_followedValue = false;
+    if (difference.values && !difference.senders.empty()) {
+        return follow(difference, difference.values->first);
+    }
+    if (difference.kind == compare::Difference::Kind::Data && difference.fields.size() == 1 &&
+        difference.bytes == trace::sizeOf(difference.fields.front().type)) {
+        // The only value is the differing one. A replay tells what it is.
+        const compare::ValuePair value{0, difference.fields.front().type};
+        seek::Query query{seek::Query::Kind::SentValue};
+        query.sent = difference.senders.front().element;
+        query.cell.bytes.resize(difference.bytes);
+        return m_search.begin(Verb::Origin, [this, difference, value, query] {
+            m_search.ask(difference.call.rank, query, [this, difference, value](const seek::Answer& answer) {
+                if (answer.links.empty()) {
+                    m_search.end(rankSentence(difference.call.rank, answer.error));
+                    return;
+                }
+                compare::ValuePair sent = value;
+                sent.bad = answer.links.front().value;
+                m_afterSearch = [this, difference, sent] { std::ignore = follow(difference, sent); };
+                m_search.end({});
+            });
+        });
+    }
+    return goToCall(difference.call);
+}
+
+Status ReferenceComparison::goToCall(const compare::CallSpot& call) {
+    if (!call.known()) {
+        return Error{ErrorCode::Unavailable, tr("the rank has made no MPI call")};
+    }
+    return m_search.begin(Verb::Go, [this, call] {
+        m_search.moveTo({{call.rank, targetsOf({{call.event, false}}).front()}});
+    });
+}
+
+} // namespace stopline::replay

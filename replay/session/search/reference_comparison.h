@@ -1,0 +1,57 @@
+#pragma once
+
+#include "replay/session/api/comparison_api.h"
+#include "replay/session/search/search_operation.h"
+
+#include <thread>
+
+namespace stopline::replay {
+
+class MainThreadCalls;
+class OriginApi;
+class SessionEvents;
+
+/// Runs comparisons on a worker thread, keeps the last report, and leads to its differences.
+class ReferenceComparison final : public QObject, public ComparisonApi {
+  public:
+    ReferenceComparison(Core& core, RecordSystem& record, SearchOperation& search, OriginApi& origin);
+    ~ReferenceComparison() override;
+
+    [[nodiscard]] const compare::Options& options() const override { return m_options; }
+    void setOptions(const compare::Options& options) override;
+    [[nodiscard]] QString whyNot() const override;
+    Status start() override;
+    void cancel() override;
+    [[nodiscard]] std::optional<int> percent() const override { return m_percent; }
+    [[nodiscard]] const QString& error() const override { return m_error; }
+    [[nodiscard]] const compare::Report* report() const override { return m_report ? &*m_report : nullptr; }
+    [[nodiscard]] bool outdated() const override { return m_report && m_events != eventCount(); }
+    Status goTo(std::size_t index) override;
+    [[nodiscard]] bool followedValue() const override { return m_followedValue; }
+
+  private:
+    void launch();
+    /// Ends the comparison under way, if there is one.
+    void finish(std::optional<compare::Report> report, const QString& error);
+    [[nodiscard]] std::uint64_t eventCount() const;
+    Status goToCall(const compare::CallSpot& call);
+    Status follow(const compare::Difference& difference, const compare::ValuePair& value);
+
+    SessionEvents& m_signals;
+    const RankTable& m_ranks;
+    RecordSystem& m_record;
+    SearchOperation& m_search;
+    OriginApi& m_origin;
+    compare::Options m_options;
+    std::optional<compare::Report> m_report;
+    std::uint64_t m_events = 0; ///< that the report covers
+    QString m_error;
+    bool m_followedValue = false;
+    std::function<void()> m_afterSearch;
+    // Of the comparison under way.
+    std::optional<int> m_percent;
+    std::shared_ptr<MainThreadCalls> m_calls;
+    std::vector<std::pair<std::thread, std::shared_ptr<std::atomic<bool>>>> m_workers; ///< with "has ended"
+};
+
+} // namespace stopline::replay
