@@ -1,6 +1,6 @@
 find_package(PkgConfig REQUIRED)
 
-stopline_component(stopline_source_lines symbols QT core USES stopline_image)
+stopline_component(stopline_source_lines symbols QT core USES stopline_image stopline_gdb)
 stopline_component(stopline_timeline timeline USES stopline_trace_reader ALONE data_order.cpp)
 # With -fPIC alone, GCC inlines none of the small functions that run for every event.
 target_compile_options(stopline_timeline PRIVATE -fno-semantic-interposition)

@@ -14,9 +14,11 @@ void CheckOptions::declare(QCommandLineParser& parser) {
         {u"explore"_s, u"Rerun the job with up to this many other outcomes of its races."_s, u"runs"_s},
         {u"html"_s, u"Write a self-contained report."_s, u"file"_s},
         {u"sarif"_s, u"Write the findings as SARIF 2.1."_s, u"file"_s},
-        {u"suppress"_s, u"Hide a finding, everywhere or in a FILE, FILE:LINE or function; may be repeated."_s,
+        {u"suppress"_s,
+         u"Hide a finding, everywhere or in a FILE, FILE:LINE, function or library; may be repeated."_s,
          u"id[:place]"_s},
         {u"suppressions"_s, u"Read such rules from a file, besides .stopline-suppressions."_s, u"file"_s},
+        {u"strict"_s, u"Report misuse inside system libraries as errors and warnings, not as notes."_s},
         {u"list"_s, u"Print the finding ids."_s},
     });
 }
@@ -46,6 +48,7 @@ QString CheckOptions::read(const QCommandLineParser& parser) {
     sarif = parser.value(u"sarif"_s);
     suppressions = parser.values(u"suppress"_s);
     suppressionFiles = parser.values(u"suppressions"_s);
+    strict = parser.isSet(u"strict"_s);
     list = parser.isSet(u"list"_s);
     return {};
 }

@@ -14,6 +14,7 @@ struct CheckOptions {
     QString sarif;
     QStringList suppressions;
     QStringList suppressionFiles;
+    bool strict = false;
     bool list = false;
 
     static void declare(QCommandLineParser& parser);

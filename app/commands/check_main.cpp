@@ -50,16 +50,34 @@ bool hasLevel(const std::vector<Finding>& findings, FindingLevel level) {
     return std::ranges::count(findings, level, &Finding::level) > 0;
 }
 
+/// Takes the findings of a run into the report.
+void selectFindings(const CommandLine& line, std::vector<Finding> findings, const Suppressions& suppressions,
+                    CheckReport& report) {
+    if (line.check.strict) {
+        for (Finding& finding : findings) {
+            finding.level = finding.strictLevel.value_or(finding.level);
+        }
+        std::ranges::stable_sort(findings, {}, &Finding::level);
+    }
+    report.suppressed = suppressions.apply(findings);
+    report.findings = std::move(findings);
+}
+
 int presentFindings(const CommandLine& line, CheckRun& run, CheckReport report, bool interrupted) {
     const bool failed =
         hasLevel(report.findings, FindingLevel::Error) || hasLevel(report.findings, FindingLevel::Warning);
     report.command = replay::publicCommand(run.loaded().file);
     report.timeline = &run.loaded().recording->timeline();
     report.output = run.output();
-    report.stacks = run.stacks();
+    report.stacks = line.check.html.isEmpty() ? report.stacks : run.stacks();
+    report.unchecked = run.unchecked();
+    report.program = QString::fromStdString(run.loaded().file.ranks.front().program);
     report.recording = failed || interrupted ? run.keep(line.recordFile) : QString();
     for (const QString& text : findingLines(report.findings, true)) {
         std::fprintf(stderr, "%s\n", text.toUtf8().constData());
+    }
+    if (!report.unchecked.isEmpty()) {
+        say(u"not checked: %1."_s.arg(report.unchecked.join(u"; ")));
     }
     say((interrupted ? u"interrupted; so far "_s : QString()) +
         findingTotals(report.findings, report.suppressed) +
@@ -127,16 +145,14 @@ int runCheck(const CommandLine& line) {
         return kScriptWrong;
     }
     CheckReport report;
-    report.findings = run.findings();
-    report.suppressed = suppressions.apply(report.findings);
+    selectFindings(line, run.findings(), suppressions, report);
     RaceTrials trials;
     if (line.check.explore > 0 && !end.interrupted && !hasLevel(report.findings, FindingLevel::Error)) {
         trials = exploreRaces(line, run, suppressions);
         say(trialsText(trials));
     }
     if (trials.failed) {
-        report.findings = findingsOfBoth(trials, run);
-        report.suppressed = suppressions.apply(report.findings);
+        selectFindings(line, findingsOfBoth(trials, run), suppressions, report);
     }
     return presentFindings(line, trials.failed ? *trials.failed : run, std::move(report),
                            end.interrupted || trials.interrupted);

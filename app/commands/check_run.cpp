@@ -1,6 +1,5 @@
 #include "app/commands/check_run.h"
 
-#include "gdbmi/gdb/gdb_libraries.h"
 #include "gdbmi/image/process_image.h"
 #include "replay/files/journal_archive.h"
 #include "replay/findings/analysis.h"
@@ -29,8 +28,11 @@ CheckRun::~CheckRun() {
 void CheckRun::watch(RecordingJob& job) {
     constexpr int kLookMs = 200;
     job.setFetchPeriod(kLookMs);
-    QObject::connect(&job, &RecordingJob::fetched, [this](RankId rank, EventIndex event, bool inCall) {
-        m_stalls.observe(rank, event, inCall && event.value() > 1);
+    QObject::connect(&job, &RecordingJob::fetched, [this, &job](RankId rank, EventIndex event, bool inCall) {
+        const auto* header =
+            reinterpret_cast<const trace::MappingHeader*>(job.link(rank)->image().header.data());
+        const bool polls = m_stalls.stillPolls(rank, header->pollFailures.load());
+        m_stalls.observe(rank, event, (inCall || polls) && event.value() > 1);
     });
     auto* timer = new QTimer(&job);
     timer->callOnTimeout([this, &job] {
@@ -52,6 +54,7 @@ void CheckRun::watch(RecordingJob& job) {
 
 void CheckRun::searchDeadlock(RecordingJob& job) {
     constexpr qint64 kThreadPatienceMs = 10'000;
+    constexpr qint64 kPollPatienceMs = 3000;
     constexpr qint64 kPausePerWork = 10; // a job with idle ranks must not pay much for the searches
     QElapsedTimer work;
     work.start();
@@ -60,8 +63,7 @@ void CheckRun::searchDeadlock(RecordingJob& job) {
     if (!loadRecording(job.flush(), loaded).isEmpty()) {
         return;
     }
-    Evidence evidence = evidenceOf(loaded);
-    evidence.sourceOf = [](RankId, CodeAddress) { return FindingSource(); };
+    Evidence evidence(loaded.recording->timeline());
     const auto waited = [&](RankId rank) {
         return m_stalls.waitedMs(rank, evidence.timeline.lastEvent(rank));
     };
@@ -76,11 +78,18 @@ void CheckRun::searchDeadlock(RecordingJob& job) {
     const Deadlock deadlock = findDeadlock(evidence, unused);
     m_nextSearch.setRemainingTime(kPausePerWork * work.elapsed());
     if (deadlock.ranks.isEmpty()) {
+        // A rank says in its check records that it only polls, which makes no event.
+        if (m_stalls.allStuck() && m_stalls.anyPolls()) {
+            m_repeatSearch.setRemainingTime(std::max(StallTracker::kStuckMs, kPausePerWork * work.elapsed()));
+        }
         return;
     }
     const qint64 shortest = waited(std::ranges::min(deadlock.ranks, {}, waited));
-    if (deadlock.threadMayHelp && shortest < kThreadPatienceMs) {
-        m_repeatSearch.setRemainingTime(kThreadPatienceMs - shortest + StallTracker::kStuckMs);
+    const qint64 patience = deadlock.threadMayHelp ? kThreadPatienceMs
+                            : deadlock.probable    ? kPollPatienceMs
+                                                   : 0;
+    if (shortest < patience) {
+        m_repeatSearch.setRemainingTime(patience - shortest + StallTracker::kStuckMs);
     } else {
         endJob(job, kEndedByDeadlock);
     }
@@ -92,7 +101,7 @@ void CheckRun::endJob(RecordingJob& job, std::string_view why) {
     }
     for (std::int32_t i = 0; i < job.rankCount() && m_outputMode != Output::Direct; ++i) {
         if (const agent::AgentLink* link = job.link(RankId(i));
-            link != nullptr && !link->hello().remote && link->status().alive) {
+            link != nullptr && !link->hello().remote && link->status().alive && !link->status().insideCall) {
             m_stacks[RankId(i)] = image::sampleStack(int(link->status().pid));
         }
     }
@@ -122,7 +131,7 @@ QString CheckRun::analyse(const RunEnd& end) {
     if (QString wrong = loadRecording(m_file, m_loaded); !wrong.isEmpty()) {
         return wrong;
     }
-    m_findings = findingsOf(m_loaded);
+    m_findings = findingsOf(m_loaded, &m_unchecked);
     const bool explained = std::ranges::count(m_findings, FindingLevel::Error, &Finding::level) > 0;
     if (!explained && !end.interrupted && (end.code != 0 || m_ending)) {
         const QString why = m_ending ? u"it hung"_s : end.failure;
@@ -149,21 +158,15 @@ std::vector<std::vector<FindingSource>> CheckRun::stacks() const {
     for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
         const RankId rank(i);
         const FindingSide last = evidence.lastSide(rank);
-        std::vector<FindingSource>& stack = all.emplace_back();
         finished = finished && evidence.finalizes(rank) && last.after;
+        CallStack sampled;
         for (const CodeAddress address :
-             m_stacks.contains(rank) ? m_stacks.at(rank) : std::vector<CodeAddress>()) {
-            const QString module = QString::fromStdString(m_loaded.sites.codeText(rank, address));
-            if (!module.isEmpty() && !module.startsWith(u"libc.so") && !mi::isRuntimeLibrary(u'/' + module) &&
-                evidence.sourceOf(rank, address).function != u"_start") {
-                stack.insert(stack.begin(), evidence.sourceOf(rank, address));
-            }
+             m_stacks.contains(rank) && last.after ? m_stacks.at(rank) : std::vector<CodeAddress>()) {
+            sampled.emplace_back().address = address;
         }
-        const bool sampled = !stack.empty();
-        if (!sampled) {
-            stack = {{{}, 0, u"(only the last MPI call is known)"_s}, last.source};
-        }
-        if (!sampled || !last.after) {
+        const CallStack frames = sampled.empty() ? last.stack : evidence.resolve(rank, sampled).frames;
+        CallStack& stack = all.emplace_back(frames.rbegin(), frames.rend());
+        if (sampled.empty()) {
             stack.push_back({{}, 0, last.action.section(u' ', last.after ? 0 : 1, 1)});
         }
     }

@@ -29,6 +29,7 @@ class CheckRun {
 
     [[nodiscard]] const replay::LoadedRecording& loaded() const { return m_loaded; }
     [[nodiscard]] const std::vector<replay::Finding>& findings() const { return m_findings; }
+    [[nodiscard]] const QStringList& unchecked() const { return m_unchecked; }
     [[nodiscard]] QString output() const;
     /// See CheckReport::stacks.
     [[nodiscard]] std::vector<std::vector<replay::FindingSource>> stacks() const;
@@ -48,9 +49,10 @@ class CheckRun {
     bool m_kept = false;
     QByteArray m_output;
     qint64 m_omittedBytes = 0;
-    std::map<RankId, std::vector<CodeAddress>> m_stacks;
+    std::map<RankId, std::vector<CodeAddress>> m_stacks; ///< of the local ranks that were outside MPI
     replay::LoadedRecording m_loaded;
     std::vector<replay::Finding> m_findings;
+    QStringList m_unchecked;
 };
 
 } // namespace stopline::app

@@ -174,6 +174,17 @@ void awaitedRows(Uses<RecordingApi, MessageApi> session, CallRef ref, bool dark,
     }
 }
 
+QString stackHtml(const CallStack& stack) {
+    QStringList lines;
+    for (const FindingSource& frame : stack) {
+        const QString place = frame.placeText(false).toHtmlEscaped();
+        lines << QStringLiteral("%1 in %2").arg(
+            frame.line > 0 ? QStringLiteral("<a href='frame:%1'>%2</a>").arg(QString::number(lines.size()), place) : place,
+            frame.function.toHtmlEscaped());
+    }
+    return lines.join(QStringLiteral("<br>"));
+}
+
 /// When the data that a one-sided call moves are where.
 void addTransfer(Table& table, Uses<RecordingApi> session, const Transfer& transfer) {
     const auto row = [&](const QString& name, const MaybeCall& call) {
@@ -203,7 +214,8 @@ std::optional<CallRef> callOfLink(const QString& text) {
     return okRank && okCall ? std::optional(call) : std::nullopt;
 }
 
-QString callDetailsHtml(Uses<RecordingApi, MessageApi, RaceApi> session, CallRef ref, const QPalette& palette) {
+QString callDetailsHtml(Uses<RecordingApi, MessageApi, RaceApi, FindingApi> session, CallRef ref, const QPalette& palette,
+                        const CallStack& stack) {
     const Timeline& timeline = session.recording().timeline();
     if (!hasCall(timeline, ref)) {
         return {};
@@ -237,6 +249,10 @@ QString callDetailsHtml(Uses<RecordingApi, MessageApi, RaceApi> session, CallRef
                                                    where.function.isEmpty()
                                                        ? QString()
                                                        : QStringLiteral(", in ") + where.function.toHtmlEscaped()));
+    }
+    table.row(QStringLiteral("stack"), stack.size() > 1 || !where.known() ? stackHtml(stack) : QString());
+    if (functionText(begin.function).startsWith(u"MPI_File_")) {
+        table.row(QStringLiteral("file"), session.findings().factsOf(ref).filePlace);
     }
     if (begin.sendPeer != kNoPeer) {
         const bool message = begin.sendTag != kNoTag; // else one-sided: a window's rank

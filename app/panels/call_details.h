@@ -8,9 +8,9 @@
 
 namespace stopline::app {
 
-/// Links: "call:RANK:INDEX" selects another call, "source" shows the line. Empty when there is no such call.
-[[nodiscard]] QString callDetailsHtml(replay::Uses<replay::RecordingApi, replay::MessageApi, replay::RaceApi> session, replay::CallRef call,
-                                      const QPalette& palette);
+/// Links: "call:RANK:INDEX" selects another call, "source" shows the line, and "frame:N" that of a frame. Empty when there is no such call.
+[[nodiscard]] QString callDetailsHtml(replay::Uses<replay::RecordingApi, replay::MessageApi, replay::RaceApi, replay::FindingApi> session, replay::CallRef call,
+                                      const QPalette& palette, const replay::CallStack& stack = {});
 /// The call of a "call:RANK:INDEX" link.
 [[nodiscard]] std::optional<replay::CallRef> callOfLink(const QString& link);
 

@@ -3,8 +3,11 @@
 #include "app/panels/call_details.h"
 #include "app/panels/payload_preview.h"
 #include "app/widgets/look.h"
+#include "replay/describe/call_words.h"
+#include "replay/inspect/call_stack_reader.h"
 
 #include <QEvent>
+#include <QPointer>
 #include <QTextBrowser>
 #include <QVBoxLayout>
 
@@ -27,23 +30,49 @@ CallDock::CallDock(Access session, Look* look, QWidget* parent)
         if (const auto call = callOfLink(url.toString())) {
             m_look->selectCall(*call, true);
             emit callShown();
+        } else if (url.scheme() == u"frame" && url.path().toUInt() < m_stack.size()) {
+            const replay::FindingSource frame = m_stack[url.path().toUInt()];
+            emit m_look->callSourceWanted({frame.file, frame.line, frame.function, {}});
         } else {
             m_look->selectCall(m_look->call(), true);
         }
     });
-    connect(look, &Look::callChanged, this, &CallDock::reload);
+    constexpr int kSettleMs = 120; // the arrow keys pass over many calls
+    m_stackDue.setSingleShot(true);
+    m_stackDue.setInterval(kSettleMs);
+    connect(&m_stackDue, &QTimer::timeout, this, &CallDock::readStack);
+    connect(look, &Look::callChanged, this, [this] {
+        m_stack.clear();
+        m_stackDue.start();
+        reload();
+    });
+    connect(this, &QDockWidget::visibilityChanged, &m_stackDue, qOverload<>(&QTimer::start));
+    connect(m_session.events(), &replay::SessionEvents::stopped, &m_stackDue, qOverload<>(&QTimer::start));
     connect(m_session.events(), &replay::SessionEvents::timelineChanged, this, &CallDock::reload);
 }
 
 void CallDock::reload() {
     const auto call = m_look->call();
-    const QString html = call ? callDetailsHtml(m_session, *call, palette()) : QString();
+    const QString html = call ? callDetailsHtml(m_session, *call, palette(), m_stack) : QString();
     if (html.isEmpty()) {
         m_view->clear();
     } else if (html != m_view->property("shown").toString()) {
         m_view->setHtml(html);
     }
     m_view->setProperty("shown", html);
+}
+
+void CallDock::readStack() {
+    const auto call = m_look->call();
+    if (!call || !m_stack.empty() || !isVisible() || !replay::hasCall(m_session.recording().timeline(), *call)) {
+        return;
+    }
+    replay::readCallStack(m_session, *call, [self = QPointer(this), call](const Result<replay::CallStack>& stack) {
+        if (self && stack && self->m_look->call() == call) {
+            self->m_stack = stack.value();
+            self->reload();
+        }
+    });
 }
 
 void CallDock::changeEvent(QEvent* event) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <QDockWidget>
+#include <QTimer>
 #include "replay/session/api/uses.h"
 
 class QTextBrowser;
@@ -13,7 +14,8 @@ class Look;
 class CallDock : public QDockWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::RankApi, replay::RecordingApi, replay::MessageApi, replay::SearchApi, replay::RaceApi>;
+    using Access = replay::Uses<replay::RankApi, replay::RecordingApi, replay::MessageApi, replay::SearchApi, replay::RaceApi,
+                                replay::FindingApi>;
 
     CallDock(Access session, Look* look, QWidget* parent = nullptr);
     [[nodiscard]] QString text() const; ///< without markup
@@ -26,10 +28,13 @@ class CallDock : public QDockWidget {
 
   private:
     void reload();
+    void readStack();
 
     Access m_session;
     Look* m_look;
     QTextBrowser* m_view;
+    replay::CallStack m_stack; ///< of the selected call
+    QTimer m_stackDue;
 };
 
 } // namespace stopline::app

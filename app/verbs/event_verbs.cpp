@@ -3,6 +3,7 @@
 #include "app/script/text.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/verbs.h"
+#include "replay/describe/call_words.h"
 #include "replay/describe/completion_words.h"
 
 namespace stopline::app {
@@ -12,11 +13,19 @@ using namespace replay;
 
 namespace {
 
+CallFacts fileFacts(Uses<RecordingApi, FindingApi> session, CallRef call) {
+    const bool onFile = functionText(session.recording().timeline(), call).startsWith(u"MPI_File_");
+    return onFile ? session.findings().factsOf(call) : CallFacts();
+}
+
 QString eventText(const Context& c, CallRef call, EventIndex event, const CompletionNames& names) {
     const Timeline& timeline = c.session.recording().timeline();
     const trace::EventDetails& details = timeline.details(call.rank, timeline.eventDetails(call.rank, event));
     if (timeline.isBegin(call.rank, event)) {
         QString text = u"%1 begin %2"_s.arg(event.value()).arg(c.session.recording().callText(call));
+        if (const QString place = fileFacts(c.session, call).filePlace; !place.isEmpty()) {
+            text += u' ' + place;
+        }
         if (details.thread != 0) {
             text += u" (MPI thread %1)"_s.arg(details.thread);
         }
@@ -53,7 +62,7 @@ QJsonObject transferSideJson(int peer, int tag, std::uint64_t bytes) {
     return object;
 }
 
-QJsonObject eventJson(Uses<RecordingApi> session, CallRef call, EventIndex event) {
+QJsonObject eventJson(Uses<RecordingApi, FindingApi> session, CallRef call, EventIndex event) {
     const Timeline& timeline = session.recording().timeline();
     const trace::EventDetails& details = timeline.details(call.rank, timeline.eventDetails(call.rank, event));
     const bool begin = timeline.isBegin(call.rank, event);
@@ -67,6 +76,9 @@ QJsonObject eventJson(Uses<RecordingApi> session, CallRef call, EventIndex event
     }
     if (begin && (details.recvPeer != kNoPeer || details.recvBytes > 0)) {
         object.insert(u"receive", transferSideJson(details.recvPeer, details.recvTag, details.recvBytes));
+    }
+    if (const auto offset = begin ? fileFacts(session, call).fileOffset : std::nullopt) {
+        object.insert(u"offset", qint64(*offset));
     }
     if (!begin && details.status.source >= 0) {
         object.insert(u"status",

@@ -2,7 +2,9 @@
 #include "app/dispatch/context.h"
 #include "app/script/finding_stopline.h"
 #include "app/verbs/json_values.h"
+#include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
+#include "replay/inspect/call_stack_reader.h"
 
 #include <QScopeGuard>
 
@@ -13,14 +15,20 @@ using namespace replay;
 
 namespace {
 
+QJsonValue frameOfFindingJson(const FindingSource& frame) {
+    return toJson(SourceLocation{frame.file, frame.line, frame.function, {}});
+}
+
 QJsonObject findingJson(Uses<RecordingApi> session, const Finding& finding, std::size_t number) {
     QJsonArray places;
     for (const FindingSide& side : finding.sides) {
-        const SourceLocation location{side.source.file, side.source.line, side.source.function, {}};
+        QJsonArray stack;
+        std::ranges::transform(side.stack, std::back_inserter(stack), frameOfFindingJson);
         places << QJsonObject{{u"ranks"_s, toJson(side.ranks)},
                               {u"action"_s, side.action},
                               {u"call"_s, callJson(session, side.call)},
-                              {u"location"_s, toJson(location)}};
+                              {u"location"_s, frameOfFindingJson(side.source)},
+                              {u"stack"_s, stack}};
     }
     return {{u"number"_s, qint64(number)},
             {u"id"_s, finding.rule().id.toString()},
@@ -90,6 +98,21 @@ Task<> findingsVerb(Context& c) {
     co_return Unit{};
 }
 
+Task<> callStackVerb(Context& c) {
+    const CallRef call = co_await readCall(c.session, c.line.words.at(0), c.line.words.at(1));
+    if (!c.session.ranks().anyoneLives() && !c.session.recording().hasChecks()) {
+        const Status reviving = c.session.searches().revive();
+        co_await awaitSearch(c, reviving);
+    }
+    const auto stack =
+        co_await c.ask<CallStack>([&](const auto& done) { readCallStack(c.session, call, done); });
+    for (const QString& line : stackLines(stack, c.options().verbose)) {
+        c.print(call.rank, line);
+    }
+    std::ranges::transform(stack, std::back_inserter(c.reply.list(u"frames")), frameOfFindingJson);
+    co_return Unit{};
+}
+
 Task<> suppressVerb(Context& c) {
     co_return failureIfAny(c.session.findings().suppress(c.line.rest, false));
 }
@@ -103,8 +126,13 @@ void addFindingVerbs(Registry& registry) {
                   .arguments = {arg::optional(arg::Word, u"wait")},
                   .waits = true,
                   .handler = findingsVerb});
+    registry.add({.usage = u"call-stack RANK EVENT",
+                  .help = u"show the stack of a recorded call",
+                  .arguments = {arg::required(arg::Ranks), arg::required(arg::Word)},
+                  .waits = true,
+                  .handler = callStackVerb});
     registry.add({.usage = u"suppress ID [PLACE]",
-                  .help = u"hide a finding, everywhere or in a FILE, FILE:LINE or function",
+                  .help = u"hide a finding, everywhere or in a FILE, FILE:LINE, function or library",
                   .arguments = {arg::required(arg::Word), arg::anyWords(arg::Location)},
                   .handler = suppressVerb});
 }

@@ -18,6 +18,24 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
+namespace {
+
+/// Its children are the frames of the side's stack.
+QStandardItem* sideItem(const FindingSide& side, const QPalette& palette) {
+    auto* item = new QStandardItem(side.source.shortText());
+    for (const FindingSource& frame :
+         side.stack.size() > 1 || side.source.approximate ? side.stack : CallStack()) {
+        const QList row{new QStandardItem(frame.placeText(false)), new QStandardItem(frame.function)};
+        for (QStandardItem* cell : frame.owner != CodeOwner::User ? row : QList<QStandardItem*>()) {
+            cell->setForeground(palette.placeholderText());
+        }
+        item->appendRow(row);
+    }
+    return item;
+}
+
+} // namespace
+
 void goBeforeFinding(Uses<TravelApi, RecordingApi, StoplineApi> session, Look* look, const Finding& finding) {
     if (setStoplineBefore(session, finding)) {
         const CallRef call = *finding.sides.front().call;
@@ -67,9 +85,13 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     connect(m_session.events(), &SessionEvents::verbsChanged, this, &FindingsDock::updateControls);
     connect(this, &QDockWidget::visibilityChanged, this,
             [this](bool shown) { m_session.findings().setShown(shown); });
-    connect(m_graph, &WaitGraphView::sideChosen, this, &FindingsDock::showSide);
+    connect(m_graph, &WaitGraphView::sideChosen, this, [this](int side) { showPlace(side, -1); });
     const auto showRow = [this](const QModelIndex& index) {
-        showSide(index.parent().isValid() ? index.row() : 0);
+        const bool isFrame = index.parent().parent().isValid();
+        showPlace(isFrame                    ? index.parent().row()
+                  : index.parent().isValid() ? index.row()
+                                             : 0,
+                  isFrame ? index.row() : -1);
     };
     connect(m_view, &QTreeView::clicked, this, showRow);
     connect(m_view->selectionModel(), &QItemSelectionModel::currentRowChanged, this,
@@ -117,12 +139,12 @@ void FindingsDock::fill() {
                                        finding.rule().id.toString());
         item->setToolTip(u"%1: %2"_s.arg(levelText(finding.level), finding.rule().summary));
         for (const FindingSide& side : finding.sides) {
-            item->appendRow({new QStandardItem(side.source.shortText()),
+            item->appendRow({sideItem(side, palette()),
                              new QStandardItem(ranksPhrase(side.ranks) + u"  "_s + side.action)});
         }
         item->appendRow({new QStandardItem(tr("Hint")), new QStandardItem(finding.rule().advice.toString())});
         m_model->appendRow({item, new QStandardItem(u"%1 (%2)"_s.arg(finding.text, finding.extentText()))});
-        m_view->expand(item->index());
+        item->row() == 0 ? m_view->expandRecursively(item->index()) : m_view->expand(item->index());
         if (item->row() == 0 || Suppressions::ruleFor(finding) == selected) {
             m_view->setCurrentIndex(item->index());
         }
@@ -132,8 +154,11 @@ void FindingsDock::fill() {
 }
 
 const Finding* FindingsDock::current() const {
-    const QModelIndex index = m_view->currentIndex();
-    const auto row = std::size_t((index.parent().isValid() ? index.parent() : index).row());
+    QModelIndex index = m_view->currentIndex();
+    while (index.parent().isValid()) {
+        index = index.parent();
+    }
+    const auto row = std::size_t(index.row());
     return row < m_findings.size() ? &m_findings[row] : nullptr;
 }
 
@@ -158,15 +183,17 @@ void FindingsDock::updateControls() {
                               (checked ? QString() : tr(" This run did not check buffers and types.")));
 }
 
-void FindingsDock::showSide(int index) {
+void FindingsDock::showPlace(int index, int frame) {
     const Finding* finding = current();
     if (finding == nullptr || std::size_t(index) >= finding->sides.size()) {
         return;
     }
     const FindingSide side = finding->sides[std::size_t(index)];
-    m_look->selectCall(side.call, !side.after);
-    if (side.after && side.source.line > 0) {
-        emit m_look->callSourceWanted({side.source.file, side.source.line, side.source.function, {}});
+    const FindingSource& place =
+        std::size_t(frame) < side.stack.size() ? side.stack[std::size_t(frame)] : side.source;
+    m_look->selectCall(side.call, !side.after && place.line == 0);
+    if (place.line > 0) {
+        emit m_look->callSourceWanted({place.file, place.line, place.function, {}});
     }
 }
 

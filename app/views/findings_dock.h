@@ -26,7 +26,8 @@ class FindingsDock : public QDockWidget {
     void buildActions();
     void fill();
     void updateControls();
-    void showSide(int index);
+    /// A frame of a side's stack, or with -1 its place in the user's sources.
+    void showPlace(int index, int frame);
     void suppress();
     /// Null if nothing is selected.
     [[nodiscard]] const replay::Finding* current() const;

@@ -15,6 +15,8 @@ QString pathOf(const Record& notification) {
     return toText((host.text().empty() ? notification["target-name"] : host).text());
 }
 
+} // namespace
+
 bool isSystemPath(const QString& path) {
     // gdb adds this prefix for a process in another mount namespace, such as a container.
     if (const QLatin1StringView prefix("target:"); path.startsWith(prefix)) {
@@ -36,16 +38,18 @@ bool isSystemPath(const QString& path) {
     return false;
 }
 
-} // namespace
-
 bool isRuntimeLibrary(const QString& path) {
+    return isSystemPath(path) || hasRuntimeName(path);
+}
+
+bool hasRuntimeName(const QString& path) {
     // By name, because the user's libraries share a directory with these in a conda or Spack environment.
     static const QRegularExpression names(QStringLiteral(
         "^(libstopline-|mca_|pmix_mca_|libmca_|libompi|libuc[cmpst]_|libevent_|libnl-|libpmi[x2]?[._]|"
         "libmpi_(mpifh|usempi|cxx|abi)|libmpich|"
         "lib(mpi|mpicxx|mpifort|open-pal|open-rte|prrte|hwloc|fabric|uc[cmpst]|ibverbs|rdmacm|efa|mlx5|psm2|numa|"
         "stdc[+][+]|gcc_s|gfortran|quadmath|gomp|atomic|[alt]san|ubsan|xml2|icu(uc|data)|iconv|lzma|z|udev)[.]so)"));
-    return isSystemPath(path) || names.match(path.section(u'/', -1)).hasMatch();
+    return names.match(path.section(u'/', -1)).hasMatch();
 }
 
 bool isSanitizerFrame(const Frame& frame) {

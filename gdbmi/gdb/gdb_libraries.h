@@ -16,6 +16,10 @@ namespace stopline::mi {
 /// A basic regular expression that no path in a system directory matches and all others do: for -catch-load.
 [[nodiscard]] QByteArray notSystemPattern();
 
+/// The file is in a library directory of the system.
+[[nodiscard]] bool isSystemPath(const QString& path);
+/// A library of MPI, of the compiler or of Stopline, wherever it is installed.
+[[nodiscard]] bool hasRuntimeName(const QString& path);
 /// A library of the system, of MPI, of the compiler or of Stopline.
 [[nodiscard]] bool isRuntimeLibrary(const QString& path);
 /// Sanitizer runtimes often have line information, or are linked statically.

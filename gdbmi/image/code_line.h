@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace stopline::image {
 
@@ -10,6 +11,8 @@ struct CodeLine {
     std::string file; ///< absolute where the debug information allows
     int line = 0;     ///< 0: unknown
     std::string function;
+    bool approximate = false;           ///< the line table is wrong here, and the line is a guess
+    std::vector<CodeLine> callers = {}; ///< into which the function was inlined, innermost first
 };
 
 /// A row of a DWARF line table.

@@ -2,6 +2,7 @@
 
 #include "gdbmi/image/dwarf_lines.h"
 #include "gdbmi/image/dwarf_variables.h"
+#include "gdbmi/image/fortran_calls.h"
 #include "gdbmi/image/function_names.h"
 
 #include <elfutils/libdw.h>
@@ -80,6 +81,7 @@ struct DebugFile::Contents {
     std::unique_ptr<Dwarf, DwarfEnd> dwarf;
     std::optional<DwarfLines> lines;
     std::optional<DwarfVariables> variables;
+    std::optional<FortranCalls> fortran;
     std::vector<FunctionSymbol> symbols;
 
     Contents(const std::string& path, FileDescriptor fd) : file(std::move(fd)) {
@@ -92,6 +94,7 @@ struct DebugFile::Contents {
             if (dwarf != nullptr) {
                 lines.emplace(dwarf.get());
                 variables.emplace(dwarf.get());
+                fortran.emplace(file, *lines);
             }
         }
         symbols = source.functions();
@@ -109,6 +112,14 @@ struct DebugFile::Contents {
                 return;
             }
         }
+    }
+
+    [[nodiscard]] CodeLine lineAt(std::uint64_t address) {
+        CodeLine found = lines ? lines->at(address).value_or(CodeLine()) : CodeLine();
+        if (found.line > 0) {
+            fortran->correctLine(address, found);
+        }
+        return found;
     }
 
     [[nodiscard]] std::string symbolAt(std::uint64_t address) const {
@@ -175,10 +186,17 @@ std::vector<ProgramVariable> DebugFile::variablesAt(const trace::BufferPlace& pl
         return {};
     }
     if (place.code == 0) {
-        return m_contents->variables->staticsAt(place.address);
+        return m_contents->variables->staticsAt(place);
     }
     const auto function = m_contents->lines->functionOf(place.code);
     return function ? DwarfVariables::localsAt(*function, place) : std::vector<ProgramVariable>();
+}
+
+std::optional<WrittenCall> DebugFile::writtenCallAt(std::uint64_t address) {
+    const std::lock_guard opening(m_openLock);
+    open();
+    const CodeLine place = m_contents->lineAt(address);
+    return place.line > 0 && !place.approximate ? m_contents->fortran->writtenCall(address, place) : std::nullopt;
 }
 
 CodeLine DebugFile::at(std::uint64_t fileOffset) {
@@ -193,9 +211,7 @@ CodeLine DebugFile::at(std::uint64_t fileOffset) {
         const std::lock_guard opening(m_openLock);
         open();
         if (const auto address = m_contents->file.addressOf(fileOffset)) {
-            if (m_contents->lines) {
-                found = m_contents->lines->at(*address).value_or(CodeLine());
-            }
+            found = m_contents->lineAt(*address);
             if (found.function.empty()) {
                 found.function = m_contents->symbolAt(*address);
             }

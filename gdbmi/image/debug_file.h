@@ -28,12 +28,15 @@ class DebugFile {
                                                                  FileDescriptor fd);
     ~DebugFile();
 
+    [[nodiscard]] const std::string& path() const { return m_path; }
     /// Its name without folders.
     [[nodiscard]] std::string name() const;
     /// What is known about the code at an offset in the file. The first call for an offset may take long.
     [[nodiscard]] CodeLine at(std::uint64_t fileOffset);
-    /// The variables of fixed size that hold the first byte of a buffer.
+    /// The variables of fixed size that hold the first byte of a buffer. For a pointer, what it points to.
     [[nodiscard]] std::vector<ProgramVariable> variablesAt(const trace::BufferPlace& place);
+    /// The Fortran call of MPI that ends at this address of the linker.
+    [[nodiscard]] std::optional<WrittenCall> writtenCallAt(std::uint64_t address);
 
   private:
     struct Identity;

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <memory>
 #include <string>
+#include <utility>
 
 namespace stopline::image {
 
@@ -24,10 +25,6 @@ bool isSystemFile(const std::string& file) {
            file.starts_with("/usr/lib/");
 }
 
-std::string pathFrom(const char* text) {
-    return text == nullptr ? std::string() : std::filesystem::path(text).lexically_normal().string();
-}
-
 bool isC(Dwarf_Die* unit) {
     switch (dwarf_srclang(unit)) {
     case DW_LANG_C89:
@@ -40,23 +37,23 @@ bool isC(Dwarf_Die* unit) {
     }
 }
 
-bool isFortran(Dwarf_Die* unit) {
-    switch (dwarf_srclang(unit)) {
-    case DW_LANG_Fortran77:
-    case DW_LANG_Fortran90:
-    case DW_LANG_Fortran95:
-    case DW_LANG_Fortran03:
-    case DW_LANG_Fortran08:
-    case kFortran18:
-        return true;
-    default:
-        return false;
-    }
-}
-
 const char* stringOf(Dwarf_Die* die, unsigned attribute) {
     Dwarf_Attribute found;
     return dwarf_formstring(dwarf_attr_integrate(die, attribute, &found));
+}
+
+/// A relative name starts from the directory in which the unit was compiled.
+std::string pathFrom(Dwarf_Die* unit, const char* text) {
+    if (text == nullptr) {
+        return {};
+    }
+    const std::filesystem::path directory(stringOf(unit, DW_AT_comp_dir) != nullptr ? stringOf(unit, DW_AT_comp_dir) : "");
+    const std::filesystem::path path = directory.is_absolute() ? directory / text : text;
+    const std::filesystem::path normal = path.lexically_normal();
+    // ".." leads elsewhere after a symbolic link.
+    std::error_code error;
+    const bool linked = normal != path && !exists(normal, error) && exists(path, error);
+    return (linked ? weakly_canonical(path, error) : normal).string();
 }
 
 /// What has to stand before the name of a function that is declared at `die`: "outer::(anonymous
@@ -70,7 +67,7 @@ std::string scopeOf(Dwarf_Die* die) {
     Dwarf_Die* scopes = nullptr;
     const int count = dwarf_getscopes_die(die, &scopes);
     const std::unique_ptr<Dwarf_Die, void (*)(void*)> owner(scopes, std::free);
-    const bool fortran = isFortran(&unit);
+    const bool fortran = isFortranUnit(&unit);
     std::string result;
     for (int i = 1; i < count; ++i) {
         const char* name = dwarf_diename(&scopes[i]);
@@ -106,19 +103,25 @@ CodeLine lineAt(Dwarf_Die* unit, std::uint64_t address) {
         for (const LineRow& row : lineRowsOf(unit)) {
             if (row.address <= address && (row.endsSequence || row.line > 0)) {
                 result.line = row.endsSequence ? 0 : row.line;
-                result.file = pathFrom(row.file);
+                result.file = pathFrom(unit, row.file);
             }
         }
         if (result.line > 0) {
             return result;
         }
     }
-    result.file = pathFrom(dwarf_linesrc(line, nullptr, nullptr));
+    result.file = pathFrom(unit, dwarf_linesrc(line, nullptr, nullptr));
     result.line = number;
     return result;
 }
 
 } // namespace
+
+bool isFortranUnit(Dwarf_Die* unit) {
+    const int language = dwarf_srclang(unit);
+    return language == DW_LANG_Fortran77 || language == DW_LANG_Fortran90 || language == DW_LANG_Fortran95 ||
+           language == DW_LANG_Fortran03 || language == DW_LANG_Fortran08 || language == kFortran18;
+}
 
 std::vector<LineRow> lineRowsOf(Dwarf_Die* unit) {
     Dwarf_Lines* lines = nullptr;
@@ -203,7 +206,7 @@ std::optional<CodeLine> DwarfLines::at(std::uint64_t address) {
     if (function == nullptr) {
         return found;
     }
-    std::vector<Scope> scopes = scopesAt(*function, address);
+    std::vector<Scope> scopes = scopesAt(*function, &m_units[number].root, address);
     // From the innermost outwards; the function itself, the first of them, is taken whatever its file is.
     while (scopes.size() > 1 && isSystemFile(found.file) && scopes.back().callLine > 0) {
         found.file = scopes.back().callFile;
@@ -211,7 +214,31 @@ std::optional<CodeLine> DwarfLines::at(std::uint64_t address) {
         scopes.pop_back();
     }
     found.function = nameOf(&scopes.back().die);
+    for (std::size_t i = scopes.size() - 1; i > 0; --i) {
+        found.callers.push_back({scopes[i].callFile, scopes[i].callLine, nameOf(&scopes[i - 1].die)});
+    }
     return found;
+}
+
+DwarfLines::LineRun DwarfLines::runAt(std::uint64_t address) {
+    const auto unit = unitAt(address);
+    const Function* function = unit ? functionAt(address, *unit) : nullptr;
+    if (function == nullptr) {
+        return {address, 0, true};
+    }
+    Dwarf_Die* root = &m_units[*unit].root;
+    const char* producer = stringOf(&m_units[*unit].content, DW_AT_producer);
+    const std::string_view options = producer != nullptr ? producer : "";
+    const std::size_t level = options.rfind(" -O");
+    LineRun run{function->begin, 0, level != std::string_view::npos && options.substr(level, 4) != " -O0"};
+    int line = 0;
+    for (const LineRow& row : lineRowsOf(root)) {
+        if (row.address >= function->begin && row.address <= address && !row.endsSequence && row.line != line) {
+            run.begin = row.address;
+            run.lineBefore = std::exchange(line, row.line);
+        }
+    }
+    return run;
 }
 
 void DwarfLines::indexFunctions(std::size_t unit) {
@@ -263,7 +290,7 @@ const DwarfLines::Function* DwarfLines::functionAt(std::uint64_t address, std::s
     return nullptr;
 }
 
-std::vector<DwarfLines::Scope> DwarfLines::scopesAt(const Function& function, std::uint64_t address) {
+std::vector<DwarfLines::Scope> DwarfLines::scopesAt(const Function& function, Dwarf_Die* root, std::uint64_t address) {
     std::vector<Scope> scopes{{function.die, {}, 0}};
     Dwarf_Die parent = function.die;
     Dwarf_Die unit;
@@ -294,7 +321,7 @@ std::vector<DwarfLines::Scope> DwarfLines::scopesAt(const Function& function, st
                 if (files != nullptr &&
                     dwarf_formudata(dwarf_attr(&child, DW_AT_call_file, &attribute), &file) == 0 &&
                     dwarf_formudata(dwarf_attr(&child, DW_AT_call_line, &attribute), &line) == 0) {
-                    scope.callFile = pathFrom(dwarf_filesrc(files, file, nullptr, nullptr));
+                    scope.callFile = pathFrom(root, dwarf_filesrc(files, file, nullptr, nullptr));
                     scope.callLine = static_cast<int>(line);
                 }
                 scopes.push_back(scope);

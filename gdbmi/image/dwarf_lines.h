@@ -13,6 +13,7 @@ namespace stopline::image {
 
 /// The line table of a unit, ascending.
 [[nodiscard]] std::vector<LineRow> lineRowsOf(Dwarf_Die* unit);
+[[nodiscard]] bool isFortranUnit(Dwarf_Die* unit);
 
 class DwarfLines {
   public:
@@ -24,6 +25,13 @@ class DwarfLines {
     /// been inlined there, the innermost one whose source is not a system header. Nothing if no unit covers
     /// the address.
     [[nodiscard]] std::optional<CodeLine> at(std::uint64_t address);
+    /// The code up to an address that has its line.
+    struct LineRun {
+        std::uint64_t begin = 0;
+        int lineBefore = 0; ///< of the code before it in the same function; 0: there is none
+        bool optimised = false;
+    };
+    [[nodiscard]] LineRun runAt(std::uint64_t address);
     /// The function whose code has the address.
     [[nodiscard]] std::optional<Dwarf_Die> functionOf(std::uint64_t address);
 
@@ -57,7 +65,7 @@ class DwarfLines {
     void indexFunctions(std::size_t unit);
     void indexChildren(std::size_t unit, Dwarf_Die* parent, int depth);
     [[nodiscard]] const Function* functionAt(std::uint64_t address, std::size_t unit) const;
-    [[nodiscard]] static std::vector<Scope> scopesAt(const Function& function, std::uint64_t address);
+    [[nodiscard]] static std::vector<Scope> scopesAt(const Function& function, Dwarf_Die* root, std::uint64_t address);
     [[nodiscard]] static std::string nameOf(Dwarf_Die* die);
 
     std::vector<Unit> m_units;

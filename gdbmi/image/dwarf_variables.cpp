@@ -1,5 +1,7 @@
 #include "gdbmi/image/dwarf_variables.h"
 
+#include "gdbmi/image/dwarf_lines.h"
+
 #include <dwarf.h>
 
 #include <algorithm>
@@ -52,23 +54,97 @@ trace::ValueClass valueClassOf(Dwarf_Die type) {
     }
 }
 
+void describeElements(Dwarf_Die type, ProgramVariable& variable) {
+    for (int depth = 0; depth < kDeepestScope && dwarf_tag(&type) == DW_TAG_array_type; ++depth) {
+        moveToType(type);
+    }
+    dwarf_aggregate_size(&type, &variable.elementBytes);
+    if (dwarf_tag(&type) == DW_TAG_base_type) {
+        variable.elementType = dieName(type);
+        variable.values = valueClassOf(type);
+    }
+}
+
+/// A Fortran allocatable or array pointer. Its first word is the address of the data.
+bool isDescriptor(Dwarf_Die type) {
+    return dwarf_hasattr(&type, DW_AT_data_location) != 0;
+}
+
+/// 0 if it is not fixed.
+std::uint64_t storedBytes(Dwarf_Die type) {
+    Dwarf_Word bytes = 0;
+    return isDescriptor(type) ? sizeof(std::uint64_t) : dwarf_aggregate_size(&type, &bytes) == 0 ? bytes : 0;
+}
+
 std::optional<ProgramVariable> describeVariable(Dwarf_Die die, std::uint64_t address) {
     ProgramVariable variable;
     variable.name = dieName(die);
     variable.address = address;
-    if (variable.name.empty() || !moveToType(die) || dwarf_hasattr(&die, DW_AT_data_location) != 0 ||
-        dwarf_aggregate_size(&die, &variable.bytes) != 0) {
+    Dwarf_Die unit;
+    variable.fortran = dwarf_diecu(&die, &unit, nullptr, nullptr) != nullptr && isFortranUnit(&unit);
+    if (variable.name.empty() || !moveToType(die) || isDescriptor(die)) {
         return std::nullopt;
     }
-    for (int depth = 0; depth < kDeepestScope && dwarf_tag(&die) == DW_TAG_array_type; ++depth) {
-        moveToType(die);
-    }
-    if (dwarf_tag(&die) == DW_TAG_base_type) {
-        variable.elementType = dieName(die);
-        variable.values = valueClassOf(die);
-        variable.elementBytes = std::uint64_t(dwarf_bytesize(&die));
-    }
+    variable.bytes = storedBytes(die);
+    describeElements(die, variable);
     return variable;
+}
+
+/// The type to which the word at `offset` in an object points; nothing for `void*`. `name` gets the members
+/// on the way, except those of the standard library.
+std::optional<Dwarf_Die> pointeeAt(Dwarf_Die type, std::uint64_t offset, std::string& name, int depth = 0) {
+    const int tag = dwarf_tag(&type);
+    if (depth == kDeepestScope || offset >= storedBytes(type)) {
+        return std::nullopt;
+    }
+    if (tag == DW_TAG_pointer_type || tag == DW_TAG_reference_type || isDescriptor(type)) {
+        return offset == 0 && moveToType(type) ? std::optional(type) : std::nullopt;
+    }
+    if (tag == DW_TAG_array_type) {
+        return moveToType(type) && storedBytes(type) > 0
+                   ? pointeeAt(type, offset % storedBytes(type), name, depth + 1)
+                   : std::nullopt;
+    }
+    std::optional<Dwarf_Die> found;
+    forEachChild(type, [&](Dwarf_Die member) {
+        Dwarf_Attribute attribute;
+        Dwarf_Word start = 0;
+        const std::string own = dieName(member);
+        std::string longer = own.empty() || own[0] == '_' ? name : name + '.' + own;
+        if (!found &&
+            dwarf_formudata(dwarf_attr(&member, DW_AT_data_member_location, &attribute), &start) == 0 &&
+            start <= offset && moveToType(member)) {
+            found = pointeeAt(member, offset - start, longer, depth + 1);
+            name = found ? longer : name;
+        }
+    });
+    return found;
+}
+
+/// What the pointer at `offset` in a variable points to. Without an offset, the variable is what it points
+/// to.
+std::optional<ProgramVariable> describeTarget(Dwarf_Die die, std::optional<std::uint64_t> offset,
+                                              const trace::BufferPlace& place) {
+    ProgramVariable variable;
+    variable.name = dieName(die);
+    std::optional<Dwarf_Die> target;
+    if (!variable.name.empty() && moveToType(die)) {
+        target = offset ? pointeeAt(die, *offset, variable.name) : isDescriptor(die) ? target : die;
+    }
+    if (target && place.inTarget != 0) {
+        // The pointer may lead to an array of pointers.
+        const bool list = dwarf_tag(&*target) == DW_TAG_pointer_type;
+        target = pointeeAt(*target, list ? 0 : place.inTarget - 1, variable.name);
+    }
+    if (!target) {
+        return std::nullopt;
+    }
+    describeElements(*target, variable);
+    return variable;
+}
+
+bool isPointerPlace(const trace::BufferPlace& place) {
+    return place.use == trace::PlaceUse::Pointer;
 }
 
 std::span<const Dwarf_Op> locationOf(Dwarf_Die die, unsigned name, std::uint64_t code) {
@@ -100,6 +176,40 @@ std::uint64_t frameBaseOf(Dwarf_Die function, const trace::BufferPlace& place) {
                                         : 0;
 }
 
+/// 0 if the operation gives no address in the frame.
+std::uint64_t addressInFrame(const Dwarf_Op& at, const trace::BufferPlace& place, std::uint64_t frameBase) {
+    const std::uint64_t base = at.atom == DW_OP_fbreg   ? frameBase
+                               : at.atom == DW_OP_breg6 ? place.framePointer
+                               : at.atom == DW_OP_breg7 ? place.stackPointer
+                                                        : 0;
+    return base != 0 ? base + at.number : 0;
+}
+
+std::optional<ProgramVariable> localPointer(Dwarf_Die die, const trace::BufferPlace& place,
+                                            std::uint64_t frameBase) {
+    const auto location = locationOf(die, DW_AT_location, place.code);
+    if (location.empty()) {
+        return std::nullopt;
+    }
+    const Dwarf_Op& at = location.front();
+    if (place.inRegister != 0) {
+        const bool holds =
+            at.atom == DW_OP_reg0 + place.inRegister - 1; // also as the first piece of a struct
+        const bool refers =
+            at.atom == DW_OP_breg0 + place.inRegister - 1 && at.number == 0 && location.size() == 1;
+        return holds    ? describeTarget(die, 0, place)
+               : refers ? describeTarget(die, std::nullopt, place)
+                        : std::nullopt;
+    }
+    const std::uint64_t address = addressInFrame(at, place, frameBase);
+    if (address != 0 && location.size() == 1) {
+        return describeTarget(die, place.address - address, place);
+    }
+    const bool dummyArgument =
+        address == place.address && location.size() == 2 && location[1].atom == DW_OP_deref;
+    return dummyArgument ? describeTarget(die, std::nullopt, place) : std::nullopt;
+}
+
 void collectLocals(Dwarf_Die scope, const trace::BufferPlace& place, std::uint64_t frameBase, int depth,
                    std::vector<ProgramVariable>& found) {
     forEachChild(scope, [&](Dwarf_Die child) {
@@ -108,15 +218,16 @@ void collectLocals(Dwarf_Die scope, const trace::BufferPlace& place, std::uint64
             if (depth < kDeepestScope && dwarf_haspc(&child, place.code) > 0) {
                 collectLocals(child, place, frameBase, depth + 1, found);
             }
+        } else if (isPointerPlace(place)) {
+            if (const auto target = localPointer(child, place, frameBase)) {
+                found.push_back(*target);
+            }
         } else if (const Dwarf_Op* at = simpleLocation(child, place.code)) {
-            const std::uint64_t base = at->atom == DW_OP_fbreg   ? frameBase
-                                       : at->atom == DW_OP_breg6 ? place.framePointer
-                                       : at->atom == DW_OP_breg7 ? place.stackPointer
-                                                                 : 0;
+            const std::uint64_t address = addressInFrame(*at, place, frameBase);
             // A Fortran dummy argument may be declared smaller than the array that it stands for.
             const bool byReference = tag == DW_TAG_formal_parameter && (depth > 0 || at->atom != DW_OP_fbreg);
             const auto variable =
-                base != 0 && !byReference ? describeVariable(child, base + at->number) : std::nullopt;
+                address != 0 && !byReference ? describeVariable(child, address) : std::nullopt;
             if (variable && place.address - variable->address < variable->bytes) {
                 found.push_back(*variable);
             }
@@ -138,23 +249,24 @@ std::uint64_t staticAddressOf(Dwarf_Die variable) {
 
 } // namespace
 
-/// Members of COMMON blocks are left out, because programs send several of them as one buffer.
 void DwarfVariables::indexStatics(Dwarf_Die parent, int depth) {
     forEachChild(parent, [&](Dwarf_Die child) {
         const int tag = dwarf_tag(&child);
         if (tag == DW_TAG_variable) {
             const std::uint64_t address = staticAddressOf(child);
-            if (auto variable = address != 0 ? describeVariable(child, address) : std::nullopt) {
-                m_statics.push_back(std::move(*variable));
+            if (Dwarf_Die type = child; address != 0 && moveToType(type)) {
+                m_statics.push_back(
+                    {child, address, storedBytes(type), dwarf_tag(&parent) == DW_TAG_common_block});
             }
-        } else if (depth < kDeepestScope && (tag == DW_TAG_namespace || tag == DW_TAG_module ||
-                                             tag == DW_TAG_subprogram || tag == DW_TAG_lexical_block)) {
+        } else if (depth < kDeepestScope &&
+                   (tag == DW_TAG_namespace || tag == DW_TAG_module || tag == DW_TAG_common_block ||
+                    tag == DW_TAG_subprogram || tag == DW_TAG_lexical_block)) {
             indexStatics(child, depth + 1);
         }
     });
 }
 
-std::vector<ProgramVariable> DwarfVariables::staticsAt(std::uint64_t address) {
+std::vector<ProgramVariable> DwarfVariables::staticsAt(const trace::BufferPlace& place) {
     Dwarf_CU* unit = nullptr;
     Dwarf_Die root;
     while (!m_indexed && dwarf_get_units(m_dwarf, unit, &unit, nullptr, nullptr, &root, nullptr) == 0) {
@@ -162,8 +274,15 @@ std::vector<ProgramVariable> DwarfVariables::staticsAt(std::uint64_t address) {
     }
     m_indexed = true;
     std::vector<ProgramVariable> found;
-    std::ranges::copy_if(m_statics, std::back_inserter(found),
-                         [address](const ProgramVariable& one) { return address - one.address < one.bytes; });
+    for (const Static& one : m_statics) {
+        const std::uint64_t offset = place.address - one.address;
+        if (auto variable = offset >= one.bytes     ? std::nullopt
+                            : isPointerPlace(place) ? describeTarget(one.die, offset, place)
+                                                    : describeVariable(one.die, one.address)) {
+            variable->inCommonBlock = one.inCommonBlock;
+            found.push_back(*variable);
+        }
+    }
     return found;
 }
 

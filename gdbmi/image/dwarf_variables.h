@@ -8,22 +8,30 @@
 
 namespace stopline::image {
 
-/// Finds variables of fixed size by address in the DWARF of one file. Not thread-safe.
+/// Finds variables of fixed size by address in the DWARF of one file. For a place that holds a pointer, it
+/// describes the elements that the pointer is declared to point to. Not thread-safe.
 class DwarfVariables {
   public:
     explicit DwarfVariables(Dwarf* dwarf) : m_dwarf(dwarf) {}
 
     /// Several variables can share memory, through optimisation or EQUIVALENCE.
-    [[nodiscard]] std::vector<ProgramVariable> staticsAt(std::uint64_t address);
+    [[nodiscard]] std::vector<ProgramVariable> staticsAt(const trace::BufferPlace& place);
     [[nodiscard]] static std::vector<ProgramVariable> localsAt(Dwarf_Die function,
                                                                const trace::BufferPlace& place);
 
   private:
+    struct Static {
+        Dwarf_Die die;
+        std::uint64_t address;
+        std::uint64_t bytes;
+        bool inCommonBlock;
+    };
+
     void indexStatics(Dwarf_Die parent, int depth);
 
     Dwarf* m_dwarf;
     bool m_indexed = false;
-    std::vector<ProgramVariable> m_statics;
+    std::vector<Static> m_statics;
 };
 
 } // namespace stopline::image

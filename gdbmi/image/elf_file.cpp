@@ -226,6 +226,40 @@ bool ElfFile::definesFunction(std::string_view name) const {
     return found;
 }
 
+std::map<std::uint64_t, std::string> ElfFile::imports() const {
+    std::map<std::uint64_t, std::string> names;
+    forEachSection(m_elf, [&](Elf_Scn* section, const GElf_Shdr& header) {
+        Elf_Scn* table = header.sh_type == SHT_RELA ? elf_getscn(m_elf, header.sh_link) : nullptr;
+        GElf_Shdr tableHeader;
+        if (table == nullptr || gelf_getshdr(table, &tableHeader) == nullptr) {
+            return;
+        }
+        GElf_Rela entry;
+        GElf_Sym symbol;
+        for (int i = 0; i < INT_MAX && gelf_getrela(elf_getdata(section, nullptr), i, &entry) != nullptr;
+             ++i) {
+            const auto number = int(GELF_R_SYM(entry.r_info));
+            if (number > 0 && gelf_getsym(elf_getdata(table, nullptr), number, &symbol) != nullptr) {
+                const char* name = elf_strptr(m_elf, tableHeader.sh_link, symbol.st_name);
+                names[entry.r_offset] = name != nullptr ? name : "";
+            }
+        }
+    });
+    return names;
+}
+
+std::string ElfFile::bytesAt(std::uint64_t address, std::size_t count) const {
+    for (const GElf_Phdr& load : segmentsOf(m_elf, PT_LOAD)) {
+        if (const std::uint64_t inside = address - load.p_vaddr; inside < load.p_filesz) {
+            std::string bytes(std::min({count, load.p_filesz - inside, kMostSegmentBytes}), '\0');
+            const ssize_t got =
+                ::pread(m_file.get(), bytes.data(), bytes.size(), off_t(load.p_offset + inside));
+            return bytes.substr(0, std::size_t(std::max<ssize_t>(got, 0)));
+        }
+    }
+    return {};
+}
+
 std::optional<std::uint64_t> ElfFile::addressOf(std::uint64_t offset) const {
     for (const GElf_Phdr& load : segmentsOf(m_elf, PT_LOAD)) {
         if (offset - load.p_offset < load.p_filesz) {

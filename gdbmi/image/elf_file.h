@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -70,6 +71,10 @@ class ElfFile {
     /// Those that the file defines, by address. The dynamic symbols serve if there are no others.
     [[nodiscard]] std::vector<FunctionSymbol> functions() const;
     [[nodiscard]] bool definesFunction(std::string_view name) const;
+    /// The names of the imported symbols, by the address of the word that the loader fills in.
+    [[nodiscard]] std::map<std::uint64_t, std::string> imports() const;
+    /// At an address of the linker. Fewer where the segment ends.
+    [[nodiscard]] std::string bytesAt(std::uint64_t address, std::size_t count) const;
     /// The linker's address of an offset in the file.
     [[nodiscard]] std::optional<std::uint64_t> addressOf(std::uint64_t offset) const;
 

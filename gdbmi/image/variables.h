@@ -14,7 +14,15 @@ struct ProgramVariable {
     // Of a number or an array of numbers; otherwise `values` is Raw.
     std::string elementType;
     trace::ValueClass values = trace::ValueClass::Raw;
-    std::uint64_t elementBytes = 0;
+    std::uint64_t elementBytes = 0; ///< also of other elements
+    bool fortran = false;
+    bool inCommonBlock = false;
+};
+
+/// A call as the source has it.
+struct WrittenCall {
+    std::string name; ///< in lower case
+    int arguments = 0;
 };
 
 } // namespace stopline::image

@@ -3,6 +3,7 @@
 
 #include "gdbmi/image/process_image.h"
 #include "gdbmi/probe/tracee.h"
+#include "gdbmi/protocol/seek_protocol.h"
 
 #include <set>
 

@@ -125,6 +125,7 @@ struct Query {
         SentValue,    ///< only the first link of that
         WindowOrigin, ///< of the value `cell` in `window`; no links if this rank is not its source
         Payload,      ///< of the call of `sent`
+        Stack,        ///< of that call too
         Output,       ///< the line `text` of `stream`
         LastLine,     ///< of a rank that has exited
         Visits,       ///< `text` is an encoded VisitRequest; see visit_protocol.h
@@ -206,10 +207,12 @@ struct Answer {
     ReceivedElement received; ///< if the last link is Received
     WindowElement window;     ///< in its place, for one-sided communication
     std::vector<PayloadPart> parts;
-    std::string data;     ///< of ReadLog and Visits
-    bool partial = false; ///< further answers to this query follow
+    std::vector<Address> stack; ///< return addresses, innermost first
+    std::string data;           ///< of ReadLog and Visits
+    bool partial = false;       ///< further answers to this query follow
     auto fields() {
-        return std::tie(error, doubts, spot, site, address, links, received, window, parts, data, partial);
+        return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, data,
+                        partial);
     }
 };
 

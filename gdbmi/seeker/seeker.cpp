@@ -51,7 +51,7 @@ void Seeker::perform(const Query& query, Answer& result) {
     // A checkpoint has no breakpoints in its code, and outlives the rank.
     const int newest = m_replays.roots().back().slot->pid.load();
     m_image.map(newest);
-    if (query.kind < Kind::Checkpoint && query.kind != Kind::Payload) {
+    if (query.kind < Kind::Checkpoint && query.kind != Kind::Payload && query.kind != Kind::Stack) {
         m_image.readLines(newest, query.libraries, m_inquiry.tick);
     }
     const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.trail); };
@@ -90,6 +90,14 @@ void Seeker::perform(const Query& query, Answer& result) {
         result.parts = ReplayedCall::atEvent(m_replays, CallLog(m_inquiry, m_replays), query.sent.event)
                            .payload(query.sent.edge);
         break;
+    case Kind::Stack: {
+        const CallLog log(m_inquiry, m_replays);
+        const ReplayedCall call = ReplayedCall::atEvent(m_replays, log, query.sent.event);
+        for (const StackFrame& frame : m_image.unwind(call.probe().tracee())) {
+            result.stack.push_back(frame.code + 1);
+        }
+        break;
+    }
     case Kind::Output:
         result.spot = spotOf(findOutput(m_inquiry, m_search, query));
         break;

@@ -3,8 +3,10 @@
 #include "replay/findings/collective_check.h"
 #include "replay/findings/deadlocks.h"
 #include "replay/findings/failures.h"
+#include "replay/findings/file_findings.h"
 #include "replay/findings/harmful_races.h"
 #include "replay/findings/mismatches.h"
+#include "replay/findings/overflows.h"
 #include "replay/findings/rank_problems.h"
 #include "replay/findings/unbuffered_run.h"
 #include "replay/findings/unmatched.h"
@@ -20,16 +22,26 @@ using namespace Qt::StringLiterals;
 class FindingAnalysis::Passes {
   public:
     explicit Passes(Evidence evidence) : m_evidence(std::move(evidence)), m_timeline(m_evidence.timeline) {
-        QVector<RankId> hung = findDeadlock(m_evidence, m_findings).ranks;
-        if (hung.isEmpty() && m_evidence.timedOut) {
+        m_hung = findDeadlock(m_evidence, m_findings).ranks;
+        if (m_hung.isEmpty() && m_evidence.timedOut) {
             for (std::int32_t i = 0; i < m_timeline.rankCount(); ++i) {
                 if (const MaybeCall last = m_evidence.lastCall(RankId(i));
                     last && !m_evidence.finished(*last)) {
-                    hung << RankId(i);
+                    m_hung << RankId(i);
                 }
             }
         }
-        findUnmatched(m_evidence, hung, m_findings);
+    }
+
+    [[nodiscard]] QStringList unchecked() const {
+        UncheckedFeatures all;
+        for (const RankScan& scan : m_scans) {
+            all.add(scan.unchecked());
+        }
+        if (!m_races.empty()) {
+            all.add(UncheckedFeatures::Races);
+        }
+        return all.texts();
     }
 
     [[nodiscard]] int percent() const { return int(100 * m_pass / kPassCount); }
@@ -65,7 +77,7 @@ class FindingAnalysis::Passes {
         }
         if (m_next == m_scans.size()) {
             m_results.emplace_back(m_evidence, RankId(std::int32_t(m_next)));
-            m_scans.emplace_back(m_evidence, RankId(std::int32_t(m_next)));
+            m_scans.emplace_back(m_evidence, RankId(std::int32_t(m_next)), m_results.back());
         }
         m_next += m_scans.back().advance(m_findings) ? 1 : 0;
         return false;
@@ -75,7 +87,11 @@ class FindingAnalysis::Passes {
         m_variables = std::make_unique<VariableCheck>(m_results);
         m_unbuffered = std::make_unique<UnbufferedRun>(m_evidence, m_scans);
         m_races = m_evidence.races != nullptr ? m_evidence.races->races() : std::vector<Race>();
+        findUnmatched(m_evidence, m_scans, m_hung, m_findings);
         findRankProblems(m_evidence, m_results, m_findings);
+        findOverflows(m_evidence, m_results, m_findings);
+        findFileErrors(m_evidence, m_results, m_scans, m_findings);
+        findFileOverlaps(m_evidence, m_results, m_findings);
         return true;
     }
 
@@ -92,7 +108,7 @@ class FindingAnalysis::Passes {
         return m_findings.has(FindingKind::ConcurrentCollectives) ||
                visitSome(m_timeline.collectives(), [this](const Collective& collective) {
                    if (!m_outOfStep.contains(collective.commId)) {
-                       compareCollective(m_evidence, m_results, collective, m_findings);
+                       compareCollective(m_evidence, m_results, collective, m_agreedLists, m_findings);
                    }
                    if (collective.mismatch) {
                        m_outOfStep.insert(collective.commId);
@@ -130,7 +146,9 @@ class FindingAnalysis::Passes {
     std::size_t m_next = 0; ///< within the pass
     std::vector<CheckResults> m_results;
     std::vector<RankScan> m_scans;
+    QVector<RankId> m_hung;
     std::vector<Race> m_races;
+    AgreedLists m_agreedLists;
     std::set<std::uint64_t> m_outOfStep;
     std::unique_ptr<VariableCheck> m_variables;
     std::unique_ptr<UnbufferedRun> m_unbuffered;
@@ -157,7 +175,11 @@ std::vector<Finding> FindingAnalysis::findings() const {
     return m_passes->findings().sorted();
 }
 
-std::vector<Finding> findingsOf(LoadedRecording& loaded) {
+QStringList FindingAnalysis::unchecked() const {
+    return m_passes->unchecked();
+}
+
+std::vector<Finding> findingsOf(LoadedRecording& loaded, QStringList* unchecked) {
     constexpr std::uint64_t kEventsAtOnce = 1U << 20U;
     while (!loaded.recording->findRaces(kEventsAtOnce)) {
     }
@@ -165,6 +187,9 @@ std::vector<Finding> findingsOf(LoadedRecording& loaded) {
     evidence.races = &loaded.recording->races();
     FindingAnalysis analysis(std::move(evidence));
     while (!analysis.advance(std::chrono::seconds(1))) {
+    }
+    if (unchecked != nullptr) {
+        *unchecked = analysis.unchecked();
     }
     return analysis.findings();
 }

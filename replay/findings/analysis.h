@@ -19,6 +19,8 @@ class FindingAnalysis {
     [[nodiscard]] int percent() const;
     /// A deadlock is among them from the start.
     [[nodiscard]] std::vector<Finding> findings() const;
+    /// What the program has used and the analysis has not covered. Complete with the findings.
+    [[nodiscard]] QStringList unchecked() const;
 
   private:
     class Passes;
@@ -26,6 +28,6 @@ class FindingAnalysis {
 };
 
 /// Analyses a file's recording to the end, with its races.
-[[nodiscard]] std::vector<Finding> findingsOf(LoadedRecording& loaded);
+[[nodiscard]] std::vector<Finding> findingsOf(LoadedRecording& loaded, QStringList* unchecked = nullptr);
 
 } // namespace stopline::replay

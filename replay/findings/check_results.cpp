@@ -1,6 +1,6 @@
 #include "replay/findings/check_results.h"
 
-#include "replay/findings/check_records.h"
+#include "replay/recording/check_records.h"
 
 namespace stopline::replay {
 
@@ -17,16 +17,20 @@ CheckResults::CheckResults(const Evidence& evidence, RankId rank) : m_evidence(e
 void CheckResults::add(const trace::CheckRecord& record) {
     using Kind = trace::CheckRecord::Kind;
     constexpr std::ptrdiff_t kRecentTypes = 64;
-    const MaybeCall call = callOf(record.call);
+    const MaybeCall call =
+        record.kind == Kind::Problem || record.kind == Kind::Types ? callOf(record.call) : MaybeCall();
+    m_checked = m_checked || record.kind == Kind::Started;
     if (record.kind == Kind::Problem) {
         m_problems.push_back(record);
         if (call && record.problem == trace::RankProblem::InvalidArgument) {
             m_rejected.insert(call->call);
         }
-    } else if (record.kind == Kind::Buffer) {
+    } else if (record.kind == Kind::Buffer || record.kind == Kind::Place) {
         m_buffers.push_back(record);
+    } else if (record.kind >= Kind::End) {
+        m_notes.at(std::size_t(record.kind)).push_back({record.call, record.count, record.text});
     } else if (record.kind == Kind::Types && call) {
-        const Types types{record.sent, record.received, record.operation};
+        const Types types{record.sent, record.received, record.operation, record.text};
         auto known =
             std::find(m_types.end() - std::min(kRecentTypes, std::ssize(m_types)), m_types.end(), types);
         if (known == m_types.end()) {
@@ -70,7 +74,7 @@ const CheckResults::Types& CheckResults::typesOf(CallRef call) const {
 FindingSide CheckResults::side(const trace::CallMark& mark) const {
     const MaybeCall call = callOf(mark);
     return call ? m_evidence.side(*call)
-                : m_evidence.side(m_rank, EventIndex(mark.event), CodeAddress(mark.site));
+                : m_evidence.side(m_rank, EventIndex(mark.event), CodeAddress(mark.site), mark.stack);
 }
 
 bool mayGetHelpFromThread(const Evidence& evidence, RankId rank) {
@@ -81,10 +85,23 @@ bool mayGetHelpFromThread(const Evidence& evidence, RankId rank) {
     bool checked = false;
     bool threads = false;
     forEachCheckRecord(evidence.valuesOf(rank), [&](const trace::CheckRecord& record) {
-        checked = true;
+        checked = checked || record.kind == trace::CheckRecord::Kind::Started;
         threads = threads || record.kind == trace::CheckRecord::Kind::Threads;
     });
     return threads || !checked;
+}
+
+bool onlyPolls(const Evidence& evidence, RankId rank) {
+    const MaybeCall last = evidence.lastCall(rank);
+    bool idle = false;
+    if (last && trace::isPoll(evidence.classOf(*last)) && !evidence.finished(*last)) {
+        forEachCheckRecord(evidence.valuesOf(rank), [&](const trace::CheckRecord& record) {
+            if (record.kind == trace::CheckRecord::Kind::Polling) {
+                idle = record.count == 1 && record.call.event == evidence.timeline.lastEvent(rank).value();
+            }
+        });
+    }
+    return idle;
 }
 
 QString basicTypeName(const trace::TypeSignature::Run& run) {

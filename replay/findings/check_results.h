@@ -16,6 +16,7 @@ class CheckResults {
         trace::TypeSignature sent;
         trace::TypeSignature received;
         std::uint8_t operation = 0;
+        std::string_view pieces = {}; ///< see trace::PieceField
         friend bool operator==(const Types&, const Types&) = default;
     };
     /// All unknown if the rank ran without checks.
@@ -23,13 +24,25 @@ class CheckResults {
     /// The call has an invalid argument.
     [[nodiscard]] bool rejected(CallRef call) const { return m_rejected.contains(call.call); }
     [[nodiscard]] const std::vector<trace::CheckRecord>& problems() const { return m_problems; }
+    /// The Buffer and Place records.
     [[nodiscard]] const std::vector<trace::CheckRecord>& buffers() const { return m_buffers; }
+    /// What a record from Kind::End on holds.
+    struct Note {
+        trace::CallMark call;
+        std::uint64_t count;
+        std::string_view text;
+    };
+    [[nodiscard]] std::span<const Note> notes(trace::CheckRecord::Kind kind) const {
+        return m_notes.at(std::size_t(kind));
+    }
+    [[nodiscard]] MaybeCall callOf(const trace::CallMark& mark) const;
+    /// The rank ran with checks.
+    [[nodiscard]] bool checked() const { return m_checked; }
     [[nodiscard]] FindingSide side(const trace::CallMark& mark) const;
     /// The last event that was checked, if the log filled up.
     [[nodiscard]] std::optional<EventIndex> cutOff() const { return m_cutOff; }
 
   private:
-    [[nodiscard]] MaybeCall callOf(const trace::CallMark& mark) const;
     void add(const trace::CheckRecord& record);
 
     struct TypeChange {
@@ -45,10 +58,14 @@ class CheckResults {
     std::vector<trace::CheckRecord> m_problems;
     std::vector<trace::CheckRecord> m_buffers;
     std::optional<EventIndex> m_cutOff;
+    std::array<std::vector<Note>, std::size_t(trace::CheckRecord::Kind::Count)> m_notes;
+    bool m_checked = false;
 };
 
 /// True if the rank may have a thread that has not called MPI yet and is allowed to.
 [[nodiscard]] bool mayGetHelpFromThread(const Evidence& evidence, RankId rank);
+/// The rank's checks say that it has done nothing but poll since its last event.
+[[nodiscard]] bool onlyPolls(const Evidence& evidence, RankId rank);
 [[nodiscard]] QString basicTypeName(const trace::TypeSignature::Run& run);
 
 } // namespace stopline::replay

@@ -56,9 +56,9 @@ CollectiveShape shapeOf(trace::FunctionId function) {
 class CollectiveCheck {
   public:
     CollectiveCheck(const Evidence& evidence, const std::vector<CheckResults>& results,
-                    const Collective& collective, FindingList& findings)
-        : m_evidence(evidence), m_results(results), m_collective(collective), m_findings(findings),
-          m_shape(shapeOf(collective.function)) {
+                    const Collective& collective, AgreedLists& agreed, FindingList& findings)
+        : m_evidence(evidence), m_results(results), m_collective(collective), m_agreed(agreed),
+          m_findings(findings), m_shape(shapeOf(collective.function)) {
         for (const MaybeCall call : collective.arrived) {
             if (call && (results.empty() || !results[std::size_t(call->rank.value())].rejected(*call))) {
                 m_calls.push_back(*call);
@@ -184,6 +184,9 @@ class CollectiveCheck {
                                compareTypes(pieces, varying))) {
             return;
         }
+        if (comparePieceLists(m_evidence, m_results, m_collective, m_agreed, m_findings)) {
+            return;
+        }
         if (varying) {
             compareTotals(pieces);
         } else if (const auto other = std::ranges::find_if(
@@ -211,7 +214,7 @@ class CollectiveCheck {
         return false;
     }
 
-    /// The trace has only the sum of a list of counts.
+    /// Without checks, only the sum of a list of counts is known.
     void compareTotals(const std::vector<Piece>& pieces) {
         std::uint64_t sent = 0;
         std::uint64_t received = 0;
@@ -251,6 +254,7 @@ class CollectiveCheck {
     const Evidence& m_evidence;
     const std::vector<CheckResults>& m_results;
     const Collective& m_collective;
+    AgreedLists& m_agreed;
     FindingList& m_findings;
     CollectiveShape m_shape;
     std::vector<CallRef> m_calls;
@@ -259,8 +263,8 @@ class CollectiveCheck {
 } // namespace
 
 void compareCollective(const Evidence& evidence, const std::vector<CheckResults>& results,
-                       const Collective& collective, FindingList& findings) {
-    CollectiveCheck(evidence, results, collective, findings).run();
+                       const Collective& collective, AgreedLists& agreed, FindingList& findings) {
+    CollectiveCheck(evidence, results, collective, agreed, findings).run();
 }
 
 } // namespace stopline::replay

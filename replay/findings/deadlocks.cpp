@@ -1,8 +1,12 @@
 #include "replay/findings/deadlocks.h"
 
+#include "replay/describe/argument_words.h"
+#include "replay/describe/call_words.h"
+#include "replay/describe/words.h"
 #include "replay/findings/collective_check.h"
 #include "replay/findings/wait_graph.h"
 #include "replay/timeline/deadlock_search.h"
+#include "tracelib/format/function_forms.h"
 
 namespace stopline::replay {
 
@@ -10,15 +14,23 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-DeadlockSearch searchDeadlock(const Evidence& evidence) {
+DeadlockSearch searchDeadlock(const Evidence& evidence, std::vector<RankId> polling) {
     DeadlockSearch::Assumptions assumptions;
     for (const Evidence::Rank& rank : evidence.ranks) {
         assumptions.activities.push_back(rank.activity);
     }
+    assumptions.polling = std::move(polling);
     assumptions.mismatched = [&evidence](const Collective& collective) {
+        // Only the check records have the lists of counts.
+        std::vector<CheckResults> results;
+        for (std::int32_t i = 0;
+             trace::hasListOfPieces(collective.function) && i < evidence.timeline.rankCount(); ++i) {
+            results.emplace_back(evidence, RankId(i));
+        }
         FindingList differences;
-        compareCollective(evidence, {}, collective, differences);
-        return differences.hasErrors();
+        AgreedLists agreed;
+        compareCollective(evidence, results, collective, agreed, differences);
+        return differences.has(FindingKind::CollectiveMismatch);
     };
     return {evidence.timeline, std::move(assumptions)};
 }
@@ -40,25 +52,49 @@ QString blockedCallDetail(const Evidence& evidence, CallRef call) {
                : u"entered by %1 of %2 ranks"_s.arg(entered).arg(collective.members.size());
 }
 
-} // namespace
+/// The probe's envelope, or the first open request of a test.
+QString polledText(const Evidence& evidence, CallRef call) {
+    const Timeline& timeline = evidence.timeline;
+    for (const Timeline::Awaited& one : timeline.awaited(call)) {
+        if (one.collective) {
+            return functionText(timeline.collectives()[one.collective->value()].function);
+        }
+        const Message message =
+            one.message && !one.done ? timeline.messages()[one.message->value()] : Message();
+        if (message.state == MessageState::Unsent && message.post) {
+            return u"a receive with "_s + tagText(message.wildcardTag ? kAnyTag : message.tag);
+        }
+        if (message.state == MessageState::Unreceived && message.send) {
+            return u"a send with "_s + tagText(message.tag);
+        }
+    }
+    const std::int32_t tag = evidence.arguments(call).recvTag;
+    return tag != kNoTag ? u"a message with "_s + tagText(tag) : QString();
+}
 
-Deadlock findDeadlock(const Evidence& evidence, FindingList& findings) {
-    const DeadlockSearch search = searchDeadlock(evidence);
+Deadlock reportDeadlock(const Evidence& evidence, const DeadlockSearch& search, FindingList& findings) {
     Deadlock found;
     WaitGraph graph;
     for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
         const RankId rank(i);
+        if (!search.blocked(rank)) {
+            continue;
+        }
+        const CallRef call = *evidence.lastCall(rank);
+        const bool polls = trace::isPoll(evidence.classOf(call));
         QVector<RankId> awaited;
-        for (const WaitClause& clause : search.unmet(rank)) {
+        for (const WaitClause& clause : polls ? evidence.timeline.waits(call) : search.unmet(rank)) {
             std::ranges::transform(clause.ranks, std::back_inserter(awaited),
                                    [](std::int32_t one) { return RankId(one); });
         }
-        if (!awaited.isEmpty()) {
-            const CallRef call = *evidence.lastCall(rank);
-            found.ranks << rank;
-            found.threadMayHelp =
-                found.threadMayHelp || (!evidence.finalizes(rank) && mayGetHelpFromThread(evidence, rank));
-            graph.add(evidence.side(call), awaited, blockedCallDetail(evidence, call));
+        found.ranks << rank;
+        found.probable = found.probable || polls;
+        found.threadMayHelp =
+            found.threadMayHelp || (!evidence.finalizes(rank) && mayGetHelpFromThread(evidence, rank));
+        graph.add(evidence.side(call), awaited,
+                  polls ? polledText(evidence, call) : blockedCallDetail(evidence, call));
+        if (polls) {
+            graph.markPolling();
         }
     }
     // Waiting in MPI_Finalize for a rank that skips it is no second defect.
@@ -73,10 +109,23 @@ Deadlock findDeadlock(const Evidence& evidence, FindingList& findings) {
         }
     }
     graph.report(FindingKind::Deadlock,
-                 found.threadMayHelp ? u"Deadlock, unless another thread calls MPI: %1."_s
-                                     : u"Deadlock: %1."_s,
+                 (found.probable ? u"Probable deadlock"_s : u"Deadlock"_s) +
+                     (found.threadMayHelp ? u", unless another thread calls MPI: %1."_s : u": %1."_s),
                  {u"waits"_s, u"wait"_s}, findings);
     return found;
+}
+
+} // namespace
+
+Deadlock findDeadlock(const Evidence& evidence, FindingList& findings) {
+    Deadlock certain = reportDeadlock(evidence, searchDeadlock(evidence, {}), findings);
+    std::vector<RankId> polling;
+    for (std::int32_t i = 0; certain.ranks.isEmpty() && i < evidence.timeline.rankCount(); ++i) {
+        if (evidence.activity(RankId(i)) == Evidence::Activity::Stuck && onlyPolls(evidence, RankId(i))) {
+            polling.emplace_back(i);
+        }
+    }
+    return polling.empty() ? certain : reportDeadlock(evidence, searchDeadlock(evidence, polling), findings);
 }
 
 } // namespace stopline::replay

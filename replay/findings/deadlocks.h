@@ -7,6 +7,7 @@ namespace stopline::replay {
 struct Deadlock {
     QVector<RankId> ranks; ///< that wait for ever; empty if none does
     bool threadMayHelp = false;
+    bool probable = false; ///< some of them poll
 };
 
 /// Reports the ranks whose calls cannot return, whatever the free ranks do. It looks only at the end of the

@@ -1,6 +1,7 @@
 #include "replay/findings/evidence.h"
 
 #include "replay/describe/call_words.h"
+#include "replay/findings/file_findings.h"
 #include "replay/recording/loaded_recording.h"
 
 namespace stopline::replay {
@@ -31,41 +32,77 @@ bool Evidence::finalizes(RankId rank) const {
     return last && classOf(*last) == trace::CallClass::Finalize;
 }
 
-FindingSide Evidence::side(RankId rank, EventIndex event, CodeAddress site) const {
-    constexpr std::uint64_t kPageBytes = 4096; // libraries load at different pages on each rank
+const RecordedStacks& Evidence::recordedStacks(RankId rank) const {
+    return m_recordedStacks.try_emplace(rank, valuesOf(rank)).first->second;
+}
+
+std::uint32_t Evidence::stackNumber(CallRef call) const {
+    const trace::EventDetails& begin = arguments(call);
+    return recordedStacks(call.rank).numberOf(begin.site, begin.thread, timeline.call(call).begin);
+}
+
+UserStack Evidence::resolve(RankId rank, const CallStack& frames) const {
+    CallStack located = frames;
+    for (FindingSource& frame : located) {
+        frame.module = frame.address.value() != 0 ? moduleAt(rank, frame.address) : QString();
+    }
+    return userStackOf(located, [&](CodeAddress address) { return framesAt(rank, address); });
+}
+
+const UserStack& Evidence::stackOf(RankId rank, CodeAddress site, std::uint32_t number) const {
+    const auto [entry, isNew] = m_stacks.try_emplace({rank, site, number});
+    if (isNew) {
+        CallStack frames = number != 0 ? recordedStacks(rank).framesOf(number) : CallStack();
+        if (frames.empty()) {
+            frames.emplace_back().address = site;
+        }
+        entry->second = resolve(rank, frames);
+    }
+    return entry->second;
+}
+
+FindingSide Evidence::side(RankId rank, EventIndex event, const UserStack& stack) const {
     FindingSide found;
     found.ranks = {rank};
     if (const auto call = timeline.callAt(rank, event)) {
         found.call = *call;
     }
     found.after = true;
-    found.source = sourceOf(rank, site);
-    const FindingSource& source = found.source;
-    found.site = source.line > 0 ? source.file + u':' + QString::number(source.line)
-                                 : source.function + u'+' + QString::number(site.value() % kPageBytes);
+    found.source = stack.place;
+    found.stack = stack.frames;
+    found.library = stack.library;
+    found.site = stack.place.key();
     return found;
 }
 
-FindingSource Evidence::scriptLine(CallRef call) const {
-    return m_scriptLines.try_emplace(call.rank, valuesOf(call.rank))
-        .first->second.of(arguments(call).thread, timeline.call(call).begin);
+FindingSide Evidence::side(RankId rank, EventIndex event, CodeAddress site, std::uint32_t stack) const {
+    return side(rank, event, stackOf(rank, site, stack));
 }
 
 CodeAddress Evidence::siteOf(CallRef call) const {
-    constexpr unsigned kAddressBits = 47;
-    return CodeAddress(arguments(call).site.value() | std::uint64_t(scriptLine(call).line) << kAddressBits);
+    const FindingSource& place = stackOf(call.rank, arguments(call).site, stackNumber(call)).place;
+    return CodeAddress(
+        qHashMulti(0, arguments(call).site.value(), place.address.value(), place.file, place.line));
 }
 
 FindingSide Evidence::side(CallRef call) const {
-    FindingSide found = side(call.rank, timeline.call(call).begin, arguments(call).site);
-    if (const FindingSource script = scriptLine(call); script.line > 0) {
-        found.source = script;
-        found.site = script.file + u':' + QString::number(script.line);
-    }
+    FindingSide found = side(call.rank, timeline.call(call).begin, arguments(call).site, stackNumber(call));
     found.after = false;
     found.action = detailsText(arguments(call));
     found.site += nameOf(call);
     return found;
+}
+
+CallFacts Evidence::factsOf(CallRef call) const {
+    const auto [places, isNew] = m_filePlaces.try_emplace(call.rank);
+    if (isNew) {
+        places->second = filePlacesOf(CheckResults(*this, call.rank));
+    }
+    CallFacts facts = places->second.contains(call.call) ? places->second.at(call.call) : CallFacts();
+    if (const std::uint32_t number = stackNumber(call); number != 0) {
+        facts.stack = stackOf(call.rank, arguments(call).site, number).frames;
+    }
+    return facts;
 }
 
 FindingSide Evidence::lastSide(RankId rank) const {
@@ -76,14 +113,21 @@ FindingSide Evidence::lastSide(RankId rank) const {
     return found;
 }
 
+void useRecordedSites(Evidence& evidence, const LoadedRecording& loaded) {
+    evidence.moduleAt = [&loaded](RankId rank, CodeAddress site) {
+        const CodeModule* module = loaded.sites.moduleAt(rank, site);
+        return module != nullptr ? QString::fromStdString(module->path) : QString();
+    };
+    evidence.framesAt = [&loaded](RankId rank, CodeAddress site) {
+        SiteText text = loaded.sites.of(rank, site);
+        text.function = text.function.empty() ? loaded.sites.codeText(rank, site) : text.function;
+        return inlinedFrames(text, QString::fromStdString);
+    };
+}
+
 Evidence evidenceOf(const LoadedRecording& loaded) {
     Evidence evidence(loaded.recording->timeline());
-    evidence.sourceOf = [&loaded](RankId rank, CodeAddress site) {
-        const SiteText text = loaded.sites.of(rank, site);
-        return FindingSource{QString::fromStdString(text.file), text.line,
-                             QString::fromStdString(text.function.empty() ? loaded.sites.codeText(rank, site)
-                                                                          : text.function)};
-    };
+    useRecordedSites(evidence, loaded);
     addRecordedRanks(evidence, loaded);
     return evidence;
 }
@@ -93,7 +137,9 @@ void addRecordedRanks(Evidence& evidence, const LoadedRecording& loaded) {
         const RecordedRank& recorded = loaded.file.ranks[i];
         evidence.ranks[i].values = QByteArray::fromStdString(recorded.values);
         evidence.timedOut = evidence.timedOut || recorded.endedBy == kEndedByTimeout;
-        if (loaded.ranks[i].insideCall) {
+        const MaybeCall last = evidence.lastCall(RankId(std::int32_t(i)));
+        if (loaded.ranks[i].insideCall ||
+            (last && !evidence.finished(*last) && trace::isPoll(evidence.classOf(*last)))) {
             evidence.ranks[i].activity =
                 recorded.endedBy == kEndedByDeadlock ? Evidence::Activity::Stuck : Evidence::Activity::InCall;
         }

@@ -2,6 +2,7 @@
 
 #include "replay/describe/argument_words.h"
 #include "replay/describe/end_words.h"
+#include "replay/describe/signals.h"
 #include "replay/describe/words.h"
 #include "replay/timeline/rank_end.h"
 
@@ -39,6 +40,70 @@ QString rejectedArgument(const Evidence& evidence, CallRef call, trace::ErrorCla
     }
 }
 
+/// Where a rank failed.
+struct FailurePlace {
+    FindingSide side;
+    QString where; ///< "in relax"
+    bool uncaughtException = false;
+};
+
+/// `stack` is null, or has no frame of the program, if only the last MPI call is known.
+FailurePlace failurePlace(const Evidence& evidence, RankId rank, const UserStack* stack) {
+    FailurePlace place{evidence.lastSide(rank), {}};
+    place.where = place.side.action;
+    if (stack == nullptr || !stack->inProgram || (!place.side.after && stack->entered.startsWith(u"MPI_"))) {
+        return place;
+    }
+    place.side = evidence.side(rank, evidence.timeline.lastEvent(rank), *stack);
+    place.where = place.side.action =
+        u"in "_s + (stack->entered.isEmpty() ? stack->frames.front().function : stack->entered);
+    place.uncaughtException =
+        stack->entered.startsWith(u"cxa_") || stack->entered.startsWith(u"std::__throw_");
+    return place;
+}
+
+FailurePlace failurePlace(const Evidence& evidence, RankId rank, const CheckResults::Note* end) {
+    return failurePlace(evidence, rank,
+                        end != nullptr ? &evidence.stackOf(rank, CodeAddress(end->call.site), end->call.stack)
+                                       : nullptr);
+}
+
+/// The rank's last note of this signal, or of no signal. Earlier ones were handled.
+const CheckResults::Note* endNote(const CheckResults& results, int signal, bool sanitizer = false) {
+    const auto notes = results.notes(trace::CheckRecord::Kind::End);
+    const auto found = std::find_if(notes.rbegin(), notes.rend(), [&](const CheckResults::Note& one) {
+        return one.count == std::uint64_t(signal) && one.text.empty() != sanitizer;
+    });
+    return found != notes.rend() ? &*found : nullptr;
+}
+
+void reportCrash(RankId rank, const QString& how, const FailurePlace& place, FindingList& findings) {
+    const QString cause = place.uncaughtException ? u"because of an uncaught C++ exception"_s : place.where;
+    findings.add(FindingKind::Crash, u"Rank %1 %2 %3."_s.arg(rankText(rank), how, cause), {place.side});
+}
+
+/// True if the rank has crashed.
+bool findCrash(const Evidence& evidence, const CheckResults& results, RankId rank, FindingList& findings) {
+    const Evidence::Rank& state = evidence.ranks[std::size_t(rank.value())];
+    const RankEnd* end = evidence.timeline.endOf(rank);
+    const int signal =
+        state.signal == 0 && end != nullptr && end->kind == RankEnd::Kind::Signal ? end->code : state.signal;
+    const MaybeCall last = evidence.lastCall(rank);
+    if (const CheckResults::Note* verdict = endNote(results, 0, true)) {
+        reportCrash(rank, u"was stopped by AddressSanitizer for a %1"_s.arg(QString::fromUtf8(verdict->text)),
+                    failurePlace(evidence, rank, verdict), findings);
+        return true;
+    }
+    if (signal != 0 && !(last && !evidence.finished(*last) && results.rejected(*last))) {
+        const UserStack stopped = userStackOf(state.stackAtSignal, {});
+        reportCrash(rank, u"was "_s + killedText(signal),
+                    state.signal != 0 ? failurePlace(evidence, rank, &stopped)
+                                      : failurePlace(evidence, rank, endNote(results, signal)),
+                    findings);
+    }
+    return signal != 0;
+}
+
 void reportMpiError(const Evidence& evidence, const CheckResults& results, RankId rank, const RankEnd& end,
                     FindingList& findings) {
     using enum FindingKind;
@@ -58,8 +123,11 @@ void reportMpiError(const Evidence& evidence, const CheckResults& results, RankI
                      {evidence.side(*call)});
         return;
     }
-    const FindingSide side = evidence.lastSide(rank);
-    findings.add(MpiError, u"Rank %1 %2 %3."_s.arg(rankText(rank), rankEndText(end), side.action), {side});
+    const FailurePlace place = failurePlace(evidence, rank, endNote(results, 0));
+    if (findings.find(InvalidArgument, place.side) == nullptr) {
+        findings.add(MpiError, u"Rank %1 %2 %3."_s.arg(rankText(rank), rankEndText(end), place.where),
+                     {place.side});
+    }
 }
 
 void reportTimeout(const Evidence& evidence, FindingList& findings) {
@@ -67,8 +135,9 @@ void reportTimeout(const Evidence& evidence, FindingList& findings) {
     for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
         FindingSide side = evidence.lastSide(RankId(i));
         side.action = side.action.section(u' ', 0, 1);
-        const auto group = std::ranges::find_if(
-            groups, [&](const FindingSide& one) { return one.site == side.site && one.after == side.after; });
+        const auto group = std::ranges::find_if(groups, [&](const FindingSide& one) {
+            return one.site == side.site && isSameStack(one.stack, side.stack) && one.after == side.after;
+        });
         if (group == groups.end()) {
             groups.push_back(side);
         } else {
@@ -92,20 +161,23 @@ void findFailures(const Evidence& evidence, const std::vector<CheckResults>& res
     for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
         const RankId rank(i);
         const RankEnd* end = evidence.timeline.endOf(rank);
+        const CheckResults& own = results[std::size_t(i)];
+        if (findCrash(evidence, own, rank, findings) ||
+            std::ranges::count(own.problems(), trace::RankProblem::Exception, &trace::CheckRecord::problem) >
+                0) {
+            continue;
+        }
         if (evidence.activity(rank) == Evidence::Activity::Exiting ||
             (end != nullptr && end->kind == Kind::ExitWithoutFinalize)) {
-            const FindingSide side = evidence.lastSide(rank);
+            const FailurePlace place = failurePlace(evidence, rank, endNote(own, 0));
             findings.add(FindingKind::MissingFinalize,
-                         u"Rank %1 exits without MPI_Finalize %2."_s.arg(rankText(rank), side.action),
-                         {side});
+                         u"Rank %1 exits without MPI_Finalize %2."_s.arg(rankText(rank),
+                                                                         evidence.lastSide(rank).action),
+                         {place.side});
         } else if (end == nullptr || !end->isFailure()) {
             continue;
         } else if (end->kind == Kind::MpiError) {
-            reportMpiError(evidence, results[std::size_t(i)], rank, *end, findings);
-        } else if (end->kind == Kind::Signal) {
-            const FindingSide side = evidence.lastSide(rank);
-            findings.add(FindingKind::Crash,
-                         u"Rank %1 was %2 %3."_s.arg(rankText(rank), rankEndText(*end), side.action), {side});
+            reportMpiError(evidence, own, rank, *end, findings);
         } else if (end->kind == Kind::Abort) {
             findings.add(FindingKind::Abort, u"Rank %1 %2."_s.arg(rankText(rank), rankEndText(*end)),
                          {evidence.lastSide(rank)});

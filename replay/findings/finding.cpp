@@ -2,11 +2,24 @@
 
 #include "replay/describe/words.h"
 
-#include <QDir>
-
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
+
+namespace {
+
+/// The program cannot be the cause, or not alone. Hangs, crashes and wrong sizes are never among these.
+bool isLibrarysOwn(const Finding& finding) {
+    using enum FindingKind;
+    constexpr std::array kMisuses{
+        BufferOverlap,   BufferModified, BufferFreed, BufferType,       FileError,   FileOverlap,
+        IntegerOverflow, TypeMismatch,   ProbeRace,   RaceTruncation,   RequestLeak, PotentialDeadlock,
+        MessageLeak,     DatatypeLeak,   WindowLeak,  CommunicatorLeak, HandleLeak};
+    return std::ranges::count(kMisuses, finding.kind) > 0 && !finding.sides.empty() &&
+           std::ranges::none_of(finding.sides, &QString::isEmpty, &FindingSide::library);
+}
+
+} // namespace
 
 std::span<const FindingRule> findingRules() {
     using enum FindingLevel;
@@ -25,6 +38,13 @@ std::span<const FindingRule> findingRules() {
          u"Keep it until the wait. Fortran passes a non-contiguous section as a temporary copy."},
         {u"buffer-type", Warning, u"The datatype differs from the type of the variable.",
          u"Use the datatype that corresponds to the variable, or MPI_BYTE."},
+        {u"integer-overflow", Warning, u"A sum of integers does not fit into its datatype.",
+         u"Use 64-bit integers for the variables and the datatype."},
+        {u"file-error", Warning, u"An MPI-IO call failed.",
+         u"These calls return their errors by default. Test the result, or set MPI_ERRORS_ARE_FATAL on "
+         u"MPI_FILE_NULL."},
+        {u"file-overlap", Error, u"Two ranks write different data to the same bytes of a file at once.",
+         u"Compare how the ranks compute their offsets and views."},
         {u"type-mismatch", Error, u"Sender and receiver use different type signatures.",
          u"MPI does not convert values. Use the same basic types on both sides."},
         {u"truncation", Error, u"A message is longer than its receive allows.",
@@ -36,6 +56,8 @@ std::span<const FindingRule> findingRules() {
          u"Request a higher level with MPI_Init_thread, and test the provided one."},
         {u"concurrent-collectives", Error, u"Two threads are in collectives of one communicator at once.",
          u"Give each thread its own communicator with MPI_Comm_dup."},
+        {u"exception", Error, u"An uncaught Python exception ended a rank.",
+         u"Run the script with python3 -m mpi4py, so that an exception ends the whole job."},
         {u"missing-finalize", Error, u"A rank exited without MPI_Finalize.",
          u"Call MPI_Finalize on every path, or MPI_Abort to end the whole job."},
         {u"deadlock", Error, u"Ranks wait for something that cannot happen.",
@@ -54,25 +76,23 @@ std::span<const FindingRule> findingRules() {
          u"Wait for every request, also after MPI_Cancel."},
         {u"message-leak", Warning, u"A message was never received.", u"Add the receive, or remove the send."},
         {u"communicator-leak", Note, u"A communicator was not freed.", u"Call MPI_Comm_free."},
-        {u"datatype-leak", Note, u"A committed datatype was not freed.", u"Call MPI_Type_free."},
+        {u"datatype-leak", Note, u"A datatype was not freed.", u"Call MPI_Type_free."},
         {u"window-leak", Note, u"A window was not freed.", u"Call MPI_Win_free."},
+        {u"handle-leak", Note, u"A group, operation, info object, error handler or file was not freed.",
+         u"Call the matching free function, or MPI_File_close."},
         {u"mpi-error", Error, u"MPI ended the job with an error that no other finding explains.",
          u"See MPI's message in the program's output."},
         {u"crash", Error, u"A rank crashed.", u"Replay the recording to stop at the crash."},
         {u"abort", Error, u"A rank called MPI_Abort.", u"See the program's output."},
         {u"exit-code", Error, u"The job ended with an error code.", u"See the program's output."},
         {u"timeout", Error, u"The job reached its time limit.",
-         u"Loops that poll, and ranks with several MPI threads, are never proven deadlocked."},
+         u"Ranks that compute between their polls, or have several MPI threads, never count as deadlocked."},
         {u"nan", Note, u"The first message that carried a NaN.",
          u"Go to the call and ask for the origin of the value."},
         {u"incomplete", Note, u"Part of the run could not be checked.", u"Check a shorter run."},
     };
     static_assert(std::size(kRules) == std::size_t(FindingKind::Incomplete) + 1);
     return kRules;
-}
-
-QString FindingSource::shortText() const {
-    return line > 0 ? u"%1:%2"_s.arg(file.section(u'/', -1), QString::number(line)) : function;
 }
 
 QString Finding::extentText() const {
@@ -103,6 +123,7 @@ Finding& FindingList::add(FindingKind kind, const QString& text, std::vector<Fin
                               {},
                               0,
                               false,
+                              {},
                               {}});
     }
     Finding& finding = m_findings[entry->second];
@@ -113,12 +134,17 @@ Finding& FindingList::add(FindingKind kind, const QString& text, std::vector<Fin
             finding.ranks.insert(at, rank);
         }
     }
-    // A few handles that live as long as the program do no harm. A line that keeps making them does.
-    constexpr std::uint64_t kManyHandles = 10;
-    if (kind >= FindingKind::CommunicatorLeak && kind <= FindingKind::WindowLeak && count >= kManyHandles) {
+    if (kind >= FindingKind::CommunicatorLeak && kind <= FindingKind::HandleLeak && count >= kManyHandles) {
         finding.level = FindingLevel::Warning;
     }
     return finding;
+}
+
+Finding* FindingList::find(FindingKind kind, const FindingSide& side) {
+    const auto found = std::ranges::find_if(m_findings, [&](const Finding& one) {
+        return one.kind == kind && !one.sides.empty() && one.sides.front().site == side.site;
+    });
+    return found != m_findings.end() ? &*found : nullptr;
 }
 
 bool FindingList::has(FindingKind kind) const {
@@ -126,7 +152,9 @@ bool FindingList::has(FindingKind kind) const {
 }
 
 bool FindingList::hasErrors() const {
-    return std::ranges::count(m_findings, FindingLevel::Error, &Finding::level) > 0;
+    return std::ranges::any_of(m_findings, [](const Finding& one) {
+        return one.level == FindingLevel::Error && !isLibrarysOwn(one);
+    });
 }
 
 std::vector<Finding> FindingList::sorted() const {
@@ -137,6 +165,16 @@ std::vector<Finding> FindingList::sorted() const {
     };
     std::vector<Finding> findings;
     std::ranges::remove_copy_if(m_findings, std::back_inserter(findings), isConsequence);
+    // Libraries keep a few such handles for as long as they are loaded.
+    std::erase_if(findings, [](const Finding& one) {
+        return one.kind == FindingKind::HandleLeak && one.level == FindingLevel::Note && isLibrarysOwn(one);
+    });
+    for (Finding& finding : findings) {
+        if (finding.level != FindingLevel::Note && isLibrarysOwn(finding)) {
+            finding.strictLevel = std::exchange(finding.level, FindingLevel::Note);
+            finding.text += u" This happens inside %1."_s.arg(finding.sides.front().library);
+        }
+    }
     std::ranges::stable_sort(findings, {}, [](const Finding& one) { return std::pair(one.level, one.kind); });
     return findings;
 }
@@ -157,11 +195,6 @@ QString ranksPhrase(const QVector<RankId>& ranks) {
                                  rankSetText(numbers);
 }
 
-QString displayPath(const QString& file) {
-    const QString relative = QDir::current().relativeFilePath(file);
-    return relative.startsWith(u"../") ? file : relative;
-}
-
 QStringList findingLines(const std::vector<Finding>& findings, bool paths) {
     constexpr std::size_t kMostSides = 8;
     const auto place = [paths](const FindingSource& source) {
@@ -175,9 +208,16 @@ QStringList findingLines(const std::vector<Finding>& findings, bool paths) {
         lines << u"%1: %2: %3 (%4) [%5]"_s.arg(
             place(finding.sides.empty() ? FindingSource() : finding.sides.front().source),
             levelText(finding.level), finding.text, finding.extentText(), finding.rule().id);
-        for (std::size_t i = 1; i < std::min(finding.sides.size(), kMostSides); ++i) {
+        for (std::size_t i = 0; i < std::min(finding.sides.size(), kMostSides); ++i) {
             const FindingSide& side = finding.sides[i];
-            lines << u"%1: note: %2: %3"_s.arg(place(side.source), ranksPhrase(side.ranks), side.action);
+            if (i > 0) {
+                lines << u"%1: note: %2: %3"_s.arg(place(side.source), ranksPhrase(side.ranks), side.action);
+            }
+            if (side.stack.size() > 1 || side.source.approximate) {
+                for (const QString& frame : stackLines(side.stack, paths)) {
+                    lines << u"    "_s + frame;
+                }
+            }
         }
     }
     return lines;

@@ -60,11 +60,19 @@ void reportNan(const Evidence& evidence, const SentNan& nan, FindingList& findin
                  sides);
 }
 
+/// A committed datatype has no noun.
+QString leakText(const QString& noun, std::uint64_t count) {
+    return (count == 1 ? u"The %1 %2 here is never %3."_s
+                       : QString::number(count) + u" %1s %2 here are never %3."_s)
+        .arg(noun.isEmpty() ? u"datatype"_s : noun, noun.isEmpty() ? u"committed"_s : u"made"_s,
+             noun == u"file" ? u"closed"_s : u"freed"_s);
+}
+
 void reportProblems(const CheckResults& rank, std::vector<SentNan>& nans, FindingList& findings) {
     using enum FindingKind;
-    constexpr FindingKind kKinds[] = {InvalidArgument, OutsideMpi,  BufferOverlap,
-                                      BufferModified,  BufferFreed, BufferTooSmall,
-                                      DatatypeLeak,    ThreadLevel, NotANumber};
+    constexpr FindingKind kKinds[] = {InvalidArgument, OutsideMpi,     BufferOverlap, BufferModified,
+                                      BufferFreed,     BufferTooSmall, DatatypeLeak,  ThreadLevel,
+                                      NotANumber,      BufferType,     HandleLeak,    Exception};
     static_assert(std::size(kKinds) == std::size_t(RankProblem::Count));
     // MPI ends the rank at such a call. One that makes more of them uses sessions.
     const bool usesSessions =
@@ -76,17 +84,22 @@ void reportProblems(const CheckResults& rank, std::vector<SentNan>& nans, Findin
         std::vector<FindingSide> sides{rank.side(record.call)};
         if (record.other.site != 0) {
             sides.push_back(rank.side(record.other));
-            sides.back().action += record.other.traced ? QString() : u"the memory is freed here"_s;
+            sides.back().action += record.other.traced   ? QString()
+                                   : kind == BufferFreed ? u"the memory is freed here"_s
+                                                         : u"the handle is freed here"_s;
         }
-        if (kind == DatatypeLeak) {
-            text = record.count == 1 ? u"The datatype committed here is never freed."_s
-                                     : u"%1 datatypes committed here are never freed."_s.arg(record.count);
+        if (kind == DatatypeLeak || kind == HandleLeak) {
+            text = leakText(text, record.count);
+        } else if (kind == Exception) {
+            text = u"Rank %1 ended with an uncaught %2"_s.arg(rankText(sides.front().ranks.first()), text);
+            text += text.endsWith(u'.') ? u""_s : u"."_s;
         }
         if (kind == NotANumber && !sides.front().after) {
             nans.push_back({*sides.front().call, text});
         } else if (kind != NotANumber && (kind != OutsideMpi || !usesSessions)) {
             findings.add(kind, text, sides, record.count).mayBeMore |=
-                ++repeats[{kind, record.call.site}] == trace::kMostRepeats;
+                ++repeats[{kind, record.call.stack != 0 ? record.call.stack : record.call.site}] ==
+                trace::kMostRepeats;
         }
     }
 }
@@ -98,6 +111,13 @@ void findRankProblems(const Evidence& evidence, const std::vector<CheckResults>&
     std::vector<SentNan> nans;
     for (const CheckResults& rank : results) {
         reportProblems(rank, nans, findings);
+        for (const CheckResults::Note& limit : rank.notes(trace::CheckRecord::Kind::Limit)) {
+            findings.add(
+                FindingKind::Incomplete,
+                u"To save room in the check log, stacks, lists of counts, sums and file accesses are "
+                u"left out after event %1."_s.arg(limit.call.event),
+                {rank.side(limit.call)});
+        }
         if (const auto last = rank.cutOff()) {
             findings.add(
                 FindingKind::Incomplete,

@@ -9,10 +9,28 @@ using namespace Qt::StringLiterals;
 
 using trace::CallClass;
 
-RankScan::RankScan(const Evidence& evidence, RankId rank)
+RankScan::RankScan(const Evidence& evidence, RankId rank, const CheckResults& results)
     : m_evidence(evidence), m_rank(rank), m_next(evidence.timeline.firstEvent(rank).value()),
       m_threads(evidence.timeline.hasThreads(rank)),
-      m_leavesRequests(evidence.timeline.callCount(rank) + std::size_t{1}) {}
+      m_hiddenCalls(!results.notes(trace::CheckRecord::Kind::Hidden).empty()),
+      m_leavesRequests(evidence.timeline.callCount(rank) + std::size_t{1}) {
+    for (const CheckResults::Note& released : results.notes(trace::CheckRecord::Kind::Released)) {
+        m_freedInCallbacks.insert(CommIndex(std::uint32_t(released.count)));
+    }
+    if (m_hiddenCalls) {
+        m_unchecked.add(UncheckedFeatures::Callbacks);
+    }
+}
+
+std::vector<CallRef> RankScan::idleRequests() const {
+    std::vector<CallRef> calls;
+    for (const RequestTracker::Open& request : m_requests.idle()) {
+        if (!m_failed.contains(request.madeBy)) {
+            calls.push_back(callAt(request.madeBy));
+        }
+    }
+    return calls;
+}
 
 CallRef RankScan::callAt(EventIndex event) const {
     return m_evidence.timeline.callAt(m_rank, event).value_or(CallRef{m_rank, CallIndex(0)});
@@ -42,6 +60,7 @@ bool RankScan::advance(FindingList& findings) {
 void RankScan::onBegin(EventIndex event, const trace::EventDetails& begin, FindingList& findings) {
     const Timeline& timeline = m_evidence.timeline;
     const CallClass kind = trace::functionClass(begin.function);
+    m_unchecked.addCall(timeline, m_rank, begin);
     if (kind == CallClass::CommFree || kind == CallClass::WinFree) {
         m_handles.erase(begin.comm);
     } else if (kind == CallClass::SendInit || kind == CallClass::RecvInit) {
@@ -76,7 +95,11 @@ void RankScan::onEnd(EventIndex event, const trace::EventDetails& end) {
     }
     if (end.error != trace::ErrorClass::Success) {
         m_failed.insert(m_evidence.timeline.call(callAt(event)).begin);
-    } else if (end.newComm != kNoComm && trace::functionClass(end.function) != CallClass::FileOpen) {
+        if (trace::functionName(end.function).starts_with("MPI_File_")) {
+            m_failedFileCalls.push_back(callAt(event));
+        }
+    } else if (end.newComm != kNoComm && trace::functionClass(end.function) != CallClass::FileOpen &&
+               !m_freedInCallbacks.contains(end.newComm)) {
         m_handles[end.newComm] = callAt(event);
     }
 }
@@ -92,7 +115,7 @@ void RankScan::reportLeaks(FindingList& findings) const {
         ++leaks.try_emplace({kind, m_evidence.siteOf(call)}, Leak{call, 0, noun}).first->second.count;
     };
     for (const RequestTracker::Open& request : m_requests.open()) {
-        if (!m_listsCut && !m_failed.contains(request.madeBy)) {
+        if (!m_listsCut && !m_hiddenCalls && !m_failed.contains(request.madeBy)) {
             count(FindingKind::RequestLeak, callAt(request.madeBy),
                   request.cancelled ? u"cancelled request"_s : u"request"_s);
         }
@@ -110,6 +133,28 @@ void RankScan::reportLeaks(FindingList& findings) const {
                                  : u"Rank %1 never frees %2 made by this %3."_s;
         findings.add(key.first, text.arg(rankText(m_rank), what, m_evidence.nameOf(leak.first)),
                      {m_evidence.side(leak.first)}, leak.count);
+    }
+    reportIdleRequests(findings);
+}
+
+/// They hold no message, so they count as other handles do.
+void RankScan::reportIdleRequests(FindingList& findings) const {
+    std::map<CodeAddress, std::vector<CallRef>> bySite;
+    for (const CallRef call : m_listsCut || m_hiddenCalls ? std::vector<CallRef>() : idleRequests()) {
+        bySite[m_evidence.siteOf(call)].push_back(call);
+    }
+    for (const auto& [site, calls] : bySite) {
+        const FindingSide side = m_evidence.side(calls.front());
+        const QString what =
+            calls.size() == 1 ? u"a persistent request"_s : u"%1 persistent requests"_s.arg(calls.size());
+        const bool isNew = findings.find(FindingKind::RequestLeak, side) == nullptr;
+        Finding& finding = findings.add(FindingKind::RequestLeak,
+                                        u"Rank %1 never frees %2 made by this %3."_s.arg(
+                                            rankText(m_rank), what, m_evidence.nameOf(calls.front())),
+                                        {side}, calls.size());
+        finding.level = calls.size() >= kManyHandles ? FindingLevel::Warning
+                        : isNew                      ? FindingLevel::Note
+                                                     : finding.level;
     }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
-#include "replay/findings/evidence.h"
+#include "replay/findings/check_results.h"
+#include "replay/findings/unchecked.h"
 #include "replay/recording/open_requests.h"
 
 #include <set>
@@ -10,7 +11,7 @@ namespace stopline::replay {
 /// One pass over the events of a rank. It finds leaks and concurrent collectives.
 class RankScan {
   public:
-    RankScan(const Evidence& evidence, RankId rank);
+    RankScan(const Evidence& evidence, RankId rank, const CheckResults& results);
 
     /// Examines some more events. True when it has reported everything.
     bool advance(FindingList& findings);
@@ -19,6 +20,12 @@ class RankScan {
     [[nodiscard]] MaybeCall origin(CallRef call, const Message& message, bool sending) const;
     /// The rank still has requests after this wait.
     [[nodiscard]] bool leavesRequests(CallRef call) const { return m_leavesRequests[call.call.value()]; }
+    /// The calls that made the persistent requests which are neither started nor freed.
+    [[nodiscard]] std::vector<CallRef> idleRequests() const;
+    [[nodiscard]] const std::vector<CallRef>& failedFileCalls() const { return m_failedFileCalls; }
+    [[nodiscard]] const UncheckedFeatures& unchecked() const { return m_unchecked; }
+    /// A callback has communicated, so some messages and completions are not in the trace.
+    [[nodiscard]] bool hasHiddenCalls() const { return m_hiddenCalls; }
 
   private:
     using Envelope =
@@ -27,6 +34,7 @@ class RankScan {
     void onBegin(EventIndex event, const trace::EventDetails& begin, FindingList& findings);
     void onEnd(EventIndex event, const trace::EventDetails& end);
     void reportLeaks(FindingList& findings) const;
+    void reportIdleRequests(FindingList& findings) const;
     [[nodiscard]] CallRef callAt(EventIndex event) const;
 
     const Evidence& m_evidence;
@@ -34,6 +42,10 @@ class RankScan {
     std::uint64_t m_next;
     bool m_threads;
     bool m_listsCut = false; ///< a call completed more requests than its event can list
+    bool m_hiddenCalls;
+    std::set<CommIndex> m_freedInCallbacks;
+    std::vector<CallRef> m_failedFileCalls;
+    UncheckedFeatures m_unchecked;
     RequestTracker m_requests;
     std::vector<bool> m_leavesRequests;              ///< by call
     std::set<EventIndex> m_failed;                   ///< calls that made no request after all

@@ -17,6 +17,19 @@ void StallTracker::observe(RankId rank, EventIndex event, bool waits) {
     state.lastSeen = waits ? now : -1;
 }
 
+bool StallTracker::stillPolls(RankId rank, std::uint64_t failures) {
+    constexpr qint64 kLongestPauseMs = 1500;
+    Polls& polls = m_polls[rank];
+    if (std::exchange(polls.failures, failures) != failures) {
+        polls.recent.setRemainingTime(failures != 0 ? kLongestPauseMs : 0);
+    }
+    return !polls.recent.hasExpired();
+}
+
+bool StallTracker::anyPolls() const {
+    return std::ranges::any_of(m_polls, [](const auto& entry) { return !entry.second.recent.hasExpired(); });
+}
+
 qint64 StallTracker::waitedMs(RankId rank, EventIndex event) const {
     const auto found = m_ranks.find(rank);
     return found != m_ranks.end() && found->second.event == event ? found->second.waited : 0;

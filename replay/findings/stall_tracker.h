@@ -2,6 +2,7 @@
 
 #include "replay/findings/evidence.h"
 
+#include <QDeadlineTimer>
 #include <QElapsedTimer>
 
 namespace stopline::replay {
@@ -15,6 +16,9 @@ class StallTracker {
     StallTracker() { m_clock.start(); }
     /// `waits`: the rank runs, inside an MPI call.
     void observe(RankId rank, EventIndex event, bool waits);
+    /// Notes how often the rank's open poll has failed. True if that number has grown lately.
+    [[nodiscard]] bool stillPolls(RankId rank, std::uint64_t failures);
+    [[nodiscard]] bool anyPolls() const;
     /// How long the rank has been seen to wait at this event.
     [[nodiscard]] qint64 waitedMs(RankId rank, EventIndex event) const;
     [[nodiscard]] bool allStuck() const;
@@ -27,7 +31,12 @@ class StallTracker {
         qint64 lastSeen = -1; ///< -1: it did not wait then
         qint64 waited = 0;
     };
+    struct Polls {
+        std::uint64_t failures = 0;
+        QDeadlineTimer recent{0};
+    };
     QElapsedTimer m_clock;
+    std::map<RankId, Polls> m_polls;
     std::map<RankId, Rank> m_ranks;
     bool m_news = false;
 };

@@ -2,6 +2,7 @@
 
 #include <QDir>
 #include <QRegularExpression>
+#include <QStringConverter>
 
 #include <fnmatch.h>
 
@@ -17,9 +18,33 @@ bool matchesPattern(const QByteArray& pattern, QStringView text) {
 
 bool isAtPlace(const QByteArray& place, const FindingSource& source) {
     const QByteArray path = place.startsWith('/') ? place : "*/" + place;
-    const QString file = source.file.startsWith(u'/') ? source.file : u'/' + source.file;
-    return matchesPattern(place, source.function) || matchesPattern(path, file) ||
-           matchesPattern(path, QString(file + u':' + QString::number(source.line)));
+    const auto rooted = [](const QString& file) { return file.startsWith(u'/') ? file : u'/' + file; };
+    return matchesPattern(place, source.function) || matchesPattern(path, rooted(source.file)) ||
+           matchesPattern(path, QString(rooted(source.file) + u':' + QString::number(source.line))) ||
+           (!source.module.isEmpty() && matchesPattern(path, rooted(source.module)));
+}
+
+bool isAtPlace(const QByteArray& place, const FindingSide& side) {
+    return isAtPlace(place, side.source) || std::ranges::any_of(side.stack, [&](const FindingSource& frame) {
+               return isAtPlace(place, frame);
+           });
+}
+
+QString withoutComment(QString line) {
+    static const QRegularExpression comment(u"(^|\\s)#.*"_s, QRegularExpression::UseUnicodePropertiesOption);
+    return line.remove(comment).trimmed();
+}
+
+/// A relative path matches the end of a file's path, so its leading dots say nothing.
+QString normalPlace(QString place) {
+    static const QRegularExpression quoted(uR"re(^(["'])(.+)\1$)re"_s);
+    static const QRegularExpression dots(uR"(^(\.\.?/+)+|(?<=/)(\./+|/+))"_s);
+    place.replace(quoted, uR"(\2)"_s).remove(dots);
+    return place.endsWith(u'/') ? place + u'*' : place;
+}
+
+QStringConverter::Encoding encodingOfRules(const QByteArray& start) {
+    return QStringConverter::encodingForData(start).value_or(QStringConverter::Utf8);
 }
 
 QString defaultSuppressions(const QString& directory) {
@@ -29,11 +54,11 @@ QString defaultSuppressions(const QString& directory) {
 } // namespace
 
 QString Suppressions::add(const QString& rule) {
-    static const QRegularExpression separator(u"[\\s:]+"_s);
-    const QString text = rule.trimmed();
+    static const QRegularExpression separator(u"[\\s:]+"_s, QRegularExpression::UseUnicodePropertiesOption);
+    const QString text = withoutComment(rule);
     const QRegularExpressionMatch gap = separator.match(text);
     const Rule parsed{text.left(gap.capturedStart()).toUtf8(),
-                      gap.hasMatch() ? text.mid(gap.capturedEnd()).toUtf8() : QByteArray()};
+                      gap.hasMatch() ? normalPlace(text.mid(gap.capturedEnd())).toUtf8() : QByteArray()};
     if (std::ranges::none_of(findingRules(),
                              [&](const FindingRule& known) { return matchesPattern(parsed.id, known.id); })) {
         return u"`%1` is not a finding id. `stopline check --list` prints them."_s.arg(
@@ -53,12 +78,12 @@ QString Suppressions::load(const QString& path) {
     if (bytes.size() > kMostBytes) {
         return u"%1 is larger than 1 MiB. Use wildcards to shorten it."_s.arg(path);
     }
+    static const QRegularExpression lineEnd(u"\r\n|\r|\n"_s);
+    QStringDecoder decode(encodingOfRules(bytes));
     int number = 0;
-    for (const QByteArray& raw : bytes.split('\n')) {
+    for (const QString& line : QString(decode(bytes)).split(lineEnd)) {
         ++number;
-        const QString line = QString::fromUtf8(raw).trimmed();
-        if (const QString wrong = line.isEmpty() || line.startsWith(u'#') ? QString() : add(line);
-            !wrong.isEmpty()) {
+        if (const QString wrong = withoutComment(line).isEmpty() ? QString() : add(line); !wrong.isEmpty()) {
             return u"%1:%2: %3"_s.arg(path, QString::number(number), wrong);
         }
     }
@@ -73,8 +98,11 @@ QString Suppressions::loadDefault(const QString& directory) {
 QString Suppressions::save(const QString& directory, const QString& rule) {
     QFile file(defaultSuppressions(directory));
     if (file.open(QIODevice::ReadWrite)) {
-        const bool endsLine = file.size() == 0 || (file.seek(file.size() - 1) && file.read(1) == "\n");
-        if (file.write((endsLine ? "" : "\n") + rule.toUtf8() + '\n') > 0 && file.flush()) {
+        QStringEncoder encode(encodingOfRules(file.peek(4)));
+        const QByteArray lineEnd = encode(u"\n");
+        const bool endsLine =
+            file.size() == 0 || (file.seek(file.size() - lineEnd.size()) && file.readAll() == lineEnd);
+        if (file.write((endsLine ? "" : lineEnd) + QByteArray(encode(rule)) + lineEnd) > 0 && file.flush()) {
             return {};
         }
     }
@@ -86,14 +114,14 @@ std::size_t Suppressions::apply(std::vector<Finding>& findings) const {
         return std::ranges::any_of(m_rules, [&](const Rule& rule) {
             return matchesPattern(rule.id, finding.rule().id) &&
                    (rule.place.isEmpty() || std::ranges::any_of(finding.sides, [&](const FindingSide& side) {
-                        return isAtPlace(rule.place, side.source);
+                        return isAtPlace(rule.place, side);
                     }));
         });
     });
 }
 
 QString Suppressions::ruleFor(const Finding& finding) {
-    static const QRegularExpression wildcard(uR"(([\\*?\[]))"_s);
+    static const QRegularExpression wildcard(uR"re(([\\*?\[#"']))re"_s);
     QString place = finding.sides.empty() ? QString() : finding.sides.front().source.shortText();
     return u"%1 %2"_s.arg(finding.rule().id, place.replace(wildcard, uR"(\\1)"_s).replace(u'\n', u'?'))
         .trimmed();

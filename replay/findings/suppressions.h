@@ -4,8 +4,8 @@
 
 namespace stopline::replay {
 
-/// Findings that the user does not want to see. A rule is `ID [PLACE]`, where PLACE is FILE, FILE:LINE or a
-/// function. Both parts may contain shell wildcards.
+/// Findings that the user does not want to see. A rule is `ID [PLACE]`, where PLACE is FILE, FILE:LINE, a
+/// function or a library in any frame. Both parts may contain shell wildcards.
 class Suppressions {
   public:
     /// Read from the job's working directory.

@@ -14,18 +14,20 @@ enum class NearDifference { Tag, Communicator, Destination, Source, Several };
 
 class UnmatchedSearch {
   public:
-    UnmatchedSearch(const Evidence& evidence, const QVector<RankId>& hung, FindingList& findings)
-        : m_evidence(evidence), m_timeline(evidence.timeline), m_findings(findings) {
+    UnmatchedSearch(const Evidence& evidence, const std::vector<RankScan>& scans, const QVector<RankId>& hung,
+                    FindingList& findings)
+        : m_evidence(evidence), m_timeline(evidence.timeline), m_scans(scans), m_findings(findings) {
         const auto isOver = [&](RankId rank) {
             return std::ranges::binary_search(hung, rank) || evidence.finalizes(rank);
         };
         for (const MessageIndex index : m_timeline.openMessages()) {
             const Message message = m_timeline.messages()[index.value()];
-            if (message.state == MessageState::Unreceived && message.send && isOver(message.receiver)) {
+            if (message.state == MessageState::Unreceived && message.send && isOver(message.receiver) &&
+                !scanOf(message.receiver).hasHiddenCalls()) {
                 m_sent.push_back(message);
             } else if (message.state == MessageState::Unsent && message.post && isOver(message.receiver) &&
                        (message.wildcardSource || isOver(message.sender))) {
-                m_receives.push_back(*message.post);
+                m_receives.push_back(originOf(*message.post, message, false));
             }
         }
         for (const RankId rank : hung) {
@@ -47,8 +49,14 @@ class UnmatchedSearch {
             explainReceive(receive);
         }
         for (const Message& message : std::span(m_sent).first(std::min(m_sent.size(), kMostExamined))) {
-            if (const MaybeCall receive =
-                    nullPeerCall(message.receiver, false, message.commId, message.tag)) {
+            if (const MaybeCall idle =
+                    idleRequest(message.receiver, false, {message.commId, message.sender, message.tag})) {
+                report(
+                    *idle, *message.send,
+                    u"Rank %1 has not started this persistent receive, so the message from rank %2 is never "
+                    u"matched."_s.arg(rankText(message.receiver), rankText(message.sender)));
+            } else if (const MaybeCall receive =
+                           nullPeerCall(message.receiver, false, message.commId, message.tag)) {
                 report(
                     *receive, *message.send,
                     u"Rank %1 received from MPI_PROC_NULL, so the message with tag %2 from rank %3 is never matched."_s
@@ -77,11 +85,51 @@ class UnmatchedSearch {
     }
 
   private:
+    struct Envelope {
+        std::uint64_t comm;
+        RankId peer;
+        std::int32_t tag;
+    };
+
+    [[nodiscard]] const RankScan& scanOf(RankId rank) const { return m_scans[std::size_t(rank.value())]; }
+
+    [[nodiscard]] CallRef originOf(CallRef call, const Message& message, bool sending) const {
+        const MaybeCall origin = scanOf(call.rank).origin(call, message, sending);
+        return origin ? *origin : call;
+    }
+
+    /// A persistent send or receive of the rank that would match if it were started.
+    [[nodiscard]] MaybeCall idleRequest(RankId rank, bool sending, const Envelope& wanted) const {
+        for (const CallRef call :
+             m_evidence.lastCall(rank) ? scanOf(rank).idleRequests() : std::vector<CallRef>()) {
+            const trace::EventDetails& made = m_evidence.arguments(call);
+            const std::int32_t peer = sending ? made.sendPeer : made.recvPeer;
+            const std::int32_t tag = sending ? made.sendTag : made.recvTag;
+            if (peer != kNoPeer && m_timeline.comm(rank, made.comm).id == wanted.comm &&
+                (peer == kAnySource || worldRank(m_timeline, rank, made.comm, peer) == wanted.peer.value()) &&
+                (tag == wanted.tag || tag == kAnyTag || wanted.tag == kAnyTag)) {
+                return call;
+            }
+        }
+        return {};
+    }
+
     void explainReceive(CallRef receive) {
         const trace::EventDetails& asked = m_evidence.arguments(receive);
         const std::uint64_t comm = m_timeline.comm(receive.rank, asked.comm).id;
         const RankId source(worldRank(m_timeline, receive.rank, asked.comm, asked.recvPeer));
         const QString who = rankText(receive.rank);
+        for (std::int32_t i = 0; i < m_timeline.rankCount(); ++i) {
+            const bool mayBeSource = asked.recvPeer == kAnySource || source == RankId(i);
+            if (const MaybeCall send = mayBeSource
+                                           ? idleRequest(RankId(i), true, {comm, receive.rank, asked.recvTag})
+                                           : MaybeCall()) {
+                report(*send, receive,
+                       u"Rank %1 has not started this persistent send, while rank %2 waits for its message."_s
+                           .arg(rankText(RankId(i)), who));
+                return;
+            }
+        }
         const auto difference = [&](const Message& message) {
             const std::array differs{asked.recvTag != kAnyTag && asked.recvTag != message.tag,
                                      comm != message.commId, receive.rank != message.receiver,
@@ -107,7 +155,8 @@ class UnmatchedSearch {
                 .arg(best->tag),
             u"Rank %1 receives on %2, but the pending message from rank %3 is on %4."_s.arg(
                 who, commText(m_timeline, receive.rank, asked.comm), sender,
-                commText(m_timeline, best->sender, m_evidence.arguments(*best->send).comm)),
+                commText(m_timeline, best->sender,
+                         m_evidence.arguments(originOf(*best->send, *best, true)).comm)),
             u"Rank %1 waits for a message that rank %2 sent to rank %3 instead."_s.arg(
                 who, sender, rankText(best->receiver)),
             u"Rank %1 waits for %2, but the pending message is from rank %3."_s.arg(
@@ -143,16 +192,54 @@ class UnmatchedSearch {
 
     const Evidence& m_evidence;
     const Timeline& m_timeline;
+    const std::vector<RankScan>& m_scans;
     FindingList& m_findings;
     std::vector<Message> m_sent;
     std::vector<CallRef> m_receives;
 };
 
+/// Finds two ranks that wait for each other in the same collective function.
+void findOtherCommunicators(const Evidence& evidence, const QVector<RankId>& hung, FindingList& findings) {
+    const Timeline& timeline = evidence.timeline;
+    std::map<CollectiveIndex, CallRef> entered;
+    for (const RankId rank : hung) {
+        const CallRef call = *evidence.lastCall(rank);
+        if (const auto index = timeline.collectiveOf(call); index && !evidence.finalizes(rank)) {
+            entered.try_emplace(*index, call);
+        }
+    }
+    const auto lacks = [](const Collective& collective, RankId rank) {
+        const auto position =
+            std::size_t(std::ranges::find(collective.members, rank) - collective.members.begin());
+        return position < collective.members.size() && !collective.arrived[position];
+    };
+    const auto name = [&](CallRef call) {
+        return commText(timeline, call.rank, evidence.arguments(call).comm);
+    };
+    for (auto one = entered.begin(); one != entered.end(); ++one) {
+        const Collective first = timeline.collectives()[one->first.value()];
+        for (auto other = std::next(one); other != entered.end(); ++other) {
+            const Collective second = timeline.collectives()[other->first.value()];
+            if (first.function == second.function && first.commId != second.commId &&
+                lacks(first, other->second.rank) && lacks(second, one->second.rank)) {
+                const auto [a, b] = std::minmax(one->second, other->second);
+                findings.add(FindingKind::NearMatch,
+                             u"The communicators differ: rank %1 calls %2 on %3, but rank %4 on %5."_s.arg(
+                                 rankText(a.rank), evidence.nameOf(a), name(a), rankText(b.rank), name(b)),
+                             {evidence.side(a), evidence.side(b)});
+                return;
+            }
+        }
+    }
+}
+
 } // namespace
 
-void findUnmatched(const Evidence& evidence, const QVector<RankId>& hung, FindingList& findings) {
-    UnmatchedSearch search(evidence, hung, findings);
+void findUnmatched(const Evidence& evidence, const std::vector<RankScan>& scans, const QVector<RankId>& hung,
+                   FindingList& findings) {
+    UnmatchedSearch search(evidence, scans, hung, findings);
     search.findNearMatches();
+    findOtherCommunicators(evidence, hung, findings);
     if (hung.isEmpty()) {
         search.findLostMessages();
     }

@@ -18,13 +18,17 @@ std::vector<WaitGraph::Member> WaitGraph::groups() const {
     std::vector<Member> found;
     for (const Member& member : m_members) {
         const auto group = std::ranges::find_if(found, [&](const Member& one) {
-            return one.side.site == member.side.site && one.awaited.isEmpty() == member.awaited.isEmpty();
+            return one.side.site == member.side.site && isSameStack(one.side.stack, member.side.stack) &&
+                   one.awaited.isEmpty() == member.awaited.isEmpty();
         });
         if (group == found.end()) {
             found.push_back(member);
         } else {
             group->side.ranks << member.side.ranks;
             group->awaited << member.awaited;
+            if (member.polls && group->detail != member.detail) {
+                group->detail.clear();
+            }
             if (group->side.action != member.side.action) {
                 group->side.action = member.side.action.section(u' ', 0, 0);
             }
@@ -48,16 +52,16 @@ Finding& WaitGraph::report(FindingKind kind, const QString& sentence,
         const bool one = group.side.ranks.size() == 1;
         const QString who = ranksPhrase(group.side.ranks);
         const QString whom = ranksPhrase(group.awaited);
+        const auto [singular, plural] = group.polls ? std::pair(u"polls"_s, u"poll"_s) : verbs;
         QStringList details{group.side.source.shortText(), group.detail};
         details.removeAll(QString());
         const QString call = group.side.action.section(u' ', 0, 0) +
                              (details.isEmpty() ? QString() : u" (%1)"_s.arg(details.join(u", ")));
-        parts << (group.awaited.isEmpty()
-                      ? who + u' ' + group.side.action
-                      : u"%1 %2 in %3 for %4"_s.arg(who, one ? verbs.first : verbs.second, call,
-                                                    whom != who ? whom
-                                                    : one       ? u"itself"_s
-                                                                : u"each other"_s));
+        parts << (group.awaited.isEmpty() ? who + u' ' + group.side.action
+                                          : u"%1 %2 in %3 for %4"_s.arg(who, one ? singular : plural, call,
+                                                                        whom != who ? whom
+                                                                        : one       ? u"itself"_s
+                                                                                    : u"each other"_s));
     }
     const auto alone = [](const Member& group) { return group.side.ranks.size() == 1; };
     if (all.size() > kGroupsInText) {

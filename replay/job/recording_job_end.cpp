@@ -8,7 +8,9 @@
 #include "replay/job/recording_job_rank.h"
 #include "replay/job/recording_seal.h"
 #include "replay/job/replay_launch.h"
+#include "replay/recording/check_records.h"
 #include "replay/recording/recording_sites.h"
+#include "replay/symbols/code_owner.h"
 #include "replay/describe/words.h"
 
 #include <QFile>
@@ -76,6 +78,14 @@ std::string RecordingJob::sites() const {
         const std::vector<CodeModule> modules = parseModules(rank->modules);
         std::set<std::uint64_t> addresses = callSitesOf(rank->link->image());
         addresses.insert(rank->sites.begin(), rank->sites.end());
+        // The debug information of MPI and libc is large, and findings leave out their frames.
+        forEachCheckRecord(rank->link->values(), [&](const trace::CheckRecord& record) {
+            const bool isFrame = record.kind == trace::CheckRecord::Kind::Frame;
+            const CodeModule* module = isFrame ? moduleOf(modules, CodeAddress{record.call.site}) : nullptr;
+            if (module != nullptr && ownerOfModule(QString::fromStdString(module->path)) != CodeOwner::Runtime) {
+                addresses.insert(record.call.site);
+            }
+        });
         for (const std::uint64_t address : addresses) {
             if (const CodeModule* module = moduleOf(modules, CodeAddress{address}); module != nullptr) {
                 keys.insert(siteKey(*module, CodeAddress{address}));

@@ -50,10 +50,10 @@ void RequestTracker::add(EventIndex event, const trace::EventDetails& details) {
     }
 }
 
-std::vector<RequestTracker::Open> RequestTracker::open() const {
+std::vector<RequestTracker::Open> RequestTracker::select(bool on) const {
     std::vector<Open> open;
     for (const auto& [serial, request] : m_requests) {
-        if (request.on) {
+        if (request.on == on) {
             open.push_back(request.made);
         }
     }

@@ -21,7 +21,9 @@ class RequestTracker {
     /// Takes in the next event of the rank.
     void add(EventIndex event, const trace::EventDetails& details);
     /// Those that are out now, in the order of the calls that made them.
-    [[nodiscard]] std::vector<Open> open() const;
+    [[nodiscard]] std::vector<Open> open() const { return select(true); }
+    /// The persistent requests that are neither started nor freed.
+    [[nodiscard]] std::vector<Open> idle() const { return select(false); }
     [[nodiscard]] bool empty() const { return m_requests.empty(); }
 
   private:
@@ -29,6 +31,7 @@ class RequestTracker {
         Open made;
         bool on = true;
     };
+    [[nodiscard]] std::vector<Open> select(bool on) const;
     [[nodiscard]] std::map<std::uint64_t, Request>::iterator find(trace::RequestRef ref);
 
     std::map<std::uint64_t, Request> m_requests; ///< by serial

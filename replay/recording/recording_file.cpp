@@ -152,6 +152,24 @@ SiteKey siteKey(const CodeModule& module, CodeAddress returnAddress) {
     return {module.path, module.build, returnAddress.value() - 1 - module.begin + module.offset};
 }
 
+namespace {
+
+void putSite(std::string& out, const SiteText& site) {
+    putNumber(out, static_cast<std::uint64_t>(std::max(0, site.line)));
+    putText(out, site.file);
+    putText(out, site.function);
+}
+
+SiteText takeSite(trace::ByteReader& in) {
+    SiteText site;
+    site.line = static_cast<std::int32_t>(in.varintUpTo(INT32_MAX));
+    site.file = takeText(in);
+    site.function = takeText(in);
+    return site;
+}
+
+} // namespace
+
 std::string encodeSites(const SiteTable& sites) {
     std::map<std::pair<std::string_view, std::string_view>, std::uint64_t> numbers;
     std::string modules;
@@ -170,9 +188,19 @@ std::string encodeSites(const SiteTable& sites) {
     for (const auto& [key, site] : sites) {
         putNumber(out, numbers.at({key.path, key.build}));
         putNumber(out, key.offset);
-        putNumber(out, static_cast<std::uint64_t>(std::max(0, site.line)));
-        putText(out, site.file);
-        putText(out, site.function);
+        putSite(out, site);
+    }
+    std::uint64_t number = 0;
+    for (const auto& [key, site] : sites) {
+        if (site.approximate || !site.callers.empty()) {
+            putNumber(out, number);
+            putNumber(out, site.approximate ? 1 : 0);
+            putNumber(out, site.callers.size());
+            for (const SiteText& caller : site.callers) {
+                putSite(out, caller);
+            }
+        }
+        ++number;
     }
     return out;
 }
@@ -180,6 +208,7 @@ std::string encodeSites(const SiteTable& sites) {
 bool decodeSites(std::string_view bytes, SiteTable& sites) {
     trace::ByteReader in({reinterpret_cast<const std::byte*>(bytes.data()), bytes.size()});
     std::vector<std::pair<std::string, std::string>> modules;
+    std::vector<SiteText*> added;
     for (std::uint64_t left = in.varintUpTo(kMaxEntries); left > 0 && in.ok(); --left) {
         std::string path = takeText(in);
         std::string build = takeText(in);
@@ -188,19 +217,26 @@ bool decodeSites(std::string_view bytes, SiteTable& sites) {
     for (std::uint64_t left = in.varintUpTo(kMaxEntries); left > 0 && in.ok(); --left) {
         const std::uint64_t module = in.varint();
         SiteKey key;
-        SiteText site;
         key.offset = in.varint();
-        site.line = static_cast<std::int32_t>(in.varintUpTo(INT32_MAX));
-        site.file = takeText(in);
-        site.function = takeText(in);
+        SiteText site = takeSite(in);
         if (!in.ok() || module >= modules.size()) {
             return false;
         }
         key.path = modules[module].first;
         key.build = modules[module].second;
-        sites[std::move(key)] = std::move(site);
+        added.push_back(&(sites[std::move(key)] = std::move(site)));
     }
-    return in.ok() && in.atEnd();
+    while (in.ok() && !in.atEnd()) {
+        const std::uint64_t number = in.varint();
+        if (number >= added.size()) {
+            return false;
+        }
+        added[number]->approximate = in.varintUpTo(1) != 0;
+        for (std::uint64_t left = in.varintUpTo(kMaxEntries); left > 0 && in.ok(); --left) {
+            added[number]->callers.push_back(takeSite(in));
+        }
+    }
+    return in.ok();
 }
 
 } // namespace stopline::replay

@@ -134,11 +134,14 @@ struct SiteText {
     std::string file;
     std::int32_t line = 0; ///< 0: unknown
     std::string function;
+    bool approximate = false;           ///< the line is a guess
+    std::vector<SiteText> callers = {}; ///< into which the function was inlined, innermost first
     friend bool operator==(const SiteText&, const SiteText&) = default;
 };
 using SiteTable = std::map<SiteKey, SiteText>;
 /// Count of modules, then of each path and build; count of sites, then of each the module's number, offset,
-/// line, file, function. Numbers are varints, texts a varint length and the bytes.
+/// line, file, function. Numbers are varints, texts a varint length and the bytes. Then, for each
+/// site that is approximate or inlined: its number, that flag, the count of its callers, and their line, file and function.
 [[nodiscard]] std::string encodeSites(const SiteTable& sites);
 /// Adds to `sites`; false when the bytes are damaged, what came before is added then.
 [[nodiscard]] bool decodeSites(std::string_view bytes, SiteTable& sites);

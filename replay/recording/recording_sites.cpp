@@ -60,7 +60,9 @@ void takeInlineSites(const trace::RankImage& image, std::set<std::uint64_t>& sit
 }
 
 SiteText textOf(const image::CodeLine& line) {
-    return {line.file, line.line, line.function};
+    SiteText text{line.file, line.line, line.function, line.approximate};
+    std::ranges::transform(line.callers, std::back_inserter(text.callers), textOf);
+    return text;
 }
 
 } // namespace
@@ -185,11 +187,7 @@ CallSites& CallSites::operator=(CallSites&& other) noexcept {
 }
 
 SiteText CallSites::of(RankId rank, CodeAddress returnAddress) const {
-    const auto index = static_cast<std::size_t>(rank.value());
-    if (rank.value() < 0 || index >= m_modules.size()) {
-        return {};
-    }
-    const CodeModule* module = moduleOf(m_modules[index], returnAddress);
+    const CodeModule* module = moduleAt(rank, returnAddress);
     if (module == nullptr) {
         return {};
     }
@@ -202,10 +200,13 @@ SiteText CallSites::of(RankId rank, CodeAddress returnAddress) const {
     return m_sites.emplace(key, found.empty() ? SiteText() : found.begin()->second).first->second;
 }
 
-std::string CallSites::codeText(RankId rank, CodeAddress returnAddress) const {
+const CodeModule* CallSites::moduleAt(RankId rank, CodeAddress returnAddress) const {
     const auto index = static_cast<std::size_t>(rank.value());
-    const CodeModule* module =
-        rank.value() < 0 || index >= m_modules.size() ? nullptr : moduleOf(m_modules[index], returnAddress);
+    return rank.value() < 0 || index >= m_modules.size() ? nullptr : moduleOf(m_modules[index], returnAddress);
+}
+
+std::string CallSites::codeText(RankId rank, CodeAddress returnAddress) const {
+    const CodeModule* module = moduleAt(rank, returnAddress);
     if (module == nullptr) {
         return {};
     }

@@ -40,6 +40,8 @@ class CallSites {
     /// What is known of the call with this return address; from the file, else from debug information of the
     /// same build.
     [[nodiscard]] SiteText of(RankId rank, CodeAddress returnAddress) const;
+    /// Null if it is not known.
+    [[nodiscard]] const CodeModule* moduleAt(RankId rank, CodeAddress returnAddress) const;
     /// "app+0x1234" where of() knows neither line nor function; empty when not even the module is known.
     [[nodiscard]] std::string codeText(RankId rank, CodeAddress returnAddress) const;
 

@@ -24,7 +24,7 @@ body { font: 15px/1.5 system-ui, sans-serif; max-width: 64rem; margin: 2rem auto
 h1 { font-size: 1.5rem } h2 { font-size: 1.1rem; margin: 0 } h3 { font-size: .9rem; margin: 1rem 0 .3rem }
 section { border-top: 1px solid var(--rule); margin-top: 1.5rem; padding-top: 1.2rem }
 pre { background: var(--panel); padding: .6rem; margin: .3rem 0; overflow-x: auto; font-size: 13px; tab-size: 4 }
-mark { background: var(--mark); color: inherit } a { color: inherit } small { color: var(--dim); font-weight: normal }
+pre small { font-size: inherit } mark { background: var(--mark); color: inherit } a { color: inherit } small { color: var(--dim); font-weight: normal }
 td { padding: .1rem 1.2rem .1rem 0 } .error { color: var(--error) } .warning { color: var(--warning) } .note { color: var(--note) }
 svg { display: block; max-width: 100% } svg text { fill: var(--ink); font-size: 12px; dominant-baseline: central }
 g text { text-anchor: middle } rect { fill: var(--panel); stroke: var(--dim) } .row { stroke: var(--rule) }
@@ -59,6 +59,16 @@ QString sourceExcerpt(const FindingSource& source) {
     return u"<pre>%1</pre>"_s.arg(lines.join(u'\n'));
 }
 
+QString stackBlock(const FindingSide& side) {
+    QStringList lines = stackLines(side.stack, true);
+    for (qsizetype i = 0; i < lines.size(); ++i) {
+        const bool users = side.stack[std::size_t(i)].owner == CodeOwner::User;
+        lines[i] = users ? htmlText(lines[i]) : u"<small>%1</small>"_s.arg(htmlText(lines[i]));
+    }
+    return lines.size() > 1 || side.source.approximate ? u"<pre>%1</pre>"_s.arg(lines.join(u'\n'))
+                                                       : QString();
+}
+
 QString findingSection(const CheckReport& report, const Finding& finding, int number) {
     constexpr std::size_t kMostSides = 8;
     QString html =
@@ -73,6 +83,7 @@ QString findingSection(const CheckReport& report, const Finding& finding, int nu
         if (side + 1 == sides.end() || (side + 1)->site != side->site) {
             html += sourceExcerpt(side->source);
         }
+        html += stackBlock(*side);
     }
     if (const QString diagram = diagramExcerpt(*report.timeline, finding); !diagram.isEmpty()) {
         html +=
@@ -123,6 +134,13 @@ QByteArray htmlReport(const CheckReport& report) {
                 finding.extentText());
     }
     html += (number > 1 ? u"<table>%1</table>\n"_s.arg(index) : QString()) + sections;
+    if (!report.unchecked.isEmpty()) {
+        html += u"<section><h2>Not checked</h2><ul>"_s;
+        for (const QString& feature : report.unchecked) {
+            html += u"<li>%1</li>"_s.arg(htmlText(feature));
+        }
+        html += u"</ul></section>\n"_s;
+    }
     QVector<RankId> ranks;
     for (std::size_t i = 0; i < report.stacks.size(); ++i) {
         ranks << RankId(std::int32_t(i));

@@ -10,8 +10,10 @@ struct CheckReport {
     const Timeline* timeline = nullptr;
     std::vector<Finding> findings;
     std::size_t suppressed = 0;
-    QString recording; ///< empty: it was not kept
-    QString output;    ///< of the program, both streams
+    QStringList unchecked; ///< features that the program has used
+    QString program;       ///< its path, for findings without any other place
+    QString recording;     ///< empty: it was not kept
+    QString output;        ///< of the program, both streams
     /// By rank, outermost frame first. Empty unless the job ended early.
     std::vector<std::vector<FindingSource>> stacks;
 };

@@ -27,31 +27,52 @@ QString fileUri(const QString& path) {
            QString::fromLatin1(QUrl::toPercentEncoding(path, "/"));
 }
 
-QJsonObject sarifLocation(const FindingSide& side, int id) {
-    QJsonObject location{{u"id"_s, id},
-                         {u"message"_s, sarifMessage(u"%1: %2"_s.arg(ranksPhrase(side.ranks), side.action))}};
-    if (side.source.line > 0) {
-        const QString path = displayPath(side.source.file);
-        QJsonObject file{{u"uri"_s, fileUri(path)}};
-        if (!path.startsWith(u'/')) {
-            file[u"uriBaseId"] = u"SRCROOT"_s;
-        }
-        location[u"physicalLocation"] = QJsonObject{
-            {u"artifactLocation"_s, file}, {u"region"_s, QJsonObject{{u"startLine"_s, side.source.line}}}};
+QJsonObject physicalLocation(const QString& file, int line) {
+    const QString path = displayPath(file);
+    QJsonObject artifact{{u"uri"_s, fileUri(path)}};
+    if (!path.startsWith(u'/')) {
+        artifact[u"uriBaseId"] = u"SRCROOT"_s;
     }
-    if (!side.source.function.isEmpty()) {
-        location[u"logicalLocations"] = QJsonArray{
-            QJsonObject{{u"fullyQualifiedName"_s, side.source.function}, {u"kind"_s, u"function"_s}}};
+    return {{u"artifactLocation"_s, artifact}, {u"region"_s, QJsonObject{{u"startLine"_s, line}}}};
+}
+
+/// GitHub rejects a result without a physical location, so code without a line gets the start of its binary.
+QJsonObject sarifLocation(const FindingSource& source, const QString& program) {
+    QJsonObject location{{u"physicalLocation"_s,
+                          source.line > 0
+                              ? physicalLocation(source.file, source.line)
+                              : physicalLocation(source.module.isEmpty() ? program : source.module, 1)}};
+    if (!source.function.isEmpty()) {
+        location[u"logicalLocations"] =
+            QJsonArray{QJsonObject{{u"fullyQualifiedName"_s, source.function}, {u"kind"_s, u"function"_s}}};
     }
     return location;
 }
 
-QJsonObject sarifResult(const Finding& finding) {
+QJsonObject sarifResult(const Finding& finding, const QString& program) {
     QJsonArray main;
     QJsonArray related;
+    QJsonArray stacks;
     for (const FindingSide& side : finding.sides) {
-        const QJsonObject location = sarifLocation(side, int(main.size() + related.size()));
+        const QJsonObject message =
+            sarifMessage(u"%1: %2%3"_s.arg(ranksPhrase(side.ranks), side.action,
+                                           side.source.approximate ? u" (approximate line)"_s : QString()));
+        QJsonObject location = sarifLocation(side.source, program);
+        location[u"id"] = main.size() + related.size();
+        location[u"message"] = message;
         (main.isEmpty() ? main : related).append(location);
+        QJsonArray frames;
+        for (const FindingSource& frame : side.stack) {
+            frames.append(QJsonObject{{u"location"_s, sarifLocation(frame, program)}});
+        }
+        // SARIF wants the stacks of a result to be distinct.
+        if (const QJsonObject stack{{u"message"_s, message}, {u"frames"_s, frames}};
+            !stacks.contains(stack)) {
+            stacks.append(stack);
+        }
+    }
+    if (main.isEmpty()) {
+        main.append(sarifLocation({}, program));
     }
     QJsonArray ranks;
     for (const RankId rank : finding.ranks) {
@@ -63,6 +84,7 @@ QJsonObject sarifResult(const Finding& finding) {
             {u"message"_s, sarifMessage(finding.text)},
             {u"locations"_s, main},
             {u"relatedLocations"_s, related},
+            {u"stacks"_s, stacks},
             {u"occurrenceCount"_s, qint64(finding.count)},
             {u"properties"_s, QJsonObject{{u"ranks"_s, ranks}}}};
 }
@@ -79,11 +101,19 @@ QByteArray sarifReport(const CheckReport& report) {
                         {u"defaultConfiguration"_s, QJsonObject{{u"level"_s, levelText(rule.level)}}}});
     }
     QJsonArray results;
-    std::ranges::transform(report.findings, std::back_inserter(results), sarifResult);
+    for (const Finding& finding : report.findings) {
+        results.append(sarifResult(finding, report.program));
+    }
+    QJsonArray notices;
+    for (const QString& feature : report.unchecked) {
+        notices.append(
+            QJsonObject{{u"level"_s, u"note"_s}, {u"message"_s, sarifMessage(u"Not checked: "_s + feature)}});
+    }
     const QJsonObject driver{
         {u"name"_s, u"Stopline"_s}, {u"version"_s, QStringLiteral(STOPLINE_VERSION)}, {u"rules"_s, rules}};
     const QJsonObject invocation{{u"executionSuccessful"_s, true},
                                  {u"arguments"_s, QJsonArray::fromStringList(report.command)},
+                                 {u"toolExecutionNotifications"_s, notices},
                                  {u"stdoutStderr"_s, QJsonObject{{u"index"_s, 0}}}};
     const QJsonObject output{{u"roles"_s, QJsonArray{u"standardStream"_s}},
                              {u"mimeType"_s, u"text/plain"_s},

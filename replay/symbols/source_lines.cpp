@@ -40,6 +40,12 @@ QString sharedText(const std::string& text) {
     return entry->second;
 }
 
+SourceLine sourceLineOf(const image::CodeLine& code) {
+    SourceLine line{sharedText(code.file), code.line, sharedText(code.function), {}, code.approximate};
+    std::ranges::transform(code.callers, std::back_inserter(line.callers), sourceLineOf);
+    return line;
+}
+
 std::shared_ptr<DebugFile> fileOf(const image::Mapping& mapping, qint64 pid) {
     const std::string& path = mapping.path;
     if (mapping.deleted) {
@@ -57,6 +63,14 @@ std::shared_ptr<DebugFile> fileOf(const image::Mapping& mapping, qint64 pid) {
 struct SourceLines::Impl {
     mutable std::shared_mutex lock;
     std::vector<Module> modules; ///< by begin
+
+    /// It has no file if there is none.
+    [[nodiscard]] Module moduleOfCall(CodeAddress returnAddress) const {
+        const std::uint64_t call = returnAddress.value() - 1;
+        const std::shared_lock reading(lock);
+        const auto next = std::ranges::upper_bound(modules, call, {}, &Module::begin);
+        return next == modules.begin() || next[-1].end <= call ? Module() : next[-1];
+    }
 };
 
 SourceLines::SourceLines() : m_impl(std::make_unique<Impl>()) {}
@@ -103,24 +117,18 @@ void SourceLines::addModule(std::uint64_t begin, std::uint64_t end, std::uint64_
 }
 
 SourceLine SourceLines::ofReturnAddress(CodeAddress address) const {
-    if (address.value() == 0) {
+    const Module module = m_impl->moduleOfCall(address);
+    if (module.file == nullptr) {
         return {};
     }
-    const std::uint64_t call = address.value() - 1;
-    std::shared_ptr<DebugFile> file;
-    std::uint64_t offset = 0;
-    {
-        const std::shared_lock reading(m_impl->lock);
-        auto next = std::upper_bound(m_impl->modules.begin(), m_impl->modules.end(), call,
-                                     [](std::uint64_t value, const Module& m) { return value < m.begin; });
-        if (next == m_impl->modules.begin() || (--next)->end <= call) {
-            return {};
-        }
-        file = next->file;
-        offset = call - next->begin + next->fileOffset;
-    }
-    const image::CodeLine found = file->at(offset);
-    return {sharedText(found.file), found.line, sharedText(found.function), found.line == 0 ? sharedText(file->name()) : QString()};
+    SourceLine found = sourceLineOf(module.file->at(address.value() - 1 - module.begin + module.fileOffset));
+    found.module = found.line == 0 ? sharedText(module.file->name()) : QString();
+    return found;
+}
+
+QString SourceLines::moduleAt(CodeAddress address) const {
+    const Module module = m_impl->moduleOfCall(address);
+    return module.file != nullptr ? sharedText(module.file->path()) : QString();
 }
 
 bool SourceLines::loaded() const {

@@ -6,6 +6,7 @@
 #include <QString>
 
 #include <memory>
+#include <vector>
 
 namespace stopline::replay {
 
@@ -14,6 +15,8 @@ struct SourceLine {
     int line = 0; ///< 0: unknown
     QString function; ///< demangled; empty unknown
     QString module;   ///< file name of the library or program, where it has no line there
+    bool approximate = false;
+    std::vector<SourceLine> callers = {}; ///< into which the function was inlined, innermost first
 };
 
 /// Resolves return addresses of one process image. Results are cached; the first look-up in a module reads its debug
@@ -29,6 +32,8 @@ class SourceLines {
     void addModule(std::uint64_t begin, std::uint64_t end, std::uint64_t offset, const std::string& path, const std::string& build);
     /// Line of the call whose return address this is (that is, of the byte before it).
     [[nodiscard]] SourceLine ofReturnAddress(CodeAddress address) const;
+    /// The path of the program or library that has that call; empty if it is not known.
+    [[nodiscard]] QString moduleAt(CodeAddress address) const;
     [[nodiscard]] bool loaded() const;
 
   private:

@@ -3,6 +3,7 @@
 #include "replay/timeline/rank_end.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace stopline::replay {
 
@@ -49,7 +50,15 @@ void DeadlockSearch::examine(RankId rank, State& state) {
     if (activity != RankActivity::Stuck && mayAwaitCancellation(call)) {
         return;
     }
+    const bool polls = trace::isPoll(classOf(call));
+    if (polls && std::ranges::count(m_assumptions.polling, rank) == 0) {
+        return;
+    }
     state.clauses = m_timeline.waits(call);
+    if (polls && !state.clauses.empty()) {
+        state.clauses = {{std::vector<std::int32_t>(m_ranks.size()), {}}};
+        std::iota(state.clauses[0].ranks.begin(), state.clauses[0].ranks.end(), 0);
+    }
     if (activity != RankActivity::Stuck && !m_assumptions.keepsDoubtfulWaits) {
         std::erase_if(state.clauses, [](const WaitClause& clause) {
             const WaitDoubts& doubts = clause.doubts;
@@ -148,12 +157,26 @@ void DeadlockSearch::explainStay(CallRef call, State& state) {
     }
 }
 
+/// After a mismatch, MPI pairs the members' calls in another way than their order suggests.
+bool DeadlockSearch::isOutOfStep(CollectiveIndex index) const {
+    constexpr std::uint32_t kRecentCollectives = 1024;
+    const std::uint64_t comm = m_timeline.collectives()[index.value()].commId;
+    for (std::uint32_t i = index.value() - std::min(index.value(), kRecentCollectives); i <= index.value();
+         ++i) {
+        if (const Collective earlier = m_timeline.collectives()[i];
+            earlier.mismatch && earlier.commId == comm) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void DeadlockSearch::addMembers(CollectiveIndex index, RankId waiting, WaitClause& clause) {
     const Collective& collective = m_timeline.collectives()[index.value()];
     const auto [mismatch, isNew] = m_mismatched.try_emplace(index);
     if (isNew) {
         mismatch->second =
-            m_assumptions.mismatched ? m_assumptions.mismatched(collective) : collective.mismatch;
+            isOutOfStep(index) || (m_assumptions.mismatched && m_assumptions.mismatched(collective));
     }
     for (std::size_t i = 0; i < collective.members.size() && !collective.early; ++i) {
         if (collective.members[i] != waiting && (mismatch->second || !collective.arrived[i])) {

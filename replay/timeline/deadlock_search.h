@@ -24,6 +24,9 @@ class DeadlockSearch {
         bool keepsDoubtfulWaits = false;
         /// Whether the members of a collective disagree. Without it, only functions and roots are compared.
         std::function<bool(const Collective&)> mismatched = {};
+        /// The ranks that do nothing but poll. The trace shows only the first of their polls, so any rank
+        /// that can go on counts as able to help them.
+        std::vector<RankId> polling = {};
     };
 
     DeadlockSearch(const Timeline& timeline, Assumptions assumptions);
@@ -48,6 +51,7 @@ class DeadlockSearch {
     [[nodiscard]] bool mayAwaitCancellation(CallRef call) const;
     [[nodiscard]] bool wildcardMayTake(const Message& sent, bool stuck);
     void explainStay(CallRef call, State& state);
+    [[nodiscard]] bool isOutOfStep(CollectiveIndex index) const;
     void addMembers(CollectiveIndex index, RankId waiting, WaitClause& clause);
     [[nodiscard]] bool canBeMet(const WaitClause& clause) const;
 

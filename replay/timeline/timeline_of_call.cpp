@@ -42,7 +42,8 @@ std::vector<Timeline::Awaited> Timeline::awaited(CallRef ref) const {
     const TimelineData& data = m_impl->data;
     const RankData& rank = data.rank(ref.rank.value());
     const trace::EventDetails& begin = data.beginDetails(ref.rank.value(), ref.call.value());
-    if (trace::functionClass(begin.function) != trace::CallClass::Wait) {
+    if (const auto kind = trace::functionClass(begin.function);
+        kind != trace::CallClass::Wait && kind != trace::CallClass::Test) {
         return result;
     }
     // References count from the latest request that there was; other threads may have made more since.

@@ -70,7 +70,7 @@ std::vector<WaitCircle> Timeline::waitCircles() const {
 }
 
 std::vector<WaitClause> Timeline::waits(CallRef call) const {
-    return waitsOf(m_impl->data, call.rank.value(), call.call.value());
+    return waitsWithPolls(m_impl->data, call.rank.value(), call.call.value());
 }
 
 std::string circleText(const Timeline& timeline, const WaitCircle& circle,

@@ -45,15 +45,16 @@ class Waits {
         const CallClass callClass = trace::functionClass(begin.function);
         if (needsLock(begin.function)) {
             lock(begin.function);
-        } else if (callClass == CallClass::Probe || callClass == CallClass::Mprobe) {
+        } else if (callClass == CallClass::Probe || callClass == CallClass::Mprobe ||
+                   callClass == CallClass::Iprobe || callClass == CallClass::Improbe) {
             message(begin);
-        } else if (callClass == CallClass::Wait) {
+        } else if (callClass == CallClass::Wait || callClass == CallClass::Test) {
             requests(begin);
         } else if (begin.function == FunctionId::Win_complete) {
             posts(begin);
         } else if (waitsByLinks(callClass)) {
             linked(m_call);
-        } // tests and probes that return at once: between them the program may do anything
+        }
         return std::move(m_found);
     }
 
@@ -198,7 +199,8 @@ class Waits {
 
     void requests(const EventDetails& begin) {
         const auto& known = m_data.rank(m_rank).requests;
-        const bool any = begin.function == FunctionId::Waitany || begin.function == FunctionId::Waitsome;
+        const bool any = begin.function == FunctionId::Waitany || begin.function == FunctionId::Waitsome ||
+                         begin.function == FunctionId::Testany || begin.function == FunctionId::Testsome;
         WaitClause choice{{}, {}};
         for (const trace::RequestRef ref : begin.requests) {
             if (ref.back == trace::RequestRef::kNull) {
@@ -271,6 +273,12 @@ class Waits {
 } // namespace
 
 std::vector<WaitClause> waitsOf(const TimelineData& data, std::int32_t rank, std::uint32_t call) {
+    // Between two polls the program may do anything.
+    return trace::isPoll(trace::functionClass(data.beginDetails(rank, call).function)) ? std::vector<WaitClause>()
+                                                                                       : waitsWithPolls(data, rank, call);
+}
+
+std::vector<WaitClause> waitsWithPolls(const TimelineData& data, std::int32_t rank, std::uint32_t call) {
     return Waits(data, rank, call).find();
 }
 

@@ -15,7 +15,13 @@ void forEachCheckField(Record& record, Field field) {
         field(call.event);
         field(call.thread);
         field(call.site);
-        field(call.traced);
+        // One number, because release 0.1 stored only the flag.
+        std::uint64_t both = std::uint64_t{call.stack} << 1U | (call.traced ? 1U : 0U);
+        field(both);
+        if constexpr (!std::is_const_v<Record>) {
+            call.traced = (both & 1U) != 0;
+            call.stack = std::uint32_t(both >> 1U);
+        }
     };
     const auto signature = [&](auto& type) {
         field(type.length, TypeSignature::kMostRuns);
@@ -32,14 +38,20 @@ void forEachCheckField(Record& record, Field field) {
         field(record.problem, std::uint64_t(RankProblem::Count) - 1);
         field(record.count);
         mark(record.other);
-    } else if (record.kind == CheckRecord::Kind::Line) {
+    } else if (record.kind >= CheckRecord::Kind::Line) {
         field(record.count);
     } else if (record.kind == CheckRecord::Kind::Types) {
         signature(record.sent);
         signature(record.received);
         field(record.operation, operationNames().size() - 1);
-    } else if (record.kind == CheckRecord::Kind::Buffer) {
-        auto& place = record.buffer;
+    }
+    auto& place = record.buffer;
+    if (record.kind == CheckRecord::Kind::Place) {
+        field(place.use, std::uint64_t(PlaceUse::Count) - 1);
+        field(place.inRegister);
+        field(place.inTarget);
+    }
+    if (record.kind == CheckRecord::Kind::Buffer || record.kind == CheckRecord::Kind::Place) {
         signature(record.sent);
         field(place.output);
         for (auto* number : {&place.address, &place.bytes, &place.code, &place.frameAddress,
@@ -61,6 +73,21 @@ std::span<const std::string_view> operationNames() {
         "",    "",     "MAX",  "MIN",    "SUM",    "PROD",    "LAND",  "BAND",   "LOR",
         "BOR", "LXOR", "BXOR", "MINLOC", "MAXLOC", "REPLACE", "NO_OP", "OP_NULL"};
     return kOperations;
+}
+
+bool canHold(ValueClass values, std::uint64_t elementBytes, const TypeSignature& signature) {
+    using enum ValueClass;
+    const TypeSignature::Run& run = signature.runs[0];
+    // Datatypes of one byte serve to send raw memory.
+    if (!signature.uniform() || run.bytes == 1 || run.basic().values == Character ||
+        run.basic().matchesAnything || values == Raw) {
+        return true;
+    }
+    const auto stored = [](ValueClass kind, std::uint64_t bytes) {
+        return kind == Complex ? std::pair(Real, bytes / 2)
+                               : std::pair(kind == Logical ? Signed : kind, bytes);
+    };
+    return stored(run.basic().values, run.bytes) == stored(values, elementBytes);
 }
 
 std::size_t encodeCheckRecord(const CheckRecord& record, std::span<std::byte> out) {

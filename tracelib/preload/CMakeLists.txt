@@ -17,7 +17,7 @@ function(stopline_preload_module dialect)
     add_custom_command(OUTPUT ${entries} ${local_entries} ${trampolines} ${arg_GENERATES}
         COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_entries.py
             ${dialect} ${arg_TABLES} ${entries} ${trampolines}
-        DEPENDS generate_entries.py call_specs.py datalog/call.h ${local_tables} ${arg_TABLES}
+        DEPENDS generate_entries.py call_specs.py check_specs.py datalog/call.h ${local_tables} ${arg_TABLES}
         VERBATIM)
     set_source_files_properties(${trampolines} PROPERTIES OBJECT_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/trampoline_x86_64.inc)
 

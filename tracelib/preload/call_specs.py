@@ -5,6 +5,8 @@ import re
 import sys
 import zlib
 
+import check_specs
+
 Arguments = list[tuple[str, str]]  # type, name
 
 HANDLES = {f"MPI_{kind}" for kind in "Comm Datatype Errhandler File Group Info Message Op Request Session Win".split()}
@@ -14,6 +16,8 @@ INTEGERS = {"int", "MPI_Fint", "MPI_Count", "MPI_Offset", "MPI_Aint"}
 # end the log when they are made. The functions that MPI 3.0 removed are not declared.
 UNWRAPPED = (r"T_.*|Aint_.*|Pcontrol|Wtime|Wtick|Session_.*|Group_from_session_pset|Status_.*f08.*|"
              r"Address|Errhandler_(create|get|set)|Type_(extent|hindexed|hvector|lb|ub|struct)")
+# These get a wrapper for the checks alone, which would take a handle that they reuse for a freed one.
+UNLOGGED = r"Group_from_session_pset|Errhandler_(create|get)|Type_(hindexed|hvector|struct)"
 
 ACCESSES = r"r?(put|get|(get_)?accumulate)|fetch_and_op|compare_and_swap"
 
@@ -204,33 +208,16 @@ def read_local_functions(table: str) -> list[tuple[str, str, Arguments]]:
     functions = []
     for body in re.findall(r"STOPLINE_LOCAL\(([^)]*)\)", text):
         result, name, *fields = [" ".join(field.split()) for field in body.split(",")]
-        if not re.fullmatch(UNWRAPPED, name):
+        if not re.fullmatch(UNWRAPPED, name) or re.fullmatch(UNLOGGED, name):
             functions.append((result, name, [(field.rpartition(" ")[0], field.rpartition(" ")[2]) for field in fields]))
     return functions
-
-
-def if_checking(*statements: str) -> list[str]:
-    body = [f"        {statement};" for statement in statements]
-    return ["    if (rankChecker != nullptr) [[unlikely]] {", *body, "    }"] if body else []
-
-
-def local_checks(name: str, arguments: Arguments) -> list[str]:
-    checks = []
-    if re.match(r"(Comm|Type|Group|Cart|Op)_", name):
-        # A Fortran call converts its handles first, and fails there.
-        shown = "An MPI function" if name.endswith("_f2c") else f"MPI_{name}"
-        checks.append(f'checkInitialised("{shown}", __builtin_return_address(0))')
-    if name == "Type_commit":
-        checks.append(f"noteTypeCommit({arguments[0][1]}, __builtin_return_address(0))")
-    elif name == "Type_free":
-        checks.append(f"noteTypeFree({arguments[0][1]})")
-    return if_checking(*checks)
 
 
 def local_entry(result: str, name: str, arguments: Arguments) -> str:
     """Entry points of a local function. Assembler names keep them apart from the macros and attributes of mpi.h."""
     prototype = ", ".join(f"{'void*' if '_function' in kind else kind} {argument}" for kind, argument in arguments)
-    lines = [spec(name, arguments, "None", result),
+    logged = not re.fullmatch(UNLOGGED, name)
+    lines = [spec(name, arguments if logged else [], "None", result), check_specs.handle_table(name, arguments),
              f'STOPLINE_EXPORT {result} local{name}({prototype}) asm("MPI_{name}");',
              f'STOPLINE_EXPORT {result} profiled{name}({prototype}) asm("PMPI_{name}") '
              f'__attribute__((alias("MPI_{name}")));',
@@ -240,8 +227,8 @@ def local_entry(result: str, name: str, arguments: Arguments) -> str:
              f'    if (next == nullptr && (next = nextLocalFunction("PMPI_{name}")) == nullptr) {{',
              f"        return {'MPI_ERR_UNSUPPORTED_OPERATION' if result == 'int' else '{}'};",
              "    }",
-             *begin_lines(name, arguments, result),
-             *local_checks(name, arguments)]
+             *(begin_lines(name, arguments, result) if logged else []),
+             *check_specs.before_local(name, arguments)]
     if name == "Type_free":
         lines.append("    typeLayouts.invalidate();")
     elif look_up(ACTIONS, name) == "CreateKey":
@@ -249,7 +236,8 @@ def local_entry(result: str, name: str, arguments: Arguments) -> str:
         lines += ["    if (logged) {", f"        attributeCallbacks.wrap({replaced});", "    }"]
     names = ", ".join(argument for _, argument in arguments)
     lines.append(f"    const auto returned = reinterpret_cast<decltype(&local{name})>(next)({names});")
-    return "\n".join(lines + END_LINES + ["}"])
+    lines += check_specs.after_local(name, arguments)
+    return "\n".join(lines + (END_LINES if logged else ["    return returned;"]) + ["}"])
 
 
 def fortran_attribute_entry(kind: str) -> str:

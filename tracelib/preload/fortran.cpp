@@ -1,4 +1,6 @@
 // Behind the Fortran entry points: the next definition of each, and whose call a C entry point sees.
+#include "tracelib/preload/fortran.h"
+
 #include "tracelib/preload/frame.h"
 
 #include <cerrno>
@@ -67,6 +69,19 @@ bool isFortranLayer(std::uintptr_t address) {
 }
 
 } // namespace
+
+/// The six argument registers and the stack pointer, as trampoline_x86_64.inc notes them.
+__thread std::intptr_t fortranArguments[7] asm("stoplineFortranArguments") __attribute__((tls_model("initial-exec")));
+
+std::intptr_t fortranArgument(unsigned number) {
+    constexpr unsigned kRegisters = 6;
+    const auto* stack = reinterpret_cast<const std::intptr_t*>(fortranArguments[kRegisters]);
+    return number < kRegisters ? fortranArguments[number] : stack[1 + number - kRegisters];
+}
+
+bool isFortranLayerCode(const void* address) {
+    return isFortranLayer(reinterpret_cast<std::uintptr_t>(address));
+}
 
 CodeAddress callSiteOfFortran(std::uintptr_t address) {
     const std::uint64_t noted = thread.fortranCaller;

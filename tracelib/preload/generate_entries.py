@@ -12,6 +12,7 @@ import re
 import sys
 
 import call_specs
+import check_specs
 
 # Role of an argument (its name) and the type it must have to be one: the member of Args it goes to.
 ROLES = {
@@ -157,25 +158,25 @@ def roles_of_classes(rows):
 def entry(row, class_roles):
     status = next((name for _, name in row.arguments if name in ("status", "statuses")), None)
     events = "Poll" if row.call_class in ("Test", "Iprobe", "Improbe", "WinTest") else "Call"
-    lines = [call_specs.spec(row.name, row.arguments, events), f"STOPLINE_EXPORT int MPI_{row.name}({row.prototype()}) {{"]
+    lines = [call_specs.spec(row.name, row.arguments, events), check_specs.handle_table(row.name, row.arguments),
+             f"STOPLINE_EXPORT int MPI_{row.name}({row.prototype()}) {{"]
     plain = ", ".join(name for _, name in row.arguments)
     lines.append("    const LibraryScope scope;")
     lines.append(f"    STOPLINE_NEED({row.name})")
+    untraced = check_specs.nested_call(row.name, row.call_class, row.arguments, f"real.{row.name}({plain})")
     if row.call_class == "Init":
         lines.append("    if (thread.depth != 0 || !startRecording()) {")
     else:
         lines.append("    if (passesThrough() && !replayLayer.inCallback()) {")
         if row.call_class == "SessionEnd":
             lines.append("        noteSession();")
-        lines += call_specs.if_checking(f"checkInitialised(kSpec_{row.name}.name, __builtin_return_address(0))")
-    lines.append(f"        return real.{row.name}({plain});")
-    lines.append("    }")
+        lines += check_specs.if_checking(f"checkInitialised(kSpec_{row.name}.name, __builtin_frame_address(0))")
+    lines += [*untraced, "        return returned;", "    }", f"    MPI_Status* const programStatus = {status or 'nullptr'};"]
     lines += call_specs.begin_lines(row.name, row.arguments)
     lines.append("    if (thread.depth != 0) [[unlikely]] { // in a callback: logged, but not traced")
-    lines += [f"    const int returned = real.{row.name}({plain});", *call_specs.END_LINES, "    }"]
+    lines += [*untraced, *call_specs.END_LINES, "    }"]
     lines.append("    const stopline::CodeAddress site = STOPLINE_SITE;")
-    words = ", ".join(f"toWord({name})" for _, name in row.arguments)
-    lines += call_specs.if_checking(f"checkBefore(kSpec_{row.name}, site, __builtin_frame_address(0), {{{words}}})")
+    lines += check_specs.before_traced(row.name, row.arguments)
     lines.append("    Args a;")
     roles = roles_of(row)
     for member in sorted(class_roles):
@@ -186,7 +187,7 @@ def entry(row, class_roles):
     head = "[&](MPI_Status* statusPlace)" if status else "[&](const SpawnWords& spawn)" if spawns else "[&]"
     lines.append(f"    const int returned = traced{row.call_class}<FunctionId::{row.name}>(a, site, "
                  f"{head} {{ return real.{row.name}({inner}); }});")
-    lines += call_specs.if_checking("checkAfter(returned)") + call_specs.END_LINES
+    lines += check_specs.if_checking("checkAfter(returned)") + call_specs.END_LINES
     lines.append("}")
     lines.append(f'STOPLINE_EXPORT int PMPI_{row.name}({row.prototype()}) __attribute__((alias("MPI_{row.name}")));')
     return "\n".join(lines)
@@ -232,11 +233,13 @@ def write_trampolines(rows, dialect, path):
     # Upper case of a name that is all capitals already would be the C name: no such function is traced.
     taken = {f"{p}{row.name}" for row in rows for p in ("MPI_", "PMPI_")}
     names = [n for n in names if n not in taken]
+    noting = {n for row in rows if any(name in ("status", "statuses", "requests") for _, name in row.arguments)
+              for n in fortran_names(dialect, row.name)}
     with open(path, "w", encoding="utf-8") as out:
         out.write("// Made by generate_entries.py from functions.def and the files beside it.\n#ifdef __x86_64__\n")
         out.write('#include "trampoline_x86_64.inc"\n\n')
         for number, name in enumerate(names):
-            out.write(f"    STOPLINE_TRAMPOLINE {name} {number}\n")
+            out.write(f"    STOPLINE_TRAMPOLINE {name} {number} {int(name in noting)}\n")
         out.write("\n    .data\n    .balign 8\n    .globl stoplineTrampolineNext\n    .hidden stoplineTrampolineNext\n")
         out.write("    .type stoplineTrampolineNext, @object\n")
         out.write(f"    .size stoplineTrampolineNext, {8 * len(names)}\nstoplineTrampolineNext:\n")

@@ -1,5 +1,6 @@
 // Holding at a threshold while MPI goes on (DESIGN section 4), and stopping before a rank ends.
 #include "tracelib/preload/checkpoint/library_heap.h"
+#include "tracelib/preload/checks/checks.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/fatal_end.h"
 #include "tracelib/preload/real.h"
@@ -168,6 +169,9 @@ void stopBeforeEnd(StopReason reason, std::int32_t code) {
     }
     thread.stoppedForEnd = true;
     noteFatalEnd(reason, code);
+    if (rankChecker != nullptr) {
+        noteEndStack();
+    }
     const bool gateUsed = rank.header->gateOpen.load(std::memory_order_acquire) != 0 &&
                           rank.header->gate.load(std::memory_order_acquire) != 0;
     if (!gateUsed && !debuggerIsThere()) {

@@ -112,9 +112,9 @@ constinit RuntimeWatch runtimeWatch{
 
 namespace {
 
-void reportRelease(HeapBlock block, const void* caller) {
+void reportRelease(HeapBlock block) {
     if (const auto handler = runtimeWatch.onRelease.load(); block.begin != 0 && handler != nullptr) {
-        handler(block, caller);
+        handler(block);
     }
 }
 
@@ -145,7 +145,7 @@ STOPLINE_EXPORT void* realloc(void* pointer, std::size_t bytes) noexcept {
     const HeapBlock watched = forget(pointer);
     void* result = STOPLINE_NEXT(realloc)(pointer, bytes);
     if (result != pointer && (result != nullptr || bytes == 0)) {
-        reportRelease(watched, __builtin_return_address(0));
+        reportRelease(watched);
     }
     return noted(result, bytes);
 }
@@ -169,7 +169,7 @@ STOPLINE_EXPORT void free(void* pointer) noexcept {
     resolving = true;
     const auto next = STOPLINE_NEXT(free);
     resolving = false;
-    reportRelease(forget(pointer), __builtin_return_address(0));
+    reportRelease(forget(pointer));
     next(pointer);
 }
 

@@ -15,7 +15,7 @@ struct HeapBlock {
 struct RuntimeWatch {
     /// The live allocation that holds an address. With `watch`, its release calls onRelease.
     HeapBlock (*findBlock)(std::intptr_t address, bool watch);
-    std::atomic<void (*)(HeapBlock block, const void* caller)> onRelease;
+    std::atomic<void (*)(HeapBlock block)> onRelease;
     std::atomic<void (*)()> onThread;
 };
 inline constexpr const char* kRuntimeWatchSymbol = "stopline_runtime_watch";

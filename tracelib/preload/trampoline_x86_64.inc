@@ -2,8 +2,9 @@
 // left as it was, so that no frame of ours is between the caller and the Fortran layer of MPI.
 // What was there is kept: entry points of mpi_f08 with LOGICAL arguments call the older ones, which note a place inside of them.
 // The fields' offsets are those of ThreadState::fortranCaller and fortranCallerBefore (fortran.cpp checks them).
+// With `arguments`, it also notes the argument registers and the stack pointer, for fortranArgument().
 
-    .macro STOPLINE_TRAMPOLINE name number
+    .macro STOPLINE_TRAMPOLINE name number arguments=0
     .text
     .balign 16
     .globl \name
@@ -15,6 +16,16 @@
     movq %rax, %fs:STOPLINE_CALLER_BEFORE_OFFSET(%r11)
     movq (%rsp), %rax
     movq %rax, %fs:STOPLINE_CALLER_OFFSET(%r11)
+    .if \arguments
+    movq stoplineFortranArguments@gottpoff(%rip), %r11
+    movq %rdi, %fs:0(%r11)
+    movq %rsi, %fs:8(%r11)
+    movq %rdx, %fs:16(%r11)
+    movq %rcx, %fs:24(%r11)
+    movq %r8, %fs:32(%r11)
+    movq %r9, %fs:40(%r11)
+    movq %rsp, %fs:48(%r11)
+    .endif
     jmp *stoplineTrampolineNext+8*\number(%rip)
 .Lresolve\number:
     movl $\number, %eax

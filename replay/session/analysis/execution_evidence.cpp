@@ -1,5 +1,7 @@
 #include "replay/session/analysis/execution_evidence.h"
 
+#include "replay/describe/call_words.h"
+#include "replay/describe/signals.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/core/core.h"
 #include "replay/session/record/current_recording.h"
@@ -7,6 +9,7 @@
 #include "replay/session/record/recorded_values.h"
 #include "replay/session/record/recording_opener.h"
 #include "replay/session/record/source_locator.h"
+#include "replay/session/stops/python_frames.h"
 
 namespace stopline::replay {
 
@@ -20,9 +23,23 @@ agent::RankStatus latestStatus(const RankProcess& process) {
     if (bytes.size() >= sizeof *header && header->eventCount.load() > status.event.value()) {
         status.event = EventIndex(header->eventCount.load());
         status.insideCall = header->insideCall.load() != 0;
+        status.pollOpen = header->pollOpen.load() != 0;
         status.inHold = header->inHold.load() != 0;
     }
     return status;
+}
+
+CallStack stackFromGdb(const QVector<mi::Frame>& frames) {
+    CallStack stack;
+    for (const mi::Frame& frame : frames) {
+        FindingSource& source = stack.emplace_back();
+        source.file = frame.fullName.isEmpty() ? frame.file : frame.fullName;
+        source.line = frame.line;
+        source.function = frame.function;
+        source.module = frame.from;
+        source.address = CodeAddress(frame.address);
+    }
+    return stack;
 }
 
 } // namespace
@@ -37,15 +54,24 @@ bool ExecutionEvidence::observe() {
     const bool anyHeld = std::ranges::any_of(
         live, [](const RankProcess* rank) { return rank->stopped() || rank->link()->status().inHold; });
     int failed = 0;
+    bool polls = false;
     for (const RankProcess* rank : live) {
         const agent::RankStatus& status = rank->link()->status();
-        const bool waits = rank->view().phase == RankPhase::Running && status.insideCall && !status.inHold &&
+        const bool waits = rank->view().phase == RankPhase::Running &&
+                           (status.insideCall || status.pollOpen) && !status.inHold &&
                            status.event.value() > 1;
+        polls = polls || (waits && status.pollOpen);
         m_stalls.observe(rank->rank(), status.event, waits);
         m_freeStalls.observe(rank->rank(), status.event, waits && !anyHeld);
         failed += stoppedByFailure(rank->view()) ? 1 : 0;
     }
-    const std::array news{m_stalls.takeNews(), m_freeStalls.takeNews(),
+    // A rank says in its check records that it only polls, which makes no event.
+    constexpr qint64 kPollSearchMs = 1000;
+    const bool pollsAreDue = polls && m_freeStalls.allStuck() && m_nextPollSearch.hasExpired();
+    if (pollsAreDue) {
+        m_nextPollSearch.setRemainingTime(kPollSearchMs);
+    }
+    const std::array news{m_stalls.takeNews(), m_freeStalls.takeNews(), pollsAreDue,
                           std::exchange(m_failedRanks, failed) < failed};
     return std::ranges::count(news, true) > 0;
 }
@@ -54,6 +80,8 @@ void ExecutionEvidence::forget() {
     m_stalls = {};
     m_freeStalls = {};
     m_atEnd.clear();
+    m_crashes.clear();
+    m_forFacts.reset();
 }
 
 std::uint64_t ExecutionEvidence::events() const {
@@ -64,7 +92,7 @@ std::uint64_t ExecutionEvidence::events() const {
     return sum;
 }
 
-Evidence::Activity ExecutionEvidence::activityOf(RankId rank) const {
+Evidence::Activity ExecutionEvidence::activityOf(RankId rank) {
     using enum Evidence::Activity;
     const EventIndex last = m_recording.timeline().lastEvent(rank);
     const RankProcess* process = m_ranks.live(rank);
@@ -78,19 +106,96 @@ Evidence::Activity ExecutionEvidence::activityOf(RankId rank) const {
     if (status.event != last || stoppedByFailure(process->view())) {
         return status.event == last && process->view().why == StopWhy::ExitNoFinalize ? Exiting : Free;
     }
+    // The failures are known only as of the last fetch, but a rank that goes on polling has more each time.
+    if (const auto& bytes = process->link()->image().header;
+        status.pollOpen && bytes.size() >= sizeof(trace::MappingHeader)) {
+        const auto* header = reinterpret_cast<const trace::MappingHeader*>(bytes.data());
+        const bool stays = m_stalls.stillPolls(rank, header->pollFailures.load()) &&
+                           m_freeStalls.waitedMs(rank, last) >= StallTracker::kStuckMs;
+        return stays ? Stuck : Free;
+    }
     return !status.insideCall || status.inHold                           ? Free
            : m_freeStalls.waitedMs(rank, last) >= StallTracker::kStuckMs ? Stuck
                                                                          : InCall;
 }
 
+void ExecutionEvidence::addLinesOfJob(Evidence& evidence) const {
+    const auto recordedModule = evidence.moduleAt;
+    evidence.moduleAt = [this, recordedModule](RankId rank, CodeAddress site) {
+        const SourceLines* lines = m_sources.linesOf(rank);
+        const QString path = recordedModule(rank, site);
+        return path.isEmpty() && lines != nullptr ? lines->moduleAt(site) : path;
+    };
+    evidence.framesAt = [this, recordedModule, recorded = evidence.framesAt](RankId rank, CodeAddress site) {
+        const SourceLines* lines = m_sources.linesOf(rank);
+        if (lines == nullptr || !recordedModule(rank, site).isEmpty()) {
+            return recorded(rank, site);
+        }
+        SourceLine line = lines->ofReturnAddress(site);
+        line.function = line.function.isEmpty() ? line.module : line.function;
+        return inlinedFrames(line, std::identity());
+    };
+}
+
+bool ExecutionEvidence::readsCrashes(const std::function<void()>& done) {
+    constexpr int kMostFrames = 64;
+    bool due = false;
+    for (RankProcess* process : m_ranks.liveProcesses()) {
+        const RankId rank = process->rank();
+        const int signal = signalOfName(process->lastStop().signalName);
+        if (!process->stopped() || process->view().why != StopWhy::Signal || !isOwnFault(signal)) {
+            continue;
+        }
+        const EventIndex event = process->view().place.event;
+        if (!m_crashes.contains(rank) || m_crashes[rank].event != event) {
+            m_crashes[rank] = {event, signal, std::nullopt};
+            readSourceStack(process, process->thread(), kMostFrames,
+                            [this, rank, done](const Result<QVector<mi::Frame>>& frames) {
+                                if (m_crashes.contains(rank)) {
+                                    m_crashes[rank].stack =
+                                        frames ? stackFromGdb(frames.value()) : CallStack();
+                                }
+                                done();
+                            });
+        }
+        due = due || !m_crashes[rank].stack;
+    }
+    return due;
+}
+
+CallStack ExecutionEvidence::stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const {
+    Evidence evidence(m_recording.timeline());
+    addLinesOfJob(evidence);
+    CallStack frames;
+    for (const std::uint64_t address : addresses) {
+        frames.emplace_back().address = CodeAddress(address);
+    }
+    return evidence.resolve(rank, frames).frames;
+}
+
+CallFacts ExecutionEvidence::factsOf(CallRef call) {
+    if (!hasCall(m_recording.timeline(), call)) {
+        return {};
+    }
+    const bool known = m_forFacts && std::size_t(call.rank.value()) < m_forFacts->ranks.size() &&
+                       m_recording.timeline().call(call).begin <= m_factEvents[call.rank];
+    if (!known) {
+        m_forFacts.emplace(collect());
+        for (std::int32_t i = 0; i < m_recording.timeline().rankCount(); ++i) {
+            m_factEvents[RankId(i)] = m_recording.timeline().lastEvent(RankId(i));
+        }
+    }
+    return m_forFacts->factsOf(call);
+}
+
 Evidence ExecutionEvidence::collect() {
     Evidence evidence(m_recording.timeline());
     evidence.races = &m_recording.get().races();
-    evidence.sourceOf = [this](RankId rank, CodeAddress site) {
-        const SourceLocation place = m_sources.siteOf(rank, site);
-        return FindingSource{place.file, place.line,
-                             place.function.isEmpty() ? place.module : place.function};
-    };
+    // The addresses are those of the file that the job replays, or else of the job.
+    if (m_opener.file() != nullptr) {
+        useRecordedSites(evidence, *m_opener.file());
+    }
+    addLinesOfJob(evidence);
     const LoadedRecording* opened = m_opener.opened();
     if (opened != nullptr) {
         addRecordedRanks(evidence, *opened);
@@ -106,6 +211,12 @@ Evidence ExecutionEvidence::collect() {
         activity =
             std::max({movedOn ? Evidence::Activity::Free : activity, state.activity, activityOf(rank)});
         state.activity = activity;
+        // The program may have handled the signal and gone on.
+        if (const auto crash = m_crashes.find(rank);
+            crash != m_crashes.end() && crash->second.event == last) {
+            state.signal = crash->second.signal;
+            state.stackAtSignal = crash->second.stack.value_or(CallStack());
+        }
         if (opened == nullptr) {
             const bool beyond =
                 live != nullptr && m_recording.get().executed(rank) > m_recording.get().recordedBefore(rank);
@@ -121,7 +232,8 @@ bool ExecutionEvidence::isInside(CallRef call) const {
         return m_opener.opened() != nullptr;
     }
     const agent::RankStatus status = latestStatus(*process);
-    return status.insideCall && !status.inHold && status.event == m_recording.timeline().call(call).begin;
+    return (status.insideCall || status.pollOpen) && !status.inHold &&
+           status.event == m_recording.timeline().call(call).begin;
 }
 
 QString ExecutionEvidence::directory() const {

@@ -21,6 +21,11 @@ class ExecutionEvidence {
     /// Looks at the running ranks. True if some have newly become stuck or have failed.
     bool observe();
     [[nodiscard]] Evidence collect();
+    /// Asks gdb for the stacks of the ranks that a fatal signal has stopped. True while an answer is due;
+    /// `done` is called with each.
+    [[nodiscard]] bool readsCrashes(const std::function<void()>& done);
+    [[nodiscard]] CallFacts factsOf(CallRef call);
+    [[nodiscard]] CallStack stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const;
     void forget();
     /// Of all ranks together.
     [[nodiscard]] std::uint64_t events() const;
@@ -30,7 +35,15 @@ class ExecutionEvidence {
     [[nodiscard]] QString directory() const;
 
   private:
-    [[nodiscard]] Evidence::Activity activityOf(RankId rank) const;
+    [[nodiscard]] Evidence::Activity activityOf(RankId rank);
+    /// They serve where the evidence knows no module yet.
+    void addLinesOfJob(Evidence& evidence) const;
+
+    struct Crash {
+        EventIndex event{0};
+        int signal = 0;
+        std::optional<CallStack> stack; ///< nothing: gdb has been asked
+    };
 
     const RankTable& m_ranks;
     const CurrentRecording& m_recording;
@@ -42,6 +55,10 @@ class ExecutionEvidence {
     StallTracker m_freeStalls; ///< counts only while the debugger holds no rank
     int m_failedRanks = 0;
     std::map<RankId, std::pair<EventIndex, Evidence::Activity>> m_atEnd;
+    QDeadlineTimer m_nextPollSearch{0};
+    std::map<RankId, Crash> m_crashes;
+    std::optional<Evidence> m_forFacts;
+    std::map<RankId, EventIndex> m_factEvents; ///< the last ones when it was collected
 };
 
 } // namespace stopline::replay

@@ -112,7 +112,7 @@ void FindingMonitor::cancel() {
 }
 
 void FindingMonitor::start() {
-    if (m_wanted && !m_reading && !m_analysis) {
+    if (m_wanted && !m_reading && !m_analysis && !m_evidence.readsCrashes([this] { start(); })) {
         m_analysing = m_evidence.events();
         m_analysis = std::make_unique<FindingAnalysis>(m_evidence.collect());
         m_follower.setPaused(true);
@@ -149,6 +149,14 @@ void FindingMonitor::publish() {
     rules.apply(m_findings);
     m_inDeadlock = deadlock() != nullptr;
     emit changed();
+}
+
+CallFacts FindingMonitor::factsOf(CallRef call) const {
+    return m_evidence.factsOf(call);
+}
+
+CallStack FindingMonitor::stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const {
+    return m_evidence.stackAt(rank, addresses);
 }
 
 const Finding* FindingMonitor::deadlock() const {

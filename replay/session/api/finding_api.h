@@ -23,6 +23,11 @@ class FindingApi : public Interface {
 
     [[nodiscard]] virtual const std::vector<Finding>& findings() const = 0;
     [[nodiscard]] virtual std::size_t suppressed() const = 0;
+    /// What the check records say about a call.
+    [[nodiscard]] virtual CallFacts factsOf(CallRef call) const = 0;
+    /// The frames of these return addresses in a process of the job, without those of MPI and libc.
+    [[nodiscard]] virtual CallStack stackAt(RankId rank,
+                                            const std::vector<std::uint64_t>& addresses) const = 0;
     /// The deadlock that the ranks are in now, or null.
     [[nodiscard]] virtual const Finding* deadlock() const = 0;
     /// Returns what is wrong. With `keep`, the rule also goes into the working directory's file.

@@ -33,18 +33,18 @@ SourceLocation SourceLocator::siteOf(RankId rank, CodeAddress address) const {
             return location;
         }
     }
-    if (m_programOf.contains(rank.value())) {
-        const auto lines = m_symbols.find(layoutOf(rank));
-        if (lines != m_symbols.end() && lines->second && lines->second->loaded()) {
-            const SourceLine found = lines->second->ofReturnAddress(address);
-            location.file = found.file;
-            location.line = found.line;
-            location.function = found.function;
-            location.module = found.module;
-            m_sites[key] = location;
-        }
+    if (const SourceLines* lines = linesOf(rank)) {
+        const SourceLine found = lines->ofReturnAddress(address);
+        location = {found.file, found.line, found.function, found.module};
+        m_sites[key] = location;
     }
     return location;
+}
+
+const SourceLines* SourceLocator::linesOf(RankId rank) const {
+    const auto lines = m_programOf.contains(rank.value()) ? m_symbols.find(layoutOf(rank)) : m_symbols.end();
+    return lines != m_symbols.end() && lines->second && lines->second->loaded() ? lines->second.get()
+                                                                                : nullptr;
 }
 
 SourceLocation SourceLocator::sourceOf(CallRef call) const {

@@ -27,6 +27,8 @@ class SourceLocator {
 
     [[nodiscard]] SourceLocation siteOf(RankId rank, CodeAddress address) const;
     [[nodiscard]] SourceLocation sourceOf(CallRef call) const;
+    /// Of the rank's job, as opposed to a file that it replays. Null while they are not known.
+    [[nodiscard]] const SourceLines* linesOf(RankId rank) const;
     /// Reads the line tables of the process, once per program.
     void loadLines(RankProcess* rank);
     [[nodiscard]] QString program(RankId rank) const;

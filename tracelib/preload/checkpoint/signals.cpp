@@ -2,6 +2,7 @@
 
 #include "tracelib/format/checkpoint_control.h"
 #include "tracelib/preload/checkpoint/handler_counter.h"
+#include "tracelib/preload/checks/crash_watch.h"
 #include "tracelib/preload/datalog/kernel.h"
 #include "tracelib/preload/interpose.h"
 
@@ -38,6 +39,7 @@ const sigset_t* withoutCheckpointSignal(int how, const sigset_t* change, sigset_
 }
 
 int setCountedAction(int number, const struct sigaction* action, struct sigaction* old) {
+    const CrashWatch::Lifted lifted(number);
     struct sigaction next {};
     struct sigaction last {};
     if (action != nullptr) {
@@ -58,6 +60,7 @@ int setCountedAction(int number, const struct sigaction* action, struct sigactio
 
 sighandler_t setHandler(int number, sighandler_t handler, sighandler_t (*set)(int, sighandler_t)) {
     if (!programSignals.isReserved(number)) {
+        const CrashWatch::Lifted lifted(number);
         return handlerCounter.install(number, handler, [&](sighandler_t used) { return set(number, used); });
     }
     const SignalAction next{reinterpret_cast<void*>(handler), SA_RESTART, nullptr, 0};

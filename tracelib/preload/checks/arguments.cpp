@@ -1,6 +1,7 @@
 #include "tracelib/preload/checks/arguments.h"
 
 #include "tracelib/preload/datalog/transfer_walk.h"
+#include "tracelib/preload/fortran.h"
 #include "tracelib/preload/rank.h"
 
 #include <algorithm>
@@ -34,7 +35,8 @@ MPI_Op operations[std::size(kOperations)];
 
 class ArgumentCheck {
   public:
-    ArgumentCheck(const CheckedCall& call, Reporter& reporter) : m_call(call), m_reporter(reporter) {}
+    ArgumentCheck(const CheckedCall& call, Reporter& reporter, HandleTable& handles)
+        : m_call(call), m_reporter(reporter), m_handles(handles) {}
 
     bool run() {
         pointer(Role::Request, "request");
@@ -146,8 +148,12 @@ class ArgumentCheck {
         } else if (one.count < 0) {
             reject(name(Role::SendCount, Role::RecvCount, "count", "sendcount", "recvcount"),
                    m_call.has(roles.count) ? m_call.get(roles.count) : one.count, ", which is negative");
-        } else if (keyOf(one.type) == 0 || one.type == predefined.datatypeNull) {
-            reject(type, keyOf(one.type) == 0 ? "a null pointer" : "MPI_DATATYPE_NULL");
+        } else if (one.type == predefined.datatypeNull) {
+            reject(type, "MPI_DATATYPE_NULL");
+        } else if (const auto fault = m_handles.faultOf(HandleKind::Datatype, keyOf(one.type))) {
+            if (std::exchange(m_valid, false)) {
+                fault->report(m_reporter, m_call, type);
+            }
         } else if (real.Type_get_true_extent(one.type, &start, &span) != MPI_SUCCESS) {
             reject(type, "not a valid datatype");
         } else if (m_call.get(roles.buffer) == 0 && start == 0 && one.offset == 0 &&
@@ -158,13 +164,48 @@ class ArgumentCheck {
 
     const CheckedCall& m_call;
     Reporter& m_reporter;
+    HandleTable& m_handles;
     bool m_valid = true;
 };
 
 } // namespace
 
-bool checkArguments(const CheckedCall& call, Reporter& reporter) {
-    return ArgumentCheck(call, reporter).run();
+bool checkArguments(const CheckedCall& call, Reporter& reporter, HandleTable& handles) {
+    return ArgumentCheck(call, reporter, handles).run();
+}
+
+void checkArrays(const CheckedCall& call, PlaceLog& places) {
+    using trace::PlaceUse;
+    // A Fortran layer may pass converted copies to C.
+    const auto original = [&call](Role role) {
+        return call.fortran ? fortranArgument(call.argument(role)) : call.get(role);
+    };
+    const Word count = call.get(Role::Count);
+    for (const Role role : {Role::Status, Role::Statuses}) {
+        if (call.has(role) && (call.fortran || !isIgnored(fromWord<MPI_Status*>(call.programStatus)))) {
+            places.checkArray(call, PlaceUse::Statuses, call.fortran ? original(role) : call.programStatus,
+                              (role == Role::Status ? 1 : count) * Word{sizeof(MPI_Status)});
+        }
+    }
+    if (call.has(Role::Requests)) {
+        places.checkArray(call, PlaceUse::Requests, original(Role::Requests),
+                          count * Word(call.fortran ? sizeof(MPI_Fint) : sizeof(MPI_Request)));
+    }
+    if (!call.has(Role::SendCounts) && !call.has(Role::RecvCounts)) {
+        return;
+    }
+    // The last peer with data tells how long the lists must be at least.
+    int peers[2] = {};
+    forEachTransfer(call, [&peers](const Transfer& one) { peers[one.output() ? 1 : 0] = one.peer + 1; });
+    for (const BufferRoles* roles : {&kSendRoles, &kRecvRoles}) {
+        for (const Role role : {roles->counts, roles->offsets}) {
+            if (call.has(role)) {
+                const Word element = (call.spec->wide >> call.argument(role) & 1U) != 0 ? 8 : 4;
+                places.checkArray(call, role == roles->counts ? PlaceUse::Counts : PlaceUse::Displacements,
+                                  call.get(role), peers[roles == &kRecvRoles ? 1 : 0] * element);
+            }
+        }
+    }
 }
 
 std::uint8_t operationOf(const CheckedCall& call) {

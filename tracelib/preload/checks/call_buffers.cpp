@@ -1,6 +1,7 @@
 #include "tracelib/preload/checks/call_buffers.h"
 
 #include "tracelib/preload/checks/arguments.h"
+#include "tracelib/preload/checks/python_arrays.h"
 
 #include <cstring>
 
@@ -74,14 +75,13 @@ void CallBuffers::forEachRegion(const CheckedCall& call, const Transfer& transfe
         visit(Region{origin + layout->start, transfer.count * layout->size, 1, 0});
         return;
     }
-    if (const trace::Run& run = layout->runs.front(); layout->runs.size() == 1 && run.count == 1) {
-        visit(ascending({origin + run.offset, run.bytes, transfer.count, layout->extent}));
-        return;
-    }
-    for (std::int64_t element = 0; element < transfer.count; ++element) {
-        for (const trace::Run& run : layout->runs) {
-            if (!visit(ascending(
-                    {origin + element * layout->extent + run.offset, run.bytes, run.count, run.stride}))) {
+    for (const trace::Run& run : layout->runs) {
+        // One region for each block of the type or for each element, whichever gives fewer.
+        const bool byBlock = run.count <= transfer.count;
+        for (std::int64_t i = 0; i < (byBlock ? run.count : transfer.count); ++i) {
+            const Word begin = origin + run.offset + i * (byBlock ? run.stride : layout->extent);
+            if (!visit(ascending({begin, run.bytes, byBlock ? transfer.count : run.count,
+                                  byBlock ? layout->extent : run.stride}))) {
                 return;
             }
         }
@@ -97,15 +97,25 @@ std::span<const BufferUse> CallBuffers::usesOf(const CheckedCall& call) {
     forEachTransfer(call, [&](const Transfer& transfer) {
         std::size_t& count = transfer.output() ? outputs : inputs;
         forEachRegion(call, transfer, [&](const Region& region) {
-            if (count == kRegionsPerBuffer) {
+            if (count == kRegionsPerBuffer || !m_regions.reserve(inputs + outputs + 1)) {
                 return false;
             }
-            m_uses[inputs + outputs] = {region, transfer.output()};
+            m_regions[inputs + outputs] = region;
             ++count;
             return true;
         });
     });
-    return {m_uses, inputs + outputs};
+    std::size_t uses = 0;
+    for (const bool output : {false, true}) {
+        const std::span regions(m_regions.data() + (output ? inputs : 0), output ? outputs : inputs);
+        if (!std::ranges::is_sorted(regions, {}, &Region::begin)) {
+            std::ranges::sort(regions, {}, &Region::begin);
+        }
+        if (!regions.empty()) {
+            m_uses[uses++] = {regions, output};
+        }
+    }
+    return {m_uses, uses};
 }
 
 void CallBuffers::extend(Extent& extent, const CheckedCall& call, const Transfer& transfer) {
@@ -131,7 +141,9 @@ void CallBuffers::examine(const CheckedCall& call) {
     forEachTransfer(
         call, [&](const Transfer& transfer) { extend(transfer.output() ? received : sent, call, transfer); });
     const bool inPlace = sendsInPlace(call);
-    logTypes(call, {(inPlace ? received : sent).signature, received.signature, operationOf(call), true});
+    logTypes(call, {(inPlace ? received : sent).signature, received.signature, operationOf(call), 0, true});
+    checkPythonArray(call, call.get(Role::SendBuffer), sent.signature, m_reporter);
+    checkPythonArray(call, call.get(Role::RecvBuffer), received.signature, m_reporter);
     const bool sentFits = checkSize(call, sent, false);
     const bool receivedFits = checkSize(call, received, true);
     if (!m_sentNan && sentFits && receivedFits && call.spec->timing != Timing::Persistent) {
@@ -143,7 +155,39 @@ void CallBuffers::examine(const CheckedCall& call) {
     }
 }
 
-void CallBuffers::logTypes(const CheckedCall& call, const LoggedTypes& types) {
+std::string_view CallBuffers::piecesOf(const CheckedCall& call) {
+    const Action action = call.spec->action;
+    if ((!call.has(Role::SendCounts) && !call.has(Role::RecvCounts)) || action > Action::ReduceScatter) {
+        return {};
+    }
+    NumberList& list = m_reporter.numbers();
+    const Role replaced = action == Action::Scatter ? Role::RecvBuffer : Role::SendBuffer;
+    list.add({isInPlace(call.get<const void*>(replaced)) ? 1 : 0});
+    const auto add = [&](const Transfer& piece) {
+        const TypeLayout* layout = call.has(piece.roles.counts) ? m_types.layoutOf(piece.type) : nullptr;
+        if (layout != nullptr && layout->size * piece.count != 0) {
+            const auto first =
+                call.has(piece.roles.types) ? layout->signature.runs[0] : trace::TypeSignature::Run();
+            list.add(
+                {piece.output() ? 1 : 0, piece.peer, layout->size * piece.count, first.type, first.bytes});
+        }
+    };
+    if (action != Action::ReduceScatter) {
+        forEachTransfer(call, add);
+        return list.text();
+    }
+    int members = 0;
+    real.Comm_size(call.get<MPI_Comm>(Role::Comm), &members);
+    for (int peer = 0; peer < members; ++peer) {
+        add({kRecvRoles, call.get<MPI_Datatype>(Role::RecvType), call.element(Role::RecvCounts, peer), 0,
+             peer});
+    }
+    return list.text();
+}
+
+void CallBuffers::logTypes(const CheckedCall& call, LoggedTypes types) {
+    const std::string_view pieces = m_listsFit ? piecesOf(call) : std::string_view();
+    types.pieces = pieces.empty() ? 0 : trace::contentHash(pieces.data(), pieces.size());
     LoggedTypes& logged = m_loggedTypes[call.mark.site << 16U | call.mark.thread];
     if (logged != types) {
         logged = types;
@@ -154,14 +198,16 @@ void CallBuffers::logTypes(const CheckedCall& call, const LoggedTypes& types) {
         record.sent = types.sent;
         record.received = types.received;
         record.operation = types.operation;
-        Reporter::write(record);
+        record.text = pieces;
+        if (pieces.empty() || !m_reporter.writeBulk(record)) {
+            m_listsFit = m_listsFit && pieces.empty();
+            record.text = {};
+            Reporter::write(record);
+        }
     }
 }
 
 bool CallBuffers::checkSize(const CheckedCall& call, const Extent& extent, bool output) {
-    // Per call site the debugger examines the first buffers, then those that reach further than all before.
-    constexpr std::uint32_t kFirstPlaces = 32;
-    constexpr std::uint32_t kMostPlaces = 1024;
     if (extent.end == 0 || !extent.oneObject) {
         return true;
     }
@@ -174,23 +220,10 @@ bool CallBuffers::checkSize(const CheckedCall& call, const Extent& extent, bool 
                 call.spec->name, output ? "may write" : "reads", bytes, block.end - extent.begin,
                 block.end - block.begin);
         }
+        m_places.logPointers(call, extent.begin, block, extent.signature, output);
         return extent.end <= block.end;
     }
-    const std::uint64_t argument = call.mark.site * 2 + (output ? 1 : 0);
-    const Word identity[] = {Word(argument), extent.begin, extent.end, extent.signature.runs[0].type};
-    LoggedPlaces& logged = m_loggedPlaces[argument];
-    if (logged.count < (extent.end > logged.highestEnd ? kMostPlaces : kFirstPlaces) &&
-        !std::exchange(m_seenBuffers[trace::contentHash(identity, sizeof identity)], true)) {
-        logged = {logged.count + 1, std::max(logged.highestEnd, extent.end)};
-        CheckRecord record;
-        record.kind = CheckRecord::Kind::Buffer;
-        record.call = call.mark;
-        record.sent = extent.signature;
-        record.buffer.output = output;
-        record.buffer.address = std::uint64_t(extent.begin);
-        record.buffer.bytes = std::uint64_t(bytes);
-        m_memory.reportPlace(record);
-    }
+    m_places.logBuffer(call, extent.begin, bytes, extent.signature, output);
     return true;
 }
 

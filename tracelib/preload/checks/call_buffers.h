@@ -1,6 +1,7 @@
 #pragma once
 
 #include "tracelib/preload/checks/open_buffers.h"
+#include "tracelib/preload/checks/place_log.h"
 #include "tracelib/preload/checks/type_facts.h"
 #include "tracelib/preload/datalog/transfer_walk.h"
 
@@ -9,12 +10,12 @@ namespace stopline::preload {
 /// Examines the data that a call with valid arguments sends and receives.
 class CallBuffers {
   public:
-    CallBuffers(Reporter& reporter, const ProcessMemory& memory, TypeCatalog& types)
-        : m_reporter(reporter), m_memory(memory), m_types(types) {}
+    CallBuffers(Reporter& reporter, const ProcessMemory& memory, TypeCatalog& types, PlaceLog& places)
+        : m_reporter(reporter), m_memory(memory), m_types(types), m_places(places) {}
 
-    /// Logs the datatypes, checks the sizes of the buffers and looks for the first NaN.
+    /// Logs the datatypes, checks the sizes and types of the buffers and looks for the first NaN.
     void examine(const CheckedCall& call);
-    /// The first regions of each buffer. Valid until the next call.
+    /// At most two: the input, then the output. Valid until the next call.
     [[nodiscard]] std::span<const BufferUse> usesOf(const CheckedCall& call);
 
   private:
@@ -29,20 +30,18 @@ class CallBuffers {
         trace::TypeSignature sent;
         trace::TypeSignature received;
         std::uint8_t operation = 0;
+        std::uint64_t pieces = 0; ///< hash of the list
         bool valid = false;
         friend bool operator==(const LoggedTypes&, const LoggedTypes&) = default;
     };
-    /// The buffers of one argument of one call site that the debugger has been told of.
-    struct LoggedPlaces {
-        std::uint32_t count;
-        Word highestEnd;
-    };
-    static constexpr std::size_t kRegionsPerBuffer = 8;
+    static constexpr std::size_t kRegionsPerBuffer = 1 << 16;
 
     template <typename Visit>
     void forEachRegion(const CheckedCall& call, const Transfer& transfer, Visit visit);
     void extend(Extent& extent, const CheckedCall& call, const Transfer& transfer);
-    void logTypes(const CheckedCall& call, const LoggedTypes& types);
+    void logTypes(const CheckedCall& call, LoggedTypes types);
+    /// Empty unless the call is a collective with a list of counts.
+    [[nodiscard]] std::string_view piecesOf(const CheckedCall& call);
     /// False if the buffer is known to be too small.
     bool checkSize(const CheckedCall& call, const Extent& extent, bool output);
     void findNan(const CheckedCall& call, const Transfer& transfer);
@@ -50,10 +49,11 @@ class CallBuffers {
     Reporter& m_reporter;
     const ProcessMemory& m_memory;
     TypeCatalog& m_types;
-    BufferUse m_uses[2 * kRegionsPerBuffer];
+    PlaceLog& m_places;
+    Pool<Region, 64> m_regions;
+    BufferUse m_uses[2];
     RecentValues<LoggedTypes, 1024> m_loggedTypes;
-    RecentValues<LoggedPlaces, 2048> m_loggedPlaces;
-    RecentValues<bool, 4096> m_seenBuffers;
+    bool m_listsFit = true;
     bool m_sentNan = false;
 };
 

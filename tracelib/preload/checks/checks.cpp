@@ -1,11 +1,20 @@
 #include "tracelib/preload/checks/checks.h"
 
+#include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/checks/arguments.h"
 #include "tracelib/preload/checks/call_buffers.h"
-#include "tracelib/preload/checks/python_lines.h"
+#include "tracelib/preload/checks/call_stacks.h"
+#include "tracelib/preload/checks/crash_watch.h"
+#include "tracelib/preload/checks/file_accesses.h"
+#include "tracelib/preload/checks/integer_sums.h"
+#include "tracelib/preload/checks/poll_watch.h"
+#include "tracelib/preload/checks/python_arrays.h"
+#include "tracelib/preload/fortran.h"
 #include "tracelib/preload/frame.h"
+#include "tracelib/preload/inputs/values.h"
 #include "tracelib/preload/spin_lock.h"
 
+#include <cstdio>
 #include <dlfcn.h>
 #include <new>
 
@@ -20,6 +29,8 @@ struct CallInProgress {
     bool checking;                 ///< the thread holds the checker's lock
     Pool<MPI_Request, 8> requests; ///< as they were before MPI reset them
     std::size_t requestCount;
+    HandleKey freed; ///< the handle that the call frees
+    PollWatch polls;
 };
 constinit thread_local CallInProgress current __attribute__((tls_model("initial-exec"))){};
 
@@ -50,9 +61,25 @@ class CheckScope {
     SpinGuard m_guard;
 };
 
-CallMark untracedMark(const void* caller) {
-    return {rank.recorder.lastEvent(), thread.ordinal, programCaller(caller), false};
+CallMark untracedMark() {
+    return {rank.recorder.lastEvent(), thread.ordinal, 0, false};
 }
+
+const void* callerOfFrame(const void* frame) {
+    return static_cast<const void* const*>(frame)[1];
+}
+
+HandleKey freedHandleOf(const LoggedCall& call, std::span<const HandleArgument> handles) {
+    const auto freed = std::ranges::find(handles, HandleUse::Freed, &HandleArgument::use);
+    return freed != handles.end() && HandleList(call, *freed).size() > 0 ? HandleList(call, *freed)[0] : 0;
+}
+
+/// An invalid handle among the arguments of a call.
+struct BadHandle {
+    HandleFault fault;
+    const HandleArgument* argument;
+    Word index;
+};
 
 std::span<const MPI_Request> requestsOf(const CheckedCall& call) {
     if (call.has(Role::Requests)) {
@@ -68,38 +95,105 @@ class RankChecker {
   public:
     explicit RankChecker(const RuntimeWatch* watch) : m_memory(watch), m_hasThreads(watch == nullptr) {}
 
-    void before(const CheckedCall& call) {
+    void before(const CheckedCall& call, bool continuesPoll) {
         current.requestCount = 0;
         checkThreadLevel(call);
-        current.valid = rank.phase == Phase::Live && checkArguments(call, m_reporter);
-        const Action action = current.valid ? call.spec->action : Action::None;
+        if (call.fortran && !continuesPoll) {
+            m_places.logArgumentList(call.mark, call.argumentCount, call.spec->name);
+        }
+        current.valid =
+            rank.phase == Phase::Live && checkHandles(call) && checkArguments(call, m_reporter, m_handles);
+        if (!current.valid) {
+            return;
+        }
+        current.freed = freedHandleOf(call, call.handles);
+        checkArrays(call, m_places);
+        const Action action = call.spec->action;
         if (exchangesData(action)) {
             m_buffers.examine(call);
             checkOverlaps(call);
-        } else if (action == Action::Complete && !m_open.empty()) {
+            logSummands(call, false, m_types, m_memory, m_reporter);
+        } else if (action == Action::Complete) {
             rememberRequests(call);
         } else if (action == Action::FreeRequest) {
             m_open.forget(requestsOf(call).front());
+        } else if (std::string_view(call.spec->name).starts_with("MPI_File_")) {
+            logFileCall(call, m_types, m_memory, m_reporter);
         }
     }
 
     void after(const CheckedCall& call, bool succeeded) {
         --m_threadsInMpi;
         const Action action = call.spec->action;
+        if (succeeded) {
+            countHandles(call, call.handles, current.valid ? current.freed : 0, call.mark);
+        }
         if (action == Action::Init && succeeded) {
             findOperations();
             real.Query_thread(&m_threadLevel);
             logThreads();
         } else if (action == Action::Finalize) {
-            m_types.reportLeaks(); // attribute callbacks may have freed some just now
+            m_handles.reportLeaks(); // attribute callbacks may have freed some just now
         } else if (action == Action::Complete) {
             completeRequests(call, succeeded);
         } else if (action == Action::Start && current.valid && succeeded) {
             for (const auto request : requestsOf(call)) {
+                m_handles.onSeen(HandleKind::Request, keyOf(request)); // a re-execution may have replaced it
                 m_open.start(call, request);
             }
-        } else if (exchangesData(action) && call.has(Role::Request) && current.valid && succeeded) {
-            m_open.add(call, requestsOf(call).front(), m_buffers.usesOf(call));
+        } else if (exchangesData(action) && current.valid && succeeded) {
+            if (call.has(Role::Request)) {
+                m_open.add(call, requestsOf(call).front(), m_buffers.usesOf(call));
+            }
+            logSummands(call, true, m_types, m_memory, m_reporter);
+        }
+    }
+
+    [[nodiscard]] std::optional<BadHandle> findBadHandle(const LoggedCall& call,
+                                                         std::span<const HandleArgument> handles) {
+        for (const HandleArgument& argument : handles) {
+            const HandleList list(call, argument);
+            for (Word i = 0; i < list.size() && argument.use <= HandleUse::Freed; ++i) {
+                if (const auto fault = m_handles.faultOf(argument.kind, list[i])) {
+                    return BadHandle{*fault, &argument, i};
+                }
+            }
+        }
+        return std::nullopt;
+    }
+
+    void reportBadHandle(const CheckedCall& call, const BadHandle& bad) {
+        char name[64];
+        std::snprintf(name, sizeof name, bad.argument->count < 0 ? "%s" : "%s[%ld]", bad.argument->name,
+                      bad.index);
+        bad.fault.report(m_reporter, call, name);
+        if (call.fortran && call.has(Role::Requests)) {
+            m_places.logHandle(call,
+                               fortranArgument(bad.argument->argument) + bad.index * Word{sizeof(MPI_Fint)});
+        } else if (bad.argument->use != HandleUse::Value) {
+            m_places.logHandle(call, HandleList(call, *bad.argument).addressOf(bad.index));
+        }
+    }
+
+    /// After a call that has succeeded. The mark has no site if the call is not the program's own.
+    void countHandles(const LoggedCall& call, std::span<const HandleArgument> handles, HandleKey freed,
+                      const CallMark& mark) {
+        for (const HandleArgument& argument : handles) {
+            if (argument.use == HandleUse::Freed) {
+                m_handles.onFreed(argument.kind, freed, mark);
+            } else if (argument.use > HandleUse::Freed) {
+                const HandleList list(call, argument);
+                for (Word i = 0; i < list.size(); ++i) {
+                    m_handles.onMade(argument.kind, list[i],
+                                     argument.use == HandleUse::Made ? mark : CallMark());
+                }
+            }
+            if (argument.kind == HandleKind::Datatype && argument.use == HandleUse::Freed) {
+                m_types.invalidate();
+            } else if (argument.kind == HandleKind::Datatype && argument.use == HandleUse::Read &&
+                       argument.count < 0 && mark.site != 0) {
+                m_handles.onCommit(HandleList(call, argument)[0], mark);
+            }
         }
     }
 
@@ -110,8 +204,9 @@ class RankChecker {
     }
 
     Reporter& reporter() { return m_reporter; }
-    PythonLines& python() { return m_python; }
-    TypeCatalog& types() { return m_types; }
+    CallStacks& stacks() { return m_stacks; }
+    HandleTable& handles() { return m_handles; }
+    PlaceLog& places() { return m_places; }
     OpenBuffers& openBuffers() { return m_open; }
 
   private:
@@ -139,16 +234,26 @@ class RankChecker {
         m_lastCall = call.mark;
     }
 
+    bool checkHandles(const CheckedCall& call) {
+        const auto bad = findBadHandle(call, call.handles);
+        if (bad) {
+            reportBadHandle(call, *bad);
+        }
+        return !bad;
+    }
+
     void checkOverlaps(const CheckedCall& call) {
         const std::span<const BufferUse> uses = m_buffers.usesOf(call);
-        const auto isAlsoSent = [uses](const BufferUse& output) {
-            return output.output && std::ranges::any_of(uses, [&](const BufferUse& input) {
-                       return !input.output && input.region.overlaps(output.region);
-                   });
-        };
-        if (std::ranges::any_of(uses, isAlsoSent)) {
+        if (uses.size() == 2 && regionsOverlap(uses[0].regions, uses[1].regions)) {
             m_reporter.report(RankProblem::BufferOverlap, call.mark, {},
                               "The send and receive buffers of %s overlap.", call.spec->name);
+        } else if (!uses.empty() && uses.back().output && regionsOverlap(uses.back().regions)) {
+            m_reporter.report(
+                RankProblem::BufferOverlap, call.mark, {},
+                call.has(Role::RecvOffsets) && call.has(Role::RecvCounts)
+                    ? "The blocks that %s receives overlap; compare its counts and displacements."
+                    : "%s receives twice into the same memory, because its datatype overlaps itself.",
+                call.spec->name);
         } else if (call.spec->timing != Timing::Persistent) {
             m_open.checkOverlap(call, uses);
         }
@@ -157,23 +262,32 @@ class RankChecker {
     void rememberRequests(const CheckedCall& call) {
         const auto single = call.get<MPI_Request>(Role::RequestValue);
         const auto requests = call.has(Role::RequestValue) ? std::span(&single, 1) : requestsOf(call);
-        // With several threads, one may reuse a buffer or a handle before another has reported its
-        // completion.
-        if (rank.threads <= 1 && current.requests.reserve(requests.size())) {
+        if (current.requests.reserve(requests.size())) {
             std::ranges::copy(requests, current.requests.data());
             current.requestCount = requests.size();
-            return;
         }
-        for (const auto request : requests) {
-            m_open.complete(call, request);
+        // With several threads, one may reuse a buffer or a handle before another has reported its
+        // completion.
+        if (rank.threads > 1 || current.requestCount == 0) {
+            for (const auto request : requests) {
+                m_open.complete(call, request);
+            }
         }
     }
 
     /// After an error all requests count as complete.
     void completeRequests(const CheckedCall& call, bool succeeded) {
         const auto complete = [&](int index) {
-            if (index >= 0 && std::size_t(index) < current.requestCount) {
-                m_open.complete(call, current.requests[std::size_t(index)]);
+            if (index < 0 || std::size_t(index) >= current.requestCount) {
+                return;
+            }
+            const auto request = current.requests[std::size_t(index)];
+            if (rank.threads <= 1 && !m_open.empty()) {
+                m_open.complete(call, request);
+            }
+            if (!call.has(Role::RequestValue) &&
+                requestsOf(call)[std::size_t(index)] == predefined.requestNull) {
+                m_handles.onFreed(HandleKind::Request, keyOf(request), call.mark);
             }
         };
         if (current.requestCount == 0 ||
@@ -194,9 +308,11 @@ class RankChecker {
 
     Reporter m_reporter;
     ProcessMemory m_memory;
-    PythonLines m_python;
+    CallStacks m_stacks{m_reporter};
+    HandleTable m_handles;
+    PlaceLog m_places{m_reporter, m_memory};
     TypeCatalog m_types;
-    CallBuffers m_buffers{m_reporter, m_memory, m_types};
+    CallBuffers m_buffers{m_reporter, m_memory, m_types, m_places};
     OpenBuffers m_open{m_reporter, m_memory};
     int m_threadLevel = MPI_THREAD_SINGLE;
     int m_threadsInMpi = 0;
@@ -206,6 +322,47 @@ class RankChecker {
 
 constinit RankChecker* rankChecker = nullptr;
 
+namespace {
+
+/// Passes `use` the mark of an untraced call, under the lock.
+template <typename Use>
+void withMarkOf(const void* frame, Use use) {
+    ScriptStack script;
+    script.read();
+    CallMark mark = untracedMark();
+    const CheckScope scope;
+    rankChecker->stacks().addToCall(mark, frame, script);
+    use(mark);
+}
+
+void logEnd(int signal, const char* verdict) {
+    if (!rank.owner || kernel(SYS_getpid) != rank.pid || replayLayer.replays()) {
+        return;
+    }
+    const LibraryScope library;
+    // A check can be the first to touch what the program has damaged.
+    std::optional<CheckScope> scope;
+    ScriptStack script;
+    if (!current.checking) {
+        CrashWatch::runGuarded([&script] { script.read(); });
+        scope.emplace();
+    }
+    CallMark mark = untracedMark();
+    rankChecker->stacks().addToEnd(mark, signal != 0, script);
+    Reporter::write(CheckRecord::Kind::End, mark, std::uint64_t(signal), verdict);
+}
+
+void logException(const char* text, const ScriptStack& stack) {
+    if (rank.owner && !current.checking) {
+        CallMark mark = untracedMark();
+        const CheckScope scope;
+        rankChecker->stacks().addToScript(mark, stack);
+        rankChecker->reporter().report(RankProblem::Exception, mark, {}, "%s", text);
+    }
+}
+
+} // namespace
+
 void startChecks() {
     void* pages = takePages(sizeof(RankChecker));
     if (pages == nullptr) {
@@ -214,16 +371,22 @@ void startChecks() {
     auto* watch = static_cast<RuntimeWatch*>(dlsym(RTLD_DEFAULT, kRuntimeWatchSymbol));
     rankChecker = new (pages) RankChecker(watch);
     Reporter::write({});
+    python.find();
+    CrashWatch::start(logEnd);
     if (watch == nullptr) {
         dlerror();
         return;
     }
-    watch->onRelease = [](HeapBlock block, const void* caller) {
-        if (rank.owner && rank.phase == Phase::Live && thread.depth == 0) {
-            const CallMark mark = untracedMark(caller);
-            const CheckScope scope;
-            rankChecker->openBuffers().onRelease(block, mark);
+    watch->onRelease = [](HeapBlock block) {
+        if (!rank.owner || rank.phase != Phase::Live || thread.depth != 0) {
+            return;
         }
+        if (const CheckScope scope; !rankChecker->openBuffers().isInUse(block)) {
+            rankChecker->openBuffers().onRelease(block, {});
+            return;
+        }
+        withMarkOf(__builtin_frame_address(0),
+                   [block](const CallMark& mark) { rankChecker->openBuffers().onRelease(block, mark); });
     };
     watch->onThread = [] {
         // MPI starts its own threads inside a call, or from those threads.
@@ -234,53 +397,122 @@ void startChecks() {
     };
 }
 
-void checkBefore(const CallSpec& spec, CodeAddress site, const void* frame,
-                 std::initializer_list<Word> arguments) {
+void checkBefore(const EntryCall& entry, CodeAddress site, const MPI_Status* programStatus) {
     if (thread.tid == 0) {
         registerThread();
     }
-    const bool continuesPoll = spec.events == Events::Poll && (rank.openPolls.load() >> pollSlot() & 1U) != 0;
-    const PythonLines::Line line = rankChecker->python().lineOf(continuesPoll ? CodeAddress(0) : site);
-    const CheckScope scope;
     CheckedCall& call = current.call;
-    call.spec = &spec;
-    std::ranges::copy(arguments, call.words);
-    call.mark = {continuesPoll ? call.mark.event : rank.recorder.lastEvent(), thread.ordinal, site.value(),
-                 true};
-    call.stackPointer = toWord(frame);
-    if (!continuesPoll) {
-        rankChecker->python().log(call.mark, line);
+    const bool continuesPoll =
+        entry.spec.events == Events::Poll && (rank.openPolls.load() >> pollSlot() & 1U) != 0;
+    current.polls.before(call.mark, entry.frame, continuesPoll);
+    const bool sameStack = continuesPoll && call.mark.site == site.value();
+    ScriptStack script;
+    if (!sameStack) {
+        script.read();
     }
-    rankChecker->before(call);
+    const CheckScope scope;
+    call.spec = &entry.spec;
+    std::ranges::copy(entry.arguments, call.words);
+    call.argumentCount = entry.arguments.size();
+    call.handles = entry.handles;
+    call.stackPointer = toWord(entry.frame);
+    call.programStatus = toWord(programStatus);
+    call.fortran = Word(site.value()) != toWord(callerOfFrame(entry.frame));
+    if (!sameStack) {
+        call.mark = {continuesPoll ? call.mark.event : rank.recorder.lastEvent(), thread.ordinal,
+                     site.value(), true};
+        rankChecker->stacks().addToCall(call.mark, entry.frame, script);
+    }
+    if (!continuesPoll) {
+        rankChecker->stacks().logUse(call.mark);
+    }
+    rankChecker->before(call, continuesPoll);
+    forgetPythonArrays();
 }
 
 void checkAfter(int result) {
-    const CheckScope scope;
-    rankChecker->after(current.call, result == MPI_SUCCESS);
+    if (current.call.spec->action == Action::Init) {
+        watchPythonExceptions(logException);
+        watchPythonArrays();
+    }
+    {
+        const CheckScope scope;
+        rankChecker->after(current.call, result == MPI_SUCCESS);
+    }
+    current.polls.after();
 }
 
-void checkInitialised(const char* function, const void* caller) {
+void checkInitialised(const char* function, const void* frame) {
     if (rank.owner && thread.depth == 0 && (rank.phase == Phase::Outside || rank.phase == Phase::Finalized)) {
-        const CallMark mark = untracedMark(caller);
-        const CheckScope scope;
-        rankChecker->reporter().report(RankProblem::OutsideMpi, mark, {}, "%s is called %s.", function,
-                                       rank.phase == Phase::Outside ? "before MPI_Init"
-                                                                    : "after MPI_Finalize");
+        withMarkOf(frame, [function](const CallMark& mark) {
+            rankChecker->reporter().report(RankProblem::OutsideMpi, mark, {}, "%s is called %s.", function,
+                                           rank.phase == Phase::Outside ? "before MPI_Init"
+                                                                        : "after MPI_Finalize");
+        });
     }
 }
 
-void noteTypeCommit(const MPI_Datatype* type, const void* caller) {
-    if (rank.owner && rank.phase == Phase::Live && thread.depth == 0 && type != nullptr) {
-        const CallMark mark = untracedMark(caller);
+void noteFortranHandle(HandleKind kind, HandleKey handle, int number) {
+    if (rank.owner && thread.depth == 0) {
         const CheckScope scope;
-        rankChecker->types().onCommit(*type, mark);
+        rankChecker->handles().onFortran(kind, handle, number);
     }
 }
 
-void noteTypeFree(const MPI_Datatype* type) {
-    if (rank.owner && !current.checking && type != nullptr) {
+void noteEndStack() {
+    logEnd(0, "");
+}
+
+void UntracedCall::begin(const EntryCall& entry) {
+    if (!rank.owner || current.checking || rank.phase == Phase::Finalized) {
+        return;
+    }
+    CheckedCall call{};
+    call.spec = &entry.spec;
+    std::ranges::copy(entry.arguments, call.words);
+    call.handles = entry.handles;
+    if (std::ranges::any_of(entry.handles,
+                            [](const HandleArgument& one) { return one.use != HandleUse::Value; })) {
+        m_call = call;
+        m_handles = entry.handles;
+        m_frame = entry.frame;
+        m_freed = freedHandleOf(call, entry.handles);
+    }
+    if (thread.depth != 0 || thread.asking || rank.phase != Phase::Live) {
+        return;
+    }
+    call.fortran = isFortranLayerCode(callerOfFrame(entry.frame));
+    std::optional<BadHandle> bad;
+    {
         const CheckScope scope;
-        rankChecker->types().onFree(*type);
+        bad = rankChecker->findBadHandle(call, call.handles);
+    }
+    if (bad || call.fortran) {
+        withMarkOf(entry.frame, [&](const CallMark& mark) {
+            call.mark = mark;
+            if (call.fortran) {
+                rankChecker->places().logArgumentList(mark, entry.arguments.size(), entry.spec.name);
+            }
+            if (bad) {
+                rankChecker->reportBadHandle(call, *bad);
+            }
+        });
+    }
+}
+
+void UntracedCall::end(int result) {
+    const auto count = [this](const CallMark& mark) {
+        rankChecker->countHandles(m_call, m_handles, m_freed, mark);
+    };
+    if (m_handles.empty() || result != MPI_SUCCESS) {
+        return;
+    }
+    const void* caller = callerOfFrame(m_frame);
+    if (thread.depth == 0 && !thread.asking && (isProgramCode(caller) || isFortranLayerCode(caller))) {
+        withMarkOf(m_frame, count);
+    } else {
+        const CheckScope scope;
+        count({});
     }
 }
 

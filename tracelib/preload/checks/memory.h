@@ -1,10 +1,14 @@
 #pragma once
 
-#include "tracelib/preload/checks/region.h"
+#include "tracelib/format/region.h"
 #include "tracelib/preload/checks/reporter.h"
 #include "tracelib/preload/runtime_watch.h"
 
+#include <link.h>
+
 namespace stopline::preload {
+
+using trace::Region;
 
 /// Tells what kind of memory lies at an address of this process.
 class ProcessMemory {
@@ -17,8 +21,10 @@ class ProcessMemory {
     [[nodiscard]] bool readable(const Region& region) const;
     /// True if the address is in a live frame of the main thread, which must be the caller.
     [[nodiscard]] bool onMainStack(Word address) const;
-    /// If the record's buffer is on the stack or static, completes the record and writes it.
-    void reportPlace(CheckRecord& record) const;
+    /// True if the range lies in the stack of the main thread or in one allocation.
+    [[nodiscard]] bool isOneObject(Word begin, Word end) const;
+    /// Reads memory that may not exist.
+    [[nodiscard]] static bool peek(Word address, void* bytes, std::size_t size);
 
   private:
     const RuntimeWatch* m_watch;
@@ -26,7 +32,12 @@ class ProcessMemory {
     Word m_stackBytes = 0;
 };
 
-/// `caller`, or the return address in the program if the call came through MPI's Fortran layer.
-[[nodiscard]] std::uint64_t programCaller(const void* caller);
+/// A program or library in memory.
+struct LoadedModule {
+    const char* path = nullptr; ///< null: there is none; empty: the program
+    Word base = 0;
+    std::span<const ElfW(Phdr)> segments;
+};
+[[nodiscard]] LoadedModule moduleAt(Word address);
 
 } // namespace stopline::preload

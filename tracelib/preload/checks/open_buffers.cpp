@@ -4,39 +4,69 @@
 
 namespace stopline::preload {
 
+namespace {
+
+Word endOfRegions(std::span<const Region> regions) {
+    return std::ranges::max(regions, {}, &Region::end).end();
+}
+
+} // namespace
+
+BufferUse OpenBuffers::useOf(const Entry& entry) {
+    return {{m_regions.data() + entry.first, entry.regions}, entry.output};
+}
+
 void OpenBuffers::checkOverlap(const CheckedCall& call, std::span<const BufferUse> uses) {
-    for (const Entry& entry : entries()) {
-        for (const BufferUse& use : uses) {
-            if (entry.active && (use.output || entry.use.output) && use.region.overlaps(entry.use.region)) {
+    for (const BufferUse& use : empty() ? uses.first(0) : uses) {
+        const Word begin = use.regions.front().begin;
+        const Word end = endOfRegions(use.regions);
+        for (const Entry& entry : entries()) {
+            if (entry.active && (use.output || entry.output) && begin < entry.end && entry.begin < end &&
+                regionsOverlap(use.regions, useOf(entry).regions)) {
                 m_reporter.report(RankProblem::BufferOverlap, call.mark, entry.call,
                                   "%s %s memory that an incomplete %s %s.", call.spec->name,
                                   use.output ? "receives into" : "sends from", entry.function,
-                                  entry.use.output ? "receives into" : "sends from");
+                                  entry.output ? "receives into" : "sends from");
                 return;
             }
         }
     }
 }
 
-std::uint64_t OpenBuffers::hashOf(const Region& region) const {
-    if (!m_memory.readable(region)) {
-        return 0;
-    }
+std::uint64_t OpenBuffers::hashOf(const Entry& entry) {
+    // A datatype with absolute addresses has its regions in several objects.
+    const bool oneObject = entry.regions == 1 || m_memory.isOneObject(entry.begin, entry.end);
     std::uint64_t hash = 0;
-    for (std::int64_t i = 0; i < region.count; ++i) {
-        hash = trace::chainHash(hash, fromWord<const void*>(region.block(i)), std::size_t(region.bytes));
+    for (const Region& region : useOf(entry).regions) {
+        if ((entry.regions == 1 || !oneObject) && !m_memory.readable(region)) {
+            return 0;
+        }
+        for (std::int64_t i = 0; i < region.count; ++i) {
+            hash = trace::chainHash(hash, fromWord<const void*>(region.block(i)), std::size_t(region.bytes));
+        }
     }
     return hash | 1U;
 }
 
 void OpenBuffers::activate(Entry& entry, const CheckedCall& call) {
-    const Region& region = entry.use.region;
     entry.active = true;
     entry.function = call.spec->name;
     entry.call = call.mark;
-    entry.onStack = m_memory.onMainStack(region.begin);
-    entry.hash = entry.use.output ? 0 : hashOf(region);
-    (void)m_memory.blockAt(region.begin, true);
+    entry.onStack = m_memory.onMainStack(entry.begin);
+    entry.hash = entry.output ? 0 : hashOf(entry);
+    (void)m_memory.blockAt(entry.begin, true);
+}
+
+bool OpenBuffers::makeRoom(std::size_t regions) {
+    if (m_regionCount + regions > m_regions.capacity()) {
+        m_regionCount = 0;
+        for (Entry& entry : entries()) {
+            std::memmove(&m_regions[m_regionCount], &m_regions[entry.first], entry.regions * sizeof(Region));
+            entry.first = std::exchange(m_regionCount, m_regionCount + entry.regions);
+        }
+        return m_regionCount + regions <= kMostRegions && m_regions.reserve(2 * (m_regionCount + regions));
+    }
+    return true;
 }
 
 void OpenBuffers::add(const CheckedCall& call, MPI_Request request, std::span<const BufferUse> uses) {
@@ -44,9 +74,17 @@ void OpenBuffers::add(const CheckedCall& call, MPI_Request request, std::span<co
         m_count = std::size_t(std::copy(m_entries + m_count / 2, m_entries + m_count, m_entries) - m_entries);
     }
     for (const BufferUse& use : uses) {
+        if (!makeRoom(use.regions.size())) {
+            continue;
+        }
         Entry& entry = m_entries[m_count++] = {};
         entry.request = request;
-        entry.use = use;
+        entry.begin = use.regions.front().begin;
+        entry.end = endOfRegions(use.regions);
+        entry.first = std::exchange(m_regionCount, m_regionCount + use.regions.size());
+        entry.regions = use.regions.size();
+        std::ranges::copy(use.regions, &m_regions[entry.first]);
+        entry.output = use.output;
         entry.persistent = call.spec->timing == Timing::Persistent;
         if (!entry.persistent) {
             activate(entry, call);
@@ -57,7 +95,8 @@ void OpenBuffers::add(const CheckedCall& call, MPI_Request request, std::span<co
 void OpenBuffers::start(const CheckedCall& call, MPI_Request request) {
     for (Entry& entry : entries()) {
         if (entry.request == request && !entry.active) {
-            checkOverlap(call, {&entry.use, 1});
+            const BufferUse use = useOf(entry);
+            checkOverlap(call, {&use, 1});
             activate(entry, call);
         }
     }
@@ -70,17 +109,15 @@ void OpenBuffers::complete(const CheckedCall& call, MPI_Request request) {
             (reported != nullptr && reported->event == entry.call.event)) {
             continue;
         }
-        const Region& region = entry.use.region;
-        if (entry.onStack && m_memory.onMainStack(call.stackPointer) && region.begin < call.stackPointer) {
+        if (entry.onStack && m_memory.onMainStack(call.stackPointer) && entry.begin < call.stackPointer) {
             m_reporter.report(RankProblem::BufferFreed, entry.call, call.mark,
                               "The buffer of %s is a local variable of a function that returned before the "
                               "request completed.",
                               entry.function);
             reported = &entry.call;
-        } else if (entry.hash != 0 && entry.hash != hashOf(region)) {
+        } else if (entry.hash != 0 && entry.hash != hashOf(entry)) {
             const auto shares = [&](const Entry& other) {
-                return other.active && other.call.event != entry.call.event &&
-                       other.use.region.begin == region.begin;
+                return other.active && other.call.event != entry.call.event && other.begin == entry.begin;
             };
             const long others = std::ranges::count_if(entries(), shares);
             m_reporter.report(
@@ -101,9 +138,15 @@ void OpenBuffers::forget(MPI_Request request) {
     m_count -= std::ranges::remove(entries(), request, &Entry::request).size();
 }
 
+bool OpenBuffers::isInUse(HeapBlock block) {
+    return std::ranges::any_of(entries(), [block](const Entry& entry) {
+        return entry.active && block.begin <= entry.begin && entry.begin < block.end;
+    });
+}
+
 void OpenBuffers::onRelease(HeapBlock block, const CallMark& caller) {
     const auto inBlock = [block](const Entry& entry) {
-        return block.begin <= entry.use.region.begin && entry.use.region.begin < block.end;
+        return block.begin <= entry.begin && entry.begin < block.end;
     };
     for (const Entry& entry : entries()) {
         if (entry.active && inBlock(entry)) {

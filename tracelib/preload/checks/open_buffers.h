@@ -1,12 +1,13 @@
 #pragma once
 
 #include "tracelib/preload/checks/memory.h"
+#include "tracelib/preload/pool.h"
 
 namespace stopline::preload {
 
-/// A part of a call's buffer.
+/// The memory that a call reads or writes through one of its buffer arguments.
 struct BufferUse {
-    Region region;
+    std::span<const Region> regions; ///< sorted by their begin; not empty
     bool output = false;
 };
 
@@ -24,13 +25,19 @@ class OpenBuffers {
     void start(const CheckedCall& call, MPI_Request request);
     void complete(const CheckedCall& call, MPI_Request request);
     void forget(MPI_Request request);
+    /// An incomplete request has a buffer in the block.
+    [[nodiscard]] bool isInUse(HeapBlock block);
     void onRelease(HeapBlock block, const CallMark& caller);
     [[nodiscard]] bool empty() const { return m_count == 0; }
 
   private:
     struct Entry {
         MPI_Request request;
-        BufferUse use;
+        Word begin; ///< the bounds of its regions
+        Word end;
+        std::size_t first; ///< in m_regions
+        std::size_t regions;
+        bool output;
         bool active;
         bool persistent;
         bool onStack;
@@ -40,15 +47,21 @@ class OpenBuffers {
     };
     /// Every call searches the list. Beyond this length the older half is forgotten.
     static constexpr std::size_t kMostEntries = 512;
+    static constexpr std::size_t kMostRegions = 1 << 20;
 
     [[nodiscard]] std::span<Entry> entries() { return {m_entries, m_count}; }
     void activate(Entry& entry, const CheckedCall& call);
-    [[nodiscard]] std::uint64_t hashOf(const Region& region) const;
+    [[nodiscard]] BufferUse useOf(const Entry& entry);
+    [[nodiscard]] std::uint64_t hashOf(const Entry& entry);
+    /// Drops the regions of forgotten entries if need be. False if there is still no room.
+    bool makeRoom(std::size_t regions);
 
     Reporter& m_reporter;
     const ProcessMemory& m_memory;
     Entry m_entries[kMostEntries] = {};
     std::size_t m_count = 0;
+    Pool<Region, 1024> m_regions; ///< in the order of the entries
+    std::size_t m_regionCount = 0;
 };
 
 } // namespace stopline::preload

@@ -1,6 +1,8 @@
 #pragma once
 
 #include "tracelib/format/check_log.h"
+#include "tracelib/format/codec.h"
+#include "tracelib/preload/checks/checks.h"
 #include "tracelib/preload/datalog/call.h"
 
 #include <utility>
@@ -15,7 +17,38 @@ using trace::RankProblem;
 struct CheckedCall : LoggedCall {
     CallMark mark;
     Word stackPointer; ///< of its entry point
+    std::span<const HandleArgument> handles;
+    std::size_t argumentCount;
+    Word programStatus; ///< the status argument, before the data log has replaced it
+    bool fortran;       ///< it has come through a Fortran entry point
 };
+
+/// Builds the text of a record that holds a list of numbers.
+class NumberList {
+  public:
+    static constexpr std::size_t kMostBytes = 32 << 10;
+
+    void clear() { m_writer = {m_bytes, sizeof m_bytes}; }
+    void add(std::initializer_list<std::int64_t> numbers) {
+        for (const std::int64_t number : numbers) {
+            m_writer.signedVarint(number);
+        }
+    }
+    /// Empty if the numbers did not fit.
+    [[nodiscard]] std::string_view text() const {
+        return {reinterpret_cast<const char*>(m_bytes), m_writer.ok() ? m_writer.used() : 0};
+    }
+
+  private:
+    std::byte m_bytes[kMostBytes] = {};
+    trace::ByteWriter m_writer{m_bytes, sizeof m_bytes};
+};
+
+/// Extends a hash that serves as a key of RecentValues.
+inline std::uint64_t mixKey(std::uint64_t hash, Word word) {
+    hash = (hash ^ std::uint64_t(word)) * 0x9e3779b97f4a7c15ULL;
+    return hash ^ hash >> 29U;
+}
 
 /// Remembers one value for each of the recently used keys.
 template <typename Value, std::size_t kSlots>
@@ -47,12 +80,24 @@ class RecentValues {
 class Reporter {
   public:
     static void write(const CheckRecord& record);
+    static void write(CheckRecord::Kind kind, const CallMark& call, std::uint64_t count,
+                      std::string_view text = {});
+    /// For records that can come with every call. They get half of the log, so that a long run leaves room
+    /// for problems and for the inputs of a replay. False if that half is used up.
+    bool writeBulk(const CheckRecord& record);
+    bool writeBulk(CheckRecord::Kind kind, const CallMark& call, std::uint64_t count,
+                   std::string_view text = {});
+    /// An empty list. There is only one.
+    [[nodiscard]] NumberList& numbers();
     /// `other` is a second call that takes part, if any.
     __attribute__((format(printf, 5, 6))) void report(RankProblem problem, const CallMark& call,
                                                       const CallMark& other, const char* format, ...);
 
   private:
     RecentValues<std::uint32_t, 1024> m_repeats;
+    NumberList m_numbers;
+    std::byte m_encoded[NumberList::kMostBytes + 1024] = {};
+    std::size_t m_bulkBytes = 0;
 };
 
 } // namespace stopline::preload

@@ -5,9 +5,11 @@
 #include "replay/report/report.h"
 #include "tests/unit/replay/support/simulator.h"
 #include "tests/unit/replay/timeline/wait_texts.h"
+#include "tracelib/format/region.h"
 #include "tracelib/format/values.h"
-#include "tracelib/preload/checks/region.h"
 
+#include <QStringEncoder>
+#include <QTemporaryDir>
 #include <gtest/gtest.h>
 
 namespace stopline::replay {
@@ -207,7 +209,7 @@ TEST(Findings, RegionsOverlapIfTheyShareAByte) {
     Random random(2); // NOLINT(bugprone-random-generator-seed)
     const auto make = [&](std::set<std::int64_t>& bytes) {
         const auto upTo = [&](std::size_t limit) { return std::int64_t(below(random, limit)); };
-        const preload::Region region{upTo(30), 1 + upTo(3), 1 + upTo(6), upTo(12)};
+        const trace::Region region{upTo(30), 1 + upTo(3), 1 + upTo(6), upTo(12)};
         for (std::int64_t i = 0; i < region.count * region.bytes; ++i) {
             bytes.insert(region.block(i / region.bytes) + i % region.bytes);
         }
@@ -216,10 +218,67 @@ TEST(Findings, RegionsOverlapIfTheyShareAByte) {
     for (int round = 0; round < 5000; ++round) {
         std::set<std::int64_t> first;
         std::set<std::int64_t> second;
-        const preload::Region one = make(first);
-        const preload::Region other = make(second);
+        const trace::Region one = make(first);
+        const trace::Region other = make(second);
         ASSERT_EQ(one.overlaps(other), std::ranges::find_first_of(first, second) != first.end()) << round;
     }
+}
+
+TEST(Findings, ListsOfRegionsOverlapIfAnyTwoDo) {
+    Random random(4); // NOLINT(bugprone-random-generator-seed)
+    const auto make = [&](std::multiset<std::int64_t>& bytes) {
+        const auto upTo = [&](std::size_t limit) { return std::int64_t(below(random, limit)); };
+        std::vector<trace::Region> regions(1 + below(random, 4));
+        for (trace::Region& region : regions) {
+            region = {upTo(400), 1 + upTo(3), 1 + upTo(50), upTo(40)};
+            for (std::int64_t i = 0; i < region.count * region.bytes; ++i) {
+                bytes.insert(region.block(i / region.bytes) + i % region.bytes);
+            }
+        }
+        std::ranges::sort(regions, {}, &trace::Region::begin);
+        return regions;
+    };
+    for (int round = 0; round < 2000; ++round) {
+        std::multiset<std::int64_t> first;
+        std::multiset<std::int64_t> second;
+        const std::vector<trace::Region> one = make(first);
+        const std::vector<trace::Region> other = make(second);
+        ASSERT_EQ(regionsOverlap(one), std::ranges::adjacent_find(first) != first.end()) << round;
+        ASSERT_EQ(regionsOverlap(one, other),
+                  std::ranges::any_of(first, [&](auto byte) { return second.contains(byte); }))
+            << round;
+    }
+}
+
+TEST(Findings, TheUsersFrameLiesAboveLibrariesAndRuntimes) {
+    const auto frame = [](const QString& module, const QString& function, const QString& file = {}) {
+        return FindingSource{file, file.isEmpty() ? 0 : 5, function, false, module, CodeAddress(1)};
+    };
+    const UserStack stack =
+        userStackOf({frame(u"/opt/mpi/lib/libmpi.so.40"_s, u"PMPI_Send"_s),
+                     frame(u"/usr/lib/libsolver.so.1"_s, u"solve"_s),
+                     frame(u"/home/me/app"_s, u"std::invoke"_s, u"/usr/include/c++/12/functional"_s),
+                     frame(u"/home/me/app"_s, u"main"_s, u"/home/me/app.cpp"_s),
+                     frame(u"/usr/lib/libc.so.6"_s, u"start"_s), frame(u"/home/me/app"_s, u"_start"_s)},
+                    {});
+    EXPECT_EQ(stackLines(stack.frames, false).join(u'|').toStdString(),
+              "#0 solve in libsolver.so.1|#1 std::invoke at functional:5|#2 main at app.cpp:5");
+    EXPECT_EQ(stack.place.function.toStdString(), "main");
+    EXPECT_EQ(stack.library.toStdString(), "libsolver.so.1");
+    EXPECT_EQ(stack.entered.toStdString(), "MPI_Send");
+}
+
+TEST(Findings, MisuseIsANoteOnlyIfLibrariesMakeAllItsCalls) {
+    FindingSide inLibrary;
+    inLibrary.library = u"libblacs.so"_s;
+    const auto levelOf = [](FindingKind kind, const std::vector<FindingSide>& sides) {
+        FindingList list;
+        list.add(kind, {}, sides);
+        return list.sorted().front().level;
+    };
+    EXPECT_EQ(levelOf(FindingKind::BufferOverlap, {inLibrary, inLibrary}), FindingLevel::Note);
+    EXPECT_EQ(levelOf(FindingKind::BufferOverlap, {inLibrary, {}}), FindingLevel::Error);
+    EXPECT_EQ(levelOf(FindingKind::Deadlock, {inLibrary}), FindingLevel::Error);
 }
 
 TEST(Findings, MutatedCheckLogsGiveWellFormedFindings) {
@@ -235,6 +294,8 @@ TEST(Findings, MutatedCheckLogsGiveWellFormedFindings) {
             record.problem = trace::RankProblem(below(random, std::size_t(trace::RankProblem::Count)));
             record.call = {below(random, 30), 0, 1, true};
             record.sent = record.received = {1, false, {{6, 4, 1}}};
+            record.call.stack = std::uint32_t(below(random, 4));
+            record.count = below(random, 4);
             record.text = "<script>";
             std::array<std::byte, 200> bytes{};
             std::array<std::byte, 250> item{};
@@ -272,6 +333,25 @@ TEST(Suppressions, MatchIdAndPlace) {
         std::vector<Finding> findings = leakAt(u"/src/lib/halo.c"_s);
         EXPECT_EQ(suppressions.add(rule).toStdString(), "");
         EXPECT_EQ(suppressions.apply(findings), matches) << rule.toStdString();
+    }
+}
+
+TEST(Suppressions, FilesAsPeopleWriteThem) {
+    const QTemporaryDir folder;
+    const QString rules = u"# known\nnan\nrequest-leak halo.c\n"_s;
+    for (const QByteArray& text :
+         {QByteArray("nan\rrequest-leak halo.c\r"), QByteArray("\xef\xbb\xbfrequest-leak halo.c\r\n"),
+          QByteArray("request-leak halo.c:12\t# harmless"), QByteArray("request-leak # everywhere\n"),
+          QByteArray("request-leak ./lib/halo.c"), QByteArray("request-leak ../lib/./halo.c"),
+          QByteArray("request-leak \"lib/\""), QByteArray("request-leak\xc2\xa0halo.c"),
+          QByteArray(QStringEncoder(QStringEncoder::Utf16LE, QStringEncoder::Flag::WriteBom)(rules))}) {
+        QFile file(folder.filePath(Suppressions::kDefaultFile.toString()));
+        ASSERT_TRUE(file.open(QIODevice::WriteOnly) && file.write(text) > 0 && file.flush());
+        ASSERT_EQ(Suppressions::save(folder.path(), u"* other.c"_s).toStdString(), "");
+        Suppressions suppressions;
+        std::vector<Finding> findings{leakAt(u"/src/lib/halo.c"_s)[0], leakAt(u"/src/other.c"_s)[0]};
+        EXPECT_EQ(suppressions.loadDefault(folder.path()).toStdString(), "");
+        EXPECT_EQ(suppressions.apply(findings), 2U) << text.toStdString();
     }
 }
 

@@ -5,6 +5,8 @@
 
 #include <QByteArray>
 
+#include <vector>
+
 namespace stopline::replay {
 
 /// Visits the sound check records of a value log. Returns the event of the log's last item.
@@ -19,6 +21,15 @@ EventIndex forEachCheckRecord(const QByteArray& values, Visit visit) {
         }
     }
     return EventIndex(log.event());
+}
+
+/// The numbers in the text of a record.
+[[nodiscard]] inline std::vector<std::int64_t> numbersOf(std::string_view text) {
+    std::vector<std::int64_t> numbers;
+    for (trace::ByteReader reader(std::as_bytes(std::span(text))); reader.ok() && !reader.atEnd();) {
+        numbers.push_back(reader.signedVarint());
+    }
+    return numbers;
 }
 
 /// The rank had no room for further records.

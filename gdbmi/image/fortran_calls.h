@@ -1,0 +1,36 @@
+#pragma once
+
+#include "gdbmi/image/dwarf_lines.h"
+#include "gdbmi/image/elf_file.h"
+#include "gdbmi/image/fortran_source.h"
+#include "gdbmi/image/variables.h"
+
+#include <map>
+
+namespace stopline::image {
+
+/// Compares the MPI calls in the x86-64 code of a file with their Fortran source. Addresses are those of the
+/// last byte of a call. Not thread-safe.
+class FortranCalls {
+  public:
+    FortranCalls(const ElfFile& file, DwarfLines& lines) : m_file(file), m_lines(lines) {}
+
+    /// gfortran gives a call through a generic interface, as those of `use mpi` are, the line of the
+    /// construct around it.
+    void correctLine(std::uint64_t address, CodeLine& place);
+    /// Nothing for mpi_f08, whose ierror is optional.
+    [[nodiscard]] std::optional<WrittenCall> writtenCall(std::uint64_t address, const CodeLine& place);
+
+  private:
+    /// The symbol, or an empty string if the code is no call of an imported function.
+    [[nodiscard]] std::string calleeOf(std::string_view code, std::uint64_t end);
+    [[nodiscard]] std::string calleeAt(std::uint64_t address);
+    [[nodiscard]] const FortranSource& sourceOf(const std::string& path);
+
+    const ElfFile& m_file;
+    DwarfLines& m_lines;
+    std::optional<std::map<std::uint64_t, std::string>> m_imports;
+    std::map<std::string, FortranSource> m_sources;
+};
+
+} // namespace stopline::image

@@ -1,0 +1,168 @@
+#include "tracelib/preload/checks/crash_watch.h"
+
+#include "tracelib/preload/datalog/kernel.h"
+#include "tracelib/preload/interpose.h"
+#include "tracelib/preload/pool.h"
+
+#include <algorithm>
+#include <csetjmp>
+#include <utility>
+
+namespace stopline::preload {
+
+namespace {
+
+constexpr int kFatalSignals[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
+
+constinit CrashWatch::Observer crashObserver = nullptr;
+constinit SignalAction programActions[NSIG] = {};
+__thread sigjmp_buf* faultRecovery __attribute__((tls_model("initial-exec")));
+__thread bool inProgramHandler __attribute__((tls_model("initial-exec")));
+
+long exchangeAction(int number, const SignalAction* action, SignalAction* old) {
+    return kernel(SYS_rt_sigaction, number, action, old, sizeof(SignalMask));
+}
+
+/// The unwinder cannot start at the target of a call through a bad pointer, so it starts at the call.
+void observeSignal(int number, const siginfo_t& info, [[maybe_unused]] ucontext_t& context) {
+#ifdef __x86_64__
+    greg_t* registers = context.uc_mcontext.gregs;
+    const greg_t code = registers[REG_RIP];
+    const greg_t stack = registers[REG_RSP];
+    if (number == SIGSEGV && info.si_code > 0 && toWord(info.si_addr) == code) {
+        CrashWatch::runGuarded([&] {
+            registers[REG_RIP] = *fromWord<const greg_t*>(stack) - 1;
+            registers[REG_RSP] = stack + greg_t{sizeof code};
+        });
+    }
+#endif
+    crashObserver(number, "");
+#ifdef __x86_64__
+    registers[REG_RIP] = code;
+    registers[REG_RSP] = stack;
+#endif
+}
+
+void onFatalSignal(int number, siginfo_t* info, void* context) {
+    if (faultRecovery != nullptr) {
+        siglongjmp(*faultRecovery, 1);
+    }
+    const SignalAction action = programActions[number];
+    const bool byDefault = action.handler == reinterpret_cast<void*>(SIG_DFL);
+    // A program may handle faults as part of its work.
+    constexpr int kMostHandled = 64;
+    static constinit std::atomic<int> handled{0};
+    if (byDefault || (handled < kMostHandled && ++handled > 0)) {
+        const int savedErrno = errno;
+        observeSignal(number, *info, *static_cast<ucontext_t*>(context));
+        errno = savedErrno;
+    }
+    if (byDefault || (action.flags & SA_RESETHAND) != 0) {
+        const SignalAction standard{};
+        exchangeAction(number, &standard, nullptr);
+    }
+    if (!byDefault) {
+        const bool nested = std::exchange(inProgramHandler, true);
+        reinterpret_cast<ProgramSignals::Handler>(action.handler)(number, info, context);
+        inProgramHandler = nested;
+    } else if (info->si_code <= 0) { // a fault repeats by itself
+        kernel(SYS_tgkill, kernel(SYS_getpid), kernel(SYS_gettid), number);
+    }
+}
+
+bool isWatched(int number) {
+    return crashObserver != nullptr && std::ranges::count(kFatalSignals, number) > 0;
+}
+
+/// libc's code that returns from a handler. A default action lacks it.
+void* signalRestorer() {
+    static constinit void* restorer = nullptr;
+    if (SignalAction before{}; restorer == nullptr && exchangeAction(SIGSEGV, nullptr, &before) == 0) {
+        struct sigaction probe {};
+        SignalAction filled{};
+        STOPLINE_NEXT(sigaction)(SIGSEGV, &probe, nullptr);
+        exchangeAction(SIGSEGV, &before, &filled);
+        restorer = filled.restorer;
+    }
+    return restorer;
+}
+
+void watchSignal(int number) {
+    constexpr unsigned long kHasRestorer = 0x04000000;
+    SignalAction action{};
+    exchangeAction(number, nullptr, &action);
+    // A handler that restores the default is about to raise the signal again, which has been seen.
+    if (action.handler == reinterpret_cast<void*>(SIG_IGN) ||
+        action.handler == reinterpret_cast<void*>(onFatalSignal) ||
+        (inProgramHandler && action.handler == reinterpret_cast<void*>(SIG_DFL))) {
+        return;
+    }
+    programActions[number] = action;
+    action.handler = reinterpret_cast<void*>(onFatalSignal);
+    action.flags = (action.flags & ~SA_RESETHAND) | SA_SIGINFO | SA_ONSTACK | kHasRestorer;
+    action.restorer = action.restorer != nullptr ? action.restorer : signalRestorer();
+    if (action.restorer != nullptr) {
+        exchangeAction(number, &action, nullptr);
+    }
+}
+
+/// Without it, a stack overflow could not be handled.
+void provideSignalStack() {
+    constexpr std::size_t kBytes = 1 << 20;
+    stack_t stack{};
+    if (kernel(SYS_sigaltstack, 0, &stack) == 0 && (stack.ss_flags & SS_DISABLE) != 0) {
+        stack = {takePages(kBytes), 0, kBytes};
+        if (stack.ss_sp != nullptr) {
+            kernel(SYS_sigaltstack, &stack, 0);
+        }
+    }
+}
+
+void watchSanitizer() {
+    static const char* (*verdict)() = nullptr;
+    verdict = reinterpret_cast<decltype(verdict)>(dlsym(RTLD_DEFAULT, "__asan_get_report_description"));
+    const auto setCallback = reinterpret_cast<void (*)(void (*)(const char*))>(
+        dlsym(RTLD_DEFAULT, "__asan_set_error_report_callback"));
+    if (verdict != nullptr && setCallback != nullptr) {
+        setCallback([](const char*) { crashObserver(0, verdict()); });
+    } else {
+        dlerror();
+    }
+}
+
+} // namespace
+
+void CrashWatch::start(Observer observer) {
+    crashObserver = observer;
+    provideSignalStack();
+    std::ranges::for_each(kFatalSignals, watchSignal);
+    watchSanitizer();
+}
+
+CrashWatch::Lifted::Lifted(int number) : m_number(number) {
+    if (isWatched(number) && ProgramSignals::hasHandler(number, onFatalSignal)) {
+        exchangeAction(number, &programActions[number], nullptr);
+    }
+}
+
+CrashWatch::Lifted::~Lifted() {
+    if (isWatched(m_number)) {
+        watchSignal(m_number);
+    }
+}
+
+void CrashWatch::guard(Call<> work) {
+    const SignalMask faults = SignalMask{1} << (SIGSEGV - 1) | SignalMask{1} << (SIGBUS - 1);
+    SignalMask before = 0;
+    kernel(SYS_rt_sigprocmask, SIG_UNBLOCK, &faults, &before, sizeof before);
+    sigjmp_buf recovery;
+    sigjmp_buf* const outer = faultRecovery;
+    if (sigsetjmp(recovery, 0) == 0) {
+        faultRecovery = &recovery;
+        work();
+    }
+    faultRecovery = outer;
+    kernel(SYS_rt_sigprocmask, SIG_SETMASK, &before, 0, sizeof before);
+}
+
+} // namespace stopline::preload

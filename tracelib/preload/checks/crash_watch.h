@@ -1,0 +1,38 @@
+#pragma once
+
+#include "tracelib/preload/checkpoint/signals.h"
+#include "tracelib/preload/function_ref.h"
+
+namespace stopline::preload {
+
+/// Sees fatal signals and sanitizer errors before the program's own handlers do, without showing in
+/// sigaction().
+class CrashWatch {
+  public:
+    /// Gets a signal, or 0 and a sanitizer's verdict.
+    using Observer = void (*)(int signal, const char* verdict);
+    static void start(Observer observer);
+
+    /// While it exists, the kernel has the program's own action for the signal.
+    class Lifted {
+      public:
+        explicit Lifted(int number);
+        ~Lifted();
+        Lifted(const Lifted&) = delete;
+        Lifted& operator=(const Lifted&) = delete;
+
+      private:
+        int m_number;
+    };
+
+    /// Runs code that follows the program's stack or objects, which may be damaged. A fault abandons it.
+    template <typename Work>
+    static void runGuarded(Work work) {
+        guard([&work] { return work(), 0; });
+    }
+
+  private:
+    static void guard(Call<> work);
+};
+
+} // namespace stopline::preload
