@@ -68,6 +68,7 @@ RecordingJob::RecordingJob(const LaunchSpec& spec, const Installation& installat
         }
     });
     connect(&m_fetch, &QTimer::timeout, this, &RecordingJob::fetchNext);
+    connect(&m_launcherWatch, &LauncherWatch::deadlocked, this, &RecordingJob::onLauncherDeadlocked);
     m_patience.setSingleShot(true);
     connect(&m_patience, &QTimer::timeout, this, [this] {
         for (const auto& rank : m_ranks) {
@@ -163,7 +164,7 @@ void RecordingJob::signalLauncher(int signal) {
 void RecordingJob::kill() {
     // Open MPI 4's mpirun takes a second to end a job, and may crash or hang if a rank is in MPI_Finalize.
     // On one host the agents can do without it.
-    m_launcherStopped = !m_ranks.empty() && QFile::symLinkTarget(QStringLiteral("/proc/%1/exe").arg(m_launcherPid)).endsWith(u"/orterun") &&
+    m_launcherStopped = !m_ranks.empty() && isOpenMpi4Launcher(m_launcherPid) &&
                         std::ranges::all_of(m_ranks, [](const auto& rank) { return rank && rank->link && !rank->link->hello().remote; });
     signalLauncher(m_launcherStopped ? SIGSTOP : SIGTERM);
     for (const auto& rank : m_ranks) {
@@ -399,7 +400,23 @@ void RecordingJob::complete(Rank& rank, int waitStatus) {
         encodeFileFields({{"status", std::to_string(waitStatus)},
                           {"by", endedBy(rank).toStdString()},
                           {"faults", rank.faults}}));
+    if (!m_launcherDone && std::ranges::all_of(m_ranks, [](const auto& one) { return !one || one->complete; })) {
+        m_launcherWatch.start(m_launcherPid);
+    }
     checkComplete();
+}
+
+void RecordingJob::onLauncherDeadlocked() {
+    if (m_launcherDone || std::ranges::any_of(m_ranks, [](const auto& one) { return one && !one->complete; })) {
+        return;
+    }
+    emit said(QStringLiteral("All ranks have ended, but Open MPI's launcher is deadlocked in its clean-up and is "
+                             "killed. The recording is complete."));
+    const int status = m_firstFailed >= 0 ? rankOf(m_firstFailed)->waitStatus : 0;
+    m_ranksExitCode = m_firstFailed < 0 ? 0
+                      : status != -1 && WIFSIGNALED(status) ? 128 + WTERMSIG(status)
+                      : status != -1 && WEXITSTATUS(status) != 0 ? WEXITSTATUS(status) : 1;
+    signalLauncher(SIGKILL);
 }
 
 void RecordingJob::onLauncherFinished() {
@@ -408,6 +425,7 @@ void RecordingJob::onLauncherFinished() {
     }
     m_launcherDone = true;
     m_exitCode = m_startFailed                                     ? 127
+                 : m_ranksExitCode                                 ? *m_ranksExitCode
                  : m_launcher.exitStatus() == QProcess::NormalExit ? m_launcher.exitCode()
                                                                    : 128 + m_launcher.exitCode();
     m_patience.start(kPatienceMs);

@@ -5,6 +5,7 @@
 #include "replay/job/input_tee.h"
 #include "replay/job/job.h"
 #include "replay/recording/recording_writer.h"
+#include "replay/job/launcher_watch.h"
 
 #include <QElapsedTimer>
 #include <QObject>
@@ -89,6 +90,7 @@ class RecordingJob : public QObject {
     void complete(Rank& rank, int waitStatus);
     [[nodiscard]] QString endedBy(const Rank& rank) const;
     void sayFault(const QString& text);
+    void onLauncherDeadlocked();
     void onLauncherFinished();
     void checkComplete();
     void writeFile();
@@ -112,9 +114,11 @@ class RecordingJob : public QObject {
     int m_fetchMs = 1000;
     QTimer m_fetch;
     QTimer m_patience; ///< for ranks that are still on their way when the launcher has ended
+    LauncherWatch m_launcherWatch;
     QElapsedTimer m_clock;
     qint64 m_started = 0; ///< ns since 1970
     int m_exitCode = 0;
+    std::optional<int> m_ranksExitCode; ///< stands for that of a launcher that had to be killed
     bool m_launcherStopped = false;
     bool m_launcherDone = false;
     bool m_startFailed = false;

@@ -23,7 +23,7 @@ function(faithful_tests mpi launcher topic labels)
 endfunction()
 
 foreach(program assigned cancel_no_wait fails remainder_truncated restart_file result_truncated root_returns_early
-        commands fails_late quota sweep wtime_backwards)
+        commands fails_late orterun quota sweep wtime_backwards)
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c)
 endforeach()
 foreach(program threads_blame_heap threads_poll threads_share_collective)
@@ -51,7 +51,8 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs "" wtime timed_waits python_rand
 faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs long
     assignment:rerun assignment_at_stopline assignment_in_fortran assignment_dropped)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} failures ""
-    wildcard:recv inside_failed_call:auto other_exit_code first_failure cancelled thread_polls thread_order)
+    wildcard:recv inside_failed_call:auto other_exit_code first_failure cancelled thread_polls thread_order
+    launcher_deadlocks)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} failures long
     wildcard:waitall wildcard:test other_than_probed inside_failed_call:rerun rejected_call crash_while_held thread_line
     wait_for_stopped_ranks)

@@ -1,7 +1,7 @@
 """Failures are recorded and replay, and threads are recorded separately."""
 import re
 
-from support import OPEN, batch, expect, job, line_of, main, record, rewinding
+from support import LAUNCHER, OPEN, PROGRAMS, STOPLINE, batch, expect, job, line_of, main, record, rewinding, run
 
 
 def wildcard(how):
@@ -43,6 +43,13 @@ def first_failure():
     expect(record(["--until-fail", "1", *job(3, "root_returns_early")], code=None),
            "Run 1 of 1 failed: rank 0 exited with code 0 without MPI_Finalize",
            "first: rank 0 exited with code 0 without MPI_Finalize")
+
+
+def launcher_deadlocks():
+    out = run([STOPLINE, "record", "-o", "run.stopline", f"{PROGRAMS}/orterun", *job(1, "fails", "code")[1:]], code=3,
+              LAUNCHER=LAUNCHER)
+    expect(out, "launcher is deadlocked in its clean-up and is killed")
+    expect(run([STOPLINE, "info", "run.stopline"]), "rank 0 exited with code 3")
 
 
 def crash_while_held():
