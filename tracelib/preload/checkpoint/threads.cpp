@@ -93,7 +93,9 @@ std::optional<long> ProgramThreads::sleepIn(Call<> call) {
     SignalMask mask = 0;
     kernel(SYS_rt_sigprocmask, SIG_BLOCK, 0, &mask, sizeof mask);
     self->context.describeThisThread();
+    const volatile unsigned floatState = __builtin_ia32_stmxcsr();
     if (__builtin_setjmp(self->context.jump) != 0) {
+        __builtin_ia32_ldmxcsr(floatState); // a new thread has its creator's rounding and exception flags
         self->state = State::Free;
         pthread_setcanceltype(PTHREAD_CANCEL_DEFERRED, nullptr); // libc has changed it for the call
         awaitGate();
