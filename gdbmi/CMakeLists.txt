@@ -26,7 +26,13 @@ if(NOT STOPLINE_SANITIZE)
 endif()
 
 # The agent starts the seeker at the first reverse command.
-stopline_component(stopline_probe probe USES stopline_host)
+pkg_check_modules(CAPSTONE REQUIRED capstone>=4.0.2)
+# With the static library, the ranks' hosts need no Capstone.
+find_library(STOPLINE_CAPSTONE_LIBRARY NAMES libcapstone.a capstone HINTS ${CAPSTONE_LIBRARY_DIRS} REQUIRED)
+find_path(STOPLINE_CAPSTONE_HEADERS capstone.h PATH_SUFFIXES capstone HINTS ${CAPSTONE_INCLUDE_DIRS} REQUIRED)
+stopline_component(stopline_flow flow PRIVATE ${STOPLINE_CAPSTONE_LIBRARY})
+target_include_directories(stopline_flow SYSTEM PRIVATE ${STOPLINE_CAPSTONE_HEADERS})
+stopline_component(stopline_probe probe USES stopline_flow stopline_host)
 stopline_component(stopline_seeker seeker USES stopline_probe)
 add_executable(stopline-seeker seeker/main/seeker_main.cpp)
 target_link_libraries(stopline-seeker PRIVATE stopline_seeker stopline_warnings stopline_sanitizers)
