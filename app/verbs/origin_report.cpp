@@ -26,8 +26,14 @@ void printOriginChain(Context& c, qsizetype first) {
                                 {u"rank"_s, toJson(choice.rank)},
                                 {u"expression"_s, choice.scalar.expression},
                                 {u"value"_s, choice.scalar.text()},
+                                {u"index"_s, choice.isIndex},
+                                {u"remark"_s, choice.remark},
+                                {u"good"_s, !choice.good                   ? QJsonValue()
+                                            : choice.good->value.isEmpty() ? choice.scalar.text()
+                                                                           : choice.good->value},
                                 {u"suggested"_s, i == chain.likelyChoice()}};
     }
+    c.reply.set(u"summary", chain.summary);
     c.reply.set(u"notes", QJsonArray::fromStringList(chain.notes));
 }
 

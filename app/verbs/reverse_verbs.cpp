@@ -61,6 +61,45 @@ Task<> operandVerb(Context& c) {
     co_return Unit{};
 }
 
+void printNans(Context& c) {
+    const NanList& nans = c.session.origin().nans();
+    for (const QString& line : nans.lines()) {
+        c.print(c.tidy(line));
+    }
+    QJsonArray& list = c.reply.list(u"operations");
+    for (qsizetype i = 0; i < nans.operations.size(); ++i) {
+        const OriginLink& link = nans.operations[i].link;
+        list << QJsonObject{{u"number"_s, qint64(i + 1)},     {u"rank"_s, toJson(link.rank)},
+                            {u"event"_s, toJson(link.event)}, {u"location"_s, toJson(link.location)},
+                            {u"value"_s, link.value},         {u"what"_s, link.what},
+                            {u"current"_s, i == nans.current}};
+    }
+    c.reply.set(u"complete", nans.complete);
+}
+
+Task<> firstNanVerb(Context& c) {
+    OriginApi& origin = c.session.origin();
+    const QString& word = c.line.rest;
+    const int number = word.toInt();
+    if (number < 1 && !word.isEmpty() && word != u"next" && word != u"all") {
+        co_return failure(u"usage: "_s + c.line.command->helpText());
+    }
+    const NanList::Request request = word == u"next"  ? NanList::Request::Next
+                                     : word == u"all" ? NanList::Request::All
+                                                      : NanList::Request::First;
+    const Status begun = number > 0 ? origin.visitNan(number - 1) : origin.findNan(request);
+    co_await awaitSearch(c, begun);
+    printNans(c);
+    printOriginChain(c, 0);
+    c.showPanel(u"origin"_s);
+    co_return Unit{};
+}
+
+QString whyNotSearch(const Context& c) {
+    const bool canRevive = !c.session.ranks().anyoneLives() && c.session.recording().hasEvents();
+    return canRevive ? QString() : c.session.searches().whyNotSearch();
+}
+
 QString whyNoChain(const Context& c) {
     return c.session.origin().chain().links.isEmpty() ? u"no value is being followed; start with `origin`"_s
                                                       : QString();
@@ -171,6 +210,13 @@ void addReverseVerbs(Registry& registry) {
          .waits = true,
          .repeatable = [](const QStringList& words) { return words.isEmpty(); },
          .handler = operandVerb});
+    registry.add(
+        {.usage = u"first-nan [next|all|N]",
+         .help = u"go to the operation that made the first NaN or infinity, or to a later one; waits",
+         .arguments = {arg::optional(arg::Word, u"next|all")},
+         .waits = true,
+         .whyNot = whyNotSearch,
+         .handler = firstNanVerb});
     registry.add({.usage = u"chain",
                   .help = u"print all links of the value that is being followed",
                   .waits = true,

@@ -39,8 +39,12 @@ Task<> printVerb(Context& c) {
     const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(expression));
     std::vector<Pending<QString>> answers;
     for (const RankId rank : ranks) {
-        c.session.inspector().evaluate(rank, frameOf(c.session, rank), expression,
-                                       answers.emplace_back(c.waiter));
+        const ResultHandler<QString> done = answers.emplace_back(c.waiter);
+        c.session.inspector().evaluate(
+            rank, frameOf(c.session, rank), expression,
+            [&origin = c.session.origin(), rank, expression, done](const Result<QString>& value) {
+                value ? done(value) : origin.evaluateCalls(rank, expression, value.error(), done);
+            });
     }
     co_await c.until([&] { return std::ranges::all_of(answers, &Pending<QString>::ready); },
                      noAnswerFromGdb());

@@ -63,7 +63,7 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     m_view->addActions({m_go, m_suppress});
     m_view->setContextMenuPolicy(Qt::ActionsContextMenu);
     auto* bar = new QToolBar(this);
-    bar->addActions({m_go, m_suppress});
+    bar->addActions({m_go, m_firstNan, m_suppress});
     bar->addSeparator();
     bar->addAction(m_update);
     bar->addWidget(m_checks);
@@ -112,6 +112,8 @@ void FindingsDock::buildActions() {
     m_checks->setToolTip(
         tr("From the next Run or Restart on, each rank checks its arguments, datatypes and buffers."));
     connect(m_go, &QAction::triggered, this, [this] { goBeforeFinding(m_session, m_look, *current()); });
+    m_firstNan->setObjectName(u"firstNanOfFinding"_s);
+    connect(m_firstNan, &QAction::triggered, this, [this] { emit m_look->commandWanted(u"first-nan"_s); });
     connect(m_suppress, &QAction::triggered, this, &FindingsDock::suppress);
     connect(m_update, &QAction::triggered, this, [this] {
         m_session.findings().busy() ? m_session.findings().cancel() : m_session.findings().update();
@@ -169,6 +171,7 @@ void FindingsDock::updateControls() {
     const bool checked = m_session.recording().hasChecks();
     m_go->setEnabled(finding != nullptr && !finding->sides.empty() && finding->sides.front().call &&
                      m_session.control().operation().isEmpty());
+    m_firstNan->setVisible(finding != nullptr && finding->kind == FindingKind::NotANumber);
     m_suppress->setEnabled(finding != nullptr);
     m_update->setText(monitor.busy() ? tr("Cancel (%1%)").arg(monitor.percent()) : tr("Update"));
     m_checks->setEnabled(!opened);

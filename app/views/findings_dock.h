@@ -40,6 +40,7 @@ class FindingsDock : public QDockWidget {
     WaitGraphView* m_graph;
     QAction* m_go;
     QAction* m_suppress;
+    QAction* m_firstNan = new QAction(tr("Go to where the first NaN was made"), this);
     QAction* m_update;
     QCheckBox* m_checks;
 };

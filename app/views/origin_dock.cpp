@@ -21,21 +21,28 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     m_links->setObjectName(u"originLinks"_s);
     m_links->setHeaderLabels({tr("Link"), tr("Rank"), tr("Line"), tr("Value"), tr("What happened")});
     m_operands->setObjectName(u"originOperands"_s);
-    m_operands->setHeaderLabels({tr("Follow next"), tr("Value")});
+    m_operands->setHeaderLabels({tr("Follow next"), tr("Value"), QString()});
+    m_nans->setObjectName(u"nanOperations"_s);
+    m_nans->setHeaderLabels({tr("Rank"), tr("First NaN of each line"), tr("Event")});
+    auto* firstNan = new QPushButton(tr("First NaN"), this);
+    firstNan->setToolTip(tr("Go to the operation that made the job's first NaN or infinity"));
+    m_nextNan->setToolTip(tr("Skip this operation, and go to the next line that made a NaN or an infinity"));
     m_notes->setTextFormat(Qt::PlainText);
     m_notes->setWordWrap(true);
     auto* clear = new QPushButton(tr("Clear"), this);
     auto* lists = new QSplitter(this);
-    for (QTreeWidget* list : {m_links, m_operands}) {
+    for (QTreeWidget* list : {m_nans, m_links, m_operands}) {
         list->setRootIsDecorated(false);
         list->setUniformRowHeights(true);
         list->header()->setSectionResizeMode(QHeaderView::ResizeToContents);
         lists->addWidget(list);
     }
-    lists->setSizes({750, 250});
+    lists->setSizes({250, 600, 300});
     auto* row = new QHBoxLayout;
     row->addWidget(m_entry, 1);
     row->addWidget(m_follow);
+    row->addWidget(firstNan);
+    row->addWidget(m_nextNan);
     row->addWidget(clear);
     setWidget(new QWidget(this));
     auto* column = new QVBoxLayout(widget());
@@ -51,14 +58,16 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
             Qt::QueuedConnection);
     connect(m_entry, &QLineEdit::returnPressed, this, [this] { trace(m_entry->text()); });
     connect(clear, &QPushButton::clicked, this, [this] { m_session.origin().clear(); });
-    connect(m_follow, &QPushButton::clicked, this, [this] { report(m_session.origin().follow({}, true)); });
-    for (const auto signal : {&QTreeWidget::clicked, &QTreeWidget::activated}) { // a double click sends both
-        connect(m_links, signal, this, [this](const QModelIndex& index) {
-            report(m_session.searches().searching() ? Unit{} : m_session.origin().visit(index.row()));
-        });
-        connect(m_operands, signal, this, [this](const QModelIndex& index) {
-            report(m_session.searches().searching() ? Unit{} : m_session.origin().follow(index.row()));
-        });
+    connect(m_follow, &QPushButton::clicked, this, [this] { start(u"operand"_s, u"auto"_s); });
+    connect(firstNan, &QPushButton::clicked, this, [this] { start(u"first-nan"_s); });
+    connect(m_nextNan, &QPushButton::clicked, this, [this] { start(u"first-nan"_s, u"next"_s); });
+    for (const auto signal : {&QTreeWidget::clicked, &QTreeWidget::activated}) {
+        for (const auto& [list, verb] : {std::pair(m_nans, u"first-nan"_s), std::pair(m_links, u"visit"_s),
+                                         std::pair(m_operands, u"operand"_s)}) {
+            connect(list, signal, this, [this, verb = verb](const QModelIndex& index) {
+                start(verb, QString::number(index.row() + 1));
+            });
+        }
     }
     reload();
 }
@@ -66,14 +75,33 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
 void OriginDock::trace(const QString& expression) {
     m_entry->setText(expression);
     if (!expression.trimmed().isEmpty()) {
-        report(m_session.origin().start(m_look->rank(), expression.trimmed()));
+        emit m_look->commandWanted(u"origin"_s,
+                                   {expression.simplified(), u"rank"_s, rankText(m_look->rank())});
     }
 }
 
-void OriginDock::report(const Status& begun) {
-    if (!begun) {
-        m_session.notices().say(Severity::Warning, tr("Origin: %1.").arg(begun.error().text));
+void OriginDock::start(const QString& verb, const QString& word) {
+    if (!m_session.searches().searching()) {
+        emit m_look->commandWanted(verb, word.isEmpty() ? QStringList() : QStringList(word));
     }
+}
+
+void OriginDock::reloadNans() {
+    const NanList& nans = m_session.origin().nans();
+    if (m_nans->topLevelItemCount() == 0 && !nans.operations.isEmpty()) {
+        emit m_look->viewWanted(objectName(), {});
+    }
+    m_nans->clear();
+    for (const NanOperation& one : nans.operations) {
+        const QStringList cells{rankText(one.link.rank), one.link.placeText(),
+                                QString::number(one.link.event.value())};
+        (new QTreeWidgetItem(m_nans, cells))
+            ->setToolTip(1, u"<p>%1</p>"_s.arg(one.link.what.toHtmlEscaped()));
+    }
+    m_nans->setCurrentItem(m_nans->topLevelItem(int(nans.current.value_or(-1))));
+    m_nans->setVisible(!nans.operations.isEmpty());
+    m_nextNan->setVisible(!nans.operations.isEmpty());
+    m_nextNan->setEnabled(!nans.complete || !std::ranges::all_of(nans.operations, &NanOperation::visited));
 }
 
 void OriginDock::reload() {
@@ -83,11 +111,15 @@ void OriginDock::reload() {
     m_operands->clear();
     for (const OriginLink& link : chain.links) {
         const QStringList cells{QString::number(m_links->topLevelItemCount() + 1), rankText(link.rank),
-                                lineText(link.location), link.value, link.what};
+                                link.placeText(), link.value, link.what};
         (new QTreeWidgetItem(m_links, cells))->setToolTip(4, u"<p>%1</p>"_s.arg(link.what.toHtmlEscaped()));
     }
     for (const OriginChoice& choice : chain.choices) {
-        new QTreeWidgetItem(m_operands, QStringList{choice.scalar.expression, choice.scalar.text()});
+        auto* item = new QTreeWidgetItem(m_operands,
+                                         {choice.scalar.expression, choice.scalar.text(), choice.comment()});
+        for (int column = 0; column < item->columnCount() && choice.isIndex; ++column) {
+            item->setForeground(column, palette().placeholderText());
+        }
     }
     const auto likely = chain.likelyChoice();
     if (likely) {
@@ -98,8 +130,13 @@ void OriginDock::reload() {
     m_follow->setEnabled(likely.has_value());
     m_links->scrollToBottom();
     m_links->setCurrentItem(m_links->topLevelItem(int(origin.current().value_or(-1))));
-    m_notes->setText(chain.notes.mid(0, 4).join(u'\n'));
-    m_notes->setVisible(!chain.notes.isEmpty());
+    QStringList notes = chain.notes + origin.nans().notes;
+    if (!chain.summary.isEmpty()) {
+        notes.prepend(tr("Link %1: %2").arg(chain.links.size()).arg(chain.summary));
+    }
+    m_notes->setText(notes.mid(0, 4).join(u'\n'));
+    m_notes->setVisible(!notes.isEmpty());
+    reloadNans();
 }
 
 } // namespace stopline::app

@@ -11,10 +11,11 @@
 
 namespace stopline::app {
 
-/// The chain of a value. A click on a link visits it, and one on an operand follows it.
+/// The chain of a value, and the operations that made NaNs. A click on a link or an operation visits it, and
+/// one on an operand follows it.
 class OriginDock : public QDockWidget {
   public:
-    using Access = replay::Uses<replay::NoticeApi, replay::SearchApi, replay::OriginApi>;
+    using Access = replay::Uses<replay::SearchApi, replay::OriginApi>;
 
     OriginDock(Access session, Look* look, QWidget* parent);
     /// On the shown rank.
@@ -22,12 +23,16 @@ class OriginDock : public QDockWidget {
 
   private:
     void reload();
-    void report(const Status& begun);
+    void reloadNans();
+    /// Does nothing during a search, because a double click comes as two signals.
+    void start(const QString& verb, const QString& word = {});
 
     Access m_session;
     Look* m_look;
     QLineEdit* m_entry = new QLineEdit(this);
     QPushButton* m_follow = new QPushButton(tr("Follow to the source"), this);
+    QPushButton* m_nextNan = new QPushButton(tr("Next NaN"), this);
+    QTreeWidget* m_nans = new QTreeWidget(this);
     QTreeWidget* m_links = new QTreeWidget(this);
     QTreeWidget* m_operands = new QTreeWidget(this);
     QLabel* m_notes = new QLabel(this);

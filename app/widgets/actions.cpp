@@ -68,6 +68,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     addReverse(Verb::ReverseNext, "reverse-next", "Ctrl+Shift+F10", tr("Go back to the previous line of this function"));
     addReverse(Verb::ReverseStep, "reverse-step", "Ctrl+Shift+F11", tr("Go back to the previous line, also into a called function"));
     addReverse(Verb::ReverseFinish, "reverse-finish", "Ctrl+Shift+F12", tr("Go back to the call of this function"));
+    firstNan = add(tr("Go to the first &NaN"), {}, {}, tr("Go back to the operation that made the job's first NaN or infinity"));
     goAlone = add(tr("Go to point a&lone"), {}, {}, tr("Move only the rank of the point to the point. The other ranks stay"));
     pointBefore =
         add(tr("Point &before selected call"), QStringLiteral("point-before"), {},
@@ -205,6 +206,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     bind(go, "go", Verb::Go);
     bind(goAlone, "go alone", Verb::Go);
     bind(present, "present", Verb::Present);
+    bind(firstNan, "first-nan", Verb::FirstNan);
     bind(nextRace, "nextrace", Verb::Go);
 
     for (const auto signal :
@@ -243,6 +245,7 @@ void Actions::addReverse(Verb verb, const char* name, const char* key, const QSt
 void Actions::nameAll() {
     const std::initializer_list<std::pair<QAction*, const char*>> names{
         {launch, "launch"},
+        {firstNan, "firstNan"},
         {openRecording, "openRecording"},
         {openSource, "openSource"},
         {quit, "quit"},

@@ -49,6 +49,7 @@ class Actions : public QObject {
     QAction* forward;
     QAction* present;
     QList<QAction*> reverse; ///< continue, next, step and finish
+    QAction* firstNan;
     QAction* goAlone;
     QAction* pointBefore; ///< owner: diagram
     QAction* pointAfter;  ///< owner: diagram

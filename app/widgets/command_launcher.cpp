@@ -34,7 +34,17 @@ void CommandLauncher::launch(const ScriptLine& line) {
         report(previous, {});
         previous->deleteLater();
     }
+    // The session announces the failures of its operations. A command that is refused at once may have none.
+    bool announced = false;
+    const QObject listener;
+    replay::SessionEvents* events = m_dispatcher.session().events();
+    connect(events, &replay::SessionEvents::operationFinished, &listener, [&announced] { announced = true; });
+    connect(events, &replay::SessionEvents::message, &listener, [&announced] { announced = true; });
     invocation->start();
+    if (const auto& error = invocation->reply().error; invocation->isFinished() && error && !announced) {
+        m_dispatcher.session().notices().say(replay::Severity::Warning,
+                                             tr("%1: %2.").arg(line.name, error->text));
+    }
 }
 
 void CommandLauncher::report(Invocation* invocation, const QString& text) {

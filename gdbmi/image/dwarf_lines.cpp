@@ -241,6 +241,26 @@ DwarfLines::LineRun DwarfLines::runAt(std::uint64_t address) {
     return run;
 }
 
+std::optional<std::uint64_t> DwarfLines::inlinedEntry(std::uint64_t address) {
+    const auto unit = unitAt(address);
+    const Function* function = unit ? functionAt(address, *unit) : nullptr;
+    // As in gdb, a call has not begun at the start of any of its ranges.
+    for (auto scopes = function != nullptr ? scopesAt(*function, address) : std::vector<Scope>(); scopes.size() > 1;
+         scopes.pop_back()) {
+        Dwarf_Die* call = &scopes.back().die;
+        Dwarf_Addr base = 0;
+        Dwarf_Addr begin = 0;
+        Dwarf_Addr end = 0;
+        for (std::ptrdiff_t offset = 0; dwarf_haspc(call, address - 1) > 0 &&
+                                        (offset = dwarf_ranges(call, offset, &base, &begin, &end)) > 0;) {
+            if (begin < end) {
+                return begin;
+            }
+        }
+    }
+    return std::nullopt;
+}
+
 void DwarfLines::indexFunctions(std::size_t unit) {
     m_units[unit].indexed = true;
     Dwarf_Die root = m_units[unit].content;

@@ -80,6 +80,7 @@ std::optional<ProgramVariable> describeVariable(Dwarf_Die die, std::uint64_t add
     ProgramVariable variable;
     variable.name = dieName(die);
     variable.address = address;
+    variable.parameter = dwarf_tag(&die) == DW_TAG_formal_parameter;
     Dwarf_Die unit;
     variable.fortran = dwarf_diecu(&die, &unit, nullptr, nullptr) != nullptr && isFortranUnit(&unit);
     if (variable.name.empty() || !moveToType(die) || isDescriptor(die)) {
@@ -235,6 +236,27 @@ void collectLocals(Dwarf_Die scope, const trace::BufferPlace& place, std::uint64
     });
 }
 
+std::string nameInRegister(Dwarf_Die scope, std::uint64_t code, unsigned number, int depth) {
+    std::string name;
+    forEachChild(scope, [&](Dwarf_Die child) {
+        const int tag = dwarf_tag(&child);
+        if (!name.empty()) {
+            return;
+        }
+        if (tag == DW_TAG_lexical_block || tag == DW_TAG_inlined_subroutine) {
+            if (depth < kDeepestScope && dwarf_haspc(&child, code) > 0) {
+                name = nameInRegister(child, code, number, depth + 1);
+            }
+        } else if (const Dwarf_Op* at = simpleLocation(child, code);
+                   at != nullptr &&
+                   (at->atom == DW_OP_regx ? at->number == number
+                                           : number < 32 && at->atom == DW_OP_reg0 + number)) {
+            name = dieName(child);
+        }
+    });
+    return name;
+}
+
 std::uint64_t staticAddressOf(Dwarf_Die variable) {
     const Dwarf_Op* at = simpleLocation(variable, 0);
     Dwarf_Attribute location;
@@ -290,6 +312,10 @@ std::vector<ProgramVariable> DwarfVariables::localsAt(Dwarf_Die function, const 
     std::vector<ProgramVariable> found;
     collectLocals(function, place, frameBaseOf(function, place), 0, found);
     return found;
+}
+
+std::string DwarfVariables::inRegister(Dwarf_Die function, std::uint64_t code, unsigned number) {
+    return nameInRegister(function, code, number, 0);
 }
 
 } // namespace stopline::image

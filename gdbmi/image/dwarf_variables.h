@@ -18,6 +18,8 @@ class DwarfVariables {
     [[nodiscard]] std::vector<ProgramVariable> staticsAt(const trace::BufferPlace& place);
     [[nodiscard]] static std::vector<ProgramVariable> localsAt(Dwarf_Die function,
                                                                const trace::BufferPlace& place);
+    /// The name of a variable that is in this register, by DWARF's numbers. Empty if there is none.
+    [[nodiscard]] static std::string inRegister(Dwarf_Die function, std::uint64_t code, unsigned number);
 
   private:
     struct Static {

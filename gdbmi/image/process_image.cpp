@@ -1,6 +1,7 @@
 #include "gdbmi/image/process_image.h"
 
 #include "gdbmi/image/dwarf_lines.h"
+#include "gdbmi/image/dwarf_variables.h"
 
 #include <algorithm>
 #include <dwarf.h>
@@ -76,6 +77,7 @@ ProcessImage::~ProcessImage() {
 }
 
 void ProcessImage::map(int pid) {
+    m_lines.clear();
     dwfl_report_begin(m_dwfl);
     dwfl_linux_proc_report(m_dwfl, pid);
     dwfl_report_end(m_dwfl, nullptr, nullptr);
@@ -166,6 +168,46 @@ bool ProcessImage::isInSegment(std::uint64_t address) const {
         }
     }
     return false;
+}
+
+DwarfLines* ProcessImage::linesOf(std::uint64_t& code) {
+    Dwfl_Module* module = dwfl_addrmodule(m_dwfl, code);
+    Dwarf_Addr bias = 0;
+    Dwarf* dwarf = module != nullptr ? dwfl_module_getdwarf(module, &bias) : nullptr;
+    if (dwarf == nullptr) {
+        return nullptr;
+    }
+    code -= bias;
+    std::unique_ptr<DwarfLines>& lines = m_lines[module];
+    if (!lines) {
+        lines = std::make_unique<DwarfLines>(dwarf);
+    }
+    return lines.get();
+}
+
+std::optional<CodeLine> ProcessImage::lineAt(std::uint64_t code) {
+    DwarfLines* lines = linesOf(code);
+    return lines != nullptr ? lines->at(code) : std::nullopt;
+}
+
+std::optional<std::uint64_t> ProcessImage::inlinedEntry(std::uint64_t code) {
+    std::uint64_t linked = code;
+    DwarfLines* lines = linesOf(linked);
+    const auto entry = lines != nullptr ? lines->inlinedEntry(linked) : std::nullopt;
+    return entry ? std::optional(*entry + code - linked) : std::nullopt;
+}
+
+std::optional<ProgramVariable> ProcessImage::localAt(trace::BufferPlace place) {
+    DwarfLines* lines = linesOf(place.code);
+    const auto function = lines != nullptr ? lines->functionOf(place.code) : std::nullopt;
+    const auto found = function ? DwarfVariables::localsAt(*function, place) : std::vector<ProgramVariable>();
+    return found.empty() ? std::nullopt : std::optional(found.front());
+}
+
+std::string ProcessImage::variableInRegister(std::uint64_t code, unsigned number) {
+    DwarfLines* lines = linesOf(code);
+    const auto function = lines != nullptr ? lines->functionOf(code) : std::nullopt;
+    return function ? DwarfVariables::inRegister(*function, code, number) : "";
 }
 
 std::vector<UnwoundFrame> ProcessImage::unwind(const ThreadState& thread, std::size_t most) {

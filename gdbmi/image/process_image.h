@@ -4,16 +4,21 @@
 
 #include "gdbmi/image/code_line.h"
 #include "gdbmi/image/elf_file.h"
+#include "gdbmi/image/variables.h"
 #include "tracelib/format/types.h"
 
 #include <array>
 #include <functional>
+#include <map>
+#include <memory>
 #include <span>
 
 struct Dwfl;
 struct Dwfl_Module;
 
 namespace stopline::image {
+
+class DwarfLines;
 
 /// A stopped thread.
 struct ThreadState {
@@ -50,6 +55,12 @@ class ProcessImage {
     [[nodiscard]] std::string symbolAt(std::uint64_t address) const;
     /// It lies in a segment of a loaded file, which includes the .bss.
     [[nodiscard]] bool isInSegment(std::uint64_t address) const;
+    /// These are as in DwarfLines and DwarfVariables, with run-time addresses. They are for the files whose
+    /// units have been read.
+    [[nodiscard]] std::optional<CodeLine> lineAt(std::uint64_t code);
+    [[nodiscard]] std::optional<std::uint64_t> inlinedEntry(std::uint64_t code);
+    [[nodiscard]] std::optional<ProgramVariable> localAt(trace::BufferPlace place);
+    [[nodiscard]] std::string variableInRegister(std::uint64_t code, unsigned number);
     /// Innermost first. If it is empty, lastError() says why.
     [[nodiscard]] std::vector<UnwoundFrame> unwind(const ThreadState& thread, std::size_t most);
     [[nodiscard]] static std::string lastError();
@@ -57,8 +68,11 @@ class ProcessImage {
   private:
     [[nodiscard]] std::vector<Dwfl_Module*> modules() const;
     [[nodiscard]] Dwfl_Module* withDebugInformation(const std::string& file);
+    /// Null if the file has no debug information. It turns `code` into the linker's address.
+    [[nodiscard]] DwarfLines* linesOf(std::uint64_t& code);
 
     Dwfl* m_dwfl;
+    std::map<Dwfl_Module*, std::unique_ptr<DwarfLines>> m_lines;
     const ThreadState* m_unwound = nullptr;
 };
 

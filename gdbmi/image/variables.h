@@ -17,6 +17,7 @@ struct ProgramVariable {
     std::uint64_t elementBytes = 0; ///< also of other elements
     bool fortran = false;
     bool inCommonBlock = false;
+    bool parameter = false;
 };
 
 /// A call as the source has it.

@@ -59,7 +59,7 @@ Probe::~Probe() {
     }
     if (m_tracee->hasThreads()) {
         m_inquiry.sawThreads = true;
-        m_inquiry.doubts.insert("has several threads, whose order a replay does not repeat");
+        m_inquiry.doubts.insert(kSeveralThreads);
     }
 }
 

@@ -67,6 +67,10 @@ std::string Function::name() const {
     return readableName(symbol);
 }
 
+bool Function::isAuthors() const {
+    return rows.front().file->find("/include/c++/") == std::string::npos;
+}
+
 std::vector<Address> Function::addresses(const std::function<bool(const Row&)>& wanted) const {
     std::vector<Address> found;
     for (const Row& row : rows) {
@@ -155,8 +159,28 @@ bool ProgramImage::isFixed(const ProcessMemory& memory, Address address) const {
     return m_process.isInSegment(address);
 }
 
+Module ProgramImage::moduleAt(Address address) const {
+    constexpr std::pair<std::string_view, Module> kPrefixes[] = {{"libstopline", Module::Stopline},
+                                                                 {"ld-linux", Module::Loader},
+                                                                 {"ld-2.", Module::Loader},
+                                                                 {"libm.so", Module::Math},
+                                                                 {"libm-2.", Module::Math},
+                                                                 {"libimf.", Module::Math},
+                                                                 {"libc.so", Module::C},
+                                                                 {"libc-2.", Module::C}};
+    const std::string path = m_process.fileAt(address);
+    const std::string_view name = std::string_view(path).substr(path.rfind('/') + 1);
+    const auto* known =
+        std::ranges::find_if(kPrefixes, [name](const auto& one) { return name.starts_with(one.first); });
+    return known != std::end(kPrefixes) ? known->second : Module::Other;
+}
+
 Stack ProgramImage::unwind(const Tracee& tracee, std::size_t most) {
-    const image::ThreadState thread{tracee.dwarfRegisters(),
+    return unwind(tracee, tracee.registers(), most);
+}
+
+Stack ProgramImage::unwind(const Tracee& tracee, const user_regs_struct& registers, std::size_t most) {
+    const image::ThreadState thread{inDwarfOrder(registers),
                                     [&tracee](Address address) { return tracee.memory().word(address); }};
     Stack stack;
     for (const image::UnwoundFrame& frame : m_process.unwind(thread, most)) {

@@ -30,6 +30,8 @@ struct Function {
 
     [[nodiscard]] const Row& rowAt(Address address) const;
     [[nodiscard]] std::string name() const;
+    /// Its source is no header of the C++ library.
+    [[nodiscard]] bool isAuthors() const;
     [[nodiscard]] std::vector<Address> addresses(const std::function<bool(const Row&)>& wanted) const;
 };
 
@@ -43,6 +45,9 @@ using Stack = std::vector<StackFrame>; ///< innermost first
 
 /// The first frame from `level` outwards that has source lines; null if there is none.
 [[nodiscard]] const StackFrame* programFrame(const Stack& stack, std::size_t level = 0);
+
+/// The files that searches treat specially.
+enum class Module : std::uint8_t { Other, Stopline, Loader, Math, C };
 
 class ProgramImage {
   public:
@@ -58,7 +63,12 @@ class ProgramImage {
     [[nodiscard]] std::string nameAt(Address address) const;
     /// It lies in the data of a loaded file, or on the main stack, and so is the same in all replays.
     [[nodiscard]] bool isFixed(const ProcessMemory& memory, Address address) const;
+    [[nodiscard]] Module moduleAt(Address address) const;
     [[nodiscard]] Stack unwind(const Tracee& tracee, std::size_t most = 256);
+    /// Of any thread of the tracee.
+    [[nodiscard]] Stack unwind(const Tracee& tracee, const user_regs_struct& registers,
+                               std::size_t most = 256);
+    [[nodiscard]] image::ProcessImage& files() { return m_process; }
 
   private:
     void readModule(const std::string& path, const ProcessMemory& memory, const std::function<void()>& tick);

@@ -138,7 +138,7 @@ bool Replays::canAfford(Probe& probe) const {
 
 bool Replays::keep(Probe& probe, const Moment& moment) {
     if (!canAfford(probe) || probe.tracee().hasThreads() || moment.endsWith(Trigger::Kind::End) ||
-        moment.endsWith(Trigger::Kind::Output)) {
+        moment.endsWith(Trigger::Kind::Output) || moment.endsWith(Trigger::Kind::Exception)) {
         return false;
     }
     const auto slot = probe.snapshot();

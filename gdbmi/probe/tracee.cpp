@@ -10,6 +10,7 @@
 #include <fstream>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <thread>
 #include <unistd.h>
 #include <utility>
 
@@ -40,6 +41,16 @@ bool isOursOrDead(int thread) {
         }
     }
     return true;
+}
+
+bool blocksCheckpointSignal(int thread) {
+    std::ifstream status("/proc/" + std::to_string(thread) + "/status");
+    for (std::string word; status >> word;) {
+        if (std::uint64_t blocked = 0; word == "SigBlk:" && status >> std::hex >> blocked) {
+            return (blocked >> (trace::kCheckpointSignal - 1) & 1) != 0;
+        }
+    }
+    return false;
 }
 
 bool stoppedByInt3(int thread) {
@@ -129,11 +140,10 @@ void Tracee::signalAllThreads(int signal) {
 
 void Tracee::release() {
     setHardware({});
+    m_floatTraps.set(m_followed, 0);
     for (const auto& thread : m_threads) {
-        if (std::ranges::count(m_threadStops, thread.first, &std::pair<int, int>::first) == 0) {
-            restartThread(PTRACE_INTERRUPT, thread.first);
-            awaitThread(thread.first);
-        }
+        interrupt(thread.first);
+        m_floatTraps.set(thread.first, 0);
         std::ignore = setDebugRegisters(thread.first, {});
         ::syscall(SYS_tgkill, m_pid, thread.first, SIGSTOP);
         restartThread(PTRACE_DETACH, thread.first);
@@ -142,8 +152,40 @@ void Tracee::release() {
     checkedPtrace({PTRACE_DETACH, m_followed});
 }
 
-std::array<std::uint64_t, 17> Tracee::dwarfRegisters() const {
-    const user_regs_struct& r = m_registers;
+user_regs_struct Tracee::otherRegisters() const {
+    user_regs_struct own{};
+    checkedPtrace({PTRACE_GETREGS, m_threadStops.back().first, &own});
+    return own;
+}
+
+void Tracee::awaitRestoredThreads() const {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+    for (const auto& thread : m_threads) {
+        while (blocksCheckpointSignal(thread.first) && std::chrono::steady_clock::now() < deadline) {
+            std::this_thread::sleep_for(std::chrono::microseconds(200));
+        }
+    }
+}
+
+std::uint32_t Tracee::raisedExceptions() {
+    awaitRestoredThreads();
+    std::uint32_t raised = FloatTraps::raisedIn(m_followed);
+    for (const auto& thread : m_threads) {
+        interrupt(thread.first);
+        raised |= FloatTraps::raisedIn(thread.first);
+    }
+    return raised;
+}
+
+/// onThreadStop() will update its registers and restart it.
+void Tracee::interrupt(int thread) {
+    if (std::ranges::count(m_threadStops, thread, &std::pair<int, int>::first) == 0) {
+        restartThread(PTRACE_INTERRUPT, thread);
+        m_threadStops.emplace_back(thread, awaitThread(thread));
+    }
+}
+
+std::array<std::uint64_t, 17> inDwarfOrder(const user_regs_struct& r) {
     return {r.rax, r.rdx, r.rcx, r.rbx, r.rsi, r.rdi, r.rbp, r.rsp, r.r8,
             r.r9,  r.r10, r.r11, r.r12, r.r13, r.r14, r.r15, r.rip};
 }
@@ -165,11 +207,12 @@ void Tracee::resume(const Resumption& how) {
         m_threadWatches.push_back(Trigger::code(how.othersCode));
     }
     m_wanted = how.follow;
+    // The instruction that has raised an exception gets one step without traps.
+    const bool passesException = m_raising.erase(m_followed) != 0 && how.exceptions != 0;
+    m_floatTraps.set(m_followed, passesException ? 0 : how.exceptions);
     for (auto& [thread, watches] : m_threads) {
-        if ((watches != m_threadWatches || m_wanted != 0) &&
-            std::ranges::count(m_threadStops, thread, &std::pair<int, int>::first) == 0) {
-            restartThread(PTRACE_INTERRUPT, thread); // onThreadStop() updates its registers
-            m_threadStops.emplace_back(thread, awaitThread(thread));
+        if (watches != m_threadWatches || m_wanted != 0 || m_floatTraps.differs(thread, m_othersExceptions)) {
+            interrupt(thread);
         }
     }
     // The followed thread must not run before it has the breakpoints of the others.
@@ -183,7 +226,8 @@ void Tracee::resume(const Resumption& how) {
     std::vector<Trigger> hardware = how.hardware;
     const Trigger here = Trigger::code(m_registers.rip);
     const bool patched = m_patches.isActive(here.address);
-    if (how.counted && m_canCount && (!patched || how.counted->trigger == here)) {
+    const bool steps = how.oneInstruction || passesException;
+    if (how.counted && !steps && m_canCount && (!patched || how.counted->trigger == here)) {
         m_counted = *how.counted;
         m_canCount = m_counter.emplace(m_followed, m_counted.trigger, m_counted.count).valid();
         if (m_canCount) {
@@ -200,11 +244,14 @@ void Tracee::resume(const Resumption& how) {
     if (patched) {
         m_patches.setActive(m_lifted = here.address, false);
     }
-    m_request = patched && !m_counter ? PTRACE_SINGLESTEP : how.systemCalls ? PTRACE_SYSCALL : PTRACE_CONT;
+    m_request = steps || (patched && !m_counter) ? PTRACE_SINGLESTEP
+                : how.systemCalls                ? PTRACE_SYSCALL
+                                                 : PTRACE_CONT;
     restartThread(m_request, m_followed);
 }
 
 Trap Tracee::run(const Resumption& how) {
+    m_othersExceptions = how.othersExceptions;
     if (!std::exchange(m_running, true)) {
         resume(how);
     }
@@ -287,6 +334,10 @@ std::optional<Trap> Tracee::onFollowedStop(int status) {
     checkedPtrace({PTRACE_GETREGS, m_followed, &m_registers});
     const int event = status >> 16;
     const int signal = event == 0 ? WSTOPSIG(status) : 0;
+    if (signal == SIGFPE && m_floatTraps.hasCaused(m_followed)) {
+        m_raising.insert(m_followed);
+        return Trap{Trap::Kind::Exception};
+    }
     if (event == PTRACE_EVENT_EXIT || isFatal(signal, m_registers)) {
         return Trap{Trap::Kind::Failure};
     }
@@ -332,6 +383,17 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
         follow(thread);
         return Trap{Trap::Kind::Followed};
     }
+    if (signal == SIGFPE && m_floatTraps.hasCaused(thread)) {
+        m_raising.insert(thread);
+        m_threadStops.emplace_back(thread, kInterrupted);
+        return Trap{Trap::Kind::OtherThread, own.rip, {}, 0, own.fs_base};
+    }
+    if (m_raising.erase(thread) != 0) {
+        m_floatTraps.set(thread, 0);
+        restartThread(PTRACE_SINGLESTEP, thread);
+        const int stepped = awaitThread(thread);
+        return onThreadStop(thread, stepped == W_STOPCODE(SIGTRAP) ? kInterrupted : stepped);
+    }
     if (signal == SIGTRAP && !stoppedByInt3(thread)) {
         std::vector<Trigger> hit = takeWrites(thread, watches);
         if (const Trigger here = Trigger::code(own.rip);
@@ -353,6 +415,7 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
         watches = m_threadWatches;
         std::ignore = setDebugRegisters(thread, m_threadWatches); // a killed thread writes no more
     }
+    m_floatTraps.set(thread, m_othersExceptions);
     if (wanted) {
         restartThread(PTRACE_INTERRUPT, thread);
     }

@@ -1,11 +1,13 @@
 #pragma once
 
 #include "gdbmi/probe/breakpoints.h"
+#include "gdbmi/probe/thread_machine.h"
 
 #include <array>
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <sys/user.h>
 
 namespace stopline::seek {
@@ -19,6 +21,7 @@ struct Trap {
         CallExit,
         Failure,     ///< at a fatal signal, or about to exit
         OtherThread, ///< has hit the triggers in `written`, and waits; the followed thread still runs
+        Exception,   ///< at an instruction that raises one of Resumption::exceptions
         Followed,    ///< the thread of Resumption::follow is followed now
     };
     Kind kind = Kind::Arrival;
@@ -36,7 +39,13 @@ struct Resumption {
     Address othersCode = 0; ///< a breakpoint for the other threads, which also get the watchpoints
     Address follow = 0;     ///< the pointer of the thread to follow, as soon as it exists
     bool awaitsEnd = false; ///< the crash or library trap of any thread is the destination
+    bool oneInstruction = false;
+    std::uint32_t exceptions = 0;       ///< floating-point ones that stop the followed thread
+    std::uint32_t othersExceptions = 0; ///< they are reported as Trap::Kind::OtherThread, without triggers
 };
+
+/// rax to r15, and rip.
+[[nodiscard]] std::array<std::uint64_t, 17> inDwarfOrder(const user_regs_struct& r);
 
 /// A process under ptrace. One thread, at first the main one, is followed and stops for the caller. A thread
 /// that crashes or traps in the library becomes that thread.
@@ -62,8 +71,17 @@ class Tracee {
     [[nodiscard]] const ProcessMemory& memory() const { return m_memory; }
     [[nodiscard]] CodePatches& patches() { return m_patches; }
     [[nodiscard]] const user_regs_struct& registers() const { return m_registers; }
-    /// rax to r15, and rip.
-    [[nodiscard]] std::array<std::uint64_t, 17> dwarfRegisters() const;
+    [[nodiscard]] std::array<std::uint64_t, 17> dwarfRegisters() const { return inDwarfOrder(m_registers); }
+    [[nodiscard]] ThreadMachine machine() const { return {m_followed, m_registers, m_memory}; }
+    /// Of the thread of the last Trap::Kind::OtherThread, as the next one.
+    [[nodiscard]] ThreadMachine otherMachine() const {
+        return {m_threadStops.back().first, otherRegisters(), m_memory};
+    }
+    [[nodiscard]] user_regs_struct otherRegisters() const;
+    /// The floating-point exceptions that any thread has raised so far.
+    [[nodiscard]] std::uint32_t raisedExceptions();
+    /// Waits until the other threads have taken their registers back from the checkpoint.
+    void awaitRestoredThreads() const;
     [[nodiscard]] bool hasThreads() const { return !m_threads.empty() || !m_ended.empty(); }
     [[nodiscard]] bool followsWorker() const { return m_followed != m_pid; }
     /// Patches that were removed because other threads hit them.
@@ -79,6 +97,7 @@ class Tracee {
     void follow(int thread);
     Trap followEnded();
     std::optional<Trap> onThreadStop(int thread, int status);
+    void interrupt(int thread);
     [[nodiscard]] Trap classifyTrap();
     void endResumption(Trap& trap);
 
@@ -94,6 +113,9 @@ class Tracee {
     std::vector<std::pair<int, int>> m_threadStops; ///< thread and wait status, not handled yet
     std::vector<Address> m_sharedCode;
     std::vector<std::pair<int, Trap::Kind>> m_ended; ///< other threads that cannot go on
+    FloatTraps m_floatTraps;
+    std::uint32_t m_othersExceptions = 0;
+    std::set<int> m_raising; ///< threads that stand at an exception
     bool m_running = true;
     bool m_gone = false;
     bool m_canCount = true;

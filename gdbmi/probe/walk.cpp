@@ -37,6 +37,7 @@ Walk::Walk(Probe& probe, Position from, const Moment& to, Observed observed)
 
 bool Walk::observes(const Trigger& trigger) const {
     return std::ranges::count(m_observed.others, trigger) != 0 ||
+           (trigger.kind == Trigger::Kind::Code && m_observed.everyInstruction) ||
            (trigger.kind == Trigger::Kind::Code &&
             std::ranges::binary_search(m_observed.code, trigger.address) &&
             !m_ignoredCode.contains(trigger.address) &&
@@ -69,12 +70,16 @@ Resumption Walk::plan() const {
     const auto add = [&how](const Trigger& trigger) {
         if (trigger.kind == Trigger::Kind::Output) {
             how.systemCalls = true;
+        } else if (trigger.kind == Trigger::Kind::Exception) {
+            how.exceptions |= std::uint32_t(trigger.size);
         } else if (trigger.kind != Trigger::Kind::End && std::ranges::count(how.hardware, trigger) == 0) {
             how.hardware.push_back(trigger);
         }
     };
     std::ranges::for_each(m_observed.others, add);
     how.othersCode = m_observed.othersCode;
+    how.othersExceptions = how.exceptions;
+    how.oneInstruction = m_observed.everyInstruction;
     if (inSegment()) {
         const Trigger& goal = m_hops.front().trigger;
         how.awaitsEnd = goal.kind == Trigger::Kind::End;
@@ -89,7 +94,7 @@ Resumption Walk::plan() const {
     }
     const Trigger& hot = m_streak.trigger;
     const std::uint64_t left = isGoal(hot) ? m_hops.front().count : UINT64_MAX;
-    if (m_streak.count >= kStreak && left > kStreak && hot.kind != Trigger::Kind::Output &&
+    if (m_streak.count >= kStreak && left > kStreak && hot.kind <= Trigger::Kind::Write &&
         (observes(hot) ? m_observed.skims : isGoal(hot))) {
         how.counted = {hot, std::min(left - kSkid, kMostCounted)};
     }
@@ -116,6 +121,7 @@ void Walk::advance() {
         (how.counted ? m_base.passed.calls : m_segment) + 1; // counts end with their segment
     const std::optional<Trigger> shared = sharedGoal();
     const std::string old = shared ? m_probe.memory().read(shared->address, shared->size) : std::string();
+    const Address before = m_probe.registers().rip;
     const Trap trap =
         how.follow == m_probe.registers().fs_base ? Trap{Trap::Kind::Followed} : m_probe.run(how);
     if (trap.counted > 0) {
@@ -134,6 +140,9 @@ void Walk::advance() {
         onSegmentEnd();
     } else if (trap.kind == Trap::Kind::Followed) {
         occurred({m_hops.front().trigger}, 1);
+    } else if (trap.kind == Trap::Kind::Exception ||
+               (trap.kind == Trap::Kind::OtherThread && how.othersExceptions != 0 && trap.written.empty())) {
+        onException(trap);
     } else if (shared && std::ranges::count(trap.written, *shared) != 0) {
         onSharedWrite(trap, old);
     } else if (const bool thread = trap.kind == Trap::Kind::OtherThread;
@@ -147,7 +156,9 @@ void Walk::advance() {
         }
     } else if (trap.kind == Trap::Kind::Arrival) {
         std::vector<Trigger> triggers = trap.written;
-        triggers.push_back(Trigger::code(trap.pc));
+        if (!how.oneInstruction || trap.pc != before) { // a rep prefix repeats within one visit
+            triggers.push_back(Trigger::code(trap.pc));
+        }
         occurred(triggers, 1);
     } else if (const auto call = m_probe.registers().orig_rax;
                trap.kind == Trap::Kind::CallEntry && (call == SYS_write || call == SYS_writev)) {
@@ -179,6 +190,17 @@ void Walk::onSharedWrite(const Trap& trap, const std::string& old) {
         m_probe.tracee().jumpTo(goal.instruction);
     }
     occurred(triggers, 1);
+}
+
+void Walk::onException(const Trap& trap) {
+    const auto observed = std::ranges::find(m_observed.others, Trigger::Kind::Exception, &Trigger::kind);
+    if (trap.kind == Trap::Kind::OtherThread) {
+        m_hits.push_back({*observed, m_base, false, trap.pc, false, trap.thread});
+    } else if (observed != m_observed.others.end()) {
+        occurred({*observed}, 1);
+    } else if (!m_hops.empty()) {
+        occurred({m_hops.front().trigger}, 1);
+    }
 }
 
 void Walk::onLibraryTrap() {

@@ -26,11 +26,12 @@ struct Hit {
 };
 
 struct Observed {
-    std::vector<Address> code = {}; ///< ascending
-    std::vector<Trigger> others = {};
+    std::vector<Address> code = {};   ///< ascending
+    std::vector<Trigger> others = {}; ///< writes and exceptions are observed in all threads
     /// Of many equal hits in a row, only the last need be reported. The probe may have left it by then.
     bool skims = false;
-    Address othersCode = 0; ///< observed in all threads but the followed one
+    Address othersCode = 0;        ///< observed in all threads but the followed one
+    bool everyInstruction = false; ///< of the followed thread
 };
 
 /// Runs a probe to a moment, and reports the observed triggers on the way. Code counts at the start but not
@@ -58,6 +59,7 @@ class Walk {
     [[nodiscard]] std::optional<Trigger> sharedGoal() const;
     /// `old` is the memory before the write.
     void onSharedWrite(const Trap& trap, const std::string& old);
+    void onException(const Trap& trap);
     void onLibraryTrap();
     void onSegmentEnd();
     void occurred(const std::vector<Trigger>& triggers, std::uint64_t times);

@@ -56,8 +56,8 @@ std::vector<Hop> Moment::after(const Moment& passed) const {
 }
 
 std::string Moment::text() const {
-    constexpr const char* kTriggerNames[] = {"code",   "write",        "output", "end",
-                                             "thread", "shared write", "store"};
+    constexpr const char* kTriggerNames[] = {"code",      "write",  "output",       "end",
+                                             "exception", "thread", "shared write", "store"};
     std::ostringstream out;
     out << "call " << calls;
     for (const Hop& hop : hops) {

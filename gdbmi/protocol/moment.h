@@ -17,6 +17,8 @@ struct Trigger {
         Write,  ///< it has written to the `size` bytes at `address`
         Output, ///< it is about to write to descriptor `address`
         End,    ///< it enters its next logged call, crashes or exits
+        /// It is about to raise one of the floating-point exceptions in `size`, which are bits of MXCSR.
+        Exception,
         /// The thread with the thread pointer `address` exists, and is followed instead of the main thread.
         Thread,
         /// Any thread has written to `address`. The count does not depend on how threads share their work.

@@ -11,6 +11,9 @@ namespace stopline::seek {
 
 inline constexpr std::uint64_t kMostPayloadBytes = std::uint64_t{32} << 20;
 
+/// The doubt about a rank with threads. It explains values that differ in a replay.
+inline constexpr const char* kSeveralThreads = "has several threads, whose order a replay does not repeat";
+
 /// The agent puts this before each query.
 struct QueryContext {
     std::uint64_t number = 0;
@@ -113,6 +116,15 @@ struct LogRange {
     auto fields() { return std::tie(position, bytes); }
 };
 
+/// The part of a rank's history in which to look for operations that make a NaN or an infinity.
+struct NanRange {
+    std::uint64_t firstSegment = 0;
+    bool trustsFlags = true;                  ///< skips the checkpoints before the first exception flag
+    bool toTheEnd = false;                    ///< goes on after the first checkpoint interval with a new line
+    std::vector<std::string> knownLines = {}; ///< as by Spot::place()
+    auto fields() { return std::tie(firstSegment, trustsFlags, toTheEnd, knownLines); }
+};
+
 struct Query {
     enum class Kind : std::uint8_t {
         Step, ///< from `trail`, as the next four
@@ -123,6 +135,9 @@ struct Query {
         Operand,      ///< the same for an address in the replays of `trail.known`
         SentOrigin,   ///< of the `sent` element, which has the size of `cell`
         SentValue,    ///< only the first link of that
+        Nans,         ///< links for the operations in `nans`, up to `trail` if that is a known stop
+        Operation,    ///< the link and the operands of the one at `trail.known`
+        Evaluate,     ///< at `trail`; `text` has the JSON arguments of stopline_calls.evaluate
         WindowOrigin, ///< of the value `cell` in `window`; no links if this rank is not its source
         Payload,      ///< of the call of `sent`
         Stack,        ///< of that call too
@@ -146,10 +161,11 @@ struct Query {
     std::uint64_t occurrence = 0; ///< among equal lines, from 1; 0: the line is unique
     std::uint64_t nearEvent = 0;  ///< where to look first
     WindowElement window = {};
+    NanRange nans = {};
     LogRange range = {};
     auto fields() {
         return std::tie(kind, libraries, trail, sites, cell, sent, stop, text, stream, occurrence, nearEvent,
-                        window, range);
+                        window, range, nans);
     }
 };
 
@@ -161,6 +177,10 @@ struct Spot {
     std::string file = {};
     int line = 0;
     std::string function = {};
+    /// FILE:LINE, or else the function.
+    [[nodiscard]] std::string place() const {
+        return line != 0 ? file + ":" + std::to_string(line) : function;
+    }
     auto fields() { return std::tie(moment, event, pc, file, line, function); }
 };
 
@@ -175,6 +195,7 @@ struct Link {
         Assigned,
         Passed,   ///< as an argument of `by`
         Produced, ///< by the library or MPI function `by`
+        Computed, ///< in a register; `by` is the operation, if it has made a NaN or an infinity
         Unset,    ///< since its function was entered
         Initial,  ///< never written
         Thread,   ///< another thread wrote it
@@ -185,6 +206,33 @@ struct Link {
     std::string value = {};
     std::string by = {};
     auto fields() { return std::tie(kind, spot, value, by); }
+};
+
+/// A value that has flowed into that of the last link.
+struct Operand {
+    enum class Role : std::uint8_t {
+        Value,
+        Constant, ///< read-only data, which is of interest only if it has a name
+        Index,    ///< it has only flowed into an address
+        Result,   ///< of a call that is not replayed, so it cannot be followed
+    };
+    Role role = Role::Value;
+    Cell cell = {};        ///< in the replays of `moment`; the address can be a flow::Location in a register
+    Moment moment = {};    ///< when it was read
+    bool real = false;     ///< it was used as a floating-point number
+    bool copied = false;   ///< nothing but copies lie between it and the link's value
+    bool atLink = true;    ///< the address means the same at the link, so gdb can name it there
+    std::string name = {}; ///< as far as the seeker knows it
+    std::string remark = {}; ///< "in term 17"
+    auto fields() { return std::tie(role, cell, moment, real, copied, atLink, name, remark); }
+};
+
+/// How the value of the last link was computed.
+struct Computation {
+    std::vector<Operand> operands = {};
+    std::string summary = {}; ///< "a sum of 1000 terms; the largest are listed"
+    std::string gap = {};     ///< why operands may be missing
+    auto fields() { return std::tie(operands, summary, gap); }
 };
 
 /// Packed data of a call.
@@ -208,11 +256,13 @@ struct Answer {
     WindowElement window;     ///< in its place, for one-sided communication
     std::vector<PayloadPart> parts;
     std::vector<Address> stack; ///< return addresses, innermost first
-    std::string data;           ///< of ReadLog and Visits
-    bool partial = false;       ///< further answers to this query follow
+    Computation computation;
+    std::uint64_t nextSegment = 0; ///< where a search for NaNs can go on; 0: it has reached the end
+    std::string data;              ///< of ReadLog, Visits and Evaluate
+    bool partial = false;          ///< further answers to this query follow
     auto fields() {
-        return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, data,
-                        partial);
+        return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, data, partial,
+                        computation, nextSegment);
     }
 };
 

@@ -62,9 +62,9 @@ class ChildProgram {
 
 } // namespace
 
-std::uint64_t callGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name,
-                            const std::string& arguments) {
-    constexpr std::string_view kReply = "stopline-reply [";
+std::string askGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name,
+                         const std::string& arguments) {
+    constexpr std::string_view kReply = "stopline-reply ";
     constexpr std::string_view kDigits = "0123456789abcdef";
     std::string command = "stopline-call " + name + " ";
     for (const unsigned char byte : arguments) {
@@ -80,10 +80,16 @@ std::uint64_t callGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& n
     const std::string output = child.readAll(inquiry.tick);
     const std::size_t reply = output.rfind(kReply);
     if (reply == std::string::npos) {
-        throw SearchError("has a condition that gdb could not evaluate in the replay: " +
+        throw SearchError("has an expression that gdb could not evaluate in the replay: " +
                           output.substr(output.size() - std::min<std::size_t>(output.size(), 200)));
     }
-    return std::strtoull(output.c_str() + reply + kReply.size(), nullptr, 10);
+    const std::size_t begin = reply + kReply.size();
+    return output.substr(begin, output.find('\n', begin) - begin);
+}
+
+std::uint64_t callGdbHelper(Inquiry& inquiry, Probe& probe, const std::string& name,
+                            const std::string& arguments) {
+    return std::strtoull(askGdbHelper(inquiry, probe, name, arguments).c_str() + 1, nullptr, 10);
 }
 
 } // namespace stopline::seek

@@ -267,10 +267,25 @@ Spot spotOf(const Found& found) {
     return spot;
 }
 
+Spot authorsSpot(ProgramImage& image, const Found& found) {
+    Spot spot{found.moment(), found.event, found.stack.front().pc};
+    const StackFrame* frame = authorFrame(found.stack);
+    if (frame == nullptr) {
+        spot.function = image.nameAt(spot.pc);
+        return spot;
+    }
+    const Row& row = frame->function->rowAt(frame->code);
+    const auto line = image.files().lineAt(frame->code);
+    const bool inHeader = line && line->line != 0 && row.file->starts_with("/usr/");
+    spot.file = inHeader ? line->file : *row.file;
+    spot.line = inHeader ? line->line : row.line;
+    spot.function = frame->function->name();
+    return spot;
+}
+
 const StackFrame* authorFrame(const Stack& stack) {
     const auto own = std::ranges::find_if(stack, [](const StackFrame& frame) {
-        return frame.function != nullptr &&
-               frame.function->rows.front().file->find("/include/c++/") == std::string::npos;
+        return frame.function != nullptr && frame.function->isAuthors();
     });
     return own != stack.end() ? &*own : programFrame(stack);
 }

@@ -67,6 +67,9 @@ class HistorySearch {
 
 /// The spot at which gdb can stop for a hit.
 [[nodiscard]] Spot spotOf(const Found& found);
+/// The same with the innermost line of the program's author, also in inlined code. Without source
+/// lines it names the function or library.
+[[nodiscard]] Spot authorsSpot(ProgramImage& image, const Found& found);
 /// The innermost frame whose source is no system header, or else programFrame().
 [[nodiscard]] const StackFrame* authorFrame(const Stack& stack);
 /// The program's frame that contains a stack address; null if there is none.

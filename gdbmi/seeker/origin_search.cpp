@@ -1,6 +1,8 @@
 #include "gdbmi/seeker/origin_search.h"
 
+#include "gdbmi/flow/arithmetic.h"
 #include "gdbmi/probe/relocation.h"
+#include "gdbmi/seeker/nan_search.h"
 #include "gdbmi/seeker/stop_resolver.h"
 #include "gdbmi/seeker/thread_search.h"
 #include "gdbmi/seeker/window_search.h"
@@ -41,7 +43,61 @@ void OriginSearch::followOperand(const Moment& moment, const Cell& cell) {
     m_moment = moment;
     m_address = cell.address;
     m_value = cell.bytes;
-    follow();
+    flow::isRegister(cell.address) ? explainRegister() : follow();
+}
+
+Spot OriginSearch::spotOfInstruction(const Moment& moment) const {
+    const Found found = m_search.at(moment);
+    const StackFrame* frame = authorFrame(found.stack);
+    return authorsSpot(m_search.image(), frame != nullptr && frame != &found.stack.front()
+                                             ? m_search.lastRow(moment, *frame)
+                                             : found);
+}
+
+void OriginSearch::explainRegister() {
+    OperandSearch::Result result =
+        m_operands.ofRegister(m_moment, {m_address, m_value}, flow::isVector(m_address));
+    m_answer.computation = std::move(result.computation);
+    add(Link::Kind::Computed, spotOfInstruction(result.source.value_or(m_moment)));
+}
+
+void OriginSearch::explainException(const Moment& moment) {
+    const auto probe = m_search.replays().reach(moment);
+    const Stack stack = m_search.image().unwind(probe->tracee());
+    const flow::Instruction* instruction = m_operands.code().at(probe->memory(), stack.front().pc);
+    const std::vector<flow::Flow> flows = instruction != nullptr
+                                              ? flow::flowsOf(*instruction, probe->tracee().machine())
+                                              : std::vector<flow::Flow>();
+    const auto bad = std::ranges::find_if(flows, [&moment](const flow::Flow& one) {
+        return (flow::exceptionOf(one) & moment.hops.back().trigger.size) != 0;
+    });
+    if (bad == flows.end()) {
+        throw SearchError(std::string("raises other exceptions in each replay") +
+                          (m_inquiry.sawThreads ? kUnevenThreads : ""));
+    }
+    // The math library raises exceptions on purpose, so the operands are those of its call.
+    const auto caller = std::ranges::find_if(
+        stack, [this](const StackFrame& one) { return m_search.image().moduleAt(one.code) != Module::Math; });
+    const bool inMath = caller != stack.begin() && caller != stack.end();
+    m_moment = moment.then(Trigger::code(inMath ? caller->pc : instruction->next));
+    m_address = inMath ? flow::vectorRegister(0) : bad->to.at;
+    m_value = flow::resultOf(*bad);
+    m_answer.computation = m_operands.ofRegister(m_moment, {m_address, m_value}, true).computation;
+    add(Link::Kind::Computed, spotOfInstruction(moment), describeOperation(m_search.image(), stack, *bad));
+}
+
+void OriginSearch::findOperands(Found& write) {
+    constexpr std::size_t kWatchedBytes = 8;
+    OperandSearch::Result result =
+        m_operands.ofWrite(write.moment(), {m_address, m_value.substr(0, kWatchedBytes)});
+    m_answer.computation = std::move(result.computation);
+    if (const auto& term = result.earlierWrite) {
+        write = m_search.at(term->after);
+        write.hit.trigger = term->after.hops.back().trigger;
+        m_address = term->result.at;
+        m_value.replace(0, term->result.size, term->result.value);
+        m_answer.computation.summary = "the first of several updates that left it NaN or infinite";
+    }
 }
 
 void OriginSearch::followInWindow(const WindowElement& element, const std::string& value) {
@@ -122,7 +178,7 @@ std::optional<Found> OriginSearch::lastWrite() {
 }
 
 bool OriginSearch::followOnce() {
-    const std::optional<Found> write = lastWrite();
+    std::optional<Found> write = lastWrite();
     if (!write) {
         return false;
     }
@@ -133,7 +189,8 @@ bool OriginSearch::followOnce() {
     if (write->moment().endsWith(Trigger::Kind::Store)) {
         const StackFrame& top = write->stack.front();
         const bool own = authorFrame(write->stack) == &top;
-        add(own ? Link::Kind::Assigned : Link::Kind::Produced, spotOf(*write),
+        findOperands(*write);
+        add(own ? Link::Kind::Assigned : Link::Kind::Produced, authorsSpot(m_search.image(), *write),
             own ? "" : m_search.image().nameAt(top.pc));
         return false;
     }
@@ -164,38 +221,71 @@ bool OriginSearch::followOnce() {
     return false;
 }
 
-void OriginSearch::explainAssignment(const Found& write) {
+void OriginSearch::explainAssignment(Found write) {
+    findOperands(write);
     const StackFrame& frame = write.stack.front();
     const StackFrame* caller = programFrame(write.stack, 1);
     if (frame.pc <= frame.function->body && caller != nullptr) { // the prologue stores the arguments
         add(Link::Kind::Passed, spotOf(m_search.lastRow(write.moment(), *caller)), frame.function->name());
     } else {
-        add(Link::Kind::Assigned, spotOf(m_search.rowOfWrite(write, frame)));
+        add(Link::Kind::Assigned, authorsSpot(m_search.image(), m_search.rowOfWrite(write, frame)));
     }
+}
+
+/// The loops of memcpy keep data in registers for too long to be traced, but its arguments tell all.
+bool OriginSearch::explainMemoryCopy(const Found& write, const Found& line,
+                                     const user_regs_struct& registers) {
+    if (write.stack.size() < 2 || m_search.image().moduleAt(write.stack[0].pc) != Module::C) {
+        return false;
+    }
+    const auto probe = m_search.replays().reach(line.moment());
+    const auto& copies = probe->replay().probe.copyFunctions;
+    const std::set<Address> code(std::begin(copies), std::end(copies));
+    const auto entry = m_search.lastIn({Position::on(write.moment().back(UINT64_MAX)), write.moment()},
+                                       {{{code.begin(), code.end()}}});
+    if (!entry || entry->stack.size() < 2 || entry->stack[1].pc != write.stack[1].pc) {
+        return false;
+    }
+    const user_regs_struct arguments = m_search.replays().reach(entry->moment())->registers();
+    if (arguments.rsp < registers.rsp || m_address - arguments.rdi >= arguments.rdx) {
+        return false;
+    }
+    m_moment = entry->moment();
+    m_address = arguments.rsi + (m_address - arguments.rdi);
+    return true;
 }
 
 bool OriginSearch::explainLibrary(const Found& write, const StackFrame& caller,
                                   const user_regs_struct& registers) {
     const Found line = m_search.rowOfWrite(write, caller);
-    std::optional<Found> entry;
-    // A copy inside a library, as in fread, would lead into the library's buffers.
-    if (write.stack.size() > 1 && write.stack[1].function != nullptr) {
-        const auto probe = m_search.replays().reach(line.moment());
-        const auto& copies = probe->replay().probe.copyFunctions;
-        const std::set<Address> code(std::begin(copies), std::end(copies));
-        entry = m_search.lastIn({Position::on(write.moment().back(UINT64_MAX)), write.moment()},
-                                {{{code.begin(), code.end()}}});
+    const Spot spot = authorsSpot(m_search.image(), line);
+    const Address called = std::prev(&caller)->code;
+    const std::string name = m_search.image().nameAt(called);
+    const Module module = m_search.image().moduleAt(called);
+    const bool calledDirectly = &caller == &write.stack[1];
+    // Input functions would lead into their own buffers.
+    const bool reads = module == Module::Stopline || (module == Module::C && !calledDirectly) ||
+                       name.starts_with("_gfortran_transfer") || name.starts_with("_gfortran_st_") ||
+                       name.find("stream") != std::string::npos;
+    if (!reads && explainMemoryCopy(write, line, registers)) {
+        add(Link::Kind::Copied, spot, module == Module::C ? "" : name);
+        return true;
     }
-    if (entry && entry->stack.size() > 1 && entry->stack[1].pc == write.stack[1].pc) {
-        const user_regs_struct arguments = m_search.replays().reach(entry->moment())->registers();
-        if (arguments.rsp >= registers.rsp && m_address - arguments.rdi < arguments.rdx) {
-            add(Link::Kind::Copied, spotOf(line));
-            m_moment = entry->moment();
-            m_address = arguments.rsi + (m_address - arguments.rdi);
-            return true;
-        }
+    if (Found same = write; !reads) {
+        findOperands(same);
     }
-    add(Link::Kind::Produced, spotOf(line), m_search.image().nameAt(std::prev(&caller)->code));
+    const std::vector<Operand>& operands = m_answer.computation.operands;
+    const auto isValue = [](const Operand& one) { return one.role != Operand::Role::Index; };
+    if (const auto only = std::ranges::find_if(operands, isValue);
+        std::ranges::count_if(operands, isValue) == 1 && only->copied && only->role == Operand::Role::Value &&
+        !flow::isRegister(only->cell.address) && m_answer.computation.gap.empty()) {
+        add(Link::Kind::Copied, spot, name);
+        m_moment = only->moment;
+        m_address = only->cell.address;
+        m_answer.computation = {};
+        return true;
+    }
+    add(Link::Kind::Produced, spot, name);
     return false;
 }
 

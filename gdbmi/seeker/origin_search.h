@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/seeker/history_search.h"
+#include "gdbmi/seeker/operand_search.h"
 #include "gdbmi/seeker/replayed_call.h"
 
 namespace stopline::seek {
@@ -16,8 +16,10 @@ class OriginSearch {
     /// Starts in a send buffer, with a link for the send.
     void startAt(const SentElement& element, std::uint64_t size);
     void follow();
-    /// Starts at memory of the moment's replays, and follows it.
+    /// Starts at memory or a register of the moment's replays, and follows it.
     void followOperand(const Moment& moment, const Cell& cell);
+    /// Adds the link of the operation that is about to make a NaN or an infinity.
+    void explainException(const Moment& moment);
     /// Follows a value that another rank has found in a window. Adds no link if it is not from this rank.
     void followInWindow(const WindowElement& element, const std::string& value);
 
@@ -26,10 +28,16 @@ class OriginSearch {
     bool followOnce();
     bool explainCall(const Found& write);
     bool explainLibrary(const Found& write, const StackFrame& caller, const user_regs_struct& registers);
+    bool explainMemoryCopy(const Found& write, const Found& line, const user_regs_struct& registers);
 
     /// Adds the last link if there is no write.
     std::optional<Found> lastWrite();
-    void explainAssignment(const Found& write);
+    void explainAssignment(Found write);
+    void explainRegister();
+    /// Sets the answer's computation. If an earlier write has made the value NaN, the search moves there.
+    void findOperands(Found& write);
+    /// At the instruction, or at the line that has called its library.
+    [[nodiscard]] Spot spotOfInstruction(const Moment& moment) const;
     void add(Link::Kind kind, Spot spot, std::string by = {});
     [[nodiscard]] Spot spotOfCall(const ReplayedCall& call, std::uint64_t event) const;
 
@@ -37,6 +45,7 @@ class OriginSearch {
     const HistorySearch& m_search;
     CallLog m_log;
     Answer& m_answer;
+    OperandSearch m_operands{m_inquiry, m_search};
     // The value, and where it is in the replays of the moment.
     Moment m_moment;
     Address m_address = 0;

@@ -161,6 +161,14 @@ Found ReverseStepper::finish(const Moment& from) const {
     const auto probe = m_search.replays().reach(from);
     const Stack stack = m_search.image().unwind(probe->tracee());
     const StackFrame* frame = programFrame(stack);
+    if (const auto entry =
+            frame != nullptr ? m_search.image().files().inlinedEntry(frame->code) : std::nullopt) {
+        // The function's own entry bounds the search, because optimised code can enter the call elsewhere.
+        const Found found = lastOrFail(from, m_search.inFrame(*frame, {frame->function->begin, *entry}));
+        if (found.stack.front().pc == *entry) {
+            return found;
+        }
+    }
     const StackFrame* caller =
         frame != nullptr ? programFrame(stack, static_cast<std::size_t>(frame - stack.data()) + 1) : nullptr;
     if (caller == nullptr || frame->function->symbol == "MAIN__") {

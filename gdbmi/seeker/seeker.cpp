@@ -3,6 +3,8 @@
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/probe/relocation.h"
 #include "gdbmi/seeker/breakpoint_search.h"
+#include "gdbmi/seeker/gdb_helper.h"
+#include "gdbmi/seeker/nan_search.h"
 #include "gdbmi/seeker/origin_search.h"
 #include "gdbmi/seeker/output_search.h"
 #include "gdbmi/seeker/reverse_stepper.h"
@@ -85,6 +87,21 @@ void Seeker::perform(const Query& query, Answer& result) {
         break;
     case Kind::Operand:
         OriginSearch(m_inquiry, m_search, result).followOperand(query.trail.known, query.cell);
+        break;
+    case Kind::Nans:
+        NanSearch(m_inquiry, m_search, query.nans, result).run([&] {
+            return query.trail.state.pc != 0 && !query.trail.broken && !query.trail.crashed
+                       ? stop()
+                       : Moment::endOf(context.end.calls);
+        });
+        break;
+    case Kind::Operation:
+        OriginSearch(m_inquiry, m_search, result).explainException(query.trail.known);
+        break;
+    case Kind::Evaluate:
+        result.spot.moment = stop();
+        result.data =
+            askGdbHelper(m_inquiry, *m_replays.reach(result.spot.moment), "calls.evaluate", query.text);
         break;
     case Kind::Payload:
         result.parts = ReplayedCall::atEvent(m_replays, CallLog(m_inquiry, m_replays), query.sent.event)

@@ -80,7 +80,8 @@ void CollectiveComparer::compareResults(Instance& instance, RankId rank, const O
     }
     if (result.bytes != good.result.bytes) {
         if (!std::exchange(instance.explained, true)) {
-            m_resized.insert(functionText(result.call.function) + u" at "_s + siteText(result.call.site->text));
+            m_resized.insert(functionText(result.call.function) + u" at "_s +
+                             siteText(result.call.site->text));
         }
         return;
     }
@@ -140,6 +141,7 @@ Difference CollectiveComparer::ofReduction(const Instance& instance, const Start
         difference.senders.push_back(
             {member->rank,
              {member->bad.call.event, offset, result.bytes, memberNumber(*member), memberNumber(own), 0}});
+        difference.goodEvents.emplace_back(member->good ? member->good->call.event : 0);
         if (!differing.empty()) {
             difference.contributors << member->rank.value();
         }

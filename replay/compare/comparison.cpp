@@ -84,13 +84,12 @@ class Comparison {
         for (const auto& rank : m_ranks) {
             read += rank->reader.eventsRead();
         }
-        m_percent = int(std::min<std::uint64_t>(100 * read / std::max<std::uint64_t>(m_bad.eventCount(), 1), 99));
+        m_percent =
+            int(std::min<std::uint64_t>(100 * read / std::max<std::uint64_t>(m_bad.eventCount(), 1), 99));
         m_progress(m_percent);
     }
 
-    void schedule(Rank& rank) {
-        rank.reader.peek() != nullptr ? m_due.push(turnOf(rank)) : end(rank);
-    }
+    void schedule(Rank& rank) { rank.reader.peek() != nullptr ? m_due.push(turnOf(rank)) : end(rank); }
 
     void wake(int number) {
         if (number >= 0 && number < std::ssize(m_ranks)) {
@@ -112,8 +111,8 @@ class Comparison {
         if (operation.isStarted()) {
             start(rank, std::move(operation));
         } else if (operation.key.kind == Operation::Kind::Delivery) {
-            rank.time = std::max(rank.time, m_messages.deliver(rank.id, operation, rank.reader.source(),
-                                                               rank.comparedWith()));
+            rank.time = std::max(
+                rank.time, m_messages.deliver(rank.id, operation, rank.reader.source(), rank.comparedWith()));
         } else if (operation.key.kind == Operation::Kind::Result) {
             rank.time = std::max(rank.time, complete(rank, operation));
         } else {
@@ -125,8 +124,8 @@ class Comparison {
         using Kind = Operation::Kind;
         const Operation::Key key = operation.key;
         const trace::CommInfo& comm = *operation.comm;
-        StartedPair pair{rank.id, std::move(operation), {}, rank.time + 1,
-                         !m_judge.hasReceivedDifference(rank.id)};
+        StartedPair pair{
+            rank.id, std::move(operation), {}, rank.time + 1, !m_judge.hasReceivedDifference(rank.id)};
         rank.time += key.kind == Kind::Receive ? 0 : 1;
         if (ReferenceRank* reference = rank.comparedWith()) {
             pair.good = reference->takeStarted(pair.bad, rank.reader.dependsOnTiming());
@@ -183,10 +182,9 @@ class Comparison {
             m_unfinished << rank.id.value();
         } else if (expected != nullptr) {
             // The launcher kills the other ranks of a job that fails, at any point.
-            Difference difference{Difference::Kind::End,
-                                  ending == RankEnding::FailedFirst ? rank.time + 1 : UINT64_MAX,
-                                  CallSpot::of(rank.id, rank.reader.lastCall()),
-                                  CallSpot::of(rank.id, expected->call)};
+            Difference difference{
+                Difference::Kind::End, ending == RankEnding::FailedFirst ? rank.time + 1 : UINT64_MAX,
+                CallSpot::of(rank.id, rank.reader.lastCall()), CallSpot::of(rank.id, expected->call)};
             difference.callText = functionText(difference.call.function);
             difference.goodText = operationText(*expected);
             difference.independent = !m_judge.hasReceivedDifference(rank.id);
@@ -237,9 +235,9 @@ class Comparison {
         if (!pair.sendsOtherData() || pair.ignored()) {
             return;
         }
-        const auto values = m_judge.compare({rank.reference->reader().source(), pair.good->blocks},
-                                            {rank.reader.source(), pair.bad.blocks}, pair.fields(),
-                                            pair.good->call);
+        const auto values =
+            m_judge.compare({rank.reference->reader().source(), pair.good->blocks},
+                            {rank.reader.source(), pair.bad.blocks}, pair.fields(), pair.good->call);
         if (values) {
             Difference difference = pair.difference(Difference::Kind::Value);
             difference.callText += u" delivers data from a file or window";
@@ -260,9 +258,12 @@ class Comparison {
             }
         };
         if (m_bySite) {
-            notes << u"the good run has %1 and the bad run %2, so only the results of reductions, gathers and "
-                     u"broadcasts over all ranks were compared"_s.arg(countText(quint64(m_good.rankCount()), u"rank"_s))
-                         .arg(m_bad.rankCount());
+            m_judge.report().sameRanks = false;
+            notes
+                << u"the good run has %1 and the bad run %2, so only the results of reductions, gathers and "
+                   u"broadcasts over all ranks were compared"_s
+                       .arg(countText(quint64(m_good.rankCount()), u"rank"_s))
+                       .arg(m_bad.rankCount());
             if (m_skippedMessages > 0) {
                 notes << u"not compared: %1"_s.arg(countText(m_skippedMessages, u"point-to-point message"_s));
             }
@@ -278,7 +279,8 @@ class Comparison {
         aboutRanks(m_threaded, u"the comparison of %1 ends at the first MPI call outside the main thread"_s);
         aboutRanks(m_unfinished, u"the good run goes on beyond the present place of %1"_s);
         if (const std::uint64_t count = m_messages.unlogged() + m_unloggedResults; count > 0) {
-            notes << u"not compared: the data of %1, which a data log lacks"_s.arg(countText(count, u"call"_s));
+            notes << u"not compared: the data of %1, which a data log lacks"_s.arg(
+                countText(count, u"call"_s));
         }
         for (const QString& rule : m_options.ignored) {
             if (std::ranges::none_of(m_ranks, [&rule](const auto& rank) {

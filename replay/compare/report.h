@@ -29,20 +29,20 @@ struct ValueDifferences {
 
 struct Difference {
     enum class Kind : std::uint8_t {
-        Call,  ///< the rank makes another call than in the good run
-        Size,  ///< of a message or contribution; values may differ too
+        Call, ///< the rank makes another call than in the good run
+        Size, ///< of a message or contribution; values may differ too
         Value,
-        Data,  ///< whose values are not logged: a contribution, a put, or a message that was not received
-        End,   ///< the rank makes no further call
+        Data, ///< whose values are not logged: a contribution, a put, or a message that was not received
+        End,  ///< the rank makes no further call
     };
     Kind kind = Kind::Value;
     /// A Lamport time. No difference can be the cause of one with a lower or equal time.
     std::uint64_t time = 0;
-    CallSpot call;            ///< of the bad run, which sends the data or differs
-    CallSpot good = {};       ///< its counterpart
-    CallSpot receiver = {};   ///< in the bad run
-    EventIndex delivery{0};   ///< the receiver's event at which it has the data
-    QString callText = {};    ///< "MPI_Send to rank 1, tag 5", as the next one
+    CallSpot call;          ///< of the bad run, which sends the data or differs
+    CallSpot good = {};     ///< its counterpart
+    CallSpot receiver = {}; ///< in the bad run
+    EventIndex delivery{0}; ///< the receiver's event at which it has the data
+    QString callText = {};  ///< "MPI_Send to rank 1, tag 5", as the next one
     QString goodText = {};
     std::uint64_t bytes = 0;
     std::uint64_t goodBytes = 0;
@@ -52,9 +52,10 @@ struct Difference {
     QVector<int> contributors = {}; ///< the ranks whose contributions to it differ, if that is known
     /// Where the search for the origin starts: the sent element, or all contributions that may be wrong.
     std::vector<replay::Sender> senders = {};
-    bool independent = false;     ///< the rank had received no differing data
-    bool dependsOnTiming = false; ///< of a Call; see OperationReader
-    std::uint64_t repeats = 1;    ///< differences of this kind at this source line
+    std::vector<EventIndex> goodEvents = {}; ///< of a reduction: the call of each sender in the good run
+    bool independent = false;                ///< the rank had received no differing data
+    bool dependsOnTiming = false;            ///< of a Call; see OperationReader
+    std::uint64_t repeats = 1;               ///< differences of this kind at this source line
 
     /// "element 7", "element 7, value 2" or "byte 56"
     [[nodiscard]] QString positionText(const ValuePair& value) const;
@@ -81,7 +82,8 @@ struct Report {
     std::vector<RankSpread> ranks;
     std::uint64_t messages = 0; ///< that were compared, as the next one
     std::uint64_t collectives = 0;
-    QStringList notes; ///< what was ignored or could not be compared
+    bool sameRanks = true; ///< both runs have as many
+    QStringList notes;     ///< what was ignored or could not be compared
 
     [[nodiscard]] bool comparedAnything() const { return messages + collectives > 0 || !differences.empty(); }
     [[nodiscard]] QString totalsText() const;

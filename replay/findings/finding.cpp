@@ -88,7 +88,7 @@ std::span<const FindingRule> findingRules() {
         {u"timeout", Error, u"The job reached its time limit.",
          u"Ranks that compute between their polls, or have several MPI threads, never count as deadlocked."},
         {u"nan", Note, u"The first message that carried a NaN.",
-         u"Go to the call and ask for the origin of the value."},
+         u"Run the program in the debugger, where `first-nan` goes to the operation that made it."},
         {u"incomplete", Note, u"Part of the run could not be checked.", u"Check a shorter run."},
     };
     static_assert(std::size(kRules) == std::size_t(FindingKind::Incomplete) + 1);

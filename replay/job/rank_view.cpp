@@ -151,6 +151,8 @@ QString verbName(Verb verb) {
         return QStringLiteral("Past values");
     case Verb::When:
         return QStringLiteral("When");
+    case Verb::FirstNan:
+        return QStringLiteral("First NaN");
     case Verb::GoToOutput:
         return QStringLiteral("Go to output");
     case Verb::Present:

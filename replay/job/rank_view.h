@@ -106,7 +106,8 @@ enum class Verb {
     Origin,
     Values,
     When,
-    GoToOutput
+    GoToOutput,
+    FirstNan
 };
 [[nodiscard]] QString verbName(Verb verb); ///< "Continue", "Step over", …
 

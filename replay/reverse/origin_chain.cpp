@@ -27,6 +27,8 @@ QString linkText(RankId rank, const seek::Link& link) {
         return u"passed to "_s + by;
     case Kind::Produced:
         return u"written by "_s + by;
+    case Kind::Computed:
+        return by.isEmpty() ? u"computed"_s : by;
     case Kind::Unset:
         return u"uninitialised since %1 was entered"_s.arg(QString::fromStdString(link.spot.function));
     case Kind::Initial:
@@ -37,6 +39,10 @@ QString linkText(RankId rank, const seek::Link& link) {
         break;
     }
     return u"unknown: "_s + rankSentence(rank, link.by);
+}
+
+bool isFiniteText(const QString& value) {
+    return !value.contains(u"nan") && !value.contains(u"inf");
 }
 
 } // namespace
@@ -67,6 +73,19 @@ QString Scalar::format(const std::string& bytes) const {
                                 : first;
 }
 
+bool Scalar::isFinite() const {
+    return isFiniteText(text());
+}
+
+QString OriginChoice::comment() const {
+    const QString other = good && !good->value.isEmpty() ? u"good run: "_s + good->value : QString();
+    return remark.isEmpty() || other.isEmpty() ? remark + other : u"%1; %2"_s.arg(remark, other);
+}
+
+QString OriginLink::placeText() const {
+    return location.known() ? lineText(location) : location.function.isEmpty() ? u"-"_s : location.function;
+}
+
 OriginLink OriginLink::from(RankId rank, const seek::Link& link, const Scalar& scalar) {
     const seek::Spot& spot = link.spot;
     return {rank,
@@ -77,37 +96,65 @@ OriginLink OriginLink::from(RankId rank, const seek::Link& link, const Scalar& s
 }
 
 std::optional<qsizetype> OriginChain::likelyChoice() const {
-    QVector<qsizetype> operands;
-    QVector<qsizetype> equal;
-    for (qsizetype i = 0; i < choices.size(); ++i) {
-        const QString value = choices[i].scalar.text();
-        if (value.contains(u"nan") || value.contains(u"inf")) {
-            return i;
-        }
-        if (!choices[i].isIndex) {
-            operands << i;
-            if (value == links.last().value) {
-                equal << i;
+    const auto select = [this](const auto& test) {
+        QVector<qsizetype> found;
+        for (qsizetype i = 0; i < choices.size(); ++i) {
+            if (!choices[i].isIndex && test(choices[i].scalar.text())) {
+                found << i;
             }
         }
+        return found;
+    };
+    const QString value = links.isEmpty() ? QString() : links.last().value;
+    QVector<qsizetype> likely;
+    if (compared) {
+        likely.insert(0, differing ? 1 : 0, differing.value_or(0));
+    } else if (!isFiniteText(value)) { // without such an operand, this is where it began
+        likely = select([](const QString& one) { return one.contains(u"nan"); }) +
+                 select([](const QString& one) { return !isFiniteText(one); });
+    } else if (listsAll) {
+        const QVector<qsizetype> equal = select([&value](const QString& one) { return one == value; });
+        likely = equal.size() == 1 ? equal : select([](const QString&) { return true; });
+        likely.resize(likely.size() == 1 && choices[likely.first()].remark.isEmpty() ? 1 : 0);
     }
-    return equal.size() == 1      ? std::optional(equal.first())
-           : operands.size() == 1 ? std::optional(operands.first())
-                                  : std::nullopt;
+    return likely.isEmpty() || choices[likely.first()].isFinal ? std::nullopt : std::optional(likely.first());
+}
+
+void OriginChain::addDoubt(RankId rank, const std::string& doubt) {
+    const QString cause = QString::fromStdString(doubt);
+    const QString note = u"the chain may not be exact: "_s + rankSentence(rank, doubt);
+    if (notes.filter(cause).isEmpty()) {
+        cause.contains(u"another value") || cause.contains(u"other data") ? addMismatch(note)
+                                                                          : notes.append(note);
+    }
+}
+
+void OriginChain::addMismatch(const QString& note) {
+    const QString effect = u"; here values differ between replays, as after a data race"_s;
+    const auto threads = std::ranges::find_if(
+        notes, [](const QString& one) { return one.contains(QLatin1String(seek::kSeveralThreads)); });
+    if (threads != notes.end()) {
+        *threads += threads->endsWith(effect) ? QString() : effect;
+    } else if (notes.filter(u"another value").isEmpty() && notes.filter(u"other data").isEmpty()) {
+        notes << note;
+    }
 }
 
 QStringList OriginChain::lines(qsizetype first) const {
     QStringList text;
     for (qsizetype i = first; i < links.size(); ++i) {
         const OriginLink& link = links[i];
-        text << u"%1. [%2] %3  %4  %5"_s.arg(QString::number(i + 1), rankText(link.rank),
-                                             link.location.known() ? lineText(link.location) : u"-"_s,
+        text << u"%1. [%2] %3  %4  %5"_s.arg(QString::number(i + 1), rankText(link.rank), link.placeText(),
                                              link.value, link.what);
+    }
+    if (!summary.isEmpty()) {
+        text << u"    "_s + summary;
     }
     const auto likely = likelyChoice();
     for (qsizetype i = 0; i < choices.size(); ++i) {
         text << u"  %1 operand %2: %3 = %4"_s.arg(i == likely ? u"*"_s : u" "_s, QString::number(i + 1),
-                                                  choices[i].scalar.expression, choices[i].scalar.text());
+                                                  choices[i].scalar.expression, choices[i].scalar.text()) +
+                    (choices[i].comment().isEmpty() ? QString() : u"  (%1)"_s.arg(choices[i].comment()));
     }
     for (const QString& note : notes) {
         text << u"note: "_s + note;

@@ -19,6 +19,7 @@ struct Scalar {
     /// Shows bytes as a value of this type.
     [[nodiscard]] QString format(const std::string& bytes) const;
     [[nodiscard]] QString text() const { return format(cell.bytes); }
+    [[nodiscard]] bool isFinite() const;
 };
 
 struct OriginLink {
@@ -30,6 +31,8 @@ struct OriginLink {
     std::optional<Target> target = {}; ///< nothing if the exact place is unknown
 
     [[nodiscard]] static OriginLink from(RankId rank, const seek::Link& link, const Scalar& scalar);
+    /// "halo.c:20", or else the function, or "-".
+    [[nodiscard]] QString placeText() const;
 };
 
 /// A value that the last link was computed from: an operand, or a contribution to a reduction.
@@ -38,17 +41,46 @@ struct OriginChoice {
     Scalar scalar;
     seek::Query query;
     bool isIndex = false;
+    bool isFinal = false; ///< it has no origin in the program
+    QString remark = {};  ///< "index", "in term 17"
+
+    /// The same operand in the chain of a good run.
+    struct Good {
+        qsizetype choice = 0;
+        QString value; ///< empty if it is equal
+    };
+    std::optional<Good> good = {};
+    std::optional<Sender> goodSender = {}; ///< of a contribution
+
+    /// The remark, and the value in a good run.
+    [[nodiscard]] QString comment() const;
+};
+
+/// The recording of a good run, in which the same value is followed for comparison.
+struct GoodRun {
+    QString recording;                ///< empty: there is none
+    std::vector<Sender> senders = {}; ///< one for each sender of the bad run
+    bool allDiffer = false;           ///< every one of them is known to have sent other data
+    std::function<bool(double good, double bad)> differs = {};
 };
 
 struct OriginChain {
     QVector<OriginLink> links; ///< backwards in time
     QVector<OriginChoice> choices;
-    QStringList notes;    ///< why the chain may be inexact, or why it has no choices
-    qsizetype newest = 0; ///< the first link of the latest search
+    QString summary;                    ///< about the choices: "a sum of 1000 terms; the largest are listed"
+    bool listsAll = true;               ///< no operand is missing
+    bool compared = false;              ///< with those of a good run
+    std::optional<qsizetype> differing; ///< the choice that differs most from the good run
+    QStringList notes;                  ///< why the chain may be inexact, or why it has no choices
+    qsizetype newest = 0;               ///< the first link of the latest search
 
-    /// The first choice that is NaN or infinite, or else the only one that has the last link's value or is no
-    /// subscript.
+    /// After a comparison, the differing one. Of a NaN or an infinity, the first choice that is one too. Of
+    /// another value, the only choice that is no index, or the only one with the same value.
     [[nodiscard]] std::optional<qsizetype> likelyChoice() const;
+    /// Adds a note on a doubt of a seeker, unless one has the same cause.
+    void addDoubt(RankId rank, const std::string& doubt);
+    /// Adds a note that a value differs in a replay, unless a known cause explains that.
+    void addMismatch(const QString& note);
     [[nodiscard]] QStringList lines(qsizetype first) const;
 };
 

@@ -13,6 +13,12 @@ struct Subsystems {
     Subsystems& operator=(const Subsystems&) = delete;
     ~Subsystems() { shutDown(); }
 
+    /// A session for a search's own use.
+    static std::shared_ptr<const Implementations> createOther() {
+        const auto systems = std::make_shared<Subsystems>();
+        return {systems, &systems->api};
+    }
+
     /// Ends all processes. This may still emit events.
     void shutDown() {
         core.rewind.reset();
@@ -24,7 +30,7 @@ struct Subsystems {
     StopSystem stops{core, record};
     JobSystem jobs{core, record, stops};
     ControlSystem control{core, record, stops, jobs};
-    SearchSystem search{core, record, stops, control};
+    SearchSystem search{core, record, stops, control, &Subsystems::createOther};
     AnalysisSystem analysis{core, record, stops, jobs, control};
 
     Implementations api{.events = core.events,

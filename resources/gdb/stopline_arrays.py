@@ -72,7 +72,7 @@ def _address(value: Any) -> int:
     return int(value.address)
 
 
-def _fortran_shape(text: str) -> Shape:
+def fortran_shape(text: str) -> Shape:
     base, group = _last_group(text, "()")
     value = evaluate(base)
     if value.type.code == gdb.TYPE_CODE_PTR:
@@ -109,12 +109,12 @@ def _fortran_shape(text: str) -> Shape:
     return [address], axes, kind
 
 
-def _sequence(value: Any) -> Optional[Tuple[Any, Optional[int], bool]]:
+def sequence_of(value: Any) -> Optional[Tuple[Any, Optional[int], bool]]:
     """A pointer to the first element, the length if known, and whether the elements are inside the value."""
     kind = value.type.strip_typedefs()
     name = kind.tag or ""
     if name.startswith("std::array<"):
-        return _sequence(value["_M_elems"])
+        return sequence_of(value["_M_elems"])
     if name.startswith("std::vector<") and not name.startswith("std::vector<bool"):
         start = value["_M_impl"]["_M_start"]
         return start, int(value["_M_impl"]["_M_finish"] - start), False
@@ -124,7 +124,7 @@ def _sequence(value: Any) -> Optional[Tuple[Any, Optional[int], bool]]:
 
 
 def _c_slice(value: Any, subscripts: List[str]) -> Shape:
-    sequence = _sequence(value)
+    sequence = sequence_of(value)
     if sequence is None:
         if subscripts:
             raise ValueError(f"{value.type} is not an array, a pointer or a std::vector.")
@@ -132,7 +132,7 @@ def _c_slice(value: Any, subscripts: List[str]) -> Shape:
     pointer, length, _ = sequence
     first, rest = pointer.dereference(), subscripts[1:]
     stride = first.type.sizeof
-    inner = _sequence(first) if length != 0 else None
+    inner = sequence_of(first) if length != 0 else None
     columns: List[Axis] = []
     if inner is None:  # further ranges give flat storage a shape
         for subscript in reversed(rest):
@@ -209,7 +209,7 @@ def _process() -> Dict[str, Any]:
 def describe(text: str) -> Dict[str, Any]:
     fortran, text = in_fortran(), text.strip()
     member = re.fullmatch(r"(.*[(\[].*:.*[)\]])((?:[.%]\w+)+)", text)
-    blocks, axes, kind = (_fortran_shape if fortran else _c_shape)(member[1] if member else text)
+    blocks, axes, kind = (fortran_shape if fortran else _c_shape)(member[1] if member else text)
     if not axes:
         raise ValueError(f"{text} is not an array.")
     for name in re.findall(r"\w+", member[2]) if member else ():

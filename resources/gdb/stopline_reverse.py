@@ -7,7 +7,8 @@ import gdb  # type: ignore
 
 import stopline_breakpoints
 from stopline_fortran import in_fortran
-from stopline_origin import Cell, cell_of, frame_variables, is_scalar, try_read
+from stopline_names import frame_variables
+from stopline_origin import Cell, cell_of, is_scalar, try_read
 from stopline_statements import references
 
 _REGISTERS = ["rax", "rdx", "rcx", "rbx", "rsi", "rdi", "rbp", "rsp"] + [f"r{number}" for number in range(8, 16)]

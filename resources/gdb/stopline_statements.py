@@ -1,18 +1,12 @@
-"""Finds the assignments and operands in a C, C++ or Fortran statement. It needs no gdb."""
+"""Finds C, C++ and Fortran statements in a file, and variables in an expression. It needs no gdb."""
 import re
 from typing import Iterator, List, NamedTuple
 
 _MOST_LINES = 30
 _C_NOISE = re.compile(r'"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\'|//.*|/\*(?s:.*?)\*/|^[ \t]*#.*', re.MULTILINE)
 _FORTRAN_NOISE = re.compile(r"""'[^'\n]*'|"[^"\n]*"|!.*""")
-_CONTROL = re.compile(r"\s*(?:else\b\s*)?(?:for|if|while|switch|where|forall)\s*\(", re.IGNORECASE)
 _ASSIGNS = re.compile(r"(<<|>>|[-+*/%&|^]|(?<![=!<>]))=(?![=>])")
 _NAME = re.compile(r"(?<![\w.$])[A-Za-z_]\w*(?:::\w+)*")
-
-
-class Assignment(NamedTuple):
-    target: str  # empty if the statement assigns nothing
-    source: str
 
 
 class Reference(NamedTuple):
@@ -59,34 +53,6 @@ def _closing(text: str, opening: int) -> int:
     return opening + match.start() if match else len(text)
 
 
-def _clauses(text: str) -> Iterator[str]:
-    masked = re.sub(r"=\s*\{[^;]*\}", lambda match: "_" * len(match[0]), _masked(text))
-    for match in re.finditer(r"[^;,{}]+", masked):
-        clause = text[match.start():match.end()]
-        control = _CONTROL.match(clause)
-        while control:
-            end = _closing(clause, control.end() - 1)
-            yield from _clauses(clause[control.end():end])
-            clause = clause[end + 1:]
-            control = _CONTROL.match(clause)
-        yield clause
-
-
-def assignments(statement: str) -> List[Assignment]:
-    found = []
-    for clause in _clauses(statement):
-        operator = _ASSIGNS.search(_masked(clause))
-        step = re.fullmatch(r"\s*(?:\+\+|--)(.+)|(.+)(?:\+\+|--)\s*", clause)
-        if operator:
-            left = clause[:operator.start()].strip()
-            declared = re.match(r".*[\w>][\s*&]+(?=[A-Za-z_])", _masked(left))
-            target = left[declared.end():] if declared else left
-            found.append(Assignment(target, (f"{target} + " if operator[1] else "") + clause[operator.end():].strip()))
-        elif step:
-            found.append(Assignment((step[1] or step[2]).strip(), (step[1] or step[2]).strip()))
-    return found or [Assignment("", statement)]
-
-
 def references(expression: str, fortran: bool) -> Iterator[Reference]:
     """The outermost references, from left to right."""
     text = re.sub(r"\.[A-Za-z]+\.", "+", expression) if fortran else expression
@@ -105,16 +71,10 @@ def references(expression: str, fortran: bool) -> Iterator[Reference]:
         whole = text[name.start():end]
         if not fortran and re.search(r"(?:^|[^\w\s)\]])\s*\*\s*$", text[:name.start()]):
             prefixes.append(whole)
-            whole = f"{whole}[0{text[end:end + 2]}]" if text[end:end + 2] in ("++", "--") else "*" + whole
+            whole = "*" + whole + (text[end:end + 2] if text[end:end + 2] in ("++", "--") else "")
         yield Reference(whole, prefixes, inner)
         name = _NAME.search(text, end)
 
 
-def without_side_effects(reference: str) -> List[str]:
-    """What a reference such as b[m++] means before its increment and after it."""
-    step = re.search(r"(\w+)\s*(\+\+|--)|(\+\+|--)\s*(\w+)", reference)
-    readings = [reference]
-    if step:
-        other = f"{step[1]} {'-' if step[2] == '++' else '+'} 1" if step[1] else f"{step[4]} {step[3][0]} 1"
-        readings = [reference.replace(step[0], index, 1) for index in (other, step[1] or step[4])]
-    return [one for one in readings if not _ASSIGNS.search(one) and not re.search(r"\+\+|--", one)]
+def has_side_effects(expression: str) -> bool:
+    return bool(_ASSIGNS.search(expression) or re.search(r"\+\+|--", expression))

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/reverse/origin_chain.h"
+#include "replay/reverse/nan_list.h"
 #include "replay/session/api/interface.h"
 #include "replay/session/api/session_types.h"
 
@@ -12,16 +12,27 @@ class OriginApi : public Interface {
   public:
     /// Evaluates in the rank's selected frame. It extends the chain if the rank stands at its last link.
     virtual Status start(RankId rank, const QString& expression) = 0;
+    /// Starts a chain at an element of a message. Several senders are listed as contributions.
+    virtual Status startAtSent(const std::vector<Sender>& senders, const Scalar& scalar,
+                               const GoodRun& good) = 0;
+    /// Starts a chain at an operation that has made a NaN or an infinity.
+    virtual Status findNan(NanList::Request request) = 0;
+    /// The same for an entry of nans().
+    virtual Status visitNan(qsizetype operation) = 0;
     /// Without an index, the likely choice. `repeats`: goes on for as long as there is a likely one.
     virtual Status follow(std::optional<qsizetype> choice, bool repeats = false) = 0;
     virtual Status visit(qsizetype link) = 0;
     virtual void clear() = 0;
 
     [[nodiscard]] virtual const OriginChain& chain() const = 0;
+    [[nodiscard]] virtual const NanList& nans() const = 0;
     /// The link that a rank was last taken to.
     [[nodiscard]] virtual std::optional<qsizetype> current() const = 0;
     /// The operands of the last link are still being read, or the next search is about to begin.
     [[nodiscard]] virtual bool reading() const = 0;
+    /// For an expression whose evaluation has failed with `plain`: makes its calls in a copy of the rank.
+    virtual void evaluateCalls(RankId rank, const QString& expression, const Error& plain,
+                               const ResultHandler<QString>& handler) = 0;
     /// The finder returns the path of a source file that has moved, or an empty one.
     virtual void setSourceFinder(std::function<QString(const QString&)> finder) = 0;
 };

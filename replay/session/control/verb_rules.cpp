@@ -120,6 +120,7 @@ QString VerbRules::whyNot(Verb verb) const {
     case Verb::Origin:
     case Verb::Values:
     case Verb::When:
+    case Verb::FirstNan:
     case Verb::GoToOutput:
         return {};
     case Verb::ReverseStep:

@@ -3,6 +3,8 @@
 #include "replay/describe/words.h"
 #include "replay/job/countdown.h"
 #include "replay/job/rank_table.h"
+#include "replay/reverse/good_operands.h"
+#include "replay/reverse/operand_choices.h"
 #include "replay/reverse/window_route.h"
 #include "replay/session/core/core.h"
 #include "replay/session/record/current_recording.h"
@@ -32,17 +34,21 @@ seek::Query senderQuery(seek::Query::Kind kind, const Sender& sender, const Scal
 } // namespace
 
 OriginCommands::OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, StopTrails& trails,
-                               SearchOperation& search)
+                               SearchOperation& search, GoodChain::SessionFactory sessions)
     : m_ranks(core.ranks), m_recording(record.recording), m_targets(stops.targets), m_trails(trails),
-      m_follower(record.follower), m_inspector(stops.inspector), m_search(search) {
+      m_follower(record.follower), m_inspector(stops.inspector), m_search(search),
+      m_calls(core.ranks, trails, stops.inspector), m_nans(core.ranks, record.recording, trails, search),
+      m_goodChain(std::move(sessions)) {
     connect(&search, &SearchOperation::finished, this, &OriginCommands::onFinished);
     connect(&search, &SearchOperation::cancelling, this, &OriginCommands::onCancelling);
 }
 
 void OriginCommands::clear() {
     m_chain = {};
+    m_nans.clear();
     m_current.reset();
     m_reading.reset();
+    m_goodChain.close();
     setRepeats(false);
     emit changed();
 }
@@ -53,38 +59,119 @@ Status OriginCommands::start(RankId rank, const QString& expression) {
     if (process == nullptr || (!process->stopped() && !exited)) {
         return Error{ErrorCode::NotStopped, rankSentence(rank, "is not stopped")};
     }
-    const auto locate = [this, rank, expression] {
-        m_inspector.callHelper(rank, -1, "origin.locate", {expression},
-                               m_search.whileSearching([this, rank](const Result<QJsonValue>& found) {
-                                   found ? onLocated(rank, Scalar::fromJson(found.value()))
-                                         : m_search.end(found.error().text);
-                               }));
+    const auto work = [this, rank, expression] { locate(rank, expression); };
+    return m_search.begin(Verb::Origin,
+                          [this, rank, exited, work] { exited ? m_search.leaveExit({rank}, work) : work(); });
+}
+
+void OriginCommands::locate(RankId rank, const QString& expression) {
+    const auto inCopy = m_search.whileSearching([this, rank](const Result<CallEvaluator::Value>& value) {
+        if (!value || !value.value().scalar) {
+            m_search.end((value ? value.value().scalar.error() : value.error()).text);
+            return;
+        }
+        const Scalar& scalar = value.value().scalar.value();
+        startAtValue(
+            {rank, scalar, {seek::Query::Kind::Operand, {}, {value.value().moment}, {}, scalar.cell}});
+    });
+    const auto inRank = [this, rank, expression, inCopy](const Result<QJsonValue>& found) {
+        if (!found) {
+            m_calls.evaluate(rank, expression, found.error(), inCopy);
+            return;
+        }
+        const Scalar scalar = Scalar::fromJson(found.value());
+        m_trails.trailOf(
+            m_ranks.current(rank),
+            m_search.whileSearching([this, rank, scalar](const Result<seek::Trail>& trail) {
+                trail ? startAtValue(
+                            {rank, scalar, {seek::Query::Kind::Origin, {}, trail.value(), {}, scalar.cell}})
+                      : m_search.end(trail.error().text);
+            }));
     };
-    return m_search.begin(Verb::Origin, [this, rank, exited, locate] {
-        exited ? m_search.leaveExit({rank}, locate) : locate();
+    m_inspector.callHelper(rank, -1, "origin.locate", {expression}, m_search.whileSearching(inRank));
+}
+
+void OriginCommands::startAtValue(const OriginChoice& value) {
+    const RankView view = m_ranks.current(value.rank)->view();
+    const Target& here = m_targets.all().at(std::size_t(value.rank.value()));
+    const bool extends = here.stop != 0 && !m_chain.links.isEmpty() &&
+                         m_chain.links.last().target.value_or(Target()).stop == here.stop;
+    setRepeats(false);
+    m_draft = extends ? m_chain : OriginChain();
+    m_draft->newest = m_draft->links.size();
+    if (!extends) {
+        m_draft->links.append({value.rank, view.place.event, view.location, value.scalar.text(),
+                               tr("value of %1").arg(value.scalar.expression), here});
+    }
+    m_goodChain.stop();
+    search(value);
+}
+
+Status OriginCommands::startAtSent(const std::vector<Sender>& senders, const Scalar& scalar,
+                                   const GoodRun& good) {
+    if (senders.empty()) {
+        return Error{ErrorCode::Unavailable, tr("no rank has sent that value")};
+    }
+    return m_search.begin(Verb::Origin, [this, senders, scalar, good] {
+        setRepeats(false);
+        m_goodRun = good;
+        m_draft = OriginChain();
+        const Sender& first = senders.front();
+        m_draft->links.append({first.rank,
+                               EventIndex(first.element.event),
+                               {},
+                               scalar.text(),
+                               tr("value of %1").arg(scalar.expression)});
+        if (senders.size() == 1) {
+            OriginChoice sent{first.rank, scalar, senderQuery(seek::Query::Kind::SentOrigin, first, scalar)};
+            sent.goodSender = good.senders.empty() ? std::nullopt : std::optional(good.senders.front());
+            followAlso(sent);
+            search(sent);
+            return;
+        }
+        m_scalar = scalar;
+        m_lastAnswer = {};
+        m_goodChain.stop();
+        listContributions(senders, good);
     });
 }
 
-void OriginCommands::onLocated(RankId rank, const Scalar& scalar) {
-    RankProcess* process = m_ranks.current(rank);
-    m_trails.trailOf(process, m_search.whileSearching([this, rank, scalar, view = process->view()](
-                                                          const Result<seek::Trail>& trail) {
-        if (!trail) {
-            m_search.end(trail.error().text);
-            return;
-        }
-        const Target& here = m_targets.all().at(std::size_t(rank.value()));
-        const bool extends = here.stop != 0 && !m_chain.links.isEmpty() &&
-                             m_chain.links.last().target.value_or(Target()).stop == here.stop;
-        setRepeats(false);
-        m_draft = extends ? m_chain : OriginChain();
-        m_draft->newest = m_draft->links.size();
-        if (!extends) {
-            m_draft->links.append({rank, view.place.event, view.location, scalar.text(),
-                                   tr("value of %1").arg(scalar.expression), here});
-        }
-        search({rank, scalar, {seek::Query::Kind::Origin, {}, trail.value(), {}, scalar.cell}});
-    }));
+Status OriginCommands::findNan(NanList::Request request) {
+    const auto scan = [this, request] {
+        m_nans.run(request, [this](const Result<qsizetype>& next) {
+            emit changed();
+            next ? startAtNan(next.value()) : m_search.end(next.error().text);
+        });
+    };
+    return m_search.begin(Verb::FirstNan,
+                          [this, scan] { m_follower.refresh(m_search.whileSearching(scan)); });
+}
+
+Status OriginCommands::visitNan(qsizetype operation) {
+    if (operation < 0 || operation >= nans().operations.size()) {
+        return Error{ErrorCode::Unavailable, tr("the list has no operation %1").arg(operation + 1)};
+    }
+    const QString why = m_search.whyNot();
+    return why.isEmpty() ? m_search.begin(Verb::FirstNan, [this, operation] { startAtNan(operation); })
+                         : Error{ErrorCode::Unavailable, why};
+}
+
+void OriginCommands::startAtNan(qsizetype operation) {
+    m_nans.markVisited(operation);
+    const NanOperation& chosen = nans().operations[operation];
+    setRepeats(false);
+    m_draft = OriginChain();
+    m_goodChain.stop();
+    search({chosen.link.rank,
+            {{}, QStringLiteral("real"), {}},
+            {seek::Query::Kind::Operation, {}, {chosen.moment}}});
+}
+
+void OriginCommands::evaluateCalls(RankId rank, const QString& expression, const Error& plain,
+                                   const ResultHandler<QString>& handler) {
+    m_calls.evaluate(rank, expression, plain, [handler](const Result<CallEvaluator::Value>& value) {
+        handler(value ? Result<QString>(value.value().text) : value.error());
+    });
 }
 
 Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {
@@ -98,6 +185,11 @@ Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {
         return Error{ErrorCode::Unavailable,
                      tr("choose an operand from 1 to %1").arg(m_chain.choices.size())};
     }
+    if (m_chain.choices[*choice].isFinal) {
+        return Error{
+            ErrorCode::Unavailable,
+            tr("the %1 comes from outside the program").arg(m_chain.choices[*choice].scalar.expression)};
+    }
     if (const QString why = m_search.whyNot(); !why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
@@ -105,6 +197,7 @@ Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {
     return m_search.begin(Verb::Origin, [this, chain = m_chain, chosen = m_chain.choices[*choice]] {
         m_draft = chain;
         m_draft->newest = chain.links.size();
+        followAlso(chosen);
         search(chosen);
     });
 }
@@ -124,9 +217,24 @@ Status OriginCommands::visit(qsizetype link) {
     });
 }
 
+void OriginCommands::followAlso(const OriginChoice& choice) {
+    m_reading.reset();
+    if (choice.goodSender) {
+        m_goodChain.start(m_goodRun.recording, *choice.goodSender, choice.scalar);
+    } else if (choice.good && m_goodChain.active()) {
+        m_goodChain.follow(choice.good->choice);
+    } else {
+        m_goodChain.stop();
+    }
+}
+
 void OriginCommands::search(const OriginChoice& choice) {
     m_scalar = choice.scalar;
     m_draft->choices.clear();
+    m_draft->summary.clear();
+    m_draft->listsAll = true;
+    m_draft->compared = false;
+    m_draft->differing.reset();
     // A sender that still runs may be ahead of the timeline.
     m_follower.refresh(m_search.whileSearching([this, choice] {
         m_search.ask(choice.rank, choice.query,
@@ -140,23 +248,31 @@ void OriginCommands::addNote(const QString& note) {
     }
 }
 
+void OriginCommands::addDoubts(RankId rank, const seek::Answer& answer) {
+    std::vector<std::string> doubts = answer.doubts;
+    std::ranges::stable_partition(doubts,
+                                  [](const std::string& one) { return one == seek::kSeveralThreads; });
+    for (const std::string& doubt : doubts) {
+        m_draft->addDoubt(rank, doubt);
+    }
+}
+
 void OriginCommands::onAnswer(RankId rank, const seek::Answer& answer) {
     m_lastAnswer = answer;
     std::vector<seek::Link>& links = m_lastAnswer.links;
     if (links.empty()) {
         links.push_back({LinkKind::Unknown, {}, m_scalar.cell.bytes, answer.error});
     }
-    for (const std::string& doubt : answer.doubts) {
-        addNote(tr("the chain may not be exact: %1").arg(rankSentence(rank, doubt)));
-    }
+    addDoubts(rank, answer);
     if (links.front().kind == LinkKind::Sent && seek::combinesWithWindow(links.front().by)) {
         addNote(
             tr("link %1 is one update of the window; its earlier contents and other updates are not followed")
                 .arg(m_draft->links.size() + 1));
     } else if (links.front().kind == LinkKind::Sent && links.front().value != m_scalar.cell.bytes) {
-        addNote(tr("link %1 has another value in the replay than was received; it may be uninitialised, or "
-                   "changed during a nonblocking send")
-                    .arg(m_draft->links.size() + 1));
+        m_draft->addMismatch(
+            tr("link %1 has another value in the replay than was received; it may be uninitialised, or "
+               "changed during a nonblocking send")
+                .arg(m_draft->links.size() + 1));
     }
     for (const seek::Link& link : links) {
         OriginLink shown = OriginLink::from(rank, link, m_scalar);
@@ -226,7 +342,12 @@ void OriginCommands::trySources(QVector<OriginChoice> sources) {
     });
 }
 
-void OriginCommands::listContributions(const std::vector<Sender>& senders) {
+void OriginCommands::listContributions(const std::vector<Sender>& senders, const GoodRun& good) {
+    if (good.allDiffer) {
+        m_draft->summary = tr("these contributions differ from those of the good run");
+        m_draft->compared = true;
+        m_draft->differing = 0;
+    }
     const Countdown read([this] { conclude(); });
     for (const Sender& sender : senders) {
         const qsizetype index = m_draft->choices.size();
@@ -234,6 +355,9 @@ void OriginCommands::listContributions(const std::vector<Sender>& senders) {
             {sender.rank,
              {tr("contribution of rank %1").arg(rankText(sender.rank)), m_scalar.kind, {}},
              senderQuery(seek::Query::Kind::SentOrigin, sender, m_scalar)});
+        if (std::size_t(index) < good.senders.size()) {
+            m_draft->choices.last().goodSender = good.senders[std::size_t(index)];
+        }
         read.begin();
         m_search.ask(sender.rank, senderQuery(seek::Query::Kind::SentValue, sender, m_scalar),
                      [this, index, read](const seek::Answer& answer) {
@@ -243,10 +367,7 @@ void OriginCommands::listContributions(const std::vector<Sender>& senders) {
                          } else {
                              choice.scalar.cell.bytes = answer.links.front().value;
                          }
-                         if (!answer.doubts.empty()) {
-                             addNote(tr("the chain may not be exact: %1")
-                                         .arg(rankSentence(choice.rank, answer.doubts.front())));
-                         }
+                         addDoubts(choice.rank, answer);
                          read();
                      });
     }
@@ -254,7 +375,9 @@ void OriginCommands::listContributions(const std::vector<Sender>& senders) {
 }
 
 void OriginCommands::conclude() {
-    for (qsizetype i = m_draft->links.size() - 1; i >= std::max<qsizetype>(m_draft->newest, 1); --i) {
+    // The first link is where the rank stands already, unless it is all that there is.
+    const qsizetype first = m_draft->links.size() == 1 ? 0 : std::max<qsizetype>(m_draft->newest, 1);
+    for (qsizetype i = m_draft->links.size() - 1; i >= first; --i) {
         if (const OriginLink link = m_draft->links[i]; link.target) {
             m_destination = i;
             m_search.moveTo({{link.rank, *link.target}});
@@ -270,6 +393,9 @@ void OriginCommands::onFinished(bool ok) {
     if (!ok || !draft) {
         setRepeats(false);
     }
+    if (!ok && draft) { // the two chains are no longer in step
+        m_goodChain.stop();
+    }
     if (!ok || (!draft && !destination)) {
         return;
     }
@@ -277,9 +403,9 @@ void OriginCommands::onFinished(bool ok) {
     if (draft) {
         m_chain = *draft;
         m_reading.reset();
-        if (const seek::Link& last = m_lastAnswer.links.back();
-            last.kind >= LinkKind::Assigned && last.kind <= LinkKind::Produced && last.spot.pc != 0) {
-            readOperands(last, m_lastAnswer.address);
+        if (const seek::Link last = m_lastAnswer.links.empty() ? seek::Link() : m_lastAnswer.links.back();
+            last.kind >= LinkKind::Assigned && last.kind <= LinkKind::Computed && last.spot.pc != 0) {
+            nameOperands();
         } else {
             showChoices();
         }
@@ -288,8 +414,12 @@ void OriginCommands::onFinished(bool ok) {
 }
 
 void OriginCommands::onCancelling() {
-    const bool betweenSearches = m_repeats && !m_search.active();
+    const bool compares = reading() && m_goodChain.active();
+    const bool betweenSearches = (m_repeats || compares) && !m_search.active();
     setRepeats(false);
+    if (compares) {
+        m_goodChain.stop();
+    }
     if (betweenSearches) {
         m_search.endCancelled();
     }
@@ -316,48 +446,55 @@ void OriginCommands::showChoices() {
 }
 
 /// The rank stands in a fork of the seeker's replay, so both mean the same by an address.
-void OriginCommands::readOperands(const seek::Link& last, seek::Address address) {
+void OriginCommands::nameOperands() {
     const OriginLink& link = m_chain.links.last();
     const QString moved = m_findSource ? m_findSource(link.location.file) : QString();
-    const QJsonArray arguments{
-        moved.isEmpty() ? link.location.file : moved, link.location.line, qint64(address),
-        QString::fromLatin1(QByteArray::fromStdString(last.value).toHex()), last.kind != LinkKind::Passed};
+    const QJsonArray arguments{moved.isEmpty() ? link.location.file : moved, link.location.line,
+                               cellsToName(m_lastAnswer)};
     const auto token = std::make_shared<bool>();
     m_reading = token;
     m_inspector.callHelper(
-        link.rank, 0, "origin.explain", arguments, [this, token, last](const Result<QJsonValue>& found) {
+        link.rank, 0, "origin.explain", arguments,
+        [this, token, answer = m_lastAnswer, kind = m_scalar.kind](const Result<QJsonValue>& found) {
             if (m_reading.lock() != token) {
                 return;
             }
             m_reading.reset();
-            OriginLink& end = m_chain.links.last();
+            const QJsonValue reply = found ? found.value() : QJsonValue();
             if (!found) {
-                m_chain.notes << found.error().text;
-                setRepeats(false);
-                emit changed();
-                return;
+                m_chain.notes << tr("the operands have no names: %1").arg(found.error().text);
             }
-            if (const QString name = found.value()[u"target"].toString();
-                !name.isEmpty() && last.kind == LinkKind::Assigned) {
+            OriginLink& end = m_chain.links.last();
+            if (const QString name = reply[u"names"][0][u"text"].toString(); !name.isEmpty()) {
                 end.what = tr("assigned to %1").arg(name);
             }
-            if (const QString statement = found.value()[u"statement"].toString(); !statement.isEmpty()) {
+            if (const QString statement = reply[u"statement"].toString(); !statement.isEmpty()) {
                 end.what += QStringLiteral(": ") + statement;
             }
-            const QString optimised = tr("the code is optimised, so a line may be a neighbouring one, and "
-                                         "operands may be missing or wrong; compile with -O0");
-            if (found.value()[u"optimised"].toBool() && !m_chain.notes.contains(optimised)) {
-                m_chain.notes << optimised;
-            }
-            for (const QJsonValue operand : found.value()[u"operands"].toArray()) {
-                const Scalar scalar = Scalar::fromJson(operand);
-                m_chain.choices.append({end.rank,
-                                        scalar,
-                                        {seek::Query::Kind::Operand, {}, {last.spot.moment}, {}, scalar.cell},
-                                        operand[u"index"].toBool()});
-            }
-            showChoices();
+            addOperands(m_chain, answer, reply[u"names"].toArray(), kind);
+            m_goodChain.active() ? compareWithGoodRun() : showChoices();
         });
+}
+
+void OriginCommands::compareWithGoodRun() {
+    const auto token = std::make_shared<bool>();
+    m_reading = token;
+    m_search.setSeriesProgress(tr("%1: following the value in the good run").arg(verbName(Verb::Origin)));
+    m_goodChain.whenReady([this, token](const Result<OriginChain>& good) {
+        if (m_reading.lock() != token) {
+            return;
+        }
+        m_reading.reset();
+        if (good) {
+            compareOperands(m_chain, good.value(), m_goodRun.differs);
+        } else {
+            m_chain.notes << tr("the operands of link %1 are not compared with the good run: %2")
+                                 .arg(m_chain.links.size())
+                                 .arg(good.error().text);
+            m_repeats = false;
+        }
+        showChoices();
+    });
 }
 
 } // namespace stopline::replay

@@ -3,6 +3,9 @@
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
 #include "replay/reverse/origin_chain.h"
 #include "replay/session/api/origin_api.h"
+#include "replay/session/search/call_evaluator.h"
+#include "replay/session/search/good_chain.h"
+#include "replay/session/search/nan_scan.h"
 #include "replay/session/search/search_operation.h"
 #endif
 
@@ -22,16 +25,23 @@ class OriginCommands final : public QObject, public OriginApi {
     Q_OBJECT
   public:
     OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, StopTrails& trails,
-                   SearchOperation& search);
+                   SearchOperation& search, GoodChain::SessionFactory sessions);
 
     Status start(RankId rank, const QString& expression) override;
+    Status startAtSent(const std::vector<Sender>& senders, const Scalar& scalar,
+                       const GoodRun& good) override;
+    Status findNan(NanList::Request request) override;
+    Status visitNan(qsizetype operation) override;
     Status follow(std::optional<qsizetype> choice, bool repeats = false) override;
     Status visit(qsizetype link) override;
     void clear() override;
 
     [[nodiscard]] const OriginChain& chain() const override { return m_chain; }
+    [[nodiscard]] const NanList& nans() const override { return m_nans.list(); }
     [[nodiscard]] std::optional<qsizetype> current() const override { return m_current; }
     [[nodiscard]] bool reading() const override { return !m_reading.expired(); }
+    void evaluateCalls(RankId rank, const QString& expression, const Error& plain,
+                       const ResultHandler<QString>& handler) override;
     void setSourceFinder(std::function<QString(const QString&)> finder) override {
         m_findSource = std::move(finder);
     }
@@ -40,19 +50,25 @@ class OriginCommands final : public QObject, public OriginApi {
     void changed();
 
   private:
-    void onLocated(RankId rank, const Scalar& scalar);
+    void locate(RankId rank, const QString& expression);
+    void startAtValue(const OriginChoice& value);
+    void startAtNan(qsizetype operation);
+    /// Takes the chain of the good run the same way, if there is one.
+    void followAlso(const OriginChoice& choice);
     void search(const OriginChoice& choice);
     void onAnswer(RankId rank, const seek::Answer& answer);
     void followWindow(RankId rank, const seek::Link& link, const seek::WindowElement& element);
     void trySources(QVector<OriginChoice> sources);
-    void listContributions(const std::vector<Sender>& senders);
+    void listContributions(const std::vector<Sender>& senders, const GoodRun& good = {});
     void addNote(const QString& note);
+    void addDoubts(RankId rank, const seek::Answer& answer);
     void conclude();
     void onFinished(bool ok);
     void onCancelling();
     void setRepeats(bool repeats);
     void showChoices();
-    void readOperands(const seek::Link& last, seek::Address address);
+    void nameOperands();
+    void compareWithGoodRun();
 
     const RankTable& m_ranks;
     const CurrentRecording& m_recording;
@@ -61,6 +77,10 @@ class OriginCommands final : public QObject, public OriginApi {
     TraceFollower& m_follower;
     VariableInspector& m_inspector;
     SearchOperation& m_search;
+    CallEvaluator m_calls;
+    NanScan m_nans;
+    GoodChain m_goodChain;
+    GoodRun m_goodRun;
     std::function<QString(const QString&)> m_findSource;
     OriginChain m_chain;
     std::optional<qsizetype> m_current;

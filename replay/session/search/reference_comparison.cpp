@@ -41,8 +41,8 @@ void ReferenceComparison::setOptions(const compare::Options& options) {
 }
 
 QString ReferenceComparison::whyNot() const {
-    return m_options.reference.isEmpty()       ? tr("no recording of a good run has been chosen")
-           : !m_record.recording.hasEvents()   ? tr("the job has made no MPI call yet")
+    return m_options.reference.isEmpty()         ? tr("no recording of a good run has been chosen")
+           : !m_record.recording.hasEvents()     ? tr("the job has made no MPI call yet")
            : m_record.opener.opened() != nullptr ? QString()
                                                  : m_search.whyNot();
 }
@@ -132,9 +132,25 @@ void ReferenceComparison::finish(std::optional<compare::Report> report, const QS
 Status ReferenceComparison::follow(const compare::Difference& difference, const compare::ValuePair& value) {
     const bool isSigned = value.type >= ValueType::Char && value.type <= ValueType::Int64;
     const Scalar scalar{difference.positionText(value),
-                        value.isReal() ? u"real"_s : isSigned ? u"signed"_s : u"unsigned"_s,
+                        value.isReal() ? u"real"_s
+                        : isSigned     ? u"signed"_s
+                                       : u"unsigned"_s,
                         {0, value.bad}};
-    return goToCall(difference.call);
+    m_followedValue = true;
+    GoodRun good{m_options.reference,
+                 {},
+                 !difference.contributors.isEmpty(),
+                 [tolerance = m_options.tolerance](double right, double wrong) {
+                     return std::abs(right - wrong) >
+                            tolerance.absolute + tolerance.relative * std::abs(right);
+                 }};
+    // With another number of ranks, a rank of the good run has other data.
+    for (std::size_t i = 0; i < difference.senders.size() && m_report && m_report->sameRanks; ++i) {
+        good.senders.push_back(difference.senders[i]);
+        good.senders.back().element.event =
+            (i < difference.goodEvents.size() ? difference.goodEvents[i] : difference.good.event).value();
+    }
+    return m_origin.startAtSent(difference.senders, scalar, good);
 }
 
 Status ReferenceComparison::goTo(std::size_t index) {

@@ -15,7 +15,8 @@ namespace stopline::replay {
 /// Searches of the past: reverse execution, the origin of a value, and the statement that printed a line.
 class SearchSystem {
   public:
-    SearchSystem(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control);
+    SearchSystem(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control,
+                 GoodChain::SessionFactory sessions);
 
     [[nodiscard]] SearchApi& searchApi() { return m_service; }
     [[nodiscard]] OriginApi& originApi() { return m_origin; }

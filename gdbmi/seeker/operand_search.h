@@ -1,0 +1,45 @@
+// Finds the memory that has flowed into a value, by replaying and decoding the instructions before it.
+#pragma once
+
+#include "gdbmi/seeker/accumulation.h"
+
+namespace stopline::seek {
+
+class OperandSearch {
+  public:
+    struct Result {
+        Computation computation = {};
+        std::optional<Moment> source = {}; ///< of the instruction that has computed or loaded the value
+        /// An earlier write by the same instruction, which has made the value NaN or infinite. The operands
+        /// are those of that write.
+        std::optional<Term> earlierWrite = {};
+    };
+
+    OperandSearch(Inquiry& inquiry, const HistorySearch& search) : m_inquiry(inquiry), m_search(search) {}
+
+    /// `write` is the moment of a store to `cell`. A failure becomes the gap of the computation.
+    [[nodiscard]] Result ofWrite(const Moment& write, const Cell& cell);
+    /// The same for the value that a register has at a moment.
+    [[nodiscard]] Result ofRegister(const Moment& moment, const Cell& cell, bool real);
+    [[nodiscard]] CodeMap& code() { return m_code; }
+
+  private:
+    /// Widens the trace until all operands are found.
+    [[nodiscard]] Slice sliceBefore(const Moment& end, const flow::Part& value, bool real,
+                                    std::set<Input> ends = {});
+    [[nodiscard]] std::optional<Slice> sliceRepeatedStatement(const Moment& store, const Cell& cell);
+    [[nodiscard]] std::optional<Moment> lastSpill(const Slice::Open& open) const;
+    [[nodiscard]] Result explainWrite(const Moment& write, const Cell& cell);
+    /// The leaves of a slice, with the terms of its accumulations in place of their last ones.
+    [[nodiscard]] Result explainSlice(const Slice& slice, const Moment& end);
+    void addTerms(const Accumulation& sum, const std::set<Input>& carriers, bool real,
+                  Computation& computation);
+    void markForeignAddresses(Computation& computation, const Moment& end) const;
+
+    Inquiry& m_inquiry;
+    const HistorySearch& m_search;
+    CodeMap m_code;
+    InstructionTracer m_tracer{m_search, m_code};
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "replay/reverse/origin_chain.h"
+
+namespace stopline::replay {
+
+/// Gives the choices of a chain their values in the chain of a good run, which has followed the same way.
+/// `differs` judges two finite numbers.
+void compareOperands(OriginChain& chain, const OriginChain& good,
+                     const std::function<bool(double good, double bad)>& differs);
+
+} // namespace stopline::replay

@@ -1,0 +1,65 @@
+#include "replay/session/search/call_evaluator.h"
+
+#include "replay/job/rank_table.h"
+#include "replay/reverse/seek_client.h"
+#include "replay/session/search/stop_trails.h"
+#include "replay/session/stops/variable_inspector.h"
+
+#include <QJsonArray>
+#include <QJsonDocument>
+#include <QRegularExpression>
+
+namespace stopline::replay {
+
+bool CallEvaluator::mayCall(const QString& expression) {
+    static const QRegularExpression call(QStringLiteral(R"([\w\]]\s*\()"));
+    return expression.contains(call) && !isAssignment(expression);
+}
+
+void CallEvaluator::evaluate(RankId rank, const QString& expression, const Error& plain,
+                             const ResultHandler<Value>& handler) const {
+    if (!mayCall(expression) || m_ranks.isExternal()) {
+        handler(plain);
+        return;
+    }
+    m_inspector.callHelper(rank, -1, "calls.place", {}, [=, this](const Result<QJsonValue>& frame) {
+        RankProcess* process = m_ranks.current(rank);
+        if (!frame || process == nullptr || !process->stopped()) {
+            handler(plain);
+            return;
+        }
+        m_trails.trailOf(process, [=, this](const Result<seek::Trail>& trail) {
+            if (!trail || m_ranks.live(rank) == nullptr) {
+                handler(plain);
+                return;
+            }
+            seek::Query query{seek::Query::Kind::Evaluate, {}, trail.value()};
+            query.text = QJsonDocument(QJsonArray{expression, frame.value()})
+                             .toJson(QJsonDocument::Compact)
+                             .toStdString();
+            askSeeker(rank, query, handler);
+        });
+    });
+}
+
+void CallEvaluator::askSeeker(RankId rank, const seek::Query& query,
+                              const ResultHandler<Value>& handler) const {
+    SeekClient::of(*m_ranks.live(rank)).ask(query, [rank, handler](const seek::Answer& answer) {
+        const QJsonValue reply =
+            QJsonDocument::fromJson(QByteArray::fromStdString(answer.data)).array().at(0);
+        if (!answer.error.empty() || !reply[u"value"].isString()) {
+            handler(Error{ErrorCode::GdbError, answer.error.empty()
+                                                   ? reply[u"error"].toString()
+                                                   : QObject::tr("calls are made in a replay, but %1")
+                                                         .arg(rankSentence(rank, answer.error))});
+            return;
+        }
+        const QString noCell = reply[u"noCell"].toString();
+        handler(Value{reply[u"value"].toString(),
+                      noCell.isEmpty() ? Result<Scalar>(Scalar::fromJson(reply))
+                                       : Error{ErrorCode::GdbError, noCell},
+                      answer.spot.moment});
+    });
+}
+
+} // namespace stopline::replay

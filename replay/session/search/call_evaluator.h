@@ -1,0 +1,40 @@
+#pragma once
+
+#include "replay/reverse/origin_chain.h"
+#include "replay/session/api/session_types.h"
+
+namespace stopline::replay {
+
+class RankTable;
+class StopTrails;
+class VariableInspector;
+
+/// Evaluates expressions that call functions. A copy of the rank makes the calls, so the rank stays
+/// unchanged.
+class CallEvaluator {
+  public:
+    struct Value {
+        QString text;
+        Result<Scalar> scalar; ///< its address holds in the replays of `moment`
+        seek::Moment moment;
+    };
+
+    CallEvaluator(const RankTable& ranks, const StopTrails& trails, VariableInspector& inspector)
+        : m_ranks(ranks), m_trails(trails), m_inspector(inspector) {}
+
+    /// It has the form of a call.
+    [[nodiscard]] static bool mayCall(const QString& expression);
+    /// In the rank's selected frame. The error `plain` of an evaluation without a copy stands if no copy is
+    /// tried.
+    void evaluate(RankId rank, const QString& expression, const Error& plain,
+                  const ResultHandler<Value>& handler) const;
+
+  private:
+    void askSeeker(RankId rank, const seek::Query& query, const ResultHandler<Value>& handler) const;
+
+    const RankTable& m_ranks;
+    const StopTrails& m_trails;
+    VariableInspector& m_inspector;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,97 @@
+#include "replay/session/search/good_chain.h"
+
+namespace stopline::replay {
+
+GoodChain::GoodChain(SessionFactory factory) : m_factory(std::move(factory)) {
+    m_advance.setSingleShot(true);
+    connect(&m_advance, &QTimer::timeout, this, &GoodChain::advance);
+}
+
+void GoodChain::start(const QString& recording, const Sender& sender, const Scalar& scalar) {
+    stop();
+    m_request = [this, sender, scalar] { return m_session->origin.startAtSent({sender}, scalar, {}); };
+    if (m_session && recording == m_recording && sender.rank == m_rank) {
+        m_stage = Stage::Waiting;
+        m_advance.start();
+        return;
+    }
+    m_session = m_factory();
+    m_recording = recording;
+    m_rank = sender.rank;
+    m_stage = Stage::Opening;
+    SessionEvents* events = &m_session->events;
+    connect(events, &SessionEvents::originChanged, &m_advance, qOverload<>(&QTimer::start));
+    connect(events, &SessionEvents::operationFinished, this, [this](bool ok, const QString& text) {
+        if (m_stage == Stage::Opening && !ok) {
+            m_recording.clear();
+            finish(Error{ErrorCode::Unavailable, text});
+        } else if (m_stage == Stage::Opening) {
+            m_stage = Stage::Waiting;
+        }
+        m_advance.start();
+    });
+    AloneOptions alone;
+    alone.rank = sender.rank.value();
+    alone.ignoreSends = true; // timings and padding differ
+    m_session->job.setReplayOptions(alone, {});
+    m_session->job.openRecording(recording);
+}
+
+void GoodChain::follow(qsizetype choice) {
+    m_request = [this, choice] { return m_session->origin.follow(choice); };
+    m_stage = Stage::Waiting;
+    m_advance.start();
+}
+
+void GoodChain::stop() {
+    if (m_stage == Stage::Opening) {
+        m_recording.clear();
+    }
+    if (m_stage == Stage::Opening || m_stage == Stage::Searching) {
+        m_stage = Stage::Stopped;
+        m_session->control.cancel();
+    }
+    finish(Error{ErrorCode::Cancelled, tr("cancelled")});
+    m_stage = Stage::Stopped;
+}
+
+void GoodChain::close() {
+    stop();
+    m_session.reset();
+}
+
+void GoodChain::advance() {
+    if (!m_session || m_session->searches.searching() || m_session->origin.reading()) {
+        return;
+    }
+    if (m_stage == Stage::Searching) {
+        finish(m_session->searches.searchResult());
+    } else if (m_stage == Stage::Waiting) {
+        m_stage = Stage::Searching;
+        if (const Status begun = m_request(); !begun) {
+            finish(begun);
+        }
+    }
+}
+
+void GoodChain::finish(const Status& status) {
+    m_stage = Stage::Ready;
+    m_status = status;
+    if (const auto handler = std::exchange(m_handler, {})) {
+        whenReady(handler);
+    }
+}
+
+void GoodChain::whenReady(const ResultHandler<OriginChain>& handler) {
+    if (m_stage != Stage::Ready) {
+        m_handler = handler;
+    } else if (!m_status) {
+        handler(m_status.error());
+    } else if (const OriginChain& chain = m_session->origin.chain(); !chain.links.last().target) {
+        handler(Error{ErrorCode::Unavailable, chain.links.last().what});
+    } else {
+        handler(chain);
+    }
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,47 @@
+#pragma once
+
+#include "replay/session/api/uses.h"
+
+#include <QTimer>
+
+namespace stopline::replay {
+
+/// Follows a value in the recording of a good run, in step with the user's chain. One rank replays alone in a
+/// session of its own, so no file changes.
+class GoodChain : public QObject {
+  public:
+    using SessionFactory = std::function<std::shared_ptr<const Implementations>()>;
+
+    explicit GoodChain(SessionFactory factory);
+
+    /// Starts at an element that the good run has sent.
+    void start(const QString& recording, const Sender& sender, const Scalar& scalar);
+    /// Follows a choice of its own chain.
+    void follow(qsizetype choice);
+    /// Ends the search under way. The session stays for the next start().
+    void stop();
+    /// Ends the replay.
+    void close();
+
+    /// It has been started, and not stopped.
+    [[nodiscard]] bool active() const { return m_stage != Stage::Stopped; }
+    /// Calls the handler once, when the last search has ended or is stopped.
+    void whenReady(const ResultHandler<OriginChain>& handler);
+
+  private:
+    enum class Stage : std::uint8_t { Stopped, Opening, Waiting, Searching, Ready };
+    void advance();
+    void finish(const Status& status);
+
+    SessionFactory m_factory;
+    std::shared_ptr<const Implementations> m_session;
+    QString m_recording;
+    RankId m_rank{0};
+    Stage m_stage = Stage::Stopped;
+    Status m_status = Unit{};
+    std::function<Status()> m_request; ///< begins the search, once the session is free
+    ResultHandler<OriginChain> m_handler;
+    QTimer m_advance;
+};
+
+} // namespace stopline::replay

@@ -1,0 +1,129 @@
+#include "replay/session/search/nan_scan.h"
+
+#include "replay/describe/words.h"
+#include "replay/job/countdown.h"
+#include "replay/job/rank_table.h"
+#include "replay/session/record/current_recording.h"
+#include "replay/session/search/search_operation.h"
+#include "replay/session/search/stop_trails.h"
+
+namespace stopline::replay {
+
+void NanScan::clear() {
+    m_list = {};
+    m_unfinished.clear();
+    m_doubts.clear();
+}
+
+void NanScan::markVisited(qsizetype operation) {
+    m_list.operations[operation].visited = true;
+    m_list.current = operation;
+}
+
+void NanScan::run(NanList::Request request, const ResultHandler<qsizetype>& done) {
+    if (request != NanList::Request::Next || m_list.operations.isEmpty()) {
+        clear();
+        m_trustsFlags = request != NanList::Request::All;
+        for (const RankProcess* live : m_ranks.liveProcesses()) {
+            m_unfinished[live->rank()] = {0, m_trustsFlags, !m_trustsFlags};
+        }
+    }
+    const Countdown answered([this, done] { done(conclude()); });
+    for (const auto& [rank, range] : std::map(m_unfinished)) {
+        const auto awaitsVisit = [rank = rank](const NanOperation& one) {
+            return one.link.rank == rank && !one.visited;
+        };
+        if (std::ranges::none_of(m_list.operations, awaitsVisit)) {
+            answered.begin();
+            ask(rank, answered);
+        }
+    }
+    answered();
+}
+
+void NanScan::ask(RankId rank, const std::function<void()>& done) {
+    const auto send = [this, rank, done](const Result<seek::Trail>& present) {
+        seek::Query query{seek::Query::Kind::Nans, {}, present ? present.value() : seek::Trail()};
+        query.nans = m_unfinished.at(rank);
+        m_search.ask(rank, query, [this, rank, done](const seek::Answer& answer) {
+            add(rank, answer);
+            done();
+        });
+    };
+    // A replay would run on beyond a stop between two calls.
+    if (RankProcess* live = m_ranks.live(rank);
+        live != nullptr && live == m_ranks.current(rank) && live->stopped()) {
+        m_trails.trailOf(live, m_search.whileSearching(send));
+    } else {
+        send(seek::Trail());
+    }
+}
+
+void NanScan::add(RankId rank, const seek::Answer& answer) {
+    seek::NanRange& range = m_unfinished.at(rank);
+    range.firstSegment = answer.nextSegment;
+    for (const seek::Link& link : answer.links) {
+        range.knownLines.push_back(link.spot.place());
+        const OriginLink shown = OriginLink::from(rank, link, {{}, QStringLiteral("real"), {}});
+        const NanOperation operation{shown, link.spot.moment, depthOf(rank, shown.event)};
+        const auto place = std::ranges::upper_bound(
+                               m_list.operations, std::pair(operation.depth, rank), {},
+                               [](const NanOperation& one) { return std::pair(one.depth, one.link.rank); }) -
+                           m_list.operations.begin();
+        m_list.operations.insert(place, operation);
+        if (m_list.current >= place) {
+            ++*m_list.current;
+        }
+    }
+    if (answer.nextSegment == 0) {
+        m_unfinished.erase(rank);
+    }
+    std::vector<std::string> doubts = answer.doubts;
+    if (!answer.error.empty()) {
+        doubts.push_back(answer.error);
+    }
+    for (const std::string& doubt : doubts) {
+        if (!m_doubts[doubt].contains(rank)) {
+            m_doubts[doubt] << rank;
+        }
+    }
+}
+
+/// An operation that can have caused another one has fewer events in its past.
+quint64 NanScan::depthOf(RankId rank, EventIndex event) const {
+    const Timeline& timeline = m_recording.timeline();
+    const auto call =
+        event.value() != 0 && event <= timeline.lastEvent(rank) ? timeline.callAt(rank, event) : std::nullopt;
+    quint64 depth = call ? 0 : event.value();
+    for (const Place& place :
+         call ? timeline.pastFrontier({*call, !timeline.isBegin(rank, event)}).cut : Cut()) {
+        depth += place.event.value();
+    }
+    return depth;
+}
+
+Result<qsizetype> NanScan::conclude() {
+    m_list.complete = m_unfinished.empty();
+    m_list.notes.clear();
+    for (auto& [doubt, ranks] : m_doubts) {
+        std::ranges::sort(ranks);
+        m_list.notes << QObject::tr("the list may be incomplete for %1: %2")
+                            .arg(rankListText(ranks), rankSentence(ranks.first(), doubt));
+    }
+    const auto next = std::ranges::find(m_list.operations, false, &NanOperation::visited);
+    if (next != m_list.operations.end()) {
+        return qsizetype(next - m_list.operations.begin());
+    }
+    QString why =
+        !m_list.operations.isEmpty()
+            ? QObject::tr("no further line has made a NaN or an infinity")
+            : QObject::tr(
+                  "no operation was found that made a NaN or an infinity. One that is a constant, was "
+                  "read from a file or arose in a reduction is found by `origin`");
+    if (m_trustsFlags && m_list.operations.isEmpty()) {
+        why += QObject::tr(". If the program clears its floating-point flags, use `first-nan all`");
+    }
+    return Error{ErrorCode::Unavailable, (QStringList(why) + m_list.notes.mid(0, 1)).join(u"; ")};
+}
+
+} // namespace stopline::replay

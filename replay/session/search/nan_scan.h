@@ -1,0 +1,43 @@
+#pragma once
+
+#include "replay/reverse/nan_list.h"
+#include "replay/session/api/session_types.h"
+
+namespace stopline::replay {
+
+class CurrentRecording;
+class RankTable;
+class SearchOperation;
+class StopTrails;
+
+/// Asks the ranks' seekers for the operations that make NaNs and infinities, and keeps their list.
+class NanScan {
+  public:
+    NanScan(const RankTable& ranks, const CurrentRecording& recording, const StopTrails& trails,
+            SearchOperation& search)
+        : m_ranks(ranks), m_recording(recording), m_trails(trails), m_search(search) {}
+
+    [[nodiscard]] const NanList& list() const { return m_list; }
+    void clear();
+    /// During a search. It goes on until each rank has an operation that was not visited, or has no more.
+    /// `done` gets the first of those, or the reason why there is none.
+    void run(NanList::Request request, const ResultHandler<qsizetype>& done);
+    void markVisited(qsizetype operation);
+
+  private:
+    void ask(RankId rank, const std::function<void()>& done);
+    void add(RankId rank, const seek::Answer& answer);
+    [[nodiscard]] quint64 depthOf(RankId rank, EventIndex event) const;
+    [[nodiscard]] Result<qsizetype> conclude();
+
+    const RankTable& m_ranks;
+    const CurrentRecording& m_recording;
+    const StopTrails& m_trails;
+    SearchOperation& m_search;
+    NanList m_list;
+    std::map<RankId, seek::NanRange> m_unfinished;
+    std::map<std::string, QVector<RankId>> m_doubts;
+    bool m_trustsFlags = true;
+};
+
+} // namespace stopline::replay
