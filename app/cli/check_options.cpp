@@ -12,6 +12,7 @@ void CheckOptions::declare(QCommandLineParser& parser) {
          u"check.stopline"_s},
         {u"timeout"_s, u"End the job after this time, and report where the ranks are."_s, u"seconds"_s},
         {u"explore"_s, u"Rerun the job with up to this many other outcomes of its races."_s, u"runs"_s},
+        {u"deep"_s, u"Replay each rank to find loads and stores in buffers and window memory that MPI is using."_s},
         {u"html"_s, u"Write a self-contained report."_s, u"file"_s},
         {u"sarif"_s, u"Write the findings as SARIF 2.1."_s, u"file"_s},
         {u"suppress"_s,
@@ -49,6 +50,7 @@ QString CheckOptions::read(const QCommandLineParser& parser) {
     suppressions = parser.values(u"suppress"_s);
     suppressionFiles = parser.values(u"suppressions"_s);
     strict = parser.isSet(u"strict"_s);
+    deep = parser.isSet(u"deep"_s);
     list = parser.isSet(u"list"_s);
     return {};
 }

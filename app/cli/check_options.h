@@ -15,6 +15,7 @@ struct CheckOptions {
     QStringList suppressions;
     QStringList suppressionFiles;
     bool strict = false;
+    bool deep = false;
     bool list = false;
 
     static void declare(QCommandLineParser& parser);

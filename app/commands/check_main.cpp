@@ -1,6 +1,7 @@
 #include "app/commands/check_main.h"
 
 #include "app/batch/exit_codes.h"
+#include "app/commands/deep_check.h"
 #include "app/commands/race_trials.h"
 #include "replay/job/private_contents.h"
 #include "replay/report/report.h"
@@ -71,6 +72,7 @@ int presentFindings(const CommandLine& line, CheckRun& run, CheckReport report, 
     report.output = run.output();
     report.stacks = line.check.html.isEmpty() ? report.stacks : run.stacks();
     report.unchecked = run.unchecked();
+    report.unchecked.removeIf([&line](const QString& one) { return line.check.deep && one.endsWith(u"(see --deep)"); });
     report.program = QString::fromStdString(run.loaded().file.ranks.front().program);
     report.recording = failed || interrupted ? run.keep(line.recordFile) : QString();
     for (const QString& text : findingLines(report.findings, true)) {
@@ -130,9 +132,12 @@ int runCheck(const CommandLine& line) {
     const bool reports = !line.check.html.isEmpty() || !line.check.sarif.isEmpty();
     CheckRun run(line.recordFile + u'.' + QString::number(QCoreApplication::applicationPid()),
                  line.check.timeout, reports ? CheckRun::Output::Copied : CheckRun::Output::Direct);
-    const RunEnd end = runOnce(line, run.file(), 0, [&run](RecordingJob& job) { run.watch(job); });
+    RunEnd end = runOnce(line.check.deep ? forDeepCheck(line) : line, run.file(), 0, [&run](RecordingJob& job) { run.watch(job); });
     if (!end.started || !QFile::exists(run.file())) {
         return kScriptWrong; // the job has said why
+    }
+    if (line.check.deep && end.recorded && !end.interrupted) {
+        end.interrupted = !addDeepResults(run.file());
     }
     QString wrong = run.analyse(end);
     if (wrong.isEmpty() && !end.recorded &&

@@ -36,8 +36,9 @@ void onSignal(int number, siginfo_t* info, void*) {
     }
 }
 
-/// Signals end the job and not the recorder, which then writes what there is.
-void passSignals(replay::RecordingJob* job, bool* interrupted) {
+} // namespace
+
+void onInterrupt(QObject* owner, const std::function<void(int signal, bool fromTerminal)>& handle) {
     for (int& end : channel) { // of the run before
         if (end >= 0) {
             ::close(end);
@@ -47,17 +48,11 @@ void passSignals(replay::RecordingJob* job, bool* interrupted) {
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, channel.data()) != 0) {
         return; // signals then do what they always do
     }
-    auto* notifier = new QSocketNotifier(channel[1], QSocketNotifier::Read, job);
-    QObject::connect(notifier, &QSocketNotifier::activated, job, [job, interrupted] {
+    auto* notifier = new QSocketNotifier(channel[1], QSocketNotifier::Read, owner);
+    QObject::connect(notifier, &QSocketNotifier::activated, owner, [handle] {
         Caught caught{};
         if (::read(channel[1], &caught, sizeof caught) == static_cast<ssize_t>(sizeof caught)) {
-            *interrupted = true;
-            job->setEndedBy(QStringLiteral("killed when stopline was interrupted by signal %1 (%2)")
-                                .arg(caught.signal)
-                                .arg(QString::fromLocal8Bit(::strsignal(caught.signal))));
-            if (!caught.fromTerminal) {
-                job->signalLauncher(caught.signal);
-            }
+            handle(caught.signal, caught.fromTerminal);
         }
     });
     struct sigaction action {};
@@ -72,8 +67,6 @@ void passSignals(replay::RecordingJob* job, bool* interrupted) {
     }
 }
 
-} // namespace
-
 void say(const QString& text) {
     std::fprintf(stderr, "stopline: %s\n", qPrintable(text));
 }
@@ -86,7 +79,16 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
         end.code = exitCode;
         QCoreApplication::quit();
     });
-    passSignals(&job, &end.interrupted);
+    // Signals end the job and not the recorder, which then writes what there is.
+    onInterrupt(&job, [&](int number, bool fromTerminal) {
+        end.interrupted = true;
+        job.setEndedBy(QStringLiteral("killed when stopline was interrupted by signal %1 (%2)")
+                           .arg(number)
+                           .arg(QString::fromLocal8Bit(::strsignal(number))));
+        if (!fromTerminal) {
+            job.signalLauncher(number);
+        }
+    });
     job.setJitter(jitter);
     job.setFindRaces(line.findRaces);
     job.setFixedAddresses(line.fixedAddresses);

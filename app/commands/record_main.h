@@ -29,6 +29,9 @@ struct RunEnd {
 /// Records one run, which `prepare` may change before it starts.
 RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, const PrepareJob& prepare = {});
 
+/// Calls `handle` from the event loop for SIGINT and the like, while `owner` lives and until the next call.
+void onInterrupt(QObject* owner, const std::function<void(int signal, bool fromTerminal)>& handle);
+
 /// Prints a line of ours to standard error.
 void say(const QString& text);
 

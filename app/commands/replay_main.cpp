@@ -18,26 +18,6 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-/// A replay reads the files as the recorded job found them, and writes to a layer that is thrown away.
-std::unique_ptr<files::StoreLease> privateFiles(const QString& path, const replay::RecordingFile& file,
-                                                const QString& directory) {
-    replay::CreatedStore store = replay::createFileStore(directory);
-    if (!store.problem.isEmpty()) {
-        say(store.problem);
-    }
-    if (store.lease && !file.fileJournal.empty()) {
-        replay::unpackJournal(QByteArray::fromStdString(file.fileJournal), path, store.lease->ofRun(0));
-    }
-    if (store.lease && !store.lease->beginRun(1)) {
-        say(u"The replay cannot write files: %1. Free some disk space."_s.arg(qt_error_string()));
-    }
-    return std::move(store.lease);
-}
-
-QByteArray layerSettings(const files::StoreLease* lease) {
-    return lease != nullptr ? QByteArray(lease->ofRun(1).settings().encode().c_str()) : QByteArray();
-}
-
 void announceForeign(const QString& path, const replay::RecordingFile& file,
                      const replay::LaunchSpec& launch) {
     if (!replay::isOwnRecording(path, file)) {
@@ -119,6 +99,25 @@ int addDataLog(CommandLine line) {
 }
 
 } // namespace
+
+std::unique_ptr<files::StoreLease> privateFiles(const QString& path, const replay::RecordingFile& file,
+                                                const QString& directory) {
+    replay::CreatedStore store = replay::createFileStore(directory);
+    if (!store.problem.isEmpty()) {
+        say(store.problem);
+    }
+    if (store.lease && !file.fileJournal.empty()) {
+        replay::unpackJournal(QByteArray::fromStdString(file.fileJournal), path, store.lease->ofRun(0));
+    }
+    if (store.lease && !store.lease->beginRun(1)) {
+        say(u"The replay cannot write files: %1. Free some disk space."_s.arg(qt_error_string()));
+    }
+    return std::move(store.lease);
+}
+
+QByteArray layerSettings(const files::StoreLease* lease) {
+    return lease != nullptr ? QByteArray(lease->ofRun(1).settings().encode().c_str()) : QByteArray();
+}
 
 RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, const OrderOfRank& order,
                    const PrepareJob& prepare) {

@@ -6,6 +6,7 @@
 #include "replay/findings/file_findings.h"
 #include "replay/findings/harmful_races.h"
 #include "replay/findings/mismatches.h"
+#include "replay/findings/one_sided_check.h"
 #include "replay/findings/overflows.h"
 #include "replay/findings/rank_problems.h"
 #include "replay/findings/unbuffered_run.h"
@@ -51,7 +52,7 @@ class FindingAnalysis::Passes {
     void step() {
         constexpr std::array<bool (Passes::*)(), kPassCount> kPasses{
             &Passes::scanRanks, &Passes::prepare,      &Passes::compareMessages, &Passes::compareCollectives,
-            &Passes::simulate,  &Passes::examineRaces, &Passes::conclude};
+            &Passes::simulate,  &Passes::examineRaces, &Passes::examineWindows, &Passes::conclude};
         if ((this->*kPasses.at(m_pass))()) {
             ++m_pass;
             m_next = 0;
@@ -59,7 +60,7 @@ class FindingAnalysis::Passes {
     }
 
   private:
-    static constexpr std::size_t kPassCount = 7;
+    static constexpr std::size_t kPassCount = 8;
 
     template <typename List, typename Visit>
     bool visitSome(const List& list, Visit visit) {
@@ -86,6 +87,7 @@ class FindingAnalysis::Passes {
     bool prepare() {
         m_variables = std::make_unique<VariableCheck>(m_results);
         m_unbuffered = std::make_unique<UnbufferedRun>(m_evidence, m_scans);
+        m_oneSided = std::make_unique<OneSidedCheck>(m_evidence, m_results);
         m_races = m_evidence.races != nullptr ? m_evidence.races->races() : std::vector<Race>();
         findUnmatched(m_evidence, m_scans, m_hung, m_findings);
         findRankProblems(m_evidence, m_results, m_findings);
@@ -122,6 +124,8 @@ class FindingAnalysis::Passes {
         return visitSome(m_races, [this](const Race& race) { examineRace(m_evidence, race, m_findings); });
     }
 
+    bool examineWindows() { return m_oneSided->advance(m_findings); }
+
     bool conclude() {
         if (!m_variables->finish(std::chrono::milliseconds(2), m_findings)) {
             return false;
@@ -152,6 +156,7 @@ class FindingAnalysis::Passes {
     std::set<std::uint64_t> m_outOfStep;
     std::unique_ptr<VariableCheck> m_variables;
     std::unique_ptr<UnbufferedRun> m_unbuffered;
+    std::unique_ptr<OneSidedCheck> m_oneSided;
 };
 
 FindingAnalysis::FindingAnalysis(Evidence evidence)

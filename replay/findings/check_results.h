@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/findings/evidence.h"
+#include "tracelib/format/access_log.h"
 #include "tracelib/format/check_log.h"
 
 #include <set>
@@ -36,6 +37,17 @@ class CheckResults {
         return m_notes.at(std::size_t(kind));
     }
     [[nodiscard]] MaybeCall callOf(const trace::CallMark& mark) const;
+    /// Calls `visit(mark, record, text)` for the records of access_log.h, in their order.
+    template <typename Visit>
+    void forEachAccess(Visit visit) const {
+        trace::AccessRecord access;
+        for (const Note& note : notes(trace::CheckRecord::Kind::Access)) {
+            if (const std::size_t used = trace::decodeAccessRecord(std::as_bytes(std::span(note.text)), access)) {
+                visit(note.call, access, note.text.substr(used));
+            }
+        }
+    }
+    [[nodiscard]] RankId rank() const { return m_rank; }
     /// The rank ran with checks.
     [[nodiscard]] bool checked() const { return m_checked; }
     [[nodiscard]] FindingSide side(const trace::CallMark& mark) const;

@@ -36,6 +36,8 @@ std::span<const FindingRule> findingRules() {
          u"Wait for the request before writing to the buffer."},
         {u"buffer-freed", Error, u"A buffer was released before its request completed.",
          u"Keep it until the wait. Fortran passes a non-contiguous section as a temporary copy."},
+        {u"buffer-access", Error, u"The program uses a buffer while MPI owns it.",
+         u"Move the access after the wait, flush, unlock or fence that completes the operation."},
         {u"buffer-type", Warning, u"The datatype differs from the type of the variable.",
          u"Use the datatype that corresponds to the variable, or MPI_BYTE."},
         {u"integer-overflow", Warning, u"A sum of integers does not fit into its datatype.",
@@ -45,6 +47,12 @@ std::span<const FindingRule> findingRules() {
          u"MPI_FILE_NULL."},
         {u"file-overlap", Error, u"Two ranks write different data to the same bytes of a file at once.",
          u"Compare how the ranks compute their offsets and views."},
+        {u"rma-epoch", Error, u"A one-sided call does not fit the epochs that are open.",
+         u"Enclose each transfer in two fences, in a lock and an unlock, or in MPI_Win_start and MPI_Win_complete."},
+        {u"rma-bounds", Error, u"A transfer reaches outside its target's window.",
+         u"The displacement counts in the target's disp_unit, and the window's size in bytes."},
+        {u"rma-conflict", Error, u"Two unordered accesses to window memory overlap, and one of them writes.",
+         u"Complete the first access and synchronize the ranks before the second, or use MPI_Accumulate for both."},
         {u"type-mismatch", Error, u"Sender and receiver use different type signatures.",
          u"MPI does not convert values. Use the same basic types on both sides."},
         {u"truncation", Error, u"A message is longer than its receive allows.",
@@ -160,6 +168,11 @@ bool FindingList::hasErrors() const {
 std::vector<Finding> FindingList::sorted() const {
     // A buffer that is too small runs into its neighbour. That is one defect.
     const auto isConsequence = [this](const Finding& one) {
+        if (one.kind == FindingKind::BufferModified) { // a deep check has found the store itself
+            return std::ranges::any_of(m_findings, [&one](const Finding& other) {
+                return other.kind == FindingKind::BufferAccess && other.sides.back().site == one.sides.front().site;
+            });
+        }
         return one.kind == FindingKind::BufferOverlap &&
                m_bySites.contains(keyOf(FindingKind::BufferTooSmall, {one.sides.front().site}));
     };

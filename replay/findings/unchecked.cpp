@@ -11,6 +11,8 @@ void UncheckedFeatures::addCall(const Timeline& timeline, RankId rank, const tra
     case Rma:
     case RmaRequest:
         return add(OneSided);
+    case WinCreate:
+        return addIf(name.starts_with("MPI_Win_allocate_shared"), SharedWindows);
     case Neighbor:
     case Ineighbor:
     case NeighborInit:
@@ -47,7 +49,8 @@ void UncheckedFeatures::addCall(const Timeline& timeline, RankId rank, const tra
 
 QStringList UncheckedFeatures::texts() const {
     constexpr std::array<QStringView, Count> kTexts{
-        u"one-sided communication",
+        u"loads and stores that race with one-sided calls (see --deep)",
+        u"races between the loads and stores of several ranks in a shared window",
         u"the counts and types of neighbourhood collectives",
         u"the counts and types of persistent collectives",
         u"the counts and types of collectives on intercommunicators",
@@ -55,7 +58,7 @@ QStringList UncheckedFeatures::texts() const {
         u"overlaps of writes through a shared file pointer",
         u"the order of file reads and writes",
         u"generalised requests",
-        u"loads and stores in the buffers of pending receives",
+        u"loads and stores in the buffers of pending receives (see --deep)",
         u"deadlocks of ranks with several MPI threads",
         u"messages and requests in callbacks",
         u"other outcomes of races (see --explore)"};

@@ -13,6 +13,7 @@ class UncheckedFeatures {
   public:
     enum Feature : std::uint8_t {
         OneSided,
+        SharedWindows,
         Neighbours,
         PersistentCollectives,
         Intercommunicators,

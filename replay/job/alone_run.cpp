@@ -22,9 +22,15 @@ QString AloneRun::start(const QByteArray& input) {
     if (QString error = m_server.listen(); !error.isEmpty()) {
         return error;
     }
-    const LaunchSpec spec = m_rank->launch();
+    LaunchSpec spec = m_rank->launch();
+    spec.environment << m_hidden.value_or(decltype(spec.environment)());
     const LaunchPlan plan = planLaunch(spec, m_installation);
-    m_agent.setProcessChannelMode(QProcess::ForwardedChannels);
+    if (m_hidden) {
+        m_agent.setStandardOutputFile(QProcess::nullDevice());
+        m_agent.setStandardErrorFile(QProcess::nullDevice());
+    } else {
+        m_agent.setProcessChannelMode(QProcess::ForwardedChannels);
+    }
     prepareLauncher(m_agent, spec, m_server);
     m_agent.start(plan.program, plan.arguments);
     if (!m_agent.waitForStarted()) {
@@ -35,6 +41,10 @@ QString AloneRun::start(const QByteArray& input) {
         m_agent.closeWriteChannel();
     }
     return {};
+}
+
+void AloneRun::kill() {
+    m_agent.kill(); // the rank dies with its agent
 }
 
 void AloneRun::onAgent(agent::AgentLink* link) {

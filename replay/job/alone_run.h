@@ -12,6 +12,10 @@ class AloneRun : public QObject {
     /// `files` is the rank's STOPLINE_FILES.
     AloneRun(std::shared_ptr<const StoredRank> rank, QByteArray files);
 
+    /// For a replay that only Stopline looks at: it adds to the environment, and discards the output.
+    void setHidden(QVector<std::pair<QString, QString>> environment) { m_hidden = std::move(environment); }
+    /// Ends the rank. finished() follows.
+    void kill();
     /// Returns an error message, or an empty string.
     [[nodiscard]] QString start(const QByteArray& input);
 
@@ -26,6 +30,7 @@ class AloneRun : public QObject {
 
     std::shared_ptr<const StoredRank> m_rank;
     QByteArray m_files;
+    std::optional<QVector<std::pair<QString, QString>>> m_hidden;
     Installation m_installation = Installation::find();
     std::optional<int> m_exitCode;
     agent::AgentServer m_server;

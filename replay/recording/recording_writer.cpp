@@ -193,6 +193,17 @@ bool RecordingWriter::add(ChunkType type, std::int32_t rank, std::string_view by
     return true;
 }
 
+int RecordingWriter::append(const std::string& path, ChunkType type, std::int32_t rank, std::string_view bytes) {
+    RecordingWriter writer;
+    writer.m_fd = ::open(path.c_str(), O_WRONLY | O_CLOEXEC);
+    const off_t size = writer.m_fd < 0 ? -1 : ::lseek(writer.m_fd, 0, SEEK_END);
+    if (size < 0) {
+        return errno;
+    }
+    writer.m_size = static_cast<std::uint64_t>(size);
+    return writer.add(type, rank, bytes) ? 0 : writer.fault() != 0 ? writer.fault() : EFBIG;
+}
+
 bool RecordingWriter::addInPieces(ChunkType type, std::string_view bytes) {
     constexpr std::size_t kPiece = kMaxChunkBytes / 2;
     for (std::size_t at = 0; at < bytes.size(); at += kPiece) {

@@ -30,6 +30,9 @@ class RecordingWriter {
     /// `position`: see ChunkHeader.
     bool add(ChunkType type, std::int32_t rank, std::string_view bytes, std::uint64_t position = 0);
 
+    /// Appends a chunk to a finished recording. Returns an errno, or 0. After a failure the file is as before.
+    [[nodiscard]] static int append(const std::string& path, ChunkType type, std::int32_t rank, std::string_view bytes);
+
     /// Appends chunks of the job that the reader joins.
     bool addInPieces(ChunkType type, std::string_view bytes);
 

@@ -118,6 +118,7 @@ struct CheckRecord {
         // The ranks write these, and FileAccess without its text, also when the checks are off.
         Released, ///< a callback has freed the communicator or window with the index `count`
         Hidden,   ///< a callback has communicated, which the trace does not show
+        Access,   ///< a record of access_log.h in `text`; only with checks
         Count
     };
     Kind kind = Kind::Started;

@@ -14,11 +14,18 @@ struct Region {
     std::int64_t count = 1;
     std::int64_t stride = 0;
 
+    friend bool operator==(const Region&, const Region&) = default;
+
     [[nodiscard]] std::int64_t block(std::int64_t index) const { return begin + index * stride; }
     [[nodiscard]] std::int64_t end() const { return block(count - 1) + bytes; }
     /// The first block that ends after an address; `count` or more if none does.
     [[nodiscard]] std::int64_t firstAfter(std::int64_t address) const {
         return address < begin + bytes ? 0 : stride == 0 ? count : (address - begin - bytes) / stride + 1;
+    }
+
+    /// The same blocks, for a stride that may be negative.
+    [[nodiscard]] Region ascending() const {
+        return stride >= 0 ? *this : Region{block(count - 1), bytes, count, -stride};
     }
 
     [[nodiscard]] bool overlapsItself() const { return count > 1 && stride < bytes; }

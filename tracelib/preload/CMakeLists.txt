@@ -12,7 +12,7 @@ function(stopline_preload_module dialect)
     set(trampolines ${CMAKE_CURRENT_BINARY_DIR}/trampolines_${dialect}.S)
     set(local_entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect}_local.cpp)
     file(GLOB local_tables ../format/functions_local*.def ../format/functions_handles.def)
-    file(GLOB replay_sources CONFIGURE_DEPENDS checkpoint/*.cpp checks/*.cpp datalog/*.cpp)
+    file(GLOB replay_sources CONFIGURE_DEPENDS checkpoint/*.cpp checks/*.cpp datalog/*.cpp watch/*.cpp)
     list(TRANSFORM arg_TABLES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/../format/)
     add_custom_command(OUTPUT ${entries} ${local_entries} ${trampolines} ${arg_GENERATES}
         COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_entries.py
@@ -29,6 +29,7 @@ function(stopline_preload_module dialect)
         ${arg_SOURCES}
         ${local_entries}
         ${replay_sources}
+        ../format/access_log.cpp
         ../format/block_ring.cpp
         ../format/check_log.cpp
         ../format/codec.cpp

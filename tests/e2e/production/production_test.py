@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parent.parent / "checkpoints"))
-from checkpoint_case import NO_RERUN, Case, job  # noqa: E402
+from checkpoint_case import NO_RERUN, STOPLINE, Case, job  # noqa: E402
 
 PROGRAMS = Path(__file__).resolve().parent / "programs"
 RANKS = 4
@@ -140,6 +140,7 @@ class Tests(Case):
         self.plain("mpifort.openmpi", "-g", "-O2", "-fcoarray=lib", PROGRAMS / "coarray_halo.f90", "-o", "halo",
                    "-lcaf_openmpi")
         self.assertIn("result is correct after 20000 steps\n", self.tour(20_000, "./halo", 20_000))
+        self.assertIn("stopline: no findings.", self.plain(STOPLINE, "check", "--deep", *job("./halo", 300, ranks=RANKS)))
 
     def test_h5py(self):
         output = self.tour(1000, "/usr/bin/python3", PROGRAMS / "h5py_series.py", 300)

@@ -1,6 +1,7 @@
 #include "tracelib/preload/checkpoint/confinement.h"
 
 #include "tracelib/preload/checkpoint/descriptors.h"
+#include "tracelib/preload/checkpoint/filter_program.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/files/past.h"
@@ -12,12 +13,9 @@
 #include <cstdlib>
 #include <fcntl.h>
 #include <linux/audit.h>
-#include <linux/filter.h>
-#include <linux/seccomp.h>
 #include <sched.h>
 #include <string_view>
 #include <sys/ioctl.h>
-#include <sys/prctl.h>
 #include <tuple>
 #include <ucontext.h>
 
@@ -261,41 +259,6 @@ void onMemoryFault(int, siginfo_t* info, void*) {
                                    : "got SIGSEGV in the replay");
 }
 
-class FilterProgram {
-  public:
-    void load(std::size_t offset) {
-        add({BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)});
-    }
-    void skipUnless(std::uint32_t value, std::uint8_t count) {
-        add({BPF_JMP | BPF_JEQ | BPF_K, 0, count, value});
-    }
-    void answer(std::uint32_t action) { add({BPF_RET | BPF_K, 0, 0, action}); }
-    void answerIf(std::uint32_t value, std::uint32_t action) {
-        skipUnless(value, 1);
-        answer(action);
-    }
-    void decideByFlags(std::uint32_t call, std::size_t argument, std::uint32_t flags, bool allowIfSet) {
-        skipUnless(call, 4);
-        load(offsetof(seccomp_data, args) + argument * sizeof(std::uint64_t));
-        add({BPF_JMP | BPF_JSET | BPF_K, 0, 1, flags});
-        answer(allowIfSet ? SECCOMP_RET_ALLOW : SECCOMP_RET_TRAP);
-        answer(allowIfSet ? SECCOMP_RET_TRAP : SECCOMP_RET_ALLOW);
-    }
-    bool install() {
-        const sock_fprog program{m_count, m_instructions};
-        return kernel(SYS_prctl, PR_SET_NO_NEW_PRIVS, 1) == 0 &&
-               kernel(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &program) == 0;
-    }
-
-  private:
-    void add(const sock_filter& instruction) { m_instructions[m_count++] = instruction; }
-
-    sock_filter
-        m_instructions[2 * (std::size(kPrivateCalls) + std::size(kFileCalls) + std::size(kIgnoredCalls)) +
-                       32] = {};
-    std::uint16_t m_count = 0;
-};
-
 } // namespace
 
 bool confineProcess(std::int64_t forkedNs) {
@@ -307,14 +270,12 @@ bool confineProcess(std::int64_t forkedNs) {
     programSignals.reserve(SIGSYS, onTrappedCall, false);
     programSignals.reserve(SIGSEGV, onMemoryFault, false);
 
-    const auto own = reinterpret_cast<std::uint64_t>(stoplineSystemCallReturn);
+    static_assert(2 * (std::size(kPrivateCalls) + std::size(kFileCalls) + std::size(kIgnoredCalls)) + 32 <=
+                  FilterProgram::kMostInstructions);
     FilterProgram filter;
     filter.load(offsetof(seccomp_data, arch));
     filter.answerIf(AUDIT_ARCH_I386, SECCOMP_RET_KILL_PROCESS);
-    filter.load(offsetof(seccomp_data, instruction_pointer));
-    filter.skipUnless(static_cast<std::uint32_t>(own), 3);
-    filter.load(offsetof(seccomp_data, instruction_pointer) + sizeof(std::uint32_t));
-    filter.answerIf(static_cast<std::uint32_t>(own >> 32), SECCOMP_RET_ALLOW);
+    filter.allowFrom(stoplineSystemCallReturn);
     filter.load(offsetof(seccomp_data, nr));
     for (const std::uint32_t call : kPrivateCalls) {
         filter.answerIf(call, SECCOMP_RET_ALLOW);

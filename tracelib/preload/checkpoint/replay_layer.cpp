@@ -7,6 +7,7 @@
 #include "tracelib/preload/inputs/input_call.h"
 #include "tracelib/preload/inputs/sent.h"
 #include "tracelib/preload/inputs/values_impl.h"
+#include "tracelib/preload/watch/memory_watcher.h"
 
 #include <cstdio>
 #include <cstdlib>
@@ -47,6 +48,7 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
     }
     if (m_control->alone != 0) {
         startReplay(m_control->replay);
+        startWatching();
     } else {
         m_logger.open(*m_control, m_state);
         m_mode = Mode::Log;
@@ -142,9 +144,15 @@ void ReplayLayer::leaveCall() {
     if (replays()) {
         checkAssignments(true);
     }
+    if (memoryWatcher != nullptr) [[unlikely]] {
+        watchedCallEnds(m_call, m_state.event);
+    }
 }
 
 void ReplayLayer::enterCall(const LoggedCall* call) {
+    if (memoryWatcher != nullptr) [[unlikely]] {
+        watchedCallBegins();
+    }
     if (isProbe() && m_replay->probe.beforeCall == m_state.position.calls + 1) [[unlikely]] {
         m_replay->probe.call =
             call != nullptr ? describeForProbe(*call, m_state, m_mpiIsReady) : trace::CallFacts{};

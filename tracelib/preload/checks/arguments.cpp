@@ -52,6 +52,8 @@ class ArgumentCheck {
         }
         if (m_valid && exchangesData(action)) {
             operation();
+        }
+        if (m_valid && (exchangesData(action) || action == Action::Access)) {
             m_valid = forEachTransfer(m_call, [this](const Transfer& one) { transfer(one); }) && m_valid;
         }
         return m_valid;
@@ -133,6 +135,9 @@ class ArgumentCheck {
         const BufferRoles& roles = one.roles;
         const auto name = [&](Role send, Role receive, const char* shared, const char* sent,
                               const char* received) {
+            if (m_call.spec->action == Action::Access) {
+                return send == Role::SendType ? "datatype" : send == Role::SendCount ? "count" : "origin_addr or result_addr";
+            }
             const bool oneWay = m_call.spec->action == Action::Message && m_call.has(Role::Count);
             return oneWay || (m_call.has(send) && m_call.argument(send) == m_call.argument(receive)) ? shared
                    : one.output() ? received

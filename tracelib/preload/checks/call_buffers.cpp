@@ -42,12 +42,6 @@ std::int64_t firstNan(Word address, std::int64_t count, Bits infinity) {
     return -1;
 }
 
-Region ascending(Region region) {
-    return region.stride >= 0
-               ? region
-               : Region{region.block(region.count - 1), region.bytes, region.count, -region.stride};
-}
-
 Word originOf(const CheckedCall& call, const Transfer& transfer, const TypeLayout& layout) {
     return call.get(transfer.roles.buffer) +
            transfer.offset * (call.has(transfer.roles.types) ? 1 : layout.extent);
@@ -70,22 +64,7 @@ void CallBuffers::forEachRegion(const CheckedCall& call, const Transfer& transfe
     if (layout == nullptr || layout->size == 0) {
         return;
     }
-    const Word origin = originOf(call, transfer, *layout);
-    if (layout->runs.empty()) {
-        visit(Region{origin + layout->start, transfer.count * layout->size, 1, 0});
-        return;
-    }
-    for (const trace::Run& run : layout->runs) {
-        // One region for each block of the type or for each element, whichever gives fewer.
-        const bool byBlock = run.count <= transfer.count;
-        for (std::int64_t i = 0; i < (byBlock ? run.count : transfer.count); ++i) {
-            const Word begin = origin + run.offset + i * (byBlock ? run.stride : layout->extent);
-            if (!visit(ascending({begin, run.bytes, byBlock ? transfer.count : run.count,
-                                  byBlock ? layout->extent : run.stride}))) {
-                return;
-            }
-        }
-    }
+    forEachRegionOf(*layout, originOf(call, transfer, *layout), transfer.count, visit);
 }
 
 std::span<const BufferUse> CallBuffers::usesOf(const CheckedCall& call) {
@@ -112,10 +91,23 @@ std::span<const BufferUse> CallBuffers::usesOf(const CheckedCall& call) {
             std::ranges::sort(regions, {}, &Region::begin);
         }
         if (!regions.empty()) {
-            m_uses[uses++] = {regions, output};
+            m_uses[uses++] = {regions, output, std::uint8_t(call.argument(output ? Role::RecvBuffer : Role::SendBuffer))};
         }
     }
+    // MPI_Compare_and_swap, the only fetching call without an operation, has a second input.
+    if (call.spec->action == Action::Access && !call.has(Role::Operation) && uses == 2 &&
+        call.words[1] != call.get(Role::RecvBuffer)) {
+        m_compared = {call.words[1], m_regions[0].bytes, 1, 0};
+        m_uses[uses++] = {{&m_compared, 1}, false, 1};
+    }
     return {m_uses, uses};
+}
+
+void CallBuffers::checkWindow(const CheckedCall& call) {
+    const Word base = call.get(Role::WindowBase);
+    if (const Word bytes = call.get(Role::WindowBytes); base != 0 && bytes > 0 && bytes < AccessRecord::kLimit) {
+        checkSize(call, {base, base + bytes, true, {}}, true);
+    }
 }
 
 void CallBuffers::extend(Extent& extent, const CheckedCall& call, const Transfer& transfer) {
@@ -128,7 +120,7 @@ void CallBuffers::extend(Extent& extent, const CheckedCall& call, const Transfer
     MPI_Aint span = 0;
     real.Type_get_true_extent(transfer.type, &start, &span);
     const Region all =
-        ascending({originOf(call, transfer, *layout) + start, span, transfer.count, layout->extent});
+        Region{originOf(call, transfer, *layout) + start, span, transfer.count, layout->extent}.ascending();
     extent.begin = extent.end == 0 ? all.begin : std::min(extent.begin, all.begin);
     extent.end = std::max(extent.end, all.end());
     extent.oneObject = !facts.byteOffsets || (transfer.count > 1 && span <= layout->extent);

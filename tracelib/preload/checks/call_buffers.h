@@ -7,6 +7,26 @@
 
 namespace stopline::preload {
 
+/// Visits the memory of `count` elements until `visit` returns false.
+template <typename Visit>
+void forEachRegionOf(const TypeLayout& layout, Word origin, std::int64_t count, Visit visit) {
+    if (layout.runs.empty()) {
+        visit(Region{origin + layout.start, count * layout.size, 1, 0});
+        return;
+    }
+    for (const trace::Run& run : layout.runs) {
+        // One region for each block of the type or for each element, whichever gives fewer.
+        const bool byBlock = run.count <= count;
+        for (std::int64_t i = 0; i < (byBlock ? run.count : count); ++i) {
+            const Word begin = origin + run.offset + i * (byBlock ? run.stride : layout.extent);
+            if (!visit(Region{begin, run.bytes, byBlock ? count : run.count,
+                                  byBlock ? layout.extent : run.stride}.ascending())) {
+                return;
+            }
+        }
+    }
+}
+
 /// Examines the data that a call with valid arguments sends and receives.
 class CallBuffers {
   public:
@@ -15,7 +35,9 @@ class CallBuffers {
 
     /// Logs the datatypes, checks the sizes and types of the buffers and looks for the first NaN.
     void examine(const CheckedCall& call);
-    /// At most two: the input, then the output. Valid until the next call.
+    /// Checks that the memory of a new window exists.
+    void checkWindow(const CheckedCall& call);
+    /// The input, the output, and any value to compare with. Valid until the next call.
     [[nodiscard]] std::span<const BufferUse> usesOf(const CheckedCall& call);
 
   private:
@@ -51,7 +73,8 @@ class CallBuffers {
     TypeCatalog& m_types;
     PlaceLog& m_places;
     Pool<Region, 64> m_regions;
-    BufferUse m_uses[2];
+    BufferUse m_uses[3];
+    Region m_compared;
     RecentValues<LoggedTypes, 1024> m_loggedTypes;
     bool m_listsFit = true;
     bool m_sentNan = false;

@@ -9,6 +9,7 @@
 #include "tracelib/preload/checks/integer_sums.h"
 #include "tracelib/preload/checks/poll_watch.h"
 #include "tracelib/preload/checks/python_arrays.h"
+#include "tracelib/preload/checks/window_checks.h"
 #include "tracelib/preload/fortran.h"
 #include "tracelib/preload/frame.h"
 #include "tracelib/preload/inputs/values.h"
@@ -109,7 +110,11 @@ class RankChecker {
         current.freed = freedHandleOf(call, call.handles);
         checkArrays(call, m_places);
         const Action action = call.spec->action;
-        if (exchangesData(action)) {
+        m_windows.before(call);
+        if (action == Action::Access) {
+            m_buffers.examine(call);
+            checkOverlaps(call);
+        } else if (exchangesData(action)) {
             m_buffers.examine(call);
             checkOverlaps(call);
             logSummands(call, false, m_types, m_memory, m_reporter);
@@ -127,6 +132,9 @@ class RankChecker {
         const Action action = call.spec->action;
         if (succeeded) {
             countHandles(call, call.handles, current.valid ? current.freed : 0, call.mark);
+        }
+        if (current.valid && succeeded) {
+            m_windows.after(call);
         }
         if (action == Action::Init && succeeded) {
             findOperations();
@@ -146,6 +154,8 @@ class RankChecker {
                 m_open.add(call, requestsOf(call).front(), m_buffers.usesOf(call));
             }
             logSummands(call, true, m_types, m_memory, m_reporter);
+        } else if (action == Action::Access && current.valid && succeeded) {
+            m_open.add(call, call.has(Role::Request) ? requestsOf(call).front() : MPI_Request{}, m_buffers.usesOf(call));
         }
     }
 
@@ -314,6 +324,7 @@ class RankChecker {
     TypeCatalog m_types;
     CallBuffers m_buffers{m_reporter, m_memory, m_types, m_places};
     OpenBuffers m_open{m_reporter, m_memory};
+    WindowChecks m_windows{m_types, m_buffers, m_open};
     int m_threadLevel = MPI_THREAD_SINGLE;
     int m_threadsInMpi = 0;
     bool m_hasThreads; ///< the program has started a thread, or that is not known

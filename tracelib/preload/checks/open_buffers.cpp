@@ -1,6 +1,7 @@
 #include "tracelib/preload/checks/open_buffers.h"
 
 #include "tracelib/format/data_log.h"
+#include "tracelib/preload/rank.h"
 
 namespace stopline::preload {
 
@@ -85,6 +86,11 @@ void OpenBuffers::add(const CheckedCall& call, MPI_Request request, std::span<co
         entry.regions = use.regions.size();
         std::ranges::copy(use.regions, &m_regions[entry.first]);
         entry.output = use.output;
+        entry.window = call.get<MPI_Win>(Role::Window);
+        entry.target = call.get<int>(Role::Target);
+        entry.argument = use.argument;
+        entry.pointer = call.words[use.argument];
+        entry.madeEvent = call.mark.event;
         entry.persistent = call.spec->timing == Timing::Persistent;
         if (!entry.persistent) {
             activate(entry, call);
@@ -102,20 +108,46 @@ void OpenBuffers::start(const CheckedCall& call, MPI_Request request) {
     }
 }
 
-void OpenBuffers::complete(const CheckedCall& call, MPI_Request request) {
+void OpenBuffers::logLent(const Entry& entry, const CheckedCall& completion) {
+    if ((rank.header->alsoNoted.load(std::memory_order_relaxed) & trace::kNoteLentBuffers) == 0) {
+        return;
+    }
+    AccessRecord record;
+    record.kind = AccessRecord::Kind::Lent;
+    record.writes = entry.output;
+    record.argument = entry.argument;
+    record.thread = entry.call.thread;
+    record.madeEvent = entry.madeEvent;
+    record.startEvent = entry.call.event;
+    constexpr std::size_t kMostLentRegions = 256;
+    const std::span<const Region> regions = useOf(entry).regions.first(std::min(entry.regions, kMostLentRegions));
+    for (const Region& region : regions) {
+        record.add({region.begin - entry.pointer, region.bytes, region.count, region.stride});
+        if (record.regionCount == AccessRecord::kMostRegions || &region == &regions.back()) {
+            m_lent.write(completion.mark, record);
+            record.regionCount = 0;
+        }
+    }
+}
+
+template <typename Predicate>
+void OpenBuffers::completeIf(const CheckedCall& call, Predicate completes) {
     const CallMark* reported = nullptr;
     for (Entry& entry : entries()) {
-        if (entry.request != request || !std::exchange(entry.active, false) ||
+        if (!completes(entry) || !std::exchange(entry.active, false) ||
             (reported != nullptr && reported->event == entry.call.event)) {
             continue;
         }
         if (entry.onStack && m_memory.onMainStack(call.stackPointer) && entry.begin < call.stackPointer) {
             m_reporter.report(RankProblem::BufferFreed, entry.call, call.mark,
                               "The buffer of %s is a local variable of a function that returned before the "
-                              "request completed.",
-                              entry.function);
+                              "%s completed.",
+                              entry.function, entry.noun());
             reported = &entry.call;
-        } else if (entry.hash != 0 && entry.hash != hashOf(entry)) {
+            continue;
+        }
+        logLent(entry, call);
+        if (entry.hash != 0 && entry.hash != hashOf(entry)) {
             const auto shares = [&](const Entry& other) {
                 return other.active && other.call.event != entry.call.event && other.begin == entry.begin;
             };
@@ -123,15 +155,30 @@ void OpenBuffers::complete(const CheckedCall& call, MPI_Request request) {
             m_reporter.report(
                 RankProblem::BufferModified, entry.call, call.mark,
                 others == 0
-                    ? "The buffer of %s changed before the request completed."
-                    : "The buffer of %s changed before the request completed; %ld open requests share it.",
-                entry.function, others + 1);
+                    ? "The buffer of %s changed before the %s completed."
+                    : "The buffer of %s changed before the %s completed; %ld open %ss share it.",
+                entry.function, entry.noun(), others + 1, entry.noun());
             reported = &entry.call;
         }
     }
     m_count -= std::ranges::remove_if(entries(), [](const Entry& entry) {
                    return !entry.active && !entry.persistent;
                }).size();
+}
+
+void OpenBuffers::complete(const CheckedCall& call, MPI_Request request) {
+    completeIf(call, [request](const Entry& entry) { return entry.request == request && request != MPI_Request{}; });
+}
+
+void OpenBuffers::completeTransfers(const CheckedCall& call) {
+    completeIf(call, [&call](const Entry& entry) {
+        return entry.window != MPI_Win{} && entry.window == call.get<MPI_Win>(Role::Window) &&
+               (!call.has(Role::Target) || entry.target == call.get<int>(Role::Target));
+    });
+}
+
+void OpenBuffers::forgetTransfers(MPI_Win window) {
+    m_count -= std::ranges::remove(entries(), window, &Entry::window).size();
 }
 
 void OpenBuffers::forget(MPI_Request request) {
@@ -151,7 +198,7 @@ void OpenBuffers::onRelease(HeapBlock block, const CallMark& caller) {
     for (const Entry& entry : entries()) {
         if (entry.active && inBlock(entry)) {
             m_reporter.report(RankProblem::BufferFreed, entry.call, caller,
-                              "The buffer of %s was freed before the request completed.", entry.function);
+                              "The buffer of %s was freed before the %s completed.", entry.function, entry.noun());
             break;
         }
     }
