@@ -110,6 +110,10 @@ KeysDialog::KeysDialog(KeyBindings* bindings, QWidget* parent) : QDialog(parent)
     resize(fontMetrics().averageCharWidth() * 80, fontMetrics().lineSpacing() * 36);
 }
 
+KeysDialog::~KeysDialog() {
+    m_edit->disconnect(this); // it finishes editing when ~QDialog hides it
+}
+
 /// Esc leaves the field, as everywhere; it is never made the key of a command.
 bool KeysDialog::eventFilter(QObject* watched, QEvent* event) {
     if (watched == m_edit && (event->type() == QEvent::KeyPress || event->type() == QEvent::ShortcutOverride)) {

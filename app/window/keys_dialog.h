@@ -20,6 +20,7 @@ class KeysDialog : public QDialog {
   public:
     /// Does not own the bindings, which must outlive it.
     explicit KeysDialog(KeyBindings* bindings, QWidget* parent = nullptr);
+    ~KeysDialog() override;
 
   protected:
     bool eventFilter(QObject* watched, QEvent* event) override;
