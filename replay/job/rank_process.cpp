@@ -264,16 +264,13 @@ void RankProcess::onAttached() {
 /// any symbols.
 void RankProcess::watchStopFunction(std::function<void()> done) {
     const quint64 address = m_link->status().stopFunction;
-    if (address == 0) {
-        done();
-        return;
-    }
-    auto watched = [this, done](const Result<mi::Breakpoint>& bp) {
+    // A rank that was joined in an earlier library's constructor has not told the address yet, but has the name.
+    auto watched = [this, address, done](const Result<mi::Breakpoint>& bp) {
         if (bp) {
             m_stopBreakpoint = bp.value().number;
         } else if (ended() || m_killing || !m_link->connected()) {
             return;
-        } else {
+        } else if (address != 0) {
             emit fault(QStringLiteral("Rank %1: the stop function could not be watched: %2").arg(rankText(m_rank)).arg(
                            bp.error().text),
                        QStringLiteral("Stoplines will not stop this rank; Pause does."));
@@ -287,6 +284,10 @@ void RankProcess::watchStopFunction(std::function<void()> done) {
             return;
         }
         m_gdb->deleteBreakpoint(bp.value().number, [this, address, watched](Status) {
+            if (address == 0) {
+                watched(Error{ErrorCode::Cancelled, QStringLiteral("the library is not loaded yet")});
+                return;
+            }
             m_gdb->insertBreakpoint(QStringLiteral("*0x%1").arg(address, 0, 16), {}, false, watched);
         });
     });
