@@ -143,7 +143,12 @@ stopline_script_test(onesided onesided RANKS 4 PROGRAM ${programs}/onesided ${CM
 stopline_script_test(errors errors RANKS 2 PROGRAM ${CMAKE_BINARY_DIR}/tests/trace/trace_errors)
 stopline_script_test(spawn spawn RANKS 2 PROGRAM ${programs}/spawn)
 stopline_script_test(spawns spawns RANKS 2 PROGRAM ${programs}/spawns)
-stopline_script_test(spawn_missing spawn_missing RANKS 2 PROGRAM ${programs}/spawns missing)
+execute_process(COMMAND ${MPIRUN} --version OUTPUT_VARIABLE mpirun_version ERROR_QUIET)
+if(mpirun_version MATCHES "MPI[)] 4[.]|RTE[)] 4[.]")
+    stopline_script_test(spawn_missing spawn_missing RANKS 2 PROGRAM ${programs}/spawns missing)
+else()
+    stopline_script_test(spawn_missing spawn_fails RANKS 2 PROGRAM ${programs}/spawns missing)
+endif()
 # Debian's mpi4py is for the Python of the system.
 execute_process(COMMAND /usr/bin/python3 -c "import mpi4py" RESULT_VARIABLE mpi4py_missing OUTPUT_QUIET ERROR_QUIET)
 if(mpi4py_missing EQUAL 0)

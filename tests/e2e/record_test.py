@@ -70,7 +70,7 @@ def segv(case):
     plain = case.run(["mpirun", "-n", "4", program])
     found = case.record("mpirun", "-n", "4", program)
     case.equal("exit code", found[0], plain[0])
-    case.holds("the launcher's own words", found[2], r"exited on signal 11 \(Segmentation fault\)")
+    case.holds("the launcher's own words", found[2], r"exited\son\ssignal\s11\s\(Segmentation\sfault\)")
     text = case.info()
     case.holds("info", text, r"^  1  6 events, 3 calls, killed by SIGSEGV \(Segmentation fault\), after event 5 MPI_Sendrecv to 2 tag 1 4 B from 0 tag 1  segv\.c:19$")
     case.holds("info", text, r"^exit code  139$")

@@ -54,9 +54,9 @@ def ownerless(files):
     """Those of the files that no living job uses: others may run on this machine meanwhile."""
     left = set()
     for path in files:
-        name = os.path.basename(path)
-        if name.startswith("pid."):
-            if not os.path.exists("/proc/" + name[4:]):
+        # The launcher's directory is ompi.HOST.UID/pid.PID in Open MPI 4, and ompi.PID in version 5.
+        if launcher := re.match(r"/tmp/ompi\.(?:[^/]*/pid\.)?(\d+)(/|$)", path):
+            if not os.path.exists("/proc/" + launcher[1]):
                 left.add(path)
             continue
         used = False

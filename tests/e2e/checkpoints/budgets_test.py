@@ -75,6 +75,8 @@ class Tests(Case):
         become = ["setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups"]
         if subprocess.run([*become, "test", "-x", STOPLINE], check=False).returncode:
             self.skipTest("needs root, and a build that other users can read")
+        if subprocess.run([*become, job()[0], "--version"], capture_output=True, check=False).returncode == 126:
+            self.skipTest("needs an MPI that other users can run")
         os.chown(self.folder, user, user)
         verbs = f"{TO_END}; rollback; expect print step rank 0 = 99; focus 0; reverse-next; present; {FINISH}"
         (self.folder / "script").write_text(verbs.replace("; ", "\n"))

@@ -48,6 +48,8 @@ class Tests(unittest.TestCase):
         os.environ.update(OMPI_MCA_plm_rsh_agent=str(self.cluster.ssh), OMPI_MCA_plm_rsh_no_tree_spawn="1",
                           OMPI_MCA_btl_tcp_if_include="cluster", OMPI_MCA_oob_tcp_if_include="cluster",
                           OMPI_MCA_routed="direct", OMPI_MCA_rtc="^hwloc", UCX_TLS="tcp,self")
+        # The story needs a broadcast whose root returns alone. Version 5's han component first meets all members.
+        os.environ["OMPI_MCA_coll"] = "^han"
 
     def start(self, *command):
         with open("printed", "w") as printed:

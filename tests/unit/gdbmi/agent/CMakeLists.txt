@@ -13,6 +13,9 @@ target_link_libraries(agent_fake_recorder PRIVATE stopline_warnings ${CMAKE_DL_L
 target_link_options(agent_fake_recorder PRIVATE -static-libstdc++ -static-libgcc)
 set_target_properties(agent_fake_recorder PROPERTIES PREFIX "" OUTPUT_NAME libstopline-mpi-openmpi
     LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/fake)
+# The agent looks for this name under Open MPI 5.
+add_custom_command(TARGET agent_fake_recorder POST_BUILD
+    COMMAND ${CMAKE_COMMAND} -E copy $<TARGET_FILE:agent_fake_recorder> ${CMAKE_CURRENT_BINARY_DIR}/fake/libstopline-mpi-openmpi5.so)
 
 # Programs that are linked with libraries of the names that MPIs have, without any MPI.
 set(linked ${CMAKE_CURRENT_BINARY_DIR}/linked)

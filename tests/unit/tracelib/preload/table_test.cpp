@@ -61,6 +61,19 @@ const std::set<std::string> kLocalNames = {
 #undef STOPLINE_LOCAL
 };
 
+/// Open MPI 5 declares a part of these.
+const std::set<std::string> kOptionalNames = {
+#ifndef STOPLINE_MPICH
+#define STOPLINE_FUNCTION(name, class_, ...) "MPI_" #name,
+#include "tracelib/format/functions_mpi4.def"
+#undef STOPLINE_FUNCTION
+#define STOPLINE_LOCAL(result, name, ...) "MPI_" #name,
+#include "tracelib/format/functions_local_mpi4.def"
+#undef STOPLINE_LOCAL
+    "MPI_Session_c2f", "MPI_Session_f2c",
+#endif
+};
+
 /// How mpi.h declares a function, at the begin of a line.
 #ifdef STOPLINE_MPICH
 constexpr const char* kHeaders[] = {"mpi_proto.h", "mpio.h"};
@@ -90,8 +103,8 @@ TEST(Table, EveryFunctionOfMpiHasItsClass) {
     }
     ASSERT_GT(declared.size(), 400U);
     for (const std::string& name : declared) {
-        EXPECT_NE(kTracedNames.count(name), kLocalNames.count(name))
-            << name << " is in both tables or in none";
+        EXPECT_EQ(kTracedNames.count(name) + kLocalNames.count(name) + kOptionalNames.count(name), 1U)
+            << name << " is in several tables or in none";
     }
     for (const std::set<std::string>& table : {kTracedNames, kLocalNames}) {
         for (const std::string& name : table) {
