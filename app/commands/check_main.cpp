@@ -72,7 +72,8 @@ int presentFindings(const CommandLine& line, CheckRun& run, CheckReport report, 
     report.output = run.output();
     report.stacks = line.check.html.isEmpty() ? report.stacks : run.stacks();
     report.unchecked = run.unchecked();
-    report.unchecked.removeIf([&line](const QString& one) { return line.check.deep && one.endsWith(u"(see --deep)"); });
+    report.unchecked.removeIf(
+        [&line](const QString& one) { return line.check.deep && one.endsWith(u"(see --deep)"); });
     report.program = QString::fromStdString(run.loaded().file.ranks.front().program);
     report.recording = failed || interrupted ? run.keep(line.recordFile) : QString();
     for (const QString& text : findingLines(report.findings, true)) {
@@ -132,7 +133,8 @@ int runCheck(const CommandLine& line) {
     const bool reports = !line.check.html.isEmpty() || !line.check.sarif.isEmpty();
     CheckRun run(line.recordFile + u'.' + QString::number(QCoreApplication::applicationPid()),
                  line.check.timeout, reports ? CheckRun::Output::Copied : CheckRun::Output::Direct);
-    RunEnd end = runOnce(line.check.deep ? forDeepCheck(line) : line, run.file(), 0, [&run](RecordingJob& job) { run.watch(job); });
+    RunEnd end = runOnce(line.check.deep ? forDeepCheck(line) : line, run.file(), 0,
+                         [&run](RecordingJob& job) { run.watch(job); });
     if (!end.started || !QFile::exists(run.file())) {
         return kScriptWrong; // the job has said why
     }

@@ -20,16 +20,18 @@ namespace {
 std::uint64_t recordedAddress(const RecordedRank& rank, const QString& file, std::uint64_t offset) {
     const QString real = QFileInfo(QDir(QFile::decodeName(rank.directory.c_str())), file).canonicalFilePath();
     for (const CodeModule& module : rank.modules) {
-        if (offset - 1 - module.offset < module.end - module.begin && QFile::decodeName(module.path.c_str()) == real) {
+        if (offset - 1 - module.offset < module.end - module.begin &&
+            QFile::decodeName(module.path.c_str()) == real) {
             return module.begin + offset - module.offset;
         }
     }
     return 0;
 }
 
-void addHits(const Evidence& evidence, const RecordedRank& rank, const WatchPlan& plan, const trace::WatchHeader& header,
-             WatchResults& results) {
-    for (const trace::WatchHit& hit : std::span(header.hits, std::min(header.hitCount, trace::WatchHeader::kMostHits))) {
+void addHits(const Evidence& evidence, const RecordedRank& rank, const WatchPlan& plan,
+             const trace::WatchHeader& header, WatchResults& results) {
+    for (const trace::WatchHit& hit :
+         std::span(header.hits, std::min(header.hitCount, trace::WatchHeader::kMostHits))) {
         if (hit.watch >= plan.reasons.size()) {
             continue;
         }
@@ -43,16 +45,19 @@ void addHits(const Evidence& evidence, const RecordedRank& rank, const WatchPlan
         touch.count = hit.count;
         touch.inWindow = reason.inWindow;
         touch.mayPoll = reason.mayPoll;
-        for (const auto& frame : std::span(hit.frames, std::min<std::size_t>(hit.frameCount, std::size(hit.frames)))) {
+        for (const auto& frame :
+             std::span(hit.frames, std::min<std::size_t>(hit.frameCount, std::size(hit.frames)))) {
             const auto& name = header.modules[frame.module % trace::WatchHeader::kMostModules];
-            touch.frames[touch.frameCount++] =
-                recordedAddress(rank, QFile::decodeName(QByteArray(name, qsizetype(strnlen(name, sizeof name)))), frame.offset);
+            touch.frames[touch.frameCount++] = recordedAddress(
+                rank, QFile::decodeName(QByteArray(name, qsizetype(strnlen(name, sizeof name)))),
+                frame.offset);
         }
         results.add(EventIndex(hit.event), touch);
     }
 }
 
-void addGaps(const Evidence& evidence, const WatchPlan& plan, const WatchedReplay& replay, WatchResults& results) {
+void addGaps(const Evidence& evidence, const WatchPlan& plan, const WatchedReplay& replay,
+             WatchResults& results) {
     const trace::WatchTables& tables = replay.tables();
     if (!replay.problem().isEmpty()) {
         results.addNote(EventIndex(tables.header != nullptr ? tables.header->event : 0),
@@ -63,13 +68,15 @@ void addGaps(const Evidence& evidence, const WatchPlan& plan, const WatchedRepla
             const QString why = group.faults >= trace::WatchGroup::kMostFaults
                                     ? u"the program uses other data in the same pages too often"_s
                                     : u"too many operations are incomplete at once"_s;
-            results.addNote(EventIndex(group.skippedAt),
-                            u"The deep check did not watch every %1 at %2, because %3."_s.arg(
-                                evidence.nameOf(plan.groups[i]), evidence.side(plan.groups[i]).source.shortText(), why));
+            results.addNote(
+                EventIndex(group.skippedAt),
+                u"The deep check did not watch every %1 at %2, because %3."_s.arg(
+                    evidence.nameOf(plan.groups[i]), evidence.side(plan.groups[i]).source.shortText(), why));
         }
     }
     if (plan.cutShort) {
-        results.addNote(EventIndex(plan.watches.back().to), u"The run has too many operations, so the deep check covers only its start."_s);
+        results.addNote(EventIndex(plan.watches.back().to),
+                        u"The run has too many operations, so the deep check covers only its start."_s);
     }
 }
 
@@ -103,11 +110,13 @@ bool addDeepResults(const QString& path) {
         }
         addGaps(evidence, plans[i], replay, results);
         const QByteArray& values = results.values();
-        const int error = results.changed() ? RecordingWriter::append(name, ChunkType::Values, rank.value(),
-                                                                      {values.constData(), std::size_t(values.size())})
-                                            : 0;
+        const int error = results.changed()
+                              ? RecordingWriter::append(name, ChunkType::Values, rank.value(),
+                                                        {values.constData(), std::size_t(values.size())})
+                              : 0;
         if (error != 0) {
-            say(u"The results of the deep check cannot be added to %1: %2. Free some disk space."_s.arg(path, qt_error_string(error)));
+            say(u"The results of the deep check cannot be added to %1: %2. Free some disk space."_s.arg(
+                path, qt_error_string(error)));
         }
         if (error != 0 || replay.interrupted()) {
             return false;

@@ -8,7 +8,8 @@
 namespace stopline::app {
 
 /// A replay reads the files as the recorded job found them, and writes to a layer that is thrown away.
-[[nodiscard]] std::unique_ptr<files::StoreLease> privateFiles(const QString& path, const replay::RecordingFile& file, const QString& directory);
+[[nodiscard]] std::unique_ptr<files::StoreLease>
+privateFiles(const QString& path, const replay::RecordingFile& file, const QString& directory);
 /// The value of STOPLINE_FILES for that layer.
 [[nodiscard]] QByteArray layerSettings(const files::StoreLease* lease);
 

@@ -14,14 +14,17 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-WatchedReplay::WatchedReplay(const QString& path, const RecordingFile& file, RankId rank, const WatchPlan& plan) {
+WatchedReplay::WatchedReplay(const QString& path, const RecordingFile& file, RankId rank,
+                             const WatchPlan& plan) {
     if (!writeFile(plan)) {
-        m_problem = u"A temporary file cannot be made in %1: %2. Set TMPDIR to another directory."_s.arg(QDir::tempPath(), m_file.errorString());
+        m_problem = u"A temporary file cannot be made in %1: %2. Set TMPDIR to another directory."_s.arg(
+            QDir::tempPath(), m_file.errorString());
         return;
     }
     run(path, file, rank);
     const trace::WatchHeader& header = *m_tables.header;
-    if (header.state == trace::WatchHeader::State::Done || header.event >= std::ranges::max(plan.watches, {}, &trace::Watch::to).to - 1) {
+    if (header.state == trace::WatchHeader::State::Done ||
+        header.event >= std::ranges::max(plan.watches, {}, &trace::Watch::to).to - 1) {
         m_problem.clear();
     } else if (header.state == trace::WatchHeader::State::Refused) {
         m_problem = u"This system allows no seccomp filter, which the replay needs."_s;
@@ -36,11 +39,13 @@ bool WatchedReplay::writeFile(const WatchPlan& plan) {
     header->groupCount = std::uint32_t(plan.groups.size());
     header->watchCount = std::uint32_t(plan.watches.size());
     const auto write = [this](auto items) {
-        return m_file.write(reinterpret_cast<const char*>(items.data()), qint64(items.size_bytes())) == qint64(items.size_bytes());
+        return m_file.write(reinterpret_cast<const char*>(items.data()), qint64(items.size_bytes())) ==
+               qint64(items.size_bytes());
     };
     const std::vector<trace::WatchGroup> groups(plan.groups.size());
-    const bool written = m_file.open() && write(std::span(header.get(), 1)) && write(std::span(plan.anchors)) &&
-                         write(std::span(groups)) && write(std::span(plan.watches)) && m_file.flush();
+    const bool written = m_file.open() && write(std::span(header.get(), 1)) &&
+                         write(std::span(plan.anchors)) && write(std::span(groups)) &&
+                         write(std::span(plan.watches)) && m_file.flush();
     uchar* mapped = written ? m_file.map(0, m_file.size()) : nullptr;
     if (mapped != nullptr) {
         m_tables = trace::WatchTables(reinterpret_cast<trace::WatchHeader*>(mapped));
@@ -66,7 +71,9 @@ void WatchedReplay::run(const QString& path, const RecordingFile& file, RankId r
                       {u"KMP_BLOCKTIME"_s, u"0"_s}});
     QEventLoop loop;
     const auto explain = [this](const QString& text) { m_problem = m_problem.isEmpty() ? text : m_problem; };
-    QObject::connect(&replay, &AloneRun::said, &loop, [&](const QString& text) { explain(stored->warning().isEmpty() ? text : stored->warning()); });
+    QObject::connect(&replay, &AloneRun::said, &loop, [&](const QString& text) {
+        explain(stored->warning().isEmpty() ? text : stored->warning());
+    });
     QObject::connect(&replay, &AloneRun::finished, &loop, &QEventLoop::quit);
     onInterrupt(&loop, [&](int, bool) {
         m_interrupted = true;
@@ -81,11 +88,14 @@ void WatchedReplay::run(const QString& path, const RecordingFile& file, RankId r
     still.start();
     QTimer look;
     look.callOnTimeout([&, seen = std::uint64_t{0}]() mutable {
-        const bool afterHit = header.hitCount > 0 && header.hits[(header.hitCount - 1) % trace::WatchHeader::kMostHits].event == header.event;
+        const bool afterHit =
+            header.hitCount > 0 &&
+            header.hits[(header.hitCount - 1) % trace::WatchHeader::kMostHits].event == header.event;
         if (std::exchange(seen, header.progress) != header.progress) {
             still.start();
         } else if (still.hasExpired(afterHit ? 5'000 + 2 * liveMs : 60'000 + 10 * liveMs)) {
-            explain(u"The replay of rank %1 made no MPI call after event %2."_s.arg(rank.value()).arg(header.event));
+            explain(u"The replay of rank %1 made no MPI call after event %2."_s.arg(rank.value())
+                        .arg(header.event));
             replay.kill();
         }
     });

@@ -10,7 +10,8 @@ namespace stopline::app {
 /// One replay of a rank with a watch file. The constructor runs it to its end, in the event loop.
 class WatchedReplay {
   public:
-    WatchedReplay(const QString& path, const replay::RecordingFile& file, RankId rank, const replay::WatchPlan& plan);
+    WatchedReplay(const QString& path, const replay::RecordingFile& file, RankId rank,
+                  const replay::WatchPlan& plan);
 
     /// Without a header if the file could not be made.
     [[nodiscard]] const trace::WatchTables& tables() const { return m_tables; }

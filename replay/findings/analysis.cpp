@@ -52,7 +52,7 @@ class FindingAnalysis::Passes {
     void step() {
         constexpr std::array<bool (Passes::*)(), kPassCount> kPasses{
             &Passes::scanRanks, &Passes::prepare,      &Passes::compareMessages, &Passes::compareCollectives,
-            &Passes::simulate,  &Passes::examineRaces, &Passes::examineWindows, &Passes::conclude};
+            &Passes::simulate,  &Passes::examineRaces, &Passes::examineWindows,  &Passes::conclude};
         if ((this->*kPasses.at(m_pass))()) {
             ++m_pass;
             m_next = 0;

@@ -25,7 +25,8 @@ std::vector<RankId> CallEdges::groupOf(CallRef call) const {
     const trace::EventDetails& arguments = m_evidence.arguments(call);
     std::vector<RankId> ranks;
     for (const std::int32_t peer : arguments.peers) {
-        if (const std::int32_t world = worldRank(m_evidence.timeline, call.rank, arguments.comm, peer); world >= 0) {
+        if (const std::int32_t world = worldRank(m_evidence.timeline, call.rank, arguments.comm, peer);
+            world >= 0) {
             ranks.emplace_back(world);
         }
     }
@@ -35,7 +36,8 @@ std::vector<RankId> CallEdges::groupOf(CallRef call) const {
 void CallEdges::begin(CallRef call) {
     if (const auto index = m_evidence.timeline.collectiveOf(call)) {
         const Collective collective = m_evidence.timeline.collectives()[index->value()];
-        const auto position = std::size_t(std::ranges::find(collective.members, call.rank) - collective.members.begin());
+        const auto position =
+            std::size_t(std::ranges::find(collective.members, call.rank) - collective.members.begin());
         if (position < collective.members.size() && collective.arrived[position] == MaybeCall(call) &&
             collective.finished[position]) {
             m_collectives.emplace(*collective.finished[position], *index);
@@ -83,13 +85,15 @@ MaybeCall CallEdges::probedSend(CallRef call) const {
     const Timeline& timeline = m_evidence.timeline;
     const trace::EventDetails& arguments = m_evidence.arguments(call);
     const trace::EventDetails& results = m_evidence.results(call);
-    const RankId sender(results.flag ? worldRank(timeline, call.rank, arguments.comm, results.status.source) : -1);
+    const RankId sender(results.flag ? worldRank(timeline, call.rank, arguments.comm, results.status.source)
+                                     : -1);
     const std::uint32_t last = std::min(timeline.callCount(call.rank), call.call.value() + kMostCalls);
     for (std::uint32_t next = call.call.value(); sender.value() >= 0 && next < last; ++next) {
         const CallRef receive{call.rank, CallIndex(next)};
         for (const MessageIndex index : timeline.messagesOf(receive)) {
             const Message message = timeline.messages()[index.value()];
-            if (message.post == MaybeCall(receive) && message.sender == sender && message.tag == results.status.tag &&
+            if (message.post == MaybeCall(receive) && message.sender == sender &&
+                message.tag == results.status.tag &&
                 message.commId == timeline.comm(call.rank, arguments.comm).id) {
                 return message.send;
             }
@@ -103,7 +107,8 @@ std::vector<RankEvent> CallEdges::messageSources(CallRef call) const {
     using enum trace::FunctionId;
     const CallClass kind = m_evidence.classOf(call);
     std::vector<RankEvent> sources;
-    if (kind == CallClass::Probe || kind == CallClass::Iprobe || kind == CallClass::Mprobe || kind == CallClass::Improbe) {
+    if (kind == CallClass::Probe || kind == CallClass::Iprobe || kind == CallClass::Mprobe ||
+        kind == CallClass::Improbe) {
         if (const MaybeCall send = probedSend(call)) {
             sources.push_back(beginOf(*send));
         }
@@ -119,7 +124,8 @@ std::vector<RankEvent> CallEdges::messageSources(CallRef call) const {
         const bool synchronous = send == Ssend || send == Issend || send == Start || send == Startall;
         if (message.done == MaybeCall(call)) {
             sources.push_back(beginOf(*message.send));
-        } else if (synchronous && message.sender == call.rank && (kind == CallClass::Send || trace::completesRequests(kind))) {
+        } else if (synchronous && message.sender == call.rank &&
+                   (kind == CallClass::Send || trace::completesRequests(kind))) {
             sources.push_back(beginOf(*message.post));
         }
     }
@@ -149,16 +155,20 @@ bool CallEdges::canEnd(CallRef call) const {
     const auto passed = [this](const RankEvent& one) { return m_clocks.passed(one.rank) >= one.event; };
     for (auto [one, end] = m_collectives.equal_range(call); one != end; ++one) {
         if (!m_meetings.contains(one->second) &&
-            !std::ranges::all_of(collectiveSources(m_evidence.timeline.collectives()[one->second.value()], call.rank), passed)) {
+            !std::ranges::all_of(
+                collectiveSources(m_evidence.timeline.collectives()[one->second.value()], call.rank),
+                passed)) {
             return false;
         }
     }
-    const auto& queues = m_evidence.arguments(call).function == trace::FunctionId::Win_start ? m_posts : m_completes;
+    const auto& queues =
+        m_evidence.arguments(call).function == trace::FunctionId::Win_start ? m_posts : m_completes;
     const auto hasNews = [&queues](const Link& link) {
         const auto queue = queues.find(link);
         return queue != queues.end() && !queue->second.empty();
     };
-    return std::ranges::all_of(awaitedLinks(call), hasNews) && std::ranges::all_of(messageSources(call), passed);
+    return std::ranges::all_of(awaitedLinks(call), hasNews) &&
+           std::ranges::all_of(messageSources(call), passed);
 }
 
 void CallEdges::leaveCollective(CollectiveIndex index, RankId rank) {
@@ -168,7 +178,9 @@ void CallEdges::leaveCollective(CollectiveIndex index, RankId rank) {
         const std::vector<RankEvent> sources = collectiveSources(collective, rank);
         const RankClocks::SharedClock clock = m_clocks.unite(sources);
         const bool isWhole = flowOfCollective(collective) == trace::DataFlow::All &&
-                             std::ranges::all_of(sources, [this](const RankEvent& one) { return m_clocks.passed(one.rank) >= one.event; });
+                             std::ranges::all_of(sources, [this](const RankEvent& one) {
+                                 return m_clocks.passed(one.rank) >= one.event;
+                             });
         if (!isWhole) {
             m_clocks.learn(rank, clock);
             return;
@@ -187,7 +199,8 @@ void CallEdges::end(CallRef call) {
     }
     m_collectives.erase(call);
     std::vector<RankEvent> sources = messageSources(call);
-    auto& queues = m_evidence.arguments(call).function == trace::FunctionId::Win_start ? m_posts : m_completes;
+    auto& queues =
+        m_evidence.arguments(call).function == trace::FunctionId::Win_start ? m_posts : m_completes;
     for (const Link& link : awaitedLinks(call)) {
         if (std::deque<RankEvent>& queue = queues[link]; !queue.empty()) {
             sources.push_back(queue.front());

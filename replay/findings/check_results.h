@@ -42,7 +42,8 @@ class CheckResults {
     void forEachAccess(Visit visit) const {
         trace::AccessRecord access;
         for (const Note& note : notes(trace::CheckRecord::Kind::Access)) {
-            if (const std::size_t used = trace::decodeAccessRecord(std::as_bytes(std::span(note.text)), access)) {
+            if (const std::size_t used =
+                    trace::decodeAccessRecord(std::as_bytes(std::span(note.text)), access)) {
                 visit(note.call, access, note.text.substr(used));
             }
         }

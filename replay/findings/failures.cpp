@@ -111,7 +111,8 @@ void reportMpiError(const Evidence& evidence, const CheckResults& results, RankI
     const auto call = evidence.timeline.callAt(rank, end.failedCall);
     const bool mismatch =
         findings.has(Truncation) || findings.has(TypeMismatch) || findings.has(CollectiveMismatch);
-    if ((call && results.rejected(*call)) || findings.has(OutsideMpi) || (findings.has(RmaEpoch) && findings.hasErrors()) || findings.has(RmaBounds) ||
+    if ((call && results.rejected(*call)) || findings.has(OutsideMpi) ||
+        (findings.has(RmaEpoch) && findings.hasErrors()) || findings.has(RmaBounds) ||
         (mismatch && !trace::isRefusal(error))) {
         return;
     }

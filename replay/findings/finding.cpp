@@ -48,11 +48,13 @@ std::span<const FindingRule> findingRules() {
         {u"file-overlap", Error, u"Two ranks write different data to the same bytes of a file at once.",
          u"Compare how the ranks compute their offsets and views."},
         {u"rma-epoch", Error, u"A one-sided call does not fit the epochs that are open.",
-         u"Enclose each transfer in two fences, in a lock and an unlock, or in MPI_Win_start and MPI_Win_complete."},
+         u"Enclose each transfer in two fences, in a lock and an unlock, or in MPI_Win_start and "
+         u"MPI_Win_complete."},
         {u"rma-bounds", Error, u"A transfer reaches outside its target's window.",
          u"The displacement counts in the target's disp_unit, and the window's size in bytes."},
         {u"rma-conflict", Error, u"Two unordered accesses to window memory overlap, and one of them writes.",
-         u"Complete the first access and synchronize the ranks before the second, or use MPI_Accumulate for both."},
+         u"Complete the first access and synchronize the ranks before the second, or use MPI_Accumulate for "
+         u"both."},
         {u"type-mismatch", Error, u"Sender and receiver use different type signatures.",
          u"MPI does not convert values. Use the same basic types on both sides."},
         {u"truncation", Error, u"A message is longer than its receive allows.",
@@ -170,7 +172,8 @@ std::vector<Finding> FindingList::sorted() const {
     const auto isConsequence = [this](const Finding& one) {
         if (one.kind == FindingKind::BufferModified) { // a deep check has found the store itself
             return std::ranges::any_of(m_findings, [&one](const Finding& other) {
-                return other.kind == FindingKind::BufferAccess && other.sides.back().site == one.sides.front().site;
+                return other.kind == FindingKind::BufferAccess &&
+                       other.sides.back().site == one.sides.front().site;
             });
         }
         return one.kind == FindingKind::BufferOverlap &&

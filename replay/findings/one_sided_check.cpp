@@ -52,7 +52,8 @@ std::vector<WatchPlan> planWatches(const Evidence& evidence) {
     for (FindingList unused; !walk.advance(unused);) {
     }
     std::vector<WatchPlan> plans;
-    std::ranges::transform(results, std::back_inserter(plans), [&walk](const CheckResults& rank) { return walk.planOf(rank); });
+    std::ranges::transform(results, std::back_inserter(plans),
+                           [&walk](const CheckResults& rank) { return walk.planOf(rank); });
     return plans;
 }
 

@@ -14,7 +14,9 @@ std::vector<PassiveEdges::Target> PassiveEdges::targetsOf(CallRef call) const {
     const trace::CommInfo& window = timeline.comm(call.rank, arguments.comm);
     const bool all = arguments.sendPeer == kNoPeer;
     for (std::int32_t i = 0; i < (all ? std::ssize(window.members) : 1); ++i) {
-        if (const std::int32_t rank = worldRank(timeline, call.rank, arguments.comm, all ? i : arguments.sendPeer); rank >= 0) {
+        if (const std::int32_t rank =
+                worldRank(timeline, call.rank, arguments.comm, all ? i : arguments.sendPeer);
+            rank >= 0) {
             targets.emplace_back(window.id, RankId(rank));
         }
     }
@@ -62,7 +64,8 @@ void PassiveEdges::begin(CallRef call) {
         for (const Target& target : targetsOf(call)) {
             TargetState& unlocks = m_targets[target];
             const bool exclusive = lockOf(call.rank, target.first, target.second) == HeldLock::Exclusive;
-            (exclusive ? unlocks.exclusiveUnlocks : unlocks.sharedUnlocks)[call.rank] = m_clocks.passed(call.rank);
+            (exclusive ? unlocks.exclusiveUnlocks : unlocks.sharedUnlocks)[call.rank] =
+                m_clocks.passed(call.rank);
         }
     } else if (function == Win_sync) {
         const std::uint64_t id = windowIdOf(m_evidence, call);
@@ -81,7 +84,8 @@ void PassiveEdges::end(CallRef call) {
         const std::int64_t first = fetch.origin + fetch.use->first;
         // An update of several elements begins at or before the one that is read.
         auto flag = flags.upper_bound(first);
-        for (flag = flag == flags.begin() ? flag : std::prev(flag); flag != flags.end() && flag->first < first + fetch.use->bytes; ++flag) {
+        for (flag = flag == flags.begin() ? flag : std::prev(flag);
+             flag != flags.end() && flag->first < first + fetch.use->bytes; ++flag) {
             if (flag->second.end > first) {
                 learn(call.rank, flag->second.writes);
             }
@@ -98,10 +102,13 @@ void PassiveEdges::end(CallRef call) {
         // MPI may take a lock as late as at the first flush or at the unlock.
         for (const Target& target : targetsOf(call)) {
             if (function == Win_lock || function == Win_lock_all) {
-                own.locks[target] = function == Win_lock && arguments.mode == trace::kLockExclusive ? HeldLock::Exclusive : HeldLock::Shared;
+                own.locks[target] = function == Win_lock && arguments.mode == trace::kLockExclusive
+                                        ? HeldLock::Exclusive
+                                        : HeldLock::Shared;
             }
             const HeldLock lock = lockOf(call.rank, target.first, target.second);
-            if (const auto unlocks = m_targets.find(target); unlocks != m_targets.end() && lock != HeldLock::None) {
+            if (const auto unlocks = m_targets.find(target);
+                unlocks != m_targets.end() && lock != HeldLock::None) {
                 learn(call.rank, unlocks->second.exclusiveUnlocks);
                 learn(call.rank, lock == HeldLock::Exclusive ? unlocks->second.sharedUnlocks : Stamps());
             }

@@ -35,8 +35,8 @@ class PassiveEdges {
     struct RankState {
         std::map<Target, HeldLock> locks;
         std::multimap<CallIndex, WindowAccess> fetches;
-        std::map<std::int64_t, Flag> flags; ///< atomic writes to its memory, by address
-        std::optional<std::uint64_t> polled;  ///< the window of an MPI_Win_sync whose loads may go on
+        std::map<std::int64_t, Flag> flags;  ///< atomic writes to its memory, by address
+        std::optional<std::uint64_t> polled; ///< the window of an MPI_Win_sync whose loads may go on
     };
 
     [[nodiscard]] std::vector<Target> targetsOf(CallRef call) const;

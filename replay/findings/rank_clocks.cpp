@@ -5,7 +5,8 @@
 
 namespace stopline::replay {
 
-RankClocks::RankClocks(std::size_t ranks) : m_ranks(ranks, {0, {{0, std::make_shared<const Clock>(ranks)}}}) {}
+RankClocks::RankClocks(std::size_t ranks)
+    : m_ranks(ranks, {0, {{0, std::make_shared<const Clock>(ranks)}}}) {}
 
 std::uint64_t RankClocks::known(RankId rank, RankId other) const {
     const State& own = m_ranks[std::size_t(rank.value())];
@@ -20,7 +21,8 @@ RankClocks::SharedClock RankClocks::unite(std::span<const RankEvent> sources) co
         if (event > m_ranks[index].passed) {
             continue;
         }
-        const Clock& clock = *std::prev(std::ranges::upper_bound(m_ranks[index].changes, event, {}, &Change::event))->clock;
+        const Clock& clock =
+            *std::prev(std::ranges::upper_bound(m_ranks[index].changes, event, {}, &Change::event))->clock;
         if (std::exchange(last, &clock) != &clock) {
             std::ranges::transform(all, clock, all.begin(), std::ranges::max);
         }

@@ -25,7 +25,9 @@ class RankClocks {
 
     /// The rank is now at this event.
     void pass(RankId rank, std::uint64_t event) { state(rank).passed = event; }
-    [[nodiscard]] std::uint64_t passed(RankId rank) const { return m_ranks[std::size_t(rank.value())].passed; }
+    [[nodiscard]] std::uint64_t passed(RankId rank) const {
+        return m_ranks[std::size_t(rank.value())].passed;
+    }
     /// The latest event of `other` that happened before the rank's current one.
     [[nodiscard]] std::uint64_t known(RankId rank, RankId other) const;
     [[nodiscard]] bool knows(RankId rank, RankEvent what) const {

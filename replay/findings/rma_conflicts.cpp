@@ -21,7 +21,9 @@ std::optional<trace::Region> firstCommonBlock(const trace::Region& one, const tr
     if (!first) {
         return {};
     }
-    const auto blockEnd = [&first](const trace::Region& region) { return region.block(region.firstAfter(*first)) + region.bytes; };
+    const auto blockEnd = [&first](const trace::Region& region) {
+        return region.block(region.firstAfter(*first)) + region.bytes;
+    };
     return trace::Region{*first, std::min(blockEnd(one), blockEnd(other)) - *first, 1, 0};
 }
 
@@ -37,9 +39,13 @@ bool isSameUse(const WindowAccess& one, const WindowAccess& other) {
 
 QString windowBytesText(const WindowFacts::Window* window, RankId owner, trace::Region block) {
     const WindowFacts::Memory* memory = window != nullptr ? window->memoryAt(block.begin) : nullptr;
-    const std::int64_t first = block.begin - (memory != nullptr ? memory->address : window != nullptr ? window->memory.address : 0);
-    const QString bytes = block.bytes == 1 ? u"byte %1"_s.arg(first) : u"bytes %1 to %2"_s.arg(first).arg(first + block.bytes - 1);
-    return (window != nullptr && window->dynamic ? u"%1 of memory that rank %2 has attached"_s : u"%1 of rank %2's window"_s)
+    const std::int64_t first = block.begin - (memory != nullptr   ? memory->address
+                                              : window != nullptr ? window->memory.address
+                                                                  : 0);
+    const QString bytes = block.bytes == 1 ? u"byte %1"_s.arg(first)
+                                           : u"bytes %1 to %2"_s.arg(first).arg(first + block.bytes - 1);
+    return (window != nullptr && window->dynamic ? u"%1 of memory that rank %2 has attached"_s
+                                                 : u"%1 of rank %2's window"_s)
         .arg(bytes, rankText(owner));
 }
 
@@ -66,10 +72,12 @@ std::optional<QString> RmaConflicts::whyConflicting(const Entry& earlier, const 
     if (typeA.values != typeB.values || a.use->typeBytes != b.use->typeBytes) {
         return u" They are not atomic, because their datatypes differ."_s;
     }
-    if (typeA.shape == trace::BasicType::Shape::One && (earlier.region.begin - later.region.begin) % a.use->typeBytes != 0) {
+    if (typeA.shape == trace::BasicType::Shape::One &&
+        (earlier.region.begin - later.region.begin) % a.use->typeBytes != 0) {
         return u" They are not atomic, because their elements overlap in part."_s;
     }
-    if (!sameRank && a.use->operation != b.use->operation && isReduction(a.use->operation) && isReduction(b.use->operation)) {
+    if (!sameRank && a.use->operation != b.use->operation && isReduction(a.use->operation) &&
+        isReduction(b.use->operation)) {
         return u" They are not atomic, because their operations differ."_s;
     }
     return {};
@@ -77,7 +85,8 @@ std::optional<QString> RmaConflicts::whyConflicting(const Entry& earlier, const 
 
 bool RmaConflicts::isDoneForAll(const WindowAccess& access) const {
     for (std::int32_t i = 0; i < std::ssize(m_owners); ++i) {
-        if (!m_clocks.knows(RankId(i), access.doneAtOrigin) && !m_clocks.knows(RankId(i), access.doneAtOwner)) {
+        if (!m_clocks.knows(RankId(i), access.doneAtOrigin) &&
+            !m_clocks.knows(RankId(i), access.doneAtOwner)) {
             return false;
         }
     }
@@ -103,29 +112,39 @@ void RmaConflicts::add(const WindowAccess& access, FindingList& findings) {
                     report(earlier, later, *common, *why, findings);
                 }
                 // A repetition completes no earlier, so it stands for both.
-                const bool repeated = earlier.site == site && earlier.region == region && isSameUse(earlier.access, access);
-                one = repeated || (done && isDoneForAll(earlier.access)) ? entries.erase(one) : std::next(one);
+                const bool repeated =
+                    earlier.site == site && earlier.region == region && isSameUse(earlier.access, access);
+                one =
+                    repeated || (done && isDoneForAll(earlier.access)) ? entries.erase(one) : std::next(one);
             }
         }
-        classes[int(std::bit_width(std::uint64_t(region.end() - region.begin - 1)))].emplace(region.begin, later);
+        classes[int(std::bit_width(std::uint64_t(region.end() - region.begin - 1)))].emplace(region.begin,
+                                                                                             later);
     }
 }
 
-void RmaConflicts::report(const Entry& earlier, const Entry& later, trace::Region common, const QString& why, FindingList& findings) {
+void RmaConflicts::report(const Entry& earlier, const Entry& later, trace::Region common, const QString& why,
+                          FindingList& findings) {
     std::uint32_t& repeats = m_repeats[{earlier.site, later.site}];
     if (repeats == trace::kMostRepeats) {
         return;
     }
-    const auto [a, b] = std::minmax(earlier.access, later.access, [](const auto& one, const auto& other) { return one.call < other.call; });
+    const auto [a, b] = std::minmax(earlier.access, later.access,
+                                    [](const auto& one, const auto& other) { return one.call < other.call; });
     const auto verb = [this](const WindowAccess& one) {
         const QString name = m_evidence.nameOf(one.call);
-        return one.use->local ? (one.use->writes ? u"%1 of rank %2 receives into"_s : u"%1 of rank %2 sends from"_s).arg(name, rankText(one.call.rank))
-                              : u"%1 of rank %2 %3"_s.arg(name, rankText(one.call.rank), one.use->writes ? u"writes"_s : u"reads"_s);
+        return one.use->local
+                   ? (one.use->writes ? u"%1 of rank %2 receives into"_s : u"%1 of rank %2 sends from"_s)
+                         .arg(name, rankText(one.call.rank))
+                   : u"%1 of rank %2 %3"_s.arg(name, rankText(one.call.rank),
+                                               one.use->writes ? u"writes"_s : u"reads"_s);
     };
-    const WindowFacts::Window* window = m_facts[std::size_t(a.owner.value())].window(a.use->local ? b.window : a.window);
+    const WindowFacts::Window* window =
+        m_facts[std::size_t(a.owner.value())].window(a.use->local ? b.window : a.window);
     findings
         .add(FindingKind::RmaConflict,
-             u"%1 %2, and %3 the same bytes concurrently.%4"_s.arg(verb(a), windowBytesText(window, a.owner, common), verb(b), why),
+             u"%1 %2, and %3 the same bytes concurrently.%4"_s.arg(
+                 verb(a), windowBytesText(window, a.owner, common), verb(b), why),
              {m_evidence.side(a.call), m_evidence.side(b.call)})
         .mayBeMore |= ++repeats == trace::kMostRepeats;
 }

@@ -8,8 +8,10 @@ namespace stopline::replay {
 class RmaConflicts {
   public:
     /// Without `comparesLocked`, accesses under a lock are compared only with those of the same rank.
-    RmaConflicts(const Evidence& evidence, const std::vector<WindowFacts>& facts, const RankClocks& clocks, bool comparesLocked)
-        : m_evidence(evidence), m_facts(facts), m_clocks(clocks), m_comparesLocked(comparesLocked), m_owners(facts.size()) {}
+    RmaConflicts(const Evidence& evidence, const std::vector<WindowFacts>& facts, const RankClocks& clocks,
+                 bool comparesLocked)
+        : m_evidence(evidence), m_facts(facts), m_clocks(clocks), m_comparesLocked(comparesLocked),
+          m_owners(facts.size()) {}
 
     /// The access's rank must be at its begin.
     void add(const WindowAccess& access, FindingList& findings);
@@ -26,7 +28,8 @@ class RmaConflicts {
     /// Nothing if the two may be concurrent. Otherwise a remark for the finding, which may be empty.
     [[nodiscard]] std::optional<QString> whyConflicting(const Entry& earlier, const Entry& later) const;
     [[nodiscard]] bool isDoneForAll(const WindowAccess& access) const;
-    void report(const Entry& earlier, const Entry& later, trace::Region common, const QString& why, FindingList& findings);
+    void report(const Entry& earlier, const Entry& later, trace::Region common, const QString& why,
+                FindingList& findings);
 
     const Evidence& m_evidence;
     const std::vector<WindowFacts>& m_facts;

@@ -37,8 +37,10 @@ void RmaEpochs::examine(CallRef call, FindingList& findings) {
 }
 
 RmaEpochs::Verdict RmaEpochs::whileOpen(const MaybeCall& opener) const {
-    return opener ? Verdict({u"is called while the epoch of %1 is still open"_s.arg(m_evidence.nameOf(*opener)), opener})
-                  : std::nullopt;
+    return opener
+               ? Verdict({u"is called while the epoch of %1 is still open"_s.arg(m_evidence.nameOf(*opener)),
+                          opener})
+               : std::nullopt;
 }
 
 RmaEpochs::Verdict RmaEpochs::whileAccessing(const Window& window) const {
@@ -46,16 +48,20 @@ RmaEpochs::Verdict RmaEpochs::whileAccessing(const Window& window) const {
 }
 
 RmaEpochs::Verdict RmaEpochs::whilePending(const Window& window) const {
-    return window.pending ? Verdict({u"is called before a fence has completed %1"_s.arg(m_evidence.nameOf(*window.pending)),
-                                     window.pending})
-                          : std::nullopt;
+    return window.pending
+               ? Verdict(
+                     {u"is called before a fence has completed %1"_s.arg(m_evidence.nameOf(*window.pending)),
+                      window.pending})
+               : std::nullopt;
 }
 
 RmaEpochs::Verdict RmaEpochs::judge(CallRef call, const Window& window) const {
     using enum trace::FunctionId;
     const trace::EventDetails& arguments = m_evidence.arguments(call);
     const auto firstOf = [](const Verdict& one, const Verdict& other) { return one ? one : other; };
-    const auto unless = [](bool fine, const QString& text) { return fine ? Verdict() : Verdict(Violation{text}); };
+    const auto unless = [](bool fine, const QString& text) {
+        return fine ? Verdict() : Verdict(Violation{text});
+    };
     const auto lockOn = [&window](std::int32_t target) {
         const auto found = window.locks.find(target);
         return found != window.locks.end() ? MaybeCall(found->second) : MaybeCall();
@@ -64,7 +70,8 @@ RmaEpochs::Verdict RmaEpochs::judge(CallRef call, const Window& window) const {
     switch (arguments.function) {
     case Win_fence:
         if ((arguments.mode & trace::kNoPrecede) != 0 && window.pending) {
-            return Violation{u"asserts MPI_MODE_NOPRECEDE, but it has to complete %1"_s.arg(m_evidence.nameOf(*window.pending)),
+            return Violation{u"asserts MPI_MODE_NOPRECEDE, but it has to complete %1"_s.arg(
+                                 m_evidence.nameOf(*window.pending)),
                              window.pending};
         }
         [[fallthrough]];
@@ -79,7 +86,8 @@ RmaEpochs::Verdict RmaEpochs::judge(CallRef call, const Window& window) const {
     case Win_post:
         return whileOpen(window.post);
     case Win_unlock:
-        return unless(window.locks.contains(arguments.sendPeer), u"has no MPI_Win_lock on target %1"_s.arg(arguments.sendPeer));
+        return unless(window.locks.contains(arguments.sendPeer),
+                      u"has no MPI_Win_lock on target %1"_s.arg(arguments.sendPeer));
     case Win_unlock_all:
         return unless(window.locks.contains(kAllTargets), u"has no MPI_Win_lock_all"_s);
     case Win_flush:
@@ -104,21 +112,27 @@ RmaEpochs::Verdict RmaEpochs::judgeTransfer(CallRef call, const Window& window) 
         return {};
     }
     if (!window.locks.empty()) {
-        return Violation{u"accesses target %1, but the rank holds no lock on it"_s.arg(target), window.locks.begin()->second};
+        return Violation{u"accesses target %1, but the rank holds no lock on it"_s.arg(target),
+                         window.locks.begin()->second};
     }
     if (window.start) {
         const trace::EventDetails& start = m_evidence.arguments(*window.start);
         if (std::ranges::count(start.peers, target) == 0 && !start.truncated) {
-            return Violation{u"accesses target %1, which is not in the group of MPI_Win_start"_s.arg(target), window.start};
+            return Violation{u"accesses target %1, which is not in the group of MPI_Win_start"_s.arg(target),
+                             window.start};
         }
     } else if (!window.fence) {
         return Violation{u"is called while no epoch is open on its window"_s};
     } else if ((m_evidence.arguments(*window.fence).mode & trace::kNoSucceed) != 0) {
-        return Violation{u"is called while no epoch is open, because the last fence asserted MPI_MODE_NOSUCCEED"_s, window.fence};
+        return Violation{
+            u"is called while no epoch is open, because the last fence asserted MPI_MODE_NOSUCCEED"_s,
+            window.fence};
     }
     if (m_evidence.classOf(call) == trace::CallClass::RmaRequest) {
-        return Violation{u"is not portable here, because the standard allows it only under a lock"_s, window.start ? window.start : window.fence,
-                         m_evidence.finished(call) && m_evidence.results(call).error == trace::ErrorClass::Success};
+        return Violation{u"is not portable here, because the standard allows it only under a lock"_s,
+                         window.start ? window.start : window.fence,
+                         m_evidence.finished(call) &&
+                             m_evidence.results(call).error == trace::ErrorClass::Success};
     }
     return judgeAssertion(call);
 }
@@ -130,7 +144,8 @@ RmaEpochs::Verdict RmaEpochs::judgeAssertion(CallRef call) const {
         return {};
     }
     const Transfer transfer = m_evidence.timeline.transfer(*index);
-    if (transfer.bytesOut == 0 || !transfer.exposed || (m_evidence.arguments(*transfer.exposed).mode & trace::kNoPut) == 0) {
+    if (transfer.bytesOut == 0 || !transfer.exposed ||
+        (m_evidence.arguments(*transfer.exposed).mode & trace::kNoPut) == 0) {
         return {};
     }
     return Violation{u"writes to a window whose owner asserted MPI_MODE_NOPUT"_s, transfer.exposed};
@@ -167,7 +182,8 @@ void RmaEpochs::apply(CallRef call, Window& window) const {
         window.post = m_evidence.results(call).flag ? MaybeCall() : window.post;
         break;
     default:
-        if (m_evidence.classOf(call) == trace::CallClass::Rma && window.locks.empty() && !window.start && !window.pending) {
+        if (m_evidence.classOf(call) == trace::CallClass::Rma && window.locks.empty() && !window.start &&
+            !window.pending) {
             window.pending = call;
         }
     }
@@ -178,14 +194,17 @@ void RmaEpochs::report(CallRef call, const Violation& violation, FindingList& fi
     if (violation.other) {
         sides.push_back(m_evidence.side(*violation.other));
     }
-    Finding& finding = findings.add(FindingKind::RmaEpoch, u"%1 %2."_s.arg(m_evidence.nameOf(call), violation.text), sides);
+    Finding& finding =
+        findings.add(FindingKind::RmaEpoch, u"%1 %2."_s.arg(m_evidence.nameOf(call), violation.text), sides);
     finding.level = violation.harmless ? FindingLevel::Note : FindingLevel::Error;
 }
 
 void RmaEpochs::reportIncomplete(CallRef call, const Window& window, FindingList& findings) const {
     if (window.pending) {
-        report(*window.pending,
-               {u"is still incomplete at %1, because no fence follows it"_s.arg(m_evidence.nameOf(call)), call}, findings);
+        report(
+            *window.pending,
+            {u"is still incomplete at %1, because no fence follows it"_s.arg(m_evidence.nameOf(call)), call},
+            findings);
     }
 }
 

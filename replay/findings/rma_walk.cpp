@@ -29,8 +29,8 @@ std::size_t clocksOf(const std::vector<WindowFacts>& facts) {
 } // namespace
 
 RmaWalk::RmaWalk(const Evidence& evidence, const std::vector<CheckResults>& results, bool plans)
-    : m_evidence(evidence), m_plans(plans), m_facts(windowFactsOf(evidence, results)), m_oneClock(clocksOf(m_facts) <= 1),
-      m_clocks(results.size()), m_times(results.size()),
+    : m_evidence(evidence), m_plans(plans), m_facts(windowFactsOf(evidence, results)),
+      m_oneClock(clocksOf(m_facts) <= 1), m_clocks(results.size()), m_times(results.size()),
       m_stopped(clocksOf(m_facts) == 0 || evidence.timeline.startsLate().has_value()) {}
 
 bool RmaWalk::advance(FindingList& findings) {
@@ -54,7 +54,11 @@ bool RmaWalk::advance(FindingList& findings) {
         }
     }
     if (!m_stopped && m_clocks.bytes() > kMostClockBytes) {
-        noteIncomplete(RankId(0), u"The run is too long, so one-sided calls are not compared after event %1 of rank 0."_s.arg(m_clocks.passed(RankId(0))), findings);
+        noteIncomplete(
+            RankId(0),
+            u"The run is too long, so one-sided calls are not compared after event %1 of rank 0."_s.arg(
+                m_clocks.passed(RankId(0))),
+            findings);
         m_stopped = true;
     }
     if (m_stopped || moved) {
@@ -74,7 +78,10 @@ RmaWalk::Step RmaWalk::step(RankId rank, bool timed, bool forced, FindingList& f
     const EventIndex event(m_clocks.passed(rank) + 1);
     const auto call = event <= timeline.lastEvent(rank) ? timeline.callAt(rank, event) : std::nullopt;
     if (const auto last = facts.cutOff(); last && event > *last) {
-        noteIncomplete(rank, u"The check log is full, so one-sided calls are not compared after event %1."_s.arg(last->value()), findings);
+        noteIncomplete(rank,
+                       u"The check log is full, so one-sided calls are not compared after event %1."_s.arg(
+                           last->value()),
+                       findings);
         m_stopped = true;
     }
     // Without the rest of a rank's events, the others would seem not to synchronize.
@@ -138,7 +145,8 @@ void RmaWalk::end(CallRef call, FindingList& findings) {
 void RmaWalk::addBuffer(CallRef call, const WindowFacts::Use& use, RankEvent done, FindingList& findings) {
     const auto [lock, window] = m_passive.ownLockOf(call.rank);
     if (done.event != 0) {
-        m_conflicts.add({call, call.rank, 0, &use, 0, false, lock, window, eventOf(call, false), done, {}}, findings);
+        m_conflicts.add({call, call.rank, 0, &use, 0, false, lock, window, eventOf(call, false), done, {}},
+                        findings);
     }
 }
 
@@ -151,7 +159,8 @@ void RmaWalk::addTransfer(CallRef call, const WindowFacts::Use& use, FindingList
     access.lockedWindow = access.window = windowIdOf(m_evidence, call);
     access.use = &use;
     const bool isKnown = access.owner.value() >= 0 && access.owner.value() < std::ssize(m_facts);
-    const WindowFacts::Window* window = isKnown ? m_facts[std::size_t(access.owner.value())].window(access.window) : nullptr;
+    const WindowFacts::Window* window =
+        isKnown ? m_facts[std::size_t(access.owner.value())].window(access.window) : nullptr;
     if (window == nullptr) {
         return;
     }
@@ -159,7 +168,8 @@ void RmaWalk::addTransfer(CallRef call, const WindowFacts::Use& use, FindingList
     if (__builtin_mul_overflow(use.displacement, window->unit, &offset)) {
         offset = trace::AccessRecord::kLimit;
     }
-    access.origin = window->memory.address + std::clamp(offset, -trace::AccessRecord::kLimit, trace::AccessRecord::kLimit);
+    access.origin = window->memory.address +
+                    std::clamp(offset, -trace::AccessRecord::kLimit, trace::AccessRecord::kLimit);
     const auto index = m_evidence.timeline.transferOf(call);
     if (!checkBounds(access, *window, findings) || !index) {
         return;
@@ -183,11 +193,15 @@ void RmaWalk::addTransfer(CallRef call, const WindowFacts::Use& use, FindingList
         m_planner.add(access);
     }
     if (!isOrderKnown && !std::exchange(m_notedClocks, true)) {
-        noteIncomplete(call.rank, u"The ranks run on several hosts, so transfers under locks are not compared between ranks."_s, findings);
+        noteIncomplete(
+            call.rank,
+            u"The ranks run on several hosts, so transfers under locks are not compared between ranks."_s,
+            findings);
     }
 }
 
-bool RmaWalk::checkBounds(const WindowAccess& access, const WindowFacts::Window& window, FindingList& findings) const {
+bool RmaWalk::checkBounds(const WindowAccess& access, const WindowFacts::Window& window,
+                          FindingList& findings) const {
     const WindowFacts::Use& use = *access.use;
     const trace::Region all{access.origin + use.first, use.bytes, 1, 0};
     if (window.memoryAt(all.begin) != nullptr && window.memoryAt(all.end() - 1) != nullptr) {
@@ -196,10 +210,16 @@ bool RmaWalk::checkBounds(const WindowAccess& access, const WindowFacts::Window&
     const QString name = m_evidence.nameOf(access.call);
     const QString text =
         window.dynamic
-            ? u"%1 accesses %2 bytes of rank %3 that are not all attached to the window."_s.arg(name).arg(use.bytes).arg(rankText(access.owner))
-            : u"%1 accesses %2, which has %3 bytes (displacement %4, disp_unit %5)."_s.arg(name, windowBytesText(&window, access.owner, all))
-                  .arg(window.memory.bytes).arg(use.displacement).arg(window.unit);
-    findings.add(FindingKind::RmaBounds, text, {m_evidence.side(access.call), m_evidence.side(window.memory.call)});
+            ? u"%1 accesses %2 bytes of rank %3 that are not all attached to the window."_s.arg(name)
+                  .arg(use.bytes)
+                  .arg(rankText(access.owner))
+            : u"%1 accesses %2, which has %3 bytes (displacement %4, disp_unit %5)."_s
+                  .arg(name, windowBytesText(&window, access.owner, all))
+                  .arg(window.memory.bytes)
+                  .arg(use.displacement)
+                  .arg(window.unit);
+    findings.add(FindingKind::RmaBounds, text,
+                 {m_evidence.side(access.call), m_evidence.side(window.memory.call)});
     return false;
 }
 

@@ -26,7 +26,8 @@ class RmaWalk {
     void end(CallRef call, FindingList& findings);
     void addTransfer(CallRef call, const WindowFacts::Use& use, FindingList& findings);
     void addBuffer(CallRef call, const WindowFacts::Use& use, RankEvent done, FindingList& findings);
-    [[nodiscard]] bool checkBounds(const WindowAccess& access, const WindowFacts::Window& window, FindingList& findings) const;
+    [[nodiscard]] bool checkBounds(const WindowAccess& access, const WindowFacts::Window& window,
+                                   FindingList& findings) const;
     [[nodiscard]] RankEvent eventOf(const MaybeCall& call, bool atEnd) const;
     void noteIncomplete(RankId rank, const QString& text, FindingList& findings) const;
 

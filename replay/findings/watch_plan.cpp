@@ -23,8 +23,9 @@ class WatchPlanner::Builder {
         const trace::FunctionId function = trace::plainFunction(m_evidence.arguments(anchor).function);
         m_anchors[{anchored, argument}].indirect =
             function == trace::FunctionId::Win_allocate || function == trace::FunctionId::Win_allocate_shared;
-        const auto [group, isNew] = m_groupNumbers.try_emplace(
-            {reason.call.rank, m_evidence.siteOf(reason.call), reason.inWindow}, std::uint32_t(m_groups.size()));
+        const auto [group, isNew] =
+            m_groupNumbers.try_emplace({reason.call.rank, m_evidence.siteOf(reason.call), reason.inWindow},
+                                       std::uint32_t(m_groups.size()));
         if (isNew) {
             m_groups.push_back(reason.call);
         }
@@ -73,7 +74,8 @@ class WatchPlanner::Builder {
 void WatchPlanner::add(const WindowAccess& access) {
     RankState& owner = m_ranks[std::size_t(access.owner.value())];
     const bool flags = access.isFlag() && access.owner != access.call.rank;
-    for (const RankEvent& done : {access.doneAtOrigin, access.doneAtOwner, flags ? access.begin : RankEvent()}) {
+    for (const RankEvent& done :
+         {access.doneAtOrigin, access.doneAtOwner, flags ? access.begin : RankEvent()}) {
         if (done.event != 0) {
             owner.open[done.rank].emplace(done.event, owner.spans.size());
         }
@@ -85,9 +87,10 @@ void WatchPlanner::end(CallRef call, std::pair<HeldLock, std::uint64_t> ownLock)
     RankState& own = m_ranks[std::size_t(call.rank.value())];
     const std::uint64_t event = m_clocks.passed(call.rank);
     for (auto& [rank, open] : own.open) {
-        for (const std::uint64_t known = m_clocks.known(call.rank, rank); !open.empty() && open.begin()->first <= known;
-             open.erase(open.begin())) {
-            if (Span& span = own.spans[open.begin()->second]; span.to == 0 && span.access.isDoneFor(m_clocks, call.rank)) {
+        for (const std::uint64_t known = m_clocks.known(call.rank, rank);
+             !open.empty() && open.begin()->first <= known; open.erase(open.begin())) {
+            if (Span& span = own.spans[open.begin()->second];
+                span.to == 0 && span.access.isDoneFor(m_clocks, call.rank)) {
                 span.to = event;
             }
         }
@@ -96,7 +99,8 @@ void WatchPlanner::end(CallRef call, std::pair<HeldLock, std::uint64_t> ownLock)
         own.locks.push_back({event, ownLock.first, ownLock.second});
     }
     const trace::FunctionId function = m_evidence.arguments(call).function;
-    if (function == trace::FunctionId::Win_sync || (function == trace::FunctionId::Iprobe && !m_evidence.results(call).flag)) {
+    if (function == trace::FunctionId::Win_sync ||
+        (function == trace::FunctionId::Iprobe && !m_evidence.results(call).flag)) {
         own.polls.push_back(event);
     }
 }
@@ -106,21 +110,24 @@ void WatchPlanner::planSpan(const RankState& own, const Span& span, Builder& bui
     const WindowFacts::Window* window = m_facts[std::size_t(access.owner.value())].window(access.window);
     const auto last = m_evidence.timeline.callAt(access.owner, EventIndex(span.to));
     const auto poll = std::ranges::upper_bound(own.polls, span.from);
-    const bool mayPoll = access.lock != HeldLock::None && access.owner != access.call.rank && poll != own.polls.end() && *poll <= span.to;
+    const bool mayPoll = access.lock != HeldLock::None && access.owner != access.call.rank &&
+                         poll != own.polls.end() && *poll <= span.to;
     // The owner's accesses under a lock that excludes the transfer's are in order.
     for (auto lock = std::prev(std::ranges::upper_bound(own.locks, span.from, {}, &LockChange::event));
          last && lock != own.locks.end() && lock->event < span.to; ++lock) {
-        if (lock->window == access.window && excludeEachOther(lock->lock, access.lock) && access.owner != access.call.rank) {
+        if (lock->window == access.window && excludeEachOther(lock->lock, access.lock) &&
+            access.owner != access.call.rank) {
             continue;
         }
-        const std::uint64_t to = std::next(lock) == own.locks.end() ? span.to : std::min(span.to, std::next(lock)->event);
+        const std::uint64_t to =
+            std::next(lock) == own.locks.end() ? span.to : std::min(span.to, std::next(lock)->event);
         for (const trace::Region& relative : access.use->regions) {
             trace::Region region = access.absolute(relative);
             if (const WindowFacts::Memory* memory = window->memoryAt(region.begin, last->call);
                 memory != nullptr && region.end() <= memory->address + memory->bytes) {
                 region.begin -= memory->address;
-                builder.add({std::max(span.from, lock->event), to, 0, 0, access.use->writes, region}, memory->call,
-                            memory->argument, {access.call, true, mayPoll});
+                builder.add({std::max(span.from, lock->event), to, 0, 0, access.use->writes, region},
+                            memory->call, memory->argument, {access.call, true, mayPoll});
             }
         }
     }
@@ -135,21 +142,23 @@ WatchPlan WatchPlanner::finish(const CheckResults& results) const {
             planSpan(own, span, builder);
         }
     }
-    results.forEachAccess([&](const trace::CallMark& mark, const trace::AccessRecord& record, std::string_view) {
-        builder.cutShort = builder.cutShort || record.kind == Kind::LentCut;
-        if (record.kind != Kind::Lent) {
-            return;
-        }
-        const MaybeCall made = results.callOf({record.madeEvent, record.thread, 1, true});
-        const MaybeCall started = results.callOf({record.startEvent, record.thread, 1, true});
-        const MaybeCall done = results.callOf(mark);
-        for (const trace::Region& region : made && started && done ? record.usedRegions() : std::span<const trace::Region>()) {
-            const Call completion = m_evidence.timeline.call(*done);
-            builder.add({m_evidence.timeline.call(*started).end.value(), std::max(completion.begin, completion.end).value(), 0, 0,
-                         record.writes, region},
-                        *made, record.argument, {*started, false, false});
-        }
-    });
+    results.forEachAccess(
+        [&](const trace::CallMark& mark, const trace::AccessRecord& record, std::string_view) {
+            builder.cutShort = builder.cutShort || record.kind == Kind::LentCut;
+            if (record.kind != Kind::Lent) {
+                return;
+            }
+            const MaybeCall made = results.callOf({record.madeEvent, record.thread, 1, true});
+            const MaybeCall started = results.callOf({record.startEvent, record.thread, 1, true});
+            const MaybeCall done = results.callOf(mark);
+            for (const trace::Region& region :
+                 made&& started&& done ? record.usedRegions() : std::span<const trace::Region>()) {
+                const Call completion = m_evidence.timeline.call(*done);
+                builder.add({m_evidence.timeline.call(*started).end.value(),
+                             std::max(completion.begin, completion.end).value(), 0, 0, record.writes, region},
+                            *made, record.argument, {*started, false, false});
+            }
+        });
     return builder.take();
 }
 

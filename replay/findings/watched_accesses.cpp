@@ -9,7 +9,8 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-FindingSide touchSide(const Evidence& evidence, RankId rank, EventIndex event, const trace::AccessRecord& touch) {
+FindingSide touchSide(const Evidence& evidence, RankId rank, EventIndex event,
+                      const trace::AccessRecord& touch) {
     CallStack frames;
     for (const std::uint64_t frame : std::span(touch.frames, touch.frameCount)) {
         frames.emplace_back().address = CodeAddress(frame);
@@ -19,7 +20,8 @@ FindingSide touchSide(const Evidence& evidence, RankId rank, EventIndex event, c
     return side;
 }
 
-void reportTouch(const Evidence& evidence, RankId rank, EventIndex event, const trace::AccessRecord& touch, FindingList& findings) {
+void reportTouch(const Evidence& evidence, RankId rank, EventIndex event, const trace::AccessRecord& touch,
+                 FindingList& findings) {
     const Timeline& timeline = evidence.timeline;
     const auto call = touch.rank < std::uint32_t(timeline.rankCount())
                           ? timeline.callAt(RankId(std::int32_t(touch.rank)), EventIndex(touch.startEvent))
@@ -27,26 +29,32 @@ void reportTouch(const Evidence& evidence, RankId rank, EventIndex event, const 
     if (!call) {
         return;
     }
-    const QString who = u"Rank %1 %2 byte %3"_s.arg(rankText(rank), touch.writes ? u"writes"_s : u"reads"_s).arg(touch.address);
+    const QString who = u"Rank %1 %2 byte %3"_s.arg(rankText(rank), touch.writes ? u"writes"_s : u"reads"_s)
+                            .arg(touch.address);
     const QString name = evidence.nameOf(*call);
-    const QString text = !touch.inWindow ? u"%1 of the buffer of %2 before that operation is complete."_s.arg(who, name)
-                                         : u"%1 of its window while %2 of rank %3 may access it."_s.arg(who, name, rankText(call->rank));
-    Finding& finding = findings.add(touch.inWindow ? FindingKind::RmaConflict : FindingKind::BufferAccess, text,
-                                    {touchSide(evidence, rank, event, touch), evidence.side(*call)}, touch.count);
+    const QString text =
+        !touch.inWindow
+            ? u"%1 of the buffer of %2 before that operation is complete."_s.arg(who, name)
+            : u"%1 of its window while %2 of rank %3 may access it."_s.arg(who, name, rankText(call->rank));
+    Finding& finding =
+        findings.add(touch.inWindow ? FindingKind::RmaConflict : FindingKind::BufferAccess, text,
+                     {touchSide(evidence, rank, event, touch), evidence.side(*call)}, touch.count);
     finding.mayBeMore = true; // a watch ends with its first hit
     if (!touch.mayPoll) {
         finding.level = FindingLevel::Error;
         finding.text = finding.text.section(u" This is"_s, 0, 0);
     } else if (finding.count == touch.count) {
         finding.level = FindingLevel::Note;
-        finding.text += u" This is correct only if the rank polls a flag in the window first, or this is that flag."_s;
+        finding.text +=
+            u" This is correct only if the rank polls a flag in the window first, or this is that flag."_s;
     }
 }
 
 } // namespace
 
 WatchResults::WatchResults(QByteArray values) : m_values(std::move(values)) {
-    for (trace::ValueReader log(reinterpret_cast<const std::byte*>(m_values.constData()), std::size_t(m_values.size()));
+    for (trace::ValueReader log(reinterpret_cast<const std::byte*>(m_values.constData()),
+                                std::size_t(m_values.size()));
          log.kind() != trace::ValueKind::None; log.next()) {
         m_lastLength = log.kind() == trace::ValueKind::Check ? log.value() : m_lastLength;
     }
@@ -82,15 +90,16 @@ void WatchResults::addNote(EventIndex event, const QString& text) {
 
 void findWatchedAccesses(const Evidence& evidence, const CheckResults& results, FindingList& findings) {
     using Kind = trace::AccessRecord::Kind;
-    results.forEachAccess([&](const trace::CallMark& mark, const trace::AccessRecord& record, std::string_view text) {
-        if (record.kind == Kind::Touch) {
-            reportTouch(evidence, results.rank(), EventIndex(mark.event), record, findings);
-        } else if (record.kind == Kind::Note) {
-            FindingSide side = evidence.side(results.rank(), EventIndex(mark.event), CodeAddress(0));
-            side.site = QString::fromUtf8(text);
-            findings.add(FindingKind::Incomplete, side.site, {side}).count = 1;
-        }
-    });
+    results.forEachAccess(
+        [&](const trace::CallMark& mark, const trace::AccessRecord& record, std::string_view text) {
+            if (record.kind == Kind::Touch) {
+                reportTouch(evidence, results.rank(), EventIndex(mark.event), record, findings);
+            } else if (record.kind == Kind::Note) {
+                FindingSide side = evidence.side(results.rank(), EventIndex(mark.event), CodeAddress(0));
+                side.site = QString::fromUtf8(text);
+                findings.add(FindingKind::Incomplete, side.site, {side}).count = 1;
+            }
+        });
 }
 
 } // namespace stopline::replay

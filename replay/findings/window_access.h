@@ -7,7 +7,8 @@ namespace stopline::replay {
 
 enum class HeldLock : std::uint8_t { None, Shared, Exclusive };
 
-/// An MPI call's use of one rank's window memory: the target of a transfer, or a buffer of the rank's own call.
+/// An MPI call's use of one rank's window memory: the target of a transfer, or a buffer of the rank's own
+/// call.
 struct WindowAccess {
     CallRef call;
     RankId owner{-1};

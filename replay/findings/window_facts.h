@@ -26,7 +26,8 @@ class WindowFacts {
         std::multimap<std::int64_t, Memory> attached; ///< by address, also what has been detached
 
         /// The latest memory with this address that was exposed by call `latest`; null if there is none.
-        [[nodiscard]] const Memory* memoryAt(std::int64_t address, CallIndex latest = CallIndex(UINT32_MAX)) const;
+        [[nodiscard]] const Memory* memoryAt(std::int64_t address,
+                                             CallIndex latest = CallIndex(UINT32_MAX)) const;
     };
     /// A Transfer or Local record.
     struct Use {

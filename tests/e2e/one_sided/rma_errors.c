@@ -1,4 +1,5 @@
-/* Errors of one-sided communication that need no --deep. The arguments name them. Tests refer to the @ marks. */
+/* Errors of one-sided communication that need no --deep. The arguments name them. Tests refer to the @ marks.
+ */
 #include <mpi.h>
 #include <stdlib.h>
 #include <string.h>
@@ -148,7 +149,8 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     for (int i = 1; i < argc; ++i) {
-        MPI_Win_allocate(kElements * sizeof(int), sizeof(int), MPI_INFO_NULL, MPI_COMM_WORLD, &memory, &window); // @allocate
+        MPI_Win_allocate(kElements * sizeof(int), sizeof(int), MPI_INFO_NULL, MPI_COMM_WORLD, &memory,
+                         &window); // @allocate
         for (size_t k = 0; k < sizeof cases / sizeof cases[0]; ++k) {
             if (strcmp(argv[i], cases[k].name) == 0) {
                 cases[k].run();

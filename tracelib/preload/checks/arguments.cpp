@@ -136,7 +136,9 @@ class ArgumentCheck {
         const auto name = [&](Role send, Role receive, const char* shared, const char* sent,
                               const char* received) {
             if (m_call.spec->action == Action::Access) {
-                return send == Role::SendType ? "datatype" : send == Role::SendCount ? "count" : "origin_addr or result_addr";
+                return send == Role::SendType    ? "datatype"
+                       : send == Role::SendCount ? "count"
+                                                 : "origin_addr or result_addr";
             }
             const bool oneWay = m_call.spec->action == Action::Message && m_call.has(Role::Count);
             return oneWay || (m_call.has(send) && m_call.argument(send) == m_call.argument(receive)) ? shared

@@ -91,7 +91,8 @@ std::span<const BufferUse> CallBuffers::usesOf(const CheckedCall& call) {
             std::ranges::sort(regions, {}, &Region::begin);
         }
         if (!regions.empty()) {
-            m_uses[uses++] = {regions, output, std::uint8_t(call.argument(output ? Role::RecvBuffer : Role::SendBuffer))};
+            m_uses[uses++] = {regions, output,
+                              std::uint8_t(call.argument(output ? Role::RecvBuffer : Role::SendBuffer))};
         }
     }
     // MPI_Compare_and_swap, the only fetching call without an operation, has a second input.
@@ -105,7 +106,8 @@ std::span<const BufferUse> CallBuffers::usesOf(const CheckedCall& call) {
 
 void CallBuffers::checkWindow(const CheckedCall& call) {
     const Word base = call.get(Role::WindowBase);
-    if (const Word bytes = call.get(Role::WindowBytes); base != 0 && bytes > 0 && bytes < AccessRecord::kLimit) {
+    if (const Word bytes = call.get(Role::WindowBytes);
+        base != 0 && bytes > 0 && bytes < AccessRecord::kLimit) {
         checkSize(call, {base, base + bytes, true, {}}, true);
     }
 }

@@ -20,7 +20,8 @@ void forEachRegionOf(const TypeLayout& layout, Word origin, std::int64_t count, 
         for (std::int64_t i = 0; i < (byBlock ? run.count : count); ++i) {
             const Word begin = origin + run.offset + i * (byBlock ? run.stride : layout.extent);
             if (!visit(Region{begin, run.bytes, byBlock ? count : run.count,
-                                  byBlock ? layout.extent : run.stride}.ascending())) {
+                              byBlock ? layout.extent : run.stride}
+                           .ascending())) {
                 return;
             }
         }

@@ -155,7 +155,8 @@ class RankChecker {
             }
             logSummands(call, true, m_types, m_memory, m_reporter);
         } else if (action == Action::Access && current.valid && succeeded) {
-            m_open.add(call, call.has(Role::Request) ? requestsOf(call).front() : MPI_Request{}, m_buffers.usesOf(call));
+            m_open.add(call, call.has(Role::Request) ? requestsOf(call).front() : MPI_Request{},
+                       m_buffers.usesOf(call));
         }
     }
 

@@ -120,7 +120,8 @@ void OpenBuffers::logLent(const Entry& entry, const CheckedCall& completion) {
     record.madeEvent = entry.madeEvent;
     record.startEvent = entry.call.event;
     constexpr std::size_t kMostLentRegions = 256;
-    const std::span<const Region> regions = useOf(entry).regions.first(std::min(entry.regions, kMostLentRegions));
+    const std::span<const Region> regions =
+        useOf(entry).regions.first(std::min(entry.regions, kMostLentRegions));
     for (const Region& region : regions) {
         record.add({region.begin - entry.pointer, region.bytes, region.count, region.stride});
         if (record.regionCount == AccessRecord::kMostRegions || &region == &regions.back()) {
@@ -154,9 +155,8 @@ void OpenBuffers::completeIf(const CheckedCall& call, Predicate completes) {
             const long others = std::ranges::count_if(entries(), shares);
             m_reporter.report(
                 RankProblem::BufferModified, entry.call, call.mark,
-                others == 0
-                    ? "The buffer of %s changed before the %s completed."
-                    : "The buffer of %s changed before the %s completed; %ld open %ss share it.",
+                others == 0 ? "The buffer of %s changed before the %s completed."
+                            : "The buffer of %s changed before the %s completed; %ld open %ss share it.",
                 entry.function, entry.noun(), others + 1, entry.noun());
             reported = &entry.call;
         }
@@ -167,7 +167,8 @@ void OpenBuffers::completeIf(const CheckedCall& call, Predicate completes) {
 }
 
 void OpenBuffers::complete(const CheckedCall& call, MPI_Request request) {
-    completeIf(call, [request](const Entry& entry) { return entry.request == request && request != MPI_Request{}; });
+    completeIf(
+        call, [request](const Entry& entry) { return entry.request == request && request != MPI_Request{}; });
 }
 
 void OpenBuffers::completeTransfers(const CheckedCall& call) {
@@ -198,7 +199,8 @@ void OpenBuffers::onRelease(HeapBlock block, const CallMark& caller) {
     for (const Entry& entry : entries()) {
         if (entry.active && inBlock(entry)) {
             m_reporter.report(RankProblem::BufferFreed, entry.call, caller,
-                              "The buffer of %s was freed before the %s completed.", entry.function, entry.noun());
+                              "The buffer of %s was freed before the %s completed.", entry.function,
+                              entry.noun());
             break;
         }
     }

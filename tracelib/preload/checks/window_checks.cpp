@@ -86,7 +86,8 @@ void WindowChecks::logTransfer(const CheckedCall& call) {
     AccessRecord record;
     record.kind = AccessRecord::Kind::Transfer;
     record.writes = writesTarget(call);
-    record.address = std::clamp(call.get(Role::TargetOffset), 1 - AccessRecord::kLimit, AccessRecord::kLimit - 1);
+    record.address =
+        std::clamp(call.get(Role::TargetOffset), 1 - AccessRecord::kLimit, AccessRecord::kLimit - 1);
     record.first = all.begin;
     record.bytes = all.end() - all.begin;
     record.operation = operationOf(call);
@@ -127,8 +128,11 @@ void WindowChecks::logLocalUses(const CheckedCall& call) {
         record.kind = AccessRecord::Kind::Local;
         record.writes = output;
         for (const BufferUse& use : uses) {
-            for (const Region& region : use.regions.first(use.output == output ? std::min(use.regions.size(), AccessRecord::kMostRegions) : 0)) {
-                const auto holdsIt = [&region](const Memory& one) { return region.overlaps({one.begin, one.bytes, 1, 0}); };
+            for (const Region& region : use.regions.first(
+                     use.output == output ? std::min(use.regions.size(), AccessRecord::kMostRegions) : 0)) {
+                const auto holdsIt = [&region](const Memory& one) {
+                    return region.overlaps({one.begin, one.bytes, 1, 0});
+                };
                 if (std::any_of(m_memory, m_memory + m_memoryCount, holdsIt)) {
                     record.add(region);
                 }

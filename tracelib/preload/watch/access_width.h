@@ -42,7 +42,8 @@ inline AccessWidth accessWidth(const std::uint8_t* code) {
     }
     if (code[0] == 0x62) {
         const bool plain = (code[1] & 7) == 1 && (code[3] & 0x17) == 0; // neither mask nor broadcast
-        return {plain ? vectorOperandBytes(code[4], kPrefixes[code[2] & 3], 16 << (code[3] >> 5 & 3)) : 1, true};
+        return {plain ? vectorOperandBytes(code[4], kPrefixes[code[2] & 3], 16 << (code[3] >> 5 & 3)) : 1,
+                true};
     }
     const std::uint8_t prefix = code[0] == 0x66 || code[0] == 0xf3 || code[0] == 0xf2 ? *code++ : 0;
     const std::uint8_t rex = (code[0] & 0xf0) == 0x40 ? *code++ : 0;

@@ -47,7 +47,8 @@ void HitLog::open(const trace::WatchTables& tables) {
     m_libc = segmentOf(toWord(nextDefinition("gnu_get_libc_version"))).range;
     m_memmove = {std::uint64_t(toWord(nextDefinition("memmove"))), kMemmoveBytes};
     // The loader has no name for the program, which is module 0.
-    kernel(SYS_readlinkat, AT_FDCWD, "/proc/self/exe", &tables.header->modules[0], sizeof tables.header->modules[0] - 1);
+    kernel(SYS_readlinkat, AT_FDCWD, "/proc/self/exe", &tables.header->modules[0],
+           sizeof tables.header->modules[0] - 1);
     tables.header->moduleCount = 1;
 }
 
@@ -59,15 +60,17 @@ Word HitLog::firstByte(const FaultedAccess& access, const trace::Region& region)
     }
     AccessWidth width = accessWidth(fromWord<const std::uint8_t*>(access.code));
     // String functions read beyond their strings, and vectorised loops read the gaps between their elements.
-    const bool mayDiscard = (width.vector && contains(m_libc, access.code) && !contains(m_memmove, access.code)) ||
-                            (region.count > 1 && width.bytes > region.bytes);
+    const bool mayDiscard =
+        (width.vector && contains(m_libc, access.code) && !contains(m_memmove, access.code)) ||
+        (region.count > 1 && width.bytes > region.bytes);
     if (!access.store && mayDiscard) {
         return 0;
     }
     if (access.address % Word{AddressRange::kPage} == 0) {
         width.bytes = 1; // the access may have begun in the page before
     }
-    return region.block(next) < access.address + width.bytes ? std::max(region.block(next), access.address) : 0;
+    return region.block(next) < access.address + width.bytes ? std::max(region.block(next), access.address)
+                                                             : 0;
 }
 
 void HitLog::addFrame(trace::WatchHit& hit, Word returnAddress) {
@@ -77,7 +80,8 @@ void HitLog::addFrame(trace::WatchHit& hit, Word returnAddress) {
         return;
     }
     std::uint32_t module = segment.path[0] == '\0' ? 0 : 1;
-    while (module != 0 && module < header.moduleCount && std::strcmp(header.modules[module], segment.path) != 0) {
+    while (module != 0 && module < header.moduleCount &&
+           std::strcmp(header.modules[module], segment.path) != 0) {
         ++module;
     }
     if (module == trace::WatchHeader::kMostModules) {
@@ -86,7 +90,8 @@ void HitLog::addFrame(trace::WatchHit& hit, Word returnAddress) {
     if (module == header.moduleCount) {
         std::strncpy(header.modules[header.moduleCount++], segment.path, sizeof header.modules[0] - 1);
     }
-    hit.frames[hit.frameCount++] = {module, std::uint64_t(returnAddress) - segment.range.begin + segment.fileOffset};
+    hit.frames[hit.frameCount++] = {module,
+                                    std::uint64_t(returnAddress) - segment.range.begin + segment.fileOffset};
 }
 
 void HitLog::add(const FaultedAccess& access, const trace::Watch& watch, Word byte) {
@@ -111,7 +116,8 @@ void HitLog::add(const FaultedAccess& access, const trace::Watch& watch, Word by
 
     trace::WatchHit& hit = walk.hit;
     for (trace::WatchHit& known : std::span(header.hits, header.hitCount)) {
-        if (m_tables.watches[known.watch].group == watch.group && std::ranges::equal(known.frames, hit.frames)) {
+        if (m_tables.watches[known.watch].group == watch.group &&
+            std::ranges::equal(known.frames, hit.frames)) {
             ++known.count;
             return;
         }

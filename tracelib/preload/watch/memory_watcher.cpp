@@ -78,7 +78,8 @@ class MemoryWatcher {
 
     void callEnds(const LoggedCall& call, std::uint64_t event) {
         WatchHeader& header = *m_file.header;
-        for (; m_nextAnchor < m_file.anchors.size() && m_file.anchors[m_nextAnchor].event <= event; ++m_nextAnchor) {
+        for (; m_nextAnchor < m_file.anchors.size() && m_file.anchors[m_nextAnchor].event <= event;
+             ++m_nextAnchor) {
             trace::WatchAnchor& anchor = m_file.anchors[m_nextAnchor];
             const Word value = call.words[anchor.argument % std::size(call.words)];
             anchor.address = anchor.indirect ? *fromWord<const Word*>(value) : value;
@@ -146,7 +147,9 @@ class MemoryWatcher {
     long onSystemCall(long number, const greg_t* registers) {
         const long a[] = {registers[REG_RDI], registers[REG_RSI], registers[REG_RDX],
                           registers[REG_R10], registers[REG_R8],  registers[REG_R9]};
-        const auto perform = [&] { return stoplineUnfilteredCall(number, a[0], a[1], a[2], a[3], a[4], a[5]); };
+        const auto perform = [&] {
+            return stoplineUnfilteredCall(number, a[0], a[1], a[2], a[3], a[4], a[5]);
+        };
         // These would stop short at a protected page instead of failing.
         const bool copies =
             number == SYS_read || number == SYS_write || number == SYS_pread64 || number == SYS_pwrite64;
@@ -184,7 +187,8 @@ class MemoryWatcher {
     }
     [[nodiscard]] WatchGroup& groupOf(const Watch& watch) const { return m_file.groups[watch.group]; }
     [[nodiscard]] bool isSpent(const Watch& watch) const {
-        return groupOf(watch).faults >= WatchGroup::kMostFaults || groupOf(watch).hits >= WatchGroup::kMostHits;
+        return groupOf(watch).faults >= WatchGroup::kMostFaults ||
+               groupOf(watch).hits >= WatchGroup::kMostHits;
     }
     void noteSkipped(const Watch& watch) const {
         if (WatchGroup& group = groupOf(watch); group.skippedAt == 0) {
@@ -211,7 +215,8 @@ class MemoryWatcher {
                 }
                 m_hits.add(access, *one.watch, byte);
                 ++group.hits;
-            } else if (std::exchange(charged, &group) != &group && ++group.faults >= WatchGroup::kMostFaults) {
+            } else if (std::exchange(charged, &group) != &group &&
+                       ++group.faults >= WatchGroup::kMostFaults) {
                 noteSkipped(*one.watch);
                 spent = true;
             }
@@ -237,7 +242,8 @@ class MemoryWatcher {
             }
         }
         m_openedCount = 0;
-        for (; m_nextWatch < m_file.watches.size() && m_file.watches[m_nextWatch].from <= event; ++m_nextWatch) {
+        for (; m_nextWatch < m_file.watches.size() && m_file.watches[m_nextWatch].from <= event;
+             ++m_nextWatch) {
             const Watch& watch = m_file.watches[m_nextWatch];
             trace::Region region = watch.region;
             region.begin += m_file.anchors[watch.anchor].address;
@@ -260,8 +266,8 @@ class MemoryWatcher {
     HitLog m_hits;
     std::size_t m_nextAnchor = 0;
     std::size_t m_nextWatch = 0;
-    std::uint64_t m_nextChange = 0; ///< the next event at which a watch begins or ends
-    std::uint64_t m_generation = 1; ///< grows when protections are lifted
+    std::uint64_t m_nextChange = 0;  ///< the next event at which a watch begins or ends
+    std::uint64_t m_generation = 1;  ///< grows when protections are lifted
     std::uint64_t m_opened[64] = {}; ///< pages that the replay of the current call has touched
     std::size_t m_openedCount = 0;
 };
@@ -269,7 +275,8 @@ class MemoryWatcher {
 namespace {
 
 void onWatchFault(int number, siginfo_t* info, void* context) {
-    if (info->si_code != SEGV_ACCERR || !memoryWatcher->onFault(toWord(info->si_addr), registersOf(context))) {
+    if (info->si_code != SEGV_ACCERR ||
+        !memoryWatcher->onFault(toWord(info->si_addr), registersOf(context))) {
         programSignals.forward(number, info, context);
     }
 }
@@ -315,11 +322,13 @@ void reserveOnOwnStack(int number, ProgramSignals::Handler handler) {
 WatchHeader* mapWatchFile(const char* path) {
     const long file = kernel(SYS_openat, AT_FDCWD, path, O_RDWR | O_CLOEXEC);
     const long bytes = kernel(SYS_lseek, file, 0, SEEK_END);
-    auto* header = bytes < long{sizeof(WatchHeader)}
-                       ? nullptr
-                       : static_cast<WatchHeader*>(mapAside(file, std::size_t(bytes), PROT_READ | PROT_WRITE));
+    auto* header =
+        bytes < long{sizeof(WatchHeader)}
+            ? nullptr
+            : static_cast<WatchHeader*>(mapAside(file, std::size_t(bytes), PROT_READ | PROT_WRITE));
     kernel(SYS_close, file);
-    const bool fits = header != nullptr && header->version == WatchHeader::kVersion && long(header->fileBytes()) == bytes;
+    const bool fits =
+        header != nullptr && header->version == WatchHeader::kVersion && long(header->fileBytes()) == bytes;
     return fits ? header : nullptr;
 }
 

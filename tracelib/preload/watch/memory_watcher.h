@@ -1,5 +1,5 @@
-// `check --deep` in a rank that runs alone. No MPI library touches its memory there, so the pages of a watched
-// buffer can be protected. An access to such a page faults, is compared with the watches, and is then
+// `check --deep` in a rank that runs alone. No MPI library touches its memory there, so the pages of a
+// watched buffer can be protected. An access to such a page faults, is compared with the watches, and is then
 // performed in a single step with the page open.
 #pragma once
 

@@ -29,7 +29,8 @@ bool ProtectedPages::touches(const trace::Region& region, AddressRange range) {
 }
 
 bool ProtectedPages::concerns(AddressRange range) const {
-    return std::ranges::any_of(active(), [&](const Active& one) { return touches(one.region, range.wholePages()); });
+    return std::ranges::any_of(active(),
+                               [&](const Active& one) { return touches(one.region, range.wholePages()); });
 }
 
 bool ProtectedPages::add(const Active& one) {

@@ -5,8 +5,8 @@
 #include "tracelib/preload/datalog/kernel.h"
 
 /// Passes the filter. Returns -errno on failure.
-extern "C" long stoplineUnfilteredCall(long number, long a = 0, long b = 0, long c = 0, long d = 0, long e = 0,
-                                       long f = 0);
+extern "C" long stoplineUnfilteredCall(long number, long a = 0, long b = 0, long c = 0, long d = 0,
+                                       long e = 0, long f = 0);
 
 namespace stopline::preload {
 

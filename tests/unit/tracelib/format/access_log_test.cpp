@@ -68,20 +68,19 @@ TEST(AccessWidth, KnowsCommonMovesAndGuessesNoOthers) {
         std::vector<std::uint8_t> code;
         preload::AccessWidth width;
     };
-    const Row rows[] = {
-        {"mov (%rax),%ecx", {0x8b, 0x08}, {4, false}},
-        {"mov %rcx,(%rax)", {0x48, 0x89, 0x08}, {8, false}},
-        {"mov %cx,(%rax)", {0x66, 0x89, 0x08}, {2, false}},
-        {"movzbl (%rax),%ecx", {0x0f, 0xb6, 0x08}, {1, false}},
-        {"cmovne (%rax),%ecx", {0x0f, 0x45, 0x08}, {1, true}},
-        {"movsd (%rax),%xmm0", {0xf2, 0x0f, 0x10, 0x00}, {8, true}},
-        {"addss (%rax),%xmm0", {0xf3, 0x0f, 0x58, 0x00}, {4, true}},
-        {"movups %xmm8,(%rax)", {0x44, 0x0f, 0x11, 0x00}, {16, true}},
-        {"movd (%rax),%xmm0", {0x66, 0x0f, 0x6e, 0x00}, {1, true}},
-        {"vmovdqu (%rax),%ymm0", {0xc5, 0xfe, 0x6f, 0x00}, {32, true}},
-        {"vbroadcastsd (%rax),%ymm0", {0xc4, 0xe2, 0x7d, 0x19, 0x00}, {1, true}},
-        {"vmovupd (%rax),%zmm0", {0x62, 0xf1, 0xfd, 0x48, 0x10, 0x00}, {64, true}},
-        {"vmovupd (%rax),%zmm0{%k1}", {0x62, 0xf1, 0xfd, 0x49, 0x10, 0x00}, {1, true}}};
+    const Row rows[] = {{"mov (%rax),%ecx", {0x8b, 0x08}, {4, false}},
+                        {"mov %rcx,(%rax)", {0x48, 0x89, 0x08}, {8, false}},
+                        {"mov %cx,(%rax)", {0x66, 0x89, 0x08}, {2, false}},
+                        {"movzbl (%rax),%ecx", {0x0f, 0xb6, 0x08}, {1, false}},
+                        {"cmovne (%rax),%ecx", {0x0f, 0x45, 0x08}, {1, true}},
+                        {"movsd (%rax),%xmm0", {0xf2, 0x0f, 0x10, 0x00}, {8, true}},
+                        {"addss (%rax),%xmm0", {0xf3, 0x0f, 0x58, 0x00}, {4, true}},
+                        {"movups %xmm8,(%rax)", {0x44, 0x0f, 0x11, 0x00}, {16, true}},
+                        {"movd (%rax),%xmm0", {0x66, 0x0f, 0x6e, 0x00}, {1, true}},
+                        {"vmovdqu (%rax),%ymm0", {0xc5, 0xfe, 0x6f, 0x00}, {32, true}},
+                        {"vbroadcastsd (%rax),%ymm0", {0xc4, 0xe2, 0x7d, 0x19, 0x00}, {1, true}},
+                        {"vmovupd (%rax),%zmm0", {0x62, 0xf1, 0xfd, 0x48, 0x10, 0x00}, {64, true}},
+                        {"vmovupd (%rax),%zmm0{%k1}", {0x62, 0xf1, 0xfd, 0x49, 0x10, 0x00}, {1, true}}};
     for (const Row& row : rows) {
         EXPECT_EQ(preload::accessWidth(row.code.data()), row.width) << row.instruction;
     }
