@@ -7,11 +7,11 @@ const Registry& standardCommands() {
         Registry registry;
         // This is the order of the help.
         for (const auto add :
-             {addRunVerbs,     addBreakpointVerbs, addRankVerbs,     addVariableVerbs,   addAcrossVerbs,
-              addThreadVerbs,  addGroupVerbs,      addSourceVerbs,   addConsoleVerbs,    addEventVerbs,
-              addFindingVerbs, addRaceVerbs,       addTimelineVerbs, addAnalysisVerbs,   addStoplineVerbs,
-              addRefreshVerbs, addTravelVerbs,     addReverseVerbs,  addDiffVerbs, addCheckpointVerbs, addHistoryVerbs,
-              addWaitVerbs,    addExpectVerbs,     addScriptVerbs}) {
+             {addRunVerbs,        addBreakpointVerbs, addRankVerbs,     addVariableVerbs,  addAcrossVerbs,
+              addThreadVerbs,     addGroupVerbs,      addSourceVerbs,   addConsoleVerbs,   addEventVerbs,
+              addFindingVerbs,    addRaceVerbs,       addTimelineVerbs, addAnalysisVerbs,  addStoplineVerbs,
+              addRefreshVerbs,    addTravelVerbs,     addReverseVerbs,  addPastValueVerbs, addDiffVerbs,
+              addCheckpointVerbs, addHistoryVerbs,    addWaitVerbs,     addExpectVerbs,    addScriptVerbs}) {
             add(registry);
         }
         return registry;

@@ -26,6 +26,7 @@ void addStoplineVerbs(Registry& registry);
 void addRefreshVerbs(Registry& registry);
 void addTravelVerbs(Registry& registry);
 void addReverseVerbs(Registry& registry);
+void addPastValueVerbs(Registry& registry);
 void addDiffVerbs(Registry& registry);
 void addCheckpointVerbs(Registry& registry);
 void addHistoryVerbs(Registry& registry);

@@ -46,9 +46,11 @@ class ProcessImage {
     /// Notes where the process has mapped its files. Files at unchanged addresses stay loaded.
     void map(int pid);
     [[nodiscard]] std::vector<std::string> files() const;
-    /// Only files that these two are asked about get their separate debug information loaded.
+    /// Only files that these three are asked about get their separate debug information loaded.
     [[nodiscard]] std::vector<FunctionSymbol> functionsOf(const std::string& file);
     void forEachUnit(const std::string& file, const UnitVisitor& visit);
+    /// Null if the file is not mapped. Valid until the next map().
+    [[nodiscard]] Dwfl_Module* withDebugInformation(const std::string& file);
 
     /// Empty where there is none, as the next one.
     [[nodiscard]] std::string fileAt(std::uint64_t address) const;
@@ -67,7 +69,6 @@ class ProcessImage {
 
   private:
     [[nodiscard]] std::vector<Dwfl_Module*> modules() const;
-    [[nodiscard]] Dwfl_Module* withDebugInformation(const std::string& file);
     /// Null if the file has no debug information. It turns `code` into the linker's address.
     [[nodiscard]] DwarfLines* linesOf(std::uint64_t& code);
 

@@ -24,8 +24,9 @@ struct Inquiry {
     std::function<void()> tick = {};
     QueryContext context = {};
     std::set<std::string> doubts = {};
-    std::string gdb = {};    ///< the program
-    bool sawThreads = false; ///< in any probe so far
+    std::string gdb = {};                            ///< the program
+    bool sawThreads = false;                         ///< in any probe so far
+    std::function<void(const Answer&)> publish = {}; ///< sends a partial answer
     // For the progress report.
     std::uint64_t event = 0;
     std::uint64_t passes = 0;

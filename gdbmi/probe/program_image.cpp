@@ -139,6 +139,16 @@ void ProgramImage::readModule(const std::string& path, const ProcessMemory& memo
     m_statements.erase(std::unique(m_statements.begin(), m_statements.end()), m_statements.end());
 }
 
+std::vector<Dwfl_Module*> ProgramImage::ownModules() {
+    std::vector<Dwfl_Module*> modules;
+    for (const std::string& path : m_read) {
+        if (Dwfl_Module* module = m_process.withDebugInformation(path)) {
+            modules.push_back(module);
+        }
+    }
+    return modules;
+}
+
 const Function* ProgramImage::functionAt(Address address) const {
     return functionIn(m_functions, address);
 }

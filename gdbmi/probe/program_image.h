@@ -56,6 +56,8 @@ class ProgramImage {
     /// Reads the lines of its program and of these libraries, once.
     void readLines(int pid, const std::vector<std::string>& libraries, const std::function<void()>& tick);
 
+    /// Those whose lines were read.
+    [[nodiscard]] std::vector<Dwfl_Module*> ownModules();
     [[nodiscard]] const Function* functionAt(Address address) const;
     /// The statements of all functions, ascending.
     [[nodiscard]] const std::vector<Address>& statements() const { return m_statements; }

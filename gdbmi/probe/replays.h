@@ -20,6 +20,9 @@ struct Root {
 class Replays {
   public:
     explicit Replays(Inquiry& inquiry) : m_inquiry(inquiry) {}
+    /// For another thread. It knows the same checkpoints, and has no snapshots.
+    Replays(Inquiry& inquiry, const Replays& other)
+        : m_inquiry(inquiry), m_roots(other.m_roots), m_assignments(other.m_assignments) {}
 
     /// Call it before each query.
     void refresh();

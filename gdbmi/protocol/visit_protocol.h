@@ -6,8 +6,6 @@
 
 namespace stopline::seek {
 
-inline constexpr std::uint64_t kMostVisits = 1'000'000; ///< of one rank
-
 struct VisitRequest {
     std::string expression;
     std::string file; ///< the end of a path
@@ -15,7 +13,8 @@ struct VisitRequest {
     bool untilTrue = false; ///< only the first visit with a value other than 0 is wanted
     bool exited = false;    ///< the past ends with the rank's log, not at the query's trail
     int ranksOnHost = 1;    ///< that are searched at the same time
-    auto fields() { return std::tie(expression, file, line, untilTrue, exited, ranksOnHost); }
+    std::uint64_t mostVisits = 0;
+    auto fields() { return std::tie(expression, file, line, untilTrue, exited, ranksOnHost, mostVisits); }
 };
 
 struct VisitValue {

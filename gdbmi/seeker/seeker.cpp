@@ -10,6 +10,7 @@
 #include "gdbmi/seeker/reverse_stepper.h"
 #include "gdbmi/seeker/stop_resolver.h"
 #include "gdbmi/seeker/thread_search.h"
+#include "gdbmi/seeker/visit_search.h"
 
 namespace stopline::seek {
 
@@ -125,8 +126,10 @@ void Seeker::perform(const Query& query, Answer& result) {
         m_replays.reach(stop())->publishCheckpoint(query.stop);
         break;
     case Kind::Visits:
-    case Kind::ReadLog:
-        throw SearchError("has a seeker that does not know this query");
+        findVisits(m_inquiry, m_search, query, result);
+        break;
+    case Kind::ReadLog: // the agent answers it
+        break;
     case Kind::ToLive:
         result.address = translate(query.cell.address, context.past, context.live);
         break;

@@ -11,6 +11,7 @@
 #include <csignal>
 #include <cstdio>
 #include <fcntl.h>
+#include <mutex>
 #include <poll.h>
 #include <sys/prctl.h>
 #include <sys/time.h>
@@ -23,6 +24,8 @@ using agent::DataHeader;
 volatile std::sig_atomic_t progressIsDue = 0;
 
 void sendFrame(agent::Channel channel, std::string_view body) {
+    static std::mutex sending; // worker threads write to the debug log
+    const std::scoped_lock lock(sending);
     const std::string frame = agent::encodeFrame(channel, {}, body);
     for (std::string_view rest = frame; !rest.empty();) {
         const ssize_t sent = ::write(STDIN_FILENO, rest.data(), rest.size());
@@ -97,6 +100,9 @@ void serve(trace::DataControl& control, const char* gdb) {
     seek::Inquiry inquiry{control};
     inquiry.tick = [&inquiry] { reportProgress(inquiry); };
     inquiry.gdb = gdb;
+    inquiry.publish = [&inquiry](const seek::Answer& part) {
+        sendToAgent({DataHeader::Kind::PartialAnswer, inquiry.context.number}, wire::encode(part));
+    };
     seek::Seeker seeker(inquiry);
     agent::FrameReader reader;
     while (true) {

@@ -12,11 +12,13 @@ struct VisitQuery {
     int line = 0;
     QVector<RankId> ranks;
     bool untilTrue = false; ///< go to the first visit at which the expression is not 0
+
+    friend bool operator==(const VisitQuery&, const VisitQuery&) = default;
 };
 
 struct RankVisits {
     RankId rank{0};
-    std::vector<seek::Visit> visits = {}; ///< so far; with VisitQuery::untilTrue at most one
+    std::vector<seek::Visit> visits = {};           ///< so far; with VisitQuery::untilTrue at most one
     std::optional<seek::VisitSummary> summary = {}; ///< once the rank's search is complete
     QString error = {};
 };
@@ -29,8 +31,8 @@ struct PastValues {
     std::optional<std::pair<RankId, std::size_t>> current = {};
 };
 
-/// Evaluates an expression at the past visits of a line. The commands begin a search, as those of SearchApi do.
-/// SessionEvents::pastValuesChanged() announces new results.
+/// Evaluates an expression at the past visits of a line. The commands begin a search, as those of SearchApi
+/// do. SessionEvents::pastValuesChanged() announces new results.
 class PastValuesApi : public Interface {
   public:
     virtual Status start(const VisitQuery& query) = 0;
@@ -38,6 +40,8 @@ class PastValuesApi : public Interface {
     virtual Status goTo(RankId rank, std::size_t index) = 0;
     /// Of the last query. They stay after a cancel.
     [[nodiscard]] virtual const PastValues& values() const = 0;
+    /// Further values may come.
+    [[nodiscard]] virtual bool searching() const = 0;
 };
 
 } // namespace stopline::replay

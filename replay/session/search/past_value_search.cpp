@@ -8,7 +8,8 @@
 
 namespace stopline::replay {
 
-PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopTrails& trails, SearchOperation& search)
+PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopTrails& trails,
+                                 SearchOperation& search)
     : m_signals(core.events), m_ranks(core.ranks), m_recording(record.recording), m_trails(trails),
       m_search(search) {
     connect(&core.job, &JobScope::renewed, this, [this] {
@@ -16,6 +17,7 @@ PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopTrails& t
         emit m_signals.pastValuesChanged();
     });
     connect(&search, &SearchOperation::finished, this, [this](bool ok) {
+        m_searching = false;
         if (const auto destination = std::exchange(m_destination, {}); destination && ok) {
             m_values.current = destination;
             emit m_signals.pastValuesChanged();
@@ -28,6 +30,7 @@ Status PastValueSearch::start(const VisitQuery& query) {
 }
 
 void PastValueSearch::searchAll(const VisitQuery& query) {
+    m_searching = true;
     m_values = {query};
     m_doubts.clear();
     for (const RankId rank : query.ranks) {
@@ -42,19 +45,22 @@ void PastValueSearch::searchAll(const VisitQuery& query) {
             ask(index, {}, answered);
             continue;
         }
-        m_trails.liveTrailOf(live, m_search.whileSearching([this, index, answered](const Result<seek::Trail>& trail) {
-            if (trail) {
-                ask(index, trail.value(), answered);
-            } else {
-                m_values.ranks[index].error = trail.error().text;
-                answered();
-            }
-        }));
+        m_trails.liveTrailOf(
+            live, m_search.whileSearching([this, index, answered](const Result<seek::Trail>& trail) {
+                if (trail) {
+                    ask(index, trail.value(), answered);
+                } else {
+                    m_values.ranks[index].error = trail.error().text;
+                    answered();
+                }
+            }));
     }
     answered();
 }
 
 void PastValueSearch::ask(std::size_t index, const seek::Trail& trail, const std::function<void()>& done) {
+    constexpr quint64 kMostVisits = 1'000'000;
+    constexpr quint64 kLeastVisitsOfRank = 20'000;
     const VisitQuery& query = m_values.query;
     const RankId rank = m_values.ranks[index].rank;
     const RankProcess* live = m_ranks.live(rank);
@@ -65,7 +71,8 @@ void PastValueSearch::ask(std::size_t index, const seek::Trail& trail, const std
     seek::Query question{seek::Query::Kind::Visits, {}, trail};
     question.text = wire::encode(seek::VisitRequest{
         query.expression.toStdString(), query.file.toStdString(), query.line, query.untilTrue,
-        live != nullptr && live->ended(), int(std::ranges::count_if(query.ranks, sharesHost))});
+        live != nullptr && live->ended(), int(std::ranges::count_if(query.ranks, sharesHost)),
+        std::max(kMostVisits / quint64(query.ranks.size()), kLeastVisitsOfRank)});
     m_search.ask(rank, question, [this, index, done](const seek::Answer& answer) {
         onAnswer(m_values.ranks[index], answer);
         emit m_signals.pastValuesChanged();
@@ -77,7 +84,8 @@ void PastValueSearch::ask(std::size_t index, const seek::Trail& trail, const std
 
 void PastValueSearch::onAnswer(RankVisits& rank, const seek::Answer& answer) {
     if (answer.partial) {
-        auto visits = wire::decode<std::vector<seek::Visit>>(answer.data).value_or(std::vector<seek::Visit>());
+        auto visits =
+            wire::decode<std::vector<seek::Visit>>(answer.data).value_or(std::vector<seek::Visit>());
         std::ranges::move(visits, std::back_inserter(rank.visits));
         return;
     }
@@ -92,13 +100,15 @@ void PastValueSearch::onAnswer(RankVisits& rank, const seek::Answer& answer) {
 }
 
 void PastValueSearch::conclude() {
-    const auto failed = std::ranges::find_if(m_values.ranks, [](const RankVisits& one) { return !one.summary; });
+    const auto failed =
+        std::ranges::find_if(m_values.ranks, [](const RankVisits& one) { return !one.summary; });
     const bool hasResults = std::ranges::any_of(
         m_values.ranks, [](const RankVisits& one) { return one.summary || !one.visits.empty(); });
     for (const auto& [doubt, ranks] : m_doubts) {
-        m_values.notes << (ranks.size() == 1 ? rankSentence(RankId(ranks.first()), doubt)
-                                             : tr("each of ranks %1 %2")
-                                                   .arg(rankSetText(ranks), QString::fromStdString(doubt)));
+        m_values.notes
+            << (ranks.size() == 1
+                    ? rankSentence(RankId(ranks.first()), doubt)
+                    : tr("each of the ranks %1 %2").arg(rankSetText(ranks), QString::fromStdString(doubt)));
     }
     emit m_signals.pastValuesChanged();
     if (failed != m_values.ranks.end() && !hasResults) {

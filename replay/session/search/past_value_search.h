@@ -13,6 +13,7 @@ class PastValueSearch final : public QObject, public PastValuesApi {
     Status start(const VisitQuery& query) override;
     Status goTo(RankId rank, std::size_t index) override;
     [[nodiscard]] const PastValues& values() const override { return m_values; }
+    [[nodiscard]] bool searching() const override { return m_searching; }
 
   private:
     void searchAll(const VisitQuery& query);
@@ -28,6 +29,7 @@ class PastValueSearch final : public QObject, public PastValuesApi {
     StopTrails& m_trails;
     SearchOperation& m_search;
     PastValues m_values;
+    bool m_searching = false;
     std::map<std::string, QVector<int>> m_doubts;
     std::optional<std::pair<RankId, std::size_t>> m_destination;
 };

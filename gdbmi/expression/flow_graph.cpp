@@ -1,0 +1,188 @@
+#include "gdbmi/expression/flow_graph.h"
+
+#include <algorithm>
+#include <capstone.h>
+#include <set>
+#include <utility>
+
+namespace stopline::expression {
+
+FlowGraph::FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint64_t entry) {
+    decode(code);
+    if (!m_nodeAt.contains(entry)) {
+        return;
+    }
+    m_entry = m_nodeAt[entry];
+    const std::vector<std::size_t> order = reversePostorder();
+    for (std::size_t i = 0; i < order.size(); ++i) {
+        m_nodes[order[i]].order = i;
+        for (const std::size_t successor : m_nodes[order[i]].successors) {
+            m_nodes[successor].predecessors.push_back(order[i]);
+        }
+    }
+    findDominators(order);
+    findLoops(order);
+}
+
+void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code) {
+    csh decoder = 0;
+    if (cs_open(CS_ARCH_X86, CS_MODE_64, &decoder) != CS_ERR_OK) {
+        return;
+    }
+    cs_option(decoder, CS_OPT_DETAIL, CS_OPT_ON);
+    cs_insn* instruction = cs_malloc(decoder);
+    std::vector<std::pair<std::size_t, std::uint64_t>> edges;
+    std::vector<std::size_t> switches;
+    std::vector<std::uint64_t>
+        afterJumps; // the first instructions that nothing falls into, apart from padding
+    for (auto [address, bytes] :
+         std::vector<std::pair<std::uint64_t, std::string>>(code.begin(), code.end())) {
+        const auto* next = reinterpret_cast<const std::uint8_t*>(bytes.data());
+        bool fallsIn = false;
+        for (std::size_t left = bytes.size(); cs_disasm_iter(decoder, &next, &left, &address, instruction);) {
+            if (!fallsIn && instruction->id == X86_INS_NOP) {
+                continue;
+            }
+            const std::size_t node = m_nodeAt[instruction->address] = m_nodes.size();
+            m_nodes.emplace_back();
+            if (!fallsIn) {
+                afterJumps.push_back(instruction->address);
+            }
+            if (const cs_x86_op& target = instruction->detail->x86.operands[0];
+                cs_insn_group(decoder, instruction, CS_GRP_JUMP)) {
+                target.type == X86_OP_IMM ? void(edges.emplace_back(node, target.imm))
+                                          : switches.push_back(node);
+            }
+            fallsIn = instruction->id != X86_INS_JMP && instruction->id != X86_INS_RET;
+            if (fallsIn) {
+                edges.emplace_back(node, address);
+            }
+        }
+    }
+    cs_free(instruction, 1);
+    cs_close(&decoder);
+    std::set<std::uint64_t> targets{code.empty() ? 0 : code.begin()->first};
+    for (const auto& [node, target] : edges) {
+        if (const auto found = m_nodeAt.find(target); found != m_nodeAt.end()) {
+            m_nodes[node].successors.push_back(found->second);
+            targets.insert(target);
+        }
+    }
+    for (const std::uint64_t address : afterJumps) { // jump tables are not read
+        for (const std::size_t node : targets.contains(address) ? std::vector<std::size_t>() : switches) {
+            m_nodes[node].successors.push_back(m_nodeAt[address]);
+        }
+    }
+}
+
+std::vector<std::size_t> FlowGraph::reversePostorder() const {
+    std::vector<std::size_t> order;
+    std::vector<bool> seen(m_nodes.size());
+    seen[m_entry] = true;
+    for (std::vector<std::pair<std::size_t, std::size_t>> stack{{m_entry, 0}}; !stack.empty();) {
+        auto& [node, next] = stack.back();
+        if (next == m_nodes[node].successors.size()) {
+            order.push_back(node);
+            stack.pop_back();
+        } else if (const std::size_t successor = m_nodes[node].successors[next++]; !seen[successor]) {
+            seen[successor] = true;
+            stack.emplace_back(successor, 0);
+        }
+    }
+    std::ranges::reverse(order);
+    return order;
+}
+
+/// The iterative algorithm of Cooper, Harvey and Kennedy.
+void FlowGraph::findDominators(const std::vector<std::size_t>& order) {
+    const auto common = [this](std::size_t one, std::size_t other) {
+        while (one != other) {
+            std::size_t& later = m_nodes[one].order > m_nodes[other].order ? one : other;
+            later = m_nodes[later].dominator;
+        }
+        return one;
+    };
+    m_nodes[m_entry].dominator = m_entry;
+    for (bool changed = true; std::exchange(changed, false);) {
+        for (std::size_t i = 1; i < order.size(); ++i) {
+            std::size_t found = SIZE_MAX;
+            for (const std::size_t predecessor : m_nodes[order[i]].predecessors) {
+                if (m_nodes[predecessor].dominator != SIZE_MAX) {
+                    found = found == SIZE_MAX ? predecessor : common(found, predecessor);
+                }
+            }
+            changed = std::exchange(m_nodes[order[i]].dominator, found) != found || changed;
+        }
+    }
+}
+
+bool FlowGraph::dominates(std::size_t one, std::size_t other) const {
+    while (m_nodes[other].order > m_nodes[one].order) {
+        other = m_nodes[other].dominator;
+    }
+    return one == other;
+}
+
+void FlowGraph::findLoops(const std::vector<std::size_t>& order) {
+    for (const std::size_t header : order) {
+        std::vector<std::size_t> due;
+        std::ranges::copy_if(m_nodes[header].predecessors, std::back_inserter(due),
+                             [&](std::size_t source) { return dominates(header, source); });
+        std::set<std::size_t> body;
+        while (!due.empty()) {
+            const std::size_t node = due.back();
+            due.pop_back();
+            if (body.insert(node).second && node != header) {
+                std::ranges::copy(m_nodes[node].predecessors, std::back_inserter(due));
+            }
+        }
+        for (const std::size_t node : body) {
+            ++m_nodes[node].depth;
+        }
+    }
+}
+
+std::vector<std::uint64_t> FlowGraph::entriesAmong(const std::vector<std::uint64_t>& addresses) const {
+    std::map<std::uint64_t, std::size_t> deepest;
+    int depth = 0;
+    for (const std::uint64_t address : addresses) {
+        const auto found = m_nodeAt.find(address);
+        if (found == m_nodeAt.end() || m_nodes[found->second].order == SIZE_MAX) {
+            continue;
+        }
+        if (m_nodes[found->second].depth > depth) {
+            depth = m_nodes[found->second].depth;
+            deepest.clear();
+        }
+        if (m_nodes[found->second].depth == depth) {
+            deepest.insert(*found);
+        }
+    }
+    // Follow the forward edges from each candidate, and drop the candidates that they lead to within the
+    // loop.
+    std::vector<bool> follows(m_nodes.size());
+    std::vector<std::size_t> due;
+    for (const auto& [address, node] : deepest) {
+        due.push_back(node);
+    }
+    while (!due.empty()) {
+        const Node& node = m_nodes[due.back()];
+        due.pop_back();
+        for (const std::size_t successor : node.successors) {
+            if (m_nodes[successor].order > node.order && m_nodes[successor].depth >= depth &&
+                !follows[successor]) {
+                follows[successor] = true;
+                due.push_back(successor);
+            }
+        }
+    }
+    std::vector<std::uint64_t> entries;
+    for (const auto& [address, node] : deepest) {
+        if (!follows[node]) {
+            entries.push_back(address);
+        }
+    }
+    return entries;
+}
+
+} // namespace stopline::expression

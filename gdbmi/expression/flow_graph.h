@@ -1,0 +1,41 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace stopline::expression {
+
+/// The branches and loops of a function's machine code.
+class FlowGraph {
+  public:
+    /// `code` has the function's parts by their addresses.
+    FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint64_t entry);
+
+    /// An optimiser spreads a statement over many addresses, and moves parts of it out of its loop. This
+    /// picks the addresses of which each execution of the statement passes one: those in the innermost loop
+    /// that control does not reach through another of them.
+    [[nodiscard]] std::vector<std::uint64_t> entriesAmong(const std::vector<std::uint64_t>& addresses) const;
+
+  private:
+    struct Node {
+        std::vector<std::size_t> successors;
+        std::vector<std::size_t> predecessors;
+        std::size_t order = SIZE_MAX; ///< in reverse postorder; SIZE_MAX: unreachable
+        std::size_t dominator = SIZE_MAX;
+        int depth = 0; ///< of loops
+    };
+
+    void decode(const std::map<std::uint64_t, std::string>& code);
+    [[nodiscard]] std::vector<std::size_t> reversePostorder() const;
+    void findDominators(const std::vector<std::size_t>& order);
+    void findLoops(const std::vector<std::size_t>& order);
+    [[nodiscard]] bool dominates(std::size_t one, std::size_t other) const;
+
+    std::map<std::uint64_t, std::size_t> m_nodeAt; ///< one node for each instruction
+    std::vector<Node> m_nodes;
+    std::size_t m_entry = SIZE_MAX;
+};
+
+} // namespace stopline::expression

@@ -1,0 +1,165 @@
+#include "gdbmi/expression/line_code.h"
+
+#include "gdbmi/expression/flow_graph.h"
+#include "gdbmi/expression/scope.h"
+#include "gdbmi/expression/syntax.h"
+
+#include <algorithm>
+#include <dwarf.h>
+#include <elfutils/libdwfl.h>
+#include <filesystem>
+#include <utility>
+
+namespace stopline::expression {
+
+namespace {
+
+struct StatementRow {
+    CodePoint point;
+    Dwarf_Die unit;
+    std::string file;
+    int line;
+    int column;
+};
+
+std::string_view textOf(Dwarf_Die die, unsigned name) {
+    auto attribute = attributeOf(die, name);
+    const char* text = attribute ? dwarf_formstring(&*attribute) : nullptr;
+    return text != nullptr ? text : "";
+}
+
+/// Keeps in `rows` those of the first line from `line` on.
+void collectRows(const ProgramCode& program, CodePoint point, Dwarf_Die unit, const std::string& file,
+                 int line, std::vector<StatementRow>& rows) {
+    Dwarf_Lines* table = nullptr;
+    std::size_t count = 0;
+    dwarf_getsrclines(&unit, &table, &count);
+    std::map<const char*, std::string> paths; // empty for other files
+    std::uint64_t previous = 0;
+    for (std::size_t i = 0; i < count; ++i) {
+        Dwarf_Line* entry = dwarf_onesrcline(table, i);
+        const char* name = dwarf_linesrc(entry, nullptr, nullptr);
+        int number = 0;
+        int column = 0;
+        bool statement = false;
+        bool ends = false;
+        dwarf_lineno(entry, &number);
+        dwarf_linecol(entry, &column);
+        dwarf_linebeginstatement(entry, &statement);
+        dwarf_lineendsequence(entry, &ends);
+        Dwarf_Addr address = 0;
+        dwarf_lineaddr(entry, &address);
+        point.view = std::exchange(previous, ends ? 0 : address) == address ? point.view + 1 : 0;
+        if (name == nullptr || !statement || ends || number < line ||
+            (!rows.empty() && number > rows[0].line)) {
+            continue;
+        }
+        const auto [path, isNew] = paths.try_emplace(name);
+        if (isNew) {
+            const std::string whole =
+                (std::filesystem::path(textOf(unit, DW_AT_comp_dir)) / name).lexically_normal();
+            path->second = ('/' + whole).ends_with(file.starts_with('/') ? file : '/' + file) ? whole : "";
+        }
+        point.address = path->second.empty() ? 0 : program.skipPrologue(address + point.bias);
+        if (point.address != 0) {
+            rows.resize(!rows.empty() && number < rows[0].line ? 0 : rows.size());
+            rows.push_back({point, unit, path->second, number, column});
+        }
+    }
+}
+
+std::vector<StatementRow> rowsOf(const ProgramCode& program, const std::string& file, int line) {
+    std::vector<StatementRow> rows;
+    for (Dwfl_Module* module : program.modules) {
+        Dwarf_Addr bias = 0;
+        for (Dwarf_Die* unit = nullptr; (unit = dwfl_module_nextcu(module, unit, &bias)) != nullptr;) {
+            collectRows(program, {module, 0, bias}, *unit, file, line, rows);
+        }
+    }
+    return rows;
+}
+
+bool isOptimised(const Scope& scope) {
+    const std::string_view producer = textOf(scope.unit, DW_AT_producer);
+    if (!producer.starts_with("GNU")) { // LLVM describes call sites only when it optimises
+        return attributeOf(scope.point.function, DW_AT_call_all_calls) ||
+               attributeOf(scope.point.function, DW_AT_GNU_all_call_sites);
+    }
+    const std::size_t option = producer.rfind(" -O");
+    return option != std::string_view::npos && !producer.substr(option).starts_with(" -O0");
+}
+
+/// The rows of a line in one copy of its function.
+struct FunctionCopy {
+    std::map<std::uint64_t, Scope> scopes;
+    std::map<int, std::vector<std::uint64_t>> byColumn;
+
+    [[nodiscard]] std::vector<std::uint64_t> entries(const ProgramCode& program) const {
+        const auto& [lowest, scope] = *scopes.begin();
+        if (!isOptimised(scope)) {
+            return {lowest};
+        }
+        // GCC's C and C++ compilers mark only the beginnings of statements, but every copy of them.
+        if (textOf(scope.unit, DW_AT_producer).starts_with("GNU C")) {
+            return byColumn.begin()->second;
+        }
+        std::map<std::uint64_t, std::string> code;
+        std::uint64_t entry = 0;
+        Dwarf_Die function = scope.point.function;
+        Dwarf_Addr base = 0;
+        Dwarf_Addr begin = 0;
+        Dwarf_Addr end = 0;
+        for (std::ptrdiff_t next = 0; (next = dwarf_ranges(&function, next, &base, &begin, &end)) > 0;) {
+            code[begin + scope.point.bias] = program.read(begin + scope.point.bias, end - begin);
+            entry = entry == 0 ? begin + scope.point.bias : entry;
+        }
+        std::vector<std::uint64_t> addresses;
+        std::ranges::transform(scopes, std::back_inserter(addresses),
+                               [](const auto& one) { return one.first; });
+        addresses = FlowGraph(code, entry).entriesAmong(addresses);
+        return addresses.empty() ? std::vector{lowest} : addresses;
+    }
+};
+
+} // namespace
+
+std::optional<LineCode> findLine(const ProgramCode& program, const std::string& file, int line,
+                                 const std::string& expression) {
+    std::vector<StatementRow> rows = rowsOf(program, std::filesystem::path(file).lexically_normal(), line);
+    if (rows.empty() && file.starts_with('/')) { // the sources may have moved
+        rows = rowsOf(program, std::filesystem::path(file).filename(), line);
+    }
+    std::map<const void*, FunctionCopy> copies;
+    for (const StatementRow& row : rows) {
+        if (const auto scope = Scope::at(row.point, row.unit, row.file, row.line)) {
+            FunctionCopy& copy = copies[scope->blocks.back().addr];
+            copy.scopes.emplace(row.point.address, *scope);
+            copy.byColumn[row.column].push_back(row.point.address);
+        }
+    }
+    if (copies.empty()) {
+        return std::nullopt;
+    }
+    LineCode result;
+    result.file = rows.front().file;
+    result.line = rows.front().line;
+    for (const auto& [function, copy] : copies) {
+        for (const std::uint64_t address : copy.entries(program)) {
+            const Scope& scope = copy.scopes.at(address);
+            result.function = nameOf(scope.blocks.back());
+            result.optimised = result.optimised || isOptimised(scope);
+            Evaluator& evaluator = result.evaluators[address];
+            try {
+                evaluator = compile(expression, scope);
+            } catch (const Unsupported& reason) {
+                result.whyGdb = reason.what();
+            }
+        }
+    }
+    for (auto& [address, evaluator] : result.evaluators) {
+        evaluator = result.whyGdb.empty() ? evaluator : Evaluator();
+    }
+    return result;
+}
+
+} // namespace stopline::expression

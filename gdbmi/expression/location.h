@@ -1,0 +1,42 @@
+// DWARF location expressions. They are translated once for one address, and then run without libdw.
+#pragma once
+
+#include "gdbmi/expression/thread_view.h"
+#include "gdbmi/expression/types.h"
+
+struct Dwfl_Module;
+
+namespace stopline::expression {
+
+/// An object in memory, or the bytes of one that the compiler keeps elsewhere.
+struct Place {
+    std::optional<std::uint64_t> address;
+    std::vector<std::optional<char>> bytes = {}; ///< nothing where a part is optimised out
+
+    [[nodiscard]] Place plus(std::int64_t offset) const;
+    /// Throws NoValue.
+    [[nodiscard]] Number load(const ThreadView& thread, NumberType type) const;
+};
+
+/// The instruction for which expressions are translated.
+struct CodePoint {
+    Dwfl_Module* module = nullptr;
+    std::uint64_t address = 0; ///< in the process
+    std::uint64_t bias = 0;    ///< of the debug information
+    /// The number of rows before this one that the line table has for the address. Statements without code of
+    /// their own share an address, and GCC tells their variables' locations apart by it.
+    std::uint64_t view = 0;
+    Dwarf_Die function = {}; ///< that owns the stack frame
+};
+
+/// These may throw NoValue, and may run on any thread.
+using Locator = std::function<Place(const ThreadView&)>;
+/// A property of a type, such as a bound. `object` is the address of the value that has the type.
+using Property = std::function<std::int64_t(const ThreadView&, std::uint64_t object)>;
+
+/// These throw Unsupported.
+[[nodiscard]] Locator locatorOf(Dwarf_Die variable, const CodePoint& point);
+/// Empty if the entry lacks the attribute.
+[[nodiscard]] Property propertyOf(Dwarf_Die die, unsigned attribute, const CodePoint& point);
+
+} // namespace stopline::expression

@@ -1,0 +1,199 @@
+#include "gdbmi/expression/objects.h"
+
+#include "gdbmi/expression/syntax.h"
+
+#include <dwarf.h>
+
+namespace stopline::expression {
+
+namespace {
+
+/// One dimension of an array type.
+struct Dimension {
+    Property lower;
+    Property upper;
+    Property count;
+    Property stride; ///< in bytes
+    std::int64_t defaultLower;
+
+    [[nodiscard]] std::int64_t first(const ThreadView& thread, std::uint64_t array) const {
+        return lower ? lower(thread, array) : defaultLower;
+    }
+    [[nodiscard]] std::int64_t extent(const ThreadView& thread, std::uint64_t array) const {
+        if (!upper && !count) {
+            throw NoValue("unknown array bounds");
+        }
+        return count ? count(thread, array) : upper(thread, array) - first(thread, array) + 1;
+    }
+    [[nodiscard]] bool excludes(std::int64_t position, const ThreadView& thread, std::uint64_t array) const {
+        try {
+            return position < 0 || position >= extent(thread, array);
+        } catch (const NoValue&) { // the address of an element does not depend on the last upper bound
+            return false;
+        }
+    }
+};
+
+std::vector<Dimension> dimensionsOf(Dwarf_Die type, const CodePoint& point, std::int64_t defaultLower) {
+    std::vector<Dimension> dimensions;
+    for (const Dwarf_Die range :
+         tagOf(type) == DW_TAG_array_type ? childrenOf(type) : std::vector<Dwarf_Die>()) {
+        if (tagOf(range) != DW_TAG_subrange_type) {
+            throw Unsupported("an array has no fixed rank");
+        }
+        dimensions.push_back({propertyOf(range, DW_AT_lower_bound, point),
+                              propertyOf(range, DW_AT_upper_bound, point),
+                              propertyOf(range, DW_AT_count, point),
+                              propertyOf(range, DW_AT_byte_stride, point), defaultLower});
+    }
+    return dimensions;
+}
+
+std::int64_t indexValue(const Evaluator& index, const ThreadView& thread) {
+    const Number number = index(thread);
+    return number.type.isReal() ? throw NoValue("a subscript is no integer") : number.integer;
+}
+
+/// Wild subscripts must not overflow.
+std::int64_t wrappingProduct(std::int64_t one, std::int64_t other) {
+    return static_cast<std::int64_t>(static_cast<std::uint64_t>(one) * static_cast<std::uint64_t>(other));
+}
+
+/// A pointer of libstdc++'s std::vector.
+Object vectorPointer(const Object& vector, std::string_view name) {
+    const auto inner = nameOf(vector.type).starts_with("vector<") ? vector.member("_M_impl") : std::nullopt;
+    const auto pointer = inner ? inner->member(name) : std::nullopt;
+    if (!pointer || !pointer->isPointer()) {
+        throw Unsupported("a class is no std::vector");
+    }
+    return *pointer;
+}
+
+} // namespace
+
+Evaluator Object::value() const {
+    return [locator = locate, number = numberTypeOf(type)](const ThreadView& thread) {
+        return locator(thread).load(thread, number);
+    };
+}
+
+bool Object::isPointer() const {
+    return tagOf(type) == DW_TAG_pointer_type;
+}
+
+Object Object::target() const {
+    if (!isPointer() && tagOf(type) != DW_TAG_reference_type && tagOf(type) != DW_TAG_rvalue_reference_type) {
+        throw Unsupported("a value is no pointer");
+    }
+    return {typeOf(type), [pointer = locate](const ThreadView& thread) {
+                return Place{static_cast<std::uint64_t>(pointer(thread).load(thread, {}).integer)};
+            }};
+}
+
+std::optional<Object> Object::member(std::string_view name) const {
+    const int tag = tagOf(type);
+    if ((tag != DW_TAG_structure_type && tag != DW_TAG_class_type && tag != DW_TAG_union_type) ||
+        attributeOf(type, DW_AT_declaration)) {
+        throw Unsupported("a value has no known members");
+    }
+    const auto part = [this](Dwarf_Die field) {
+        const auto offset = constantOf(field, DW_AT_data_member_location);
+        if (attributeOf(field, DW_AT_bit_size) || (!offset && tagOf(type) != DW_TAG_union_type)) {
+            throw Unsupported("a member has no fixed offset");
+        }
+        return Object{typeOf(field), [whole = locate, offset](const ThreadView& thread) {
+                          return whole(thread).plus(static_cast<std::int64_t>(offset.value_or(0)));
+                      }};
+    };
+    const std::vector<Dwarf_Die> fields = childrenOf(type);
+    for (const Dwarf_Die field : fields) {
+        if (tagOf(field) == DW_TAG_member && nameOf(field) == name) {
+            return part(field);
+        }
+    }
+    for (const Dwarf_Die field : fields) {
+        if (tagOf(field) == DW_TAG_inheritance || (tagOf(field) == DW_TAG_member && nameOf(field).empty())) {
+            if (auto found = part(field).member(name)) {
+                return found;
+            }
+        }
+    }
+    return std::nullopt;
+}
+
+Object Object::element(const Evaluator& index, const CodePoint& point) const {
+    if (const auto elements = nameOf(type).starts_with("array<") ? member("_M_elems") : std::nullopt) {
+        return elements->element(index, point);
+    }
+    if (!isPointer() && tagOf(type) != DW_TAG_array_type) {
+        const Evaluator checked = [index, count = size()](const ThreadView& thread) {
+            const std::int64_t position = indexValue(index, thread);
+            return position >= 0 && position < count(thread).integer
+                       ? Number::ofInteger(position)
+                       : throw NoValue("subscript out of bounds");
+        };
+        return vectorPointer(*this, "_M_start").element(checked, point);
+    }
+    // The result, and then its place.
+    Object result = isPointer() ? target() : Object{type, locate, usedDimensions + 1};
+    std::vector<Dimension> inner = dimensionsOf(result.type, point, 0);
+    inner.erase(inner.begin(),
+                inner.begin() + std::min<std::ptrdiff_t>(std::ssize(inner), result.usedDimensions));
+    const bool inArray = tagOf(result.type) == DW_TAG_array_type;
+    const auto unit = static_cast<std::int64_t>(sizeOfType(inArray ? typeOf(result.type) : result.type));
+    if (inArray && inner.empty()) {
+        result = {typeOf(result.type), result.locate};
+    }
+    result.locate = [start = result.locate, index, inner, unit](const ThreadView& thread) {
+        std::int64_t stride = unit;
+        for (const Dimension& dimension : inner) {
+            stride = wrappingProduct(stride, dimension.extent(thread, 0));
+        }
+        return start(thread).plus(wrappingProduct(indexValue(index, thread), stride));
+    };
+    return result;
+}
+
+Object Object::fortranElement(const std::vector<Evaluator>& indices, const CodePoint& point) const {
+    const std::vector<Dimension> dimensions = dimensionsOf(type, point, 1);
+    if (dimensions.empty() || dimensions.size() != indices.size()) {
+        throw Unsupported("an array has another rank");
+    }
+    const Property allocated = propertyOf(type, DW_AT_allocated, point);
+    const Property exists = allocated ? allocated : propertyOf(type, DW_AT_associated, point);
+    const Property data = propertyOf(type, DW_AT_data_location, point);
+    const auto unit = static_cast<std::int64_t>(sizeOfType(typeOf(type)));
+    return {typeOf(type), [=, descriptor = locate](const ThreadView& thread) {
+                const Place whole = descriptor(thread);
+                const std::uint64_t array = whole.address.value_or(0);
+                if (exists && exists(thread, array) == 0) {
+                    throw NoValue("not allocated");
+                }
+                Place place = data ? Place{static_cast<std::uint64_t>(data(thread, array))} : whole;
+                std::int64_t stride = unit;
+                for (std::size_t i = 0; i < indices.size(); ++i) {
+                    const Dimension& dimension = dimensions[i];
+                    stride = dimension.stride ? dimension.stride(thread, array)
+                             : i > 0 ? wrappingProduct(stride, dimensions[i - 1].extent(thread, array))
+                                     : stride;
+                    const std::int64_t position =
+                        indexValue(indices[i], thread) - dimension.first(thread, array);
+                    if (dimension.excludes(position, thread, array)) {
+                        throw NoValue("subscript out of bounds");
+                    }
+                    place = place.plus(wrappingProduct(position, stride));
+                }
+                return place;
+            }};
+}
+
+Evaluator Object::size() const {
+    const Object start = vectorPointer(*this, "_M_start");
+    const auto unit = static_cast<std::int64_t>(sizeOfType(start.target().type));
+    return [begin = start.value(), end = vectorPointer(*this, "_M_finish").value(),
+            unit](const ThreadView& thread) {
+        return apply("/", apply("-", end(thread), begin(thread)), Number::ofInteger(unit));
+    };
+}
+
+} // namespace stopline::expression

@@ -1,0 +1,37 @@
+// The part of the expression syntax of C, C++ and Fortran that the seeker evaluates by itself.
+#pragma once
+
+#include <cstdint>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+namespace stopline::expression {
+
+/// The expression is beyond this evaluator, or wrong. gdb decides which.
+struct Unsupported : std::runtime_error {
+    using std::runtime_error::runtime_error;
+};
+
+struct Syntax {
+    enum class Kind : std::uint8_t {
+        Integer,
+        Real,
+        Name,
+        Unary, ///< `text` is the operator in its C spelling, as for the next one
+        Binary,
+        Member, ///< `text` of the only operand, which may be a pointer
+        Index,  ///< a[i]
+        Call,   ///< f(x, y), or an element of a Fortran array; the first operand is f
+    };
+    Kind kind = Kind::Name;
+    std::string text = {};
+    std::vector<Syntax> operands = {};
+    std::int64_t integer = 0;
+    double real = 0;
+};
+
+/// Fortran names come out in lower case. Throws Unsupported.
+[[nodiscard]] Syntax parse(const std::string& text, bool fortran);
+
+} // namespace stopline::expression

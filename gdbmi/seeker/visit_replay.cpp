@@ -1,0 +1,197 @@
+#include "gdbmi/seeker/visit_replay.h"
+
+#include "gdbmi/protocol/wire.h"
+#include "gdbmi/seeker/gdb_helper.h"
+#include "gdbmi/seeker/thread_search.h"
+
+#include <bit>
+#include <deque>
+#include <fstream>
+#include <sys/mman.h>
+#include <unistd.h>
+
+namespace stopline::seek {
+
+namespace {
+
+/// `other` says that the visitor is not the followed thread.
+VisitValue evaluateAt(const expression::Evaluator& evaluator, const Tracee& tracee, bool other) {
+    using Kind = VisitValue::Kind;
+    const expression::ThreadView view{
+        other ? inDwarfOrder(tracee.otherRegisters()) : tracee.dwarfRegisters(),
+        [&tracee, other](unsigned number) {
+            constexpr std::uint64_t kBytes = 16;
+            return (other ? tracee.otherMachine() : tracee.machine())
+                .read(flow::vectorRegister(number), kBytes);
+        },
+        [&tracee](Address address, std::uint64_t size) { return tracee.memory().read(address, size); }};
+    try {
+        const expression::Number number = evaluator(view);
+        if (number.type.isReal()) {
+            return {number.type.bytes == 4 ? Kind::Float : Kind::Double,
+                    std::bit_cast<std::uint64_t>(number.real)};
+        }
+        return {number.type.kind == expression::NumberType::Kind::Signed ? Kind::Signed : Kind::Unsigned,
+                static_cast<std::uint64_t>(number.integer)};
+    } catch (const expression::NoValue& reason) {
+        return {Kind::Missing, 0, reason.what()};
+    }
+}
+
+/// An unnamed file that gdb can open.
+class ExchangeFile {
+  public:
+    ExchangeFile() = default;
+    ~ExchangeFile() { ::close(m_file); }
+    ExchangeFile(const ExchangeFile&) = delete;
+    ExchangeFile& operator=(const ExchangeFile&) = delete;
+
+    [[nodiscard]] std::string path() const {
+        return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(m_file);
+    }
+    [[nodiscard]] std::string contents() const {
+        std::ifstream in(path(), std::ios::binary);
+        return {std::istreambuf_iterator<char>(in), {}};
+    }
+
+  private:
+    int m_file = ::memfd_create("stopline-visits", MFD_CLOEXEC);
+};
+
+/// The reply of stopline_visits.py.
+struct GdbValues {
+    struct Entry {
+        Address thread = 0;
+        Address pc = 0;
+        VisitValue value;
+        auto fields() { return std::tie(thread, pc, value); }
+    };
+    std::string error;
+    std::vector<Entry> entries;
+    auto fields() { return std::tie(error, entries); }
+};
+
+} // namespace
+
+bool VisitReplay::observe(const Window& window, const std::vector<Address>& addresses,
+                          const Visitor& visitor) {
+    const auto probe = m_replays.reach(window.from.at);
+    Tracee& tracee = probe->tracee();
+    const Address mainThread = tracee.followsWorker() ? 0 : probe->registers().fs_base;
+    const bool seesThreads = addresses.size() == 1;
+    std::map<Address, std::uint64_t> counts; // in this segment, by thread
+    std::uint64_t segment = 0;
+    Walk walk(*probe, window.from, window.to, {addresses, {}, false, seesThreads ? addresses.front() : 0});
+    while (seesThreads || !tracee.hasThreads()) {
+        const auto hit = walk.next();
+        if (!hit) {
+            return seesThreads || !tracee.hasThreads();
+        }
+        if (std::exchange(segment, hit->position.at.calls) != hit->position.at.calls) {
+            counts.clear();
+        }
+        const bool other = hit->threadPc != 0;
+        const Address pointer = other ? hit->thread : probe->registers().fs_base;
+        ThreadVisit found{pointer == mainThread ? 0 : pointer, {0, probe->event(), hit->trigger.address}};
+        const std::uint64_t count = ++counts[pointer];
+        found.visit.moment =
+            other
+                ? (found.thread == 0 ? Moment{segment} : inThread(segment, pointer)).then(hit->trigger, count)
+                : hit->position.at;
+        if (const expression::Evaluator& evaluator = m_code.evaluators.at(hit->trigger.address)) {
+            found.visit.value = evaluateAt(evaluator, tracee, other);
+        }
+        if (!visitor(std::move(found))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+std::vector<ThreadVisit> VisitReplay::collect(const Window& window, const std::vector<Address>& addresses) {
+    std::vector<ThreadVisit> visits;
+    std::size_t limit = m_request.mostVisits + 1;
+    const Visitor add = [&](ThreadVisit visit) {
+        visits.push_back(std::move(visit));
+        return visits.size() < limit;
+    };
+    if (observe(window, addresses, add)) {
+        return visits;
+    }
+    // The other threads have a breakpoint for only one address.
+    visits.clear();
+    for (const Address address : addresses) {
+        limit = visits.size() + m_request.mostVisits + 1;
+        observe(window, {address}, add);
+    }
+    std::ranges::stable_sort(visits, {}, [](const ThreadVisit& one) { return one.visit.moment.calls; });
+    const auto mixes = [](const ThreadVisit& one, const ThreadVisit& next) {
+        return one.visit.moment.calls == next.visit.moment.calls && one.visit.pc != next.visit.pc;
+    };
+    if (std::ranges::adjacent_find(visits, mixes) != visits.end()) {
+        m_inquiry.doubts.insert(
+            "has threads and several copies of the line, so between two MPI calls the visits "
+            "are listed copy by copy");
+    }
+    return visits;
+}
+
+void VisitReplay::evaluateInGdb(const Window& window, std::vector<ThreadVisit>& visits) {
+    const auto probe = m_replays.reach(window.from.at);
+    const Address mainThread = probe->registers().fs_base;
+    probe->replay().probe.beforeCall = window.to.calls + 1;
+    const ExchangeFile file;
+    std::ofstream(file.path()) << m_request.expression;
+    std::string arguments = "[\"" + file.path() + "\"," + std::to_string(visits.size()) + "," +
+                            (m_request.untilTrue ? "true" : "false");
+    for (const auto& [address, evaluator] : m_code.evaluators) {
+        arguments += "," + std::to_string(address);
+    }
+    callGdbHelper(m_inquiry, *probe, "visits.evaluate", arguments + "]");
+    const GdbValues reply =
+        wire::decode<GdbValues>(file.contents()).value_or(GdbValues{"gdb did not answer", {}});
+    if (!reply.error.empty()) {
+        throw SearchError("cannot evaluate the expression at that line: " + reply.error);
+    }
+    std::map<std::pair<Address, Address>, std::deque<VisitValue>> values;
+    for (const GdbValues::Entry& entry : reply.entries) {
+        values[{entry.thread == mainThread ? 0 : entry.thread, entry.pc}].push_back(entry.value);
+    }
+    for (ThreadVisit& one : visits) {
+        std::deque<VisitValue>& queue = values[{one.thread, one.visit.pc}];
+        one.visit.value = queue.empty()
+                              ? VisitValue{VisitValue::Kind::Missing, 0, "gdb's replay lacks this visit"}
+                              : queue.front();
+        if (!queue.empty()) {
+            queue.pop_front();
+        }
+    }
+}
+
+void VisitReplay::run(const Window& window, const Visitor& visitor) {
+    std::vector<Address> addresses;
+    for (const auto& [address, evaluator] : m_code.evaluators) {
+        addresses.push_back(address);
+    }
+    const bool byGdb = !m_code.whyGdb.empty();
+    if (addresses.size() == 1 && !byGdb) {
+        observe(window, addresses, visitor);
+        return;
+    }
+    std::vector<ThreadVisit> visits = collect(window, addresses);
+    if (byGdb && !visits.empty()) {
+        evaluateInGdb(window, visits);
+    }
+    const bool incomplete = visits.size() > m_request.mostVisits;
+    for (ThreadVisit& visit : visits) {
+        if (!visitor(std::move(visit))) {
+            return;
+        }
+    }
+    if (incomplete) {
+        throw SearchError(
+            "visits the line too often between two checkpoints; name fewer ranks or an outer line");
+    }
+}
+
+} // namespace stopline::seek
