@@ -8,17 +8,21 @@ using namespace Qt::StringLiterals;
 
 QList<QCommandLineOption> diffOptions() {
     return {
-        {u"rtol"_s, u"Relative tolerance of a comparison for floating-point numbers (default 0)."_s, u"number"_s},
+        {u"rtol"_s, u"Relative tolerance of a comparison for floating-point numbers (default 0)."_s,
+         u"number"_s},
         {u"atol"_s, u"Absolute tolerance of a comparison (default 0)."_s, u"number"_s},
-        {u"ignore"_s, u"Do not compare the calls at a FILE:LINE, in a FILE or in a function; may be repeated."_s,
+        {u"ignore"_s,
+         u"Do not compare the calls at a FILE:LINE, in a FILE or in a function; may be repeated."_s,
          u"site"_s},
-        {u"noise"_s, u"A recording of a second good run. Differences between the two good runs are ignored."_s,
+        {u"noise"_s,
+         u"A recording of a second good run. Differences between the two good runs are ignored."_s,
          u"file"_s},
     };
 }
 
 QCommandLineOption referenceOption() {
-    return {u"reference"_s, u"A recording of a good run with --data=all, to compare this run with."_s, u"file"_s};
+    return {u"reference"_s, u"A recording of a good run with --data=all, to compare this run with."_s,
+            u"file"_s};
 }
 
 QString readDiffOptions(const QCommandLineParser& parser, compare::Options& options) {

@@ -1,5 +1,6 @@
 #include "app/panels/diagram_pane.h"
 
+#include "app/panels/difference_overlay.h"
 #include "app/panels/origin_overlay.h"
 #include "viewer/widget/diagram_widget.h"
 #include "app/widgets/actions.h"
@@ -60,6 +61,7 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
     buildToolBar();
     followTimeline();
     showOriginOn(m_diagram, m_session);
+    showDifferencesOn(m_diagram, m_session);
 
     connect(m_diagram, &viewer::DiagramWidget::selectionChanged, this,
             [this](const std::optional<CallRef>& call) { m_look->selectCall(call, call.has_value()); });

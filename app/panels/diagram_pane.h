@@ -19,7 +19,7 @@ class Look;
 class DiagramPane : public QWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::ControlApi, replay::TravelApi, replay::HistoryApi, replay::RecordingApi, replay::StoplineApi, replay::CheckpointApi, replay::OriginApi, replay::RaceApi>;
+    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::ControlApi, replay::TravelApi, replay::HistoryApi, replay::RecordingApi, replay::StoplineApi, replay::CheckpointApi, replay::OriginApi, replay::ComparisonApi, replay::RaceApi>;
 
     DiagramPane(Access session, Look* look, Actions* actions, QWidget* parent = nullptr);
 

@@ -223,6 +223,8 @@ void SourceView::connectEditor(SourceEditor* editor) {
         menu->addAction(tr("Logpoint…"), this,
                         [this, place] { emit breakpointDrafted(QStringLiteral("log %1 \"{EXPRESSION}\"").arg(place)); });
         addValueActions(*menu, m_session, *m_look, expression);
+        menu->addAction(expression.isEmpty() ? tr("Past values at this line…") : tr("Plot its past values at this line"), this,
+                        [this, place, expression] { emit m_look->viewWanted(QStringLiteral("values"), expression + QStringLiteral(" at ") + place); });
     });
     connect(editor, &SourceEditor::breakpointToggled, this,
             [this, editor](int line) { toggleBreakpoint(editor, line); });

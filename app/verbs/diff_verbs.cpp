@@ -43,7 +43,8 @@ Task<> updateComparison(Context& c) {
         (c.session.ranks().allStopped() || !c.session.ranks().anyoneLives())) {
         co_return Unit{};
     }
-    if (!comparison.whyNot().isEmpty() && !c.session.ranks().anyoneLives() && c.session.recording().hasEvents()) {
+    if (!comparison.whyNot().isEmpty() && !c.session.ranks().anyoneLives() &&
+        c.session.recording().hasEvents()) {
         const Status reviving = c.session.searches().revive();
         co_await awaitSearch(c, reviving);
     }
@@ -114,11 +115,12 @@ void addDiffVerbs(Registry& registry) {
                   .arguments = {arg::anyWords(arg::File)},
                   .waits = true,
                   .handler = diffVerb});
-    registry.add({.usage = u"diff-origin [N]",
-                  .help = u"go to the first difference, or to number N, and follow its value to its origin; waits",
-                  .arguments = {arg::optional(arg::Integer)},
-                  .waits = true,
-                  .handler = diffOriginVerb});
+    registry.add(
+        {.usage = u"diff-origin [N]",
+         .help = u"go to the first difference, or to number N, and follow its value to its origin; waits",
+         .arguments = {arg::optional(arg::Integer)},
+         .waits = true,
+         .handler = diffOriginVerb});
 }
 
 } // namespace stopline::app

@@ -8,7 +8,6 @@
 #include "replay/inspect/message_data.h"
 #include "replay/inspect/rank_queries.h"
 
-#include <QFileDialog>
 #include <QHeaderView>
 #include <QLayout>
 #include <QScrollBar>
@@ -153,19 +152,7 @@ void ArrayDock::cancelOrExport() {
         showArrays({}, {tr("Cancelled.")});
         return;
     }
-    auto* dialog = new QFileDialog(this, tr("Export CSV"), {}, tr("CSV files (*.csv)"));
-    dialog->setAttribute(Qt::WA_DeleteOnClose);
-    dialog->setAcceptMode(QFileDialog::AcceptSave);
-    dialog->setDefaultSuffix(u"csv"_s);
-    connect(dialog, &QFileDialog::fileSelected, this, [this, arrays = m_arrays](const QString& path) {
-        new CsvExport(
-            arrays, path,
-            [this, path](const Status& written) {
-                m_status->setText(written ? tr("Exported to %1").arg(path) : written.error().text);
-            },
-            this);
-    });
-    dialog->open();
+    exportCsvByDialog(std::bind_front(writeCsv, m_arrays), m_status, this);
 }
 
 void ArrayDock::traceElement() {

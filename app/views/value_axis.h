@@ -19,9 +19,10 @@ class ValueAxis {
     [[nodiscard]] int labelWidth(const QFontMetrics& metrics) const;
     /// To the left of `area`.
     void drawLabels(QPainter& painter, const QRectF& area) const;
+    /// Of the minimum and, unless it is equal, the maximum.
+    [[nodiscard]] QStringList labels() const;
 
   private:
-    [[nodiscard]] QStringList labels() const;
     replay::ValueRange m_range;
 };
 

@@ -2,10 +2,12 @@
 
 #include "app/views/across_dock.h"
 #include "app/views/array_dock.h"
+#include "app/views/comparison_dock.h"
 #include "app/views/console_dock.h"
 #include "app/views/findings_dock.h"
 #include "app/views/groups_menu.h"
 #include "app/views/origin_dock.h"
+#include "app/views/past_values_dock.h"
 #include "app/views/stacks_dock.h"
 #include "app/views/threads_dock.h"
 
@@ -21,14 +23,16 @@ InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWin
                                    QDockWidget* bottom, QDockWidget* side)
     : QObject(window), m_window(window), m_stacks(new StacksDock(session, look, window)),
       m_across(new AcrossDock(session, look, window)), m_array(new ArrayDock(session, look, window)),
-      m_groups(new GroupsMenu(session, look, window)), m_neighbours{
-                                                           {m_stacks, bottom},
-                                                           {new FindingsDock(session, look, window), bottom},
-                                                           {m_across, bottom},
-                                                           {m_array, bottom},
-                                                           {new OriginDock(session, look, window), bottom},
-                                                           {new ConsoleDock(session, look, window), bottom},
-                                                           {new ThreadsDock(session, look, window), side}} {
+      m_groups(new GroupsMenu(session, look, window)),
+      m_neighbours{{m_stacks, bottom},
+                   {new FindingsDock(session, look, window), bottom},
+                   {m_across, bottom},
+                   {m_array, bottom},
+                   {new OriginDock(session, look, window), bottom},
+                   {new PastValuesDock(session, window), bottom},
+                   {new ComparisonDock(session, look, window), bottom},
+                   {new ConsoleDock(session, look, window), bottom},
+                   {new ThreadsDock(session, look, window), side}} {
     placeMissing({});
     connect(m_stacks, &StacksDock::groupWanted, m_groups, &GroupsMenu::createGroup);
     connect(look, &Look::viewWanted, this,
@@ -64,6 +68,8 @@ void InspectionPanels::open(const QString& name, const QString& text, const QVec
             m_across->setExpression(text);
         } else if (auto* origin = dynamic_cast<OriginDock*>(dock)) {
             origin->trace(text);
+        } else if (auto* values = dynamic_cast<PastValuesDock*>(dock)) {
+            values->plot(text);
         } else if (dock == m_array) {
             m_array->setSlice(text, ranksText(ranks));
         }

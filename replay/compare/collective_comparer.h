@@ -36,9 +36,9 @@ class CollectiveComparer {
         std::size_t size = 0;
         std::map<RankId, StartedPair> members = {};
         std::size_t completed = 0;
-        std::uint64_t time = 0;    ///< of the latest arrival
+        std::uint64_t time = 0; ///< of the latest arrival
         bool compared = false;
-        bool explained = false;    ///< a size or a result has differed, if only within the tolerance
+        bool explained = false; ///< a size or a result has differed, if only within the tolerance
         bool reported = false;
     };
     using Key = std::pair<std::uint64_t, std::uint64_t>; ///< communicator and ordinal

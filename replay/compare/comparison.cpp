@@ -22,7 +22,7 @@ class Comparison {
     Comparison(RunSource& good, RunSource& bad, const Options& options, Noise& noise, bool learns,
                Progress progress)
         : m_good(good), m_bad(bad), m_options(options), m_progress(std::move(progress)),
-          m_judge(options, noise, learns, bad.rankCount(), [this] { m_progress(m_percent); }) {
+          m_judge(options, noise, learns, bad, [this] { m_progress(m_percent); }) {
         if (good.rankCount() != bad.rankCount()) {
             m_bySite.emplace(good, bad, options.ignored, [this] { tick(); });
         }

@@ -17,9 +17,11 @@ bool comesBefore(const Difference& one, const Difference& other) {
 
 } // namespace
 
-Judge::Judge(const Options& options, Noise& noise, bool learns, int rankCount, std::function<void()> tick)
-    : m_tolerance(options.tolerance), m_noise(noise), m_learns(learns), m_tick(std::move(tick)) {
-    m_report.ranks.resize(std::size_t(rankCount));
+Judge::Judge(const Options& options, Noise& noise, bool learns, const RunSource& bad,
+             std::function<void()> tick)
+    : m_tolerance(options.tolerance), m_noise(noise), m_learns(learns), m_tick(std::move(tick)),
+      m_padding(bad.program()) {
+    m_report.ranks.resize(std::size_t(bad.rankCount()));
 }
 
 std::optional<ValueDifferences> Judge::compare(const Contents& goodData, const Contents& badData,
@@ -28,14 +30,26 @@ std::optional<ValueDifferences> Judge::compare(const Contents& goodData, const C
     const auto known = m_learns ? m_noise.try_emplace(noiseKey(good)).first : m_noise.find(noiseKey(good));
     SiteNoise* noise = known != m_noise.end() ? &known->second : nullptr;
     std::optional<ValueDifferences> found;
+    const bool withIndex = fields.size() == 2 && fields[0].count == 1 &&
+                           fields[1] == replay::ValueField{trace::ValueType::Int32};
     bool noisy = false;
     double largest = -1;
+    const image::StructPadding* layout =
+        m_learns ? nullptr : m_padding.layoutOf(goodData, badData, fields, good, m_tick);
+    bool padded = false;
     const auto visit = [&](const ValuePair& value) {
         if (value.within(m_tolerance)) {
             return;
         }
+        if (layout != nullptr && differsOnlyInPadding(value, *layout)) {
+            padded = true;
+            return;
+        }
         if (m_learns) {
             noise->learn(good.iteration, value);
+            if (withIndex && value.offset % elementBytes(fields) == 0) { // as in MPI_MAXLOC
+                noise->learn(good.iteration, {value.offset + value.good.size(), trace::ValueType::Int32});
+            }
         } else if (noise != nullptr && noise->covers(good.iteration, value)) {
             noisy = true;
         } else {
@@ -51,6 +65,10 @@ std::optional<ValueDifferences> Judge::compare(const Contents& goodData, const C
         }
     };
     forEachDifferingValue(goodData, badData, fields, visit, m_tick);
+    if (padded) {
+        m_paddedSites.insert(
+            u"%1 (%2)"_s.arg(siteText(good.site->text), QString::fromStdString(layout->name)));
+    }
     if (noisy) {
         m_noisySites.insert(siteText(good.site->text));
     }
@@ -109,7 +127,8 @@ void Judge::add(const Difference& difference) {
 }
 
 void Judge::addDelivery(const Difference& difference) {
-    if (auto& first = m_report.ranks.at(std::size_t(difference.receiver.rank.value())).firstReceived; !first) {
+    if (auto& first = m_report.ranks.at(std::size_t(difference.receiver.rank.value())).firstReceived;
+        !first) {
         first = difference;
     }
 }
@@ -126,12 +145,16 @@ Report Judge::finish() {
     const auto list = [](const std::set<QString>& sites) {
         return QStringList(sites.begin(), sites.end()).join(u", ");
     };
+    if (!m_paddedSites.empty()) {
+        m_report.notes << u"the padding of a structure was skipped at %1"_s.arg(list(m_paddedSites));
+    }
     if (!m_noisySites.empty()) {
         m_report.notes << u"noise was ignored at %1"_s.arg(list(m_noisySites));
     }
     if (!m_undecidedSites.empty()) {
-        m_report.notes << u"data that is only hashed, such as a contribution to a reduction, has other bits at "
-                          u"%1; the log cannot tell by how much"_s.arg(list(m_undecidedSites));
+        m_report.notes
+            << u"data that is only hashed, such as a contribution to a reduction, has other bits at "
+               u"%1; the log cannot tell by how much"_s.arg(list(m_undecidedSites));
     }
     return std::move(m_report);
 }

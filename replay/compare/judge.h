@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/compare/noise.h"
+#include "replay/compare/padding.h"
 #include "replay/compare/report.h"
 
 #include <set>
@@ -11,9 +12,11 @@ namespace stopline::compare {
 class Judge {
   public:
     /// With `learns`, no difference counts, and all are added to the noise instead.
-    Judge(const Options& options, Noise& noise, bool learns, int rankCount, std::function<void()> tick);
+    Judge(const Options& options, Noise& noise, bool learns, const RunSource& bad,
+          std::function<void()> tick);
 
-    /// The values that differ beyond tolerance and noise. `good` is the call that names the site for the noise.
+    /// The values that differ beyond tolerance and noise. `good` is the call that names the site for the
+    /// noise.
     [[nodiscard]] std::optional<ValueDifferences> compare(const Contents& goodData, const Contents& badData,
                                                           const std::vector<replay::ValueField>& fields,
                                                           const SiteCall& good);
@@ -38,8 +41,10 @@ class Judge {
     Noise& m_noise;
     bool m_learns;
     std::function<void()> m_tick;
+    Padding m_padding;
     Report m_report;
     std::map<std::tuple<std::string, int, std::string, Difference::Kind>, Difference> m_firstAt;
+    std::set<QString> m_paddedSites;
     std::set<QString> m_noisySites;
     std::set<QString> m_undecidedSites;
 };

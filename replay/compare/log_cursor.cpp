@@ -19,7 +19,9 @@ const CallRecord* LogCursor::current() {
     if (!std::exchange(m_started, true)) {
         m_position = m_bufferStart = m_source.firstRecord();
     }
-    const auto rest = [this] { return std::as_bytes(std::span(m_buffer)).subspan(m_position - m_bufferStart); };
+    const auto rest = [this] {
+        return std::as_bytes(std::span(m_buffer)).subspan(m_position - m_bufferStart);
+    };
     while (!m_ended && fill(sizeof(CallRecord))) {
         const auto header = *reinterpret_cast<const CallRecord*>(rest().data());
         if (header.bytes < sizeof header || header.bytes % 8 != 0) {

@@ -48,8 +48,8 @@ std::uint64_t MessageComparer::deliver(RankId receiver, const Operation& deliver
     if (!send.good) {
         return send.time;
     }
-    const auto good =
-        reference != nullptr ? reference->takeData(delivery.key, hashOfWholeMessage(*send.good)) : std::nullopt;
+    const auto good = reference != nullptr ? reference->takeData(delivery.key, hashOfWholeMessage(*send.good))
+                                           : std::nullopt;
     if (send.ignored() || delivery.ignored() || (good && good->ignored())) {
         return send.time;
     }

@@ -30,7 +30,8 @@ bool SiteNoise::covers(std::uint64_t iteration, const ValuePair& value) const {
     const std::uint64_t position = std::min(value.offset, kMostBytes);
     const bool mayBePadding = value.guessed && value.type != trace::ValueType::Double;
     return value.within({0, kMargin * m_rounding}) ||
-           (position < m_positions.size() && m_positions[position] && (mayBePadding || hasIteration(iteration)));
+           (position < m_positions.size() && m_positions[position] &&
+            (mayBePadding || hasIteration(iteration)));
 }
 
 } // namespace stopline::compare

@@ -8,9 +8,10 @@ namespace stopline::compare {
 
 /// How the data of one call site differs between two good runs.
 ///
-/// A small deviation of a real number is rounding, and gives the site a tolerance. Any other marks its position
-/// in the message. A wrapper can send timings and results from one line, so those marks hold only for
-/// iterations like the ones in which they were seen. The marks of raw bytes hold always: they may be padding.
+/// A small deviation of a real number is rounding, and gives the site a tolerance. Any other marks its
+/// position in the message. A wrapper can send timings and results from one line, so those marks hold only
+/// for iterations like the ones in which they were seen. The marks of raw bytes hold always: they may be
+/// padding.
 class SiteNoise {
   public:
     void learn(std::uint64_t iteration, const ValuePair& value);
@@ -25,7 +26,7 @@ class SiteNoise {
     }
 
   private:
-    static constexpr std::uint64_t kPeriod = 120;       ///< a multiple of most short periods
+    static constexpr std::uint64_t kPeriod = 120;        ///< a multiple of most short periods
     static constexpr std::uint64_t kMostBytes = 1 << 20; ///< all positions beyond share one mark
 
     void addIteration(std::uint64_t iteration);

@@ -1,5 +1,5 @@
-// The steps of a rank that a comparison looks at. They do not depend on the form of the MPI call, so a blocking
-// send equals a nonblocking or persistent one, and waits and polls do not count.
+// The steps of a rank that a comparison looks at. They do not depend on the form of the MPI call, so a
+// blocking send equals a nonblocking or persistent one, and waits and polls do not count.
 #pragma once
 
 #include "replay/recording/recording_file.h"

@@ -67,7 +67,8 @@ std::vector<CallData::Piece> takePieces(std::multimap<std::uint32_t, CallData::P
                                         const std::vector<std::uint32_t>& bases) {
     std::vector<CallData::Piece> taken;
     const auto takeRange = [&](auto first, auto last) {
-        std::transform(first, last, std::back_inserter(taken), [](const auto& entry) { return entry.second; });
+        std::transform(first, last, std::back_inserter(taken),
+                       [](const auto& entry) { return entry.second; });
         pieces.erase(first, last);
     };
     if (bases.empty()) {
@@ -220,9 +221,10 @@ void OperationReader::complete(const Request& request, const trace::Status& stat
             continue;
         }
         Operation& done = m_ready.emplace_back(started);
-        done.key = received ? Operation::Key{Kind::Delivery, started.key.comm,
-                                             worldRank(*started.comm, status.source), status.tag, 0}
-                            : Operation::Key{Kind::Result, started.key.comm, kNoPeer, kNoTag, started.ordinal};
+        done.key = received
+                       ? Operation::Key{Kind::Delivery, started.key.comm,
+                                        worldRank(*started.comm, status.source), status.tag, 0}
+                       : Operation::Key{Kind::Result, started.key.comm, kNoPeer, kNoTag, started.ordinal};
         done.event = end.number;
         done.time = end.time;
         for (const CallData::Piece& piece : takePieces(data.filled, request.bases)) {
@@ -278,8 +280,13 @@ void OperationReader::finish(const Begun& begun, const SourceEvent* end) {
         }
     }
     for (const auto& [base, piece] : data.filled) {
-        m_ready.push_back({{Operation::Kind::Input}, begun.call, end->number, end->time, nullptr,
-                           piece.block.bytes, {piece.block}});
+        m_ready.push_back({{Operation::Kind::Input},
+                           begun.call,
+                           end->number,
+                           end->time,
+                           nullptr,
+                           piece.block.bytes,
+                           {piece.block}});
     }
 }
 

@@ -54,7 +54,8 @@ class OperationReader {
     void finish(const Begun& begun, const SourceEvent* end);
     [[nodiscard]] std::vector<Operation> operationsOf(const Begun& begun);
     void start(Request& request, const Begun& begun, CallData& data, int& edge);
-    void complete(const Request& request, const trace::Status& status, const SourceEvent& end, CallData& data);
+    void complete(const Request& request, const trace::Status& status, const SourceEvent& end,
+                  CallData& data);
     [[nodiscard]] CallSite& siteOf(CodeAddress address);
     [[nodiscard]] const trace::CommInfo& commOf(CommIndex index);
 
@@ -62,7 +63,7 @@ class OperationReader {
     LogCursor m_log{*m_source};
     QStringList m_ignored;
     std::deque<Operation> m_ready;
-    std::vector<Begun> m_begun; ///< calls can nest through callbacks
+    std::vector<Begun> m_begun;                            ///< calls can nest through callbacks
     std::unordered_map<std::uint64_t, Request> m_requests; ///< by serial
     std::uint64_t m_serial = 0;
     std::map<std::tuple<std::string, int, std::string>, CallSite> m_sites;

@@ -17,7 +17,8 @@ QString Options::set(const QString& name, const QString& value) {
     } else if (name != u"ignore" && name != u"noise" && name != u"reference") {
         return u"`%1` is none of reference, rtol, atol, ignore and noise"_s.arg(name);
     } else if (value.isEmpty()) {
-        return name + (name == u"ignore" ? u" needs a FILE:LINE, a FILE or a function"_s : u" needs a recording"_s);
+        return name +
+               (name == u"ignore" ? u" needs a FILE:LINE, a FILE or a function"_s : u" needs a recording"_s);
     } else if (name == u"ignore") {
         ignored << value;
         ignored.removeDuplicates();

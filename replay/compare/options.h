@@ -12,6 +12,7 @@ struct Tolerance {
     double absolute = 0;
 
     [[nodiscard]] bool exact() const { return relative == 0 && absolute == 0; }
+    friend bool operator==(const Tolerance&, const Tolerance&) = default;
 };
 
 struct Options {
@@ -22,6 +23,7 @@ struct Options {
 
     /// Sets `rtol`, `atol`, `ignore`, `noise` or `reference`. Returns what is wrong, or an empty string.
     [[nodiscard]] QString set(const QString& name, const QString& value);
+    friend bool operator==(const Options&, const Options&) = default;
 };
 
 /// Whether an entry of Options::ignored names the call site.

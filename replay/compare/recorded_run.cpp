@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <filesystem>
 #include <utility>
 
 namespace stopline::compare {
@@ -73,9 +74,11 @@ class RecordedRankSource final : public RankSource {
     RecordedRankSource(const std::string& path, replay::FileBytes& file, const replay::RecordedRank& recorded,
                        const replay::CallSites& sites, RankId rank)
         : m_path(path), m_sites(sites), m_rank(rank), m_clockOffset(recorded.clockOffset),
-          m_image(recorded.image), m_blocks(file, recorded.pieces, m_image),
-          m_streams{{path, file, recorded.data.pieces[0], recorded.data.bytes[0]},
-                    {path, file, recorded.data.pieces[1], recorded.data.bytes[1]}} {}
+          m_image(recorded.image),
+          m_blocks(file, recorded.pieces, m_image), m_streams{{path, file, recorded.data.pieces[0],
+                                                               recorded.data.bytes[0]},
+                                                              {path, file, recorded.data.pieces[1],
+                                                               recorded.data.bytes[1]}} {}
 
     SourceEvent next() override {
         while (m_next == m_reader.events().size()) {
@@ -184,6 +187,10 @@ std::uint64_t RecordedRun::eventCount() const {
 
 RankEnding RecordedRun::ending(RankId rank) const {
     return m_file.firstFailed == rank.value() ? RankEnding::FailedFirst : RankEnding::Ended;
+}
+
+std::string RecordedRun::program() const {
+    return std::filesystem::path(m_file.ranks.front().directory) / m_file.ranks.front().program;
 }
 
 std::unique_ptr<RankSource> RecordedRun::open(RankId rank) {

@@ -15,6 +15,7 @@ class RecordedRun final : public RunSource {
     [[nodiscard]] int rankCount() const override { return m_file.rankCount(); }
     [[nodiscard]] std::uint64_t eventCount() const override;
     [[nodiscard]] RankEnding ending(RankId rank) const override;
+    [[nodiscard]] std::string program() const override;
     [[nodiscard]] std::unique_ptr<RankSource> open(RankId rank) override;
 
   private:

@@ -72,7 +72,8 @@ std::optional<Operation> ReferenceRank::takeStarted(const Operation& operation, 
     return remove(m_started, *serial);
 }
 
-std::optional<Operation> ReferenceRank::takeData(const Operation::Key& key, std::optional<std::uint64_t> hash) {
+std::optional<Operation> ReferenceRank::takeData(const Operation::Key& key,
+                                                 std::optional<std::uint64_t> hash) {
     // The hashes differ if the sender has changed its buffer during the send, so the search must be short.
     constexpr int kMostCandidates = 1024;
     std::uint64_t from = 0;

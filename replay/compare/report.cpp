@@ -118,7 +118,8 @@ QString operationText(const Operation& operation) {
     } else if (key.kind == Operation::Kind::Receive || key.kind == Operation::Kind::Delivery) {
         text += u" from %1, %2"_s.arg(peer, tag);
     } else if (key.peer >= 0) {
-        text += (key.kind == Operation::Kind::Collective ? u" with root %1"_s : u" at rank %1"_s).arg(key.peer);
+        text +=
+            (key.kind == Operation::Kind::Collective ? u" with root %1"_s : u" at rank %1"_s).arg(key.peer);
     }
     return text;
 }
@@ -145,7 +146,7 @@ QString Difference::headline() const {
         return u"rank %1: no MPI call"_s.arg(call.rank.value());
     }
     return u"rank %1, %2, iteration %3: %4"_s.arg(QString::number(call.rank.value()), siteText(call.site),
-                                                 QString::number(call.iteration), callText);
+                                                  QString::number(call.iteration), callText);
 }
 
 QString Difference::summary() const {
@@ -158,7 +159,7 @@ QString Difference::summary() const {
             goodText + (goodText == callText ? u" on another communicator"_s : u""_s), siteText(good.site));
     case Kind::End:
         return u"this is the rank's last call; the good run goes on with %1 at %2"_s.arg(goodText,
-                                                                                        siteText(good.site));
+                                                                                         siteText(good.site));
     case Kind::Size:
         return u"size: good %1, bad %2"_s.arg(sizeText(goodBytes, fields), sizeText(bytes, fields));
     case Kind::Data:
@@ -183,7 +184,8 @@ QStringList Difference::details() const {
     } else if (receiver.known() && (receiver.rank != call.rank || receiver.event != call.event)) {
         lines << u"received by rank %1 at %2"_s.arg(receiver.rank.value()).arg(siteText(receiver.site));
     }
-    if (kind != Kind::Call && kind != Kind::End && good.known() && siteText(good.site) != siteText(call.site)) {
+    if (kind != Kind::Call && kind != Kind::End && good.known() &&
+        siteText(good.site) != siteText(call.site)) {
         lines << u"in the good run this call is at %1"_s.arg(siteText(good.site));
     }
     if (dependsOnTiming) {
@@ -194,9 +196,9 @@ QStringList Difference::details() const {
 
 QJsonObject Difference::toJson() const {
     static const QStringList kinds{u"call"_s, u"size"_s, u"value"_s, u"data"_s, u"end"_s};
-    QJsonObject json{{u"kind"_s, kinds[int(kind)]},       {u"call"_s, spotJson(call)},
-                     {u"goodCall"_s, spotJson(good)},     {u"receiver"_s, spotJson(receiver)},
-                     {u"independent"_s, independent},     {u"repeats"_s, qint64(repeats)}};
+    QJsonObject json{{u"kind"_s, kinds[int(kind)]},   {u"call"_s, spotJson(call)},
+                     {u"goodCall"_s, spotJson(good)}, {u"receiver"_s, spotJson(receiver)},
+                     {u"independent"_s, independent}, {u"repeats"_s, qint64(repeats)}};
     if (kind != Kind::Call && kind != Kind::End) {
         json[u"bytes"] = qint64(bytes);
         json[u"goodBytes"] = qint64(goodBytes);
@@ -237,8 +239,9 @@ QString Report::totalsText() const {
     if (!comparedAnything()) {
         return u"The runs have no data that could be compared."_s;
     }
-    return differences.empty() ? u"No difference in %1."_s.arg(compared)
-                               : u"Compared %1. The differences reach %2."_s.arg(compared, ranksText(affected));
+    return differences.empty()
+               ? u"No difference in %1."_s.arg(compared)
+               : u"Compared %1. The differences reach %2."_s.arg(compared, ranksText(affected));
 }
 
 QStringList Report::lines() const {

@@ -51,6 +51,8 @@ class RunSource {
     /// Of all ranks together.
     [[nodiscard]] virtual std::uint64_t eventCount() const = 0;
     [[nodiscard]] virtual RankEnding ending(RankId rank) const = 0;
+    /// The path of the first rank's program.
+    [[nodiscard]] virtual std::string program() const = 0;
     /// The result must not outlive this object.
     [[nodiscard]] virtual std::unique_ptr<RankSource> open(RankId rank) = 0;
 };

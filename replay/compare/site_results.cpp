@@ -101,7 +101,8 @@ bool SiteResults::readAhead() {
     if (!holder) {
         holder.reset(new Holder{{m_good, *rank, m_ignored}});
     }
-    const Operation::Key key{Operation::Kind::Result, collective.key.comm, kNoPeer, kNoTag, collective.ordinal};
+    const Operation::Key key{Operation::Kind::Result, collective.key.comm, kNoPeer, kNoTag,
+                             collective.ordinal};
     std::erase_if(holder->early, [&key](const auto& entry) {
         return entry.first.comm == key.comm && entry.first.name < key.name;
     });
@@ -117,7 +118,8 @@ bool SiteResults::readAhead() {
     }
     const SiteId site = idOf(collective);
     const std::uint64_t number = ++m_read[site];
-    if (auto found = holder->early.extract(key); found && m_wanted.contains(site) && number <= m_wanted[site]) {
+    if (auto found = holder->early.extract(key);
+        found && m_wanted.contains(site) && number <= m_wanted[site]) {
         m_ready.emplace(std::pair(site, number),
                         Counterpart{*rank, std::move(found.mapped()), &holder->reader.source()});
     }

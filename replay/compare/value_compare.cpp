@@ -125,7 +125,8 @@ struct ChunkPair {
     void compareElements(const std::vector<replay::ValueField>& fields) const {
         for (std::size_t at = 0; at < good.size();) {
             for (const replay::ValueField& field : fields) {
-                for (quint64 i = 0; i < field.count && at < good.size(); ++i, at += trace::sizeOf(field.type)) {
+                for (quint64 i = 0; i < field.count && at < good.size();
+                     ++i, at += trace::sizeOf(field.type)) {
                     compare(at, field.type, false);
                 }
             }
@@ -164,14 +165,13 @@ void forEachDifferingValue(const Contents& good, const Contents& bad,
     const std::uint64_t element = elementBytes(fields);
     const std::uint64_t atOnce = std::max<std::uint64_t>((1 << 20) / element, 1) * element;
     const std::uint64_t size = std::min(totalBytes(good.blocks), totalBytes(bad.blocks));
-    const bool raw = fields.size() == 1 && fields.front().type <= ValueType::Char;
     ContentReader goodReader(good);
     ContentReader badReader(bad);
     for (std::uint64_t start = 0; start < size; start += atOnce) {
         const std::uint64_t bytes = std::min(atOnce, size - start);
         if (const ChunkPair chunk{start, goodReader.next(bytes), badReader.next(bytes), visit};
             chunk.good != chunk.bad) {
-            raw ? chunk.compareRaw(fields.front().type) : chunk.compareElements(fields);
+            isRaw(fields) ? chunk.compareRaw(fields.front().type) : chunk.compareElements(fields);
         }
         tick();
     }

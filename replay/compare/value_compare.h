@@ -38,6 +38,10 @@ void forEachDifferingValue(const Contents& good, const Contents& bad,
                            const std::function<void(const ValuePair&)>& visit,
                            const std::function<void()>& tick);
 
+/// The datatype says only "bytes" or "characters", so the types of the values are guessed.
+[[nodiscard]] inline bool isRaw(const std::vector<replay::ValueField>& fields) {
+    return fields.size() == 1 && fields.front().type <= trace::ValueType::Char;
+}
 [[nodiscard]] std::uint64_t elementBytes(const std::vector<replay::ValueField>& fields);
 
 } // namespace stopline::compare

@@ -55,4 +55,12 @@ struct ChainLink {
     QString label;
 };
 
+/// The place from which a rank is affected by a difference.
+struct SpreadMark {
+    RankId rank;
+    EventIndex event;
+    RankId sender{-1}; ///< -1: the difference begins on this rank
+    EventIndex sent{0};
+};
+
 } // namespace stopline::viewer

@@ -53,6 +53,7 @@ class Palette {
     QColor fresh;
     QColor hatch;
     QColor checkpoint{0x00, 0x9e, 0x73}; ///< reads on both backgrounds
+    QColor difference{0xe6, 0x7e, 0x00}; ///< this one too
 
   private:
     Theme m_theme;

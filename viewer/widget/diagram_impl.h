@@ -5,6 +5,7 @@
 #include "viewer/model/diagram_model.h"
 #include "viewer/model/search.h"
 #include "viewer/paint/chain_overlay.h"
+#include "viewer/paint/spread_overlay.h"
 #include "viewer/paint/diagram_painter.h"
 #include "viewer/widget/diagram_widget.h"
 #include "viewer/paint/frame_painter.h"
@@ -84,6 +85,7 @@ struct DiagramWidget::Impl {
     DiagramPainter painter{colours};
     Geometry geometry;
     ChainOverlay chain;
+    SpreadOverlay spread;
     FrameContent content;
     QImage overview;
     QPixmap layer; ///< everything but hover, range and lens

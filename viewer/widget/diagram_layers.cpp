@@ -126,6 +126,7 @@ void DiagramWidget::Impl::paintOverlay(QPainter& p) {
     p.translate(frame.plot.topLeft());
     p.setFont(q.font());
     paintRange(p);
+    spread.paint(p, colours, model, geometry);
     chain.paint(p, colours);
     if (hoveredCall && drag == DragMode::None && known(*hoveredCall)) {
         const TrackCall& call = model.calls(hoveredCall->rank.value())[hoveredCall->call.value()];

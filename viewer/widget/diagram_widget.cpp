@@ -256,6 +256,11 @@ void DiagramWidget::setAlternatives(std::function<std::vector<CallRef>(const Cal
     m_impl->invalidate();
 }
 
+void DiagramWidget::setSpread(std::vector<SpreadMark> marks) {
+    m_impl->spread.setMarks(std::move(marks));
+    update();
+}
+
 void DiagramWidget::setChain(std::vector<ChainLink> links) {
     m_impl->chain.setLinks(std::move(links));
     m_impl->invalidate();

@@ -78,6 +78,8 @@ class DiagramWidget : public QWidget {
     /// each selection, again after setRaces() and timelineChanged().
     void setAlternatives(std::function<std::vector<replay::CallRef>(const replay::CallRef&)> sends);
 
+    /// Shows how a difference spreads. No marks remove it.
+    void setSpread(std::vector<SpreadMark> marks);
     /// Draws the links, numbered from 1, with the earliest one last. An empty chain removes them.
     void setChain(std::vector<ChainLink> links);
     /// Highlights a link, counted from 0, and brings it into view.

@@ -23,7 +23,8 @@ void MainThreadCalls::call(const std::function<void(const std::function<void()>&
     if (!m_cancelled) {
         // Only the main thread changes m_cancelled.
         QMetaObject::invokeMethod(
-            &m_context, [self, work, done] { self->m_cancelled ? void() : work(done); }, Qt::QueuedConnection);
+            &m_context, [self, work, done] { self->m_cancelled ? void() : work(done); },
+            Qt::QueuedConnection);
     }
     m_changed.wait(lock, [this] { return m_done || m_cancelled; });
     lock.unlock();
@@ -156,7 +157,8 @@ class LiveRun::Rank final : public compare::RankSource {
 
 LiveRun::LiveRun(std::shared_ptr<MainThreadCalls> calls, const CurrentRecording& recording,
                  const SourceLocator& sources, const RankTable& ranks)
-    : m_calls(std::move(calls)), m_recording(recording), m_sources(sources), m_ranks(ranks) {
+    : m_calls(std::move(calls)), m_recording(recording), m_sources(sources), m_ranks(ranks),
+      m_program(sources.program(RankId(0)).toStdString()) {
     using compare::RankEnding;
     const Timeline& timeline = recording.timeline();
     for (int number = 0; number < timeline.rankCount(); ++number) {

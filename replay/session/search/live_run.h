@@ -35,7 +35,8 @@ class MainThreadCalls : public std::enable_shared_from_this<MainThreadCalls> {
 };
 
 /// The session's job as a source for a comparison. Events come from the timeline, and the data logs from the
-/// agents. Construct it on the main thread and use it on a worker. It covers the events up to its construction.
+/// agents. Construct it on the main thread and use it on a worker. It covers the events up to its
+/// construction.
 class LiveRun final : public compare::RunSource {
   public:
     LiveRun(std::shared_ptr<MainThreadCalls> calls, const CurrentRecording& recording,
@@ -46,6 +47,7 @@ class LiveRun final : public compare::RunSource {
     [[nodiscard]] compare::RankEnding ending(RankId rank) const override {
         return m_ends.at(std::size_t(rank.value())).how;
     }
+    [[nodiscard]] std::string program() const override { return m_program; }
     [[nodiscard]] std::unique_ptr<compare::RankSource> open(RankId rank) override;
 
   private:
@@ -59,6 +61,7 @@ class LiveRun final : public compare::RunSource {
     const CurrentRecording& m_recording;
     const SourceLocator& m_sources;
     const RankTable& m_ranks;
+    std::string m_program;
     std::vector<End> m_ends;
     std::uint64_t m_events = 0;
 };

@@ -175,7 +175,8 @@ void StopTrails::liveTrailOf(RankProcess* live, const ResultHandler<seek::Trail>
     }
 }
 
-void StopTrails::describe(RankProcess* rank, const Stop& at, const ResultHandler<seek::Trail>& handler) const {
+void StopTrails::describe(RankProcess* rank, const Stop& at,
+                          const ResultHandler<seek::Trail>& handler) const {
     if (at.clue.pc == 0 && !at.crashed) {
         handler(trailTo(at));
     } else { // the answers for the clue come first

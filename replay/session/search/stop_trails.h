@@ -28,7 +28,8 @@ class StopTrails : public QObject {
     void noteAssignment(RankId rank, quint64 stop);
     /// Of a stopped process.
     void trailOf(RankProcess* rank, const ResultHandler<seek::Trail>& handler) const;
-    /// Of a live process, also while its rank is in the past. For one that runs, the trail lies beyond its log.
+    /// Of a live process, also while its rank is in the past. For one that runs, the trail lies beyond its
+    /// log.
     void liveTrailOf(RankProcess* live, const ResultHandler<seek::Trail>& handler) const;
     /// Makes a result of the seeker a stop that a rewind can go to.
     [[nodiscard]] Target targetOf(const seek::Spot& spot, StopWhy why);
@@ -63,7 +64,7 @@ class StopTrails : public QObject {
         std::map<quint64, Stop*> numbered;
         std::map<RankId, Stop*> current;
         std::map<RankId, Stop*> live; ///< the last stop of each live process
-        bool used = false; ///< the seeker has found a stop in this job
+        bool used = false;            ///< the seeker has found a stop in this job
     };
     PerJob<JobState> m_job;
 };

@@ -1,0 +1,224 @@
+#include "app/views/comparison_dock.h"
+
+#include <QBoxLayout>
+#include <QFileDialog>
+#include <QHeaderView>
+#include <QScrollArea>
+#include <QSplitter>
+#include <QStyle>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
+    : QDockWidget(tr("Comparison"), parent), m_session(session), m_look(look) {
+    setObjectName(u"comparison"_s);
+    auto* options = new QHBoxLayout;
+    setFocusProxy(addEntry(options, u"reference"_s, tr("Good run"), true));
+    addEntry(options, u"noise"_s, tr("Second good run"), true)->setPlaceholderText(tr("to learn the noise"));
+    for (const QString& tolerance : {u"rtol"_s, u"atol"_s}) {
+        addEntry(options, tolerance, tolerance, false)->setMaximumWidth(4 * fontMetrics().height());
+    }
+    addEntry(options, u"ignore"_s, tr("Ignore"), false)->setPlaceholderText(tr("FILE:LINE, function, …"));
+    options->addWidget(m_compare);
+    m_compare->setObjectName(u"comparisonStart"_s);
+    m_go->setObjectName(u"comparisonGo"_s);
+    m_ignore->setObjectName(u"comparisonIgnore"_s);
+    m_list->setHeaderLabels(
+        {tr("No."), tr("Rank"), tr("Line"), tr("Iteration"), tr("Call"), tr("Difference")});
+    m_list->setRootIsDecorated(false);
+    m_list->setUniformRowHeights(true);
+    m_list->header()->setSectionResizeMode(QHeaderView::ResizeToContents);
+    for (QLabel* label : {m_details, m_status}) {
+        label->setTextFormat(Qt::PlainText);
+        label->setWordWrap(true);
+        label->setTextInteractionFlags(Qt::TextSelectableByMouse);
+    }
+    m_details->setAlignment(Qt::AlignTop);
+    m_details->setMargin(4);
+    auto* scroller = new QScrollArea(this);
+    scroller->setWidget(m_details);
+    scroller->setWidgetResizable(true);
+    auto* middle = new QSplitter(this);
+    middle->addWidget(m_list);
+    middle->addWidget(scroller);
+    middle->setSizes({650, 350});
+    auto* actions = new QHBoxLayout;
+    actions->addWidget(m_status, 1);
+    actions->addWidget(m_ignore);
+    actions->addWidget(m_go);
+    setWidget(new QWidget(this));
+    auto* column = new QVBoxLayout(widget());
+    column->setContentsMargins(4, 2, 4, 2);
+    column->setSpacing(2);
+    column->addLayout(options);
+    column->addWidget(middle, 1);
+    column->addLayout(actions);
+
+    m_due.setSingleShot(true);
+    m_due.setInterval(200);
+    connect(&m_due, &QTimer::timeout, this, &ComparisonDock::compareIfDue);
+    connect(m_session.events(), &SessionEvents::jobEnded, this, [this] { m_due.start(); });
+    for (const auto signal : {&SessionEvents::stopped, &SessionEvents::timelineReplaced}) {
+        connect(m_session.events(), signal, this, [this] { isVisible() ? m_due.start() : void(); });
+    }
+    connect(m_session.events(), &SessionEvents::comparisonChanged, this, &ComparisonDock::reload);
+    connect(m_compare, &QPushButton::clicked, this,
+            [this] { m_session.comparison().percent() ? m_session.comparison().cancel() : compare(); });
+    connect(m_go, &QPushButton::clicked, this, &ComparisonDock::goToSelected);
+    connect(m_ignore, &QPushButton::clicked, this, &ComparisonDock::ignoreSelected);
+    connect(m_list, &QTreeWidget::activated, this, &ComparisonDock::goToSelected);
+    connect(m_list, &QTreeWidget::currentItemChanged, this, &ComparisonDock::showSelected);
+    connect(m_list, &QTreeWidget::clicked, this, [this] {
+        if (const compare::Difference* difference = selected();
+            difference != nullptr && difference->call.known()) {
+            m_look->selectCall(
+                m_session.recording().timeline().callAt(difference->call.rank, difference->call.event), true);
+        }
+    });
+    if (!m_session.comparison().options().reference.isEmpty()) {
+        QTimer::singleShot(0, this, [this] { emit m_look->viewWanted(objectName(), {}); });
+    }
+    reload();
+}
+
+QLineEdit* ComparisonDock::addEntry(QLayout* row, const QString& option, const QString& label, bool browses) {
+    auto* entry = m_entries[option] = new QLineEdit(this);
+    entry->setObjectName(u"comparison-"_s + option);
+    entry->setAccessibleName(label);
+    row->addWidget(new QLabel(label, this));
+    row->addWidget(entry);
+    connect(entry, &QLineEdit::returnPressed, this, &ComparisonDock::compare);
+    if (browses) {
+        QAction* browse =
+            entry->addAction(style()->standardIcon(QStyle::SP_DirOpenIcon), QLineEdit::TrailingPosition);
+        browse->setToolTip(tr("Choose a recording that was made with --data=all"));
+        connect(browse, &QAction::triggered, this, [this, entry, label] {
+            auto* dialog = new QFileDialog(this, label, {}, tr("Recordings (*.stopline);;All files (*)"));
+            dialog->setAttribute(Qt::WA_DeleteOnClose);
+            dialog->setFileMode(QFileDialog::ExistingFile);
+            connect(dialog, &QFileDialog::fileSelected, this, [this, entry](const QString& path) {
+                entry->setText(path);
+                compare();
+            });
+            dialog->open();
+        });
+    }
+    return entry;
+}
+
+bool ComparisonDock::applyOptions() {
+    compare::Options options;
+    for (auto entry = m_entries.cbegin(); entry != m_entries.cend(); ++entry) {
+        const QString text = entry.value()->text();
+        for (const QString& value : entry.key() == u"ignore" ? text.split(u',') : QStringList{text}) {
+            if (const QString wrong =
+                    value.trimmed().isEmpty() ? QString() : options.set(entry.key(), value.trimmed());
+                !wrong.isEmpty()) {
+                m_status->setText(wrong + u'.');
+                return false;
+            }
+        }
+    }
+    m_session.comparison().setOptions(options);
+    return true;
+}
+
+void ComparisonDock::compare() {
+    if (!applyOptions()) {
+        return;
+    }
+    if (const Status begun = m_session.comparison().start(); !begun) {
+        m_status->setText(tr("Not compared: %1.").arg(begun.error().text));
+    }
+}
+
+void ComparisonDock::compareIfDue() {
+    ComparisonApi& comparison = m_session.comparison();
+    const compare::Report* report = comparison.report();
+    if (!comparison.percent() &&
+        (report == nullptr || (comparison.outdated() && report->differences.empty()))) {
+        std::ignore = comparison.start(); // the next stop tries again
+    }
+}
+
+const compare::Difference* ComparisonDock::selected() const {
+    const compare::Report* report = m_session.comparison().report();
+    const int row = m_list->currentIndex().row();
+    return report != nullptr && row >= 0 && row < std::ssize(report->differences)
+               ? &report->differences[std::size_t(row)]
+               : nullptr;
+}
+
+void ComparisonDock::goToSelected() {
+    if (selected() == nullptr || m_session.searches().searching()) {
+        return;
+    }
+    if (const Status begun = m_session.comparison().goTo(std::size_t(m_list->currentIndex().row())); !begun) {
+        m_status->setText(tr("Not possible: %1.").arg(begun.error().text));
+    } else if (m_session.comparison().followedValue()) {
+        emit m_look->viewWanted(u"origin"_s, {});
+    }
+}
+
+void ComparisonDock::ignoreSelected() {
+    if (const compare::Difference* difference = selected()) {
+        QLineEdit* entry = m_entries[u"ignore"_s];
+        entry->setText(entry->text() + (entry->text().isEmpty() ? QString() : u", "_s) +
+                       compare::siteText(difference->call.site));
+        compare();
+    }
+}
+
+void ComparisonDock::showSelected() {
+    const compare::Difference* difference = selected();
+    m_details->setText(difference != nullptr ? difference->details().join(u'\n') : QString());
+    m_go->setText(m_list->currentIndex().row() > 0 ? tr("Go to this difference")
+                                                   : tr("Go to the first difference"));
+    m_go->setEnabled(difference != nullptr);
+    m_ignore->setEnabled(difference != nullptr);
+}
+
+void ComparisonDock::reload() {
+    constexpr qsizetype kMostNotes = 3;
+    const ComparisonApi& comparison = m_session.comparison();
+    if (const compare::Options& options = comparison.options(); std::exchange(m_shown, options) != options) {
+        const auto number = [](double value) {
+            return value == 0 ? QString() : QString::number(value, 'g', 15);
+        };
+        m_entries[u"reference"_s]->setText(options.reference);
+        m_entries[u"noise"_s]->setText(options.noise);
+        m_entries[u"rtol"_s]->setText(number(options.tolerance.relative));
+        m_entries[u"atol"_s]->setText(number(options.tolerance.absolute));
+        m_entries[u"ignore"_s]->setText(options.ignored.join(u", "));
+    }
+    m_compare->setText(comparison.percent() ? tr("Cancel") : tr("Compare"));
+    if (comparison.percent()) {
+        m_status->setText(tr("Comparing: %1%").arg(*comparison.percent()));
+        return;
+    }
+    m_list->clear();
+    QStringList status{comparison.error().isEmpty() ? QString()
+                                                    : tr("Not compared: %1.").arg(comparison.error())};
+    if (const compare::Report* report = comparison.report()) {
+        for (const compare::Difference& one : report->differences) {
+            new QTreeWidgetItem(m_list,
+                                {QString::number(m_list->topLevelItemCount() + 1),
+                                 QString::number(one.call.rank.value()), compare::siteText(one.call.site),
+                                 QString::number(one.call.iteration), one.callText, one.summary()});
+        }
+        m_list->setCurrentItem(m_list->topLevelItem(0));
+        status = {report->totalsText()};
+        for (const QString& note : report->notes) {
+            status << tr("Note: %1.").arg(note);
+        }
+    }
+    m_status->setText(status.mid(0, 1 + kMostNotes).join(u' '));
+    m_status->setToolTip(status.size() > 1 + kMostNotes ? Qt::convertFromPlainText(status.join(u'\n'))
+                                                        : QString());
+    showSelected();
+}
+
+} // namespace stopline::app

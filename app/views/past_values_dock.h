@@ -1,0 +1,44 @@
+#pragma once
+
+#include "app/views/visit_plot.h"
+#include "replay/session/api/uses.h"
+
+#include <QCheckBox>
+#include <QDockWidget>
+#include <QLabel>
+#include <QLineEdit>
+#include <QPushButton>
+
+namespace stopline::app {
+
+/// Plots an expression over the past visits of a line. A click on a point takes its rank there.
+class PastValuesDock : public QDockWidget {
+  public:
+    using Access = replay::Uses<replay::RankApi, replay::RankGroups, replay::ControlApi, replay::SearchApi,
+                                replay::PastValuesApi>;
+
+    PastValuesDock(Access session, QWidget* parent);
+    /// `text` is "EXPRESSION at FILE:LINE". Without an expression, it only fills in the line.
+    void plot(const QString& text);
+
+  private:
+    void start(bool untilTrue);
+    void report(const Status& begun);
+    void reload();
+    void updateButtons();
+    void exportCsv();
+
+    Access m_session;
+    replay::VisitQuery m_shown; ///< in the entries
+    bool m_searching = false;   ///< for values, and not for another panel
+    QLineEdit* m_expression = new QLineEdit(this);
+    QLineEdit* m_line = new QLineEdit(this);
+    QLineEdit* m_ranks = new QLineEdit(this);
+    QPushButton* m_start = new QPushButton(this);
+    QPushButton* m_when = new QPushButton(tr("Go to the first true"), this);
+    QPushButton* m_export = new QPushButton(tr("Export CSV…"), this);
+    VisitPlot* m_plot;
+    QLabel* m_status = new QLabel(this);
+};
+
+} // namespace stopline::app
