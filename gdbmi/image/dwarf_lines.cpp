@@ -245,7 +245,7 @@ std::optional<std::uint64_t> DwarfLines::inlinedEntry(std::uint64_t address) {
     const auto unit = unitAt(address);
     const Function* function = unit ? functionAt(address, *unit) : nullptr;
     // As in gdb, a call has not begun at the start of any of its ranges.
-    for (auto scopes = function != nullptr ? scopesAt(*function, address) : std::vector<Scope>(); scopes.size() > 1;
+    for (auto scopes = function != nullptr ? scopesAt(*function, &m_units[*unit].root, address) : std::vector<Scope>(); scopes.size() > 1;
          scopes.pop_back()) {
         Dwarf_Die* call = &scopes.back().die;
         Dwarf_Addr base = 0;
