@@ -13,7 +13,7 @@ import sys
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-BUDGET_SECONDS = 500  # the sum of the estimates, which are generous; two tests run at a time
+BUDGET_SECONDS = 950  # the sum of the estimates; 500 of them took 95 s on 2 idle cores, two tests at a time
 LONGEST_SECONDS = 60
 
 

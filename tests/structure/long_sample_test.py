@@ -6,7 +6,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 from long_sample import choose, packages  # noqa: E402
 
-SHORT = [f"e2e.story.{number}" for number in range(200)]
+SHORT = [f"e2e.story.{number}" for number in range(400)]
 SLOW = ["e2e.production.openmpi.gromacs", "e2e.toolchain.conda_build", "e2e.cuts.mpich.fifty_programs"]
 
 
@@ -16,7 +16,7 @@ class Tests(unittest.TestCase):
         self.assertNotEqual(choose(SHORT, "a"), choose(SHORT, "b"))
 
     def test_the_budget_is_filled(self):
-        self.assertEqual(len(choose(SHORT, "a")), 100)
+        self.assertEqual(len(choose(SHORT, "a")), 190)
 
     def test_all_but_the_slow_tests_get_their_turn(self):
         self.assertEqual({name for commit in range(40) for name in choose(SHORT + SLOW, str(commit))}, set(SHORT))
