@@ -2,6 +2,7 @@
 import os
 import stat
 import struct
+import subprocess
 import zlib
 from pathlib import Path
 
@@ -105,6 +106,9 @@ def question():
 
 
 def launcher_log(option):
+    # By itself, Open MPI 5.0.11 fails this option with PMIX_ERR_EXISTS and writes nothing.
+    if option == "--output-filename" and "MPI) 5." in subprocess.check_output([LAUNCHER, "--version"], text=True):
+        option = "--output-directory"
     record([LAUNCHER, option, "job.out", *job(2, "restart_file")[1:]])
     before = tree()
     assert b"final 10\n" in before.values()

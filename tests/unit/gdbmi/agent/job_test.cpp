@@ -79,7 +79,8 @@ TEST(AgentJob, EnvironmentIsTheProgramsOwn) {
     const QByteArray& out = window.ranks[0].out;
     EXPECT_TRUE(out.contains("STOPLINE_TOKEN=(unset)")) << out.toStdString();
     EXPECT_TRUE(out.contains("STOPLINE_CONNECT=(unset)"));
-    EXPECT_TRUE(out.contains("LD_PRELOAD=" FAKE_LIBRARIES "/libstopline-mpi-openmpi.so\n"));
+    EXPECT_TRUE(out.contains("LD_PRELOAD=" FAKE_LIBRARIES "/libstopline-mpi-openmpi.so\n") ||
+                out.contains("LD_PRELOAD=" FAKE_LIBRARIES "/libstopline-mpi-openmpi5.so\n"));
     EXPECT_TRUE(out.contains("LINES=77"));
     EXPECT_TRUE(out.contains("COLUMNS=(unset)"));
     EXPECT_TRUE(out.contains("OMPI_COMMAND=" + kProgram.toUtf8() + '\n'));

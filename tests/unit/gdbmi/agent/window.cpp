@@ -195,7 +195,7 @@ QStringList Leftovers::now() const {
     for (const QString& name : temporary.entryList({QStringLiteral("ompi.*")}, QDir::Dirs)) {
         if (!m_session.isEmpty() && QDir(temporary.filePath(name)).exists(m_session)) {
             left << QStringLiteral("directory %1/%2").arg(name, m_session);
-        } else if (!m_session.isEmpty() && name == u"ompi" + m_session.mid(3)) { // Open MPI 5
+        } else if (!m_session.isEmpty() && name == QStringLiteral("ompi") + m_session.mid(3)) { // Open MPI 5
             left << QStringLiteral("directory %1").arg(name);
         }
     }

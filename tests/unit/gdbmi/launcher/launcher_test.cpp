@@ -161,7 +161,8 @@ TEST(Launcher, Kinds) {
     EXPECT_EQ(kindFromVersion(QStringLiteral("Intel(R) MPI Library for Linux* OS, Version 2021.9")), kHydra);
     EXPECT_EQ(kindFromVersion(QStringLiteral("slurm 22.05.8")), kSlurm);
     EXPECT_EQ(kindFromVersion(QStringLiteral("something else")), kAny);
-    EXPECT_EQ(detectLauncher(QStringLiteral("mpirun")), k4);
+    const auto installed = detectLauncher(QStringLiteral("mpirun"));
+    EXPECT_TRUE(installed == k4 || installed == k5);
     EXPECT_EQ(detectLauncher(QStringLiteral("/nonexistent/mpirun")), kAny);
     EXPECT_EQ(detectLauncher(QStringLiteral("srun")), kSlurm);
     EXPECT_TRUE(isLauncherName(QStringLiteral("/opt/bin/mpiexec.hydra")));
