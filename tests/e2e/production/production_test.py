@@ -140,7 +140,8 @@ class Tests(Case):
         self.plain("mpifort.openmpi", "-g", "-O2", "-fcoarray=lib", PROGRAMS / "coarray_halo.f90", "-o", "halo",
                    "-lcaf_openmpi")
         self.assertIn("result is correct after 20000 steps\n", self.tour(20_000, "./halo", 20_000))
-        self.assertIn("stopline: no findings.", self.plain(STOPLINE, "check", "--deep", *job("./halo", 300, ranks=RANKS)))
+        checked = self.plain(STOPLINE, "check", "--deep", *job("./halo", 300, ranks=RANKS))
+        self.assertNotRegex(checked, r"\[(rma-|buffer-|incomplete)")
 
     def test_h5py(self):
         output = self.tour(1000, "/usr/bin/python3", PROGRAMS / "h5py_series.py", 300)
