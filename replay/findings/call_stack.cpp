@@ -37,19 +37,22 @@ bool isGenerated(const FindingSource& frame, const CallStack& inner) {
            frame.function.startsWith(u"<signal") || fortranStart || mi::isSanitizerFrame(named);
 }
 
-/// The outermost of these runtime frames is what the program has called, unless a Fortran layer lies between.
+/// The outermost of these runtime frames is what the program has called, unless that only leads to an MPI
+/// function or a `throw`.
 QString enteredFunction(std::span<const FindingSource> runtime, const FrameResolver& resolve) {
     static const QRegularExpression prefix(u"^(P(?=MPI_)|_+(GI_+)?(libc_)?)"_s);
     const auto nameOf = [&](const FindingSource& frame) {
         return expandFrame(frame, resolve).back().function.remove(prefix);
     };
     for (auto frame = runtime.rbegin(); frame != runtime.rend(); ++frame) {
-        if (frame->module.contains(u"/libstopline-mpi") && nameOf(*frame).startsWith(u"MPI_")) {
+        if ((frame->module.contains(u"/libstopline-mpi") && nameOf(*frame).startsWith(u"MPI_")) ||
+            (frame->module.contains(u"c++") && nameOf(*frame).startsWith(u"cxa_"))) {
             return nameOf(*frame);
         }
     }
     const QString name = runtime.empty() ? QString() : nameOf(runtime.back());
-    return name.startsWith(u"asan") || name.startsWith(u"sanitizer") ? QString() : name.section(u'+', 0, 0);
+    return name.startsWith(u"asan") || name.startsWith(u"sanitizer") ? QString()
+                                                                     : name.section(u"+0x"_s, 0, 0);
 }
 
 /// Lower is better. Sources that are at hand are more likely the user's own than those of a library that was

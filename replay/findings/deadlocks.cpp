@@ -6,7 +6,6 @@
 #include "replay/findings/collective_check.h"
 #include "replay/findings/wait_graph.h"
 #include "replay/timeline/deadlock_search.h"
-#include "tracelib/format/function_forms.h"
 
 namespace stopline::replay {
 
@@ -20,17 +19,21 @@ DeadlockSearch searchDeadlock(const Evidence& evidence, std::vector<RankId> poll
         assumptions.activities.push_back(rank.activity);
     }
     assumptions.polling = std::move(polling);
-    assumptions.mismatched = [&evidence](const Collective& collective) {
-        // Only the check records have the lists of counts.
-        std::vector<CheckResults> results;
-        for (std::int32_t i = 0;
-             trace::hasListOfPieces(collective.function) && i < evidence.timeline.rankCount(); ++i) {
-            results.emplace_back(evidence, RankId(i));
+    assumptions.mismatched = [&evidence,
+                              results = std::vector<CheckResults>()](const Collective& collective) mutable {
+        for (std::size_t i = results.size(); i < evidence.ranks.size(); ++i) {
+            results.emplace_back(evidence, RankId(std::int32_t(i)));
+        }
+        // MPI may have left out the part of a member with an invalid argument.
+        for (const MaybeCall call : collective.arrived) {
+            if (call && results[std::size_t(call->rank.value())].rejected(*call)) {
+                return true;
+            }
         }
         FindingList differences;
         AgreedLists agreed;
         compareCollective(evidence, results, collective, agreed, differences);
-        return differences.has(FindingKind::CollectiveMismatch);
+        return differences.has(FindingKind::CollectiveMismatch) || differences.has(FindingKind::TypeMismatch);
     };
     return {evidence.timeline, std::move(assumptions)};
 }

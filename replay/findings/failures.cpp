@@ -57,8 +57,7 @@ FailurePlace failurePlace(const Evidence& evidence, RankId rank, const UserStack
     place.side = evidence.side(rank, evidence.timeline.lastEvent(rank), *stack);
     place.where = place.side.action =
         u"in "_s + (stack->entered.isEmpty() ? stack->frames.front().function : stack->entered);
-    place.uncaughtException =
-        stack->entered.startsWith(u"cxa_") || stack->entered.startsWith(u"std::__throw_");
+    place.uncaughtException = stack->entered == u"cxa_throw" || stack->entered == u"cxa_rethrow";
     return place;
 }
 

@@ -19,6 +19,20 @@ bool isLibrarysOwn(const Finding& finding) {
            std::ranges::none_of(finding.sides, &QString::isEmpty, &FindingSide::library);
 }
 
+/// The middle of a deep stack is left out.
+QStringList indentedStack(const CallStack& stack, bool paths) {
+    constexpr qsizetype kFramesAtEachEnd = 10;
+    QStringList frames = stackLines(stack, paths);
+    if (const qsizetype omitted = frames.size() - 2 * kFramesAtEachEnd; omitted > 1) {
+        frames.remove(kFramesAtEachEnd, omitted);
+        frames.insert(kFramesAtEachEnd, u"(%1 more frames)"_s.arg(omitted));
+    }
+    for (QString& frame : frames) {
+        frame.prepend(u"    ");
+    }
+    return frames;
+}
+
 } // namespace
 
 std::span<const FindingRule> findingRules() {
@@ -40,13 +54,6 @@ std::span<const FindingRule> findingRules() {
          u"Move the access after the wait, flush, unlock or fence that completes the operation."},
         {u"buffer-type", Warning, u"The datatype differs from the type of the variable.",
          u"Use the datatype that corresponds to the variable, or MPI_BYTE."},
-        {u"integer-overflow", Warning, u"A sum of integers does not fit into its datatype.",
-         u"Use 64-bit integers for the variables and the datatype."},
-        {u"file-error", Warning, u"An MPI-IO call failed.",
-         u"These calls return their errors by default. Test the result, or set MPI_ERRORS_ARE_FATAL on "
-         u"MPI_FILE_NULL."},
-        {u"file-overlap", Error, u"Two ranks write different data to the same bytes of a file at once.",
-         u"Compare how the ranks compute their offsets and views."},
         {u"rma-epoch", Error, u"A one-sided call does not fit the epochs that are open.",
          u"Enclose each transfer in two fences, in a lock and an unlock, or in MPI_Win_start and "
          u"MPI_Win_complete."},
@@ -55,6 +62,13 @@ std::span<const FindingRule> findingRules() {
         {u"rma-conflict", Error, u"Two unordered accesses to window memory overlap, and one of them writes.",
          u"Complete the first access and synchronize the ranks before the second, or use MPI_Accumulate for "
          u"both."},
+        {u"integer-overflow", Warning, u"A sum of integers does not fit into its datatype.",
+         u"Use 64-bit integers for the variables and the datatype."},
+        {u"file-error", Warning, u"An MPI-IO call failed.",
+         u"These calls return their errors by default. Test the result, or set MPI_ERRORS_ARE_FATAL on "
+         u"MPI_FILE_NULL."},
+        {u"file-overlap", Error, u"Two ranks write different data to the same bytes of a file at once.",
+         u"Compare how the ranks compute their offsets and views."},
         {u"type-mismatch", Error, u"Sender and receiver use different type signatures.",
          u"MPI does not convert values. Use the same basic types on both sides."},
         {u"truncation", Error, u"A message is longer than its receive allows.",
@@ -230,9 +244,7 @@ QStringList findingLines(const std::vector<Finding>& findings, bool paths) {
                 lines << u"%1: note: %2: %3"_s.arg(place(side.source), ranksPhrase(side.ranks), side.action);
             }
             if (side.stack.size() > 1 || side.source.approximate) {
-                for (const QString& frame : stackLines(side.stack, paths)) {
-                    lines << u"    "_s + frame;
-                }
+                lines << indentedStack(side.stack, paths);
             }
         }
     }

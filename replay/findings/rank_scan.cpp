@@ -63,6 +63,11 @@ void RankScan::onBegin(EventIndex event, const trace::EventDetails& begin, Findi
     m_unchecked.addCall(timeline, m_rank, begin);
     if (kind == CallClass::CommFree || kind == CallClass::WinFree) {
         m_handles.erase(begin.comm);
+    } else if (kind == CallClass::RequestFree) {
+        if (begin.requests.empty() || begin.requests.front().back == trace::RequestRef::kNull ||
+            begin.requests.front().back == trace::RequestRef::kUnknown) {
+            ++m_idleFreed;
+        }
     } else if (kind == CallClass::SendInit || kind == CallClass::RecvInit) {
         const bool sending = kind == CallClass::SendInit;
         const Envelope envelope{
@@ -137,24 +142,28 @@ void RankScan::reportLeaks(FindingList& findings) const {
     reportIdleRequests(findings);
 }
 
-/// They hold no message, so they count as other handles do.
+/// They hold no message, so they count as other handles do. A call is blamed only for those it has made
+/// beyond all that the rank has freed.
 void RankScan::reportIdleRequests(FindingList& findings) const {
     std::map<CodeAddress, std::vector<CallRef>> bySite;
     for (const CallRef call : m_listsCut || m_hiddenCalls ? std::vector<CallRef>() : idleRequests()) {
         bySite[m_evidence.siteOf(call)].push_back(call);
     }
     for (const auto& [site, calls] : bySite) {
+        if (calls.size() <= m_idleFreed) {
+            continue;
+        }
+        const std::size_t left = calls.size() - m_idleFreed;
         const FindingSide side = m_evidence.side(calls.front());
-        const QString what =
-            calls.size() == 1 ? u"a persistent request"_s : u"%1 persistent requests"_s.arg(calls.size());
+        const QString what = left == 1 ? u"a persistent request"_s : u"%1 persistent requests"_s.arg(left);
         const bool isNew = findings.find(FindingKind::RequestLeak, side) == nullptr;
         Finding& finding = findings.add(FindingKind::RequestLeak,
                                         u"Rank %1 never frees %2 made by this %3."_s.arg(
                                             rankText(m_rank), what, m_evidence.nameOf(calls.front())),
-                                        {side}, calls.size());
-        finding.level = calls.size() >= kManyHandles ? FindingLevel::Warning
-                        : isNew                      ? FindingLevel::Note
-                                                     : finding.level;
+                                        {side}, left);
+        finding.level = left >= kManyHandles ? FindingLevel::Warning
+                        : isNew              ? FindingLevel::Note
+                                             : finding.level;
     }
 }
 

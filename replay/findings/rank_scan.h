@@ -52,6 +52,7 @@ class RankScan {
     std::map<CommIndex, CallRef> m_handles;          ///< not freed yet
     std::map<std::uint16_t, CallRef> m_inCollective; ///< by thread
     std::map<Envelope, MaybeCall> m_persistent;
+    std::size_t m_idleFreed = 0; ///< the trace does not say which request it was, if it was not on
 };
 
 } // namespace stopline::replay

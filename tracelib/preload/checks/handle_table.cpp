@@ -146,14 +146,18 @@ std::optional<HandleFault> HandleTable::faultOf(HandleKind kind, HandleKey handl
         return kind == HandleKind::File ? std::nullopt : std::optional(faultOfNull(kind));
     }
     if (const Entry& entry = slotOf(kind, handle); entry.handle != 0) {
-        return entry.predefined || entry.references > 0 || !m_complete
+        // Open MPI's Fortran layer makes error handlers without calling C, so their reuse is not seen.
+        return entry.predefined || entry.references > 0 || !m_complete || kind == HandleKind::Errhandler
                    ? std::nullopt
                    : std::optional(HandleFault{kind, handle, true, entry.mark});
     }
     if (m_complete && !mayBeHandle(kind, handle)) {
         return HandleFault{kind, handle, false, {}};
     }
-    onSeen(kind, handle);
+    // Whatever has made it unseen can do so again at the same address.
+    if (Entry* entry = entryOf(kind, handle)) {
+        entry->predefined = true;
+    }
     return std::nullopt;
 }
 
