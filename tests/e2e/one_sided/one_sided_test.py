@@ -48,7 +48,8 @@ class Tests(Case):
 
     def test_other_lock(self):
         self.assertEqual(self.check("rma_errors", 3, "other_lock"), [
-            ("put_2 lock_1", "error: MPI_Put accesses target 2, but the rank holds no lock on it. (rank 0) [rma-epoch]")])
+            ("put_2 lock_1",
+             "error: MPI_Put accesses target 2, but the rank holds no lock on it. (rank 0) [rma-epoch]")])
 
     @unittest.skipIf("mpich" in LAUNCHER, "MPICH rejects the call")
     def test_request_in_fence(self):
@@ -89,7 +90,8 @@ class Tests(Case):
 
     def test_early_accesses(self):
         def early(access, call, extent):
-            return f"error: {access} of the buffer of {call} before that operation is complete. ({extent}) [buffer-access]"
+            return (f"error: {access} of the buffer of {call} before that operation is complete. ({extent}) "
+                    "[buffer-access]")
 
         def racing(access, call):
             return f"error: {access} of its window while {call} of rank 0 may access it. (ranks 0,1) [rma-conflict]"

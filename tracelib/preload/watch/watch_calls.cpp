@@ -5,6 +5,7 @@
 #include "tracelib/preload/checkpoint/filter_program.h"
 
 #include <cerrno>
+#include <initializer_list>
 
 asm(R"(
     .pushsection .text

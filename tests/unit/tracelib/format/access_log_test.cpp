@@ -41,7 +41,7 @@ TEST(AccessLog, ATransferSurvivesEncoding) {
 }
 
 TEST(AccessLog, DamagedRecordsAreRejectedOrSound) {
-    std::mt19937 random(1); // NOLINT(cert-msc32-c,cert-msc51-cpp): the test must repeat
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): the test must repeat
     int accepted = 0;
     for (int round = 0; round < 50'000; ++round) {
         std::vector<std::byte> bytes = encodedAccess(stridedTransfer());
