@@ -142,6 +142,18 @@ void FlowGraph::findLoops(const std::vector<std::size_t>& order) {
     }
 }
 
+bool FlowGraph::hasInnerLoopNear(std::uint64_t address) const {
+    constexpr std::uint64_t kCacheLine = 64;
+    constexpr std::uint64_t kLongestInstruction = 15;
+    const auto own = m_nodeAt.find(address);
+    const std::uint64_t start = address / kCacheLine * kCacheLine;
+    return own != m_nodeAt.end() &&
+           std::any_of(m_nodeAt.lower_bound(start - std::min(start, kLongestInstruction)),
+                       m_nodeAt.lower_bound(start + kCacheLine), [&](const auto& other) {
+                           return m_nodes[other.second].depth > m_nodes[own->second].depth;
+                       });
+}
+
 std::vector<std::uint64_t> FlowGraph::entriesAmong(const std::vector<std::uint64_t>& addresses) const {
     std::map<std::uint64_t, std::size_t> deepest;
     int depth = 0;

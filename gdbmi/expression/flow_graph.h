@@ -17,6 +17,9 @@ class FlowGraph {
     /// picks the addresses of which each execution of the statement passes one: those in the innermost loop
     /// that control does not reach through another of them.
     [[nodiscard]] std::vector<std::uint64_t> entriesAmong(const std::vector<std::uint64_t>& addresses) const;
+    /// Code of a more deeply nested loop shares a cache line with the address. A hardware breakpoint there
+    /// would slow that loop down, ninefold on one processor.
+    [[nodiscard]] bool hasInnerLoopNear(std::uint64_t address) const;
 
   private:
     struct Node {

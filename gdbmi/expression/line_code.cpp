@@ -89,12 +89,26 @@ bool isOptimised(const Scope& scope) {
     return option != std::string_view::npos && !producer.substr(option).starts_with(" -O0");
 }
 
+FlowGraph flowGraphOf(const ProgramCode& program, const Scope& scope) {
+    std::map<std::uint64_t, std::string> code;
+    std::uint64_t entry = 0;
+    Dwarf_Die function = scope.point.function;
+    Dwarf_Addr base = 0;
+    Dwarf_Addr begin = 0;
+    Dwarf_Addr end = 0;
+    for (std::ptrdiff_t next = 0; (next = dwarf_ranges(&function, next, &base, &begin, &end)) > 0;) {
+        code[begin + scope.point.bias] = program.read(begin + scope.point.bias, end - begin);
+        entry = entry == 0 ? begin + scope.point.bias : entry;
+    }
+    return {code, entry};
+}
+
 /// The rows of a line in one copy of its function.
 struct FunctionCopy {
     std::map<std::uint64_t, Scope> scopes;
     std::map<int, std::vector<std::uint64_t>> byColumn;
 
-    [[nodiscard]] std::vector<std::uint64_t> entries(const ProgramCode& program) const {
+    [[nodiscard]] std::vector<std::uint64_t> entries(const FlowGraph& graph) const {
         const auto& [lowest, scope] = *scopes.begin();
         if (!isOptimised(scope)) {
             return {lowest};
@@ -103,20 +117,10 @@ struct FunctionCopy {
         if (textOf(scope.unit, DW_AT_producer).starts_with("GNU C")) {
             return byColumn.begin()->second;
         }
-        std::map<std::uint64_t, std::string> code;
-        std::uint64_t entry = 0;
-        Dwarf_Die function = scope.point.function;
-        Dwarf_Addr base = 0;
-        Dwarf_Addr begin = 0;
-        Dwarf_Addr end = 0;
-        for (std::ptrdiff_t next = 0; (next = dwarf_ranges(&function, next, &base, &begin, &end)) > 0;) {
-            code[begin + scope.point.bias] = program.read(begin + scope.point.bias, end - begin);
-            entry = entry == 0 ? begin + scope.point.bias : entry;
-        }
         std::vector<std::uint64_t> addresses;
         std::ranges::transform(scopes, std::back_inserter(addresses),
                                [](const auto& one) { return one.first; });
-        addresses = FlowGraph(code, entry).entriesAmong(addresses);
+        addresses = graph.entriesAmong(addresses);
         return addresses.empty() ? std::vector{lowest} : addresses;
     }
 };
@@ -144,7 +148,9 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
     result.file = rows.front().file;
     result.line = rows.front().line;
     for (const auto& [function, copy] : copies) {
-        for (const std::uint64_t address : copy.entries(program)) {
+        const FlowGraph graph = flowGraphOf(program, copy.scopes.begin()->second);
+        for (const std::uint64_t address : copy.entries(graph)) {
+            result.besideLoop = result.besideLoop || graph.hasInnerLoopNear(address);
             const Scope& scope = copy.scopes.at(address);
             result.function = nameOf(scope.blocks.back());
             result.optimised = result.optimised || isOptimised(scope);

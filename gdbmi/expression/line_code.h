@@ -16,6 +16,7 @@ struct LineCode {
     int line = 0;
     std::string function;
     bool optimised = false;
+    bool besideLoop = false; ///< see FlowGraph::hasInnerLoopNear()
     /// By address. All are empty if gdb has to evaluate the expression; `whyGdb` then says why.
     std::map<std::uint64_t, Evaluator> evaluators;
     std::string whyGdb;

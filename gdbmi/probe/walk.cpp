@@ -25,7 +25,7 @@ Walk::Walk(Probe& probe, Position from, const Moment& to, Observed observed)
     STOPLINE_ASSERT(std::ranges::count(to.hops, 0U, &Hop::count) == 0, "every hop moves");
     std::ranges::copy(to.after(m_base.passed), std::back_inserter(m_hops));
     // One register is for the hops, and one for the kernel's counter.
-    if (m_observed.code.size() + m_observed.others.size() <= kDebugRegisters - 2) {
+    if (!m_observed.onlyPatches && m_observed.code.size() + m_observed.others.size() <= kDebugRegisters - 2) {
         std::ranges::transform(m_observed.code, std::back_inserter(m_observed.others), Trigger::code);
         m_observed.code.clear();
     }
@@ -104,7 +104,7 @@ Resumption Walk::plan() const {
 /// A patch takes two stops for each hit, and a debug register one.
 void Walk::promoteHotCode() {
     constexpr std::uint64_t kHot = 8;
-    if (m_streak.count >= kHot && m_observed.others.size() < kDebugRegisters - 2 &&
+    if (!m_observed.onlyPatches && m_streak.count >= kHot && m_observed.others.size() < kDebugRegisters - 2 &&
         m_probe.tracee().patches().isActive(m_streak.trigger.address)) {
         ignore(m_streak.trigger);
         m_observed.others.push_back(m_streak.trigger);

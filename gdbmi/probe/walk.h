@@ -32,6 +32,7 @@ struct Observed {
     bool skims = false;
     Address othersCode = 0;        ///< observed in all threads but the followed one
     bool everyInstruction = false; ///< of the followed thread
+    bool onlyPatches = false;      ///< `code` gets no debug registers
 };
 
 /// Runs a probe to a moment, and reports the observed triggers on the way. Code counts at the start but not

@@ -73,19 +73,23 @@ struct GdbValues {
 
 } // namespace
 
-bool VisitReplay::observe(const Window& window, const std::vector<Address>& addresses,
+bool VisitReplay::observe(const Window& window, const std::vector<Address>& addresses, bool allThreads,
                           const Visitor& visitor) {
     const auto probe = m_replays.reach(window.from.at);
     Tracee& tracee = probe->tracee();
     const Address mainThread = tracee.followsWorker() ? 0 : probe->registers().fs_base;
-    const bool seesThreads = addresses.size() == 1;
     std::map<Address, std::uint64_t> counts; // in this segment, by thread
     std::uint64_t segment = 0;
-    Walk walk(*probe, window.from, window.to, {addresses, {}, false, seesThreads ? addresses.front() : 0});
-    while (seesThreads || !tracee.hasThreads()) {
+    if (!allThreads && tracee.hasThreads()) {
+        return false;
+    }
+    Observed observed{addresses};
+    observed.othersCode = allThreads ? addresses.front() : 0;
+    observed.onlyPatches = !allThreads && m_code.besideLoop;
+    for (Walk walk(*probe, window.from, window.to, observed);;) {
         const auto hit = walk.next();
-        if (!hit) {
-            return seesThreads || !tracee.hasThreads();
+        if (const bool misses = !allThreads && tracee.hasThreads(); misses || !hit) {
+            return !misses;
         }
         if (std::exchange(segment, hit->position.at.calls) != hit->position.at.calls) {
             counts.clear();
@@ -105,24 +109,33 @@ bool VisitReplay::observe(const Window& window, const std::vector<Address>& addr
             return true;
         }
     }
-    return false;
 }
 
-std::vector<ThreadVisit> VisitReplay::collect(const Window& window, const std::vector<Address>& addresses) {
-    std::vector<ThreadVisit> visits;
-    std::size_t limit = m_request.mostVisits + 1;
-    const Visitor add = [&](ThreadVisit visit) {
-        visits.push_back(std::move(visit));
-        return visits.size() < limit;
-    };
-    if (observe(window, addresses, add)) {
-        return visits;
+void VisitReplay::findAll(const Window& window, const Visitor& visitor) {
+    std::vector<Address> addresses;
+    for (const auto& [address, evaluator] : m_code.evaluators) {
+        addresses.push_back(address);
     }
-    // The other threads have a breakpoint for only one address.
-    visits.clear();
+    std::map<Address, std::uint64_t> seen; // before the first thread started
+    const Visitor counting = [&](ThreadVisit found) {
+        ++seen[found.visit.pc];
+        return visitor(std::move(found));
+    };
+    if ((addresses.size() > 1 || m_code.besideLoop) && observe(window, addresses, false, counting)) {
+        return;
+    }
+    std::vector<ThreadVisit> visits;
     for (const Address address : addresses) {
-        limit = visits.size() + m_request.mostVisits + 1;
-        observe(window, {address}, add);
+        observe(window, {address}, true, [&, passed = std::uint64_t{0}](ThreadVisit found) mutable {
+            if (++passed <= seen[address]) {
+                return true;
+            }
+            if (addresses.size() == 1) {
+                return visitor(std::move(found));
+            }
+            visits.push_back(std::move(found));
+            return passed - seen[address] <= m_request.mostVisits;
+        });
     }
     std::ranges::stable_sort(visits, {}, [](const ThreadVisit& one) { return one.visit.moment.calls; });
     const auto mixes = [](const ThreadVisit& one, const ThreadVisit& next) {
@@ -133,7 +146,7 @@ std::vector<ThreadVisit> VisitReplay::collect(const Window& window, const std::v
             "has threads and several copies of the line, so between two MPI calls the visits "
             "are listed copy by copy");
     }
-    return visits;
+    deliver(std::move(visits), visitor);
 }
 
 void VisitReplay::evaluateInGdb(const Window& window, std::vector<ThreadVisit>& visits) {
@@ -168,30 +181,32 @@ void VisitReplay::evaluateInGdb(const Window& window, std::vector<ThreadVisit>& 
     }
 }
 
-void VisitReplay::run(const Window& window, const Visitor& visitor) {
-    std::vector<Address> addresses;
-    for (const auto& [address, evaluator] : m_code.evaluators) {
-        addresses.push_back(address);
-    }
-    const bool byGdb = !m_code.whyGdb.empty();
-    if (addresses.size() == 1 && !byGdb) {
-        observe(window, addresses, visitor);
-        return;
-    }
-    std::vector<ThreadVisit> visits = collect(window, addresses);
-    if (byGdb && !visits.empty()) {
-        evaluateInGdb(window, visits);
-    }
-    const bool incomplete = visits.size() > m_request.mostVisits;
+void VisitReplay::deliver(std::vector<ThreadVisit> visits, const Visitor& visitor) const {
     for (ThreadVisit& visit : visits) {
         if (!visitor(std::move(visit))) {
             return;
         }
     }
-    if (incomplete) {
+    if (visits.size() > m_request.mostVisits) {
         throw SearchError(
             "visits the line too often between two checkpoints; name fewer ranks or an outer line");
     }
+}
+
+void VisitReplay::run(const Window& window, const Visitor& visitor) {
+    if (m_code.whyGdb.empty()) {
+        findAll(window, visitor);
+        return;
+    }
+    std::vector<ThreadVisit> visits;
+    findAll(window, [&](ThreadVisit found) {
+        visits.push_back(std::move(found));
+        return visits.size() <= m_request.mostVisits;
+    });
+    if (!visits.empty()) {
+        evaluateInGdb(window, visits);
+    }
+    deliver(std::move(visits), visitor);
 }
 
 } // namespace stopline::seek

@@ -24,10 +24,14 @@ class VisitReplay {
     void run(const Window& window, const Visitor& visitor);
 
   private:
-    /// False if the process has threads, whose visits were not seen because there are several addresses.
-    bool observe(const Window& window, const std::vector<Address>& addresses, const Visitor& visitor);
-    [[nodiscard]] std::vector<ThreadVisit> collect(const Window& window,
-                                                   const std::vector<Address>& addresses);
+    /// All threads can be observed at one address, and only the main thread at several. In that case it
+    /// returns false as soon as there are other threads.
+    bool observe(const Window& window, const std::vector<Address>& addresses, bool allThreads,
+                 const Visitor& visitor);
+    /// Without values if gdb has to evaluate.
+    void findAll(const Window& window, const Visitor& visitor);
+    /// Passes on visits that were collected up to the request's limit.
+    void deliver(std::vector<ThreadVisit> visits, const Visitor& visitor) const;
     void evaluateInGdb(const Window& window, std::vector<ThreadVisit>& visits);
 
     Inquiry& m_inquiry;

@@ -3,7 +3,7 @@
 
 The processor time is that of all processes of the session. It shows the cost on a machine that is busy otherwise.
 
-usage: past_values.py BUILD
+usage: past_values.py BUILD [CASES]
 """
 import contextlib
 import os
@@ -18,6 +18,8 @@ BUILD = Path(sys.argv[1]).resolve()
 SOURCE = (Path(__file__).resolve().parents[2] / "e2e/past_values/programs/series.c").read_text().splitlines()
 STEP = next(f"series.c:{i}" for i, text in enumerate(SOURCE, 1) if "/* STEP" in text)
 VISITS = 10_000
+# The line follows a loop of this many iterations. gdb evaluates the last expression.
+CASES = (("O0", 0, "energy"), ("O2", 100_000, "cell->history[step % 3]"), ("O0", 0, "step << 1"))
 MARK = f"PAST_VALUES_BENCH={os.getpid()}"
 
 
@@ -64,8 +66,7 @@ def compute_seconds(program: Path, work: int) -> float:
 
 def main() -> None:
     print(f"load average {os.getloadavg()[0]:.1f} on {os.cpu_count()} cores")
-    for level, work, expression in (("O0", 0, "energy"), ("O2", 0, "energy"),
-                                    ("O2", 100_000, "cell->history[step % 3]"), ("O0", 0, "step << 1")):
+    for level, work, expression in CASES[:int(sys.argv[2]) if len(sys.argv) > 2 else None]:
         program = BUILD / "tests/e2e/past_values/openmpi" / f"series_{level}"
         compute = compute_seconds(program, work)
         wall, processor = query_times(program, work, expression)

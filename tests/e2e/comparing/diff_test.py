@@ -1,13 +1,15 @@
 """`stopline diff`, and the verbs `diff` and `diff-origin`."""
 import json
+import os
 import re
+import subprocess
 import sys
 import unittest
 from pathlib import Path
 from typing import Any
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
-from checkpoint_case import BUILD, MPI, NO_RERUN, Case, job  # noqa: E402
+from checkpoint_case import BUILD, MPI, NO_RERUN, STOPLINE, Case, job  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 PROGRAMS = BUILD / "tests/e2e/comparing" / MPI
@@ -131,6 +133,21 @@ class Tests(Case):
                                 (("--rtol", "-1", "good", "good"), "--rtol needs a number of 0 or more"),
                                 (("good", "two"), "no data that could be compared")):
             self.assertIn(text, "\n".join(self.diff(*arguments, code=2)))
+
+    def test_memory_does_not_grow(self) -> None:
+        kibibytes = []
+        for length, messages in (("long", 250_000), ("huge", 1_000_000)):
+            self.record("good", f"drift {length}", ranks=1)
+            self.record("bad", f"drift {length} tiny", ranks=1)
+            with subprocess.Popen([STOPLINE, "diff", "--json", "good", "bad"], cwd=self.folder,
+                                  stdout=subprocess.PIPE) as process:
+                assert process.stdout
+                report = json.load(process.stdout)
+                usage = os.wait4(process.pid, 0)[2]
+            self.assertEqual((report["messages"], report["differences"][0]["repeats"]), (messages, messages - 1))
+            kibibytes.append(usage.ru_maxrss)
+            print(f"{messages} messages: {usage.ru_utime + usage.ru_stime:.1f} s, {usage.ru_maxrss} KiB")
+        self.assertLess(kibibytes[1] - kibibytes[0], 4096)  # the content streams alone grow by 46 MiB
 
     def test_debugging_run(self) -> None:
         self.record("good", "drift")

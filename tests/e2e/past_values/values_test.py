@@ -81,9 +81,11 @@ class Tests(Case):
 
     def check_threads(self, program: str, optimised: bool = False) -> None:
         line = at("CELL", "team.c")
-        cells, shifted, when = self.debug(
-            EXITED + f"values cells[i] at {line}; values i << 1 at {line}; when cells[i] == 38 at {line}; "
+        marks, cells, shifted, when = self.debug(
+            EXITED + f"values number at {at('MARK', 'team.c')}; "
+            f"values cells[i] at {line}; values i << 1 at {line}; when cells[i] == 38 at {line}; "
             "expect print cells[4] = 38; expect print cells[5] = 15", program)
+        self.assertEqual(sorted(map(int, listed(marks).split())), [0, *range(10, 16), *range(20, 26)])
         by_thread: dict[int, list[str]] = {}
         for visit in cells["data"]["visits"][0]["values"]:
             by_thread.setdefault(visit["thread"], []).append(visit["value"])

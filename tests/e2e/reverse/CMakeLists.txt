@@ -1,4 +1,5 @@
 # Reverse execution, the origin of values, message data, and going to output.
+include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 include(${CMAKE_SOURCE_DIR}/resources/mpi_programs.cmake)
 include(${CMAKE_SOURCE_DIR}/resources/mpich.cmake)
 
@@ -9,21 +10,8 @@ macro(reverse_program mpi compiler source)
     stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${mpi}/${name} COMPILER ${compiler} SOURCES programs/${source} OPTIONS ${ARGN})
 endmacro()
 
-# The test_* methods of <topic>_test.py that `all` matches. Those that `quick` does not match are labelled long.
 function(reverse_tests topic mpi launcher all quick)
-    set(script ${CMAKE_CURRENT_SOURCE_DIR}/${topic}_test.py)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${script})
-    file(STRINGS ${script} methods REGEX "^    def test_(${all})")
-    list(TRANSFORM methods REPLACE "^    def test_([a-z0-9_]+).*" "\\1")
-    foreach(method IN LISTS methods)
-        set(name e2e.${topic}.${mpi}.${method})
-        add_test(NAME ${name} COMMAND Python3::Interpreter -B ${script} Tests.test_${method})
-        set_tests_properties(${name} PROPERTIES LABELS "e2e;reverse" TIMEOUT 600
-            ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_MPI=${mpi};TEST_LAUNCHER=${launcher}")
-        if(NOT method MATCHES "^(${quick})$")
-            set_tests_properties(${name} PROPERTIES LABELS "reverse;long")
-        endif()
-    endforeach()
+    stopline_case_tests(reverse ${topic} ${mpi} ${launcher} "${all}" "${quick}")
 endfunction()
 
 reverse_program(openmpi ${STOPLINE_MPICC} walk.c)

@@ -35,7 +35,7 @@ int main(int argc, char** argv) {
     for (int i = 0; i < 4; ++i) {
         u[i] = 10 * rank + i;
     }
-    for (int step = 0; step < 6; ++step) {
+    for (int step = 0; step < (has("huge") ? 1000000 : has("long") ? 250000 : 6); ++step) {
         MPI_Request request;
         const int count = has("size") && rank == 2 && step == 2 ? 3 : 4;
         const int tag = has("call") && rank == 2 && step == 4 ? 8 : 7;

@@ -91,6 +91,8 @@ TEST(FlowGraph, PicksTheFirstAddressInTheLoop) {
     const FlowGraph graph({{0, "\xff\xc0\xff\xc3\xff\xc1\x75\xfa\xff\xc2\xc3"s}}, 0);
     EXPECT_EQ(graph.entriesAmong({0, 2, 4, 8}), Addresses{2});
     EXPECT_EQ(graph.entriesAmong({0, 8}), Addresses{0});
+    EXPECT_TRUE(graph.hasInnerLoopNear(8));
+    EXPECT_FALSE(graph.hasInnerLoopNear(4));
 }
 
 TEST(FlowGraph, KeepsBothVersionsOfALoop) {
