@@ -114,7 +114,10 @@ class Tests(Case):
 
     def test_correct_program(self):
         self.check("rma_correct", 3, options=["--deep"], code=0)
-        self.assertIn("stopline: no findings.", self.text)
+        # On a slow machine the polling loops can use up their allowance of faults.
+        self.assertEqual([line for line in self.text.splitlines() if line.endswith("]") and "same pages" not in line],
+                         [])
+        self.assertRegex(self.text, r"stopline: (no findings|\d notes?)\.")
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 enum { kElements = 16, kRounds = 4, kFlag = 8, kRanks = 3 };
 static int rank;
@@ -109,6 +110,7 @@ static void atomic_turns(void) {
             MPI_Fetch_and_op(NULL, &value, MPI_INT, 0, kFlag, MPI_NO_OP, window);
             MPI_Win_flush_local(0, window);
             MPI_Iprobe(MPI_ANY_SOURCE, 9, MPI_COMM_WORLD, &(int){0}, MPI_STATUS_IGNORE); // lets MPI progress
+            usleep(1000);
         }
         MPI_Rget(&value, 1, MPI_INT, 1, 0, 1, MPI_INT, window, &request);
         MPI_Wait(&request, MPI_STATUS_IGNORE);
@@ -140,6 +142,7 @@ static void overlapped_halo(void) {
         fflush(stdout);
         for (int done = 0; !done;) {
             MPI_Testall(2, requests, &done, MPI_STATUSES_IGNORE);
+            usleep(1000);
         }
         field.u[199] = field.u[0] + 1;
     }

@@ -149,8 +149,8 @@ int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     for (int i = 1; i < argc; ++i) {
-        MPI_Win_allocate(kElements * sizeof(int), sizeof(int), MPI_INFO_NULL, MPI_COMM_WORLD, &memory,
-                         &window); // @allocate
+        const MPI_Aint bytes = kElements * sizeof(int);
+        MPI_Win_allocate(bytes, sizeof(int), MPI_INFO_NULL, MPI_COMM_WORLD, &memory, &window); // @allocate
         for (size_t k = 0; k < sizeof cases / sizeof cases[0]; ++k) {
             if (strcmp(argv[i], cases[k].name) == 0) {
                 cases[k].run();
