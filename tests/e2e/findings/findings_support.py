@@ -24,3 +24,30 @@ class CheckCase(Case):
         self.text = self.call(self.stopline, "check", "--timeout", 60, *options, "--launcher", MPICH or "mpirun",
                               "-n", ranks, BUILT / program, *arguments, code=code)
         return findings_in(self.text)
+
+
+class MarkedCase(CheckCase):
+    """For programs whose lines have a one-word comment. That word replaces the file and line in the output."""
+    sources = HERE / "programs"
+    stacks = False
+
+    def program_of(self, source):
+        self.source = source
+        self.marks = {number: found[1] for number, line in enumerate((self.sources / source).read_text().splitlines(), 1)
+                      if (found := re.search(r"\S +(?:/\*|!|#) (\w+)(?: \*/)?$", line))}
+        return BUILT / Path(source).stem
+
+    def with_marks(self, text):
+        return re.sub(rf"[\w/.-]*{re.escape(self.source)}:(\d+)", lambda place: self.marks.get(int(place[1]), place[0]), text)
+
+    def marked(self, text):
+        """The lines of the findings, without their lists of ranks."""
+        text = re.sub(r" \(ranks? [^()]*\) \[", " [", self.with_marks(text))
+        frames = r"|(?<=    )#\d+ .*" if self.stacks else ""
+        return re.findall(rf"^[\d ]*(\S+: (?:error|warning|note): .*{frames})", text, re.MULTILINE)
+
+    def run_marked(self, source, *arguments, ranks=2, program=None, **how):
+        built = self.program_of(source)
+        command = ("/usr/bin/python3", self.sources / source) if source.endswith(".py") else (program or built,)
+        self.check(command[0], ranks, *command[1:], *arguments, **how)
+        return self.marked(self.text)

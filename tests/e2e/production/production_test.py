@@ -58,6 +58,10 @@ class Tests(Case):
             path.unlink()
         return files
 
+    def check(self, *command):
+        """`stopline check` finds no error and no warning."""
+        self.assertRegex(self.plain(STOPLINE, "check", *job(*command, ranks=RANKS)), r"stopline: (no findings|\d+ notes?)\.\n$")
+
     def tour(self, events, *command, exact=True):
         """Pauses after so many events of each rank, and returns the program's output."""
         choice = random.Random(self.id())
@@ -93,6 +97,7 @@ class Tests(Case):
         self.assertAlmostEqual(float(temperature), 300, delta=40)
         self.assertRegex(self.plain("gmx", "check", "-f", "traj.trr"), r"Coords +21 ")
         self.assertEqual(list(self.folder.glob("#*")), [])
+        self.check("gmx_mpi", "mdrun", "-ntomp", 1, "-pin", "off", "-nsteps", 200)
 
     def test_quantum_espresso(self):
         (self.folder / "si.in").write_text(SILICON)
@@ -102,6 +107,7 @@ class Tests(Case):
         output = self.tour(20_000, *command, exact=False)
         self.assertIn(energy, output)
         self.assertEqual(output.count("JOB DONE"), 1)
+        self.check(*command)
 
     def test_openfoam(self):
         shutil.copytree("/usr/share/doc/openfoam-examples/examples/incompressible/icoFoam/cavity/cavity", self.folder,
@@ -119,6 +125,7 @@ class Tests(Case):
         self.tour(50_000, "icoFoam", "-parallel")
         self.assertEqual(len(fields), RANKS * 2 * 3)
         self.assertTrue(self.take_files("processor*/0.*/*") == fields)
+        self.check("icoFoam", "-parallel")
 
     def test_lammps(self):
         melt = Path("/usr/share/lammps/examples/melt/in.melt").read_text()
@@ -130,11 +137,13 @@ class Tests(Case):
         self.tour(15_000, *command)
         self.assertEqual(len(files), 23)
         self.assertTrue(self.take_files("out.*") == files)
+        self.check(*command)
 
     def test_petsc(self):
         self.plain("mpicc.openmpi", "-g", "-O2", PROGRAMS / "petsc_heat.c", "-o", "heat",
                    *self.plain("pkg-config", "--cflags", "--libs", "petsc").split())
         self.assertIn("total heat 79800.00\n", self.tour(20_000, "./heat", 8000))
+        self.check("./heat", 200)
 
     def test_coarrays(self):
         self.plain("mpifort.openmpi", "-g", "-O2", "-fcoarray=lib", PROGRAMS / "coarray_halo.f90", "-o", "halo",
@@ -147,6 +156,7 @@ class Tests(Case):
         output = self.tour(1000, "/usr/bin/python3", PROGRAMS / "h5py_series.py", 300)
         self.assertIn("total 120600\n", output)
         self.assertEqual(list(self.folder.glob("*.h5")), [])
+        self.check("/usr/bin/python3", PROGRAMS / "h5py_series.py", 30)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,40 @@
+"""Programs that call MPI through Debian's libraries. tests/packages-long.txt lists the packages."""
+import re
+import unittest
+from pathlib import Path
+
+from findings_support import HERE, MarkedCase
+
+
+class Tests(MarkedCase):
+    sources = HERE / "libraries"
+
+    def test_petsc(self):
+        flags = self.call("pkg-config", "--cflags", "--libs", "petsc").split()
+        self.call("mpicc.openmpi", "-g", "-O2", self.sources / "petsc_norm_on_root.c", "-o", "app", *flags)
+        self.assertEqual(self.run_marked("petsc_norm_on_root.c", program=self.folder / "app", code=0), [])
+        found = self.run_marked("petsc_norm_on_root.c", "root", program=self.folder / "app")
+        self.assertRegex("\n".join(found), r"(?m)^norm: .*MPI_Allreduce")
+        self.assertRegex(self.with_marks(self.text), r"#\d VecNorm in libpetsc_real\S*\n +#\d main at norm\n")
+
+    def test_h5py(self):
+        found = self.run_marked("h5py_skips_write.py", ranks=3)
+        self.assertLessEqual({"write", "close"}, {line.partition(":")[0] for line in found})
+        self.assertIn("array: warning: MPI_Bcast uses MPI_INT for an array of int64. [buffer-type]", found)
+
+    def test_scalapack(self):
+        """BLACS passes overlapping buffers to MPI."""
+        tests = next(Path("/usr/lib").glob("*/scalapack/openmpi-tests"))
+        for data in tests.glob("*.dat"):
+            (self.folder / data.name).symlink_to(data)
+        for name in ("xdqr", "xdllt", "xdlu"):
+            self.check(tests / name, 4, code=0)
+            self.assertIn(" 0 tests completed and failed", self.text)
+        notes = re.findall(r"note: (.* This happens inside libscalapack.*) \(", self.text)
+        self.assertTrue(notes, self.text)
+        self.check(tests / "xdlu", 4, options=["--strict"])
+        self.assertRegex(self.text, "(error|warning): .* This happens inside libscalapack")
+
+
+if __name__ == "__main__":
+    unittest.main()
