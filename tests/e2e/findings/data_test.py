@@ -51,8 +51,9 @@ class Tests(MarkedCase):
 
     def test_stale_handle(self):
         self.assertEqual(self.run_marked("data.c", "stale")[:2], [
-            "stale: error: The argument datatype of MPI_Send is a datatype that was already freed. [invalid-argument]",
+            "stale: error: The argument datatype of MPI_Bcast is a datatype that was already freed. [invalid-argument]",
             "free: note: rank 0: the handle is freed here"])
+        self.assertNotIn("[timeout]", self.text)
 
     def test_unset_request(self):
         self.assertEqual(self.run_marked("data.c", "unset"), [

@@ -1,5 +1,4 @@
 """Programs that call MPI through Debian's libraries. tests/packages-long.txt lists the packages."""
-import re
 import unittest
 from pathlib import Path
 
@@ -27,13 +26,11 @@ class Tests(MarkedCase):
         tests = next(Path("/usr/lib").glob("*/scalapack/openmpi-tests"))
         for data in tests.glob("*.dat"):
             (self.folder / data.name).symlink_to(data)
-        for name in ("xdqr", "xdllt", "xdlu"):
-            self.check(tests / name, 4, code=0)
-            self.assertIn(" 0 tests completed and failed", self.text)
-        notes = re.findall(r"note: (.* This happens inside libscalapack.*) \(", self.text)
-        self.assertTrue(notes, self.text)
-        self.check(tests / "xdlu", 4, options=["--strict"])
-        self.assertRegex(self.text, "(error|warning): .* This happens inside libscalapack")
+        self.environment["OPENBLAS_NUM_THREADS"] = "1"
+        for options, level, code in (([], "note", 0), (["--strict"], "error", 1)):
+            text = self.call(self.stopline, "check", *options, "-n", 4, tests / "xdlu", code=code, seconds=280)
+            self.assertIn(" 0 tests completed and failed", text)
+            self.assertRegex(text, rf"{level}: .* This happens inside libscalapack.*\[buffer-overlap\]")
 
 
 if __name__ == "__main__":

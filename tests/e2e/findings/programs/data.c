@@ -98,10 +98,8 @@ static void stale(void) {
     MPI_Type_commit(&type);
     MPI_Datatype copy = type;
     MPI_Type_free(&type); /* free */
-    if (rank == 0) {
-        MPI_Send(&rank, 1, copy, 0, 0, MPI_COMM_SELF); /* stale */
-        MPI_Abort(WORLD, 1);
-    }
+    MPI_Comm_set_errhandler(WORLD, MPI_ERRORS_RETURN);
+    MPI_Bcast(&rank, 1, copy, 0, WORLD); /* stale */
 }
 
 static void unset(void) {
@@ -134,7 +132,9 @@ static void files(void) {
     MPI_File_close(&file);
 }
 
-#define MISTAKE(name) if (strcmp(argv[i], #name) == 0) name()
+#define MISTAKE(name)                                                                                        \
+    if (strcmp(argv[i], #name) == 0)                                                                         \
+    name()
 
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);

@@ -94,6 +94,22 @@ static void files(void) {
     MPI_File_close(&file);
 }
 
+/* Persistent requests that are freed between two starts, as most are. */
+static void persistent(void) {
+    int value = rank;
+    for (int round = 0; round < 20; round++) {
+        MPI_Request request;
+        if (rank == 0) {
+            MPI_Send_init(&value, 1, MPI_INT, 1, 9, WORLD, &request);
+        } else {
+            MPI_Recv_init(&value, 1, MPI_INT, 0, 9, WORLD, &request);
+        }
+        MPI_Start(&request);
+        MPI_Wait(&request, NONE);
+        MPI_Request_free(&request);
+    }
+}
+
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(WORLD, &rank);
@@ -101,6 +117,7 @@ int main(int argc, char** argv) {
     handles();
     buffers();
     files();
+    persistent();
     MPI_Finalize();
     return 0;
 }
