@@ -6,7 +6,7 @@ import shutil
 import unittest
 from pathlib import Path
 
-from findings_support import BUILT, HERE, CheckCase
+from findings_support import BUILT, HERE, RECEIVES_NOT_CHECKED, CheckCase
 
 SOURCE = HERE / "programs/misuse.c"
 MARKS = {number: found[1] for number, line in enumerate(SOURCE.read_text().splitlines(), 1)
@@ -103,12 +103,13 @@ class Tests(CheckCase):
     def test_lawful_program(self):
         (self.folder / "check.stopline").write_text("an earlier failure")
         self.check("lawful", 2, code=0)
-        self.assertEqual(self.text, "sum 1\nstopline: no findings.\n")
+        self.assertEqual(self.text, "sum 1\n" + RECEIVES_NOT_CHECKED + "stopline: no findings.\n")
         self.assertEqual([path.read_text() for path in self.folder.iterdir()], ["an earlier failure"])
 
     def test_late_thread(self):
         self.check("lawful", 2, "threads", code=0)
-        self.assertEqual(self.text, "sum 1\nstopline: no findings.\n")
+        self.assertEqual(self.text, "sum 1\nstopline: not checked: deadlocks of ranks with several MPI threads.\n"
+                                    "stopline: no findings.\n")
 
     def test_suppressions(self):
         found = self.misuse("unsafe", options=["--suppress", "potential-deadlock:other.c"])

@@ -1,7 +1,7 @@
 """Datatypes, lists of counts, handles, sums and files, and correct programs that resemble their misuse."""
 import unittest
 
-from findings_support import MPICH, MarkedCase
+from findings_support import MPICH, RECEIVES_NOT_CHECKED, MarkedCase
 
 
 class Tests(MarkedCase):
@@ -81,7 +81,7 @@ class Tests(MarkedCase):
 
     def test_lookalikes(self):
         self.check("lookalikes", 2, code=0)
-        self.assertEqual(self.text, "stopline: no findings.\n")
+        self.assertEqual(self.text.replace(RECEIVES_NOT_CHECKED, ""), "stopline: no findings.\n")
 
     def test_callbacks_without_checks(self):
         self.assertIn("\nno findings\n", self.script("run; wait exited; findings", "--launcher", MPICH or "mpirun",
@@ -90,7 +90,7 @@ class Tests(MarkedCase):
     @unittest.skipIf(MPICH, "Debian builds mpi4py for Open MPI")
     def test_correct_python(self):
         self.run_marked("scripts.py", "correct", code=0)
-        self.assertEqual(self.text, "stopline: no findings.\n")
+        self.assertEqual(self.text.replace(RECEIVES_NOT_CHECKED, ""), "stopline: no findings.\n")
 
 
 if __name__ == "__main__":

@@ -10,6 +10,7 @@ from support import BUILD, Case  # noqa: E402
 
 MPICH = os.environ.get("TEST_MPICH")
 BUILT = BUILD / "tests/e2e/findings" / ("mpich" if MPICH else "")
+RECEIVES_NOT_CHECKED = "stopline: not checked: loads and stores in the buffers of pending receives (see --deep).\n"
 
 
 def findings_in(text):

@@ -92,9 +92,9 @@ class Tests(MarkedCase):
                          r"^deallocate: error: Rank 1 was killed by SIG\w+ \(.*\) in free\. \[crash\]")
         self.call("mpifort", "-g", "-fsanitize=address", HERE / "programs/bindings.f90", "-o", "app")
         self.environment["ASAN_OPTIONS"] = "detect_leaks=0"
-        self.assertEqual(self.run_marked("bindings.f90", "underflow", program=self.folder / "app")[0],
-                         "underflow: error: Rank 1 was stopped by AddressSanitizer for a heap-buffer-overflow in "
-                         "with_module::underflow. [crash]")
+        self.assertIn("underflow: error: Rank 1 was stopped by AddressSanitizer for a heap-buffer-overflow in "
+                      "with_module::underflow. [crash]",
+                      self.run_marked("bindings.f90", "underflow", program=self.folder / "app"))
 
     def test_python_exception(self):
         found = self.run_marked("scripts.py", "fail")
