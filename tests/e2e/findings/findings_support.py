@@ -34,12 +34,14 @@ class MarkedCase(CheckCase):
 
     def program_of(self, source):
         self.source = source
-        self.marks = {number: found[1] for number, line in enumerate((self.sources / source).read_text().splitlines(), 1)
+        lines = (self.sources / source).read_text().splitlines()
+        self.marks = {number: found[1] for number, line in enumerate(lines, 1)
                       if (found := re.search(r"\S +(?:/\*|!|#) (\w+)(?: \*/)?$", line))}
         return BUILT / Path(source).stem
 
     def with_marks(self, text):
-        return re.sub(rf"[\w/.-]*{re.escape(self.source)}:(\d+)", lambda place: self.marks.get(int(place[1]), place[0]), text)
+        return re.sub(rf"[\w/.-]*{re.escape(self.source)}:(\d+)",
+                      lambda place: self.marks.get(int(place[1]), place[0]), text)
 
     def marked(self, text):
         """The lines of the findings, without their lists of ranks."""

@@ -3,8 +3,9 @@ import unittest
 
 from findings_support import MarkedCase
 
-SPIN = ("test: error: Probable deadlock: rank 2 polls in MPI_Test (test, a receive with tag 5) for rank 1; ranks 0,1 wait "
-        "in MPI_Allreduce (allreduce, entered by 2 of 3 ranks) for rank 2; rank 2 is the odd one out. [deadlock]")
+SPIN = ("test: error: Probable deadlock: rank 2 polls in MPI_Test (test, a receive with tag 5) for rank 1; "
+        "ranks 0,1 wait in MPI_Allreduce (allreduce, entered by 2 of 3 ranks) for rank 2; rank 2 is the odd one out. "
+        "[deadlock]")
 
 
 class Tests(MarkedCase):

@@ -21,13 +21,15 @@ class Tests(MarkedCase):
         self.assertEqual(self.run_marked("places.c", "crash"), CRASH)
 
     def test_helper(self):
-        self.assertEqual(self.run_marked("places.c", "helper", options=["--sarif", "r.sarif", "--html", "r.html"]), HELPER)
+        reports = ["--sarif", "r.sarif", "--html", "r.html"]
+        self.assertEqual(self.run_marked("places.c", "helper", options=reports), HELPER)
         stacks = json.loads((self.folder / "r.sarif").read_text())["runs"][0]["results"][0]["stacks"]
         self.assertEqual([[self.marks[frame["location"]["physicalLocation"]["region"]["startLine"]]
                            for frame in stack["frames"]] for stack in stacks],
                          [["receive", "first", "main"], ["receive", "second", "main"]])
         self.assertIn("#1 helper at second", self.with_marks((self.folder / "r.html").read_text()))
-        text = self.with_marks(self.script("call-stack 0 5; suppress deadlock helper; findings", "open", "check.stopline"))
+        verbs = "call-stack 0 5; suppress deadlock helper; findings"
+        text = self.with_marks(self.script(verbs, "open", "check.stopline"))
         self.assertRegex(text, r"#0 receive at receive\n.*#1 helper at rounds\n.*#2 main at main\n")
         self.assertIn("no findings, 1 suppressed", text)
 
@@ -100,7 +102,8 @@ class Tests(MarkedCase):
         found = self.run_marked("scripts.py", "fail")
         self.assertEqual(found[:4], ["raise: error: Rank 1 ended with an uncaught KeyError: 1. [exception]",
                                      "#0 look_up at raise", "#1 fail at caller", "#2 <module> at main"])
-        self.assertEqual(re.findall(r"\[([a-z-]+)\]$", "\n".join(found), re.M), ["exception", "deadlock", "buffer-type"])
+        self.assertEqual(re.findall(r"\[([a-z-]+)\]$", "\n".join(found), re.M),
+                         ["exception", "deadlock", "buffer-type"])
         self.assertEqual(found[-3:], ["array: warning: MPI_Bcast uses MPI_FLOAT for an array of float64. [buffer-type]",
                                       "#0 fail at array", "#1 <module> at main"])
 

@@ -60,7 +60,8 @@ class Tests(Case):
 
     def check(self, *command):
         """`stopline check` finds no error and no warning."""
-        self.assertRegex(self.plain(STOPLINE, "check", *job(*command, ranks=RANKS)), r"stopline: (no findings|\d+ notes?)\.\n$")
+        self.assertRegex(self.plain(STOPLINE, "check", *job(*command, ranks=RANKS)),
+                         r"stopline: (no findings|\d+ notes?)\.\n$")
 
     def tour(self, events, *command, exact=True):
         """Pauses after so many events of each rank, and returns the program's output."""

@@ -52,7 +52,8 @@ void onFatalSignal(int number, siginfo_t* info, void* context) {
     // A program may handle faults as part of its work.
     constexpr int kMostHandled = 64;
     static constinit std::atomic<int> handled{0};
-    if (byDefault || (handled < kMostHandled && ++handled > 0)) {
+    if (byDefault || handled < kMostHandled) {
+        ++handled;
         const int savedErrno = errno;
         observeSignal(number, *info, *static_cast<ucontext_t*>(context));
         errno = savedErrno;
