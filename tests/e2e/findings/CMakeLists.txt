@@ -6,8 +6,10 @@ file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} cases/*
 set(shared irecv_into_strided_row.f90 receive_other_than_probed.f90 remainder_truncated.c root_returns_early.c
     threads_share_collective.c)
 list(TRANSFORM shared PREPEND ../faithful/programs/)
+# gfortran looks in the working directory first, where MPICH's build must not find a module of Open MPI's.
+file(MAKE_DIRECTORY ${folder}/modules)
 # These programs make mistakes that the compiler can see.
-set(bindings_options -w)
+set(bindings_options -w -J${folder}/modules)
 set(data_options -w)
 foreach(source IN LISTS sources shared ITEMS ../../../resources/demo/nan_through_halo.c)
     cmake_path(GET source STEM name)
@@ -37,7 +39,7 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     set_tests_properties(e2e.check.mpich PROPERTIES LABELS "e2e;findings" TIMEOUT 120
         ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_MPICH=${STOPLINE_MPIRUN_MPICH}")
     stopline_mpi_program(${folder}/mpich/bindings COMPILER ${STOPLINE_MPIFORT_MPICH} SOURCES programs/bindings.f90
-        OPTIONS -J${folder}/mpich ${bindings_options})
+        OPTIONS -w -J${folder}/mpich)
     list(APPEND built ${folder}/mpich/bindings)
     foreach(selection data "hangs;-k;unstarted;-k;test_probes;-k;communicators"
             "stacks;-k;test_crash;-k;helper;-k;optimised;-k;local_call;-k;own_handler")

@@ -37,8 +37,9 @@ void writePlace(CheckRecord record) {
     if (module.path[0] == '\0') {
         kernel(SYS_readlinkat, AT_FDCWD, "/proc/self/exe", &program, sizeof program - 1);
     }
-    record.text = module.path[0] == '\0' ? program : module.path;
-    if (struct stat status{}; kernel(SYS_newfstatat, AT_FDCWD, record.text.data(), &status, 0) == 0) {
+    const char* const path = module.path[0] == '\0' ? program : module.path;
+    record.text = path;
+    if (struct stat status{}; kernel(SYS_newfstatat, AT_FDCWD, path, &status, 0) == 0) {
         place.modified = std::uint64_t(status.st_mtim.tv_sec * 1'000'000'000 + status.st_mtim.tv_nsec);
         Reporter::write(record);
     }
