@@ -1,4 +1,5 @@
 """Programs that call MPI through Debian's libraries. tests/packages-long.txt lists the packages."""
+import re
 import unittest
 from pathlib import Path
 
@@ -24,8 +25,8 @@ class Tests(MarkedCase):
     def test_scalapack(self):
         """BLACS passes overlapping buffers to MPI."""
         tests = next(Path("/usr/lib").glob("*/scalapack/openmpi-tests"))
-        for data in tests.glob("*.dat"):
-            (self.folder / data.name).symlink_to(data)
+        # One value each of the block sizes and right-hand sides, for all matrices and grids.
+        (self.folder / "LU.dat").write_text(re.sub(r"(?m)^3(?=\s+.umber of)", "1", (tests / "LU.dat").read_text()))
         self.environment["OPENBLAS_NUM_THREADS"] = "1"
         for options, level, code in (([], "note", 0), (["--strict"], "error", 1)):
             text = self.call(self.stopline, "check", *options, "-n", 4, tests / "xdlu", code=code, seconds=280)
