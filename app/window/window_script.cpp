@@ -144,7 +144,8 @@ Registry commandsWithWindow() {
                   .help = u"bring a panel to the front: variables, stack, call, output, openMessages, races, "
                           u"breakpoints,\n"
                           "        history, executions, log, calls, matrix, profile, findings, origin, "
-                          "stacks, threads, across, array or console",
+                          "values, comparison,\n"
+                          "        stacks, threads, across, array or console",
                   .arguments = {arg::required(arg::Word)},
                   .needsWindow = true,
                   .handler = dockVerb});

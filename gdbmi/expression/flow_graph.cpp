@@ -174,6 +174,7 @@ std::vector<std::uint64_t> FlowGraph::entriesAmong(const std::vector<std::uint64
     // loop.
     std::vector<bool> follows(m_nodes.size());
     std::vector<std::size_t> due;
+    due.reserve(deepest.size());
     for (const auto& [address, node] : deepest) {
         due.push_back(node);
     }

@@ -113,6 +113,7 @@ bool VisitReplay::observe(const Window& window, const std::vector<Address>& addr
 
 void VisitReplay::findAll(const Window& window, const Visitor& visitor) {
     std::vector<Address> addresses;
+    addresses.reserve(m_code.evaluators.size());
     for (const auto& [address, evaluator] : m_code.evaluators) {
         addresses.push_back(address);
     }
