@@ -12,7 +12,7 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "stop
 PACKAGES = {"openmpi5": ["openmpi=5.*=h*"], "mpich42": ["mpich=4.2.*=h*"], "mpich5": ["mpich=5.*=h*"], "gdb": ["gdb"],
             "build": ["cxx-compiler", "c-compiler", "sysroot_linux-64=2.34", "cmake", "ninja", "pkg-config", "python",
                       "qt6-main", "elfutils", "openssl", "readline", "ncurses",
-                      "zlib", "xxhash", "gdb", "mpich=5.*=h*"]}
+                      "zlib", "xxhash", "libcapstone", "gdb", "mpich=5.*=h*"]}
 
 
 class Tests(Case):
