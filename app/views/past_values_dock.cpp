@@ -1,8 +1,8 @@
 #include "app/views/past_values_dock.h"
 
 #include "app/dispatch/rank_lists.h"
-#include "app/script/text.h"
 #include "app/views/csv_export.h"
+#include "replay/inspect/stack_tree.h"
 #include "replay/inspect/visit_values.h"
 
 #include <QBoxLayout>

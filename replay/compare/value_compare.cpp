@@ -54,7 +54,8 @@ class ContentReader {
                 throw CompareError("a data log lacks the contents of a message");
             }
             bytes += part;
-            if ((m_done += wanted) == block.bytes) {
+            m_done += wanted;
+            if (m_done == block.bytes) {
                 ++m_block;
                 m_done = 0;
             }

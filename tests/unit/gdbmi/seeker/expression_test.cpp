@@ -50,7 +50,7 @@ TEST(ExpressionSyntax, SurvivesRandomText) {
     const std::vector<std::string> tokens{"a", "1", ".",  "e",     "d",    "+",    "-", "*",
                                           "/", "%", "(",  ")",     "[",    "]",    ",", " ",
                                           "<", "=", "->", ".not.", ".eq.", "\xff", "!", "\0"s};
-    std::mt19937 random(1);
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): a failure must repeat
     int accepted = 0;
     for (int round = 0; round < 20'000; ++round) {
         std::string text;
