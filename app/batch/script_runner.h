@@ -16,8 +16,8 @@ struct ScriptOptions {
     bool json = false;     ///< prints one object per verb instead of the echo and the text
     std::chrono::milliseconds wait{60000};
     std::function<bool()> asking;
-    std::function<void(const QString& line)> out; ///< results
-    std::function<void(const QString& line)> err; ///< warnings, errors, failures
+    std::function<void(const QString& line)> out;      ///< results
+    std::function<void(const QString& line)> err;      ///< warnings, errors, failures
     std::function<void(const QString& text)> progress; ///< optional; an empty text ends the display
     WindowLink* window = nullptr;
 };

@@ -20,11 +20,13 @@ PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
     m_present->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
     m_exact->setText(tr("Nearest exact place"));
     m_exact->setToolTip(tr("Take each rank that may differ to its nearest checkpoint of the live run"));
-    connect(m_exact, &QToolButton::clicked, this, [actions] { actions->commands()->start(QStringLiteral("go exact")); });
+    connect(m_exact, &QToolButton::clicked, this,
+            [actions] { actions->commands()->start(QStringLiteral("go exact")); });
     m_release->setText(tr("Release"));
     m_release->setToolTip(
         tr("Discard the checkpoints and let the launcher exit. Going back then re-executes the job."));
-    connect(m_release, &QToolButton::clicked, this, [actions] { actions->commands()->start(QStringLiteral("kill")); });
+    connect(m_release, &QToolButton::clicked, this,
+            [actions] { actions->commands()->start(QStringLiteral("kill")); });
     m_text->setWordWrap(true);
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 2, 4, 2);

@@ -68,7 +68,9 @@ class Prompt : public QObject {
         result.wait = line.wait;
         result.out = [this](const QString& text) { print(stdout, text); };
         result.err = [this](const QString& text) { print(stderr, text); };
-        result.progress = [this](const QString& text) { m_progress.set(m_editor.asking() ? QString() : text); };
+        result.progress = [this](const QString& text) {
+            m_progress.set(m_editor.asking() ? QString() : text);
+        };
         return result;
     }
 

@@ -61,6 +61,13 @@ Task<> operandVerb(Context& c) {
     co_return Unit{};
 }
 
+Task<> termVerb(Context& c) {
+    OriginApi& origin = c.session.origin();
+    co_await awaitSearch(c, origin.showTerm(c.line.rest.toULongLong()));
+    printOriginChain(c, origin.chain().links.size() - 1);
+    co_return Unit{};
+}
+
 void printNans(Context& c) {
     const NanList& nans = c.session.origin().nans();
     for (const QString& line : nans.lines()) {
@@ -217,6 +224,11 @@ void addReverseVerbs(Registry& registry) {
          .waits = true,
          .whyNot = whyNotSearch,
          .handler = firstNanVerb});
+    registry.add({.usage = u"term N",
+                  .help = u"list the operands of term N of the last link's sum; waits",
+                  .arguments = {arg::required(arg::Word)},
+                  .waits = true,
+                  .handler = termVerb});
     registry.add({.usage = u"chain",
                   .help = u"print all links of the value that is being followed",
                   .waits = true,

@@ -27,6 +27,9 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     auto* firstNan = new QPushButton(tr("First NaN"), this);
     firstNan->setToolTip(tr("Go to the operation that made the job's first NaN or infinity"));
     m_nextNan->setToolTip(tr("Skip this operation, and go to the next line that made a NaN or an infinity"));
+    m_term->setPrefix(tr("Term "));
+    m_term->setSpecialValueText(tr("Largest terms"));
+    m_term->setToolTip(tr("List the operands of another term of this sum"));
     m_notes->setTextFormat(Qt::PlainText);
     m_notes->setWordWrap(true);
     auto* clear = new QPushButton(tr("Clear"), this);
@@ -40,6 +43,7 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     lists->setSizes({250, 600, 300});
     auto* row = new QHBoxLayout;
     row->addWidget(m_entry, 1);
+    row->addWidget(m_term);
     row->addWidget(m_follow);
     row->addWidget(firstNan);
     row->addWidget(m_nextNan);
@@ -59,6 +63,11 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     connect(m_entry, &QLineEdit::returnPressed, this, [this] { trace(m_entry->text()); });
     connect(clear, &QPushButton::clicked, this, [this] { m_session.origin().clear(); });
     connect(m_follow, &QPushButton::clicked, this, [this] { start(u"operand"_s, u"auto"_s); });
+    connect(m_term, &QSpinBox::editingFinished, this, [this] {
+        if (m_term->value() != 0 && quint64(m_term->value()) != m_session.origin().chain().term) {
+            start(u"term"_s, QString::number(m_term->value()));
+        }
+    });
     connect(firstNan, &QPushButton::clicked, this, [this] { start(u"first-nan"_s); });
     connect(m_nextNan, &QPushButton::clicked, this, [this] { start(u"first-nan"_s, u"next"_s); });
     for (const auto signal : {&QTreeWidget::clicked, &QTreeWidget::activated}) {
@@ -127,6 +136,9 @@ void OriginDock::reload() {
         bold.setBold(true);
         m_operands->topLevelItem(int(*likely))->setFont(0, bold);
     }
+    m_term->setVisible(!chain.partialSums.empty());
+    m_term->setMaximum(int(chain.partialSums.size()));
+    m_term->setValue(int(chain.term));
     m_follow->setEnabled(likely.has_value());
     m_links->scrollToBottom();
     m_links->setCurrentItem(m_links->topLevelItem(int(origin.current().value_or(-1))));

@@ -7,6 +7,7 @@
 #include <QLabel>
 #include <QLineEdit>
 #include <QPushButton>
+#include <QSpinBox>
 #include <QTreeWidget>
 
 namespace stopline::app {
@@ -31,6 +32,7 @@ class OriginDock : public QDockWidget {
     Look* m_look;
     QLineEdit* m_entry = new QLineEdit(this);
     QPushButton* m_follow = new QPushButton(tr("Follow to the source"), this);
+    QSpinBox* m_term = new QSpinBox(this);
     QPushButton* m_nextNan = new QPushButton(tr("Next NaN"), this);
     QTreeWidget* m_nans = new QTreeWidget(this);
     QTreeWidget* m_links = new QTreeWidget(this);

@@ -33,10 +33,14 @@ std::vector<Flow> flowsOf(const Instruction& instruction, const Machine& machine
     return builder.finish();
 }
 
+std::vector<Flow> flowsOf(const Instruction& instruction) {
+    return flowsOf(instruction, BlankMachine());
+}
+
 std::vector<Part> registersWrittenBy(const Instruction& instruction) {
     std::vector<Part> written =
         instruction.branch == Instruction::Branch::Call ? resultRegisters() : std::vector<Part>();
-    for (const Flow& flow : flowsOf(instruction, BlankMachine())) {
+    for (const Flow& flow : flowsOf(instruction)) {
         if (isRegister(flow.to.at)) {
             written.push_back(flow.to);
         }

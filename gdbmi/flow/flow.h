@@ -49,6 +49,8 @@ struct Flow {
 
 /// All flows happen at once. Their number and order do not depend on the machine's state.
 [[nodiscard]] std::vector<Flow> flowsOf(const Instruction& instruction, const Machine& machine);
+/// The same for a machine in which everything is zero.
+[[nodiscard]] std::vector<Flow> flowsOf(const Instruction& instruction);
 /// The registers among their destinations.
 [[nodiscard]] std::vector<Part> registersWrittenBy(const Instruction& instruction);
 /// The registers in which a function returns its result.

@@ -68,8 +68,7 @@ Argument argumentOf(const cs_x86_op& operand, std::uint64_t next) {
             std::uint64_t(operand.mem.disp) + (operand.mem.base == X86_REG_RIP ? next : 0),
             registerArgument(operand.mem.index).base,
             std::uint64_t(operand.mem.scale),
-            operand.mem.segment == X86_REG_FS,
-            operand.avx_bcast != X86_AVX_BCAST_INVALID};
+            operand.mem.segment == X86_REG_FS};
 }
 
 Instruction::Branch branchOf(const std::string& name) {
@@ -118,7 +117,9 @@ std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t 
     result.zeroesMasked = operands.find("{z}") != std::string_view::npos;
     const bool masked = operands.find("{k") != std::string_view::npos;
     for (std::size_t i = 0; i < detail.x86.op_count; ++i) {
-        const Argument argument = argumentOf(detail.x86.operands[i], result.next);
+        Argument argument = argumentOf(detail.x86.operands[i], result.next);
+        argument.broadcast =
+            operands.find("{1to") != std::string_view::npos; // Capstone 5 leaves avx_bcast unset
         if (masked && i == 1) {
             result.mask = argument.base;
         } else {

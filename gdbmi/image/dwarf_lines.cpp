@@ -241,24 +241,20 @@ DwarfLines::LineRun DwarfLines::runAt(std::uint64_t address) {
     return run;
 }
 
-std::optional<std::uint64_t> DwarfLines::inlinedEntry(std::uint64_t address) {
+std::vector<std::uint64_t> DwarfLines::inlinedCalls(std::uint64_t address) {
     const auto unit = unitAt(address);
     const Function* function = unit ? functionAt(address, *unit) : nullptr;
-    // As in gdb, a call has not begun at the start of any of its ranges.
-    for (auto scopes = function != nullptr ? scopesAt(*function, &m_units[*unit].root, address) : std::vector<Scope>(); scopes.size() > 1;
-         scopes.pop_back()) {
-        Dwarf_Die* call = &scopes.back().die;
+    std::vector<Scope> scopes = function != nullptr ? scopesAt(*function, &m_units[*unit].root, address) : std::vector<Scope>();
+    std::vector<std::uint64_t> entries;
+    for (std::size_t i = 1; i < scopes.size(); ++i) {
         Dwarf_Addr base = 0;
         Dwarf_Addr begin = 0;
         Dwarf_Addr end = 0;
-        for (std::ptrdiff_t offset = 0; dwarf_haspc(call, address - 1) > 0 &&
-                                        (offset = dwarf_ranges(call, offset, &base, &begin, &end)) > 0;) {
-            if (begin < end) {
-                return begin;
-            }
+        for (std::ptrdiff_t offset = 0; begin == end && (offset = dwarf_ranges(&scopes[i].die, offset, &base, &begin, &end)) > 0;) {
         }
+        entries.push_back(begin);
     }
-    return std::nullopt;
+    return entries;
 }
 
 void DwarfLines::indexFunctions(std::size_t unit) {

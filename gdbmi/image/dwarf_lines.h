@@ -34,9 +34,8 @@ class DwarfLines {
     [[nodiscard]] LineRun runAt(std::uint64_t address);
     /// The function whose code has the address.
     [[nodiscard]] std::optional<Dwarf_Die> functionOf(std::uint64_t address);
-    /// The first instruction of the innermost inlined call that is under way at the address, which is not that
-    /// instruction. Nothing if there is none.
-    [[nodiscard]] std::optional<std::uint64_t> inlinedEntry(std::uint64_t address);
+    /// The first instruction of each inlined call to which the address belongs, the outermost first.
+    [[nodiscard]] std::vector<std::uint64_t> inlinedCalls(std::uint64_t address);
 
   private:
     struct Unit {

@@ -190,11 +190,15 @@ std::optional<CodeLine> ProcessImage::lineAt(std::uint64_t code) {
     return lines != nullptr ? lines->at(code) : std::nullopt;
 }
 
-std::optional<std::uint64_t> ProcessImage::inlinedEntry(std::uint64_t code) {
+std::vector<std::uint64_t> ProcessImage::inlinedCalls(std::uint64_t code) {
     std::uint64_t linked = code;
     DwarfLines* lines = linesOf(linked);
-    const auto entry = lines != nullptr ? lines->inlinedEntry(linked) : std::nullopt;
-    return entry ? std::optional(*entry + code - linked) : std::nullopt;
+    std::vector<std::uint64_t> entries =
+        lines != nullptr ? lines->inlinedCalls(linked) : std::vector<std::uint64_t>();
+    for (std::uint64_t& entry : entries) {
+        entry += code - linked;
+    }
+    return entries;
 }
 
 std::optional<ProgramVariable> ProcessImage::localAt(trace::BufferPlace place) {

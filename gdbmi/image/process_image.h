@@ -60,7 +60,7 @@ class ProcessImage {
     /// These are as in DwarfLines and DwarfVariables, with run-time addresses. They are for the files whose
     /// units have been read.
     [[nodiscard]] std::optional<CodeLine> lineAt(std::uint64_t code);
-    [[nodiscard]] std::optional<std::uint64_t> inlinedEntry(std::uint64_t code);
+    [[nodiscard]] std::vector<std::uint64_t> inlinedCalls(std::uint64_t code);
     [[nodiscard]] std::optional<ProgramVariable> localAt(trace::BufferPlace place);
     [[nodiscard]] std::string variableInRegister(std::uint64_t code, unsigned number);
     /// Innermost first. If it is empty, lastError() says why.

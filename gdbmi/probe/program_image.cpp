@@ -68,7 +68,8 @@ std::string Function::name() const {
 }
 
 bool Function::isAuthors() const {
-    return rows.front().file->find("/include/c++/") == std::string::npos;
+    return std::ranges::any_of(
+        rows, [](const Row& row) { return row.file->find("/include/c++/") == std::string::npos; });
 }
 
 std::vector<Address> Function::addresses(const std::function<bool(const Row&)>& wanted) const {

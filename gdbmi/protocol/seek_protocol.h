@@ -162,10 +162,11 @@ struct Query {
     std::uint64_t nearEvent = 0;  ///< where to look first
     WindowElement window = {};
     NanRange nans = {};
+    std::uint64_t term = 0; ///< whose operands to list if the value is a sum, from 1; 0: those of the largest
     LogRange range = {};
     auto fields() {
         return std::tie(kind, libraries, trail, sites, cell, sent, stop, text, stream, occurrence, nearEvent,
-                        window, range, nans);
+                        window, range, nans, term);
     }
 };
 
@@ -230,9 +231,10 @@ struct Operand {
 /// How the value of the last link was computed.
 struct Computation {
     std::vector<Operand> operands = {};
-    std::string summary = {}; ///< "a sum of 1000 terms; the largest are listed"
-    std::string gap = {};     ///< why operands may be missing
-    auto fields() { return std::tie(operands, summary, gap); }
+    std::string summary = {};     ///< "a sum of 1000 terms; the largest are listed"
+    std::string gap = {};         ///< why operands may be missing
+    std::string partialSums = {}; ///< of a single sum: its value after each term, as doubles
+    auto fields() { return std::tie(operands, summary, gap, partialSums); }
 };
 
 /// Packed data of a call.
@@ -261,8 +263,8 @@ struct Answer {
     std::string data;              ///< of ReadLog, Visits and Evaluate
     bool partial = false;          ///< further answers to this query follow
     auto fields() {
-        return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, data, partial,
-                        computation, nextSegment);
+        return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, data,
+                        partial, computation, nextSegment);
     }
 };
 

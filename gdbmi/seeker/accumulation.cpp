@@ -28,12 +28,19 @@ class TermCollector {
             restart();
         }
         m_latest = term.result.value;
-        term.number = ++m_window.count;
-        if (term.number == 1) {
-            m_window.first = term;
+        if (++m_window.count == 1 || !m_seeksNan) {
+            m_window.terms.push_back(std::move(term));
         }
-        if (!m_seeksNan) {
-            keepIfLarge(m_window.largest, std::move(term));
+        if (m_window.terms.size() > kMostFiniteTerms) {
+            m_window.terms.pop_front();
+            --m_window.count;
+            m_window.isWhole = false;
+        }
+    }
+    /// For an instruction that may just as well serve another purpose.
+    void addIfItContinues(Term term) {
+        if (m_window.count == 0 || continues(term.carried.value)) {
+            add(std::move(term));
         }
     }
     /// Something else has replaced the value.
@@ -42,16 +49,13 @@ class TermCollector {
     /// True if earlier windows need not be looked at.
     bool endWindow() {
         Accumulation earlier = std::exchange(m_window, {});
-        if (earlier.count == 0 || (m_all.count != 0 && !continues(m_all.first.carried.value))) {
+        if (earlier.count == 0 || (m_all.count != 0 && !continues(m_all.terms.front().carried.value))) {
             m_all.isWhole = earlier.isWhole || earlier.count != 0;
             return m_all.isWhole;
         }
-        for (Term& term : m_all.largest) {
-            term.number += earlier.count;
-            keepIfLarge(earlier.largest, std::move(term));
-        }
-        earlier.count += m_all.count;
-        m_all = std::move(earlier);
+        m_all.terms.insert(m_all.terms.begin(), earlier.terms.begin(), earlier.terms.end());
+        m_all.count += earlier.count;
+        m_all.isWhole = earlier.isWhole;
         return m_all.isWhole || (!m_seeksNan && m_all.count >= kMostFiniteTerms);
     }
     [[nodiscard]] const Accumulation& result() const { return m_all; }
@@ -60,13 +64,6 @@ class TermCollector {
     [[nodiscard]] bool continues(const std::string& old) const {
         return old == m_latest ||
                (m_seeksNan && std::isnan(flow::realOf(old)) && std::isnan(flow::realOf(m_latest)));
-    }
-    static void keepIfLarge(std::vector<Term>& largest, Term term) {
-        const auto place = std::ranges::upper_bound(largest, term.weight, std::greater(), &Term::weight);
-        if (place - largest.begin() < std::ptrdiff_t(kListedTerms) && term.weight > 0) {
-            largest.insert(place, std::move(term));
-            largest.resize(std::min(largest.size(), kListedTerms));
-        }
     }
 
     bool m_seeksNan;
@@ -89,6 +86,14 @@ std::vector<Window> growingWindows(const Moment& end) {
     return windows;
 }
 
+/// Add for all ways of adding to a source.
+flow::Operation familyOf(const flow::Flow& flow, std::size_t source) {
+    using enum flow::Operation;
+    const bool adds =
+        (flow.operation == Subtract && source == 0) || (flow.operation == MultiplyAdd && source == 2);
+    return !flow.real ? Other : adds ? Add : flow.operation;
+}
+
 double weightOf(const flow::Flow& update, double old, double result) {
     switch (update.operation) {
     case flow::Operation::Multiply:
@@ -103,31 +108,67 @@ double weightOf(const flow::Flow& update, double old, double result) {
 
 } // namespace
 
+std::vector<std::size_t> Accumulation::largest() const {
+    std::vector<std::size_t> positions;
+    for (std::size_t i = 0; i < terms.size(); ++i) {
+        if (terms[i].weight > 0) {
+            positions.push_back(i);
+        }
+    }
+    std::ranges::stable_sort(positions, std::greater(), [this](std::size_t i) { return terms[i].weight; });
+    positions.resize(std::min(positions.size(), kListedTerms));
+    return positions;
+}
+
 bool AccumulationSearch::accumulates(const Cycle& cycle) {
     using enum flow::Operation;
-    const auto family = [](const Passage& one) {
-        const flow::Operation operation = one.flow.operation;
-        const bool adds = (operation == Subtract && one.input.source == 0) ||
-                          (operation == MultiplyAdd && one.input.source == 2);
-        return !one.flow.real ? Other : adds ? Add : operation;
-    };
+    const auto family = [](const Passage& one) { return familyOf(one.flow, one.input.source); };
     const flow::Operation first = family(*cycle.passages.front());
     return (first == Add || first == Multiply || first == Minimum || first == Maximum) &&
            std::ranges::all_of(cycle.passages, [&](const auto& one) { return family(*one) == first; });
+}
+
+std::map<Address, Input> AccumulationSearch::inputsLike(const Cycle& cycle,
+                                                        const ProcessMemory& memory) const {
+    const Passage& head = *cycle.passages.front();
+    std::map<Address, Input> inputs;
+    std::set<std::pair<flow::Location, flow::Location>> places;
+    for (const auto& passage : cycle.passages) {
+        const Input& input = inputs[passage->input.pc] = passage->input;
+        const std::vector<flow::Part> sources =
+            flow::flowsOf(*m_code.at(memory, input.pc)).at(input.flow).from;
+        if (input.source < sources.size()) {
+            places.emplace(sources[input.source].at, sources[input.source].base);
+        }
+    }
+    const Function* function = m_search.image().functionAt(head.input.pc);
+    if (function == nullptr || familyOf(head.flow, head.input.source) != flow::Operation::Add) {
+        return inputs;
+    }
+    for (const flow::Instruction* instruction : m_code.instructionsOf(memory, *function)) {
+        const std::vector<flow::Flow> flows = flow::flowsOf(*instruction);
+        for (std::size_t i = 0; i < flows.size(); ++i) {
+            for (std::size_t source = 0; source < flows[i].from.size(); ++source) {
+                const flow::Part& part = flows[i].from[source];
+                if (familyOf(flows[i], source) == flow::Operation::Add &&
+                    places.contains({part.at, part.base})) {
+                    inputs.try_emplace(instruction->address, Input{instruction->address, i, source});
+                }
+            }
+        }
+    }
+    return inputs;
 }
 
 Accumulation AccumulationSearch::inRegisters(const Cycle& cycle) const {
     const Passage& head = *cycle.passages.front();
     const bool chooses =
         head.flow.operation == flow::Operation::Minimum || head.flow.operation == flow::Operation::Maximum;
-    std::map<Address, Input> inputs;
+    const ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
+    const std::map<Address, Input> inputs = inputsLike(cycle, unpatched);
     Wanted wanted;
-    for (const auto& passage : cycle.passages) {
-        inputs[passage->input.pc] = passage->input;
-    }
     std::ranges::transform(inputs, std::back_inserter(wanted.observed.code),
                            [](const auto& one) { return one.first; });
-    const ProcessMemory unpatched(m_search.replays().roots().back().slot->pid.load());
     TermCollector terms(!isFiniteReal(flow::resultOf(head.flow)));
     for (const Window& window : growingWindows(head.before.then(Trigger::code(head.next)))) {
         m_search.forEach(window, wanted, [&](const Hit& hit, Probe& probe) {
@@ -142,9 +183,15 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle) const {
             if (chooses && flow::chosenSource(update) != input.source) {
                 terms.restart();
             }
-            terms.add({hit.position.at.then(Trigger::code(instruction.next)), update.to, hit.position.at,
-                       carried,
-                       weightOf(update, flow::realOf(carried.value), flow::realOf(update.to.value))});
+            Term term{hit.position.at.then(Trigger::code(instruction.next)),
+                      update.to,
+                      hit.position.at,
+                      carried,
+                      input,
+                      weightOf(update, flow::realOf(carried.value), flow::realOf(update.to.value))};
+            const bool inCycle = std::ranges::any_of(
+                cycle.passages, [&input](const auto& one) { return one->input == input; });
+            inCycle ? terms.add(std::move(term)) : terms.addIfItContinues(std::move(term));
             return true;
         });
         if (terms.endWindow()) {
@@ -154,11 +201,13 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle) const {
     return terms.result();
 }
 
-Accumulation AccumulationSearch::inMemory(const Moment& write, const Cell& cell, bool real) const {
+Accumulation AccumulationSearch::inMemory(const Moment& write, const Cell& cell, bool real,
+                                          const std::function<bool(const Term&)>& updates) const {
     const bool seeksNan = real && !isFiniteReal(cell.bytes);
     const auto valueOf = real ? flow::realOf : flow::integerOf;
     auto probe = m_search.replays().reach(write);
-    const Address afterStore = probe->registers().rip;
+    const Function* function = m_search.image().functionAt(probe->registers().rip);
+    std::map<Address, bool> isUpdate{{probe->registers().rip, true}}; // by the address after the store
     std::vector<Trigger> watched{m_search.watch(*probe, cell.address, cell.bytes.size()).front()};
     std::vector<Window> windows = growingWindows(write);
     if (seeksNan) { // otherwise each time step would be a link
@@ -176,12 +225,18 @@ Accumulation AccumulationSearch::inMemory(const Moment& write, const Cell& cell,
         while (const auto hit = walk.next()) {
             const flow::Part old = value;
             value.value = probe->memory().read(value.at, value.size);
-            if (hit->inCall || hit->threadPc != 0 || probe->registers().rip != afterStore) {
-                terms.restart();
-            } else {
-                terms.add({hit->position.at, value, hit->position.at.back(1), old,
-                           std::abs(valueOf(value.value) - valueOf(old.value))});
+            Term term{hit->position.at,
+                      value,
+                      hit->position.at.back(1),
+                      old,
+                      {},
+                      std::abs(valueOf(value.value) - valueOf(old.value))};
+            const Address pc = hit->inCall || hit->threadPc != 0 ? 0 : probe->registers().rip;
+            const auto [known, isNew] = isUpdate.try_emplace(pc);
+            if (isNew && function != nullptr && m_search.image().functionAt(pc) == function) {
+                known->second = updates(term);
             }
+            known->second ? terms.add(std::move(term)) : terms.restart();
         }
         if (terms.endWindow()) {
             break;

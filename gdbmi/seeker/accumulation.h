@@ -11,16 +11,18 @@ struct Term {
     flow::Part result; ///< where the new value is, with that value
     Moment before;     ///< a moment at which the old value is still in `carried`
     flow::Part carried;
-    double weight = 0;        ///< the larger, the more the term matters
-    std::uint64_t number = 0; ///< from 1
+    Input input = {};  ///< of an update in a register
+    double weight = 0; ///< the larger, the more the term matters
 };
 
 /// Consecutive updates, each of which starts from the result of the one before.
 struct Accumulation {
     std::uint64_t count = 0;
-    Term first = {};
-    std::vector<Term> largest = {};
-    bool isWhole = false; ///< its start was found
+    std::deque<Term> terms = {}; ///< of a NaN or an infinity, only the first
+    bool isWhole = false;        ///< its start was found
+
+    /// Positions in `terms`, the largest first.
+    [[nodiscard]] std::vector<std::size_t> largest() const;
 };
 
 class AccumulationSearch {
@@ -31,10 +33,15 @@ class AccumulationSearch {
     [[nodiscard]] static bool accumulates(const Cycle& cycle);
     /// Of a value that is NaN or infinite, the result starts with the update that has made it so.
     [[nodiscard]] Accumulation inRegisters(const Cycle& cycle) const;
-    /// The same for the stores of one instruction to `cell`, of which the last one is `write`.
-    [[nodiscard]] Accumulation inMemory(const Moment& write, const Cell& cell, bool real) const;
+    /// The same for the stores to `cell`, of which the last one is `write`. `updates` tells whether a store
+    /// by another instruction of the same function has added to the value too.
+    [[nodiscard]] Accumulation inMemory(const Moment& write, const Cell& cell, bool real,
+                                        const std::function<bool(const Term&)>& updates) const;
 
   private:
+    /// The cycle's inputs, and those of other branches of its function that may add to the same register.
+    [[nodiscard]] std::map<Address, Input> inputsLike(const Cycle& cycle, const ProcessMemory& memory) const;
+
     const HistorySearch& m_search;
     CodeMap& m_code;
 };

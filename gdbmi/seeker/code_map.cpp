@@ -32,8 +32,9 @@ std::vector<const flow::Instruction*> CodeMap::instructionsOf(const ProcessMemor
 std::vector<Address> CodeMap::regionStarts(const ProcessMemory& memory, const Function& function) {
     std::set<Address> starts{function.begin};
     for (const flow::Instruction* one : instructionsOf(memory, function)) {
-        if (one->branch == flow::Instruction::Branch::Jump && one->target() >= function.begin &&
-            one->target() <= one->address) {
+        // An unconditional jump mostly returns from a rare case that the compiler has moved out of the way.
+        if (one->branch == flow::Instruction::Branch::Jump && one->name != "jmp" &&
+            one->target() >= function.begin && one->target() <= one->address) {
             starts.insert({one->target(), one->next});
         }
     }

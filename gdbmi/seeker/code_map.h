@@ -10,19 +10,17 @@ class CodeMap {
   public:
     /// Null if it cannot be decoded.
     [[nodiscard]] const flow::Instruction* at(const ProcessMemory& memory, Address address);
-    /// The entry, and the heads and exits of loops. Between two of them no instruction of the function runs
-    /// twice.
+    /// The entry, and the heads and exits of loops. Between two of them its instructions seldom repeat.
     [[nodiscard]] std::vector<Address> regionStarts(const ProcessMemory& memory, const Function& function);
     /// The instructions that write to one of these registers.
     [[nodiscard]] std::vector<Address> writersOf(const ProcessMemory& memory, const Function& function,
                                                  const std::vector<flow::Part>& registers);
     /// The call that returns to this address; 0 if there is none.
     [[nodiscard]] Address callBefore(const ProcessMemory& memory, Address returnAddress);
-
-  private:
     [[nodiscard]] std::vector<const flow::Instruction*> instructionsOf(const ProcessMemory& memory,
                                                                        const Function& function);
 
+  private:
     flow::Decoder m_decoder;
     std::map<Address, std::optional<flow::Instruction>> m_instructions;
 };

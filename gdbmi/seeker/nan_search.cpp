@@ -172,8 +172,8 @@ std::uint32_t NanSearch::onException(const Hit& hit, Probe& probe, std::uint32_t
     if (++m_segment.repeats < kMostRepeats) {
         return 0;
     }
-    m_inquiry.doubts.insert("raises an exception again and again on some lines; other lines of the same kind "
-                            "are not seen until those functions return");
+    m_inquiry.doubts.insert(
+        "repeats an exception very often, which hides others of its kind until the function returns");
     return exceptions;
 }
 

@@ -55,8 +55,28 @@ bool isOnlyAdded(const Leaf& leaf) {
     return leaf.path != nullptr;
 }
 
+/// An infinity that has led to a finite number on the way, as in 1 / x.
+bool isAbsorbed(const Leaf& leaf) {
+    for (const Passage* one = leaf.path.get();
+         one != nullptr && std::isinf(flow::realOf(leaf.operand.cell.bytes)); one = one->later.get()) {
+        if (const std::string result = flow::resultOf(one->flow);
+            !result.empty() && std::isfinite(flow::realOf(result))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool isValue(const Operand& operand) {
     return operand.role != Operand::Role::Index;
+}
+
+/// The leaf by which a store depends on the value that it replaces; null if there is none.
+const Leaf* previousValue(const Slice& slice, Address address) {
+    const auto found = std::ranges::find_if(slice.leaves(), [address](const Leaf& leaf) {
+        return isValue(leaf.operand) && leaf.operand.cell.address == address && leaf.path;
+    });
+    return found != slice.leaves().end() ? &*found : nullptr;
 }
 
 void addOperand(Computation& computation, Operand operand) {
@@ -67,15 +87,13 @@ void addOperand(Computation& computation, Operand operand) {
     if (same == computation.operands.end()) {
         computation.operands.push_back(std::move(operand));
     } else if (!isValue(*same) && isValue(operand)) {
-        *same = std::move(operand);
+        computation.operands.erase(same);
+        computation.operands.push_back(std::move(operand));
     }
 }
 
-std::string summaryOf(const Accumulation& sum, flow::Operation operation) {
-    const bool multiplies = operation == flow::Operation::Multiply;
-    return (multiplies ? "a product of " : "a sum of ") + std::string(sum.isWhole ? "" : "at least ") +
-           std::to_string(sum.count) + (multiplies ? " factors" : " terms") +
-           (sum.count > sum.largest.size() ? "; the largest are listed" : "");
+bool endsBad(const Cycle& cycle) {
+    return !std::isfinite(flow::realOf(flow::resultOf(cycle.passages.front()->flow)));
 }
 
 } // namespace
@@ -89,7 +107,7 @@ std::optional<Moment> OperandSearch::lastSpill(const Slice::Open& open) const {
 
 Slice OperandSearch::sliceBefore(const Moment& end, const flow::Part& value, bool real,
                                  std::set<Input> ends) {
-    constexpr int kMostTraces = 12;
+    constexpr int kMostTraces = 24;
     auto probe = m_search.replays().reach(end);
     Slice slice(m_search.image(), probe->memory(), m_search.image().unwind(probe->tracee()), std::move(ends));
     probe.reset();
@@ -141,77 +159,100 @@ std::optional<Slice> OperandSearch::sliceRepeatedStatement(const Moment& store, 
     }
 }
 
-void OperandSearch::addTerms(const Accumulation& sum, const std::set<Input>& carriers, bool real,
-                             Computation& computation) {
-    const bool onlyFirst = sum.largest.empty();
-    for (const Term& term : onlyFirst ? std::vector{sum.first} : sum.largest) {
-        const Slice slice = sliceBefore(term.after, term.result, real, carriers);
-        computation.gap = computation.gap.empty() ? slice.gap() : computation.gap;
-        for (auto leaf = slice.leaves().rbegin(); leaf != slice.leaves().rend(); ++leaf) {
-            const bool isCarried = leaf->operand.cell.address == term.carried.at &&
-                                   leaf->operand.cell.bytes == term.carried.value;
-            if (isValue(leaf->operand) && !isCarried) {
-                Operand operand = leaf->operand;
-                operand.copied = false;
-                operand.remark = onlyFirst ? "" : "in term " + std::to_string(term.number);
-                addOperand(computation, std::move(operand));
-            }
+void OperandSearch::addTerm(const Term& term, bool real, const std::string& remark,
+                            Computation& computation) {
+    const Slice slice = sliceBefore(term.after, term.result, real, {term.input});
+    computation.gap = computation.gap.empty() ? slice.gap() : computation.gap;
+    for (auto leaf = slice.leaves().rbegin(); leaf != slice.leaves().rend(); ++leaf) {
+        Operand operand = leaf->operand;
+        if (isValue(operand) &&
+            (operand.cell.address != term.carried.at || operand.cell.bytes != term.carried.value)) {
+            operand.copied = false;
+            operand.remark = remark;
+            addOperand(computation, std::move(operand));
         }
+    }
+}
+
+void OperandSearch::addFiniteTerms(const Accumulation& sum, bool real, bool multiplies,
+                                   Computation& computation) {
+    const bool chosen = m_term != 0 && m_term <= sum.terms.size();
+    const std::vector<std::size_t> listed = chosen ? std::vector{std::size_t(m_term - 1)} : sum.largest();
+    for (const std::size_t i : listed) {
+        addTerm(sum.terms[i], real, "in term " + std::to_string(i + 1), computation);
+    }
+    computation.summary = (multiplies ? "a product of " : "a sum of ") +
+                          std::string(sum.isWhole ? "" : "at least ") + std::to_string(sum.count) + " terms" +
+                          (chosen                      ? "; term " + std::to_string(m_term) + " is listed"
+                           : sum.count > listed.size() ? "; the largest are listed"
+                                                       : "");
+    for (const Term& term : sum.terms) {
+        const double value = real ? flow::realOf(term.result.value) : flow::integerOf(term.result.value);
+        computation.partialSums.append(reinterpret_cast<const char*>(&value), sizeof value);
+    }
+}
+
+void OperandSearch::addSum(const Cycle& cycle, bool isOnly, Computation& computation) {
+    const Accumulation sum = AccumulationSearch(m_search, m_code).inRegisters(cycle);
+    if (sum.count == 0) {
+        throw SearchError("takes another path in each replay of that loop");
+    }
+    const flow::Operation operation = cycle.passages.front()->flow.operation;
+    const Term& first = sum.terms.front();
+    const double start = flow::realOf(first.carried.value);
+    std::string nameOfStart = start != 0 ? "the value before the loop" : "";
+    if (operation == flow::Operation::Minimum || operation == flow::Operation::Maximum) {
+        computation.summary = "the minimum or maximum of a loop; the deciding term is listed";
+        nameOfStart = first.carried.value == first.result.value ? "the value before the loop" : "";
+        if (nameOfStart.empty()) {
+            addTerm(first, true, {}, computation);
+        }
+    } else if (!endsBad(cycle)) {
+        addFiniteTerms(sum, true, operation == flow::Operation::Multiply, computation);
+        if (!isOnly) {
+            computation.summary = "several sums; their largest terms are listed";
+            computation.partialSums.clear();
+        }
+    } else if (std::isfinite(start)) {
+        computation.summary = "an accumulation; the term that made it NaN or infinite is listed";
+        nameOfStart = start != 0 ? "the earlier terms" : "";
+        addTerm(first, true, {}, computation);
+    }
+    if (!nameOfStart.empty()) {
+        addOperand(computation, {Operand::Role::Value,
+                                 {first.carried.at, first.carried.value},
+                                 first.before,
+                                 true,
+                                 false,
+                                 false,
+                                 nameOfStart});
     }
 }
 
 OperandSearch::Result OperandSearch::explainSlice(const Slice& slice, const Moment& end) {
     constexpr std::size_t kMostCycles = 8;
-    Result result{{{}, {}, slice.gap()}, slice.source()};
+    Result result{{{}, slice.exception().empty() ? "" : "computed from " + slice.exception(), slice.gap()},
+                  slice.source()};
     Computation& computation = result.computation;
-    const auto isBad = [](const Cycle& cycle) {
-        return !std::isfinite(flow::realOf(flow::resultOf(cycle.passages.front()->flow)));
-    };
     // Vectorised loops have a sum in each lane. If one is NaN, the others do not matter.
     std::vector<Cycle> sums;
     std::ranges::copy_if(slice.cycles(), std::back_inserter(sums), AccumulationSearch::accumulates);
-    if (const auto bad = std::ranges::find_if(sums, isBad); bad != sums.end()) {
+    if (const auto bad = std::ranges::find_if(sums, endsBad); bad != sums.end()) {
         sums = {Cycle(*bad)};
     }
     sums.resize(std::min(sums.size(), kMostCycles));
-    for (auto leaf = slice.leaves().rbegin(); leaf != slice.leaves().rend(); ++leaf) {
-        if (std::ranges::none_of(
-                sums, [&leaf](const Cycle& sum) { return passes(*leaf, *sum.passages.front()); }) &&
-            (sums.empty() || isValue(leaf->operand))) {
-            addOperand(computation, leaf->operand);
+    // The first operand that is NaN or infinite will be suggested.
+    std::vector<Leaf> leaves(slice.leaves().rbegin(), slice.leaves().rend());
+    std::ranges::stable_partition(leaves, std::not_fn(isAbsorbed));
+    for (const Leaf& leaf : leaves) {
+        if (std::ranges::none_of(sums,
+                                 [&leaf](const Cycle& sum) { return passes(leaf, *sum.passages.front()); }) &&
+            (sums.empty() || isValue(leaf.operand))) {
+            addOperand(computation, leaf.operand);
         }
     }
     for (const Cycle& cycle : sums) {
-        const Accumulation sum = AccumulationSearch(m_search, m_code).inRegisters(cycle);
-        const flow::Operation operation = cycle.passages.front()->flow.operation;
-        const bool chooses = operation == flow::Operation::Minimum || operation == flow::Operation::Maximum;
-        const bool startsBad = !std::isfinite(flow::realOf(sum.first.carried.value));
-        const bool keepsFirst = chooses && sum.first.carried.value == sum.first.result.value;
-        std::set<Input> carriers;
-        for (const auto& passage : cycle.passages) {
-            carriers.insert(passage->input);
-        }
-        if (sum.count == 0) {
-            throw SearchError("takes another path in each replay of that loop");
-        }
-        if (!keepsFirst && !(startsBad && isBad(cycle) && !chooses)) {
-            addTerms(sum, carriers, true, computation);
-        }
-        if (keepsFirst || (!chooses && flow::realOf(sum.first.carried.value) != 0)) {
-            addOperand(computation,
-                       {Operand::Role::Value,
-                        {sum.first.carried.at, sum.first.carried.value},
-                        sum.first.before,
-                        true,
-                        false,
-                        false,
-                        isBad(cycle) && !startsBad ? "the earlier terms" : "the value before the loop"});
-        }
-        computation.summary = isBad(cycle)
-                                  ? "an accumulation; the term that made it NaN or infinite is listed"
-                              : chooses ? "the minimum or maximum of a loop; the deciding term is listed"
-                              : sums.size() > 1 ? "several partial sums; their largest terms are listed"
-                                                : summaryOf(sum, operation);
+        addSum(cycle, sums.size() == 1, computation);
     }
     markForeignAddresses(computation, end);
     return result;
@@ -235,10 +276,8 @@ OperandSearch::Result OperandSearch::explainWrite(const Moment& write, const Cel
     }
     const Moment end = parallel ? ThreadSearch(m_inquiry, m_search).inOwnThread(write) : write;
     const Slice slice = sliceBefore(end, {cell.address, cell.bytes.size(), 0, 0, cell.bytes}, false);
-    const auto old = std::ranges::find_if(slice.leaves(), [&cell](const Leaf& leaf) {
-        return isValue(leaf.operand) && leaf.operand.cell.address == cell.address && leaf.path;
-    });
-    if (old == slice.leaves().end() || parallel) {
+    const Leaf* old = previousValue(slice, cell.address);
+    if (old == nullptr || parallel) {
         return explainSlice(slice, end);
     }
     const bool real = old->operand.real;
@@ -247,23 +286,29 @@ OperandSearch::Result OperandSearch::explainWrite(const Moment& write, const Cel
     const auto values = std::ranges::count_if(
         slice.leaves(), [](const Leaf& leaf) { return leaf.operand.role == Operand::Role::Value; });
     const bool adds = !isBad && isOnlyAdded(*old) && values > 1;
+    const auto updates = [this, real](const Term& term) {
+        const Slice other = sliceBefore(term.after, term.result, real);
+        const Leaf* replaced = previousValue(other, term.result.at);
+        return replaced != nullptr && isOnlyAdded(*replaced);
+    };
     const Accumulation sum = adds || (wasBad && isBad)
-                                 ? AccumulationSearch(m_search, m_code).inMemory(end, cell, real)
+                                 ? AccumulationSearch(m_search, m_code).inMemory(end, cell, real, updates)
                                  : Accumulation();
     if (sum.count < 2) {
         return explainSlice(slice, end);
     }
+    const Term& first = sum.terms.front();
     if (isBad) {
-        Result result = explainSlice(sliceBefore(sum.first.after, sum.first.result, real), sum.first.after);
-        result.earlierWrite = sum.first;
+        Result result = explainSlice(sliceBefore(first.after, first.result, real), first.after);
+        result.earlierWrite = first;
         return result;
     }
-    Result result{{{}, summaryOf(sum, flow::Operation::Add)}};
-    addTerms(sum, {}, real, result.computation);
-    if (sum.first.carried.value.find_first_not_of('\0') != std::string::npos) {
+    Result result;
+    addFiniteTerms(sum, real, false, result.computation);
+    if (first.carried.value.find_first_not_of('\0') != std::string::npos) {
         addOperand(result.computation, {Operand::Role::Value,
-                                        {cell.address, sum.first.carried.value},
-                                        sum.first.before,
+                                        {cell.address, first.carried.value},
+                                        first.before,
                                         real,
                                         false,
                                         true,

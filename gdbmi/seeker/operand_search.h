@@ -15,7 +15,9 @@ class OperandSearch {
         std::optional<Term> earlierWrite = {};
     };
 
-    OperandSearch(Inquiry& inquiry, const HistorySearch& search) : m_inquiry(inquiry), m_search(search) {}
+    /// `term` as in Query.
+    OperandSearch(Inquiry& inquiry, const HistorySearch& search, std::uint64_t term)
+        : m_inquiry(inquiry), m_search(search), m_term(term) {}
 
     /// `write` is the moment of a store to `cell`. A failure becomes the gap of the computation.
     [[nodiscard]] Result ofWrite(const Moment& write, const Cell& cell);
@@ -32,12 +34,15 @@ class OperandSearch {
     [[nodiscard]] Result explainWrite(const Moment& write, const Cell& cell);
     /// The leaves of a slice, with the terms of its accumulations in place of their last ones.
     [[nodiscard]] Result explainSlice(const Slice& slice, const Moment& end);
-    void addTerms(const Accumulation& sum, const std::set<Input>& carriers, bool real,
-                  Computation& computation);
+    void addSum(const Cycle& cycle, bool isOnly, Computation& computation);
+    /// Lists the largest terms, or the one that was asked for.
+    void addFiniteTerms(const Accumulation& sum, bool real, bool multiplies, Computation& computation);
+    void addTerm(const Term& term, bool real, const std::string& remark, Computation& computation);
     void markForeignAddresses(Computation& computation, const Moment& end) const;
 
     Inquiry& m_inquiry;
     const HistorySearch& m_search;
+    std::uint64_t m_term;
     CodeMap m_code;
     InstructionTracer m_tracer{m_search, m_code};
 };

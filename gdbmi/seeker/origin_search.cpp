@@ -83,6 +83,7 @@ void OriginSearch::explainException(const Moment& moment) {
     m_address = inMath ? flow::vectorRegister(0) : bad->to.at;
     m_value = flow::resultOf(*bad);
     m_answer.computation = m_operands.ofRegister(m_moment, {m_address, m_value}, true).computation;
+    m_answer.computation.summary.clear();
     add(Link::Kind::Computed, spotOfInstruction(moment), describeOperation(m_search.image(), stack, *bad));
 }
 

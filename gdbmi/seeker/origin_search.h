@@ -8,8 +8,9 @@ namespace stopline::seek {
 /// Follows a value back through one rank, until it was computed or received. It appends links to the answer.
 class OriginSearch {
   public:
-    OriginSearch(Inquiry& inquiry, const HistorySearch& search, Answer& answer)
-        : m_inquiry(inquiry), m_search(search), m_log(inquiry, search.replays()), m_answer(answer) {}
+    OriginSearch(Inquiry& inquiry, const HistorySearch& search, Answer& answer, std::uint64_t term = 0)
+        : m_inquiry(inquiry), m_search(search), m_log(inquiry, search.replays()), m_answer(answer),
+          m_operands(inquiry, search, term) {}
 
     /// Starts at memory of the process that the user sees.
     void startAt(const Moment& moment, const Cell& cell);
@@ -45,7 +46,7 @@ class OriginSearch {
     const HistorySearch& m_search;
     CallLog m_log;
     Answer& m_answer;
-    OperandSearch m_operands{m_inquiry, m_search};
+    OperandSearch m_operands;
     // The value, and where it is in the replays of the moment.
     Moment m_moment;
     Address m_address = 0;

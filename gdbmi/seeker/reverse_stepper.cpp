@@ -155,19 +155,36 @@ Found ReverseStepper::lastLine(std::uint64_t segment) const {
     return next(end);
 }
 
+/// gdb shows the first instruction of an inlined call inside that call, so this stops at the caller's last
+/// row before it.
+std::optional<Found> ReverseStepper::inlinedCall(const Moment& from, const StackFrame& frame) const {
+    image::ProcessImage& files = m_search.image().files();
+    const Function& function = *frame.function;
+    std::vector<Address> outer = files.inlinedCalls(frame.code);
+    if (outer.empty() || frame.pc == function.begin) {
+        return std::nullopt;
+    }
+    const Address entry = std::max(outer.back(), function.begin);
+    outer.pop_back();
+    Moment before = from;
+    if (frame.pc != entry) { // optimised code can also enter the call elsewhere
+        const Found found = lastOrFail(from, m_search.inFrame(frame, {function.begin, entry}));
+        before = found.stack.front().pc != function.begin ? found.moment() : from;
+    }
+    const auto isCallers = [&](const Row& row) {
+        return row.address == function.begin || files.inlinedCalls(row.address) == outer;
+    };
+    return lastOrFail(before, m_search.inFrame(frame, function.addresses(isCallers)));
+}
+
 Found ReverseStepper::finish(const Moment& from) const {
     constexpr Address kCallBytes = 5;
     constexpr std::uint64_t kCallOpcode = 0xe8;
     const auto probe = m_search.replays().reach(from);
     const Stack stack = m_search.image().unwind(probe->tracee());
     const StackFrame* frame = programFrame(stack);
-    if (const auto entry =
-            frame != nullptr ? m_search.image().files().inlinedEntry(frame->code) : std::nullopt) {
-        // The function's own entry bounds the search, because optimised code can enter the call elsewhere.
-        const Found found = lastOrFail(from, m_search.inFrame(*frame, {frame->function->begin, *entry}));
-        if (found.stack.front().pc == *entry) {
-            return found;
-        }
+    if (const auto call = frame != nullptr ? inlinedCall(from, *frame) : std::nullopt) {
+        return *call;
     }
     const StackFrame* caller =
         frame != nullptr ? programFrame(stack, static_cast<std::size_t>(frame - stack.data()) + 1) : nullptr;

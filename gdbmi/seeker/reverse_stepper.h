@@ -17,6 +17,8 @@ class ReverseStepper {
     [[nodiscard]] Found lastLine(std::uint64_t segment) const;
 
   private:
+    /// Nothing if the frame is not inside an inlined function.
+    [[nodiscard]] std::optional<Found> inlinedCall(const Moment& from, const StackFrame& frame) const;
     [[nodiscard]] Found lastOrFail(const Moment& before, const Wanted& wanted) const;
     [[nodiscard]] Found lastAnywhere(const Found& before, const Wanted& wanted) const;
     /// The first statement of the frame of `last` after `other`.

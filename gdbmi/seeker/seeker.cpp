@@ -75,7 +75,7 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::Origin:
     case Kind::SentOrigin:
     case Kind::SentValue: {
-        OriginSearch origin(m_inquiry, m_search, result);
+        OriginSearch origin(m_inquiry, m_search, result, query.term);
         query.kind == Kind::Origin ? origin.startAt(stop(), query.cell)
                                    : origin.startAt(query.sent, query.cell.bytes.size());
         if (query.kind != Kind::SentValue) {
@@ -84,10 +84,10 @@ void Seeker::perform(const Query& query, Answer& result) {
         break;
     }
     case Kind::WindowOrigin:
-        OriginSearch(m_inquiry, m_search, result).followInWindow(query.window, query.cell.bytes);
+        OriginSearch(m_inquiry, m_search, result, query.term).followInWindow(query.window, query.cell.bytes);
         break;
     case Kind::Operand:
-        OriginSearch(m_inquiry, m_search, result).followOperand(query.trail.known, query.cell);
+        OriginSearch(m_inquiry, m_search, result, query.term).followOperand(query.trail.known, query.cell);
         break;
     case Kind::Nans:
         NanSearch(m_inquiry, m_search, query.nans, result).run([&] {

@@ -90,7 +90,7 @@ void Slice::giveUp(const Want& want) {
     }
     const bool isIntermediate = flow::isRegister(at) || want.isSpill;
     leaf.operand.atLink = leaf.operand.atLink && !isIntermediate;
-    if (!isIndex(want) || !isIntermediate || !leaf.operand.name.empty()) {
+    if (!isIndex(want) || !isIntermediate) {
         m_leaves.push_back(std::move(leaf));
     }
 }
@@ -158,6 +158,12 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
     if (!m_source && (!bytewise || one.from.empty() || !flow::isRegister(one.from.front().at))) {
         m_source = step.moment;
     }
+    if (!isIndex(want) && flow::exceptionOf(one) != 0) {
+        const Function* function = m_image.functionAt(step.frame.code);
+        m_exception =
+            flow::formulaOf(one) +
+            (function != nullptr ? " in line " + std::to_string(function->rowAt(step.frame.code).line) : "");
+    }
     for (std::size_t i = one.from.size(); i-- > 0;) {
         const Input input{step.frame.code, number, i};
         if ((chooses && i != flow::chosenSource(one)) || (!bytewise && closesCycle(want, input))) {
@@ -194,11 +200,13 @@ bool Slice::closesCycle(const Want& want, const Input& input) {
         };
         if (!isIndex(want) && std::ranges::none_of(m_cycles, isSame)) {
             m_cycles.push_back(std::move(cycle));
-            const Part& carried = one->flow.from[one->input.source];
-            giveUp({carried,
-                    {{Operand::Role::Value, {carried.at, carried.value}, one->before, one->flow.real}, one},
-                    input.pc,
-                    true});
+            // A counter is shown as its user has read it.
+            const auto reader = !one->flow.real && one->later ? one->later : one;
+            const Part& carried = reader->flow.from[reader->input.source];
+            Operand operand{
+                Operand::Role::Value, {carried.at, carried.value}, reader->before, reader->flow.real};
+            operand.remark = reader == one ? "from the previous iteration" : "";
+            giveUp({carried, {operand, reader}, reader->input.pc, true});
         }
         return true;
     }
@@ -282,8 +290,11 @@ bool Slice::requestLocal(const Step& step, Want& want) {
         push(std::move(want));
         return true;
     }
-    operand.name = (variable->bytes > want.part.size ? "part of " : "") + variable->name +
-                   (hasReturned ? " in " + function->name() : "");
+    const bool isWhole = variable->bytes <= want.part.size;
+    if (!isIndex(want) || (isWhole && variable->values != trace::ValueClass::Raw)) {
+        operand.name =
+            (isWhole ? "" : "part of ") + variable->name + (hasReturned ? " in " + function->name() : "");
+    }
     operand.real =
         variable->values != trace::ValueClass::Raw
             ? variable->values == trace::ValueClass::Real || variable->values == trace::ValueClass::Complex

@@ -62,6 +62,9 @@ class Slice {
     [[nodiscard]] const std::vector<Cycle>& cycles() const { return m_cycles; }
     /// Why operands may be missing; empty if none is.
     [[nodiscard]] const std::string& gap() const { return m_gap; }
+    /// The earliest operation on the way that has made a NaN or an infinity: "1 / 0 in line 7". Empty if none
+    /// has.
+    [[nodiscard]] const std::string& exception() const { return m_exception; }
     /// Of the latest instruction that has computed or loaded the value.
     [[nodiscard]] const std::optional<Moment>& source() const { return m_source; }
 
@@ -86,6 +89,7 @@ class Slice {
     std::vector<Leaf> m_leaves;
     std::vector<Cycle> m_cycles;
     std::string m_gap;
+    std::string m_exception;
     std::optional<Moment> m_source;
     std::uint64_t m_executions = 0;
 };

@@ -38,6 +38,11 @@ QString verdictOf(const OriginChain& chain, const OriginChain& good, const QStri
         return u"the good run has the same value here"_s;
     }
     const QString there = u"the good run has %1 from %2"_s.arg(theirs.value, theirs.placeText());
+    // Lines can have moved, and the statement can have been edited.
+    if (own.location.function != theirs.location.function ||
+        (own.location.line != theirs.location.line && own.what != theirs.what)) {
+        return there + u", which is another statement, so a condition may have differed before"_s;
+    }
     if (!allMatched || !unmatched.isEmpty()) {
         return u"%1, with other operands%2"_s.arg(
             there, unmatched.isEmpty() ? QString() : u": "_s + unmatched.mid(0, 6).join(u", "));
@@ -48,6 +53,15 @@ QString verdictOf(const OriginChain& chain, const OriginChain& good, const QStri
 }
 
 } // namespace
+
+quint64 firstDifferingTerm(const OriginChain& chain, const OriginChain& good,
+                           const std::function<bool(double, double)>& differs) {
+    const auto [theirs, own] =
+        std::ranges::mismatch(good.partialSums, chain.partialSums, std::not_fn(differs));
+    return theirs != good.partialSums.end() && own != chain.partialSums.end()
+               ? quint64(own - chain.partialSums.begin()) + 1
+               : 0;
+}
 
 void compareOperands(OriginChain& chain, const OriginChain& good,
                      const std::function<bool(double, double)>& differs) {

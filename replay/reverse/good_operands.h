@@ -9,4 +9,8 @@ namespace stopline::replay {
 void compareOperands(OriginChain& chain, const OriginChain& good,
                      const std::function<bool(double good, double bad)>& differs);
 
+/// The first term after which a sum differs from that of the good run, from 1; 0 if there is none.
+[[nodiscard]] quint64 firstDifferingTerm(const OriginChain& chain, const OriginChain& good,
+                                         const std::function<bool(double good, double bad)>& differs);
+
 } // namespace stopline::replay

@@ -28,7 +28,8 @@ std::optional<OriginChoice> choiceOf(RankId rank, const seek::Operand& operand, 
     const bool asLink = operand.copied && linkKind != u"complex";
     const bool real = operand.real || (operand.copied && linkKind == u"complex");
     const QString kind = named[u"kind"].toString(asLink ? linkKind : real ? u"real"_s : u"signed"_s);
-    const QString name = named[u"text"].toString(QString::fromStdString(operand.name));
+    const QString name = named[u"text"].toString(operand.name.empty() ? named[u"guess"].toString()
+                                                                      : QString::fromStdString(operand.name));
     if (name.isEmpty() && (operand.role == Role::Constant || operand.role == Role::Index)) {
         return std::nullopt;
     }
@@ -74,6 +75,9 @@ void addOperands(OriginChain& chain, const seek::Answer& answer, const QJsonArra
         }
     }
     chain.summary = QString::fromStdString(computation.summary);
+    chain.partialSums.resize(computation.partialSums.size() / sizeof(double));
+    computation.partialSums.copy(reinterpret_cast<char*>(chain.partialSums.data()),
+                                 chain.partialSums.size() * sizeof(double));
     chain.listsAll = computation.gap.empty();
     if (!computation.gap.empty()) {
         chain.notes << u"operands of link %1 may be missing: %2"_s.arg(
@@ -84,7 +88,8 @@ void addOperands(OriginChain& chain, const seek::Answer& answer, const QJsonArra
         std::ranges::stable_partition(values, [](const OriginChoice& one) { return !one.scalar.isFinite(); });
     }
     const QString& value = chain.links.last().value;
-    if (chain.listsAll && (value.contains(u"nan") || value.contains(u"inf")) && !values.isEmpty() &&
+    if (chain.summary.isEmpty() && chain.listsAll && (value.contains(u"nan") || value.contains(u"inf")) &&
+        !values.isEmpty() &&
         std::ranges::all_of(values, [](const OriginChoice& one) { return one.scalar.isFinite(); })) {
         chain.summary = u"made here, from finite operands"_s;
     }

@@ -69,6 +69,8 @@ struct OriginChain {
     QVector<OriginChoice> choices;
     QString summary;                    ///< about the choices: "a sum of 1000 terms; the largest are listed"
     bool listsAll = true;               ///< no operand is missing
+    std::vector<double> partialSums;    ///< if the last link is one sum: its value after each term
+    quint64 term = 0;                   ///< whose operands are listed; 0: those of the largest
     bool compared = false;              ///< with those of a good run
     std::optional<qsizetype> differing; ///< the choice that differs most from the good run
     QStringList notes;                  ///< why the chain may be inexact, or why it has no choices

@@ -1,6 +1,7 @@
 """Names addresses by the variables that are in scope: u[3], s->atoms->f[12][0], chunk%density(4,7)."""
 import collections
 import contextlib
+import functools
 import itertools
 import re
 from typing import Any, Deque, Iterator, List, NamedTuple, Optional, Set, Tuple
@@ -13,7 +14,7 @@ from stopline_fortran import evaluate, in_fortran, modules
 _MOST_FRAMES = 16
 _MOST_VALUES = 2000  # for each frame
 _MOST_ELEMENTS = 32  # of an array whose elements point to further memory
-_FARTHEST_ELEMENT = 1 << 30
+_PREVIOUS_IN_USE, _MAPPED = 1, 2  # flags in the size of a block of malloc
 _UNREADABLE = (gdb.error, ValueError, RuntimeError, TypeError, OverflowError)
 _AGGREGATES = (gdb.TYPE_CODE_STRUCT, gdb.TYPE_CODE_UNION)
 
@@ -21,6 +22,7 @@ _AGGREGATES = (gdb.TYPE_CODE_STRUCT, gdb.TYPE_CODE_UNION)
 class Name(NamedTuple):
     text: str
     kind: Any  # of the scalar; None if the address is not its start
+    pointer: int = 0  # of a name that rests on a pointer into memory whose bounds are unknown
 
 
 class _Element(NamedTuple):
@@ -77,6 +79,12 @@ def _is_pointer(text: str) -> bool:
     return False
 
 
+def _innermost(kind: Any) -> Any:
+    while kind.code == gdb.TYPE_CODE_ARRAY:
+        kind = kind.target().strip_typedefs()
+    return kind
+
+
 def _sequence(element: _Element) -> Optional[_Sequence]:
     kind = element.value.type.strip_typedefs()
     if in_fortran() and kind.code == gdb.TYPE_CODE_ARRAY:
@@ -84,9 +92,7 @@ def _sequence(element: _Element) -> Optional[_Sequence]:
             blocks, axes, inner = stopline_arrays.fortran_shape(element.text)
             return _Sequence(element.text, blocks[0], inner, 1, axes)
         except _UNREADABLE:  # its size is assumed, or its bounds are optimised out
-            while kind.code == gdb.TYPE_CODE_ARRAY:
-                kind = kind.target().strip_typedefs()
-            return _Sequence(element.text, int(element.value.address), kind, None, [])
+            return _Sequence(element.text, int(element.value.address), _innermost(kind), None, [])
     if (kind.tag or "").startswith(("std::unique_ptr<", "std::shared_ptr<")):
         word = element.value.address.cast(gdb.lookup_type("void").pointer().pointer()).dereference()
         inner = kind.template_argument(0).strip_typedefs()
@@ -130,12 +136,32 @@ def _scalar_in(element: _Element, address: int, size: int) -> Optional[Name]:
     return None
 
 
+def _word(address: int) -> int:
+    return int.from_bytes(bytes(gdb.selected_inferior().read_memory(address, 8)), "little")
+
+
+@functools.lru_cache(maxsize=None)
+def _mappings() -> List[Tuple[int, int, str]]:
+    with open(f"/proc/{gdb.selected_inferior().pid}/maps", encoding="utf-8", errors="replace") as maps:
+        rows = [line.replace("-", " ", 1).split() for line in maps]
+    return [(int(row[0], 16), int(row[1], 16), " ".join(row[6:])) for row in rows]
+
+
+def _mapping_of(address: int) -> Tuple[int, int, str]:
+    return next((one for one in _mappings() if one[0] <= address < one[1]), (0, 0, "?"))
+
+
+@functools.lru_cache(maxsize=None)
 def _block_end(pointer: int) -> Optional[int]:
     """The end of the block that glibc's malloc has returned at this address, if it looks like one."""
+    _, last, name = _mapping_of(pointer)
     with contextlib.suppress(*_UNREADABLE):
-        header = int.from_bytes(bytes(gdb.selected_inferior().read_memory(pointer - 8, 8)), "little")
-        if pointer % 16 == 0 and 32 <= header < 1 << 40 and header & 8 == 0:
-            return pointer + (header & ~7) - 8
+        header = _word(pointer - 8)
+        end = pointer + (header & ~7) - 8
+        if name in ("", "[heap]") and pointer % 16 == 0 and header >= 32 and header & 8 == 0 and end - 8 <= last:
+            if header & _MAPPED:
+                return end - 8 if (end - 8) % 4096 == 0 else None
+            return end if _word(end) & _PREVIOUS_IN_USE else None
     return None
 
 
@@ -149,11 +175,17 @@ class _Survey:
         self._seen: Set[Tuple[int, str]] = set()
         self._queue: Deque[_Element] = collections.deque(roots)
         self._guesses: Deque[_Element] = collections.deque()
+        visited: Set[Optional[int]] = set()
         for _ in range(_MOST_VALUES):
             if not self._queue and not self._guesses:
                 break
             with contextlib.suppress(*_UNREADABLE):
-                self._visit((self._queue or self._guesses).popleft())
+                guessed = not self._queue
+                element = (self._queue or self._guesses).popleft()
+                address = None if element.value.address is None else int(element.value.address)
+                if not guessed or address not in visited:
+                    visited.add(address)
+                    self._visit(element)
 
     def _visit(self, element: _Element) -> None:
         kind = element.value.type.strip_typedefs()
@@ -170,7 +202,7 @@ class _Survey:
         elif sequence.start != 0 and (sequence.start, str(sequence.kind)) not in self._seen:
             self._seen.add((sequence.start, str(sequence.kind)))
             self.sequences.append(sequence)
-            if sequence.kind.code in (*_AGGREGATES, gdb.TYPE_CODE_PTR, gdb.TYPE_CODE_ARRAY):
+            if _innermost(sequence.kind).code in (*_AGGREGATES, gdb.TYPE_CODE_PTR):
                 self._enter(sequence)
 
     def _enter(self, sequence: _Sequence) -> None:
@@ -178,15 +210,12 @@ class _Survey:
         size = sequence.kind.sizeof
         end = _block_end(sequence.start) if sequence.length is None else None
         count = min(_MOST_ELEMENTS, (end - sequence.start) // max(size, 1) if end else _MOST_ELEMENTS)
-        if sequence.length is None and end is None and sequence.kind.code in _AGGREGATES:
-            count = 1
-        clues = [clue for clue in self._clues
-                 if sequence.length is not None or sequence.start <= clue < (end or sequence.start + count * size)]
-        self._queue.extend(filter(None, map(sequence.element, [sequence.start, *clues])))
-        innermost = sequence.kind
-        while innermost.code == gdb.TYPE_CODE_ARRAY:
-            innermost = innermost.target().strip_typedefs()
-        if innermost.code in (*_AGGREGATES, gdb.TYPE_CODE_PTR):
+        bounded = sequence.length is not None or end is not None
+        reach = end or sequence.start + (1 if sequence.kind.code in _AGGREGATES else count) * size
+        clues = [clue for clue in self._clues if sequence.length is not None or sequence.start <= clue < reach]
+        self._queue.extend(filter(None, [sequence.element(sequence.start)]))
+        (self._queue if bounded else self._guesses).extend(filter(None, map(sequence.element, clues)))
+        if bounded:
             self._guesses.extend(filter(None, (sequence.element(sequence.start + i * size) for i in range(1, count))))
 
     def inside(self, address: int, size: int) -> Optional[Name]:
@@ -198,20 +227,30 @@ class _Survey:
         for sequence in self.sequences:
             with contextlib.suppress(*_UNREADABLE):
                 bounded = sequence.length is not None or sequence.start <= address < (_block_end(sequence.start) or 0)
-                inner = sequence.element(address) if bounded else None
+                inner = self._row_in(sequence, address).element(address) if bounded else None
                 if inner:
                     return _scalar_in(inner, address, size)
         return None
 
+    def _row_in(self, block: _Sequence, address: int) -> _Sequence:
+        """The rows of a matrix can share one block, which the first of them seems to own."""
+        rows = [one for one in self.sequences if one.length is None and block.length is None and one.text.endswith("]")
+                and one.kind == block.kind and block.start <= one.start <= address]
+        return max(rows, key=lambda one: one.start, default=block)
+
+    def is_bounded(self, address: int) -> bool:
+        return any(one.length is not None and one.element(address) for one in self.sequences)
+
     def beyond_pointer(self, address: int, size: int) -> Optional[Name]:
         """A name by the nearest pointer into the middle of a block."""
         pointers = [one for one in self.sequences
-                    if one.length is None and one.kind.sizeof == size and (address - one.start) % size == 0
-                    and -_MOST_ELEMENTS * size <= address - one.start < _FARTHEST_ELEMENT
-                    and _block_end(one.start) is None]
+                    if one.length is None and _innermost(one.kind).sizeof == size and (address - one.start) % size == 0
+                    and address - one.start >= -_MOST_ELEMENTS * size and _block_end(one.start) is None
+                    and _mapping_of(one.start) == _mapping_of(address)]
         nearest = min(pointers, key=lambda one: (address < one.start, abs(address - one.start)), default=None)
         element = nearest.element(address) if nearest else None
-        return _scalar_in(element, address, size) if element else None
+        name = _scalar_in(element, address, size) if element else None
+        return name._replace(pointer=nearest.start) if name and nearest else None
 
 
 def _values(symbols: Iterator[Any], frame: Any) -> Iterator[_Element]:
@@ -221,11 +260,19 @@ def _values(symbols: Iterator[Any], frame: Any) -> Iterator[_Element]:
                 yield _Element(symbol.name, symbol.value(frame))
 
 
+def _module_variable(module: str, name: str) -> str:
+    """Without its module, if that means the same here."""
+    with contextlib.suppress(*_UNREADABLE):
+        if evaluate(name).address == evaluate(f"{module}::{name}").address:
+            return name
+    return f"{module}::{name}"
+
+
 def _static_at(address: int) -> Iterator[_Element]:
     found = re.match(r"(.+?)(?: \+ \d+)? in section ", gdb.execute(f"info symbol {address}", to_string=True))
     if found:
         module = re.fullmatch(r"__(\w+)_MOD_(\w+)", found[1])
-        text = f"{module[1]}::{module[2]}" if module else found[1]
+        text = _module_variable(module[1], module[2]) if module else found[1]
         with contextlib.suppress(*_UNREADABLE):
             value = evaluate(text)
             if value.type.code != gdb.TYPE_CODE_ERROR:
@@ -243,7 +290,7 @@ def _statics(frame: Any, addresses: List[int]) -> Iterator[_Element]:
     for module, names in modules().items():
         for name in names:
             with contextlib.suppress(*_UNREADABLE):
-                yield _Element(f"{module}::{name}", evaluate(f"{module}::{name}"))
+                yield _Element(_module_variable(module, name), evaluate(f"{module}::{name}"))
 
 
 def _scopes(addresses: List[int]) -> Iterator[Tuple[str, Iterator[_Element]]]:
@@ -262,22 +309,40 @@ def _scopes(addresses: List[int]) -> Iterator[Tuple[str, Iterator[_Element]]]:
             break
 
 
+def _better(guess: Optional[Name], outer: _Survey, name: Name) -> Name:
+    """A pointer in the selected frame names an array of a caller as the statement does."""
+    start = outer.inside(guess.pointer, 1) if guess else None
+    variable = re.compile(r"(?:part of )?([^[(]*)")
+    same = start and variable.findall(start.text)[0] == variable.findall(name.text)[0]
+    return guess._replace(pointer=0) if guess and same else name
+
+
 def names_of(cells: List[Tuple[int, int]], needed: int) -> List[Optional[Name]]:
-    """The names of addresses with sizes. Only the first `needed` ones are worth a look into further frames."""
+    """The names of addresses with sizes. Only the first `needed` ones are worth a guess or a look into callers."""
+    _mappings.cache_clear()
+    _block_end.cache_clear()
     names: List[Optional[Name]] = [None] * len(cells)
+    guesses: List[Optional[Name]] = [None] * len(cells)
     addresses = [address for address, _ in cells]
     selected = gdb.selected_frame()
-    guesses: List[Optional[Name]] = [None] * len(cells)
     try:
-        for suffix, roots in _scopes(addresses):
-            survey = _Survey(roots, addresses)
+        for number, (suffix, roots) in enumerate(_scopes(addresses)):
+            if number > 1 and all(names[:needed]):
+                break
+            if number == 1 and all(names[:needed]):  # constants and indices can be static too
+                roots = (one for address, name in zip(addresses, names) if not name for one in _static_at(address))
+            survey = _Survey(roots, addresses[needed:])
             for i, (address, size) in enumerate(cells):
                 with contextlib.suppress(*_UNREADABLE):
-                    for found, look in ((names, survey.inside), (guesses, survey.beyond_pointer)):
-                        name = None if names[i] or found[i] else look(address, size)
-                        found[i] = name._replace(text=name.text + suffix) if name else found[i]
-            if all(names[:needed]):
-                break
+                    name = None if names[i] or (suffix and i >= needed) else survey.inside(address, size)
+                    if name:
+                        names[i] = _better(guesses[i] if suffix else None, survey,
+                                           name._replace(text=name.text + suffix))
+                    elif not names[i] and not guesses[i] and i < needed and not suffix:
+                        guesses[i] = survey.beyond_pointer(address, size)
+                    guess = guesses[i]
+                    if guess and not names[i] and survey.is_bounded(guess.pointer):
+                        guesses[i] = None  # the pointer leads into something else
     finally:
         selected.select()
     return [name or guess for name, guess in zip(names, guesses)]

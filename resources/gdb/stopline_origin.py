@@ -87,5 +87,5 @@ def explain(path: str, line: int, cells: List[Optional[List[int]]]) -> Dict[str,
     for (_, number), name in zip(known, found):
         if name:
             kind = "" if name.kind is None else _kind(name.kind)
-            names[number] = {"text": name.text, "kind": kind} if kind else {"text": name.text}
+            names[number] = {"guess" if name.pointer else "text": name.text, **({"kind": kind} if kind else {})}
     return {"statement": _statement(path, line), "names": names}

@@ -21,6 +21,8 @@ class OriginApi : public Interface {
     virtual Status visitNan(qsizetype operation) = 0;
     /// Without an index, the likely choice. `repeats`: goes on for as long as there is a likely one.
     virtual Status follow(std::optional<qsizetype> choice, bool repeats = false) = 0;
+    /// Lists the operands of another term of the last link's sum, from 1.
+    virtual Status showTerm(quint64 term) = 0;
     virtual Status visit(qsizetype link) = 0;
     virtual void clear() = 0;
 

@@ -38,7 +38,15 @@ void GoodChain::start(const QString& recording, const Sender& sender, const Scal
 }
 
 void GoodChain::follow(qsizetype choice) {
-    m_request = [this, choice] { return m_session->origin.follow(choice); };
+    request([this, choice] { return m_session->origin.follow(choice); });
+}
+
+void GoodChain::showTerm(quint64 term) {
+    request([this, term] { return m_session->origin.showTerm(term); });
+}
+
+void GoodChain::request(std::function<Status()> search) {
+    m_request = std::move(search);
     m_stage = Stage::Waiting;
     m_advance.start();
 }

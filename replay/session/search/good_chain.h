@@ -18,6 +18,7 @@ class GoodChain : public QObject {
     void start(const QString& recording, const Sender& sender, const Scalar& scalar);
     /// Follows a choice of its own chain.
     void follow(qsizetype choice);
+    void showTerm(quint64 term);
     /// Ends the search under way. The session stays for the next start().
     void stop();
     /// Ends the replay.
@@ -30,6 +31,7 @@ class GoodChain : public QObject {
 
   private:
     enum class Stage : std::uint8_t { Stopped, Opening, Waiting, Searching, Ready };
+    void request(std::function<Status()> search);
     void advance();
     void finish(const Status& status);
 

@@ -121,7 +121,8 @@ Status OriginCommands::startAtSent(const std::vector<Sender>& senders, const Sca
                                EventIndex(first.element.event),
                                {},
                                scalar.text(),
-                               tr("value of %1").arg(scalar.expression)});
+                               tr("value of %1").arg(scalar.expression),
+                               Target{{EventIndex(first.element.event), false}, {}}});
         if (senders.size() == 1) {
             OriginChoice sent{first.rank, scalar, senderQuery(seek::Query::Kind::SentOrigin, first, scalar)};
             sent.goodSender = good.senders.empty() ? std::nullopt : std::optional(good.senders.front());
@@ -202,6 +203,27 @@ Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {
     });
 }
 
+Status OriginCommands::showTerm(quint64 term) {
+    const std::size_t terms = m_chain.partialSums.size();
+    const QString why = terms == 0                 ? tr("the last link is no sum")
+                        : term < 1 || term > terms ? tr("choose a term from 1 to %1").arg(terms)
+                                                   : m_search.whyNot();
+    if (!why.isEmpty()) {
+        return Error{ErrorCode::Unavailable, why};
+    }
+    return m_search.begin(Verb::Origin, [this, term] {
+        m_draft = m_chain;
+        m_draft->links.resize(m_lastSearch.second);
+        m_reading.reset();
+        if (m_goodChain.active()) {
+            m_goodChain.showTerm(term);
+        }
+        OriginChoice again = m_lastSearch.first;
+        again.query.term = term;
+        search(again);
+    });
+}
+
 Status OriginCommands::visit(qsizetype link) {
     const OriginLink chosen = m_chain.links.value(link);
     const QString why = link < 0 || link >= m_chain.links.size()
@@ -230,6 +252,9 @@ void OriginCommands::followAlso(const OriginChoice& choice) {
 
 void OriginCommands::search(const OriginChoice& choice) {
     m_scalar = choice.scalar;
+    m_lastSearch = {choice, m_draft->links.size()};
+    m_draft->term = choice.query.term;
+    m_draft->partialSums.clear();
     m_draft->choices.clear();
     m_draft->summary.clear();
     m_draft->listsAll = true;
@@ -327,6 +352,7 @@ void OriginCommands::trySources(QVector<OriginChoice> sources) {
         return;
     }
     const OriginChoice source = sources.takeFirst();
+    m_lastSearch = {source, m_draft->links.size()};
     m_search.ask(source.rank, source.query, [this, source, sources](const seek::Answer& answer) {
         if (answer.links.empty()) {
             if (!answer.error.empty()) {
@@ -395,6 +421,7 @@ void OriginCommands::onFinished(bool ok) {
     }
     if (!ok && draft) { // the two chains are no longer in step
         m_goodChain.stop();
+        m_chain.partialSums.clear(); // m_lastSearch is not its query
     }
     if (!ok || (!draft && !destination)) {
         return;
@@ -465,7 +492,9 @@ void OriginCommands::nameOperands() {
                 m_chain.notes << tr("the operands have no names: %1").arg(found.error().text);
             }
             OriginLink& end = m_chain.links.last();
-            if (const QString name = reply[u"names"][0][u"text"].toString(); !name.isEmpty()) {
+            if (const QString name =
+                    reply[u"names"][0][u"text"].toString(reply[u"names"][0][u"guess"].toString());
+                !name.isEmpty()) {
                 end.what = tr("assigned to %1").arg(name);
             }
             if (const QString statement = reply[u"statement"].toString(); !statement.isEmpty()) {
@@ -474,6 +503,16 @@ void OriginCommands::nameOperands() {
             addOperands(m_chain, answer, reply[u"names"].toArray(), kind);
             m_goodChain.active() ? compareWithGoodRun() : showChoices();
         });
+}
+
+void OriginCommands::showTermSoon(quint64 term) {
+    const auto token = std::make_shared<bool>();
+    m_reading = token;
+    QTimer::singleShot(0, this, [this, token, term] {
+        if (std::exchange(m_reading, {}).lock() == token && (!m_goodChain.active() || !showTerm(term))) {
+            showChoices();
+        }
+    });
 }
 
 void OriginCommands::compareWithGoodRun() {
@@ -485,6 +524,13 @@ void OriginCommands::compareWithGoodRun() {
             return;
         }
         m_reading.reset();
+        // The largest terms of two runs need not be the same ones.
+        if (const quint64 term =
+                good && m_chain.term == 0 ? firstDifferingTerm(m_chain, good.value(), m_goodRun.differs) : 0;
+            term != 0) {
+            showTermSoon(term);
+            return;
+        }
         if (good) {
             compareOperands(m_chain, good.value(), m_goodRun.differs);
         } else {

@@ -33,6 +33,7 @@ class OriginCommands final : public QObject, public OriginApi {
     Status findNan(NanList::Request request) override;
     Status visitNan(qsizetype operation) override;
     Status follow(std::optional<qsizetype> choice, bool repeats = false) override;
+    Status showTerm(quint64 term) override;
     Status visit(qsizetype link) override;
     void clear() override;
 
@@ -69,6 +70,7 @@ class OriginCommands final : public QObject, public OriginApi {
     void showChoices();
     void nameOperands();
     void compareWithGoodRun();
+    void showTermSoon(quint64 term);
 
     const RankTable& m_ranks;
     const CurrentRecording& m_recording;
@@ -90,6 +92,8 @@ class OriginCommands final : public QObject, public OriginApi {
     std::optional<OriginChain> m_draft;
     std::optional<qsizetype> m_destination;
     Scalar m_scalar;
+    /// The last query, and the number of links before it.
+    std::pair<OriginChoice, qsizetype> m_lastSearch;
     seek::Answer m_lastAnswer;
 };
 
