@@ -17,8 +17,8 @@ STORE, TURN = (next(f"loops.c:{i}" for i, text in enumerate(SOURCE, 1) if f"/* {
                for mark in ("STORE", "TURN"))
 
 
-def timed(verb: str) -> str:
-    return f"echo begin; {verb}; locals 0; echo end; "
+def timed(verb: str, rank: int = 0) -> str:
+    return f"echo begin; {verb}; locals {rank}; echo end; "
 
 
 def times(verbs: str, *job: object, perf: bool = True) -> list[float]:
@@ -58,9 +58,12 @@ def main() -> None:
         report(f"from a conditional breakpoint in iteration 10000{'' if perf else ', no perf events'}",
                in_turns(f"{STORE} if i == 10000", timed("reverse-step"), 10_000, perf))
     report("origin of element 900000", in_turns(TURN, timed("origin cells[900000]"), 1_000_000))
-    report("the 41 steps of the tutorial",
+    report("the 41 steps through nan_through_halo",
            times("break nan_through_halo.c:23; run; wait; sleep 1; " + timed("origin u[1]") + timed("operand") * 40
                  + "expect where 3 nan_through_halo.c:12", "-n", 4, BUILD / "demo/nan_through_halo"))
+    for build in "cpp", "O2":
+        report(f"first-nan in nan_from_root_{build}",
+               times("run; wait exited; " + timed("first-nan", 2) * 3, "-n", 3, LOOPS.with_name(f"nan_from_root_{build}")))
 
 
 main()

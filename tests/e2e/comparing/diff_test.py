@@ -2,6 +2,7 @@
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import unittest
@@ -160,6 +161,38 @@ class Tests(Case):
                          [("rank 0", "iteration 2"), ("rank 1", "iteration 4"), ("rank 0", "iteration 2")])
         self.assertIn("Note: the good run goes on beyond the present place of ranks 0-2.", output)
         self.assertRegex(output, rf"\[1\] {at('FAULT')}  12.5  assigned to u\[2\]")
+
+    def guided(self, suffix: str) -> None:
+        self.record("good", f"relax{suffix}")
+        output = self.debug("run; wait exited; diff-origin; operand auto", f"relax_bad{suffix}", "--reference", "good")
+        self.assertIn("assigned to masses[30]", output)
+        last = output[output.rindex("assigned"):]
+        self.assertRegex(output, rf"{at('FAULT', 'relax.c')}  \S+  assigned to weights\[30\]")
+        self.assertIn("with equal operands, so the difference begins here", last)
+        self.assertNotRegex(output, "note:")
+
+    def test_good_run_guides_the_operands(self) -> None:
+        self.guided("")
+
+    def test_good_run_guides_optimised_operands(self) -> None:
+        self.guided("_O2")
+
+    def test_tutorial(self) -> None:
+        self.stopline("record", "--data=all", "-o", "good", *job(BUILD / "demo/river_old", ranks=4))
+        tutorial = (SOURCES.parents[3] / "resources/docs/tutorial-nan.md").read_text()
+        verbs = re.findall(r"```\n(run\n.*?)\n```", tutorial, re.S)[0].replace("\n", "; ")
+        output = self.script(f"{verbs}; expect where 0 river.c:37; focus 0; reverse-step; reverse-step; "
+                             "expect where 0 river.c:15",
+                             *NO_RERUN, "--reference", "good", *job(BUILD / "demo/river", ranks=4))
+        self.assertIn("* operation 1: [3] river.c:21  after event 24  -nan", output)
+        self.assertIn("the good run has 1.952 from river.c:37, with equal operands", output)
+
+    def test_good_program_is_gone(self) -> None:
+        shutil.copy(PROGRAMS / "relax", self.folder / "old")
+        self.stopline("record", "--data=all", "-o", "good", *job(self.folder / "old", ranks=3))
+        shutil.copy(PROGRAMS / "drift", self.folder / "old")
+        output = self.debug("run; wait exited; diff-origin; operand auto", "relax_bad", "--reference", "good")
+        self.assertRegex(output, r"a sum of 50 terms; the largest are listed\n(.*\n)*note: .* not compared with the good run")
 
     def test_differing_call_in_a_debugging_run(self) -> None:
         self.record("good", "drift")

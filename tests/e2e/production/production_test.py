@@ -146,6 +146,17 @@ class Tests(Case):
         self.assertIn("total heat 79800.00\n", self.tour(20_000, "./heat", 8000))
         self.check("./heat", 200)
 
+    def test_petsc_ghosts(self):
+        self.plain("mpicc.openmpi", "-g", PROGRAMS / "petsc_ghosts.c", "-o", "ghosts",
+                   *self.plain("pkg-config", "--cflags", "--libs", "petsc").split())
+        lines = (PROGRAMS / "petsc_ghosts.c").read_text().splitlines()
+        fill, last = (next(i for i, text in enumerate(lines, 1) if f"/* {mark} */" in text) for mark in ("FILL", "LAST"))
+        Path(self.folder, "script").write_text(
+            f"break petsc_ghosts.c:{last}\nrun\nwait\norigin ghosted[2][4] rank 0\nexpect where 1 petsc_ghosts.c:{fill}\n"
+            "expect print 100 * row + column rank 1 = 204\n")
+        output = self.plain(STOPLINE, "--batch", "script", *job("./ghosts", ranks=2))
+        self.assertRegex(output, r"\[0\] .* 204  copied by DMGlobalToLocal.*\n(.*\n)+.*\[1\] .* 204  copied by DMGlobalToLocal")
+
     def test_coarrays(self):
         self.plain("mpifort.openmpi", "-g", "-O2", "-fcoarray=lib", PROGRAMS / "coarray_halo.f90", "-o", "halo",
                    "-lcaf_openmpi")

@@ -33,7 +33,7 @@ class Tests(ReverseCase):
         self.assertEqual([(link[0], link[3]) for link in links(chains[0])],
                          [("0", "value of unpacked[4]"), ("0", "copied by MPI_Unpack"),
                           ("0", "received by MPI_Sendrecv"), ("2", "sent by MPI_Sendrecv"),
-                          ("2", "copied by MPI_Pack"), ("2", "assigned to own[i]")])
+                          ("2", "copied by MPI_Pack"), ("2", "assigned to own[26]")])
 
     def test_collectives(self) -> None:
         self.routes({"broadcast[2] rank 0": 231, "gathered[3] rank 0": 104, "gatheredv[3] rank 0": 207,
@@ -54,7 +54,7 @@ class Tests(ReverseCase):
         self.assertEqual([links(chain)[-1][3] for chain in answers(output, "origin")[:3]],
                          ["never written", "uninitialised since finish was entered", "written by MPI_Comm_rank"])
         self.assertEqual([link[3] for link in links(answers(output, "chain")[0])],
-                         ["value of unset[0]", "assigned to unset[0]", "passed to finish", "assigned to own[i]"])
+                         ["value of unset[0]", "assigned to unset[0]", "passed to finish", "assigned to own[9]"])
 
     def test_payload(self) -> None:
         output = self.debug(f"{TO_END}; payload 0 5; payload 0 7; payload 1 9; payload 1 9 as byte; payload 1 11; "

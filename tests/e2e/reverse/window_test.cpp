@@ -91,7 +91,7 @@ class ReverseWindowTest : public QObject {
         addValueActions(menu, m_window->session(), *m_window->look(), u"u[1]"_s);
         askOrigin(menu);
         SOON(standsAt(kCopyLine) && operands->topLevelItemCount() == 2);
-        QCOMPARE(operands->topLevelItem(0)->text(0), u"v[i]"_s);
+        QCOMPARE(operands->topLevelItem(0)->text(0), u"v[1]"_s);
         click(operands, 0);
         SOON(standsAt(kAverageLine) && links->topLevelItemCount() == 3);
         click(links, 1);
@@ -162,6 +162,16 @@ class ReverseWindowTest : public QObject {
         QCOMPARE(api.origin().chain().links.size(), links + 1);
         QVERIFY(api.origin().chain().likelyChoice());
         QCOMPARE(m_session->operation(), QString());
+    }
+
+    void firstNanSaysThatAConstantIsNoOperation() {
+        QString said;
+        const QObject receiver;
+        connect(m_session.get(), &Session::operationFinished, &receiver,
+                [&said](bool, const QString& text) { said = text; });
+        m_window->findChild<QAction*>(u"firstNan"_s)->trigger();
+        SOON(said.startsWith(u"no operation was found that made a NaN"));
+        QVERIFY(m_window->findChild<QTreeWidget*>(u"nanOperations"_s)->isHidden());
     }
 
     void cleanupTestCase() {

@@ -37,7 +37,7 @@ class Tests(ReverseCase):
             expect print cells[7] = 307; present; origin cells[7]; {stands('CELL', i=7)}; operand 1
             {stands('WEIGHT', step=4)}; visit 2; {stands('CELL', i=7, step=4)}; continue; wait exited""",
                              schedule=schedule)
-        self.assertIn(f"{line('CELL')}  407  assigned to cells[i]", output)
+        self.assertIn(f"{line('CELL')}  407  assigned to cells[7]", output)
 
     def test_writes(self) -> None:
         self.writes("static")

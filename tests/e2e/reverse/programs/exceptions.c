@@ -1,4 +1,4 @@
-/* Usage: exceptions lines|worker|cleared|none, on 2 ranks. Makes NaNs and infinities in several ways. */
+/* Usage: exceptions lines|worker|cleared, on 2 ranks. Makes NaNs and infinities in several ways. */
 #include <fenv.h>
 #include <math.h>
 #include <mpi.h>

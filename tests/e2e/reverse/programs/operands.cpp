@@ -9,8 +9,12 @@
 
 struct Field {
     std::vector<double> cells = {1, 2, NAN, 4};
-    APART double& at(int i) { return cells[i]; }
-    APART double& operator()(int i) { return cells[i]; }
+    int calls = 0;
+    APART double& at(int i) {
+        ++calls;
+        return cells[i];
+    }
+    APART double& operator()(int i) { return at(i); }
 };
 
 struct Atoms {
@@ -26,12 +30,13 @@ struct State {
 constexpr int kCount = 1000;
 double table[5] = {10, 20, 30, 40, 50};
 double advanced[4], walked[4], accessed[4], expanded[4];
-double returned, raised, larger, nested, finiteSum, badSum, smallest, timed, overSteps;
+double returned, raised, larger, nested, finiteSum, badSum, branchedSum, smallest, timed, overSteps, infinite;
+double limits[2] = {INFINITY, -INFINITY};
 float scaled[kCount];
 std::vector<double> terms(kCount, 1.0), spoilt(kCount, 1.0), stencil(kCount);
 
 APART double half(int k) {
-    double t = 0.5 * k; /* HALF */
+    double t = 0.5 * k;
     return t;
 }
 
@@ -41,18 +46,19 @@ APART void read(Field& field, int count) {
     for (int i = 0; i < count; i++) {
         advanced[i] = table[next++];
         walked[i] = *p++;
-        accessed[i] = field.at(i) + 1; /* ACCESSED */
+        accessed[i] = field.at(i) + 1;
         expanded[i] = table[INDEX(0, i)];
     }
 }
 
 APART void combine(const State* state, int count) {
     for (int k = 0; k < count; k++) {
-        returned = half(k); /* RETURNED */
+        returned = half(k);
     }
     raised = std::pow(table[0], table[1] / 10) + std::log(table[2] / 30);
     larger = std::max(table[3], table[4]);
     nested = state->atoms->force[1][2] * state->rows[1][0];
+    infinite = 1 / limits[0] + limits[1];
     timed = MPI_Wtime() * table[0];
 }
 
@@ -68,9 +74,21 @@ APART void sweep(const double* __restrict in, double* __restrict out, float* __r
 APART void add(const std::vector<double>& values, double& result) {
     double sum = 0;
     for (std::size_t i = 0; i < values.size(); i++) {
-        sum += values[i]; /* SUM */
+        sum += values[i];
     }
     result = sum;
+}
+
+APART void addInBranches(const std::vector<double>& values, const double* half) {
+    double sum = 0;
+    for (std::size_t i = 0; i < values.size(); i++) {
+        if (i / 10 % 2 == 0) {
+            sum += values[i];
+        } else {
+            sum -= *half * values[i] / 64;
+        }
+    }
+    branchedSum = sum;
 }
 
 static inline double squared(double value) {
@@ -80,7 +98,7 @@ static inline double squared(double value) {
 }
 
 APART void minimum(const std::vector<double>& values) {
-    table[4] = squared(values[3]) * 50; /* INLINER */
+    table[4] = squared(half(2)) * 50; /* INLINER */
     double least = 1e9;
     for (const double value : values) {
         least = least < value ? least : value;
@@ -103,9 +121,10 @@ int main(int argc, char** argv) {
     sweep(terms.data(), stencil.data(), scaled, &table[1]);
     add(terms, finiteSum);
     add(spoilt, badSum);
+    addInBranches(terms, table);
     minimum(terms);
     for (int step = 590; step < 700; step++) {
-        overSteps += spoilt[step]; /* STEPS */
+        overSteps += spoilt[step];
         MPI_Barrier(MPI_COMM_WORLD);
     }
     MPI_Barrier(MPI_COMM_WORLD); /* LAST */

@@ -1,13 +1,18 @@
 ! Array syntax and intrinsic functions, whose operands the source text does not reveal.
-program sections
-  use mpi
+module fields
   implicit none
-  integer :: error, i, n
   integer :: order(4) = [4, 3, 2, 1]
   real(8) :: u(0:5), w(4), z(0:3), m(2, 2), total
   real(8) :: shifted(4), rotated(4), whole(4), picked(4), doubled(4), reversed(4), moved(4), scaled(4)
   real(8) :: flipped(2, 2), squared(2, 2)
   real(8), allocatable :: grid(:, :)
+end module
+
+program sections
+  use fields
+  use mpi
+  implicit none
+  integer :: error, i, n
 
   call mpi_init(error)
   n = 4
@@ -17,6 +22,7 @@ program sections
   m = reshape(w, [2, 2])
   moved = w
   allocate(grid(-1:2, 3:4), source=9d0)
+  call mpi_barrier(mpi_comm_world, error) ! the compiler cannot know the values after this
 
   shifted(1:n) = u(0:n - 1) + u(2:n + 1)
   rotated = cshift(w, 1)
@@ -31,6 +37,7 @@ program sections
   w(3) = sqrt(-w(1)) ! ROOT
   total = 0
   total = total + sum(w)
-  error = 0 ! LAST
+  call mpi_barrier(mpi_comm_world, error)
+  print *, total ! LAST
   call mpi_finalize(error)
 end program

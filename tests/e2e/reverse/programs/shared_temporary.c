@@ -16,7 +16,7 @@ int main(int argc, char** argv) {
         for (int j = 0; j < 200000; j++) {
             sum += 1;
         }
-        rows[i] = sum; /* ROW */
+        rows[i] = sum; /* STORE */
     }
     MPI_Gather(rows, ROWS, MPI_DOUBLE, all, ROWS, MPI_DOUBLE, 0, MPI_COMM_WORLD);
     for (int i = ROWS; i < 2 * ROWS; i++) {
