@@ -1,5 +1,5 @@
 /* Smooths a line of values that is split over the ranks. On 4 ranks it prints NaN.
- * The second tutorial finds out why. */
+ * The end of the second tutorial finds out why. */
 #include <mpi.h>
 #include <stdio.h>
 #include <math.h>
