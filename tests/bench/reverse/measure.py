@@ -63,7 +63,8 @@ def main() -> None:
                  + "expect where 3 nan_through_halo.c:12", "-n", 4, BUILD / "demo/nan_through_halo"))
     for build in "cpp", "O2":
         report(f"first-nan in nan_from_root_{build}",
-               times("run; wait exited; " + timed("first-nan", 2) * 3, "-n", 3, LOOPS.with_name(f"nan_from_root_{build}")))
+               times("run; wait exited; " + timed("first-nan", 2) * 3,
+                     "-n", 3, LOOPS.with_name(f"nan_from_root_{build}")))
 
 
 main()

@@ -192,7 +192,8 @@ class Tests(Case):
         self.stopline("record", "--data=all", "-o", "good", *job(self.folder / "old", ranks=3))
         shutil.copy(PROGRAMS / "drift", self.folder / "old")
         output = self.debug("run; wait exited; diff-origin; operand auto", "relax_bad", "--reference", "good")
-        self.assertRegex(output, r"a sum of 50 terms; the largest are listed\n(.*\n)*note: .* not compared with the good run")
+        self.assertRegex(output,
+                         r"a sum of 50 terms; the largest are listed\n(.*\n)*note: .* not compared with the good run")
 
     def test_differing_call_in_a_debugging_run(self) -> None:
         self.record("good", "drift")

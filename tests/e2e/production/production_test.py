@@ -150,12 +150,14 @@ class Tests(Case):
         self.plain("mpicc.openmpi", "-g", PROGRAMS / "petsc_ghosts.c", "-o", "ghosts",
                    *self.plain("pkg-config", "--cflags", "--libs", "petsc").split())
         lines = (PROGRAMS / "petsc_ghosts.c").read_text().splitlines()
-        fill, last = (next(i for i, text in enumerate(lines, 1) if f"/* {mark} */" in text) for mark in ("FILL", "LAST"))
+        fill, last = (next(i for i, text in enumerate(lines, 1) if f"/* {mark} */" in text)
+                      for mark in ("FILL", "LAST"))
         Path(self.folder, "script").write_text(
-            f"break petsc_ghosts.c:{last}\nrun\nwait\norigin ghosted[2][4] rank 0\nexpect where 1 petsc_ghosts.c:{fill}\n"
-            "expect print 100 * row + column rank 1 = 204\n")
+            f"break petsc_ghosts.c:{last}\nrun\nwait\norigin ghosted[2][4] rank 0\n"
+            f"expect where 1 petsc_ghosts.c:{fill}\nexpect print 100 * row + column rank 1 = 204\n")
         output = self.plain(STOPLINE, "--batch", "script", *job("./ghosts", ranks=2))
-        self.assertRegex(output, r"\[0\] .* 204  copied by DMGlobalToLocal.*\n(.*\n)+.*\[1\] .* 204  copied by DMGlobalToLocal")
+        self.assertRegex(output,
+                         r"\[0\] .* 204  copied by DMGlobalToLocal.*\n(.*\n)+.*\[1\] .* 204  copied by DMGlobalToLocal")
 
     def test_coarrays(self):
         self.plain("mpifort.openmpi", "-g", "-O2", "-fcoarray=lib", PROGRAMS / "coarray_halo.f90", "-o", "halo",

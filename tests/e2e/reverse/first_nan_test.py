@@ -32,15 +32,17 @@ class Tests(ReverseCase):
     def test_origin_leaves_the_final_sum_in_one_link(self):
         output = self.debug("run; wait exited; goto-output total; origin total rank 0; operand; operand",
                             "nan_from_root_cpp", ranks=3)
-        self.assertRegex(answers(output, "operand")[0], r"mine \+= u\(i\);\n.*\n(.*\n)?  \* operand \d: u.cells\[\d+\] = -nan")
+        self.assertRegex(answers(output, "operand")[0],
+                         r"mine \+= u\(i\);\n.*\n(.*\n)?  \* operand \d: u.cells\[\d+\] = -nan")
 
     def lines(self, program):
         output = self.debug(f"""run; wait exited; first-nan; expect where 1 {line('HARMLESS')}; first-nan next
             expect where 0 {line('OVERFLOW')}; first-nan next; expect where 1 {line('LOGARITHM')}; -first-nan next
             first-nan 2; -first-nan 4""", f"{program} lines", "--checkpoint-interval", "16events", ranks=2, exact=False)
         found = answers(output, "first-nan")
-        self.assertEqual(operations(found[4]), [(" ", "1", line("HARMLESS"), "-nan"), ("*", "0", line("OVERFLOW"), "inf"),
-                                                (" ", "1", line("LOGARITHM"), "-nan")])
+        self.assertEqual(operations(found[4]),
+                         [(" ", "1", line("HARMLESS"), "-nan"), ("*", "0", line("OVERFLOW"), "inf"),
+                          (" ", "1", line("LOGARITHM"), "-nan")])
         self.assertIn("invalid operation, 0 / 0", found[0])
         self.assertIn("operand 1: huge = 1e+200\n", found[1])
         self.assertIn("operand 1: negative = -2\n", found[2])

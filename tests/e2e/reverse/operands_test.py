@@ -59,7 +59,8 @@ class Tests(ReverseCase):
 
     def test_statements(self):
         found = self.expect_operands("operands_cpp", {
-            **STATEMENTS, "returned": ["t in half = 1"], "stencil[101]": ["in[100] = 500", "in[102] = 1", "weight = 20"]})
+            **STATEMENTS, "returned": ["t in half = 1"],
+            "stencil[101]": ["in[100] = 500", "in[102] = 1", "weight = 20"]})
         self.assertEqual(indices(found["advanced[1]"]), ["i = 1", "next = 1"])
         self.assertEqual([suggestion(found[one]) for one in ("accessed[2]", "expanded[1]", "raised", "infinite")],
                          ["field.cells[2]", "table[1]", "", "limits[1]"])
@@ -117,11 +118,13 @@ class Tests(ReverseCase):
 
     def test_sections(self):
         self.expect_operands("sections_f90", SECTIONS)
-        found = list(self.origins("sections_f90", ["rotated(2)", "squared(1,2)", "total", "total; operand auto"]).values())
+        found = list(self.origins("sections_f90",
+                                  ["rotated(2)", "squared(1,2)", "total", "total; operand auto"]).values())
         self.assertRegex(found[0], r"3  copied by .*\n3\. .* 3  assigned to w\(3\)")
         self.assertLessEqual({"flipped(1,2) = 2", "flipped(2,2) = 4"}, set(values(found[1])))
         self.assertEqual(suggestion(found[2]), "w(3)")
-        self.assertRegex(found[3], rf"^3\. \[0\] {at('ROOT', 'sections.f90')}  -nan .*\n.*sqrt\(-1\).*\n.* w\(1\) = 1\n$")
+        self.assertRegex(found[3],
+                         rf"^3\. \[0\] {at('ROOT', 'sections.f90')}  -nan .*\n.*sqrt\(-1\).*\n.* w\(1\) = 1\n$")
 
     def test_optimised_sections(self):
         self.expect_operands("sections_O2", SECTIONS)
