@@ -92,6 +92,7 @@ bool isCxxLibrary(const QString& path) {
 
 void LibraryList::clear() {
     m_libraries.clear();
+    m_runtimeCode.clear();
 }
 
 const Library* LibraryList::find(const QString& path) const {
@@ -107,11 +108,26 @@ void LibraryList::loaded(const Record& notification) {
     }
     unloaded(notification);
     m_libraries.append({path, notification["symbols-loaded"].text() == "1"});
+    if (hasRuntimeName(path) && !path.contains(u"/libstopline-")) {
+        for (const Value& range : notification["ranges"].children()) {
+            m_runtimeCode[path] = {toText(range["from"].text()).toULongLong(nullptr, 16),
+                                   toText(range["to"].text()).toULongLong(nullptr, 16)};
+        }
+    }
+}
+
+void LibraryList::nameRuntime(Frame& frame) const {
+    for (auto code = m_runtimeCode.begin(); code != m_runtimeCode.end() && frame.from.isEmpty(); ++code) {
+        if (code->first <= frame.address && frame.address < code->second) {
+            frame.from = code.key();
+        }
+    }
 }
 
 void LibraryList::unloaded(const Record& notification) {
     const QString path = pathOf(notification);
     m_libraries.removeIf([&](const Library& library) { return library.path == path; });
+    m_runtimeCode.remove(path);
 }
 
 void LibraryList::setSymbolsLoaded(const QString& path) {

@@ -5,6 +5,7 @@
 #include "gdbmi/mi/mi_record.h"
 
 #include <QByteArray>
+#include <QHash>
 #include <QString>
 #include <QStringList>
 #include <QVector>
@@ -45,11 +46,15 @@ class LibraryList {
     [[nodiscard]] QStringList usersWithoutSymbols() const;
     /// GNU's library of C++, when it has no symbols yet; else empty.
     [[nodiscard]] QString cxxWithoutSymbols() const;
+    /// gdb names no library for a frame with a source line. This adds it for the runtimes of compilers and MPI, whose
+    /// builds from conda or Spack have lines.
+    void nameRuntime(Frame& frame) const;
 
   private:
     [[nodiscard]] const Library* find(const QString& path) const;
 
     QVector<Library> m_libraries;
+    QHash<QString, std::pair<quint64, quint64>> m_runtimeCode;
 };
 
 } // namespace stopline::mi

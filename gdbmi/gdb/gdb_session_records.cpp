@@ -153,6 +153,7 @@ void GdbSession::Impl::handleExec(const Record& record) {
 
 void GdbSession::Impl::handleStop(const Record& record) {
     StopEvent event = toStopEvent(record);
+    libraries.nameRuntime(event.frame);
     const QPointer<GdbSession> alive(q); // whoever hears of a change may delete the session
     if (attachPhase == AttachPhase::Accepted) {
         setState(GdbState::Stopped);

@@ -82,6 +82,7 @@ void GdbSession::Impl::stackAnswered(const std::shared_ptr<StackJob>& job, const
     QVector<Frame> frames;
     for (const Value& value : record["stack"].children()) {
         frames.append(toFrame(value));
+        libraries.nameRuntime(frames.last());
     }
     const auto blind = std::find_if(frames.begin(), frames.end(), [&](const Frame& frame) {
         // During MPI_Init gdb is not told of new libraries. Asking for one with an empty path updates its list.

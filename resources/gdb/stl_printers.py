@@ -1,4 +1,4 @@
-"""Finds GCC's printers for the standard containers where gdb does not load them by itself.
+"""Finds GCC's printers and methods for the standard containers where gdb does not load them by itself.
 
 gdb only looks beside libstdc++ and in its own data directory. That fails when gdb and libstdc++ come from different
 installations, as with conda or environment modules, and when libstdc++ is linked statically.
@@ -6,6 +6,7 @@ installations, as with conda or environment modules, and when libstdc++ is linke
 import functools
 import os
 import sys
+import types
 from typing import Any, Callable, Iterator, List
 
 import gdb  # type: ignore
@@ -41,5 +42,25 @@ def _stopline_stl_printer(value: Any) -> Any:
     return next((printer(value) for printer in _stopline_stl_printers()), None)
 
 
+@functools.lru_cache(maxsize=None)
+def _stopline_stl_matchers() -> List[Any]:
+    found = types.SimpleNamespace(xmethods=[], filename="")
+    if _stopline_stl_printers():
+        from libstdcxx.v6 import xmethods
+        xmethods.register_libstdcxx_xmethods(found)
+    return list(found.xmethods)
+
+
+class _StoplineStlMethods:
+    """Lets expressions use operator[] and size() of containers without calling the program."""
+    name, enabled, methods = "stopline-stl", True, None
+
+    def match(self, kind: Any, method: str) -> Any:
+        if not (kind.tag or "").startswith("std::") or any(objfile.xmethods for objfile in gdb.objfiles()):
+            return None
+        return next(filter(None, (matcher.match(kind, method) for matcher in _stopline_stl_matchers())), None)
+
+
+gdb.xmethods.append(_StoplineStlMethods())
 # gdb asks the global list last, so printers that it has loaded itself take precedence.
 gdb.pretty_printers.append(_stopline_stl_printer)
