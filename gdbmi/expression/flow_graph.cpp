@@ -1,7 +1,8 @@
 #include "gdbmi/expression/flow_graph.h"
 
+#include "gdbmi/flow/instruction.h"
+
 #include <algorithm>
-#include <capstone.h>
 #include <set>
 #include <utility>
 
@@ -25,42 +26,33 @@ FlowGraph::FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint
 }
 
 void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code) {
-    csh decoder = 0;
-    if (cs_open(CS_ARCH_X86, CS_MODE_64, &decoder) != CS_ERR_OK) {
-        return;
-    }
-    cs_option(decoder, CS_OPT_DETAIL, CS_OPT_ON);
-    cs_insn* instruction = cs_malloc(decoder);
+    using Branch = flow::Instruction::Branch;
+    const flow::Decoder decoder;
     std::vector<std::pair<std::size_t, std::uint64_t>> edges;
     std::vector<std::size_t> switches;
-    std::vector<std::uint64_t>
-        afterJumps; // the first instructions that nothing falls into, apart from padding
-    for (auto [address, bytes] :
-         std::vector<std::pair<std::uint64_t, std::string>>(code.begin(), code.end())) {
-        const auto* next = reinterpret_cast<const std::uint8_t*>(bytes.data());
+    // The first instructions that nothing falls into, apart from padding.
+    std::vector<std::uint64_t> afterJumps;
+    for (const auto& [begin, bytes] : code) {
         bool fallsIn = false;
-        for (std::size_t left = bytes.size(); cs_disasm_iter(decoder, &next, &left, &address, instruction);) {
-            if (!fallsIn && instruction->id == X86_INS_NOP) {
+        for (auto one = decoder.decode(bytes, begin); one;
+             one = decoder.decode(std::string_view(bytes).substr(one->next - begin), one->next)) {
+            if (!fallsIn && one->name == "nop") {
                 continue;
             }
-            const std::size_t node = m_nodeAt[instruction->address] = m_nodes.size();
+            const std::size_t node = m_nodeAt[one->address] = m_nodes.size();
             m_nodes.emplace_back();
             if (!fallsIn) {
-                afterJumps.push_back(instruction->address);
+                afterJumps.push_back(one->address);
             }
-            if (const cs_x86_op& target = instruction->detail->x86.operands[0];
-                cs_insn_group(decoder, instruction, CS_GRP_JUMP)) {
-                target.type == X86_OP_IMM ? void(edges.emplace_back(node, target.imm))
-                                          : switches.push_back(node);
+            if (one->branch == Branch::Jump) {
+                one->target() != 0 ? void(edges.emplace_back(node, one->target())) : switches.push_back(node);
             }
-            fallsIn = instruction->id != X86_INS_JMP && instruction->id != X86_INS_RET;
+            fallsIn = one->name != "jmp" && one->branch != Branch::Return;
             if (fallsIn) {
-                edges.emplace_back(node, address);
+                edges.emplace_back(node, one->next);
             }
         }
     }
-    cs_free(instruction, 1);
-    cs_close(&decoder);
     std::set<std::uint64_t> targets{code.empty() ? 0 : code.begin()->first};
     for (const auto& [node, target] : edges) {
         if (const auto found = m_nodeAt.find(target); found != m_nodeAt.end()) {
