@@ -1,13 +1,10 @@
 #include "replay/session/search/origin_commands.h"
 
-#include "replay/describe/words.h"
-#include "replay/job/countdown.h"
 #include "replay/job/rank_table.h"
 #include "replay/reverse/good_operands.h"
 #include "replay/reverse/operand_choices.h"
-#include "replay/reverse/window_route.h"
+#include "replay/reverse/seek_client.h"
 #include "replay/session/core/core.h"
-#include "replay/session/record/current_recording.h"
 #include "replay/session/record/record_system.h"
 #include "replay/session/record/trace_follower.h"
 #include "replay/session/search/stop_trails.h"
@@ -20,23 +17,10 @@
 
 namespace stopline::replay {
 
-using LinkKind = seek::Link::Kind;
-
-namespace {
-
-seek::Query senderQuery(seek::Query::Kind kind, const Sender& sender, const Scalar& scalar) {
-    seek::Query query{kind};
-    query.sent = sender.element;
-    query.cell = scalar.cell;
-    return query;
-}
-
-} // namespace
-
 OriginCommands::OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, StopTrails& trails,
                                SearchOperation& search, GoodChain::SessionFactory sessions)
-    : m_ranks(core.ranks), m_recording(record.recording), m_targets(stops.targets), m_trails(trails),
-      m_follower(record.follower), m_inspector(stops.inspector), m_search(search),
+    : m_ranks(core.ranks), m_targets(stops.targets), m_trails(trails), m_follower(record.follower),
+      m_inspector(stops.inspector), m_search(search), m_extension(record, trails, search),
       m_calls(core.ranks, trails, stops.inspector), m_nans(core.ranks, record.recording, trails, search),
       m_goodChain(std::move(sessions)) {
     connect(&search, &SearchOperation::finished, this, &OriginCommands::onFinished);
@@ -97,14 +81,13 @@ void OriginCommands::startAtValue(const OriginChoice& value) {
     const bool extends = here.stop != 0 && !m_chain.links.isEmpty() &&
                          m_chain.links.last().target.value_or(Target()).stop == here.stop;
     setRepeats(false);
-    m_draft = extends ? m_chain : OriginChain();
-    m_draft->newest = m_draft->links.size();
+    OriginChain chain = extends ? m_chain : OriginChain();
+    chain.newest = chain.links.size();
     if (!extends) {
-        m_draft->links.append({value.rank, view.place.event, view.location, value.scalar.text(),
-                               tr("value of %1").arg(value.scalar.expression), here});
+        chain.links.append({value.rank, view.place.event, view.location, value.scalar.text(),
+                            tr("value of %1").arg(value.scalar.expression), here});
     }
-    m_goodChain.stop();
-    search(value);
+    extend(chain, value);
 }
 
 Status OriginCommands::startAtSent(const std::vector<Sender>& senders, const Scalar& scalar,
@@ -115,25 +98,23 @@ Status OriginCommands::startAtSent(const std::vector<Sender>& senders, const Sca
     return m_search.begin(Verb::Origin, [this, senders, scalar, good] {
         setRepeats(false);
         m_goodRun = good;
-        m_draft = OriginChain();
         const Sender& first = senders.front();
-        m_draft->links.append({first.rank,
-                               EventIndex(first.element.event),
-                               {},
-                               scalar.text(),
-                               tr("value of %1").arg(scalar.expression),
-                               Target{{EventIndex(first.element.event), false}, {}}});
-        if (senders.size() == 1) {
-            OriginChoice sent{first.rank, scalar, senderQuery(seek::Query::Kind::SentOrigin, first, scalar)};
-            sent.goodSender = good.senders.empty() ? std::nullopt : std::optional(good.senders.front());
-            followAlso(sent);
-            search(sent);
+        const EventIndex call(first.element.event);
+        OriginChain chain;
+        chain.links.append({first.rank,
+                            call,
+                            {},
+                            scalar.text(),
+                            tr("value of %1").arg(scalar.expression),
+                            Target{{call, false}, {}}});
+        if (senders.size() > 1) {
+            m_goodChain.stop();
+            m_extension.offer(chain, scalar, senders, good);
             return;
         }
-        m_scalar = scalar;
-        m_lastAnswer = {};
-        m_goodChain.stop();
-        listContributions(senders, good);
+        OriginChoice sent = ChainSearch::choiceOf(first, scalar);
+        sent.goodSender = good.senders.empty() ? std::nullopt : std::optional(good.senders.front());
+        extend(chain, sent);
     });
 }
 
@@ -161,11 +142,9 @@ void OriginCommands::startAtNan(qsizetype operation) {
     m_nans.markVisited(operation);
     const NanOperation& chosen = nans().operations[operation];
     setRepeats(false);
-    m_draft = OriginChain();
-    m_goodChain.stop();
-    search({chosen.link.rank,
-            {{}, QStringLiteral("real"), {}},
-            {seek::Query::Kind::Operation, {}, {chosen.moment}}});
+    extend({}, {chosen.link.rank,
+                {{}, QStringLiteral("real"), {}},
+                {seek::Query::Kind::Operation, {}, {chosen.moment}}});
 }
 
 void OriginCommands::evaluateCalls(RankId rank, const QString& expression, const Error& plain,
@@ -195,12 +174,10 @@ Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {
         return Error{ErrorCode::Unavailable, why};
     }
     setRepeats(repeats);
-    return m_search.begin(Verb::Origin, [this, chain = m_chain, chosen = m_chain.choices[*choice]] {
-        m_draft = chain;
-        m_draft->newest = chain.links.size();
-        followAlso(chosen);
-        search(chosen);
-    });
+    OriginChain chain = m_chain;
+    chain.newest = chain.links.size();
+    return m_search.begin(Verb::Origin,
+                          [this, chain, chosen = m_chain.choices[*choice]] { extend(chain, chosen); });
 }
 
 Status OriginCommands::showTerm(quint64 term) {
@@ -212,15 +189,11 @@ Status OriginCommands::showTerm(quint64 term) {
         return Error{ErrorCode::Unavailable, why};
     }
     return m_search.begin(Verb::Origin, [this, term] {
-        m_draft = m_chain;
-        m_draft->links.resize(m_lastSearch.second);
         m_reading.reset();
         if (m_goodChain.active()) {
             m_goodChain.showTerm(term);
         }
-        OriginChoice again = m_lastSearch.first;
-        again.query.term = term;
-        search(again);
+        m_extension.repeatLast(m_chain, term);
     });
 }
 
@@ -234,12 +207,12 @@ Status OriginCommands::visit(qsizetype link) {
         return Error{ErrorCode::Unavailable, why};
     }
     return m_search.begin(Verb::Origin, [this, link, chosen] {
-        m_destination = link;
+        m_visited = link;
         m_search.moveTo({{chosen.rank, *chosen.target}});
     });
 }
 
-void OriginCommands::followAlso(const OriginChoice& choice) {
+void OriginCommands::extend(const OriginChain& chain, const OriginChoice& choice) {
     m_reading.reset();
     if (choice.goodSender) {
         m_goodChain.start(m_goodRun.recording, *choice.goodSender, choice.scalar);
@@ -248,194 +221,30 @@ void OriginCommands::followAlso(const OriginChoice& choice) {
     } else {
         m_goodChain.stop();
     }
-}
-
-void OriginCommands::search(const OriginChoice& choice) {
-    m_scalar = choice.scalar;
-    m_lastSearch = {choice, m_draft->links.size()};
-    m_draft->term = choice.query.term;
-    m_draft->partialSums.clear();
-    m_draft->choices.clear();
-    m_draft->summary.clear();
-    m_draft->listsAll = true;
-    m_draft->compared = false;
-    m_draft->differing.reset();
-    // A sender that still runs may be ahead of the timeline.
-    m_follower.refresh(m_search.whileSearching([this, choice] {
-        m_search.ask(choice.rank, choice.query,
-                     std::bind_front(&OriginCommands::onAnswer, this, choice.rank));
-    }));
-}
-
-void OriginCommands::addNote(const QString& note) {
-    if (!m_draft->notes.contains(note)) {
-        m_draft->notes << note;
-    }
-}
-
-void OriginCommands::addDoubts(RankId rank, const seek::Answer& answer) {
-    std::vector<std::string> doubts = answer.doubts;
-    std::ranges::stable_partition(doubts,
-                                  [](const std::string& one) { return one == seek::kSeveralThreads; });
-    for (const std::string& doubt : doubts) {
-        m_draft->addDoubt(rank, doubt);
-    }
-}
-
-void OriginCommands::onAnswer(RankId rank, const seek::Answer& answer) {
-    m_lastAnswer = answer;
-    std::vector<seek::Link>& links = m_lastAnswer.links;
-    if (links.empty()) {
-        links.push_back({LinkKind::Unknown, {}, m_scalar.cell.bytes, answer.error});
-    }
-    addDoubts(rank, answer);
-    if (links.front().kind == LinkKind::Sent && seek::combinesWithWindow(links.front().by)) {
-        addNote(
-            tr("link %1 is one update of the window; its earlier contents and other updates are not followed")
-                .arg(m_draft->links.size() + 1));
-    } else if (links.front().kind == LinkKind::Sent && links.front().value != m_scalar.cell.bytes) {
-        m_draft->addMismatch(
-            tr("link %1 has another value in the replay than was received; it may be uninitialised, or "
-               "changed during a nonblocking send")
-                .arg(m_draft->links.size() + 1));
-    }
-    for (const seek::Link& link : links) {
-        OriginLink shown = OriginLink::from(rank, link, m_scalar);
-        if (link.kind < LinkKind::Initial) {
-            shown.target = m_trails.targetOf(link.spot, StopWhy::Step);
-        }
-        m_draft->links << shown;
-    }
-    if (links.back().kind != LinkKind::Received) {
-        conclude();
-        return;
-    }
-    m_scalar.cell.bytes = links.back().value;
-    if (answer.window.window != 0) {
-        followWindow(rank, links.back(), answer.window);
-        return;
-    }
-    const auto senders =
-        sendersOf(m_recording.timeline(), rank, EventIndex(links.back().spot.event), answer.received);
-    if (!senders) {
-        addNote(senders.error().text);
-        conclude();
-    } else if (reduces(answer.received.movement)) {
-        m_draft->links.last().what = tr("reduced by %1").arg(QString::fromStdString(links.back().by));
-        listContributions(senders.value());
-    } else {
-        const Sender& sender = senders.value().front();
-        search({sender.rank, m_scalar, senderQuery(seek::Query::Kind::SentOrigin, sender, m_scalar)});
-    }
-}
-
-void OriginCommands::followWindow(RankId rank, const seek::Link& link, const seek::WindowElement& element) {
-    m_draft->links.last().what =
-        (element.way == seek::WindowElement::Way::Fetched ? tr("fetched by %1")
-                                                          : tr("found in the window after %1"))
-            .arg(QString::fromStdString(link.by));
-    // Matching by value can lead in a circle if ranks pass an unchanged value back and forth.
-    const auto isHere = [&](const OriginLink& one) {
-        return one.rank == rank && one.event.value() == link.spot.event &&
-               one.what == m_draft->links.last().what;
-    };
-    const bool circles = std::ranges::count_if(m_draft->links, isHere) > 1;
-    trySources(circles ? QVector<OriginChoice>()
-                       : windowSources(m_recording.timeline(), rank, EventIndex(link.spot.event), element,
-                                       m_scalar));
-}
-
-void OriginCommands::trySources(QVector<OriginChoice> sources) {
-    if (sources.isEmpty()) {
-        addNote(tr("the write that left this value in the window was not found"));
-        conclude();
-        return;
-    }
-    const OriginChoice source = sources.takeFirst();
-    m_lastSearch = {source, m_draft->links.size()};
-    m_search.ask(source.rank, source.query, [this, source, sources](const seek::Answer& answer) {
-        if (answer.links.empty()) {
-            if (!answer.error.empty()) {
-                addNote(rankSentence(source.rank, answer.error));
-            }
-            trySources(sources);
-            return;
-        }
-        if (source.query.kind == seek::Query::Kind::WindowOrigin) {
-            addNote(tr("link %1 was matched by its time and value").arg(m_draft->links.size() + 1));
-        }
-        onAnswer(source.rank, answer);
-    });
-}
-
-void OriginCommands::listContributions(const std::vector<Sender>& senders, const GoodRun& good) {
-    if (good.allDiffer) {
-        m_draft->summary = tr("these contributions differ from those of the good run");
-        m_draft->compared = true;
-        m_draft->differing = 0;
-    }
-    const Countdown read([this] { conclude(); });
-    for (const Sender& sender : senders) {
-        const qsizetype index = m_draft->choices.size();
-        m_draft->choices.append(
-            {sender.rank,
-             {tr("contribution of rank %1").arg(rankText(sender.rank)), m_scalar.kind, {}},
-             senderQuery(seek::Query::Kind::SentOrigin, sender, m_scalar)});
-        if (std::size_t(index) < good.senders.size()) {
-            m_draft->choices.last().goodSender = good.senders[std::size_t(index)];
-        }
-        read.begin();
-        m_search.ask(sender.rank, senderQuery(seek::Query::Kind::SentValue, sender, m_scalar),
-                     [this, index, read](const seek::Answer& answer) {
-                         OriginChoice& choice = m_draft->choices[index];
-                         if (answer.links.empty()) {
-                             addNote(rankSentence(choice.rank, answer.error));
-                         } else {
-                             choice.scalar.cell.bytes = answer.links.front().value;
-                         }
-                         addDoubts(choice.rank, answer);
-                         read();
-                     });
-    }
-    read();
-}
-
-void OriginCommands::conclude() {
-    // The first link is where the rank stands already, unless it is all that there is.
-    const qsizetype first = m_draft->links.size() == 1 ? 0 : std::max<qsizetype>(m_draft->newest, 1);
-    for (qsizetype i = m_draft->links.size() - 1; i >= first; --i) {
-        if (const OriginLink link = m_draft->links[i]; link.target) {
-            m_destination = i;
-            m_search.moveTo({{link.rank, *link.target}});
-            return;
-        }
-    }
-    m_search.end({});
+    m_extension.extend(chain, choice);
 }
 
 void OriginCommands::onFinished(bool ok) {
-    const auto draft = std::exchange(m_draft, std::nullopt);
-    const auto destination = std::exchange(m_destination, std::nullopt);
-    if (!ok || !draft) {
+    using Kind = seek::Link::Kind;
+    const auto outcome = m_extension.take();
+    const auto visited = std::exchange(m_visited, std::nullopt);
+    if (!ok || !outcome) {
         setRepeats(false);
     }
-    if (!ok && draft) { // the two chains are no longer in step
+    if (!ok && outcome) { // neither the good run's chain nor the last query fits the chain now
         m_goodChain.stop();
-        m_chain.partialSums.clear(); // m_lastSearch is not its query
+        m_chain.partialSums.clear();
     }
-    if (!ok || (!draft && !destination)) {
+    if (!ok || (!outcome && !visited)) {
         return;
     }
-    m_current = destination;
-    if (draft) {
-        m_chain = *draft;
+    m_current = outcome ? outcome->destination : visited;
+    if (outcome) {
+        m_chain = outcome->chain;
         m_reading.reset();
-        if (const seek::Link last = m_lastAnswer.links.empty() ? seek::Link() : m_lastAnswer.links.back();
-            last.kind >= LinkKind::Assigned && last.kind <= LinkKind::Computed && last.spot.pc != 0) {
-            nameOperands();
-        } else {
-            showChoices();
-        }
+        const seek::Link last = outcome->answer.links.empty() ? seek::Link() : outcome->answer.links.back();
+        last.kind >= Kind::Assigned&& last.kind <= Kind::Computed&& last.spot.pc != 0 ? nameOperands(*outcome)
+                                                                                      : showChoices();
     }
     emit changed();
 }
@@ -473,16 +282,15 @@ void OriginCommands::showChoices() {
 }
 
 /// The rank stands in a fork of the seeker's replay, so both mean the same by an address.
-void OriginCommands::nameOperands() {
+void OriginCommands::nameOperands(const ChainSearch::Outcome& outcome) {
     const OriginLink& link = m_chain.links.last();
     const QString moved = m_findSource ? m_findSource(link.location.file) : QString();
     const QJsonArray arguments{moved.isEmpty() ? link.location.file : moved, link.location.line,
-                               cellsToName(m_lastAnswer)};
+                               cellsToName(outcome.answer)};
     const auto token = std::make_shared<bool>();
     m_reading = token;
     m_inspector.callHelper(
-        link.rank, 0, "origin.explain", arguments,
-        [this, token, answer = m_lastAnswer, kind = m_scalar.kind](const Result<QJsonValue>& found) {
+        link.rank, 0, "origin.explain", arguments, [this, token, outcome](const Result<QJsonValue>& found) {
             if (m_reading.lock() != token) {
                 return;
             }
@@ -500,7 +308,7 @@ void OriginCommands::nameOperands() {
             if (const QString statement = reply[u"statement"].toString(); !statement.isEmpty()) {
                 end.what += QStringLiteral(": ") + statement;
             }
-            addOperands(m_chain, answer, reply[u"names"].toArray(), kind);
+            addOperands(m_chain, outcome.answer, reply[u"names"].toArray(), outcome.kind);
             m_goodChain.active() ? compareWithGoodRun() : showChoices();
         });
 }

@@ -4,6 +4,7 @@
 #include "replay/reverse/origin_chain.h"
 #include "replay/session/api/origin_api.h"
 #include "replay/session/search/call_evaluator.h"
+#include "replay/session/search/chain_search.h"
 #include "replay/session/search/good_chain.h"
 #include "replay/session/search/nan_scan.h"
 #include "replay/session/search/search_operation.h"
@@ -19,8 +20,7 @@ class StopTrails;
 class TraceFollower;
 class VariableInspector;
 
-/// Follows a value from rank to rank to the statement that computed it, and keeps the chain. The commands
-/// fail at once, or begin a search operation.
+/// Keeps the chain of a value and its operands. The commands fail at once, or begin a search operation.
 class OriginCommands final : public QObject, public OriginApi {
     Q_OBJECT
   public:
@@ -55,30 +55,22 @@ class OriginCommands final : public QObject, public OriginApi {
     void startAtValue(const OriginChoice& value);
     void startAtNan(qsizetype operation);
     /// Takes the chain of the good run the same way, if there is one.
-    void followAlso(const OriginChoice& choice);
-    void search(const OriginChoice& choice);
-    void onAnswer(RankId rank, const seek::Answer& answer);
-    void followWindow(RankId rank, const seek::Link& link, const seek::WindowElement& element);
-    void trySources(QVector<OriginChoice> sources);
-    void listContributions(const std::vector<Sender>& senders, const GoodRun& good = {});
-    void addNote(const QString& note);
-    void addDoubts(RankId rank, const seek::Answer& answer);
-    void conclude();
+    void extend(const OriginChain& chain, const OriginChoice& choice);
     void onFinished(bool ok);
     void onCancelling();
     void setRepeats(bool repeats);
     void showChoices();
-    void nameOperands();
+    void nameOperands(const ChainSearch::Outcome& outcome);
     void compareWithGoodRun();
     void showTermSoon(quint64 term);
 
     const RankTable& m_ranks;
-    const CurrentRecording& m_recording;
     const RankTargets& m_targets;
     StopTrails& m_trails;
     TraceFollower& m_follower;
     VariableInspector& m_inspector;
     SearchOperation& m_search;
+    ChainSearch m_extension;
     CallEvaluator m_calls;
     NanScan m_nans;
     GoodChain m_goodChain;
@@ -87,14 +79,8 @@ class OriginCommands final : public QObject, public OriginApi {
     OriginChain m_chain;
     std::optional<qsizetype> m_current;
     std::weak_ptr<bool> m_reading;
-    bool m_repeats = false; ///< a series of searches is under way
-    // Of the operation under way. They replace the above if it succeeds.
-    std::optional<OriginChain> m_draft;
-    std::optional<qsizetype> m_destination;
-    Scalar m_scalar;
-    /// The last query, and the number of links before it.
-    std::pair<OriginChoice, qsizetype> m_lastSearch;
-    seek::Answer m_lastAnswer;
+    bool m_repeats = false;             ///< a series of searches is under way
+    std::optional<qsizetype> m_visited; ///< the destination of the visit under way
 };
 
 } // namespace stopline::replay
