@@ -71,7 +71,7 @@ void OriginSearch::explainException(const Moment& moment) {
     const auto bad = std::ranges::find_if(flows, [&moment](const flow::Flow& one) {
         return (flow::exceptionOf(one) & moment.hops.back().trigger.size) != 0;
     });
-    if (bad == flows.end()) {
+    if (instruction == nullptr || bad == flows.end()) {
         throw SearchError(std::string("raises other exceptions in each replay") +
                           (m_inquiry.sawThreads ? kUnevenThreads : ""));
     }

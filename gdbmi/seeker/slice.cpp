@@ -134,6 +134,7 @@ void Slice::passInstruction(const Step& step) {
     }
     // All flows of an instruction read before any of them writes.
     std::vector<std::vector<Want>> taken;
+    taken.reserve(step.flows.size());
     for (const flow::Flow& one : step.flows) {
         taken.push_back(takeOverlaps(m_wants, one.to));
     }

@@ -113,7 +113,7 @@ Result<qsizetype> NanScan::conclude() {
     }
     const auto next = std::ranges::find(m_list.operations, false, &NanOperation::visited);
     if (next != m_list.operations.end()) {
-        return qsizetype(next - m_list.operations.begin());
+        return next - m_list.operations.begin();
     }
     QString why =
         !m_list.operations.isEmpty()
