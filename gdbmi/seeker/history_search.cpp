@@ -123,7 +123,7 @@ void HistorySearch::forEach(const Window& window, const Wanted& wanted,
 std::optional<Hit> HistorySearch::narrow(Window window, const Wanted& wanted) const {
     constexpr int kHitsPerAddress = 4;
     std::optional<Hit> best;
-    std::set<Address> shared;
+    std::set<Address, std::greater<>> shared; // after the exit of a loop, its head need not be counted
     for (bool complete = false; !complete;) {
         const Moment start = window.from.at;
         const auto probe = m_replays.reach(start);
@@ -207,7 +207,7 @@ Found HistorySearch::lastRow(const Moment& before, const StackFrame& frame) cons
 
 /// In a sweep over an array, a nearby element was written shortly before. Going through that write saves
 /// counting the iterations up to it.
-Found HistorySearch::rowOfWrite(const Found& write, const StackFrame& frame) const {
+Moment HistorySearch::throughNeighbour(const Found& write) const {
     constexpr Address kDistance = 192; // a multiple of common element sizes, and wider than a vector store
     constexpr int kMostHits = 200;
     Moment moment = write.moment();
@@ -226,7 +226,11 @@ Found HistorySearch::rowOfWrite(const Found& write, const StackFrame& frame) con
                     return ++hits < kMostHits;
                 });
     }
-    return lastRow(moment, frame);
+    return moment;
+}
+
+Found HistorySearch::rowOfWrite(const Found& write, const StackFrame& frame) const {
+    return lastRow(throughNeighbour(write), frame);
 }
 
 std::vector<Trigger> HistorySearch::watch(const Probe& probe, Address address, std::uint64_t size) const {

@@ -48,7 +48,9 @@ class HistorySearch {
     [[nodiscard]] Wanted inFrame(const StackFrame& frame, std::vector<Address> code) const;
     /// The last row that a frame has begun before the moment.
     [[nodiscard]] Found lastRow(const Moment& before, const StackFrame& frame) const;
-    /// The same before a write.
+    /// The moment of a write, described by a way on which the instructions before it are quickly reached.
+    [[nodiscard]] Moment throughNeighbour(const Found& write) const;
+    /// The last row before a write.
     [[nodiscard]] Found rowOfWrite(const Found& write, const StackFrame& frame) const;
 
     /// Watches memory of a probe.

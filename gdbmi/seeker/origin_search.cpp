@@ -90,7 +90,7 @@ void OriginSearch::explainException(const Moment& moment) {
 void OriginSearch::findOperands(Found& write) {
     constexpr std::size_t kWatchedBytes = 8;
     OperandSearch::Result result =
-        m_operands.ofWrite(write.moment(), {m_address, m_value.substr(0, kWatchedBytes)});
+        m_operands.ofWrite(m_search.throughNeighbour(write), {m_address, m_value.substr(0, kWatchedBytes)});
     m_answer.computation = std::move(result.computation);
     if (const auto& term = result.earlierWrite) {
         write = m_search.at(term->after);

@@ -160,7 +160,7 @@ class Tests(ReverseCase):
         output = self.debug(f"""break {at('LAST')}; run; wait; origin cells[90]; {stands('PARALLEL', i=90)}; present
             origin cells[10]; {stands('PARALLEL', i=10)}; reverse-step; {stands('PARALLEL', i=0)}; present
             reverse-next; {stands('FLUSH')}""", "loops_c threads 100", exact=False)
-        self.assertIn(f"{at('PARALLEL')}  -90  assigned to cells[i]", output)
+        self.assertIn(f"{at('PARALLEL')}  -90  assigned to cells[90]", output)
         self.assertIn("may not be exact: rank 0 has several threads", output)
 
     def test_refusals(self) -> None:

@@ -33,6 +33,7 @@ double advanced[4], walked[4], accessed[4], expanded[4];
 double returned, raised, larger, nested, finiteSum, badSum, branchedSum, smallest, timed, overSteps, infinite;
 double limits[2] = {INFINITY, -INFINITY};
 float scaled[kCount];
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): the tests name these from every frame
 std::vector<double> terms(kCount, 1.0), spoilt(kCount, 1.0), stencil(kCount);
 
 APART double half(int k) {

@@ -128,7 +128,7 @@ class Stepper {
   private:
     static int start(void (*block)(double*)) {
         alignas(64) static double numbers[64];
-        std::mt19937 random(7);
+        std::mt19937 random(7);          // NOLINT(bugprone-random-generator-seed): repeatable
         for (double& number : numbers) { // both halves are ordinary floats too
             const float halves[2] = {std::uniform_real_distribution<float>(-9, 9)(random),
                                      std::uniform_real_distribution<float>(-9, 9)(random)};
@@ -228,7 +228,7 @@ TEST(Flows, OfRandomBytesAreWellFormed) {
     const Decoder decoder;
     const std::string prefixes[] = {"",         "\x0f",     "\x66\x0f", "\xf2\x0f", "\x66\x0f\x3a",
                                     "\xc4\xe2", "\xc4\xe3", "\xc5",     "\x62\xf1", "\x62\xf2"};
-    std::mt19937 random(1);
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): repeatable
     int decoded = 0;
     for (int round = 0; round < 20000; ++round) {
         std::string code = prefixes[random() % std::size(prefixes)];
