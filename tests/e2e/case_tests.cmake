@@ -9,10 +9,10 @@ function(stopline_case_tests label topic mpi launcher all quick)
     foreach(method IN LISTS methods)
         set(name e2e.${topic}.${mpi}.${method})
         add_test(NAME ${name} COMMAND Python3::Interpreter -B ${script} Tests.test_${method})
-        set_tests_properties(${name} PROPERTIES LABELS "e2e;${label}" TIMEOUT 600
+        set_tests_properties(${name} PROPERTIES LABELS "e2e;${label}" TIMEOUT 600 SKIP_REGULAR_EXPRESSION "skipped=1"
             ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_MPI=${mpi};TEST_LAUNCHER=${launcher}")
         if(NOT method MATCHES "^(${quick})$")
-            set_tests_properties(${name} PROPERTIES LABELS "${label};long")
+            set_tests_properties(${name} PROPERTIES LABELS "${label};long" TIMEOUT 3600)
         endif()
     endforeach()
 endfunction()

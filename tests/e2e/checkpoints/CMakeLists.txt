@@ -18,21 +18,9 @@ macro(ring_programs mpi cc fortran)
     list(APPEND built ${folder}/unrepeatable ${folder}/unrepeatable_O2)
 endmacro()
 
-# Each test_* method of <topic>_test.py is one test. Those that `quick` does not match are labelled long.
+include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 function(checkpoint_tests topic mpi launcher quick)
-    set(script ${CMAKE_CURRENT_SOURCE_DIR}/${topic}_test.py)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${script})
-    file(STRINGS ${script} methods REGEX "^    def test_")
-    list(TRANSFORM methods REPLACE "^    def test_([a-z0-9_]+).*" "\\1")
-    foreach(method IN LISTS methods)
-        set(name e2e.${topic}.${mpi}.${method})
-        add_test(NAME ${name} COMMAND Python3::Interpreter -B ${script} Tests.test_${method})
-        set_tests_properties(${name} PROPERTIES LABELS "e2e;checkpoints" TIMEOUT 300 SKIP_REGULAR_EXPRESSION "skipped=1"
-            ENVIRONMENT "STOPLINE_TEST_BUILD=${CMAKE_BINARY_DIR};TEST_MPI=${mpi};TEST_LAUNCHER=${launcher}")
-        if(NOT method MATCHES "^(${quick})$")
-            set_tests_properties(${name} PROPERTIES LABELS "checkpoints;long" TIMEOUT 3600)
-        endif()
-    endforeach()
+    stopline_case_tests(checkpoints ${topic} ${mpi} ${launcher} . "${quick}")
 endfunction()
 
 ring_programs(openmpi ${STOPLINE_MPICC} ${STOPLINE_MPIFORT})

@@ -1,6 +1,7 @@
 #include "tracelib/preload/datalog/kernel.h"
 
 #include "tracelib/preload/aside.h"
+#include "tracelib/preload/datalog/system_call_stub.h"
 
 #include <cerrno>
 #include <cstdio>
@@ -12,27 +13,7 @@
 #include <unistd.h>
 
 #ifdef __x86_64__
-asm(R"(
-    .pushsection .text
-    .globl stoplineSystemCall, stoplineSystemCallReturn
-    .hidden stoplineSystemCall, stoplineSystemCallReturn
-    .type stoplineSystemCall, @function
-stoplineSystemCall:
-    .cfi_startproc
-    movq %rdi, %rax
-    movq %rsi, %rdi
-    movq %rdx, %rsi
-    movq %rcx, %rdx
-    movq %r8, %r10
-    movq %r9, %r8
-    movq 8(%rsp), %r9
-    syscall
-stoplineSystemCallReturn:
-    ret
-    .cfi_endproc
-    .size stoplineSystemCall, . - stoplineSystemCall
-    .popsection
-)");
+STOPLINE_SYSTEM_CALL_STUB(stoplineSystemCall, stoplineSystemCallReturn);
 #else
 long stoplineSystemCall(long number, long a, long b, long c, long d, long e, long f) {
     const int savedErrno = errno;

@@ -3,31 +3,12 @@
 #ifdef __x86_64__
 
 #include "tracelib/preload/checkpoint/filter_program.h"
+#include "tracelib/preload/datalog/system_call_stub.h"
 
 #include <cerrno>
 #include <initializer_list>
 
-asm(R"(
-    .pushsection .text
-    .globl stoplineUnfilteredCall, stoplineUnfilteredReturn
-    .hidden stoplineUnfilteredCall, stoplineUnfilteredReturn
-    .type stoplineUnfilteredCall, @function
-stoplineUnfilteredCall:
-    .cfi_startproc
-    movq %rdi, %rax
-    movq %rsi, %rdi
-    movq %rdx, %rsi
-    movq %rcx, %rdx
-    movq %r8, %r10
-    movq %r9, %r8
-    movq 8(%rsp), %r9
-    syscall
-stoplineUnfilteredReturn:
-    ret
-    .cfi_endproc
-    .size stoplineUnfilteredCall, . - stoplineUnfilteredCall
-    .popsection
-)");
+STOPLINE_SYSTEM_CALL_STUB(stoplineUnfilteredCall, stoplineUnfilteredReturn);
 extern "C" const char stoplineUnfilteredReturn[];
 
 namespace stopline::preload {
