@@ -1,7 +1,8 @@
 #pragma once
 
-/// Defines `long NAME(long number, ...)`, which makes a system call, and the label RETURN after its instruction. A
-/// seccomp filter knows a caller only by that address, so each exemption from a filter needs a stub of its own.
+/// Defines `long NAME(long number, ...)`, which makes a system call, and the label RETURN after its
+/// instruction. A seccomp filter knows a caller only by that address, so each exemption from a filter needs a
+/// stub of its own.
 // clang-format off
 #define STOPLINE_SYSTEM_CALL_STUB(NAME, RETURN) \
     asm(".pushsection .text\n"                  \
