@@ -21,13 +21,15 @@ QString pageText(const QString& path) {
     return file.open(QIODevice::ReadOnly) ? QString::fromUtf8(file.readAll()) : QString();
 }
 
-/// The README, then the pages in the order of its table.
+/// The README, the index, and then the pages in the order of the index.
 QList<GuidePage> guidePages() {
-    QList<GuidePage> pages{{Guide::tr("Overview"), QStringLiteral("README.md")}};
-    const QRegularExpression row(QStringLiteral(R"(\n\| \[([^\]]+)\]\((resources/docs/[^)]+)\))"));
-    const QString readme = pageText(pages.first().path);
-    for (const auto& match : row.globalMatch(readme)) {
-        pages.append({match.captured(1), match.captured(2)});
+    const QString folder = QStringLiteral("resources/docs/");
+    QList<GuidePage> pages{{Guide::tr("Overview"), QStringLiteral("README.md")},
+                           {Guide::tr("Index"), folder + QStringLiteral("index.md")}};
+    const QRegularExpression row(QStringLiteral(R"(\n\| \[([^\]]+)\]\(([^)]+)\))"));
+    const QString index = pageText(pages.last().path);
+    for (const auto& match : row.globalMatch(index)) {
+        pages.append({match.captured(1), folder + match.captured(2)});
     }
     return pages;
 }
