@@ -5,6 +5,7 @@ stopline_component(stopline_verbs verbs QT core USES stopline_dispatch)
 stopline_component(stopline_batch batch QT core USES stopline_verbs)
 stopline_component(stopline_app_core cli QT core USES stopline_batch)
 stopline_component(stopline_commands commands QT core USES stopline_app_core stopline_job stopline_export stopline_report)
+stopline_component(stopline_dap dap QT core USES stopline_app_core)
 
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(READLINE REQUIRED IMPORTED_TARGET readline)
@@ -13,9 +14,14 @@ set_target_properties(PkgConfig::READLINE PROPERTIES INTERFACE_COMPILE_OPTIONS "
 stopline_component(stopline_prompt prompt QT core USES stopline_app_core PRIVATE PkgConfig::READLINE)
 
 add_executable(stopline main.cpp)
-target_link_libraries(stopline PRIVATE $<$<BOOL:${STOPLINE_GUI}>:stopline_app> stopline_prompt stopline_commands stopline_replay)
-target_compile_definitions(stopline PRIVATE STOPLINE_GUI=$<BOOL:${STOPLINE_GUI}>)
+target_link_libraries(stopline PRIVATE $<$<BOOL:${STOPLINE_GUI}>:stopline_app> stopline_prompt stopline_commands stopline_dap stopline_replay)
+target_compile_definitions(stopline PRIVATE STOPLINE_GUI=$<BOOL:${STOPLINE_GUI}> STOPLINE_DIAGRAM=$<BOOL:${STOPLINE_DIAGRAM}>)
 stopline_precompile(stopline core)
+
+if(STOPLINE_DIAGRAM)
+    stopline_component(stopline_dap_diagram dap_diagram QT ${STOPLINE_PAINT_HEADERS} USES stopline_dap PRIVATE stopline_viewer_paint)
+    target_link_libraries(stopline PRIVATE stopline_dap_diagram)
+endif()
 
 if(NOT STOPLINE_GUI)
     return()

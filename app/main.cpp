@@ -3,12 +3,14 @@
 #include "app/cli/command_line.h"
 #include "app/cli/debug_log_option.h"
 #include "app/cli/quit_on_signal.h"
+#include "app/cli/session_setup.h"
 #include "app/commands/check_main.h"
 #include "app/commands/diff_main.h"
 #include "app/commands/doctor_main.h"
 #include "app/commands/record_main.h"
 #include "app/commands/recording_mains.h"
 #include "app/commands/replay_main.h"
+#include "app/dap_diagram/painting_application.h"
 #include "app/batch/script_files.h"
 #include "app/verbs/verbs.h"
 #include "app/window/window_main.h"
@@ -17,7 +19,6 @@
 #include "replay/timeline/background.h"
 #include "app/prompt/prompt.h"
 #include "replay/session/session.h"
-#include "replay/session/api/comparison_api.h"
 #include "replay/session/api/uses.h"
 
 #include <QCoreApplication>
@@ -55,12 +56,7 @@ int runBatch(const app::CommandLine& line) {
     replay::Session owner;
     const replay::UsesAll session(owner.api());
     session.job().setLaunch(line.launch);
-    session.job().setStopAtStart(line.stopAtStart);
-    session.job().setHistoryEvents(line.historyEvents);
-    session.job().setReplayBy(line.replayBy);
-    session.job().setRewindSettings(line.rewind);
-    session.job().setReplayOptions(line.alone, line.replayLauncher);
-    session.comparison().setOptions(line.comparison);
+    app::applySessionOptions(session, line);
     app::ScriptOptions options;
     options.json = line.json;
     options.verbose = line.verbose;
@@ -79,6 +75,22 @@ int runBatch(const app::CommandLine& line) {
         return app::kScriptFailed;
     }
     return runner.run(*text);
+}
+
+int runDap(char** argv) {
+#if STOPLINE_DIAGRAM
+    const auto [application, diagram] = app::dap::startPaintingApplication(argv[0]);
+#else
+    int one = 1;
+    const QCoreApplication application(one, argv);
+    const Error diagram =
+        app::failure(QStringLiteral("This build of Stopline cannot draw the diagram. Build it with -DSTOPLINE_DIAGRAM=ON."));
+#endif
+    QCoreApplication::setApplicationName(QStringLiteral("stopline"));
+    replay::Session owner;
+    const replay::UsesAll session(owner.api());
+    app::quitOnSignals(session);
+    return app::dap::runServer(session, app::standardCommands(), diagram);
 }
 
 int runWithoutWindow(const app::CommandLine& line, char** argv) {
@@ -142,11 +154,13 @@ int main(int argc, char* argv[]) {
     case app::RunMode::Diff:
     case app::RunMode::Export:
         return runWithoutWindow(line, argv);
+    case app::RunMode::Dap:
+        return runDap(argv);
     case app::RunMode::Window:
 #if STOPLINE_GUI
         return app::runWindow(argv[0], line);
 #else
-        std::fputs("stopline: this build has no window. Use --cli, --batch, check, record, info or export, or build with -DSTOPLINE_GUI=ON.\n", stderr);
+        std::fputs("stopline: this build has no window. Use --cli, --batch, dap, check, record, info or export, or build with -DSTOPLINE_GUI=ON.\n", stderr);
         return app::kScriptWrong;
 #endif
     }

@@ -7,10 +7,10 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-NoticePrinter::NoticePrinter(const Dispatcher& dispatcher) {
+NoticePrinter::NoticePrinter(const Dispatcher& dispatcher, JobEnd jobEnd) {
     const Uses<RankApi> session = dispatcher.session();
     const DispatchOptions& options = dispatcher.options();
-    connect(session.events(), &SessionEvents::jobEnded, this, [session, &options](const QString& summary) {
+    const auto printEnd = [session, &options](const QString& summary) {
         if (!session.ranks().retired()) {
             options.warn(u"job ended: %1"_s.arg(summary));
         } else if (options.interactive) { // a script gets one line, with the launcher's exit code
@@ -18,7 +18,10 @@ NoticePrinter::NoticePrinter(const Dispatcher& dispatcher) {
                 u"job ended: %1. Its checkpoints hold the allocation until `kill`, `run` or `quit`."_s.arg(
                     summary));
         }
-    });
+    };
+    if (jobEnd == JobEnd::Printed) {
+        connect(session.events(), &SessionEvents::jobEnded, this, printEnd);
+    }
     connect(session.events(), &SessionEvents::message, this,
             [&options](Severity severity, const QString& text, const QString& remedy) {
                 if (severity != Severity::Info || options.verbose || options.interactive) {

@@ -7,7 +7,9 @@ namespace stopline::app {
 /// Passes the session's messages, departures and the end of each job to the dispatcher's `warn`, as lines.
 class NoticePrinter : public QObject {
   public:
-    explicit NoticePrinter(const Dispatcher& dispatcher);
+    enum class JobEnd { Printed, Silent };
+
+    explicit NoticePrinter(const Dispatcher& dispatcher, JobEnd jobEnd = JobEnd::Printed);
 };
 
 } // namespace stopline::app

@@ -121,6 +121,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
                        "  stopline mpirun -n 4 ./app args       use the launcher's own command line\n"
                        "  stopline --cli -n 4 ./app             debug at a prompt in the terminal\n"
                        "  stopline --batch script -n 4 ./app    run a script without a window\n"
+                       "  stopline dap                          serve an editor, such as VS Code\n"
                        "  stopline attach PID                   attach to the local ranks of a launcher\n"
                        "  stopline cores ./app core.*           open core files as ranks\n"
                        "  stopline record -n 4 ./app            record without gdb, into run.stopline\n"

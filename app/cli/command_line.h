@@ -26,6 +26,7 @@ enum class RunMode {
     Export,  ///< export: `openFile` in `exportFormat` to `exportTo`
     Doctor,  ///< doctor: check the installation and `launch`
     Check,   ///< check: run `launch` with all checks and report the findings
+    Dap,     ///< dap: serve an editor on standard input and output
     Print,   ///< `text` is all there is to do: help, version
     ScriptHelp, ///< --batch --help: list the verbs
     Invalid, ///< `text` says what is wrong and the remedy

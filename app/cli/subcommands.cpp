@@ -231,6 +231,23 @@ CommandLine parseCheck(const QStringList& arguments) {
                : only(RunMode::Invalid, QStringLiteral("check needs a program: stopline check -n 4 ./app"));
 }
 
+CommandLine parseDap(const QStringList& arguments) {
+    QCommandLineParser parser;
+    parser.setApplicationDescription(
+        QStringLiteral("Serves the Debug Adapter Protocol on standard input and output. An editor starts this command,\n"
+                       "and its launch configuration names the program."));
+    parser.addOption(debugLogOption());
+    if (const auto done = parse(parser, QStringLiteral("dap"), arguments)) {
+        return *done;
+    }
+    if (!parser.positionalArguments().isEmpty()) {
+        return only(RunMode::Invalid, QStringLiteral("dap takes no program. Name it in the editor's launch configuration."));
+    }
+    CommandLine result = only(RunMode::Dap, {});
+    result.debugLog = parser.value(debugLogOption());
+    return result;
+}
+
 CommandLine parseDoctor(const QStringList& arguments) {
     const LaunchOptions launch;
     QCommandLineParser parser;
@@ -365,6 +382,9 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
     }
     if (name == QLatin1StringView("check")) {
         return parseCheck(arguments);
+    }
+    if (name == QLatin1StringView("dap")) {
+        return parseDap(arguments);
     }
     if (name == QLatin1StringView("doctor")) {
         return parseDoctor(arguments);

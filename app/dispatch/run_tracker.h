@@ -28,6 +28,8 @@ class RunTracker : public QObject {
 
     /// No rank of the requested launch has been seen yet.
     [[nodiscard]] bool launching() const { return m_launching; }
+    /// A rank of the last launch has run.
+    [[nodiscard]] bool hasBegun() const { return m_begun; }
     /// The last launch has come to nothing: no rank has run, and none will.
     [[nodiscard]] bool neverBegan() const;
     /// Whether a launch that comes to nothing fails the script.

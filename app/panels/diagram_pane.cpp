@@ -6,6 +6,7 @@
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
 #include "app/widgets/look.h"
+#include "app/script/diagram_marks.h"
 #include "app/script/text.h"
 
 #include <QEvent>
@@ -18,37 +19,6 @@
 namespace stopline::app {
 
 using namespace replay;
-
-namespace {
-
-viewer::StopMark markOf(StopWhy why) {
-    switch (why) {
-    case StopWhy::None:
-        return viewer::StopMark::None;
-    case StopWhy::Paused:
-    case StopWhy::Start:
-        return viewer::StopMark::Pause;
-    case StopWhy::Breakpoint:
-    case StopWhy::Watchpoint:
-        return viewer::StopMark::Breakpoint;
-    case StopWhy::Step:
-        return viewer::StopMark::Step;
-    case StopWhy::Signal:
-        return viewer::StopMark::Signal;
-    case StopWhy::Stopline:
-    case StopWhy::RolledBack:
-    case StopWhy::Forwarded:
-        return viewer::StopMark::Stopline;
-    case StopWhy::Abort:
-    case StopWhy::MpiError:
-    case StopWhy::ExitNoFinalize:
-    case StopWhy::Departure:
-        return viewer::StopMark::Error;
-    }
-    return viewer::StopMark::None;
-}
-
-} // namespace
 
 DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* parent)
     : QWidget(parent), m_look(look), m_session(session), m_actions(actions),
@@ -327,11 +297,7 @@ void DiagramPane::updateLines() {
 }
 
 void DiagramPane::updateRaces() {
-    std::vector<viewer::RaceMark> marks;
-    for (const Race& race : m_session.races().foundRaces()) {
-        marks.push_back({race.call, race.done, race.alternatives});
-    }
-    m_diagram->setRaces(std::move(marks));
+    m_diagram->setRaces(diagramRaces(m_session));
 }
 
 /// Many ranks change at once; one repaint serves them all.
@@ -344,47 +310,12 @@ void DiagramPane::scheduleRows() {
 
 void DiagramPane::updateRows() {
     m_rowsDue = false;
-    const auto& stops = m_session.history().stops();
-    std::vector<viewer::RowState> rows;
-    for (int i = 0; i < m_session.ranks().rankCount(); ++i) {
-        const RankView view = m_session.ranks().rank(RankId{i});
-        viewer::RowState row;
-        row.place = view.place;
-        row.mark = view.phase == RankPhase::Stopped ? markOf(view.why) : viewer::StopMark::None;
-        row.running = view.phase == RankPhase::Running || view.phase == RankPhase::Holding ||
-                      view.phase == RankPhase::Starting;
-        row.ended = view.phase == RankPhase::Exited || view.phase == RankPhase::Failed ||
-                    view.phase == RankPhase::Lost;
-        row.stateLetter = QString(stateLetter(view));
-        row.label = view.location.function.isEmpty() ? view.callName : shortFunction(view.location.function);
-        if (const std::optional<Place> logEnd = m_session.checkpoints().logEnd(RankId{i})) {
-            row.checkpoints = m_session.checkpoints().checkpointEvents(RankId{i});
-            row.logEnd = *logEnd;
-        }
-        if (stops.size() >= 2) {
-            const Cut& before = stops.at(stops.size() - 2).places;
-            if (static_cast<std::size_t>(i) < before.size()) {
-                row.freshFrom = before[static_cast<std::size_t>(i)].event;
-            }
-        }
-        rows.push_back(std::move(row));
-    }
-    m_diagram->setRowStates(rows);
+    m_diagram->setRowStates(diagramRows(m_session));
     m_diagram->setFocusRank(m_session.ranks().shownRank());
 }
 
 void DiagramPane::updateStops() {
-    std::vector<viewer::StopPost> posts;
-    for (const StopSummary& stop : m_session.history().stops()) {
-        viewer::StopPost post;
-        post.number = stop.number;
-        post.places = stop.places;
-        for (const StopWhy why : stop.why) {
-            post.marks.push_back(markOf(why));
-        }
-        posts.push_back(std::move(post));
-    }
-    m_diagram->setStops(posts);
+    m_diagram->setStops(diagramStops(m_session));
     updateRows();
 }
 

@@ -1,5 +1,6 @@
 #include "app/panels/origin_overlay.h"
 
+#include "app/script/diagram_marks.h"
 #include "viewer/widget/diagram_widget.h"
 
 namespace stopline::app {
@@ -8,19 +9,7 @@ using namespace replay;
 
 void showOriginOn(viewer::DiagramWidget* diagram, Uses<NoticeApi, OriginApi> session) {
     QObject::connect(session.events(), &SessionEvents::originChanged, diagram, [diagram, session] {
-        std::vector<viewer::ChainLink> drawn;
-        for (const OriginLink& link : session.origin().chain().links) {
-            if (link.target) { // only the last link can lack a place
-                drawn.push_back({link.rank, link.event,
-                                 QStringLiteral("%1: %2").arg(lineText(link.location), link.value)});
-            }
-        }
-        for (std::size_t i = 1; i + 1 < drawn.size(); ++i) {
-            if (qsizetype(i) != session.origin().current()) { // more labels would hide the messages
-                drawn[i].label.clear();
-            }
-        }
-        diagram->setChain(std::move(drawn));
+        diagram->setChain(diagramChain(session));
         diagram->setCurrentLink(session.origin().current());
     });
     QObject::connect(diagram, &viewer::DiagramWidget::chainLinkActivated, diagram, [session](int index) {

@@ -27,10 +27,10 @@ int interest(const RankView& view) {
 
 } // namespace
 
-JobReporter::JobReporter(Access session) : m_session(session) {
+JobReporter::JobReporter(Access session) : m_session(session), m_output(session) {
     m_due.setSingleShot(true);
     connect(&m_due, &QTimer::timeout, this, &JobReporter::flush);
-    connect(session.events(), &SessionEvents::outputAdded, this, &JobReporter::onOutput);
+    connect(&m_output, &OutputLines::ready, this, [this](int, const QString& lines) { emit text(lines); });
     connect(session.events(), &SessionEvents::rankChanged, this, &JobReporter::onRankChanged);
     connect(session.events(), &SessionEvents::stopped, this, [this] { m_due.start(0); });
     FindingApi& findings = session.findings();
@@ -50,25 +50,6 @@ void JobReporter::flushSoon() {
     }
 }
 
-void JobReporter::printOutput(RankId rank, const QByteArray& lines) {
-    const QString prefix = rank.value() < 0 ? u"[launcher] "_s : u"[%1] "_s.arg(rankText(rank));
-    emit text(prefix + QString::fromUtf8(lines).replace(u'\n', u'\n' + prefix));
-}
-
-void JobReporter::onOutput(RankId rank, int stream, const QByteArray& bytes) {
-    if (!m_session.control().operation().isEmpty()) {
-        return; // a rewind repeats output that is already on the screen
-    }
-    QByteArray& pending = m_partialLines[{rank, stream}].append(bytes);
-    if (const qsizetype end = pending.lastIndexOf('\n'); end >= 0) {
-        printOutput(rank, pending.left(end));
-        pending.remove(0, end + 1);
-    }
-    if (!pending.isEmpty()) {
-        flushSoon();
-    }
-}
-
 void JobReporter::onRankChanged(RankId rank) {
     if (isAtRest(m_session.ranks().rank(rank))) {
         flushSoon();
@@ -79,11 +60,7 @@ void JobReporter::onRankChanged(RankId rank) {
 
 void JobReporter::flush() {
     m_due.stop();
-    for (const auto& [source, bytes] : std::exchange(m_partialLines, {})) {
-        if (!bytes.isEmpty()) {
-            printOutput(source.first, bytes);
-        }
-    }
+    m_output.flush();
     if (!m_session.control().operation().isEmpty()) {
         return;
     }

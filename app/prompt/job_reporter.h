@@ -1,5 +1,6 @@
 #pragma once
 
+#include "app/batch/output_lines.h"
 #include "replay/session/api/uses.h"
 
 #include <QTimer>
@@ -21,15 +22,13 @@ class JobReporter : public QObject {
     void shownRankStopped();
 
   private:
-    void onOutput(RankId rank, int stream, const QByteArray& bytes);
     void onRankChanged(RankId rank);
-    void printOutput(RankId rank, const QByteArray& lines);
     void flushSoon();
 
     Access m_session;
     QTimer m_due;
-    std::map<std::pair<RankId, int>, QByteArray> m_partialLines; ///< by rank and stream
-    std::map<RankId, QString> m_reported;                        ///< of the ranks that have not run since
+    OutputLines m_output;
+    std::map<RankId, QString> m_reported; ///< of the ranks that have not run since
 };
 
 } // namespace stopline::app

@@ -3,11 +3,11 @@
 #include "app/window/question_dialog.h"
 #include "app/window/main_window.h"
 #include "app/cli/quit_on_signal.h"
+#include "app/cli/session_setup.h"
 #include "app/batch/script_files.h"
 #include "app/batch/script_runner.h"
 #include "app/widgets/theme.h"
 #include "app/window/window_script.h"
-#include "replay/session/api/comparison_api.h"
 #include "replay/session/session.h"
 #include "replay/session/api/uses.h"
 
@@ -122,12 +122,7 @@ int runWindow(char* programName, const CommandLine& line) {
 
     replay::Session owner;
     const replay::UsesAll session(owner.api());
-    session.job().setStopAtStart(line.stopAtStart);
-    session.job().setHistoryEvents(line.historyEvents);
-    session.job().setReplayBy(line.replayBy);
-    session.job().setRewindSettings(line.rewind);
-    session.job().setReplayOptions(line.alone, line.replayLauncher);
-    session.comparison().setOptions(line.comparison);
+    applySessionOptions(session, line);
     quitOnSignals(session);
     MainWindow window(session, unattended ? MainWindow::Memory::None : MainWindow::Memory::Keep);
     window.setAskBeforeClose(!unattended);

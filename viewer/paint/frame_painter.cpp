@@ -14,6 +14,14 @@ using namespace Qt::StringLiterals;
 
 namespace stopline::viewer {
 
+std::vector<RulerTick> rulerTicks(const AxisView& view, Axis axis, const QFontMetrics& metrics) {
+    const double widest = metrics.horizontalAdvance(u"000.000 ms"_s) + 24;
+    const QString lastLabel = axis == Axis::Time ? timeLabel(view.end, niceStep(view.unitsPerPixel() * widest), view.end)
+                                                 : QString::number(view.end / kUnitsPerEvent);
+    const double longest = metrics.horizontalAdvance(lastLabel) + 16;
+    return axis == Axis::Time ? timeTicks(view, std::max(widest, longest)) : eventTicks(view, std::max(widest * 0.6, longest));
+}
+
 FrameLayout FrameLayout::of(const QSize& size, const QFont& font, bool stops, bool iterations) {
     const QFontMetrics metrics(font);
     const int line = metrics.height();

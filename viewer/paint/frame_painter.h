@@ -7,6 +7,7 @@
 #include "viewer/model/iteration_ruler.h"
 
 #include <QFont>
+#include <QFontMetrics>
 #include <QRect>
 #include <QString>
 
@@ -32,6 +33,9 @@ struct FrameLayout {
     /// `stops`, `iterations`: whether the ruler has a line for their numbers.
     [[nodiscard]] static FrameLayout of(const QSize& size, const QFont& font, bool stops, bool iterations = false);
 };
+
+/// Ticks whose labels have room in this font.
+[[nodiscard]] std::vector<RulerTick> rulerTicks(const AxisView& view, Axis axis, const QFontMetrics& metrics);
 
 struct FrameContent {
     Axis axis = Axis::Time;

@@ -302,13 +302,8 @@ void DiagramWidget::Impl::ensureGeometry() {
         content.iterations = iterationRuler(model, *iterations, view, axis, q.fontMetrics().horizontalAdvance(u'0'));
     }
     chain.place(model, geometry);
-    const double widest = QFontMetrics(q.font()).horizontalAdvance(u"000.000 ms"_s) + 24;
-    const QString lastLabel = axis == Axis::Time ? timeLabel(view.end, niceStep(view.unitsPerPixel() * widest), view.end)
-                                                 : QString::number(view.end / kUnitsPerEvent);
-    const double longest = q.fontMetrics().horizontalAdvance(lastLabel) + 16;
     content.axis = axis;
-    content.ticks = axis == Axis::Time ? timeTicks(view, std::max(widest, longest))
-                                       : eventTicks(view, std::max(widest * 0.6, longest));
+    content.ticks = rulerTicks(view, axis, q.fontMetrics());
     for (const RulerTick& tick : content.ticks) {
         geometry.grid.push_back(tick.pixel);
     }

@@ -1,0 +1,17 @@
+#include "app/cli/session_setup.h"
+
+#include "replay/session/api/comparison_api.h"
+
+namespace stopline::app {
+
+void applySessionOptions(replay::Uses<replay::JobApi, replay::ComparisonApi> session,
+                         const CommandLine& line) {
+    session.job().setStopAtStart(line.stopAtStart);
+    session.job().setHistoryEvents(line.historyEvents);
+    session.job().setReplayBy(line.replayBy);
+    session.job().setRewindSettings(line.rewind);
+    session.job().setReplayOptions(line.alone, line.replayLauncher);
+    session.comparison().setOptions(line.comparison);
+}
+
+} // namespace stopline::app

@@ -1,0 +1,25 @@
+#pragma once
+
+#include "app/dap/request_runner.h"
+#include "app/dap/source_paths.h"
+
+namespace stopline::app::dap {
+
+/// What all parts of the server share.
+struct Adapter {
+    Adapter(replay::UsesAll api, const Registry& registry)
+        : session(api),
+          dispatcher(api, registry,
+                     {.interactive = true, .keepsStopAtStart = true, .warn = [this](const QString& text) {
+                          client.print(text);
+                      }}) {}
+
+    replay::UsesAll session;
+    Client client;
+    Dispatcher dispatcher;
+    RequestRunner requests{client, dispatcher};
+    SourcePaths sources{client};
+    LaunchConfig config;
+};
+
+} // namespace stopline::app::dap

@@ -1,0 +1,225 @@
+#include "app/dap/console.h"
+
+#include "app/dispatch/completion.h"
+
+#include <QRegularExpression>
+
+namespace stopline::app::dap {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+using enum Field::Type;
+
+namespace {
+
+QJsonObject textResult(const QString& text) {
+    return {{u"result"_s, text}, {u"variablesReference"_s, 0}};
+}
+
+Result<ScriptLine> parseVerb(const Dispatcher& dispatcher, const QString& text) {
+    Result<ScriptLine> line = dispatcher.parse(text);
+    return line ? line : failure(QString(line.error().text).replace(u"stopline --batch --help"_s, u"help"_s));
+}
+
+} // namespace
+
+Console::Console(Adapter& adapter, StopReporter& stops, Lifecycle& lifecycle, const Frames& frames,
+                 Variables& variables)
+    : m_adapter(adapter), m_session(adapter.session), m_stops(stops), m_lifecycle(lifecycle),
+      m_frames(frames), m_variables(variables) {
+    m_session.notices().setAsker(std::bind_front(&Console::ask, this));
+    RequestRunner& requests = adapter.requests;
+    requests.add({.name = u"evaluate",
+                  .fields = {{u"expression", Text, true}, {u"frameId", Integer}, {u"context", Text}},
+                  .handler = std::bind_front(&Console::evaluate, this)});
+    requests.add({.name = u"completions",
+                  .fields = {{u"text", Text, true}, {u"column", Integer, true}, {u"frameId", Integer}},
+                  .handler = std::bind_front(&Console::completions, this)});
+    requests.add({.name = u"stopline/command",
+                  .fields = {{u"line", Text, true}, {u"frameId", Integer}},
+                  .handler = std::bind_front(&Console::command, this)});
+}
+
+Console::~Console() {
+    m_session.notices().setAsker({});
+}
+
+void Console::ask(const Question& question, const NoticeApi::Answer& answer) {
+    m_answer = answer;
+    m_adapter.client.print(
+        u"%1\n%2? Type yes or no in the debug console."_s.arg(question.text, question.acceptLabel));
+    m_adapter.client.notify(
+        u"stopline/question"_s,
+        {{u"title"_s, question.title}, {u"text"_s, question.text}, {u"acceptLabel"_s, question.acceptLabel}});
+}
+
+/// Verbs use the client's selection. A verb such as `up` overrides it until the client selects another frame.
+void Console::select(const QJsonValue& frameId) {
+    const Result<RankFrame> found = m_frames.find(frameId);
+    if (found && frameId.isDouble() && std::exchange(m_selectedFrameId, frameId.toInt()) != frameId.toInt()) {
+        const RankFrame& frame = found.value();
+        m_session.ranks().setShownRank(frame.rank);
+        m_session.inspector().selectFrame(frame.rank, frame.innermost ? std::nullopt : frame.frame);
+    }
+}
+
+Task<Reply> Console::perform(Context& c, Request& request, ScriptLine line) {
+    select(request[u"frameId"]);
+    const RankId shown = m_session.ranks().shownRank();
+    const Reply reply = co_await performNested(c, line);
+    if (reply.exitCode) {
+        request.afterResponse = [this] { m_lifecycle.finish(); };
+    }
+    const bool selects = line.name == u"show" || line.name == u"focus";
+    if (!reply.error && (line.name == u"thread" || (selects && m_session.ranks().shownRank() != shown))) {
+        m_stops.revealShownRank();
+    }
+    if (isAssignment(line.rest)) {
+        co_await m_variables.refresh(c);
+    }
+    if (reply.error && !reply.text.isEmpty()) {
+        m_adapter.client.print(reply.text.join(u'\n'));
+    }
+    if (reply.error) {
+        co_return Error{reply.error->code, u"%1: %2"_s.arg(line.name, reply.error->text)};
+    }
+    co_return reply;
+}
+
+/// Programs have variables such as `n` and `step`. Looking at one must not move the job.
+Task<bool> Console::startsWithVariable(Context& c, RankFrame frame, QString text) {
+    static const QRegularExpression kOperand(uR"(^(\w+)(?:\s+(?:[-+*/%<>&|^!=]+\s|[=<>]).*)?$)"_s);
+    const QString name = kOperand.match(text).captured(1);
+    if (name.isEmpty() || frame.rank.value() >= m_session.ranks().rankCount() ||
+        !m_session.inspector().readable(frame.rank)) {
+        co_return false;
+    }
+    const Pending<QString> value(c.waiter);
+    m_session.inspector().evaluate(frame.rank, frame.level(), name, value);
+    co_await c.until([&] { return value.ready(); }, noAnswerFromGdb());
+    static const QRegularExpression kFunction(uR"(^\{.*\} 0x[0-9a-f]+ <)"_s);
+    co_return value.result() && !value.result().value().contains(kFunction);
+}
+
+Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text) {
+    if (m_answer && (text == u"yes" || text == u"no")) {
+        std::exchange(m_answer, {})(text == u"yes");
+        co_return textResult({});
+    }
+    const bool forced = text.startsWith(u'/');
+    const RankFrame frame = m_frames.find(request[u"frameId"]) ? m_frames.find(request[u"frameId"]).value()
+                                                               : m_frames.find({}).value();
+    const Result<ScriptLine> line = parseVerb(c.dispatcher, text.mid(forced ? 1 : 0));
+    // In a script, a leading minus allows a failure. Here it negates.
+    bool isVerb = forced || (line && !line.value().mayFail);
+    if (isVerb && !forced) {
+        const bool variable = co_await startsWithVariable(c, frame, text);
+        if (variable && !text.contains(u' ')) {
+            m_adapter.client.print(u"`%1` is a variable here. Type /%1 for the verb."_s.arg(text));
+        }
+        isVerb = !variable;
+    }
+    if (isVerb && text == u"q") {
+        co_return failure(u"There is no variable `q` here. Type `quit` to end the session."_s);
+    }
+    if (isVerb) {
+        const ScriptLine verb = co_await line;
+        const Reply reply = co_await perform(c, request, verb);
+        co_return textResult(reply.text.join(u'\n'));
+    }
+    // Two words in a row are no expression, so they were meant as a verb.
+    static const QRegularExpression kWords(uR"(^(?!sizeof)[a-z-]+\s+[\w"])"_s);
+    const bool readable =
+        frame.rank.value() < m_session.ranks().rankCount() && m_session.inspector().readable(frame.rank);
+    const bool wrongUsage = line.error().text.startsWith(u"usage:") && !text.contains(u' ');
+    if (!line && (!readable || text.contains(kWords))) {
+        co_return line.error();
+    }
+    if (wrongUsage) {
+        const bool variable = co_await startsWithVariable(c, frame, text);
+        if (!variable) {
+            co_return line.error();
+        }
+    }
+    const Variables::Place place{frame, text};
+    const QJsonObject body = co_await m_variables.evaluate(c, place, Variables::Purpose::Look);
+    if (isAssignment(text)) {
+        co_await m_variables.refresh(c);
+    }
+    co_return body;
+}
+
+Task<> Console::evaluate(Context& c, Request& request) {
+    const QString context = request[u"context"].toString();
+    const QString text = request[u"expression"].toString().trimmed();
+    QJsonObject body = textResult({});
+    if (context == u"repl") {
+        for (const QString& line : text.split(u'\n', Qt::SkipEmptyParts)) {
+            if (const QString earlier = body[u"result"].toString(); !earlier.isEmpty()) {
+                m_adapter.client.print(earlier);
+            }
+            body = co_await interpret(c, request, line.trimmed());
+        }
+    } else if (isAssignment(text)) {
+        co_return failure(u"This expression would change the program. Type it in the debug console."_s);
+    } else {
+        using enum Variables::Purpose;
+        const RankFrame frame = co_await m_frames.find(request[u"frameId"]);
+        const Variables::Place place{frame, text};
+        const Variables::Purpose purpose = context == u"hover"       ? Hover
+                                           : context == u"clipboard" ? Copy
+                                                                     : Look;
+        body = co_await m_variables.evaluate(c, place, purpose);
+    }
+    for (const QString& key : {u"result"_s, u"type"_s, u"variablesReference"_s, u"indexedVariables"_s}) {
+        if (body.contains(key)) {
+            c.reply.set(key, body.value(key));
+        }
+    }
+    co_return Unit{};
+}
+
+/// For a client's own menus and buttons: the text is always a verb, and the response has its data.
+Task<> Console::command(Context& c, Request& request) {
+    const ScriptLine line = co_await parseVerb(c.dispatcher, request[u"line"].toString());
+    const Reply reply = co_await perform(c, request, line);
+    c.reply.set(u"text", QJsonArray::fromStringList(reply.text));
+    c.reply.set(u"data", reply.data());
+    co_return Unit{};
+}
+
+Task<> Console::completions(Context& c, Request& request) {
+    const QString typed = request[u"text"].toString().left(
+        std::max(0, request[u"column"].toInt() - m_adapter.client.firstColumn()));
+    const qsizetype wordStart = typed.lastIndexOf(u' ') + 1;
+    QStringList names;
+    if (const Result<RankFrame> frame = m_frames.find(request[u"frameId"]); frame && frame.value().frame) {
+        const Pending<QVector<mi::Variable>> found(c.waiter);
+        m_session.inspector().variables(frame.value().rank, frame.value().level(), found);
+        co_await c.until([&] { return found.ready(); }, noAnswerFromGdb());
+        for (const mi::Variable& variable :
+             found.result() ? found.result().value() : QVector<mi::Variable>()) {
+            names << variable.name;
+        }
+    }
+    QStringList words = completeLine(c.dispatcher.registry(), typed.left(wordStart), [&](ArgumentKind kind) {
+        return kind == arg::Ranks        ? m_session.groups().all().keys() << u"all"_s
+               : kind == arg::Expression ? names
+                                         : QStringList();
+    });
+    words += wordStart == 0 ? names : QStringList();
+    words.removeDuplicates();
+    QJsonArray& list = c.reply.list(u"targets");
+    for (const QString& word : std::as_const(words)) {
+        if (word.startsWith(typed.mid(wordStart))) {
+            const Registry::Entry verb = wordStart == 0 ? c.dispatcher.registry().find(word) : nullptr;
+            list << QJsonObject{{u"label"_s, word},
+                                {u"type"_s, names.contains(word) ? u"variable"_s : u"keyword"_s},
+                                {u"detail"_s, verb ? verb->help.toString() : QString()},
+                                {u"length"_s, qint64(typed.size() - wordStart)}};
+        }
+    }
+    co_return Unit{};
+}
+
+} // namespace stopline::app::dap

@@ -1,0 +1,117 @@
+#include "app/dap/frames.h"
+
+#include "app/dap/rank_threads.h"
+#include "app/script/text.h"
+#include "replay/job/user_frames.h"
+
+namespace stopline::app::dap {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+using enum Field::Type;
+
+Frames::Frames(Adapter& adapter, StopReporter& stops) : m_adapter(adapter) {
+    connect(&stops, &StopReporter::leftStop, this, [this](RankId rank) {
+        for (const auto& [level, id] : std::exchange(m_ids[rank], {})) {
+            m_frames.erase(id);
+        }
+    });
+    adapter.requests.add(
+        {.name = u"stackTrace",
+         .fields = {{u"threadId", Integer, true}, {u"startFrame", Integer}, {u"levels", Integer}},
+         .handler = std::bind_front(&Frames::stackTrace, this)});
+}
+
+Result<RankFrame> Frames::find(const QJsonValue& frameId) const {
+    if (!frameId.isDouble()) {
+        return RankFrame{m_adapter.session.ranks().shownRank(), std::nullopt};
+    }
+    const auto found = m_frames.find(frameId.toInt());
+    if (found == m_frames.end()) {
+        return failure(u"There is no such frame. Its rank may have moved since."_s);
+    }
+    return found->second;
+}
+
+QJsonObject Frames::describe(const RankFrame& frame, QString name, const QString& file, int line) {
+    int& id = m_ids[frame.rank][frame.level()];
+    id = id == 0 ? ++m_lastId : id;
+    m_frames[id] = frame;
+    QJsonObject object = m_adapter.sources.position(file, line);
+    if (line > 0 && !object.contains(u"source")) {
+        name += u" at %1:%2 (source not found)"_s.arg(file).arg(line);
+    }
+    object[u"id"] = id;
+    object[u"name"] = name;
+    return object;
+}
+
+/// Clients show the first frame, so the stack starts in the program's own code.
+QJsonArray Frames::describeStack(const RankView& view, const QVector<mi::Frame>& stack) {
+    const mi::Frame* own = innermostUserFrame(stack);
+    const bool all = own == nullptr || m_adapter.config.libraryFrames;
+    QJsonArray list;
+    QString callee;
+    for (const mi::Frame& frame : stack) {
+        const bool library = isLibraryFrame(frame);
+        if (library && !all && list.isEmpty()) {
+            callee =
+                frame.function.startsWith(u"stopline") || frame.function == u"??" ? callee : frame.function;
+            continue;
+        }
+        QString name =
+            frame.function == u"??" && !frame.from.isEmpty() ? frame.from.section(u'/', -1) : frame.function;
+        // A stop between two calls is a frame of Stopline's library, of which the user need not know.
+        callee = view.insideMpi && !view.callName.isEmpty() ? view.callName : callee;
+        const bool interrupted = view.insideMpi || view.why == StopWhy::Paused || stoppedByFailure(view);
+        if (list.isEmpty() && !all && interrupted && !callee.isEmpty() && &frame != stack.constData()) {
+            name += u" (in %1)"_s.arg(callee);
+        }
+        QJsonObject object = describe({view.rank, frame, &frame == own}, name,
+                                      frame.fullName.isEmpty() ? frame.file : frame.fullName,
+                                      library && !all ? 0 : frame.line);
+        if (library) {
+            object[u"presentationHint"] = u"subtle"_s;
+        }
+        list << object;
+    }
+    return list;
+}
+
+/// A rank without a process has one frame, at its last call.
+QJsonArray Frames::describeLastCall(const RankView& view) {
+    const RecordingApi& recording = m_adapter.session.recording();
+    const Timeline& timeline = recording.timeline();
+    const std::optional<CallRef> call = view.rank.value() < timeline.rankCount()
+                                            ? timeline.callAt(view.rank, view.place.event)
+                                            : std::nullopt;
+    if (!call) {
+        return {describe({view.rank, std::nullopt}, stateText(view), {}, 0)};
+    }
+    const SourceLocation location = recording.sourceOf(*call);
+    return {describe({view.rank, std::nullopt}, u"last call: "_s + functionText(timeline, *call),
+                     location.file, location.line)};
+}
+
+Task<> Frames::stackTrace(Context& c, Request& request) {
+    const RankId rank = co_await rankOfThread(c.session, request[u"threadId"]);
+    const RankView view = c.session.ranks().rank(rank);
+    QJsonArray all;
+    if (view.phase == RankPhase::Stopped) {
+        const auto stack = co_await c.ask<QVector<mi::Frame>>(
+            [&](const auto& done) { c.session.inspector().stack(rank, done); });
+        all = describeStack(view, stack);
+    } else if (hasEnded(view.phase) || view.phase == RankPhase::NotStarted) {
+        all = describeLastCall(view);
+    }
+    const qsizetype first = request[u"startFrame"].toInt();
+    const qsizetype levels = request[u"levels"].toInt();
+    QJsonArray& page = c.reply.list(u"stackFrames");
+    for (qsizetype i = first; i < all.size() && (levels == 0 || i < first + levels); ++i) {
+        page << all.at(i);
+    }
+    c.reply.set(u"totalFrames", qint64(all.size()));
+    co_return Unit{};
+}
+
+} // namespace stopline::app::dap

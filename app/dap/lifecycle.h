@@ -1,0 +1,47 @@
+#pragma once
+
+#include "app/dap/stop_reporter.h"
+
+namespace stopline::app::dap {
+
+/// Serves the requests that begin, restart and end the session. The process ends only after the job has.
+class Lifecycle : public QObject {
+    Q_OBJECT
+  public:
+    Lifecycle(Adapter& adapter, StopReporter& stops);
+
+    /// The job has run to its end, and only its history is left.
+    [[nodiscard]] bool jobHasFinished() const;
+    /// Brings the findings up to date, ends the job and sends `terminated`.
+    void finish();
+
+  signals:
+    /// Adapter::config has changed.
+    void configured();
+
+  private:
+    Task<> initialize(Context& c, Request& request);
+    Task<> start(StartKind kind, Context& c, Request& request);
+    Task<> configurationDone(Context& c, Request& request);
+    Task<> restart(Context& c, Request& request);
+    Task<> terminate(Context& c, Request& request);
+    Task<> disconnectClient(Context& c, Request& request);
+
+    void configure(const LaunchConfig& config);
+    Task<> launchJob(Context& c, QString verb);
+    Task<> endJob(Context& c);
+    void onJobFinished();
+    void sendTerminated();
+    void leave();
+
+    Adapter& m_adapter;
+    replay::UsesAll m_session;
+    StopReporter& m_stops;
+    bool m_started = false;
+    bool m_clientReady = false;
+    bool m_ending = false;
+    bool m_terminated = false;
+    std::optional<int> m_exitCode;
+};
+
+} // namespace stopline::app::dap

@@ -1,0 +1,59 @@
+#include "app/dap/rank_threads.h"
+
+#include "app/script/text.h"
+#include "app/verbs/rank_waits.h"
+
+namespace stopline::app::dap {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+QString threadState(const RankView& view) {
+    QString state = liveStateText(view);
+    if (view.phase != RankPhase::Stopped) {
+        return state;
+    }
+    if (!view.callName.isEmpty() && !state.contains(view.callName)) {
+        state = state == u"paused in MPI" ? u"paused in "_s + view.callName
+                : view.insideMpi          ? u"%1, in %2"_s.arg(state, view.callName)
+                                          : u"%1, before %2"_s.arg(state, view.callName);
+    }
+    if (view.thread != 1) {
+        state += u", thread %1"_s.arg(view.thread);
+    }
+    if (view.past) {
+        state += view.difference.isEmpty() ? u" (past)"_s : u" (past, may differ)"_s;
+    }
+    return state;
+}
+
+} // namespace
+
+Result<RankId> rankOfThread(Uses<RankApi> session, const QJsonValue& threadId) {
+    const int id = threadId.toInt();
+    if (id < 1 || id > session.ranks().rankCount()) {
+        return failure(
+            u"There is no thread %1. The job has %2 ranks, and their threads count from 1."_s.arg(id).arg(
+                session.ranks().rankCount()));
+    }
+    return RankId(id - 1);
+}
+
+QVector<RankId> threadRanks(Uses<RankApi> session) {
+    return awaitedRanks(session, allRanks(session));
+}
+
+QJsonArray threadList(Uses<RankApi, RecordingApi> session) {
+    const bool recorded = !session.recording().openedRecording().isEmpty();
+    QJsonArray list;
+    for (const RankId rank : threadRanks(session)) {
+        const QString state = recorded ? u"recorded"_s : threadState(session.ranks().live(rank));
+        list << QJsonObject{{u"id"_s, threadIdOf(rank)},
+                            {u"name"_s, u"rank %1: %2"_s.arg(rankText(rank), state)}};
+    }
+    return list;
+}
+
+} // namespace stopline::app::dap

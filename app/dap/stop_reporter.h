@@ -1,0 +1,68 @@
+#pragma once
+
+#include "app/dap/adapter.h"
+
+#include <QDeadlineTimer>
+#include <QTimer>
+
+#include <set>
+
+namespace stopline::app::dap {
+
+/// Keeps the client's picture of the threads equal to the ranks, whichever command moves them. Ranks stop one
+/// by one, so it gathers the stops of a command and lets only the most relevant one move the editor.
+class StopReporter : public QObject {
+    Q_OBJECT
+  public:
+    explicit StopReporter(Adapter& adapter);
+
+    /// No stop is reported while held.
+    void setHeld(bool held);
+    /// After a response to a request that resumes, the client takes the thread for running. If the rank does
+    /// not move, its stop is reported again.
+    void expectResume(RankId rank);
+    void expectPause();
+    /// Moves the editor to the shown rank.
+    void revealShownRank();
+
+  signals:
+    /// The rank's frames and values are no longer valid.
+    void leftStop(stopline::RankId rank);
+    /// All ranks have ended. This is reported as a stop, unless a receiver calls setHeld().
+    void jobFinished();
+
+  private:
+    void onRankChanged(RankId rank);
+    void leaveStop(RankId rank);
+    void schedule();
+    void report();
+    void announceThreads();
+    void refreshNames();
+    [[nodiscard]] bool busy() const;
+    [[nodiscard]] bool moving(RankId rank) const;
+    [[nodiscard]] bool gathering(const QVector<replay::RankView>& stops);
+    [[nodiscard]] std::optional<RankId> chooseLead(const QVector<replay::RankView>& stops);
+    void sendStops(const QVector<replay::RankView>& stops, std::optional<RankId> lead, bool allAtRest);
+    [[nodiscard]] QJsonObject stopEvent(const replay::RankView& view) const;
+    [[nodiscard]] int relevance(const replay::RankView& view) const;
+    [[nodiscard]] const replay::Finding* deadlockOf(const replay::RankView& view) const;
+    Task<> threads(Context& c, Request& request);
+    Task<> exceptionInfo(Context& c, Request& request);
+
+    Adapter& m_adapter;
+    replay::UsesAll m_session;
+    QTimer m_due;
+    QTimer m_names;
+    /// For each thread that the client knows, its reported stop. Empty while it runs.
+    std::map<RankId, QString> m_reported;
+    QJsonArray m_listed;        ///< the last answer to `threads`
+    std::set<RankId> m_awaited; ///< were set in motion since the last report
+    std::optional<QDeadlineTimer> m_gatherUntil;
+    std::optional<RankId> m_requested; ///< by the last request that resumed
+    int m_leadRelevance = 0;           ///< of the stop that the editor shows; 0 after a command
+    bool m_held = true;
+    bool m_travelled = false; ///< an operation has finished since the last report
+    bool m_reveal = false;
+};
+
+} // namespace stopline::app::dap

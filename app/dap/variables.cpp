@@ -1,0 +1,340 @@
+#include "app/dap/variables.h"
+
+#include <QRegularExpression>
+
+namespace stopline::app::dap {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+using enum Field::Type;
+
+namespace {
+
+constexpr int kPartsAtOnce = 1000;
+
+/// The bounds of a Fortran array of one dimension: "real(kind=8), allocatable (0:99)".
+QRegularExpressionMatch fortranBounds(const QString& type) {
+    static const QRegularExpression kBounds(uR"( \((?:(-?\d+):)?-?\d+\)$)"_s);
+    return kBounds.match(type);
+}
+
+/// Of an array or a C++ container. 0 for other values, and where the printer does not tell.
+int lengthOf(const mi::ValueTree& value) {
+    static const QRegularExpression kPrinted(uR"(^std::\S+ (?:of length|with) (\d+))"_s);
+    static const QRegularExpression kArray(uR"(^\[\d+\]$)"_s);
+    if (const auto printed = kPrinted.match(value.value); printed.hasMatch()) {
+        return printed.captured(1).toInt();
+    }
+    return value.value.contains(kArray) ? value.parts : 0;
+}
+
+/// An expression for some elements of an array; empty if there is none. To list any child of the whole
+/// array, gdb would first create all of them.
+QString sliceOf(const VariableNode& whole, int first, int count) {
+    const QString base = expressionOf(whole);
+    if (whole.value.startsWith(u"std::vector of")) {
+        return u"(%1)._M_impl._M_start[%2]@%3"_s.arg(base, QString::number(first), QString::number(count));
+    }
+    if (whole.type.endsWith(u']')) {
+        return u"(%1)[%2]@%3"_s.arg(base, QString::number(first), QString::number(count));
+    }
+    const auto bounds = fortranBounds(whole.type);
+    if (!bounds.hasMatch() || base.contains(u':')) {
+        return {};
+    }
+    const qint64 from = (bounds.hasCaptured(1) ? bounds.captured(1).toLongLong() : 1) + first;
+    return u"%1(%2:%3)"_s.arg(base, QString::number(from), QString::number(from + count - 1));
+}
+
+QJsonObject plainVariable(const QString& name, const QString& value, const QString& type) {
+    return {
+        {u"name"_s, name}, {u"value"_s, value}, {u"type"_s, shortType(type)}, {u"variablesReference"_s, 0}};
+}
+
+} // namespace
+
+Variables::Variables(Adapter& adapter, StopReporter& stops, const Frames& frames)
+    : m_inspector(adapter.session.inspector()), m_frames(frames) {
+    connect(&stops, &StopReporter::leftStop, this, &Variables::release);
+    RequestRunner& requests = adapter.requests;
+    requests.add({.name = u"scopes",
+                  .fields = {{u"frameId", Integer, true}},
+                  .handler = std::bind_front(&Variables::scopes, this)});
+    requests.add({.name = u"variables",
+                  .fields = {{u"variablesReference", Integer, true},
+                             {u"filter", Text},
+                             {u"start", Integer},
+                             {u"count", Integer}},
+                  .handler = std::bind_front(&Variables::variables, this)});
+    requests.add(
+        {.name = u"setVariable",
+         .fields = {{u"variablesReference", Integer, true}, {u"name", Text, true}, {u"value", Text, true}},
+         .handler = std::bind_front(&Variables::setVariable, this)});
+    requests.add({.name = u"setExpression",
+                  .fields = {{u"expression", Text, true}, {u"value", Text, true}, {u"frameId", Integer}},
+                  .handler = std::bind_front(&Variables::setExpression, this)});
+}
+
+void Variables::release(RankId rank) {
+    const auto opened = m_opened.extract(rank);
+    if (!opened) {
+        return;
+    }
+    for (const QString& handle : std::as_const(opened.mapped().handles)) {
+        m_inspector.closeValue(rank, handle);
+    }
+    for (const int reference : opened.mapped().references) {
+        m_containers.erase(reference);
+    }
+}
+
+int Variables::add(Container container) {
+    m_opened[container.frame.rank].references.push_back(++m_lastReference);
+    m_containers[m_lastReference] = std::make_shared<Container>(std::move(container));
+    return m_lastReference;
+}
+
+Result<Variables::Shared> Variables::find(const QJsonValue& reference) const {
+    const auto found = m_containers.find(reference.toInt());
+    if (found == m_containers.end()) {
+        return failure(u"There is no such variable. Its rank may have moved since."_s);
+    }
+    return found->second;
+}
+
+Result<Variables::Place> Variables::placeOf(const QJsonValue& reference, const QString& name) const {
+    const Result<Shared> container = find(reference);
+    if (!container) {
+        return container.error();
+    }
+    const QString expression = container.value()->expressions[name];
+    if (expression.isEmpty()) {
+        return failure(u"`%1` cannot be named by an expression in this frame."_s.arg(name));
+    }
+    return Place{container.value()->frame, expression};
+}
+
+Task<Result<mi::ValueTree>> Variables::open(Context& c, Place place) {
+    const Pending<mi::ValueTree> answer(c.waiter);
+    m_inspector.openValue(place.frame.rank, place.frame.level(), place.expression, answer);
+    co_await c.until([&] { return answer.ready(); }, noAnswerFromGdb());
+    if (answer.result()) {
+        m_opened[place.frame.rank].handles << answer.result().value().handle;
+    }
+    co_return Result<Result<mi::ValueTree>>(answer.result());
+}
+
+/// `whole` is null for a variable or an expression.
+QJsonObject Variables::describe(const RankFrame& frame, const mi::ValueTree& value,
+                                const std::shared_ptr<VariableNode>& whole) {
+    // A part keeps its parent alive, from which its expression is made.
+    const std::shared_ptr<VariableNode> node(new VariableNode, [whole](VariableNode* own) { delete own; });
+    node->kind = whole ? VariableNode::Kind::Part : VariableNode::Kind::Variable;
+    node->parent = whole.get();
+    node->name = whole ? partName(*whole, value.name) : value.name;
+    node->type = value.type;
+    node->value = value.value;
+    node->handle = value.handle;
+    QJsonObject object = plainVariable(node->name, value.value, value.type);
+    if (const QString expression = expressionOf(*node); !expression.isEmpty()) {
+        object[u"evaluateName"] = expression;
+    }
+    if (value.parts > 0 && value.value != u"0x0") {
+        const int length = lengthOf(value);
+        object[u"variablesReference"] = add({.frame = frame, .node = node, .length = length});
+        if (length > 0) {
+            object[u"indexedVariables"] = length;
+        }
+    }
+    return object;
+}
+
+Task<> Variables::scopes(Context& c, Request& request) {
+    const RankFrame frame = co_await m_frames.find(request[u"frameId"]);
+    QJsonArray& list = c.reply.list(u"scopes");
+    if (!frame.frame) {
+        co_return Unit{};
+    }
+    list << QJsonObject{{u"name"_s, u"Locals"_s},
+                        {u"presentationHint"_s, u"locals"_s},
+                        {u"variablesReference"_s, add({.kind = Container::Kind::Locals, .frame = frame})},
+                        {u"expensive"_s, false}};
+    static const QRegularExpression kFortran(uR"(\.f\w*$)"_s, QRegularExpression::CaseInsensitiveOption);
+    if (frame.frame->file.contains(kFortran)) {
+        list << QJsonObject{
+            {u"name"_s, u"Modules"_s},
+            {u"variablesReference"_s, add({.kind = Container::Kind::Modules, .frame = frame})},
+            {u"expensive"_s, true}};
+    }
+    co_return Unit{};
+}
+
+Task<> Variables::variables(Context& c, Request& request) {
+    const Shared container = co_await find(request[u"variablesReference"]);
+    QJsonArray& list = c.reply.list(u"variables");
+    if (request[u"filter"].toString() == (container->length > 0 ? u"named" : u"indexed")) {
+        co_return Unit{};
+    }
+    if (container->kind == Container::Kind::Value) {
+        co_await listParts(c, container, request[u"start"].toInt(), request[u"count"].toInt());
+    } else {
+        co_await listScope(c, container);
+    }
+    for (const QJsonValue item : std::as_const(list)) {
+        container->expressions[item[u"name"].toString()] = item[u"evaluateName"].toString();
+    }
+    co_return Unit{};
+}
+
+Task<> Variables::listScope(Context& c, Shared scope) {
+    const RankFrame frame = scope->frame;
+    const bool modules = scope->kind == Container::Kind::Modules;
+    const auto found = co_await c.ask<QVector<mi::Variable>>([&](const auto& done) {
+        modules ? m_inspector.modules(frame.rank, frame.level(), done)
+                : m_inspector.variables(frame.rank, frame.level(), done);
+    });
+    QJsonArray& list = c.reply.list(u"variables");
+    std::map<QString, int> shadowed;
+    for (const mi::Variable& variable : found) {
+        // gdb lists the arguments, and then the blocks from the innermost one on.
+        const auto visible = std::ranges::find_if(
+            found, [&](const mi::Variable& other) { return other.name == variable.name && !other.argument; });
+        QJsonObject object = plainVariable(variable.name, variable.value, variable.type);
+        if (visible != found.end() && &*visible != &variable) {
+            const int depth = ++shadowed[variable.name];
+            object[u"name"] =
+                u"%1 (outer%2)"_s.arg(variable.name, depth > 1 ? u" %1"_s.arg(depth) : QString());
+            list << object;
+            continue;
+        }
+        if (!modules) {
+            object[u"evaluateName"] = variable.name;
+        }
+        if (modules || mayHaveParts(variable)) {
+            const Place place{frame, variable.name};
+            const Result<mi::ValueTree> opened = co_await open(c, place);
+            if (opened) {
+                object = describe(frame, opened.value(), nullptr);
+                if (!variable.value.startsWith(u'<') && !variable.value.isEmpty()) {
+                    object[u"value"] = variable.value; // it shows the first elements
+                }
+            }
+        }
+        list << object;
+    }
+    co_return Unit{};
+}
+
+Task<QVector<mi::ValueTree>> Variables::readParts(Context& c, Shared whole, int first, int count) {
+    const VariableNode& node = *whole->node;
+    QString handle = node.handle;
+    int from = first;
+    const Place slice{whole->frame, whole->length > kPartsAtOnce ? sliceOf(node, first, count) : QString()};
+    if (!slice.expression.isEmpty() && !isAssignment(slice.expression)) {
+        const Result<mi::ValueTree> opened = co_await open(c, slice);
+        if (opened && opened.value().parts == count) {
+            handle = opened.value().handle;
+            from = 0;
+        }
+    }
+    auto parts = co_await c.ask<QVector<mi::ValueTree>>([&](const auto& done) {
+        m_inspector.valueParts(slice.frame.rank, handle, from, from + count, done);
+    });
+    if (handle != node.handle) {
+        const auto bounds = fortranBounds(node.type);
+        qint64 index = first + (bounds.hasCaptured(1) ? bounds.captured(1).toLongLong() : bounds.hasMatch());
+        for (mi::ValueTree& part : parts) {
+            part.name = QString::number(index++);
+        }
+    }
+    co_return parts;
+}
+
+Task<> Variables::listParts(Context& c, Shared whole, int start, int wanted) {
+    const qint64 end = whole->length > 0 ? whole->length : INT_MAX / 2; // gdb has two parts per map entry
+    const int first = int(std::min(qint64(whole->offset) + start, end));
+    const int count =
+        int(std::min<qint64>(wanted > 0 ? std::min(wanted, kPartsAtOnce) : kPartsAtOnce, end - first));
+    if (count == 0) {
+        co_return Unit{};
+    }
+    const QVector<mi::ValueTree> parts = co_await readParts(c, whole, first, count);
+    QJsonArray& list = c.reply.list(u"variables");
+    for (const mi::ValueTree& part : parts) {
+        list << describe(whole->frame, part, whole->node);
+    }
+    // For clients that do not page, and for containers of unknown length.
+    if (parts.size() >= count && count != wanted && first + count < end) {
+        QJsonObject more = plainVariable(u"more"_s, u"from element %1 on"_s.arg(first + count), {});
+        more[u"variablesReference"] = add(
+            {.frame = whole->frame, .node = whole->node, .length = whole->length, .offset = first + count});
+        list << more;
+    }
+    co_return Unit{};
+}
+
+Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) {
+    const RankId rank = place.frame.rank;
+    if (c.session.ranks().rankCount() <= rank.value() || !m_inspector.readable(rank)) {
+        co_return failure(u"Values can be read only while their rank is stopped."_s);
+    }
+    if (purpose != Purpose::Copy) {
+        const Result<mi::ValueTree> opened = co_await open(c, place);
+        if (opened && !opened.value().value.isEmpty()) {
+            QJsonObject body = describe(place.frame, opened.value(), nullptr);
+            body[u"result"] = body.take(u"value");
+            co_return body;
+        }
+    }
+    // Python's values cannot be opened, and a process in the past makes calls in a copy of itself.
+    const auto text = co_await c.ask<QString>([&](const auto& done) {
+        m_inspector.evaluate(
+            rank, place.frame.level(), place.expression,
+            [&origin = c.session.origin(), place, purpose, done](const Result<QString>& value) {
+                value || purpose == Purpose::Hover
+                    ? done(value)
+                    : origin.evaluateCalls(place.frame.rank, place.expression, value.error(), done);
+            });
+    });
+    co_return QJsonObject{{u"result"_s, text}, {u"variablesReference"_s, 0}};
+}
+
+Task<> Variables::refresh(Context& c) {
+    std::vector<Pending<QVector<mi::ValueChange>>> answers;
+    for (const auto& [rank, opened] : m_opened) {
+        if (!opened.handles.isEmpty() && m_inspector.readable(rank)) {
+            m_inspector.updateValues(rank, answers.emplace_back(c.waiter));
+        }
+    }
+    co_await c.untilAtMost(
+        [&] { return std::ranges::all_of(answers, [](auto& one) { return one.ready(); }); },
+        std::chrono::seconds(5));
+    co_return Unit{};
+}
+
+Task<> Variables::assign(Context& c, Place place, QString value) {
+    const QString assignment = place.expression + u" = "_s + value;
+    co_await c.ask<QString>([&](const auto& done) {
+        m_inspector.evaluate(place.frame.rank, place.frame.level(), assignment, done);
+    });
+    co_await refresh(c);
+    const QJsonObject now = co_await evaluate(c, place, Purpose::Hover);
+    c.reply.set(u"value", now[u"result"]);
+    c.reply.set(u"variablesReference", now[u"variablesReference"]);
+    co_return Unit{};
+}
+
+Task<> Variables::setVariable(Context& c, Request& request) {
+    const Place place = co_await placeOf(request[u"variablesReference"], request[u"name"].toString());
+    co_await assign(c, place, request[u"value"].toString());
+    co_return Unit{};
+}
+
+Task<> Variables::setExpression(Context& c, Request& request) {
+    const RankFrame frame = co_await m_frames.find(request[u"frameId"]);
+    const Place place{frame, request[u"expression"].toString()};
+    co_await assign(c, place, request[u"value"].toString());
+    co_return Unit{};
+}
+
+} // namespace stopline::app::dap
