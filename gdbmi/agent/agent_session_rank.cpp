@@ -273,8 +273,8 @@ void Session::checkRank() {
 }
 
 void Session::killRank() {
-    if (m_mpiPid != 0 && !m_rankEnded && m_mpiFd >= 0) {
-        killByPidfd(m_mpiFd);
+    if (m_mpiPid != 0 && !m_rankEnded) {
+        killProcess(m_mpiFd, m_mpiPid);
     }
     if (m_child > 0 && !m_childReaped) {
         ::kill(m_child, SIGKILL);

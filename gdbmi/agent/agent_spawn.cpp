@@ -180,6 +180,20 @@ void dieWithParent(pid_t parent) {
     ::_exit(127);
 }
 
+/// The guard's work on a kernel without pidfds.
+[[noreturn]] void guardByPolling(pid_t agent, pid_t victim) {
+    constexpr int kStepMs = 100;
+    closeDescriptorsFrom(0);
+    while (!hasEnded(victim)) {
+        if (hasEnded(agent)) {
+            ::kill(victim, SIGKILL);
+            break;
+        }
+        ::usleep(kStepMs * 1000);
+    }
+    ::_exit(0);
+}
+
 } // namespace
 
 std::string sanitizerOptions(bool debugged) {
@@ -334,7 +348,7 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
         ::dup2(mi[1], STDOUT_FILENO);
         ::dup2(errors[1], STDERR_FILENO);
         // What the launcher passes on to the rank must see its end when the rank closes it.
-        ::close_range(3, ~0U, CLOSE_RANGE_CLOEXEC);
+        closeDescriptorsFrom(3);
         // A gdb that aborts leaves no core file in the user's directory.
         const rlimit noCore{0, 0};
         ::setrlimit(RLIMIT_CORE, &noCore);
@@ -357,11 +371,8 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
 
 void guardAgainstOwnDeath(pid_t victim) {
     const int victimFd = openPidfd(victim);
-    const int ownFd = openPidfd(::getpid());
-    if (victimFd < 0 || ownFd < 0) {
-        closeAll({victimFd, ownFd});
-        return;
-    }
+    const pid_t own = ::getpid();
+    const int ownFd = openPidfd(own);
     // Two forks, so that the guard is nobody's child to wait for and lives on when the agent's group is
     // killed.
     const pid_t middle = ::fork();
@@ -370,16 +381,19 @@ void guardAgainstOwnDeath(pid_t victim) {
         if (::fork() != 0) {
             ::_exit(0);
         }
+        if (victimFd < 0 || ownFd < 0) {
+            guardByPolling(own, victim);
+        }
         ::dup2(victimFd, 0);
         ::dup2(ownFd, 1);
-        ::close_range(2, ~0U, 0);
+        closeDescriptorsFrom(2);
         while (true) {
             pollfd waits[2] = {{0, POLLIN, 0}, {1, POLLIN, 0}};
             if (::poll(waits, 2, -1) < 0) {
                 continue;
             }
             if (waits[1].revents != 0 && waits[0].revents == 0) {
-                killByPidfd(0);
+                killProcess(0, victim);
             }
             if (waits[0].revents != 0 || waits[1].revents != 0) {
                 ::_exit(0);

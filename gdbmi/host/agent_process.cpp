@@ -20,6 +20,17 @@
 #include <unistd.h>
 #include <unordered_map>
 
+// Older kernel headers lack these. The numbers are the same on all architectures.
+#ifndef SYS_pidfd_send_signal
+#define SYS_pidfd_send_signal 424
+#endif
+#ifndef SYS_pidfd_open
+#define SYS_pidfd_open 434
+#endif
+#ifndef SYS_close_range
+#define SYS_close_range 436
+#endif
+
 namespace stopline::agent {
 namespace {
 
@@ -171,8 +182,33 @@ int openPidfd(pid_t pid) {
     return static_cast<int>(::syscall(SYS_pidfd_open, pid, 0));
 }
 
-void killByPidfd(int pidfd) {
-    ::syscall(SYS_pidfd_send_signal, pidfd, SIGKILL, nullptr, 0);
+void killProcess(int pidfd, pid_t pid) {
+    if (pidfd >= 0) {
+        ::syscall(SYS_pidfd_send_signal, pidfd, SIGKILL, nullptr, 0);
+    } else if (pid > 0) {
+        ::kill(pid, SIGKILL);
+    }
+}
+
+void closeDescriptorsFrom(int first) {
+    if (::syscall(SYS_close_range, first, ~0U, 0) == 0) {
+        return;
+    }
+    // Before Linux 5.9. opendir would allocate.
+    const int listing = ::open("/proc/self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    alignas(dirent64) char buffer[4096];
+    for (long size = 0; (size = ::syscall(SYS_getdents64, listing, buffer, sizeof buffer)) > 0;) {
+        for (long at = 0; at < size;) {
+            const auto* entry = reinterpret_cast<const dirent64*>(buffer + at);
+            int fd = -1;
+            std::from_chars(entry->d_name, entry->d_name + std::strlen(entry->d_name), fd);
+            if (fd >= first && fd != listing) {
+                ::close(fd);
+            }
+            at += entry->d_reclen;
+        }
+    }
+    ::close(listing);
 }
 
 std::string descriptorPath(int fd) {
@@ -314,7 +350,7 @@ void removeLauncherFilesLater(pid_t launcher, bool last) {
         return;
     }
     ::setsid();               // the launcher ends what is in the agent's group
-    ::close_range(0, ~0U, 0); // nobody is to wait for the end of an output of the job
+    closeDescriptorsFrom(0);  // nobody is to wait for the end of an output of the job
     for (int waited = 0; waited < kLongestMs; waited += kStepMs) {
         if (hasEnded(launcher)) {
             removeLauncherFiles({}, last);

@@ -8,10 +8,13 @@
 
 namespace stopline::agent {
 
-/// Descriptor of a process, close-on-exec; -1 when there is no such process. (The C library's own
-/// declarations of these calls cannot be used from C++ everywhere.)
+/// Descriptor of a process, close-on-exec; -1 when there is no such process, and before Linux 5.3.
 [[nodiscard]] int openPidfd(pid_t pid);
-void killByPidfd(int pidfd); ///< SIGKILL; async-signal-safe
+/// SIGKILL by the descriptor, which cannot hit a later process of that pid, or by the pid if the kernel has no
+/// such descriptors. Async-signal-safe.
+void killProcess(int pidfd, pid_t pid);
+/// Closes this descriptor and all higher ones. Async-signal-safe.
+void closeDescriptorsFrom(int first);
 
 /// A path by which other processes open a descriptor of this one. Its length does not depend on the pid.
 [[nodiscard]] std::string descriptorPath(int fd);

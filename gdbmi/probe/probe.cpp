@@ -128,8 +128,9 @@ std::shared_ptr<CheckpointSlot> Probe::snapshot() {
     if (!takeCheckpoint([&slot] { return slot.state.load() == CheckpointSlot::State::Ready; })) {
         return nullptr;
     }
-    return {&slot, [block = m_block, process = agent::openPidfd(slot.pid.load())](CheckpointSlot*) {
-                agent::killByPidfd(process);
+    const pid_t pid = slot.pid.load();
+    return {&slot, [block = m_block, pid, process = agent::openPidfd(pid)](CheckpointSlot*) {
+                agent::killProcess(process, pid);
                 ::close(process);
             }};
 }

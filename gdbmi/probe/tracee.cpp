@@ -37,7 +37,7 @@ bool isOursOrDead(int thread) {
             return true;
         }
         if (word == "TracerPid:" && status >> value) {
-            return value == std::to_string(::gettid());
+            return value == std::to_string(::syscall(SYS_gettid));
         }
     }
     return true;

@@ -1,13 +1,20 @@
 #include "replay/describe/signals.h"
 
+#include <QStringList>
+
 #include <csignal>
 #include <cstring>
 
 namespace stopline {
 
 QString signalName(int signal) {
-    const char* name = ::sigabbrev_np(signal);
-    return name != nullptr ? QStringLiteral("SIG") + QString::fromLatin1(name) : QStringLiteral("signal %1").arg(signal);
+    // In the order of their numbers. glibc has these names only since version 2.32.
+    static const QStringList names =
+        QStringLiteral("HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP "
+                       "TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH POLL PWR SYS").split(u' ');
+    static_assert(SIGBUS == 7 && SIGCHLD == 17 && SIGSYS == 31);
+    return signal >= 1 && signal <= names.size() ? QStringLiteral("SIG") + names.at(signal - 1)
+                                                 : QStringLiteral("signal %1").arg(signal);
 }
 
 int signalOfName(const QString& name) {

@@ -3,6 +3,8 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 include(find_mpi.cmake)
 find_library(STOPLINE_STATIC_ZLIB NAMES libz.a REQUIRED)
 enable_language(ASM)
+# Before glibc 2.34 these are separate libraries. They must be loaded for us to find the functions that we interpose.
+set(libc_parts -Wl,--push-state,--no-as-needed,-ldl,-lpthread,-lrt,--pop-state)
 
 # stopline_preload_module(<dialect> INCLUDES <folder>... TABLES <file>... [SOURCES <file>...] [GENERATES <file>...])
 # Adds the target stopline_mpi_<dialect>: libstopline-mpi-<dialect>.so.
@@ -123,7 +125,7 @@ endfunction()
 
 function(stopline_link_module dialect)
     set(target stopline_mpi_${dialect})
-    target_link_libraries(${target} PRIVATE stopline_warnings ${STOPLINE_STATIC_ZLIB})
+    target_link_libraries(${target} PRIVATE stopline_warnings ${STOPLINE_STATIC_ZLIB} ${libc_parts})
     target_link_options(${target} PRIVATE -Wl,--exclude-libs,ALL -Wl,-z,defs -Wl,-z,relro -static-libgcc)
     add_dependencies(${target} stopline-checks)
     set_target_properties(${target} PROPERTIES
@@ -136,7 +138,7 @@ endfunction()
 # Preloaded beside the module when checks are on.
 add_library(stopline-checks MODULE runtime_watch.cpp interpose.cpp)
 target_compile_options(stopline-checks PRIVATE -O2 -g0 -fno-exceptions -fno-rtti -fvisibility=hidden -fno-sanitize=all)
-target_link_libraries(stopline-checks PRIVATE stopline_warnings)
+target_link_libraries(stopline-checks PRIVATE stopline_warnings ${libc_parts})
 set_target_properties(stopline-checks PROPERTIES LINKER_LANGUAGE C)
 install(TARGETS stopline-checks DESTINATION ${STOPLINE_PRIVATE_DIR})
 
@@ -159,6 +161,7 @@ if(STOPLINE_MPICH_INCLUDE)
     stopline_preload_module(mpich
         INCLUDES ${STOPLINE_MPICH_INCLUDE}
         TABLES functions.def functions_mpi4.def
+        GENERATES mpich_mpi4.inc
         SOURCES ends_mpich.cpp)
 else()
     message(STATUS "MPICH not found: stopline-add-mpi can add its module later")

@@ -9,6 +9,10 @@
 #error "this dialect is for MPICH's mpi.h"
 #endif
 
+#if MPI_VERSION < 4
+#include "tracelib/preload/mpich_mpi3.h"
+#endif
+
 #include "tracelib/format/types.h"
 
 #include <cstdint>

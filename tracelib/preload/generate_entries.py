@@ -256,13 +256,17 @@ def write_trampolines(rows, dialect, path):
         out.write("#endif\n    .section .note.GNU-stack, \"\", @progbits\n")
 
 
+def declaration(row: "Row") -> str:
+    kinds = ", ".join(kind for kind, _ in row.arguments)
+    return f'extern "C" int PMPI_{row.name}({kinds});\n'
+
+
 def write_open_mpi4(rows: "list[Row]", folder: str) -> None:
     """Declares the MPI 4 functions that mpi.h lacks, and lists the symbols that the module for Open MPI 4 hides."""
     with open(os.path.join(folder, "openmpi_mpi4.inc"), "w", encoding="utf-8") as out:
         for row in rows:
             since = 6 if row.name.endswith("_c") else 5
-            kinds = ", ".join(kind for kind, _ in row.arguments)
-            out.write(f'#if OMPI_MAJOR_VERSION < {since}\nextern "C" int PMPI_{row.name}({kinds});\n#endif\n')
+            out.write(f"#if OMPI_MAJOR_VERSION < {since}\n{declaration(row)}#endif\n")
     names = [name for row in rows for name in (f"MPI_{row.name}", f"PMPI_{row.name}", *fortran_names("openmpi", row.name))]
     with open(os.path.join(folder, "openmpi4.map"), "w", encoding="utf-8") as out:
         out.write("{ local:\n" + "".join(f"{name};\n" for name in names) + "};\n")
@@ -273,8 +277,12 @@ def main():
         sys.exit(__doc__)
     dialect, *tables, entries, trampolines = sys.argv[1:]
     rows = read_rows(tables)
-    if dialect == "openmpi":
-        write_open_mpi4(rows[len(read_rows(tables[:1])):], os.path.dirname(entries))
+    of_mpi4 = rows[len(read_rows(tables[:1])):]
+    if dialect == "mpich":
+        with open(os.path.join(os.path.dirname(entries), "mpich_mpi4.inc"), "w", encoding="utf-8") as out:
+            out.writelines(map(declaration, of_mpi4))
+    else:
+        write_open_mpi4(of_mpi4, os.path.dirname(entries))
         rows = [row for row in rows if not row.name.endswith("_c")]  # Open MPI 5 has no large counts
     write_entries(rows, entries)
     write_trampolines(rows, dialect, trampolines)

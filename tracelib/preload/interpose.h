@@ -9,12 +9,29 @@
 
 namespace stopline::preload {
 
+/// Before glibc 2.36, RTLD_NEXT finds a function's first version instead of its current one. These differ:
+/// the first realpath cannot allocate, and the first condition variables have another layout.
+inline void* lookUpNext(const char* name) {
+    static constexpr const char* kCurrentVersions[][2] = {{"glob", "GLIBC_2.27"},
+                                                          {"posix_spawn", "GLIBC_2.15"},
+                                                          {"posix_spawnp", "GLIBC_2.15"},
+                                                          {"pthread_cond_timedwait", "GLIBC_2.3.2"},
+                                                          {"realpath", "GLIBC_2.3"}};
+    void* function = dlsym(RTLD_NEXT, name);
+    for (const auto& [versioned, version] : kCurrentVersions) {
+        if (__builtin_strcmp(name, versioned) == 0 && function == dlvsym(RTLD_NEXT, name, "GLIBC_2.2.5")) {
+            return dlvsym(RTLD_NEXT, name, version);
+        }
+    }
+    return function; // also another preloaded library's, which has no version
+}
+
 /// Looks a function up on first use, because constructors of other libraries run before ours.
 inline void* findNext(std::atomic<void*>& cache, const char* name) {
     void* function = cache.load(std::memory_order_relaxed);
     if (function == nullptr) [[unlikely]] {
         const int savedErrno = errno;
-        function = dlsym(RTLD_NEXT, name);
+        function = lookUpNext(name);
         cache.store(function, std::memory_order_relaxed);
         errno = savedErrno;
     }

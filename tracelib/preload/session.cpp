@@ -204,10 +204,11 @@ void complain(const char* what, int error) {
     }
     last = what;
     char line[512];
+    char reason[64];
     const int length =
         error == 0 ? std::snprintf(line, sizeof line, "stopline: %s; this process is not traced\n", what)
                    : std::snprintf(line, sizeof line, "stopline: %s (error %d: %s)\n", what, error,
-                                   strerrordesc_np(error) == nullptr ? "?" : strerrordesc_np(error));
+                                   strerror_r(error, reason, sizeof reason));
     if (length > 0 && write(STDERR_FILENO, line, static_cast<std::size_t>(length)) < 0) {
         return; // nobody to tell
     }

@@ -6,6 +6,14 @@
 #include <linux/seccomp.h>
 #include <sys/prctl.h>
 
+// Older kernel headers lack these, but the kernel that runs the program may have them.
+#ifndef SYS_clone3
+#define SYS_clone3 435
+#endif
+#ifndef SYS_faccessat2
+#define SYS_faccessat2 439
+#endif
+
 namespace stopline::preload {
 
 /// Assembles a seccomp filter.

@@ -2,6 +2,7 @@
 // /dev/urandom.
 #undef _FORTIFY_SOURCE // its inline wrappers would clash with the definitions here
 #include "tracelib/preload/checkpoint/library_heap.h"
+#include "tracelib/preload/files/next_stat.h"
 #include "tracelib/preload/files/operations.h"
 #include "tracelib/preload/files/past.h"
 #include "tracelib/preload/inputs/logged_descriptors.h"
@@ -87,20 +88,20 @@ char* visibleRealPath(const char* path, char* buffer) {
 
 STOPLINE_EXPORT int stat(const char* path, struct stat* status) noexcept {
     return static_cast<int>(ask("stat", Filled::object(status), {AT_FDCWD, path}, Follow::Yes,
-                                [&](const char* used) { return STOPLINE_NEXT(stat)(used, status); }));
+                                [&](const char* used) { return nextStat(used, status); }));
 }
 STOPLINE_ALIAS(stat64, stat);
 
 STOPLINE_EXPORT int lstat(const char* path, struct stat* status) noexcept {
     return static_cast<int>(ask("lstat", Filled::object(status), {AT_FDCWD, path}, Follow::No,
-                                [&](const char* used) { return STOPLINE_NEXT(lstat)(used, status); }));
+                                [&](const char* used) { return nextLstat(used, status); }));
 }
 STOPLINE_ALIAS(lstat64, lstat);
 
 STOPLINE_EXPORT int fstatat(int directory, const char* path, struct stat* status, int flags) noexcept {
     return static_cast<int>(
         ask("fstatat", Filled::object(status), {directory, path}, followOf(flags),
-            [&](const char* used) { return STOPLINE_NEXT(fstatat)(directory, used, status, flags); }));
+            [&](const char* used) { return nextFstatat(directory, used, status, flags); }));
 }
 STOPLINE_ALIAS(fstatat64, fstatat);
 

@@ -1,6 +1,7 @@
 // libc functions that ask about a descriptor or set its properties.
 #undef _FORTIFY_SOURCE // its inline wrappers would clash with the definitions here
 #include "tracelib/preload/files/descriptors.h"
+#include "tracelib/preload/files/next_stat.h"
 #include "tracelib/preload/inputs/logged_descriptors.h"
 #include "tracelib/preload/interpose.h"
 
@@ -22,7 +23,7 @@ STOPLINE_ALIAS(lseek64, lseek);
 
 STOPLINE_EXPORT int fstat(int fd, struct stat* status) noexcept {
     return loggedDescriptors.ask(
-        "fstat", fd, 0, [&] { return STOPLINE_NEXT(fstat)(fd, status); }, Filled::object(status));
+        "fstat", fd, 0, [&] { return nextFstat(fd, status); }, Filled::object(status));
 }
 STOPLINE_ALIAS(fstat64, fstat);
 

@@ -18,6 +18,7 @@ constexpr int kMaxSymlinks = 40;
 alignas(View) std::byte viewMemory[sizeof(View)];
 View* theView;
 pthread_once_t viewOnce = PTHREAD_ONCE_INIT;
+__thread int viewSuspensions __attribute__((tls_model("initial-exec")));
 
 /// Reads `environ` itself, because bash replaces getenv.
 std::string_view variable(std::string_view name) {
@@ -57,6 +58,14 @@ int permissionError(const Path& path, const Node& node, Change change) {
 
 } // namespace
 
+ViewSuspension::ViewSuspension() {
+    ++viewSuspensions;
+}
+
+ViewSuspension::~ViewSuspension() {
+    --viewSuspensions;
+}
+
 View* View::instance() {
     if (environ == nullptr && theView == nullptr) {
         return nullptr; // a sanitizer's start-up, before libc's
@@ -70,7 +79,8 @@ View* View::instance() {
 }
 
 View* View::current() {
-    return (rank.phase == Phase::Starting && thread.depth != 0) || isPast() ? nullptr : instance();
+    const bool inMpiInit = rank.phase == Phase::Starting && thread.depth != 0;
+    return inMpiInit || viewSuspensions != 0 || isPast() ? nullptr : instance();
 }
 
 View::View(const Settings& settings)
@@ -90,6 +100,9 @@ View::View(const Settings& settings)
 bool View::isExempt(std::string_view path) const {
     if (isWithin(path, m_store.settings().root) || isWithin(path, m_sessionDirectory)) {
         return true;
+    }
+    if (path.starts_with("/dev/shm/sem.")) {
+        return true; // a separate libpthread opens a semaphore past us, but links and unlinks it through us
     }
     if (isWithin(path, "/dev/shm")) { // MPI's segments lie directly in it
         return thread.depth != 0 && parentOf(path) == "/dev/shm" &&

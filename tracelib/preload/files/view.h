@@ -54,9 +54,19 @@ inline bool isDataLoss(int error) {
     return error == ENOSPC || error == EDQUOT || error == EFBIG || error == EIO;
 }
 
+/// Suspends the view for this thread. It surrounds libc functions that reach our open or unlink only where
+/// they live outside libc.so, as before glibc 2.34.
+class ViewSuspension {
+  public:
+    ViewSuspension();
+    ~ViewSuspension();
+    ViewSuspension(const ViewSuspension&) = delete;
+    ViewSuspension& operator=(const ViewSuspension&) = delete;
+};
+
 class View {
   public:
-    /// Null when files are not protected, inside MPI_Init, and in a past process.
+    /// Null when files are not protected, inside MPI_Init, in a past process, and while suspended.
     static View* current();
     /// Null only when files are not protected.
     static View* instance();

@@ -1,14 +1,16 @@
 #include "tracelib/preload/inputs/heap.h"
 
+#include "tracelib/preload/interpose.h"
 #include "tracelib/preload/order/forced.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/inputs/sent.h"
 #include "tracelib/preload/inputs/values.h"
 
 #include <cerrno>
+#include <cstring>
 #include <ctime>
 #include <dlfcn.h>
-#include <malloc.h>
+#include <gnu/libc-version.h>
 
 namespace stopline::preload {
 
@@ -41,7 +43,27 @@ bool mallocIsLibcs() {
     if (allocator == fileOf(&heap)) {
         allocator = fileOf(dlsym(RTLD_NEXT, "malloc"));
     }
-    return libc != nullptr && allocator == libc && fileOf(dlsym(RTLD_DEFAULT, "mallinfo2")) == libc;
+    return libc != nullptr && allocator == libc && fileOf(dlsym(RTLD_DEFAULT, "mallinfo")) == libc;
+}
+
+/// The layout of mallinfo2, and with int that of mallinfo, which is all that glibc has before version 2.33.
+template <typename Count>
+struct MallocInfo {
+    Count arena, ordblks, smblks, hblks, hblkhd, usmblks, fsmblks, uordblks, fordblks, keepcost;
+};
+
+template <typename Count>
+std::uint64_t hashOfHeap(void* mallocInfo) {
+    const MallocInfo<Count> state = reinterpret_cast<MallocInfo<Count> (*)()>(mallocInfo)();
+    const std::uint64_t words[] = {state.arena,   state.keepcost, state.uordblks, state.fordblks,
+                                   state.ordblks, state.fsmblks,  state.hblkhd};
+    return trace::hashBytes(reinterpret_cast<const std::byte*>(words), sizeof words);
+}
+
+std::uint64_t hashOfHeap() {
+    static constinit std::atomic<void*> next{nullptr};
+    return strverscmp(gnu_get_libc_version(), "2.33") >= 0 ? hashOfHeap<std::size_t>(findNext(next, "mallinfo2"))
+                                                           : hashOfHeap<unsigned>(findNext(next, "mallinfo"));
 }
 
 /// Allocated, as far as can be told: stacks lie above what is mapped, and that above the heap.
@@ -86,14 +108,11 @@ void Heap::noteState() {
         return;
     }
     const TimeNs begin = processorTime();
-    const struct mallinfo2 state = mallinfo2();
+    const std::uint64_t state = hashOfHeap();
     if (processorTime() - begin > kLongest) {
         m_source = Source::Other;
     }
-    const std::uint64_t words[] = {state.arena,   state.keepcost, state.uordblks, state.fordblks,
-                                   state.ordblks, state.fsmblks,  state.hblkhd};
-    noteFinding(ValueKind::Heap, static_cast<std::int64_t>(trace::hashBytes(
-                                     reinterpret_cast<const std::byte*>(words), sizeof words)));
+    noteFinding(ValueKind::Heap, static_cast<std::int64_t>(state));
 }
 
 void Heap::seeNow(const void* buffer) {

@@ -1,6 +1,7 @@
 // Pipes, sockets, shared-memory objects, and waiting for descriptors.
 #undef _FORTIFY_SOURCE // its inline wrappers would clash with the definitions here
 #include "tracelib/preload/checkpoint/replay_layer.h"
+#include "tracelib/preload/files/view.h"
 #include "tracelib/preload/inputs/logged_descriptors.h"
 #include "tracelib/preload/interpose.h"
 #include "tracelib/preload/segments.h"
@@ -189,6 +190,7 @@ STOPLINE_EXPORT int pselect(int count, fd_set* in, fd_set* out, fd_set* errors, 
 }
 
 STOPLINE_EXPORT int shm_open(const char* name, int flags, mode_t mode) {
+    const files::ViewSuspension suspension;
     InputCall input("shm_open");
     const int fd = loggedDescriptors.open(input.named(name).changes(),
                                           [&] { return STOPLINE_NEXT(shm_open)(name, flags, mode); });
@@ -204,6 +206,7 @@ STOPLINE_EXPORT int shm_open(const char* name, int flags, mode_t mode) {
 }
 
 STOPLINE_EXPORT int shm_unlink(const char* name) {
+    const files::ViewSuspension suspension;
     return static_cast<int>(
         InputCall("shm_unlink").named(name).changes().run([&] { return STOPLINE_NEXT(shm_unlink)(name); }));
 }

@@ -1,5 +1,5 @@
 // Waits with an absolute deadline. The program computes the deadline from its own clock; the kernel uses the
-// system's.
+// system's. The functions that take a clock are missing before glibc 2.30.
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/inputs/values_impl.h"
 
@@ -55,7 +55,8 @@ STOPLINE_EXPORT int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mu
 STOPLINE_EXPORT int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
                                            const timespec* time) {
     const Deadline deadline(clock, time, __builtin_return_address(0));
-    return STOPLINE_NEXT(pthread_cond_clockwait)(condition, mutex, clock, deadline.get());
+    const auto next = STOPLINE_NEXT(pthread_cond_clockwait);
+    return next != nullptr ? next(condition, mutex, clock, deadline.get()) : ENOSYS;
 }
 
 STOPLINE_EXPORT int pthread_mutex_timedlock(pthread_mutex_t* mutex, const timespec* time) noexcept {
@@ -66,7 +67,8 @@ STOPLINE_EXPORT int pthread_mutex_timedlock(pthread_mutex_t* mutex, const timesp
 STOPLINE_EXPORT int pthread_mutex_clocklock(pthread_mutex_t* mutex, clockid_t clock,
                                             const timespec* time) noexcept {
     const Deadline deadline(clock, time, __builtin_return_address(0));
-    return STOPLINE_NEXT(pthread_mutex_clocklock)(mutex, clock, deadline.get());
+    const auto next = STOPLINE_NEXT(pthread_mutex_clocklock);
+    return next != nullptr ? next(mutex, clock, deadline.get()) : ENOSYS;
 }
 
 STOPLINE_EXPORT int pthread_rwlock_timedrdlock(pthread_rwlock_t* lock, const timespec* time) noexcept {
@@ -77,7 +79,8 @@ STOPLINE_EXPORT int pthread_rwlock_timedrdlock(pthread_rwlock_t* lock, const tim
 STOPLINE_EXPORT int pthread_rwlock_clockrdlock(pthread_rwlock_t* lock, clockid_t clock,
                                                const timespec* time) noexcept {
     const Deadline deadline(clock, time, __builtin_return_address(0));
-    return STOPLINE_NEXT(pthread_rwlock_clockrdlock)(lock, clock, deadline.get());
+    const auto next = STOPLINE_NEXT(pthread_rwlock_clockrdlock);
+    return next != nullptr ? next(lock, clock, deadline.get()) : ENOSYS;
 }
 
 STOPLINE_EXPORT int pthread_rwlock_timedwrlock(pthread_rwlock_t* lock, const timespec* time) noexcept {
@@ -88,7 +91,8 @@ STOPLINE_EXPORT int pthread_rwlock_timedwrlock(pthread_rwlock_t* lock, const tim
 STOPLINE_EXPORT int pthread_rwlock_clockwrlock(pthread_rwlock_t* lock, clockid_t clock,
                                                const timespec* time) noexcept {
     const Deadline deadline(clock, time, __builtin_return_address(0));
-    return STOPLINE_NEXT(pthread_rwlock_clockwrlock)(lock, clock, deadline.get());
+    const auto next = STOPLINE_NEXT(pthread_rwlock_clockwrlock);
+    return next != nullptr ? next(lock, clock, deadline.get()) : ENOSYS;
 }
 
 STOPLINE_EXPORT int pthread_timedjoin_np(pthread_t other, void** result, const timespec* time) {
@@ -103,7 +107,11 @@ STOPLINE_EXPORT int sem_timedwait(sem_t* semaphore, const timespec* time) {
 
 STOPLINE_EXPORT int sem_clockwait(sem_t* semaphore, clockid_t clock, const timespec* time) {
     const Deadline deadline(clock, time, __builtin_return_address(0));
-    return STOPLINE_NEXT(sem_clockwait)(semaphore, clock, deadline.get());
+    if (const auto next = STOPLINE_NEXT(sem_clockwait)) {
+        return next(semaphore, clock, deadline.get());
+    }
+    errno = ENOSYS;
+    return -1;
 }
 
 STOPLINE_EXPORT int cnd_timedwait(cnd_t* condition, mtx_t* mutex, const timespec* time) {

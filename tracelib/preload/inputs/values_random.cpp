@@ -189,10 +189,29 @@ STOPLINE_EXPORT int getentropy(void* buffer, size_t length) {
     return (noted ? randomBytes(buffer, length, ask) : ask(buffer, length)) < 0 ? -1 : 0;
 }
 
+/// Before glibc 2.36 there is no arc4random, but a program that looks for it finds ours.
+static void fillFromKernel(void* buffer, size_t length) {
+    for (size_t done = 0; done < length;) {
+        const long got = syscall(SYS_getrandom, static_cast<char*>(buffer) + done, length - done, 0);
+        if (got < 0 && errno != EINTR) {
+            return;
+        }
+        done += got > 0 ? static_cast<size_t>(got) : 0;
+    }
+}
+
+static unsigned numberFromKernel(std::uint64_t bound) {
+    std::uint64_t value = 0;
+    fillFromKernel(&value, sizeof value);
+    return bound != 0 ? static_cast<unsigned>(value % bound) : 0;
+}
+
 STOPLINE_EXPORT void arc4random_buf(void* buffer, size_t length) noexcept {
     const auto ask = [](void* to, size_t bytes) {
         if (nextArc4Buffer.function != nullptr) {
             nextArc4Buffer.function(to, bytes);
+        } else {
+            fillFromKernel(to, bytes);
         }
         return static_cast<ssize_t>(bytes);
     };
@@ -227,12 +246,13 @@ unsigned randomNumber(const void* caller, Ask ask) {
 } // namespace stopline::preload
 
 STOPLINE_EXPORT unsigned arc4random() noexcept {
-    return randomNumber(__builtin_return_address(0), [] { return nextArc4.function != nullptr ? nextArc4.function() : 0U; });
+    return randomNumber(__builtin_return_address(0),
+                        [] { return nextArc4.function != nullptr ? nextArc4.function() : numberFromKernel(1ULL << 32U); });
 }
 
 STOPLINE_EXPORT unsigned arc4random_uniform(unsigned bound) noexcept {
     return randomNumber(__builtin_return_address(0),
-                        [bound] { return nextArc4Uniform.function != nullptr ? nextArc4Uniform.function(bound) : 0U; });
+                        [bound] { return nextArc4Uniform.function != nullptr ? nextArc4Uniform.function(bound) : numberFromKernel(bound); });
 }
 
 /// std::random_device::_M_getval(): where the processor has an instruction for it, no function is called that could be
