@@ -67,6 +67,7 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
         exitCode = problem->code == "program-missing" ? 127 : 126;
         return problem;
     }
+    program.arguments.assign(m_setup.arguments.begin() + 1, m_setup.arguments.end());
     PreloadPlan preload;
     if (auto problem = planPreload(program, textField(config, "library"), preload)) {
         return problem;

@@ -2,18 +2,10 @@
 
 #include "gdbmi/image/elf_file.h"
 
-#include <algorithm>
 #include <cstdlib>
-#include <vector>
 
 namespace stopline::agent {
 namespace {
-
-/// The version behind a name such as "libmpi.so.40"; empty when there is none.
-std::string versionOf(const std::string& name) {
-    const std::size_t at = name.find(".so.");
-    return at == std::string::npos ? std::string() : name.substr(at + 4);
-}
 
 bool isSet(const char* name) {
     return std::getenv(name) != nullptr;
@@ -25,34 +17,24 @@ std::string displayName(const std::string& dialect) {
 
 } // namespace
 
-std::optional<LinkedMpi> mpiOfLibrary(const std::string& name) {
-    if (!name.starts_with("libmpi") && !name.starts_with("libpmpi")) {
+std::optional<LinkedMpi> mpiOfLibrary(const std::string& path) {
+    const std::string name = path.substr(path.rfind('/') + 1);
+    if (name.find("mpi") == std::string::npos) {
+        return std::nullopt; // reading every library would delay each rank's start
+    }
+    const image::ElfFile file(path);
+    if (!file.exports("PMPI_Init")) {
         return std::nullopt;
     }
-    const std::string version = versionOf(name);
-    // Open MPI 3 to 5 have libmpi.so.40; MPICH has libmpich.so.12 in Debian, elsewhere, as those that keep
-    // its ABI, libmpi.so.12; their Fortran and C++ libraries have the same versions.
-    if (name.starts_with("libmpich") || (version == "12" && !name.starts_with("libmpi_abi"))) {
-        return LinkedMpi{"mpich", name, false};
-    }
-    if (version == "40" && (name.starts_with("libmpi.so") || name.starts_with("libmpi_"))) {
-        return LinkedMpi{"openmpi", name, false};
-    }
-    if (name.starts_with("libmpi.so") || name.starts_with("libmpi_") || name.starts_with("libmpifort")) {
-        return LinkedMpi{{}, name, false};
-    }
-    return std::nullopt; // libmpirun_helper.so and the like
+    // Each family's mpi.h refers to its symbol. MPICH's library for the MPI 5 ABI has neither.
+    return LinkedMpi{file.exports("ompi_mpi_comm_world") ? "openmpi"
+                     : file.exports("MPIR_Dup_fn")       ? "mpich"
+                                                         : "",
+                     name, false};
 }
 
-LinkedMpi findMpi(const image::ElfFile& file) {
-    for (const std::string& name : file.neededLibraries()) {
-        if (const std::optional<LinkedMpi> mpi = mpiOfLibrary(name)) {
-            return *mpi;
-        }
-    }
-    LinkedMpi none;
-    none.isStatic = file.definesFunction("PMPI_Init");
-    return none;
+bool launcherImpliesMpi() {
+    return isSet("OMPI_COMM_WORLD_RANK") || isSet("HYDI_CONTROL_FD");
 }
 
 std::string recordedMpi(const LinkedMpi& mpi) {
@@ -80,7 +62,7 @@ std::optional<FaultText> mpiNotice(const LinkedMpi& mpi, const std::string& prog
             "\"" + program + "\" is linked with " + mpi.library +
                 ", an MPI that Stopline has no recording library for: its MPI calls are not recorded, so "
                 "there is no diagram and no stopline; breakpoints, steps and pause work.",
-            "Stopline records Open MPI (libmpi.so.40) and MPICH (libmpich.so.12 or libmpi.so.12)."};
+            "Stopline records Open MPI and the MPICH family, which includes Intel MPI and MVAPICH."};
     }
     const bool byOpenMpi = isSet("OMPI_COMM_WORLD_RANK");
     const bool byHydra = isSet("HYDI_CONTROL_FD");

@@ -4,10 +4,6 @@
 #include <optional>
 #include <string>
 
-namespace stopline::image {
-class ElfFile;
-}
-
 namespace stopline::agent {
 
 /// Something the user must know: goes into a Fault frame.
@@ -20,16 +16,16 @@ struct FaultText {
 /// What a binary tells of its MPI.
 struct LinkedMpi {
     std::string dialect; ///< "openmpi" or "mpich"; empty for another MPI or none
-    std::string library; ///< the MPI library that it names, such as "libmpi.so.40"; empty when it names none
+    std::string library; ///< the name of its MPI library, such as "libmpi.so.40"; empty when it has none
     bool isStatic = false; ///< MPI is part of the program itself
 };
 
-/// MPI by the name of a library; nothing for any other library.
-[[nodiscard]] std::optional<LinkedMpi> mpiOfLibrary(const std::string& name);
+/// Identifies an MPI by the symbols that its library exports, since each vendor names the file differently.
+/// Returns nothing for any other library.
+[[nodiscard]] std::optional<LinkedMpi> mpiOfLibrary(const std::string& path);
 
-/// Reads the libraries that a binary of this host's class names and, where none is MPI, whether it defines
-/// MPI_Init.
-[[nodiscard]] LinkedMpi findMpi(const image::ElfFile& file);
+/// True if the launcher belongs to one MPI. srun starts programs of any.
+[[nodiscard]] bool launcherImpliesMpi();
 
 /// Name in the recording library's file name: what the program is linked with decides; where that says
 /// nothing the launcher's environment, and then Open MPI.

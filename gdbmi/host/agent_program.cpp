@@ -103,7 +103,7 @@ std::optional<FaultText> checkProgram(const std::string& name, ProgramInfo& info
                              self.architecture().name() + ".",
                          "Build it for this machine."};
     }
-    info.mpi = findMpi(file);
+    info.containsMpi = file.definesFunction("PMPI_Init");
     return std::nullopt;
 }
 

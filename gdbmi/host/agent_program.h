@@ -25,7 +25,8 @@ struct LauncherPlace {
 struct ProgramInfo {
     std::string path; ///< as execvp finds it
     bool elf = false; ///< false: a script, run by an interpreter
-    LinkedMpi mpi;
+    bool containsMpi = false; ///< MPI is linked statically
+    std::vector<std::string> arguments; ///< not filled by checkProgram()
 };
 
 /// Checks that the program can be started on this host: it exists, is executable and, if binary, built for

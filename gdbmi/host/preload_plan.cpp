@@ -10,14 +10,14 @@
 #include <spawn.h>
 #include <sstream>
 #include <sys/wait.h>
+#include <tuple>
 #include <unistd.h>
 
 namespace stopline::agent {
 namespace {
 
-/// Empty for a static program, or if the loader cannot be started.
-std::string loaderListing(const std::string& program) {
-    std::string loader = image::ElfFile(program).interpreter();
+/// Empty if the loader cannot be started.
+std::string loaderListing(const std::string& program, std::string loader) {
     std::error_code error;
     std::string path = std::filesystem::canonical(program, error); // $ORIGIN is the real directory
     std::array<int, 2> ends{};
@@ -66,6 +66,44 @@ bool usesOpenMpi5(const std::vector<SharedLibrary>& libraries) {
     return launcherVersion != nullptr && std::strtol(launcherVersion, nullptr, 10) >= 5;
 }
 
+/// The first MPI among the libraries, and its path.
+std::pair<LinkedMpi, std::string> findMpi(const std::vector<SharedLibrary>& libraries) {
+    for (const SharedLibrary& library : libraries) {
+        if (std::optional<LinkedMpi> mpi = mpiOfLibrary(library.path)) {
+            return {std::move(*mpi), library.path};
+        }
+    }
+    return {};
+}
+
+/// The libraries that a wrapper or an interpreter will probably load: those of an MPI program among its
+/// arguments, or else the MPI library that a module has put on LD_LIBRARY_PATH.
+std::vector<SharedLibrary> expectedLibraries(const ProgramInfo& program) {
+    const std::string loader = image::ElfFile("/proc/self/exe").interpreter();
+    for (const std::string& argument : program.arguments) {
+        const std::string path = findExecutable(argument);
+        if (image::ElfFile(path).interpreter().empty()) {
+            continue;
+        }
+        std::vector<SharedLibrary> libraries = parseLoaderListing(loaderListing(path, loader));
+        if (!findMpi(libraries).second.empty()) {
+            return libraries;
+        }
+    }
+    const char* searchPath = std::getenv("LD_LIBRARY_PATH");
+    std::istringstream folders(searchPath != nullptr ? searchPath : "");
+    for (std::string folder; std::getline(folders, folder, ':');) {
+        for (const char* name : {"libmpi.so", "libmpich.so"}) {
+            if (const std::string path = folder + '/' + name; mpiOfLibrary(path)) {
+                std::vector<SharedLibrary> libraries = parseLoaderListing(loaderListing(path, loader));
+                libraries.insert(libraries.begin(), {name, path});
+                return libraries;
+            }
+        }
+    }
+    return {};
+}
+
 std::string addedModulesDirectory() {
     const char* data = std::getenv("XDG_DATA_HOME");
     if (data != nullptr && *data != '\0') {
@@ -94,9 +132,8 @@ std::vector<SharedLibrary> parseLoaderListing(std::string_view listing) {
 
 std::optional<FaultText> planPreload(const ProgramInfo& program, const std::string& directory,
                                      PreloadPlan& plan) {
-    plan = {program.mpi, {}, {}};
-    const std::vector<SharedLibrary> libraries =
-        parseLoaderListing(program.elf ? loaderListing(program.path) : "");
+    plan = {};
+    std::vector<SharedLibrary> libraries = parseLoaderListing(loaderListing(program.path, image::ElfFile(program.path).interpreter()));
     for (const SharedLibrary& library : libraries) {
         if (library.path.empty()) {
             return FaultText{
@@ -105,13 +142,15 @@ std::optional<FaultText> planPreload(const ProgramInfo& program, const std::stri
                     " was not found.",
                 "Load the module or environment that provides it, or add its directory to LD_LIBRARY_PATH."};
         }
-        if (const auto mpi = mpiOfLibrary(library.name);
-            mpi && !mpi->dialect.empty() && plan.mpiPath.empty()) {
-            plan.mpi = *mpi;
-            plan.mpiPath = library.path;
-        }
     }
-    std::string name = recordedMpi(plan.mpi);
+    std::tie(plan.mpi, plan.mpiPath) = findMpi(libraries);
+    plan.mpi.isStatic = plan.mpiPath.empty() && program.containsMpi;
+    LinkedMpi expected = plan.mpi;
+    if (plan.mpiPath.empty() && !launcherImpliesMpi()) {
+        libraries = expectedLibraries(program);
+        expected = findMpi(libraries).first;
+    }
+    std::string name = recordedMpi(expected);
     if (name == "openmpi" && usesOpenMpi5(libraries)) {
         name = "openmpi5";
     }

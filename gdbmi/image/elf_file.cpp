@@ -51,15 +51,24 @@ void forEachSection(Elf* elf, Visit visit) {
 }
 
 template <typename Visit>
-void forEachFunction(Elf* elf, GElf_Word table, Visit visit) {
+void forEachDefinition(Elf* elf, GElf_Word table, Visit visit) {
     forEachSection(elf, [&](Elf_Scn* section, const GElf_Shdr& header) {
         Elf_Data* data = header.sh_type == table ? elf_getdata(section, nullptr) : nullptr;
         GElf_Sym symbol;
         for (int i = 0; data != nullptr && i < INT_MAX && gelf_getsym(data, i, &symbol) != nullptr; ++i) {
-            const bool defined = GELF_ST_TYPE(symbol.st_info) == STT_FUNC && symbol.st_shndx != SHN_UNDEF;
+            const bool defined = symbol.st_shndx != SHN_UNDEF;
             if (const char* name = defined ? elf_strptr(elf, header.sh_link, symbol.st_name) : nullptr) {
                 visit(symbol, name);
             }
+        }
+    });
+}
+
+template <typename Visit>
+void forEachFunction(Elf* elf, GElf_Word table, Visit visit) {
+    forEachDefinition(elf, table, [&](const GElf_Sym& symbol, const char* name) {
+        if (GELF_ST_TYPE(symbol.st_info) == STT_FUNC) {
+            visit(symbol, name);
         }
     });
 }
@@ -223,6 +232,13 @@ bool ElfFile::definesFunction(std::string_view name) const {
         forEachFunction(m_elf, table,
                         [&](const GElf_Sym&, const char* defined) { found = found || name == defined; });
     }
+    return found;
+}
+
+bool ElfFile::exports(std::string_view name) const {
+    bool found = false;
+    forEachDefinition(m_elf, SHT_DYNSYM,
+                      [&](const GElf_Sym&, const char* defined) { found = found || name == defined; });
     return found;
 }
 

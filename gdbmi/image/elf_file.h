@@ -71,6 +71,8 @@ class ElfFile {
     /// Those that the file defines, by address. The dynamic symbols serve if there are no others.
     [[nodiscard]] std::vector<FunctionSymbol> functions() const;
     [[nodiscard]] bool definesFunction(std::string_view name) const;
+    /// Whether the dynamic symbols define a function or variable of this name.
+    [[nodiscard]] bool exports(std::string_view name) const;
     /// The names of the imported symbols, by the address of the word that the loader fills in.
     [[nodiscard]] std::map<std::uint64_t, std::string> imports() const;
     /// At an address of the linker. Fewer where the segment ends.

@@ -17,16 +17,18 @@ set_target_properties(agent_fake_recorder PROPERTIES PREFIX "" OUTPUT_NAME libst
 add_custom_command(TARGET agent_fake_recorder POST_BUILD
     COMMAND ${CMAKE_COMMAND} -E copy $<TARGET_FILE:agent_fake_recorder> ${CMAKE_CURRENT_BINARY_DIR}/fake/libstopline-mpi-openmpi5.so)
 
-# Programs that are linked with libraries of the names that MPIs have, without any MPI.
+# Programs that are linked with libraries of the names and symbols that MPIs have, without any MPI.
 set(linked ${CMAKE_CURRENT_BINARY_DIR}/linked)
 file(MAKE_DIRECTORY ${linked}/lib)
 set(linked_programs)
-foreach(soname libmpi.so.40 libmpi_mpifh.so.40 libmpich.so.12 libmpi.so.12 libmpifort.so.12 libmpi_abi.so.0 libmpi.so.20
-        libmpirun_helper.so.1)
+set(sonames libmpi.so.40 libmpi.so libmpich.so.12 libmpi.so.0 libmpi_gnu.so.12 libmpi_ibm.so.3 libmpi_abi.so.0 libmpi_tool.so.12)
+set(families OPEN_MPI MPICH MPICH MPICH MPICH OPEN_MPI OTHER TOOL)
+foreach(soname family IN ZIP_LISTS sonames families)
     add_custom_command(OUTPUT ${linked}/${soname}
-        COMMAND ${CMAKE_C_COMPILER} -shared -fPIC -DLIBRARY -Wl,-soname,${soname} ${CMAKE_CURRENT_SOURCE_DIR}/linked.c
+        COMMAND ${CMAKE_C_COMPILER} -shared -fPIC -DLIBRARY -D${family} -Wl,-soname,${soname} ${CMAKE_CURRENT_SOURCE_DIR}/linked.c
             -o ${linked}/lib/${soname}
-        COMMAND ${CMAKE_C_COMPILER} ${CMAKE_CURRENT_SOURCE_DIR}/linked.c ${linked}/lib/${soname} -o ${linked}/${soname}
+        COMMAND ${CMAKE_C_COMPILER} ${CMAKE_CURRENT_SOURCE_DIR}/linked.c ${linked}/lib/${soname} -Wl,-rpath,${linked}/lib
+            -o ${linked}/${soname}
         DEPENDS linked.c VERBATIM)
     list(APPEND linked_programs ${linked}/${soname})
 endforeach()

@@ -1,4 +1,11 @@
 /* A program as it is linked with MPI (LIBRARY: that library), with MPI inside (STATIC), or without any (WITHOUT). */
+#if defined OPEN_MPI
+int ompi_mpi_comm_world;
+#elif defined MPICH
+void MPIR_Dup_fn(void) {}
+#elif defined TOOL
+#define PMPI_Init initialize
+#endif
 #if defined LIBRARY || defined STATIC
 int PMPI_Init(int* argc, char*** argv) {
     return argc == 0 || argv == 0;

@@ -1,7 +1,7 @@
 // Which MPI a program is linked with, and what is said of it.
 #include "gdbmi/host/agent_mpi.h"
 #include "gdbmi/host/agent_program.h"
-#include "gdbmi/image/elf_file.h"
+#include "gdbmi/host/preload_plan.h"
 
 #include <gtest/gtest.h>
 
@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <initializer_list>
 #include <string>
+#include <tuple>
 #include <utility>
 
 namespace stopline::agent {
@@ -35,7 +36,7 @@ class Environment {
 
   private:
     static constexpr const char* kNames[] = {"OMPI_COMM_WORLD_RANK", "OMPI_MCA_ess_base_jobid", "PMI_RANK",
-                                             "PMI_SIZE", "HYDI_CONTROL_FD"};
+                                             "PMI_SIZE", "HYDI_CONTROL_FD", "LD_LIBRARY_PATH", "OMPI_VERSION"};
 };
 
 #define OPEN_MPI_4                                                                                           \
@@ -47,10 +48,17 @@ class Environment {
         "HYDI_CONTROL_FD", "7"                                                                               \
     }
 
+PreloadPlan planOf(const std::string& program, const std::vector<std::string>& arguments = {}) {
+    ProgramInfo info;
+    EXPECT_FALSE(checkProgram(LINKED_PROGRAMS "/" + program, info)) << program;
+    info.arguments = arguments;
+    PreloadPlan plan;
+    std::ignore = planPreload(info, FAKE_LIBRARIES, plan);
+    return plan;
+}
+
 LinkedMpi mpiOf(const std::string& program) {
-    const std::string path = std::string(LINKED_PROGRAMS) + "/" + program;
-    EXPECT_TRUE(std::filesystem::exists(path)) << path;
-    return findMpi(image::ElfFile(path));
+    return planOf(program).mpi;
 }
 
 std::string noticeOf(const std::string& program) {
@@ -63,7 +71,7 @@ std::string noticeOf(const std::string& program) {
     return notice->code;
 }
 
-TEST(AgentMpi, TheNamesOfLibrariesSayWhichItIs) {
+TEST(AgentMpi, TheSymbolsOfLibrariesSayWhichItIs) {
     const Environment none{};
     struct Case {
         const char* program;
@@ -72,11 +80,10 @@ TEST(AgentMpi, TheNamesOfLibrariesSayWhichItIs) {
     };
     for (const Case& c :
          {Case{"libmpi.so.40", "openmpi", "libmpi.so.40"},
-          Case{"libmpi_mpifh.so.40", "openmpi", "libmpi_mpifh.so.40"},
-          Case{"libmpich.so.12", "mpich", "libmpich.so.12"}, Case{"libmpi.so.12", "mpich", "libmpi.so.12"},
-          Case{"libmpifort.so.12", "mpich", "libmpifort.so.12"},
-          Case{"libmpi_abi.so.0", "", "libmpi_abi.so.0"}, Case{"libmpi.so.20", "", "libmpi.so.20"},
-          Case{"libmpirun_helper.so.1", "", ""}}) {
+          Case{"libmpi_ibm.so.3", "openmpi", "libmpi_ibm.so.3"},
+          Case{"libmpich.so.12", "mpich", "libmpich.so.12"}, Case{"libmpi.so.0", "mpich", "libmpi.so.0"},
+          Case{"libmpi_gnu.so.12", "mpich", "libmpi_gnu.so.12"},
+          Case{"libmpi_abi.so.0", "", "libmpi_abi.so.0"}, Case{"libmpi_tool.so.12", "", ""}}) {
         const LinkedMpi mpi = mpiOf(c.program);
         EXPECT_EQ(mpi.dialect, c.dialect) << c.program;
         EXPECT_EQ(mpi.library, c.library) << c.program;
@@ -88,8 +95,18 @@ TEST(AgentMpi, MpiInsideOfTheProgramIsSeen) {
     EXPECT_TRUE(mpiOf("static").isStatic);
     EXPECT_EQ(mpiOf("static").dialect, "");
     EXPECT_FALSE(mpiOf("without").isStatic);
-    EXPECT_FALSE(findMpi(image::ElfFile("/nonexistent/program")).isStatic);
-    EXPECT_FALSE(findMpi(image::ElfFile(__FILE__)).isStatic); // no binary
+}
+
+TEST(AgentMpi, UnderSrunTheArgumentsOrTheLibraryPathOfAWrapperDecide) {
+    const auto moduleOf = [](const std::vector<std::string>& arguments) {
+        return std::filesystem::path(planOf("without", arguments).module).filename().string();
+    };
+    const Environment nobody{};
+    EXPECT_EQ(moduleOf({"-x", __FILE__, ""}), "libstopline-mpi-openmpi.so");
+    EXPECT_EQ(moduleOf({"-x", LINKED_PROGRAMS "/libmpi.so.0"}), "libstopline-mpi-mpich.so");
+    const Environment loaded{{"LD_LIBRARY_PATH", "/nonexistent::" LINKED_PROGRAMS "/lib"}};
+    EXPECT_EQ(moduleOf({}), "libstopline-mpi-mpich.so");
+    EXPECT_EQ(moduleOf({LINKED_PROGRAMS "/libmpi.so.40"}), "libstopline-mpi-openmpi.so");
 }
 
 TEST(AgentMpi, WhereTheProgramShowsNoneTheLauncherDecides) {
@@ -122,7 +139,7 @@ TEST(AgentMpi, SaysWhatWillNotBeRecordedAndWhy) {
     {
         const Environment launcher{HYDRA};
         EXPECT_EQ(noticeOf("libmpich.so.12"), "");
-        EXPECT_EQ(noticeOf("libmpi.so.12"), "");
+        EXPECT_EQ(noticeOf("libmpi.so.0"), "");
         EXPECT_EQ(noticeOf("libmpi.so.40"), "mpi-mismatch");
         EXPECT_EQ(noticeOf("static"), "mpi-static");
     }
