@@ -152,8 +152,9 @@ constexpr QLatin1StringView kSrunOptionalLetters("IKk");
 OptionInfo srunInfo(const QString& word) {
     if (word.startsWith(QLatin1StringView("--"))) {
         const qsizetype equals = word.indexOf(u'=');
-        OptionInfo info = srunLong().value(equals < 0 ? word.mid(2) : word.mid(2, equals - 2));
-        if (info.values >= 0 && equals >= 0) {
+        // Older releases spelled some options with an underscore, as in --cpu_bind, and srun still accepts that.
+        OptionInfo info = srunLong().value(word.mid(2, equals < 0 ? -1 : equals - 2).replace(u'_', u'-'));
+        if (equals >= 0) { // also an unknown option, such as a plugin's, is complete with its value
             info.values = 0;
             info.attached = word.mid(equals + 1);
         }

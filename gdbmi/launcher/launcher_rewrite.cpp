@@ -126,6 +126,16 @@ QStringList takeVariables(LauncherCommand& command) {
     return taken;
 }
 
+LauncherCommand withoutBroadcast(LauncherCommand command) {
+    static const QRegularExpression kBroadcast(u"^--(bcast|send-libs|compress)(=|$)"_s);
+    for (AppContext& context : command.contexts) {
+        context.options.removeIf([&](const QString& word) {
+            return command.kind == LauncherKind::Srun && kBroadcast.match(word).hasMatch();
+        });
+    }
+    return command;
+}
+
 void supplyRankCount(LauncherCommand& command, int ranks) {
     if (command.contexts.size() == 1 && command.ranks() == 0 && ranks > 0) {
         command.contexts.first().ranks = ranks;

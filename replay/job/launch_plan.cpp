@@ -4,6 +4,7 @@
 #include "gdbmi/launcher/job_hosts.h"
 #include "gdbmi/launcher/launcher.h"
 #include "gdbmi/launcher/launcher_check.h"
+#include "gdbmi/launcher/launcher_rewrite.h"
 
 #include <QDir>
 #include <QMap>
@@ -118,8 +119,8 @@ LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation) 
         names << variable.first;
     }
     const bool forwards = plan.otherHosts || !listen.isEmpty() || command.value().kind == agent::LauncherKind::Srun;
-    const QStringList words =
-        agent::withAgent(forwards ? agent::forwarding(command.value(), names, environment) : command.value(), installation.agent);
+    const QStringList words = agent::withAgent(
+        agent::withoutBroadcast(forwards ? agent::forwarding(command.value(), names, environment) : command.value()), installation.agent);
     plan.program = words.first();
     plan.arguments = words.mid(1);
     return plan;
@@ -129,6 +130,7 @@ void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::Ag
     QProcessEnvironment environment = jobEnvironment(spec);
     environment.insert(QString::fromLatin1(agent::kConnectVariable), server.connectAddress());
     environment.insert(QString::fromLatin1(agent::kTokenVariable), server.token());
+    environment.remove(QStringLiteral("SLURM_BCAST")); // see withoutBroadcast()
     launcher.setProcessEnvironment(environment);
     if (!spec.workingDirectory.isEmpty()) {
         launcher.setWorkingDirectory(spec.workingDirectory);

@@ -113,6 +113,13 @@ class Tests(unittest.TestCase):
         self.assertIn("job ended: the launcher exited with code 0", self.finish())
         self.expect_clean()
 
+    def test_srun_options(self):
+        """--bcast would copy the agent away from its seeker."""
+        os.environ.update(self.cluster.start_slurm(), SLURM_BCAST="/tmp/other")
+        self.start_script("run; wait exited; show 3; rollback; focus 3; reverse-next; expect where 3 ring.c:25",
+                          "srun", "--bcast=/tmp/ring", "--cpu_bind=none", "-N", 2, "-n", 4, BUILD / "demo/ring")
+        self.finish()
+
     def test_salloc(self):
         os.environ.update(self.cluster.start_slurm())
         del os.environ["OMPI_MCA_plm_rsh_agent"]
