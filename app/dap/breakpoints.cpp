@@ -194,17 +194,18 @@ void Breakpoints::insert(Entry& entry) {
         spec.location = u"%1:%2"_s.arg(m_adapter.sources.forGdb(entry.path), QString::number(entry.line));
     }
     const QObject receiver;
-    QString refusal;
     connect(m_adapter.session.events(), &SessionEvents::message, &receiver,
-            [&refusal](Severity, const QString& text) { refusal = text; });
+            [&entry](Severity, const QString& text) { entry.refusal = text; });
     entry.sessionId = m_table.add(spec, entry.frames);
-    entry.problem = entry.sessionId == 0 ? refusal : QString();
+    if (entry.sessionId != 0) {
+        entry.refusal.clear();
+    }
 }
 
 void Breakpoints::reconfigure() {
     for (auto& [name, group] : m_groups) {
         for (Entry& entry : group) {
-            if (entry.sessionId != 0 && (!entry.path.isEmpty() || m_adapter.config.noDebug)) {
+            if (entry.sessionId == 0 || !entry.path.isEmpty() || m_adapter.config.noDebug) {
                 m_table.remove(std::exchange(entry.sessionId, 0));
                 insert(entry);
             }
@@ -252,7 +253,7 @@ Task<> Breakpoints::replace(Context& c, QString name, Group wanted) {
 
 QJsonObject Breakpoints::describe(const Entry& entry, const QVector<UserBreakpoint>& known) const {
     const auto found = std::ranges::find(known, entry.sessionId, &UserBreakpoint::id);
-    QString problem = entry.problem;
+    QString problem = entry.problem + entry.refusal;
     bool pending = false;
     if (found != known.end()) {
         pending = found->pending && found->refused.isEmpty() && found->enabled;

@@ -65,6 +65,9 @@ void Console::select(const QJsonValue& frameId) {
 
 Task<Reply> Console::perform(Context& c, Request& request, ScriptLine line) {
     select(request[u"frameId"]);
+    if (const auto point = m_session.stoplines().point(); point && line.name == u"go") {
+        m_session.ranks().setShownRank(point->call.rank);
+    }
     const RankId shown = m_session.ranks().shownRank();
     const Reply reply = co_await performNested(c, line);
     if (reply.exitCode) {
@@ -107,8 +110,9 @@ Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text)
         co_return textResult({});
     }
     const bool forced = text.startsWith(u'/');
-    const RankFrame frame = m_frames.find(request[u"frameId"]) ? m_frames.find(request[u"frameId"]).value()
-                                                               : m_frames.find({}).value();
+    // A verb must also work if the frame is gone, because its rank has just moved.
+    const Result<RankFrame> selected = m_frames.find(request[u"frameId"]);
+    const RankFrame frame = (selected ? selected : m_frames.find({})).value();
     const Result<ScriptLine> line = parseVerb(c.dispatcher, text.mid(forced ? 1 : 0));
     // In a script, a leading minus allows a failure. Here it negates.
     bool isVerb = forced || (line && !line.value().mayFail);
@@ -141,6 +145,7 @@ Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text)
             co_return line.error();
         }
     }
+    co_await selected;
     const Variables::Place place{frame, text};
     const QJsonObject body = co_await m_variables.evaluate(c, place, Variables::Purpose::Look);
     if (isAssignment(text)) {

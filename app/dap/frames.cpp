@@ -10,6 +10,24 @@ using namespace Qt::StringLiterals;
 using namespace replay;
 using enum Field::Type;
 
+namespace {
+
+QString frameName(const mi::Frame& frame) {
+    return frame.function == u"??" && !frame.from.isEmpty() ? frame.from.section(u'/', -1) : frame.function;
+}
+
+/// The library function that a rank is in. Empty between two calls, where the rank stands in Stopline's
+/// library.
+QString calleeName(const RankView& view, const mi::Frame& callee) {
+    if (view.insideMpi && !view.callName.isEmpty()) {
+        return view.callName;
+    }
+    const bool interrupted = view.why == StopWhy::Paused || stoppedByFailure(view);
+    return interrupted && !frameName(callee).contains(u"stopline") ? frameName(callee) : QString();
+}
+
+} // namespace
+
 Frames::Frames(Adapter& adapter, StopReporter& stops) : m_adapter(adapter) {
     connect(&stops, &StopReporter::leftStop, this, [this](RankId rank) {
         for (const auto& [level, id] : std::exchange(m_ids[rank], {})) {
@@ -51,20 +69,12 @@ QJsonArray Frames::describeStack(const RankView& view, const QVector<mi::Frame>&
     const mi::Frame* own = innermostUserFrame(stack);
     const bool all = own == nullptr || m_adapter.config.libraryFrames;
     QJsonArray list;
-    QString callee;
-    for (const mi::Frame& frame : stack) {
+    for (qsizetype i = all ? 0 : own - stack.constData(); i < stack.size(); ++i) {
+        const mi::Frame& frame = stack[i];
         const bool library = isLibraryFrame(frame);
-        if (library && !all && list.isEmpty()) {
-            callee =
-                frame.function.startsWith(u"stopline") || frame.function == u"??" ? callee : frame.function;
-            continue;
-        }
-        QString name =
-            frame.function == u"??" && !frame.from.isEmpty() ? frame.from.section(u'/', -1) : frame.function;
-        // A stop between two calls is a frame of Stopline's library, of which the user need not know.
-        callee = view.insideMpi && !view.callName.isEmpty() ? view.callName : callee;
-        const bool interrupted = view.insideMpi || view.why == StopWhy::Paused || stoppedByFailure(view);
-        if (list.isEmpty() && !all && interrupted && !callee.isEmpty() && &frame != stack.constData()) {
+        QString name = frameName(frame);
+        if (const QString callee = list.isEmpty() && i > 0 ? calleeName(view, stack[i - 1]) : QString();
+            !callee.isEmpty()) {
             name += u" (in %1)"_s.arg(callee);
         }
         QJsonObject object = describe({view.rank, frame, &frame == own}, name,

@@ -154,9 +154,10 @@ Task<> Lifecycle::start(StartKind kind, Context& c, Request& request) {
 
 Task<> Lifecycle::launchJob(Context& c, QString verb) {
     const ScriptLine line = m_adapter.dispatcher.line(verb);
-    co_await failureIfAny(m_adapter.dispatcher.whyNot(line));
+    const QString why = m_ending ? u"The session has ended."_s : m_adapter.dispatcher.whyNot(line);
+    co_await failureIfAny(why);
     const Complaints complaints(m_session.events());
-    m_exitCode.reset();
+
     // A breakpoint that cannot be set fails the verb. The job is then held at its start, which is a stop.
     co_await performNested(c, line);
     c.onCancel([this] { m_session.control().kill(); });
@@ -175,17 +176,22 @@ Task<> Lifecycle::restart(Context& c, Request& request) {
         co_return failure(u"There is no job to restart."_s);
     }
     LaunchConfig config = m_adapter.config;
-    if (!config.line.openFile.isEmpty()) {
-        co_await launchJob(c, u"replay"_s);
-        co_return Unit{};
+    if (config.line.external) {
+        co_return failure(u"Stopline has not started this job, so it cannot restart it."_s);
     }
-    if (!config.line.external) {
-        if (const QJsonObject changed = request[u"arguments"].toObject(); !changed.isEmpty()) {
-            config = co_await readLaunchConfig(changed, StartKind::Launch);
-        }
+    if (const QJsonObject changed = request[u"arguments"].toObject();
+        !changed.isEmpty() && config.line.openFile.isEmpty()) {
+        config = co_await readLaunchConfig(changed, StartKind::Launch);
+    }
+    m_stops.setHeld(true);
+    const auto release = qScopeGuard([this] { m_stops.setHeld(m_ending); });
+    co_await killJob(c); // first, because breakpoints may name ranks that only the new job has
+    const bool replays = !config.line.openFile.isEmpty();
+    if (!replays) {
         configure(config);
     }
-    co_await launchJob(c, u"restart"_s);
+    const QString verb = replays ? u"replay"_s : u"run"_s;
+    co_await launchJob(c, verb);
     co_return Unit{};
 }
 
@@ -203,10 +209,10 @@ void Lifecycle::onJobFinished() {
     }
     if (!m_adapter.config.stopOnExit) {
         finish();
-    } else if (std::exchange(m_exitCode, exitCodeOf(m_session)) != exitCodeOf(m_session)) {
+    } else {
         m_adapter.client.print(
             u"The job has ended with code %1. You can still go back. Continue or Stop ends "
-            u"the session."_s.arg(*m_exitCode));
+            u"the session."_s.arg(exitCodeOf(m_session)));
     }
 }
 
@@ -235,15 +241,19 @@ void Lifecycle::sendTerminated() {
 }
 
 /// An attached job is left running.
-Task<> Lifecycle::endJob(Context& c) {
-    m_ending = true;
-    m_stops.setHeld(true);
+Task<> Lifecycle::killJob(Context& c) {
     if (!jobIsGone(m_session)) {
         ScriptLine kill = m_adapter.dispatcher.line(u"kill"_s);
         kill.within = kKillLimit;
         co_await performNested(c, kill);
     }
     co_return Unit{};
+}
+
+Task<> Lifecycle::endJob(Context& c) {
+    m_ending = true;
+    m_stops.setHeld(true);
+    return killJob(c);
 }
 
 Task<> Lifecycle::terminate(Context& c, Request& request) {

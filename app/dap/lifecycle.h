@@ -29,6 +29,7 @@ class Lifecycle : public QObject {
 
     void configure(const LaunchConfig& config);
     Task<> launchJob(Context& c, QString verb);
+    Task<> killJob(Context& c);
     Task<> endJob(Context& c);
     void onJobFinished();
     void sendTerminated();
@@ -41,7 +42,6 @@ class Lifecycle : public QObject {
     bool m_clientReady = false;
     bool m_ending = false;
     bool m_terminated = false;
-    std::optional<int> m_exitCode;
 };
 
 } // namespace stopline::app::dap

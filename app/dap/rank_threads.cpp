@@ -20,6 +20,9 @@ QString threadState(const RankView& view) {
                 : view.insideMpi          ? u"%1, in %2"_s.arg(state, view.callName)
                                           : u"%1, before %2"_s.arg(state, view.callName);
     }
+    if (view.location.known()) {
+        state += u", "_s + lineText(view.location);
+    }
     if (view.thread != 1) {
         state += u", thread %1"_s.arg(view.thread);
     }

@@ -170,12 +170,12 @@ void StopReporter::announceThreads() {
     }
 }
 
-/// The protocol has no event for a new name. VS Code reads all names again when a thread starts.
+/// The protocol has no event for a new name. VS Code reads all names again when a thread starts. The id is
+/// that of no rank, because VS Code also drops the pending stop of that thread.
 void StopReporter::refreshNames() {
     if (m_adapter.client.isVsCode() && !m_held && !m_reported.empty() && !m_adapter.client.congested() &&
         threadList(m_session) != m_listed) {
-        m_adapter.client.notify(u"thread"_s, {{u"reason"_s, u"started"_s},
-                                              {u"threadId"_s, threadIdOf(m_reported.begin()->first)}});
+        m_adapter.client.notify(u"thread"_s, {{u"reason"_s, u"started"_s}, {u"threadId"_s, 0}});
     }
 }
 

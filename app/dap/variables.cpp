@@ -18,21 +18,27 @@ QRegularExpressionMatch fortranBounds(const QString& type) {
     return kBounds.match(type);
 }
 
-/// Of an array or a C++ container. 0 for other values, and where the printer does not tell.
-int lengthOf(const mi::ValueTree& value) {
-    static const QRegularExpression kPrinted(uR"(^std::\S+ (?:of length|with) (\d+))"_s);
-    static const QRegularExpression kArray(uR"(^\[\d+\]$)"_s);
-    if (const auto printed = kPrinted.match(value.value); printed.hasMatch()) {
-        return printed.captured(1).toInt();
-    }
-    return value.value.contains(kArray) ? value.parts : 0;
+bool isVector(const QString& type) {
+    static const QRegularExpression kVector(uR"(^(const )?std::vector<(?!bool\b).*>( &)?$)"_s);
+    return type.contains(kVector);
+}
+
+/// An expression that can be evaluated again without an effect; empty if there is none.
+QString harmlessExpression(const VariableNode& node) {
+    static const QRegularExpression kCall(uR"(\w\s*\()"_s);
+    const QString expression = expressionOf(node);
+    const bool calls = !fortranBounds(node.type).hasMatch() && expression.contains(kCall);
+    return calls || isAssignment(expression) ? QString() : expression;
 }
 
 /// An expression for some elements of an array; empty if there is none. To list any child of the whole
 /// array, gdb would first create all of them.
 QString sliceOf(const VariableNode& whole, int first, int count) {
-    const QString base = expressionOf(whole);
-    if (whole.value.startsWith(u"std::vector of")) {
+    const QString base = harmlessExpression(whole);
+    if (base.isEmpty()) {
+        return {};
+    }
+    if (isVector(whole.type)) {
         return u"(%1)._M_impl._M_start[%2]@%3"_s.arg(base, QString::number(first), QString::number(count));
     }
     if (whole.type.endsWith(u']')) {
@@ -124,9 +130,23 @@ Task<Result<mi::ValueTree>> Variables::open(Context& c, Place place) {
     co_return Result<Result<mi::ValueTree>>(answer.result());
 }
 
+/// Of an array or a std::vector, and otherwise 0. gdb does not count the parts that a printer shows.
+Task<int> Variables::lengthOf(Context& c, RankFrame frame, std::shared_ptr<VariableNode> node, int parts) {
+    static const QRegularExpression kArray(uR"(^\[\d+\]$)"_s);
+    const QString base = harmlessExpression(*node);
+    if (!isVector(node->type) || base.isEmpty()) {
+        co_return node->value.contains(kArray) ? parts : 0;
+    }
+    const Pending<QString> length(c.waiter);
+    m_inspector.evaluate(frame.rank, frame.level(),
+                         u"(%1)._M_impl._M_finish - (%1)._M_impl._M_start"_s.arg(base), length);
+    co_await c.until([&] { return length.ready(); }, noAnswerFromGdb());
+    co_return length.result() ? std::max(0, length.result().value().toInt()) : 0;
+}
+
 /// `whole` is null for a variable or an expression.
-QJsonObject Variables::describe(const RankFrame& frame, const mi::ValueTree& value,
-                                const std::shared_ptr<VariableNode>& whole) {
+Task<QJsonObject> Variables::describe(Context& c, RankFrame frame, mi::ValueTree value,
+                                      std::shared_ptr<VariableNode> whole) {
     // A part keeps its parent alive, from which its expression is made.
     const std::shared_ptr<VariableNode> node(new VariableNode, [whole](VariableNode* own) { delete own; });
     node->kind = whole ? VariableNode::Kind::Part : VariableNode::Kind::Variable;
@@ -140,13 +160,14 @@ QJsonObject Variables::describe(const RankFrame& frame, const mi::ValueTree& val
         object[u"evaluateName"] = expression;
     }
     if (value.parts > 0 && value.value != u"0x0") {
-        const int length = lengthOf(value);
+        const int length = co_await lengthOf(c, frame, node, value.parts);
         object[u"variablesReference"] = add({.frame = frame, .node = node, .length = length});
         if (length > 0) {
             object[u"indexedVariables"] = length;
+            object[u"value"] = u"[%1]"_s.arg(length);
         }
     }
-    return object;
+    co_return object;
 }
 
 Task<> Variables::scopes(Context& c, Request& request) {
@@ -214,7 +235,7 @@ Task<> Variables::listScope(Context& c, Shared scope) {
             const Place place{frame, variable.name};
             const Result<mi::ValueTree> opened = co_await open(c, place);
             if (opened) {
-                object = describe(frame, opened.value(), nullptr);
+                object = co_await describe(c, frame, opened.value(), nullptr);
                 if (!variable.value.startsWith(u'<') && !variable.value.isEmpty()) {
                     object[u"value"] = variable.value; // it shows the first elements
                 }
@@ -230,7 +251,7 @@ Task<QVector<mi::ValueTree>> Variables::readParts(Context& c, Shared whole, int 
     QString handle = node.handle;
     int from = first;
     const Place slice{whole->frame, whole->length > kPartsAtOnce ? sliceOf(node, first, count) : QString()};
-    if (!slice.expression.isEmpty() && !isAssignment(slice.expression)) {
+    if (!slice.expression.isEmpty()) {
         const Result<mi::ValueTree> opened = co_await open(c, slice);
         if (opened && opened.value().parts == count) {
             handle = opened.value().handle;
@@ -261,7 +282,8 @@ Task<> Variables::listParts(Context& c, Shared whole, int start, int wanted) {
     const QVector<mi::ValueTree> parts = co_await readParts(c, whole, first, count);
     QJsonArray& list = c.reply.list(u"variables");
     for (const mi::ValueTree& part : parts) {
-        list << describe(whole->frame, part, whole->node);
+        const QJsonObject object = co_await describe(c, whole->frame, part, whole->node);
+        list << object;
     }
     // For clients that do not page, and for containers of unknown length.
     if (parts.size() >= count && count != wanted && first + count < end) {
@@ -281,7 +303,7 @@ Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) 
     if (purpose != Purpose::Copy) {
         const Result<mi::ValueTree> opened = co_await open(c, place);
         if (opened && !opened.value().value.isEmpty()) {
-            QJsonObject body = describe(place.frame, opened.value(), nullptr);
+            QJsonObject body = co_await describe(c, place.frame, opened.value(), nullptr);
             body[u"result"] = body.take(u"value");
             co_return body;
         }

@@ -51,8 +51,9 @@ class Variables : public QObject {
     Task<QVector<mi::ValueTree>> readParts(Context& c, Shared whole, int first, int count);
     Task<> assign(Context& c, Place place, QString value);
     Task<Result<mi::ValueTree>> open(Context& c, Place place);
-    [[nodiscard]] QJsonObject describe(const RankFrame& frame, const mi::ValueTree& value,
-                                       const std::shared_ptr<VariableNode>& whole);
+    Task<QJsonObject> describe(Context& c, RankFrame frame, mi::ValueTree value,
+                               std::shared_ptr<VariableNode> whole);
+    Task<int> lengthOf(Context& c, RankFrame frame, std::shared_ptr<VariableNode> node, int parts);
     int add(Container container);
     [[nodiscard]] Result<Shared> find(const QJsonValue& reference) const;
     void release(RankId rank);
