@@ -1,0 +1,100 @@
+import * as vscode from "vscode";
+import type { Diagram, FromPage, ToPage } from "./protocol";
+import { activeSession, errorText, onEvent, runVerb } from "./session";
+
+const verbs = { go: "Go", undo: "Undo", rollback: "Roll back", forward: "Forward", refresh: "Refresh" };
+
+/** The page is constant. All text of the program reaches it in messages, and is inserted as text. */
+function page(webview: vscode.Webview, root: vscode.Uri): string {
+  const resource = (name: string) => webview.asWebviewUri(vscode.Uri.joinPath(root, name)).toString();
+  const buttons = Object.entries(verbs).map(([verb, label]) => `<button data-verb="${verb}">${label}</button>`);
+  return `<!DOCTYPE html>
+<html lang="en">
+<head>
+  <meta charset="utf-8">
+  <meta http-equiv="Content-Security-Policy"
+        content="default-src 'none'; img-src data:; style-src ${webview.cspSource}; script-src ${webview.cspSource}">
+  <link rel="stylesheet" href="${resource("webview/diagram.css")}">
+</head>
+<body>
+  <nav>
+    <label>Stop <select id="side"><option>before</option><option>after</option></select> the call,</label>
+    <label title="Past: the other ranks go only as far as the call needs. Future: as far as they can without it.">
+      on its <select id="frontier"><option>past</option><option>future</option></select> frontier</label>
+    <span>${buttons.join("")}</span>
+    <span>
+      <select id="axis" aria-label="Axis">
+        <option value="logical">Logical</option><option value="time">Time</option><option value="events">Events</option>
+      </select>
+      <button id="out" aria-label="Zoom out">−</button><button id="in" aria-label="Zoom in">+</button>
+      <button id="recent">Here</button><button id="whole">All</button>
+    </span>
+  </nav>
+  <main id="view"><div id="sheet"><img id="picture" alt="" draggable="false"><div id="calls"></div></div></main>
+  <footer id="remark" role="status"></footer>
+  <script type="module" src="${resource("out/webview/diagram.js")}"></script>
+</body>
+</html>`;
+}
+
+async function answer(message: FromPage): Promise<ToPage> {
+  try {
+    if (message.kind === "draw") {
+      const session = activeSession();
+      return session
+        ? { kind: "picture", diagram: (await session.customRequest("stopline/diagram", message.request)) as Diagram }
+        : { kind: "noPicture", reason: "The diagram appears when a Stopline session runs." };
+    }
+    if (message.kind === "verb") {
+      return { kind: "remark", text: (await runVerb(message.verb)).text.join(" ") };
+    }
+    const point = await runVerb(`point ${message.rank} call ${message.call} ${message.side}`);
+    await runVerb(`stopline ${message.frontier}`);
+    return { kind: "remark", text: `Stopline through the ${point.text.join(" ")}. Go takes the ranks there.` };
+  } catch (error) {
+    return message.kind === "draw"
+      ? { kind: "noPicture", reason: errorText(error) }
+      : { kind: "remark", text: errorText(error) };
+  }
+}
+
+export function registerDiagram(root: vscode.Uri): vscode.Disposable[] {
+  let panel: vscode.WebviewPanel | undefined;
+  const outdate = () => {
+    if (panel?.visible) {
+      void panel.webview.postMessage({ kind: "changed" } satisfies ToPage);
+    }
+  };
+  const show = async () => {
+    if (panel) {
+      panel.reveal();
+      return;
+    }
+    // Rows are long, so the diagram goes below the source.
+    await vscode.commands.executeCommand("workbench.action.newGroupBelow");
+    const created = vscode.window.createWebviewPanel("stopline.diagram", "Diagram", vscode.ViewColumn.Active, {
+      enableScripts: true,
+      retainContextWhenHidden: true,
+      localResourceRoots: [root],
+    });
+    panel = created;
+    created.webview.html = page(created.webview, root);
+    created.webview.onDidReceiveMessage(async (message: FromPage) => {
+      const reply = await answer(message);
+      if (panel === created) {
+        await created.webview.postMessage(reply);
+      }
+    });
+    created.onDidChangeViewState(outdate);
+    created.onDidDispose(() => (panel = undefined));
+    // A locked group takes no source file, which would hide the diagram at the next stop.
+    await vscode.commands.executeCommand("workbench.action.lockEditorGroup");
+  };
+  return [
+    vscode.commands.registerCommand("stopline.showDiagram", show),
+    onEvent("diagramChanged", outdate),
+    vscode.debug.onDidChangeActiveDebugSession(outdate),
+    vscode.window.onDidChangeActiveColorTheme(outdate),
+    new vscode.Disposable(() => void panel?.dispose()),
+  ];
+}

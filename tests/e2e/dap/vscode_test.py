@@ -1,0 +1,122 @@
+"""The first tutorial in VS Code. With STOPLINE_SCREENSHOTS=DIRECTORY, it saves the manual's picture there."""
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+import uuid
+from pathlib import Path
+
+from selenium.webdriver.common.action_chains import ActionChains
+from selenium.webdriver.common.keys import Keys
+from selenium.webdriver.support.select import Select
+
+from dap_client import marked_processes
+from workbench import PATIENCE, Workbench
+
+ROOT = Path(__file__).resolve().parents[3]
+BUILD = Path(os.environ["STOPLINE_TEST_BUILD"])
+THREADS = ".debug-call-stack .thread .name"
+VARIABLES = ".debug-variables .expression"
+CONSOLE = ".repl .monaco-list-row"
+STATUS = ".statusbar-item"
+
+
+class Tests(unittest.TestCase):
+    def setUp(self):
+        home = Path(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
+        self.workspace = home / "tutorial"
+        (self.workspace / ".vscode").mkdir(parents=True)
+        shutil.copy(ROOT / "resources/demo/rows.c", self.workspace)
+        self.compile()
+        configuration = {"type": "stopline", "request": "launch", "name": "Debug rows", "ranks": 4,
+                         "program": "${workspaceFolder}/rows", "launcher": os.environ["TEST_LAUNCHER"],
+                         "env": {"DAP_TEST_MARK": (mark := uuid.uuid4().hex)}}
+        self.mark = mark
+        (self.workspace / ".vscode/launch.json").write_text(json.dumps({"configurations": [configuration]}))
+        subprocess.run([ROOT / "resources/vscode/pack", home / "stopline.vsix"], check=True, timeout=1800)
+        self.code = self.enterContext(Workbench())
+        self.code.start(home, self.workspace, home / "stopline.vsix", {"stopline.path": str(BUILD / "bin/stopline")})
+
+    def compile(self):
+        subprocess.run(["mpicc.openmpi", "-g", "rows.c", "-o", "rows", "-lm"], cwd=self.workspace, check=True,
+                       timeout=PATIENCE)
+
+    def screenshot(self, name):
+        if directory := os.environ.get("STOPLINE_SCREENSHOTS"):
+            self.code.browser.save_screenshot(f"{directory}/{name}.png")
+
+    def test_tutorial(self):
+        try:
+            self.find_the_hang()
+            self.go_to_the_loop()
+            self.look_around()
+            self.fix_the_program()
+        except Exception:
+            self.screenshot("failure")
+            raise
+
+    def find_the_hang(self):
+        code = self.code
+        code.command("Debug: Start Debugging")
+        code.wait_texts(THREADS, "rank 0: paused in MPI_Recv, rows.c:83", "rank 1: paused in MPI_Recv, rows.c:45")
+        sentence = code.find(".exception-widget .description", "Deadlock: ").text
+        code.wait_texts(STATUS, "Focus: all")
+        code.command("Problems: Focus on Problems View")
+        code.find(".markers-panel .marker-message-line", sentence)
+
+    def go_to_the_loop(self):
+        code = self.code
+        code.command("Debug Console: Focus on Debug Console View")
+        code.click(".pane-header", "WATCH")
+        code.drag_sash("vertical", ".part.sidebar", 170)
+        code.drag_sash("horizontal", ".part.editor", 190)
+        code.command("Stopline: Show Diagram")
+        with code.webview():
+            Select(code.find("#side")).select_by_visible_text("after")
+            Select(code.find("#frontier")).select_by_visible_text("future")
+            code.click('#call-0-3[title="rank 0: MPI_Send to 1 tag 1 1 KiB rows.c:36"]')
+            code.find("#remark", "Stopline through the point after rank 0 event 7 MPI_Send at rows.c:36.")
+            code.click("[data-verb=go]")
+        code.wait_texts(VARIABLES, "i = 2", "middle = 4", "rows = 8")
+        code.wait_texts(STATUS, "In the past: ranks 0-3")
+        self.screenshot("vscode")
+
+    def look_around(self):
+        code = self.code
+        code.command("Stopline: Roll Back One MPI Call")
+        code.wait_texts(THREADS, "rank 0: rolled back, before MPI_Send, rows.c:36 (past)")
+        code.command("Stopline: Undo")
+        code.wait_texts(THREADS, "rank 0: stopped at stopline, rows.c:36 (past)")
+        code.click(STATUS, "Focus: all")
+        code.choose("Rank 0")
+        code.wait_texts(STATUS, "Focus: rank 0")
+        for key, row in ((Keys.F10, 2), (Keys.F10, 3)):
+            code.press(key)
+            code.wait_texts(".debug-call-stack .stack-frame .line-number", "34:1" if row == 2 else "35:1")
+        code.wait_texts(VARIABLES, "i = 3")
+        code.click(".codicon-debug-step-back")
+        code.wait_texts(VARIABLES, "i = 2")
+        ActionChains(code.browser).context_click(code.find(VARIABLES, "middle = 4")).perform()
+        code.choose_from_menu("Where Did This Value Come From?")
+        code.find(CONSOLE, "int middle = rows / 2;")
+        code.wait_texts(".debug-call-stack .stack-frame .line-number", "31:1")
+        self.screenshot("vscode-origin")
+
+    def fix_the_program(self):
+        code = self.code
+        source = self.workspace / "rows.c"
+        source.write_text(source.read_text().replace("i < middle", "i < rows"))
+        self.compile()
+        code.command("Debug: Restart")
+        code.wait_texts(CONSOLE, "[0] 24 unknowns, 20 iterations, |X| = 3.557846126")
+        code.wait_texts(THREADS, *(f"rank {rank}: exited with code 0" for rank in range(3)))
+        code.until(lambda: code.texts("#status\\.problems") == ["0 0"])
+        self.screenshot("vscode-end")
+        code.command("Debug: Stop")
+        code.until(lambda: not marked_processes(self.mark) and "Focus: rank 0" not in code.texts(STATUS))
+
+
+if __name__ == "__main__":
+    unittest.main()
