@@ -72,6 +72,9 @@ void Client::refuse(const QJsonObject& request, const Error& error, bool promine
 }
 
 void Client::notify(const QString& name, const QJsonObject& body) {
+    if (name.startsWith(u"stopline/") && !isVsCode() && !supports(u"supportsStoplineEvents")) {
+        return; // other clients complain of events that they do not know
+    }
     send({{u"type"_s, u"event"_s}, {u"event"_s, name}, {u"body"_s, body}});
 }
 

@@ -92,7 +92,10 @@ void StopReporter::setHeld(bool held) {
 void StopReporter::expectResume(RankId rank) {
     m_requested = rank;
     m_leadRelevance = 0;
-    leaveStop(rank);
+    // During a search, VS Code would otherwise turn to a rank that still looks stopped, and offer no Pause.
+    for (const RankId one : focusRanks(m_session)) {
+        leaveStop(one);
+    }
     schedule();
 }
 

@@ -18,8 +18,7 @@ class StopReporter : public QObject {
 
     /// No stop is reported while held.
     void setHeld(bool held);
-    /// After a response to a request that resumes, the client takes the thread for running. If the rank does
-    /// not move, its stop is reported again.
+    /// Reports the focus as running, after a request that names `rank`. Ranks that do not move stop again.
     void expectResume(RankId rank);
     void expectPause();
     /// Moves the editor to the shown rank.

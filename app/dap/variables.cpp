@@ -155,7 +155,8 @@ Task<QJsonObject> Variables::describe(Context& c, RankFrame frame, mi::ValueTree
     node->type = value.type;
     node->value = value.value;
     node->handle = value.handle;
-    QJsonObject object = plainVariable(node->name, value.value, value.type);
+    QJsonObject object =
+        plainVariable(node->name, value.value.isEmpty() ? u"<not available>"_s : value.value, value.type);
     if (const QString expression = expressionOf(*node); !expression.isEmpty()) {
         object[u"evaluateName"] = expression;
     }

@@ -2,12 +2,9 @@ import * as vscode from "vscode";
 import type { Diagram, FromPage, ToPage } from "./protocol";
 import { activeSession, errorText, onEvent, runVerb } from "./session";
 
-const verbs = { go: "Go", undo: "Undo", rollback: "Roll back", forward: "Forward", refresh: "Refresh" };
-
 /** The page is constant. All text of the program reaches it in messages, and is inserted as text. */
 function page(webview: vscode.Webview, root: vscode.Uri): string {
   const resource = (name: string) => webview.asWebviewUri(vscode.Uri.joinPath(root, name)).toString();
-  const buttons = Object.entries(verbs).map(([verb, label]) => `<button data-verb="${verb}">${label}</button>`);
   return `<!DOCTYPE html>
 <html lang="en">
 <head>
@@ -21,13 +18,14 @@ function page(webview: vscode.Webview, root: vscode.Uri): string {
     <label>Stop <select id="side"><option>before</option><option>after</option></select> the call,</label>
     <label title="Past: the other ranks go only as far as the call needs. Future: as far as they can without it.">
       on its <select id="frontier"><option>past</option><option>future</option></select> frontier</label>
-    <span>${buttons.join("")}</span>
+    <button data-verb="go" title="Take the ranks to the stopline">Go</button>
     <span>
       <select id="axis" aria-label="Axis">
         <option value="logical">Logical</option><option value="time">Time</option><option value="events">Events</option>
       </select>
       <button id="out" aria-label="Zoom out">−</button><button id="in" aria-label="Zoom in">+</button>
-      <button id="recent">Here</button><button id="whole">All</button>
+      <button id="recent" title="Follow the ranks">Here</button><button id="whole" title="Show the whole run">All</button>
+      <button data-verb="refresh" title="Read the calls of running ranks">Refresh</button>
     </span>
   </nav>
   <main id="view"><div id="sheet"><img id="picture" alt="" draggable="false"><div id="calls"></div></div></main>
@@ -94,7 +92,6 @@ export function registerDiagram(root: vscode.Uri): vscode.Disposable[] {
     vscode.commands.registerCommand("stopline.showDiagram", show),
     onEvent("diagramChanged", outdate),
     vscode.debug.onDidChangeActiveDebugSession(outdate),
-    vscode.window.onDidChangeActiveColorTheme(outdate),
     new vscode.Disposable(() => void panel?.dispose()),
   ];
 }

@@ -36,7 +36,7 @@ function diagnose(finding: Finding, session: vscode.DebugSession): [vscode.Uri, 
 }
 
 /** The findings stay in the Problems panel after their session, until the next one starts. */
-export function registerFindings(): vscode.Disposable[] {
+export function registerFindings(): vscode.ExtensionContext["subscriptions"] {
   const problems = vscode.languages.createDiagnosticCollection("stopline");
   const bySession = new Map<string, [vscode.Uri, vscode.Diagnostic[]][]>();
   const ended = new Set<string>();

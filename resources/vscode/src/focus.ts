@@ -17,7 +17,7 @@ async function chooseFocus(status: Status | undefined): Promise<void> {
 }
 
 /** The focus in the status bar, and a warning while ranks are in the past. */
-export function registerFocus(): vscode.Disposable[] {
+export function registerFocus(): vscode.ExtensionContext["subscriptions"] {
   const statuses = new Map<string, Status>();
   const current = () => statuses.get(activeSession()?.id ?? "");
   const focus = vscode.window.createStatusBarItem("focus", vscode.StatusBarAlignment.Left, 2);

@@ -142,3 +142,4 @@ for (const button of document.querySelectorAll<HTMLElement>("[data-verb]")) {
   button.addEventListener("click", () => { host.postMessage({ kind: "verb", verb: button.dataset.verb ?? "" }); });
 }
 new ResizeObserver(draw).observe(view);
+new MutationObserver(draw).observe(document.body, { attributeFilter: ["data-vscode-theme-kind"] });

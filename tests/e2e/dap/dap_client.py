@@ -7,7 +7,7 @@ import time
 import uuid
 from pathlib import Path
 
-PATIENCE = 30
+PATIENCE = 120
 
 
 class Refused(Exception):

@@ -34,9 +34,10 @@ class Tests(unittest.TestCase):
     def setUp(self):
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
 
-    def connect(self, **features):
+    def connect(self):
         client = self.enter(Client(STOPLINE, self.directory))
-        capabilities = client.request("initialize", adapterID="stopline", supportsProgressReporting=True, **features)
+        capabilities = client.request("initialize", adapterID="stopline", supportsProgressReporting=True,
+                                      supportsStoplineEvents=True)
         self.assertTrue(capabilities["supportsStepBack"])
         client.until(lambda: client.events("initialized"))
         return client

@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 import tempfile
+import time
 import unittest
 import uuid
 from pathlib import Path
@@ -30,10 +31,10 @@ class Tests(unittest.TestCase):
         (self.workspace / ".vscode").mkdir(parents=True)
         shutil.copy(ROOT / "resources/demo/rows.c", self.workspace)
         self.compile()
+        self.mark = uuid.uuid4().hex
         configuration = {"type": "stopline", "request": "launch", "name": "Debug rows", "ranks": 4,
                          "program": "${workspaceFolder}/rows", "launcher": os.environ["TEST_LAUNCHER"],
-                         "env": {"DAP_TEST_MARK": (mark := uuid.uuid4().hex)}}
-        self.mark = mark
+                         "env": {"DAP_TEST_MARK": self.mark}}
         (self.workspace / ".vscode/launch.json").write_text(json.dumps({"configurations": [configuration]}))
         subprocess.run([ROOT / "resources/vscode/pack", home / "stopline.vsix"], check=True, timeout=1800)
         self.code = self.enterContext(Workbench())
@@ -45,6 +46,7 @@ class Tests(unittest.TestCase):
 
     def screenshot(self, name):
         if directory := os.environ.get("STOPLINE_SCREENSHOTS"):
+            time.sleep(2)  # for animations
             self.code.browser.save_screenshot(f"{directory}/{name}.png")
 
     def test_tutorial(self):
@@ -53,6 +55,8 @@ class Tests(unittest.TestCase):
             self.go_to_the_loop()
             self.look_around()
             self.fix_the_program()
+            self.show_markup_as_text()
+            self.stop()
         except Exception:
             self.screenshot("failure")
             raise
@@ -92,9 +96,9 @@ class Tests(unittest.TestCase):
         code.click(STATUS, "Focus: all")
         code.choose("Rank 0")
         code.wait_texts(STATUS, "Focus: rank 0")
-        for key, row in ((Keys.F10, 2), (Keys.F10, 3)):
-            code.press(key)
-            code.wait_texts(".debug-call-stack .stack-frame .line-number", "34:1" if row == 2 else "35:1")
+        for position in ("34:1", "35:1"):
+            code.press(Keys.F10)
+            code.wait_texts(".debug-call-stack .stack-frame .line-number", position)
         code.wait_texts(VARIABLES, "i = 3")
         code.click(".codicon-debug-step-back")
         code.wait_texts(VARIABLES, "i = 2")
@@ -102,7 +106,8 @@ class Tests(unittest.TestCase):
         code.choose_from_menu("Where Did This Value Come From?")
         code.find(CONSOLE, "int middle = rows / 2;")
         code.wait_texts(".debug-call-stack .stack-frame .line-number", "31:1")
-        self.screenshot("vscode-origin")
+        code.command("Stopline: Return to the Present")
+        code.until(lambda: "In the past: ranks 0-3" not in code.texts(STATUS))
 
     def fix_the_program(self):
         code = self.code
@@ -113,7 +118,21 @@ class Tests(unittest.TestCase):
         code.wait_texts(CONSOLE, "[0] 24 unknowns, 20 iterations, |X| = 3.557846126")
         code.wait_texts(THREADS, *(f"rank {rank}: exited with code 0" for rank in range(3)))
         code.until(lambda: code.texts("#status\\.problems") == ["0 0"])
-        self.screenshot("vscode-end")
+
+    def show_markup_as_text(self):
+        code = self.code
+        source = self.workspace / "rows.c"
+        source.write_text('#line 1 "<img src=x>.c"\n' + source.read_text())
+        self.compile()
+        code.command("Debug: Restart")
+        with code.webview():
+            code.click("#whole")
+            code.click('#call-0-0[title="rank 0: MPI_Init <img src=x>.c:63"]')
+            code.find("#remark", "MPI_Init at <img src=x>.c:63.")
+            self.assertEqual(len(code.texts("img")), 1)
+
+    def stop(self):
+        code = self.code
         code.command("Debug: Stop")
         code.until(lambda: not marked_processes(self.mark) and "Focus: rank 0" not in code.texts(STATUS))
 

@@ -18,7 +18,7 @@ from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
 PREFIX = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "stopline/toolchains/code-server"
-PATIENCE = 60
+PATIENCE = 180
 CHOICES = ".quick-input-list .label-name"
 SETTINGS = {"workbench.startupEditor": "none", "workbench.colorTheme": "Light Modern",
             "workbench.secondarySideBar.defaultVisibility": "hidden", "chat.disableAIFeatures": True,

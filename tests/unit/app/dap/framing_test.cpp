@@ -40,8 +40,9 @@ TEST(DapFraming, CountsBytesAndIgnoresHeadersInTheBody) {
 }
 
 TEST(DapFraming, ResumesAfterABadHeader) {
-    for (const QByteArray& bad : {"Content-Length: x\r\n\r\n{}"_qba, "Content-Length: 99999999999\r\n\r\n"_qba,
-                                  "\r\n\r\n"_qba, QByteArray(5000, 'x')}) {
+    for (const QByteArray& bad :
+         {"Content-Length: x\r\n\r\n{}"_qba, "Content-Length: 99999999999\r\n\r\n"_qba, "\r\n\r\n"_qba,
+          QByteArray(5000, 'x')}) {
         const auto all = readAll(bad + framed(request(7)));
         ASSERT_EQ(all.size(), 2U) << bad.toStdString();
         EXPECT_TRUE(all[0].problem.contains(u"no valid header"));
@@ -50,9 +51,11 @@ TEST(DapFraming, ResumesAfterABadHeader) {
 }
 
 TEST(DapFraming, SkipsOnlyWhatIsOverTheLimit) {
-    const qsizetype room = kMaxMessageBytes - qsizetype(sizeof R"({"command":"evaluate","seq":1,"text":""})") + 1;
+    const qsizetype room =
+        kMaxMessageBytes - qsizetype(sizeof R"({"command":"evaluate","seq":1,"text":""})") + 1;
     const QJsonObject largest = request(1, QString(room, u'x'));
-    const auto all = readAll(framed(largest) + framed(request(2, QString(room + 1, u'x'))) + framed(request(3)));
+    const auto all =
+        readAll(framed(largest) + framed(request(2, QString(room + 1, u'x'))) + framed(request(3)));
     ASSERT_EQ(all.size(), 3U);
     EXPECT_TRUE(all[0] == (Incoming{largest, {}}));
     EXPECT_EQ(all[1], (Incoming{{{u"seq"_s, 2}, {u"command"_s, u"evaluate"_s}},
@@ -61,8 +64,8 @@ TEST(DapFraming, SkipsOnlyWhatIsOverTheLimit) {
 }
 
 TEST(DapFraming, FuzzedStreamsReadAlikeInAnyPieces) {
-    const QByteArrayList fragments{"Content-Length:", "\r\n", "\r\n\r\n", "{", "\"", "-", "7", {1, '\0'}, "\xff",
-                                   {1100, '['}};
+    const QByteArrayList fragments{"Content-Length:", "\r\n", "\r\n\r\n", "{", "\"", "-", "7",
+                                   {1, '\0'},         "\xff", {1100, '['}};
     for (unsigned seed = 0; seed < 1000; ++seed) {
         std::mt19937 random(seed);
         const auto below = [&random](qsizetype limit) { return qsizetype(random() % std::size_t(limit)); };
@@ -74,10 +77,11 @@ TEST(DapFraming, FuzzedStreamsReadAlikeInAnyPieces) {
             stream.replace(below(stream.size()), below(4), fragments[below(fragments.size())]);
         }
         // An intact message is read again once any damaged length has been used up.
-        const QByteArray whole = framed(request(9)) + stream + QByteArray(10'000, ' ') + framed(request(5)) +
-                                 framed(request(6));
+        const QByteArray whole =
+            framed(request(9)) + stream + QByteArray(10'000, ' ') + framed(request(5)) + framed(request(6));
         const auto all = readAll(whole);
-        ASSERT_TRUE(all == readAll(whole, [&] { return 1 + below(below(2) == 0 ? 4 : 400); })) << "seed " << seed;
+        ASSERT_TRUE(all == readAll(whole, [&] { return 1 + below(below(2) == 0 ? 4 : 400); }))
+            << "seed " << seed;
         ASSERT_EQ(all.front().message, request(9)) << "seed " << seed;
         ASSERT_EQ(all.back().message, request(6)) << "seed " << seed;
     }
