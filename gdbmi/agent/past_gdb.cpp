@@ -1,11 +1,34 @@
 #include "gdbmi/agent/past_gdb.h"
 
+#include "gdbmi/image/process_maps.h"
+
 #include <array>
+#include <fcntl.h>
 #include <filesystem>
 #include <sys/socket.h>
 #include <unistd.h>
 
 namespace stopline::agent {
+
+namespace {
+
+std::string programLinkOf(pid_t process) {
+    return "/proc/" + std::to_string(process) + "/exe";
+}
+
+/// Empty if the process has ended.
+std::string programPathOf(pid_t process) {
+    std::error_code error;
+    return std::filesystem::read_symlink(programLinkOf(process), error);
+}
+
+} // namespace
+
+void PastGdb::stopIfOutdated(pid_t process) {
+    if (const std::string now = programPathOf(process); !now.empty() && now != m_debuggee) {
+        stop();
+    }
+}
 
 bool PastGdb::warmUp(pid_t process) {
     if (m_process.pid > 0) {
@@ -15,12 +38,14 @@ bool PastGdb::warmUp(pid_t process) {
         return false;
     }
     send("handle SIGSYS nostop noprint pass\n"); // raised by the filter of a past process
-    // Attaching finds the program in any case, so a path that would need quoting is left to that.
-    std::error_code error;
-    const std::string program =
-        std::filesystem::read_symlink("/proc/" + std::to_string(process) + "/exe", error);
-    if (!error && program.find_first_of("\"'\\\n\r\t $~") == std::string::npos) {
-        send("-file-exec-and-symbols " + program + "\n");
+    m_debuggee = programPathOf(process);
+    if (image::withoutDeleted(m_debuggee) != m_debuggee) {
+        m_oldBuild = image::FileDescriptor(::open(programLinkOf(process).c_str(), O_RDONLY | O_CLOEXEC));
+        send("-gdb-set exec-file-mismatch off\n-file-exec-and-symbols /proc/" + std::to_string(::getpid()) + "/fd/" +
+             std::to_string(m_oldBuild.get()) + "\n");
+    } else if (!m_debuggee.empty() && m_debuggee.find_first_of("\"'\\\n\r\t $~") == std::string::npos) {
+        // Attaching finds the program in any case, so a path that would need quoting is left to that.
+        send("-file-exec-and-symbols " + m_debuggee + "\n");
     }
     return true;
 }

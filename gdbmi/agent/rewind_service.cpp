@@ -460,7 +460,10 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
         auto process = shortage.empty() ? prepareReplay() : nullptr;
         m_past.reset();
         m_destinationUntil = 0;
-        if (!process || !m_gdb.warmUp(live)) {
+        const std::vector<pid_t> checkpoints = m_checkpoints.pids(); // they outlive the rank
+        const pid_t sample = checkpoints.empty() ? live : checkpoints.back();
+        m_gdb.stopIfOutdated(sample);
+        if (!process || !m_gdb.warmUp(sample)) {
             const Fields failure{{"alive", "1"},
                                  {"ended", std::to_string(static_cast<int>(trace::PastEnd::Failed))},
                                  {"why", !shortage.empty()

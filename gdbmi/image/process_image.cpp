@@ -2,10 +2,13 @@
 
 #include "gdbmi/image/dwarf_lines.h"
 #include "gdbmi/image/dwarf_variables.h"
+#include "gdbmi/image/process_maps.h"
 
 #include <algorithm>
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
+#include <fcntl.h>
+#include <filesystem>
 #include <memory>
 
 namespace stopline::image {
@@ -22,7 +25,20 @@ int findOwnDebugFile(Dwfl_Module* module, void** user, const char* name, Dwarf_A
                : dwfl_standard_find_debuginfo(module, user, name, base, file, link, checksum, found);
 }
 
-constexpr Dwfl_Callbacks kFileCallbacks{dwfl_linux_proc_find_elf, findOwnDebugFile, nullptr, nullptr};
+bool isReplacedProgram(const std::string& programLink, const char* module) {
+    std::error_code error;
+    return withoutDeleted(module) != module && std::filesystem::read_symlink(programLink, error) == module;
+}
+
+/// libdw would read a replaced program from memory, which has no debug information.
+int findMappedFile(Dwfl_Module* module, void** user, const char* name, Dwarf_Addr base, char** file, Elf** elf) {
+    const auto* programLink = static_cast<const std::string*>(*user);
+    return programLink != nullptr && isReplacedProgram(*programLink, name)
+               ? ::open(programLink->c_str(), O_RDONLY | O_CLOEXEC)
+               : dwfl_linux_proc_find_elf(module, user, name, base, file, elf);
+}
+
+constexpr Dwfl_Callbacks kFileCallbacks{findMappedFile, findOwnDebugFile, nullptr, nullptr};
 
 /// The argument points to ProcessImage::m_unwound.
 constexpr Dwfl_Thread_Callbacks kThreadCallbacks{
@@ -43,7 +59,7 @@ constexpr Dwfl_Thread_Callbacks kThreadCallbacks{
     nullptr};
 
 std::string modulePath(Dwfl_Module* module, void*** user = nullptr, Dwarf_Addr* begin = nullptr) {
-    return dwfl_module_info(module, user, begin, nullptr, nullptr, nullptr, nullptr, nullptr);
+    return withoutDeleted(dwfl_module_info(module, user, begin, nullptr, nullptr, nullptr, nullptr, nullptr));
 }
 
 std::vector<UnwoundFrame> framesOf(Dwfl* process, pid_t thread, std::size_t most) {
@@ -81,6 +97,16 @@ void ProcessImage::map(int pid) {
     dwfl_report_begin(m_dwfl);
     dwfl_linux_proc_report(m_dwfl, pid);
     dwfl_report_end(m_dwfl, nullptr, nullptr);
+    m_programLink = "/proc/" + std::to_string(pid) + "/exe";
+    for (Dwfl_Module* module : modules()) {
+        void** user = nullptr;
+        if (isReplacedProgram(m_programLink,
+                              dwfl_module_info(module, &user, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr))) {
+            *user = &m_programLink;
+            GElf_Addr bias = 0;
+            dwfl_module_getelf(module, &bias); // while that process lives
+        }
+    }
     if (dwfl_pid(m_dwfl) < 0) {
         dwfl_attach_state(m_dwfl, nullptr, pid, &kThreadCallbacks, static_cast<void*>(&m_unwound));
     }
@@ -106,7 +132,7 @@ std::vector<std::string> ProcessImage::files() const {
 Dwfl_Module* ProcessImage::withDebugInformation(const std::string& file) {
     for (Dwfl_Module* module : modules()) {
         if (void** user = nullptr; modulePath(module, &user) == file) {
-            *user = this;
+            *user = &m_programLink;
             return module;
         }
     }

@@ -74,6 +74,7 @@ class ProcessImage {
 
     Dwfl* m_dwfl;
     std::map<Dwfl_Module*, std::unique_ptr<DwarfLines>> m_lines;
+    std::string m_programLink; ///< /proc/PID/exe; the user data of the program's own modules points to it
     const ThreadState* m_unwound = nullptr;
 };
 

@@ -38,11 +38,15 @@ std::optional<Mapping> parseMapping(std::string_view line) {
     mapping.executable = permissions[2] == 'x';
     mapping.shared = permissions[3] == 's';
     mapping.deleted = line.ends_with(kDeleted);
-    mapping.path = line.substr(0, line.size() - (mapping.deleted ? kDeleted.size() : 0));
+    mapping.path = withoutDeleted(line);
     return mapping;
 }
 
 } // namespace
+
+std::string withoutDeleted(std::string_view path) {
+    return std::string(path.substr(0, path.size() - (path.ends_with(kDeleted) ? kDeleted.size() : 0)));
+}
 
 std::vector<Mapping> parseMaps(std::string_view text) {
     std::vector<Mapping> mappings;

@@ -27,6 +27,8 @@ struct Mapping {
 [[nodiscard]] std::vector<Mapping> parseMaps(std::string_view text);
 /// Ascending. Empty if the process has ended, or may not be inspected.
 [[nodiscard]] std::vector<Mapping> mapsOf(long pid);
+/// The path without the " (deleted)" that the kernel adds once the file has been removed or replaced.
+[[nodiscard]] std::string withoutDeleted(std::string_view path);
 /// A path that still leads to a deleted file of the process. Only its program has one; otherwise it is empty.
 [[nodiscard]] std::string pathOfDeleted(long pid, const Mapping& mapping);
 

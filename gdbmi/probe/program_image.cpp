@@ -1,5 +1,6 @@
 #include "gdbmi/probe/program_image.h"
 
+#include "gdbmi/image/process_maps.h"
 #include "gdbmi/image/function_names.h"
 #include "gdbmi/probe/inquiry.h"
 
@@ -92,7 +93,8 @@ const StackFrame* programFrame(const Stack& stack, std::size_t level) {
 void ProgramImage::readLines(int pid, const std::vector<std::string>& libraries,
                              const std::function<void()>& tick) {
     std::error_code error;
-    std::set<std::string> own{std::filesystem::canonical("/proc/" + std::to_string(pid) + "/exe", error)};
+    std::set<std::string> own{image::withoutDeleted(
+        std::filesystem::read_symlink("/proc/" + std::to_string(pid) + "/exe", error).native())};
     for (const std::string& path : libraries) {
         own.insert(std::filesystem::canonical(path, error));
     }

@@ -18,7 +18,8 @@ QString aboutSeconds(TimeNs time) {
 } // namespace
 
 RestartGuard::RestartGuard(Core& core, RecordSystem& record)
-    : m_ranks(core.ranks), m_pasts(core.pasts), m_notices(core.notices), m_recording(record.recording) {}
+    : m_ranks(core.ranks), m_pasts(core.pasts), m_notices(core.notices), m_recording(record.recording),
+      m_launchFiles(record.launchFiles) {}
 
 bool RestartGuard::forbidden() const {
     return m_pasts.settings().mode == RewindMode::Checkpoint && m_ranks.jobLives();
@@ -34,7 +35,7 @@ bool RestartGuard::asks() const {
 }
 
 bool RestartGuard::allows() const {
-    return !m_agreed.isEmpty() || (!forbidden() && !asks());
+    return !m_agreed.isEmpty() || (!forbidden() && !asks() && !m_launchFiles.programChanged());
 }
 
 bool RestartGuard::negotiable() const {

@@ -7,6 +7,7 @@ namespace stopline::replay {
 struct Core;
 class CurrentRecording;
 class Notices;
+class LaunchFiles;
 class PastProcesses;
 class RankTable;
 class RecordSystem;
@@ -20,6 +21,7 @@ class RestartGuard {
     [[nodiscard]] bool allows() const;
     /// The user can allow what allows() does not.
     [[nodiscard]] bool negotiable() const;
+    [[nodiscard]] bool hasCheckpoints() const;
     /// `reason` follows "because". A yes holds until endMove().
     void askForMove(const QString& reason, const std::vector<Target>& targets,
                     const std::function<void(bool)>& then);
@@ -36,13 +38,13 @@ class RestartGuard {
   private:
     [[nodiscard]] bool forbidden() const;
     [[nodiscard]] bool asks() const;
-    [[nodiscard]] bool hasCheckpoints() const;
     [[nodiscard]] TimeNs timeTo(const Cut& cut) const;
 
     const RankTable& m_ranks;
     const PastProcesses& m_pasts;
     Notices& m_notices;
     const CurrentRecording& m_recording;
+    const LaunchFiles& m_launchFiles;
     QString m_agreed;
 };
 

@@ -47,7 +47,8 @@ RewindOperation::RewindOperation(Core& core, RecordSystem& record, StopSystem& s
 }
 
 void RewindOperation::survey(std::function<void()> then) {
-    if (m_launchFiles.refusesProgram()) {
+    // Checkpoints still run the old program. If they cannot serve the move, it is refused later.
+    if (!m_guard.hasCheckpoints() && m_launchFiles.refusesProgram()) {
         return;
     }
     m_doneBefore = m_history.done();
@@ -69,7 +70,11 @@ void RewindOperation::confirmEndOfJob(const QString& command, const std::functio
 }
 
 void RewindOperation::surveyToEndJob(const QString& command, const std::function<void()>& then) {
-    confirmEndOfJob(command, [this, then] { survey(then); });
+    confirmEndOfJob(command, [this, then] {
+        if (!m_launchFiles.refusesProgram()) {
+            survey(then);
+        }
+    });
 }
 
 void RewindOperation::cancelSurvey(const QString& why) {
@@ -165,7 +170,8 @@ void RewindOperation::onMoved(const RewindOutcome& outcome) {
     m_arrivals.settle(
         outcome.arrivals, departed,
         [this, ok = outcome.ok && !departed, text, verb = m_verb, reason = outcome.restartReason] {
-            !reason.isEmpty() && m_guard.negotiable() ? offerRestart(reason) : finish(ok, text, verb);
+            const bool offers = !reason.isEmpty() && m_guard.negotiable() && !m_launchFiles.refusesProgram();
+            offers ? offerRestart(reason) : finish(ok, text, verb);
         });
 }
 

@@ -73,6 +73,13 @@ void LaunchFiles::warnOfChanges() {
     }
 }
 
+bool LaunchFiles::programChanged() const {
+    return std::ranges::any_of(m_builds, [](const auto& build) {
+        const std::string now = image::ElfFile(QFile::encodeName(build.first).toStdString()).buildId();
+        return now != build.second && !now.empty();
+    });
+}
+
 bool LaunchFiles::refusesProgram() {
     for (auto& [name, was] : m_builds) {
         std::string now = image::ElfFile(QFile::encodeName(name).toStdString()).buildId();

@@ -28,6 +28,8 @@ class LaunchFiles {
     /// Adds the findings of the file journal. A file that the job itself changes is not reported.
     void noteAccesses(const QStringList& changedInputs, const QStringList& outputs);
     void warnOfChanges();
+    /// The next refusesProgram() would refuse.
+    [[nodiscard]] bool programChanged() const;
     /// Refuses the operation, once, if a program has been rebuilt.
     bool refusesProgram();
     [[nodiscard]] QStringList rebuilt() const { return {m_rebuilt.begin(), m_rebuilt.end()}; }
