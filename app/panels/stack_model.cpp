@@ -38,16 +38,20 @@ void StackModel::setShowInternal(bool show) {
 
 void StackModel::rebuild() {
     m_rows.clear();
+    const replay::LibraryFrames isLibrary(m_frames);
     for (int i = 0; i < m_frames.size(); ++i) {
         const mi::Frame& frame = m_frames.at(i);
-        if (m_showInternal || !replay::isLibraryFrame(frame)) {
+        const QString name = frame.function != u"??" ? frame.function
+                             : frame.from.isEmpty()  ? tr("unnamed function")
+                                                     : tr("in %1").arg(QFileInfo(frame.from).fileName());
+        if (m_showInternal || !isLibrary(frame)) {
             m_rows.append({i, 0, {}});
         } else if (!m_rows.isEmpty() && m_rows.last().frame < 0) {
             ++m_rows.last().hidden;
             // The outermost of them is what the user called.
-            m_rows.last().innermost = frame.function;
+            m_rows.last().innermost = name;
         } else {
-            m_rows.append({-1, 1, frame.function});
+            m_rows.append({-1, 1, name});
         }
     }
 }
@@ -122,7 +126,7 @@ QVariant StackModel::data(const QModelIndex& index, int role) const {
         return font;
     }
     case Qt::ForegroundRole:
-        if (m_stale || replay::isLibraryFrame(frame)) {
+        if (m_stale || replay::LibraryFrames(m_frames)(frame)) {
             return palette.brush(QPalette::PlaceholderText);
         }
         return {};

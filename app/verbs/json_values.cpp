@@ -102,13 +102,22 @@ QJsonObject toJson(const SourceLocation& location) {
     return object;
 }
 
-QJsonObject toJson(const mi::Frame& frame) {
+QJsonObject toJson(const mi::Frame& frame, bool internal) {
     const SourceLocation location{frame.fullName.isEmpty() ? frame.file : frame.fullName, frame.line,
                                   frame.function, frame.from};
     return {{u"level"_s, frame.level},
             {u"address"_s, u"0x%1"_s.arg(frame.address, 0, 16)},
-            {u"internal"_s, isLibraryFrame(frame)},
+            {u"internal"_s, internal},
             {u"location"_s, toJson(location)}};
+}
+
+QJsonArray toJson(const QVector<mi::Frame>& stack) {
+    const LibraryFrames isLibrary(stack);
+    QJsonArray list;
+    for (const mi::Frame& frame : stack) {
+        list << toJson(frame, isLibrary(frame));
+    }
+    return list;
 }
 
 QJsonArray toJson(const QVector<AnswerGroup>& groups) {

@@ -14,7 +14,8 @@ namespace stopline::app {
 [[nodiscard]] QJsonValue toJson(EventIndex event);
 [[nodiscard]] QJsonArray toJson(const QVector<RankId>& ranks);
 [[nodiscard]] QJsonObject toJson(const replay::SourceLocation& location);
-[[nodiscard]] QJsonObject toJson(const mi::Frame& frame);
+[[nodiscard]] QJsonObject toJson(const mi::Frame& frame, bool internal);
+[[nodiscard]] QJsonArray toJson(const QVector<mi::Frame>& stack);
 [[nodiscard]] QJsonArray toJson(const QVector<replay::AnswerGroup>& groups);
 [[nodiscard]] QString whyName(replay::StopWhy why);
 /// Null if there is no call.

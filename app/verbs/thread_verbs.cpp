@@ -19,14 +19,10 @@ Task<> threadsVerb(Context& c) {
         const QString number =
             stack.thread == 0 ? QString() : u"%1 %2 "_s.arg(QChar(selected ? u'*' : u' ')).arg(stack.thread);
         c.print(stack.rank, number + threadPlaceText(stack));
-        QJsonArray frames;
-        for (const mi::Frame& frame : stack.frames) {
-            frames << toJson(frame);
-        }
         QJsonObject object{{u"rank"_s, toJson(stack.rank)},
                            {u"thread"_s, stack.thread},
                            {u"selected"_s, selected},
-                           {u"frames"_s, frames}};
+                           {u"frames"_s, toJson(stack.frames)}};
         if (!stack.problem.isEmpty()) {
             object.insert(u"error", stack.problem);
         }
@@ -55,7 +51,7 @@ Task<> moveFrame(Context& c, qsizetype distance, bool fromInnermost) {
     QJsonArray& list = c.reply.list(u"ranks");
     QVector<RankAnswer> answers;
     for (ThreadStack stack : stacks) {
-        stack.frames.removeIf(isLibraryFrame);
+        stack.frames.removeIf(LibraryFrames(stack.frames));
         const int level = inspector.selectedFrame(stack.rank).value_or(mi::Frame{}).level;
         const auto isInner = [level](const mi::Frame& frame) { return frame.level < level; };
         const qsizetype index = distance + (fromInnermost ? 0 : std::ranges::count_if(stack.frames, isInner));
@@ -70,7 +66,7 @@ Task<> moveFrame(Context& c, qsizetype distance, bool fromInnermost) {
         answers.append({stack.rank, u"#%1 %2"_s.arg(index).arg(threadPlaceText(stack))});
         list << QJsonObject{{u"rank"_s, toJson(stack.rank)},
                             {u"number"_s, qint64(index)},
-                            {u"frame"_s, toJson(stack.frames.first())}};
+                            {u"frame"_s, toJson(stack.frames.first(), false)}};
     }
     const QStringList lines = answerLines(groupAnswers(answers));
     if (std::ranges::all_of(answers, &RankAnswer::failed)) {

@@ -154,14 +154,14 @@ Task<> stackVerb(Context& c) {
             status = rankFailure(list, rank, answer.result().error());
             continue;
         }
-        QJsonArray frames;
-        for (const mi::Frame& frame : answer.result().value()) {
-            frames << toJson(frame);
-            if (c.options().verbose || !isLibraryFrame(frame)) {
+        const QVector<mi::Frame>& frames = answer.result().value();
+        const LibraryFrames isLibrary(frames);
+        for (const mi::Frame& frame : frames) {
+            if (c.options().verbose || !isLibrary(frame)) {
                 c.print(rank, stackFrameText(frame, c.options().verbose));
             }
         }
-        list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"frames"_s, frames}};
+        list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"frames"_s, toJson(frames)}};
     }
     co_return status;
 }

@@ -196,8 +196,7 @@ void Look::loadStack() {
         const int user = self->m_session.ranks().rank(self->m_standing.rank).userFrame;
         self->m_frame = user;
         if (user < 0 || user >= self->m_frames.size()) {
-            const auto first = std::find_if(self->m_frames.begin(), self->m_frames.end(),
-                                            [](const mi::Frame& f) { return !isLibraryFrame(f); });
+            const auto first = std::ranges::find_if_not(self->m_frames, LibraryFrames(self->m_frames));
             self->m_frame = self->m_frames.isEmpty() ? -1
                             : first == self->m_frames.end()
                                 ? 0

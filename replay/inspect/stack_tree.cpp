@@ -94,8 +94,9 @@ StackNode mergeStacks(const QVector<ThreadStack>& stacks) {
         StackNode* node = &root;
         int level = -1;
         QVector<mi::Frame> run;
+        const LibraryFrames isLibrary(stack.frames);
         for (auto frame = outermostFrame(stack.frames); frame != stack.frames.crend(); ++frame) {
-            if (isLibraryFrame(*frame)) {
+            if (isLibrary(*frame)) {
                 run << *frame;
                 continue;
             }

@@ -1,6 +1,7 @@
 #include "replay/job/user_frames.h"
 
 #include "gdbmi/gdb/gdb_libraries.h"
+#include "replay/symbols/code_owner.h"
 
 #include <QString>
 
@@ -17,9 +18,17 @@ bool isLibraryFrame(const mi::Frame& frame) {
     return mi::isRuntimeLibrary(frame.from) || mi::isSanitizerFrame(frame);
 }
 
+LibraryFrames::LibraryFrames(const QVector<mi::Frame>& stack)
+    : m_hasUserLine(std::ranges::any_of(
+          stack, [](const mi::Frame& frame) { return frame.line > 0 && !isLibraryFrame(frame); })) {}
+
+bool LibraryFrames::operator()(const mi::Frame& frame) const {
+    return isLibraryFrame(frame) && (m_hasUserLine || frame.function == u"??" || mi::isSanitizerFrame(frame) ||
+                                     ownerOfModule(frame.from) != CodeOwner::Library);
+}
+
 const mi::Frame* innermostUserFrame(const QVector<mi::Frame>& frames) {
-    const auto user = std::find_if(frames.begin(), frames.end(),
-                                   [](const mi::Frame& frame) { return !isLibraryFrame(frame); });
+    const auto user = std::ranges::find_if_not(frames, LibraryFrames(frames));
     return user == frames.end() ? nullptr : &*user;
 }
 

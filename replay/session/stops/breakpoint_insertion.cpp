@@ -1,10 +1,12 @@
 #include "replay/session/stops/breakpoint_insertion.h"
 
+#include "gdbmi/gdb/gdb_libraries.h"
 #include "gdbmi/gdb/gdb_requests.h"
 #include "gdbmi/gdb/resume_gate.h"
 #include "replay/job/countdown.h"
 #include "replay/job/user_frames.h"
 #include "replay/reverse/seek_client.h"
+#include "replay/symbols/code_owner.h"
 
 #include <QPointer>
 
@@ -55,6 +57,27 @@ void insertAtLocation(mi::GdbSession* gdb, const InsertRequest& request, const Q
                               }
                               done(Insertion{{made.value().number}, made.value(), {}});
                           });
+}
+
+/// The symbols of installed libraries are read only on demand, so a function without a line may be in one. gdb
+/// then finds nothing, or only the stub through which the program calls it.
+void insertAtFunction(mi::GdbSession* gdb, const InsertRequest& request, const QString& function,
+                      const ResultHandler<Insertion>& done) {
+    insertAtLocation(gdb, request, function, [gdb, request, function, done](const Result<Insertion>& made) {
+        QVector<mi::Library> unread = gdb->libraries();
+        unread.removeIf([](const mi::Library& library) {
+            return library.symbolsLoaded || ownerOfModule(library.path) != CodeOwner::Library;
+        });
+        if (!made || made.value().first.line > 0 || unread.isEmpty()) {
+            done(made);
+            return;
+        }
+        gdb->deleteBreakpoint(made.value().first.number, {});
+        for (const mi::Library& library : std::as_const(unread)) {
+            gdb->loadSymbols(QString::fromLatin1(mi::libraryPattern(library.path)), {});
+        }
+        insertAtLocation(gdb, request, function, done);
+    });
 }
 
 /// Succeeds if the program's MPI has any of the functions.
@@ -164,7 +187,8 @@ void insertByKind(RankProcess* process, const InsertRequest& request, const Resu
     switch (request.spec.kind) {
     case BreakpointKind::Line:
     case BreakpointKind::Log:
-        insertAtLocation(process->gdb(), request, request.spec.location, done);
+        (request.spec.location.section(u':', -1).toInt() > 0 ? insertAtLocation : insertAtFunction)(
+            process->gdb(), request, request.spec.location, done);
         break;
     case BreakpointKind::Throw:
         insertAtLocation(process->gdb(), request, u"__cxa_throw"_s, done);

@@ -57,6 +57,14 @@ void RankStarter::onJoined(RankProcess* rank) {
         // Who asks for a start is to see the beginning of the run; what is spawned in it stops where there
         // are breakpoints.
         const bool first = guarded->rank().value() < m_ranks.firstCount();
+        const auto stopHere = [this, guarded] {
+            guarded->look([this, guarded] {
+                if (guarded && !guarded->ended() && !guarded->stopped()) {
+                    guarded->keep();
+                    m_tracker.noteStop();
+                }
+            });
+        };
         if (!m_breakpoints.holdsAtStart(guarded) && !(m_stopAtStart && first)) {
             if (first && !m_ranks.alone()) {
                 m_job->firstToGo.add(guarded);
@@ -64,14 +72,9 @@ void RankStarter::onJoined(RankProcess* rank) {
                 guarded->letGo();
             }
         } else if (guarded->link()->status().mpiLinked) {
-            guarded->runToMain();
+            guarded->runToMain(stopHere); // a stripped program has no `main`, and stays before its constructors
         } else { // one that loads MPI late has long been in main: it is known from MPI_Init on
-            guarded->look([this, guarded] {
-                if (guarded && !guarded->ended() && !guarded->stopped()) {
-                    guarded->keep();
-                    m_tracker.noteStop();
-                }
-            });
+            stopHere();
         }
     });
 }

@@ -30,6 +30,9 @@ RankView RankViews::view(RankId rank) const {
     if (view.phase == RankPhase::Stopped && m_locator.pending(rank)) {
         view.phase = RankPhase::Running;
     }
+    if (view.phase == RankPhase::Exited) {
+        view.location = {}; // of its last stop
+    }
     const Timeline& timeline = m_recording.timeline();
     if (rank.value() < timeline.rankCount() && view.place.event.value() > 0 &&
         view.place.event <= timeline.lastEvent(rank)) {

@@ -1,6 +1,7 @@
 #include "replay/session/stops/stop_locator.h"
 
 #include "gdbmi/gdb/gdb_session.h"
+#include "gdbmi/image/process_maps.h"
 #include "replay/describe/words.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
@@ -14,6 +15,7 @@
 #include "replay/session/stops/python_frames.h"
 #include "replay/timeline/timeline.h"
 
+#include <QFile>
 #include <QPointer>
 #include <QString>
 #include <QVector>
@@ -32,6 +34,34 @@ SourceLocation locationOf(const mi::Frame& frame) {
     return location;
 }
 
+QString remedyForLines(bool library, bool python) {
+    if (library && python) {
+        return QStringLiteral("Python lines need the interpreter's debug package (Debian: "
+                              "python3-dbg). A library of your own needs -g.");
+    }
+    return library ? QStringLiteral("Stacks show the function names of its symbol table. Build it with -g to see "
+                                    "source lines and variables; messages and stoplines work without.")
+                   : QStringLiteral("Compile it with -g to see source lines and variables; "
+                                    "messages and stoplines work without.");
+}
+
+/// The gdb of a past process reads libraries from their paths. Only the program's own file stays reachable.
+void warnOfRebuiltLibraries(const RankView& view, Notices& notices) {
+    if (!view.past || !view.host.isEmpty()) {
+        return;
+    }
+    for (const image::Mapping& code : image::mapsOf(view.pid)) {
+        if (!code.deleted || !code.isCode() || !image::pathOfDeleted(view.pid, code).empty()) {
+            continue;
+        }
+        if (const QString path = QFile::decodeName(code.path.c_str());
+            QFile::exists(path) && notices.firstTime(QStringLiteral("rebuilt ") + path)) {
+            notices.say(Severity::Warning, QStringLiteral("%1 has been rebuilt since the job loaded it.").arg(path),
+                        QStringLiteral("In the past, its stacks, lines and variables can be wrong. Restart runs the new build."));
+        }
+    }
+}
+
 } // namespace
 
 StopLocator::StopLocator(Core& core, RecordSystem& record)
@@ -47,6 +77,7 @@ void StopLocator::locate(RankProcess* rank, const std::function<void()>& located
         m_job->locating.erase(guarded->rank().value());
         if (guarded->stopped()) {
             warnOfMissingLines(guarded);
+            warnOfRebuiltLibraries(guarded->view(), m_notices);
             located();
         }
         checkLocated();
@@ -132,10 +163,7 @@ void StopLocator::warnOfMissingLines(RankProcess* rank) {
                               : QStringLiteral("%1 has no line information where rank %2 stands.")
                                     .arg(program)
                                     .arg(rankText(rank->rank())),
-                      library ? QStringLiteral("Python lines need the interpreter's debug package (Debian: "
-                                               "python3-dbg). A library of your own needs -g.")
-                              : QStringLiteral("Compile it with -g to see source lines and variables; "
-                                               "messages and stoplines work without."));
+                      remedyForLines(library, runsPython(*rank->gdb())));
     }
 }
 

@@ -85,6 +85,13 @@ class Tests(Case):
         self.assertNotRegex(output, "Re-executing|may differ" if exact else "Re-executing")
         return output.partition("> output\n")[2]
 
+    def expect_names(self, function, *command):
+        """The program is stripped and works in a system library, which has this function."""
+        output = self.script(f"start; expect state all stopped at the start; break {function}; continue; wait; "
+                             f"expect stack 0 contains {function}; stacks", "--wait", 300, *job(*command, ranks=RANKS))
+        self.assertRegex(output, rf"\[0-3\] {function}")
+        self.assertNotIn("Python", output)
+
     def test_gromacs(self):
         (self.folder / "topol.top").write_text(WATER_TOPOLOGY)
         (self.folder / "grompp.mdp").write_text("".join(f"{key} = {value}\n" for key, value in WATER_RUN.items()))
@@ -99,6 +106,7 @@ class Tests(Case):
         self.assertRegex(self.plain("gmx", "check", "-f", "traj.trr"), r"Coords +21 ")
         self.assertEqual(list(self.folder.glob("#*")), [])
         self.check("gmx_mpi", "mdrun", "-ntomp", 1, "-pin", "off", "-nsteps", 200)
+        self.expect_names("do_force", "gmx_mpi", "mdrun", "-ntomp", 1, "-pin", "off")
 
     def test_quantum_espresso(self):
         (self.folder / "si.in").write_text(SILICON)
@@ -139,6 +147,7 @@ class Tests(Case):
         self.assertEqual(len(files), 23)
         self.assertTrue(self.take_files("out.*") == files)
         self.check(*command)
+        self.expect_names("LAMMPS_NS::Verlet::run", *command)
 
     def test_petsc(self):
         self.plain("mpicc.openmpi", "-g", "-O2", PROGRAMS / "petsc_heat.c", "-o", "heat",
