@@ -18,6 +18,11 @@ EventsDock::EventsDock(Access session, Look* look, viewer::DiagramWidget* diagra
     m_view->setNote(tr("No MPI call lies in the range and passes the filter."));
     m_view->header()->setResizeContentsPrecision(40);
     connect(m_oneRank, &QCheckBox::toggled, this, &EventsDock::recompute);
+    connect(m_view, &QTreeView::doubleClicked, this, [this, look](const QModelIndex& index) {
+        if (const auto call = m_table->callAt(index)) {
+            emit look->visitWanted(*call);
+        }
+    });
     connect(look, &Look::callChanged, this, &EventsDock::followSelection);
     connect(m_view->verticalScrollBar(), &QScrollBar::valueChanged, this, &EventsDock::turnPageAtEdge);
     connect(m_view->verticalScrollBar(), &QScrollBar::sliderReleased, this, &EventsDock::turnPageAtEdge);

@@ -91,7 +91,9 @@ void CallSitesDock::present(const RangeProfile& profile) {
         m_rows->appendRow(row);
     }
     m_rows->sort(m_view->header()->sortIndicatorSection(), m_view->header()->sortIndicatorOrder());
-    m_view->resizeColumnToContents(m_rows->columnCount() - 2);
+    for (int column = 0; column < m_rows->columnCount(); ++column) {
+        m_view->resizeColumnToContents(column);
+    }
 }
 
 } // namespace stopline::app

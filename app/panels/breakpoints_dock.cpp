@@ -26,7 +26,7 @@ BreakpointsDock::BreakpointsDock(Access session, QWidget* parent)
     m_view->setNote(
         tr("Click the source margin, toggle a breakpoint at the cursor%1, or type a location below.")
             .arg(keyNote(QStringLiteral("toggleBreakpoint"))));
-    m_view->header()->resizeSection(BreakpointsModel::Location, 340);
+    m_view->header()->resizeSection(BreakpointsModel::Location, 190);
     m_entry->setPlaceholderText(tr("solver.c:118, or a function; then: if n > 3"));
     auto* body = new QWidget(this);
     auto* layout = new QVBoxLayout(body);

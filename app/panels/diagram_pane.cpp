@@ -63,6 +63,8 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
             [this] { perform(Verb::Rollback, QStringLiteral("rollback")); });
     connect(m_diagram, &viewer::DiagramWidget::sourceRequested, this,
             [this](const CallRef& call) { m_look->selectCall(call, true); });
+    connect(m_diagram, &viewer::DiagramWidget::callActivated, this, &DiagramPane::visit);
+    connect(look, &Look::visitWanted, this, &DiagramPane::visit);
     connect(m_diagram, &viewer::DiagramWidget::focusRequested, this,
             [this](RankId rank) { m_look->showRank(rank); });
     connect(m_diagram, &viewer::DiagramWidget::hovered, this, &DiagramPane::hovered);
@@ -94,6 +96,7 @@ DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* 
     connect(m_session.events(), &SessionEvents::stoplineChanged, this, &DiagramPane::updateLines);
     connect(m_session.events(), &SessionEvents::ranksChanged, this, &DiagramPane::scheduleRows);
     connect(m_session.events(), &SessionEvents::rankChanged, this, &DiagramPane::scheduleRows);
+    connect(m_session.events(), &SessionEvents::findingsChanged, this, &DiagramPane::scheduleRows);
     connect(m_session.events(), &SessionEvents::checkpointsChanged, this, &DiagramPane::scheduleRows);
     connect(m_session.events(), &SessionEvents::stopped, this, &DiagramPane::updateStops);
     connect(m_session.events(), &SessionEvents::stopped, this, [this] {
@@ -152,7 +155,6 @@ void DiagramPane::buildToolBar() {
         } else {
             action->setIconText(shortText);
         }
-        button->installEventFilter(this);
     };
     add(m_actions->pointBefore, {});
     add(m_actions->pointAfter, {});
@@ -160,16 +162,13 @@ void DiagramPane::buildToolBar() {
     add(m_actions->futureFrontier, tr("Future"));
     m_bar->addSeparator();
     add(m_actions->stoplineHere, tr("Stopline"));
-    add(m_actions->go, tr("Go"));
-    m_bar->addSeparator();
-    add(m_actions->undo, {});
-    add(m_actions->redo, {});
-    add(m_actions->rollback, {});
-    add(m_actions->forward, {});
     m_bar->addSeparator();
     add(m_actions->axisTime, tr("Time"));
     add(m_actions->axisLogical, tr("Logical"));
     add(m_actions->axisEvents, tr("Events"));
+    for (QAction* axis : {m_actions->axisTime, m_actions->axisLogical, m_actions->axisEvents}) {
+        qobject_cast<QToolButton*>(m_bar->widgetForAction(axis))->setToolButtonStyle(Qt::ToolButtonTextOnly);
+    }
     m_bar->addSeparator();
     add(m_actions->zoomOut, {});
     add(m_actions->zoomIn, {});
@@ -211,6 +210,17 @@ void DiagramPane::perform(Verb verb, const QString& command) {
     } else {
         emit hovered(tr("%1: not now. %2").arg(verbName(verb), why));
     }
+}
+
+void DiagramPane::visit(const CallRef& call) {
+    if (const QString operation = m_session.control().operation(); !operation.isEmpty()) {
+        emit hovered(tr("Not now: %1").arg(operation));
+        return;
+    }
+    m_look->showRank(call.rank);
+    pickPoint({call, false});
+    makeChosenFrontierTheStopline();
+    perform(Verb::Go, QStringLiteral("go"));
 }
 
 void DiagramPane::setPoint(bool after) {
@@ -266,6 +276,10 @@ void DiagramPane::makeChosenFrontierTheStopline() {
 
 void DiagramPane::preview(const std::optional<Cut>& places) {
     m_diagram->setGhost(places);
+}
+
+void DiagramPane::previewOnHover(QToolButton* button) {
+    button->installEventFilter(this);
 }
 
 bool DiagramPane::eventFilter(QObject* watched, QEvent* event) {

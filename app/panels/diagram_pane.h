@@ -6,6 +6,7 @@
 #include <QWidget>
 
 class QToolBar;
+class QToolButton;
 
 namespace stopline::viewer {
 class DiagramWidget;
@@ -19,16 +20,17 @@ class Look;
 class DiagramPane : public QWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::ControlApi, replay::TravelApi, replay::HistoryApi, replay::RecordingApi, replay::StoplineApi, replay::CheckpointApi, replay::OriginApi, replay::ComparisonApi, replay::RaceApi>;
+    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::ControlApi, replay::TravelApi, replay::HistoryApi, replay::RecordingApi, replay::StoplineApi, replay::CheckpointApi, replay::OriginApi, replay::ComparisonApi, replay::RaceApi, replay::FindingApi>;
 
     DiagramPane(Access session, Look* look, Actions* actions, QWidget* parent = nullptr);
 
     [[nodiscard]] viewer::DiagramWidget* diagram() const { return m_diagram; }
     /// Puts a second tool bar above the diagram.
     void addBar(QWidget* bar);
-    /// Places drawn as a ghost until the next call; what undo and roll back would do is shown while the mouse
-    /// is over their buttons.
+    /// Places drawn as a ghost until the next call.
     void preview(const std::optional<replay::Cut>& places);
+    /// The target of an Undo or Roll back button is previewed while the mouse is over it.
+    void previewOnHover(QToolButton* button);
     [[nodiscard]] replay::Frontier chosenFrontier() const { return m_chosen; }
 
   signals:
@@ -40,6 +42,8 @@ class DiagramPane : public QWidget {
   private:
     void buildToolBar();
     void followTimeline();
+    /// Takes the job to just before the call, and shows its rank.
+    void visit(const replay::CallRef& call);
     void setPoint(bool after);
     void chooseFrontier(replay::Frontier which, bool shown);
     void setStopline();

@@ -18,8 +18,8 @@ HistoryDock::HistoryDock(Access session, QWidget* parent)
     m_view->setNote(tr("Run, Continue, Step, Go … are listed here. Undo%1 takes the last one back.")
                         .arg(keyNote(QStringLiteral("undo"))));
     m_view->header()->setSectionResizeMode(HistoryModel::Number, QHeaderView::ResizeToContents);
-    m_view->header()->resizeSection(HistoryModel::Command, 150);
-    m_view->header()->resizeSection(HistoryModel::Places, 320);
+    m_view->header()->resizeSection(HistoryModel::Command, 120);
+    m_view->header()->resizeSection(HistoryModel::Places, 280);
     m_view->setMouseTracking(true);
     m_view->viewport()->installEventFilter(this);
     connect(m_view, &QTreeView::entered, this,

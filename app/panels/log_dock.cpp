@@ -18,7 +18,7 @@ LogDock::LogDock(Access session, QWidget* parent)
     m_view->setModel(m_model);
     m_view->setNote(tr("Nothing to report."));
     m_view->header()->setSectionResizeMode(LogModel::When, QHeaderView::ResizeToContents);
-    m_view->header()->resizeSection(LogModel::Text, 560);
+    m_view->header()->resizeSection(LogModel::Text, 330);
     connect(session.events(), &SessionEvents::message, m_model, &LogModel::add);
     connect(session.events(), &SessionEvents::jobEnded, this, [this](const QString& summary) {
         m_model->add(Severity::Info, tr("The job has ended: %1").arg(summary), {});

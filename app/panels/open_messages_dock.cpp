@@ -74,7 +74,7 @@ OpenMessagesDock::OpenMessagesDock(Access session, Look* look, QWidget* parent)
     for (const int column : {OpenMessagesModel::From, OpenMessagesModel::To, OpenMessagesModel::Tag}) {
         m_view->header()->setSectionResizeMode(column, QHeaderView::ResizeToContents);
     }
-    m_view->header()->resizeSection(OpenMessagesModel::Size, 70);
+    m_view->header()->resizeSection(OpenMessagesModel::Size, 56);
     m_view->header()->resizeSection(OpenMessagesModel::State, m_stateWidth);
     const auto show = [this, look](const QModelIndex& index) {
         look->selectCall(m_model->callAt(m_order->mapToSource(index).row()), true);
@@ -82,6 +82,11 @@ OpenMessagesDock::OpenMessagesDock(Access session, Look* look, QWidget* parent)
     };
     connect(m_view, &QTreeView::clicked, this, show);
     connect(m_view, &QTreeView::activated, this, show);
+    connect(m_view, &QTreeView::doubleClicked, this, [this, look](const QModelIndex& index) {
+        if (const auto call = m_model->callAt(m_order->mapToSource(index).row())) {
+            emit look->visitWanted(*call);
+        }
+    });
     // The arrow keys walk through the list, and the diagram follows.
     connect(m_view->selectionModel(), &QItemSelectionModel::currentRowChanged, this,
             [this, look](const QModelIndex& index) {

@@ -13,7 +13,7 @@
 namespace stopline::app {
 
 PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
-    : Banner(QColor::fromRgb(0x009e73), parent), m_session(session), m_text(new QLabel(this)),
+    : Banner(QColor::fromRgb(kPastTint), parent), m_session(session), m_text(new QLabel(this)),
       m_exact(new QToolButton(this)), m_present(new QToolButton(this)), m_release(new QToolButton(this)) {
     setObjectName(QStringLiteral("pastBanner"));
     m_present->setDefaultAction(actions->present);

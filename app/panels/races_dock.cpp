@@ -22,8 +22,8 @@ RacesDock::RacesDock(Access session, Look* look, Actions* actions, QWidget* pare
     m_view->setModel(m_model);
     m_view->setRootIsDecorated(true);
     m_view->header()->setStretchLastSection(true);
-    m_view->header()->resizeSection(RacesModel::Where, 330);
-    m_view->header()->resizeSection(RacesModel::Got, 300);
+    m_view->header()->resizeSection(RacesModel::Where, 250);
+    m_view->header()->resizeSection(RacesModel::Got, 240);
     auto* bar = new QToolBar(this);
     bar->setIconSize(QSize(18, 18));
     bar->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);

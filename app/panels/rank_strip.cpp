@@ -1,8 +1,10 @@
 #include "app/panels/rank_strip.h"
 
+#include "app/script/rank_icon.h"
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
 #include "replay/describe/words.h"
+#include "viewer/paint/state_icon.h"
 
 #include <QHelpEvent>
 #include <QMap>
@@ -18,13 +20,9 @@ using namespace replay;
 
 namespace {
 constexpr int kMargin = 8;
-constexpr int kSmallestLettered = 11; ///< pixels; below, a letter cannot be read
-
-/// Of a rank whose debugger says nothing, the state is as old as its last word.
-QString letterOf(const RankView& view) {
-    return view.silent ? QStringLiteral("?") : QString(stateLetter(view));
-}
-
+constexpr int kEdge = 4;            ///< above and below the tiles
+constexpr int kRanksInOneRow = 16;  ///< more make the strip higher
+constexpr int kSmallestWithIcon = 9; ///< pixels
 } // namespace
 
 RankStrip::RankStrip(QWidget* parent) : QWidget(parent) {
@@ -34,7 +32,7 @@ RankStrip::RankStrip(QWidget* parent) : QWidget(parent) {
 }
 
 QSize RankStrip::sizeHint() const {
-    return {800, fontMetrics().height() * 4 + 8};
+    return {800, fontMetrics().height() * (m_content.ranks.size() > kRanksInOneRow ? 4 : 2) + 2 * kEdge + 4};
 }
 
 QSize RankStrip::minimumSizeHint() const {
@@ -45,6 +43,7 @@ void RankStrip::setContent(Content content) {
     const bool sameCount = content.ranks.size() == m_content.ranks.size();
     m_content = std::move(content);
     if (!sameCount) {
+        updateGeometry();
         layoutTiles();
     }
     const QString state = summary();
@@ -80,22 +79,22 @@ void RankStrip::resizeEvent(QResizeEvent*) {
 
 /// The largest tiles with which all ranks fit into the space right of the shown rank's block.
 void RankStrip::layoutTiles() {
-    const int left = std::clamp(width() * 2 / 5, 250, 520);
+    const int left = std::clamp(width() / 3, 250, 520);
     const int line = fontMetrics().height();
-    m_tileArea = QRect(left, kMargin, qMax(60, width() - left - kMargin), height() - 2 * kMargin);
+    m_tileArea = QRect(left, kEdge, qMax(60, width() - left - kMargin), height() - 2 * kEdge - 1);
     const int count = static_cast<int>(m_content.ranks.size());
     if (count == 0) {
         return;
     }
     if (count <= kDetailedRanks) {
         m_gap = 4;
-        const int rows = count > 16 || count * (line * 2 + m_gap) > m_tileArea.width() ? 2 : 1;
+        const int rows = count > kRanksInOneRow || count * (line * 2 + m_gap) > m_tileArea.width() ? 2 : 1;
         m_columns = (count + rows - 1) / rows;
         const int width = qMin(line * 12, (m_tileArea.width() + m_gap) / m_columns - m_gap);
         m_tile = QSize(qMax(8, width), (m_tileArea.height() + m_gap) / rows - m_gap);
         return;
     }
-    m_tileArea.setTop(kMargin + line + 2); // the counts stand above
+    m_tileArea.setTop(kEdge + line + 2); // the counts stand above
     m_gap = 2;
     for (int size = line + 6; size >= 3; --size) {
         m_gap = size > 8 ? 2 : 1;
@@ -133,9 +132,6 @@ void RankStrip::paintEvent(QPaintEvent*) {
     painter.fillRect(rect(), p.color(QPalette::Base));
     painter.fillRect(0, height() - 1, width(), 1, p.color(QPalette::Mid));
     if (m_content.ranks.isEmpty()) {
-        QFont big = font();
-        big.setPointSizeF(big.pointSizeF() * 1.25);
-        painter.setFont(big);
         painter.setPen(p.color(QPalette::PlaceholderText));
         painter.drawText(rect().adjusted(2 * kMargin, 0, -kMargin, 0), Qt::AlignVCenter | Qt::TextWordWrap,
                          m_content.notice);
@@ -155,11 +151,11 @@ void RankStrip::paintShownRank(QPainter& painter, const QRect& area) const {
     const QColor colour = stateColour(view, isDark(p));
 
     QFont big = font();
-    big.setPointSizeF(big.pointSizeF() * 2.1);
+    big.setPointSizeF(big.pointSizeF() * 1.6);
     big.setBold(true);
     const QString number = rankText(RankId{shown});
-    const int badgeWidth = qMax(QFontMetrics(big).horizontalAdvance(number) + 22, area.height() - 14);
-    const QRect badge(area.left(), area.top() + 7, badgeWidth, area.height() - 14);
+    const int badgeWidth = qMax(QFontMetrics(big).horizontalAdvance(number) + 16, area.height() - 2 * kEdge);
+    const QRect badge(area.left(), area.top() + kEdge, badgeWidth, area.height() - 2 * kEdge);
     painter.setRenderHint(QPainter::Antialiasing);
     painter.setPen(Qt::NoPen);
     painter.setBrush(colour);
@@ -171,24 +167,28 @@ void RankStrip::paintShownRank(QPainter& painter, const QRect& area) const {
     const int x = badge.right() + 12;
     const int width = area.right() - x;
     const int line = fontMetrics().height();
-    int y = area.top() + (area.height() - 3 * line - 4) / 2;
+    const int y = area.top() + area.height() / 2 - line;
     QFont bold = font();
     bold.setBold(true);
-    const auto text = [&](const QFont& f, const QColor& c, const QString& words) {
+    const auto text = [&](const QFont& f, const QColor& c, const QString& words, const QRect& room) {
         painter.setFont(f);
         painter.setPen(c);
-        const QFontMetrics metrics(f);
-        painter.drawText(QRect(x, y, width, line + 2), Qt::AlignVCenter | Qt::TextSingleLine,
-                         metrics.elidedText(words, Qt::ElideRight, width));
-        y += line + 2;
+        QRect used;
+        painter.drawText(room, Qt::AlignVCenter | Qt::TextSingleLine,
+                         QFontMetrics(f).elidedText(words, Qt::ElideRight, room.width()), &used);
+        return used.width();
     };
-    text(bold, p.color(QPalette::Text), tr("Rank %1  %2").arg(view.host.isEmpty() ? number : tr("%1 on %2").arg(number, view.host.section(u'.', 0, 0)), liveStateText(view)));
+    const int state = text(bold, p.color(QPalette::Text), tr("Rank %1  %2").arg(view.host.isEmpty() ? number : tr("%1 on %2").arg(number, view.host.section(u'.', 0, 0)), liveStateText(view)),
+                           QRect(x, y, width, line));
     QString where = locationText(view.location);
     if (const QString function = shortFunction(view.location.function); !function.isEmpty()) {
         where = where.isEmpty() ? function : tr("%1  in %2").arg(where, function);
     }
-    text(font(), p.color(QPalette::Text), where);
-    text(font(), p.color(QPalette::PlaceholderText), m_content.place);
+    // The place goes beside the state if the second line is taken.
+    const QRect second(x, y + line + 1, width, line);
+    text(font(), p.color(QPalette::Text), where, second);
+    text(font(), p.color(QPalette::PlaceholderText), m_content.place,
+         where.isEmpty() ? second : QRect(x + state + kMargin, y, qMax(0, width - state - kMargin), line));
 }
 
 void RankStrip::paintTiles(QPainter& painter) const {
@@ -199,12 +199,10 @@ void RankStrip::paintTiles(QPainter& painter) const {
         painter.setFont(font());
         painter.setPen(p.color(QPalette::Text));
         const QString text = tr("%1 ranks:  %2").arg(m_content.ranks.size()).arg(summary());
-        const QRect area(m_tileArea.left(), kMargin - 3, m_tileArea.width(), fontMetrics().height() + 2);
+        const QRect area(m_tileArea.left(), kEdge - 1, m_tileArea.width(), fontMetrics().height() + 2);
         painter.drawText(area, Qt::AlignVCenter,
                          fontMetrics().elidedText(text, Qt::ElideRight, area.width()));
     }
-    QFont bold = font();
-    bold.setBold(true);
     for (int i = 0; i < m_content.ranks.size(); ++i) {
         const RankView& view = m_content.ranks.at(i);
         const QRect tile = tileRect(i);
@@ -223,12 +221,9 @@ void RankStrip::paintTiles(QPainter& painter) const {
             paintTile(painter, i);
         } else {
             painter.drawRect(tile);
-            if (tile.height() >= kSmallestLettered) {
-                QFont small = bold;
-                small.setPixelSize(tile.height() - 4);
-                painter.setFont(small);
-                painter.setPen(inFocus ? textOn(colour) : p.color(QPalette::Text));
-                painter.drawText(tile, Qt::AlignCenter, letterOf(view));
+            if (tile.height() >= kSmallestWithIcon) {
+                viewer::drawStateIcon(painter, rankIcon(view), tile.adjusted(2, 2, -2, -2),
+                                      inFocus ? textOn(colour) : p.color(QPalette::Text));
             }
         }
         if (view.silent) {
@@ -246,25 +241,28 @@ void RankStrip::paintTiles(QPainter& painter) const {
     }
 }
 
-/// Number and letter, event number, call: as many lines as there is room for.
+/// Number and icon, and as far as there is room the event number and the call.
 void RankStrip::paintTile(QPainter& painter, int rank) const {
     const RankView& view = m_content.ranks.at(rank);
     const QRect tile = tileRect(rank);
     const bool inFocus = m_content.focus.contains(RankId{rank});
     const QPalette& p = palette();
     painter.setPen(inFocus ? textOn(stateColour(view, isDark(p))) : p.color(QPalette::Text));
-    const QRect inner = tile.adjusted(5, 2, -5, -2);
+    const QRect inner = tile.adjusted(5, 1, -5, -1);
     const int line = fontMetrics().height();
-    const QString letter = letterOf(view);
+    const bool twoLines = inner.height() >= 2 * line;
+    const QRect first(inner.left(), twoLines ? inner.top() : inner.center().y() - line / 2 + 1, inner.width(), line);
+    const int side = qMin(line - 3, inner.width() / 2);
     QFont bold = font();
     bold.setBold(true);
     painter.setFont(bold);
-    if (tile.height() <= line * 2) {
-        painter.drawText(inner, Qt::AlignCenter, QStringLiteral("%1 %2").arg(rankText(RankId{rank})).arg(letter));
+    QRect number;
+    painter.drawText(first, Qt::AlignLeft | Qt::TextDontClip, rankText(RankId{rank}), &number);
+    viewer::drawStateIcon(painter, rankIcon(view), QRect(first.right() - side + 2, first.top() + 1, side, line - 1),
+                          painter.pen().color());
+    if (!twoLines) {
         return;
     }
-    painter.drawText(inner, Qt::AlignLeft | Qt::AlignTop, rankText(RankId{rank}));
-    painter.drawText(inner, Qt::AlignRight | Qt::AlignTop, letter);
     painter.setFont(font());
     QString call = view.callName;
     call.remove(QStringLiteral("MPI_"));
@@ -273,12 +271,13 @@ void RankStrip::paintTile(QPainter& painter, int rank) const {
     }
     painter.drawText(inner, Qt::AlignLeft | Qt::AlignBottom,
                      fontMetrics().elidedText(call, Qt::ElideRight, inner.width()));
-    if (inner.height() >= line * 3 - 2 && view.place.event.value() > 0) {
-        QString count = eventCountText(view.place.event);
-        for (int digits = 3; digits > 0 && fontMetrics().horizontalAdvance(count) > inner.width() + 3; --digits) {
-            count = shortCountText(view.place.event.value(), digits);
-        }
-        painter.drawText(inner, Qt::AlignLeft | Qt::AlignVCenter | Qt::TextDontClip, count);
+    const QRect middle = first.adjusted(number.width() + 6, 0, -side - 3, 0);
+    QString count = eventCountText(view.place.event);
+    for (int digits = 3; digits > 0 && fontMetrics().horizontalAdvance(count) > middle.width(); --digits) {
+        count = shortCountText(view.place.event.value(), digits);
+    }
+    if (view.place.event.value() > 0 && fontMetrics().horizontalAdvance(count) <= middle.width()) {
+        painter.drawText(middle, Qt::AlignRight, count);
     }
 }
 

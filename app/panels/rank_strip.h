@@ -8,7 +8,7 @@
 
 namespace stopline::app {
 
-/// Up to 32 ranks: one tile each, with number, state letter and colour. More: counts by state and small
+/// Up to 32 ranks: one tile each, with number, state icon and colour. More: counts by state and small
 /// squares. A click shows a rank; a double click also gives it the focus; Ctrl and Shift with a click choose the
 /// ranks of the focus. Never hidden.
 class RankStrip : public QWidget {

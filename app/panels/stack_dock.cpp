@@ -78,6 +78,13 @@ void StackDock::reload() {
     }
 }
 
+int StackDock::fullHeight() const {
+    constexpr int kFewestRows = 3;
+    constexpr int kTitleRows = 2;
+    const int row = std::max(m_view->sizeHintForRow(0), fontMetrics().height());
+    return (std::max(m_model->rowCount({}), kFewestRows) + kTitleRows) * row + m_view->header()->sizeHint().height();
+}
+
 void StackDock::markSelected() {
     m_model->setSelected(m_look->frame());
     const int row = m_model->rowOf(m_look->frame());

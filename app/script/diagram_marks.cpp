@@ -1,5 +1,6 @@
 #include "app/script/diagram_marks.h"
 
+#include "app/script/rank_icon.h"
 #include "app/script/text.h"
 
 namespace stopline::app {
@@ -37,11 +38,11 @@ viewer::StopMark markOf(StopWhy why) {
 
 } // namespace
 
-std::vector<viewer::RowState> diagramRows(Uses<RankApi, HistoryApi, CheckpointApi> session) {
+std::vector<viewer::RowState> diagramRows(Uses<RankApi, HistoryApi, CheckpointApi, FindingApi> session) {
     const auto& stops = session.history().stops();
     std::vector<viewer::RowState> rows;
     for (int i = 0; i < session.ranks().rankCount(); ++i) {
-        const RankView view = session.ranks().rank(RankId{i});
+        const RankView view = withDeadlock(session.ranks().rank(RankId{i}), session.findings().deadlock());
         viewer::RowState row;
         row.place = view.place;
         row.mark = view.phase == RankPhase::Stopped ? markOf(view.why) : viewer::StopMark::None;
@@ -49,7 +50,7 @@ std::vector<viewer::RowState> diagramRows(Uses<RankApi, HistoryApi, CheckpointAp
                       view.phase == RankPhase::Starting;
         row.ended = view.phase == RankPhase::Exited || view.phase == RankPhase::Failed ||
                     view.phase == RankPhase::Lost;
-        row.stateLetter = QString(stateLetter(view));
+        row.icon = rankIcon(view);
         row.label = view.location.function.isEmpty() ? view.callName : shortFunction(view.location.function);
         if (const std::optional<Place> logEnd = session.checkpoints().logEnd(RankId{i})) {
             row.checkpoints = session.checkpoints().checkpointEvents(RankId{i});

@@ -236,6 +236,8 @@ void SourceEditor::makeLexer() {
         }
     }
     setLexer(fresh);
+    // The lexer does not know the macros of the build, and would leave `#if USE_MPI` blocks without colours.
+    SendScintilla(SCI_SETPROPERTY, "lexer.cpp.track.preprocessor", "0");
     delete old;
 }
 

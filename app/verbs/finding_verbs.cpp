@@ -62,6 +62,23 @@ Task<> updateFindings(Context& c, FindingApi& monitor) {
     co_return Unit{};
 }
 
+Status placeStoplineAtFinding(Context& c, const std::vector<Finding>& findings, std::size_t number) {
+    if (number < 1 || number > findings.size() || !setStoplineBefore(c.session, findings[number - 1])) {
+        return failure(
+            u"there is no finding %1 with a place in the recording; `findings` lists them"_s.arg(number));
+    }
+    return Unit{};
+}
+
+/// It does not analyse again, so that the number is that of the list which the user has seen.
+Task<> goToFindingVerb(Context& c) {
+    co_await placeStoplineAtFinding(c, c.session.findings().findings(), c.line.words.first().toUInt());
+    const ScriptLine go = c.dispatcher.line(u"go"_s);
+    co_await failureIfAny(c.dispatcher.whyNot(go));
+    co_await performMove(c, [&c] { c.session.travel().go(); });
+    co_return Unit{};
+}
+
 Task<> findingsVerb(Context& c) {
     FindingApi& monitor = c.session.findings();
     c.waiter.wakeOn(c.session.events(), &SessionEvents::findingsChanged);
@@ -75,10 +92,7 @@ Task<> findingsVerb(Context& c) {
     const std::vector<Finding> findings = monitor.findings();
     QJsonArray& list = c.reply.list(u"findings");
     if (const std::size_t number = word.toUInt(); number > 0) {
-        if (number > findings.size() || !setStoplineBefore(c.session, findings[number - 1])) {
-            co_return failure(
-                u"there is no finding %1 with a place in the recording; `findings` lists them"_s.arg(number));
-        }
+        co_await placeStoplineAtFinding(c, findings, number);
         c.print(u"the stopline is just before finding %1 (%2); `go` takes the ranks there"_s.arg(number).arg(
             findings[number - 1].rule().id));
         list << findingJson(c.session, findings[number - 1], number);
@@ -126,6 +140,11 @@ void addFindingVerbs(Registry& registry) {
                   .arguments = {arg::optional(arg::Word, u"wait")},
                   .waits = true,
                   .handler = findingsVerb});
+    registry.add({.usage = u"goto-finding NUMBER",
+                  .help = u"bring the ranks to just before a finding of the last list; waits",
+                  .arguments = {arg::required(arg::Integer)},
+                  .waits = true,
+                  .handler = goToFindingVerb});
     registry.add({.usage = u"call-stack RANK EVENT",
                   .help = u"show the stack of a recorded call",
                   .arguments = {arg::required(arg::Ranks), arg::required(arg::Word)},

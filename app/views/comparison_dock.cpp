@@ -15,9 +15,10 @@ using namespace replay;
 ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
     : QDockWidget(tr("Comparison"), parent), m_session(session), m_look(look) {
     setObjectName(u"comparison"_s);
+    auto* runs = new QHBoxLayout;
     auto* options = new QHBoxLayout;
-    setFocusProxy(addEntry(options, u"reference"_s, tr("Good run"), true));
-    addEntry(options, u"noise"_s, tr("Second good run"), true)->setPlaceholderText(tr("to learn the noise"));
+    setFocusProxy(addEntry(runs, u"reference"_s, tr("Good run"), true));
+    addEntry(runs, u"noise"_s, tr("Second good run"), true)->setPlaceholderText(tr("to learn the noise"));
     for (const QString& tolerance : {u"rtol"_s, u"atol"_s}) {
         addEntry(options, tolerance, tolerance, false)->setMaximumWidth(4 * fontMetrics().height());
     }
@@ -41,20 +42,22 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
     auto* scroller = new QScrollArea(this);
     scroller->setWidget(m_details);
     scroller->setWidgetResizable(true);
-    auto* middle = new QSplitter(this);
+    auto* middle = new QSplitter(Qt::Vertical, this);
     middle->addWidget(m_list);
     middle->addWidget(scroller);
-    middle->setSizes({650, 350});
+    middle->setSizes({550, 450});
     auto* actions = new QHBoxLayout;
-    actions->addWidget(m_status, 1);
+    actions->addStretch();
     actions->addWidget(m_ignore);
     actions->addWidget(m_go);
     setWidget(new QWidget(this));
     auto* column = new QVBoxLayout(widget());
     column->setContentsMargins(4, 2, 4, 2);
     column->setSpacing(2);
+    column->addLayout(runs);
     column->addLayout(options);
     column->addWidget(middle, 1);
+    column->addWidget(m_status);
     column->addLayout(actions);
 
     m_due.setSingleShot(true);

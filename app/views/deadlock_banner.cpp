@@ -41,9 +41,9 @@ DeadlockBanner::DeadlockBanner(Access session, Look* look, QWidget* parent)
         setVisible(deadlock != nullptr);
     });
     connect(details, &QPushButton::clicked, look, [look] { emit look->viewWanted(u"findings"_s, {}); });
-    connect(back, &QPushButton::clicked, this, [this, look, monitor] {
+    connect(back, &QPushButton::clicked, this, [look, monitor] {
         if (const Finding* deadlock = monitor->deadlock()) {
-            goBeforeFinding(m_session, look, *deadlock);
+            goBeforeFinding(look, *deadlock, std::size_t(deadlock - monitor->findings().data()));
         }
     });
 }

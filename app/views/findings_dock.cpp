@@ -1,6 +1,5 @@
 #include "app/views/findings_dock.h"
 
-#include "app/script/finding_stopline.h"
 #include "app/views/wait_graph_view.h"
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
@@ -36,12 +35,12 @@ QStandardItem* sideItem(const FindingSide& side, const QPalette& palette) {
 
 } // namespace
 
-void goBeforeFinding(Uses<TravelApi, RecordingApi, StoplineApi> session, Look* look, const Finding& finding) {
-    if (setStoplineBefore(session, finding)) {
+void goBeforeFinding(Look* look, const Finding& finding, std::size_t index) {
+    if (!finding.sides.empty() && finding.sides.front().call) {
         const CallRef call = *finding.sides.front().call;
         look->showRank(call.rank);
         look->selectCall(call, true);
-        emit look->commandWanted(u"go"_s);
+        emit look->commandWanted(u"goto-finding"_s, {QString::number(index + 1)});
     }
 }
 
@@ -67,7 +66,7 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     bar->addSeparator();
     bar->addAction(m_update);
     bar->addWidget(m_checks);
-    auto* splitter = new QSplitter(this);
+    auto* splitter = new QSplitter(Qt::Vertical, this);
     splitter->addWidget(m_view);
     splitter->addWidget(m_graph);
     splitter->setStretchFactor(0, 1);
@@ -111,7 +110,8 @@ void FindingsDock::buildActions() {
             .arg(Suppressions::kDefaultFile));
     m_checks->setToolTip(
         tr("From the next Run or Restart on, each rank checks its arguments, datatypes and buffers."));
-    connect(m_go, &QAction::triggered, this, [this] { goBeforeFinding(m_session, m_look, *current()); });
+    connect(m_go, &QAction::triggered, this,
+            [this] { goBeforeFinding(m_look, *current(), std::size_t(current() - m_findings.data())); });
     m_firstNan->setObjectName(u"firstNanOfFinding"_s);
     connect(m_firstNan, &QAction::triggered, this, [this] { emit m_look->commandWanted(u"first-nan"_s); });
     connect(m_suppress, &QAction::triggered, this, &FindingsDock::suppress);

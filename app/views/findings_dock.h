@@ -17,8 +17,8 @@ class WaitGraphView;
 class FindingsDock : public QDockWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::NoticeApi, replay::JobApi, replay::ControlApi, replay::TravelApi,
-                                replay::RecordingApi, replay::StoplineApi, replay::FindingApi>;
+    using Access = replay::Uses<replay::NoticeApi, replay::JobApi, replay::ControlApi, replay::RecordingApi,
+                                replay::FindingApi>;
 
     FindingsDock(Access session, Look* look, QWidget* parent);
 
@@ -45,8 +45,7 @@ class FindingsDock : public QDockWidget {
     QCheckBox* m_checks;
 };
 
-/// Takes the ranks to the moment before a finding.
-void goBeforeFinding(replay::Uses<replay::TravelApi, replay::RecordingApi, replay::StoplineApi> session,
-                     Look* look, const replay::Finding& finding);
+/// Takes the ranks to the moment before a finding, which has this index in the session's list.
+void goBeforeFinding(Look* look, const replay::Finding& finding, std::size_t index);
 
 } // namespace stopline::app

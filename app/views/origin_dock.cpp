@@ -16,7 +16,7 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     : QDockWidget(tr("Origin"), parent), m_session(session), m_look(look) {
     setObjectName(u"origin"_s);
     m_entry->setPlaceholderText(
-        tr("Where did this value come from? Type a variable or an element of the shown rank."));
+        tr("Variable or element to follow"));
     m_follow->setToolTip(tr("Follow the bold operand again and again, until there is none"));
     m_links->setObjectName(u"originLinks"_s);
     m_links->setHeaderLabels({tr("Link"), tr("Rank"), tr("Line"), tr("Value"), tr("What happened")});
@@ -33,14 +33,14 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     m_notes->setTextFormat(Qt::PlainText);
     m_notes->setWordWrap(true);
     auto* clear = new QPushButton(tr("Clear"), this);
-    auto* lists = new QSplitter(this);
+    auto* lists = new QSplitter(Qt::Vertical, this);
     for (QTreeWidget* list : {m_nans, m_links, m_operands}) {
         list->setRootIsDecorated(false);
         list->setUniformRowHeights(true);
         list->header()->setSectionResizeMode(QHeaderView::ResizeToContents);
         lists->addWidget(list);
     }
-    lists->setSizes({250, 600, 300});
+    lists->setSizes({200, 500, 400});
     auto* row = new QHBoxLayout;
     row->addWidget(m_entry, 1);
     row->addWidget(m_term);

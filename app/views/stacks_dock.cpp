@@ -12,7 +12,7 @@ using namespace Qt::StringLiterals;
 using namespace replay;
 
 StacksDock::StacksDock(Access session, Look* look, QWidget* parent)
-    : FollowingDock(tr("Stacks of all ranks"), u"stacks"_s, session, look, parent), m_session(session),
+    : FollowingDock(tr("All stacks"), u"stacks"_s, session, look, parent), m_session(session),
       m_allThreads(tr("Include all threads")), m_view(new NoteView(this)) {
     setWidget(m_view);
     m_rows.setHorizontalHeaderLabels({tr("Function"), tr("Line"), tr("Count"), tr("Ranks")});

@@ -21,7 +21,7 @@ WaitGraphView::WaitGraphView(QWidget* parent) : QWidget(parent) {
     setAccessibleName(tr("Wait-for graph"));
     setToolTip(
         tr("An arrow leads from a waiting rank to the rank that it waits for. Click a box to see its call."));
-    setMinimumWidth(240);
+    setMinimumSize(240, 7 * fontMetrics().height());
 }
 
 void WaitGraphView::setFinding(const Finding& finding) {

@@ -30,6 +30,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     openSource = add(tr("&Open source file…"), QStringLiteral("open-source"), key("Ctrl+O"),
                      tr("Show a source file, for example to set breakpoints before the first run"));
     quickOpen = add(tr("&Go to file or function…"), {}, key("Ctrl+P"), tr("Open a source file or function of the program by name"));
+    palette = add(tr("&Commands…"), {}, key("Ctrl+Shift+P"), tr("Find a command by name, or type one"));
     quit = add(tr("&Quit"), {}, key("Ctrl+Q"), tr("End the job and close the window"));
 
     runOrContinue =
@@ -236,7 +237,6 @@ QAction* Actions::add(const QString& text, const QString& iconName, const QKeySe
 void Actions::addReverse(Verb verb, const char* name, const char* key, const QString& help) {
     QAction* action = add(verbName(verb), QString::fromLatin1(name), QKeySequence(QString::fromLatin1(key)), help);
     action->setObjectName(QString::fromLatin1(name));
-    action->setPriority(QAction::LowPriority); // the tool bar shows only its icon
     bind(action, name, verb);
     reverse << action;
 }
@@ -248,6 +248,7 @@ void Actions::nameAll() {
         {firstNan, "firstNan"},
         {openRecording, "openRecording"},
         {openSource, "openSource"},
+        {palette, "palette"},
         {quit, "quit"},
         {runOrContinue, "runOrContinue"},
         {pause, "pause"},

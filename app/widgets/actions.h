@@ -29,6 +29,7 @@ class Actions : public QObject {
     QAction* openRecording; ///< owner: window (asks for a file)
     QAction* openSource;
     QAction* quickOpen;
+    QAction* palette; ///< owner: window
     QAction* quit;
     // Run
     QAction* runOrContinue; ///< Run without a job, Continue with one

@@ -5,6 +5,8 @@
 
 namespace stopline::app {
 
+inline constexpr QRgb kPastTint = 0x009e73;
+
 /// A tinted strip above the source. It paints itself, because a style sheet would keep its children from
 /// following a change of theme.
 class Banner : public QFrame {

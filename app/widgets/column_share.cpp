@@ -6,6 +6,7 @@
 #include <QEvent>
 #include <QFontMetrics>
 #include <QHeaderView>
+#include <QScrollBar>
 #include <QTreeView>
 
 namespace stopline::app {
@@ -22,7 +23,7 @@ constexpr int kLettersOfType = 5;   ///< fewer say nothing
 ColumnWidths shareWidth(int width, const ColumnWidths& wanted, int longestNumber, int narrowestType) {
     ColumnWidths result;
     const int value = qMax(kNarrowest, qMin(wanted.value, longestNumber));
-    result.name = qBound(kNarrowest, wanted.name, qMax(kNarrowest, width / 3));
+    result.name = qBound(kNarrowest, wanted.name, qMax(kNarrowest, width / 2));
     result.name = qMax(kNarrowest, qMin(result.name, width - value));
     const int left = width - result.name - value;
     if (left >= narrowestType) {
@@ -45,6 +46,7 @@ ColumnShare::ColumnShare(QTreeView* view) : QObject(view), m_view(view) {
     connect(model, &QAbstractItemModel::dataChanged, &m_due, later);
     connect(model, &QAbstractItemModel::rowsInserted, &m_due, later);
     connect(model, &QAbstractItemModel::rowsRemoved, &m_due, later);
+    connect(view->verticalScrollBar(), &QScrollBar::valueChanged, &m_due, later); // only rows near the view are measured
     connect(view, &QTreeView::expanded, &m_due, later);
     connect(view, &QTreeView::collapsed, &m_due, later);
     connect(view->header(), &QHeaderView::sectionResized, this, [this](int section) {

@@ -53,6 +53,8 @@ class Look : public QObject {
     void viewWanted(const QString& panel, const QString& expression);
     /// A panel asks the window to start a command of the registry.
     void commandWanted(const QString& verb, const QStringList& words = {});
+    /// A panel asks for the job to be taken to just before the call.
+    void visitWanted(const stopline::replay::CallRef& call);
     /// Execution stands here (`frame` 0 of the user's frames: innermost).
     void executionAt(const stopline::replay::SourceLocation& location, bool innermost);
     void executionGone(); ///< the shown rank runs or has ended

@@ -1,5 +1,7 @@
 #include "app/widgets/theme.h"
 
+#include "app/widgets/icons.h"
+
 #include <QApplication>
 #include <QFontDatabase>
 #include <QPainter>
@@ -67,7 +69,16 @@ class FieldStyle : public QProxyStyle {
         }
     }
 
+    QIcon standardIcon(StandardPixmap which, const QStyleOption* option, const QWidget* widget) const override {
+        // Fusion's is black, also on a dark tool bar.
+        return which == SP_ToolBarHorizontalExtensionButton ? icon(QStringLiteral("more"))
+                                                            : QProxyStyle::standardIcon(which, option, widget);
+    }
+
     int pixelMetric(PixelMetric metric, const QStyleOption* option, const QWidget* widget) const override {
+        if (metric == PM_TabBarTabHSpace) {
+            return 12; // Fusion's 24 leave too little room for the tabs of the panels
+        }
         return metric == PM_MenuHMargin || metric == PM_MenuVMargin ? 1 : QProxyStyle::pixelMetric(metric, option, widget);
     }
 

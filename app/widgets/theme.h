@@ -21,8 +21,8 @@ void applyStyle(ColourStyle style);
 /// True when text is lighter than what it stands on.
 [[nodiscard]] bool isDark(const QPalette& palette);
 
-/// Running green, stopped blue, breakpoint orange, error red, ended and not begun grey; the letter of
-/// stateLetter() always goes with it, colour alone says nothing.
+/// Running green, stopped blue, breakpoint orange, error red, ended and not begun grey; an icon
+/// always goes with it, colour alone says nothing.
 [[nodiscard]] QColor stateColour(const replay::RankView& view, bool dark);
 /// Black or white, whichever can be read on `background`.
 [[nodiscard]] QColor textOn(const QColor& background);

@@ -9,6 +9,7 @@
 #include "app/widgets/actions.h"
 #include "app/window/inspection_panels.h"
 #include "app/window/main_window.h"
+#include "app/window/panel_layout.h"
 
 #include <QFileDialog>
 #include <QStatusBar>
@@ -19,17 +20,17 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 using namespace replay;
 
-DiagramTools::DiagramTools(MainWindow* window, QDockWidget* bottom, QDockWidget* side)
+DiagramTools::DiagramTools(MainWindow* window, PanelLayout* layout)
     : QObject(window), m_window(window), m_diagram(window->diagramPane()->diagram()),
       m_bar(new QToolBar(window->diagramPane())),
       m_iterations(new IterationBar(window->session(), window->look(), m_diagram, m_bar)) {
-    const auto add = [this](RangeDock* dock, QDockWidget* neighbour) {
-        m_docks.push_back(dock);
-        m_window->inspection()->add(dock, neighbour);
-    };
-    add(new EventsDock(window->session(), window->look(), m_diagram, window), bottom);
-    add(new CallSitesDock(window->session(), window->look(), m_diagram, window), bottom);
-    add(new MatrixDock(window->session(), window->look(), m_diagram, window), side);
+    auto* events = new EventsDock(window->session(), window->look(), m_diagram, window);
+    auto* sites = new CallSitesDock(window->session(), window->look(), m_diagram, window);
+    auto* matrix = new MatrixDock(window->session(), window->look(), m_diagram, window);
+    m_docks = {events, sites, matrix};
+    layout->addTab(events, PanelLayout::Tab::Hidden);
+    layout->addTab(sites, PanelLayout::Tab::Hidden);
+    layout->setUpperTab(matrix);
     buildBar();
 }
 

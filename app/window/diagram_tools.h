@@ -4,7 +4,6 @@
 
 #include <QObject>
 
-class QDockWidget;
 class QToolBar;
 
 namespace stopline::viewer {
@@ -15,13 +14,13 @@ namespace stopline::app {
 
 class IterationBar;
 class MainWindow;
+class PanelLayout;
 class RangeDock;
 
 /// Adds the analysis bar and the panels about a range to the window, and lets scripts use them.
 class DiagramTools : public QObject, public ScriptedDiagram {
   public:
-    /// The tables become tabs beside `bottom`, and the matrix beside `side`.
-    DiagramTools(MainWindow* window, QDockWidget* bottom, QDockWidget* side);
+    DiagramTools(MainWindow* window, PanelLayout* layout);
 
     void setFilter(const replay::CallFilter& filter) override;
     void clearRange() override;

@@ -10,53 +10,30 @@
 #include "app/views/past_values_dock.h"
 #include "app/views/stacks_dock.h"
 #include "app/views/threads_dock.h"
+#include "app/window/panel_layout.h"
 
-#include <QDataStream>
 #include <QDockWidget>
-#include <QTimer>
 
 namespace stopline::app {
 
 using namespace replay;
 
 InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWindow* window,
-                                   QDockWidget* bottom, QDockWidget* side)
+                                   PanelLayout* layout)
     : QObject(window), m_window(window), m_stacks(new StacksDock(session, look, window)),
       m_across(new AcrossDock(session, look, window)), m_array(new ArrayDock(session, look, window)),
-      m_groups(new GroupsMenu(session, look, window)),
-      m_neighbours{{m_stacks, bottom},
-                   {new FindingsDock(session, look, window), bottom},
-                   {m_across, bottom},
-                   {m_array, bottom},
-                   {new OriginDock(session, look, window), bottom},
-                   {new PastValuesDock(session, window), bottom},
-                   {new ComparisonDock(session, look, window), bottom},
-                   {new ConsoleDock(session, look, window), bottom},
-                   {new ThreadsDock(session, look, window), side}} {
-    placeMissing({});
+      m_groups(new GroupsMenu(session, look, window)) {
+    layout->addTab(new FindingsDock(session, look, window), PanelLayout::Tab::Shown);
+    layout->addTab(m_stacks, PanelLayout::Tab::Shown);
+    for (QDockWidget* dock : QList<QDockWidget*>{
+             m_across, m_array, new OriginDock(session, look, window), new PastValuesDock(session, window),
+             new ComparisonDock(session, look, window), new ConsoleDock(session, look, window),
+             new ThreadsDock(session, look, window)}) {
+        layout->addTab(dock, PanelLayout::Tab::Hidden);
+    }
     connect(m_stacks, &StacksDock::groupWanted, m_groups, &GroupsMenu::createGroup);
     connect(look, &Look::viewWanted, this,
             [this](const QString& name, const QString& text) { open(name, text); });
-}
-
-void InspectionPanels::add(QDockWidget* dock, QDockWidget* neighbour) {
-    m_neighbours.emplaceBack(dock, neighbour);
-    placeMissing({});
-}
-
-void InspectionPanels::placeMissing(const QByteArray& state) {
-    for (const auto& [dock, neighbour] : std::as_const(m_neighbours)) {
-        QByteArray name;
-        QDataStream stream(&name, QIODevice::WriteOnly);
-        stream << dock->objectName();
-        if (!state.contains(name)) {
-            m_window->addDockWidget(Qt::BottomDockWidgetArea, dock);
-            m_window->tabifyDockWidget(neighbour, dock);
-            dock->setVisible((dock == m_stacks || qobject_cast<FindingsDock*>(dock) != nullptr) &&
-                             (state.isEmpty() || !neighbour->isHidden()));
-            neighbour->raise();
-        }
-    }
 }
 
 void InspectionPanels::open(const QString& name, const QString& text, const QVector<RankId>& ranks) {
@@ -77,12 +54,6 @@ void InspectionPanels::open(const QString& name, const QString& text, const QVec
     dock->show();
     dock->raise();
     dock->setFocus();
-    QTimer::singleShot(0, dock, [this, dock] { // once the layout has given it a size
-        if (const int wanted = m_window->height() / 3;
-            dock->height() < wanted && m_window->dockWidgetArea(dock) == Qt::BottomDockWidgetArea) {
-            m_window->resizeDocks({dock}, {wanted}, Qt::Vertical);
-        }
-    });
 }
 
 QMenu* InspectionPanels::groupsMenu() const {

@@ -38,6 +38,8 @@
 #include "app/script/program_path.h"
 #include "app/source/quick_open.h"
 #include "app/window/inspection_panels.h"
+#include "app/window/panel_layout.h"
+#include "app/script/rank_icon.h"
 
 #include <QApplication>
 #include <QCloseEvent>
@@ -73,11 +75,12 @@ MainWindow::MainWindow(replay::UsesAll session, Memory memory, QWidget* parent)
     m_programMemory = new ProgramMemory(session, this);
     buildMenus();
     connectSession();
-    resize(1440, 900);
-    m_pristineState = saveState(kLayoutVersion);
+    resize(1440, 920);
+    m_panels->markDefault();
     if (memory == Memory::Keep) {
         restoreLayout();
     }
+    followPanelContents();
     updateStrip();
     updateTitle();
 }
@@ -98,7 +101,7 @@ void MainWindow::buildCentre() {
     m_diagram = new DiagramPane(m_session, m_look, m_actions, m_splitter);
     m_splitter->addWidget(m_source);
     m_splitter->addWidget(m_diagram);
-    m_splitter->setSizes({460, 540});
+    splitAsDefault();
     m_splitter->setStretchFactor(0, 1);
     m_splitter->setStretchFactor(1, 1);
     layout->addWidget(m_bar);
@@ -126,31 +129,16 @@ void MainWindow::buildDocks() {
     m_historyDock = new HistoryDock(m_session, this);
     m_racesDock = new RacesDock(m_session, m_look, m_actions, this);
     m_executionsDock = new ExecutionsDock(m_session, m_look, this);
-    for (QDockWidget* dock :
-         {static_cast<QDockWidget*>(m_variablesDock), static_cast<QDockWidget*>(m_stackDock),
-          static_cast<QDockWidget*>(m_callDock)}) {
-        addDockWidget(Qt::RightDockWidgetArea, dock);
+    using Tab = PanelLayout::Tab;
+    m_panels = new PanelLayout(this, {m_variablesDock, m_callDock, m_stackDock, m_outputDock});
+    m_panels->addTab(m_breakpointsDock, Tab::Shown);
+    m_inspection = new InspectionPanels(m_session, m_look, this, m_panels);
+    for (QDockWidget* dock : QList<QDockWidget*>{m_openMessagesDock, m_racesDock, m_executionsDock, m_logDock}) {
+        m_panels->addTab(dock, Tab::WhenCounted);
     }
-    QDockWidget* first = nullptr;
-    for (QDockWidget* dock :
-         {static_cast<QDockWidget*>(m_outputDock), static_cast<QDockWidget*>(m_openMessagesDock),
-          static_cast<QDockWidget*>(m_racesDock), static_cast<QDockWidget*>(m_breakpointsDock),
-          static_cast<QDockWidget*>(m_historyDock), static_cast<QDockWidget*>(m_executionsDock),
-          static_cast<QDockWidget*>(m_logDock)}) {
-        addDockWidget(Qt::BottomDockWidgetArea, dock);
-        if (first != nullptr) {
-            tabifyDockWidget(first, dock);
-        } else {
-            first = dock;
-        }
-    }
-    m_inspection = new InspectionPanels(m_session, m_look, this, m_outputDock, m_stackDock);
-    m_diagramTools = new DiagramTools(this, m_outputDock, m_variablesDock);
+    m_panels->addTab(m_historyDock, Tab::Hidden);
+    m_diagramTools = new DiagramTools(this, m_panels);
     connect(m_source, &SourceView::breakpointDrafted, m_breakpointsDock, &BreakpointsDock::draft);
-    m_outputDock->raise();
-    resizeDocks({m_variablesDock, m_stackDock, m_callDock}, {360, 240, 300}, Qt::Vertical);
-    resizeDocks({m_variablesDock}, {360}, Qt::Horizontal);
-    resizeDocks({m_outputDock}, {170}, Qt::Vertical);
     connect(m_breakpointsDock, &BreakpointsDock::sourceWanted, this, [this](const SourceLocation& location) {
         m_source->showLocation(location, SourceEditor::LineKind::Call);
     });
@@ -301,12 +289,7 @@ void MainWindow::updateStrip() {
     withdrawSilence();
     RankStrip::Content content;
     for (int rank = 0; rank < m_session.ranks().rankCount(); ++rank) {
-        content.ranks << m_session.ranks().live(RankId{rank});
-    }
-    if (const Finding* deadlock = m_session.findings().deadlock()) {
-        for (RankView& view : content.ranks) {
-            view.deadlocked = view.phase == RankPhase::Running && deadlock->ranks.contains(view.rank);
-        }
+        content.ranks << withDeadlock(m_session.ranks().live(RankId{rank}), m_session.findings().deadlock());
     }
     content.shown = m_session.ranks().shownRank();
     content.focus = m_session.ranks().focus();
@@ -324,7 +307,7 @@ void MainWindow::updateStrip() {
                        keyNote(QStringLiteral("replay")))
         : m_session.ranks().jobExists()
             ? tr("<p><b>No source to show.</b></p><p>It appears when a rank stops in code that was compiled with "
-                 "<code>-g</code>.</p>")
+                 "<code>-g</code>. Without that, the stacks show function names, and the diagram and going back work as usual.</p>")
         : !program && !m_session.ranks().jobExists() && !m_session.control().operation().isEmpty() && m_session.recording().timeline().callCount(RankId(0)) != 0
             ? tr("<p><b>The recording is being read.</b></p><p>Meanwhile the diagram shows the start of the run.</p>")
         : program
@@ -429,7 +412,7 @@ void MainWindow::endJobThenClose() {
     statusBar()->showMessage(tr("Ending the job…"));
     connect(m_session.events(), &SessionEvents::jobEnded, this, &QWidget::close, Qt::QueuedConnection);
     QTimer::singleShot(kEndPatienceMs, this, &QWidget::close);
-    m_session.control().kill();
+    m_actions->commands()->start(QStringLiteral("kill"));
 }
 
 } // namespace stopline::app

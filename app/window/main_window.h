@@ -16,6 +16,7 @@ namespace stopline::app {
 class Actions;
 class BreakpointsDock;
 class CallDock;
+class CommandPalette;
 class DiagramPane;
 class DiagramTools;
 class ExecutionsDock;
@@ -27,6 +28,7 @@ class Look;
 class MessageBar;
 class OpenMessagesDock;
 class OutputDock;
+class PanelLayout;
 class ProgramMemory;
 class ProgramSource;
 class RacesDock;
@@ -66,7 +68,6 @@ class MainWindow : public QMainWindow {
     [[nodiscard]] StatusLine* statusLine() const { return m_status; }
 
     static constexpr const char* kStyleKey = "window/style"; ///< in the settings
-    static constexpr int kLayoutVersion = 2; ///< of the saved state; other versions are not restored
 
     /// Asks for program, ranks and so on; what is accepted is for the next Run.
     void showLaunchDialog();
@@ -88,6 +89,9 @@ class MainWindow : public QMainWindow {
     void connectSession();
     void restoreLayout();
     void saveLayout() const;
+    void followPanelContents();
+    void splitAsDefault();
+    void showPalette();
     void showMessage(replay::Severity severity, const QString& text, const QString& remedy);
     void withdrawSilence();
     void scheduleStrip();
@@ -129,7 +133,8 @@ class MainWindow : public QMainWindow {
     ProgramMemory* m_programMemory;
     std::unique_ptr<replay::SourceIndex> m_sourceIndex;
     QString m_indexed; ///< the program and launch of m_sourceIndex
-    QByteArray m_pristineState; ///< of the docks as built
+    PanelLayout* m_panels;
+    CommandPalette* m_palette = nullptr; ///< made at its first use
     Memory m_memory;
     bool m_askBeforeClose = true;
     bool m_closing = false;

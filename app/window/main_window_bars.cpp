@@ -5,6 +5,8 @@
 #include "app/widgets/actions.h"
 #include "app/panels/diagram_pane.h"
 #include "app/panels/focus_selector.h"
+#include "app/panels/go_back_group.h"
+#include "app/window/command_palette.h"
 #include "app/window/keys_dialog.h"
 #include "app/widgets/look.h"
 #include "app/panels/message_bar.h"
@@ -22,6 +24,7 @@
 #include <QSplitter>
 #include <QStatusBar>
 #include <QToolBar>
+#include <QToolButton>
 
 namespace stopline::app {
 
@@ -31,12 +34,10 @@ void MainWindow::buildToolBars() {
     auto* run = addToolBar(tr("Run control"));
     run->setObjectName(QStringLiteral("runBar"));
     run->setMovable(false);
-    run->setIconSize(QSize(20, 20));
+    run->setIconSize(QSize(18, 18));
     run->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
-    run->addWidget(new FocusSelector(m_session, m_look, m_actions, run));
     run->addAction(m_actions->runOrContinue);
     run->addAction(m_actions->pause);
-    run->addSeparator();
     const auto add = [run](QAction* action, const QString& shortText) {
         action->setIconText(shortText);
         run->addAction(action);
@@ -45,13 +46,7 @@ void MainWindow::buildToolBars() {
     add(m_actions->stepInto, tr("Into"));
     add(m_actions->stepOut, tr("Out"));
     add(m_actions->runToCursor, tr("To cursor"));
-    run->addSeparator();
-    run->addActions(m_actions->reverse);
-    run->addSeparator();
-    add(m_actions->undo, tr("Undo"));
-    add(m_actions->rollback, tr("Roll back"));
-    add(m_actions->go, tr("Go"));
-    run->addSeparator();
+    run->addWidget(new GoBackGroup(*m_actions, m_diagram, run));
     add(m_actions->replay, tr("Replay"));
     add(m_actions->restart, tr("Restart"));
     add(m_actions->kill, tr("Kill"));
@@ -63,6 +58,7 @@ void MainWindow::buildToolBars() {
     ranks->toggleViewAction()->setEnabled(false); // never hidden
     ranks->setContextMenuPolicy(Qt::PreventContextMenu);
     ranks->layout()->setContentsMargins(0, 0, 0, 0);
+    ranks->addWidget(new FocusSelector(m_session, m_look, m_actions, ranks));
     m_strip = new RankStrip(ranks);
     ranks->addWidget(m_strip);
     connect(m_strip, &RankStrip::rankChosen, m_look, &Look::showRank);
@@ -89,6 +85,13 @@ void MainWindow::findInView() {
     if (!m_source->find()) {
         statusBar()->showMessage(tr("No source file is open."));
     }
+}
+
+void MainWindow::showPalette() {
+    if (m_palette == nullptr) {
+        m_palette = new CommandPalette(this);
+    }
+    m_palette->open();
 }
 
 void MainWindow::buildMenus() {
@@ -119,14 +122,21 @@ void MainWindow::buildMenus() {
         connect(action, &QAction::triggered, this, [this, action] { m_inspection->open(action->objectName()); });
     }
     connect(a.quickOpen, &QAction::triggered, this, &MainWindow::quickOpen);
-    QMenu* view = fill(tr("&View"), {a.find, a.findNext, a.findPrevious, nullptr, a.cycleSplitter, nullptr, a.axisTime, a.axisLogical, a.axisEvents, nullptr, a.fitAll,
+    QMenu* view = fill(tr("&View"), {a.palette, nullptr, a.find, a.findNext, a.findPrevious, nullptr, a.cycleSplitter, nullptr, a.axisTime, a.axisLogical, a.axisEvents, nullptr, a.fitAll,
                                      a.lastStop, a.recentCalls, a.zoomIn, a.zoomOut, nullptr, a.refresh, a.follow, nullptr});
     QMenu* panels = view->addMenu(tr("&Panels"));
     for (auto* dock : findChildren<QDockWidget*>(Qt::FindDirectChildrenOnly)) {
         QAction* toggle = dock->toggleViewAction();
         toggle->setText(dock->windowTitle());
         panels->addAction(toggle);
+        connect(toggle, &QAction::triggered, dock, &QWidget::raise);
     }
+    auto* corner = new QToolBar(menuBar());
+    corner->layout()->setContentsMargins(0, 0, 0, 0);
+    corner->addActions({a.palette, panels->menuAction()});
+    corner->findChildren<QToolButton*>().last()->setPopupMode(QToolButton::InstantPopup);
+    menuBar()->setCornerWidget(corner);
+    connect(a.palette, &QAction::triggered, this, &MainWindow::showPalette);
     QMenu* style = view->addMenu(tr("&Colours"));
     m_styles = new QActionGroup(this);
     for (const auto& [text, value] : {std::pair{tr("As the &system"), ColourStyle::System},

@@ -1,11 +1,15 @@
 // Sizes, places and colours of the window, and what is remembered of them.
 #include "app/window/main_window.h"
 
-#include "app/panels/output_dock.h"
+#include "app/panels/call_dock.h"
+#include "app/panels/message_bar.h"
+#include "app/panels/stack_dock.h"
+#include "app/panels/variables_dock.h"
 #include "app/source/source_view.h"
 #include "app/widgets/actions.h"
+#include "app/widgets/look.h"
 #include "app/widgets/theme.h"
-#include "app/window/inspection_panels.h"
+#include "app/window/panel_layout.h"
 
 #include <QActionGroup>
 #include <QSettings>
@@ -53,25 +57,59 @@ void MainWindow::tickStyle() {
     }
 }
 
+void MainWindow::splitAsDefault() {
+    m_splitter->setSizes({5800, 4200});
+}
+
+/// The panels of the shown rank stay while it runs or goes back, or the column would jump at every step.
+void MainWindow::followPanelContents() {
+    const auto followCall = [this] { m_panels->setEmpty(m_callDock, !m_look->call()); };
+    const auto followJob = [this] {
+        if (!m_session.ranks().jobExists() && m_session.control().operation().isEmpty() && m_look->frames().isEmpty()) {
+            m_panels->setEmpty(m_variablesDock, true);
+            m_panels->setEmpty(m_stackDock, true);
+        }
+    };
+    connect(m_look, &Look::callChanged, this, followCall);
+    connect(m_session.events(), &replay::SessionEvents::verbsChanged, this, followJob);
+    connect(m_session.events(), &replay::SessionEvents::jobEnded, this, followJob);
+    connect(m_look, &Look::stackChanged, this, [this, followJob] {
+        followJob();
+        if (!m_look->frames().isEmpty() || !m_look->problem().isEmpty()) {
+            m_panels->growStack(m_stackDock->fullHeight());
+            m_panels->setEmpty(m_stackDock, false);
+        }
+    });
+    connect(m_look, &Look::frameChanged, this, [this] {
+        if (m_look->frames().value(m_look->frame()).line > 0) {
+            m_panels->setEmpty(m_variablesDock, false);
+        }
+    });
+    followCall();
+    followJob();
+}
+
 void MainWindow::resetLayout() {
-    restoreState(m_pristineState, kLayoutVersion);
-    m_splitter->setSizes({460, 540});
-    m_outputDock->raise();
+    m_panels->reset();
+    splitAsDefault();
 }
 
 void MainWindow::restoreLayout() {
     const QSettings settings;
     restoreGeometry(settings.value(QStringLiteral("window/geometry")).toByteArray());
-    if (const QByteArray state = settings.value(QStringLiteral("window/state")).toByteArray(); restoreState(state, kLayoutVersion)) {
-        m_inspection->placeMissing(state);
-    }
     m_splitter->restoreState(settings.value(QStringLiteral("window/splitter")).toByteArray());
+    if (m_panels->restore(settings) == PanelLayout::Saved::ByEarlierVersion) {
+        QTimer::singleShot(0, this, [this] { // after setLaunch(), which clears the bar
+            m_bar->offer(tr("This layout was saved by an earlier version. The new default has more room for the source and the diagram."),
+                         tr("Use the new layout"), [this] { resetLayout(); });
+        });
+    }
 }
 
 void MainWindow::saveLayout() const {
     QSettings settings;
     settings.setValue(QStringLiteral("window/geometry"), saveGeometry());
-    settings.setValue(QStringLiteral("window/state"), saveState(kLayoutVersion));
+    m_panels->save(settings);
     settings.setValue(QStringLiteral("window/splitter"), m_debugSplit.isEmpty() ? m_splitter->saveState() : m_debugSplit);
 }
 

@@ -17,8 +17,25 @@ inline constexpr std::array kAxes{Axis::Time, Axis::Events, Axis::Logical};
 /// Events per rank that are shown after a stop.
 inline constexpr std::uint64_t kRecentEvents = 72;
 
-/// Why a rank stands where it stands; decides the cap of its stop post and the letter of its row label.
+/// Why a rank stands where it stands; decides the cap of its stop post.
 enum class StopMark { None, Pause, Breakpoint, Step, Signal, Stopline, Error };
+
+/// The state of a rank as a small picture.
+enum class StateIcon {
+    None,
+    Waiting,
+    Running,
+    Deadlocked,
+    Paused,
+    Breakpoint,
+    Step,
+    Stopline,
+    Back,
+    Forward,
+    Error,
+    Finished,
+    Killed
+};
 
 /// What a row shows besides its events.
 struct RowState {
@@ -26,12 +43,13 @@ struct RowState {
     StopMark mark = StopMark::None;
     bool running = false; ///< the row is open to the right
     bool ended = false;
-    QString stateLetter;     ///< one letter, as in the rank strip
+    QString stateLetter;     ///< shown if there is no `icon`
     QString label;           ///< short, e.g. the function stopped in
     EventIndex freshFrom{0}; ///< events after this one are new since the last stop
     std::vector<EventIndex>
         checkpoints{}; ///< ascending; from the first one to `logEnd` the rank can go back at once
     replay::Place logEnd{};
+    StateIcon icon = StateIcon::None;
 };
 
 /// One stop of the job, for the posts.

@@ -2,6 +2,7 @@
 
 #include "viewer/model/call_text.h"
 #include "viewer/paint/diagram_painter.h"
+#include "viewer/paint/state_icon.h"
 #include "replay/describe/words.h"
 
 #include <QFontMetrics>
@@ -148,10 +149,11 @@ void FramePainter::paintLabels(QPainter& painter, const FrameLayout& frame, cons
         }
         const RowState& state = content.rows[std::size_t(row.row)];
         int x = 8 + number + 8;
-        if (!state.stateLetter.isEmpty()) {
+        if (state.icon != StateIcon::None || !state.stateLetter.isEmpty()) {
             const QRect badge(x, line.center().y() - metrics.height() / 2 + 1, letter + 6,
                               metrics.height() - 1);
-            const bool wrong = state.mark == StopMark::Error || state.mark == StopMark::Signal;
+            const bool wrong = state.mark == StopMark::Error || state.mark == StopMark::Signal ||
+                               state.icon == StateIcon::Error || state.icon == StateIcon::Deadlocked;
             const QColor colour = wrong           ? m_palette.style(CallStyle::Error)
                                   : state.running ? m_palette.style(CallStyle::Collective)
                                                   : m_palette.faded(m_palette.text, 0.16);
@@ -163,7 +165,11 @@ void FramePainter::paintLabels(QPainter& painter, const FrameLayout& frame, cons
                 painter.setRenderHint(QPainter::Antialiasing, false);
                 painter.setPen(Palette::textOn(colour));
             }
-            painter.drawText(badge, Qt::AlignCenter, state.stateLetter);
+            if (state.icon == StateIcon::None) {
+                painter.drawText(badge, Qt::AlignCenter, state.stateLetter);
+            } else {
+                drawStateIcon(painter, state.icon, QRectF(badge).adjusted(0, 1.5, 0, -1.5), painter.pen().color());
+            }
         }
         x += letter + 14;
         painter.setFont(row.focused ? bold : m_font);

@@ -220,6 +220,7 @@ void DiagramWidget::mouseDoubleClickEvent(QMouseEvent* event) {
     if (const auto call = d.callAt(event->position())) {
         select(call);
         emit sourceRequested(*call);
+        emit callActivated(*call);
     }
 }
 

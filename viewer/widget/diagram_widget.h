@@ -127,6 +127,7 @@ class DiagramWidget : public QWidget {
     void undoRequested();     ///< U
     void rollbackRequested(); ///< Backspace
     void sourceRequested(const stopline::replay::CallRef& call); ///< Enter, double click
+    void callActivated(const stopline::replay::CallRef& call);   ///< double click, after sourceRequested
     void focusRequested(stopline::RankId rank);                  ///< Ctrl+Enter, click on the row label
     /// The race of a call is to get this send's message instead; menu "Run again with".
     void otherMessageRequested(const stopline::replay::CallRef& call, const stopline::replay::CallRef& send);

@@ -1,9 +1,13 @@
 // The banner and the Findings panel on real ranks.
+#include "app/panels/diagram_pane.h"
+#include "app/panels/rank_strip.h"
+#include "app/script/diagram_marks.h"
 #include "app/views/findings_dock.h"
 #include "app/views/wait_graph_view.h"
 #include "app/widgets/look.h"
 #include "app/window/main_window.h"
 #include "replay/session/session.h"
+#include "viewer/widget/diagram_widget.h"
 
 #include <QAbstractButton>
 #include <QLabel>
@@ -45,6 +49,17 @@ class FindingsWindowTest : public QObject {
         (*button)->click();
     }
 
+    /// Whether the labels of the diagram's rows have this colour.
+    [[nodiscard]] bool labelsHave(QRgb colour) const {
+        viewer::DiagramWidget* diagram = m_window->diagramPane()->diagram();
+        const QRect plot = diagram->plotRect();
+        const QImage labels = diagram->grab(QRect(0, plot.top(), plot.left(), plot.height())).toImage();
+        const auto* pixels = reinterpret_cast<const QRgb*>(labels.constBits());
+        return std::count(pixels, pixels + qsizetype(labels.width()) * labels.height(), colour) > 0;
+    }
+
+    [[nodiscard]] viewer::StateIcon rowIcon() const { return diagramRows(UsesAll(m_session->api())).at(1).icon; }
+
   private slots:
     void cleanup() {
         m_window.reset();
@@ -59,6 +74,8 @@ class FindingsWindowTest : public QObject {
         SOON(banner->isVisible());
         QVERIFY(banner->findChild<QLabel*>()->text().startsWith(
             u"Deadlock: rank 1 waits in MPI_Recv (tag_wraps.c:17)"));
+        QCOMPARE(rowIcon(), viewer::StateIcon::Deadlocked);
+        SOON(labelsHave(0xffd55e00) && !labelsHave(0xff009e73));
         click(banner, u"Show findings"_s);
         SOON(m_dock->windowTitle() == u"Findings (2)");
 
@@ -76,6 +93,20 @@ class FindingsWindowTest : public QObject {
         SOON(banner->isVisible());
         m_session->kill();
         SOON(!banner->isVisible());
+    }
+
+    void anExitedRankHasNoLine() {
+        open(u"isend_buffer_reused"_s);
+        m_session->addBreakpoint(u"isend_buffer_reused.c:18"_s);
+        m_session->run();
+        const RankStrip::Content& strip = m_window->rankStrip()->content();
+        SOON(strip.ranks.value(0).phase == RankPhase::Stopped && strip.ranks.first().location.line == 18);
+        m_session->removeBreakpoint(1);
+        m_session->continueRun();
+        SOON(std::ranges::count(strip.ranks, RankPhase::Exited, &RankView::phase) == 2);
+        QCOMPARE(strip.ranks.first().location.line, 0);
+        QCOMPARE(diagramRows(UsesAll(m_session->api())).at(0).label, QString());
+        QCOMPARE(rowIcon(), viewer::StateIcon::Finished);
     }
 
     void switchAndSuppress() {

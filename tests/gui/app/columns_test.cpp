@@ -28,9 +28,9 @@ class ColumnsTest : public QObject {
         constexpr int kType = 40;
         // Room for all: what is left over is the value's.
         QCOMPARE(shareWidth(600, {80, 100, 50}, kNumber, kType), (ColumnWidths{80, 470, 50}));
-        // A long name and a long type get a third each.
-        QCOMPARE(shareWidth(600, {500, 100, 500}, kNumber, kType), (ColumnWidths{200, 200, 200}));
-        // A number is shown in full before there is a type, and before a name gets its third.
+        // A long name gets half, and a long type what the value leaves.
+        QCOMPARE(shareWidth(600, {500, 100, 500}, kNumber, kType), (ColumnWidths{300, 100, 200}));
+        // A number is shown in full before there is a type, and before a name gets its half.
         QCOMPARE(shareWidth(340, {90, 190, 120}, kNumber, kType), (ColumnWidths{90, 190, 60}));
         QCOMPARE(shareWidth(300, {90, 190, 120}, kNumber, kType), (ColumnWidths{90, 210, 0}));
         QCOMPARE(shareWidth(250, {83, 190, 120}, kNumber, kType), (ColumnWidths{60, 190, 0}));

@@ -88,10 +88,10 @@ class RanksTest : public WindowFixture {
         QFETCH(int, count);
         QFETCH(int, width);
         RankStrip strip;
-        strip.resize(width, strip.sizeHint().height());
         RankStrip::Content content;
         content.ranks.resize(count);
         strip.setContent(content);
+        strip.resize(width, strip.sizeHint().height());
         strip.grab();
         QVERIFY(strip.rect().contains(strip.tileRect(0)));
         QVERIFY(strip.rect().contains(strip.tileRect(count - 1)));

@@ -247,9 +247,14 @@ class WindowTest : public WindowFixture {
     void layoutIsKeptAndReset() {
         open();
         auto* stack = m_window->findChild<StackDock*>();
+        stop({1, 2});
+        QTRY_VERIFY(stack->isVisible());
         stack->hide();
+        scriptOf(*m_session).job = false;
         m_window->close();
         open();
+        stop({1, 2});
+        QTRY_VERIFY(!m_window->look()->frames().isEmpty());
         QVERIFY(!m_window->findChild<StackDock*>()->isVisible());
         m_window->resetLayout();
         QVERIFY(m_window->findChild<StackDock*>()->isVisible());
@@ -307,6 +312,7 @@ class WindowTest : public WindowFixture {
         bool seen = false;
         const QObject here; // what is listened to ends with the variable
         connect(dock, &QDockWidget::visibilityChanged, &here, [&seen](bool visible) { seen = visible; });
+        dock->show();
         dock->raise();
         QTRY_VERIFY(seen);
         scriptOf(*m_session).deadlocks = {QStringLiteral("rank 0 waits in MPI_Send (a.c:1) for itself: a deadlock"),
@@ -318,7 +324,7 @@ class WindowTest : public WindowFixture {
         emit m_session->timelineReplaced();
         QTRY_VERIFY(named->isHidden());
         // Nor is it looked for where nobody sees it, but as soon as somebody does.
-        m_window->findChild<QDockWidget*>(QStringLiteral("races"))->raise();
+        m_window->findChild<QDockWidget*>(QStringLiteral("output"))->raise();
         QTRY_VERIFY(!seen);
         scriptOf(*m_session).deadlocks = {QStringLiteral("rank 1 waits")};
         emit m_session->timelineChanged();

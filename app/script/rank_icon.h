@@ -1,0 +1,14 @@
+#pragma once
+
+#include "replay/findings/finding.h"
+#include "replay/job/rank_view.h"
+#include "viewer/model/diagram_types.h"
+
+namespace stopline::app {
+
+/// The icon of a rank's state, in the rank strip and in the diagram.
+[[nodiscard]] viewer::StateIcon rankIcon(const replay::RankView& view);
+/// Marks the view if its rank runs and is part of `deadlock`, which may be null.
+[[nodiscard]] replay::RankView withDeadlock(replay::RankView view, const replay::Finding* deadlock);
+
+} // namespace stopline::app

@@ -1,0 +1,26 @@
+// The rows of the command palette.
+#pragma once
+
+#include "app/dispatch/dispatcher.h"
+
+#include <QAction>
+#include <QPointer>
+
+namespace stopline::app {
+
+/// An item of the menus, or a line for the command registry.
+struct PaletteEntry {
+    QString name;
+    QString help; ///< or why it is not available
+    QString key{};
+    bool available = true;
+    QPointer<QAction> action{};
+    QString line{};          ///< used if there is no action
+    bool incomplete = false; ///< `line` needs arguments
+};
+
+/// The entries that match `text`, best first. An empty text matches all.
+[[nodiscard]] QList<PaletteEntry> paletteEntries(const QString& text, const QList<QAction*>& menus,
+                                                 Dispatcher& dispatcher);
+
+} // namespace stopline::app

@@ -1,0 +1,198 @@
+// The room that source, diagram and panels get, and the group of buttons for going back.
+#include "app/panels/diagram_pane.h"
+#include "app/source/source_view.h"
+#include "app/window/inspection_panels.h"
+#include "tests/gui/app/window_fixture.h"
+#include "tests/gui/suite.h"
+#include "viewer/geometry/geometry.h"
+#include "viewer/widget/diagram_widget.h"
+
+#include <QDockWidget>
+#include <QMenu>
+#include <QToolButton>
+
+using namespace Qt::StringLiterals;
+
+class LayoutTest : public WindowFixture {
+    Q_OBJECT
+
+    void settle() { QVERIFY(stopline::test::becomesIdle(*m_window)); }
+
+    void stopEightRanks(const QSize& size) {
+        open();
+        m_window->resize(size);
+        recordMessages(*m_session, 8);
+        stop(std::vector<int>(8, 100));
+        emit m_session->timelineChanged();
+        QTRY_VERIFY(dock(u"variables"_s)->isVisible());
+        settle();
+    }
+
+    [[nodiscard]] QDockWidget* dock(const QString& name) const {
+        return m_window->findChild<QDockWidget*>(name);
+    }
+    [[nodiscard]] viewer::DiagramWidget* diagram() const { return m_window->diagramPane()->diagram(); }
+
+    [[nodiscard]] QString openPanels() const {
+        QStringList names;
+        for (const auto* panel : m_window->findChildren<QDockWidget*>()) {
+            if (!panel->isHidden()) {
+                names << panel->objectName();
+            }
+        }
+        names.sort();
+        return names.join(u' ');
+    }
+
+    void loadReleasedSettings() {
+        const QSettings sample(QFINDTESTDATA("../../e2e/inspect/settings-0.1.conf"), QSettings::IniFormat);
+        QCOMPARE(sample.allKeys().size(), 4);
+        for (const QString& key : sample.allKeys()) {
+            QSettings().setValue(key, sample.value(key));
+        }
+    }
+
+  private slots:
+    void everythingHasRoom_data() {
+        QTest::addColumn<QSize>("size");
+        QTest::addColumn<int>("lines");
+        QTest::addColumn<int>("rowHeight");
+        QTest::newRow("default") << QSize(1440, 920) << 30 << 27;
+        QTest::newRow("laptop") << QSize(1366, 768) << 24 << 19;
+    }
+
+    void everythingHasRoom() {
+        QFETCH(QSize, size);
+        QFETCH(int, lines);
+        QFETCH(int, rowHeight);
+        stopEightRanks(size);
+        QCOMPARE(m_window->fontMetrics().height(), 14); // the figures are those of DejaVu Sans
+        QCOMPARE(m_window->sourceView()->currentEditor()->SendScintilla(QsciScintilla::SCI_LINESONSCREEN), lines);
+        const QRect source = m_window->sourceView()->geometry();
+        const QSize before = diagram()->size();
+        m_window->look()->selectCall(CallRef{RankId{0}, CallIndex{1}});
+        for (const auto* panel : m_window->findChildren<QDockWidget*>()) {
+            m_window->inspection()->open(panel->objectName());
+            settle();
+            QVERIFY2(diagram()->size() == before, qPrintable(panel->objectName()));
+            QVERIFY2(m_window->rect().contains(panel->geometry()), qPrintable(panel->objectName()));
+        }
+        QCOMPARE(m_window->size(), size);
+        QCOMPARE(m_window->sourceView()->geometry(), source);
+        QCOMPARE(diagram()->geometry().layout.rowHeight, rowHeight);
+        QCOMPARE(diagram()->geometry().layout.maxScroll(), 0);
+        QCOMPARE(diagram()->geometry().messagesShown, 7U);
+        for (const auto* more : m_window->findChildren<QToolButton*>(u"qt_toolbar_ext_button"_s)) {
+            QVERIFY(!more->isVisible());
+        }
+    }
+
+    void emptyPanelsTakeNoRoom() {
+        open();
+        QCOMPARE(openPanels(), u"breakpoints findings output stacks"_s);
+        m_window.reset();
+        stopEightRanks({1440, 920});
+        QCOMPARE(openPanels(), u"breakpoints findings openMessages output stack stacks variables"_s);
+        QVERIFY(!dock(u"output"_s)->visibleRegion().isEmpty()); // a new tab does not come to the front
+        QCOMPARE(dock(u"variables"_s)->width(), 590);
+        QCOMPARE(dock(u"stack"_s)->height(), 87);
+        m_window->look()->selectCall(CallRef{RankId{0}, CallIndex{1}});
+        QVERIFY(dock(u"call"_s)->isVisible());
+        m_window->look()->selectCall(std::nullopt);
+        settle();
+        QVERIFY(dock(u"call"_s)->isHidden());
+        QCOMPARE(dock(u"variables"_s)->width(), 590);
+    }
+
+    void onlyAClosedPanelStaysClosed() {
+        stopEightRanks({1440, 920});
+        dock(u"stack"_s)->close();
+        m_window->close();
+        QTRY_VERIFY(!m_window->isVisible());
+        m_window.reset();
+        m_session = std::make_unique<ScriptedSession>();
+        stopEightRanks({1440, 920});
+        m_window->look()->selectCall(CallRef{RankId{0}, CallIndex{1}});
+        QCOMPARE(openPanels(), u"breakpoints call findings openMessages output stacks variables"_s);
+    }
+
+    void aDraggedSeparatorStays() {
+        stopEightRanks({1440, 920});
+        const QPoint grip(dock(u"variables"_s)->x() - 3, 500);
+        QTest::mouseMove(m_window->windowHandle(), grip);
+        QTest::mousePress(m_window->windowHandle(), Qt::LeftButton, {}, grip);
+        QTest::mouseMove(m_window->windowHandle(), grip + QPoint(-100, 0));
+        QTest::mouseRelease(m_window->windowHandle(), Qt::LeftButton, {}, grip + QPoint(-100, 0));
+        m_window->resize(1440, 900);
+        settle();
+        QCOMPARE(dock(u"output"_s)->width(), 690);
+        m_window->resetLayout();
+        settle();
+        QCOMPARE(dock(u"output"_s)->width(), 590);
+    }
+
+    void theReleasedLayoutLoads() {
+        loadReleasedSettings();
+        open();
+        settle();
+        QCOMPARE(openPanels(),
+                 u"breakpoints executions findings history log openMessages output races stack stacks variables"_s);
+        QCOMPARE(m_window->dockWidgetArea(dock(u"output"_s)), Qt::BottomDockWidgetArea);
+        QCOMPARE(dock(u"variables"_s)->width(), 360);
+        QVERIFY(m_window->findChild<QWidget*>(u"goBack"_s)->isVisible());
+        QVERIFY(m_window->messageBar()->text().startsWith(u"This layout was saved by an earlier version."));
+        m_window->close();
+        open();
+        settle();
+        QCOMPARE(m_window->dockWidgetArea(dock(u"output"_s)), Qt::BottomDockWidgetArea);
+        QVERIFY(m_window->messageBar()->isHidden()); // the offer is made once
+        m_window->resetLayout();
+        QCOMPARE(m_window->dockWidgetArea(dock(u"output"_s)), Qt::RightDockWidgetArea);
+        QCOMPARE(openPanels(), u"breakpoints findings output stacks"_s);
+    }
+
+    void goingBackHasOneGroup() {
+        open();
+        QStringList labels;
+        for (const auto* button : m_window->findChild<QWidget*>(u"goBack"_s)->findChildren<QToolButton*>()) {
+            const QAction* action = button->defaultAction();
+            QCOMPARE(std::ranges::count(m_window->findChildren<QToolButton*>(), action, &QToolButton::defaultAction), 1);
+            if (button->toolButtonStyle() != Qt::ToolButtonIconOnly) {
+                labels << action->objectName() + u'=' + button->text();
+            }
+        }
+        QCOMPARE(labels.join(u", "), u"reverse-continue=Continue, reverse-next=Over, reverse-step=Into, "
+                                     u"reverse-finish=Out, rollback=One call, go=To stopline, undo=Undo"_s);
+    }
+
+    void aDoubleClickGoesToTheCall() {
+        stopEightRanks({1440, 920});
+        diagram()->fitAll();
+        const auto& boxes = diagram()->geometry().boxes;
+        const CallRef call{RankId{3}, CallIndex{1}};
+        const auto box = std::ranges::find_if(boxes, [](const viewer::Box& one) { return one.row == 3 && one.call == 1; });
+        QVERIFY(box != boxes.end());
+        const QPoint at = diagram()->plotRect().topLeft() + QPoint((box->x0 + box->x1) / 2, (box->y0 + box->y1) / 2);
+        scriptOf(*m_session).calls.clear();
+        QTest::mouseDClick(diagram(), Qt::LeftButton, {}, at);
+        QCOMPARE(m_session->point(), (Point{call, false}));
+        QCOMPARE(m_session->shownRank(), RankId{3});
+        QCOMPARE(calls().sliced(calls().size() - 2), (QStringList{u"stopline past"_s, u"go"_s}));
+    }
+
+    void aDarkMenuHasABorder() {
+        applyStyle(ColourStyle::Dark);
+        QMenu menu;
+        menu.addAction(u"Some item"_s);
+        menu.adjustSize();
+        const QImage picture = menu.grab().toImage();
+        const QPoint centre = picture.rect().center();
+        for (const QPoint& edge : {QPoint(0, centre.y()), QPoint(picture.width() - 1, centre.y()),
+                                   QPoint(centre.x(), 0), QPoint(centre.x(), picture.height() - 1)}) {
+            QCOMPARE(picture.pixelColor(edge), fieldEdge(darkPalette()));
+        }
+    }
+};
+
+STOPLINE_SUITE(LayoutTest)
+#include "layout_test.moc"
