@@ -47,9 +47,9 @@ void MainWindow::buildToolBars() {
     add(m_actions->stepOut, tr("Out"));
     add(m_actions->runToCursor, tr("To cursor"));
     run->addWidget(new GoBackGroup(*m_actions, m_diagram, run));
-    add(m_actions->replay, tr("Replay"));
-    add(m_actions->restart, tr("Restart"));
     add(m_actions->kill, tr("Kill"));
+    add(m_actions->restart, tr("Restart"));
+    add(m_actions->replay, tr("Replay"));
 
     addToolBarBreak();
     auto* ranks = addToolBar(tr("Ranks"));
