@@ -80,7 +80,7 @@ class Client:
         return result
 
     def response(self, number, since=0):
-        return self.until(lambda: next((one for one in self.messages[since:] if one.get("request_seq") == number), None))
+        return self.until(lambda: [one for one in self.messages[since:] if one.get("request_seq") == number])[0]
 
     def result(self, number):
         response = self.response(number)

@@ -322,6 +322,30 @@ class Tests(unittest.TestCase):
         for pid in pids:
             self.assertRegex(Path(f"/proc/{pid}/status").read_text(), r"(?s)State:\s+[RS].*TracerPid:\s+0\n")
 
+    def test_cores(self):
+        client = self.start({"line": at("finalize")})
+        client.wait_stopped(0, 1)
+        for rank in (0, 1):
+            client.console(f"gdb {rank} generate-core-file {self.directory}/core.{rank}")
+        client = self.start(request="attach", program=str(PROGRAMS / "relay"), cores=["core.1", "core.0"])
+        client.wait_stopped(0, 1)
+        self.assertEqual([self.value("parcel.sum", rank) for rank in (0, 1)], ["6", "18"])
+        self.assert_refused("Cannot continue: core files cannot run", "continue", threadId=1)
+
+    def test_cancelled_search(self):
+        client = self.start({"line": at("after loop")}, ranks=1)
+        client.wait_stopped(0)
+        # Without a hit, the search evaluates the condition at 200,000 visits.
+        client.set_breakpoints(RELAY, {"line": at("fill"), "condition": "twice(i) < 0"})
+        for how in ("pause", "cancel"):
+            since = len(client.events("progressStart"))
+            client.move("reverseContinue", 0)
+            progress = client.until(lambda: client.events("progressStart")[since:])[0]
+            client.request(how, threadId=1, progressId=progress["progressId"])
+            client.wait_stopped(0)
+            self.assertEqual(self.lines(0), [at("after loop")])
+        self.assertEqual(client.output("important"), "")
+
     def test_moved_sources(self):
         moved = self.directory / "my sources"
         moved.mkdir()
@@ -381,7 +405,8 @@ class Tests(unittest.TestCase):
         self.assertEqual(values(client.children(local["line"], start=499998, count=2)),
                          {"(499993)": "999986", "(499994)": "999988"})
         column = client.children(client.children(local["grid"])["(:,3)"])
-        self.assertEqual((values(column), column["(2,3)"]["evaluateName"]), ({"(1,3)": "13", "(2,3)": "23"}, "grid(2,3)"))
+        self.assertEqual(values(column), {"(1,3)": "13", "(2,3)": "23"})
+        self.assertEqual(column["(2,3)"]["evaluateName"], "grid(2,3)")
         self.assertEqual(client.children(local["corner"])["mass"]["evaluateName"], "corner%mass")
         modules = client.children(client.scope(0, 1))
         self.assertEqual(values(client.children(modules["module settings"])), {"cycles": "12"})

@@ -74,8 +74,8 @@ class Tests(unittest.TestCase):
         code = self.code
         code.command("Debug Console: Focus on Debug Console View")
         code.click(".pane-header", "WATCH")
-        code.drag_sash("vertical", ".part.sidebar", 170)
-        code.drag_sash("horizontal", ".part.editor", 190)
+        code.enlarge(".part.sidebar", wider=170)
+        code.enlarge(".part.editor", taller=190)
         code.command("Stopline: Show Diagram")
         with code.webview():
             Select(code.find("#side")).select_by_visible_text("after")

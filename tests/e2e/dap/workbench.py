@@ -97,14 +97,13 @@ class Workbench(contextlib.ExitStack):
     def click(self, selector, text=""):
         self.until(lambda: self.find(selector, text).click() or True)
 
-    def drag_sash(self, direction, part, pixels):
-        """Moves the right or the lower edge of a part of the window."""
+    def enlarge(self, part, wider=0, taller=0):
+        """Drags the right or the lower edge of a part of the window."""
         area = self.find(part).rect
-        vertical = direction == "vertical"
-        x, y = (area["x"] + area["width"], area["y"] + 200) if vertical else (area["x"] + 200, area["y"] + area["height"])
+        x, y = (area["width"], 200) if wider else (200, area["height"])
         actions = ActionChains(self.browser)
-        actions.w3c_actions.pointer_action.move_to_location(int(x), int(y))
-        actions.click_and_hold().move_by_offset(*((pixels, 0) if vertical else (0, pixels))).release().perform()
+        actions.w3c_actions.pointer_action.move_to_location(int(area["x"] + x), int(area["y"] + y))
+        actions.click_and_hold().move_by_offset(wider, taller).release().perform()
 
     def press(self, *keys, holding=()):
         actions = ActionChains(self.browser)
@@ -127,10 +126,12 @@ class Workbench(contextlib.ExitStack):
 
     def choose_from_menu(self, title):
         """Context menus are in a shadow root."""
-        script = """const roots = [document, ...[...document.querySelectorAll(".shadow-root-host")].map(one => one.shadowRoot)];
-            return roots.flatMap(root => [...root.querySelectorAll(".monaco-menu .action-label")])
-                        .find(label => label.textContent === arguments[0])"""
-        ActionChains(self.browser).move_to_element(self.until(lambda: self.browser.execute_script(script, title))).perform()
+        script = """const hosts = [...document.querySelectorAll(".shadow-root-host")];
+            return [document, ...hosts.map(one => one.shadowRoot)]
+                .flatMap(root => [...root.querySelectorAll(".monaco-menu .action-label")])
+                .find(label => label.textContent === arguments[0])"""
+        item = self.until(lambda: self.browser.execute_script(script, title))
+        ActionChains(self.browser).move_to_element(item).perform()
         self.press(Keys.ENTER)
 
     @contextlib.contextmanager

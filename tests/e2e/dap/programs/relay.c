@@ -26,7 +26,7 @@ int main(int argc, char **argv)
     const char *mode = argc > 1 ? argv[1] : "";
     struct parcel parcel = {0, {0.5, 1.5, 2.5}};
     for (int i = 0; i < 200000; i++) {
-        table[i] = 3 * i;
+        table[i] = 3 * i; /* fill */
     }
     for (int step = 0; step < 3; step++) {
         parcel.sum += twice(step + rank); /* loop */
