@@ -281,7 +281,8 @@ void killOwnGroup() {
         return;
     }
     forEachNumber("/proc", [own](pid_t pid) {
-        if (pid != own && ::getpgid(pid) == own) {
+        // Slurm puts all tasks of a node into the group of the first one.
+        if (::getpgid(pid) == own && isDescendant(pid)) {
             ::kill(pid, SIGKILL);
         }
     });

@@ -30,7 +30,7 @@ void closeDescriptorsFrom(int first);
 /// True when the process is a child of this one, a child of a child, and so on.
 [[nodiscard]] bool isDescendant(pid_t pid);
 
-/// Kills everybody in the agent's process group except the agent. Does nothing when the group is not the
+/// Kills the agent's descendants that are in its process group. Does nothing when the group is not the
 /// agent's own.
 void killOwnGroup();
 

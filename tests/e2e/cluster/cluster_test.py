@@ -112,6 +112,9 @@ class Tests(unittest.TestCase):
                           "--rewind", "checkpoint", "srun", "-N", 2, "-n", 4, BUILD / "demo/ring")
         self.assertIn("job ended: the launcher exited with code 0", self.finish())
         self.expect_clean()
+        # This script ends while the agents are retiring.
+        self.start_script("run; wait exited", "srun", "-N", 2, "-n", 4, BUILD / "demo/ring")
+        self.assertIn("job ended: the launcher exited with code 0", self.finish())
 
     def test_srun_options(self):
         """--bcast would copy the agent away from its seeker."""
