@@ -311,6 +311,9 @@ STOPLINE_EXPORT int getloadavg(double loads[], int count) noexcept {
             .run([&] { return STOPLINE_NEXT(getloadavg)(loads, count); }, {loads, bytes}));
 }
 
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-redundant-declaration): older headers lack it
+extern "C" long __sysconf(int) noexcept;
+
 /// Allocators call it while they start, when dlsym is not safe. The other values do not change in a run.
 STOPLINE_EXPORT long sysconf(int name) noexcept {
     return name == _SC_AVPHYS_PAGES ? InputCall("sysconf").run([name] { return __sysconf(name); })

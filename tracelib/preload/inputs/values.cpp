@@ -451,7 +451,12 @@ STOPLINE_EXPORT time_t time(time_t* result) noexcept {
     return static_cast<time_t>(seconds);
 }
 
-STOPLINE_EXPORT int gettimeofday(timeval* time, void* zone) noexcept {
+#if __GLIBC_PREREQ(2, 31)
+using TimeZone = void;
+#else
+using TimeZone = struct timezone;
+#endif
+STOPLINE_EXPORT int gettimeofday(timeval* time, TimeZone* zone) noexcept {
     const auto ask = [&] {
         return nextDay != nullptr ? nextDay(time, zone) : static_cast<int>(syscall(SYS_gettimeofday, time, zone));
     };
