@@ -4,7 +4,8 @@ include(find_mpi.cmake)
 find_library(STOPLINE_STATIC_ZLIB NAMES libz.a REQUIRED)
 enable_language(ASM)
 # Before glibc 2.34 these are separate libraries. They must be loaded for us to find the functions that we interpose.
-set(libc_parts -Wl,--push-state,--no-as-needed,-ldl,-lpthread,-lrt,--pop-state)
+# CMake then adds libstdc++, which must not be loaded into the program.
+set(libc_parts -Wl,--no-as-needed,-ldl,-lpthread,-lrt,--as-needed)
 
 # stopline_preload_module(<dialect> INCLUDES <folder>... TABLES <file>... [SOURCES <file>...] [GENERATES <file>...])
 # Adds the target stopline_mpi_<dialect>: libstopline-mpi-<dialect>.so.

@@ -101,9 +101,6 @@ bool View::isExempt(std::string_view path) const {
     if (isWithin(path, m_store.settings().root) || isWithin(path, m_sessionDirectory)) {
         return true;
     }
-    if (path.starts_with("/dev/shm/sem.")) {
-        return true; // a separate libpthread opens a semaphore past us, but links and unlinks it through us
-    }
     if (isWithin(path, "/dev/shm")) { // MPI's segments lie directly in it
         return thread.depth != 0 && parentOf(path) == "/dev/shm" &&
                !S_ISDIR(FileState::of(StorePath(path).c_str()).mode);

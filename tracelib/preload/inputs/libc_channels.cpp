@@ -6,7 +6,9 @@
 #include "tracelib/preload/interpose.h"
 #include "tracelib/preload/segments.h"
 
+#include <cstdarg>
 #include <poll.h>
+#include <semaphore.h>
 #include <sys/select.h>
 #include <sys/socket.h>
 
@@ -203,6 +205,22 @@ STOPLINE_EXPORT int shm_open(const char* name, int flags, mode_t mode) {
                                               name);
     }
     return fd;
+}
+
+// A separate libpthread opens a semaphore's file past this library, but links and unlinks it through it.
+STOPLINE_EXPORT sem_t* sem_open(const char* name, int flags, ...) noexcept {
+    va_list arguments;
+    va_start(arguments, flags);
+    const mode_t mode = (flags & O_CREAT) != 0 ? va_arg(arguments, mode_t) : 0;
+    const unsigned value = (flags & O_CREAT) != 0 ? va_arg(arguments, unsigned) : 0;
+    va_end(arguments);
+    const files::ViewSuspension suspension;
+    return STOPLINE_NEXT(sem_open)(name, flags, mode, value);
+}
+
+STOPLINE_EXPORT int sem_unlink(const char* name) noexcept {
+    const files::ViewSuspension suspension;
+    return STOPLINE_NEXT(sem_unlink)(name);
 }
 
 STOPLINE_EXPORT int shm_unlink(const char* name) {

@@ -152,7 +152,8 @@ TEST(Exports, OnlyWhatIsDocumented) {
         "getpeername", "getppid", "getpwnam", "getpwnam_r", "getpwuid", "getpwuid_r", "getsockname", "getsockopt",
         "ioctl", "isatty", "kill", "listen", "lockf", "lockf64", "lseek", "lseek64", "pclose", "pipe", "pipe2",
         "poll", "popen", "posix_spawn", "posix_spawnp", "ppoll", "pselect", "recv", "recvfrom", "sched_getaffinity",
-        "select", "send", "sendto", "setsockopt", "shm_open", "shm_unlink", "shutdown", "socket", "socketpair",
+        "select", "sem_open", "sem_unlink", "send", "sendto",
+        "setsockopt", "shm_open", "shm_unlink", "shutdown", "socket", "socketpair",
         "sysinfo", "system", "tcgetattr", "tmpfile", "tmpfile64", "ttyname_r", "uname", "vfork", "wait", "wait4",
         "waitid", "waitpid"});
     allowed.insert({"__sysv_signal", "alarm", "get_current_dir_name", "getloadavg", "sched_getcpu", "sigsuspend",
