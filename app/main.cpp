@@ -77,6 +77,16 @@ int runBatch(const app::CommandLine& line) {
     return runner.run(*text);
 }
 
+/// Qt 6.5 and later switch to UTF-8 with a warning of four lines. Batch jobs often have the C locale.
+void hideLocaleWarning() {
+    static QtMessageHandler next = nullptr;
+    next = qInstallMessageHandler([](QtMsgType type, const QMessageLogContext& context, const QString& text) {
+        if (!text.startsWith(u"Detected locale ")) {
+            next(type, context, text);
+        }
+    });
+}
+
 int runDap(char** argv) {
 #if STOPLINE_DIAGRAM
     const auto [application, diagram] = app::dap::startPaintingApplication(argv[0]);
@@ -126,6 +136,7 @@ int main(int argc, char* argv[]) {
         return 1;
     }
     std::signal(SIGPIPE, SIG_IGN); // a reader of our output that goes away must not end the session
+    hideLocaleWarning();
     QStringList arguments;
     for (int i = 1; i < argc; ++i) {
         arguments << QString::fromLocal8Bit(argv[i]);

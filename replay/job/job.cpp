@@ -43,6 +43,9 @@ Installation Installation::find() {
         found.libraryDirectory = own;
     }
     found.libraryDirectory = fromEnvironment("STOPLINE_LIBRARIES", found.libraryDirectory);
+    if (const QString bundled = own + QStringLiteral("/runtime/bin/gdb"); QFileInfo::exists(bundled)) {
+        found.gdb = bundled;
+    }
     found.gdb = fromEnvironment("STOPLINE_GDB", found.gdb);
     found.mapDirectory = fromEnvironment("STOPLINE_MAP_DIRECTORY", {});
     return found;

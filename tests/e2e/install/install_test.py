@@ -51,6 +51,23 @@ class Tests(Case):
         self.assertEqual(printed.splitlines()[-2:], ["cmake --build", "started --version"])
         self.assertNotIn("packages-mpi", printed)
 
+    def test_package_command_for_dnf(self):
+        """The command names what the manual lists, except for the packages that rpm reports as installed."""
+        for name in ("bash", "sed", "grep"):
+            (self.folder / name).symlink_to(shutil.which(name))
+        for name, text in (("dnf", "exit 1"), ("rpm", '[ "$4" = cmake ]')):
+            (self.folder / name).write_text(f"#!/bin/sh\n{text}\n")
+            (self.folder / name).chmod(0o755)
+        self.environment["PATH"] = str(self.folder)
+        lists = [ROOT / "app/packages.txt", ROOT / "app/packages-mpi.txt"]
+        printed = self.call(ROOT / "app/ensure_packages", *lists)
+        self.assertIn("module load mpi/openmpi-x86_64", printed)
+        manual = (ROOT / "resources/docs/install.md").read_text().replace("\\\n", "")
+        apt, dnf = (set(re.search(f"sudo {tool} install (.*)", manual)[1].split()) for tool in ("apt-get", "dnf"))
+        self.assertEqual(set(re.search("sudo dnf install (.*)", printed)[1].split()), dnf - {"cmake"})
+        self.assertEqual(apt, set(re.findall(r"(?m)^[^#\n]+", "".join(path.read_text() for path in lists))))
+        self.assertLessEqual(apt, set(re.findall(r"(?m)^\S+", (ROOT / "app/dnf-names.txt").read_text())))
+
     def test_doctor(self):
         printed = self.call(self.stopline, "doctor", "-n2", RING)
         self.assertEqual(re.findall(r"^ok +(.*?):", printed, re.MULTILINE),

@@ -1,38 +1,30 @@
 """Current MPIs and gdb from conda-forge, and builds that take minutes. The argument names one test."""
 import os
-import shutil
-import sys
 import unittest
-from pathlib import Path
 
 from support import BUILD, PROGRAMS, ROOT, Case
-
-CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "stopline/toolchains"
-# Builds whose name starts with "h" hold the library. The others refer to an external MPI.
-PACKAGES = {"openmpi5": ["openmpi=5.*=h*"], "mpich42": ["mpich=4.2.*=h*"], "mpich5": ["mpich=5.*=h*"], "gdb": ["gdb"],
-            "build": ["cxx-compiler", "c-compiler", "sysroot_linux-64=2.34", "cmake", "ninja", "pkg-config", "python",
-                      "qt6-main", "elfutils", "openssl", "readline", "ncurses",
-                      "zlib", "xxhash", "libcapstone", "gdb", "mpich=5.*=h*"]}
+from toolchains import toolchain
 
 
 class Tests(Case):
     def use(self, name):
-        prefix = CACHE / name
-        if not (prefix / "bin").exists():
-            if not shutil.which("micromamba"):
-                print("skipped: micromamba is needed to install", *PACKAGES[name])
-                sys.stdout.flush()
-                os._exit(77)
-            self.call("micromamba", "create", "-y", "-p", prefix, "-c", "conda-forge", *PACKAGES[name], seconds=1800)
+        prefix = toolchain(name)
         self.environment.update(PATH=f"{prefix}/bin:{self.environment['PATH']}", OMPI_CC="gcc", MPICH_CC="gcc",
                                 LD_RUN_PATH=f"{prefix}/lib")
         return prefix
 
-    def check_mpi(self, *options):
+    def check_story(self, *options):
         self.call("mpicc", "-g", ROOT / "resources/demo/rows.c", "-lm", "-o", "rows")
         for rewind in ("rerun", "auto"):
             self.environment["STOPLINE_REWIND"] = rewind
             self.story("mpirun", *options, "-n", 4, "./rows")
+        self.assertRegex(self.call(self.stopline, "doctor", "-n", 2, "./rows"), r"ok +MPI library: .*/toolchains/")
+        printed = self.call(self.stopline, "check", "-n", 4, "./rows", 8, 8, code=1)
+        self.assertIn("error: Deadlock", printed)
+        self.assertNotIn("not recorded", printed)
+
+    def check_mpi(self, *options):
+        self.check_story(*options)
         self.call("mpicc", "-g", PROGRAMS / "mpi4.c", "-o", "mpi4")
         printed = self.script("run; wait exited; expect output 1 contains got 10, sum 21, part 7; events 0; "
                               "point 0 6 after; stopline past; go; expect print got rank 0 = 11", "-n", 2, "./mpi4")
@@ -58,6 +50,24 @@ class Tests(Case):
         self.use("mpich5")
         self.check_mpi("-rankmap", "(vector,(0,1,4))", "-memory-alloc-kinds", "system", "-hybrid-hosts")
 
+    def test_mpich34(self):
+        self.use("mpich34")
+        self.check_story()
+
+    def test_mvapich(self):
+        self.use("mvapich")
+        self.check_mpi()
+
+    def test_intel_mpi(self):
+        """conda-forge has only its runtime, so the programs are compiled with MPICH's header."""
+        intel = self.use("impi")
+        mpicc = self.folder / "mpicc"
+        mpicc.write_text(f'#!/bin/sh\nexec gcc "$@" -I{toolchain("mpich42")}/include -L{intel}/lib -lmpi\n')
+        mpicc.chmod(0o755)
+        self.environment.update(PATH=f"{self.folder}:{self.environment['PATH']}", I_MPI_ROOT=str(intel),
+                                I_MPI_FABRICS="shm")
+        self.check_mpi()
+
     def test_conda_gdb_and_libraries(self):
         self.use("gdb")
         prefix = self.use("openmpi5")
@@ -72,28 +82,29 @@ class Tests(Case):
         self.use(name)
         self.assertIn("stopline-add-mpi", self.call(self.stopline, "doctor", code=1))
         self.call(prefix / "bin/stopline-add-mpi", seconds=1200)
-        self.check_mpi()
 
     def test_add_openmpi5(self):
         self.add_module("openmpi5")
+        self.check_mpi()
 
-    def test_add_mpich42(self):
-        self.add_module("mpich42")
+    def test_add_mpich34(self):
+        """The module that is built with the headers of MPI 3 also records MPI 4."""
+        self.add_module("mpich34")
+        self.check_story()
+        self.use("mpich42")
+        self.check_mpi()
 
     def test_conda_build(self):
-        """The manual's route without root: no window, only MPICH, and the checkout deleted afterwards."""
+        """The manual's build in a conda environment, with only MPICH 5. e2e.bundle.archive compiles the other targets
+        with the same compiler and libraries."""
         inside = ["micromamba", "run", "-p", self.use("build")]
-        self.call("git", "clone", ROOT.as_uri(), "checkout")
-        build = self.folder / "checkout/build/nogui"
-        self.call(*inside, "cmake", "-S", "checkout", "--preset", "nogui", "-DSTOPLINE_MPI_COMPILERS=mpicc")
-        self.call(*inside, "cmake", "--build", build, "--parallel", os.cpu_count(), seconds=2400)
-        prefix = self.install("prefix", build)
-        shutil.rmtree(self.folder / "checkout")
-        self.assertEqual(sorted(path.name for path in prefix.glob("lib/stopline/*.so")),
-                         ["libstopline-checks.so", "libstopline-mpi-mpich.so"])
-        self.assertNotRegex(self.call("ldd", self.stopline), "Widgets|Qt6Gui|libX11|libE?GL|scintilla")
-        self.story("-n", 4, prefix / "lib/stopline/demo/rows")
-        self.assertIn("this build has no window", self.call(self.stopline, code=2))
+        build = self.folder / "build"
+        self.call(*inside, "cmake", "-S", ROOT, "-B", build, "--preset", "nogui", "-DSTOPLINE_MPI_COMPILERS=mpicc")
+        self.assertNotIn("stopline_mpi_openmpi", (build / "build.ninja").read_text())
+        self.call(*inside, "cmake", "--build", build, "--target", "stopline_mpi_mpich", "stopline_demo",
+                  "--parallel", os.cpu_count(), seconds=2400)
+        self.environment["STOPLINE_LIBRARIES"] = str(build / "bin")
+        self.story("-n", 4, build / "demo/rows")
 
     def test_debian_package(self):
         self.call("cpack", "--config", BUILD / "CPackConfig.cmake", "-B", self.folder, seconds=1200)

@@ -1,0 +1,39 @@
+"""Environments from conda-forge, which are kept between runs of the tests."""
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "stopline"
+# Builds whose name starts with "h" hold the library. The others refer to an external MPI.
+PACKAGES = {"openmpi5": ["openmpi=5.*=h*"], "mpich34": ["mpich=3.4.3=h*"], "mpich42": ["mpich=4.2.*=h*"],
+            "mpich5": ["mpich=5.*=h*"], "mvapich": ["mvapich=4.1"], "impi": ["impi_rt=2021.17"], "gdb": ["gdb"],
+            "shell": ["bash", "coreutils", "tar", "gzip"],
+            "build": ["cxx-compiler", "c-compiler", "sysroot_linux-64=2.28", "cmake", "ninja", "pkg-config", "python",
+                      "qt6-main", "elfutils", "openssl", "readline", "ncurses",
+                      "zlib", "xxhash", "libcapstone", "gdb", "mpich=5.*=h*"]}
+
+
+def skip(reason):
+    print("skipped:", reason, flush=True)
+    os._exit(77)
+
+
+def need_micromamba():
+    if not shutil.which("micromamba"):
+        skip("micromamba is needed to install packages from conda-forge")
+
+
+def toolchain(name):
+    """Returns the environment's prefix. Its programs run on the oldest glibc that Stopline supports."""
+    prefix = CACHE / "toolchains" / name
+    wanted = " ".join(PACKAGES[name])
+    stamp = prefix / "requested"
+    if not stamp.exists() or stamp.read_text() != wanted:
+        need_micromamba()
+        shutil.rmtree(prefix, ignore_errors=True)
+        subprocess.run(["micromamba", "create", "-qy", "-p", prefix, "-c", "conda-forge", *PACKAGES[name]],
+                       env=dict(os.environ, CONDA_OVERRIDE_GLIBC="2.28"), stdout=sys.stderr, check=True, timeout=1800)
+        stamp.write_text(wanted)
+    return prefix
