@@ -1,6 +1,7 @@
 #include "tracelib/format/data_log.h"
 
 #include "tracelib/format/input_record.h"
+#include "tracelib/format/wide_hash.h"
 
 #include <algorithm>
 
@@ -22,7 +23,9 @@ bool isWellFormedInput(const CallRecord& record) {
 } // namespace
 
 std::uint64_t contentHash(const void* bytes, std::size_t size) {
-    return XXH3_64bits(bytes, size);
+    constexpr std::size_t kWideBytes = 512;
+    return size >= kWideBytes && __builtin_cpu_supports("avx2") ? wideContentHash(bytes, size)
+                                                                : XXH3_64bits(bytes, size);
 }
 
 std::uint64_t chainHash(std::uint64_t before, const void* bytes, std::size_t size) {

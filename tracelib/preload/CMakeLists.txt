@@ -44,6 +44,7 @@ function(stopline_preload_module dialect)
         ../format/recorder.cpp
         ../format/signatures.cpp
         ../format/type_signature.cpp
+        ../format/wide_hash.cpp
         clock.cpp
         comms.cpp
         comms_jobs.cpp

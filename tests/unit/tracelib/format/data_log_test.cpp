@@ -4,6 +4,9 @@
 
 #include <random>
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
 namespace stopline::trace {
 namespace {
 
@@ -25,6 +28,16 @@ TEST(DataLog, AShortMessageFillsPartOfADerivedType) {
     forEachBlock(record.effect,
                  [&](std::int64_t offset, std::uint64_t bytes) { blocks.emplace_back(offset, bytes); });
     EXPECT_EQ(blocks, (decltype(blocks){{100, 8}, {116, 8}, {164, 4}}));
+}
+
+TEST(DataLog, TheHashIsXxh3OnEveryProcessor) {
+    std::vector<unsigned char> bytes(70'000);
+    for (std::size_t i = 0; i < bytes.size(); ++i) {
+        bytes[i] = static_cast<unsigned char>(i * i / 7);
+    }
+    for (std::size_t size = 0; size + 8 < bytes.size(); size += 1 + size / 50) {
+        ASSERT_EQ(contentHash(&bytes[size % 8], size), XXH3_64bits(&bytes[size % 8], size)) << size;
+    }
 }
 
 TEST(DataLog, FindsEveryTruncationAndFlippedBit) {
