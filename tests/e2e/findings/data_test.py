@@ -44,6 +44,17 @@ class Tests(MarkedCase):
         self.assertIn("MPI_File_write_at_all at offset 12, bytes 12-19", events)
         self.assertIn("MPI_File_write at offset 0, parts of bytes 208-219", events)
 
+    def test_repeated_calls(self):
+        found = self.run_marked("data.c", "repeats")
+        self.assertEqual([text for text in found if "note: rank" not in text and "potential-deadlock" not in text], [
+            "shrunk: error: MPI_Recv may write 24 bytes, but its buffer ends after 20 (in an allocation of 20 bytes). "
+            "[buffer-too-small]",
+            "shared: error: MPI_Recv receives into memory that an incomplete MPI_Irecv receives into. [buffer-overlap]",
+            "expects: error: MPI_Recv on rank 1 expects MPI_INT, but rank 0 sent MPI_FLOAT. [type-mismatch]",
+            "retyped: warning: MPI_Send uses MPI_FLOAT for `block`, which holds int. [buffer-type]",
+            "nan: note: The first NaN in a message went from rank 0 to rank 1 in call 5 of this MPI_Send, at offset 0 "
+            "of its buffer. [nan]"])
+
     def test_statuses(self):
         self.assertRegex(self.run_marked("data.c", "statuses")[0],
                          r"statuses: error: MPI_Waitall needs (48|40) bytes for its statuses, but the allocation ends "

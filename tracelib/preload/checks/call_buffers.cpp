@@ -1,6 +1,7 @@
 #include "tracelib/preload/checks/call_buffers.h"
 
 #include "tracelib/preload/checks/arguments.h"
+#include "tracelib/preload/checks/python_api.h"
 #include "tracelib/preload/checks/python_arrays.h"
 
 #include <cstring>
@@ -40,6 +41,32 @@ std::int64_t firstNan(Word address, std::int64_t count, Bits infinity) {
         }
     }
     return -1;
+}
+
+std::int64_t firstNanIn(Word address, std::int64_t bytes, std::int64_t width) {
+    return width == sizeof(double) ? firstNan(address, bytes / 8, std::uint64_t{0x7ff} << 52U)
+                                   : firstNan(address, bytes / 4, std::uint32_t{0xff} << 23U);
+}
+
+/// The size of the floating-point numbers of which a datatype consists. 0 unless they are floats or doubles.
+std::uint8_t realBytesOf(const trace::TypeSignature& signature) {
+    const trace::TypeSignature::Run element = signature.runs[0];
+    const trace::ValueClass values =
+        element.basic().matchesAnything ? trace::ValueClass::Raw : element.basic().values;
+    const std::uint8_t width = values == trace::ValueClass::Real      ? element.bytes
+                               : values == trace::ValueClass::Complex ? element.bytes / 2
+                                                                      : 0;
+    return signature.uniform() && (width == sizeof(double) || width == sizeof(float)) ? width : 0;
+}
+
+std::uint64_t siteKey(const CheckedCall& call) {
+    return call.mark.site << 16U | call.mark.thread;
+}
+
+bool isOneWayMessage(const CheckedCall& call) {
+    return call.spec->action == Action::Message && call.has(Role::Comm) && !call.has(Role::Partitions) &&
+           call.spec->timing != Timing::Persistent &&
+           call.has(Role::SendBuffer) != call.has(Role::RecvBuffer);
 }
 
 Word originOf(const CheckedCall& call, const Transfer& transfer, const TypeLayout& layout) {
@@ -149,6 +176,50 @@ void CallBuffers::examine(const CheckedCall& call) {
     }
 }
 
+CallBuffers::KnownMessage& CallBuffers::knownMessage(const CheckedCall& call) {
+    // Separate products, because a chain of them would take longer than the rest of the check.
+    std::uint64_t key = mixKey(siteKey(call), toWord(call.spec)) +
+                        mixKey(m_generation << 32U, call.mark.stack) +
+                        mixKey(~std::uint64_t{0}, call.programStatus);
+    for (std::size_t i = 0; i < call.argumentCount; ++i) {
+        key += mixKey(i << 56U, call.words[i]);
+    }
+    return m_messages[key | 1U];
+}
+
+void CallBuffers::remember(const CheckedCall& call) {
+    if (!isOneWayMessage(call) || PythonScope::possible()) {
+        return;
+    }
+    const std::span<const BufferUse> uses = usesOf(call);
+    if (uses.size() == 1 && uses[0].regions.size() == 1 && uses[0].regions[0].count == 1) {
+        const bool output = uses[0].output;
+        const std::uint8_t realBytes =
+            output ? 0 : realBytesOf(m_types.factsOf(call.get<MPI_Datatype>(Role::SendType)).signature);
+        knownMessage(call) = {uses[0].regions[0], m_typesRecords[siteKey(call)], realBytes, output};
+    }
+}
+
+std::span<const BufferUse> CallBuffers::recall(const CheckedCall& call) {
+    if (!isOneWayMessage(call)) {
+        return {};
+    }
+    const KnownMessage& known = knownMessage(call);
+    if (known.typesRecord == 0 || known.typesRecord != m_typesRecords[siteKey(call)]) {
+        return {};
+    }
+    // The buffer may have been freed, and a smaller one allocated in its place.
+    if (!m_memory.isOneObject(known.region.begin, known.region.end()) ||
+        (known.realBytes != 0 && !m_sentNan &&
+         firstNanIn(known.region.begin, known.region.bytes, known.realBytes) >= 0)) {
+        return {};
+    }
+    m_uses[0] = {{&known.region, 1},
+                 known.output,
+                 std::uint8_t(call.argument(known.output ? Role::RecvBuffer : Role::SendBuffer))};
+    return {m_uses, 1};
+}
+
 std::string_view CallBuffers::piecesOf(const CheckedCall& call) {
     const Action action = call.spec->action;
     if ((!call.has(Role::SendCounts) && !call.has(Role::RecvCounts)) || action > Action::ReduceScatter) {
@@ -182,8 +253,9 @@ std::string_view CallBuffers::piecesOf(const CheckedCall& call) {
 void CallBuffers::logTypes(const CheckedCall& call, LoggedTypes types) {
     const std::string_view pieces = m_listsFit ? piecesOf(call) : std::string_view();
     types.pieces = pieces.empty() ? 0 : trace::contentHash(pieces.data(), pieces.size());
-    LoggedTypes& logged = m_loggedTypes[call.mark.site << 16U | call.mark.thread];
-    if (logged != types) {
+    LoggedTypes& logged = m_loggedTypes[siteKey(call)];
+    if (std::uint32_t& number = m_typesRecords[siteKey(call)]; logged != types || number == 0) {
+        number = ++m_lastTypesRecord;
         logged = types;
         CheckRecord record;
         record.kind = CheckRecord::Kind::Types;
@@ -224,12 +296,8 @@ bool CallBuffers::checkSize(const CheckedCall& call, const Extent& extent, bool 
 void CallBuffers::findNan(const CheckedCall& call, const Transfer& transfer) {
     const TypeFacts& facts = m_types.factsOf(transfer.type);
     const trace::TypeSignature::Run element = facts.signature.runs[0];
-    const trace::ValueClass values =
-        element.basic().matchesAnything ? trace::ValueClass::Raw : element.basic().values;
-    const std::int64_t width = values == trace::ValueClass::Real      ? element.bytes
-                               : values == trace::ValueClass::Complex ? element.bytes / 2
-                                                                      : 0;
-    if (!facts.signature.uniform() || (width != sizeof(double) && width != sizeof(float))) {
+    const std::int64_t width = realBytesOf(facts.signature);
+    if (width == 0) {
         return;
     }
     Extent extent;
@@ -240,9 +308,7 @@ void CallBuffers::findNan(const CheckedCall& call, const Transfer& transfer) {
     forEachRegion(call, transfer, [&](const Region& region) {
         for (std::int64_t i = 0; i < region.count && !m_sentNan; ++i) {
             const Word begin = region.block(i);
-            const std::int64_t index =
-                width == sizeof(double) ? firstNan(begin, region.bytes / width, std::uint64_t{0x7ff} << 52U)
-                                        : firstNan(begin, region.bytes / width, std::uint32_t{0xff} << 23U);
+            const std::int64_t index = firstNanIn(begin, region.bytes, width);
             if (index >= 0) {
                 m_sentNan = true;
                 const Word buffer = call.get(transfer.roles.buffer);

@@ -36,6 +36,13 @@ class CallBuffers {
 
     /// Logs the datatypes, checks the sizes and types of the buffers and looks for the first NaN.
     void examine(const CheckedCall& call);
+    /// After examine(), for a message whose arguments were all valid.
+    void remember(const CheckedCall& call);
+    /// The buffer of a message that repeats a remembered one, if examining it would find nothing new.
+    /// Otherwise empty. Valid until the next call.
+    [[nodiscard]] std::span<const BufferUse> recall(const CheckedCall& call);
+    /// A handle may have got another meaning.
+    void forgetMessages() { ++m_generation; }
     /// Checks that the memory of a new window exists.
     void checkWindow(const CheckedCall& call);
     /// The input, the output, and any value to compare with. Valid until the next call.
@@ -57,6 +64,13 @@ class CallBuffers {
         bool valid = false;
         friend bool operator==(const LoggedTypes&, const LoggedTypes&) = default;
     };
+    /// A contiguous message in one direction.
+    struct KnownMessage {
+        Region region;
+        std::uint32_t typesRecord; ///< the one that its site had then; 0: it is not known
+        std::uint8_t realBytes;    ///< of the floating-point numbers that it sends; 0: none
+        bool output;
+    };
     static constexpr std::size_t kRegionsPerBuffer = 1 << 16;
 
     template <typename Visit>
@@ -68,6 +82,7 @@ class CallBuffers {
     /// False if the buffer is known to be too small.
     bool checkSize(const CheckedCall& call, const Extent& extent, bool output);
     void findNan(const CheckedCall& call, const Transfer& transfer);
+    [[nodiscard]] KnownMessage& knownMessage(const CheckedCall& call);
 
     Reporter& m_reporter;
     const ProcessMemory& m_memory;
@@ -77,6 +92,10 @@ class CallBuffers {
     BufferUse m_uses[3];
     Region m_compared;
     RecentValues<LoggedTypes, 1024> m_loggedTypes;
+    RecentValues<std::uint32_t, 1024> m_typesRecords; ///< by site and thread, the number of the last one
+    std::uint32_t m_lastTypesRecord = 0;
+    RecentValues<KnownMessage, 2048> m_messages;
+    std::uint64_t m_generation = 1;
     bool m_listsFit = true;
     bool m_sentNan = false;
 };

@@ -99,6 +99,13 @@ class RankChecker {
     void before(const CheckedCall& call, bool continuesPoll) {
         current.requestCount = 0;
         checkThreadLevel(call);
+        if (const auto known = m_buffers.recall(call); !known.empty() && rank.phase == Phase::Live) {
+            current.valid = true;
+            current.freed = 0;
+            m_open.checkOverlap(call, known);
+            m_windows.before(call);
+            return;
+        }
         if (call.fortran && !continuesPoll) {
             m_places.logArgumentList(call.mark, call.argumentCount, call.spec->name);
         }
@@ -117,6 +124,7 @@ class RankChecker {
         } else if (exchangesData(action)) {
             m_buffers.examine(call);
             checkOverlaps(call);
+            m_buffers.remember(call);
             logSummands(call, false, m_types, m_memory, m_reporter);
         } else if (action == Action::Complete) {
             rememberRequests(call);
@@ -192,6 +200,9 @@ class RankChecker {
         for (const HandleArgument& argument : handles) {
             if (argument.use == HandleUse::Freed) {
                 m_handles.onFreed(argument.kind, freed, mark);
+                if (argument.kind == HandleKind::Comm || argument.kind == HandleKind::Datatype) {
+                    m_buffers.forgetMessages();
+                }
             } else if (argument.use > HandleUse::Freed) {
                 const HandleList list(call, argument);
                 for (Word i = 0; i < list.size(); ++i) {

@@ -32,10 +32,17 @@ ProcessMemory::ProcessMemory(const RuntimeWatch* watch)
     rlimit limit{};
     getrlimit(RLIMIT_STACK, &limit);
     m_stackBytes = Word(std::min(limit.rlim_cur, kMostStackBytes));
+    const LoadedModule program = moduleAt(Word(getauxval(AT_ENTRY)));
+    for (const ElfW(Phdr) & segment : program.segments) {
+        if (segment.p_type == PT_LOAD && (segment.p_flags & PF_W) != 0) {
+            m_staticBegin = program.base + Word(segment.p_vaddr);
+            m_staticEnd = m_staticBegin + Word(segment.p_memsz);
+        }
+    }
 }
 
 HeapBlock ProcessMemory::blockAt(Word address, bool watch) const {
-    return m_watch != nullptr ? m_watch->findBlock(address, watch) : HeapBlock{};
+    return m_watch != nullptr && !isStatic(address) ? m_watch->findBlock(address, watch) : HeapBlock{};
 }
 
 bool ProcessMemory::onMainStack(Word address) const {
@@ -44,7 +51,7 @@ bool ProcessMemory::onMainStack(Word address) const {
 }
 
 bool ProcessMemory::isOneObject(Word begin, Word end) const {
-    return end <= (onMainStack(begin) ? m_stackTop : blockAt(begin).end);
+    return end <= (isStatic(begin) ? m_staticEnd : onMainStack(begin) ? m_stackTop : blockAt(begin).end);
 }
 
 bool ProcessMemory::readable(const Region& region) const {

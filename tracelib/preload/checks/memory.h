@@ -21,15 +21,22 @@ class ProcessMemory {
     [[nodiscard]] bool readable(const Region& region) const;
     /// True if the address is in a live frame of the main thread, which must be the caller.
     [[nodiscard]] bool onMainStack(Word address) const;
-    /// True if the range lies in the stack of the main thread or in one allocation.
+    /// True if the range lies in the stack of the main thread, in one allocation or in the program's static
+    /// data.
     [[nodiscard]] bool isOneObject(Word begin, Word end) const;
     /// Reads memory that may not exist.
     [[nodiscard]] static bool peek(Word address, void* bytes, std::size_t size);
 
   private:
+    [[nodiscard]] bool isStatic(Word address) const {
+        return m_staticBegin <= address && address < m_staticEnd;
+    }
+
     const RuntimeWatch* m_watch;
     Word m_stackTop;
     Word m_stackBytes = 0;
+    Word m_staticBegin = 0;
+    Word m_staticEnd = 0;
 };
 
 /// A program or library in memory.

@@ -1,5 +1,6 @@
 /* Two ranks. Each argument names a mistake to make. A comment marks each line that a finding must name. */
 #include <limits.h>
+#include <math.h>
 #include <mpi.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -132,6 +133,35 @@ static void files(void) {
     MPI_File_close(&file);
 }
 
+/* Each call is correct at first. Later it has the same arguments, but something else has changed. */
+static void repeats(void) {
+    static double value = 1, got[2];
+    int* block = malloc(6 * sizeof *block);
+    MPI_Request request = MPI_REQUEST_NULL;
+    for (int i = 0; i < 6; i++) {
+        if (i == 4) {
+            value = rank == 0 ? NAN : 1;
+            block = realloc(block, 5 * sizeof *block);
+            MPI_Irecv(got, 1, MPI_DOUBLE, peer, 2, WORLD, &request); /* early */
+        }
+        MPI_Send(&value, 1, MPI_DOUBLE, peer, 0, WORLD);    /* nan */
+        MPI_Recv(got, 1, MPI_DOUBLE, peer, 0, WORLD, NONE); /* shared */
+        MPI_Send(&i, 1, MPI_INT, peer, 1, WORLD);
+        MPI_Recv(block, 6, MPI_INT, peer, 1, WORLD, NONE); /* shrunk */
+    }
+    for (int i = 0; i < 6; i++) {
+        MPI_Datatype type; /* MPI gives each the handle of the last one. */
+        MPI_Type_contiguous(1, i == 5 && rank == 0 ? MPI_FLOAT : MPI_INT, &type);
+        MPI_Type_commit(&type);
+        MPI_Send(block, 1, type, peer, 3, WORLD);          /* retyped */
+        MPI_Recv(block, 1, MPI_INT, peer, 3, WORLD, NONE); /* expects */
+        MPI_Type_free(&type);
+    }
+    MPI_Send(got + 1, 1, MPI_DOUBLE, peer, 2, WORLD);
+    MPI_Wait(&request, NONE);
+    free(block);
+}
+
 #define MISTAKE(name)                                                                                        \
     if (strcmp(argv[i], #name) == 0)                                                                         \
     name()
@@ -150,6 +180,7 @@ int main(int argc, char** argv) {
         MISTAKE(stale);
         MISTAKE(unset);
         MISTAKE(files);
+        MISTAKE(repeats);
     }
     MPI_Finalize();
     return 0;
