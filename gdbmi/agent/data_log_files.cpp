@@ -26,9 +26,16 @@ std::pair<std::uint64_t, std::string_view> chunkContents(const StreamRing& ring,
     return {position + skipped, {reinterpret_cast<const char*>(ring.data[number]) + skipped, used - skipped}};
 }
 
+std::int64_t threadTimeNs() {
+    timespec time{};
+    ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+    return time.tv_sec * 1'000'000'000 + time.tv_nsec;
+}
+
 } // namespace
 
 DataLogFiles::~DataLogFiles() {
+    m_recycler.reset();
     for (const int file : m_files) {
         ::close(file);
     }
@@ -103,14 +110,20 @@ void DataLogFiles::writeAt(int file, std::uint64_t position, std::string_view by
 }
 
 void DataLogFiles::spill() {
+    constexpr std::uint32_t kSlowWritesToRecycle = 2;
     for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
         StreamRing& ring = m_control.streams[stream];
         for (std::size_t i = 0; i < StreamRing::kChunks; ++i) {
             if (ring.chunks[i].state.load() == StreamRing::ChunkState::Full) {
                 const auto [position, bytes] = chunkContents(ring, i, m_flushed.bytes[stream]);
+                const std::int64_t begin = threadTimeNs();
                 write(stream, position, bytes);
+                ring.slowWrites += trace::isSlowWrite(bytes.size(), threadTimeNs() - begin) ? 1 : 0;
                 ring.chunks[i].state.store(StreamRing::ChunkState::Free);
             }
+        }
+        if (!m_recycler && !wraps() && ring.slowWrites.load() >= kSlowWritesToRecycle) {
+            m_recycler.emplace(std::vector(std::begin(m_files), std::end(m_files)));
         }
     }
 }

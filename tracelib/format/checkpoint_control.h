@@ -44,6 +44,7 @@ struct StreamRing {
     std::uint64_t ringBytes;           // A: see log_file.h
     std::atomic<std::uint64_t> length; // L: of the completed calls
     Chunk chunks[kChunks];
+    std::atomic<std::uint32_t> slowWrites; // L or A: see isSlowWrite()
     alignas(4096) std::byte data[kChunks][kChunkBytes];
 };
 

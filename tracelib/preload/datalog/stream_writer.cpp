@@ -28,11 +28,16 @@ int StreamWriter::writeToFile(const std::byte* bytes, std::size_t size, std::uin
     }
     const long file = reopenDescriptor(m_agent, m_descriptor, O_WRONLY | O_CLOEXEC);
     int error = file < 0 ? static_cast<int>(-file) : 0;
+    const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     trace::forEachFilePart(position, size, m_ring->ringBytes,
                            [&](std::uint64_t offset, std::uint64_t done, std::uint64_t part) {
                                error = error != 0 ? error : writeFully(file, bytes + done, part, offset);
                            });
     kernel(SYS_close, file);
+    if (trace::isSlowWrite(size, kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin)) {
+        ++m_ring->slowWrites;
+        kernel(SYS_kill, m_agent, SIGCHLD);
+    }
     return error;
 }
 
