@@ -27,10 +27,11 @@ class Pool {
     [[nodiscard]] T* data() { return m_pages == nullptr ? m_initial : m_pages; }
     [[nodiscard]] std::size_t capacity() const { return m_pages == nullptr ? kInitial : m_capacity; }
     /// Makes room for `count` elements and keeps the old ones; false when there is no memory.
-    bool reserve(std::size_t count) {
-        if (count <= capacity()) {
-            return true;
-        }
+    bool reserve(std::size_t count) { return count <= capacity() || grow(count); }
+    T& operator[](std::size_t i) { return data()[i]; }
+
+  private:
+    [[gnu::noinline]] bool grow(std::size_t count) {
         std::size_t wanted = capacity();
         while (wanted < count) {
             wanted *= 2;
@@ -49,9 +50,7 @@ class Pool {
         m_capacity = wanted;
         return true;
     }
-    T& operator[](std::size_t i) { return data()[i]; }
 
-  private:
     T* m_pages = nullptr;
     std::size_t m_capacity = 0;
     T m_initial[kInitial] = {};

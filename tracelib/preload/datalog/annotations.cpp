@@ -20,7 +20,7 @@ void annotateInPlaceType(const LoggedCall& call, EffectList& effects) {
     const bool inPlace = exchangesData(call.spec->action) && call.has(Role::SendBuffer) &&
                          call.has(Role::RecvType) && call.get(Role::RecvBuffer) != 0 &&
                          (replacesItsMessage(call) || isInPlace(call.get<const void*>(Role::SendBuffer)));
-    // describeTransfers() has looked the type up, unless the call moves no data.
+    // TransferDescriptions has looked the type up, unless the call moves no data.
     if (const TypeLayout* layout =
             inPlace ? typeLayouts.known(call.get<MPI_Datatype>(Role::RecvType)) : nullptr) {
         const TypeLayout plain{0, 0, 0, {}, layout->signature};

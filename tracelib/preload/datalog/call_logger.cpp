@@ -2,7 +2,6 @@
 
 #include "tracelib/preload/checkpoint/handler_counter.h"
 #include "tracelib/preload/datalog/annotations.h"
-#include "tracelib/preload/datalog/transfers.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/spin_lock.h"
 
@@ -165,7 +164,7 @@ void CallLogger::before(const LoggedCall& call) {
         }
     } else if (action == Action::Pack && call.get(Role::Position) != 0) {
         m_before = call.element(Role::Position, 0);
-    } else {
+    } else if (call.has(Role::SendBuffer) && call.has(Role::RecvBuffer)) {
         hashInPlaceData(call, m_record);
     }
 }
@@ -347,7 +346,9 @@ void CallLogger::logPayload(const LoggedCall& call, const Effect& described, std
         return;
     }
     const std::size_t at = m_record.bytes().size();
-    m_record.append(&described, trace::effectBytes(described));
+    constexpr std::size_t kPlainBytes = sizeof(Effect) + sizeof(trace::Payload);
+    m_record.append(&described, kPlainBytes);
+    m_record.append(&trace::payloadOf(described) + 1, trace::effectBytes(described) - kPlainBytes);
     if (m_record.failed()) {
         return;
     }
@@ -380,19 +381,21 @@ void CallLogger::logPacked(const LoggedCall& call) {
 }
 
 void CallLogger::transfer(const LoggedCall& call) {
-    m_transfers.clear();
-    if (!describeTransfers(call, m_transfers) || m_transfers.failed()) {
+    EffectList* const transfers = m_transfers.of(call);
+    if (transfers == nullptr) {
         end(DataLimit::Datatype);
         return;
     }
     if (call.spec->action == Action::NeighborGather || call.spec->action == Action::NeighborAlltoall) {
         annotateNeighbors(call, m_record);
     }
-    annotateInPlaceType(call, m_record);
+    if (call.has(Role::SendBuffer) && call.has(Role::RecvBuffer)) {
+        annotateInPlaceType(call, m_record);
+    }
     const Timing timing = call.spec->timing;
     std::uint32_t number = 0;
     std::uint32_t lastBase = 0;
-    trace::forEachEffect(m_transfers.bytes(), [&](const Effect& effect) {
+    trace::forEachEffect(transfers->bytes(), [&](const Effect& effect) {
         const bool isSent = effect.kind == EffectKind::Sent;
         if (timing == Timing::Now || (isSent && timing != Timing::Persistent)) {
             logPayload(call, effect, effect.kind == EffectKind::Received ? statusBytes(*m_statuses) : kWhole);

@@ -5,6 +5,7 @@
 #include "tracelib/preload/datalog/attribute_callbacks.h"
 #include "tracelib/preload/datalog/pending_transfers.h"
 #include "tracelib/preload/datalog/stream_writer.h"
+#include "tracelib/preload/datalog/transfers.h"
 #include "tracelib/preload/datalog/window_logger.h"
 
 namespace stopline::preload {
@@ -83,6 +84,7 @@ class CallLogger {
     LogState* m_state = nullptr;
     StreamWriter m_streams[trace::kDataStreams];
     std::atomic<bool> m_writesCalls{false}; ///< the lock of the call stream
+    TransferDescriptions m_transfers;
     PendingTransfers m_pending;
     WindowLogger m_windows;
     std::uint32_t m_nextKept = 0;
@@ -92,7 +94,6 @@ class CallLogger {
 
     // Of the call in progress.
     EffectList m_record;
-    EffectList m_transfers;
     Pool<MPI_Request, 16> m_requests; ///< as they were before the call
     std::size_t m_requestCount = 0;
     Pool<MPI_Status, 16> m_ownStatuses;

@@ -19,10 +19,6 @@ constexpr MPI_Aint kMostUnpackedBytes = MPI_Aint{1} << 28;
 
 } // namespace
 
-TypeLayouts::Entry& TypeLayouts::entryOf(MPI_Datatype type) {
-    return m_entries[keyOf(type) % kEntries];
-}
-
 void TypeLayout::describe(EffectList& effects, EffectKind kind, std::uint32_t argument, std::int64_t offset,
                           std::int64_t count) const {
     const trace::StoredSignature stored(signature);
@@ -36,16 +32,7 @@ void TypeLayout::describe(EffectList& effects, EffectKind kind, std::uint32_t ar
     }
 }
 
-const TypeLayout* TypeLayouts::known(MPI_Datatype type) {
-    const Entry& entry = entryOf(type);
-    const bool current = entry.generation == m_generation.load(std::memory_order_relaxed) + 1;
-    return current && entry.type == type ? &entry.layout : nullptr;
-}
-
-const TypeLayout* TypeLayouts::of(MPI_Datatype type) {
-    if (const TypeLayout* layout = known(type)) [[likely]] {
-        return layout;
-    }
+const TypeLayout* TypeLayouts::examine(MPI_Datatype type) {
     const Asking asking;
     const TypeBounds bounds(type);
     Entry& entry = entryOf(type);
@@ -61,7 +48,7 @@ const TypeLayout* TypeLayouts::of(MPI_Datatype type) {
         entry.layout.runs = {entry.runs.data(), m_count};
     }
     entry.type = type;
-    entry.generation = m_generation.load(std::memory_order_relaxed) + 1;
+    entry.generation = generation();
     return &entry.layout;
 }
 

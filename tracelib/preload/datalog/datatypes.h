@@ -22,22 +22,33 @@ struct TypeLayout {
 class TypeLayouts {
   public:
     /// Valid until the next call. Null if the layout cannot be determined.
-    const TypeLayout* of(MPI_Datatype type);
+    const TypeLayout* of(MPI_Datatype type) {
+        const TypeLayout* layout = known(type);
+        return layout != nullptr ? layout : examine(type);
+    }
     /// The same without asking MPI, so the handle may be invalid.
-    const TypeLayout* known(MPI_Datatype type);
+    const TypeLayout* known(MPI_Datatype type) {
+        const Entry& entry = entryOf(type);
+        return entry.generation == generation() && entry.type == type ? &entry.layout : nullptr;
+    }
+    /// Changes when a handle may have got another meaning. Never 0.
+    [[nodiscard]] std::uint64_t generation() const {
+        return m_generation.load(std::memory_order_relaxed) + 1;
+    }
     /// MPI reuses the handles of freed types. Any thread may call this.
     void invalidate() { m_generation.fetch_add(1, std::memory_order_relaxed); }
 
   private:
     struct Entry {
         MPI_Datatype type{};
-        std::uint64_t generation = 0; ///< m_generation + 1 when it was filled
+        std::uint64_t generation = 0; ///< when it was filled
         TypeLayout layout;
         Pool<trace::Run, 2> runs;
     };
     using Contents = TypeContents;
 
-    Entry& entryOf(MPI_Datatype type);
+    Entry& entryOf(MPI_Datatype type) { return m_entries[keyOf(type) % kEntries]; }
+    const TypeLayout* examine(MPI_Datatype type);
     bool flatten(MPI_Datatype type);
     bool flattenContents(const Contents& contents);
     bool flattenSubarray(const Contents& contents);

@@ -25,7 +25,8 @@ class EffectList {
         const Effect effect{kind, base & 0xffffffU, runs, offset, value};
         append(&effect, sizeof effect);
     }
-    void append(const void* data, std::size_t size) {
+    /// Inlined, so that most copies have a constant size.
+    [[gnu::always_inline]] void append(const void* data, std::size_t size) {
         if (size == 0) {
             return;
         }

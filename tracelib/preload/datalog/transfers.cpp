@@ -9,6 +9,8 @@
 
 namespace stopline::preload {
 
+namespace {
+
 bool describeTransfers(const LoggedCall& call, EffectList& effects) {
     bool known = true;
     const auto describe = [&](const Transfer& transfer) {
@@ -22,6 +24,29 @@ bool describeTransfers(const LoggedCall& call, EffectList& effects) {
         }
     };
     return forEachTransfer(call, describe) && known;
+}
+
+} // namespace
+
+EffectList* TransferDescriptions::of(const LoggedCall& call) {
+    const bool isMessage =
+        call.spec->action == Action::Message && !call.has(Role::Partitions) && !replacesItsMessage(call);
+    Description& found = isMessage ? m_messages[std::size_t(call.site) % kSites] : m_other;
+    const Key key{call.spec,
+                  typeLayouts.generation(),
+                  call.get(Role::SendCount),
+                  call.get(Role::SendType),
+                  call.get(Role::RecvCount),
+                  call.get(Role::RecvType),
+                  call.get(Role::Dest) == MPI_PROC_NULL,
+                  call.get(Role::Source) == MPI_PROC_NULL};
+    if (isMessage && found.key == key) [[likely]] {
+        return &found.effects;
+    }
+    found.effects.clear();
+    const bool described = describeTransfers(call, found.effects) && !found.effects.failed();
+    found.key = described ? key : Key{};
+    return described ? &found.effects : nullptr;
 }
 
 void hashInPlaceData(const LoggedCall& call, EffectList& effects) {
