@@ -89,8 +89,9 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
         return assigned.front();
     }
     // A quarter of the budget is left to shadows and snapshots, unless checkpoints would become scarce.
-    const std::size_t mostPeriodic =
-        historyBytes > limits.memoryBytes / 4 * 3 ? std::min(limits.periodic, 2 * kFewest) : limits.periodic;
+    const std::size_t mostPeriodic = historyBytes > limits.memoryBytes / 4 * 3
+                                         ? std::min(limits.periodic, 2 * kFewest)
+                                         : limits.periodic - std::min(pinned.size(), limits.periodic / 3 * 2);
     if (periodic.size() > (tooLarge ? kFewest : std::max(mostPeriodic, kFewest))) {
         return leastMissed(checkpoints, periodic);
     }

@@ -8,7 +8,7 @@
 namespace stopline::agent {
 
 struct RetentionLimits {
-    std::size_t periodic = 24;
+    std::size_t periodic = 80; ///< with the other kinds, they must fit into DataControl::slots
     std::size_t stops = 16;
     std::size_t replayed = 8;
     std::uint64_t memoryBytes = 0;

@@ -30,6 +30,7 @@ class CheckpointSchedule {
     std::uint64_t m_logBytes = 0;
     TimeNs m_time = 0;
     TimeNs m_next = 0;
+    TimeNs m_ticks = 0; ///< of the time of day, at the last decision
     TimeNs m_cost = 0;
     TimeNs m_processorTime = 0;
     std::int64_t m_faults = 0;

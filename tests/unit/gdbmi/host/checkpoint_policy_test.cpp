@@ -33,6 +33,19 @@ TEST(CheckpointPolicy, TheReplayIsProportionalToTheDistanceGoneBack) {
     }
 }
 
+TEST(CheckpointPolicy, TheMiddleOfALongRunStaysNearACheckpoint) {
+    const auto all = survivingCheckpoints(1000, {.memoryBytes = 1000});
+    for (std::uint64_t event = 400; event < 600; ++event) {
+        ASSERT_LE(event - all.at(nearestCheckpoint(all, event).value_or(all.size())).event, 50U);
+    }
+}
+
+TEST(CheckpointPolicy, PinnedCheckpointsLeaveSlotsForStops) {
+    constexpr std::size_t kSlots = 128; // of DataControl, whose header clashes with Qt's keywords
+    const RetentionLimits limits{.memoryBytes = 1000, .pinnedEvent = 500};
+    EXPECT_LE(survivingCheckpoints(1000, limits).size() + limits.stops + limits.replayed, kSlots);
+}
+
 TEST(CheckpointPolicy, FullBudgetsDropTheOldestHistory) {
     const auto few = survivingCheckpoints(100, {.memoryBytes = 2});
     ASSERT_EQ(few.size(), 2U);
