@@ -24,6 +24,28 @@ namespace {
 
 using Entry = OrderEntry;
 
+/// False if an event with these details leaves MPI no choice, and a replay can force all of it.
+bool concernsOrder(const EventDetails& details) {
+    const CallClass callClass = trace::functionClass(details.function);
+    const bool special = trace::isPoll(callClass) || callClass == CallClass::Cancel || callClass == CallClass::Rma ||
+                         callClass == CallClass::RmaRequest || callClass == CallClass::CommSpawn ||
+                         callClass == CallClass::CommJoin;
+    return special || details.thread != 0 || details.truncated || details.recvPeer == kAnySource ||
+           deliversSome(details.function) || details.error != trace::ErrorClass::Success ||
+           std::ranges::any_of(details.completions, [](const trace::Completion& one) { return one.status.cancelled; });
+}
+
+/// Looks at the distinct details only, so it takes no longer for a long run.
+bool hasFixedOrder(const Timeline& timeline, RankId rank) {
+    for (std::uint32_t id = 0; id < timeline.detailsCount(rank); ++id) {
+        if (concernsOrder(timeline.details(rank, DetailsId(id)))) {
+            return false;
+        }
+    }
+    const RankEnd* end = timeline.endOf(rank);
+    return end == nullptr || !end->result;
+}
+
 class Builder {
   public:
     Builder(const Timeline& timeline, RankId rank, const Choice* choice = nullptr, const std::atomic<bool>* cancelled = nullptr)
@@ -75,6 +97,9 @@ class Builder {
         const std::uint32_t calls = m_timeline.callCount(m_rank);
         if (m_timeline.firstEvent(m_rank).value() > 1) {
             m_log.unforced = Unforced{Unforced::Why::Missing, m_timeline.firstEvent(m_rank)};
+            return;
+        }
+        if (!m_chosen && hasFixedOrder(m_timeline, m_rank)) {
             return;
         }
         constexpr std::uint32_t kLook = 1U << 14; // calls between two looks at whether anybody still wants it

@@ -212,6 +212,10 @@ bool Timeline::isBegin(RankId rank, EventIndex event) const {
            m_impl->data.rank(rank.value()).events.isBegin(event.value());
 }
 
+std::size_t Timeline::detailsCount(RankId rank) const {
+    return m_impl->has(rank) ? m_impl->data.rank(rank.value()).details.size() : 0;
+}
+
 const trace::EventDetails& Timeline::details(RankId rank, DetailsId id) const {
     static const trace::EventDetails none;
     return m_impl->has(rank) && id.value() < m_impl->data.rank(rank.value()).details.size()

@@ -260,6 +260,8 @@ class Timeline {
     [[nodiscard]] std::optional<CallRef> callAt(RankId rank, EventIndex event) const;
     [[nodiscard]] bool isBegin(RankId rank, EventIndex event) const;
     [[nodiscard]] const trace::EventDetails& details(RankId rank, DetailsId id) const;
+    /// The number of different details that the rank's events have.
+    [[nodiscard]] std::size_t detailsCount(RankId rank) const;
     [[nodiscard]] DetailsId eventDetails(RankId rank, EventIndex event) const;
     [[nodiscard]] const trace::CommInfo& comm(RankId rank, CommIndex index) const;
     [[nodiscard]] const MessageList& messages() const;
