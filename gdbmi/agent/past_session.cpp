@@ -3,6 +3,8 @@
 #include "gdbmi/host/agent_hold.h"
 #include "gdbmi/host/agent_process.h"
 
+#include <utility>
+
 namespace stopline::agent {
 
 PastSession::PastSession(Connection& window, std::uint32_t number, PastGdb& gdb,
@@ -51,6 +53,9 @@ void PastSession::update(const OutputCopy& liveOutput) {
     }
     const trace::MappingHeader& header = m_process->header();
     const trace::ReplayControl& replay = m_process->replay();
+    if (header.inHold.load() != 0 && !std::exchange(m_hasArrived, true)) {
+        liveOutput.check(*m_process); // it may wait here without a gdb
+    }
     if (output.find("*stopped") != std::string::npos) {
         liveOutput.check(*m_process);
         // The library does not notice that the user runs on from a restored stop.

@@ -35,6 +35,7 @@ class PastSession {
     std::string m_lastState;
     std::string m_lastProgress;
     std::int64_t m_lastCheck = 0;
+    bool m_hasArrived = false;
 };
 
 } // namespace stopline::agent

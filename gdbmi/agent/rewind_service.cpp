@@ -392,7 +392,7 @@ void RewindService::obey(const Fields& command, pid_t live) {
     } else if (what == "warm") {
         if (m_budget.hasAmpleProcesses() &&
             m_budget.shortage(2 * RewindBudget::kGdbBytes, m_localRanks).empty()) {
-            m_gdb.warmUp(live);
+            startGdb(live);
         }
     } else if (what == "movers") {
         m_movers = unsignedField(command, "count", 1);
@@ -446,6 +446,20 @@ void RewindService::startShadow(std::uint64_t event) {
     }
 }
 
+/// A process that runs the rank's program. Checkpoints outlive the rank.
+pid_t RewindService::sampleOfRank(pid_t live) const {
+    const std::vector<pid_t> checkpoints = m_checkpoints.pids();
+    return checkpoints.empty() ? live : checkpoints.back();
+}
+
+/// A past process that has waited without a gdb then gets its first prompt.
+bool RewindService::startGdb(pid_t live) {
+    if (m_gdb.pid() <= 0 && m_gdb.warmUp(sampleOfRank(live))) {
+        m_gdb.reset();
+    }
+    return m_gdb.pid() > 0;
+}
+
 void RewindService::handlePast(std::string_view bytes, pid_t live) {
     FrameReader reader;
     reader.append(bytes);
@@ -460,10 +474,8 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
         auto process = shortage.empty() ? prepareReplay() : nullptr;
         m_past.reset();
         m_destinationUntil = 0;
-        const std::vector<pid_t> checkpoints = m_checkpoints.pids(); // they outlive the rank
-        const pid_t sample = checkpoints.empty() ? live : checkpoints.back();
-        m_gdb.stopIfOutdated(sample);
-        if (!process || !m_gdb.warmUp(sample)) {
+        m_gdb.stopIfOutdated(sampleOfRank(live));
+        if (!process || (unsignedField(fields, "defer", 0) == 0 && !m_gdb.warmUp(sampleOfRank(live)))) {
             const Fields failure{{"alive", "1"},
                                  {"ended", std::to_string(static_cast<int>(trace::PastEnd::Failed))},
                                  {"why", !shortage.empty()
@@ -481,6 +493,10 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
     } else if (textField(fields, "do") == "kill") {
         m_past.reset();
         m_gdb.reset();
+    } else if (textField(fields, "do") == "gdb") {
+        if (!startGdb(live)) {
+            m_past->process().fail("cannot start the gdb of its past process (check ulimit -u)");
+        }
     } else if (frame.channel() == Channel::Rewind) {
         m_shadow.reset();
         trace::ReplayControl& replay = m_past->process().replay();

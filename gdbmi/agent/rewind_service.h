@@ -51,6 +51,8 @@ class RewindService {
     void search(std::uint64_t number, std::string_view query, pid_t live);
     void report();
     void obey(const Fields& command, pid_t live);
+    [[nodiscard]] pid_t sampleOfRank(pid_t live) const;
+    bool startGdb(pid_t live);
     void handlePast(std::string_view bytes, pid_t live);
     void handleData(std::string_view body, pid_t live);
     std::unique_ptr<ReplayProcess> prepareReplay();

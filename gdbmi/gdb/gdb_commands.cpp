@@ -45,8 +45,10 @@ void CommandQueue::post(Command command) {
         failLater(std::move(command), *m_closed);
         return;
     }
-    m_waiting.push_back(std::move(command));
-    schedulePump();
+    if (!setAside(command)) {
+        m_waiting.push_back(std::move(command));
+        schedulePump();
+    }
 }
 
 void CommandQueue::postFirst(Command command) {
@@ -54,8 +56,49 @@ void CommandQueue::postFirst(Command command) {
         failLater(std::move(command), *m_closed);
         return;
     }
-    m_waiting.push_front(std::move(command));
-    schedulePump();
+    if (!setAside(command)) {
+        m_waiting.push_front(std::move(command));
+        schedulePump();
+    }
+}
+
+void CommandQueue::defer(std::function<void()> wanted) {
+    m_deferred.emplace();
+    m_wanted = std::move(wanted);
+}
+
+void CommandQueue::endDeferral() {
+    for (Command& command : std::exchange(m_deferred, std::nullopt).value_or(std::deque<Command>())) {
+        post(std::move(command));
+    }
+}
+
+void CommandQueue::postAs(Deferred how, const std::function<void()>& post) {
+    const QPointer<CommandQueue> alive(this);
+    const Deferred before = std::exchange(m_posting, how);
+    post();
+    if (alive) {
+        m_posting = before;
+    }
+}
+
+bool CommandQueue::setAside(Command& command) {
+    if (!m_deferred || command.kind == Command::Kind::Urgent) {
+        return false;
+    }
+    if (m_posting == Deferred::Joining) {
+        if (command.handler) {
+            command.handler = [this, handler = std::move(command.handler)](Result<Answer> answer) {
+                postAs(Deferred::Joining, [&] { handler(std::move(answer)); });
+            };
+        }
+        return false;
+    }
+    m_deferred->push_back(std::move(command));
+    if (m_posting == Deferred::Waking && m_wanted) {
+        QMetaObject::invokeMethod(this, std::exchange(m_wanted, nullptr), Qt::QueuedConnection);
+    }
+    return true;
 }
 
 void CommandQueue::failLater(Command command, const Error& error) {
@@ -200,6 +243,7 @@ void CommandQueue::close(const Error& error) {
     if (m_closed) {
         return;
     }
+    endDeferral();
     m_closed = error;
     m_timer.stop();
     for (Sent& sent : m_sent) {
@@ -245,9 +289,9 @@ void CommandQueue::armTimer() {
             consider(m_watchdog.count() - elapsed);
         }
     }
-    if (next < 0) {
-        m_timer.stop();
-    } else {
+    // A timer that fires too early does no harm, and Qt searches the list of all timers for each change.
+    if (next >= 0 && (!m_timer.isActive() || m_timerDue.remainingTime() > next)) {
+        m_timerDue.setRemainingTime(next);
         m_timer.start(static_cast<int>(std::min<qint64>(next, 3600000)));
     }
 }

@@ -6,8 +6,10 @@
 
 #include "gdbmi/mi/mi_record.h"
 #include "gdbmi/mi/result.h"
+#include "gdbmi/gdb/deferred.h"
 
 #include <QByteArray>
+#include <QDeadlineTimer>
 #include <QElapsedTimer>
 #include <QObject>
 #include <QString>
@@ -73,6 +75,11 @@ class CommandQueue : public QObject {
     /// Fails all requests, now and from now on.
     void close(const Error& error);
 
+    /// See GdbSession::defer().
+    void defer(std::function<void()> wanted);
+    void endDeferral();
+    void postAs(Deferred how, const std::function<void()>& post);
+
     [[nodiscard]] QString pending() const;
     [[nodiscard]] bool callsFunctions() const; ///< the outstanding request may run code of the program
 
@@ -95,6 +102,8 @@ class CommandQueue : public QObject {
         std::function<void(const Record&)> correct;
     };
 
+    /// True if the command has been taken.
+    bool setAside(Command& command);
     void schedulePump();
     void pump();
     void transmit(Command command);
@@ -107,10 +116,14 @@ class CommandQueue : public QObject {
 
     std::function<std::optional<Error>(const Command&)> m_admission;
     std::deque<Command> m_waiting;
+    std::optional<std::deque<Command>> m_deferred;
+    std::function<void()> m_wanted; ///< until it has been called
+    Deferred m_posting = Deferred::Waking;
     std::vector<Sent> m_sent; ///< one, or two with an urgent one; more only while gdb is silent
     std::vector<Late> m_late;
     std::optional<Error> m_closed;
     QTimer m_timer;
+    QDeadlineTimer m_timerDue;
     std::chrono::milliseconds m_deadline{20000};
     std::chrono::milliseconds m_watchdog{5000};
     std::uint64_t m_nextToken = 1;

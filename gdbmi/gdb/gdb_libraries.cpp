@@ -95,6 +95,12 @@ void LibraryList::clear() {
     m_runtimeCode.clear();
 }
 
+void LibraryList::expect(const QVector<Library>& libraries) {
+    for (const Library& library : libraries) {
+        m_libraries.append({library.path, false});
+    }
+}
+
 const Library* LibraryList::find(const QString& path) const {
     const auto found = std::find_if(m_libraries.begin(), m_libraries.end(),
                                     [&](const Library& library) { return library.path == path; });

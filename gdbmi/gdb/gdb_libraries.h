@@ -32,6 +32,8 @@ namespace stopline::mi {
 class LibraryList {
   public:
     void clear();
+    /// Lists these, without symbols, before gdb has announced them.
+    void expect(const QVector<Library>& libraries);
     void loaded(const Record& notification);   ///< =library-loaded
     void unloaded(const Record& notification); ///< =library-unloaded
     void setSymbolsLoaded(const QString& path);

@@ -260,6 +260,19 @@ void GdbSession::post(Command command) {
     m_impl->queue.post(std::move(command));
 }
 
+void GdbSession::defer(const QVector<Library>& libraries, std::function<void()> wanted) {
+    m_impl->libraries.expect(libraries);
+    m_impl->queue.defer(std::move(wanted));
+}
+
+void GdbSession::endDeferral() {
+    m_impl->queue.endDeferral();
+}
+
+void GdbSession::postAs(Deferred how, const std::function<void()>& post) {
+    m_impl->queue.postAs(how, post);
+}
+
 void GdbSession::loadCxxLibrary() {
     m_impl->loadPrinters();
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/mi/result.h"
+#include "gdbmi/gdb/deferred.h"
 
 #include <QByteArray>
 #include <QObject>
@@ -220,6 +221,12 @@ class GdbSession : public QObject {
     void loadCxxLibrary();
     /// Makes attach() open this core file in place of a process.
     void useCore(const QString& program, const QString& core);
+    /// Sets requests aside until endDeferral(), for a process that gets its gdb only when somebody needs it. The first
+    /// request calls `wanted`. Until gdb attaches, the process is taken to have these libraries.
+    void defer(const QVector<Library>& libraries, std::function<void()> wanted);
+    void endDeferral();
+    /// Calls `post`, whose requests are treated in this way during a deferral.
+    void postAs(Deferred how, const std::function<void()>& post);
 
   signals:
     void stateChanged(stopline::mi::GdbState state);

@@ -55,12 +55,7 @@ AgentLink::AgentLink() : m_impl(std::make_unique<Impl>()) {
         [this](const QByteArray& bytes) { m_impl->send(Channel::Mi, bytesView(bytes)); });
 }
 
-AgentLink::~AgentLink() {
-    if (m_impl->socket != nullptr) {
-        m_impl->socket->disconnect(this);
-        m_impl->socket->abort();
-    }
-}
+AgentLink::~AgentLink() = default;
 
 const Hello& AgentLink::hello() const {
     return m_impl->hello;
@@ -88,7 +83,7 @@ const RewindState& AgentLink::rewindState() const {
     return m_impl->rewind;
 }
 
-AgentLink* AgentLink::openPast(EventIndex event, quint64 stop) {
+AgentLink* AgentLink::openPast(EventIndex event, quint64 stop, bool deferGdb) {
     auto* link = new AgentLink;
     Impl& past = *link->m_impl;
     past.carrier = this;
@@ -96,7 +91,7 @@ AgentLink* AgentLink::openPast(EventIndex event, quint64 stop) {
     past.name = m_impl->name;
     past.mappingWanted = false;
     past.address.incarnation = ++m_impl->pastCount;
-    past.pastConfig = {{"event", std::to_string(event.value())}, {"stop", std::to_string(stop)}};
+    past.pastConfig = {{"event", std::to_string(event.value())}, {"stop", std::to_string(stop)}, {"defer", deferGdb ? "1" : "0"}};
     m_impl->past = link;
     return link;
 }
@@ -205,12 +200,16 @@ void AgentLink::Impl::askForTrace() {
     send(Channel::Pull, trace());
 }
 
-void AgentLink::Impl::receive() {
+void AgentLink::Impl::disconnected(int error) {
+    end((hello.remote && error != 0 ? QStringLiteral("The host %2 of rank %1 no longer answers.")
+                                    : QStringLiteral("The agent of rank %1 on %2 has ended."))
+            .arg(name)
+            .arg(hello.host));
+}
+
+void AgentLink::Impl::receive(std::string_view bytes) {
     const QPointer<AgentLink> guard(link);
-    if (socket->isOpen()) { // what came with the end of the connection has been read before it was closed
-        const QByteArray bytes = socket->readAll();
-        reader.append(tls ? tls->decrypt(bytesView(bytes)) : bytesView(bytes));
-    }
+    tls ? reader.append(tls->decrypt(bytes)) : reader.append(bytes);
     if (tls && !tls->error().empty()) {
         end(QStringLiteral("The link to rank %1 on %2 failed (%3).").arg(name, hello.host, QString::fromStdString(tls->error())));
         return;
@@ -449,7 +448,7 @@ void AgentLink::Impl::end(const QString& why) {
     closed = true;
     rewind.checkpoints.clear();
     if (socket != nullptr) {
-        socket->abort();
+        socket->close();
     }
     const QPointer<AgentLink> guard(link);
     const auto waiting = std::move(pulls);

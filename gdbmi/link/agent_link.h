@@ -129,8 +129,9 @@ class AgentLink : public QObject {
 
     [[nodiscard]] const RewindState& rewindState() const;
     /// A link to a new past process, which replaces the previous one. configure() starts it: it holds at the marked
-    /// stop or, if that is 0 or has no checkpoint, at the event. The caller owns the link.
-    [[nodiscard]] AgentLink* openPast(EventIndex event, quint64 stop);
+    /// stop or, if that is 0 or has no checkpoint, at the event. The caller owns the link. With `deferGdb`, the agent starts
+    /// no gdb for it until the request "gdb".
+    [[nodiscard]] AgentLink* openPast(EventIndex event, quint64 stop, bool deferGdb = false);
     /// Call it before the user's command resumes the process, so that it can be restored at this stop.
     void markStop(quint64 stop);
     void requestRewind(const Fields& command); ///< see rewind_protocol.h

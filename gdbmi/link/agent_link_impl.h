@@ -5,6 +5,7 @@
 #include "gdbmi/link/agent_link.h"
 #include "gdbmi/host/agent_mapping.h"
 #include "gdbmi/protocol/tls_channel.h"
+#include "gdbmi/link/agent_socket.h"
 
 #include <QPointer>
 #include <QTcpSocket>
@@ -50,7 +51,7 @@ class LinkTransport : public mi::MiTransport {
 
 struct AgentLink::Impl {
     AgentLink* link = nullptr;
-    QTcpSocket* socket = nullptr;
+    std::unique_ptr<AgentSocket> socket; ///< null for a past link and a DirectLink
     std::shared_ptr<TlsChannel> tls; ///< null on loopback
     FrameReader reader;
     FrameAddress address;
@@ -80,14 +81,16 @@ struct AgentLink::Impl {
             standIn(channel, body);
         } else if (!closed && carrier) {
             carrier->m_impl->send(Channel::Past, encodeFrame(channel, address, body));
-        } else if (!closed && socket != nullptr && socket->state() == QAbstractSocket::ConnectedState) {
-            writeTo(*socket, tls.get(), encodeFrame(channel, address, body));
+        } else if (!closed && socket != nullptr) {
+            const std::string frame = encodeFrame(channel, address, body);
+            tls ? socket->write(tls->encrypt(frame)) : socket->write(frame);
         }
     }
     void send(Channel channel, const Fields& fields) { send(channel, encodeFields(fields)); }
     void command(const char* what) { send(Channel::Command, Fields{{"do", what}}); }
 
-    void receive();
+    void receive(std::string_view bytes);
+    void disconnected(int error);
     void handle(const Frame& frame);
     void handleState(const Fields& fields);
     void handlePast(std::string_view bytes);

@@ -15,6 +15,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <fcntl.h>
 
 namespace stopline::agent {
 namespace {
@@ -196,11 +197,8 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
         auto* link = new AgentLink;
         link->setParent(server);
         socket->disconnect(server);
-        socket->setParent(link);
         AgentLink::Impl& impl = *link->m_impl;
-        impl.socket = socket;
         impl.tls = tls;
-        socket->setReadBufferSize(0);
         impl.reader = std::move(*reader);
         impl.reader.setLimit(kMaxFrameBytes);
         impl.hello.rank = static_cast<std::int32_t>(numberField(fields, "rank", -1));
@@ -223,25 +221,20 @@ void AgentServer::Impl::accept(QTcpSocket* socket) {
             limitOutage(int(socket->socketDescriptor()), linkTimeout());
         }
         impl.address.rank = static_cast<std::uint32_t>(impl.hello.rank);
-        QObject::connect(socket, &QTcpSocket::readyRead, link, [link] { link->m_impl->receive(); });
-        QObject::connect(socket, &QTcpSocket::disconnected, link, [link] {
-            if (link->m_impl->closed) {
-                return; // by ourselves
-            }
-            const QPointer<AgentLink> stillThere(link);
-            link->m_impl->receive();
-            if (!stillThere.isNull()) {
-                const bool silent = link->hello().remote && link->m_impl->socket->error() != QTcpSocket::RemoteHostClosedError;
-                link->m_impl->end((silent ? QStringLiteral("The host %2 of rank %1 no longer answers.")
-                                          : QStringLiteral("The agent of rank %1 on %2 has ended."))
-                                      .arg(link->m_impl->name)
-                                      .arg(link->m_impl->hello.host));
-            }
-        });
+        socket->flush();
+        impl.socket = std::make_unique<AgentSocket>(
+            ::fcntl(int(socket->socketDescriptor()), F_DUPFD_CLOEXEC, 0),
+            AgentSocket::Receiver{std::bind_front(&AgentLink::Impl::receive, &impl),
+                                  std::bind_front(&AgentLink::Impl::disconnected, &impl)});
+        socket->abort();
+        socket->deleteLater();
         const QPointer<AgentLink> guard(link);
         emit server->agentConnected(link);
         if (!guard.isNull()) {
-            link->m_impl->receive(); // what came in one piece with the Hello
+            impl.receive({}); // what came in one piece with the Hello
+        }
+        if (!guard.isNull() && !impl.socket->isOpen()) {
+            impl.disconnected(0);
         }
     };
     QObject::connect(socket, &QTcpSocket::readyRead, server, read);

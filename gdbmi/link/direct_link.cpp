@@ -13,7 +13,6 @@ AgentLink* DirectLink::create(const QString& gdb, const QString& scriptDirectory
     auto* link = new AgentLink;
     auto* direct = new DirectLink(link, pid);
     AgentLink::Impl& impl = *link->m_impl;
-    impl.socket = new QTcpSocket(link); // never connected
     impl.mappingWanted = false;
     impl.hello.program = program;
     impl.standIn = [direct](Channel channel, std::string_view body) {

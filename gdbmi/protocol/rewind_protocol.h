@@ -11,8 +11,9 @@
 // (trace::PastEnd) and why.
 //
 // Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has
-// the fields event and stop. Its State has these further fields: way (PastWay), ended, why, missing, and
-// for a process that may differ from the live run since (an event) and differs (the cause).
+// the fields event, stop and defer (1: no gdb until the command gdb comes on its Channel::Rewind). Its State
+// has these further fields: way (PastWay), ended, why, missing, and for a process that may differ from the
+// live run since (an event) and differs (the cause).
 #pragma once
 
 #include <cstdint>

@@ -2,6 +2,7 @@
 #include "replay/job/rank_process.h"
 #include "replay/job/user_frames.h"
 #include "replay/describe/words.h"
+#include "replay/job/deferred_gdb.h"
 
 #include <QTimer>
 
@@ -19,6 +20,9 @@ constexpr int kAnswerMs = 1000;       ///< for the agent to answer within, at th
 void RankProcess::resume(mi::Resume how, int frame) {
     m_lastResume = how;
     m_lastFrame = frame;
+    if (m_deferred) {
+        m_deferred->want(); // the request comes only after the breakpoints, which wait for gdb
+    }
     if (m_stopsSent > 0) { // see afterStop()
         m_gdb->setSignals({{.name = QStringLiteral("SIGSTOP"), .stop = true, .pass = false}}, {});
     }
@@ -72,7 +76,7 @@ void RankProcess::keep() {
 }
 
 void RankProcess::letGo() {
-    if (ended() || !m_attached) {
+    if (ended() || !attached()) {
         return;
     }
     m_waiting = false;
@@ -213,6 +217,11 @@ void RankProcess::pause() {
     if (ended() || (stopped() && !m_working)) {
         return;
     }
+    if (m_deferred) {
+        m_pauseWanted = true;
+        stopByAgent();
+        return;
+    }
     // While gdb is joining it, it stands already: a signal sent now would stop it again, some time after it has been let go.
     const bool joining = m_view.phase == RankPhase::Starting && !m_waiting;
     if (!m_attached || joining) {
@@ -237,6 +246,10 @@ void RankProcess::pause() {
 /// The agent stops the rank and gdb tells of it: neither is asked anything that it could leave unanswered, so that here
 /// is watched whether the stop comes.
 void RankProcess::stopByAgent() {
+    if (m_deferred) {
+        m_deferred->await([this] { stopByAgent(); });
+        return;
+    }
     ++m_stopsSent;
     m_link->stopRank();
     QTimer::singleShot(kStopPatienceMs - kAnswerMs, this, [this, asked = ++m_stopsAsked] {
@@ -271,7 +284,7 @@ void RankProcess::whileStopped(std::function<void(std::function<void()>)> work) 
         work([] {});
         return;
     }
-    if (!m_attached) {
+    if (!attached()) {
         return; // breakpoints and settings are given when it joins
     }
     m_work.push_back(std::move(work));

@@ -7,6 +7,9 @@
 #include "replay/describe/words.h"
 #include "gdbmi/gdb/gdb_requests.h"
 #include "replay/job/user_frames.h"
+#include "gdbmi/gdb/resume_gate.h"
+#include "replay/job/deferred_gdb.h"
+#include "gdbmi/gdb/gdb_commands.h"
 
 #include <QLoggingCategory>
 #include <QTimer>
@@ -191,7 +194,7 @@ void RankProcess::setSilent(bool silent) {
 }
 
 void RankProcess::tryJoin() {
-    if (!m_gdbReady || m_attached || m_attaching || ended()) {
+    if (!m_gdbReady || m_attached || m_attaching || ended() || (m_deferred && !m_deferred->wanted())) {
         return;
     }
     const agent::RankStatus& status = m_link->status();
@@ -203,7 +206,7 @@ void RankProcess::tryJoin() {
     qCDebug(logRank) << "rank" << m_rank.value() << "waits; gdb attaches";
     m_view.pid = status.pid;
     m_view.gdbPid = status.gdbPid;
-    m_gdb->attach(status.pid, [this](Status result) {
+    const auto attached = [this](Status result) {
         m_attaching = false;
         if (ended() || m_killing || !m_link->connected()) {
             return;
@@ -214,11 +217,38 @@ void RankProcess::tryJoin() {
             const auto known = agent::explainAttachFailure(result.error().text, yama);
             emit fault(QStringLiteral("gdb could not join rank %1: %2").arg(rankText(m_rank)).arg(known ? known->text : result.error().text),
                        known ? known->remedy : QStringLiteral("Kill ends the job."));
+            endDeferral();
             emit ended_();
             return;
         }
-        onAttached();
+        m_gdb->postAs(mi::Deferred::Joining, [this] { onAttached(); });
+    };
+    m_gdb->postAs(mi::Deferred::Joining, [&] { m_gdb->attach(status.pid, attached); });
+}
+
+void RankProcess::deferGdb(const QVector<mi::Library>& libraries) {
+    m_deferred = std::make_unique<DeferredGdb>(*m_gdb, *m_link, libraries, [this] { tryJoin(); });
+}
+
+void RankProcess::awaitGdb(std::function<void()> then) {
+    const auto pass = [this, next = std::move(then)] { mi::ResumeGate::of(*m_gdb).pass(next); };
+    m_deferred ? m_deferred->await(pass) : pass();
+}
+
+void RankProcess::arriveWithoutGdb() {
+    m_link->pull([this](bool ok) {
+        if (ok && m_view.phase == RankPhase::Starting) {
+            takePlace();
+            setPhase(RankPhase::Stopped, StopWhy::Stopline);
+            emit stoppedNow();
+        }
     });
+}
+
+void RankProcess::endDeferral() {
+    if (const std::unique_ptr<DeferredGdb> deferred = std::move(m_deferred)) {
+        deferred->finish();
+    }
 }
 
 void RankProcess::onAttached() {
@@ -236,6 +266,11 @@ void RankProcess::onAttached() {
         });
     }
     watchStopFunction([this] {
+        if (m_deferred) { // into the stop function, unseen
+            m_link->release();
+            m_gdb->post({.text = "-exec-continue", .kind = mi::Command::Kind::Resume});
+            return;
+        }
         m_waiting = true; // whoever hears joined() lets it go or keeps it
         if (m_joinWanted) {
             m_joinWanted = false;
@@ -321,6 +356,10 @@ void RankProcess::onStatus(const agent::RankStatus& before, const agent::RankSta
         m_link->openGate(); // joined before it came there, and let go since
     }
     if (now.state == trace::RankState::Arrived && before.state != trace::RankState::Arrived) {
+        if (m_deferred) {
+            arriveWithoutGdb();
+            return;
+        }
         if (m_view.phase == RankPhase::Running) {
             setPhase(RankPhase::Holding);
         }

@@ -11,10 +11,13 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <utility>
 
 namespace stopline::replay {
+
+class DeferredGdb;
 
 /// A variable: the number of its frame among the user's, innermost 0, and its name.
 using FrameVariable = std::pair<int, QString>;
@@ -76,7 +79,9 @@ class RankProcess : public QObject {
     [[nodiscard]] const RankView& view() const { return m_view; }
     [[nodiscard]] agent::AgentLink* link() const { return m_link; }
     [[nodiscard]] mi::GdbSession* gdb() const { return m_gdb; }
-    [[nodiscard]] bool attached() const { return m_attached; }
+    /// Also if gdb is deferred, because it then joins for the first request.
+    [[nodiscard]] bool attached() const { return m_attached || gdbDeferred(); }
+    [[nodiscard]] bool gdbDeferred() const { return m_deferred != nullptr; }
     [[nodiscard]] bool ended() const { return m_view.phase == RankPhase::Exited || m_view.phase == RankPhase::Lost; }
     /// It is over, and what it did last is being read: it has not ended() yet, and will have in seconds at most.
     [[nodiscard]] bool settling() const { return m_settling > 0; }
@@ -135,6 +140,10 @@ class RankProcess : public QObject {
     [[nodiscard]] bool pausing() const { return m_pauseWanted; }
     /// This is a past process on its way to `place`.
     void becomePast(const Place& place);
+    /// This past process counts as stopped once it holds at its event. gdb joins it when somebody needs that.
+    void deferGdb(const QVector<mi::Library>& libraries);
+    /// Calls `then` when gdb has joined and has the user's breakpoints; at once unless gdb was deferred.
+    void awaitGdb(std::function<void()> then);
     /// A past process never waits in MPI. It holds at the begin of the call instead.
     void showInsideCall();
     /// Hides a stop that is not the end of the user's command.
@@ -165,6 +174,8 @@ class RankProcess : public QObject {
 
     void tryJoin();
     void onAttached();
+    void arriveWithoutGdb();
+    void endDeferral();
     void onStatus(const agent::RankStatus& before, const agent::RankStatus& now);
     void onStopped(const mi::StopEvent& event);
     void onResumeFailed(const QString& why);
@@ -190,6 +201,7 @@ class RankProcess : public QObject {
     RankId m_rank;
     agent::AgentLink* m_link;
     mi::GdbSession* m_gdb;
+    std::unique_ptr<DeferredGdb> m_deferred;
     RankView m_view;
     mi::StopEvent m_lastStop;
     QVector<mi::Library> m_lastLibraries;

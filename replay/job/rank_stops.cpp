@@ -66,6 +66,12 @@ void RankProcess::onStopped(const mi::StopEvent& event) {
     if (m_attaching || !m_attached) {
         return; // the stop that belongs to attaching
     }
+    if (m_deferred) {
+        m_lastStop = event;
+        m_stopAddress = event.frame.address;
+        endDeferral();
+        return;
+    }
     const bool ourSignal = event.cause == mi::StopCause::SignalReceived && event.signalName == u"SIGSTOP";
     if (ourSignal && m_stopsSent > 0) {
         --m_stopsSent;

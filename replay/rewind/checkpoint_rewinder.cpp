@@ -289,7 +289,11 @@ void CheckpointRewinder::startPast(RankId rank) {
             if (stage && targetOf(rank).sought && !problem.isEmpty()) {
                 giveUp(problem);
             } else if (stage) {
-                m_pasts.start(rank, targetOf(rank), stateOf(rank).present);
+                // Only gdb can bring a rank to a place between events.
+                const RunOn::Kind kind = targetOf(rank).runOn.kind;
+                m_pasts.start(rank, targetOf(rank), stateOf(rank).present,
+                              m_ranks.count() > PastProcesses::kMostRanksWithGdb &&
+                                  (kind == RunOn::Kind::None || kind == RunOn::Kind::Inside));
             }
         });
 }

@@ -29,12 +29,17 @@ PastProcesses::PastProcesses(RankTable& ranks) : m_ranks(ranks) {
     });
 }
 
-RankProcess* PastProcesses::start(RankId rank, const Target& target, const RankArrival& present) {
+RankProcess* PastProcesses::start(RankId rank, const Target& target, const RankArrival& present,
+                                  bool deferGdb) {
     agent::AgentLink* live = m_ranks.live(rank)->link();
     agent::RankConfig config;
     config.incarnation = Incarnation(0);
-    auto* past = new RankProcess(rank, live->openPast(target.place.event, target.stop), config, this);
+    auto* past =
+        new RankProcess(rank, live->openPast(target.place.event, target.stop, deferGdb), config, this);
     past->becomePast(target.place);
+    if (deferGdb) {
+        past->deferGdb(m_ranks.live(rank)->libraries());
+    }
     connect(past->link(), &agent::AgentLink::statusChanged, past,
             [this, past](const agent::RankStatus& before, const agent::RankStatus& now) {
                 onStatus(past, before.replay, now.replay);

@@ -12,6 +12,9 @@ namespace stopline::replay {
 class PastProcesses : public QObject {
     Q_OBJECT
   public:
+    /// In a larger job, a rank gets its second gdb only when it is shown or asked something.
+    static constexpr int kMostRanksWithGdb = 8;
+
     explicit PastProcesses(RankTable& ranks);
 
     [[nodiscard]] const RewindSettings& settings() const { return m_settings; }
@@ -24,7 +27,7 @@ class PastProcesses : public QObject {
     void setCheckpointProvider(CheckpointProvider provider) { m_provider = std::move(provider); }
     [[nodiscard]] const CheckpointProvider& checkpointProvider() const { return m_provider; }
     /// Forks a past process and makes it current. `present` is where the live process is.
-    RankProcess* start(RankId rank, const Target& target, const RankArrival& present);
+    RankProcess* start(RankId rank, const Target& target, const RankArrival& present, bool deferGdb = false);
     /// Null if the rank is not in the past, as the next one.
     [[nodiscard]] RankProcess* process(RankId rank) const;
     [[nodiscard]] const RankArrival* present(RankId rank) const;

@@ -9,6 +9,7 @@
 #include "replay/session/core/rank_focus.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/record/record_system.h"
+#include "replay/session/record/stopline_selection.h"
 #include "replay/session/record/trace_follower.h"
 
 namespace stopline::replay {
@@ -17,14 +18,13 @@ namespace {
 
 constexpr int kIdleMs = 300;
 constexpr int kPruneMs = 2000;
-/// Each prepared rank has a second gdb, so in a larger job only the shown rank is prepared.
-constexpr std::size_t kMostPreparedRanks = 8;
 
 } // namespace
 
 CheckpointKeeper::CheckpointKeeper(Core& core, RecordSystem& record)
     : m_ranks(core.ranks), m_rewind(core.rewind), m_pasts(core.pasts), m_notices(core.notices),
-      m_focus(core.focus), m_recording(record.recording), m_follower(record.follower), m_job(core.job) {
+      m_focus(core.focus), m_recording(record.recording), m_follower(record.follower),
+      m_stopline(record.selection), m_job(core.job) {
     for (QTimer* timer : {&m_idle, &m_prune, &m_changed}) {
         timer->setSingleShot(true);
     }
@@ -32,9 +32,11 @@ CheckpointKeeper::CheckpointKeeper(Core& core, RecordSystem& record)
     connect(&m_prune, &QTimer::timeout, this, &CheckpointKeeper::pruneAndWait);
     connect(&m_changed, &QTimer::timeout, &core.events, &SessionEvents::checkpointsChanged);
     connect(&core.events, &SessionEvents::stopped, this, &CheckpointKeeper::warnOfDifferences);
-    for (const auto signal : {&SessionEvents::stopped, &SessionEvents::focusChanged}) {
+    for (const auto signal :
+         {&SessionEvents::stopped, &SessionEvents::focusChanged, &SessionEvents::stoplineChanged}) {
         connect(&core.events, signal, this, [this] { m_idle.start(kIdleMs); });
     }
+    connect(&core.events, &SessionEvents::stoplineChanged, this, [this] { m_stoplineIsNew = true; });
     connect(&core.job, &JobScope::begun, this, &CheckpointKeeper::beginJob);
 }
 
@@ -123,18 +125,24 @@ void CheckpointKeeper::warnOfDifferences() {
 }
 
 /// Starts the gdbs for past processes, and shadow replays that lay checkpoints just before the ranks' places.
+/// A new stopline in the past comes first, because the user is about to go there.
 void CheckpointKeeper::prepareRewind() {
     if (m_rewind.state() != RewindControl::State::Idle || !m_pasts.whyUnusable().isEmpty()) {
         return;
     }
+    const std::optional<Line> line =
+        std::exchange(m_stoplineIsNew, false) ? m_stopline.stopline() : std::nullopt;
     for (const RankProcess* rank : m_ranks.processes()) {
         if ((rank->stopped() || m_ranks.retired()) &&
-            (m_ranks.processes().size() <= kMostPreparedRanks || rank->rank() == m_focus.shown())) {
+            (m_ranks.count() <= PastProcesses::kMostRanksWithGdb || rank->rank() == m_focus.shown())) {
             agent::AgentLink* link = m_ranks.live(rank->rank())->link();
             link->requestRewind({{"do", "warm"}});
             if (!m_job->domino) {
-                link->requestRewind(
-                    {{"do", "shadow"}, {"event", std::to_string(rank->view().place.event.value())}});
+                const auto index = std::size_t(rank->rank().value());
+                const bool toLine = line && index < line->cut.size() &&
+                                    line->cut[index] < m_ranks.live(rank->rank())->view().place;
+                const Place place = toLine ? line->cut[index] : rank->view().place;
+                link->requestRewind({{"do", "shadow"}, {"event", std::to_string(place.event.value())}});
             }
         }
     }

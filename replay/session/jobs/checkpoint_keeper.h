@@ -14,6 +14,7 @@ class Notices;
 class RankFocus;
 class RecordSystem;
 class RewindControl;
+class StoplineSelection;
 class TraceFollower;
 
 /// Looks after the job's data logs and checkpoints: configures them, prepares the next rewind while the user
@@ -47,6 +48,8 @@ class CheckpointKeeper final : public QObject, public CheckpointApi {
     const RankFocus& m_focus;
     const CurrentRecording& m_recording;
     TraceFollower& m_follower;
+    const StoplineSelection& m_stopline;
+    bool m_stoplineIsNew = false;
     QTimer m_idle;
     QTimer m_prune;
     QTimer m_changed;

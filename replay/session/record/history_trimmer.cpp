@@ -13,6 +13,7 @@
 #include "replay/timeline/timeline.h"
 
 #include <QString>
+#include <QTimer>
 #include <QVector>
 
 #include <algorithm>
@@ -61,8 +62,8 @@ void HistoryTrimmer::schedule() {
         return;
     }
     m_startingAnew = true;
-    QMetaObject::invokeMethod(
-        this, [this] { flush(); }, Qt::QueuedConnection);
+    constexpr int kRanksPerMs = 128;
+    QTimer::singleShot(m_ranks.count() / kRanksPerMs, this, &HistoryTrimmer::flush);
 }
 
 void HistoryTrimmer::keepEarlier(std::unique_ptr<Recording> before) {

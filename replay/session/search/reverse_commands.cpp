@@ -93,7 +93,9 @@ void ReverseCommands::prepare(RankProcess* rank, Verb verb, const ResultHandler<
         if (!trail) {
             handler(trail.error());
         } else if (verb == Verb::ReverseContinue) {
-            addSites(rank, {Kind::Continue, {}, trail.value()}, handler);
+            rank->awaitGdb([this, rank, trail, handler] {
+                addSites(rank, {Kind::Continue, {}, trail.value()}, handler);
+            });
         } else {
             handler(seek::Query{verb == Verb::ReverseStep   ? Kind::Step
                                 : verb == Verb::ReverseNext ? Kind::Next

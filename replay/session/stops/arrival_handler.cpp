@@ -30,11 +30,18 @@ void ArrivalHandler::settle(const std::vector<RankArrival>& arrivals, bool depar
     }
     const Countdown inserted([this, done] { m_locator.onceLocated(done); });
     for (RankProcess* rank : m_ranks.processes()) {
-        if (rank->stopped() && !departed) {
-            inserted.begin();
-            rank->gdb()->loadUserLibraries([](const Status&) {});
-            m_breakpoints.applyTo(rank, inserted);
+        if (!rank->stopped() || departed) {
+            continue;
         }
+        std::function<void()> applied = [] {};
+        if (!rank->gdbDeferred()) {
+            inserted.begin();
+            applied = inserted;
+        }
+        rank->gdb()->postAs(mi::Deferred::Patient, [&] {
+            rank->gdb()->loadUserLibraries([](const Status&) {});
+            m_breakpoints.applyTo(rank, applied);
+        });
     }
     QMetaObject::invokeMethod(this, inserted, Qt::QueuedConnection);
 }

@@ -237,9 +237,11 @@ void insertUserBreakpoint(RankProcess* process, const InsertRequest& request,
                           const ResultHandler<Insertion>& handler) {
     mi::ResumeGate& gate = mi::ResumeGate::of(*process->gdb());
     gate.hold();
-    const ResultHandler<Insertion> done = [&gate, handler](const Result<Insertion>& made) {
-        gate.release();
-        handler(made);
+    const ResultHandler<Insertion> done = [held = QPointer(&gate), handler](const Result<Insertion>& made) {
+        handler(made); // first, so that whoever waits at the gate finds the breakpoint in the table
+        if (held) {
+            held->release();
+        }
     };
     const BreakpointSpec& spec = request.spec;
     if (spec.kind == BreakpointKind::Throw || needsHelper(spec)) {

@@ -116,7 +116,8 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     const bool inLibrary = view.why == StopWhy::Stopline || view.insideMpi || view.why == StopWhy::Abort ||
                            view.why == StopWhy::MpiError;
     // An error may come from a call that is not recorded, and the last event may be another thread's.
-    if (!python && known && inLibrary && rank->insideCall() && !timeline.hasThreads(rank->rank())) {
+    if (!python && known && inLibrary && (rank->insideCall() || rank->gdbDeferred()) &&
+        !timeline.hasThreads(rank->rank())) {
         const trace::EventDetails& details =
             timeline.details(rank->rank(), timeline.eventDetails(rank->rank(), view.place.event));
         const SourceLocation site = m_sources.siteOf(rank->rank(), details.site);

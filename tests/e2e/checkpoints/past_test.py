@@ -70,6 +70,22 @@ class Tests(Case):
         self.assertEqual(before, 2)
         self.assertGreater(after, 500)
 
+    def test_many_ranks(self) -> None:
+        """In a large job, a rank in the past gets its gdb only when somebody needs it."""
+        gdbs = []
+        go = f"focus all; {before_send(12, 7)}; stopline past; go"
+        output = self.script(
+            f"{TO_END}; print sums[12] rank 7; {go}; expect checkpoints 5 contains in the past; "
+            f"expect where 7 {line('SEND')}; {MEANWHILE}; print sum rank 7; {MEANWHILE}; "
+            f"undo; break {line('STEP')} if step == 1; redo; focus 7; reverse-continue; expect print step rank 7 = 1; "
+            f"{go}; focus 5; step; focus all; continue; wait; expect print step = 20; "
+            f"{go}; continue; pause; {FINISH}", *NO_RERUN, *job(RING, 20, 10, ranks=10),
+            meanwhile=lambda: gdbs.append(list(self.processes().values()).count("gdb")))
+        live, past = re.findall(r"^\[7\] sum.* = (\d+)", output, re.M)[:2]
+        self.assertEqual(past, live)
+        self.assertIn(gdbs, ([10, 11], [11, 12]), "only the shown rank may be prepared")
+        self.expect_steps_written_once(20)
+
     def test_domino(self) -> None:
         output = self.script(f"{TO_END}; print sums[33]; domino; domino 0 203; {before_send(33)}; go alone; print sum; "
                              f"{go_to(17)}; {FINISH}", *OFTEN, "--data=domino", *job(RING, 40, 2000, ranks=3))

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace stopline::agent {
+
+class SocketPoller;
+
+/// The connection to an agent. All of a thread share one descriptor in the event loop, which would otherwise
+/// look at every socket in every turn.
+class AgentSocket {
+  public:
+    struct Receiver {
+        /// The bytes are valid until the event loop runs.
+        std::function<void(std::string_view)> received;
+        /// The last call. `error` is 0 if the other side has closed the connection.
+        std::function<void(int error)> ended;
+    };
+
+    /// Takes over a connected, nonblocking descriptor. The receiver may destroy or close the socket.
+    AgentSocket(int descriptor, Receiver receiver);
+    ~AgentSocket() { close(); }
+    AgentSocket(const AgentSocket&) = delete;
+    AgentSocket& operator=(const AgentSocket&) = delete;
+
+    /// False after close(), or if the descriptor cannot be watched.
+    [[nodiscard]] bool isOpen() const { return m_descriptor >= 0; }
+    /// Never blocks: what the kernel does not take is sent later.
+    void write(std::string_view bytes);
+    /// Drops what is unsent. The receiver hears nothing more.
+    void close();
+
+  private:
+    friend class SocketPoller;
+    void flush();
+    void read();
+
+    std::shared_ptr<SocketPoller> m_poller;
+    std::uint64_t m_id = 0;
+    int m_descriptor;
+    Receiver m_receiver;
+    std::string m_unsent;
+    std::size_t m_sent = 0; ///< of m_unsent
+    bool m_awaitsRoom = false;
+    int m_error = 0; ///< of a write; the next read reports it
+};
+
+} // namespace stopline::agent
