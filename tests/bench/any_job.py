@@ -1,56 +1,22 @@
 #!/usr/bin/env python3
-"""Measures checkpoints and the data log on any job. See resources/docs/performance.md.
+"""Measures checkpoints, the data log and the checks on any job. See resources/docs/performance.md.
 
-  measure.py STOPLINE rewind   mpirun -n 4 ./app    seconds until variables show, from the end of the run
-  measure.py STOPLINE overhead mpirun -n 4 ./app    run time with and without log and checkpoints
-  measure.py STOPLINE alone    mpirun -n 4 ./app    rank 0 from its data log, against the plain job
-  measure.py STOPLINE domino   mpirun -n 4 ./app    share of the messages that domino logging keeps
+  any_job.py STOPLINE rewind   mpirun -n 4 ./app    seconds until variables show, from the end of the run
+  any_job.py STOPLINE overhead mpirun -n 4 ./app    run time with and without log and checkpoints
+  any_job.py STOPLINE alone    mpirun -n 4 ./app    rank 0 from its data log, against the plain job
+  any_job.py STOPLINE domino   mpirun -n 4 ./app    share of the messages that domino logging keeps
+  any_job.py STOPLINE check    mpirun -n 4 ./app    wall time of `stopline check`, against the plain job
 """
 import argparse
-import re
-import resource
 import statistics
-import subprocess
-import sys
 import tempfile
-import time
-from dataclasses import dataclass
 
-
-@dataclass
-class Run:
-    wall: float
-    cpu: float
-    lines: list[tuple[float, str]]
-
-    def text(self) -> str:
-        return "".join(text for _, text in self.lines)
-
-    def between(self, verb: str) -> list[float]:
-        """The times from each use of a script verb to the next `echo`."""
-        return [next(end for end, later in self.lines[i:] if later.startswith("> echo")) - begin
-                for i, (begin, text) in enumerate(self.lines) if text == f"> {verb}\n"]
-
-    def own_time(self) -> float:
-        """The time that a NAS benchmark reports, which leaves out the start."""
-        found = re.search(r"Time in seconds = *(\S+)", self.text())
-        return float(found[1]) if found else self.wall
-
-
-def run(*command: str) -> Run:
-    begin, used = time.monotonic(), sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-    with subprocess.Popen(command, text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as process:
-        lines = [(time.monotonic(), text) for text in process.stdout or ()]
-    result = Run(time.monotonic() - begin, sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - used, lines)
-    if process.returncode != 0:
-        sys.exit(f"{command} failed:\n{result.text()}")
-    return result
+import runs
+from runs import Run, run
 
 
 def script(options: argparse.Namespace, verbs: str, *flags: str) -> Run:
-    with tempfile.NamedTemporaryFile("w") as file:
-        print(verbs.replace("; ", "\n"), file=file, flush=True)
-        return run(options.stopline, "--wait", "3600", "--batch", file.name, *flags, *options.job)
+    return runs.script(options.stopline, verbs, *flags, *options.job)
 
 
 def rewind(options: argparse.Namespace) -> None:
@@ -63,13 +29,13 @@ def rewind(options: argparse.Namespace) -> None:
 
 
 def overhead(options: argparse.Namespace) -> None:
-    runs: dict[str, list[Run]] = {"plain": [], "rerun": [], "auto": []}
+    modes: dict[str, list[Run]] = {"plain": [], "rerun": [], "auto": []}
     for _ in range(options.repeat):
-        for mode, results in runs.items():
+        for mode, results in modes.items():
             results.append(run(*options.job) if mode == "plain" else
                            script(options, "run; wait exited; output 0; sleep 1", "--rewind", mode))
-    plain = statistics.median(one.own_time() for one in runs["plain"])
-    for mode, results in runs.items():
+    plain = statistics.median(one.own_time() for one in modes["plain"])
+    for mode, results in modes.items():
         seconds = statistics.median(one.own_time() for one in results)
         print(f"{mode}: {seconds:.2f} s, ratio {seconds / plain:.2f}, "
               f"CPU of all processes {statistics.median(one.cpu for one in results):.2f} s")
@@ -91,8 +57,14 @@ def domino(options: argparse.Namespace) -> None:
     print(result.text().partition("> domino\n")[2], end="")
 
 
+def check(options: argparse.Namespace) -> None:
+    pairs = [(run(*options.job).wall, run(options.stopline, "check", *options.job).wall) for _ in range(options.repeat)]
+    plain, checked = (statistics.median(times) for times in zip(*pairs))
+    print(f"plain {plain:.2f} s, check {checked:.2f} s, ratio {checked / plain:.2f}")
+
+
 def main() -> None:
-    measures = {measure.__name__: measure for measure in (rewind, overhead, alone, domino)}
+    measures = {measure.__name__: measure for measure in (rewind, overhead, alone, domino, check)}
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--repeat", type=int, default=3)
     parser.add_argument("--stop", default="MPI_Finalize", help="breakpoint near the end of the run")

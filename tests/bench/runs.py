@@ -1,0 +1,49 @@
+"""Runs a job or a script, and notes the time of each line of its output."""
+import re
+import resource
+import subprocess
+import sys
+import tempfile
+import time
+from dataclasses import dataclass
+
+
+@dataclass
+class Run:
+    wall: float
+    cpu: float
+    lines: list[tuple[float, str]]
+
+    def text(self) -> str:
+        return "".join(text for _, text in self.lines)
+
+    def between(self, verb: str) -> list[float]:
+        """The times from each use of a script verb to the next `echo`."""
+        return [next(end for end, later in self.lines[i:] if later.startswith("> echo")) - begin
+                for i, (begin, text) in enumerate(self.lines) if text == f"> {verb}\n"]
+
+    def find(self, pattern: str) -> re.Match[str]:
+        return re.search(pattern, self.text(), re.M) or sys.exit(f"no match for {pattern} in:\n{self.text()}")
+
+    def own_time(self) -> float:
+        """The time that a NAS benchmark, GROMACS or one of our programs reports, which leaves out the start."""
+        found = re.search(r"Time in seconds = *(\S+)|Time: +\S+ +(\S+)", self.text())
+        return float(found[1] or found[2]) if found else self.wall
+
+
+def run(*command: object) -> Run:
+    begin, used = time.monotonic(), sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+    with subprocess.Popen([str(word) for word in command], text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT) as process:
+        lines = [(time.monotonic(), text) for text in process.stdout or ()]
+    result = Run(time.monotonic() - begin, sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - used, lines)
+    if process.returncode != 0:
+        sys.exit(f"{command} failed:\n{result.text()}")
+    return result
+
+
+def script(stopline: object, verbs: str, *arguments: object) -> Run:
+    """`verbs` are separated by semicolons."""
+    with tempfile.NamedTemporaryFile("w") as file:
+        print(verbs.replace("; ", "\n"), file=file, flush=True)
+        return run(stopline, "--wait", "3600", "--batch", file.name, *arguments)

@@ -1,0 +1,25 @@
+/* Usage: smoothing STEPS CELLS. Each step rewrites all cells, and then exchanges one with the neighbours in a ring. */
+#include <mpi.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+int main(int argc, char** argv) {
+    const int steps = atoi(argv[1]), cells = atoi(argv[2]);
+    int rank, size;
+    MPI_Init(&argc, &argv);
+    MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+    MPI_Comm_size(MPI_COMM_WORLD, &size);
+    double* u = calloc((size_t)cells, sizeof *u);
+    const double begin = MPI_Wtime();
+    for (int step = 0; step < steps; step++) {
+        for (int i = 1; i < cells; i++) {
+            u[i] = 0.5 * (u[i] + u[i - 1]) + rank;
+        }
+        MPI_Sendrecv(&u[cells - 1], 1, MPI_DOUBLE, (rank + 1) % size, 0, &u[0], 1, MPI_DOUBLE,
+                     (rank + size - 1) % size, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
+    }
+    MPI_Barrier(MPI_COMM_WORLD);
+    printf("Time in seconds = %.3f\n", MPI_Wtime() - begin); /* LATE */
+    free(u);
+    return MPI_Finalize();
+}
