@@ -12,12 +12,17 @@ using enum Field::Type;
 
 namespace {
 
-const std::vector<Field> kConfigFields{
-    {u"program", Text},    {u"args", Texts},          {u"ranks", Integer},      {u"launcher", Text},
-    {u"command", Texts},   {u"launcherArgs", Texts},  {u"recording", Text},     {u"cores", Texts},
-    {u"cwd", Text},        {u"env", Object},          {u"input", Text},         {u"checks", Boolean},
-    {u"options", Texts},   {u"stopOnEntry", Boolean}, {u"stopOnExit", Boolean}, {u"libraryFrames", Boolean},
-    {u"noDebug", Boolean}, {u"sourceMap", Object}};
+std::vector<Field> configFields() {
+    return {{u"program", Text},       {u"args", Texts},
+            {u"ranks", Integer},      {u"launcher", Text},
+            {u"command", Texts},      {u"launcherArgs", Texts},
+            {u"recording", Text},     {u"cores", Texts},
+            {u"cwd", Text},           {u"env", Object},
+            {u"input", Text},         {u"checks", Boolean},
+            {u"options", Texts},      {u"stopOnEntry", Boolean},
+            {u"stopOnExit", Boolean}, {u"libraryFrames", Boolean},
+            {u"noDebug", Boolean},    {u"sourceMap", Object}};
+}
 
 Result<QVector<std::pair<QString, QString>>> readPairs(const QJsonObject& arguments, QStringView name) {
     QVector<std::pair<QString, QString>> pairs;
@@ -80,7 +85,7 @@ Result<QStringList> launchWords(const QJsonObject& arguments) {
 } // namespace
 
 Result<LaunchConfig> readLaunchConfig(const QJsonObject& arguments, StartKind kind) {
-    if (const Status checked = checkFields(arguments, kConfigFields); !checked) {
+    if (const Status checked = checkFields(arguments, configFields()); !checked) {
         return checked.error();
     }
     LaunchConfig config;

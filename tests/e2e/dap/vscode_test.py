@@ -63,7 +63,8 @@ class Tests(unittest.TestCase):
 
     def find_the_hang(self):
         code = self.code
-        code.command("Debug: Start Debugging")
+        code.click(".activitybar .codicon-run-view-icon")
+        code.click(".start-debug-action-item .codicon-debug-start")
         code.wait_texts(THREADS, "rank 0: paused in MPI_Recv, rows.c:83", "rank 1: paused in MPI_Recv, rows.c:45")
         sentence = code.find(".exception-widget .description", "Deadlock: ").text
         code.wait_texts(STATUS, "Focus: all")
@@ -126,9 +127,8 @@ class Tests(unittest.TestCase):
         self.compile()
         code.command("Debug: Restart")
         with code.webview():
-            code.click("#whole")
-            code.click('#call-0-0[title="rank 0: MPI_Init <img src=x>.c:63"]')
-            code.find("#remark", "MPI_Init at <img src=x>.c:63.")
+            code.click('#calls [title="rank 0: MPI_Finalize <img src=x>.c:105"]')
+            code.find("#remark", "MPI_Finalize at <img src=x>.c:105.")
             self.assertEqual(len(code.texts("img")), 1)
 
     def stop(self):
