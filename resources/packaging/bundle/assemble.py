@@ -74,7 +74,7 @@ class Bundle:
 
     def add_gdb(self) -> None:
         self.copy(self.environment / "bin/gdb", self.runtime / "bin/gdb")
-        printers = [path.relative_to(self.environment) for path in self.environment.glob("share/gcc*/python")]
+        printers = [f"share/{path.name}/python" for path in self.environment.glob("share/gcc-*")]
         for folder in (f"lib/{PYTHON}", "share/gdb/python", *printers):
             shutil.copytree(self.environment / folder, self.runtime / folder, ignore=UNUSED_PYTHON,
                             copy_function=self.copy)
@@ -128,8 +128,9 @@ class Bundle:
             rows.append(f"| {name} | {package['version']} | {package['license']} | {package['fn']} |\n")
         (folder / "README.md").write_text(
             "# Other software in this bundle\n\nThese packages come from conda-forge. Each folder holds a package's "
-            "licence and its recipe, which names the\nsource archive and the patches. The text of the GPL is in ../LICENSE.\n\n"
-            "| Package | Version | Licence | File |\n|---|---|---|---|\n" + "".join(rows))
+            "licence and its recipe, which names the\nsource archive and the patches. "
+            "The text of the GPL is in ../LICENSE.\n\n| Package | Version | Licence | File |\n|---|---|---|---|\n"
+            + "".join(rows))
 
     def has_any(self, files: Iterable[str]) -> bool:
         return any(self.environment / name in self.sources for name in files)

@@ -119,7 +119,8 @@ class Tests(unittest.TestCase):
     def test_srun_options(self):
         """--bcast would copy the agent away from its seeker."""
         os.environ.update(self.cluster.start_slurm(), SLURM_BCAST="/tmp/other")
-        self.start_script("run; wait exited; show 3; rollback; focus 3; reverse-next; expect where 3 ring.c:25",
+        self.start_script("run; wait exited; show 3; rollback; focus 3; reverse-next; reverse-next; "
+                          "expect where 3 ring.c:29",
                           "srun", "--bcast=/tmp/ring", "--cpu_bind=none", "-N", 2, "-n", 4, BUILD / "demo/ring")
         self.finish()
 

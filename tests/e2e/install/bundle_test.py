@@ -84,7 +84,7 @@ class Tests(Case):
         plain = set(self.call("mpirun", "-n", 1, "env").splitlines())
         self.call(self.stopline, "record", "-n", 1, "sh", "-c", 'env > variables; exec "$0"', BUILD / "demo/ring")
         added = set((self.folder / "variables").read_text().splitlines()) - plain
-        self.assertEqual([entry for entry in added if str(prefix) in entry or entry.startswith(("LD_L", "QT", "PY"))], [])
+        self.assertEqual([entry for entry in added if re.match(f"LD_L|QT|PY|.*{prefix}", entry)], [])
         self.assertIn("this build has no window", self.call(self.stopline, code=2))
 
     def test_editor(self):
@@ -116,7 +116,8 @@ class Tests(Case):
     def compile(self, source):
         """Outside, because the system has no compiler."""
         shutil.copy(source, self.system.home)
-        subprocess.run([*self.compiler("g++" if source.suffix == ".cpp" else "gcc"), "-g", source.name, "-o", source.stem,
+        compiler = self.compiler("g++" if source.suffix == ".cpp" else "gcc")
+        subprocess.run([*compiler, "-g", source.name, "-o", source.stem,
                         f"-ffile-prefix-map={self.system.home}={HOME}"], cwd=self.system.home, check=True, timeout=300)
 
     def check_minimal_root(self, mpi):
@@ -164,7 +165,8 @@ class Tests(Case):
         self.old_system("mpich42", TOOLS, HERE.parent)
         self.system.path.append(HOME)
         for wrapper, compiler in (("mpicc.mpich", "gcc"), ("mpicxx.mpich", "g++")):
-            (self.system.home / wrapper).write_text(f'#!/bin/sh\nexec {" ".join(map(str, self.compiler(compiler)))} "$@"\n')
+            command = " ".join(map(str, self.compiler(compiler)))
+            (self.system.home / wrapper).write_text(f'#!/bin/sh\nexec {command} "$@"\n')
             (self.system.home / wrapper).chmod(0o755)
         for topic, cases in (("outside", "all_kinds optimised_with_open_files alone cxx mapped_files workers"),
                              ("process", "signals helpers callbacks heap")):
