@@ -133,7 +133,8 @@ std::vector<SharedLibrary> parseLoaderListing(std::string_view listing) {
 std::optional<FaultText> planPreload(const ProgramInfo& program, const std::string& directory,
                                      PreloadPlan& plan) {
     plan = {};
-    std::vector<SharedLibrary> libraries = parseLoaderListing(loaderListing(program.path, image::ElfFile(program.path).interpreter()));
+    std::vector<SharedLibrary> libraries =
+        parseLoaderListing(loaderListing(program.path, image::ElfFile(program.path).interpreter()));
     for (const SharedLibrary& library : libraries) {
         if (library.path.empty()) {
             return FaultText{
