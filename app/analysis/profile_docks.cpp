@@ -53,7 +53,8 @@ CallSitesDock::CallSitesDock(Access session, Look* look, viewer::DiagramWidget* 
                                        tr("Longest"), tr("On rank"), tr("Call"), tr("Source")});
     m_rows->setSortRole(kSortRole);
     m_view->setModel(m_rows);
-    for (int moved = 0; moved < 2; ++moved) { // in a narrow panel, the call and its source matter more than the details
+    for (int moved = 0; moved < 2;
+         ++moved) { // in a narrow panel, the call and its source matter more than the details
         m_view->header()->moveSection(m_rows->columnCount() - 1, 2);
     }
     m_view->setEditTriggers(QAbstractItemView::NoEditTriggers);

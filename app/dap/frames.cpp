@@ -68,10 +68,11 @@ QJsonObject Frames::describe(const RankFrame& frame, QString name, const QString
 QJsonArray Frames::describeStack(const RankView& view, const QVector<mi::Frame>& stack) {
     const mi::Frame* own = innermostUserFrame(stack);
     const bool all = own == nullptr || m_adapter.config.libraryFrames;
+    const LibraryFrames isLibrary(stack);
     QJsonArray list;
     for (qsizetype i = all ? 0 : own - stack.constData(); i < stack.size(); ++i) {
         const mi::Frame& frame = stack[i];
-        const bool library = isLibraryFrame(frame);
+        const bool library = isLibrary(frame);
         QString name = frameName(frame);
         if (const QString callee = list.isEmpty() && i > 0 ? calleeName(view, stack[i - 1]) : QString();
             !callee.isEmpty()) {

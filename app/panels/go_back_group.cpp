@@ -29,7 +29,8 @@ GoBackGroup::GoBackGroup(const Actions& actions, DiagramPane* diagram, QWidget* 
         diagram->previewOnHover(button);
         row->addWidget(button);
     };
-    const QStringList labels{tr("Continue"), tr("Over"), tr("Into"), tr("Out")}; // as in the forward direction
+    const QStringList labels{tr("Continue"), tr("Over"), tr("Into"),
+                             tr("Out")}; // as in the forward direction
     for (qsizetype i = 0; i < labels.size(); ++i) {
         add(actions.reverse.at(i), labels.at(i));
     }

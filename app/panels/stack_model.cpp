@@ -49,7 +49,9 @@ void StackModel::rebuild() {
         } else if (!m_rows.isEmpty() && m_rows.last().frame < 0) {
             ++m_rows.last().hidden;
             // The outermost of them is what the user called.
-            m_rows.last().innermost = name;
+            if (frame.function != u"??" || !m_rows.last().innermost.contains(u"MPI_")) {
+                m_rows.last().innermost = name;
+            }
         } else {
             m_rows.append({-1, 1, name});
         }

@@ -69,7 +69,8 @@ StateIcon rankIcon(const RankView& view) {
 }
 
 RankView withDeadlock(RankView view, const Finding* deadlock) {
-    view.deadlocked = deadlock != nullptr && view.phase == RankPhase::Running && deadlock->ranks.contains(view.rank);
+    view.deadlocked =
+        deadlock != nullptr && view.phase == RankPhase::Running && deadlock->ranks.contains(view.rank);
     return view;
 }
 

@@ -21,7 +21,7 @@ AcrossDock::AcrossDock(Access session, Look* look, QWidget* parent)
     m_view->setEditTriggers(QAbstractItemView::NoEditTriggers);
     m_view->header()->setStretchLastSection(false);
     m_view->header()->setSectionResizeMode(1, QHeaderView::Stretch);
-    auto* splitter = new QSplitter(this);
+    auto* splitter = new QSplitter(Qt::Vertical, this);
     splitter->addWidget(m_view);
     splitter->addWidget(m_plot);
     splitter->setSizes({500, 500});

@@ -15,8 +15,7 @@ using namespace replay;
 OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     : QDockWidget(tr("Origin"), parent), m_session(session), m_look(look) {
     setObjectName(u"origin"_s);
-    m_entry->setPlaceholderText(
-        tr("Variable or element to follow"));
+    m_entry->setPlaceholderText(tr("Variable or element to follow"));
     m_follow->setToolTip(tr("Follow the bold operand again and again, until there is none"));
     m_links->setObjectName(u"originLinks"_s);
     m_links->setHeaderLabels({tr("Link"), tr("Rank"), tr("Line"), tr("Value"), tr("What happened")});

@@ -21,7 +21,10 @@ CommandPalette::CommandPalette(MainWindow* window)
       m_dispatcher(window->session(), commandsWithWindow(),
                    {.interactive = true,
                     .keepsStopAtStart = true,
-                    .warn = [window](const QString& text) { window->messageBar()->show(replay::Severity::Warning, text, {}); },
+                    .warn =
+                        [window](const QString& text) {
+                            window->messageBar()->show(replay::Severity::Warning, text, {});
+                        },
                     .window = &m_link}) {
     setFrameStyle(QFrame::Box | QFrame::Plain);
     setAutoFillBackground(true);
@@ -63,7 +66,8 @@ void CommandPalette::open() {
         m_focusBefore = m_window->focusWidget();
     }
     const int wide = std::min(fontMetrics().averageCharWidth() * 130, m_window->width());
-    setGeometry((m_window->width() - wide) / 2, m_window->centralWidget()->y(), wide, fontMetrics().height() * 22);
+    setGeometry((m_window->width() - wide) / 2, m_window->centralWidget()->y(), wide,
+                fontMetrics().height() * 22);
     search();
     show();
     raise();
@@ -82,7 +86,8 @@ void CommandPalette::search() {
     m_entries = paletteEntries(m_entry->text(), m_window->menuBar()->actions(), m_dispatcher);
     m_rows->setRowCount(0);
     for (const PaletteEntry& entry : std::as_const(m_entries)) {
-        const QList row{new QStandardItem(entry.name), new QStandardItem(entry.help), new QStandardItem(entry.key)};
+        const QList row{new QStandardItem(entry.name), new QStandardItem(entry.help),
+                        new QStandardItem(entry.key)};
         for (QStandardItem* cell : row) {
             cell->setToolTip(Qt::convertFromPlainText(entry.help, Qt::WhiteSpaceNormal));
             if (!entry.available) {
@@ -108,9 +113,11 @@ void CommandPalette::choose() {
         m_entry->setText(entry.line + u' ');
     } else if (!entry.line.isEmpty()) {
         run(entry.line);
-    } else if (const auto* dock = entry.action ? qobject_cast<QDockWidget*>(entry.action->parent()) : nullptr) {
+    } else if (const auto* dock =
+                   entry.action ? qobject_cast<QDockWidget*>(entry.action->parent()) : nullptr) {
         dismiss();
-        m_link.showPanel(dock->objectName(), {}, {}); // its action would close a panel that lies behind another
+        m_link.showPanel(dock->objectName(), {},
+                         {}); // its action would close a panel that lies behind another
     } else if (entry.action && entry.action->isEnabled()) {
         dismiss();
         entry.action->trigger();
@@ -131,7 +138,8 @@ void CommandPalette::run(const QString& text) {
     showReply({tr("Running… Esc closes the palette and lets the command finish.")});
     m_running = std::make_unique<Invocation>(m_dispatcher, line.value());
     const Invocation* invocation = m_running.get();
-    connect(invocation, &Invocation::progressed, this, [this](const QString& progress) { m_reply->setPlainText(progress); });
+    connect(invocation, &Invocation::progressed, this,
+            [this](const QString& progress) { m_reply->setPlainText(progress); });
     connect(invocation, &Invocation::finished, this,
             [this, invocation, name = line.value().name] { finish(name, invocation->reply()); });
     m_running->start();

@@ -114,7 +114,7 @@ class MainWindow : public QMainWindow {
     DiagramPane* m_diagram;
     DiagramTools* m_diagramTools;
     QSplitter* m_splitter;
-    QByteArray m_debugSplit; ///< of the splitter before it was set for a recording; empty otherwise
+    QByteArray m_debugSplit; ///< of the splitter before it was set for a recording or a program without source; empty otherwise
     StatusLine* m_status;
     JourneyWords* m_journey;
     QActionGroup* m_styles = nullptr; ///< of the Colours menu; an action's data is its ColourStyle
@@ -138,6 +138,7 @@ class MainWindow : public QMainWindow {
     Memory m_memory;
     bool m_askBeforeClose = true;
     bool m_closing = false;
+    bool m_withoutSource = false; ///< no file is open, and the last stack had no line
     bool m_stripDue = false;
     QHash<int, QString> m_silenceSaid; ///< by rank: the message of its debugger that does not answer
 };

@@ -28,13 +28,17 @@ void MainWindow::cycleSplitter() {
 }
 
 /// A recording is read in the diagram. The source opens with the first selected call, and gets its room back when a job stops.
+/// A program without lines keeps only room for the notice.
 void MainWindow::splitForRecording() {
     const bool reading = !m_session.recording().openedRecording().isEmpty() && !m_session.ranks().jobExists();
     if (reading && m_debugSplit.isEmpty()) {
         m_debugSplit = m_splitter->saveState();
         m_splitter->setSizes({0, 1});
         m_actions->analysisBar->setChecked(true);
-    } else if (!reading && !m_debugSplit.isEmpty()) {
+    } else if (m_withoutSource && m_debugSplit.isEmpty()) {
+        m_debugSplit = m_splitter->saveState();
+        m_splitter->setSizes({2000, 8000});
+    } else if (!reading && !m_withoutSource && !m_debugSplit.isEmpty()) {
         m_splitter->restoreState(std::exchange(m_debugSplit, {}));
     }
 }
@@ -78,6 +82,11 @@ void MainWindow::followPanelContents() {
         if (!m_look->frames().isEmpty() || !m_look->problem().isEmpty()) {
             m_panels->growStack(m_stackDock->fullHeight());
             m_panels->setEmpty(m_stackDock, false);
+        }
+        if (!m_look->frames().isEmpty()) {
+            m_withoutSource = m_source->openCount() == 0 &&
+                              std::ranges::none_of(m_look->frames(), [](const mi::Frame& frame) { return frame.line > 0; });
+            splitForRecording();
         }
     });
     connect(m_look, &Look::frameChanged, this, [this] {

@@ -52,8 +52,8 @@ std::optional<PaletteEntry> typedEntry(const QString& text, Dispatcher& dispatch
 PaletteMatch matchOf(const PaletteEntry& entry, const QString& text) {
     const QStringList words = text.split(u' ', Qt::SkipEmptyParts);
     const auto hasAll = [&words](const QString& where) {
-        return std::ranges::all_of(words,
-                                   [&](const QString& word) { return where.contains(word, Qt::CaseInsensitive); });
+        return std::ranges::all_of(
+            words, [&](const QString& word) { return where.contains(word, Qt::CaseInsensitive); });
     };
     if (entry.name.startsWith(text, Qt::CaseInsensitive)) {
         return PaletteMatch::StartOfName;
@@ -66,7 +66,8 @@ PaletteMatch matchOf(const PaletteEntry& entry, const QString& text) {
 
 } // namespace
 
-QList<PaletteEntry> paletteEntries(const QString& text, const QList<QAction*>& menus, Dispatcher& dispatcher) {
+QList<PaletteEntry> paletteEntries(const QString& text, const QList<QAction*>& menus,
+                                   Dispatcher& dispatcher) {
     const QString wanted = text.trimmed();
     QList<PaletteEntry> all;
     for (const QAction* menu : menus) {
@@ -90,7 +91,8 @@ QList<PaletteEntry> paletteEntries(const QString& text, const QList<QAction*>& m
             groups[PaletteMatch::TypedLine] << *typed;
         }
     }
-    std::ranges::stable_partition(best, [&](const PaletteEntry& entry) { return !entry.action && entry.line == wanted; });
+    std::ranges::stable_partition(
+        best, [&](const PaletteEntry& entry) { return !entry.action && entry.line == wanted; });
     groups.erase(PaletteMatch::None);
     QList<PaletteEntry> entries;
     for (const auto& [match, group] : groups) {

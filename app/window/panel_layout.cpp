@@ -3,6 +3,7 @@
 #include <QDataStream>
 #include <QEvent>
 #include <QSettings>
+#include <QTabBar>
 
 namespace stopline::app {
 
@@ -14,10 +15,10 @@ constexpr int kStateVersion = 2; ///< Qt restores no state of another version
 constexpr auto kStateKey = "window/state";
 constexpr auto kModeKey = "window/panels";
 
-constexpr double kColumnShare = 0.41;   ///< of the window's width
+constexpr double kColumnShare = 0.41;    ///< of the window's width
 constexpr double kVariablesShare = 0.55; ///< of the column's width, beside the Call panel
-constexpr double kUpperShare = 0.46;    ///< of the column's height, for everything above the tabs
-constexpr double kMostStackShare = 0.4; ///< of that, if Variables is shown too
+constexpr double kUpperShare = 0.46;     ///< of the column's height, for everything above the tabs
+constexpr double kMostStackShare = 0.4;  ///< of that, if Variables is shown too
 
 bool stateHasPanel(const QByteArray& state, const QDockWidget* dock) {
     QByteArray name;
@@ -153,6 +154,10 @@ bool PanelLayout::eventFilter(QObject* watched, QEvent* event) {
                (m_window->cursor().shape() == Qt::SplitHCursor ||
                 m_window->cursor().shape() == Qt::SplitVCursor)) { // on a separator
         noteArranged();
+    } else if (event->type() == QEvent::ChildPolished) {
+        if (auto* tabs = qobject_cast<QTabBar*>(dynamic_cast<QChildEvent&>(*event).child())) {
+            tabs->setElideMode(Qt::ElideNone); // scrolling keeps the names readable
+        }
     }
     return QObject::eventFilter(watched, event);
 }

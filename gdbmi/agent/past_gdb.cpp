@@ -41,8 +41,8 @@ bool PastGdb::warmUp(pid_t process) {
     m_debuggee = programPathOf(process);
     if (image::withoutDeleted(m_debuggee) != m_debuggee) {
         m_oldBuild = image::FileDescriptor(::open(programLinkOf(process).c_str(), O_RDONLY | O_CLOEXEC));
-        send("-gdb-set exec-file-mismatch off\n-file-exec-and-symbols /proc/" + std::to_string(::getpid()) + "/fd/" +
-             std::to_string(m_oldBuild.get()) + "\n");
+        send("-gdb-set exec-file-mismatch off\n-file-exec-and-symbols /proc/" + std::to_string(::getpid()) +
+             "/fd/" + std::to_string(m_oldBuild.get()) + "\n");
     } else if (!m_debuggee.empty() && m_debuggee.find_first_of("\"'\\\n\r\t $~") == std::string::npos) {
         // Attaching finds the program in any case, so a path that would need quoting is left to that.
         send("-file-exec-and-symbols " + m_debuggee + "\n");

@@ -31,7 +31,8 @@ bool isReplacedProgram(const std::string& programLink, const char* module) {
 }
 
 /// libdw would read a replaced program from memory, which has no debug information.
-int findMappedFile(Dwfl_Module* module, void** user, const char* name, Dwarf_Addr base, char** file, Elf** elf) {
+int findMappedFile(Dwfl_Module* module, void** user, const char* name, Dwarf_Addr base, char** file,
+                   Elf** elf) {
     const auto* programLink = static_cast<const std::string*>(*user);
     return programLink != nullptr && isReplacedProgram(*programLink, name)
                ? ::open(programLink->c_str(), O_RDONLY | O_CLOEXEC)
@@ -100,8 +101,8 @@ void ProcessImage::map(int pid) {
     m_programLink = "/proc/" + std::to_string(pid) + "/exe";
     for (Dwfl_Module* module : modules()) {
         void** user = nullptr;
-        if (isReplacedProgram(m_programLink,
-                              dwfl_module_info(module, &user, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr))) {
+        if (isReplacedProgram(m_programLink, dwfl_module_info(module, &user, nullptr, nullptr, nullptr,
+                                                              nullptr, nullptr, nullptr))) {
             *user = &m_programLink;
             GElf_Addr bias = 0;
             dwfl_module_getelf(module, &bias); // while that process lives

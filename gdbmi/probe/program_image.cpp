@@ -1,7 +1,7 @@
 #include "gdbmi/probe/program_image.h"
 
-#include "gdbmi/image/process_maps.h"
 #include "gdbmi/image/function_names.h"
+#include "gdbmi/image/process_maps.h"
 #include "gdbmi/probe/inquiry.h"
 
 #include <algorithm>

@@ -23,8 +23,9 @@ LibraryFrames::LibraryFrames(const QVector<mi::Frame>& stack)
           stack, [](const mi::Frame& frame) { return frame.line > 0 && !isLibraryFrame(frame); })) {}
 
 bool LibraryFrames::operator()(const mi::Frame& frame) const {
-    return isLibraryFrame(frame) && (m_hasUserLine || frame.function == u"??" || mi::isSanitizerFrame(frame) ||
-                                     ownerOfModule(frame.from) != CodeOwner::Library);
+    return isLibraryFrame(frame) &&
+           (m_hasUserLine || frame.function == u"??" || mi::isSanitizerFrame(frame) ||
+            ownerOfModule(frame.from) != CodeOwner::Library);
 }
 
 const mi::Frame* innermostUserFrame(const QVector<mi::Frame>& frames) {

@@ -8,8 +8,8 @@ namespace stopline::replay {
 
 /// True for frames of Stopline, MPI and system libraries.
 [[nodiscard]] bool isLibraryFrame(const mi::Frame& frame);
-/// Tells which frames of one stack are left out as library code. In a stack without a source line of the user,
-/// the named frames of installed libraries stay, because most of a packaged program is such a library.
+/// Tells which frames of one stack are left out as library code. In a stack without a source line of the
+/// user, the named frames of installed libraries stay, because most of a packaged program is such a library.
 class LibraryFrames {
   public:
     explicit LibraryFrames(const QVector<mi::Frame>& stack);

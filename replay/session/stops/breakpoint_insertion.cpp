@@ -59,8 +59,8 @@ void insertAtLocation(mi::GdbSession* gdb, const InsertRequest& request, const Q
                           });
 }
 
-/// The symbols of installed libraries are read only on demand, so a function without a line may be in one. gdb
-/// then finds nothing, or only the stub through which the program calls it.
+/// The symbols of installed libraries are read only on demand, so a function without a line may be in one.
+/// gdb then finds nothing, or only the stub through which the program calls it.
 void insertAtFunction(mi::GdbSession* gdb, const InsertRequest& request, const QString& function,
                       const ResultHandler<Insertion>& done) {
     insertAtLocation(gdb, request, function, [gdb, request, function, done](const Result<Insertion>& made) {

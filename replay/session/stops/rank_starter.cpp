@@ -72,8 +72,9 @@ void RankStarter::onJoined(RankProcess* rank) {
                 guarded->letGo();
             }
         } else if (guarded->link()->status().mpiLinked) {
-            guarded->runToMain(stopHere); // a stripped program has no `main`, and stays before its constructors
-        } else { // one that loads MPI late has long been in main: it is known from MPI_Init on
+            guarded->runToMain(
+                stopHere); // a stripped program has no `main`, and stays before its constructors
+        } else {           // one that loads MPI late has long been in main: it is known from MPI_Init on
             stopHere();
         }
     });

@@ -49,7 +49,11 @@ RankView RankViews::view(RankId rank) const {
             view.location = {}; // of its last stop, which it has left
         }
         if (!view.location.known() && shows && (begin || view.why == StopWhy::Stopline)) {
+            const QString unwound = view.location.function;
             view.location = m_sources.siteOf(rank, details.site);
+            if (view.location.function.isEmpty()) { // the caller has no symbol, but one of its callers may
+                view.location.function = unwound;
+            }
         }
     }
     view.why = shownWhy(view);

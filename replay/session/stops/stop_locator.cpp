@@ -39,10 +39,11 @@ QString remedyForLines(bool library, bool python) {
         return QStringLiteral("Python lines need the interpreter's debug package (Debian: "
                               "python3-dbg). A library of your own needs -g.");
     }
-    return library ? QStringLiteral("Stacks show the function names of its symbol table. Build it with -g to see "
-                                    "source lines and variables; messages and stoplines work without.")
-                   : QStringLiteral("Compile it with -g to see source lines and variables; "
-                                    "messages and stoplines work without.");
+    return library
+               ? QStringLiteral("Stacks show the function names of its symbol table. Build it with -g to see "
+                                "source lines and variables; messages and stoplines work without.")
+               : QStringLiteral("Compile it with -g to see source lines and variables; "
+                                "messages and stoplines work without.");
 }
 
 /// The gdb of a past process reads libraries from their paths. Only the program's own file stays reachable.
@@ -56,8 +57,10 @@ void warnOfRebuiltLibraries(const RankView& view, Notices& notices) {
         }
         if (const QString path = QFile::decodeName(code.path.c_str());
             QFile::exists(path) && notices.firstTime(QStringLiteral("rebuilt ") + path)) {
-            notices.say(Severity::Warning, QStringLiteral("%1 has been rebuilt since the job loaded it.").arg(path),
-                        QStringLiteral("In the past, its stacks, lines and variables can be wrong. Restart runs the new build."));
+            notices.say(Severity::Warning,
+                        QStringLiteral("%1 has been rebuilt since the job loaded it.").arg(path),
+                        QStringLiteral("In the past, its stacks, lines and variables can be wrong. Restart "
+                                       "runs the new build."));
         }
     }
 }

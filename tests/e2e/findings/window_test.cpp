@@ -58,7 +58,9 @@ class FindingsWindowTest : public QObject {
         return std::count(pixels, pixels + qsizetype(labels.width()) * labels.height(), colour) > 0;
     }
 
-    [[nodiscard]] viewer::StateIcon rowIcon() const { return diagramRows(UsesAll(m_session->api())).at(1).icon; }
+    [[nodiscard]] viewer::StateIcon rowIcon() const {
+        return diagramRows(UsesAll(m_session->api())).at(1).icon;
+    }
 
   private slots:
     void cleanup() {

@@ -67,7 +67,8 @@ class LayoutTest : public WindowFixture {
         QFETCH(int, rowHeight);
         stopEightRanks(size);
         QCOMPARE(m_window->fontMetrics().height(), 14); // the figures are those of DejaVu Sans
-        QCOMPARE(m_window->sourceView()->currentEditor()->SendScintilla(QsciScintilla::SCI_LINESONSCREEN), lines);
+        QCOMPARE(m_window->sourceView()->currentEditor()->SendScintilla(QsciScintilla::SCI_LINESONSCREEN),
+                 lines);
         const QRect source = m_window->sourceView()->geometry();
         const QSize before = diagram()->size();
         m_window->look()->selectCall(CallRef{RankId{0}, CallIndex{1}});
@@ -104,6 +105,23 @@ class LayoutTest : public WindowFixture {
         QCOMPARE(dock(u"variables"_s)->width(), 590);
     }
 
+    void withoutLinesTheDiagramGetsTheRoom() {
+        open();
+        m_window->resize(1440, 920);
+        settle();
+        const int usual = m_window->sourceView()->height();
+        standAt(*m_session, m_source, {0, 0});
+        scriptOf(*m_session).frames.last().line = 0;
+        emit m_session->ranksChanged();
+        emit m_session->stopped();
+        settle();
+        QCOMPARE(m_window->sourceView()->height(), 159);
+        QVERIFY(dock(u"stack"_s)->isVisible() && dock(u"variables"_s)->isHidden());
+        stop({10, 10});
+        settle();
+        QCOMPARE(m_window->sourceView()->height(), usual);
+    }
+
     void onlyAClosedPanelStaysClosed() {
         stopEightRanks({1440, 920});
         dock(u"stack"_s)->close();
@@ -135,8 +153,9 @@ class LayoutTest : public WindowFixture {
         loadReleasedSettings();
         open();
         settle();
-        QCOMPARE(openPanels(),
-                 u"breakpoints executions findings history log openMessages output races stack stacks variables"_s);
+        QCOMPARE(
+            openPanels(),
+            u"breakpoints executions findings history log openMessages output races stack stacks variables"_s);
         QCOMPARE(m_window->dockWidgetArea(dock(u"output"_s)), Qt::BottomDockWidgetArea);
         QCOMPARE(dock(u"variables"_s)->width(), 360);
         QVERIFY(m_window->findChild<QWidget*>(u"goBack"_s)->isVisible());
@@ -156,7 +175,9 @@ class LayoutTest : public WindowFixture {
         QStringList labels;
         for (const auto* button : m_window->findChild<QWidget*>(u"goBack"_s)->findChildren<QToolButton*>()) {
             const QAction* action = button->defaultAction();
-            QCOMPARE(std::ranges::count(m_window->findChildren<QToolButton*>(), action, &QToolButton::defaultAction), 1);
+            QCOMPARE(std::ranges::count(m_window->findChildren<QToolButton*>(), action,
+                                        &QToolButton::defaultAction),
+                     1);
             if (button->toolButtonStyle() != Qt::ToolButtonIconOnly) {
                 labels << action->objectName() + u'=' + button->text();
             }
@@ -170,9 +191,11 @@ class LayoutTest : public WindowFixture {
         diagram()->fitAll();
         const auto& boxes = diagram()->geometry().boxes;
         const CallRef call{RankId{3}, CallIndex{1}};
-        const auto box = std::ranges::find_if(boxes, [](const viewer::Box& one) { return one.row == 3 && one.call == 1; });
+        const auto box =
+            std::ranges::find_if(boxes, [](const viewer::Box& one) { return one.row == 3 && one.call == 1; });
         QVERIFY(box != boxes.end());
-        const QPoint at = diagram()->plotRect().topLeft() + QPoint((box->x0 + box->x1) / 2, (box->y0 + box->y1) / 2);
+        const QPoint at =
+            diagram()->plotRect().topLeft() + QPoint((box->x0 + box->x1) / 2, (box->y0 + box->y1) / 2);
         scriptOf(*m_session).calls.clear();
         QTest::mouseDClick(diagram(), Qt::LeftButton, {}, at);
         QCOMPARE(m_session->point(), (Point{call, false}));

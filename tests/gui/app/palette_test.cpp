@@ -39,14 +39,22 @@ class PaletteTest : public WindowFixture {
     void theBestMatchIsFirst_data() {
         QTest::addColumn<QString>("text");
         QTest::addColumn<QString>("first");
-        QTest::newRow("verb") << "step" << "step [over|into|out]";
-        QTest::newRow("alias") << "n" << "n";
-        QTest::newRow("menu item") << "reset" << "Reset layout";
-        QTest::newRow("any order") << "layout res" << "Reset layout";
-        QTest::newRow("menu item that starts with a verb") << "open source" << "Open source file…";
-        QTest::newRow("line") << "break solver.c:3" << "break solver.c:3";
-        QTest::newRow("help") << "heat map" << "View an array";
-        QTest::newRow("nothing") << "zzz" << "";
+        QTest::newRow("verb") << "step"
+                              << "step [over|into|out]";
+        QTest::newRow("alias") << "n"
+                               << "n";
+        QTest::newRow("menu item") << "reset"
+                                   << "Reset layout";
+        QTest::newRow("any order") << "layout res"
+                                   << "Reset layout";
+        QTest::newRow("menu item that starts with a verb") << "open source"
+                                                           << "Open source file…";
+        QTest::newRow("line") << "break solver.c:3"
+                              << "break solver.c:3";
+        QTest::newRow("help") << "heat map"
+                              << "View an array";
+        QTest::newRow("nothing") << "zzz"
+                                 << "";
     }
 
     void theBestMatchIsFirst() {
