@@ -14,7 +14,7 @@ from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.support.select import Select
 
 from dap_client import marked_processes
-from workbench import PATIENCE, Workbench
+from workbench import CHOICES, PATIENCE, Workbench
 
 ROOT = Path(__file__).resolve().parents[3]
 BUILD = Path(os.environ["STOPLINE_TEST_BUILD"])
@@ -90,12 +90,13 @@ class Tests(unittest.TestCase):
 
     def look_around(self):
         code = self.code
-        code.command("Stopline: Roll Back One MPI Call")
+        # A stop takes the keyboard focus a moment after it is listed, so these steps use the mouse.
+        code.click_tool("Roll Back One MPI Call")
         code.wait_texts(THREADS, "rank 0: rolled back, before MPI_Send, rows.c:36 (past)")
-        code.command("Stopline: Undo")
+        code.click_tool("Undo")
         code.wait_texts(THREADS, "rank 0: stopped at stopline, rows.c:36 (past)")
         code.click(STATUS, "Focus: all")
-        code.choose("Rank 0")
+        code.click(CHOICES, "Rank 0")
         code.wait_texts(STATUS, "Focus: rank 0")
         for position in ("34:1", "35:1"):
             code.press(Keys.F10)
@@ -107,7 +108,7 @@ class Tests(unittest.TestCase):
         code.choose_from_menu("Where Did This Value Come From?")
         code.find(CONSOLE, "int middle = rows / 2;")
         code.wait_texts(".debug-call-stack .stack-frame .line-number", "31:1")
-        code.command("Stopline: Return to the Present")
+        code.click(STATUS, "In the past")
         code.until(lambda: "In the past: ranks 0-3" not in code.texts(STATUS))
 
     def fix_the_program(self):
@@ -115,7 +116,7 @@ class Tests(unittest.TestCase):
         source = self.workspace / "rows.c"
         source.write_text(source.read_text().replace("i < middle", "i < rows"))
         self.compile()
-        code.command("Debug: Restart")
+        code.click_tool("Restart")
         code.wait_texts(CONSOLE, "[0] 24 unknowns, 20 iterations, |X| = 3.557846126")
         code.wait_texts(THREADS, *(f"rank {rank}: exited with code 0" for rank in range(3)))
         code.until(lambda: code.texts("#status\\.problems") == ["0 0"])
@@ -125,7 +126,7 @@ class Tests(unittest.TestCase):
         source = self.workspace / "rows.c"
         source.write_text('#line 1 "<img src=x>.c"\n' + source.read_text())
         self.compile()
-        code.command("Debug: Restart")
+        code.click_tool("Restart")
         with code.webview():
             code.click('#calls [title="rank 0: MPI_Finalize <img src=x>.c:105"]')
             code.find("#remark", "MPI_Finalize at <img src=x>.c:105.")
@@ -133,7 +134,7 @@ class Tests(unittest.TestCase):
 
     def stop(self):
         code = self.code
-        code.command("Debug: Stop")
+        code.click_tool("Stop")
         code.until(lambda: not marked_processes(self.mark) and "Focus: rank 0" not in code.texts(STATUS))
 
 

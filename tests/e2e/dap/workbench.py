@@ -26,7 +26,7 @@ SETTINGS = {"workbench.startupEditor": "none", "workbench.colorTheme": "Light Mo
             "extensions.autoCheckUpdates": False, "extensions.ignoreRecommendations": True, "git.enabled": False,
             "editor.minimap.enabled": False, "editor.cursorBlinking": "solid", "editor.stickyScroll.enabled": False,
             "breadcrumbs.enabled": False, "debug.toolBarLocation": "commandCenter", "window.menuStyle": "custom",
-            "remote.autoForwardPorts": False}
+            "remote.autoForwardPorts": False, "workbench.quickOpen.closeOnFocusLost": False}
 
 
 def install_code_server():
@@ -96,6 +96,9 @@ class Workbench(contextlib.ExitStack):
 
     def click(self, selector, text=""):
         self.until(lambda: self.find(selector, text).click() or True)
+
+    def click_tool(self, label):
+        self.click(f'.part.titlebar .action-label[aria-label^="{label}"]')
 
     def enlarge(self, part, wider=0, taller=0):
         """Drags the right or the lower edge of a part of the window."""
