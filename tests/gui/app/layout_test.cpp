@@ -217,5 +217,5 @@ class LayoutTest : public WindowFixture {
     }
 };
 
-STOPLINE_SUITE(LayoutTest)
+STOPLINE_SUITE(LayoutTest) // NOLINT(bugprone-throwing-static-initialization): the factory runs later
 #include "layout_test.moc"

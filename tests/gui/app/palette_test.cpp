@@ -110,5 +110,5 @@ class PaletteTest : public WindowFixture {
     }
 };
 
-STOPLINE_SUITE(PaletteTest)
+STOPLINE_SUITE(PaletteTest) // NOLINT(bugprone-throwing-static-initialization): the factory runs later
 #include "palette_test.moc"
