@@ -1,5 +1,7 @@
 #include "replay/job/deferred_gdb.h"
 
+#include "gdbmi/gdb/gdb_commands.h"
+
 #include <QPointer>
 
 #include <utility>
@@ -8,12 +10,30 @@ namespace stopline::replay {
 
 DeferredGdb::DeferredGdb(mi::GdbSession& gdb, agent::AgentLink& link, const QVector<mi::Library>& libraries,
                          std::function<void()> join)
-    : m_gdb(gdb), m_link(link), m_join(std::move(join)) {
+    : QObject(&gdb), m_gdb(gdb), m_link(link), m_join(std::move(join)) {
     gdb.defer(libraries, [self = QPointer(this)] {
         if (self) {
             self->want();
         }
     });
+}
+
+DeferredGdb* DeferredGdb::of(const mi::GdbSession& gdb) {
+    return gdb.findChild<DeferredGdb*>(QString(), Qt::FindDirectChildrenOnly);
+}
+
+bool DeferredGdb::runOn() {
+    if (m_stopAddress == 0 || std::exchange(m_ranOn, true)) {
+        return false;
+    }
+    const auto inserted = [&gdb = m_gdb](const Result<mi::Breakpoint>& breakpoint) {
+        breakpoint ? gdb.post({.text = "-exec-continue", .kind = mi::Command::Kind::Resume})
+                   : emit gdb.resumeFailed(breakpoint.error().text);
+    };
+    m_gdb.postAs(mi::Deferred::Joining, [&] {
+        m_gdb.insertBreakpoint(QStringLiteral("*0x%1").arg(m_stopAddress, 0, 16), {}, true, inserted);
+    });
+    return true;
 }
 
 void DeferredGdb::want() {
@@ -29,6 +49,7 @@ void DeferredGdb::await(std::function<void()> then) {
 }
 
 void DeferredGdb::finish() {
+    setParent(nullptr);
     m_gdb.endDeferral();
     for (const auto& then : std::exchange(m_waiting, {})) {
         then();

@@ -9,10 +9,21 @@ namespace stopline::replay {
 
 /// The wait of a past process for its gdb, which it gets when the first request needs one.
 class DeferredGdb : public QObject {
+    Q_OBJECT
   public:
     /// `join` is called once gdb is wanted.
     DeferredGdb(mi::GdbSession& gdb, agent::AgentLink& link, const QVector<mi::Library>& libraries,
                 std::function<void()> join);
+
+    /// Null unless the gdb is deferred.
+    [[nodiscard]] static DeferredGdb* of(const mi::GdbSession& gdb);
+
+    /// The process holds in the checkpoint of a stop at this address. It returns there as part of joining.
+    void setStopAddress(quint64 address) { m_stopAddress = address; }
+    /// 0 for a place at an event.
+    [[nodiscard]] quint64 stopAddress() const { return m_stopAddress; }
+    /// Call it at each stop while gdb joins. False if the process is at its place.
+    bool runOn();
 
     [[nodiscard]] bool wanted() const { return m_wanted; }
     void want();
@@ -26,7 +37,9 @@ class DeferredGdb : public QObject {
     agent::AgentLink& m_link;
     std::function<void()> m_join;
     std::vector<std::function<void()>> m_waiting;
+    quint64 m_stopAddress = 0;
     bool m_wanted = false;
+    bool m_ranOn = false;
 };
 
 } // namespace stopline::replay

@@ -52,6 +52,7 @@ void RankProcess::resume(mi::Resume how, int frame) {
 
 /// gdb said that the program runs and then could not let it: it stands where it stood, or one instruction on.
 void RankProcess::onResumeFailed(const QString& why) {
+    endDeferral();
     m_plan = Plan::None;
     emit fault(QStringLiteral("Rank %1 could not go on: %2").arg(rankText(m_rank)).arg(why),
                QStringLiteral("If it is a breakpoint that cannot be set there, delete it; then Continue."));
@@ -189,6 +190,10 @@ quint64 newStopNumber() {
 }
 
 void RankProcess::markStop(const Target& stop) {
+    if (m_deferred && m_deferred->stopAddress() != 0) { // it has yet to get there
+        m_deferred->await([this, stop] { markStop(stop); });
+        return;
+    }
     // A pending signal comes first, and only the main thread can return to its stop.
     const bool restorable = !stoppedByFailure(m_view) && m_thread == 1 && stop.place == m_view.place &&
                             (stop.runOn.kind == RunOn::Kind::Address || m_link->status().replay.inCall);

@@ -165,6 +165,7 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
 }
 
 RankProcess::~RankProcess() {
+    m_deferred.reset();
     delete m_gdb; // before the link, whose transport it uses
 }
 

@@ -3,6 +3,7 @@
 
 #include "gdbmi/host/agent_guard.h"
 #include "tracelib/format/errors.h"
+#include "replay/job/deferred_gdb.h"
 
 #include <QPointer>
 
@@ -67,8 +68,16 @@ void RankProcess::onStopped(const mi::StopEvent& event) {
         return; // the stop that belongs to attaching
     }
     if (m_deferred) {
+        if (m_deferred->runOn()) {
+            return;
+        }
         m_lastStop = event;
         m_stopAddress = event.frame.address;
+        // In optimised code an address can have several lines, and gdb's choice counts.
+        if (m_view.userFrame == 0 && event.frame.line > 0 && event.frame.line != m_view.location.line) {
+            m_view.location = {event.frame.fullName, event.frame.line, event.frame.function, m_view.location.module};
+            emit phaseChanged();
+        }
         endDeferral();
         return;
     }

@@ -140,6 +140,9 @@ void Approach::passed(RankProcess* rank) {
         }
     };
     if (to.depth == 0 && to.values.empty()) {
+        if (targetOf(rank->rank()).sought && !rank->view().past) { // no gdb has seen that stop
+            doubt(rank);
+        }
         decide(true);
         return;
     }

@@ -4,6 +4,7 @@
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/host/checkpoint_policy.h"
 #include "replay/describe/words.h"
+#include "replay/job/deferred_gdb.h"
 #include "replay/rewind/cuts.h"
 
 #include <QHash>
@@ -289,11 +290,10 @@ void CheckpointRewinder::startPast(RankId rank) {
             if (stage && targetOf(rank).sought && !problem.isEmpty()) {
                 giveUp(problem);
             } else if (stage) {
-                // Only gdb can bring a rank to a place between events.
                 const RunOn::Kind kind = targetOf(rank).runOn.kind;
                 m_pasts.start(rank, targetOf(rank), stateOf(rank).present,
                               m_ranks.count() > PastProcesses::kMostRanksWithGdb &&
-                                  (kind == RunOn::Kind::None || kind == RunOn::Kind::Inside));
+                                  kind != RunOn::Kind::Start && kind != RunOn::Kind::Signal);
             }
         });
 }
@@ -365,6 +365,12 @@ void CheckpointRewinder::runOn() {
             giveUp(tr("rank %1 has no memory for a checkpoint at that place (raise --checkpoint-memory)")
                        .arg(rankText(rank->rank())));
             return;
+        }
+        if (DeferredGdb* deferred = DeferredGdb::of(*rank->gdb());
+            way == agent::PastWay::Stop && deferred != nullptr && !deferred->wanted()) {
+            deferred->setStopAddress(target.runOn.address);
+            rank->setWhy(target.why);
+            continue;
         }
         if (way == agent::PastWay::Stop) { // it only has to return from the signal handler
             target.runOn.ordinal = 1;

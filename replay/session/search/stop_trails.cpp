@@ -2,6 +2,7 @@
 
 #include "gdbmi/gdb/gdb_requests.h"
 #include "replay/describe/signals.h"
+#include "replay/job/deferred_gdb.h"
 #include "replay/job/rank_table.h"
 #include "replay/reverse/origin_chain.h"
 #include "replay/reverse/seek_client.h"
@@ -25,6 +26,12 @@ void appendCells(std::vector<seek::Cell>& cells, const QJsonValue& json) {
     for (const QJsonValue cell : json.toArray()) {
         cells.push_back(Scalar::fromJson(cell).cell);
     }
+}
+
+/// Until its gdb comes, such a process holds inside the library although its place is between calls.
+bool awaitsItsAddress(const RankProcess& process) {
+    const DeferredGdb* deferred = DeferredGdb::of(*process.gdb());
+    return deferred != nullptr && deferred->stopAddress() != 0;
 }
 
 } // namespace
@@ -54,7 +61,7 @@ void StopTrails::onRemembered(RankId rank, const Target& target, bool byRewind) 
         }
     });
     const agent::ReplayStatus& status = process->link()->status().replay;
-    if (!status.inCall && m_job->numbered.contains(target.stop)) {
+    if ((!status.inCall || awaitsItsAddress(*process)) && m_job->numbered.contains(target.stop)) {
         m_job->current[rank] = m_job->numbered[target.stop];
         return;
     }

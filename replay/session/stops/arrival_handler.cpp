@@ -37,6 +37,8 @@ void ArrivalHandler::settle(const std::vector<RankArrival>& arrivals, bool depar
         if (!rank->gdbDeferred()) {
             inserted.begin();
             applied = inserted;
+        } else {
+            m_locator.locate(rank, [] {}); // its place may have turned out to lie between events
         }
         rank->gdb()->postAs(mi::Deferred::Patient, [&] {
             rank->gdb()->loadUserLibraries([](const Status&) {});

@@ -127,7 +127,9 @@ void RankTargets::identifyBy(RankId rank, const QString& condition) {
 
 void RankTargets::askDetails() {
     std::erase_if(m_job->remembering,
-                  [](const auto& one) { return one.second.rank == nullptr; }); // gone with their job
+                  [](const auto& one) { // gone with its job, or not worth the start of a gdb
+                      return one.second.rank == nullptr || one.second.rank->gdbDeferred();
+                  });
     std::vector<std::pair<std::size_t, Remembering>> fresh; // an answer may take an entry out of the list
     for (auto& [index, one] : m_job->remembering) {
         if (!std::exchange(one.asked, true)) {

@@ -3,6 +3,7 @@
 #include "gdbmi/gdb/gdb_session.h"
 #include "gdbmi/image/process_maps.h"
 #include "replay/describe/words.h"
+#include "replay/job/deferred_gdb.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
 #include "replay/job/user_frames.h"
@@ -113,6 +114,16 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
         rank->setLocation(locationOf(frame), 0);
         done();
         return;
+    }
+    if (const DeferredGdb* deferred = DeferredGdb::of(*rank->gdb());
+        !python && deferred != nullptr && deferred->stopAddress() != 0) {
+        // A site is a return address, which lies behind its instruction.
+        const SourceLocation line = m_sources.siteOf(rank->rank(), CodeAddress(deferred->stopAddress() + 1));
+        if (line.known()) {
+            rank->setLocation(line, 0);
+            done();
+            return;
+        }
     }
     const Timeline& timeline = m_recording.timeline();
     const bool known = view.place.event.value() > 0 && view.place.event <= timeline.lastEvent(rank->rank());
