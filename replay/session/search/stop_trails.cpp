@@ -188,7 +188,7 @@ void StopTrails::describe(RankProcess* rank, const Stop& at,
         handler(trailTo(at));
     } else { // the answers for the clue come first
         mi::callHelper(*rank->gdb(), {std::max(rank->lastStop().threadId, 1), 0}, "reverse.state", {},
-                       [stops = m_job->stops, stop = &at, pc = rank->stopAddress(),
+                       [stops = m_job->stops, stop = &at, pc = at.crashed ? rank->stopAddress() : at.clue.pc,
                         handler](const Result<QJsonValue>& state) {
                            constexpr std::size_t kStackPointer = 7;
                            if (!state) {
