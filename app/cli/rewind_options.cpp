@@ -18,7 +18,7 @@ QList<QCommandLineOption> rewindOptions() {
          u"Messages kept in the data log: all (default), or only those that cannot be regenerated cheaply."_s,
          u"all|domino"_s, u"all"_s},
         {u"checkpoint-interval"_s,
-         u"Shortest time between checkpoints (default 100ms), or their distance in events: 2s, 500events."_s,
+         u"Shortest period of checkpoints (default 100ms), or their distance in events: 2s, 500events."_s,
          u"interval"_s},
         {u"checkpoint-memory"_s,
          u"Memory for checkpoints per host (default: a quarter of the host's or the cgroup's)."_s, u"size"_s},
