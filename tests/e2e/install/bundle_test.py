@@ -51,7 +51,7 @@ class Tests(Case):
         licences = prefix / "share/doc/stopline/third-party"
         for package in ("gdb", "python", "qt6-main", "openssl", "readline", "elfutils", "libcapstone", "xxhash"):
             self.assertIn(f"| {package} |", (licences / "README.md").read_text())
-            self.assertTrue(any(path.is_file() for path in (licences / package).iterdir()), package)
+            self.assertNotEqual({path.name for path in (licences / package).iterdir()}, {"recipe"}, package)
         self.check_interposed_functions(prefix / "lib/stopline/libstopline-mpi-openmpi.so")
 
     def check_interposed_functions(self, module):
@@ -81,8 +81,9 @@ class Tests(Case):
                                   "gdb 1 python print(open(f'/proc/{gdb.selected_inferior().pid}/maps').read())",
                                   launcher, "-n", 2, BUILD / ring)
             self.assertEqual(set(re.findall(rf"{prefix}/lib/stopline/(\w+-\w+|\w+)", printed)), {"libstopline-mpi"})
-        plain = set(self.call("mpirun", "-n", 1, "env").splitlines())
-        self.call(self.stopline, "record", "-n", 1, "sh", "-c", 'env > variables; exec "$0"', BUILD / "demo/ring")
+        launch = (shutil.which("mpirun"), "-n", 1)
+        plain = set(self.call(*launch, "env").splitlines())
+        self.call(self.stopline, "record", *launch, "sh", "-c", 'env > variables; exec "$0"', BUILD / "demo/ring")
         added = set((self.folder / "variables").read_text().splitlines()) - plain
         self.assertEqual([entry for entry in added if re.match(f"LD_L|QT|PY|.*{prefix}", entry)], [])
         self.assertIn("this build has no window", self.call(self.stopline, code=2))
@@ -135,6 +136,7 @@ class Tests(Case):
                                      "expect where 3 nan_through_halo.c:12", "-n", 4, "./nan_through_halo")
         self.assertNotRegex(printed, "warning:|locale")
         self.assertRegex(self.inside("stopline", "check", "-n", 4, "./rows", 8, 8, code=1), r"error: Deadlock")
+        (self.system.home / "script").touch(0o755)
         stop = (PROGRAMS / "libc_calls.c").read_text().partition("STOP")[0].count("\n") + 1
         self.script_inside(f"break libc_calls.c:{stop} if step == 2; run; wait; rollback; expect print step = 1; "
                            "delete all; continue; wait exited; expect output contains glibc 2.28",

@@ -49,6 +49,7 @@ class OldSystem:
         for folder in (shlex.quote(str(folder)) for folder in self.visible):
             setup += [f"mkdir -p .{folder}", f"mount --bind -o ro {folder} .{folder}"]
         variables = {name: value for name, value in os.environ.items() if name.startswith(("OMPI_", "PRTE_"))}
+        variables["PMIX_MCA_gds"] = "hash"  # PMIx 5.0 cannot map its shared store here, also without Stopline
         variables.update(HOME=HOME, PATH=":".join(map(str, self.path)), **environment)
         return ["unshare", "--mount", "--net", "--uts", "--ipc", "--pid", "--fork", "--kill-child",
                 "bash", "-ec", "; ".join(setup) + '; "$@"; exit', "init",
