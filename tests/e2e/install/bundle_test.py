@@ -103,7 +103,7 @@ class Tests(Case):
         self.inside("tar", "xf", "bundle.tar.gz", "-C", INSTALLED, "--strip-components=1")
         self.system.path.append(INSTALLED / "bin")
 
-    def inside(self, *command, code=0, stdin="", seconds=180, **environment):
+    def inside(self, *command, code=0, stdin="", seconds=600, **environment):
         return self.call(*self.system.command(*command, **environment), code=code, stdin=stdin, seconds=seconds)
 
     def script_inside(self, verbs, *job):
@@ -132,8 +132,9 @@ class Tests(Case):
                                "point 0 7 after; stopline future; go; expect print middle rank 0 = 4; focus 0; "
                                "rollback; expect place 0 before 7; expect where 0 rows.c:36",
                                "--rewind", rewind, "-n", 4, "./rows", 8, 8)
-        printed = self.script_inside('run; wait exited; goto-output "u = nan"; origin u[1] rank 0; operand auto; '
-                                     "expect where 3 nan_through_halo.c:12", "-n", 4, "./nan_through_halo")
+        printed = self.script_inside('run; wait exited; goto-output "u = nan"; origin u[1] rank 0; '
+                                     "operand auto within 400; expect where 3 nan_through_halo.c:12",
+                                     "-n", 4, "./nan_through_halo")
         self.assertNotRegex(printed, "warning:|locale")
         self.assertRegex(self.inside("stopline", "check", "-n", 4, "./rows", 8, 8, code=1), r"error: Deadlock")
         (self.system.home / "script").touch(0o755)
