@@ -26,7 +26,7 @@ class TransferDescriptions {
         Key key;
         EffectList effects;
     };
-    static constexpr std::size_t kSites = 31;
+    static constexpr std::size_t kSites = 13;
 
     Description m_messages[kSites];
     Description m_other;
