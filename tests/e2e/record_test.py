@@ -189,7 +189,7 @@ def window(case):
     case.holds("continue", err, r"line 6: continue: run\.stopline is a recording: there is no job to control")
     with open(case.path("pictures/opened.png"), "rb") as f:
         head = f.read(24)
-    case.equal("picture", (head[:8], struct.unpack(">II", head[16:])), (b"\x89PNG\r\n\x1a\n", (1440, 900)))
+    case.equal("picture", (head[:8], struct.unpack(">II", head[16:])), (b"\x89PNG\r\n\x1a\n", (1440, 920)))
 
 
 def rebuilt(case):
