@@ -8,6 +8,7 @@
 #include "replay/session/record/departure_monitor.h"
 #include "replay/session/record/trace_intake.h"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -74,7 +75,9 @@ void TraceFollower::lookSoon() {
         return;
     }
     m_lookPending = true;
-    QTimer::singleShot(20, this, [this] {
+    // A look asks every running rank, so a large job gets fewer of them while its ranks stop one by one.
+    constexpr int kShortestDelayMs = 20;
+    QTimer::singleShot(std::max(kShortestDelayMs, m_ranks.count()), this, [this] {
         m_lookPending = false;
         for (RankProcess* rank : m_ranks.processes()) {
             if (rank->view().phase == RankPhase::Running && !m_rewind.moving()) {
