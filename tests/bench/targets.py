@@ -19,7 +19,7 @@ SMOOTHING = ROOT / "tests/bench/targets/smoothing.c"
 LATE = next(i for i, text in enumerate(SMOOTHING.read_text().splitlines(), 1) if "LATE" in text)
 TO_END = f"break smoothing.c:{LATE}; run; wait; output 0; echo; sleep 2"
 WHOLE_RUN = "run; wait exited; output; checkpoints 0"
-UNITS = {"bytes": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}
+UNITS = {"B": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}
 NPB_RANKS = {"cg": 2, "mg": 2, "ft": 2, "is": 2, "ep": 2, "lu": 2, "sp": 4, "bt": 4}  # the last two need a square
 WATER_TOPOLOGY = '#include "oplsaa.ff/forcefield.itp"\n#include "oplsaa.ff/spc.itp"\n[ system ]\nwater\n[ molecules ]\n'
 WATER_RUN = "dt = 0.001\nnsteps = 3000\ncoulombtype = PME\nrcoulomb = 0.8\nrvdw = 0.8\n"
@@ -132,7 +132,7 @@ class Rows:
             run(self.stopline, "record", "-o", "run.stopline", *job(2, self.bin / "bench_calls", kind, events // 4))
             return script(self.stopline, f"open run.stopline; {go_to(1001)}").between("go")[0]
 
-        for kind, name, events in ("pingpong", "", self.options.events), ("any", " with wildcards", 10_000_000):
+        for kind, name, events in ("pingpong", "", self.options.events), ("any", " with wildcards", 2_000_000):
             long, short = first_go(kind, events), first_go(kind, 10_000)
             show(f"First Go{name}: {events:,} / 10,000 events", long / short, f"{long:.2f} / {short:.2f} s")
 

@@ -13,6 +13,10 @@ struct SocketEnd {
     explicit SocketEnd(int descriptor)
         : socket(new AgentSocket(descriptor, {[this](std::string_view bytes) { onBytes(bytes); },
                                               [this](int error) { errors.push_back(error); }})) {}
+    ~SocketEnd() = default;
+    SocketEnd(const SocketEnd&) = delete;
+    SocketEnd& operator=(const SocketEnd&) = delete;
+
     std::unique_ptr<AgentSocket> socket;
     std::string received;
     std::vector<int> errors;
