@@ -132,7 +132,7 @@ class Rows:
             run(self.stopline, "record", "-o", "run.stopline", *job(2, self.bin / "bench_calls", kind, events // 4))
             return script(self.stopline, f"open run.stopline; {go_to(1001)}").between("go")[0]
 
-        for kind, name, events in ("pingpong", "", self.options.events), ("any", " with wildcards", 2_000_000):
+        for kind, name, events in ("pingpong", "", self.options.events), ("any", " with wildcards", 10_000_000):
             long, short = first_go(kind, events), first_go(kind, 10_000)
             show(f"First Go{name}: {events:,} / 10,000 events", long / short, f"{long:.2f} / {short:.2f} s")
 
