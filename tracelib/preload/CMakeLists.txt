@@ -66,6 +66,7 @@ function(stopline_preload_module dialect)
         files/operations.cpp
         files/own_writes.cpp
         files/past.cpp
+        files/programs.cpp
         files/stdio_hook.cpp
         files/view.cpp
         inputs/clock_shift.cpp

@@ -137,7 +137,6 @@ class Tests(Case):
                                      "-n", 4, "./nan_through_halo")
         self.assertNotRegex(printed, "warning:|locale")
         self.assertRegex(self.inside("stopline", "check", "-n", 4, "./rows", 8, 8, code=1), r"error: Deadlock")
-        (self.system.home / "script").touch(0o755)
         stop = (PROGRAMS / "libc_calls.c").read_text().partition("STOP")[0].count("\n") + 1
         self.script_inside(f"break libc_calls.c:{stop} if step == 2; run; wait; rollback; expect print step = 1; "
                            "delete all; continue; wait exited; expect output contains glibc 2.28",

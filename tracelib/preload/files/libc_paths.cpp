@@ -187,17 +187,6 @@ STOPLINE_EXPORT int chdir(const char* path) noexcept {
     return static_cast<int>(logged);
 }
 
-STOPLINE_EXPORT int execve(const char* path, char* const* arguments, char* const* environment) noexcept {
-    return static_cast<int>(inspect({AT_FDCWD, path}, Follow::Yes, [&](const char* used) {
-        return STOPLINE_NEXT(execve)(used, arguments, environment);
-    }));
-}
-
-STOPLINE_EXPORT int execv(const char* path, char* const* arguments) noexcept {
-    return static_cast<int>(inspect({AT_FDCWD, path}, Follow::Yes,
-                                    [&](const char* used) { return STOPLINE_NEXT(execv)(used, arguments); }));
-}
-
 // Programs built with glibc before 2.33 call these three.
 STOPLINE_EXPORT int __xstat(int, const char* path, struct stat* status) noexcept {
     return stat(path, status);

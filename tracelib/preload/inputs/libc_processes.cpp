@@ -1,6 +1,7 @@
 // Child processes. A replay starts none: their ids, output and exit codes come from the log.
 #include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
+#include "tracelib/preload/files/programs.h"
 #include "tracelib/preload/inputs/input_call.h"
 #include "tracelib/preload/interpose.h"
 
@@ -20,6 +21,12 @@ int startProgram(const char* function, const char* command, pid_t* child, Call<>
     return static_cast<int>(input.named(command).changes().run(call, Filled::object(child)));
 }
 
+/// posix_spawn returns its error instead of setting errno.
+long spawnInView(const char* path, files::Search search, Call<const char*> spawn) {
+    const long result = files::withProgram(path, search, spawn);
+    return result < 0 ? errno : result;
+}
+
 } // namespace
 
 STOPLINE_EXPORT int system(const char* command) {
@@ -30,7 +37,9 @@ STOPLINE_EXPORT int posix_spawn(pid_t* child, const char* path, const posix_spaw
                                 const posix_spawnattr_t* attributes, char* const* arguments,
                                 char* const* environment) {
     return startProgram("posix_spawn", path, child, [&] {
-        return STOPLINE_NEXT(posix_spawn)(child, path, actions, attributes, arguments, environment);
+        return spawnInView(path, files::Search::No, [&](const char* used) {
+            return STOPLINE_NEXT(posix_spawn)(child, used, actions, attributes, arguments, environment);
+        });
     });
 }
 
@@ -38,7 +47,9 @@ STOPLINE_EXPORT int posix_spawnp(pid_t* child, const char* file, const posix_spa
                                  const posix_spawnattr_t* attributes, char* const* arguments,
                                  char* const* environment) {
     return startProgram("posix_spawnp", file, child, [&] {
-        return STOPLINE_NEXT(posix_spawnp)(child, file, actions, attributes, arguments, environment);
+        return spawnInView(file, files::Search::Yes, [&](const char* used) {
+            return STOPLINE_NEXT(posix_spawnp)(child, used, actions, attributes, arguments, environment);
+        });
     });
 }
 

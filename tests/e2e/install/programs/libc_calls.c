@@ -44,7 +44,8 @@ static void use_versioned_functions(void) {
     globfree(&found);
 
     pid_t child;
-    char* arguments[] = {"./script", NULL}; /* an empty executable file */
+    char* arguments[] = {"./script", NULL};
+    assert(close(creat("script", 0700)) == 0);
     assert(posix_spawn(&child, "./script", NULL, NULL, arguments, environ) == ENOEXEC);
 
     pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
