@@ -51,12 +51,12 @@ std::vector<WriteRecord> parseWriteLog(std::string_view bytes) {
     return records;
 }
 
-Provenance::Provenance(const Store& store) {
+Provenance::Provenance(const Store& store) : m_host(hostKey(store.settings().host)) {
     store.forEach(kOriginals, [&](std::string_view host, const Path& path) {
         const auto original =
             host == store.settings().host.view() ? store.get(kOriginals, path) : std::nullopt;
         if (original && original->exists()) {
-            History& history = m_byInode[original->inode];
+            History& history = m_histories[{m_host, original->inode}];
             history.original = original;
             history.versions.insert(Version::of(*original));
             history.originalIsLost = history.originalIsLost || store.has(kProblems, path);
@@ -72,14 +72,15 @@ Provenance::Provenance(const Store& store) {
 
 void Provenance::add(std::vector<WriteRecord> records) {
     std::ranges::sort(records, {}, [](const WriteRecord& record) {
-        return std::tuple(record.beginNs, record.kind, record.endNs);
+        return std::tuple(record.beginNs, record.writer, record.kind, record.endNs);
     });
     for (const WriteRecord& record : records) {
         if (record.kind == RecordKind::Read) {
             continue;
         }
-        History& history = m_byInode[record.inode];
-        if (!history.writes.empty() && history.writes.back().beginNs == record.beginNs) {
+        History& history = m_histories[{record.host, record.inode}];
+        if (!history.writes.empty() && history.writes.back().beginNs == record.beginNs &&
+            history.writes.back().writer == record.writer) {
             history.writes.pop_back(); // its beginning, or a forked child's copy of it
         }
         history.writes.push_back(record);
@@ -94,7 +95,7 @@ void Provenance::add(std::vector<WriteRecord> records) {
 void Provenance::findForeignContents(const std::vector<WriteRecord>& records) {
     std::set<std::uint64_t> misledRuns;
     for (const WriteRecord& record : records) {
-        History& history = m_byInode[record.inode];
+        History& history = m_histories[{record.host, record.inode}];
         if (record.kind == RecordKind::Created || record.before.size == 0) {
             history.freshStart = record;
             history.mixed = history.derived = history.originalIsLost = false;
@@ -129,8 +130,8 @@ Provenance::Author Provenance::authorOf(const FileState& real) const {
     if (real.size == 0) {
         return Author::Job; // creating and truncating are not logged, and there is nothing to lose
     }
-    const auto found = m_byInode.find(real.inode);
-    if (found == m_byInode.end()) {
+    const auto found = m_histories.find({m_host, real.inode});
+    if (found == m_histories.end()) {
         return Author::Other;
     }
     const History& history = found->second;
@@ -151,16 +152,16 @@ Provenance::Author Provenance::authorOf(const FileState& real) const {
 }
 
 bool Provenance::hasRequestedMode(const FileState& file) const {
-    const auto found = m_byInode.find(file.inode);
-    return found != m_byInode.end() &&
+    const auto found = m_histories.find({m_host, file.inode});
+    return found != m_histories.end() &&
            std::ranges::any_of(found->second.writes, [&](const WriteRecord& write) {
                return write.modeAfter == file.mode && write.modeBefore != file.mode;
            });
 }
 
 bool Provenance::hasKnownMode(const FileState& file) const {
-    const auto found = m_byInode.find(file.inode);
-    return found != m_byInode.end() &&
+    const auto found = m_histories.find({m_host, file.inode});
+    return found != m_histories.end() &&
            (hasRequestedMode(file) || found->second.original.value_or(FileState{}).mode == file.mode ||
             std::ranges::any_of(found->second.writes, [&](const WriteRecord& write) {
                 return write.kind == RecordKind::Created && write.modeAfter == file.mode;

@@ -47,7 +47,8 @@ class Provenance {
     void add(std::vector<WriteRecord> records);
     void findForeignContents(const std::vector<WriteRecord>& records);
 
-    std::map<std::uint64_t, History> m_byInode;
+    std::uint16_t m_host; ///< of the files that are asked about
+    std::map<std::pair<std::uint16_t, std::uint64_t>, History> m_histories; ///< by host and inode
 };
 
 } // namespace stopline::files

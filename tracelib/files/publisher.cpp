@@ -325,7 +325,8 @@ bool Publisher::takesReplaysMode(const Item& item) {
 void Publisher::logAsOwn(FileState published, const Item& item) const {
     published.mode =
         published.mode == item.wanted.mode ? published.mode : 0; // otherwise it is the user's choice
-    appendToWriteLog(m_store, WriteRecord::of(WriteRecord::Kind::Created, published, realTimeNs()));
+    appendToWriteLog(m_store, WriteRecord::of(WriteRecord::Kind::Created, published,
+                                              hostKey(m_store.settings().host), realTimeNs()));
 }
 
 bool Publisher::giveAttributes(const StagedFile& staged, const Item& item) {

@@ -182,10 +182,10 @@ class Store {
         });
     }
 
-  private:
     /// This host's name for directories that each host has of its own, otherwise empty.
     [[nodiscard]] std::string_view hostOf(std::string_view directory) const;
 
+  private:
     Settings m_settings;
 };
 

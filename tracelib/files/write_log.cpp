@@ -11,10 +11,12 @@ std::uint32_t WriteRecord::checksum() const {
         hashOf({reinterpret_cast<const char*>(this), sizeof *this - sizeof check}));
 }
 
-WriteRecord WriteRecord::of(Kind kind, const FileState& state, std::int64_t timeNs) {
+WriteRecord WriteRecord::of(Kind kind, const FileState& state, std::uint16_t host, std::int64_t timeNs) {
     WriteRecord record;
     record.kind = kind;
     record.inode = state.inode;
+    record.host = host;
+    record.writer = static_cast<std::uint64_t>(syscall(SYS_gettid));
     record.beginNs = record.endNs = timeNs;
     record.before = record.after = Version::of(state);
     record.modeBefore = record.modeAfter = static_cast<std::uint16_t>(state.mode);
@@ -26,6 +28,10 @@ void WriteRecord::end(const FileState& state) {
     endNs = realTimeNs();
     after = Version::of(state);
     modeAfter = static_cast<std::uint16_t>(state.mode);
+}
+
+std::uint16_t hostKey(std::string_view host) {
+    return host.empty() ? 0 : static_cast<std::uint16_t>(hashOf(host) % UINT16_MAX + 1);
 }
 
 std::int64_t realTimeNs() {
@@ -42,6 +48,7 @@ bool appendToWriteLog(const Store& store, WriteRecord record) {
         return false;
     }
     record.run = static_cast<std::uint32_t>(store.settings().run);
+    record.writer |= hashOf(store.settings().host) << 32U;
     record.check = record.checksum();
     // Passing the program's file size limit would raise SIGXFSZ in it.
     rlimit limit{};

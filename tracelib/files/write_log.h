@@ -28,6 +28,7 @@ struct WriteRecord {
         Read,    ///< the job opened a file for reading that it had changed
     };
     std::uint64_t inode = 0;
+    std::uint64_t writer = 0; ///< the thread and its host. Ranks do begin writes in the same nanosecond.
     std::int64_t beginNs = 0;
     std::int64_t endNs = 0;
     Version before;
@@ -38,14 +39,18 @@ struct WriteRecord {
     std::uint16_t modeAfter = 0;
     Kind kind = Kind::Begun;
     std::uint8_t appends = 0; ///< 1: the file grew by exactly `bytes`
-    std::uint16_t unused = 0;
-    std::uint32_t check = 0; ///< lets the reader find the next record after one that a full disk has cut off
+    std::uint16_t host = 0;   ///< see hostKey()
+    std::uint32_t check = 0;  ///< lets the reader find the next record after one that a full disk has cut off
 
     [[nodiscard]] std::uint32_t checksum() const;
-    [[nodiscard]] static WriteRecord of(Kind kind, const FileState& state, std::int64_t timeNs);
+    [[nodiscard]] static WriteRecord of(Kind kind, const FileState& state, std::uint16_t host,
+                                        std::int64_t timeNs);
     void end(const FileState& state);
 };
 
+/// Tells apart the local files of different hosts, whose inode numbers may be equal. An empty name, which
+/// stands for shared files, gives 0.
+std::uint16_t hostKey(std::string_view host);
 /// The real time in ns since 1970, also in a replay.
 std::int64_t realTimeNs();
 /// Returns false and sets errno on failure. A write that is missing from the log counts as another program's.

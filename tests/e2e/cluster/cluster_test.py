@@ -196,8 +196,8 @@ class Tests(unittest.TestCase):
             os.environ["STOPLINE_REWIND"] = way
             self.start_script("break appends.c:22 if step == 2; run; wait; rollback; rollback; delete all; "
                               "continue; wait exited", *MPIEXEC, "./appends", way, f"/tmp/{way}")
-            self.finish()
-            self.assertEqual(Path(way).read_text(), "0000111122223333")
+            printed = self.finish()
+            self.assertEqual(Path(way).read_text(), "0000111122223333", f"{way}: {os.listdir()}\n{printed}")
             self.assertEqual([self.cluster.on(name, f"cat /tmp/{way}") for name in NODES], ["00112233"] * 2)
 
     def test_unreachable(self):

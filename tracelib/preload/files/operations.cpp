@@ -77,7 +77,7 @@ class Operand : public Resolved {
         const FileState before = node.exists() ? FileState::of(changed) : FileState{};
         const long result = perform(call);
         if (result >= 0) {
-            logOwnChange(changed, before, beginNs);
+            logOwnChange(path, changed, before, beginNs);
         }
         return result;
     }

@@ -19,13 +19,14 @@ constexpr int kAppendsBeforeBurst = 256;
 constexpr std::int64_t kBurstNs = 20'000'000;
 
 struct WrittenFile {
-    enum class Type : std::uint8_t { Unknown, Ignored, Logged };
+    enum class Type : std::uint8_t { Unknown, Ignored, Shared, Local };
     std::atomic<Type> type = Type::Unknown;
     std::atomic<bool> busy = false; ///< a thread owns the members below
     int quickWrites = 0;
     std::int64_t lastWriteNs = 0;
     std::optional<WriteRecord> burst;
 };
+using Type = WrittenFile::Type;
 constinit LazyTable<WrittenFile, kWatchedDescriptors> writtenFiles;
 constinit std::atomic<int> highestWritten = -1;
 
@@ -66,31 +67,40 @@ FileState stateOfDescriptor(int fd) {
     return sys::status(fd, status) ? FileState::of(status) : FileState{};
 }
 
-/// Not inlined, so that other writes do not need its stack space.
-__attribute__((noinline)) bool isProtectedFile(const View& view, int fd) {
-    Path path;
-    return S_ISREG(stateOfDescriptor(fd).mode) && view.pathOf(fd, path) && !view.isExempt(path);
+std::uint16_t hostOf(const View& view, std::string_view path) {
+    return hostKey(view.store().hostOf(parentOf(path)));
 }
 
-bool isLogged(int fd) {
-    using Type = WrittenFile::Type;
+/// Not inlined, so that other writes do not need its stack space.
+__attribute__((noinline)) Type classify(const View& view, int fd) {
+    Path path;
+    if (!S_ISREG(stateOfDescriptor(fd).mode) || !view.pathOf(fd, path) || view.isExempt(path)) {
+        return Type::Ignored;
+    }
+    return hostOf(view, path) == 0 ? Type::Shared : Type::Local;
+}
+
+/// Never Unknown.
+Type typeOf(int fd) {
     WrittenFile* file = writtenFile(fd);
     Type type = file != nullptr ? file->type.load() : Type::Unknown;
     const View* view = type == Type::Ignored ? nullptr : loggingView();
     if (view != nullptr && type == Type::Unknown) {
-        type = isProtectedFile(*view, fd) ? Type::Logged : Type::Ignored;
+        type = classify(*view, fd);
         writtenFiles.map();
         if (file = writtenFile(fd); file != nullptr) {
             file->type = type;
             highestWritten = std::max(highestWritten.load(), fd);
         }
     }
-    return view != nullptr && type == Type::Logged;
+    return view != nullptr ? type : Type::Ignored;
 }
 
 WriteRecord beginRecord(int fd, OwnWrite::Effect effect) {
+    const std::uint16_t host =
+        typeOf(fd) == Type::Local ? hostKey(View::instance()->store().settings().host) : 0;
     const std::int64_t now = realTimeNs();
-    WriteRecord record = WriteRecord::of(Kind::Begun, stateOfDescriptor(fd), now);
+    WriteRecord record = WriteRecord::of(Kind::Begun, stateOfDescriptor(fd), host, now);
     record.appends =
         effect == OwnWrite::Effect::Data && (syscall(SYS_fcntl, fd, F_GETFL) & O_APPEND) != 0 ? 1 : 0;
     record.endNs = realTimeNs() + kBurstNs;
@@ -127,7 +137,7 @@ __attribute__((destructor)) void endAllWrites() {
 
 OwnWrite::OwnWrite(int fd, Effect effect) : m_fd(fd) {
     const KeepErrno keep;
-    if (insideOwnWrite || !isLogged(fd)) {
+    if (insideOwnWrite || typeOf(fd) == Type::Ignored) {
         return;
     }
     m_logs = insideOwnWrite = true;
@@ -155,7 +165,7 @@ void OwnWrite::finish(long result, std::size_t expected) {
     const auto bytes = static_cast<std::uint64_t>(std::max(result, 0L));
     const int error = result < 0 ? errno : bytes < std::min(expected, kLargestTransfer) ? ENOSPC : 0;
     if (const View* view = isDataLoss(error) ? View::redirecting() : nullptr;
-        view != nullptr && isProtectedFile(*view, m_fd)) {
+        view != nullptr && classify(*view, m_fd) != Type::Ignored) {
         view->noteWriteError(error);
     }
     if (!m_logs) {
@@ -180,10 +190,10 @@ void OwnWrite::finish(long result, std::size_t expected) {
 
 void endOwnWrites(int fd) {
     WrittenFile* file = writtenFile(fd);
-    if (file == nullptr || file->type == WrittenFile::Type::Unknown) {
+    if (file == nullptr || file->type == Type::Unknown) {
         return;
     }
-    file->type = WrittenFile::Type::Unknown;
+    file->type = Type::Unknown;
     if (loggingView() != nullptr && !file->busy.exchange(true)) {
         const KeepErrno keep;
         endBurst(fd, *file);
@@ -207,7 +217,7 @@ int checkedForLateError(int result) {
 
 void beginUnseenWrites(const void* key, int fd, std::uint64_t largestSize) {
     const KeepErrno keep;
-    if (!isLogged(fd)) {
+    if (typeOf(fd) == Type::Ignored) {
         return;
     }
     unseenWrites.map();
@@ -243,25 +253,27 @@ void endUnseenWrites(const void* key) {
     }
 }
 
-void logOwnChange(const char* path, const FileState& before, std::int64_t beginNs) {
+void logOwnChange(const Path& path, const char* changed, const FileState& before, std::int64_t beginNs) {
     const KeepErrno keep;
-    const FileState after = loggingView() != nullptr ? FileState::of(path) : FileState{};
+    const View* view = loggingView();
+    const FileState after = view != nullptr ? FileState::of(changed) : FileState{};
     if (!after.exists()) {
         return;
     }
-    WriteRecord record = WriteRecord::of(Kind::Created, before.exists() ? before : after, beginNs);
+    WriteRecord record =
+        WriteRecord::of(Kind::Created, before.exists() ? before : after, hostOf(*view, path), beginNs);
     if (before.exists()) {
         record.end(after);
     }
     logRecord(record);
 }
 
-void logOwnRead(const FileState& state) {
+void logOwnRead(const Path& path, const FileState& state) {
     const View* view = loggingView();
     if (view == nullptr || !S_ISREG(state.mode) || state.size == 0) {
         return;
     }
-    if (!logRecord(WriteRecord::of(Kind::Read, state, realTimeNs()))) {
+    if (!logRecord(WriteRecord::of(Kind::Read, state, hostOf(*view, path), realTimeNs()))) {
         view->store().clearFlag(kJournalComplete);
     }
 }

@@ -41,9 +41,11 @@ int checkedForLateError(int result);
 void beginUnseenWrites(const void* key, int fd, std::uint64_t largestSize);
 void endUnseenWrites(const void* key);
 
-/// A call has changed or created the file at `path`. `before` is its state at `beginNs`.
-void logOwnChange(const char* path, const stopline::files::FileState& before, std::int64_t beginNs);
+/// A call has changed or created the file `changed`, which the program sees at `path`. `before` is its state
+/// at `beginNs`.
+void logOwnChange(const stopline::files::Path& path, const char* changed,
+                  const stopline::files::FileState& before, std::int64_t beginNs);
 /// The job reads a file that it has changed, and may copy into its output what another program put there.
-void logOwnRead(const stopline::files::FileState& state);
+void logOwnRead(const stopline::files::Path& path, const stopline::files::FileState& state);
 
 } // namespace stopline::preload::files

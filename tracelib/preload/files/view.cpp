@@ -308,8 +308,9 @@ int View::beforeChange(const Path& path, const Node& node, Change change, int re
         noteWriteError(ENOSPC);
         return ENOSPC;
     }
-    if (first->flags == FileState::kLinked && first->inode != real.inode && change != Change::Remove &&
-        !detachPublished(path, first->inode, change)) {
+    // `real` may be from just before the file was published, so it cannot tell that the user has moved it.
+    if (first->flags == FileState::kLinked && change != Change::Remove &&
+        first->inode != FileState::ofCanonical(path).inode && !detachPublished(path, first->inode, change)) {
         noteWriteError(errno);
         return errno;
     }
@@ -341,7 +342,7 @@ void View::noteRead(const Path& path, const Node& node) const {
     }
     if (liveChange(path)) {
         if (!redirects() || liveChange(path).value_or(FileState{}).flags == FileState::kLinked) {
-            logOwnRead(node.state);
+            logOwnRead(path, node.state);
         }
     } else {
         m_journal.noteInput(path, node.state);

@@ -11,6 +11,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <random>
 
 namespace {
@@ -335,6 +336,91 @@ TEST_F(FileStore, EachHostHasItsOwnTemporaryFiles) {
     files::StoreLease::join(remote).reset(); // that host's agent leaves
     EXPECT_TRUE(publish(1).complete);
     EXPECT_EQ(shell("cat shared " + file), "1\n2\nremote\n");
+}
+
+TEST_F(FileStore, ALocalFileWithTheSameInodeNumberIsAnotherFile) {
+    run(0, "echo first >>out");
+    files::FileState local = files::FileState::of(path("out").c_str());
+    local.size = 1;
+    ASSERT_TRUE(files::appendToWriteLog(store(), files::WriteRecord::of(files::WriteRecord::Kind::Created,
+                                                                        local, files::hostKey("node2"),
+                                                                        files::realTimeNs())));
+    run(1, "echo first >>out; echo second >>out");
+    EXPECT_EQ(publish(1).warnings, std::vector<std::string>());
+    EXPECT_EQ(shell("cat out"), "first\nsecond\n");
+}
+
+TEST_F(FileStore, WritesThatBeginInTheSameNanosecondBothCount) {
+    const std::int64_t beginNs = files::realTimeNs();
+    run(0, ": >>out");
+    const files::FileState empty = files::FileState::of(path("out").c_str());
+    shell("printf ab >>out");
+    const auto logOneByte = [&] {
+        auto record = files::WriteRecord::of(files::WriteRecord::Kind::Begun, empty, 0, beginNs);
+        record.appends = 1;
+        record.bytes = 1;
+        record.end(files::FileState::of(path("out").c_str()));
+        EXPECT_TRUE(files::appendToWriteLog(store(), record));
+    };
+    logOneByte();
+    std::async(std::launch::async, logOneByte).get();
+    run(1, "printf abc >>out");
+    EXPECT_EQ(publish(1).warnings, std::vector<std::string>());
+    EXPECT_EQ(shell("cat out"), "abc");
+}
+
+/// One descriptor stays open, while the file is opened again and again until it has been published.
+TEST_F(FileStore, PublishingBesideAnOpenLosesNoWrite) {
+    constexpr int kFiles = 250;
+    ASSERT_TRUE(m_lease->beginRun(1));
+    m_lease->markFurthest(1);
+    const std::string program = "for f in $(seq " + std::to_string(kFiles) +
+                                "); do exec 3>>$f; printf a >&3; "
+                                "until test -e .seen$f; do : >>$f; done; printf b >&3; printf c >>$f; done";
+    auto job = std::async(std::launch::async, [&] { shell(program, m_lease->ofRun(1).settings()); });
+    for (int next = 1; job.wait_for(std::chrono::seconds(0)) != std::future_status::ready;) {
+        files::Publisher::publish(m_lease->ofRun(1), files::Publisher::Pass::Interim);
+        if (std::filesystem::exists(path(std::to_string(next)))) {
+            std::ofstream(path(".seen" + std::to_string(next++))).close();
+        }
+    }
+    EXPECT_EQ(publish(1).warnings, std::vector<std::string>());
+    EXPECT_EQ(shell("grep -Lx abc [0-9]* || true"), "");
+}
+
+TEST_F(FileStore, RanksThatAppendTogetherArePublishedWhole) {
+    const auto ranks = [](const std::string& steps) {
+        return "for r in 1 2 3 4; do for f in $(seq 200); do for s in " + steps +
+               "; do printf x >>$f; done; done & done; wait";
+    };
+    run(0, ranks("1 2 3"));
+    ASSERT_TRUE(m_lease->beginRun(1));
+    m_lease->markFurthest(1);
+    auto job = std::async(std::launch::async, [&] { shell(ranks("1 2 3 4"), m_lease->ofRun(1).settings()); });
+    while (job.wait_for(std::chrono::seconds(0)) != std::future_status::ready) {
+        files::Publisher::publish(m_lease->ofRun(1), files::Publisher::Pass::Interim);
+    }
+    EXPECT_EQ(publish(1).warnings, std::vector<std::string>());
+    EXPECT_EQ(shell("grep -Lx 'x\\{16\\}' [0-9]* || true"), "");
+}
+
+TEST_F(FileStore, AReplayRunsAndLoadsTheProgramsThatItHasWritten) {
+    const std::string first = "echo 'echo old' >tool; chmod +x tool;";
+    const std::string whole = first + R"py(printf '#!/bin/sh\necho new $1\n' >tool; env ./tool execvp
+        echo 'int f(void) { return 42; }' | cc -shared -xc - -o made.so
+        /usr/bin/python3 -uS -c "if True:
+            import ctypes, os
+            os.waitpid(os.posix_spawn('./tool', ['tool', 'spawn'], {}), 0)
+            os.waitpid(os.posix_spawnp('./tool', ['tool', 'spawnp'], {}), 0)
+            print(ctypes.CDLL('./made.so').f())
+            os.remove('gone.so')
+            try: ctypes.CDLL('./gone.so')
+            except OSError as error: print('No such file' in str(error))
+            libc = ctypes.CDLL(None)
+            for name in ('execl', 'execlp', 'execle'):
+                if os.fork() == 0: libc[name](b'./tool', b'tool', name.encode(), None, None)
+                os.wait()")py";
+    compareWithPlainRun("echo 'int g;' | cc -shared -xc - -o gone.so", first, first, whole);
 }
 
 TEST_F(FileStore, AnArchiveRestoresSmallAndLargeOriginals) {
