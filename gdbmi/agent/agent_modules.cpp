@@ -12,13 +12,12 @@ namespace {
 
 /// The code that two looks in a row have seen; empty when the process is ending, or maps code all the time. The kernel
 /// gives a map out in pieces: that of a process that ends meanwhile breaks off between them.
-std::vector<image::Mapping> steadyCode(pid_t pid) {
+std::vector<image::Mapping> steadyCode(pid_t pid, std::vector<image::Mapping> before) {
     constexpr int kLooks = 4;
-    std::vector<image::Mapping> before;
     for (int look = 0; look < kLooks; ++look) {
         std::vector<image::Mapping> code = image::mapsOf(pid);
         std::erase_if(code, [](const image::Mapping& mapping) { return !mapping.isCode(); });
-        if (look > 0 && code == before) {
+        if ((look > 0 || !code.empty()) && code == before) {
             return code;
         }
         before = std::move(code);
@@ -51,9 +50,13 @@ std::optional<std::string> ModuleReader::buildIdAt(const std::string& path) {
 }
 
 std::string ModuleReader::read(pid_t pid) {
+    std::vector<image::Mapping> mappings = steadyCode(pid, m_lastCode);
+    if (mappings == m_lastCode) {
+        return m_lastText;
+    }
     std::ostringstream text;
     text << std::hex << std::setfill('0');
-    for (const image::Mapping& code : steadyCode(pid)) {
+    for (const image::Mapping& code : mappings) {
         const auto build = code.deleted ? image::ElfFile(image::pathOfDeleted(pid, code)).buildId()
                                         : buildIdAt("/proc/" + std::to_string(pid) + "/root" + code.path);
         if (!build) {
@@ -64,7 +67,9 @@ std::string ModuleReader::read(pid_t pid) {
         }
         text << (build->empty() ? "-" : *build) << ' ' << code.path << '\n';
     }
-    return text.str();
+    m_lastCode = std::move(mappings);
+    m_lastText = text.str();
+    return m_lastText;
 }
 
 } // namespace stopline::agent

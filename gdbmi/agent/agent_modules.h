@@ -2,6 +2,8 @@
 // is.
 #pragma once
 
+#include "gdbmi/image/process_maps.h"
+
 #include <map>
 #include <optional>
 #include <string>
@@ -22,6 +24,8 @@ class ModuleReader {
     [[nodiscard]] std::optional<std::string> buildIdAt(const std::string& path);
 
     std::map<std::string, std::string> m_known; ///< by path, device, inode, size and time
+    std::vector<image::Mapping> m_lastCode;
+    std::string m_lastText; ///< describes m_lastCode
 };
 
 } // namespace stopline::agent

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <cstdlib>
 #include <fcntl.h>
+#include <map>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -23,19 +24,19 @@ std::pair<std::uint64_t, std::string_view> chunkContents(const StreamRing& ring,
     const std::uint64_t position = ring.chunks[number].position.load();
     const std::size_t used = std::min<std::size_t>(ring.chunks[number].used.load(), StreamRing::kChunkBytes);
     const std::size_t skipped = std::min<std::uint64_t>(from - std::min(from, position), used);
-    return {position + skipped, {reinterpret_cast<const char*>(ring.data[number]) + skipped, used - skipped}};
+    return {position + skipped,
+            {reinterpret_cast<const char*>(ring.data[number]) + StreamRing::startOf(position) + skipped,
+             used - skipped}};
 }
 
-std::int64_t threadTimeNs() {
-    timespec time{};
-    ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
-    return time.tv_sec * 1'000'000'000 + time.tv_nsec;
-}
+constexpr auto kKernel = [](auto... arguments) {
+    const long result = ::syscall(arguments...);
+    return result < 0 ? -errno : result;
+};
 
 } // namespace
 
 DataLogFiles::~DataLogFiles() {
-    m_recycler.reset();
     for (const int file : m_files) {
         ::close(file);
     }
@@ -90,40 +91,39 @@ void DataLogFiles::write(std::size_t stream, std::uint64_t position, std::string
     }
     trace::forEachFilePart(position, bytes.size(), m_ringBytes,
                            [&](std::uint64_t offset, std::uint64_t done, std::uint64_t part) {
-                               writeAt(m_files[stream], offset, bytes.substr(done, part));
+                               writeAt(stream, offset, bytes.substr(done, part));
                            });
 }
 
-void DataLogFiles::writeAt(int file, std::uint64_t position, std::string_view bytes) {
+void DataLogFiles::writeAt(std::size_t stream, std::uint64_t position, std::string_view bytes) {
     if (rlimit limit{}; ::getrlimit(RLIMIT_FSIZE, &limit) == 0 && position + bytes.size() > limit.rlim_cur) {
         fail(EFBIG);
     }
-    while (!bytes.empty() && m_control.limit.load() != trace::DataLimit::Disk) {
-        const ssize_t written = ::pwrite(file, bytes.data(), bytes.size(), static_cast<off_t>(position));
-        if (written <= 0) {
-            fail(written == 0 ? ENOSPC : errno);
-            return;
-        }
-        bytes.remove_prefix(static_cast<std::size_t>(written));
-        position += static_cast<std::uint64_t>(written);
+    if (m_control.limit.load() == trace::DataLimit::Disk) {
+        return;
+    }
+    trace::LogOutput output(m_files[stream], m_control.streams[stream].route, kKernel);
+    if (const int error =
+            output.write(reinterpret_cast<const std::byte*>(bytes.data()), bytes.size(), position);
+        error != 0) {
+        fail(error);
     }
 }
 
 void DataLogFiles::spill() {
-    constexpr std::uint32_t kSlowWritesToRecycle = 2;
     for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
         StreamRing& ring = m_control.streams[stream];
+        std::multimap<std::uint64_t, std::size_t>
+            full; // by position, since only writes at the end can be direct
         for (std::size_t i = 0; i < StreamRing::kChunks; ++i) {
             if (ring.chunks[i].state.load() == StreamRing::ChunkState::Full) {
-                const auto [position, bytes] = chunkContents(ring, i, m_flushed.bytes[stream]);
-                const std::int64_t begin = threadTimeNs();
-                write(stream, position, bytes);
-                ring.slowWrites += trace::isSlowWrite(bytes.size(), threadTimeNs() - begin) ? 1 : 0;
-                ring.chunks[i].state.store(StreamRing::ChunkState::Free);
+                full.emplace(ring.chunks[i].position.load(), i);
             }
         }
-        if (!m_recycler && !wraps() && ring.slowWrites.load() >= kSlowWritesToRecycle) {
-            m_recycler.emplace(std::vector(std::begin(m_files), std::end(m_files)));
+        for (const auto& [start, i] : full) {
+            const auto [position, bytes] = chunkContents(ring, i, m_flushed.bytes[stream]);
+            write(stream, position, bytes);
+            ring.chunks[i].state.store(StreamRing::ChunkState::Free);
         }
     }
 }

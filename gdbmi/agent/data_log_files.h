@@ -1,12 +1,9 @@
 // The agent's end of a rank's data log: two unnamed, sparse files, filled from the memory rings.
 #pragma once
 
-#include "gdbmi/agent/page_recycler.h"
 #include "gdbmi/protocol/rewind_protocol.h"
 #include "gdbmi/protocol/seek_protocol.h"
 #include "tracelib/format/checkpoint_control.h"
-
-#include <optional>
 
 namespace stopline::agent {
 
@@ -45,7 +42,7 @@ class DataLogFiles {
 
   private:
     void adopt(std::size_t stream, int file);
-    void writeAt(int file, std::uint64_t position, std::string_view bytes);
+    void writeAt(std::size_t stream, std::uint64_t position, std::string_view bytes);
     void fail(int error);
 
     trace::DataControl& m_control;
@@ -55,7 +52,6 @@ class DataLogFiles {
     /// A flushed part of a chunk is not written again, because its messages may have been dropped since.
     trace::LogPosition m_flushed;
     std::uint64_t m_listed = 0;
-    std::optional<PageRecycler> m_recycler;
 };
 
 } // namespace stopline::agent

@@ -4,6 +4,7 @@
 
 #include "tracelib/format/checkpoint_info.h"
 #include "tracelib/format/fidelity.h"
+#include "tracelib/format/log_output.h"
 #include "tracelib/format/mapping.h"
 #include "tracelib/format/probe_control.h"
 
@@ -44,8 +45,14 @@ struct StreamRing {
     std::uint64_t ringBytes;           // A: see log_file.h
     std::atomic<std::uint64_t> length; // L: of the completed calls
     Chunk chunks[kChunks];
-    std::atomic<std::uint32_t> slowWrites; // L or A: see isSlowWrite()
-    alignas(4096) std::byte data[kChunks][kChunkBytes];
+    WriteRoute route; // L or A
+    alignas(kDirectAlignment) std::byte data[kChunks][kChunkBytes + kDirectAlignment];
+
+    /// Where the bytes of a chunk that starts at `position` lie in its `data`, so that they suit a direct
+    /// write.
+    [[nodiscard]] static constexpr std::size_t startOf(std::uint64_t position) {
+        return position % kDirectAlignment;
+    }
 };
 
 struct CheckpointSlot {

@@ -25,12 +25,6 @@ void forEachFilePart(std::uint64_t position, std::uint64_t size, std::uint64_t r
     return ringBytes == 0 ? size : std::min(size, ringBytes);
 }
 
-/// True if a write took so much processor time that its new pages must have been costly. That happens in
-/// virtual machines whose host supplies memory on first use.
-[[nodiscard]] constexpr bool isSlowWrite(std::uint64_t bytes, std::int64_t processorNs) {
-    return bytes >= 128 << 10 && 2 * static_cast<std::uint64_t>(processorNs) > 3 * bytes;
-}
-
 /// Rearranges a read-only mapping of the first `size` bytes of a file, so that it shows the stream by
 /// position. `map` works like mmap. False on failure.
 template <typename Map>

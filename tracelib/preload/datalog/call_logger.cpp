@@ -63,11 +63,15 @@ void CallLogger::beginRecord() {
     m_replayable = true;
 }
 
-void CallLogger::write(std::size_t stream, const std::byte* bytes, std::size_t size) {
-    if (const int error = m_streams[stream].append(bytes, size); error != 0) {
+void CallLogger::endOnError(int error) {
+    if (error != 0) {
         m_control->diskError.store(error);
         end(DataLimit::Disk);
     }
+}
+
+void CallLogger::write(std::size_t stream, const std::byte* bytes, std::size_t size) {
+    endOnError(m_streams[stream].append(bytes, size));
 }
 
 void CallLogger::commit(std::uint32_t function, std::uint64_t key) {
@@ -362,6 +366,7 @@ void CallLogger::logPayload(const LoggedCall& call, const Effect& described, std
     auto* payload = reinterpret_cast<trace::Payload*>(effect + 1);
     payload->hash = trace::contentHash(bytes, size);
     if (effect->kind != EffectKind::Sent) {
+        endOnError(m_streams[trace::kContentStream].alignFor(bytes, size));
         payload->position = m_streams[trace::kContentStream].length();
         write(trace::kContentStream, bytes, size);
     } else if (size <= kMostRestoredBroadcastBytes && call.spec->action == Action::Bcast &&

@@ -56,6 +56,7 @@ class CallLogger {
     void swapCall(InterruptedCall& other);
     void beginRecord();
     void commit(std::uint32_t function, std::uint64_t key);
+    void endOnError(int error);
     void write(std::size_t stream, const std::byte* bytes, std::size_t size);
 
     void act(const LoggedCall& call);

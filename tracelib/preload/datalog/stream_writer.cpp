@@ -28,16 +28,12 @@ int StreamWriter::writeToFile(const std::byte* bytes, std::size_t size, std::uin
     }
     const long file = reopenDescriptor(m_agent, m_descriptor, O_WRONLY | O_CLOEXEC);
     int error = file < 0 ? static_cast<int>(-file) : 0;
-    const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
+    trace::LogOutput output(file, m_ring->route, [](auto... arguments) { return kernel(arguments...); });
     trace::forEachFilePart(position, size, m_ring->ringBytes,
                            [&](std::uint64_t offset, std::uint64_t done, std::uint64_t part) {
-                               error = error != 0 ? error : writeFully(file, bytes + done, part, offset);
+                               error = error != 0 ? error : output.write(bytes + done, part, offset);
                            });
     kernel(SYS_close, file);
-    if (trace::isSlowWrite(size, kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin)) {
-        ++m_ring->slowWrites;
-        kernel(SYS_kill, m_agent, SIGCHLD);
-    }
     return error;
 }
 
@@ -51,7 +47,7 @@ int StreamWriter::turnChunk() {
     });
     int error = 0;
     if (next == std::end(m_ring->chunks)) {
-        error = writeToFile(m_ring->data[m_chunk], m_used, m_length - m_used);
+        error = writeToFile(m_ring->data[m_chunk] + m_start, m_used, m_length - m_used);
         next = &current;
     } else {
         current.state.store(State::Full, std::memory_order_release);
@@ -63,6 +59,15 @@ int StreamWriter::turnChunk() {
     m_used = 0;
     next->used.store(0, std::memory_order_release);
     next->state.store(State::Filling, std::memory_order_release);
+    return error;
+}
+
+int StreamWriter::alignFor(const std::byte* bytes, std::size_t size) {
+    if (size <= StreamRing::kChunkBytes || m_ring->ringBytes != 0) {
+        return 0;
+    }
+    const int error = m_used > 0 ? turnChunk() : 0;
+    m_length += (reinterpret_cast<std::uintptr_t>(bytes) - m_length) % trace::kDirectAlignment;
     return error;
 }
 
@@ -80,8 +85,9 @@ int StreamWriter::append(const std::byte* bytes, std::size_t size) {
     StreamRing::Chunk& chunk = m_ring->chunks[m_chunk];
     if (m_used == 0) {
         chunk.position.store(position, std::memory_order_seq_cst);
+        m_start = StreamRing::startOf(position);
     }
-    std::memcpy(m_ring->data[m_chunk] + m_used, bytes, size);
+    std::memcpy(m_ring->data[m_chunk] + m_start + m_used, bytes, size);
     m_used += size;
     chunk.used.store(static_cast<std::uint32_t>(m_used), std::memory_order_release);
     return 0;
