@@ -2,6 +2,7 @@
 
 #include "gdbmi/host/agent_process.h"
 #include "tracelib/format/values.h"
+#include "gdbmi/protocol/staging_transfer.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -178,7 +179,8 @@ std::string Mapping::copyForWindow(const Fields& pull) {
     TraceHeader out{};
     out.id = unsignedField(pull, "id", 0);
     out.headerBytes = sizeof(trace::MappingHeader);
-    out.stagingBytes = trace::kStagingBytes;
+    const std::string staging = packStaging(m_guard.staging(), copied);
+    out.stagingBytes = static_cast<std::uint32_t>(staging.size());
     const std::size_t size = fileBytes();
     const auto part = [&](const char* name, std::uint64_t valid, std::uint64_t capacity, std::uint64_t& from,
                           std::uint64_t& bytes) {
@@ -197,11 +199,11 @@ std::string Mapping::copyForWindow(const Fields& pull) {
     out.startBytes = blocks.start.size();
 
     std::string body;
-    body.reserve(sizeof out + sizeof(trace::MappingHeader) + trace::kStagingBytes + out.dictionaryBytes +
+    body.reserve(sizeof out + sizeof(trace::MappingHeader) + staging.size() + out.dictionaryBytes +
                  out.commsBytes + out.stopsBytes + out.blocksBytes + out.startBytes);
     body.append(reinterpret_cast<const char*>(&out), sizeof out);
     body.append(reinterpret_cast<const char*>(&copied), sizeof(trace::MappingHeader));
-    body.append(m_guard.staging());
+    body.append(staging);
     body.append(m_guard.dictionary(), out.dictionaryFrom, out.dictionaryBytes);
     body.append(m_guard.comms(), out.commsFrom, out.commsBytes);
     body.append(m_guard.stops(), out.stopsFrom, out.stopsBytes);

@@ -4,6 +4,7 @@
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/protocol/link_timeout.h"
 #include "tracelib/reader/clock_shift.h"
+#include "gdbmi/protocol/staging_transfer.h"
 
 #include <QFile>
 #include <QSysInfo>
@@ -406,7 +407,7 @@ bool AgentLink::Impl::takeTrace(std::string_view body, bool& complete) {
     if (!take(header.headerBytes, mapped) || !take(header.stagingBytes, staging) ||
         !take(header.dictionaryBytes, dictionary) || !take(header.commsBytes, comms) ||
         !take(header.stopsBytes, stops) || !take(header.blocksBytes, blocks) || !take(header.startBytes, start) ||
-        !body.empty()) {
+        !body.empty() || staging.size() > trace::kStagingBytes) {
         return false;
     }
     if (header.dictionaryFrom != image.dictionary.size() || header.commsFrom != image.comms.size() ||
@@ -423,7 +424,7 @@ bool AgentLink::Impl::takeTrace(std::string_view body, bool& complete) {
         to.insert(to.end(), bytes, bytes + part.size());
     };
     assign(image.header, mapped);
-    assign(image.staging, staging);
+    unpackStaging(staging, *reinterpret_cast<const trace::MappingHeader*>(image.header.data()), image.staging);
     append(image.dictionary, dictionary);
     append(image.comms, comms);
     append(image.stops, stops);

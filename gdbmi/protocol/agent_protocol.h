@@ -12,7 +12,7 @@
 namespace stopline::agent {
 
 inline constexpr std::uint16_t kFrameMagic = 0x4c53; // "SL"
-inline constexpr std::uint8_t kProtocolVersion = 3;
+inline constexpr std::uint8_t kProtocolVersion = 4;
 inline constexpr std::uint32_t kMaxFrameBytes = 64u << 20;
 
 /// Environment of the agent; removed from the rank's.
@@ -66,7 +66,7 @@ static_assert(sizeof(FrameHeader) == 20);
 struct TraceHeader {
     std::uint64_t id; ///< of the Pull
     std::uint32_t headerBytes;
-    std::uint32_t stagingBytes;
+    std::uint32_t stagingBytes; ///< see packStaging()
     std::uint64_t dictionaryFrom, dictionaryBytes;
     std::uint64_t commsFrom, commsBytes;
     std::uint64_t stopsFrom, stopsBytes;

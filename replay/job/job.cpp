@@ -187,7 +187,7 @@ bool Job::all(bool (*holds)(const RankProcess*)) const {
 }
 
 bool Job::complete() const {
-    return all([](const RankProcess*) { return true; });
+    return (m_connected > 0 && m_connected == m_jobs.rankCount()) || all([](const RankProcess*) { return true; });
 }
 
 /// The row of a rank that has connected; -1 when there is no place for it.
@@ -232,6 +232,7 @@ void Job::onAgent(agent::AgentLink* link) {
     }
     auto* rank = new RankProcess(row, link, config, this);
     m_ranks[std::size_t(row.value())] = rank;
+    ++m_connected;
     connect(rank, &RankProcess::ended_, this, [this, row] { rankEnded(row); });
     connect(link, &agent::AgentLink::closed, this, &Job::checkOver);
     connect(link, &agent::AgentLink::closed, this, &Job::checkGone);

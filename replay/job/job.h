@@ -90,6 +90,7 @@ class Job : public QObject {
     agent::AgentServer m_server;
     QProcess m_launcher;
     std::vector<RankProcess*> m_ranks; ///< by row
+    int m_connected = 0;
     QByteArray m_errors; ///< last of the launcher's stderr, for messages
     qint64 m_launcherPid = 0;
     bool m_killed = false;

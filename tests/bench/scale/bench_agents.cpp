@@ -1,6 +1,7 @@
 // The front end's time and memory per stop, with simulated agents: bench_agents RANKS.
 // The program is also its own launcher, and then plays all agents and their gdbs.
 #include "gdbmi/link/agent_link_impl.h"
+#include "gdbmi/protocol/staging_transfer.h"
 #include "replay/session/session.h"
 #include "tests/bench/measure.h"
 #include "tests/bench/timeline/halo.h"
@@ -80,7 +81,10 @@ class SimulatedAgent : public QObject {
         header.dictionaryFrom = agent::unsignedField(pull, "dictionary", 0);
         header.commsFrom = agent::unsignedField(pull, "comms", 0);
         header.headerBytes = add(image.header, 0);
-        header.stagingBytes = add(image.staging, 0);
+        parts +=
+            agent::packStaging({reinterpret_cast<const char*>(image.staging.data()), image.staging.size()},
+                               *reinterpret_cast<const trace::MappingHeader*>(image.header.data()));
+        header.stagingBytes = static_cast<std::uint32_t>(parts.size()) - header.headerBytes;
         header.dictionaryBytes = add(image.dictionary, header.dictionaryFrom);
         header.commsBytes = add(image.comms, header.commsFrom);
         send(Channel::Trace, std::string(reinterpret_cast<const char*>(&header), sizeof header) + parts);
