@@ -29,7 +29,7 @@ constexpr std::size_t kGdbQueueLimit = 8u << 20;
 constexpr int kTickMs = 200;
 /// A traced rank whose threads gdb has not waited for makes no pidfd readable: look more often while gdb
 /// holds it.
-constexpr int kHeldTickMs = 25;
+constexpr int kHeldTickMs = 100;
 constexpr std::int64_t kRecheckNs = 50'000'000;
 constexpr std::int64_t kReapNs = 1'000'000'000;
 

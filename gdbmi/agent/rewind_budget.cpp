@@ -14,11 +14,16 @@ namespace {
 constexpr std::uint64_t kCheckpointFileBytes = std::uint64_t{3} << 20;
 constexpr std::uint64_t kAmpleTasksPerRank = 384;
 
-/// Measuring takes at most 1% of a processor. `begin` is the processor time at its start.
-std::int64_t nextMeasurementAfter(std::clock_t begin) {
+/// Measuring takes at most 1% of a processor, and less on a crowded host. `begin` is the processor time at
+/// its start.
+std::int64_t nextMeasurementAfter(std::clock_t begin, std::uint64_t localRanks) {
     constexpr std::int64_t kShortestPauseNs = 100'000'000;
-    return monotonicNs() +
-           std::max(kShortestPauseNs, (std::clock() - begin) * (1'000'000'000 / CLOCKS_PER_SEC) * 100);
+    constexpr std::int64_t kRanksPerCore = 4;
+    static const std::int64_t cores = std::max(::sysconf(_SC_NPROCESSORS_ONLN), 1L);
+    const std::int64_t crowding =
+        std::clamp<std::int64_t>(static_cast<std::int64_t>(localRanks) / (kRanksPerCore * cores), 1, 8);
+    return monotonicNs() + crowding * std::max(kShortestPauseNs, (std::clock() - begin) *
+                                                                     (1'000'000'000 / CLOCKS_PER_SEC) * 100);
 }
 
 std::string mebibytes(std::uint64_t bytes) {
@@ -62,7 +67,7 @@ void RewindBudget::measure(const Processes& processes) {
             job += ProcessUse::ofTree(child);
         }
     }
-    m_nextMeasurement = nextMeasurementAfter(begin);
+    m_nextMeasurement = nextMeasurementAfter(begin, m_localRanks);
 
     if (monotonicNs() >= m_nextHostCensus) {
         const std::clock_t censusBegin = std::clock();
@@ -72,7 +77,7 @@ void RewindBudget::measure(const Processes& processes) {
             const pid_t step = ancestorNamed("slurmstepd"); // a container can hide it
             m_peersResident = ProcessUse::ofTree(step != 0 ? step : ::getppid(), ::getpid()).residentBytes;
         }
-        m_nextHostCensus = nextMeasurementAfter(censusBegin);
+        m_nextHostCensus = nextMeasurementAfter(censusBegin, m_localRanks);
     }
     if (m_slurmLimit) {
         const std::uint64_t used = m_peersResident + job.residentBytes + tools.residentBytes +
