@@ -101,7 +101,11 @@ bool Publisher::checkIntact() {
 void Publisher::publishAll() {
     std::vector<std::string> removed;
     std::vector<std::string> overDirectories; // these must be emptied first
+    std::set<std::string_view> directories;
     for (const std::string& name : m_changed) {
+        if (m_final && directories.insert(parentOf(name)).second) {
+            const StagedFile leftByAKilledPass(m_store, Path(name));
+        }
         const Item item = itemAt(name);
         if (!item.wanted.exists() && errno != ENOENT) {
             fail(item);

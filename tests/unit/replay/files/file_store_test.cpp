@@ -324,6 +324,15 @@ TEST_F(FileStore, TheLastLeasePublishesAndRemovesTheStore) {
     EXPECT_EQ(shell("ls -A; cat out"), "out\nnew\n");
 }
 
+TEST_F(FileStore, TheLastPassRemovesWhatAKilledOneHasStaged) {
+    run(1, "echo new >out");
+    m_lease->markFurthest(1);
+    files::Publisher::publish(m_lease->ofRun(1), files::Publisher::Pass::Interim);
+    shell("echo old >$(echo .stopline-files-*).new");
+    m_lease.reset();
+    EXPECT_EQ(shell("ls -A; cat out"), "out\nnew\n");
+}
+
 TEST_F(FileStore, EachHostHasItsOwnTemporaryFiles) {
     const QTemporaryDir local(QStringLiteral("/var/tmp/stopline-XXXXXX"));
     const std::string file = local.path().toStdString() + "/scratch";
