@@ -119,6 +119,7 @@ struct CheckRecord {
         Released, ///< a callback has freed the communicator or window with the index `count`
         Hidden,   ///< a callback has communicated, which the trace does not show
         Access,   ///< a record of access_log.h in `text`; only with checks
+        Site,     ///< defines the Python site `call.site`: its line in `count`, and `text` as in Frame
         Count
     };
     Kind kind = Kind::Started;

@@ -161,7 +161,7 @@ def entry(row, class_roles):
     lines = [call_specs.spec(row.name, row.arguments, events), check_specs.handle_table(row.name, row.arguments),
              f"STOPLINE_EXPORT int MPI_{row.name}({row.prototype()}) {{"]
     plain = ", ".join(name for _, name in row.arguments)
-    lines.append("    const LibraryScope scope;")
+    lines += ["    const PythonCall pythonCall;", "    const LibraryScope scope;"]
     lines.append(f"    STOPLINE_NEED({row.name})")
     untraced = check_specs.nested_call(row.name, row.call_class, row.arguments, f"real.{row.name}({plain})")
     if row.call_class == "Init":
@@ -175,7 +175,7 @@ def entry(row, class_roles):
     lines += call_specs.begin_lines(row.name, row.arguments)
     lines.append("    if (thread.depth != 0) [[unlikely]] { // in a callback: logged, but not traced")
     lines += [*untraced, *call_specs.END_LINES, "    }"]
-    lines.append("    const stopline::CodeAddress site = STOPLINE_SITE;")
+    lines.append(f"    const stopline::CodeAddress site = PythonCall::site(STOPLINE_SITE, FunctionId::{row.name});")
     lines += check_specs.before_traced(row.name, row.arguments)
     lines.append("    Args a;")
     roles = roles_of(row)
@@ -198,6 +198,7 @@ def write_entries(rows, path):
         out.write("// Made by generate_entries.py from functions.def and the files beside it.\n")
         out.write('#include "tracelib/preload/checkpoint/replay_layer.h"\n')
         out.write('#include "tracelib/preload/checks/checks.h"\n')
+        out.write('#include "tracelib/preload/python/python_rank.h"\n')
         out.write('#include "tracelib/preload/wrappers/wrappers.h"\n\n')
         out.write('#define STOPLINE_EXPORT extern "C" __attribute__((visibility("default")))\n')
         out.write("#define STOPLINE_SITE callSite(__builtin_return_address(0))\n")

@@ -2,6 +2,7 @@
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/checks/checks.h"
 #include "tracelib/preload/order/forced.h"
+#include "tracelib/preload/python/python_rank.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/real.h"
 #include "tracelib/preload/inputs/values.h"
@@ -314,6 +315,7 @@ bool claim() {
                        toleranceWanted());
     openOrder(header);
     openValues(header, openOfAgent);
+    startPython();
     if ((header.alsoNoted.load(std::memory_order_relaxed) & trace::kNoteChecks) != 0) {
         startChecks();
     }

@@ -21,7 +21,7 @@
 
 namespace stopline::preload {
 
-bool dropSharedMemory(const void* control, const void* past) {
+bool forEachSharedMapping(Call<std::uint64_t, std::uint64_t> visit) {
     const long maps = kernel(SYS_openat, AT_FDCWD, "/proc/self/maps", O_RDONLY);
     bool done = maps >= 0;
     char buffer[4096];
@@ -38,16 +38,22 @@ bool dropSharedMemory(const void* control, const void* past) {
             char* rest = nullptr;
             const std::uint64_t begin = std::strtoull(line, &rest, 16);
             const std::uint64_t end = std::strtoull(rest + 1, &rest, 16);
-            if (rest[2] == 'w' && rest[4] == 's' && toWord(begin) != toWord(control) &&
-                toWord(begin) != toWord(past)) {
-                done = kernel(SYS_mmap, begin, end - begin, PROT_NONE,
-                              MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0) >= 0 &&
-                       done;
+            if (rest[2] == 'w' && rest[4] == 's') {
+                done = visit(begin, end) >= 0 && done;
             }
         }
     }
     kernel(SYS_close, maps);
     return done;
+}
+
+bool dropSharedMemory(const void* control, const void* past) {
+    return forEachSharedMapping([control, past](std::uint64_t begin, std::uint64_t end) {
+        return toWord(begin) == toWord(control) || toWord(begin) == toWord(past)
+                   ? 0
+                   : kernel(SYS_mmap, begin, end - begin, PROT_NONE,
+                            MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    });
 }
 
 #ifdef __x86_64__

@@ -3,10 +3,14 @@
 // outside.
 #pragma once
 
+#include "tracelib/preload/function_ref.h"
+
 #include <cstdint>
 
 namespace stopline::preload {
 
+/// Visits the begin and end of each writable shared mapping. False if that or a visit fails.
+bool forEachSharedMapping(Call<std::uint64_t, std::uint64_t> visit);
 /// Files last changed before the time of day `forkedNs` are still as the live rank saw them. False where
 /// seccomp filters are unavailable.
 bool confineProcess(std::int64_t forkedNs);

@@ -7,6 +7,7 @@
 #include "tracelib/preload/inputs/input_call.h"
 #include "tracelib/preload/inputs/sent.h"
 #include "tracelib/preload/inputs/values_impl.h"
+#include "tracelib/preload/python/python_rank.h"
 #include "tracelib/preload/watch/memory_watcher.h"
 
 #include <cstdio>
@@ -382,6 +383,7 @@ void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointIn
     past.header.eventCount.store(m_state.event);
     past.header.pollOpen.store(m_state.pollOpen ? 1 : 0);
     startReplay(past.replay);
+    enterPythonPast(isProbe());
     setInCall(true);
     m_replayer.awaitLog();
     m_replayOrigin = info.time;

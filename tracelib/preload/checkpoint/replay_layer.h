@@ -66,6 +66,7 @@ class ReplayLayer {
     /// Called by the library's exit handlers.
     void beforeExit();
     [[nodiscard]] bool replays() const { return m_mode == Mode::Replay; }
+    [[nodiscard]] std::uint64_t completedCalls() const { return m_state.position.calls; }
     [[nodiscard]] bool runsAlone() const { return m_control->alone != 0; }
     /// True if the calling thread may write or read the log now.
     [[nodiscard]] bool usesLog() const {

@@ -1,6 +1,7 @@
 #include "tracelib/preload/checks/call_stacks.h"
 
 #include "tracelib/format/data_log.h"
+#include "tracelib/format/python_control.h"
 #include "tracelib/preload/checks/unwinding.h"
 #include "tracelib/preload/inputs/values.h"
 
@@ -67,6 +68,10 @@ void CallStacks::addToCall(CallMark& mark, const void* frame, const ScriptStack&
     const Word caller = returnAddressBelow(stackPointer);
     if (!followKnownFrames(stackPointer, caller)) {
         unwindFrom(stackPointer);
+    }
+    if (trace::isPythonSite(mark.site)) { // a stack starts with the site of its call
+        mark.stack = frameNumber(numberOf({m_frames, m_count}, script), Word(mark.site), nullptr);
+        return;
     }
     Word* const end = m_frames + m_count;
     Word* first = std::find_if(m_frames, end, [&mark](Word address) {

@@ -1,5 +1,6 @@
 #include "tracelib/preload/checks/checks.h"
 
+#include "tracelib/format/python_control.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/checks/arguments.h"
 #include "tracelib/preload/checks/call_buffers.h"
@@ -394,7 +395,6 @@ void startChecks() {
     auto* watch = static_cast<RuntimeWatch*>(dlsym(RTLD_DEFAULT, kRuntimeWatchSymbol));
     rankChecker = new (pages) RankChecker(watch);
     Reporter::write({});
-    python.find();
     CrashWatch::start(logEnd);
     if (watch == nullptr) {
         dlerror();
@@ -440,7 +440,8 @@ void checkBefore(const EntryCall& entry, CodeAddress site, const MPI_Status* pro
     call.handles = entry.handles;
     call.stackPointer = toWord(entry.frame);
     call.programStatus = toWord(programStatus);
-    call.fortran = Word(site.value()) != toWord(callerOfFrame(entry.frame));
+    call.fortran =
+        !trace::isPythonSite(site.value()) && Word(site.value()) != toWord(callerOfFrame(entry.frame));
     if (!sameStack) {
         call.mark = {continuesPoll ? call.mark.event : rank.recorder.lastEvent(), thread.ordinal,
                      site.value(), true};

@@ -9,12 +9,26 @@ namespace stopline::preload {
 
 constinit PythonApi python{};
 
-void PythonApi::find() {
+namespace {
+
+/// Looks symbols up until one is missing.
+struct SymbolFinder {
+    template <typename Symbol>
+    void operator()(Symbol& symbol, const char* name) {
+        symbol = complete ? reinterpret_cast<Symbol>(dlsym(RTLD_DEFAULT, name)) : nullptr;
+        if (complete && symbol == nullptr) {
+            dlerror();
+            complete = false;
+        }
+    }
+
     bool complete = true;
-    const auto need = [&complete]<typename Function>(Function& function, const char* name) {
-        function = complete ? reinterpret_cast<Function>(dlsym(RTLD_DEFAULT, name)) : nullptr;
-        complete = function != nullptr;
-    };
+};
+
+} // namespace
+
+void PythonApi::find() {
+    SymbolFinder need;
     need(isInitialized, "Py_IsInitialized");
     need(threadState, "PyGILState_GetThisThreadState");
     need(lock, "PyGILState_Ensure");
@@ -36,8 +50,8 @@ void PythonApi::find() {
     need(addAuditHook, "PySys_AddAuditHook");
     need(getBuffer, "PyObject_GetBuffer");
     need(releaseBuffer, "PyBuffer_Release");
-    if (!complete) {
-        dlerror();
+    need(version, "Py_GetVersion");
+    if (!need.complete) {
         return;
     }
     const LoadedModule interpreter = moduleAt(toWord(currentFrame));
@@ -48,6 +62,38 @@ void PythonApi::find() {
         }
     }
     present = true;
+}
+
+bool PythonApi::findForDebugging(std::uint64_t minor) {
+    SymbolFinder need;
+    need(none, "_Py_NoneStruct");
+    need(keyboardInterrupt, "PyExc_KeyboardInterrupt");
+    need(retain, "Py_IncRef");
+    need(allocate, "PyMem_Malloc");
+    need(build, "Py_BuildValue");
+    need(call, "PyObject_CallFunction");
+    need(callMethod, "PyObject_CallMethod");
+    need(newFunction, "PyCFunction_NewEx");
+    need(item, "PyDict_GetItemString");
+    need(next, "PyIter_Next");
+    need(ofSys, "PySys_GetObject");
+    need(run, "PyRun_StringFlags");
+    need(lineOfInstruction, "PyCode_Addr2Line");
+    need(addPendingCall, "Py_AddPendingCall");
+    need(mainInterpreter, "PyInterpreterState_Main");
+    need(firstThread, "PyInterpreterState_ThreadHead");
+    need(nextThread, "PyThreadState_Next");
+    if (minor < 12) {
+        need(setTracer, "_PyEval_SetTrace");
+        need(evaluateFrame, "_PyEval_EvalFrameDefault");
+        need(evaluatorOf, "_PyInterpreterState_GetEvalFrameFunc");
+        need(setEvaluator, "_PyInterpreterState_SetEvalFrameFunc");
+    }
+    if (minor >= 10) {
+        need(disableCollector, "PyGC_Disable");
+        need(enableCollector, "PyGC_Enable");
+    }
+    return need.complete;
 }
 
 PythonScope::PythonScope() : m_savedErrno(errno), m_state(python.lock()) {

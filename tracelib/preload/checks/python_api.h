@@ -7,11 +7,26 @@
 
 namespace stopline::preload {
 
+/// PyMethodDef of a function that takes an array of arguments.
+struct PythonMethod {
+    const char* name;
+    void* (*function)(void* self, void* const* arguments, ssize_t count);
+    int flags = 0x80;
+    const char* documentation = nullptr;
+};
+
 struct PythonApi {
     using Object = void*;
+    using Evaluator = Object (*)(void* threadState, void* frame, int throws);
 
     /// Looks the functions up. `present` stays false if one is missing.
     void find();
+    /// Looks up the second group of functions, for the version 3.`minor`.
+    [[nodiscard]] bool findForDebugging(std::uint64_t minor);
+    [[nodiscard]] Object retained(Object object) const {
+        retain(object);
+        return object;
+    }
 
     bool present;
     Word codeBegin; ///< of the interpreter
@@ -37,6 +52,33 @@ struct PythonApi {
     int (*addAuditHook)(int (*)(const char*, Object, void*), void*);
     int (*getBuffer)(Object, void*, int);
     void (*releaseBuffer)(void*);
+    const char* (*version)();
+
+    Object none;
+    Object* keyboardInterrupt;
+    void (*retain)(Object);
+    void* (*allocate)(std::size_t);
+    Object (*build)(const char* format, ...);
+    Object (*call)(Object, const char* format, ...);
+    Object (*callMethod)(Object, const char* name, const char* format, ...);
+    Object (*newFunction)(PythonMethod*, Object, Object);
+    Object (*item)(Object dictionary, const char*);
+    Object (*next)(Object);
+    Object (*ofSys)(const char*);
+    Object (*run)(const char*, int start, Object globals, Object locals, void* flags);
+    int (*lineOfInstruction)(Object code, int);
+    int (*addPendingCall)(int (*)(void*), void*);
+    void* (*mainInterpreter)();
+    void* (*firstThread)(void*);
+    void* (*nextThread)(void*);
+    // Before 3.12.
+    int (*setTracer)(void* threadState, int (*)(Object, Object, int, Object), Object);
+    Evaluator evaluateFrame;
+    Evaluator (*evaluatorOf)(void* interpreter);
+    void (*setEvaluator)(void* interpreter, Evaluator);
+    // Null before 3.10.
+    int (*disableCollector)();
+    int (*enableCollector)();
 };
 extern PythonApi python;
 

@@ -1,11 +1,9 @@
 #include "tracelib/preload/checks/python_arrays.h"
 
+#include "tracelib/preload/checks/imports.h"
 #include "tracelib/preload/checks/python_api.h"
 
 #include <cstring>
-#include <link.h>
-#include <sys/auxv.h>
-#include <sys/mman.h>
 
 namespace stopline::preload {
 
@@ -64,49 +62,22 @@ int getBufferOfArray(void* object, PythonBuffer* buffer, int flags) {
     return result;
 }
 
-/// The interpreter comes before a preloaded library in the search order, so the import itself must change.
-void redirectImport(const dl_phdr_info& module, const ElfW(Dyn) * dynamic, const char* name, void* function) {
-    std::uint64_t entries[DT_JMPREL + 1] = {};
-    for (; dynamic->d_tag != DT_NULL; ++dynamic) {
-        if (std::size_t(dynamic->d_tag) < std::size(entries)) {
-            entries[dynamic->d_tag] = dynamic->d_un.d_val;
-        }
-    }
-    // glibc has relocated the addresses in a writable dynamic section.
-    const auto table = [&](int tag) {
-        return Word(entries[tag] + (entries[tag] < module.dlpi_addr ? module.dlpi_addr : 0));
-    };
-    const auto* symbols = fromWord<const ElfW(Sym)*>(table(DT_SYMTAB));
-    const auto page = Word(getauxval(AT_PAGESZ));
-    for (const auto& [start, bytes] : {std::pair(DT_JMPREL, DT_PLTRELSZ), std::pair(DT_RELA, DT_RELASZ)}) {
-        for (const auto& relocation :
-             std::span(fromWord<const ElfW(Rela)*>(table(start)), entries[bytes] / sizeof(ElfW(Rela)))) {
-            const auto slot = Word(module.dlpi_addr + relocation.r_offset);
-            const char* symbol =
-                fromWord<const char*>(table(DT_STRTAB)) + symbols[ELF64_R_SYM(relocation.r_info)].st_name;
-            if (std::strcmp(symbol, name) == 0 &&
-                kernel(SYS_mprotect, slot / page * page, page, PROT_READ | PROT_WRITE) == 0) {
-                *fromWord<void**>(slot) = function;
-            }
-        }
-    }
+void* withArrayTypes(std::string_view symbol) {
+    return symbol == "PyObject_GetBuffer" ? reinterpret_cast<void*>(getBufferOfArray) : nullptr;
 }
 
 } // namespace
 
 void watchPythonArrays() {
-    const auto examine = [](dl_phdr_info* module, std::size_t, void*) {
-        for (const ElfW(Phdr) & segment : std::span(module->dlpi_phdr, module->dlpi_phnum)) {
-            if (segment.p_type == PT_DYNAMIC && std::strstr(module->dlpi_name, "/mpi4py/MPI.") != nullptr) {
-                redirectImport(*module, fromWord<const ElfW(Dyn)*>(Word(module->dlpi_addr + segment.p_vaddr)),
-                               "PyObject_GetBuffer", reinterpret_cast<void*>(getBufferOfArray));
-            }
+    if (!python.present) {
+        return;
+    }
+    forEachModule([](const LoadedModule& module) {
+        if (isMpi4py(module)) {
+            redirectImports(module, withArrayTypes);
         }
         return 0;
-    };
-    if (python.present) {
-        dl_iterate_phdr(examine, nullptr);
-    }
+    });
 }
 
 void checkPythonArray(const CheckedCall& call, Word buffer, const trace::TypeSignature& signature,

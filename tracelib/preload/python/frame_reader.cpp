@@ -1,0 +1,164 @@
+#include "tracelib/preload/python/frame_reader.h"
+
+#include "tracelib/format/data_log.h"
+#include "tracelib/preload/checks/reporter.h"
+
+#include <algorithm>
+#include <bit>
+#include <cstdlib>
+#include <dlfcn.h>
+#include <string_view>
+
+namespace stopline::preload {
+
+namespace {
+
+using trace::PythonLayout;
+
+constexpr std::uint64_t kNoOffset = PythonLayout::kNone;
+// clang-format off
+constexpr PythonLayout kLayouts[] = {
+    { 9, 24, 56, kNoOffset, 32, 24, 104, kNoOffset, 360, 104, 40,   0},
+    {10, 24, 64, kNoOffset, 32, 24,  96, kNoOffset, 352, 104, 40,   0},
+    {11, 56, 72,         8, 32, 48,  56,        69,  72, 112, 72, 184},
+    {12, 56, 72,         0,  0,  8,  56,        70,  72, 112, 68, 192},
+    {13, 72, 88, kNoOffset,  0,  8,  56,        70,  72, 112, 68, 200},
+    {14, 72, 88, kNoOffset,  0,  8,  56,        74,  80, 112, 68, 208},
+};
+// clang-format on
+
+// Of a string object.
+constexpr std::uint64_t kLengthOffset = 16;
+constexpr std::uint64_t kStateOffset = 32;
+constexpr unsigned kAsciiBit = 0x40;
+
+/// Removes "." and "dir/.." from an absolute path.
+void normalise(char* path) {
+    char* out = path;
+    for (const char* in = path; *in != '\0';) {
+        const std::size_t length = 1 + std::strcspn(in + 1, "/");
+        if (const std::string_view part(in, length); part == "/..") {
+            while (out != path && *--out != '/') {
+            }
+        } else if (part != "/." && part != "/") {
+            std::memmove(out, in, length);
+            out += length;
+        }
+        in += length;
+    }
+    *out = '\0';
+}
+
+} // namespace
+
+bool isInstalledPath(const char* path) {
+    return std::string_view(path).starts_with("/usr/lib/") ||
+           std::ranges::any_of(
+               std::array{"/site-packages/", "/dist-packages/", "/lib/python3", "/lib64/python3"},
+               [path](const char* part) { return std::strstr(path, part) != nullptr; });
+}
+
+const PythonLayout* FrameReader::findLayout() {
+    const char* version = python.version();
+    const auto* layout =
+        std::ranges::find(kLayouts, std::strtoull(version + 2, nullptr, 10), &PythonLayout::minor);
+    if (version[0] != '3' || layout == std::end(kLayouts)) {
+        return nullptr;
+    }
+    // Builds without the global lock have larger object headers. So had those that list all objects.
+    const bool isPlain =
+        dlsym(RTLD_DEFAULT, layout->minor >= 13 ? "_Py_DecRefShared" : "_Py_ForgetReference") == nullptr;
+    dlerror();
+    return isPlain ? layout : nullptr;
+}
+
+void FrameReader::start(const PythonLayout& layout) {
+    m_layout = layout;
+    kernel(SYS_getcwd, m_directory, sizeof m_directory);
+}
+
+PythonObject FrameReader::codeOf(const void* frame) const {
+    return fromWord<PythonObject>(member<Word>(frame, m_layout.frameCode) & ~Word{7});
+}
+
+int FrameReader::instructionOf(const void* frame, PythonObject code) const {
+    if (m_layout.minor < 11) {
+        return member<int>(frame, m_layout.frameInstruction) * (m_layout.minor == 9 ? 1 : 2);
+    }
+    return int(member<Word>(frame, m_layout.frameInstruction) - toWord(code) -
+               Word(m_layout.codeInstructions));
+}
+
+PythonObject FrameReader::variableOf(PythonObject frameObject, std::size_t index) const {
+    constexpr std::uint64_t kFrameOfObject = 24;
+    const void* frame = m_layout.minor < 11 ? frameObject : member<void*>(frameObject, kFrameOfObject);
+    return member<PythonObject>(frame, m_layout.frameVariables + index * sizeof(PythonObject));
+}
+
+const char* FrameReader::charactersOf(PythonObject text) const {
+    const bool ascii = (member<unsigned>(text, kStateOffset) & kAsciiBit) != 0;
+    return static_cast<const char*>(text) + (m_layout.minor < 12 ? (ascii ? 48 : 72) : (ascii ? 40 : 56));
+}
+
+void FrameReader::encode(PythonObject text, std::span<char> utf8) const {
+    const std::size_t width = member<unsigned>(text, kStateOffset) >> 2U & 7U;
+    const char* characters = charactersOf(text);
+    std::size_t used = 0;
+    for (std::size_t i = 0; i < member<std::size_t>(text, kLengthOffset) && used + 5 < utf8.size(); ++i) {
+        const auto point = unsigned(read(std::uint64_t(toWord(characters + i * width)), width));
+        const bool isRawByte = point >= 0xdc80 && point <= 0xdcff; // of a file name that is not UTF-8
+        const unsigned further = point < 0x80 || isRawByte ? 0 : point < 0x800 ? 1 : point < 0x10000 ? 2 : 3;
+        utf8[used++] = char(further == 0 ? point : 0xff80U >> further | point >> (6 * further));
+        for (unsigned rest = further; rest-- > 0;) {
+            utf8[used++] = char(0x80U | (point >> (6 * rest) & 0x3fU));
+        }
+    }
+    utf8[used] = '\0';
+}
+
+void FrameReader::fileOf(PythonObject code, std::span<char> path) const {
+    auto* const file = member<PythonObject>(code, m_layout.codeFile);
+    encode(file, path);
+    if (path[0] == '<' || path[0] == '\0') {
+        return;
+    }
+    if (const std::size_t length = std::strlen(m_directory); path[0] != '/' && length + 8 < path.size()) {
+        std::memcpy(path.data(), m_directory, length);
+        path[length] = '/';
+        encode(file, path.subspan(length + 1));
+    }
+    normalise(path.data());
+}
+
+void FrameReader::nameOf(PythonObject code, std::span<char> name) const {
+    encode(member<PythonObject>(code, m_layout.codeFile + sizeof(PythonObject)), name);
+}
+
+CodeFacts FrameReader::examine(PythonObject code) const {
+    char file[trace::PythonRule::kTextBytes];
+    char name[256];
+    fileOf(code, file);
+    nameOf(code, name);
+    const std::uint64_t key = trace::chainHash(
+        trace::chainHash(mixKey(1, firstLineOf(code)), file, std::strlen(file)), name, std::strlen(name));
+    CodeFacts facts{};
+    facts.key = key & (UINT64_MAX >> 3U);
+    facts.hasFile = file[0] == '/';
+    facts.isUsers = file[0] == '/' && !isInstalledPath(file);
+    facts.isExpression = name[0] == '<' && std::strcmp(name, "<module>") != 0;
+    return facts;
+}
+
+CodeFacts FrameReader::factsOf(PythonObject code) {
+    // Another code object can take the address of one that was freed, and so can its file name.
+    auto* const file = member<PythonObject>(code, m_layout.codeFile);
+    const auto length = member<Word>(file, kLengthOffset);
+    const char* end = charactersOf(file) + length;
+    std::uint64_t hash = mixKey(mixKey(toWord(code), toWord(file)), length << 32 | firstLineOf(code));
+    hash = mixKey(hash, member<Word>(code, m_layout.codeFile + sizeof(PythonObject)));
+    hash = mixKey(mixKey(hash, member<Word>(end - 16, 0)), member<Word>(end - 8, 0));
+    return std::bit_cast<CodeFacts>(
+        m_facts.get(hash, [&] { return std::bit_cast<std::uint64_t>(examine(code)); }));
+}
+
+} // namespace stopline::preload
