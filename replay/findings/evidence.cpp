@@ -3,6 +3,7 @@
 #include "replay/describe/call_words.h"
 #include "replay/findings/file_findings.h"
 #include "replay/recording/loaded_recording.h"
+#include "tracelib/format/python_control.h"
 
 namespace stopline::replay {
 
@@ -55,6 +56,11 @@ const UserStack& Evidence::stackOf(RankId rank, CodeAddress site, std::uint32_t 
         CallStack frames = number != 0 ? recordedStacks(rank).framesOf(number) : CallStack();
         if (frames.empty()) {
             frames.emplace_back().address = site;
+        }
+        if (trace::isPythonSite(frames.front().address.value())) {
+            // A recorded stack has that line again, among its Python frames.
+            frames = frames.size() == 1 ? framesAt(rank, frames.front().address)
+                                        : CallStack(frames.begin() + 1, frames.end());
         }
         entry->second = resolve(rank, frames);
     }

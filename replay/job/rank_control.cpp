@@ -3,6 +3,8 @@
 #include "replay/job/user_frames.h"
 #include "replay/describe/words.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/job/python_frames.h"
+#include "replay/job/python_lines.h"
 
 #include <QTimer>
 
@@ -121,11 +123,15 @@ void RankProcess::runToFirst(const QString& function, std::function<void()> othe
 }
 
 void RankProcess::finishToUser(Plan then) {
-    m_gdb->stack(m_thread, kStepFrames, [this, then](Result<QVector<mi::Frame>> frames) {
+    readSourceStack(this, m_thread, kStepFrames, [this, then](Result<QVector<mi::Frame>> frames) {
         if (ended()) {
             return;
         }
         const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
+        if (frame != nullptr && frame->level >= kFirstPythonLevel) {
+            stepInPython(*this, then == Plan::FinishThenNext ? Verb::StepOver : Verb::StepInto, 0, m_stepDepth);
+            return;
+        }
         const int user = frame != nullptr ? frame->level : -1;
         m_callLine = frame != nullptr ? frame->line : m_callLine;
         m_stepDepth = frames ? int(frames.value().size()) - std::max(user, 0) : 0;
@@ -152,17 +158,25 @@ void RankProcess::step(Verb how) {
         finishToUser(how == Verb::StepOver ? Plan::FinishThenNext : Plan::FinishThenStep);
         return;
     }
-    m_gdb->stack(m_thread, kStepFrames, [this](Result<QVector<mi::Frame>> frames) {
+    readSourceStack(this, m_thread, kStepFrames, [this](Result<QVector<mi::Frame>> frames) {
         if (ended()) {
             return;
         }
         const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
+        if (frame != nullptr && frame->level >= kFirstPythonLevel) {
+            stepInPython(*this, Verb::StepOut, 0, m_stepDepth);
+            return;
+        }
         m_stepDepth = frames ? int(frames.value().size()) - (frame != nullptr ? frame->level : 0) : 0;
         resume(mi::Resume::Finish, frame != nullptr ? frame->level : 0);
     });
 }
 
 void RankProcess::finishStepOf(const RankProcess& other, Verb how) {
+    if (other.m_stepDepth > kFirstPythonLevel) {
+        stepInPython(*this, how, other.m_stepDepth - kFirstPythonLevel, m_stepDepth);
+        return;
+    }
     if (how == Verb::StepInto) {
         finishToUser(Plan::FinishThenStep);
         return;

@@ -5,7 +5,7 @@
 #include "gdbmi/protocol/link_timeout.h"
 #include "replay/describe/signals.h"
 #include "replay/describe/words.h"
-#include "gdbmi/gdb/gdb_requests.h"
+#include "replay/job/python_lines.h"
 #include "replay/job/user_frames.h"
 #include "gdbmi/gdb/resume_gate.h"
 #include "replay/job/deferred_gdb.h"
@@ -262,7 +262,7 @@ void RankProcess::onAttached() {
     m_gdb->console(QStringLiteral("maintenance flush symbol-cache"), {});
     if (runsPython(*m_gdb)) {
         m_gdb->loadSymbols(QStringLiteral("libpython"), {});
-        mi::insertEntryBreakpoint(*m_gdb, QStringLiteral("PyErr_Display"), {}, [this](const Result<mi::Breakpoint>& bp) {
+        insertExceptionBreakpoint(*m_gdb, [this](const Result<mi::Breakpoint>& bp) {
             m_pythonBreakpoint = bp ? bp.value().number : 0;
         });
     }

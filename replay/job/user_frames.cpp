@@ -10,6 +10,9 @@
 namespace stopline::replay {
 
 bool isLibraryFrame(const mi::Frame& frame) {
+    if (frame.level >= kFirstPythonLevel) {
+        return !frame.from.isEmpty();
+    }
     if (frame.function.startsWith(u"stopline_") || frame.function == u"??") {
         return true;
     }
@@ -20,9 +23,13 @@ bool isLibraryFrame(const mi::Frame& frame) {
 
 LibraryFrames::LibraryFrames(const QVector<mi::Frame>& stack)
     : m_hasUserLine(std::ranges::any_of(
-          stack, [](const mi::Frame& frame) { return frame.line > 0 && !isLibraryFrame(frame); })) {}
+          stack, [](const mi::Frame& frame) { return frame.line > 0 && !isLibraryFrame(frame); })),
+      m_hasPython(!stack.isEmpty() && stack.last().level >= kFirstPythonLevel) {}
 
 bool LibraryFrames::operator()(const mi::Frame& frame) const {
+    if (m_hasPython && frame.line == 0) {
+        return true;
+    }
     return isLibraryFrame(frame) &&
            (m_hasUserLine || frame.function == u"??" || mi::isSanitizerFrame(frame) ||
             ownerOfModule(frame.from) != CodeOwner::Library);
@@ -34,7 +41,10 @@ const mi::Frame* innermostUserFrame(const QVector<mi::Frame>& frames) {
 }
 
 bool runsPython(const mi::GdbSession& gdb) {
-    const QVector<mi::Library> libraries = gdb.libraries();
+    return hasMpi4py(gdb.libraries());
+}
+
+bool hasMpi4py(const QVector<mi::Library>& libraries) {
     return std::any_of(libraries.begin(), libraries.end(),
                        [](const mi::Library& library) { return library.path.contains(u"/mpi4py/"); });
 }

@@ -6,7 +6,11 @@
 
 namespace stopline::replay {
 
-/// True for frames of Stopline, MPI and system libraries.
+/// Python frames are numbered from here, so that a level also tells which kind of frame it is.
+inline constexpr int kFirstPythonLevel = 1'000'000;
+
+/// True for frames of Stopline, MPI and system libraries, and for installed Python code that the user's has
+/// called.
 [[nodiscard]] bool isLibraryFrame(const mi::Frame& frame);
 /// Tells which frames of one stack are left out as library code. In a stack without a source line of the
 /// user, the named frames of installed libraries stay, because most of a packaged program is such a library.
@@ -17,10 +21,12 @@ class LibraryFrames {
 
   private:
     bool m_hasUserLine;
+    bool m_hasPython;
 };
 
 /// Points into `frames`; null if all are library frames.
 [[nodiscard]] const mi::Frame* innermostUserFrame(const QVector<mi::Frame>& frames);
+[[nodiscard]] bool hasMpi4py(const QVector<mi::Library>& libraries);
 /// The process has loaded mpi4py.
 [[nodiscard]] bool runsPython(const mi::GdbSession& gdb);
 

@@ -1,5 +1,6 @@
 #include "replay/recording/recording.h"
 
+#include "tracelib/format/python_control.h"
 #include "replay/timeline/rank_end.h"
 #include "replay/recording/recording_feed.h"
 
@@ -252,6 +253,11 @@ bool Recording::siteMayBe(const RankFeed& feed, DetailsId executedRaw, CodeAddre
 /// The events are the same but for their call sites, and these may be one: then they are from here on.
 bool Recording::sameAtMovedSite(RankFeed& feed, DetailsId executedRaw, EventIndex event, const trace::EventDetails& executed) {
     const CodeAddress recorded = m_timeline->details(feed.rank, m_timeline->eventDetails(feed.rank, event)).site;
+    if (trace::isPythonSite(executed.site.value()) && !trace::isPythonSite(recorded.value())) {
+        trace::EventDetails now = executed; // older recordings have one site in mpi4py for many Python lines
+        now.site = recorded;
+        return same(feed, event, now);
+    }
     if (executed.site == recorded || !siteMayBe(feed, executedRaw, recorded)) {
         return false; // no matter of sites, or one of them is another one's
     }

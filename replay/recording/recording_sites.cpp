@@ -1,5 +1,6 @@
 #include "replay/recording/recording_sites.h"
 
+#include "replay/recording/python_sites.h"
 #include "tracelib/reader/decode.h"
 #include "tracelib/format/signatures.h"
 #include "gdbmi/image/debug_file.h"
@@ -144,6 +145,11 @@ CallSites::CallSites(RecordingFile& file) : m_notAfter(file.started), m_sites(st
     std::map<Which, Use> libraries;
     for (std::int32_t number = 0; number < file.rankCount(); ++number) {
         RecordedRank& rank = file.ranks[static_cast<std::size_t>(number)];
+        PythonSites python;
+        addPythonSites(rank.values, python);
+        for (auto& [site, text] : python) {
+            m_sites[{{}, {}, site}] = std::move(text);
+        }
         for (const std::uint64_t address : callSitesOf(rank.image)) {
             if (const CodeModule* module = moduleOf(rank.modules, CodeAddress{address}); module != nullptr) {
                 Use& use = callers[{module->path, module->build}];
@@ -187,6 +193,11 @@ CallSites& CallSites::operator=(CallSites&& other) noexcept {
 }
 
 SiteText CallSites::of(RankId rank, CodeAddress returnAddress) const {
+    if (trace::isPythonSite(returnAddress.value())) {
+        const std::lock_guard guard(m_lock);
+        const auto known = m_sites.find({{}, {}, returnAddress.value()});
+        return known != m_sites.end() ? known->second : SiteText();
+    }
     const CodeModule* module = moduleAt(rank, returnAddress);
     if (module == nullptr) {
         return {};

@@ -3,6 +3,8 @@
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "gdbmi/protocol/wire.h"
 #include "replay/describe/words.h"
+#include "replay/job/user_frames.h"
+#include "replay/symbols/code_owner.h"
 
 #include <QFile>
 #include <QTimer>
@@ -32,8 +34,12 @@ SeekClient::SeekClient(RankProcess& live) : QObject(&live), m_live(live) {
 }
 
 void SeekClient::ask(seek::Query query, Handler handler) {
-    for (const mi::Library& library : m_live.libraries()) {
-        if (!mi::isRuntimeLibrary(library.path)) {
+    const QVector<mi::Library> libraries = m_live.libraries();
+    const bool python =
+        hasMpi4py(libraries); // its packages may have debug information, but are not the user's code
+    for (const mi::Library& library : libraries) {
+        if (!mi::isRuntimeLibrary(library.path) &&
+            (!python || ownerOfModule(library.path) == CodeOwner::User)) {
             query.libraries.push_back(QFile::encodeName(library.path).toStdString());
         }
     }

@@ -1,6 +1,8 @@
 // The last leg: from the event to a place between two events.
 #include "replay/rewind/approach.h"
 #include "replay/describe/words.h"
+#include "replay/job/python_frames.h"
+#include "replay/job/python_lines.h"
 
 namespace stopline::replay {
 
@@ -57,11 +59,11 @@ void Approach::runToMain(RankProcess* rank) {
 
 void Approach::insertRunOn(RankProcess* rank, const QString& condition) {
     const QString location = QStringLiteral("*0x%1").arg(targetOf(rank->rank()).runOn.address, 0, 16);
-    rank->gdb()->insertBreakpoint(location, condition, false, [this, condition, self = QPointer<Approach>(this), rank](Result<mi::Breakpoint> bp) {
+    const auto inserted = [this, condition, self = QPointer<Approach>(this), rank](Result<mi::Breakpoint> bp) {
         if (!self || rank->ended()) {
             return;
         }
-        if (!bp && !condition.isEmpty()) {
+        if (!bp && !condition.isEmpty() && !isPythonRoute(condition)) {
             insertRunOn(rank, {}); // every pass is looked at then
             return;
         }
@@ -75,7 +77,12 @@ void Approach::insertRunOn(RankProcess* rank, const QString& condition) {
             rank->gdb()->setBreakpointIgnore(traveller.runOnBreakpoint, traveller.passes, [](Status) {});
         }
         rank->letGo();
-    });
+    };
+    if (isPythonRoute(condition)) {
+        insertRouteEnd(*rank, condition, inserted);
+    } else {
+        rank->gdb()->insertBreakpoint(location, condition, false, inserted);
+    }
 }
 
 /// Takes the breakpoint of this leg away; nothing of it may be left when the rank is there.
@@ -139,6 +146,10 @@ void Approach::passed(RankProcess* rank) {
             passOn(guarded);
         }
     };
+    if (isPythonRoute(to.condition)) {
+        decide(true);
+        return;
+    }
     if (to.depth == 0 && to.values.empty()) {
         if (targetOf(rank->rank()).sought && !rank->view().past) { // no gdb has seen that stop
             doubt(rank);

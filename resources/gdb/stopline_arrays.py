@@ -197,7 +197,7 @@ def _member(kind: Any, name: str) -> Tuple[int, Any]:
     raise ValueError(f"{kind} has no member {name}.")
 
 
-def _process() -> Dict[str, Any]:
+def local_process() -> Dict[str, Any]:
     """Lets a debugger in the same pid namespace read the memory directly."""
     if "native" not in gdb.execute("maintenance print target-stack", to_string=True):
         return {}
@@ -222,4 +222,4 @@ def describe(text: str) -> Dict[str, Any]:
         kind = kind.target() if kind.code == gdb.TYPE_CODE_COMPLEX else kind.template_argument(0)
         axes.insert(0, Axis(int(fortran), 2, 1, kind.sizeof, False))
     return {"blocks": blocks, "axes": [axis._asdict() for axis in axes], "element": _element(kind),
-            "size": kind.sizeof, "type": label, "fortran": fortran, **_process()}
+            "size": kind.sizeof, "type": label, "fortran": fortran, **local_process()}

@@ -1,7 +1,7 @@
 """Logpoints, filters on MPI arguments, and the addresses of watchpoints."""
 import json
 import re
-from typing import Any, Dict, Iterator, Set, Tuple
+from typing import Any, Dict, Iterator, Optional, Set, Tuple
 
 import gdb  # type: ignore
 
@@ -88,29 +88,37 @@ def _field(match: Any) -> str:
         return f"<{error}>"
 
 
-def hit(number: int, peers: int, tags: int) -> bool:
-    rule = _rules[number]
-    if _is_repetition(number):
-        return False
+def _decide(rule: Dict[str, Any], peers: int, tags: int) -> Optional[str]:
+    """None if the rule does not hold, and otherwise its message."""
     for wanted, mask in ((rule["peer"], peers), (rule["tag"], tags)):
         if wanted >= 0 and wanted not in _arguments(mask):
-            return False
+            return None
     if rule["condition"]:
         try:
             _select_program_frame()
             if not evaluate(rule["condition"]):
-                return False
+                return None
         except (gdb.error, ValueError) as error:
             raise gdb.GdbError(str(error)) from error
         finally:
             gdb.newest_frame().select()
+    return "" if rule["ignore"] > 0 else re.sub(r"\{\{|\}\}|\{([^{}]+)\}", _field, rule["message"])
+
+
+def hit(number: int, peers: int, tags: int) -> bool:
+    """A rule for a Python line brings its own function to decide."""
+    rule = _rules[number]
+    if _is_repetition(number):
+        return False
+    text = rule["decide"]() if "decide" in rule else _decide(rule, peers, tags)
+    if text is None:
+        return False
     if rule["ignore"] > 0:
         rule["ignore"] -= 1
         _report_ignored(number)
         return False
     if not rule["message"]:
         return True
-    text = re.sub(r"\{\{|\}\}|\{([^{}]+)\}", _field, rule["message"])
     gdb.write(f"stopline-log {json.dumps([number, text])}\n", gdb.STDLOG)
     return False
 

@@ -56,6 +56,15 @@ def _evaluate(text: str) -> Dict[str, Any]:
         return {"value": str(value), "noCell": str(error)}
 
 
+def _locate_in_python(text: str, frame: int) -> Dict[str, Any]:
+    import stopline_python
+
+    try:
+        return {"value": "", **stopline_python.cell(frame, text)}
+    except ValueError as error:
+        return {"error": f"In a replay: {error}"}
+
+
 def evaluate(text: str, frame: List[Any]) -> Dict[str, Any]:
     """The value as text, and its memory if it has any."""
     signal.alarm(_SECONDS)
@@ -63,6 +72,8 @@ def evaluate(text: str, frame: List[Any]) -> Dict[str, Any]:
                     "set scheduler-locking on"):
         gdb.execute(command, to_string=True)
     try:
+        if frame[0] == "python":
+            return _locate_in_python(text, frame[1])
         with contextlib.suppress(gdb.error):  # the symbols of libraries take time, and are seldom needed
             if _select(frame):
                 return _evaluate(text)

@@ -1,98 +1,281 @@
-"""Python frames and variables, read with CPython's own gdb extension."""
-import functools
+"""Python frames and values. The rank's interpreter reads them, see stopline_python_rank.py.
+
+A `frame` is an index among the frames that are shown.
+"""
+import ast
 import itertools
 import os
-from typing import Any, Dict, Iterator, List, Optional, Tuple
+import re
+import struct
+from typing import Any, Dict, List, NamedTuple, Optional, Tuple
 
 import gdb  # type: ignore
 
-_MAX_FRAMES = 256
-_MAX_VALUE = 1024
+import stopline_python_control as control
+import stopline_python_extension as extension
+
+_MOST_FRAMES = 256
+_INSTALLED = re.compile(r"^/usr/lib/|/(site|dist)-packages/|/lib(64)?/python3")
+_HIDDEN = re.compile(r"^<|/mpi4py/(run|__main__)\.py$")
 
 
-@functools.lru_cache(maxsize=None)
-def _extension() -> Dict[str, Any]:
-    for objfile in gdb.objfiles():
-        path = os.path.realpath(objfile.filename)
-        if not os.path.basename(path).startswith(("python", "libpython")):
-            continue
-        for script in filter(os.path.exists, (f"/usr/share/gdb/auto-load{path}-gdb.py", f"{path}-gdb.py",
-                                              f"/usr/lib/debug{path}-gdb.py")):
-            build = objfile.build_id or ""
-            symbols = f"/usr/lib/debug/.build-id/{build[:2]}/{build[2:]}.debug"
-            if os.path.exists(symbols):
-                objfile.add_separate_debug_file(symbols)
-            names: Dict[str, Any] = {"__name__": "libpython"}
-            with open(script, encoding="utf-8") as source:
-                exec(compile(source.read(), script, "exec"), names)
-            return names
-    raise ValueError("The interpreter's gdb extension is not installed.")
+class Frame(NamedTuple):
+    function: str
+    file: str
+    line: int
+    first_line: int
+    level: int  # in the interpreter's stack, from the innermost frame
 
 
-def _cast(value: Any, name: str) -> Any:
-    return value.cast(gdb.lookup_type(name).pointer())
+class _Kept(NamedTuple):
+    thread: int
+    depth: int  # from the outermost frame
+    function: str
+    text: str
+    path: List[int]
+    state: Any
 
 
-def _exception() -> Optional[Any]:
-    """The second argument of PyErr_Display, where Stopline stops for an uncaught exception."""
-    frame = gdb.newest_frame()
-    if frame.pc() != int(gdb.parse_and_eval("&PyErr_Display")):
-        return None
-    return _cast(frame.read_register("rsi"), "PyBaseExceptionObject")
+# All frames and the uncaught exception at this stop, by process and thread.
+_stacks: Dict[Tuple[int, ...], Tuple[List[Frame], str]] = {}
+_kept: Dict[str, _Kept] = {}
+_handles = itertools.count(1)
+# The arrays of the viewer, latest last: expression, address, shape and strides.
+_viewed: List[Tuple[str, int, List[int], List[int]]] = []
+
+gdb.events.cont.connect(lambda _event: _stacks.clear())
 
 
-def _walk() -> Iterator[Tuple[Any, int]]:
-    """Frames with their lines, innermost first."""
-    python = _extension()
-    exception = _exception()
-    if exception is not None:
-        entries, entry = [], _cast(exception["traceback"], "PyTracebackObject")
-        while entry:
-            frame = python["PyFrameObjectPtr"](entry["tb_frame"])
-            line = int(entry["tb_lineno"])
-            entries.append((getattr(frame, "_frame", frame), line if line > 0 else frame.current_line_num()))
-            entry = entry["tb_next"]
-        yield from reversed(entries)
-        return
-    native = python["Frame"](gdb.newest_frame())
-    while native:
-        frame = native.get_pyop() if native.is_evalframe() else None
-        if frame is not None and hasattr(frame, "previous"):  # since 3.11, one C frame runs many Python frames
-            while True:
-                if not (hasattr(frame, "is_shim") and frame.is_shim()):
-                    yield frame, frame.current_line_num()
-                if not frame._gdbval["previous"]:
-                    return
-                frame = frame.previous()
-        if frame is not None:
-            yield frame, frame.current_line_num()
-        native = native.older()
+def is_installed(path: str) -> bool:
+    """As isInstalledPath() in the library."""
+    return bool(_INSTALLED.search(path))
+
+
+def absolute(path: str) -> str:
+    return os.path.normpath(os.path.join(os.readlink(f"/proc/{gdb.selected_inferior().pid}/cwd"), path))
+
+
+def _read_stack() -> Tuple[List[Frame], str]:
+    key = tuple(gdb.selected_thread().ptid)
+    if key not in _stacks:
+        frames, exception = control.ask("stack", control.get("uncaught"))
+        _stacks[key] = [Frame(function, file if file.startswith("<") else absolute(file), line, first_line, level)
+                        for level, (function, file, line, first_line) in enumerate(frames)], exception
+    return _stacks[key]
+
+
+def all_frames() -> List[Frame]:
+    return _read_stack()[0]
+
+
+def _shown_frames() -> List[Frame]:
+    return [frame for frame in all_frames() if not _HIDDEN.search(frame.file)][:_MOST_FRAMES]
+
+
+def current_frame() -> Optional[Frame]:
+    """The frame that has stopped at a line, or else the innermost one of the user."""
+    frames = _shown_frames()
+    at_line = control.get("atLine") == control.thread_pointer()
+    return next(iter([frame for frame in frames if at_line or not is_installed(frame.file)] + frames), None)
+
+
+def _level(frame: int) -> int:
+    frames = _shown_frames()
+    if frame >= len(frames):
+        raise ValueError("The Python frame no longer exists.")
+    return frames[frame].level
+
+
+def watch_exceptions() -> Dict[str, int]:
+    place = f"*{control.get('uncaughtFunction'):#x}" if control.is_present() else "*PyErr_Display"
+    return {"number": gdb.Breakpoint(place).number}
 
 
 def stack() -> Dict[str, Any]:
-    frames = [{"function": frame.co_name.proxyval(set()), "file": frame.filename(), "line": line or 0}
-              for frame, line in itertools.islice(_walk(), _MAX_FRAMES)
-              if not frame.filename().startswith("<frozen ")]
-    exception = _exception()
-    if exception is None:
-        return {"frames": frames}
-    shown = _extension()["PyObjectPtr"].from_pyobject_ptr(_cast(exception, "PyObject"))
-    return {"frames": frames, "exception": shown.get_truncated_repr(200).replace(",)", ")")}
+    if not control.is_present():
+        return extension.stack()
+    reply: Dict[str, Any] = {"route": control.route().hex()} if control.get("atLine") else {}
+    try:
+        current = current_frame()
+    except (ValueError, gdb.error) as error:
+        return reply if "has ended" in str(error) else {**reply, "problem": str(error)}
+    if _read_stack()[1]:
+        reply["exception"] = _read_stack()[1]
+    return {**reply, "frames": [{"function": frame.function, "file": frame.file, "line": frame.line,
+                                 "library": current is not None and frame.level < current.level}
+                                for frame in _shown_frames()]}
 
 
-def _frame(index: int) -> Any:
-    return [frame for frame, _ in _walk() if not frame.filename().startswith("<frozen ")][index]
+def variables(frame: int) -> List[Any]:
+    if not control.is_present():
+        return extension.variables(frame)
+    try:
+        return list(control.ask("variables", _level(frame), True))
+    except ValueError:  # one of the program's __repr__ methods cannot run in a copy
+        return list(control.ask("variables", _level(frame), False))
 
 
-def variables(index: int) -> List[List[str]]:
-    frame = _frame(index)
-    pairs = frame.iter_globals() if frame.co_name.proxyval(set()) == "<module>" else frame.iter_locals()
-    return [[name.proxyval(set()), value.safe_tp_name(), value.get_truncated_repr(_MAX_VALUE)] for name, value in pairs
-            if not name.proxyval(set()).startswith("__") and value.safe_tp_name() not in ("module", "function")]
+def evaluate(frame: int, text: str) -> str:
+    if not control.is_present():
+        return extension.lookup(frame, text)
+    return str(control.ask("evaluate", _level(frame), text))
 
 
-def lookup(index: int, name: str) -> str:
-    value = _frame(index).get_var_by_name(name.strip())[0]
-    if value is None:
-        raise ValueError(f"There is no Python variable {name}. A Python frame shows variables, not expressions.")
-    return str(value.get_truncated_repr(_MAX_VALUE))
+def _require_control() -> None:
+    if not control.is_present():
+        raise ValueError("This needs a job that Stopline has started, with CPython 3.9 to 3.14.")
+
+
+def _keep(handle: str, kept: _Kept) -> List[Any]:
+    _kept[handle] = kept
+    return [*kept.state[0], handle]
+
+
+def open_value(frame: int, text: str) -> List[Any]:
+    _require_control()
+    level = _level(frame)
+    return _keep(f"python {next(_handles)}", _Kept(gdb.selected_thread().num, len(all_frames()) - level,
+                                                   all_frames()[level].function, text, [],
+                                                   control.ask("whole", level, text)))
+
+
+def _place(kept: _Kept) -> Optional[Tuple[int, str, List[int]]]:
+    level = len(all_frames()) - kept.depth
+    exists = kept.thread == gdb.selected_thread().num and level >= 0 and all_frames()[level].function == kept.function
+    return (level, kept.text, kept.path) if exists else None
+
+
+def parts(handle: str, first: int, end: int) -> List[Any]:
+    place = _place(_kept[handle]) if handle in _kept else None
+    if place is None:
+        raise ValueError("The value's frame has returned.")
+    return [_keep(f"{handle}.{index}", _kept[handle]._replace(path=place[2] + [index], state=state))
+            for index, state in enumerate(control.ask("parts", *place, first, end), first)]
+
+
+def _forget_parts(handle: str) -> None:
+    for other in [other for other in _kept if other.startswith(handle + ".")]:
+        del _kept[other]
+
+
+def close(handle: str) -> None:
+    _kept.pop(handle, None)
+    _forget_parts(handle)
+
+
+def changes() -> List[Dict[str, Any]]:
+    """Of the open values, since the last time."""
+    places = {handle: place for handle, kept in _kept.items() if (place := _place(kept))}
+    states = dict(zip(places, control.ask("states", list(places.values())))) if places else {}
+    found = []
+    for handle in list(_kept):
+        old, new = _kept[handle].state if handle in _kept else None, states.get(handle)
+        if old is None:
+            continue
+        if new is None:
+            found.append({"handle": handle, "gone": True})
+            continue
+        (_, kind, value, count), names = new
+        reshaped = (kind, count, names) != (old[0][1], old[0][3], old[1])
+        if reshaped:
+            _forget_parts(handle)
+        if reshaped or value != old[0][2]:
+            found.append({"handle": handle, "value": value, "type": kind, "parts": count, "reshaped": reshaped})
+        _kept[handle] = _kept[handle]._replace(state=new)
+    return found
+
+
+def _check_memory(text: str, address: int, data: bytes) -> None:
+    """A cached property, for one, makes its array only in the copy."""
+    try:
+        if not data or control.read(address, len(data)) == data:
+            return
+    except gdb.error:
+        pass
+    raise ValueError(f"{text} is computed, so it is not in the rank's memory.")
+
+
+def describe(frame: int, text: str) -> Dict[str, Any]:
+    """As stopline_arrays.describe()."""
+    from stopline_arrays import Axis, local_process
+
+    _require_control()
+    address, shape, strides, kind, size, label, first = control.ask("array", _level(frame), text)
+    _check_memory(text, address, first)
+    _viewed[:] = _viewed[-15:] + [(text, address, shape, strides)]
+    axes = [Axis(0, length, 1, stride, False) for length, stride in zip(shape, strides)]
+    if kind == "complex":
+        kind, size = "real", size // 2
+        axes.append(Axis(0, 2, 1, size, False))
+    return {"blocks": [address], "axes": [axis._asdict() for axis in reversed(axes)], "element": kind, "size": size,
+            "type": label, "fortran": False, **local_process()}
+
+
+def _viewed_element(address: int) -> str:
+    """The viewer names an element by its address, which can differ in a replay."""
+    from stopline_python_rank import index_at
+
+    for text, start, shape, strides in reversed(_viewed):
+        index = index_at(address - start, shape, strides, 1)
+        if index is not None:
+            return f"{text}{index}" if re.fullmatch(r"[\w.]+", text) else f"({text}){index}"
+    raise ValueError("The address is in no array that has been viewed. Name the element, as in u[3].")
+
+
+def cell(frame: int, text: str) -> Dict[str, Any]:
+    """As stopline_origin.cell_of(), and whether the number is in an array."""
+    _require_control()
+    address, data, kind, in_array = control.ask("element", _level(frame), text)
+    data = data if in_array else struct.pack("d", float.fromhex(data))
+    _check_memory(text, address, data)
+    return {"text": text, "address": address, "bytes": data.hex(), "kind": kind, "inArray": in_array}
+
+
+def locate(frame: int, text: str) -> Dict[str, Any]:
+    """The cell, and the arguments with which stopline_calls.evaluate() finds it in a replay."""
+    from stopline_breakpoints import PLAIN_MEMORY
+
+    plain = PLAIN_MEMORY.fullmatch(text)
+    text = _viewed_element(int(plain[3], 16)) if plain else text
+    return {**cell(frame, text), "inReplay": [text, ["python", frame]]}
+
+
+def watched_memory(frame: int, text: str) -> Dict[str, Any]:
+    """As stopline_breakpoints.locate()."""
+    import stopline_breakpoints
+
+    if stopline_breakpoints.PLAIN_MEMORY.fullmatch(text):
+        return stopline_breakpoints.locate(text)
+    found = cell(frame, text)
+    size = len(found["bytes"]) // 2
+    if not found["inArray"] or size > 8:
+        raise ValueError("In Python, only a real or integer element of a NumPy array can be watched.")
+    kind = {4: "float", 8: "double"} if found["kind"] == "real" else {1: "char", 2: "short", 4: "int", 8: "long"}
+    sign = "unsigned " if found["kind"] == "unsigned" else ""
+    return {"memory": f"*({sign}{kind[size]}*){found['address']:#x}", "bytes": size, "address": found["address"],
+            "local": False}
+
+
+def _statement(path: str, line: int) -> str:
+    try:
+        with open(path, encoding="utf-8", errors="replace") as file:
+            source = file.read()
+        simple = (node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.stmt)
+                  and not hasattr(node, "body") and node.lineno <= line <= (node.end_lineno or 0))
+        node = next(simple, None)
+        return " ".join((ast.get_source_segment(source, node) or "" if node else source.split("\n")[line - 1]).split())
+    except (OSError, SyntaxError, ValueError, IndexError):
+        return ""
+
+
+def explain(_frame: int, path: str, line: int, cells: List[Optional[List[int]]]) -> Dict[str, Any]:
+    """As stopline_origin.explain()."""
+    found = control.ask("names", [one[0] for one in cells if one and one[2]])
+    kinds = {"i": "signed", "u": "unsigned", "b": "unsigned"}
+    names: List[Dict[str, str]] = []
+    for one in cells:
+        if one and one[0] in found:
+            names.append({"text": found[one[0]][0], "kind": kinds.get(found[one[0]][1], "real")})
+        else:  # the first cell is the one that is assigned
+            names.append({"guess": "an intermediate value"} if names and one and one[2] else {})
+    return {"statement": _statement(path, line), "names": names}

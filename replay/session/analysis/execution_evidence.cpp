@@ -2,6 +2,7 @@
 
 #include "replay/describe/call_words.h"
 #include "replay/describe/signals.h"
+#include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/core/core.h"
 #include "replay/session/record/current_recording.h"
@@ -9,7 +10,7 @@
 #include "replay/session/record/recorded_values.h"
 #include "replay/session/record/recording_opener.h"
 #include "replay/session/record/source_locator.h"
-#include "replay/session/stops/python_frames.h"
+#include "tracelib/format/python_control.h"
 
 namespace stopline::replay {
 
@@ -127,6 +128,10 @@ void ExecutionEvidence::addLinesOfJob(Evidence& evidence) const {
         return path.isEmpty() && lines != nullptr ? lines->moduleAt(site) : path;
     };
     evidence.framesAt = [this, recordedModule, recorded = evidence.framesAt](RankId rank, CodeAddress site) {
+        if (trace::isPythonSite(site.value())) {
+            const SourceLocation line = m_sources.siteOf(rank, site);
+            return CallStack{{line.file, line.line, line.function}};
+        }
         const SourceLines* lines = m_sources.linesOf(rank);
         if (lines == nullptr || !recordedModule(rank, site).isEmpty()) {
             return recorded(rank, site);

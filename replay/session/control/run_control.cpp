@@ -2,6 +2,7 @@
 
 #include "gdbmi/gdb/gdb_session.h"
 #include "replay/job/countdown.h"
+#include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/user_frames.h"
 #include "replay/rewind/rewind_control.h"
@@ -141,11 +142,12 @@ void RunControl::resumeCommand(Verb verb, std::function<void(RankProcess*)> resu
 }
 
 void RunControl::prepareStepOut(RankProcess* rank, std::function<void(const Refusal&)> answer) {
-    rank->gdb()->stack(rank->thread(), 256, [answer = std::move(answer)](Result<QVector<mi::Frame>> frames) {
-        const mi::Frame* user = frames ? innermostUserFrame(frames.value()) : nullptr;
-        const bool last = user != nullptr && user->level == frames.value().last().level;
-        answer(last ? VerbRules::outermost(user->function) : Refusal());
-    });
+    readSourceStack(rank, rank->thread(), 256,
+                    [answer = std::move(answer)](Result<QVector<mi::Frame>> frames) {
+                        const mi::Frame* user = frames ? innermostUserFrame(frames.value()) : nullptr;
+                        const bool last = user != nullptr && user->level == frames.value().last().level;
+                        answer(last ? VerbRules::outermost(user->function) : Refusal());
+                    });
 }
 
 } // namespace stopline::replay

@@ -2,6 +2,7 @@
 
 #include "replay/describe/words.h"
 #include "replay/recording/loaded_recording.h"
+#include "replay/recording/python_sites.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
@@ -32,6 +33,15 @@ SourceLocation SourceLocator::siteOf(RankId rank, CodeAddress address) const {
             m_sites[key] = location;
             return location;
         }
+    }
+    if (trace::isPythonSite(address.value())) {
+        PythonSites defined;
+        addPythonSites(m_recording.execution().values.of(rank).toStdString(), defined);
+        for (const auto& [site, text] : defined) {
+            m_sites[{int(rank.value()), site}] = {
+                QString::fromStdString(text.file), text.line, QString::fromStdString(text.function), {}};
+        }
+        return defined.contains(address.value()) ? m_sites[key] : location;
     }
     if (const SourceLines* lines = linesOf(rank)) {
         const SourceLine found = lines->ofReturnAddress(address);

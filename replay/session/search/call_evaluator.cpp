@@ -23,22 +23,25 @@ void CallEvaluator::evaluate(RankId rank, const QString& expression, const Error
         return;
     }
     m_inspector.callHelper(rank, -1, "calls.place", {}, [=, this](const Result<QJsonValue>& frame) {
-        RankProcess* process = m_ranks.current(rank);
-        if (!frame || process == nullptr || !process->stopped()) {
+        frame ? evaluateInReplay(rank, {expression, frame.value()}, plain, handler) : handler(plain);
+    });
+}
+
+void CallEvaluator::evaluateInReplay(RankId rank, const QJsonArray& arguments, const Error& plain,
+                                     const ResultHandler<Value>& handler) const {
+    RankProcess* process = m_ranks.current(rank);
+    if (process == nullptr || !process->stopped()) {
+        handler(plain);
+        return;
+    }
+    m_trails.trailOf(process, [=, this](const Result<seek::Trail>& trail) {
+        if (!trail || m_ranks.live(rank) == nullptr) {
             handler(plain);
             return;
         }
-        m_trails.trailOf(process, [=, this](const Result<seek::Trail>& trail) {
-            if (!trail || m_ranks.live(rank) == nullptr) {
-                handler(plain);
-                return;
-            }
-            seek::Query query{seek::Query::Kind::Evaluate, {}, trail.value()};
-            query.text = QJsonDocument(QJsonArray{expression, frame.value()})
-                             .toJson(QJsonDocument::Compact)
-                             .toStdString();
-            askSeeker(rank, query, handler);
-        });
+        seek::Query query{seek::Query::Kind::Evaluate, {}, trail.value()};
+        query.text = QJsonDocument(arguments).toJson(QJsonDocument::Compact).toStdString();
+        askSeeker(rank, query, handler);
     });
 }
 

@@ -3,6 +3,8 @@
 #include "replay/reverse/origin_chain.h"
 #include "replay/session/api/session_types.h"
 
+#include <QJsonArray>
+
 namespace stopline::replay {
 
 class RankTable;
@@ -28,6 +30,9 @@ class CallEvaluator {
     /// tried.
     void evaluate(RankId rank, const QString& expression, const Error& plain,
                   const ResultHandler<Value>& handler) const;
+    /// `arguments` are those of stopline_calls.evaluate.
+    void evaluateInReplay(RankId rank, const QJsonArray& arguments, const Error& plain,
+                          const ResultHandler<Value>& handler) const;
 
   private:
     void askSeeker(RankId rank, const seek::Query& query, const ResultHandler<Value>& handler) const;

@@ -1,6 +1,8 @@
 #include "replay/session/search/origin_commands.h"
 
+#include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
+#include "replay/job/user_frames.h"
 #include "replay/reverse/good_operands.h"
 #include "replay/reverse/operand_choices.h"
 #include "replay/reverse/seek_client.h"
@@ -64,6 +66,21 @@ void OriginCommands::locate(RankId rank, const QString& expression) {
             return;
         }
         const Scalar scalar = Scalar::fromJson(found.value());
+        // Python's objects can lie elsewhere in a replay, so the expression is evaluated there again.
+        if (const QJsonValue again = found.value()[u"inReplay"]; again.isArray()) {
+            m_calls.evaluateInReplay(
+                rank, again.toArray(), {ErrorCode::Unavailable, rankSentence(rank, "has no past here")},
+                [scalar, inCopy](const Result<CallEvaluator::Value>& value) {
+                    const bool differs = value && value.value().scalar &&
+                                         value.value().scalar.value().cell.bytes != scalar.cell.bytes;
+                    inCopy(differs ? Error{ErrorCode::Unavailable, tr("%1 has another value in a replay. It "
+                                                                      "is uninitialised, or comes from a "
+                                                                      "receive that has not returned.")
+                                                                       .arg(scalar.expression)}
+                                   : value);
+                });
+            return;
+        }
         m_trails.trailOf(
             m_ranks.current(rank),
             m_search.whileSearching([this, rank, scalar](const Result<seek::Trail>& trail) {
@@ -289,8 +306,10 @@ void OriginCommands::nameOperands(const ChainSearch::Outcome& outcome) {
                                cellsToName(outcome.answer)};
     const auto token = std::make_shared<bool>();
     m_reading = token;
+    const bool inPython = !pythonRouteOf(*m_ranks.current(link.rank)).isEmpty();
     m_inspector.callHelper(
-        link.rank, 0, "origin.explain", arguments, [this, token, outcome](const Result<QJsonValue>& found) {
+        link.rank, inPython ? kFirstPythonLevel : 0, "origin.explain", arguments,
+        [this, token, outcome](const Result<QJsonValue>& found) {
             if (m_reading.lock() != token) {
                 return;
             }

@@ -3,6 +3,7 @@
 #include "gdbmi/gdb/gdb_requests.h"
 #include "replay/describe/signals.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/reverse/origin_chain.h"
 #include "replay/reverse/seek_client.h"
@@ -71,6 +72,16 @@ void StopTrails::onRemembered(RankId rank, const Target& target, bool byRewind) 
     const QString signal = process->lastStop().signalName;
     if (status.inCall) {
         stop.known = momentInCall(*process);
+        return;
+    }
+    if (process->lastStop().frame.function == u"stopline_python_uncaught") {
+        stop.known = stop.known.then(seek::Trigger::code(process->stopAddress()));
+        return;
+    }
+    if (isPythonRoute(target.runOn.condition)) {
+        stop.clue = {
+            process->stopAddress(), 0, false, {{0, bytesOfRoute(target.runOn.condition).toStdString()}}};
+        m_job->numbered[target.stop] = &stop;
         return;
     }
     if (why == StopWhy::Signal ? isOwnFault(signalOfName(signal)) : stoppedByFailure(process->view())) {

@@ -4,8 +4,11 @@
 #include "gdbmi/gdb/gdb_requests.h"
 #include "gdbmi/gdb/resume_gate.h"
 #include "replay/job/countdown.h"
+#include "replay/job/python_frames.h"
+#include "replay/job/python_lines.h"
 #include "replay/job/user_frames.h"
 #include "replay/reverse/seek_client.h"
+#include "replay/session/stops/python_values.h"
 #include "replay/symbols/code_owner.h"
 
 #include <QPointer>
@@ -142,6 +145,15 @@ void translateWatch(mi::GdbSession* gdb, const InsertRequest& request, seek::Que
              });
 }
 
+void locateWatched(mi::GdbSession& gdb, mi::Scope scope, const QString& expression,
+                   const ResultHandler<QJsonValue>& handler) {
+    if (scope.frame >= kFirstPythonLevel) {
+        PythonValues(gdb, scope).callCounterpart("breakpoints.locate", {expression}, handler);
+    } else {
+        mi::callHelper(gdb, scope, "breakpoints.locate", {expression}, handler);
+    }
+}
+
 void watchExpression(RankProcess* process, const InsertRequest& request,
                      const ResultHandler<Insertion>& done) {
     mi::GdbSession* gdb = process->gdb();
@@ -157,13 +169,13 @@ void watchExpression(RankProcess* process, const InsertRequest& request,
         return;
     }
     gdb->loadCxxLibrary();
-    gdb->stack(
-        process->thread(), 64,
+    readSourceStack(
+        process, process->thread(), 64,
         [gdb, thread = process->thread(), request, done](const Result<QVector<mi::Frame>>& frames) {
             const mi::Frame* user = frames ? innermostUserFrame(frames.value()) : nullptr;
             const mi::Scope scope{thread, request.frame < 0 && user != nullptr ? user->level : request.frame};
-            mi::callHelper(
-                *gdb, scope, "breakpoints.locate", {request.spec.location},
+            locateWatched(
+                *gdb, scope, request.spec.location,
                 [gdb, scope, request, done](const Result<QJsonValue>& found) {
                     if (!found) {
                         done(found.error());
@@ -200,6 +212,37 @@ void insertByKind(RankProcess* process, const InsertRequest& request, const Resu
         watchExpression(process, request, done);
         break;
     }
+}
+
+QJsonObject ruleOf(const BreakpointSpec& spec) {
+    return {{u"condition"_s, spec.condition},
+            {u"message"_s, spec.message},
+            {u"ignore"_s, spec.ignore},
+            {u"peer"_s, spec.peer},
+            {u"tag"_s, spec.tag}};
+}
+
+void insertInCompiledCode(RankProcess* process, const InsertRequest& request,
+                          const ResultHandler<Insertion>& done) {
+    const BreakpointSpec& spec = request.spec;
+    if (spec.kind == BreakpointKind::Throw || needsHelper(spec)) {
+        process->gdb()->loadCxxLibrary();
+    }
+    if (!needsHelper(spec)) {
+        insertByKind(process, request, done);
+        return;
+    }
+    if (spec.kind == BreakpointKind::Mpi && !spec.condition.isEmpty()) {
+        process->gdb()->loadSymbols(u"libmpi"_s, {}); // to unwind through the Fortran layer
+    }
+    mi::callHelper(*process->gdb(), {}, "breakpoints.define", {request.id, ruleOf(spec)},
+                   [process, request, done](const Result<QJsonValue>& defined) {
+                       if (defined) {
+                           insertByKind(process, request, done);
+                       } else {
+                           done(defined.error());
+                       }
+                   });
 }
 
 } // namespace
@@ -244,29 +287,16 @@ void insertUserBreakpoint(RankProcess* process, const InsertRequest& request,
         }
     };
     const BreakpointSpec& spec = request.spec;
-    if (spec.kind == BreakpointKind::Throw || needsHelper(spec)) {
-        process->gdb()->loadCxxLibrary();
-    }
-    if (!needsHelper(spec)) {
-        insertByKind(process, request, done);
+    if (spec.kind != BreakpointKind::Line && spec.kind != BreakpointKind::Log) {
+        insertInCompiledCode(process, request, done);
         return;
     }
-    if (spec.kind == BreakpointKind::Mpi && !spec.condition.isEmpty()) {
-        process->gdb()->loadSymbols(u"libmpi"_s, {}); // to unwind through the Fortran layer
-    }
-    const QJsonObject rule{{u"condition"_s, spec.condition},
-                           {u"message"_s, spec.message},
-                           {u"ignore"_s, spec.ignore},
-                           {u"peer"_s, spec.peer},
-                           {u"tag"_s, spec.tag}};
-    mi::callHelper(*process->gdb(), {}, "breakpoints.define", {request.id, rule},
-                   [process, request, done](const Result<QJsonValue>& defined) {
-                       if (defined) {
-                           insertByKind(process, request, done);
-                       } else {
-                           done(defined.error());
-                       }
-                   });
+    insertPythonBreakpoint(
+        *process, request.id, spec.location, ruleOf(spec),
+        [done](const Result<mi::Breakpoint>& made) {
+            done(made ? Result<Insertion>(Insertion{{made.value().number}, made.value(), {}}) : made.error());
+        },
+        [process, request, done] { insertInCompiledCode(process, request, done); });
 }
 
 } // namespace stopline::replay

@@ -26,6 +26,9 @@ QString refusalRemedy(const QString& error, bool conditional) {
     if (error.contains(QStringLiteral("symbol table"))) {
         return QStringLiteral("Compile the program with -g.");
     }
+    if (error.contains(QStringLiteral("Python"))) {
+        return {}; // the error has its own
+    }
     const bool place =
         error.contains(QStringLiteral("linespec")) || error.contains(QStringLiteral("Junk at end"));
     return conditional && !place ? QStringLiteral("Check the condition: it is read where the breakpoint is.")
@@ -476,8 +479,9 @@ void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, cons
             m_notices.say(
                 Severity::Warning, QStringLiteral("There is no code at %1 yet.").arg(shown.location),
                 shown.location.contains(u".py:")
-                    ? QStringLiteral("Python lines have no breakpoints. Stop at an MPI call with `catch`, or "
-                                     "use a stopline.")
+                    ? QStringLiteral(
+                          "No Python file of that name was found. The breakpoint takes effect if one "
+                          "is imported later.")
                     : QStringLiteral(
                           "The breakpoint is set when a library that has it is loaded; else check the "
                           "name and the line, and that the file is compiled with -g."));

@@ -3,6 +3,7 @@
 #include "gdbmi/gdb/gdb_session.h"
 #include "replay/describe/signals.h"
 #include "replay/job/countdown.h"
+#include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
 #include "replay/rewind/cuts.h"
@@ -68,6 +69,11 @@ void RankTargets::remember(RankProcess* rank) {
         }
         target.runOn.kind = RunOn::Kind::Address;
         target.runOn.address = rank->stopAddress();
+        if (const QString route = pythonRouteOf(*rank); !route.isEmpty()) {
+            target.runOn.condition = route;
+            target.runOn.counted = routeHasHops(route);
+            break;
+        }
         target.runOn.condition = m_breakpoints.conditionHit(rank);
         target.runOn.counted = m_breakpoints.allVisitsWereStops(rank);
         target.runOn.ordinal = ++m_job->visits[visitOf(int(index), target)];
@@ -105,6 +111,10 @@ void RankTargets::rememberArrival(RankProcess* rank, const RankArrival& arrival)
     m_targets[index].alone = false;
     if (target.runOn.kind == RunOn::Kind::Address) {
         m_targets[index].runOn.ordinal = arrival.passes;
+        if (const QString route = pythonRouteOf(*rank);
+            !route.isEmpty() && target.runOn.condition.isEmpty()) {
+            m_targets[index].runOn.condition = route;
+        }
         if (target.sought && target.runOn.depth == 0) { // a re-execution finds it by these details
             m_job->remembering[int(index)] = {rank, ++m_rememberSerial, false};
         }
@@ -184,37 +194,40 @@ void RankTargets::askPlaceOf(RankProcess* rank, std::size_t index, int serial) {
         const auto it = m_job->remembering.find(int(index));
         return it != m_job->remembering.end() && it->second.serial == serial && index < m_targets.size();
     };
-    rank->gdb()->stack(
-        rank->thread(), 256,
-        [this, index, done, current,
-         guarded = QPointer<RankProcess>(rank)](Result<QVector<mi::Frame>> frames) {
-            if (!guarded || !frames || !current()) {
-                done();
-                return;
-            }
-            RunOn& runOn = m_targets[index].runOn;
-            if (m_targets[index].why != StopWhy::Breakpoint &&
-                frames.value().value(0).from.section(u'/', -1).startsWith(u"libstopline-")) {
-                // Paused between the library's event and the program: where exactly differs from run to run.
-                runOn = {};
-                keepStarted(m_targets[index]);
-                done();
-                return;
-            }
-            runOn.depth = int(frames.value().size());
-            emit depthFound(guarded->rank(), runOn.depth);
-            if (m_targets[index].why == StopWhy::Start || m_breakpoints.allVisitsWereStops(guarded)) {
-                done(); // main begins once, with variables that hold anything; of stops, their number says
-                        // which one it was
-                return;
-            }
-            readFrameValues(guarded, frames.value(), [this, index, done, current](const FrameValues& values) {
-                if (current()) {
-                    m_targets[index].runOn.values = values;
-                }
-                done();
-            });
-        });
+    rank->gdb()->stack(rank->thread(), 256,
+                       [this, index, done, current,
+                        guarded = QPointer<RankProcess>(rank)](Result<QVector<mi::Frame>> frames) {
+                           if (!guarded || !frames || !current()) {
+                               done();
+                               return;
+                           }
+                           RunOn& runOn = m_targets[index].runOn;
+                           const bool atPythonLine = isPythonRoute(runOn.condition);
+                           if (m_targets[index].why != StopWhy::Breakpoint && !atPythonLine &&
+                               frames.value().value(0).from.section(u'/', -1).startsWith(u"libstopline-")) {
+                               // Paused between the library's event and the program: where exactly differs
+                               // from run to run.
+                               runOn = {};
+                               keepStarted(m_targets[index]);
+                               done();
+                               return;
+                           }
+                           runOn.depth = int(frames.value().size());
+                           emit depthFound(guarded->rank(), runOn.depth);
+                           if (atPythonLine || m_targets[index].why == StopWhy::Start ||
+                               m_breakpoints.allVisitsWereStops(guarded)) {
+                               done(); // main begins once, with variables that hold anything; of stops, their
+                                       // number says which one it was
+                               return;
+                           }
+                           readFrameValues(guarded, frames.value(),
+                                           [this, index, done, current](const FrameValues& values) {
+                                               if (current()) {
+                                                   m_targets[index].runOn.values = values;
+                                               }
+                                               done();
+                                           });
+                       });
 }
 
 void RankTargets::onceRemembered(std::function<void()> then) {

@@ -1,6 +1,7 @@
 #include "replay/session/stops/run_to_line.h"
 
 #include "gdbmi/gdb/gdb_session.h"
+#include "replay/job/python_lines.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
 
@@ -19,8 +20,8 @@ void RunToLine::begin(const QString& location) {
 
 void RunToLine::prepare(RankProcess* rank, const QString& location, int wanted,
                         const std::function<void(const Refusal&)>& answer) {
-    rank->gdb()->insertBreakpoint(
-        location, {}, true, [=, this, guarded = QPointer<RankProcess>(rank)](Result<mi::Breakpoint> bp) {
+    insertRunToBreakpoint(
+        *rank, location, [=, this, guarded = QPointer<RankProcess>(rank)](Result<mi::Breakpoint> bp) {
             const QString place = location.section(u'/', -1);
             const auto reject = [&answer, &place](const QString& why) {
                 const QString text =

@@ -4,6 +4,7 @@
 #include "gdbmi/image/process_maps.h"
 #include "replay/describe/words.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
 #include "replay/job/user_frames.h"
@@ -13,7 +14,6 @@
 #include "replay/session/record/current_recording.h"
 #include "replay/session/record/record_system.h"
 #include "replay/session/record/source_locator.h"
-#include "replay/session/stops/python_frames.h"
 #include "replay/timeline/timeline.h"
 
 #include <QFile>
@@ -37,8 +37,9 @@ SourceLocation locationOf(const mi::Frame& frame) {
 
 QString remedyForLines(bool library, bool python) {
     if (library && python) {
-        return QStringLiteral("Python lines need the interpreter's debug package (Debian: "
-                              "python3-dbg). A library of your own needs -g.");
+        return QStringLiteral(
+            "Python lines need CPython 3.9 to 3.14 with the global lock. A library of your own "
+            "needs -g.");
     }
     return library
                ? QStringLiteral("Stacks show the function names of its symbol table. Build it with -g to see "
@@ -130,7 +131,9 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     const bool inLibrary = view.why == StopWhy::Stopline || view.insideMpi || view.why == StopWhy::Abort ||
                            view.why == StopWhy::MpiError;
     // An error may come from a call that is not recorded, and the last event may be another thread's.
-    if (!python && known && inLibrary && (rank->insideCall() || rank->gdbDeferred()) &&
+    const DeferredGdb* waiting = DeferredGdb::of(*rank->gdb());
+    const bool atPythonLine = python && waiting != nullptr && waiting->stopAddress() != 0;
+    if (!atPythonLine && known && inLibrary && (rank->insideCall() || rank->gdbDeferred()) &&
         !timeline.hasThreads(rank->rank())) {
         const trace::EventDetails& details =
             timeline.details(rank->rank(), timeline.eventDetails(rank->rank(), view.place.event));
@@ -158,6 +161,15 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
 }
 
 void StopLocator::warnOfMissingLines(RankProcess* rank) {
+    if (const QString problem = pythonProblemOf(*rank); !problem.isEmpty()) {
+        if (m_notices.firstTime(problem)) {
+            m_notices.say(
+                Severity::Warning,
+                QStringLiteral("The Python frames of rank %1 cannot be read.").arg(rankText(rank->rank())),
+                problem);
+        }
+        return;
+    }
     const QString program = m_sources.program(rank->rank());
     const Timeline& timeline = m_recording.timeline();
     const Place place = rank->view().place;

@@ -2,9 +2,9 @@
 
 #include "replay/describe/words.h"
 #include "replay/job/countdown.h"
+#include "replay/job/python_frames.h"
 #include "replay/job/user_frames.h"
 #include "replay/session/core/core.h"
-#include "replay/session/stops/python_frames.h"
 #include "replay/session/stops/rank_targets.h"
 #include "replay/session/stops/rank_views.h"
 #include "replay/session/stops/variable_inspector.h"

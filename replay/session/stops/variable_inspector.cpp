@@ -2,12 +2,13 @@
 
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "gdbmi/gdb/gdb_requests.h"
+#include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/user_frames.h"
 #include "replay/session/core/core.h"
 #include "replay/session/stops/assignment_log.h"
 #include "replay/session/stops/fortran_modules.h"
-#include "replay/session/stops/python_frames.h"
+#include "replay/session/stops/python_values.h"
 
 #include <QPointer>
 
@@ -40,10 +41,6 @@ void refuse(QObject* context, const ResultHandler<T>& handler, ErrorCode code, c
 
 bool isPython(mi::Scope scope) {
     return scope.frame >= kFirstPythonLevel;
-}
-
-Error notInPython() {
-    return {ErrorCode::GdbError, QStringLiteral("Python values are shown as text only.")};
 }
 
 } // namespace
@@ -107,7 +104,7 @@ void VariableInspector::variables(RankId rank, int frame,
                                   const ResultHandler<QVector<mi::Variable>>& handler) {
     inFrame(rank, frame, handler, [handler](RankProcess* process, mi::Scope scope) {
         if (isPython(scope)) {
-            readPythonVariables(process, scope.frame, handler);
+            PythonValues(*process->gdb(), scope).variables(handler);
         } else {
             process->gdb()->variables(scope.thread, scope.frame, handler);
         }
@@ -124,7 +121,7 @@ void VariableInspector::evaluate(RankId rank, int frame, const QString& expressi
                                  const ResultHandler<QString>& handler) {
     inFrame(rank, frame, handler, [this, expression, handler](RankProcess* process, mi::Scope scope) {
         if (isPython(scope)) {
-            readPythonVariable(process, scope.frame, expression, handler);
+            PythonValues(*process->gdb(), scope).evaluate(expression, handler);
             return;
         }
         FortranModules::of(*process->gdb())
@@ -151,7 +148,7 @@ void VariableInspector::openValue(RankId rank, int frame, const QString& express
         };
         FortranModules& fortran = FortranModules::of(*process->gdb());
         if (isPython(scope)) {
-            refuse(this, handler, notInPython().code, notInPython().text);
+            PythonValues(*process->gdb(), scope).open(expression, opened);
         } else if (FortranModules::isModule(expression)) {
             fortran.open(scope, expression, opened);
         } else {
@@ -202,9 +199,9 @@ QStringList VariableInspector::ownLibraries(RankId rank) const {
 
 void VariableInspector::callHelper(RankId rank, int frame, const char* name, const QJsonArray& arguments,
                                    const ResultHandler<QJsonValue>& handler) {
-    inFrame(rank, frame, handler, [this, name, arguments, handler](RankProcess* process, mi::Scope scope) {
+    inFrame(rank, frame, handler, [name, arguments, handler](RankProcess* process, mi::Scope scope) {
         if (isPython(scope)) {
-            refuse(this, handler, notInPython().code, notInPython().text);
+            PythonValues(*process->gdb(), scope).callCounterpart(name, arguments, handler);
             return;
         }
         process->gdb()->loadCxxLibrary();
@@ -252,7 +249,9 @@ void VariableInspector::valueParts(RankId rank, const QString& handle, int from,
         }
         handler(answer);
     };
-    if (FortranModules::isModule(*name)) {
+    if (PythonValues::isHandle(*name)) {
+        PythonValues(*process->gdb(), {process->thread()}).parts(*name, from, to, listed);
+    } else if (FortranModules::isModule(*name)) {
         FortranModules::of(*process->gdb()).parts(*name, from, to, listed);
     } else {
         process->gdb()->valueParts(*name, from, to, listed);
@@ -270,13 +269,17 @@ void VariableInspector::updateValues(RankId rank, const ResultHandler<QVector<mi
             handler(answer);
             return;
         }
+        const auto report = [process, handler](QVector<mi::ValueChange> changes) {
+            for (mi::ValueChange& change : changes) {
+                change.handle = handleOf(*process, change.handle);
+            }
+            handler(changes);
+        };
         FortranModules::of(*process->gdb())
-            .update([process, handler, answer](const QVector<mi::ValueChange>& reallocated) {
-                QVector<mi::ValueChange> changes = answer.value() + reallocated;
-                for (mi::ValueChange& change : changes) {
-                    change.handle = handleOf(*process, change.handle);
-                }
-                handler(changes);
+            .update([process, report, answer](const QVector<mi::ValueChange>& reallocated) {
+                PythonValues(*process->gdb(), {process->thread()})
+                    .update([report, native = answer.value() + reallocated](
+                                const QVector<mi::ValueChange>& python) { report(native + python); });
             });
     });
 }
@@ -288,6 +291,8 @@ void VariableInspector::closeValue(RankId rank, const QString& handle) {
     }
     if (const auto name = gdbNameOf(*process, handle); name && FortranModules::isModule(*name)) {
         FortranModules::of(*process->gdb()).close(*name);
+    } else if (name && PythonValues::isHandle(*name)) {
+        PythonValues(*process->gdb(), {}).close(*name);
     } else if (name) {
         process->gdb()->closeValue(*name);
     }

@@ -1,0 +1,81 @@
+#include "replay/job/python_lines.h"
+
+#include "gdbmi/gdb/gdb_requests.h"
+#include "replay/job/python_frames.h"
+#include "replay/job/user_frames.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+/// The ids of the user's breakpoints are positive, and the helper takes -1 for steps.
+constexpr int kRunToId = -2;
+
+Result<mi::Breakpoint> breakpointOfReply(const Result<QJsonValue>& reply) {
+    if (!reply) {
+        return reply.error();
+    }
+    mi::Breakpoint made;
+    made.number = reply.value()[u"number"].toInt();
+    made.pending = reply.value()[u"pending"].toBool();
+    made.file = made.fullName = reply.value()[u"file"].toString();
+    made.line = reply.value()[u"line"].toInt();
+    return made;
+}
+
+} // namespace
+
+void insertPythonBreakpoint(RankProcess& process, int id, const QString& location, const QJsonObject& rule,
+                            const BreakpointHandler& handler, const std::function<void()>& otherwise) {
+    if (!runsPython(*process.gdb())) {
+        otherwise();
+        return;
+    }
+    mi::callHelper(*process.gdb(), {}, "python_lines.add", {id, location.trimmed(), rule, id == kRunToId},
+                   [handler, otherwise](const Result<QJsonValue>& reply) {
+                       reply&& reply.value().isNull() ? otherwise() : handler(breakpointOfReply(reply));
+                   });
+}
+
+void insertRunToBreakpoint(RankProcess& process, const QString& location, const BreakpointHandler& handler) {
+    insertPythonBreakpoint(
+        process, kRunToId, location, {{u"condition"_s, QString()}, {u"message"_s, QString()}}, handler,
+        [gdb = process.gdb(), location, handler] { gdb->insertBreakpoint(location, {}, true, handler); });
+}
+
+void insertRouteEnd(RankProcess& process, const QString& route, const BreakpointHandler& handler) {
+    mi::callHelper(*process.gdb(), {}, "python_lines.follow",
+                   {QString::fromLatin1(bytesOfRoute(route).toHex())},
+                   [handler](const Result<QJsonValue>& reply) { handler(breakpointOfReply(reply)); });
+}
+
+void insertExceptionBreakpoint(mi::GdbSession& gdb, const BreakpointHandler& handler) {
+    mi::callHelper(gdb, {}, "python.watch_exceptions", {},
+                   [handler](const Result<QJsonValue>& reply) { handler(breakpointOfReply(reply)); });
+}
+
+void stepInPython(RankProcess& process, Verb how, int depth, int& begunAt) {
+    const QString kind = how == Verb::StepInto ? u"into"_s : how == Verb::StepOut ? u"out"_s : u"over"_s;
+    mi::callHelper(*process.gdb(), {process.thread(), 0}, "python_lines.step", {kind, depth},
+                   [rank = &process, &begunAt](const Result<QJsonValue>& reply) {
+                       if (rank->ended()) {
+                           return;
+                       }
+                       if (!reply) {
+                           emit rank->gdb()->resumeFailed(reply.error().text);
+                           return;
+                       }
+                       begunAt = kFirstPythonLevel + reply.value()[u"depth"].toInt();
+                       // Any stop ends the step.
+                       const int number = reply.value()[u"number"].toInt();
+                       QObject::connect(
+                           rank, &RankProcess::stoppedNow, rank,
+                           [rank, number] { rank->gdb()->deleteBreakpoint(number, {}); },
+                           Qt::SingleShotConnection);
+                       rank->runTo(number);
+                   });
+}
+
+} // namespace stopline::replay

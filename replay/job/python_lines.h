@@ -1,0 +1,28 @@
+// Stops at Python lines. Each is a breakpoint of the rank's gdb, which is deleted like any other.
+#pragma once
+
+#include "replay/job/rank_process.h"
+
+#include <QJsonObject>
+
+namespace stopline::replay {
+
+using BreakpointHandler = mi::GdbSession::Handler<mi::Breakpoint>;
+
+/// `rule` has the condition, message and ignore count. Calls `otherwise` if the location is not in Python
+/// code.
+void insertPythonBreakpoint(RankProcess& process, int id, const QString& location, const QJsonObject& rule,
+                            const BreakpointHandler& handler, const std::function<void()>& otherwise);
+/// A temporary breakpoint at a line of any language.
+void insertRunToBreakpoint(RankProcess& process, const QString& location, const BreakpointHandler& handler);
+/// Stops at the end of a route of pythonRouteOf(). The process must be in the call at which the route starts.
+void insertRouteEnd(RankProcess& process, const QString& route, const BreakpointHandler& handler);
+/// Stops at an uncaught exception.
+void insertExceptionBreakpoint(mi::GdbSession& gdb, const BreakpointHandler& handler);
+
+/// Resumes the process for a step from the Python frame at `depth`, or from its current frame if that is 0.
+/// Depths count from the outermost frame. `begunAt` belongs to the process, and gets the frame's depth plus
+/// kFirstPythonLevel.
+void stepInPython(RankProcess& process, Verb how, int depth, int& begunAt);
+
+} // namespace stopline::replay

@@ -1,0 +1,87 @@
+"""Calls a function in a stopped thread with ptrace, for which gdb's own thread has the right.
+
+gdb's calls are not safe at any instruction: before version 14 they lose the AVX-512 registers on AMD processors, and
+fail on those with AMX. They also deliver pending signals.
+"""
+import contextlib
+import ctypes
+import os
+import signal
+import time
+from typing import Any
+
+import gdb  # type: ignore
+
+_CONTINUE, _GET_REGISTERS, _SET_REGISTERS = 7, 12, 13
+_GET_SIGNAL, _SET_SIGNAL, _GET_SET, _SET_SET, _GET_MASK, _SET_MASK = 0x4202, 0x4203, 0x4204, 0x4205, 0x420A, 0x420B
+_EXTENDED_STATE = 0x202
+_RAX, _ORIG_RAX, _RIP, _FLAGS, _RSP = 10, 15, 16, 18, 19
+_TRAP_AND_DIRECTION_FLAGS = 0x500
+_RED_ZONE = 128
+_ALL_THREADS = 0x40000000
+_SYS_TGKILL = 234
+_SECONDS = 30
+
+_libc = ctypes.CDLL(None, use_errno=True)
+_Registers = ctypes.c_uint64 * 27
+
+
+def _ptrace(request: int, thread: int, address: int, data: Any) -> None:
+    pointer = None if data is None else ctypes.byref(data)
+    if _libc.ptrace(ctypes.c_long(request), ctypes.c_long(thread), ctypes.c_long(address), pointer) != 0:
+        raise ValueError(f"The thread cannot be made to call a function: {os.strerror(ctypes.get_errno())}.")
+
+
+def _run_to_trap(process: int, thread: int) -> bool:
+    """False if the thread stops in another way. A Pause that comes meanwhile is sent again."""
+    deadline, paused, late = time.monotonic() + _SECONDS, False, False
+    _ptrace(_CONTINUE, thread, 0, None)
+    while True:
+        # The end of the process is left for gdb to find.
+        seen = os.waitid(os.P_PID, thread, os.WEXITED | os.WSTOPPED | os.WNOHANG | os.WNOWAIT | _ALL_THREADS)
+        if seen is None:
+            if not late and time.monotonic() > deadline:
+                late = True
+                _libc.syscall(_SYS_TGKILL, process, thread, signal.SIGSTOP)
+            time.sleep(0.0005)
+        elif seen.si_code != os.CLD_TRAPPED:
+            return False
+        elif os.WSTOPSIG(os.waitpid(thread, _ALL_THREADS)[1]) == signal.SIGSTOP and not late:
+            paused = True
+            _ptrace(_CONTINUE, thread, 0, None)
+        else:
+            if paused:
+                _libc.syscall(_SYS_TGKILL, process, thread, signal.SIGSTOP)
+            return seen.si_status == signal.SIGTRAP
+
+
+def call(thread: Any, function: int, trap: int) -> int:
+    """The function has no arguments, and returns to the breakpoint instruction at `trap`."""
+    process, number, _ = thread.ptid
+    registers, mask, signal_info = _Registers(), ctypes.c_uint64(), ctypes.create_string_buffer(128)
+    state = ctypes.create_string_buffer(1 << 16)
+    state_vector = (ctypes.c_uint64 * 2)(ctypes.addressof(state), len(state))
+    _ptrace(_GET_REGISTERS, number, 0, registers)
+    _ptrace(_GET_SET, number, _EXTENDED_STATE, state_vector)
+    with contextlib.suppress(ValueError):  # a process that was stopped before gdb attached has none
+        _ptrace(_GET_SIGNAL, number, 0, signal_info)
+    _ptrace(_GET_MASK, number, 8, mask)
+
+    entry = _Registers(*registers)
+    entry[_RSP] = (registers[_RSP] - _RED_ZONE) // 16 * 16 - 8
+    entry[_RIP], entry[_ORIG_RAX] = function, 2 ** 64 - 1
+    entry[_FLAGS] &= ~_TRAP_AND_DIRECTION_FLAGS
+    gdb.selected_inferior().write_memory(entry[_RSP], trap.to_bytes(8, "little"))
+    faults = sum(1 << (one - 1) for one in (signal.SIGTRAP, signal.SIGSEGV, signal.SIGBUS, signal.SIGSYS))
+    try:
+        _ptrace(_SET_MASK, number, 8, ctypes.c_uint64(~faults))
+        _ptrace(_SET_REGISTERS, number, 0, entry)
+        if not _run_to_trap(process, number):
+            raise ValueError("The interpreter cannot be asked at this instruction. Let the rank run on a little.")
+        _ptrace(_GET_REGISTERS, number, 0, entry)
+        return int(entry[_RAX])
+    finally:
+        _ptrace(_SET_REGISTERS, number, 0, registers)
+        _ptrace(_SET_SET, number, _EXTENDED_STATE, state_vector)
+        _ptrace(_SET_MASK, number, 8, mask)
+        _ptrace(_SET_SIGNAL, number, 0, signal_info)

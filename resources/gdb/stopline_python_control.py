@@ -1,0 +1,134 @@
+"""The control block of tracelib/format/python_control.h, and calls of the library's functions."""
+import ast
+import functools
+import os
+import struct
+from typing import Any, Tuple
+
+import gdb  # type: ignore
+
+_ADDRESS = 0x1FFF_0000_0000
+_MAGIC = int.from_bytes(b"PYTHON1", "little")
+_WORDS = ("magic stopFunction uncaughtFunction wakeFunction queryFunction returnTrap generation atLine inCall "
+          "uncaught reached hasRoute step stepThread stepsInLibraries stepDepth").split()
+
+MOST_STEP_FRAMES = 4096
+MOST_RULES = 60
+TEXT_BYTES = 1024
+_ROUTE_HEADER = struct.Struct("3Q")  # event, calls, length
+_HOP_BYTES = 24
+_ROUTE_BYTES = _ROUTE_HEADER.size + 256 * _HOP_BYTES
+_RULE = struct.Struct(f"qQQ{TEXT_BYTES}s{TEXT_BYTES}s{TEXT_BYTES}s{TEXT_BYTES}s")
+_QUERY_BYTES = 4 << 20
+
+_STEP_FRAMES = _ADDRESS + 8 * len(_WORDS)
+_ROUTE = _STEP_FRAMES + 4 * MOST_STEP_FRAMES
+_WANTED = _ROUTE + _ROUTE_BYTES
+_RULES = _WANTED + _ROUTE_BYTES
+_QUERY = _RULES + MOST_RULES * _RULE.size
+
+
+def read(address: int, size: int) -> bytes:
+    return bytes(gdb.selected_inferior().read_memory(address, size))
+
+
+def _write(address: int, data: bytes) -> None:
+    gdb.selected_inferior().write_memory(address, data)
+
+
+def get(name: str) -> int:
+    return int.from_bytes(read(_ADDRESS + 8 * _WORDS.index(name), 8), "little")
+
+
+def put(name: str, value: int) -> None:
+    _write(_ADDRESS + 8 * _WORDS.index(name), value.to_bytes(8, "little"))
+
+
+def is_present() -> bool:
+    try:
+        return get("magic") == _MAGIC and "native" in gdb.execute("maintenance print target-stack", to_string=True)
+    except gdb.error:
+        return False
+
+
+def thread_pointer() -> int:
+    return int(gdb.newest_frame().read_register("fs_base"))
+
+
+def set_step_frames(first_lines: "list[int]") -> None:
+    kept = first_lines[:MOST_STEP_FRAMES]
+    if kept:
+        _write(_STEP_FRAMES, struct.pack(f"{len(kept)}I", *kept))
+    put("stepDepth", len(first_lines))
+
+
+def route() -> bytes:
+    """It has no hops if the thread at the line has no route."""
+    event, calls, length = _ROUTE_HEADER.unpack(read(_ROUTE, _ROUTE_HEADER.size))
+    if not get("hasRoute"):
+        return _ROUTE_HEADER.pack(event, calls, 0)
+    return read(_ROUTE, _ROUTE_HEADER.size + length * _HOP_BYTES)
+
+
+def set_wanted_route(data: bytes = bytes(_ROUTE_HEADER.size)) -> None:
+    _write(_WANTED, data[:_ROUTE_BYTES])
+
+
+def add_rule(number: int, line: int, *texts: str) -> int:
+    """The texts are the file, the condition and the message. Returns the index of the rule."""
+    encoded = [os.fsencode(text) for text in texts]
+    if max(map(len, encoded)) >= TEXT_BYTES:
+        raise ValueError(f"A path, condition or message can have at most {TEXT_BYTES - 1} bytes.")
+    for index in range(MOST_RULES):
+        if not any(read(_RULES + index * _RULE.size + 8, 8)):
+            _write(_RULES + index * _RULE.size, _RULE.pack(number, line, 0, *encoded, b""))
+            return index
+    raise ValueError(f"A rank can have at most {MOST_RULES} Python breakpoints. Delete one.")
+
+
+def remove_rule(index: int) -> None:
+    _write(_RULES + index * _RULE.size, bytes(24))
+
+
+def outcome_of_rule(index: int) -> Tuple[int, str]:
+    fields = _RULE.unpack(read(_RULES + index * _RULE.size, _RULE.size))
+    return fields[2], fields[-1].split(b"\0")[0].decode(errors="replace")
+
+
+def _call(thread: Any, function: str) -> int:
+    import stopline_ptrace
+
+    return stopline_ptrace.call(thread, get(function), get("returnTrap"))
+
+
+def announce_change(wake: bool = True) -> None:
+    """The library looks at the block when it leaves a line's stop or an MPI call. Elsewhere it has to be woken."""
+    put("generation", get("generation") + 1)
+    if wake and not get("atLine") and not get("inCall"):
+        _call(min(gdb.selected_inferior().threads(), key=lambda thread: int(thread.num)), "wakeFunction")
+
+
+@functools.lru_cache(maxsize=None)
+def _rank_script() -> bytes:
+    with open(os.path.join(os.path.dirname(__file__), "stopline_python_rank.py"), "rb") as script:
+        return script.read()
+
+
+def ask(function: str, *arguments: Any) -> Any:
+    """Calls a function of stopline_python_rank.py in a copy of the rank, for the selected thread."""
+    call = f"\nreply = answer({function}, {thread_pointer()}, {get('uncaught')}, *{arguments!a})\n\0"
+    _write(_QUERY, _rank_script() + call.encode())
+    answered = _call(gdb.selected_thread(), "queryFunction")
+    data = b""
+    while b"\0" not in data:
+        data += read(_QUERY + len(data), min(max(len(data), 4096), _QUERY_BYTES - len(data)))
+    text = data.split(b"\0")[0].decode(errors="replace")
+    if not answered:
+        raise ValueError(text)
+    try:
+        error, result = ast.literal_eval(text)
+    except (SyntaxError, ValueError) as damage:
+        raise ValueError("The interpreter gave no complete answer. After a pause, step to a line first.") from damage
+    if error:
+        raise ValueError(error)
+    return result

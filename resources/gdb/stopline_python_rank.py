@@ -1,0 +1,300 @@
+"""Reads frames and values. The rank's own interpreter runs this, in a copy of the rank that is thrown away.
+
+It must work in Python 3.9 and later. It imports no module, because the program may have its own of that name.
+"""
+import sys
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any, Callable, Dict, Iterator, List, Tuple
+
+_ONLY_AST = 0x400
+_PRINTED_ELEMENTS = 200
+_LISTED_ELEMENTS = 12
+_MOST_CHARACTERS = 8000
+_NUMBER_OFFSET = 16  # of the value in a float object
+_BRACKETS = {list: "[]", tuple: "()", set: "{}", frozenset: "{}", dict: "{}"}
+_CODE = (type(sys), type, type(lambda: 0), type(len))
+
+# The selected thread's frames with their lines, innermost first.
+_stack: "List[Tuple[Any, int]]" = []
+
+
+class _Refusal(Exception):
+    pass
+
+
+def answer(function: "Callable[..., Any]", thread: int, uncaught: int, *arguments: "Any") -> str:
+    sys.dont_write_bytecode = True
+    sys.settrace(None)
+    sys.setrecursionlimit(sys.getrecursionlimit() + 100)
+    frame = sys._current_frames().get(thread)
+    while frame is not None:
+        if frame.f_globals is not globals():
+            _stack.append((frame, frame.f_lineno or frame.f_code.co_firstlineno))
+        frame = frame.f_back
+    entry = sys.last_traceback if uncaught and not _stack else None
+    while entry is not None:
+        _stack.insert(0, (entry.tb_frame, entry.tb_lineno))
+        entry = entry.tb_next
+    try:
+        return ascii(("", function(*arguments)))
+    except _Refusal as refusal:
+        return ascii((str(refusal), None))
+    except BaseException as error:
+        return ascii((_error_text(error), None))
+
+
+def _error_text(error: "Any") -> str:
+    text = error.msg if isinstance(error, SyntaxError) else str(error).partition("\n")[0][:300]
+    return type(error).__name__ + (f": {text}" if text else "")
+
+
+def stack(uncaught: int) -> "Any":
+    frames = [(frame.f_code.co_name, frame.f_code.co_filename, line, frame.f_code.co_firstlineno)
+              for frame, line in _stack]
+    return frames, _Printer(1).text(sys.last_value) if uncaught else ""
+
+
+def source_files() -> "Any":
+    files = [getattr(module, "__dict__", {}).get("__file__") for module in list(sys.modules.values())]
+    files = [frame.f_code.co_filename for frame, _ in _stack] + files
+    return [file for file in files if isinstance(file, str)], [folder for folder in sys.path if isinstance(folder, str)]
+
+
+def _is_numpy(value: "Any", name: str) -> bool:
+    return isinstance(value, getattr(sys.modules.get("numpy"), name, ()))
+
+
+def _is_array(value: "Any") -> bool:
+    return _is_numpy(value, "ndarray") and value.ndim > 0
+
+
+def _type_text(value: "Any") -> str:
+    return f"{value.dtype}{list(value.shape)}" if _is_array(value) else type(value).__name__
+
+
+class _Printer:
+    """Writes a value on one line, with a limit on its elements. Numbers keep all their digits."""
+
+    def __init__(self, elements: int, calls_program: bool = True) -> None:
+        self.left, self.calls_program = elements, calls_program
+
+    def text(self, value: "Any", depth: int = 0) -> str:
+        if depth > 8:
+            return "..."
+        if _is_array(value) and type(value).__name__ != "matrix":
+            return "[" + self._join(value, lambda part: self.text(part, depth + 1)) + "]"
+        if type(value) is dict:
+            return "{" + self._join(value.items(), lambda item: f"{_Printer(4).text(item[0], depth + 1)}: "
+                                    + self.text(item[1], depth + 1)) + "}"
+        if type(value) in _BRACKETS and value:
+            opening, closing = _BRACKETS[type(value)][0], _BRACKETS[type(value)][1]
+            comma = "," if type(value) is tuple and len(value) == 1 else ""
+            return opening + self._join(value, lambda part: self.text(part, depth + 1)) + comma + closing
+        self.left -= 1
+        return self._single(value)
+
+    def _join(self, parts: "Any", text_of: "Callable[[Any], str]") -> str:
+        texts = []
+        for part in parts:
+            if self.left <= 0:
+                texts.append("...")
+                break
+            texts.append(text_of(part))
+        return ", ".join(texts)
+
+    def _single(self, value: "Any") -> str:
+        kind: "Any" = type(value)
+        if _is_numpy(value, "generic") or _is_numpy(value, "ndarray"):
+            return " ".join(str(value).split())
+        if kind.__repr__ is object.__repr__ or not (self.calls_program or kind.__module__ == "builtins"):
+            return f"<{kind.__name__}>"
+        try:
+            text = repr(value[:_MOST_CHARACTERS] if kind in (str, bytes, bytearray) else value)
+        except Exception as error:
+            return f"<{kind.__name__}: its repr raises {_error_text(error)}>"
+        limit = 40 * max(self.left, _LISTED_ELEMENTS)
+        text = " ".join(line.strip() for line in text.splitlines())
+        return text if len(text) <= limit else text[:limit] + "..."
+
+
+def _attributes(value: "Any") -> "List[Tuple[str, Any]]":
+    if isinstance(value, _CODE):
+        return []
+    found = dict(getattr(value, "__dict__", None) or {})
+    for kind in type(value).__mro__:
+        for name, member in vars(kind).items() if "__slots__" in vars(kind) else ():
+            if type(member).__name__ in ("member_descriptor", "_tuplegetter") and hasattr(value, name):
+                found[name] = getattr(value, name)
+    return [(name, part) for name, part in found.items() if isinstance(name, str) and not name.startswith("__")]
+
+
+def _is_sequence(value: "Any") -> bool:
+    return _is_array(value) or isinstance(value, (list, tuple)) or type(value).__name__ in ("deque", "array")
+
+
+def _count(value: "Any") -> int:
+    return len(value) if _is_sequence(value) or isinstance(value, dict) else len(_attributes(value))
+
+
+def _parts(value: "Any", first: int, end: int) -> "List[Tuple[str, Any]]":
+    """The name of an element is its index, and that of an entry has brackets."""
+    if _is_sequence(value):
+        return [(str(index), value[index]) for index in range(first, min(end, len(value)))]
+    if isinstance(value, dict):
+        return [(f"[{key!r}]", part) for key, part in list(value.items())[first:end]]
+    return _attributes(value)[first:end]
+
+
+def _row(name: str, value: "Any", calls_program: bool = True) -> "Tuple[str, str, str, int]":
+    return name, _type_text(value), _Printer(_LISTED_ELEMENTS, calls_program).text(value), _count(value)
+
+
+def variables(level: int, calls_program: bool) -> "Any":
+    frame = _stack[level][0]
+    code = frame.f_code
+    arguments = code.co_varnames[:code.co_argcount + code.co_kwonlyargcount]
+    is_module = code.co_name == "<module>"
+    return [_row(name, value, calls_program) + (name in arguments,) for name, value in dict(frame.f_locals).items()
+            if name.isidentifier() and not (is_module and (name.startswith("__") or isinstance(value, _CODE)))]
+
+
+def _evaluate(level: int, expression: "Any") -> "Any":
+    frame = _stack[level][0]
+    # A comprehension would not see separate local variables.
+    return eval(compile(expression, "<expression>", "eval"), {**frame.f_globals, **frame.f_locals})
+
+
+def _parse(text: str) -> "Any":
+    try:
+        return compile(text.strip(), "<expression>", "eval", _ONLY_AST)
+    except SyntaxError:
+        compile(text.strip(), "<expression>", "exec", _ONLY_AST)
+        raise _Refusal("Only expressions can be evaluated. Python variables cannot be changed.") from None
+
+
+def evaluate(level: int, text: str) -> str:
+    return _Printer(_PRINTED_ELEMENTS).text(_evaluate(level, _parse(text)))
+
+
+def _follow(level: int, text: str, path: "List[int]") -> "Any":
+    value = _evaluate(level, _parse(text))
+    for index in path:
+        value = _parts(value, index, index + 1)[0][1]
+    return value
+
+
+def _state(name: str, value: "Any") -> "Any":
+    """A row, and a number that changes with the names of the parts."""
+    names = () if _is_sequence(value) else tuple(name for name, _ in _parts(value, 0, 1000))
+    return _row(name, value), hash(names)
+
+
+def whole(level: int, text: str) -> "Any":
+    return _state(text, _follow(level, text, []))
+
+
+def parts(level: int, text: str, path: "List[int]", first: int, end: int) -> "Any":
+    return [_state(name, part) for name, part in _parts(_follow(level, text, path), first, end)]
+
+
+def states(places: "List[Any]") -> "Any":
+    """None for a value that no longer exists."""
+    found = []
+    for place in places:
+        try:
+            found.append(_state("", _follow(*place)))
+        except Exception:
+            found.append(None)
+    return found
+
+
+def _address(array: "Any") -> int:
+    return int(array.__array_interface__["data"][0])
+
+
+def _stored(make: "Callable[[], Any]", text: str) -> "Any":
+    """An array whose memory the rank has too: a second evaluation finds the same address."""
+    array, again = make(), make()
+    if _address(array) != _address(again):
+        raise _Refusal(f"{text} is computed, so it is not in the rank's memory. Name an array or a slice of one.")
+    return array
+
+
+def _element_kind(dtype: "Any") -> str:
+    kind = {"f": "real", "c": "complex", "i": "signed", "u": "unsigned", "b": "unsigned"}.get(dtype.kind)
+    size = dtype.itemsize // (2 if kind == "complex" else 1)
+    if kind is None or not dtype.isnative or size > 8 or (dtype.kind in "fc" and size < 4):
+        hint = " Select a field, as in p['x']." if dtype.names else ""
+        raise _Refusal(f"Elements of type {dtype} cannot be shown.{hint}")
+    return kind
+
+
+def array(level: int, text: str) -> "Any":
+    tree = _parse(text)
+    if not _is_array(_evaluate(level, tree)):
+        raise _Refusal(f"{text} is not a NumPy array.")
+    found = _stored(lambda: _evaluate(level, tree), text).view(sys.modules["numpy"].ndarray)
+    kind = _element_kind(found.dtype)
+    first = found[(slice(0, 1),) * found.ndim].tobytes()
+    return _address(found), found.shape, found.strides, kind, found.itemsize, str(found.dtype), first
+
+
+def element(level: int, text: str) -> "Any":
+    """The address, bytes and kind of a number, and whether it is in an array."""
+    tree = _parse(text)
+    value = _evaluate(level, tree)
+    node = tree.body
+    if type(node).__name__ == "Subscript" and _is_numpy(value, "generic"):
+        whole_of, index_of = (type(tree)(body=part) for part in (node.value, node.slice))
+        if _is_array(_evaluate(level, whole_of)):
+            index = _evaluate(level, index_of)
+            index = (index if isinstance(index, tuple) else (index,)) + (...,)
+            cell = _stored(lambda: _evaluate(level, whole_of)[index], text)
+            return _address(cell), cell.tobytes(), _element_kind(cell.dtype), True
+    if _is_numpy(value, "ndarray") and value.size == 1:
+        cell = _stored(lambda: _evaluate(level, tree), text)
+        return _address(cell), cell.tobytes(), _element_kind(cell.dtype), True
+    if not isinstance(value, float) or _evaluate(level, tree) is not value:
+        raise _Refusal(f"{text} is neither an element of a NumPy array nor a stored float.")
+    return id(value) + _NUMBER_OFFSET, float(value).hex(), "real", False
+
+
+def _reachable() -> "Iterator[Tuple[str, Any]]":
+    """Values with their expressions, nearest first."""
+    level: "List[Tuple[str, Any]]" = []
+    for frame, _ in _stack[:1]:
+        level += list(dict(frame.f_locals).items()) + list(frame.f_globals.items())
+    for _ in range(4):
+        yield from level
+        level = [(f"{name}[{part}]" if part.isdigit() else name + part if part[0] == "[" else f"{name}.{part}", inner)
+                 for name, value in level[:2000] if not _is_array(value) and not name.startswith("__")
+                 for part, inner in _parts(value, 0, 100)]
+
+
+def index_at(offset: int, shape: "Any", strides: "Any", size: int) -> "Any":
+    """The subscripts of the element that has the byte at this distance from the first element, or None."""
+    offset -= sum(stride * (length - 1) for stride, length in zip(strides, shape) if stride < 0)
+    index = [0] * len(shape)
+    for axis in sorted(range(len(shape)), key=lambda one: -abs(strides[one])):
+        stride = strides[axis]
+        steps = min(offset // abs(stride), shape[axis] - 1) if stride and offset > 0 else 0
+        index[axis] = steps if stride >= 0 else shape[axis] - 1 - steps
+        offset -= steps * abs(stride)
+    return index if all(shape) and 0 <= offset < size else None
+
+
+def names(addresses: "List[int]") -> "Dict[int, Tuple[str, str]]":
+    """Expressions and kinds for the numbers at these addresses."""
+    found: "Dict[int, Tuple[str, str]]" = {}
+    constants = [("a constant", value) for frame, _ in _stack[:1] for value in frame.f_code.co_consts]
+    for name, value in [*_reachable(), *constants]:
+        for address in set(addresses) - set(found):
+            if isinstance(value, float) and address == id(value) + _NUMBER_OFFSET:
+                found[address] = name, "real"
+            elif _is_array(value):
+                index = index_at(address - _address(value), value.shape, value.strides, value.itemsize)
+                if index is not None:
+                    found[address] = f"{name}{index}", value.dtype.kind
+    return found
