@@ -95,6 +95,9 @@ void ProgramImage::readLines(int pid, const std::vector<std::string>& libraries,
     std::error_code error;
     std::set<std::string> own{image::withoutDeleted(
         std::filesystem::read_symlink("/proc/" + std::to_string(pid) + "/exe", error).native())};
+    if (std::filesystem::path(*own.begin()).filename().native().starts_with("python3")) {
+        own.clear(); // the interpreter's lines are not the program's
+    }
     for (const std::string& path : libraries) {
         own.insert(std::filesystem::canonical(path, error));
     }
@@ -193,6 +196,9 @@ Stack ProgramImage::unwind(const Tracee& tracee, std::size_t most) {
 }
 
 Stack ProgramImage::unwind(const Tracee& tracee, const user_regs_struct& registers, std::size_t most) {
+    if (m_process.fileAt(registers.rip).empty()) { // a library that was loaded after the newest checkpoint
+        m_process.map(tracee.pid());
+    }
     const image::ThreadState thread{inDwarfOrder(registers),
                                     [&tracee](Address address) { return tracee.memory().word(address); }};
     Stack stack;

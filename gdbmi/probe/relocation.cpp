@@ -1,5 +1,6 @@
 #include "gdbmi/probe/relocation.h"
 
+#include "gdbmi/probe/python_memory.h"
 #include "gdbmi/probe/window_regions.h"
 
 #include <algorithm>
@@ -54,7 +55,7 @@ class PointerWalk {
         if (m_from.regionEnd(m_address) == 0) {
             return std::nullopt;
         }
-        addRoots(sp);
+        m_python ? addPythonFrames() : addRoots(sp);
         for (std::uint64_t scanned = 0;
              !m_pending.empty() && scanned < kMostScanned && m_seen.size() < kMostBlocks;) {
             const auto next = m_pending.extract(m_pending.begin());
@@ -70,6 +71,10 @@ class PointerWalk {
         }
         if (m_otherContents) {
             return m_otherContents; // uninitialised memory can differ
+        }
+        if (m_python) { // tracing its lines moves blocks, so an address alone means little
+            return m_equalBytes != 0 && sameContents(m_address, 256) ? std::optional(m_address)
+                                                                     : std::nullopt;
         }
         if (m_nearest.from != 0 && m_nearest.from == m_nearest.to && m_to.regionEnd(m_address) != 0) {
             return m_address; // the block has not moved, and the program may have overwritten its header
@@ -112,6 +117,36 @@ class PointerWalk {
         }
     }
 
+    void addPythonFrames() {
+        const std::vector<PythonFrame> from = pythonFramesOf(m_from.memory);
+        const std::vector<PythonFrame> to = pythonFramesOf(m_to.memory);
+        for (std::size_t i = 0; i < std::min(from.size(), to.size()) && from[i].firstLine == to[i].firstLine;
+             ++i) {
+            m_pending.insert({0, {from[i].address, to[i].address, from[i].bytes}});
+        }
+    }
+
+    /// The size of the blocks at a pair of pointers; 0 if they are not alike.
+    [[nodiscard]] std::uint64_t sizeOf(const Span& pair, int depth) {
+        // A large Python object can lie behind the collector's header, and behind the pointers to its
+        // attributes.
+        for (std::uint64_t before = 0; before <= (m_python ? 32U : 0U); before += 16) {
+            if (const auto small =
+                    m_python && before == 0 ? smallBlockAt(m_from.memory, pair.from) : std::nullopt) {
+                if (small->before == 32) {
+                    m_pending.insert({depth, {pair.from - 32, pair.to - 32, 16}});
+                }
+                return small == smallBlockAt(m_to.memory, pair.to) && small->before <= 32 ? small->after : 0;
+            }
+            const auto [smaller, larger] =
+                std::minmax({m_from.blockSize(pair.from - before), m_to.blockSize(pair.to - before)});
+            if (smaller > before) {
+                return larger - smaller > (larger > kPiece ? 8192U : 64U) ? 0 : smaller - before;
+            }
+        }
+        return 0;
+    }
+
     [[nodiscard]] bool sameContents(Address there, std::uint64_t size) const {
         return m_from.memory.read(m_address, size) == m_to.memory.read(there, size);
     }
@@ -130,12 +165,10 @@ class PointerWalk {
             if (pair.from <= m_address && pair.from > m_nearest.from) {
                 m_nearest = pair;
             }
-            const auto [smaller, larger] =
-                std::minmax({m_from.blockSize(pair.from), m_to.blockSize(pair.to)});
-            if (smaller == 0 || larger - smaller > (larger > kPiece ? 8192U : 64U)) {
+            pair.size = sizeOf(pair, depth + 1);
+            if (pair.size == 0) {
                 continue;
             }
-            pair.size = smaller;
             if (const Address found = pair.to + (m_address - pair.from); m_address - pair.from < pair.size) {
                 if (sameContents(found, m_equalBytes)) {
                     return found;
@@ -151,6 +184,7 @@ class PointerWalk {
     HeapView m_to;
     Address m_address;
     std::uint64_t m_equalBytes;
+    bool m_python = runsPython(m_from.memory);
     std::multimap<int, Span> m_pending; ///< by distance from the roots
     std::set<std::pair<Address, Address>> m_seen;
     Span m_nearest; ///< the highest pointer that is not above the address

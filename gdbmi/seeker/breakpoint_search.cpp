@@ -1,5 +1,6 @@
 #include "gdbmi/seeker/breakpoint_search.h"
 
+#include "gdbmi/seeker/python_search.h"
 #include "gdbmi/seeker/stop_resolver.h"
 #include "gdbmi/seeker/thread_search.h"
 
@@ -16,6 +17,10 @@ class BreakpointSearch {
         : m_inquiry(inquiry), m_search(search), m_threads(inquiry, search) {}
 
     void add(const Site& site, Probe& probe) {
+        if (m_python.isLine(site.address)) {
+            m_pythonIds.insert(site.id);
+            return;
+        }
         if (site.size == 0) {
             m_entries.push_back({&site, Trigger::code(site.address), {}});
             return;
@@ -43,20 +48,26 @@ class BreakpointSearch {
             std::optional<Found> found = has(false) ? m_threads.lastIn(window, wanted(false)) : std::nullopt;
             const Moment start = window.from.at;
             if (found) {
-                window.from = found->hit.position;
-                window.from.passed = window.from.passed.leadsTo(window.to) ? window.from.passed
-                                                                           : Moment{found->moment().calls};
+                startAt(*found, window);
             }
             if (auto later = has(true) ? lastConditional(window) : std::nullopt) {
                 found = std::move(later);
+                startAt(*found, window);
+            }
+            if (const auto hit = m_pythonIds.empty()
+                                     ? std::nullopt
+                                     : m_python.lastHit(window, m_inquiry.shown(), m_pythonIds)) {
+                std::tie(answer.spot, answer.site) = *hit;
+                return;
             }
             if (m_inquiry.sawThreads && (found || start.hops.empty())) {
                 addOtherThreads(start.calls, std::exchange(searched, start), from, found);
             }
             if (found) {
                 answer.site = entryOf(found->hit).site->id;
-                answer.spot =
-                    spotOf(found->hit.trigger.kind == Trigger::Kind::Code ? *found : beforeChange(*found));
+                answer.spot = found->hit.trigger.kind == Trigger::Kind::Code ? spotOf(*found)
+                              : m_python.covers(found->stack)                ? m_python.next(found->moment())
+                                                                             : spotOf(beforeChange(*found));
                 return;
             }
         }
@@ -69,6 +80,12 @@ class BreakpointSearch {
         Trigger trigger;
         StackFrame owner; ///< of a local variable
     };
+
+    static void startAt(const Found& found, Window& window) {
+        window.from = found.hit.position;
+        window.from.passed =
+            window.from.passed.leadsTo(window.to) ? window.from.passed : Moment{found.moment().calls};
+    }
 
     [[nodiscard]] const Entry& entryOf(const Hit& hit) const {
         return *std::ranges::find(m_entries, hit.trigger, &Entry::trigger);
@@ -185,7 +202,9 @@ class BreakpointSearch {
     Inquiry& m_inquiry;
     const HistorySearch& m_search;
     ThreadSearch m_threads;
+    PythonSearch m_python{m_search};
     std::vector<Entry> m_entries;
+    std::set<int> m_pythonIds;
     std::size_t m_watches = 0;
 };
 

@@ -62,7 +62,9 @@ Address CodeMap::callBefore(const ProcessMemory& memory, Address returnAddress) 
         const flow::Instruction* call = at(memory, returnAddress - length);
         if (call != nullptr && call->branch == flow::Instruction::Branch::Call &&
             call->next == returnAddress) {
-            return call->address;
+            // An indirect call also decodes without the prefix that selects r8 to r15.
+            const std::uint64_t start = memory.word(call->address - 1, 2);
+            return call->address - (start >= 0xff41 && start <= 0xff43 ? 1 : 0);
         }
     }
     return 0;

@@ -1,6 +1,7 @@
 #include "gdbmi/seeker/nan_search.h"
 
 #include "gdbmi/flow/arithmetic.h"
+#include "gdbmi/seeker/python_search.h"
 #include "gdbmi/seeker/thread_search.h"
 
 #include <algorithm>
@@ -38,9 +39,11 @@ NanSearch::NanSearch(Inquiry& inquiry, const HistorySearch& search, const NanRan
       m_lines(range.knownLines.begin(), range.knownLines.end()) {}
 
 bool NanSearch::mayClearFlags() const {
-    return std::ranges::any_of(m_search.image().files().files(), [](const std::string& path) {
-        return path.find("/numpy/") != std::string::npos;
-    });
+    // A script may have imported NumPy after its last checkpoint.
+    return PythonSearch(m_search).present() ||
+           std::ranges::any_of(m_search.image().files().files(), [](const std::string& path) {
+               return path.find("/numpy/") != std::string::npos;
+           });
 }
 
 std::uint64_t NanSearch::firstSuspectSegment() const {
@@ -155,8 +158,12 @@ std::uint32_t NanSearch::onException(const Hit& hit, Probe& probe, std::uint32_t
                            std::uint64_t(std::ranges::count_if(
                                raised, [trapped](std::uint32_t one) { return (one & trapped) != 0; })));
     }
-    const Spot spot =
-        authorsSpot(m_search.image(), {{hit.trigger, Position::on(moment)}, stack, probe.event()});
+    Spot spot = authorsSpot(m_search.image(), {{hit.trigger, Position::on(moment)}, stack, probe.event()});
+    if (const PythonSearch python(m_search); python.covers(stack) && !other) {
+        const auto [known, isNew] = m_pythonLines.try_emplace(PythonSearch::lastLineOfUser(probe).line);
+        const Spot& line = known->second = isNew ? python.next(moment) : known->second;
+        spot = {spot.moment, spot.event, spot.pc, line.file, line.line, line.function};
+    }
     const std::string line = spot.place();
     const bool unknown = flows.empty() || flows.front().operation == flow::Operation::Unknown;
     if (unknown) {

@@ -42,6 +42,7 @@ class NanSearch {
     Answer& m_answer;
     CodeMap m_code;
     std::set<std::string> m_lines;
+    std::map<std::uint64_t, Spot> m_pythonLines; ///< by their hash
     Segment m_segment;
     std::uint64_t m_repeats = 0;
 };

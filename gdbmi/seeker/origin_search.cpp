@@ -9,8 +9,18 @@
 
 #include <algorithm>
 #include <cstring>
+#include <ranges>
 
 namespace stopline::seek {
+
+namespace {
+
+/// Python's pickles hold a float with its bytes in the opposite order.
+bool isReversed(const std::string& bytes, const std::string& value) {
+    return value.size() == sizeof(double) && std::ranges::equal(bytes, std::views::reverse(value));
+}
+
+} // namespace
 
 void OriginSearch::startAt(const Moment& moment, const Cell& cell) {
     const auto probe = m_search.replays().reach(moment);
@@ -31,11 +41,12 @@ void OriginSearch::startAt(const Moment& moment, const Cell& cell) {
     }
 }
 
-void OriginSearch::startAt(const SentElement& element, std::uint64_t size) {
+void OriginSearch::startAt(const SentElement& element, const std::string& received) {
     const auto call = ReplayedCall::atEvent(m_search.replays(), m_log, element.event);
     m_moment = call.entry();
     m_address = call.sentAddress(element);
-    m_value = call.probe().memory().read(m_address, size);
+    m_value = call.probe().memory().read(m_address, received.size());
+    m_value = m_python.present() && isReversed(m_value, received) ? received : m_value;
     add(Link::Kind::Sent, spotOfCall(call, element.event), call.facts().name);
 }
 
@@ -48,6 +59,9 @@ void OriginSearch::followOperand(const Moment& moment, const Cell& cell) {
 
 Spot OriginSearch::spotOfInstruction(const Moment& moment) const {
     const Found found = m_search.at(moment);
+    if (m_python.covers(found.stack)) {
+        return m_python.next(moment);
+    }
     const StackFrame* frame = authorFrame(found.stack);
     return authorsSpot(m_search.image(), frame != nullptr && frame != &found.stack.front()
                                              ? m_search.lastRow(moment, *frame)
@@ -114,7 +128,7 @@ void OriginSearch::followInWindow(const WindowElement& element, const std::strin
         m_answer = {};
     }
     if (const auto sent = element.way != Way::Fetched ? windows.findWrite(element, value) : std::nullopt) {
-        startAt(*sent, value.size());
+        startAt(*sent, value);
         follow();
     }
 }
@@ -126,6 +140,9 @@ void OriginSearch::add(Link::Kind kind, Spot spot, std::string by) {
 
 Spot OriginSearch::spotOfCall(const ReplayedCall& call, std::uint64_t event) const {
     Spot spot = spotOf(m_search.describe({}, call.probe()));
+    if (spot.line == 0 && m_python.present()) {
+        PythonSearch::addPlace(call.probe(), spot);
+    }
     spot.event = event;
     spot.pc = 0;
     return spot;
@@ -204,11 +221,21 @@ bool OriginSearch::followOnce() {
         return explainCall(*write);
     }
     const auto probe = m_search.replays().reach(write->moment());
-    if (probe->memory().read(m_address, m_value.size()) != m_value) {
+    if (const std::string written = probe->memory().read(m_address, m_value.size());
+        written != m_value && !(m_python.present() && isReversed(written, m_value))) {
+        if (m_python.covers(write->stack) && m_address % sizeof(double) == 0 &&
+            written.compare(0, sizeof(double), m_value, 0, sizeof(double)) != 0) {
+            throw SearchError(
+                "wrote another value at the last write that was found; a system call such as read "
+                "may have replaced it");
+        }
         // A pointer can differ between checkpoints, and a wide value can be stored in parts.
         m_inquiry.doubts.insert("wrote another value at the last write that was found; a system call such as "
                                 "read, or an assignment of yours, may have replaced it");
-        m_value = probe->memory().read(m_address, m_value.size());
+        m_value = written;
+    }
+    if (m_python.covers(write->stack)) {
+        return explainPython(*write);
     }
     const StackFrame* frame = authorFrame(write->stack);
     if (frame == nullptr) {
@@ -216,7 +243,7 @@ bool OriginSearch::followOnce() {
                           ", where no frame has source lines; compile with -g");
     }
     if (frame != &write->stack.front()) {
-        return explainLibrary(*write, *frame, probe->registers());
+        return explainLibrary(*write, *frame);
     }
     explainAssignment(*write);
     return false;
@@ -234,30 +261,121 @@ void OriginSearch::explainAssignment(Found write) {
 }
 
 /// The loops of memcpy keep data in registers for too long to be traced, but its arguments tell all.
-bool OriginSearch::explainMemoryCopy(const Found& write, const Found& line,
-                                     const user_regs_struct& registers) {
+std::optional<Operand> OriginSearch::sourceOfMemoryCopy(const Found& write, const Cell& cell) const {
     if (write.stack.size() < 2 || m_search.image().moduleAt(write.stack[0].pc) != Module::C) {
-        return false;
+        return std::nullopt;
     }
-    const auto probe = m_search.replays().reach(line.moment());
+    const auto probe = m_search.replays().reach(write.moment());
     const auto& copies = probe->replay().probe.copyFunctions;
     const std::set<Address> code(std::begin(copies), std::end(copies));
     const auto entry = m_search.lastIn({Position::on(write.moment().back(UINT64_MAX)), write.moment()},
                                        {{{code.begin(), code.end()}}});
     if (!entry || entry->stack.size() < 2 || entry->stack[1].pc != write.stack[1].pc) {
-        return false;
+        return std::nullopt;
     }
     const user_regs_struct arguments = m_search.replays().reach(entry->moment())->registers();
-    if (arguments.rsp < registers.rsp || m_address - arguments.rdi >= arguments.rdx) {
+    if (arguments.rsp < probe->registers().rsp || cell.address - arguments.rdi >= arguments.rdx) {
+        return std::nullopt;
+    }
+    return Operand{Operand::Role::Value,
+                   {arguments.rsi + (cell.address - arguments.rdi), cell.bytes},
+                   entry->moment(),
+                   false,
+                   true};
+}
+
+/// The last link turns out to be a copy.
+bool OriginSearch::followOnlyCopy() {
+    const std::vector<Operand>& operands = m_answer.computation.operands;
+    const auto isValue = [](const Operand& one) { return one.role != Operand::Role::Index; };
+    const auto only = std::ranges::find_if(operands, isValue);
+    if (std::ranges::count_if(operands, isValue) != 1 || !only->copied ||
+        only->role != Operand::Role::Value || flow::isRegister(only->cell.address) ||
+        !m_answer.computation.gap.empty()) {
         return false;
     }
-    m_moment = entry->moment();
-    m_address = arguments.rsi + (m_address - arguments.rdi);
+    m_answer.links.back().kind = Link::Kind::Copied;
+    m_moment = only->moment;
+    m_address = only->cell.address;
+    m_answer.computation = {};
     return true;
 }
 
-bool OriginSearch::explainLibrary(const Found& write, const StackFrame& caller,
-                                  const user_regs_struct& registers) {
+void OriginSearch::joinPickledBytes(std::vector<Operand>& operands, const std::string& value) const {
+    const auto isPiece = [](const Operand& one) {
+        return one.copied && one.cell.bytes.size() < sizeof(double);
+    };
+    if (operands.empty() || value.size() != sizeof(double) || !std::ranges::all_of(operands, isPiece)) {
+        return;
+    }
+    Operand whole = std::ranges::min(operands, {}, [](const Operand& one) { return one.cell.address; });
+    const auto probe = m_search.replays().reach(whole.moment);
+    for (const Address address : {whole.cell.address, whole.cell.address / sizeof(double) * sizeof(double)}) {
+        if (const std::string bytes = probe->memory().read(address, value.size());
+            bytes == value || isReversed(bytes, value)) {
+            whole.cell = {address, value};
+            operands = {whole};
+            return;
+        }
+    }
+}
+
+void OriginSearch::addPythonOperands(const Found& write, const Operand& result,
+                                     const trace::PythonVisit& line, int& budget) {
+    const auto copy = sourceOfMemoryCopy(write, result.cell);
+    Computation own =
+        copy ? Computation{{*copy}} : m_operands.ofWrite(write.moment(), result.cell).computation;
+    std::erase_if(own.operands, [](const Operand& one) { // the interpreter's own
+        return one.role == Operand::Role::Index || one.role == Operand::Role::Constant;
+    });
+    joinPickledBytes(own.operands, result.cell.bytes);
+    Computation& all = m_answer.computation;
+    all.gap = all.gap.empty() ? own.gap : all.gap;
+    all.summary = all.summary.empty() ? own.summary : all.summary;
+    all.partialSums = all.partialSums.empty() ? own.partialSums : all.partialSums;
+    for (Operand operand : own.operands) {
+        operand.real = operand.real || (operand.copied && result.real);
+        operand.copied = operand.copied && result.copied;
+        operand.remark = operand.remark.empty() ? result.remark : operand.remark;
+        const bool inMemory = operand.role == Operand::Role::Value && !flow::isRegister(operand.cell.address);
+        const Window segment{Position::on({operand.moment.calls}), operand.moment};
+        const auto earlier =
+            inMemory && --budget > 0 && !operand.moment.hops.empty()
+                ? m_search.lastIn(
+                      segment,
+                      {{{}, {writeTriggers(operand.cell.address, operand.cell.bytes.size()).front()}}})
+                : std::nullopt;
+        if (earlier && !earlier->hit.inCall && earlier->hit.threadPc == 0 &&
+            PythonSearch::lastLineOfUser(*m_search.replays().reach(earlier->moment())) == line) {
+            addPythonOperands(*earlier, operand, line, budget);
+        } else if (std::ranges::none_of(all.operands, [&operand](const Operand& one) {
+                       return one.cell.address == operand.cell.address &&
+                              one.cell.bytes == operand.cell.bytes;
+                   })) {
+            all.operands.push_back(std::move(operand));
+        }
+    }
+}
+
+bool OriginSearch::explainPython(const Found& write) {
+    constexpr int kMostTemporaries = 60;
+    const Spot spot = m_python.next(write.moment());
+    int budget = kMostTemporaries;
+    m_answer.computation = {};
+    addPythonOperands(write,
+                      {Operand::Role::Value, {m_address, m_value.substr(0, sizeof(double))}, {}, false, true},
+                      PythonSearch::lastLineOfUser(*m_search.replays().reach(write.moment())), budget);
+    // A line can move a value through several buffers.
+    if (std::vector<Link>& links = m_answer.links; !links.empty() &&
+                                                   links.back().kind == Link::Kind::Copied &&
+                                                   links.back().spot.moment == spot.moment) {
+        links.pop_back();
+    }
+    add(Link::Kind::Assigned, spot);
+    return followOnlyCopy();
+}
+
+bool OriginSearch::explainLibrary(const Found& write, const StackFrame& caller) {
     const Found line = m_search.rowOfWrite(write, caller);
     const Spot spot = authorsSpot(m_search.image(), line);
     const Address called = std::prev(&caller)->code;
@@ -268,26 +386,17 @@ bool OriginSearch::explainLibrary(const Found& write, const StackFrame& caller,
     const bool reads = module == Module::Stopline || (module == Module::C && !calledDirectly) ||
                        name.starts_with("_gfortran_transfer") || name.starts_with("_gfortran_st_") ||
                        name.find("stream") != std::string::npos;
-    if (!reads && explainMemoryCopy(write, line, registers)) {
+    if (const auto source = reads ? std::nullopt : sourceOfMemoryCopy(write, {m_address, m_value})) {
+        m_moment = source->moment;
+        m_address = source->cell.address;
         add(Link::Kind::Copied, spot, module == Module::C ? "" : name);
         return true;
     }
     if (Found same = write; !reads) {
         findOperands(same);
     }
-    const std::vector<Operand>& operands = m_answer.computation.operands;
-    const auto isValue = [](const Operand& one) { return one.role != Operand::Role::Index; };
-    if (const auto only = std::ranges::find_if(operands, isValue);
-        std::ranges::count_if(operands, isValue) == 1 && only->copied && only->role == Operand::Role::Value &&
-        !flow::isRegister(only->cell.address) && m_answer.computation.gap.empty()) {
-        add(Link::Kind::Copied, spot, name);
-        m_moment = only->moment;
-        m_address = only->cell.address;
-        m_answer.computation = {};
-        return true;
-    }
     add(Link::Kind::Produced, spot, name);
-    return false;
+    return followOnlyCopy();
 }
 
 bool OriginSearch::explainCall(const Found& write) {

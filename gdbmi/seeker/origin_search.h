@@ -1,6 +1,7 @@
 #pragma once
 
 #include "gdbmi/seeker/operand_search.h"
+#include "gdbmi/seeker/python_search.h"
 #include "gdbmi/seeker/replayed_call.h"
 
 namespace stopline::seek {
@@ -15,7 +16,7 @@ class OriginSearch {
     /// Starts at memory of the process that the user sees.
     void startAt(const Moment& moment, const Cell& cell);
     /// Starts in a send buffer, with a link for the send.
-    void startAt(const SentElement& element, std::uint64_t size);
+    void startAt(const SentElement& element, const std::string& received);
     void follow();
     /// Starts at memory or a register of the moment's replays, and follows it.
     void followOperand(const Moment& moment, const Cell& cell);
@@ -28,8 +29,17 @@ class OriginSearch {
     // These return true if the value came from other memory of this rank, at which the search now stands.
     bool followOnce();
     bool explainCall(const Found& write);
-    bool explainLibrary(const Found& write, const StackFrame& caller, const user_regs_struct& registers);
-    bool explainMemoryCopy(const Found& write, const Found& line, const user_regs_struct& registers);
+    bool explainLibrary(const Found& write, const StackFrame& caller);
+    bool explainPython(const Found& write);
+    bool followOnlyCopy();
+
+    /// The source of a write by memcpy to `cell`; nothing for other writes.
+    [[nodiscard]] std::optional<Operand> sourceOfMemoryCopy(const Found& write, const Cell& cell) const;
+    /// Makes one operand of the single bytes in which pickle has copied a float.
+    void joinPickledBytes(std::vector<Operand>& operands, const std::string& value) const;
+    /// The operands of a write, with those of the temporary arrays and objects that its Python line has made.
+    void addPythonOperands(const Found& write, const Operand& result, const trace::PythonVisit& line,
+                           int& budget);
 
     /// Adds the last link if there is no write.
     std::optional<Found> lastWrite();
@@ -47,6 +57,7 @@ class OriginSearch {
     CallLog m_log;
     Answer& m_answer;
     OperandSearch m_operands;
+    PythonSearch m_python{m_search};
     // The value, and where it is in the replays of the moment.
     Moment m_moment;
     Address m_address = 0;

@@ -1,5 +1,6 @@
 #include "gdbmi/seeker/output_search.h"
 
+#include "gdbmi/seeker/python_search.h"
 #include <algorithm>
 #include <cctype>
 #include <fstream>
@@ -101,7 +102,7 @@ class LineMatcher {
 
 } // namespace
 
-Found findOutput(Inquiry& inquiry, const HistorySearch& search, const Query& query) {
+Spot findOutput(Inquiry& inquiry, const HistorySearch& search, const Query& query) {
     const std::vector<Root>& roots = search.replays().roots();
     const std::uint64_t lastSegment = inquiry.context.end.calls;
     std::vector<Window> windows;
@@ -129,11 +130,14 @@ Found findOutput(Inquiry& inquiry, const HistorySearch& search, const Query& que
         found = LineMatcher(query, number).searchIn(search, windows);
         inquiry.doubts.insert("prints this line with other numbers in a replay");
     }
+    if (const PythonSearch python(search); found && python.covers(found->stack)) {
+        return python.next(found->moment());
+    }
     const StackFrame* frame = found ? authorFrame(found->stack) : nullptr;
     if (frame == nullptr) {
         throw search.nothingFound("source line in its main thread that prints this text");
     }
-    return search.lastRow(found->moment(), *frame);
+    return spotOf(search.lastRow(found->moment(), *frame));
 }
 
 } // namespace stopline::seek

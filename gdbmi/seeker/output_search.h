@@ -5,6 +5,6 @@
 namespace stopline::seek {
 
 /// The statement that completed the line of output which the query names.
-[[nodiscard]] Found findOutput(Inquiry& inquiry, const HistorySearch& search, const Query& query);
+[[nodiscard]] Spot findOutput(Inquiry& inquiry, const HistorySearch& search, const Query& query);
 
 } // namespace stopline::seek

@@ -7,12 +7,29 @@
 #include "gdbmi/seeker/nan_search.h"
 #include "gdbmi/seeker/origin_search.h"
 #include "gdbmi/seeker/output_search.h"
+#include "gdbmi/seeker/python_search.h"
 #include "gdbmi/seeker/reverse_stepper.h"
 #include "gdbmi/seeker/stop_resolver.h"
 #include "gdbmi/seeker/thread_search.h"
 #include "gdbmi/seeker/visit_search.h"
 
 namespace stopline::seek {
+
+namespace {
+
+Spot stepBack(Inquiry& inquiry, const HistorySearch& search, Query::Kind kind, const Moment& stop) {
+    using enum Query::Kind;
+    if (const PythonSearch python(search); python.present() && python.covers(search.at(stop).stack)) {
+        return kind == Step ? python.step(stop) : kind == Next ? python.next(stop) : python.finish(stop);
+    }
+    const ReverseStepper stepper(search);
+    const Moment from = ThreadSearch(inquiry, search).inOwnThread(stop);
+    return spotOf(kind == Step   ? stepper.step(from)
+                  : kind == Next ? stepper.next(from)
+                                 : stepper.finish(from));
+}
+
+} // namespace
 
 Answer Seeker::answer(const Query& query) {
     Answer result;
@@ -27,6 +44,12 @@ Answer Seeker::answer(const Query& query) {
         result.error = error.what();
     } catch (const std::exception& error) {
         result.error = std::string("cannot be searched: ") + error.what();
+    }
+    // The thread pool of NumPy's BLAS is no reason for doubt.
+    if (m_inquiry.doubts.contains(kSeveralThreads) &&
+        PythonSearch::hasOneThread(m_inquiry.shown() != 0 ? m_inquiry.shown()
+                                                          : m_replays.roots().back().slot->pid.load())) {
+        m_inquiry.doubts.erase(kSeveralThreads);
     }
     result.doubts.assign(m_inquiry.doubts.begin(), m_inquiry.doubts.end());
     STOPLINE_LOG("answer ", m_inquiry.context.number, " after ", m_inquiry.passes, " hits: ",
@@ -58,16 +81,11 @@ void Seeker::perform(const Query& query, Answer& result) {
         m_image.readLines(newest, query.libraries, m_inquiry.tick);
     }
     const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.trail); };
-    const auto ownStop = [&] { return ThreadSearch(m_inquiry, m_search).inOwnThread(stop()); };
     switch (query.kind) {
     case Kind::Step:
-        result.spot = spotOf(ReverseStepper(m_search).step(ownStop()));
-        break;
     case Kind::Next:
-        result.spot = spotOf(ReverseStepper(m_search).next(ownStop()));
-        break;
     case Kind::Finish:
-        result.spot = spotOf(ReverseStepper(m_search).finish(ownStop()));
+        result.spot = stepBack(m_inquiry, m_search, query.kind, stop());
         break;
     case Kind::Continue:
         findLastHit(m_inquiry, m_search, stop(), query.sites, result);
@@ -77,7 +95,7 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::SentValue: {
         OriginSearch origin(m_inquiry, m_search, result, query.term);
         query.kind == Kind::Origin ? origin.startAt(stop(), query.cell)
-                                   : origin.startAt(query.sent, query.cell.bytes.size());
+                                   : origin.startAt(query.sent, query.cell.bytes);
         if (query.kind != Kind::SentValue) {
             origin.follow();
         }
@@ -117,10 +135,12 @@ void Seeker::perform(const Query& query, Answer& result) {
         break;
     }
     case Kind::Output:
-        result.spot = spotOf(findOutput(m_inquiry, m_search, query));
+        result.spot = findOutput(m_inquiry, m_search, query);
         break;
     case Kind::LastLine:
-        result.spot = spotOf(ReverseStepper(m_search).lastLine(context.end.calls));
+        result.spot = PythonSearch(m_search).present()
+                          ? PythonSearch(m_search).step(Moment::endOf(context.end.calls))
+                          : spotOf(ReverseStepper(m_search).lastLine(context.end.calls));
         break;
     case Kind::Checkpoint:
         m_replays.reach(stop())->publishCheckpoint(query.stop);

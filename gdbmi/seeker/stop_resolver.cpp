@@ -1,6 +1,7 @@
 #include "gdbmi/seeker/stop_resolver.h"
 
 #include "gdbmi/probe/relocation.h"
+#include "gdbmi/seeker/python_search.h"
 #include "gdbmi/seeker/thread_search.h"
 
 #include <algorithm>
@@ -64,6 +65,10 @@ class StopResolver {
         Moment moment = trail.known;
         std::unique_ptr<Probe> probe;
         for (Clue clue : trail.clues) {
+            if (m_python.isLine(clue.pc) && !clue.cells.empty()) {
+                moment = m_python.endOfRoute(clue.cells.front().bytes, trail.known.calls);
+                continue;
+            }
             Trigger trigger = Trigger::code(clue.pc);
             if (!clue.cells.empty() && !translate(moment, clue, trigger)) {
                 return std::nullopt;
@@ -89,6 +94,9 @@ class StopResolver {
         constexpr std::uint64_t kRedZone = 128;
         constexpr std::uint64_t kFrameBytes = 512;
         const Clue& stop = trail.state;
+        if (m_python.present() && m_search.image().functionAt(stop.pc) == nullptr) {
+            throw SearchError("has stopped in the middle of a Python line; step to the next line first");
+        }
         std::vector<std::pair<Address, std::uint64_t>> ranges{{stop.sp - kRedZone, kFrameBytes}};
         for (const Cell& cell : stop.cells) {
             ranges.emplace_back(cell.address, (cell.bytes.size() + 3) / 4 * 4);
@@ -159,7 +167,9 @@ class StopResolver {
             if (hit->position.at == from || hit->threadPc != 0) {
                 continue;
             }
-            if (!unchanged && probe->registers().rip == clue.pc && probe->registers().rsp == clue.sp &&
+            // The interpreter's use of the stack depends on which of its lines are traced.
+            const bool sameDepth = probe->registers().rsp == clue.sp || m_python.present();
+            if (!unchanged && probe->registers().rip == clue.pc && sameDepth &&
                 std::ranges::all_of(clue.cells, holds)) {
                 return hit->position.at;
             }
@@ -200,6 +210,7 @@ class StopResolver {
 
     Inquiry& m_inquiry;
     const HistorySearch& m_search;
+    PythonSearch m_python{m_search};
 };
 
 } // namespace
@@ -209,7 +220,9 @@ Moment resolveStop(Inquiry& inquiry, const HistorySearch& search, const Trail& t
     if (trail.crashed) {
         resolver.checkCrash(trail);
     }
-    if (!trail.clues.empty() && trail.state.pc != 0 && (trail.thread != 0 || changesThread(trail.known))) {
+    const bool atPythonLine = PythonSearch(search).isLine(trail.state.pc);
+    if (!atPythonLine && !trail.clues.empty() && trail.state.pc != 0 &&
+        (trail.thread != 0 || changesThread(trail.known))) {
         Trail own = trail;
         own.known = trail.thread != 0 ? inThread(trail.known.calls, trail.thread) : Moment{trail.known.calls};
         return resolver.matchState(own);
