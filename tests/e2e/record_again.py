@@ -118,7 +118,7 @@ def again_addresses(case):
     write("1000")
     case.record("mpirun", "-n", "2", os.path.join(case.programs, "byaddress"), number, "shown")
     write("41943040")
-    _out, err = case.batch("replay\nwait stopped\n")
+    _out, err = case.batch("replay\nwait\n")
     moved = (r"; the heap is not where it was: the buffer of event 3 was at 0x5[0-9a-f]{11} in the recording and is at "
              r"0x7[0-9a-f]{11} now")
     case.holds("text", err, r"^error: The re-execution departs from the recording: rank 1, event 7 \(byaddress\.c:\d+\): recorded "
@@ -134,7 +134,7 @@ def again_addresses(case):
     out, _err = case.batch("replay\nwait exited\ncompared\n")
     case.equal("ranks identical", len(re.findall(r"^\[\d\] identical through event", out, re.MULTILINE)), 2)
     write("41943040")
-    _out, err = case.batch("replay\nwait stopped\n")
+    _out, err = case.batch("replay\nwait\n")
     case.holds("fixed", err, r"^departure: rank 1 event 7: .*; the heap is not where it was: the buffer of event 3 was at "
                r"0x55555[0-9a-f]{7} in the recording and is at 0x7fff[0-9a-f]{8} now$")
     case.holds("not by the system", err, r"so an address that malloc gave \(where the program sorts or hashes by address")
@@ -150,7 +150,7 @@ def again_threads(case):
             case.record("mpirun", "-n", "3", os.path.join(case.programs, "latethread"), late)
     case.holds("info", case.info(), r"^  but a replay does not repeat all from event 7 of rank 0 on \(latethread\.c:\d+\): several "
                r"threads call MPI, and in which order they do is not replayed$")
-    out, err = case.batch("replay\nwait stopped\ncompared\n")
+    out, err = case.batch("replay\nwait\ncompared\n")
     case.holds("compared", out, r"^\[0\] equal through event 11, as far as compared before the departure$")
     case.holds("departure", err, r"^error: The re-execution departs from the recording: rank 0, event 12 \(latethread\.c:22\): recorded "
                r"MPI_Recv got source 2 tag 2 4 B, now MPI_Recv got source 1 tag 2 4 B — What MPI decides was not all replayed, from "

@@ -45,6 +45,7 @@ class MarkedCase(CheckCase):
 
     def marked(self, text):
         """The lines of the findings, without their lists of ranks."""
+        text = text.replace("\0", "")  # Open MPI 5's launcher ends its messages with one
         text = re.sub(r" \(ranks? [^()]*\) \[", " [", self.with_marks(text))
         frames = r"|(?<=    )#\d+ .*" if self.stacks else ""
         return re.findall(rf"^[\d ]*(\S+: (?:error|warning|note): .*{frames})", text, re.MULTILINE)

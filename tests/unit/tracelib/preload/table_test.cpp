@@ -71,6 +71,7 @@ const std::set<std::string> kOptionalNames = {
 #include "tracelib/format/functions_local_mpi4.def"
 #undef STOPLINE_LOCAL
     "MPI_Session_c2f", "MPI_Session_f2c",
+    "MPI_Session_set_info", // not in the standard
 #endif
 };
 
