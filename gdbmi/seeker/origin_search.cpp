@@ -1,6 +1,7 @@
 #include "gdbmi/seeker/origin_search.h"
 
 #include "gdbmi/flow/arithmetic.h"
+#include "gdbmi/probe/python_memory.h"
 #include "gdbmi/probe/relocation.h"
 #include "gdbmi/seeker/nan_search.h"
 #include "gdbmi/seeker/stop_resolver.h"
@@ -185,7 +186,14 @@ std::optional<Found> OriginSearch::lastWrite() {
     if (m_search.replays().roots().front().firstSegment != 0) {
         throw m_search.nothingFound("write to it");
     }
-    std::string initial = m_search.replays().reach({0})->memory().read(m_address, m_value.size());
+    const auto first = m_search.replays().reach({0});
+    // Python's constants and small integers are objects that exist from the start.
+    if (m_python.present() && !m_answer.links.empty() && m_answer.links.back().kind == Link::Kind::Copied &&
+        (smallBlockAt(first->memory(), m_address) || m_search.image().isFixed(first->memory(), m_address))) {
+        m_answer.links.back().kind = Link::Kind::Assigned;
+        return std::nullopt;
+    }
+    std::string initial = first->memory().read(m_address, m_value.size());
     initial.resize(m_value.size()); // fresh pages are zero
     if (initial != m_value) {
         throw SearchError(

@@ -44,6 +44,9 @@ QVector<mi::Frame> withPythonFrames(QVector<mi::Frame> frames, const QJsonArray&
                                   return origin.isEmpty() || origin.contains(interpreter);
                               }),
                  frames.end());
+    if (frames.value(0).function.startsWith(u"stopline_python_")) { // the library's way to that stop
+        frames.clear();
+    }
     // An installed package can have debug information, but its sources are not at hand.
     for (mi::Frame& frame : frames) {
         frame.line = ownerOfSource(frame.fullName) == CodeOwner::User && QFile::exists(frame.fullName)

@@ -134,7 +134,7 @@ def _find_function(name: str) -> Optional[Tuple[str, int]]:
     found = []
     for file in dict.fromkeys(files):
         tree = None if stopline_python.is_installed(file) else _parse(file)
-        scopes = [] if tree is None else [tree] if not owner or file.endswith(f"/{owner}.py") else [
+        scopes: List[Any] = [] if tree is None else [tree] if not owner or file.endswith(f"/{owner}.py") else [
             node for node in ast.walk(tree) if isinstance(node, ast.ClassDef) and node.name == owner]
         found += [(file, _body_line(one)) for scope in scopes for one in _functions(scope) if one.name == function]
     loaded = [one for one in found if files.count(one[0]) > 1 or os.path.dirname(one[0]) not in _folders_of_scripts()]

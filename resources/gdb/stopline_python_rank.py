@@ -13,7 +13,7 @@ _PRINTED_ELEMENTS = 200
 _LISTED_ELEMENTS = 12
 _MOST_CHARACTERS = 8000
 _NUMBER_OFFSET = 16  # of the value in a float object
-_BRACKETS = {list: "[]", tuple: "()", set: "{}", frozenset: "{}", dict: "{}"}
+_BRACKETS: "Dict[Any, str]" = {list: "[]", tuple: "()", set: "{}", frozenset: "{}", dict: "{}"}
 _CODE = (type(sys), type, type(lambda: 0), type(len))
 
 # The selected thread's frames with their lines, innermost first.
@@ -277,7 +277,7 @@ def index_at(offset: int, shape: "Any", strides: "Any", size: int) -> "Any":
     """The subscripts of the element that has the byte at this distance from the first element, or None."""
     offset -= sum(stride * (length - 1) for stride, length in zip(strides, shape) if stride < 0)
     index = [0] * len(shape)
-    for axis in sorted(range(len(shape)), key=lambda one: -abs(strides[one])):
+    for axis in sorted(range(len(shape)), key=lambda one: -abs(int(strides[one]))):
         stride = strides[axis]
         steps = min(offset // abs(stride), shape[axis] - 1) if stride and offset > 0 else 0
         index[axis] = steps if stride >= 0 else shape[axis] - 1 - steps

@@ -7,16 +7,22 @@
 
 namespace stopline::preload {
 
+const void* PythonCallSites::threadState() const {
+    if (python.isInitialized() == 0) {
+        return nullptr;
+    }
+    return threadPointer() == m_firstThread ? m_firstState : python.threadState();
+}
+
 PythonCallSites::Line PythonCallSites::callingLine() const {
     Line line;
-    m_frames.forEachFrame(python.isInitialized() != 0 ? python.threadState() : nullptr,
-                          [&](const void* frame, PythonObject code) {
-                              const CodeFacts facts = m_frames.factsOf(code);
-                              if (facts.isUsers || (facts.hasFile && line.code == nullptr)) {
-                                  line = {code, m_frames.instructionOf(frame, code)};
-                              }
-                              return !facts.isUsers;
-                          });
+    m_frames.forEachFrame(threadState(), [&](const void* frame, PythonObject code) {
+        const CodeFacts facts = m_frames.factsOf(code);
+        if (facts.isUsers || (facts.hasFile && line.code == nullptr)) {
+            line = {code, m_frames.instructionOf(frame, code), facts.key};
+        }
+        return !facts.isUsers;
+    });
     return line;
 }
 
@@ -42,7 +48,7 @@ std::uint64_t PythonCallSites::siteOf(std::uint64_t native, std::uint16_t functi
         return native;
     }
     // As with addresses, each function of a line has its own site.
-    const std::uint64_t key = mixKey(m_frames.factsOf(line.code).key, function);
+    const std::uint64_t key = mixKey(line.key, function);
     return m_sites.get(mixKey(key, line.instruction), [&] { return define(line, key); });
 }
 

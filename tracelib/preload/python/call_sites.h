@@ -10,6 +10,7 @@ class PythonCallSites {
     struct Line {
         PythonObject code = nullptr; ///< null: the thread runs no script
         int instruction = 0;
+        std::uint64_t key = 0; ///< of the code
     };
 
     explicit PythonCallSites(FrameReader& frames) : m_frames(frames) {}
@@ -20,9 +21,12 @@ class PythonCallSites {
     [[nodiscard]] std::uint64_t siteOf(std::uint64_t native, std::uint16_t function);
 
   private:
+    [[nodiscard]] const void* threadState() const;
     [[nodiscard]] std::uint64_t define(const Line& line, std::uint64_t key) const;
 
     FrameReader& m_frames;
+    std::uint64_t m_firstThread = threadPointer();
+    const void* m_firstState = python.threadState();
     Memo<256> m_installedCallers;
     Memo<4096> m_sites;
 };

@@ -7,7 +7,8 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     from typing import Any, Callable, Dict, Optional
 
-    variable_of: Optional[Callable[[Any, int], Any]]  # from the library: a tuple with the value, if it is bound
+# From the library, before Python 3.13. It returns a tuple with the value, if the variable is bound.
+variable_of: "Optional[Callable[[Any, int], Any]]" = globals()["variable_of"]
 
 _ONLY_AST = 0x400
 _IS_FUNCTION = 0x1

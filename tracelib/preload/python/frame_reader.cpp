@@ -38,8 +38,8 @@ void normalise(char* path) {
     for (const char* in = path; *in != '\0';) {
         const std::size_t length = 1 + std::strcspn(in + 1, "/");
         if (const std::string_view part(in, length); part == "/..") {
-            while (out != path && *--out != '/') {
-            }
+            const std::size_t slash = std::string_view(path, out).rfind('/');
+            out = slash != std::string_view::npos ? path + slash : path;
         } else if (part != "/." && part != "/") {
             std::memmove(out, in, length);
             out += length;
@@ -154,9 +154,11 @@ CodeFacts FrameReader::factsOf(PythonObject code) {
     auto* const file = member<PythonObject>(code, m_layout.codeFile);
     const auto length = member<Word>(file, kLengthOffset);
     const char* end = charactersOf(file) + length;
-    std::uint64_t hash = mixKey(mixKey(toWord(code), toWord(file)), length << 32 | firstLineOf(code));
-    hash = mixKey(hash, member<Word>(code, m_layout.codeFile + sizeof(PythonObject)));
-    hash = mixKey(mixKey(hash, member<Word>(end - 16, 0)), member<Word>(end - 8, 0));
+    // Three short chains, because each MPI call waits for this.
+    const std::uint64_t hash = mixKey(toWord(code), length << 32 | firstLineOf(code)) +
+                               mixKey(mixKey(1, toWord(file)), member<Word>(end - 16, 0)) +
+                               mixKey(mixKey(2, member<Word>(code, m_layout.codeFile + sizeof(PythonObject))),
+                                      member<Word>(end - 8, 0));
     return std::bit_cast<CodeFacts>(
         m_facts.get(hash, [&] { return std::bit_cast<std::uint64_t>(examine(code)); }));
 }

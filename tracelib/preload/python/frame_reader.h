@@ -14,6 +14,11 @@ namespace stopline::preload {
 
 using PythonObject = PythonApi::Object;
 
+/// The value of the register that gdb calls fs_base, which is also Python's identifier of the thread.
+[[nodiscard]] inline std::uint64_t threadPointer() {
+    return reinterpret_cast<std::uint64_t>(__builtin_thread_pointer());
+}
+
 /// What is known of a code object.
 struct CodeFacts {
     std::uint64_t key : 61;    ///< a hash of its file, name and first line, which is equal in all processes

@@ -4,7 +4,6 @@
 #include "tracelib/preload/checks/reporter.h"
 
 #include <algorithm>
-#include <pthread.h>
 #include <sys/stat.h>
 
 // The places of breakpoints. Each must stay a function of its own.
@@ -32,7 +31,8 @@ namespace {
 constexpr std::uint64_t kStepBit = std::uint64_t{1} << PythonControl::kMostRules;
 constexpr std::uint64_t kRouteBit = kStepBit << 1U;
 
-bool namesFile(std::string_view wanted, const char* path) {
+bool namesFile(const char* name, const char* path) {
+    const std::string_view wanted = name;
     const std::string_view file = path;
     if (!wanted.starts_with('/')) {
         return file.size() > wanted.size() && file.ends_with(wanted) &&
@@ -40,9 +40,8 @@ bool namesFile(std::string_view wanted, const char* path) {
     }
     struct stat one {};
     struct stat other {};
-    return file == wanted ||
-           (kernel(SYS_stat, wanted.data(), &one) == 0 && kernel(SYS_stat, path, &other) == 0 &&
-            one.st_dev == other.st_dev && one.st_ino == other.st_ino);
+    return file == wanted || (kernel(SYS_stat, name, &one) == 0 && kernel(SYS_stat, path, &other) == 0 &&
+                              one.st_dev == other.st_dev && one.st_ino == other.st_ino);
 }
 
 template <typename Visit>
@@ -67,10 +66,6 @@ void forEachLine(PythonObject code, const Visit& visit) {
 }
 
 } // namespace
-
-std::uint64_t threadPointer() {
-    return std::uint64_t{pthread_self()};
-}
 
 LineStops::LineStops(PythonControl& control, FrameReader& frames)
     : m_control(control), m_frames(frames), m_mainThread(threadPointer()) {

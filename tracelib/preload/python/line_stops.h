@@ -49,7 +49,4 @@ class LineStops final : public LineListener {
     Memo<4096> m_interest;
 };
 
-/// The value of the register that gdb calls fs_base.
-[[nodiscard]] std::uint64_t threadPointer();
-
 } // namespace stopline::preload
