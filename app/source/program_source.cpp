@@ -32,6 +32,11 @@ void ProgramSource::find(const QString& program, const QString& directory) {
         m_gdb = nullptr;
         return;
     }
+    if (file.suffix() == u"py") {
+        m_gdb = nullptr;
+        QTimer::singleShot(0, this, [this, script = file.absoluteFilePath()] { emit found(script, 1); });
+        return;
+    }
     m_gdb = new QProcess(this);
     QTimer::singleShot(kPatienceMs, m_gdb, &QProcess::kill);
     connect(m_gdb, &QProcess::finished, this, [this] {

@@ -161,6 +161,7 @@ SourceEditor::SourceEditor(const QString& debugPath, QWidget* parent)
     setMarginType(kRankMargin, TextMarginRightJustified);
     setMarginSensitivity(kNumberMargin, true);
     setMarginSensitivity(kSymbolMargin, true);
+    setMarginSensitivity(kRankMargin, true);
     markerDefine(Circle, kBreakpointMarker);
     markerDefine(Circle, kDisabledMarker);
     markerDefine(Circle, kPendingMarker);

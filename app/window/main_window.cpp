@@ -237,7 +237,8 @@ void MainWindow::setLaunch(const LaunchSpec& spec) {
     const QString path = !program.isEmpty() && file.isFile() ? file.absoluteFilePath() : QString();
     m_source->setProgram(path);
     m_variablesDock->setProgram(path);
-    m_programSource->find(program, spec.workingDirectory);
+    const QString script = programPath(spec);
+    m_programSource->find(script.endsWith(u".py") ? script : program, spec.workingDirectory);
     if (m_memory == Memory::Keep && (!spec.program.isEmpty() || !spec.command.isEmpty())) {
         rememberLaunch(spec);
         m_programMemory->setProgram(programPath(spec));

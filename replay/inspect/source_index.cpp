@@ -3,6 +3,7 @@
 #include "gdbmi/gdb/gdb_libraries.h"
 #include "gdbmi/gdb/gdb_requests.h"
 
+#include <QDir>
 #include <QRegularExpression>
 #include <QSet>
 
@@ -31,11 +32,32 @@ std::optional<int> matchQuality(const QString& name, const QString& pattern) {
     return 3;
 }
 
+/// Of the Python files beside a script.
+QVector<mi::Frame> functionsBeside(const QString& script) {
+    constexpr qsizetype kMostFiles = 200;
+    static const QRegularExpression definition(uR"(^\s*(?:async\s+)?def\s+(\w+))"_s);
+    QVector<mi::Frame> functions;
+    for (const QFileInfo& one :
+         QFileInfo(script).dir().entryInfoList({u"*.py"_s}, QDir::Files).mid(0, kMostFiles)) {
+        functions << mi::Frame{0, 0, u"<module>"_s, {}, one.filePath(), {}, 1};
+        QFile file(one.filePath());
+        for (int line = file.open(QIODevice::ReadOnly) ? 1 : 0; line > 0 && !file.atEnd(); ++line) {
+            if (const auto match = definition.match(QString::fromUtf8(file.readLine())); match.hasMatch()) {
+                functions << mi::Frame{0, 0, match.captured(1), {}, one.filePath(), {}, line};
+            }
+        }
+    }
+    return functions;
+}
+
 } // namespace
 
 SourceIndex::SourceIndex(Uses<RankApi, JobApi, InspectorApi> session, const QString& program) {
     const QStringList files =
         QStringList(program) + session.inspector().ownLibraries(session.ranks().shownRank());
+    if (program.endsWith(u".py")) {
+        add(functionsBeside(program));
+    }
     m_pending = files.size();
     m_gdb.initialise([](const Status&) {});
     for (const QString& file : files) {
