@@ -240,7 +240,7 @@ another watchpoint.
             [0] read @RAISE
             [0] <module> @READ
             > locals
-            [0] settings = {'steps': 3}
+            [0] argument settings = {'steps': 3}
             > expect print settings = {'steps': 3}
             > expect list contains # RAISE
             """, "-n", 1, "/usr/bin/python3", SOURCES / "raises.py")

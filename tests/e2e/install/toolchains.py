@@ -10,7 +10,8 @@ CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "stop
 PACKAGES = {"openmpi5": ["openmpi=5.*=h*"], "mpich34": ["mpich=3.4.3=h*"], "mpich42": ["mpich=4.2.*=h*"],
             "mpich5": ["mpich=5.*=h*"], "mvapich": ["mvapich=4.1"], "impi": ["impi_rt=2021.17"], "gdb": ["gdb"],
             "shell": ["bash", "coreutils", "tar", "gzip"],
-            **{f"python3{minor}": [f"python=3.{minor}", "mpi4py", "numpy", "openmpi=*=h*"] for minor in (9, 10, 12, 13, 14)},
+            **{f"python3{minor}": [f"python=3.{minor}", "mpi4py", "numpy", "openmpi=*=h*"]
+               for minor in (9, 10, 12, 13, 14)},
             "build": ["cxx-compiler", "c-compiler", "sysroot_linux-64=2.28", "cmake", "ninja", "pkg-config", "python",
                       "qt6-main", "elfutils", "openssl", "readline", "ncurses",
                       "zlib", "xxhash", "libcapstone", "gdb", "mpich=5.*=h*"]}

@@ -10,6 +10,8 @@ from reverse_case import BUILD, Case  # noqa: E402, F401
 from toolchains import toolchain  # noqa: E402
 
 SOURCES = Path(__file__).resolve().parent / "programs"
+# gdb reads the debug information of conda's interpreter, which takes long on a busy machine.
+SLOW_START = "gdb waits for -target-attach"
 
 
 def number_of(marker: str) -> tuple[str, int]:
@@ -56,7 +58,7 @@ class PythonCase(Case):
             return [with_sorted_operands(part.splitlines()) for part in parts]
 
         seen = blocks([re.sub(r"^line \d+: .*?: rank \d+: ", "! ", line.strip()) for line in output.splitlines()
-                       if not line.startswith(("job ended", "breakpoint ", "logpoint "))])
+                       if not line.startswith(("job ended", "breakpoint ", "logpoint ")) and SLOW_START not in line])
         self.assertEqual(len(seen), len(verbs), output)
         for verb, wanted, got in zip(verbs, blocks(lines), seen):
             if wanted != ["..."]:

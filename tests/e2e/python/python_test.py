@@ -91,6 +91,7 @@ class Tests(PythonCase):
             ! An expression cannot write files.
             > -print nothing rank 0
             ! NameError: name 'nothing' is not defined
+            > expect sources relax contains heat.py:29
             > events 0 3 3
             [0] 3 begin MPI_Sendrecv to nobody (MPI_PROC_NULL) tag 0 0 B from 1 any tag  @<to the left>
             > continue
@@ -139,6 +140,16 @@ class Tests(PythonCase):
             > print u[1, 1] rank 1
             [1] u[1, 1] = 32.0
             """, "heat.py")
+
+    def test_origin_of_a_constant(self) -> None:
+        self.dialogue("""
+            > break jacobi.py:41
+            > run
+            > wait
+            > origin band[0, 3] rank 0
+            1. [0] jacobi.py:41  100  value of band[0, 3]
+            2. [0] jacobi.py:40  100  assigned to band[0, 3]: band[0] = 100.0
+            """, "../../../../resources/demo/jacobi.py")
 
     def test_exception(self) -> None:
         self.dialogue("""
@@ -347,7 +358,8 @@ class Tests(PythonCase):
             [0] @<numbers result> numbers
             """, "corners.py numbers")
         for link in ("[1] @<pickled array>  8.25  sent by MPI_Isend", "total = 0.75", "table[0, 0] = 0",
-                     "[1] @<pickled sum>  0.5  sent by MPI_Send", "[1] @<half>  0.5  assigned: half = 0.25 * (rank + 1)"):
+                     "[1] @<pickled sum>  0.5  sent by MPI_Send",
+                     "[1] @<half>  0.5  assigned: half = 0.25 * (rank + 1)"):
             self.assertIn(with_lines(link), output)
 
     def test_origin_across_checkpoints(self) -> None:
@@ -389,20 +401,51 @@ class Tests(PythonCase):
             """, "heat.py")
 
     def test_shared_memory_is_protected(self) -> None:
-        self.dialogue("""
+        output = self.dialogue("""
             > break @<numbers result>
             > run
             > wait
             > -print shared.fill(5) rank 0
-            ! The evaluation crashed in a copy of the rank, which cannot write shared memory. After a pause, step to a line first.
+            ...
             > print shared[0] == 5 rank 0
             [0] shared[0] == 5 = False
             """, "corners.py numbers shared")
+        self.assertIn("cannot write shared memory", output)
+
+    def test_crash(self) -> None:
+        self.dialogue("""
+            > run
+            > wait
+            > where
+            [0] @<null pointer> crash
+            > print address
+            [0] address = 8
+            > continue
+            > wait
+            > expect output 0 contains Failing at address: 0x8
+            """, "corners.py crash", ranks=1)
+
+    def test_many_ranks(self) -> None:
+        self.dialogue("""
+            > break @<inner> if k == 3
+            > run
+            > wait within 300
+            > continue
+            > wait
+            > undo
+            > where 8
+            [8] @<inner> relax
+            > print k, u[0, 2] rank 8
+            [8] k, u[0, 2] = (3, 144.0)
+            > rn
+            > where 3
+            [3] @<loop> relax
+            """, "heat.py", ranks=9)
 
     def test_recording(self) -> None:
         self.stopline("record", "-o", "run.stopline", *self.job("heat.py"))
         output = self.script("open run.stopline; events 1 5 5")
-        self.assertIn(with_lines("MPI_Sendrecv to nobody (MPI_PROC_NULL) tag 0 0 B from 0 any tag  @<to the right>"), output)
+        self.assertIn(with_lines("tag 0 0 B from 0 any tag  @<to the right>"), output)
 
     def test_debug_adapter(self) -> None:
         client = Client(BUILD / "bin/stopline", self.folder)

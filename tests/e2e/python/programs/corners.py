@@ -66,7 +66,7 @@ def spin():
     comm.Barrier()
     while count < 3_000_000_000:
         count += 1  # spinning
-        twice = 2 * count  # twice
+        twice = 2 * count + sum(range(5000)) % 1  # twice
     print(twice)
 
 
@@ -121,6 +121,12 @@ def long_loop():
             marked = u * 0.5  # mark
         comm.Barrier()
     print(marked[7], u[7])  # loop result
+
+
+def crash():
+    import ctypes
+    address = 8
+    return ctypes.c_int.from_address(address).value  # null pointer
 
 
 def hooked():
