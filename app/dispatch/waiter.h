@@ -22,7 +22,8 @@ class Waiter : public QObject {
         Wait(Waiter& waiter, Condition condition, Limit limit, std::function<Error()> error = {});
         [[nodiscard]] bool await_ready() const { return false; }
         void await_suspend(std::coroutine_handle<> task);
-        [[nodiscard]] bool await_resume() const { return m_met; }
+        // NOLINTNEXTLINE(modernize-use-nodiscard): most waits have no time limit
+        bool await_resume() const { return m_met; }
 
       private:
         friend class Waiter;
