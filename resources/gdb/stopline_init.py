@@ -39,3 +39,5 @@ class StoplineHit(gdb.Function):  # type: ignore
 
 StoplineCall()
 StoplineHit()
+if int(gdb.VERSION.split(".")[0]) < 14:
+    gdb.events.inferior_call.connect(lambda event: __import__("stopline_vectors").on_call(event))

@@ -32,6 +32,19 @@ def _ptrace(request: int, thread: int, address: int, data: Any) -> None:
         raise ValueError(f"The thread cannot be made to call a function: {os.strerror(ctypes.get_errno())}.")
 
 
+def extended_state(thread: int) -> bytes:
+    """The floating-point and vector registers, in the processor's XSAVE format."""
+    state = ctypes.create_string_buffer(1 << 16)
+    vector = (ctypes.c_uint64 * 2)(ctypes.addressof(state), len(state))
+    _ptrace(_GET_SET, thread, _EXTENDED_STATE, vector)
+    return state.raw[:vector[1]]
+
+
+def set_extended_state(thread: int, contents: bytes) -> None:
+    state = ctypes.create_string_buffer(contents, len(contents))
+    _ptrace(_SET_SET, thread, _EXTENDED_STATE, (ctypes.c_uint64 * 2)(ctypes.addressof(state), len(state)))
+
+
 def _run_to_trap(process: int, thread: int) -> bool:
     """False if the thread stops in another way. A Pause that comes meanwhile is sent again."""
     deadline, paused, late = time.monotonic() + _SECONDS, False, False
@@ -59,10 +72,8 @@ def call(thread: Any, function: int, trap: int) -> int:
     """The function has no arguments, and returns to the breakpoint instruction at `trap`."""
     process, number, _ = thread.ptid
     registers, mask, signal_info = _Registers(), ctypes.c_uint64(), ctypes.create_string_buffer(128)
-    state = ctypes.create_string_buffer(1 << 16)
-    state_vector = (ctypes.c_uint64 * 2)(ctypes.addressof(state), len(state))
     _ptrace(_GET_REGISTERS, number, 0, registers)
-    _ptrace(_GET_SET, number, _EXTENDED_STATE, state_vector)
+    state = extended_state(number)
     with contextlib.suppress(ValueError):  # a process that was stopped before gdb attached has none
         _ptrace(_GET_SIGNAL, number, 0, signal_info)
     _ptrace(_GET_MASK, number, 8, mask)
@@ -82,6 +93,6 @@ def call(thread: Any, function: int, trap: int) -> int:
         return int(entry[_RAX])
     finally:
         _ptrace(_SET_REGISTERS, number, 0, registers)
-        _ptrace(_SET_SET, number, _EXTENDED_STATE, state_vector)
+        set_extended_state(number, state)
         _ptrace(_SET_MASK, number, 8, mask)
         _ptrace(_SET_SIGNAL, number, 0, signal_info)

@@ -1,7 +1,8 @@
 """Views across ranks, variables and breakpoint kinds, with real ranks and exact output."""
 import unittest
+from pathlib import Path
 
-from inspect_support import PROGRAMS, SOURCES, InspectCase
+from inspect_support import PROGRAMS, SOURCES, InspectCase, placed
 
 
 class Tests(InspectCase):
@@ -253,6 +254,15 @@ another watchpoint.
             > sourcemap /moved "{SOURCES}"
             > expect list @DONE contains // DONE
             """, "./app")
+
+    @unittest.skipUnless("avx512f" in Path("/proc/cpuinfo").read_text(), "needs AVX-512")
+    def test_calls_keep_vector_registers(self):
+        calls = "break @HELD; run; wait; print clobber(2); expect print clobber(3) = 6"
+        for verbs, arguments, low in ((calls, (), 8), (calls, ("narrow",), 0),
+                                      ("break @HELD if clobber(turn) == 2; run; wait; expect print turn = 1", (), 8)):
+            printed = self.script(placed(f"{verbs}; delete all; continue; wait exited; output"),
+                                  "-n", 1, PROGRAMS / "vectors", *arguments)
+            self.assertIn(f"{low} 1 8 78;{low} 1 8 79;{low} 1 8 80;", printed)
 
 
 if __name__ == "__main__":
