@@ -42,4 +42,4 @@ for rank, count in ranks:
     events = run("--batch", "-", "open", sample, script=f"events {rank} 1 {count}\n")
     lines = [line for line in events.splitlines() if "MPI_" in line]
     assert len(lines) == int(count), f"rank {rank} should have {count} events:\n{events}"
-    assert re.search(r"\.(c|f90):\d+", lines[0]), f"no source line: {lines[0]}"
+    assert re.search(r"\.(c|f90|py):\d+", lines[0]), f"no source line: {lines[0]}"
