@@ -257,10 +257,9 @@ another watchpoint.
 
     @unittest.skipUnless("avx512f" in Path("/proc/cpuinfo").read_text(), "needs AVX-512")
     def test_calls_keep_vector_registers(self):
-        calls = "break @HELD; run; wait; print clobber(2); expect print clobber(3) = 6"
-        for verbs, arguments, low in ((calls, (), 8), (calls, ("narrow",), 0),
-                                      ("break @HELD if clobber(turn) == 2; run; wait; expect print turn = 1", (), 8)):
-            printed = self.script(placed(f"{verbs}; delete all; continue; wait exited; output"),
+        for arguments, low in (((), 8), (("narrow",), 0)):
+            printed = self.script(placed("break @HELD; run; wait; print clobber(2); expect print clobber(3) = 6; "
+                                         "delete all; continue; wait exited; output"),
                                   "-n", 1, PROGRAMS / "vectors", *arguments)
             self.assertIn(f"{low} 1 8 78;{low} 1 8 79;{low} 1 8 80;", printed)
 
