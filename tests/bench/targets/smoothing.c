@@ -19,7 +19,7 @@ int main(int argc, char** argv) {
                      (rank + size - 1) % size, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
     }
     MPI_Barrier(MPI_COMM_WORLD);
-    printf("Time in seconds = %.3f\n", MPI_Wtime() - begin); /* LATE */
-    free(u);
+    printf("Time in seconds = %.3f\n", MPI_Wtime() - begin);
+    free(u); /* LATE */
     return MPI_Finalize();
 }
