@@ -62,7 +62,7 @@ class LogOutputs : public testing::Test {
 
     /// Writes the source in pieces of random sizes. Now and then a piece overtakes the one before it.
     int writeAll() {
-        std::mt19937 random(1);
+        std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): a failure must repeat
         for (std::uint64_t i = 0; i < kBytes; i += 61) {
             m_source->bytes[i] = static_cast<std::byte>(random());
         }
