@@ -38,7 +38,8 @@ static void column_written_early(void) {
 }
 
 static void thread_copies_early(void) {
-    char* text = calloc(1, 100);
+    // A page of its own: while one thread steps over an access to a page, the others are not seen there.
+    char* text = memset(aligned_alloc(4096, 4096), 0, 100);
     char* copy = calloc(1, 100);
     const volatile size_t length = 100;
     MPI_Request request;
