@@ -240,6 +240,7 @@ class GdbSession : public QObject {
     void breakpointDeleted(int number); ///< by gdb itself: a temporary one that was hit
     /// The condition of a breakpoint could not be evaluated: `why` in gdb's words. The program stops there, as if it
     /// held; this comes just before stopped().
+    /// The number is 0 if the stop is not at a breakpoint, such as that of a watchpoint.
     void conditionFailed(int number, const QString& why);
     void consoleOutput(const QString& text);
     /// A logpoint was passed. `id` is the number given to the helper "breakpoints.define".

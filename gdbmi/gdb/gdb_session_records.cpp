@@ -167,8 +167,8 @@ void GdbSession::Impl::handleStop(const Record& record) {
         return;
     }
     const QString complaint = conditionComplaint.told();
-    if (!complaint.isEmpty() && event.cause == StopCause::BreakpointHit && !event.breakpoints.isEmpty()) {
-        emit q->conditionFailed(event.breakpoints.first(), complaint);
+    if (!complaint.isEmpty()) {
+        emit q->conditionFailed(event.cause == StopCause::BreakpointHit ? event.breakpoints.value(0) : 0, complaint);
         if (!alive) {
             return;
         }

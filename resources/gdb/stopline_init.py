@@ -39,5 +39,9 @@ class StoplineHit(gdb.Function):  # type: ignore
 
 StoplineCall()
 StoplineHit()
-if int(gdb.VERSION.split(".")[0]) < 14:
+_VERSION = int(gdb.VERSION.split(".")[0])
+if _VERSION < 15:
+    gdb.execute("maintenance set target-non-stop off")
+    gdb.events.inferior_call.connect(lambda event: __import__("stopline_conditions").on_call(event))
+if _VERSION < 14:
     gdb.events.inferior_call.connect(lambda event: __import__("stopline_vectors").on_call(event))

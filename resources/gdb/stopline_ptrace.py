@@ -45,6 +45,19 @@ def set_extended_state(thread: int, contents: bytes) -> None:
     _ptrace(_SET_SET, thread, _EXTENDED_STATE, (ctypes.c_uint64 * 2)(ctypes.addressof(state), len(state)))
 
 
+def block_signals(thread: int) -> int:
+    """Blocks all but those of faults, and returns the earlier mask."""
+    mask = ctypes.c_uint64()
+    _ptrace(_GET_MASK, thread, 8, mask)
+    faults = (signal.SIGTRAP, signal.SIGSEGV, signal.SIGBUS, signal.SIGSYS, signal.SIGFPE, signal.SIGILL)
+    set_signal_mask(thread, ~sum(1 << (one - 1) for one in faults))
+    return mask.value
+
+
+def set_signal_mask(thread: int, mask: int) -> None:
+    _ptrace(_SET_MASK, thread, 8, ctypes.c_uint64(mask))
+
+
 def _run_to_trap(process: int, thread: int) -> bool:
     """False if the thread stops in another way. A Pause that comes meanwhile is sent again."""
     deadline, paused, late = time.monotonic() + _SECONDS, False, False
@@ -71,21 +84,19 @@ def _run_to_trap(process: int, thread: int) -> bool:
 def call(thread: Any, function: int, trap: int) -> int:
     """The function has no arguments, and returns to the breakpoint instruction at `trap`."""
     process, number, _ = thread.ptid
-    registers, mask, signal_info = _Registers(), ctypes.c_uint64(), ctypes.create_string_buffer(128)
+    registers, signal_info = _Registers(), ctypes.create_string_buffer(128)
     _ptrace(_GET_REGISTERS, number, 0, registers)
     state = extended_state(number)
     with contextlib.suppress(ValueError):  # a process that was stopped before gdb attached has none
         _ptrace(_GET_SIGNAL, number, 0, signal_info)
-    _ptrace(_GET_MASK, number, 8, mask)
 
     entry = _Registers(*registers)
     entry[_RSP] = (registers[_RSP] - _RED_ZONE) // 16 * 16 - 8
     entry[_RIP], entry[_ORIG_RAX] = function, 2 ** 64 - 1
     entry[_FLAGS] &= ~_TRAP_AND_DIRECTION_FLAGS
     gdb.selected_inferior().write_memory(entry[_RSP], trap.to_bytes(8, "little"))
-    faults = sum(1 << (one - 1) for one in (signal.SIGTRAP, signal.SIGSEGV, signal.SIGBUS, signal.SIGSYS))
+    mask = block_signals(number)
     try:
-        _ptrace(_SET_MASK, number, 8, ctypes.c_uint64(~faults))
         _ptrace(_SET_REGISTERS, number, 0, entry)
         if not _run_to_trap(process, number):
             raise ValueError("The interpreter cannot be asked at this instruction. Let the rank run on a little.")
@@ -94,5 +105,5 @@ def call(thread: Any, function: int, trap: int) -> int:
     finally:
         _ptrace(_SET_REGISTERS, number, 0, registers)
         set_extended_state(number, state)
-        _ptrace(_SET_MASK, number, 8, mask)
+        set_signal_mask(number, mask)
         _ptrace(_SET_SIGNAL, number, 0, signal_info)

@@ -260,6 +260,14 @@ void BreakpointTable::warnOfMissingRanks() {
 }
 
 void BreakpointTable::onConditionFailed(RankProcess* rank, int number, const QString& why) {
+    const QString remedy = QStringLiteral(
+        "Change the condition, for example to one that first tests what it needs, or remove it.");
+    if (number == 0 && m_notices.firstTime(QStringLiteral("condition ") + why)) {
+        m_notices.say(Severity::Warning,
+                      QStringLiteral("Rank %1 stops, as a condition cannot be evaluated: %2")
+                          .arg(rankText(rank->rank()), why),
+                      remedy);
+    }
     for (const BreakpointState& state : m_breakpoints) {
         if (!state.on(rank->rank()).numbers.contains(number)) {
             continue;
@@ -272,8 +280,7 @@ void BreakpointTable::onConditionFailed(RankProcess* rank, int number, const QSt
                     "Rank %1 stops at the breakpoint at %2, as its condition cannot be evaluated: %3")
                     .arg(rankText(rank->rank()))
                     .arg(what, why),
-                QStringLiteral("Change the condition, for example to one that first tests what it needs, or "
-                               "remove it."));
+                remedy);
         }
     }
 }

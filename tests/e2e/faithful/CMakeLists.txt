@@ -26,7 +26,7 @@ foreach(program assigned cancel_no_wait fails remainder_truncated restart_file r
         commands fails_late orterun quota sweep wtime_backwards)
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c)
 endforeach()
-foreach(program threads_blame_heap threads_poll threads_share_collective)
+foreach(program calls_in_condition threads_blame_heap threads_poll threads_share_collective)
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c OPTIONS -fopenmp)
 endforeach()
 foreach(program irecv_into_strided_row receive_other_than_probed units)
@@ -58,9 +58,11 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} failures long
     wait_for_stopped_ranks)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} sharing ""
     permissions stripped question launcher_log:--output-filename other_launcher missing_directory)
-faithful_tests(openmpi ${MPIRUN_OPENMPI} stops "" peer_of_failed_rank:abort call_at_abort ignored_hits:auto)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} stops ""
+    peer_of_failed_rank:abort call_at_abort ignored_hits:auto condition_calls:auto condition_calls_in_threads
+    condition_call_crashes watch_condition_fails)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops long
-    peer_of_failed_rank:crash peer_of_failed_rank:exit peer_of_failed_rank:error ignored_hits:rerun)
+    peer_of_failed_rank:crash peer_of_failed_rank:exit peer_of_failed_rank:error ignored_hits:rerun condition_calls:rerun)
 
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     faithful_program(mpich ${STOPLINE_MPICC_MPICH} fails.c)

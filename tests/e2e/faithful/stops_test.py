@@ -26,4 +26,35 @@ def ignored_hits(mode):
     assert re.findall(r"^\[0\] at (\d)$", out, re.MULTILINE) == ["2", "3", "4"]
 
 
+def condition_calls(mode):
+    line = line_of("calls_in_condition.c", "SERIAL")
+    out = batch(f"break {line} if twice(step) >= 2; run; wait; expect print step = 1; continue; wait; "
+                f"expect print step = 2; undo; expect print step = 1; delete all; "
+                f'log {line} "twice {{twice(step)}}"; continue; wait exited; logs; output',
+                rewinding(mode) + job(1, "calls_in_condition"))
+    assert re.findall(r"^\[0\] twice (\d)$", out, re.MULTILINE) == ["4", "6"]
+    expect(out, "sum 4008$")
+
+
+def condition_calls_in_threads():
+    line = line_of("calls_in_condition.c", "PARALLEL")
+    out = batch(f"break {line} if twice(i) % 80 == 2; run; " + "wait; print i; continue; " * 3 + "wait exited; output",
+                job(1, "calls_in_condition"))
+    assert sorted(map(int, re.findall(r"\bi = (\d+)$", out, re.MULTILINE))) == [1, 41, 81]
+    expect(out, "sum 4008$")
+
+
+def condition_call_crashes():
+    line = line_of("calls_in_condition.c", "SERIAL")
+    out = batch(f"break {line} if initial(name) == 0; run; wait; expect print step = 3; delete all; continue; "
+                "wait exited; output", job(1, "calls_in_condition"))
+    expect(out, "Rank 0 stops.* condition", "sum 4008$")
+
+
+def watch_condition_fails():
+    out = batch(f"tbreak {line_of('calls_in_condition.c', 'SERIAL')}; run; wait; watch step if *(int*)0 == 1; "
+                "continue; wait; expect print step = 1", job(1, "calls_in_condition"))
+    expect(out, "Rank 0 stops, as a condition cannot be evaluated: Cannot access memory at address 0x0")
+
+
 main(globals())
