@@ -45,6 +45,9 @@ void Session::readWindow() {
         case Channel::Command:
             obey(decodeFields(frame.body));
             break;
+        case Channel::Order:
+            m_mapping.appendOrder(frame.body);
+            break;
         case Channel::Pull: {
             const Fields pull = decodeFields(frame.body);
             if (m_mapping.guard().header().dictionaryLength.load(std::memory_order_relaxed) != m_modulesLength) {
@@ -78,6 +81,8 @@ void Session::obey(const Fields& command) {
                                std::memory_order_release);
     } else if (what == "leaveorder") {
         header.orderLeft.store(1, std::memory_order_release);
+    } else if (what == "wholeorder") {
+        m_mapping.publishOrder();
     } else if (what == "release") {
         header.release.store(1, std::memory_order_release);
         wakeFutex(header.release);

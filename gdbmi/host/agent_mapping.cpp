@@ -48,14 +48,22 @@ Mapping::~Mapping() {
     }
 }
 
+namespace {
+
+bool append(int fd, std::string_view bytes) {
+    ssize_t written = 0;
+    for (; fd >= 0 && !bytes.empty() && written >= 0; bytes.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(written, 0)))) {
+        written = ::write(fd, bytes.data(), bytes.size());
+    }
+    return fd >= 0 && written >= 0;
+}
+
+} // namespace
+
 std::optional<FaultText> Mapping::addLogs(std::string_view order, std::string_view values, int rank) {
     const auto keep = [&](const char* what, std::string_view log, int& fd) {
         fd = ::memfd_create(("stopline-" + std::string(what) + "-" + std::to_string(rank)).c_str(), MFD_CLOEXEC);
-        ssize_t written = 0;
-        for (; fd >= 0 && !log.empty() && written >= 0; log.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(written, 0)))) {
-            written = ::write(fd, log.data(), log.size());
-        }
-        return fd >= 0 && written >= 0;
+        return append(fd, log);
     };
     if ((!order.empty() && !keep("order", order, m_orderFd)) || (!values.empty() && !keep("given", values, m_givenFd))) {
         return FaultText{"order",
@@ -73,6 +81,17 @@ std::optional<FaultText> Mapping::addLogs(std::string_view order, std::string_vi
         header().valuesWanted.store(1, std::memory_order_release);
     }
     return std::nullopt;
+}
+
+void Mapping::appendOrder(std::string_view part) {
+    if (!append(m_orderFd, part)) {
+        header().orderLeft.store(1, std::memory_order_release); // the debugger reports any departure that follows
+    }
+}
+
+void Mapping::publishOrder() {
+    appendOrder({"\0", 1}); // the rank waits for the file to grow, and the whole log may be empty
+    header().orderBytes.store(static_cast<std::uint64_t>(std::max<off_t>(::lseek(m_orderFd, 0, SEEK_CUR), 0)), std::memory_order_release);
 }
 
 std::string Mapping::noted(std::uint64_t from) const {

@@ -29,6 +29,9 @@ class Mapping {
     /// Puts beside it the logs that the rank is to follow from its start, if they are not empty, and room for the one of
     /// values that it makes.
     [[nodiscard]] std::optional<FaultText> addLogs(std::string_view order, std::string_view values, int rank);
+    /// The whole order log follows a partial one in parts. The rank sees it after publishOrder().
+    void appendOrder(std::string_view part);
+    void publishOrder();
     /// A part of what the rank has noted of values, from this byte on; empty when there is no more.
     [[nodiscard]] std::string noted(std::uint64_t from) const;
 

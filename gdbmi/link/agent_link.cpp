@@ -116,12 +116,8 @@ void AgentLink::configure(const RankConfig& config) {
         return;
     }
     m_impl->address.incarnation = config.incarnation.value();
-    constexpr qsizetype kPart = kMaxFrameBytes / 4;
-    for (const auto& [channel, log] : {std::pair(Channel::Order, &config.order), std::pair(Channel::Values, &config.values)}) {
-        for (qsizetype at = 0; at < log->size(); at += kPart) {
-            m_impl->send(channel, bytesView(*log).substr(std::size_t(at), std::size_t(kPart)));
-        }
-    }
+    m_impl->sendInParts(Channel::Order, bytesView(config.order));
+    m_impl->sendInParts(Channel::Values, bytesView(config.values));
     m_impl->send(Channel::Config,
                  encodeFields(config.data.fields()) + encodeFields(
                  Fields{{"gate", std::to_string(static_cast<unsigned>(config.gate))},
@@ -154,6 +150,10 @@ void AgentLink::setThreshold(EventIndex event) {
 }
 void AgentLink::release() {
     m_impl->command("release");
+}
+void AgentLink::giveWholeOrder(const QByteArray& log) {
+    m_impl->sendInParts(Channel::Order, bytesView(log));
+    m_impl->command("wholeorder");
 }
 void AgentLink::leaveOrder() {
     m_impl->command("leaveorder");

@@ -102,6 +102,7 @@ class AgentLink : public QObject {
     void openGate();
     void setThreshold(EventIndex event);
     void release();
+    void giveWholeOrder(const QByteArray& log); ///< after a partial RankConfig::order
     void leaveOrder(); ///< the rank follows its log of order no further
     void stopRank(); ///< SIGSTOP to the rank
     void kill();

@@ -87,6 +87,12 @@ struct AgentLink::Impl {
         }
     }
     void send(Channel channel, const Fields& fields) { send(channel, encodeFields(fields)); }
+    void sendInParts(Channel channel, std::string_view bytes) {
+        constexpr std::size_t kPart = kMaxFrameBytes / 4;
+        for (std::size_t at = 0; at < bytes.size(); at += kPart) {
+            send(channel, bytes.substr(at, kPart));
+        }
+    }
     void command(const char* what) { send(Channel::Command, Fields{{"do", what}}); }
 
     void receive(std::string_view bytes);

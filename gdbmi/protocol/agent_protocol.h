@@ -40,7 +40,7 @@ enum class Channel : std::uint8_t {
                   ///< while the agent lives), device and inode (of its file), whenever they have changed
     Values = 12,  ///< both ways: part of a log of times and random bytes (tracelib/values.h), each behind the one before it.
                   ///< Window, before Config: what the rank is given. Agent, before Trace: what it has noted beyond `values` of Pull
-    Order = 11,   ///< window, before Config: part of the order log that the rank is to follow (tracelib/order.h)
+    Order = 11,   ///< window, before Config or the command wholeorder: part of the order log that the rank is to follow (tracelib/order.h)
     Rewind = 13,  ///< both ways: fields, see rewind_protocol.h
     Past = 14,    ///< both ways: a frame of a past process
     Data = 15,    ///< both ways: DataHeader, then bytes
@@ -90,7 +90,7 @@ struct TraceHeader {
 ///
 /// Commands: opengate; threshold (value); release; leaveorder (the rank follows its log no further); stop (SIGSTOP to the rank's caller thread); kill (rank and
 /// gdb); finish (the window has seen the end: exit with the rank's code); poll (send State now); stdin is
-/// mpirun's business.
+/// mpirun's business. wholeorder: the Order frames since Config are the log that replaces a partial one.
 
 /// Lines of "name value\n"; values may hold anything but newline (escaped as \n, backslash as \\).
 using Fields = std::map<std::string, std::string, std::less<>>;

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <utility>
 
@@ -23,6 +24,8 @@ using trace::PollOutcome;
 namespace {
 
 using Entry = OrderEntry;
+
+constexpr std::uint32_t kCallsPerStep = 128;
 
 /// False if an event with these details leaves MPI no choice, and a replay can force all of it.
 bool concernsOrder(const EventDetails& details) {
@@ -46,34 +49,78 @@ bool hasFixedOrder(const Timeline& timeline, RankId rank) {
     return end == nullptr || !end->result;
 }
 
-class Builder {
+bool cancelsAny(const Timeline& timeline, RankId rank) {
+    for (std::uint32_t id = 0; id < timeline.detailsCount(rank); ++id) {
+        if (trace::functionClass(timeline.details(rank, DetailsId(id)).function) == CallClass::Cancel) {
+            return true;
+        }
+    }
+    return false;
+}
+
+} // namespace
+
+/// Passes over the calls that a rank has when the walk starts, and collects their entries.
+class OrderWalk {
   public:
-    Builder(const Timeline& timeline, RankId rank, const Choice* choice = nullptr, const std::atomic<bool>* cancelled = nullptr)
-        : m_timeline(timeline), m_rank(rank), m_cancelled(cancelled) {
+    OrderWalk(const Timeline& timeline, RankId rank, std::uint64_t openFailures, const Choice* choice = nullptr)
+        : m_timeline(timeline), m_rank(rank), m_openFailures(openFailures), m_cancelsAny(cancelsAny(timeline, rank)) {
         if (choice != nullptr) {
             m_chosen.emplace(timeline, rank, *choice, m_posts);
         }
+        if (timeline.firstEvent(rank).value() > 1) {
+            m_log.unforced = Unforced{Unforced::Why::Missing, timeline.firstEvent(rank)};
+        } else if (m_chosen || !hasFixedOrder(timeline, rank)) {
+            m_calls = timeline.callCount(rank);
+        }
     }
 
-    OrderLog build(std::uint64_t openFailures, const OrderEntries& planned, const OrderMarks* marks, const FoundRaces* racing) {
-        take(openFailures);
+    [[nodiscard]] bool ended() const { return m_next >= m_calls; }
+    [[nodiscard]] std::uint64_t settled() const { return m_settled; }
+
+    void take(std::uint32_t calls) {
+        for (; calls > 0 && !ended(); --calls) {
+            takeCall({m_rank, CallIndex(m_next++)});
+        }
+    }
+
+    /// Moves the entries that no later call can change into the log. Not once it has ended().
+    void settle(const FoundRaces* racing) {
+        const std::uint64_t next = m_timeline.call({m_rank, CallIndex(m_next)}).begin.value();
+        const std::uint64_t until = m_open.empty() ? next : std::min(next, m_open.begin()->first);
+        OrderEntries entries = takeBefore(m_entries, until);
+        StartedSources started = takeBefore(m_started, until);
+        if (racing != nullptr) {
+            keepRacing(entries, started, *racing);
+        }
+        putSources(started, entries);
+        write(entries);
+        m_settled = std::max(m_settled, until);
+    }
+
+    OrderLog partialLog() {
+        write({{m_settled, {OrderKind::Pending, {}}}});
+        m_log.partial = true;
+        return std::move(m_log);
+    }
+
+    OrderLog wholeLog(const OrderEntries& planned, const OrderMarks* marks, const FoundRaces* racing) {
         if (racing != nullptr) {
             keepRacing(m_entries, m_started, *racing);
         }
-        putSources();
+        putSources(m_started, m_entries);
         for (const auto& [event, entry] : planned) {
             plan(event, entry);
         }
         if (marks != nullptr) {
             marks->put(m_rank, m_entries);
         }
-        m_log.bytes = bytesOf(m_entries);
-        m_log.entries = m_entries.size();
+        write(m_entries);
         return std::move(m_log);
     }
 
     OrderEntries entries() {
-        take(0);
+        take(m_calls);
         if (const auto race = m_chosen->unseen()) {
             put(*race, m_chosen->choice().source + 1);
         }
@@ -83,51 +130,58 @@ class Builder {
             }
             put(left.post, std::uint64_t(left.got.source) + 1);
         }
-        putSources();
+        putSources(m_started, m_entries);
         if (const auto awaited = m_chosen->awaited()) {
             m_entries[awaited->event] = {OrderKind::Awaited, {awaited->serial}};
         }
         // Calls behind what is shared may be others then: that a receive was cancelled in vain, say, is not for the cancel of another.
         std::erase_if(m_entries, [&](const auto& one) { return !m_chosen->comes(one.first); });
-        return {m_entries.begin(), m_entries.end()};
+        return std::move(m_entries);
     }
 
   private:
-    void take(std::uint64_t openFailures) {
-        const std::uint32_t calls = m_timeline.callCount(m_rank);
-        if (m_timeline.firstEvent(m_rank).value() > 1) {
-            m_log.unforced = Unforced{Unforced::Why::Missing, m_timeline.firstEvent(m_rank)};
+    template <typename ByEvent>
+    static ByEvent takeBefore(ByEvent& all, std::uint64_t event) {
+        if (all.empty() || all.rbegin()->first < event) {
+            return std::exchange(all, {});
+        }
+        ByEvent taken;
+        while (all.begin()->first < event) {
+            taken.insert(taken.end(), all.extract(all.begin()));
+        }
+        return taken;
+    }
+
+    void write(const OrderEntries& entries) {
+        // A request that MPI_Request_get_status saw complete gets its entry a second time.
+        for (auto at = entries.lower_bound(m_settled); at != entries.end(); ++at) {
+            replay::put(m_log.bytes, at->first - std::exchange(m_written, at->first), at->second);
+            ++m_log.entries;
+        }
+    }
+
+    void takeCall(CallRef at) {
+        m_at = at;
+        const Call call = m_timeline.call(m_at);
+        const EventDetails& begin = m_timeline.details(m_rank, call.beginDetails);
+        if (!m_log.unforced) {
+            if (const auto why = whyUnforced(m_timeline, m_at)) {
+                m_log.unforced = Unforced{*why, call.begin};
+            }
+        }
+        if (begin.thread != 0) {
+            m_next = m_calls; // event numbers are not the same each time
             return;
         }
-        if (!m_chosen && hasFixedOrder(m_timeline, m_rank)) {
-            return;
-        }
-        constexpr std::uint32_t kLook = 1U << 14; // calls between two looks at whether anybody still wants it
-        for (std::uint32_t i = 0; i < calls; ++i) {
-            if (m_cancelled != nullptr && i % kLook == 0 && m_cancelled->load(std::memory_order_relaxed)) {
-                return;
-            }
-            m_at = {m_rank, CallIndex(i)};
-            const Call call = m_timeline.call(m_at);
-            const EventDetails& begin = m_timeline.details(m_rank, call.beginDetails);
-            if (!m_log.unforced) {
-                if (const auto why = whyUnforced(m_timeline, m_at)) {
-                    m_log.unforced = Unforced{*why, call.begin};
-                }
-            }
-            if (begin.thread != 0) {
-                break; // event numbers are not the same each time
-            }
-            takeBegin(call, begin);
-            if (call.end.value() != 0) {
-                takeEnd(call, begin, m_timeline.details(m_rank, call.endDetails));
-            } else if (const RankEnd* end = m_timeline.endOf(m_rank); !m_chosen && end != nullptr && end->failedCall == call.begin) {
-                Call failed = call;
-                failed.pollFailures = openFailures;
-                takeEnd(failed, begin, *end->result);
-            } else if (trace::isPoll(trace::functionClass(begin.function))) {
-                m_entries[call.begin.value()] = {OrderKind::Poll, {openFailures, std::uint64_t(PollOutcome::Open)}};
-            }
+        takeBegin(call, begin);
+        if (call.end.value() != 0) {
+            takeEnd(call, begin, m_timeline.details(m_rank, call.endDetails));
+        } else if (const RankEnd* end = m_timeline.endOf(m_rank); !m_chosen && end != nullptr && end->failedCall == call.begin) {
+            Call failed = call;
+            failed.pollFailures = m_openFailures;
+            takeEnd(failed, begin, *end->result);
+        } else if (trace::isPoll(trace::functionClass(begin.function))) {
+            m_entries[call.begin.value()] = {OrderKind::Poll, {m_openFailures, std::uint64_t(PollOutcome::Open)}};
         }
     }
 
@@ -139,8 +193,28 @@ class Builder {
         if (m_chosen) {
             m_chosen->begin(m_at, begin);
         }
-        if (trace::functionClass(begin.function) == CallClass::Cancel && !begin.requests.empty()) {
-            m_cancels[m_posts.serialOf(begin.requests.front())] = call.begin.value();
+        const CallClass callClass = trace::functionClass(begin.function);
+        if (callClass == CallClass::Cancel && !begin.requests.empty()) {
+            const std::uint32_t serial = m_posts.serialOf(begin.requests.front());
+            m_open.erase({std::exchange(m_cancels[serial], call.begin.value()), serial});
+            if (serial != RequestPosts::kNoSerial) {
+                m_open.emplace(call.begin.value(), serial);
+            }
+        } else if (callClass == CallClass::Start) {
+            for (const trace::RequestRef request : begin.requests) {
+                noteOpen(m_posts.serialOf(request));
+            }
+        } else if (trace::createsRequest(callClass) && (m_cancelsAny || begin.recvPeer == kAnySource)) {
+            noteOpen(m_posts.last());
+        }
+    }
+
+    void noteOpen(std::uint32_t serial) {
+        if (serial == RequestPosts::kNoSerial) {
+            return;
+        }
+        if (const RequestPost post = m_posts[serial]; post.place().first != 0 && (m_cancelsAny || post.anySource)) {
+            m_open.emplace(post.place().first, serial);
         }
     }
 
@@ -231,6 +305,7 @@ class Builder {
             return;
         }
         const RequestPost& post = m_posts[serial];
+        m_open.erase({post.place().first, serial});
         const auto cancel = m_cancels.find(serial);
         const bool choose = m_chosen && m_chosen->isRace(m_at, serial);
         if (m_chosen && !choose && !m_chosen->keeps(m_at, end, completion, cancel != m_cancels.end() ? cancel->second : 0)) {
@@ -241,6 +316,7 @@ class Builder {
             if (!cancelled) {
                 m_entries[cancel->second] = {OrderKind::Kept, {}};
             }
+            m_open.erase({cancel->second, serial});
             m_cancels.erase(cancel);
         }
         if (cancelled) {
@@ -265,14 +341,14 @@ class Builder {
         }
     }
 
-    void putSources() {
-        for (const auto& [event, positions] : m_started) {
+    static void putSources(const StartedSources& started, OrderEntries& entries) {
+        for (const auto& [event, positions] : started) {
             Entry entry{OrderKind::Starts, {positions.size()}};
             for (const auto& [position, source] : positions) {
                 entry.numbers.push_back(position);
                 entry.numbers.push_back(source);
             }
-            m_entries[event] = std::move(entry);
+            entries[event] = std::move(entry);
         }
     }
 
@@ -296,25 +372,58 @@ class Builder {
 
     const Timeline& m_timeline;
     RankId m_rank;
-    const std::atomic<bool>* m_cancelled;
+    std::uint64_t m_openFailures;
+    bool m_cancelsAny;
+    std::uint32_t m_calls = 0; ///< to be read
+    std::uint32_t m_next = 0;
     CallRef m_at{RankId(0), CallIndex(0)}; ///< the call at hand
     OrderLog m_log;
     RequestPosts m_posts;
     std::optional<ChosenOrder> m_chosen; ///< where a choice is made
     std::unordered_map<std::uint32_t, std::uint64_t> m_cancels; ///< by serial; whose outcome is not known yet
-    EntriesByCall m_entries;
+    /// The calls whose entries depend on a completion that is still to come: their begin, and the request's serial.
+    std::set<std::pair<std::uint64_t, std::uint32_t>> m_open;
+    OrderEntries m_entries; ///< not yet in the log
     StartedSources m_started;
+    std::uint64_t m_settled = 0;
+    std::uint64_t m_written = 0; ///< event of the log's last entry
 };
 
-} // namespace
+OrderLogMaker::OrderLogMaker(const Timeline& timeline, RankId rank, std::uint64_t openFailures, const OrderEntries& planned,
+                             const OrderMarks* marks, const FoundRaces* racing)
+    : m_walk(std::make_unique<OrderWalk>(timeline, rank, openFailures)), m_planned(planned), m_marks(marks), m_racing(racing) {}
+
+OrderLogMaker::~OrderLogMaker() = default;
+
+bool OrderLogMaker::advance() {
+    m_walk->take(kCallsPerStep);
+    if (m_walk->ended()) {
+        return false;
+    }
+    if (m_marks == nullptr && m_planned.empty()) {
+        m_walk->settle(m_racing);
+    }
+    return true;
+}
+
+std::uint64_t OrderLogMaker::settled() const {
+    return m_walk->settled();
+}
+
+OrderLog OrderLogMaker::finish() {
+    return m_walk->ended() ? m_walk->wholeLog(m_planned, m_marks, m_racing) : m_walk->partialLog();
+}
 
 OrderLog orderLogOf(const Timeline& timeline, RankId rank, std::uint64_t openFailures, const OrderEntries& planned,
-                    const OrderMarks* marks, const FoundRaces* racing, const std::atomic<bool>* cancelled) {
-    return Builder(timeline, rank, nullptr, cancelled).build(openFailures, planned, marks, racing);
+                    const OrderMarks* marks, const FoundRaces* racing) {
+    OrderLogMaker maker(timeline, rank, openFailures, planned, marks, racing);
+    while (maker.advance()) {
+    }
+    return maker.finish();
 }
 
 OrderEntries plannedOrder(const Timeline& timeline, RankId rank, const Choice& choice) {
-    return Builder(timeline, rank, &choice).entries();
+    return OrderWalk(timeline, rank, 0, &choice).entries();
 }
 
 } // namespace stopline::replay

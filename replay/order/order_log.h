@@ -8,10 +8,10 @@
 
 #include "tracelib/format/order.h"
 
-#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -32,6 +32,7 @@ struct OrderLog {
     std::vector<std::byte> bytes; ///< as tracelib/order.h says; empty when nothing is to be forced
     std::uint64_t entries = 0;
     std::optional<Unforced> unforced; ///< the first of them
+    bool partial = false;             ///< it ends with OrderKind::Pending
 };
 
 /// Reads the recording of one rank as far as it goes. `openFailures`: how often the poll has failed that had not ended
@@ -39,10 +40,34 @@ struct OrderLog {
 /// nothing is, they are left to MPI, and so is what follows the recording's end. With `marks`, the log is the one of the
 /// replay by marked messages (order_marks.h). With `racing`, the sources of all receives and probes that did not race are
 /// left to MPI as well: they have no choice where those that did are forced. Not both. Control messages are not in it, see
-/// withControls(). Once it is `cancelled`, what is returned is not whole.
+/// withControls().
 [[nodiscard]] OrderLog orderLogOf(const Timeline& timeline, RankId rank, std::uint64_t openFailures = 0,
                                   const OrderEntries& planned = {}, const OrderMarks* marks = nullptr,
-                                  const FoundRaces* racing = nullptr, const std::atomic<bool>* cancelled = nullptr);
+                                  const FoundRaces* racing = nullptr);
+
+class OrderWalk;
+
+/// orderLogOf() in steps, between which the timeline may grow. `marks` and `racing` must outlive it.
+class OrderLogMaker {
+  public:
+    OrderLogMaker(const Timeline& timeline, RankId rank, std::uint64_t openFailures, const OrderEntries& planned,
+                  const OrderMarks* marks, const FoundRaces* racing);
+    ~OrderLogMaker();
+
+    /// Reads some calls. Returns false if none is left.
+    bool advance();
+    /// The entries of all earlier events are final. It stays at a receive until that has completed, and at 0 if there are
+    /// marks or plans.
+    [[nodiscard]] std::uint64_t settled() const;
+    /// Ends the work. The log is partial if calls are left.
+    [[nodiscard]] OrderLog finish();
+
+  private:
+    std::unique_ptr<OrderWalk> m_walk;
+    OrderEntries m_planned;
+    const OrderMarks* m_marks;
+    const FoundRaces* m_racing;
+};
 
 /// What a rank has to follow so that an execution is the recorded one up to Choice::upTo, and the choice is made. A
 /// receive posted up to there that completed later gets what it got if that had been sent up to there. Behind it a receive that

@@ -1,6 +1,5 @@
 #include "replay/order/order_log_entries.h"
 
-#include <algorithm>
 #include <utility>
 
 namespace stopline::replay {
@@ -8,7 +7,7 @@ namespace stopline::replay {
 using trace::OrderKind;
 using trace::PollOutcome;
 
-void keepRacing(EntriesByCall& entries, StartedSources& started, const FoundRaces& racing) {
+void keepRacing(OrderEntries& entries, StartedSources& started, const FoundRaces& racing) {
     for (auto at = entries.begin(); at != entries.end();) {
         OrderEntry& entry = at->second;
         if (racing.has(EventIndex(at->first), 0)) {
@@ -35,24 +34,12 @@ void put(std::vector<std::byte>& bytes, std::uint64_t number) {
     bytes.push_back(std::byte(number));
 }
 
-std::vector<std::byte> bytesOf(const EntriesByCall& entries) {
-    std::vector<std::pair<std::uint64_t, const OrderEntry*>> sorted;
-    sorted.reserve(entries.size());
-    for (const auto& [event, entry] : entries) {
-        sorted.emplace_back(event, &entry);
+void put(std::vector<std::byte>& bytes, std::uint64_t step, const OrderEntry& entry) {
+    put(bytes, step);
+    bytes.push_back(std::byte(entry.kind));
+    for (const std::uint64_t number : entry.numbers) {
+        put(bytes, number);
     }
-    std::sort(sorted.begin(), sorted.end());
-    std::vector<std::byte> bytes;
-    std::uint64_t before = 0;
-    for (const auto& [event, entry] : sorted) {
-        put(bytes, event - before);
-        before = event;
-        bytes.push_back(std::byte(entry->kind));
-        for (const std::uint64_t number : entry->numbers) {
-            put(bytes, number);
-        }
-    }
-    return bytes;
 }
 
 } // namespace stopline::replay

@@ -290,7 +290,7 @@ bool OrderMarks::leavesOpen(RankId rank, EventIndex begin) const {
     return at != calls.end() && (at->second & kCallOpen) != 0;
 }
 
-void OrderMarks::put(RankId rank, std::unordered_map<std::uint64_t, OrderEntry>& entries) const {
+void OrderMarks::put(RankId rank, OrderEntries& entries) const {
     if (std::size_t(rank.value()) >= ranks.size()) {
         return;
     }

@@ -35,7 +35,6 @@
 
 #include <cstdint>
 #include <map>
-#include <unordered_map>
 #include <vector>
 
 namespace stopline::replay {
@@ -63,7 +62,7 @@ struct OrderMarks {
     /// The receive or probe of any source that begins there is left to MPI.
     [[nodiscard]] bool leavesOpen(RankId rank, EventIndex begin) const;
     /// Turns what a rank is to do, receives by their sources, into what it is to do with these marks.
-    void put(RankId rank, std::unordered_map<std::uint64_t, OrderEntry>& entries) const;
+    void put(RankId rank, OrderEntries& entries) const;
 };
 
 } // namespace stopline::replay

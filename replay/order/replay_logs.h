@@ -6,6 +6,7 @@
 #include "replay/order/order_marks.h"
 #include "replay/order/replay_by.h"
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <memory>
@@ -25,6 +26,8 @@ struct ReplayLogs {
     LogsOf of;
     std::shared_ptr<const OrderMarks> marks; ///< null: by source
     std::vector<OrderLog> ranks; ///< without control messages, as those depend on where ranks are to stop
+
+    [[nodiscard]] bool partial() const { return std::ranges::any_of(ranks, &OrderLog::partial); }
 };
 
 /// Of logs that are being made; for any thread.

@@ -19,6 +19,7 @@ namespace stopline::replay {
 struct LogsOf;
 struct LogsProgress;
 struct ReplayLogs;
+class ReplayLogsMaker;
 
 /// The first event at which an execution differs from the recording.
 struct Difference {
@@ -108,8 +109,11 @@ class Recording {
 
     /// What the next execution has to follow to be the recorded one. By tag, all races must have been found. Any thread may
     /// do it while nobody changes this recording, not even by looking for races; times of the axis must have been asked for
-    /// before. Null once it is cancelled.
-    [[nodiscard]] std::shared_ptr<const ReplayLogs> makeReplayLogs(ReplayBy how, LogsProgress& progress) const;
+    /// before. Null once it is cancelled. By source, a rank's log may be partial if it includes its event in `enough`.
+    [[nodiscard]] std::shared_ptr<const ReplayLogs> makeReplayLogs(ReplayBy how, LogsProgress& progress,
+                                                                   std::vector<std::uint64_t> enough = {}) const;
+    /// Makes the whole logs by source in steps. It is valid until the timeline is replaced.
+    [[nodiscard]] std::unique_ptr<ReplayLogsMaker> replayLogsMaker() const;
     /// What was made last, if it is made so and still holds; else null.
     [[nodiscard]] std::shared_ptr<const ReplayLogs> replayLogs(ReplayBy how) const;
     void keepReplayLogs(std::shared_ptr<const ReplayLogs> logs) { m_logs = std::move(logs); }

@@ -3,7 +3,7 @@
 #include "replay/recording/recording.h"
 
 #include "replay/recording/recording_feed.h"
-#include "replay/order/replay_logs.h"
+#include "replay/recording/replay_logs_maker.h"
 
 #include <algorithm>
 #include <utility>
@@ -30,22 +30,25 @@ LogsOf Recording::logsNow(ReplayBy how) const {
     return now;
 }
 
-std::shared_ptr<const ReplayLogs> Recording::makeReplayLogs(ReplayBy how, LogsProgress& progress) const {
-    auto made = std::make_shared<ReplayLogs>();
-    made->of = logsNow(how);
+std::shared_ptr<const ReplayLogs> Recording::makeReplayLogs(ReplayBy how, LogsProgress& progress,
+                                                            std::vector<std::uint64_t> enough) const {
+    ReplayLogs begun{logsNow(how), nullptr, {}};
     if (how != ReplayBy::Source) {
-        made->marks = std::make_shared<const OrderMarks>(
+        begun.marks = std::make_shared<const OrderMarks>(
             m_races.orderMarks(how == ReplayBy::TagBounded ? m_timeline.get() : nullptr, &progress.cancelled));
     }
-    for (std::size_t i = 0; i < made->of.last.size() && !progress.cancelled; ++i) {
-        progress.rank = int(i);
-        // Marks are found in the whole recording, whatever else is known of its races.
-        const bool racing = made->marks == nullptr && i < m_foundRaces.size();
-        made->ranks.push_back(orderLogOf(*m_timeline, RankId(std::int32_t(i)), made->of.openFailures[i],
-                                         i < m_planned.size() ? m_planned[i] : OrderEntries(), made->marks.get(),
-                                         racing ? &m_foundRaces[i] : nullptr, &progress.cancelled));
+    ReplayLogsMaker maker({*m_timeline, m_planned, m_foundRaces}, std::move(begun), std::move(enough));
+    std::shared_ptr<const ReplayLogs> made;
+    while (made == nullptr && !progress.cancelled) {
+        progress.rank.store(std::min(maker.rank(), m_timeline->rankCount() - 1), std::memory_order_relaxed);
+        made = maker.step();
     }
-    return progress.cancelled ? nullptr : made;
+    return made;
+}
+
+std::unique_ptr<ReplayLogsMaker> Recording::replayLogsMaker() const {
+    return std::make_unique<ReplayLogsMaker>(ReplayLogsMaker::Sources{*m_timeline, m_planned, m_foundRaces},
+                                             ReplayLogs{logsNow(ReplayBy::Source), nullptr, {}}, std::vector<std::uint64_t>());
 }
 
 std::shared_ptr<const ReplayLogs> Recording::replayLogs(ReplayBy how) const {

@@ -41,6 +41,9 @@ enum class OrderKind : std::uint8_t {
     Controls = 9,
     /// Behind this event, an end: a request is waited for. Its number among those that the rank has made, from 1.
     Awaited = 10,
+    /// The last entry of a partial log: what the calls from here on do is not known yet. The agent appends the whole log to
+    /// the file later, and raises MappingHeader::orderBytes.
+    Pending = 11,
 };
 
 /// Which messages of a call are marked.

@@ -16,8 +16,9 @@ constexpr std::uint64_t kRaceEventsPerTurn = 50'000;
 
 } // namespace
 
-OrderLogBuilder::OrderLogBuilder(Recording& recording, ReplayBy how, Done done)
-    : m_source(recording), m_how(how), m_done(std::move(done)) {
+OrderLogBuilder::OrderLogBuilder(Recording& recording, ReplayBy how, std::vector<std::uint64_t> enough,
+                                 Done done)
+    : m_source(recording), m_how(how), m_enough(std::move(enough)), m_done(std::move(done)) {
     m_since.start();
     connect(&m_tick, &QTimer::timeout, this, [this] {
         if (!progress().isEmpty()) {
@@ -78,7 +79,7 @@ void OrderLogBuilder::make() {
                                 EventIndex(1)); // brings its times up to date; then it is only read
     }
     m_thread = inBackground([this] {
-        const std::shared_ptr<const ReplayLogs> made = m_source.makeReplayLogs(m_how, m_progress);
+        const std::shared_ptr<const ReplayLogs> made = m_source.makeReplayLogs(m_how, m_progress, m_enough);
         if (made != nullptr) {
             QMetaObject::invokeMethod(
                 this,

@@ -8,9 +8,11 @@
 #include "replay/order/replay_logs.h"
 #include "replay/recording/recording.h"
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <thread>
+#include <vector>
 
 namespace stopline::replay {
 
@@ -20,8 +22,8 @@ class OrderLogBuilder : public QObject {
     Q_OBJECT
   public:
     using Done = std::function<void(const std::shared_ptr<const ReplayLogs>&)>;
-    /// Calls `done` once, from the event loop.
-    OrderLogBuilder(Recording& recording, ReplayBy how, Done done);
+    /// Calls `done` once, from the event loop. For `enough`, see Recording::makeReplayLogs().
+    OrderLogBuilder(Recording& recording, ReplayBy how, std::vector<std::uint64_t> enough, Done done);
     ~OrderLogBuilder() override;
     /// Empty at first.
     [[nodiscard]] QString progress() const;
@@ -36,6 +38,7 @@ class OrderLogBuilder : public QObject {
 
     Recording& m_source;
     ReplayBy m_how;
+    std::vector<std::uint64_t> m_enough;
     Done m_done;
     LogsProgress m_progress;
     bool m_racesKnown = false;

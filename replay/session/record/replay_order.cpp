@@ -16,8 +16,27 @@
 
 namespace stopline::replay {
 
+namespace {
+
+/// The events that partial logs should include: each rank's place, and some more for the user's next steps.
+std::vector<std::uint64_t> withMargin(std::vector<std::uint64_t> places) {
+    constexpr std::uint64_t kMarginOfAll = 1U << 18U;
+    constexpr std::uint64_t kLeastMargin = 4096;
+    for (std::uint64_t& place : places) {
+        place = std::max(place, place + std::max(kLeastMargin, kMarginOfAll / places.size()));
+    }
+    return places;
+}
+
+QByteArray toByteArray(const std::vector<std::byte>& log) {
+    return {reinterpret_cast<const char*>(log.data()), qsizetype(log.size())};
+}
+
+} // namespace
+
 ReplayOrder::ReplayOrder(Core& core, CurrentRecording& recording)
-    : m_events(core.events), m_notices(core.notices), m_recording(recording), m_job(core.job) {}
+    : m_events(core.events), m_ranks(core.ranks), m_notices(core.notices), m_recording(recording),
+      m_job(core.job) {}
 
 void ReplayOrder::setReplayBy(ReplayBy how) {
     m_replayBy = how;
@@ -29,9 +48,12 @@ void ReplayOrder::prepare(const std::vector<Target>& goal, std::function<void()>
     for (const Target& target : goal) {
         places.push_back(target.place.event.value());
     }
-    const auto ready = [this, places = std::move(places),
-                        then = std::move(then)](const std::shared_ptr<const ReplayLogs>& logs) {
+    const auto ready = [this, places, then = std::move(then)](const std::shared_ptr<const ReplayLogs>& logs) {
         m_job->logs = logs;
+        if (logs->partial() && !m_ranks.alone()) {
+            m_job->completer = std::make_unique<OrderLogCompleter>(
+                m_recording, m_events, [this](const auto& whole) { completeLogs(whole); });
+        }
         if (const OrderMarks* marks = logs->marks.get()) {
             m_job->controls = marks->controls;
             if (!places.empty() && !m_job->controls.empty()) {
@@ -48,10 +70,13 @@ void ReplayOrder::prepare(const std::vector<Target>& goal, std::function<void()>
         return;
     }
     m_builder = std::make_unique<OrderLogBuilder>(
-        m_recording.edit(), m_replayBy, [this, ready](const std::shared_ptr<const ReplayLogs>& logs) {
+        m_recording.edit(), m_replayBy, withMargin(places),
+        [this, ready](const std::shared_ptr<const ReplayLogs>& logs) {
             const bool told = !progress().isEmpty();
             m_builder.release()->deleteLater(); // it is calling this function
-            m_recording.edit().keepReplayLogs(logs);
+            if (!logs->partial()) {
+                m_recording.edit().keepReplayLogs(logs);
+            }
             emit recordingReleased();
             ready(logs);
             if (told) {
@@ -61,6 +86,17 @@ void ReplayOrder::prepare(const std::vector<Target>& goal, std::function<void()>
         });
     connect(m_builder.get(), &OrderLogBuilder::progressed, &m_events, &SessionEvents::operationChanged);
     emit m_events.verbsChanged();
+}
+
+void ReplayOrder::completeLogs(const std::shared_ptr<const ReplayLogs>& whole) {
+    const std::shared_ptr<const ReplayLogs> given = std::exchange(m_job->logs, whole);
+    m_recording.edit().keepReplayLogs(whole);
+    for (const RankProcess* rank : m_ranks.liveProcesses()) {
+        const auto index = std::size_t(rank->rank().value());
+        if (index < std::min(given->ranks.size(), whole->ranks.size()) && given->ranks[index].partial) {
+            rank->link()->giveWholeOrder(toByteArray(whole->ranks[index].bytes));
+        }
+    }
 }
 
 QString ReplayOrder::progress() const {
@@ -77,8 +113,7 @@ bool ReplayOrder::configure(RankId rank, agent::RankConfig& config) const {
     if (m_job->logs == nullptr || index >= m_job->logs->ranks.size()) {
         return false;
     }
-    const std::vector<std::byte> log = withControls(m_job->logs->ranks[index].bytes, m_job->controls, rank);
-    config.order = QByteArray(reinterpret_cast<const char*>(log.data()), qsizetype(log.size()));
+    config.order = toByteArray(withControls(m_job->logs->ranks[index].bytes, m_job->controls, rank));
     return true;
 }
 

@@ -10,6 +10,7 @@
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/job_scope.h"
 #include "replay/session/record/order_log_builder.h"
+#include "replay/session/record/order_log_completer.h"
 
 #include <functional>
 #include <memory>
@@ -21,6 +22,7 @@ namespace stopline::replay {
 struct Core;
 class CurrentRecording;
 class Notices;
+class RankTable;
 class SessionEvents;
 
 /// The order logs that force a replay to match messages as the recording did.
@@ -31,6 +33,7 @@ class ReplayOrder : public QObject {
 
     void setReplayBy(ReplayBy how);
     /// Builds or reuses the logs for a replay to `goal` (empty for the whole run), then calls `then`.
+    /// If the goal lies early in a long recording, the ranks start with partial logs and get the rest later.
     void prepare(const std::vector<Target>& goal, std::function<void()> then);
     /// While true, a worker thread reads the recording and nothing may change it.
     [[nodiscard]] bool preparing() const { return m_builder != nullptr; }
@@ -54,8 +57,10 @@ class ReplayOrder : public QObject {
 
   private:
     [[nodiscard]] QString unforcedFrom(RankId rank) const;
+    void completeLogs(const std::shared_ptr<const ReplayLogs>& whole);
 
     SessionEvents& m_events;
+    RankTable& m_ranks;
     Notices& m_notices;
     CurrentRecording& m_recording;
 
@@ -66,6 +71,7 @@ class ReplayOrder : public QObject {
     struct JobState {
         std::shared_ptr<const ReplayLogs> logs;
         std::vector<ControlMessage> controls; ///< without those that would keep ranks from their targets
+        std::unique_ptr<OrderLogCompleter> completer;
     };
     PerJob<JobState> m_job;
 };

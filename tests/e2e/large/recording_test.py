@@ -10,9 +10,21 @@ EVENTS_PER_ROUND = 8
 
 
 class Tests(Case):
+    def record(self, ranks, program, *arguments):
+        return self.call(self.stopline, "record", "-o", "run.stopline", "--", os.environ["TEST_LAUNCHER"],
+                         "--oversubscribe", "--mca", "mpi_yield_when_idle", 1, "-n", ranks,
+                         BUILD / "tests/e2e/large" / program, *arguments)
+
+    def test_replay_from_an_early_place_keeps_the_order(self):
+        """The ranks start with partial order logs, and run past their end."""
+        order = re.search(r"order \w+", self.record(3, "gather_any", 60_000))[0]
+        printed = self.script("point 0 21 before; stopline past; go; expect print received rank 0 = 9; "
+                              "continue; wait exited; output", "--debug-log", "debug.log", "open", "run.stopline")
+        self.assertIn(order, printed)
+        self.assertIn("wholeorder", (self.folder / "debug.log").read_text())
+
     def test_stopline_in_the_middle(self):
-        self.call(self.stopline, "record", "-o", "run.stopline", "--", os.environ["TEST_LAUNCHER"], "--oversubscribe",
-                  "--mca", "mpi_yield_when_idle", 1, "-n", 2, BUILD / "tests/e2e/large/patterns", "solver", ROUNDS)
+        self.record(2, "patterns", "solver", ROUNDS)
         step = 31_234
         allreduce = 2 + step * EVENTS_PER_ROUND + 7
         printed = self.script(f"point 0 {allreduce} after; stopline past; go; ranks; print step rank all",

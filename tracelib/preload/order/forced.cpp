@@ -1,9 +1,11 @@
 #include "tracelib/preload/order/forced.h"
 
+#include "tracelib/preload/datalog/kernel.h"
 #include "tracelib/preload/wrappers/wrappers.h"
 
 #include <climits>
 #include <sched.h>
+#include <sys/mman.h>
 
 namespace stopline::preload {
 
@@ -21,6 +23,7 @@ char nothing;
 } // namespace
 
 void Forced::follow(const std::byte* bytes, std::size_t size) {
+    m_file = {bytes, size};
     m_log = OrderReader(bytes, size);
     if (m_log.kind() == OrderKind::Controls) {
         OrderReader entry = m_log;
@@ -49,13 +52,38 @@ bool Patience::again() {
     return !forced.left();
 }
 
+bool Forced::awaitWholeLog() {
+    static constexpr timespec kPause{0, 1'000'000};
+    std::uint64_t size = 0;
+    while ((size = rank.header->orderBytes.load(std::memory_order_acquire)) <= m_file.size()) {
+        if (left()) {
+            return false;
+        }
+        kernel(SYS_nanosleep, &kPause, 0);
+    }
+    // With an old size of 0 this maps the file again, so readers of the first mapping stay valid.
+    const long address = kernel(SYS_mremap, m_file.data(), 0, size, MREMAP_MAYMOVE);
+    if (address < 0) {
+        complain("the rest of the recorded order cannot be read, and is not followed", int(-address));
+        return false;
+    }
+    const std::size_t partial = m_file.size();
+    m_file = {reinterpret_cast<const std::byte*>(address), size};
+    m_log = OrderReader(m_file.data() + partial, size - partial);
+    return true;
+}
+
 OrderReader Forced::take(std::uint64_t event) {
-    if (left()) {
+    while (m_log.event() < event && m_log.kind() != OrderKind::Pending) { // the program went another way: whoever compares will say so
+        m_log.skip();
+    }
+    const bool pending = m_log.kind() == OrderKind::Pending && m_log.event() <= event;
+    if (left() || (pending && !awaitWholeLog())) {
         stop();
         return {};
     }
-    while (m_log.event() < event) { // the program went another way: whoever compares will say so
-        m_log.skip();
+    if (pending) {
+        return take(event);
     }
     OrderReader entry;
     if (m_log.event() == event) {

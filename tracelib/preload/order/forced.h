@@ -15,6 +15,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 
 namespace stopline::preload {
 
@@ -119,6 +120,8 @@ class Forced {
     };
     /// The entry of a call, to be read; the log goes on behind it.
     trace::OrderReader take(std::uint64_t event);
+    /// Replaces a partial log by the whole one. False if that is not to be followed.
+    bool awaitWholeLog();
     Receive* find(MPI_Request handle);          ///< under the lock
     std::optional<Receive> copyOf(MPI_Request handle);
     void renamed(MPI_Request handle, MPI_Request now);
@@ -131,6 +134,7 @@ class Forced {
                             const trace::RequestRef* refs);
 
     std::uint64_t m_next = 0; ///< begin of the call of the next entry
+    std::span<const std::byte> m_file; ///< as far as it is mapped
     trace::OrderReader m_log;
     std::atomic<bool> m_severalThreads{false};
     std::atomic<std::size_t> m_shadows{0}; ///< receives that one of ours stands for; changed under the lock
