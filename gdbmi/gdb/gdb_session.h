@@ -94,6 +94,9 @@ struct StopEvent {
     QString oldValue, newValue; ///< of WatchpointTrigger
     QString newProgram;       ///< of Exec: path of the program that runs from now on
     Frame frame;              ///< innermost frame as gdb reports it; function empty if none given
+    /// Since the last stop a condition has called a function, in a gdb before version 15. Such a gdb can crash if one thread
+    /// handles a signal at a breakpoint while another one evaluates that condition.
+    bool afterConditionCall = false;
 };
 
 struct Thread {

@@ -128,6 +128,7 @@ struct GdbSession::Impl {
     QByteArrayList unparsed; ///< the last lines that were not MI, for messages
     bool cutOff = false;     ///< the connection has ended; what is left of a line is not judged
     ConditionComplaint conditionComplaint;
+    bool conditionCalled = false; ///< for StopEvent::afterConditionCall
     std::string saidSinceResume; ///< on gdb's log; the reason of what it may take back
     int malformedRun = 0; ///< such lines since the last good record
 

@@ -100,6 +100,10 @@ void GdbSession::Impl::handle(Record&& record) {
             emit q->hitIgnored(QByteArray(record.text.c_str() + mark.size()).trimmed().toInt());
             break;
         }
+        if (record.text.starts_with("stopline-condition-call")) {
+            conditionCalled = true;
+            break;
+        }
         conditionComplaint.take(record.text);
         if (state == GdbState::Running && saidSinceResume.size() < kMostSaid) {
             saidSinceResume += record.text;
@@ -153,6 +157,7 @@ void GdbSession::Impl::handleExec(const Record& record) {
 
 void GdbSession::Impl::handleStop(const Record& record) {
     StopEvent event = toStopEvent(record);
+    event.afterConditionCall = std::exchange(conditionCalled, false);
     libraries.nameRuntime(event.frame);
     const QPointer<GdbSession> alive(q); // whoever hears of a change may delete the session
     if (attachPhase == AttachPhase::Accepted) {

@@ -210,6 +210,7 @@ void RankProcess::markStop(const Target& stop) {
     }
     // A pending signal comes first, and only the main thread can return to its stop.
     const bool restorable = !stoppedByFailure(m_view) && m_thread == 1 && stop.place == m_view.place &&
+                            !m_lastStop.afterConditionCall &&
                             (stop.runOn.kind == RunOn::Kind::Address || m_link->status().replay.inCall);
     m_link->markStop(restorable ? stop.stop : 0);
 }

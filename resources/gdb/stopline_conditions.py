@@ -22,6 +22,7 @@ def on_call(event: Any) -> None:
         if gdb.selected_thread().is_running():  # only while a condition is evaluated
             _earlier[thread] = gdb.parameter("scheduler-locking"), block_signals(thread)
             gdb.execute("set scheduler-locking on", to_string=True)
+            gdb.write("stopline-condition-call\n", gdb.STDLOG)  # the next stop must not take a checkpoint
     elif thread in _earlier:
         locking, mask = _earlier.pop(thread)
         with contextlib.suppress(ValueError, gdb.error):  # the call has ended the rank
