@@ -8,7 +8,7 @@
 //   library exit _exit _Exit quick_exit
 //                          libc: a rank that leaves without MPI_Finalize stops first
 //   clock clock_gettime gettimeofday time getrusage times MPI_Wtime PMPI_Wtime
-//   getrandom getentropy arc4random{,_buf,_uniform} getpid
+//   getrandom getentropy arc4random{,_buf,_uniform} getpid, and syscall for SYS_getrandom
 //   open open64 openat openat64 __open_2 __open64_2 read __read_chk close fopen fopen64 fdopen fileno
 //   std::random_device::_M_getval()
 //                          libc and libstdc++: what the program is told of the world outside is noted, and told again

@@ -100,6 +100,7 @@ function(stopline_preload_module dialect)
         loader_events.cpp
         real.cpp
         requests.cpp
+        inputs/raw_random.cpp
         inputs/sent.cpp
         inputs/sent_version1.cpp
         segments.cpp

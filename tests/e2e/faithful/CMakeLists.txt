@@ -23,7 +23,7 @@ function(faithful_tests mpi launcher topic labels)
 endfunction()
 
 foreach(program assigned cancel_no_wait fails remainder_truncated restart_file result_truncated root_returns_early
-        commands fails_late orterun quota sweep wtime_backwards)
+        commands fails_late orterun quota raw_random sweep wtime_backwards)
     faithful_program(openmpi ${STOPLINE_MPICC} ${program}.c)
 endforeach()
 foreach(program calls_in_condition threads_blame_heap threads_poll threads_share_collective)
@@ -47,7 +47,7 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} files long
     language:streams.cpp:auto language:units.f90:auto python:auto quit_in_the_past:auto opened_without_journal
     killed:2:9 killed:8:15 input_edited unfinished_branch clean_up_at_start
     quota:close:exited quota:probe:exited quota:exit:exited quota:exit:paused)
-faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs "" wtime timed_waits python_random assignment:auto)
+faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs "" wtime timed_waits python_random raw_random assignment:auto)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} inputs long
     assignment:rerun assignment_at_stopline assignment_in_fortran assignment_dropped)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} failures ""

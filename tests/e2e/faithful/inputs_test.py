@@ -24,6 +24,14 @@ def python_random():
     assert first == second
 
 
+def raw_random():
+    out = batch(f"break {line_of('raw_random.c')}; run; wait; print sum; rollback; print sum; "
+                f"expect checkpoints 0 contains in the past; {FINISH}; output; replay; wait exited; output",
+                job(1, "raw_random"))
+    sums = re.findall(r"sum = (\d+)", out) + re.findall(r"sum (\d+), other calls pass", out)
+    assert len(sums) == 4 and len(set(sums)) == 1, sums
+
+
 def assignment(mode):
     # The second assignment falsifies the breakpoint's condition. The third is made one round later.
     batch(f"break {line_of('assigned.c')} if i == 3; run; wait; print u[100]=12345; print i=6; step; undo; "

@@ -314,7 +314,7 @@ void openEarlyValues(const trace::MappingHeader& header, int (*openFile)(std::in
     valueState.early = true;
     pthread_atfork(nullptr, nullptr, [] { valueState.early = false; });
     noteValue(ValueKind::EarlyBegin, identity);
-    following.log = mapGiven(header, openFile);
+    following.log = following.fromStart = mapGiven(header, openFile);
     following.on = following.log.kind() == ValueKind::EarlyBegin && following.log.value() == identity;
     following.log.next();
 }
@@ -350,7 +350,7 @@ void openValues(trace::MappingHeader& header, int (*openFile)(std::int32_t numbe
         }
     }
     if (valueState.noting) {
-        following.log = mapGiven(header, openFile);
+        following.log = following.fromStart = mapGiven(header, openFile);
         sent.begin(following.log);
         following.on = following.log.kind() != ValueKind::None;
         if (following.log.kind() == ValueKind::EarlyBegin) {

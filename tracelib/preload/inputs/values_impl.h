@@ -25,6 +25,7 @@ struct Following {
     bool on; ///< false from where the program has asked for something else
     trace::MappingHeader* header; ///< of this execution, once values are noted
     trace::ValueReader log;
+    trace::ValueReader fromStart;
 
     void next() {
         log.next();

@@ -7,6 +7,7 @@
 #include "tracelib/preload/files/operations.h"
 #include "tracelib/preload/files/own_writes.h"
 #include "tracelib/preload/inputs/logged_descriptors.h"
+#include "tracelib/preload/inputs/raw_random.h"
 
 #include <cerrno>
 #include <cstdarg>
@@ -162,6 +163,7 @@ void findRandom() {
     nextRead.find();
     nextReadChecked.find();
     nextClose.find();
+    findSystemCall();
 }
 
 } // namespace stopline::preload

@@ -107,7 +107,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
                                      "gettimeofday", "time", "MPI_Wtime", "PMPI_Wtime", "getentropy", "arc4random",
                                      "arc4random_buf", "arc4random_uniform", "getpid", "open", "open64", "openat",
                                      "openat64", "__open_2", "__open64_2", "read", "__read_chk", "close", "fopen",
-                                     "fopen64", "fdopen", "fileno", "_ZNSt13random_device9_M_getvalEv"};
+                                     "fopen64", "fdopen", "fileno", "syscall", "_ZNSt13random_device9_M_getvalEv"};
     allowed.insert({"__start_stopline_next", "__stop_stopline_next"}); // hidden, but GNU ld lists them
     allowed.insert({"getrusage", "times"});
     allowed.insert({"madvise", "mpi_comm_get_attr_", "pmpi_comm_get_attr_", "mpi_win_get_attr_", "pmpi_win_get_attr_"});

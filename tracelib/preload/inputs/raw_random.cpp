@@ -1,0 +1,86 @@
+#include "tracelib/preload/inputs/raw_random.h"
+
+#include "tracelib/preload/datalog/kernel.h"
+#include "tracelib/preload/inputs/values_impl.h"
+
+#include <cerrno>
+#include <dlfcn.h>
+
+namespace stopline::preload {
+
+namespace {
+
+/// Whether these bytes are noted. A marker precedes the first of them. Logs up to release 0.2.0 have neither,
+/// and a replay that asked such a log for the bytes would depart from it.
+bool notesRawRandom() {
+    constexpr ssize_t kMarker = -2;
+    static constinit bool decided = false;
+    static constinit bool noted = false;
+    if (std::exchange(decided, true)) {
+        return noted;
+    }
+    trace::ValueReader given = following.fromStart;
+    noted = given.kind() == trace::ValueKind::None;
+    for (; !noted && given.kind() != trace::ValueKind::None; given.next()) {
+        noted = given.kind() == trace::ValueKind::Random && given.value() == kMarker;
+    }
+    if (noted) {
+        const int savedErrno = errno;
+        randomBytes(nullptr, 0, [](void*, std::size_t) { return kMarker; });
+        errno = savedErrno;
+    }
+    return noted;
+}
+
+long systemCallWithoutLibc(long number, long a, long b, long c, long d, long e, long f) {
+    constexpr long kMostErrno = 4095;
+    const long result = stoplineSystemCall(number, a, b, c, d, e, f);
+    if (result < 0 && result >= -kMostErrno) {
+        errno = int(-result);
+        return -1;
+    }
+    return result;
+}
+
+} // namespace
+
+extern "C" {
+
+__attribute__((used)) constinit decltype(&systemCallWithoutLibc) stoplineNextSystemCall =
+    systemCallWithoutLibc;
+
+__attribute__((used)) long stoplineRawRandom(long number, void* buffer, std::size_t length, long flags) {
+    const auto ask = [number, flags](void* to, std::size_t bytes) {
+        return stoplineNextSystemCall(number, toWord(to), toWord(bytes), flags, 0, 0, 0);
+    };
+    const bool noted = valuesConcern(__builtin_return_address(0)) && notesRawRandom();
+    return noted ? randomBytes(buffer, length, ask) : ask(buffer, length);
+}
+}
+
+#ifdef __x86_64__
+// It only jumps. A function would copy the seventh argument, which most callers have not put on their stack.
+static_assert(SYS_getrandom == 318);
+asm(R"(
+    .pushsection .text
+    .globl syscall
+    .type syscall, @function
+syscall:
+    .cfi_startproc
+    endbr64
+    cmpl $318, %edi
+    je stoplineRawRandom
+    jmp *stoplineNextSystemCall(%rip)
+    .cfi_endproc
+    .size syscall, . - syscall
+    .popsection
+)");
+#endif
+
+void findSystemCall() {
+    if (void* next = dlsym(RTLD_NEXT, "syscall")) {
+        stoplineNextSystemCall = reinterpret_cast<decltype(stoplineNextSystemCall)>(next);
+    }
+}
+
+} // namespace stopline::preload
