@@ -24,8 +24,7 @@ class Tests(Case):
             self.assertEqual((self.folder / "steps.txt").read_text(), "kept")
 
     def test_python(self) -> None:
-        self.need_mpi4py()
-        self.assertEqual(self.record(*PYTHON_RING)[2], self.replay(2))
+        self.assertEqual(self.record(self.python(), PYTHON_RING)[2], self.replay(2))
 
     def test_moved(self) -> None:
         """As on another machine, the recorded directory and program path do not exist."""

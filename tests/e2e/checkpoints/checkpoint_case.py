@@ -3,19 +3,24 @@ import contextlib
 import itertools
 import os
 import re
+import shutil
 import subprocess
+import sys
 import tempfile
 import time
 import unittest
 from collections.abc import Callable
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[1] / "install"))
+from toolchains import toolchain  # noqa: E402
+
 SOURCES = Path(__file__).resolve().parent / "programs"
 BUILD = Path(os.environ["STOPLINE_TEST_BUILD"])
 MPI = os.environ.get("TEST_MPI", "openmpi")
 STOPLINE = BUILD / "bin/stopline"
 RING = BUILD / "tests/e2e/checkpoints" / MPI / "ring"
-PYTHON_RING = ("/usr/bin/python3", SOURCES / "ring.py")
+PYTHON_RING = SOURCES / "ring.py"
 NO_RERUN = ("--rewind", "checkpoint")
 
 
@@ -92,9 +97,13 @@ class Case(unittest.TestCase):
         goal = ticks() + 2
         self.wait_until(lambda: ticks() >= goal)
 
-    def need_mpi4py(self) -> None:
-        if MPI != "openmpi" or subprocess.run([PYTHON_RING[0], "-c", "import mpi4py"], check=False).returncode:
-            self.skipTest("no mpi4py for this MPI")
+    def python(self) -> Path:
+        """An interpreter with mpi4py. Debian builds that for Open MPI only."""
+        if MPI == "openmpi":
+            return Path("/usr/bin/python3")
+        if not shutil.which("micromamba"):
+            self.skipTest("micromamba is needed to install mpi4py for MPICH")
+        return toolchain("python_mpich") / "bin/python"
 
     def stopline(self, *arguments: object, code: int | None = 0, meanwhile: Callable[[], None] | None = None) -> str:
         """Calls `meanwhile` when a script reaches MEANWHILE."""

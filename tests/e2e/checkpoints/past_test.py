@@ -32,9 +32,9 @@ class Tests(Case):
         self.expect_true_past(output, "sums(12)")
 
     def test_python(self) -> None:
-        self.need_mpi4py()
         output = self.script("break MPI_Barrier; run; wait; rollback; rollback; point 0 40 before; stopline past; go; "
-                             f"expect checkpoints 0 contains in the past; {FINISH}", *NO_RERUN, *job(*PYTHON_RING))
+                             f"expect checkpoints 0 contains in the past; {FINISH}", *NO_RERUN,
+                             *job(self.python(), PYTHON_RING))
         self.assertEqual(output.count("rank 0 sum"), 1, output)
 
     def test_pause_in_loop(self) -> None:

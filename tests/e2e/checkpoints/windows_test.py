@@ -107,7 +107,7 @@ class Tests(Case):
 
     def test_coarrays(self):
         if MPI != "openmpi":
-            self.skipTest("OpenCoarrays is installed for Open MPI")
+            self.skipTest("with Debian's MPICH 4.0.2 this program gives a wrong result in a plain run")
         subprocess.run(["mpifort.openmpi", "-g", "-fcoarray=lib", (SOURCES / COARRAYS).resolve(), "-lcaf_openmpi", "-o",
                         self.folder / "halo"], check=True)
         update = at("UPDATE", COARRAYS)

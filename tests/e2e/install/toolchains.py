@@ -1,4 +1,5 @@
 """Environments from conda-forge, which are kept between runs of the tests."""
+import fcntl
 import os
 import shutil
 import subprocess
@@ -12,6 +13,7 @@ PACKAGES = {"openmpi5": ["openmpi=5.*=h*"], "mpich34": ["mpich=3.4.3=h*"], "mpic
             "shell": ["bash", "coreutils", "tar", "gzip"],
             **{f"python3{minor}": [f"python=3.{minor}", "mpi4py", "numpy", "openmpi=*=h*"]
                for minor in (9, 10, 12, 13, 14)},
+            "python_mpich": ["python=3.11", "mpi4py", "numpy", "mpich=4.2.*=h*"],
             "build": ["cxx-compiler", "c-compiler", "sysroot_linux-64=2.28", "cmake", "ninja", "pkg-config", "python",
                       "qt6-main", "elfutils", "openssl", "readline", "ncurses",
                       "zlib", "xxhash", "libcapstone", "gdb", "mpich=5.*=h*"]}
@@ -32,10 +34,14 @@ def toolchain(name):
     prefix = CACHE / "toolchains" / name
     wanted = " ".join(PACKAGES[name])
     stamp = prefix / "requested"
-    if not stamp.exists() or stamp.read_text() != wanted:
-        need_micromamba()
-        shutil.rmtree(prefix, ignore_errors=True)
-        subprocess.run(["micromamba", "create", "-qy", "-p", prefix, "-c", "conda-forge", *PACKAGES[name]],
-                       env=dict(os.environ, CONDA_OVERRIDE_GLIBC="2.28"), stdout=sys.stderr, check=True, timeout=1800)
-        stamp.write_text(wanted)
+    prefix.parent.mkdir(parents=True, exist_ok=True)
+    with open(f"{prefix}.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not stamp.exists() or stamp.read_text() != wanted:
+            need_micromamba()
+            shutil.rmtree(prefix, ignore_errors=True)
+            subprocess.run(["micromamba", "create", "-qy", "-p", prefix, "-c", "conda-forge", *PACKAGES[name]],
+                           env=dict(os.environ, CONDA_OVERRIDE_GLIBC="2.28"), stdout=sys.stderr, check=True,
+                           timeout=1800)
+            stamp.write_text(wanted)
     return prefix

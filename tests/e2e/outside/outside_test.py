@@ -47,19 +47,17 @@ class Tests(OutsideCase):
         self.expect_exact_past(shell=EDIT, shown=["digest"])
 
     def test_python(self):
-        self.need_mpi4py()
         (self.folder / "in.txt").write_text("5\n")
         output = self.script(f"run; wait; gdb 0 shell {EDIT}; rollback; ranks; "
                              "expect checkpoints 0 contains in the past", *NO_RERUN, *FROM_START,
-                             *job("/usr/bin/python3", PROGRAMS / "inputs.py"))
+                             *job(self.python(), PROGRAMS / "inputs.py"))
         self.assertNotIn("may differ", output)
 
     def test_python_threads(self):
         """The interpreter reads a clock whenever it waits for its lock."""
-        self.need_mpi4py()
         (self.folder / "in.txt").write_text("5\n")
         output = self.script("run; wait; rollback; expect checkpoints 0 contains in the past", *NO_RERUN, *FROM_START,
-                             *job("/usr/bin/python3", PROGRAMS / "thread_pool.py"))
+                             *job(self.python(), PROGRAMS / "thread_pool.py"))
         self.assertNotIn("sends other data", output)
 
     def test_cxx(self):
