@@ -72,6 +72,7 @@ def tree():
 
 
 def main(cases):
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryDirectory() as settings:
+        os.environ["XDG_CONFIG_HOME"] = settings  # the prompt saves and restores breakpoints there
         os.chdir(folder)
         cases[CASE](*ARGUMENTS)

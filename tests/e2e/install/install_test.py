@@ -113,6 +113,8 @@ class Tests(Case):
         """libstdc++ is static here, so gdb loads no printers by itself."""
         mpi = re.search(r"libmpi.so.40 => (\S+)", self.call("ldd", RING))[1]
         shutil.copy(mpi, self.folder)
+        for name, path in re.findall(r"(\S+) => (/(?!usr/|lib)\S+)", self.call("ldd", mpi)):
+            (self.folder / name).symlink_to(path)  # a relocatable MPI looks for these beside itself
         self.build_solver("mpicc.openmpi", self.folder, "-static-libstdc++")
         self.expect_solver_breakpoint("-n", 1, "./app")
 
