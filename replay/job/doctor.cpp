@@ -71,10 +71,12 @@ class Doctor {
         QString output;
     };
 
-    static Trial attempt(const QString& program, const QStringList& arguments) {
+    /// An empty `input` is a pipe that stays open.
+    static Trial attempt(const QString& program, const QStringList& arguments,
+                         const QString& input = QProcess::nullDevice()) {
         QProcess process;
         process.setProcessChannelMode(QProcess::MergedChannels);
-        process.setStandardInputFile(QProcess::nullDevice());
+        process.setStandardInputFile(input);
         process.start(program, arguments);
         if (!process.waitForStarted()) {
             return {-1, process.errorString()};
@@ -159,7 +161,8 @@ class Doctor {
         for (agent::AppContext& context : command.contexts) {
             context.program = QStringList{u"env"_s};
         }
-        Trial trial = attempt(command.launcher, agent::withoutAgent(command).mid(1));
+        // Hydra can die of SIGPIPE when it passes the end of its input to processes that have exited.
+        Trial trial = attempt(command.launcher, agent::withoutAgent(command).mid(1), QString());
         if (trial.code != 0) {
             const auto [text, remedy] = explainLauncherFailure(
                 trial.output.remove(QRegularExpression(uR"((?m)^\w+=.*\n?)"_s)), trial.code);
