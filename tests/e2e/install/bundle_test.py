@@ -32,7 +32,8 @@ class Tests(Case):
 
     def test_archive(self):
         need_micromamba()
-        self.call(ROOT / "resources/packaging/bundle/make-bundle", seconds=3400)
+        # The licences come from micromamba's cache, which must outlast this test as the tools do.
+        self.call("env", "-u", "XDG_DATA_HOME", ROOT / "resources/packaging/bundle/make-bundle", seconds=3400)
         prefix = self.unpack()
         files = {path: path.read_bytes() for path in prefix.rglob("*") if path.is_file()}
         self.assertEqual([path for path, content in files.items() if bytes(CACHE) in content], [])
