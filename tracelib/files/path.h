@@ -1,6 +1,9 @@
-// Paths in fixed buffers, for code that runs inside the user's program and must not allocate.
+// Paths for code that runs inside the user's program, and must use neither malloc nor much stack.
 #pragma once
 
+#include "tracelib/files/temporary_pages.h"
+
+#include <cerrno>
 #include <climits>
 #include <cstdint>
 #include <cstring>
@@ -9,18 +12,27 @@
 namespace stopline::files {
 
 /// A string of bounded length. After an overflow it reads as "", which every system call rejects.
+/// Short texts lie in the object, and others in pages of their own: a thread's whole stack may have 16 KiB.
 template <std::size_t Capacity>
 class FixedText {
   public:
-    FixedText() { m_text[0] = '\0'; }
+    FixedText() { m_short[0] = '\0'; }
+    FixedText(const FixedText& other) : FixedText() { *this = other; }
+    FixedText& operator=(const FixedText& other) {
+        if (this != &other) {
+            assign(other);
+            m_overflowed = m_overflowed || other.m_overflowed;
+        }
+        return *this;
+    }
     explicit FixedText(std::string_view text) : FixedText() { *this << text; }
 
     FixedText& operator<<(std::string_view text) {
-        if (m_overflowed || text.size() >= Capacity - m_size) {
+        if (m_overflowed || text.size() >= Capacity - m_size || (m_size + text.size() >= room() && !grow())) {
             m_overflowed = true;
             shorten(0);
         } else if (!text.empty()) {
-            std::memmove(m_text + m_size, text.data(), text.size());
+            std::memmove(data() + m_size, text.data(), text.size());
             shorten(m_size + text.size());
         }
         return *this;
@@ -44,32 +56,49 @@ class FixedText {
     }
     void shorten(std::size_t size) {
         m_size = size;
-        m_text[size] = '\0';
+        data()[size] = '\0';
     }
-    /// Sets the text through `read(buffer, capacity)`, which returns the length or -1.
+    /// Sets the text through `read(buffer, capacity)`, which returns the length or -1. It is repeated with
+    /// more room if it fills the buffer or fails with ERANGE.
     template <typename Read>
     bool fill(Read read) {
-        const long length = read(m_text, Capacity);
-        const bool fits = length >= 0 && static_cast<std::size_t>(length) < Capacity;
+        long length = read(data(), room());
+        if ((length < 0 ? errno == ERANGE : static_cast<std::size_t>(length) >= room()) && grow()) {
+            length = read(data(), room());
+        }
+        const bool fits = length >= 0 && static_cast<std::size_t>(length) < room();
         m_overflowed = false;
         shorten(fits ? static_cast<std::size_t>(length) : 0);
         return fits;
     }
 
-    [[nodiscard]] const char* c_str() const { return m_text; }
-    [[nodiscard]] std::string_view view() const { return {m_text, m_size}; }
+    [[nodiscard]] const char* c_str() const { return m_long.data() != nullptr ? m_long.data() : m_short; }
+    [[nodiscard]] std::string_view view() const { return {c_str(), m_size}; }
     operator std::string_view() const { return view(); }
     [[nodiscard]] std::size_t size() const { return m_size; }
     [[nodiscard]] bool overflowed() const { return m_overflowed; }
 
   private:
+    static constexpr std::size_t kShortBytes = Capacity < 192 ? Capacity : 192;
+
+    [[nodiscard]] char* data() { return const_cast<char*>(c_str()); }
+    [[nodiscard]] std::size_t room() const { return m_long.data() != nullptr ? Capacity : kShortBytes; }
+    bool grow() {
+        if (room() == Capacity || !m_long.map(Capacity)) {
+            return false;
+        }
+        std::memcpy(m_long.data(), m_short, m_size);
+        return true;
+    }
+
     std::size_t m_size = 0;
     bool m_overflowed = false;
-    char m_text[Capacity];
+    TemporaryPages m_long;
+    char m_short[kShortBytes];
 };
 
 using Path = FixedText<PATH_MAX>;
-/// A path inside the store. It is smaller than Path to spare the program's stack.
+/// A path inside the store.
 using StorePath = FixedText<1024>;
 inline constexpr std::size_t kMaxStoreRoot = 600;
 
