@@ -16,6 +16,18 @@ namespace {
 /// A flag that is removed when the store holds the only copy of some file.
 constexpr std::string_view kDisposable = "disposable";
 
+/// A symbolic link to the place where the store was created.
+constexpr std::string_view kHome = "home";
+
+/// A copied or moved store still names the files of its old place. Up to release 0.2.0 a store did not note
+/// its place; the journal of its own directory then tells.
+bool isAtHome(const Store& store) {
+    if (StorePath home; sys::readLink(store.at(kHome).c_str(), home)) {
+        return home.view() == store.settings().root.view();
+    }
+    return sys::exists(store.bucket(kDirectories, parentOf(store.settings().root)).c_str());
+}
+
 /// The name includes the host, because some cluster file systems lock only within one host.
 StorePath leaseFile(const Store& store) {
     char host[HOST_NAME_MAX + 1] = {};
@@ -45,7 +57,8 @@ std::unique_ptr<StoreLease> StoreLease::create(const std::string& directory, std
     const bool hasLeaseFile = static_cast<bool>(sys::File(leaseFile(store).c_str(), O_RDWR | O_CREAT));
     std::unique_ptr<StoreLease> lease(new StoreLease(settings));
     if (!hasLeaseFile || !sys::makeDirectory(store.at(kDirectories).c_str()) ||
-        !sys::makeDirectory(store.at(kWriteLogs).c_str()) || !store.setFlag(kJournalComplete) ||
+        !sys::makeDirectory(store.at(kWriteLogs).c_str()) ||
+        !sys::makeSymlink(root.c_str(), store.at(kHome).c_str()) || !store.setFlag(kJournalComplete) ||
         !store.setFlag(kDisposable)) {
         const int cause = errno;
         lease.reset();
@@ -64,15 +77,17 @@ std::unique_ptr<StoreLease> StoreLease::join(const Settings& settings) {
 }
 
 void StoreLease::recoverAbandoned(const std::string& directory) {
-    sys::forEachName(directory.c_str(), [&](std::string_view name) {
+    std::error_code error;
+    const std::string canonical = std::filesystem::canonical(directory, error);
+    sys::forEachName(canonical.c_str(), [&](std::string_view name) {
         if (!name.starts_with(kStorePrefix)) {
             return;
         }
         Settings settings;
-        (settings.root << directory).descend(name);
+        (settings.root << canonical).descend(name);
         sys::Status status;
         if (sys::status(settings.root.c_str(), status) && S_ISDIR(status.st_mode) &&
-            status.st_uid == geteuid() && Store(settings).flag(kDisposable)) {
+            status.st_uid == geteuid() && Store(settings).flag(kDisposable) && isAtHome(Store(settings))) {
             const StoreLease last(settings);
         }
     });

@@ -15,7 +15,8 @@ class StoreLease {
     static std::unique_ptr<StoreLease> create(const std::string& directory, std::uint64_t copyLimit);
     /// Returns null if this host cannot see the store.
     static std::unique_ptr<StoreLease> join(const Settings& settings);
-    /// Finishes the stores in `directory` whose debugger and agents on this host were all killed.
+    /// Finishes the stores in `directory` whose debugger and agents on this host were all killed. A store
+    /// that has been copied or moved there is left alone.
     static void recoverAbandoned(const std::string& directory);
 
     /// On another host than the debugger's, this publishes that host's local files.
