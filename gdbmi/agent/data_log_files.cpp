@@ -206,6 +206,17 @@ void DataLogFiles::discardBefore(const trace::LogPosition& position) {
     }
 }
 
+void DataLogFiles::discardAll() {
+    m_first = end();
+    for (const int file : m_files) {
+        // The length comes back as a hole, because the files are mapped by it.
+        if (const off_t length = ::lseek(file, 0, SEEK_END); ::ftruncate(file, 0) == 0) {
+            std::ignore = ::ftruncate(file, length);
+        }
+    }
+    m_leftBytes = diskBytes();
+}
+
 std::uint64_t DataLogFiles::diskBytes() const {
     std::uint64_t bytes = 0;
     for (const int file : m_files) {

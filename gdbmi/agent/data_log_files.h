@@ -35,6 +35,12 @@ class DataLogFiles {
     void write(std::size_t stream, std::uint64_t position, std::string_view bytes);
     void discard(std::size_t stream, ContentRange range);
     void discardBefore(const trace::LogPosition& position);
+    /// Ends the log because of this errno.
+    void fail(int error);
+    /// Frees all space of a log that has ended, also without hole punching.
+    void discardAll();
+    /// False if nothing has been written since discardAll().
+    [[nodiscard]] bool canDiscardMore() const { return diskBytes() > m_leftBytes; }
     [[nodiscard]] std::uint64_t diskBytes() const;
 
     /// The sends and point-to-point receives logged since the last call.
@@ -43,7 +49,6 @@ class DataLogFiles {
   private:
     void adopt(std::size_t stream, int file);
     void writeAt(std::size_t stream, std::uint64_t position, std::string_view bytes);
-    void fail(int error);
 
     trace::DataControl& m_control;
     int m_files[trace::kDataStreams] = {-1, -1};
@@ -52,6 +57,7 @@ class DataLogFiles {
     /// A flushed part of a chunk is not written again, because its messages may have been dropped since.
     trace::LogPosition m_flushed;
     std::uint64_t m_listed = 0;
+    std::uint64_t m_leftBytes = 0; ///< on the disk after discardAll()
 };
 
 } // namespace stopline::agent

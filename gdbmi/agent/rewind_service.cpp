@@ -5,17 +5,14 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <linux/magic.h>
 #include <sched.h>
 #include <sys/resource.h>
-#include <sys/vfs.h>
 #include <utility>
 
 namespace stopline::agent {
 
 namespace {
 
-constexpr std::uint64_t kDefaultDiskBytes = std::uint64_t{8} << 30;
 constexpr std::uint64_t kCheckpointsPerHost = 512;
 constexpr std::int64_t kDestinationNs = 5'000'000'000;
 constexpr std::uint64_t kLogPieceBytes = std::uint64_t{1} << 20;
@@ -91,11 +88,12 @@ std::unique_ptr<RewindService> RewindService::create(Connection& window, Mapping
 RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_ptr<Control> control,
                              const Fields& config, const sigset_t& signalMask)
     : m_window(window), m_mapping(mapping), m_block(std::move(control)), m_control(**m_block),
-      m_use(static_cast<DataUse>(unsignedField(config, "data", 0))), m_directory(logDirectory(config)),
-      m_files(m_control), m_checkpoints(m_control), m_gdb(textField(config, "gdb"), signalMask),
+      m_use(static_cast<DataUse>(unsignedField(config, "data", 0))), m_files(m_control),
+      m_checkpoints(m_control), m_gdb(textField(config, "gdb"), signalMask),
       m_seeker(m_control, m_block->descriptor(), textField(config, "gdb")),
       m_localRanks(m_use == DataUse::Alone ? 1 : ranksOnThisHost()),
-      m_budget(unsignedField(config, "memory", 0), m_localRanks) {
+      m_budget(unsignedField(config, "memory", 0), m_localRanks),
+      m_space(logDirectory(config), unsignedField(config, "disk", 0), m_localRanks) {
     m_control.version = trace::kDataLogVersion;
     m_control.agent = ::getpid();
     m_control.interval = unsignedField(config, "record", 0) != 0 ? 0 : numberField(config, "interval", 0);
@@ -109,9 +107,9 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
             m_files.openStored(stream, textField(config, "stream" + std::to_string(stream)));
         }
     } else {
-        m_files.create(m_directory);
+        m_files.create(m_space.directory());
     }
-    setBudgets(config);
+    setBudgets();
     enforceBudgets();
 }
 
@@ -120,18 +118,9 @@ RewindService::~RewindService() {
     m_checkpoints.awaitEnds();
 }
 
-void RewindService::setBudgets(const Fields& config) {
-    const std::uint64_t memory = std::min(HostMemory::read().total, slurmMemoryLimit().value_or(UINT64_MAX));
-    std::uint64_t disk = kDefaultDiskBytes;
-    if (struct statfs space{}; ::statfs(m_directory.c_str(), &space) == 0) {
-        const std::uint64_t free = space.f_bavail * static_cast<std::uint64_t>(space.f_bsize);
-        disk = space.f_blocks != 0 ? std::min(disk, free / 2) : disk;
-        disk = space.f_type == TMPFS_MAGIC || space.f_type == RAMFS_MAGIC ? std::min(disk, memory / 8) : disk;
-    }
-    const std::uint64_t chosen = unsignedField(config, "disk", 0);
-    m_diskBudget = (chosen != 0 ? chosen : disk) / m_localRanks;
+void RewindService::setBudgets() {
     m_keptLogBytes =
-        m_use == DataUse::Alone || m_use == DataUse::Store ? UINT64_MAX : m_files.fitInto(m_diskBudget);
+        m_use == DataUse::Alone || m_use == DataUse::Store ? UINT64_MAX : m_files.fitInto(m_space.share());
     m_control.logStep = m_keptLogBytes / 4;
     m_control.logCeiling = UINT64_MAX;
     m_limits.periodic = std::min<std::size_t>(m_limits.periodic, kCheckpointsPerHost / m_localRanks);
@@ -153,7 +142,34 @@ void RewindService::measure() {
                       {m_seeker.pid(), m_gdb.pid()}});
 }
 
+/// The program's own files and memory come before the log.
+void RewindService::shareDisk() {
+    if (m_use == DataUse::Alone) {
+        return;
+    }
+    if (m_space.measurementIsDue()) {
+        m_space.measure(m_files.diskBytes(), m_budget.roomBytes());
+        if (m_space.shortage() != 0 && m_control.limit.load() == trace::DataLimit::None) {
+            m_files.fail(m_space.shortage());
+        }
+    }
+    if (m_use == DataUse::Store) {
+        return; // the files are emptied as the recorder fetches them
+    }
+    if (!m_files.wraps()) {
+        m_keptLogBytes = m_space.share();
+        m_control.logStep = m_keptLogBytes / 4;
+    }
+    if ((m_space.shortage() != 0 || m_control.limit.load() == trace::DataLimit::Disk) &&
+        m_files.canDiscardMore()) {
+        measure();
+        endReplays("there is no room for its data log in " + m_space.directory());
+        m_files.discardAll();
+    }
+}
+
 void RewindService::enforceBudgets() {
+    shareDisk();
     if (m_use == DataUse::Store) {
         return;
     }
@@ -162,7 +178,7 @@ void RewindService::enforceBudgets() {
     if (m_budget.measurementIsDue()) {
         measure();
         if (m_budget.exhausted()) {
-            endReplays();
+            endReplays("the job was about to exceed " + m_budget.limitName());
         }
         shareMemory();
     }
@@ -192,10 +208,9 @@ void RewindService::shareMemory() {
 }
 
 /// The job comes before the view of its past.
-void RewindService::endReplays() {
+void RewindService::endReplays(const std::string& reason) {
     if (m_past) {
-        m_past->process().fail("lost its past process, because the job was about to exceed " +
-                               m_budget.limitName());
+        m_past->process().fail("lost its past process, because " + reason);
     }
     m_follower.stop();
     for (const pid_t replay : m_budget.replays()) {
@@ -205,7 +220,7 @@ void RewindService::endReplays() {
 
 void RewindService::limitLog() {
     const std::uint64_t length = m_files.end().totalBytes();
-    if (length <= m_keptLogBytes || (!m_files.wraps() && m_files.diskBytes() <= m_diskBudget)) {
+    if (length <= m_keptLogBytes || (!m_files.wraps() && m_files.diskBytes() <= m_space.share())) {
         return;
     }
     std::uint64_t first = length - m_keptLogBytes;
@@ -304,13 +319,13 @@ void RewindService::report() {
     Fields fields{{"limit", text(m_control.limit)},
                   {"refusal", text(m_control.refusal)},
                   {"error", text(m_control.diskError)},
-                  {"logdir", m_directory},
+                  {"logdir", m_space.directory()},
                   {"logbytes", std::to_string(m_files.diskBytes())},
                   {"memory", std::to_string(m_budget.share())},
                   {"replays", std::to_string(m_budget.replayBytes())},
                   {"hazard", hazardText(m_control.forkHazard.load())},
                   {"shadowfailure", m_follower.failure()},
-                  {"disk", std::to_string(m_diskBudget)},
+                  {"disk", std::to_string(m_space.share())},
                   {"ended", text(m_control.replay.ended)},
                   {"why", reasonOf(m_control.replay)}};
     if (fields != m_lastReport) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/agent/data_log_files.h"
+#include "gdbmi/agent/log_space.h"
 #include "gdbmi/agent/past_session.h"
 #include "gdbmi/agent/regenerator.h"
 #include "gdbmi/agent/rewind_budget.h"
@@ -38,11 +39,12 @@ class RewindService {
     RewindService(Connection& window, Mapping& mapping, std::unique_ptr<Control> control,
                   const Fields& config, const sigset_t& signalMask);
 
-    void setBudgets(const Fields& config);
+    void setBudgets();
+    void shareDisk();
     void enforceBudgets();
     void measure();
     void shareMemory();
-    void endReplays();
+    void endReplays(const std::string& reason);
     void limitLog();
     void discardLog();
     void follow();
@@ -68,7 +70,6 @@ class RewindService {
     std::unique_ptr<Control> m_block;
     trace::DataControl& m_control;
     DataUse m_use;
-    std::string m_directory;
     DataLogFiles m_files;
     CheckpointSet m_checkpoints;
     PastGdb m_gdb;
@@ -81,7 +82,7 @@ class RewindService {
 
     std::uint64_t m_localRanks;
     RewindBudget m_budget;
-    std::uint64_t m_diskBudget = 0; ///< this rank's share
+    LogSpace m_space;
     std::uint64_t m_keptLogBytes = 0;
     std::uint64_t m_movers = 1; ///< ranks of this host in the move under way
     std::int64_t m_destinationUntil =
