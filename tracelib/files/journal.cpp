@@ -1,5 +1,7 @@
 #include "tracelib/files/journal.h"
 
+#include "tracelib/files/record_locks.h"
+
 #include <algorithm>
 #include <array>
 
@@ -11,17 +13,22 @@ namespace {
 /// program goes on writing to the unlinked file.
 constexpr std::uint64_t kLinkFromBytes = std::uint64_t{1} << 20U;
 
-/// A descriptor for reading a file: the given one, or else a new one.
-class Source {
-  public:
-    Source(const Path& path, int given)
-        : m_own(given < 0 ? path.c_str() : "", O_RDONLY | O_NONBLOCK), m_given(given) {}
-    [[nodiscard]] int fd() const { return m_given < 0 ? m_own.fd() : m_given; }
+/// Runs `read(fd)` with a descriptor of the file: the given one, or else a new one.
+template <typename Read>
+bool readFile(const char* path, int given, Read read) {
+    return given >= 0 ? read(given)
+                      : sparingLocks([&] { return read(sys::File(path, O_RDONLY | O_NONBLOCK).fd()); });
+}
 
-  private:
-    sys::File m_own;
-    int m_given;
-};
+std::uint32_t sampleOf(const char* path, int given, std::uint64_t bytes) {
+    std::uint32_t sample = 0;
+    readFile(path, given, [&](int fd) { return (sample = sys::sampleHash(fd, bytes)) != 0; });
+    return sample;
+}
+
+bool copyStart(const char* path, int given, int to, std::uint64_t bytes) {
+    return readFile(path, given, [&](int fd) { return sys::copyBytes(fd, to, bytes); });
+}
 
 bool writeLinkTarget(const Path& link, int to) {
     Path target;
@@ -91,8 +98,7 @@ FileState Journal::beforeChange(const Path& path, Change change, std::uint32_t w
     now.writer = writer;
     if (S_ISREG(now.mode) && now.size != 0) {
         if (change != Change::Truncate && change != Change::Remove) {
-            now.sample =
-                m_store.has(kOriginals, path) ? 0 : sys::sampleHash(Source(path, readable).fd(), now.size);
+            now.sample = m_store.has(kOriginals, path) ? 0 : sampleOf(path.c_str(), readable, now.size);
         } else if (!isSystemFile(path) && !m_store.has(kInputs, path)) {
             now.flags = FileState::kDiscarded;
         }
@@ -136,7 +142,7 @@ Problem Journal::save(const Path& path, const FileState& original, Change change
                             status.st_nlink == 1 && sys::makeLink(path.c_str(), saved.c_str())) {
         return Problem::None;
     }
-    if (tooLarge) {
+    if (tooLarge || !sys::fitsSizeLimit(original.size)) {
         return Problem::TooLarge;
     }
     if (sys::freeBytes(m_store.settings().root.c_str()) / 2 < original.size) {
@@ -147,7 +153,7 @@ Problem Journal::save(const Path& path, const FileState& original, Change change
     const bool done =
         copy &&
         (S_ISLNK(original.mode) ? writeLinkTarget(path, copy.fd())
-                                : sys::copyBytes(Source(path, readable).fd(), copy.fd(), original.size)) &&
+                                : copyStart(path.c_str(), readable, copy.fd(), original.size)) &&
         sys::moveUnlessPresent(temporary.c_str(), saved.c_str());
     const Problem problem = done                                 ? Problem::None
                             : errno == ENOSPC || errno == EDQUOT ? Problem::NoSpace
@@ -156,10 +162,17 @@ Problem Journal::save(const Path& path, const FileState& original, Change change
     return problem;
 }
 
+void Journal::discardContents() const {
+    m_store.forEach(kSaved, [this](std::string_view host, const Path& path) {
+        if (host == m_store.hostOf(parentOf(path)) && sys::erase(m_store.entry(kSaved, path).c_str())) {
+            noteProblem(path, Problem::NoSpace);
+        }
+    });
+}
+
 bool Journal::findContents(const Path& path, const FileState& original, Path& source) const {
     const auto holdsContents = [&] {
-        const sys::File file(source.c_str(), O_RDONLY | O_NONBLOCK);
-        const std::uint32_t sample = sys::sampleHash(file.fd(), original.size);
+        const std::uint32_t sample = sampleOf(source.c_str(), -1, original.size);
         return sample != 0 && (original.sample == 0 || sample == original.sample);
     };
     if (original.size == 0) {
@@ -180,7 +193,8 @@ bool Journal::readTarget(const Path& path, Path& target) const {
     if (!saved) {
         return sys::readLink(path.c_str(), target);
     }
-    return target.fill([&](char* to, std::size_t room) { return syscall(SYS_read, saved.fd(), to, room); });
+    return target.fill(
+        [&](char* to, std::size_t room) { return syscall(SYS_pread64, saved.fd(), to, room, 0L); });
 }
 
 bool createCopy(const char* from, const char* to, const FileState& state) {
@@ -188,9 +202,10 @@ bool createCopy(const char* from, const char* to, const FileState& state) {
     if (!copy) {
         return false;
     }
-    const bool filled =
-        from == nullptr ? syscall(SYS_ftruncate, copy.fd(), state.size) == 0
-                        : sys::copyBytes(sys::File(from, O_RDONLY | O_NONBLOCK).fd(), copy.fd(), state.size);
+    errno = EFBIG;
+    const bool filled = sys::fitsSizeLimit(state.size) &&
+                        (from == nullptr ? syscall(SYS_ftruncate, copy.fd(), state.size) == 0
+                                         : copyStart(from, -1, copy.fd(), state.size));
     if (!filled) {
         const int error = errno;
         sys::erase(to);

@@ -26,9 +26,12 @@ class Journal {
     /// Records that a file did not exist, whatever is at its path now.
     void noteCreated(const Path& path, std::uint32_t writer) const;
     /// Saves whatever a replay will need, and returns the original state. `readable` is an open descriptor of
-    /// the file or -1; opening and closing a second one would release the program's record locks.
+    /// the file or -1.
     FileState beforeChange(const Path& path, Change change, std::uint32_t writer = 0,
                            int readable = -1) const;
+
+    /// Frees the space of the saved contents. Those files are no longer protected.
+    void discardContents() const;
 
     /// Finds the file whose first `original.size` bytes are the original contents. False if there is none.
     bool findContents(const Path& path, const FileState& original, Path& source) const;

@@ -17,6 +17,10 @@ FixedText<32> descriptorLink(int fd) {
 }
 
 bool copyBytes(int from, int to, std::uint64_t bytes) {
+    if (!fitsSizeLimit(bytes)) {
+        errno = EFBIG;
+        return false;
+    }
     bool sameFileSystem = true;
     for (off_t offset = 0; static_cast<std::uint64_t>(offset) < bytes;) {
         const std::uint64_t left = bytes - static_cast<std::uint64_t>(offset);

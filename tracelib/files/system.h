@@ -4,9 +4,12 @@
 #include "tracelib/files/path.h"
 
 #include <cerrno>
+#include <csignal>
 #include <dirent.h>
 #include <fcntl.h>
+#include <initializer_list>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -61,6 +64,31 @@ inline std::int64_t nanoseconds(const timespec& time) {
     return static_cast<std::int64_t>(static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000U) + time.tv_nsec;
 }
 
+/// False if growing a file to this size would raise SIGXFSZ. That also holds for files in memory.
+inline bool fitsSizeLimit(std::uint64_t bytes) {
+    rlimit limit{};
+    syscall(SYS_getrlimit, RLIMIT_FSIZE, &limit);
+    return bytes <= limit.rlim_cur;
+}
+
+/// Keeps the thread's signal handlers from running, except those of its own faults.
+class DeferredSignals {
+  public:
+    DeferredSignals() {
+        std::uint64_t deferred = ~std::uint64_t{0};
+        for (const int fault : {SIGTRAP, SIGBUS, SIGSEGV, SIGSYS}) {
+            deferred &= ~(std::uint64_t{1} << (fault - 1));
+        }
+        syscall(SYS_rt_sigprocmask, SIG_BLOCK, &deferred, &m_before, sizeof m_before);
+    }
+    ~DeferredSignals() { syscall(SYS_rt_sigprocmask, SIG_SETMASK, &m_before, nullptr, sizeof m_before); }
+    DeferredSignals(const DeferredSignals&) = delete;
+    DeferredSignals& operator=(const DeferredSignals&) = delete;
+
+  private:
+    std::uint64_t m_before = 0;
+};
+
 /// An open file descriptor. Closing it keeps errno.
 class File {
   public:
@@ -84,7 +112,8 @@ class File {
     int m_fd;
 };
 
-/// An exclusive lock on a lock file. On a file system without locks it does nothing.
+/// An exclusive lock on a lock file. On a file system without locks it does nothing. No signal handler runs
+/// meanwhile, because it might need the same lock.
 class Lock {
   public:
     explicit Lock(const char* path) : m_file(path, O_RDWR | O_CREAT) {
@@ -96,6 +125,7 @@ class Lock {
     Lock& operator=(const Lock&) = delete;
 
   private:
+    DeferredSignals m_signals;
     File m_file;
 };
 
@@ -107,7 +137,7 @@ inline bool isDots(std::string_view name) {
 template <typename Visit>
 void forEachEntry(const char* directory, Visit visit) {
     const File file(directory, O_RDONLY | O_DIRECTORY);
-    alignas(dirent64) char buffer[2048];
+    alignas(dirent64) char buffer[512];
     for (long bytes = 0; file && (bytes = syscall(SYS_getdents64, file.fd(), buffer, sizeof buffer)) > 0;) {
         for (long at = 0; at < bytes;) {
             const auto* entry = reinterpret_cast<const dirent64*>(buffer + at);
@@ -130,6 +160,7 @@ void forEachName(const char* directory, Visit visit) {
 /// "/proc/self/fd/N".
 FixedText<32> descriptorLink(int fd);
 /// Copies the first `bytes` bytes into an empty file, by reflink where possible. The offset of `from` stays.
+/// It raises no SIGXFSZ.
 bool copyBytes(int from, int to, std::uint64_t bytes);
 /// Sets the permissions and the modification time.
 void setAttributes(int fd, mode_t mode, std::int64_t modifiedNs);

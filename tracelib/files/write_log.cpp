@@ -1,8 +1,6 @@
 #include "tracelib/files/write_log.h"
 
-#include <algorithm>
 #include <ctime>
-#include <sys/resource.h>
 
 namespace stopline::files {
 
@@ -41,7 +39,7 @@ std::int64_t realTimeNs() {
 }
 
 bool appendToWriteLog(const Store& store, WriteRecord record) {
-    constexpr rlim_t kLargestLog = rlim_t{256} << 20U;
+    constexpr std::uint64_t kLargestLog = std::uint64_t{256} << 20U;
     const sys::File log((store.at(kWriteLogs).descend("host-") << store.settings().host).c_str(),
                         O_WRONLY | O_APPEND | O_CREAT);
     if (!log) {
@@ -50,12 +48,10 @@ bool appendToWriteLog(const Store& store, WriteRecord record) {
     record.run = static_cast<std::uint32_t>(store.settings().run);
     record.writer |= hashOf(store.settings().host) << 32U;
     record.check = record.checksum();
-    // Passing the program's file size limit would raise SIGXFSZ in it.
-    rlimit limit{};
-    syscall(SYS_getrlimit, RLIMIT_FSIZE, &limit);
-    const auto size = static_cast<rlim_t>(syscall(SYS_lseek, log.fd(), 0L, SEEK_END));
+    const auto size = static_cast<std::uint64_t>(syscall(SYS_lseek, log.fd(), 0L, SEEK_END));
     errno = ENOSPC;
-    return size < std::min(kLargestLog, limit.rlim_cur / 2) &&
+    return size < kLargestLog && sys::fitsSizeLimit(2 * (size + sizeof record)) && // other ranks append too
+
            syscall(SYS_write, log.fd(), &record, sizeof record) == sizeof record;
 }
 

@@ -56,11 +56,14 @@ function(stopline_preload_module dialect)
         ends.cpp
         fatal_end.cpp
         interpose.cpp
+        ../files/disk_flag.cpp
         ../files/journal.cpp
+        ../files/record_locks.cpp
         ../files/store.cpp
         ../files/system.cpp
         ../files/write_log.cpp
         files/descriptors.cpp
+        files/disk_room.cpp
         files/libc_descriptors.cpp
         files/libc_directories.cpp
         files/libc_fortified.cpp
@@ -143,7 +146,7 @@ endfunction()
 function(stopline_link_module dialect)
     set(target stopline_mpi_${dialect})
     target_link_libraries(${target} PRIVATE stopline_warnings ${STOPLINE_STATIC_ZLIB} ${libc_parts})
-    target_link_options(${target} PRIVATE -Wl,--exclude-libs,ALL -Wl,-z,defs -Wl,-z,relro -static-libgcc)
+    target_link_options(${target} PRIVATE -Wl,--exclude-libs,ALL -Wl,-z,defs -Wl,-z,relro -Wl,-z,now -static-libgcc)
     add_dependencies(${target} stopline-checks)
     set_target_properties(${target} PROPERTIES
         OUTPUT_NAME stopline-mpi-${dialect}

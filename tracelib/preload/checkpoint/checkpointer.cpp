@@ -112,6 +112,7 @@ trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::Check
         ~(std::uint64_t{1} << (SIGSYS - 1)); // the filter of a past process needs that one
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &all, &m_signalMask, sizeof all);
     info.bytes = privateBytes() + mappedFiles.bytes() + (info.replayed == 0 ? WindowCopies::bytes() : 0);
+    awaitOwnDescriptors();
     DataLimit refusal = admitted ? DataLimit::None : exceededLimit(control, info);
     CheckpointSlot* slot = refusal != DataLimit::None ? nullptr
                            : ownSlot != nullptr       ? ownSlot
@@ -129,6 +130,7 @@ trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::Check
         if (child == 0) {
             return serve(control, *slot);
         }
+        noteSharedDescriptors(child > 0 && info.replayed == 0 ? slot : nullptr);
         m_windows.discard();
         mappedFiles.discardCopies();
         refusal = child < 0 ? DataLimit::Fork : DataLimit::None;

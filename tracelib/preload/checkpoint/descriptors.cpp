@@ -20,6 +20,8 @@ constexpr int kDisconnectedFlags = O_RDWR | O_DSYNC;
 /// Of the files that are not logged. Those beyond the table are disconnected.
 constinit long unloggedOffsets[1024] = {};
 
+constinit std::atomic<const trace::CheckpointSlot*> sharingSlot = nullptr;
+
 /// /dev/null, /dev/zero and the random devices.
 bool isMemoryDevice(const struct stat& status) {
     return S_ISCHR(status.st_mode) && major(status.st_rdev) == 1;
@@ -45,6 +47,24 @@ bool replaceDescriptor(int number, long by) {
 }
 
 } // namespace
+
+void noteSharedDescriptors(const trace::CheckpointSlot* slot) {
+    sharingSlot = slot;
+}
+
+void awaitOwnDescriptors() {
+    constexpr std::int64_t kPatienceNs = 2'000'000'000; // the copy may have been killed
+    const trace::CheckpointSlot* slot = sharingSlot.load();
+    if (slot == nullptr) {
+        return;
+    }
+    const timespec pause{0, 100'000};
+    for (const std::int64_t deadline = kernelTime() + kPatienceNs;
+         slot->state.load() == trace::CheckpointSlot::State::Claimed && kernelTime() < deadline;) {
+        kernel(SYS_nanosleep, &pause, 0);
+    }
+    sharingSlot.compare_exchange_strong(slot, nullptr);
+}
 
 void noteDescriptorOffsets() {
     NumberedEntries list("/proc/self/fd");

@@ -1,7 +1,15 @@
 // Separates a checkpoint from the descriptors that a fork shares with the live rank.
 #pragma once
 
+#include "tracelib/format/checkpoint_control.h"
+
 namespace stopline::preload {
+
+/// In the live rank, after it has forked the checkpoint of this slot; null if it has not.
+void noteSharedDescriptors(const trace::CheckpointSlot* slot);
+/// Waits until the newest checkpoint has detached its descriptors. Before that, closing a file would neither
+/// release its flock() lock nor let it be executed.
+void awaitOwnDescriptors();
 
 /// Call it before the fork: the live rank goes on reading at once.
 void noteDescriptorOffsets();

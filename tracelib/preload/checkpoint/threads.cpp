@@ -1,5 +1,6 @@
 #include "tracelib/preload/checkpoint/threads.h"
 
+#include "tracelib/preload/checkpoint/handler_counter.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/datalog/kernel.h"
@@ -19,6 +20,8 @@ namespace stopline::preload {
 namespace {
 
 constexpr TimeNs kCapturePatience = 500'000'000;
+
+__thread volatile bool wasParked __attribute__((tls_model("initial-exec")));
 
 /// A signal makes most blocking system calls fail with EINTR, which would change the program.
 bool isInBlockingCall(int tid) {
@@ -120,6 +123,17 @@ long ProgramThreads::repeatableSleep(Call<> call) {
     }
 }
 
+int ProgramThreads::waitThroughCheckpoints(Call<> wait) {
+    const int savedErrno = errno;
+    for (const std::uint64_t handlerRuns = handlerCounter.runs();; errno = savedErrno) {
+        wasParked = false;
+        const auto result = static_cast<int>(wait());
+        if (result == 0 || errno != EINTR || !wasParked || handlerCounter.runs() != handlerRuns) {
+            return result;
+        }
+    }
+}
+
 void ProgramThreads::awaitRelease() {
     const int savedErrno = errno;
     for (std::uint32_t generation = m_generation; m_capturing; generation = m_generation) {
@@ -215,6 +229,7 @@ void ProgramThreads::release() {
 }
 
 void ProgramThreads::park() {
+    wasParked = true;
     Parked self{};
     self.describeThisThread();
     if (std::ranges::any_of(m_sleepers, [&self](const Sleeper& one) {

@@ -22,6 +22,8 @@ class ProgramThreads {
     std::optional<long> sleepIn(Call<> call);
     /// The same, but a past process makes the call again.
     long repeatableSleep(Call<> call);
+    /// Repeats a wait with a deadline if only a checkpoint has made it fail with EINTR.
+    static int waitThroughCheckpoints(Call<> wait);
     /// The kernel's id of the thread that libc knows as `id`.
     [[nodiscard]] long currentId(long id) const;
 

@@ -3,6 +3,7 @@
 #include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/checkpoint/mapped_files.h"
 #include "tracelib/preload/files/descriptors.h"
+#include "tracelib/preload/files/disk_room.h"
 #include "tracelib/preload/files/own_writes.h"
 #include "tracelib/preload/files/view.h"
 #include "tracelib/preload/inputs/logged_descriptors.h"
@@ -28,24 +29,46 @@ size_t totalLength(const iovec* parts, int count) {
     return length;
 }
 
-ssize_t writeData(int fd, off_t offset, size_t length, Call<> call) {
+/// `call(done)` writes the data from its byte `done` on.
+ssize_t writeData(int fd, off_t offset, size_t length, Call<size_t> call) {
     return loggedDescriptors.write(fd, length, [&] {
         beforeWrite(fd, offset);
-        return OwnWrite(fd).done(call(), length);
+        return OwnWrite(fd).done(completed(fd, length, call), length);
+    });
+}
+
+off_t advanced(off_t offset, size_t done) {
+    return offset < 0 ? offset : offset + static_cast<off_t>(done);
+}
+
+/// `call(parts, count, offset)` is writev or a relative. After a partial write it gets one part at a time.
+ssize_t writeParts(int fd, const iovec* parts, int count, off_t offset, Call<const iovec*, int, off_t> call) {
+    return writeData(fd, offset, totalLength(parts, count), [&](size_t done) {
+        if (done == 0) {
+            return call(parts, count, offset);
+        }
+        size_t skipped = done;
+        const iovec* part = parts;
+        for (; skipped >= part->iov_len; ++part) {
+            skipped -= part->iov_len;
+        }
+        const iovec rest{static_cast<char*>(part->iov_base) + skipped, part->iov_len - skipped};
+        return call(&rest, 1, advanced(offset, done));
     });
 }
 
 ssize_t copyData(int from, off_t* fromOffset, int to, off_t* toOffset, Call<> call) {
     InputCall input("sendfile");
-    const long result = loggedDescriptors.concern(input, from, true)
-                            .needs(from)
-                            .run(
-                                [&] {
-                                    beforeRead(from);
-                                    beforeWrite(to, toOffset != nullptr ? *toOffset : kCurrentOffset);
-                                    return OwnWrite(to).done(call());
-                                },
-                                Filled::object(fromOffset));
+    const long result =
+        loggedDescriptors.concern(input, from, true)
+            .needs(from)
+            .run(
+                [&] {
+                    beforeRead(from);
+                    beforeWrite(to, toOffset != nullptr ? *toOffset : kCurrentOffset);
+                    return OwnWrite(to).done(completed(to, 0, [&](size_t) { return call(); }));
+                },
+                Filled::object(fromOffset));
     input.exchange(toOffset, toOffset != nullptr ? sizeof *toOffset : 0);
     return result;
 }
@@ -79,28 +102,36 @@ void* mapFile(void* address, size_t length, int protection, int flags, int fd, o
 } // namespace
 
 STOPLINE_EXPORT ssize_t write(int fd, const void* buffer, size_t length) {
-    return writeData(fd, kCurrentOffset, length, [&] { return STOPLINE_NEXT(write)(fd, buffer, length); });
+    return writeData(fd, kCurrentOffset, length, [&](size_t done) {
+        return STOPLINE_NEXT(write)(fd, static_cast<const char*>(buffer) + done, length - done);
+    });
 }
 
 STOPLINE_EXPORT ssize_t pwrite(int fd, const void* buffer, size_t length, off_t offset) {
-    return writeData(fd, offset, length, [&] { return STOPLINE_NEXT(pwrite)(fd, buffer, length, offset); });
+    return writeData(fd, offset, length, [&](size_t done) {
+        return STOPLINE_NEXT(pwrite)(fd, static_cast<const char*>(buffer) + done, length - done,
+                                     advanced(offset, done));
+    });
 }
 STOPLINE_ALIAS(pwrite64, pwrite);
 
 STOPLINE_EXPORT ssize_t writev(int fd, const iovec* parts, int count) {
-    return writeData(fd, kCurrentOffset, totalLength(parts, count),
-                     [&] { return STOPLINE_NEXT(writev)(fd, parts, count); });
+    return writeParts(fd, parts, count, kCurrentOffset, [&](const iovec* some, int used, off_t) {
+        return STOPLINE_NEXT(writev)(fd, some, used);
+    });
 }
 
 STOPLINE_EXPORT ssize_t pwritev(int fd, const iovec* parts, int count, off_t offset) {
-    return writeData(fd, offset, totalLength(parts, count),
-                     [&] { return STOPLINE_NEXT(pwritev)(fd, parts, count, offset); });
+    return writeParts(fd, parts, count, offset, [&](const iovec* some, int used, off_t at) {
+        return STOPLINE_NEXT(pwritev)(fd, some, used, at);
+    });
 }
 STOPLINE_ALIAS(pwritev64, pwritev);
 
 STOPLINE_EXPORT ssize_t pwritev2(int fd, const iovec* parts, int count, off_t offset, int flags) {
-    return writeData(fd, offset, totalLength(parts, count),
-                     [&] { return STOPLINE_NEXT(pwritev2)(fd, parts, count, offset, flags); });
+    return writeParts(fd, parts, count, offset, [&](const iovec* some, int used, off_t at) {
+        return STOPLINE_NEXT(pwritev2)(fd, some, used, at, flags);
+    });
 }
 STOPLINE_ALIAS(pwritev64v2, pwritev2);
 
@@ -160,7 +191,8 @@ STOPLINE_ALIAS(aio_error64, aio_error);
 STOPLINE_EXPORT int fallocate(int fd, int mode, off_t offset, off_t length) {
     return loggedDescriptors.change("fallocate", fd, [&] {
         beforeWrite(fd, offset);
-        return OwnWrite(fd, OwnWrite::Effect::Other).done(STOPLINE_NEXT(fallocate)(fd, mode, offset, length));
+        const auto call = [&](size_t) { return STOPLINE_NEXT(fallocate)(fd, mode, offset, length); };
+        return OwnWrite(fd, OwnWrite::Effect::Other).done(completed(fd, 0, call));
     });
 }
 STOPLINE_ALIAS(fallocate64, fallocate);
@@ -169,11 +201,11 @@ STOPLINE_EXPORT int posix_fallocate(int fd, off_t offset, off_t length) {
     return loggedDescriptors.change("posix_fallocate", fd, [&] {
         beforeWrite(fd, offset + length);
         const KeepErrno keep;
-        OwnWrite own(fd, OwnWrite::Effect::Other);
-        const int error = STOPLINE_NEXT(posix_fallocate)(fd, offset, length);
-        errno = error;
-        own.done(error != 0 ? -1 : 0);
-        return error;
+        const auto call = [&](size_t) {
+            errno = STOPLINE_NEXT(posix_fallocate)(fd, offset, length);
+            return errno != 0 ? -1 : 0;
+        };
+        return OwnWrite(fd, OwnWrite::Effect::Other).done(completed(fd, 0, call)) != 0 ? errno : 0;
     });
 }
 STOPLINE_ALIAS(posix_fallocate64, posix_fallocate);

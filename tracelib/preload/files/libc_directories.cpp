@@ -195,14 +195,16 @@ STOPLINE_ALIAS(scandir64, scandir);
 
 STOPLINE_EXPORT int glob(const char* pattern, int flags, int (*onError)(const char*, int),
                          glob_t* result) noexcept {
-    if (View::instance() != nullptr && result != nullptr && (flags & GLOB_ALTDIRFUNC) == 0) {
-        flags |= GLOB_ALTDIRFUNC;
-        result->gl_opendir = [](const char* path) -> void* { return opendir(path); };
-        result->gl_readdir = [](void* stream) { return readdir(static_cast<DIR*>(stream)); };
-        result->gl_closedir = [](void* stream) { closedir(static_cast<DIR*>(stream)); };
-        result->gl_stat = stat;
-        result->gl_lstat = lstat;
+    if (View::instance() == nullptr || mayBeNull(result) == nullptr || (flags & GLOB_ALTDIRFUNC) != 0) {
+        return STOPLINE_NEXT(glob)(pattern, flags, onError, result);
     }
-    return STOPLINE_NEXT(glob)(pattern, flags, onError, result);
+    result->gl_opendir = [](const char* path) -> void* { return opendir(path); };
+    result->gl_readdir = [](void* stream) { return readdir(static_cast<DIR*>(stream)); };
+    result->gl_closedir = [](void* stream) { closedir(static_cast<DIR*>(stream)); };
+    result->gl_stat = stat;
+    result->gl_lstat = lstat;
+    const int error = STOPLINE_NEXT(glob)(pattern, flags | GLOB_ALTDIRFUNC, onError, result);
+    result->gl_flags &= ~GLOB_ALTDIRFUNC;
+    return error;
 }
 STOPLINE_ALIAS(glob64, glob);

@@ -28,7 +28,7 @@ Follow followOf(int flags) {
 /// Returns a path the way getcwd and realpath do: in `buffer`, or in allocated memory if that is null.
 char* returnPath(const Path& path, char* buffer, size_t size) {
     if ((buffer != nullptr || size != 0) && path.size() >= size) {
-        errno = ERANGE;
+        errno = size == 0 ? EINVAL : ERANGE;
         return nullptr;
     }
     void* to = buffer != nullptr ? buffer : std::malloc(size != 0 ? size : path.size() + 1);
@@ -44,16 +44,27 @@ long ask(const char* function, Filled filled, At at, Follow follow, Call<const c
 /// For getcwd and realpath, which `find(buffer, size)` performs.
 template <typename Find>
 char* findPath(InputCall& input, char* buffer, size_t size, Find find) {
-    if (!input.active()) {
+    TemporaryPages found;
+    if (!input.active() || !found.map(PATH_MAX)) {
         return find(buffer, size);
     }
-    char found[PATH_MAX];
     const auto call = [&] {
         const LibraryScope scope;
-        return find(found, sizeof found) != nullptr ? static_cast<long>(std::strlen(found)) + 1 : -1;
+        return find(found.data(), PATH_MAX) != nullptr ? static_cast<long>(std::strlen(found.data())) + 1
+                                                       : -1;
     };
-    return input.run(call, Filled::counted(found, sizeof found)) < 0 ? nullptr
-                                                                     : returnPath(Path(found), buffer, size);
+    if (input.run(call, Filled::counted(found.data(), PATH_MAX)) >= 0) {
+        return returnPath(Path(found.data()), buffer, size);
+    }
+    if (errno == ERANGE || errno == ENAMETOOLONG) {
+        return find(buffer, size); // the caller may have more room
+    }
+    // realpath leaves the part that it has resolved, and programs use that for a file which they will create.
+    const KeepErrno keep;
+    if (const LibraryScope scope; buffer != nullptr) {
+        find(buffer, size);
+    }
+    return nullptr;
 }
 
 char* visibleDirectory(char* buffer, size_t size) {
@@ -65,7 +76,7 @@ char* visibleDirectory(char* buffer, size_t size) {
 
 char* visibleRealPath(const char* path, char* buffer) {
     const View* view = View::redirecting();
-    if (view == nullptr || path == nullptr || path[0] == '\0') {
+    if (view == nullptr || mayBeNull(path) == nullptr || path[0] == '\0') {
         return STOPLINE_NEXT(realpath)(path, buffer);
     }
     Resolved file;
@@ -74,6 +85,9 @@ char* visibleRealPath(const char* path, char* buffer) {
         return STOPLINE_NEXT(realpath)(file.path.c_str(), buffer);
     }
     if (file.error != 0 || !file.node.exists()) {
+        if (buffer != nullptr) {
+            returnPath(file.path, buffer, PATH_MAX);
+        }
         errno = file.error != 0 ? file.error : ENOENT;
         return nullptr;
     }
@@ -178,11 +192,12 @@ STOPLINE_EXPORT int chdir(const char* path) noexcept {
         inspect({AT_FDCWD, path}, Follow::Yes, [&](const char* used) { return STOPLINE_NEXT(chdir)(used); });
     const long logged = input.named(mayBeNull(path)).changes().run([result] { return result; });
     // If a directory is gone by now, a later ".." would lead the replay astray.
-    char reached[PATH_MAX];
-    const auto find = [&reached] { return syscall(SYS_getcwd, reached, sizeof reached); };
-    if (logged == 0 && input.active() &&
-        input.of(0).run(find, Filled::counted(reached, sizeof reached)) > 0 && isPast()) {
-        syscall(SYS_chdir, reached);
+    const KeepErrno keep;
+    TemporaryPages reached;
+    const auto find = [&reached] { return syscall(SYS_getcwd, reached.data(), PATH_MAX); };
+    if (logged == 0 && input.active() && reached.map(PATH_MAX) &&
+        input.of(0).run(find, Filled::counted(reached.data(), PATH_MAX)) > 0 && isPast()) {
+        syscall(SYS_chdir, reached.data());
     }
     return static_cast<int>(logged);
 }
@@ -210,7 +225,7 @@ STOPLINE_EXPORT char* getcwd(char* buffer, size_t size) noexcept {
 }
 
 STOPLINE_EXPORT char* realpath(const char* path, char* buffer) noexcept {
-    return findPath(InputCall("realpath").named(path), buffer, buffer != nullptr ? PATH_MAX : 0,
+    return findPath(InputCall("realpath").named(mayBeNull(path)), buffer, buffer != nullptr ? PATH_MAX : 0,
                     [path](char* to, size_t) { return visibleRealPath(path, to); });
 }
 

@@ -1,5 +1,6 @@
 // libc functions that ask about a descriptor or set its properties.
 #undef _FORTIFY_SOURCE // its inline wrappers would clash with the definitions here
+#include "tracelib/files/record_locks.h"
 #include "tracelib/preload/files/descriptors.h"
 #include "tracelib/preload/files/next_stat.h"
 #include "tracelib/preload/inputs/logged_descriptors.h"
@@ -14,6 +15,18 @@
 
 using namespace stopline::preload;
 using namespace stopline::preload::files;
+
+namespace {
+
+/// A write lock needs a writable descriptor, and replacing the descriptor later would release the lock.
+void beforeLock(int fd) {
+    expectRecordLocks();
+    if (watchOf(fd) == Watch::Deferred) {
+        beforeUnseenAccess(fd);
+    }
+}
+
+} // namespace
 
 STOPLINE_EXPORT off_t lseek(int fd, off_t offset, int from) noexcept {
     return loggedDescriptors.ask("lseek", fd, offset ^ from,
@@ -81,8 +94,10 @@ STOPLINE_EXPORT int fcntl(int fd, int command, ...) {
     const bool locks =
         command == F_SETLK || command == F_SETLKW || command == F_OFD_SETLK || command == F_OFD_SETLKW;
     const auto call = [&] {
-        if (duplicates || (locks && watchOf(fd) == Watch::Deferred)) {
+        if (duplicates) {
             beforeUnseenAccess(fd);
+        } else if (locks) {
+            beforeLock(fd);
         }
         return STOPLINE_NEXT(fcntl)(fd, command, argument);
     };
@@ -93,11 +108,17 @@ STOPLINE_EXPORT int fcntl(int fd, int command, ...) {
 STOPLINE_ALIAS(fcntl64, fcntl);
 
 STOPLINE_EXPORT int flock(int fd, int operation) noexcept {
-    return loggedDescriptors.change("flock", fd, [&] { return STOPLINE_NEXT(flock)(fd, operation); });
+    return loggedDescriptors.change("flock", fd, [&] {
+        beforeLock(fd);
+        return STOPLINE_NEXT(flock)(fd, operation);
+    });
 }
 
 STOPLINE_EXPORT int lockf(int fd, int command, off_t length) {
-    return loggedDescriptors.change("lockf", fd, [&] { return STOPLINE_NEXT(lockf)(fd, command, length); });
+    return loggedDescriptors.change("lockf", fd, [&] {
+        beforeLock(fd);
+        return STOPLINE_NEXT(lockf)(fd, command, length);
+    });
 }
 STOPLINE_ALIAS(lockf64, lockf);
 

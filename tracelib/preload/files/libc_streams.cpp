@@ -2,6 +2,7 @@
 #undef _FORTIFY_SOURCE // its inline wrappers would clash with the definitions here
 #include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/files/descriptors.h"
+#include "tracelib/preload/files/disk_room.h"
 #include "tracelib/preload/files/own_writes.h"
 #include "tracelib/preload/files/stdio_hook.h"
 #include "tracelib/preload/inputs/logged_descriptors.h"
@@ -30,10 +31,22 @@ ssize_t readStreamBuffer(FILE* stream, void* data, ssize_t length) {
 /// Every buffer of stdio passes through here, also at exit. libc returns a short count for a failure.
 ssize_t writeStreamBuffer(FILE* stream, const void* data, ssize_t length) {
     const auto bytes = static_cast<size_t>(length);
+    const int earlierError = stream->_flags & _IO_ERR_SEEN;
+    int error = errno;
+    const auto writeFrom = [&](size_t done) {
+        const ssize_t rest = length - static_cast<ssize_t>(done);
+        const ssize_t count =
+            STOPLINE_NEXT(_IO_file_write)(stream, static_cast<const char*>(data) + done, rest);
+        error = count < rest ? errno : error;
+        return count == 0 && rest != 0 ? -1 : count;
+    };
     const long written = loggedDescriptors.write(stream->_fileno, bytes, [&] {
-        return OwnWrite(stream->_fileno).done(STOPLINE_NEXT(_IO_file_write)(stream, data, length), bytes);
+        OwnWrite own(stream->_fileno);
+        const long count = std::max(completed(stream->_fileno, bytes, writeFrom), 0L);
+        errno = error;
+        return own.done(count, bytes);
     });
-    stream->_flags |= written < length ? _IO_ERR_SEEN : 0;
+    stream->_flags = (stream->_flags & ~_IO_ERR_SEEN) | (written < length ? _IO_ERR_SEEN : earlierError);
     return written;
 }
 
@@ -83,8 +96,10 @@ STOPLINE_EXPORT FILE* freopen(const char* path, const char* mode, FILE* stream) 
     // Without a path, the stream's own file is opened in another mode.
     Path own;
     const View* view = View::current();
-    const bool reopens = path == nullptr && view != nullptr && view->pathOf(fileno(stream), own) &&
-                         S_ISREG(view->find(own).state.mode);
+    bool reopens = false;
+    if (const KeepErrno keep; path == nullptr && view != nullptr) {
+        reopens = view->pathOf(fileno(stream), own) && S_ISREG(view->find(own).state.mode);
+    }
     return openStream(InputCall("freopen").named(path), reopens ? own.c_str() : path, mode, nullptr,
                       [&](const char* used, const char* usedMode, FILE*& result) {
                           return descriptorOf(result = STOPLINE_NEXT(freopen)(used, usedMode, stream));

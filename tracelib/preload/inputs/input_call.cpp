@@ -167,7 +167,12 @@ void InputCall::log(long result, Filled filled) const {
     const std::size_t bytes = filled.data == nullptr ? 0
                               : filled.upToResult ? std::min(filled.bytes, static_cast<std::size_t>(result))
                                                   : filled.bytes;
+    // A signal handler that logged a clock reading now would wait for this thread's lock on the log.
+    const bool wasBusy = m_query.mainThread && std::exchange(valueState.busy, true);
     replayLayer.logger().input(record, {static_cast<const std::byte*>(filled.data), bytes});
+    if (m_query.mainThread) {
+        valueState.busy = wasBusy;
+    }
     errno = record.error;
 }
 

@@ -62,11 +62,29 @@ int pollDescriptors(pollfd* list, nfds_t count, Call<> call) {
     return result;
 }
 
+/// Programs pass their limit of descriptors as `count`, with sets that are much smaller. The kernel reads no
+/// further than its table of descriptors reaches.
+std::size_t bytesOfSet(int count) {
+    if (count > FD_SETSIZE) {
+        char status[512];
+        readText("/proc/self/status", status, sizeof status);
+        const char* size = std::strstr(status, "FDSize:");
+        count = static_cast<int>(
+            std::clamp<long>(size != nullptr ? std::strtol(size + std::strlen("FDSize:"), nullptr, 10) : 0,
+                             FD_SETSIZE, count));
+    }
+    return static_cast<std::size_t>(count + 7) / 8;
+}
+
 int selectDescriptors(int count, std::initializer_list<fd_set*> sets, timeval* left, Call<> call) {
     InputCall input("select");
     const int result = awaitReady(input.of(count), count, call);
+    // A replay takes as many bytes as were logged.
+    const std::size_t bytes = result < 0 || !input.active() ? 0
+                              : input.replayed()            ? static_cast<std::size_t>(count + 7) / 8
+                                                            : bytesOfSet(count);
     for (fd_set* set : sets) {
-        input.exchange(set, set != nullptr && result >= 0 ? static_cast<std::size_t>(count + 7) / 8 : 0);
+        input.exchange(set, set != nullptr ? bytes : 0);
     }
     input.exchange(left, left != nullptr ? sizeof *left : 0);
     return result;

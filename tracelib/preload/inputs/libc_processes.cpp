@@ -65,12 +65,14 @@ STOPLINE_EXPORT pid_t wait4(pid_t child, int* status, int options, rusage* usage
     return static_cast<pid_t>(result);
 }
 
+/// Before glibc 2.31 this can be cancelled, and wait4 cannot.
 STOPLINE_EXPORT pid_t waitpid(pid_t child, int* status, int options) {
-    return wait4(child, status, options, nullptr);
+    return static_cast<pid_t>(InputCall("wait").of(child).sleeps().run(
+        [&] { return STOPLINE_NEXT(waitpid)(child, status, options); }, Filled::object(status)));
 }
 
 STOPLINE_EXPORT pid_t wait(int* status) {
-    return wait4(-1, status, 0, nullptr);
+    return waitpid(-1, status, 0);
 }
 
 STOPLINE_EXPORT int waitid(idtype_t type, id_t id, siginfo_t* info, int options) {

@@ -146,6 +146,7 @@ int LoggedDescriptors::duplicate(int fd, Call<> call) {
 }
 
 void LoggedDescriptors::close(int fd) {
+    awaitOwnDescriptors();
     if (!thread.inInput && kindOf(fd) != Kind::Unlogged) {
         m_entries[fd] = {replayLayer.replays() ? kClosedInReplay : 0, 0, 0, Kind::Unlogged};
     }

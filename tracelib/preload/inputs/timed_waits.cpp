@@ -102,13 +102,14 @@ STOPLINE_EXPORT int pthread_timedjoin_np(pthread_t other, void** result, const t
 
 STOPLINE_EXPORT int sem_timedwait(sem_t* semaphore, const timespec* time) {
     const Deadline deadline(CLOCK_REALTIME, time, __builtin_return_address(0));
-    return STOPLINE_NEXT(sem_timedwait)(semaphore, deadline.get());
+    return ProgramThreads::waitThroughCheckpoints(
+        [&] { return STOPLINE_NEXT(sem_timedwait)(semaphore, deadline.get()); });
 }
 
 STOPLINE_EXPORT int sem_clockwait(sem_t* semaphore, clockid_t clock, const timespec* time) {
     const Deadline deadline(clock, time, __builtin_return_address(0));
     if (const auto next = STOPLINE_NEXT(sem_clockwait)) {
-        return next(semaphore, clock, deadline.get());
+        return ProgramThreads::waitThroughCheckpoints([&] { return next(semaphore, clock, deadline.get()); });
     }
     errno = ENOSYS;
     return -1;

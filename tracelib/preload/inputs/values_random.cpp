@@ -91,10 +91,18 @@ ssize_t trueRead(int fd, void* buffer, size_t length) {
 }
 
 ssize_t readDevice(int fd, void* buffer, size_t length) {
-    // A call that reads so much would end the log; the devices may answer with less than what they are asked for.
-    const size_t some = length > static_cast<size_t>(trace::kMaxRandomBytes) ? static_cast<size_t>(trace::kMaxRandomBytes) : length;
-    return valuesConcernHere() ? randomBytes(buffer, some, [fd](void* to, size_t bytes) { return trueRead(fd, to, bytes); })
-                               : trueRead(fd, buffer, length);
+    if (!valuesConcernHere()) {
+        return trueRead(fd, buffer, length);
+    }
+    // A larger piece would end the log.
+    for (size_t done = 0;;) {
+        const size_t some = std::min(length - done, static_cast<size_t>(trace::kMaxRandomBytes));
+        const ssize_t got = randomBytes(static_cast<char*>(buffer) + done, some, [fd](void* to, size_t bytes) { return trueRead(fd, to, bytes); });
+        done += got > 0 ? static_cast<size_t>(got) : 0;
+        if (got < static_cast<ssize_t>(some) || done == length) {
+            return done != 0 ? static_cast<ssize_t>(done) : got;
+        }
+    }
 }
 
 int forget(int fd) {
@@ -133,7 +141,8 @@ FILE* openedStream(FILE* (*next)(const char*, const char*), const char* path, co
                                      return files::descriptorOf(file = next(used, usedMode));
                                  });
     }
-    const int fd = static_cast<int>(syscall(SYS_openat, AT_FDCWD, path, std::strchr(mode, '+') != nullptr ? O_RDWR : O_RDONLY));
+    const int fd = static_cast<int>(syscall(SYS_openat, AT_FDCWD, path, (std::strchr(mode, '+') != nullptr ? O_RDWR : O_RDONLY) |
+                                                                           (std::strchr(mode, 'e') != nullptr ? O_CLOEXEC : 0)));
     if (fd < 0) {
         return nullptr;
     }

@@ -1,5 +1,6 @@
 #include "tracelib/preload/order/online.h"
 
+#include "tracelib/files/system.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/real.h"
 #include "tracelib/preload/inputs/values.h"
@@ -41,7 +42,7 @@ RaceLimit Online::share(std::int32_t number, std::int32_t ranks) {
     Place place{};
     if (number == 0) {
         place.file = memfd_create("stopline-clocks", MFD_CLOEXEC);
-        if (place.file >= 0 && ftruncate(place.file, static_cast<off_t>(bytes)) == 0) {
+        if (place.file >= 0 && stopline::files::sys::fitsSizeLimit(bytes) && ftruncate(place.file, static_cast<off_t>(bytes)) == 0) {
             base = mapFile(place.file, bytes);
         }
         place.pid = base == nullptr ? 0 : static_cast<std::int32_t>(getpid());
