@@ -6,3 +6,5 @@ set_tests_properties(structure.layering PROPERTIES LABELS structure)
 add_test(NAME structure.long_sample
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/long_sample_test.py)
 set_tests_properties(structure.long_sample PROPERTIES LABELS structure)
+add_test(NAME structure.skips COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/skips_test.py)
+set_tests_properties(structure.skips PROPERTIES LABELS structure)
