@@ -22,6 +22,8 @@
 //   usleep                 libc, with Open MPI: a rank that waits in MPI_Init under a debugger asks less often
 //   MPIR_Err_return_comm MPIR_Err_return_win
 //                          MPICH: both of these
+//   dlsym __cxa_finalize   libc: see preload/loader, which hides each name above while nothing behind it has that name
+//   mprotect               libc: a buffer may have become unreadable
 //
 // A test compares this list with the dynamic symbols of the library.
 #pragma once

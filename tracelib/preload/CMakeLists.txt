@@ -20,7 +20,7 @@ function(stopline_preload_module dialect)
     set(trampolines ${CMAKE_CURRENT_BINARY_DIR}/trampolines_${dialect}.S)
     set(local_entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect}_local.cpp)
     file(GLOB local_tables ../format/functions_local*.def ../format/functions_handles.def)
-    file(GLOB replay_sources CONFIGURE_DEPENDS checkpoint/*.cpp checks/*.cpp datalog/*.cpp python/*.cpp watch/*.cpp)
+    file(GLOB replay_sources CONFIGURE_DEPENDS checkpoint/*.cpp checks/*.cpp datalog/*.cpp loader/*.cpp python/*.cpp watch/*.cpp)
     list(TRANSFORM arg_TABLES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/../format/)
     add_custom_command(OUTPUT ${entries} ${local_entries} ${trampolines} ${arg_GENERATES}
         COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_entries.py
@@ -129,7 +129,7 @@ function(stopline_preload_module dialect)
     # Files with constructors stay alone, because those run in the order of linking.
     set_target_properties(${target} PROPERTIES UNITY_BUILD "${STOPLINE_UNITY_BUILD}" UNITY_BUILD_MODE GROUP)
     target_compile_options(${target} PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-subobject-linkage>)
-    foreach(folder checkpoint checks datalog inputs order python watch wrappers)
+    foreach(folder checkpoint checks datalog inputs loader order python watch wrappers)
         get_target_property(unit ${target} SOURCES)
         list(FILTER unit INCLUDE REGEX "(^|/)${folder}/[^/]+\\.cpp$")
         set_source_files_properties(${unit} PROPERTIES UNITY_GROUP ${folder})

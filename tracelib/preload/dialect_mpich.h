@@ -49,13 +49,6 @@ bool findPredefined(Predefined&, Lookup lookup) {
     return lookup("ompi_mpi_comm_world") == nullptr;
 }
 
-/// Names under which the MPI library may be loaded already, for programs that load MPI late and locally.
-inline constexpr const char* kMpiLibraries[] = {"libmpich.so.12", "libmpi.so.12", "libmpich.so"};
-
-/// True for the file name of a library that may hold MPI, whatever its version.
-inline bool isMpiLibrary(const char* name) {
-    return std::strncmp(name, "libmpich.so", 11) == 0 || std::strncmp(name, "libmpi.so", 9) == 0;
-}
 /// True for the file name of one that is certainly of another MPI: MPI 5's common ABI has handles of its own.
 inline bool isForeignLibrary(const char* name) {
     return std::strncmp(name, "libmpi_abi", 10) == 0;

@@ -68,13 +68,6 @@ bool findPredefined(Predefined& p, Lookup lookup) {
     return p.world != nullptr && p.self != nullptr && p.requestNull != nullptr;
 }
 
-/// Names under which the MPI library may be loaded already, for programs that load MPI late and locally.
-inline constexpr const char* kMpiLibraries[] = {"libmpi.so.40", "libmpi.so.80", "libmpi.so"};
-
-/// True for the file name of a library that may hold MPI, whatever its version.
-inline bool isMpiLibrary(const char* name) {
-    return std::strncmp(name, "libmpi.so", 9) == 0;
-}
 /// True for the file name of one that is certainly of another MPI.
 inline bool isForeignLibrary(const char* name) {
     return std::strncmp(name, "libmpich", 8) == 0;

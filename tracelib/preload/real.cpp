@@ -1,9 +1,10 @@
 #include "tracelib/preload/real.h"
 
+#include "tracelib/preload/loader/mpi_names.h"
+
 #include <cerrno>
 #include <cstring>
 #include <dlfcn.h>
-#include <link.h>
 
 namespace stopline::preload {
 
@@ -14,35 +15,6 @@ namespace {
 
 bool found = false;
 bool rightDialect = false;
-void* library = nullptr; // only where MPI was loaded late
-
-/// Path of a loaded MPI library with an unusual soname.
-int notePath(dl_phdr_info* info, std::size_t, void* result) {
-    const char* name = info->dlpi_name == nullptr ? "" : info->dlpi_name;
-    const char* base = std::strrchr(name, '/');
-    if (isMpiLibrary(base == nullptr ? name : base + 1)) {
-        *static_cast<const char**>(result) = name;
-        return 1;
-    }
-    return 0;
-}
-
-/// A program may load MPI late and for itself only (python does): then RTLD_NEXT does not see it.
-void findLibrary() {
-    if (library != nullptr || dlsym(RTLD_NEXT, "PMPI_Init") != nullptr) {
-        return;
-    }
-    for (const char* name : kMpiLibraries) {
-        library = dlopen(name, RTLD_NOLOAD | RTLD_LAZY);
-        if (library != nullptr) {
-            return;
-        }
-    }
-    const char* path = nullptr;
-    if (dl_iterate_phdr(notePath, &path) != 0) {
-        library = dlopen(path, RTLD_NOLOAD | RTLD_LAZY);
-    }
-}
 
 /// Other MPIs may have all the names, but other constants behind them.
 bool isOfDialect(decltype(real.Init) init) {
@@ -54,25 +26,18 @@ bool isOfDialect(decltype(real.Init) init) {
     return !isForeignLibrary(base == nullptr ? info.dli_fname : base + 1);
 }
 
-void* findData(const char* name) {
-    // The program may hold its own copy of the library's data: the default order finds the one in use.
-    void* address = dlsym(RTLD_DEFAULT, name);
-    return address == nullptr && library != nullptr ? dlsym(library, name) : address;
-}
-
 } // namespace
 
+/// A program may load MPI late and for itself only (python does): then RTLD_NEXT does not see it.
 void* nextDefinition(const char* name) {
     void* address = dlsym(RTLD_NEXT, name);
-    if (address == nullptr) {
-        findLibrary();
-        address = library == nullptr ? nullptr : dlsym(library, name);
-    }
-    return address;
+    return address != nullptr ? address : findInMpiModules(name);
 }
 
 void* findMpiData(const char* name) {
-    return findData(name);
+    // The program may hold its own copy of the library's data: the default order finds the one in use.
+    void* address = dlsym(RTLD_DEFAULT, name);
+    return address != nullptr ? address : findInMpiModules(name);
 }
 
 bool mpiIsLinked() {
@@ -84,7 +49,6 @@ bool findReal() {
         return rightDialect;
     }
     const int savedErrno = errno;
-    findLibrary();
 #define STOPLINE_FUNCTION(name, class_, ...)                                                                 \
     real.name = reinterpret_cast<decltype(real.name)>(nextDefinition("PMPI_" #name));
 #include "tracelib/format/functions.def"
@@ -96,7 +60,7 @@ bool findReal() {
     real.name = reinterpret_cast<decltype(real.name)>(nextDefinition("PMPI_" #name));
     STOPLINE_HELPERS(STOPLINE_HELPER)
 #undef STOPLINE_HELPER
-    rightDialect = real.Init != nullptr && isOfDialect(real.Init) && findPredefined(predefined, findData);
+    rightDialect = real.Init != nullptr && isOfDialect(real.Init) && findPredefined(predefined, findMpiData);
     // Before MPI is there nothing is settled: a later call looks again.
     found = real.Init != nullptr;
     errno = savedErrno;

@@ -2,14 +2,12 @@
 // search order, so its functions cannot be interposed.
 #pragma once
 
-#include "tracelib/preload/checks/memory.h"
-#include "tracelib/preload/function_ref.h"
+#include "tracelib/preload/loader/dynamic_module.h"
 
 #include <string_view>
 
 namespace stopline::preload {
 
-void forEachModule(Call<const LoadedModule&> visit);
 [[nodiscard]] bool isMpi4py(const LoadedModule& module);
 /// `replacementOf` returns null for a symbol that stays.
 void redirectImports(const LoadedModule& module, void* (*replacementOf)(std::string_view symbol));

@@ -8,24 +8,6 @@
 
 namespace stopline::preload {
 
-LoadedModule moduleAt(Word address) {
-    std::pair<Word, LoadedModule> search{address, {}};
-    const auto examine = [](dl_phdr_info* module, std::size_t, void* data) {
-        auto& [wanted, found] = *static_cast<decltype(search)*>(data);
-        const std::span segments(module->dlpi_phdr, module->dlpi_phnum);
-        for (const ElfW(Phdr) & segment : segments) {
-            if (segment.p_type == PT_LOAD &&
-                std::uint64_t(wanted) - module->dlpi_addr - segment.p_vaddr < segment.p_memsz) {
-                found = {module->dlpi_name, Word(module->dlpi_addr), segments};
-                return 1;
-            }
-        }
-        return 0;
-    };
-    dl_iterate_phdr(examine, &search);
-    return search.second;
-}
-
 ProcessMemory::ProcessMemory(const RuntimeWatch* watch)
     : m_watch(watch), m_stackTop(Word(getauxval(AT_RANDOM))) {
     constexpr rlim_t kMostStackBytes = rlim_t{1} << 36;

@@ -2,9 +2,8 @@
 
 #include "tracelib/format/region.h"
 #include "tracelib/preload/checks/reporter.h"
+#include "tracelib/preload/loader/dynamic_module.h"
 #include "tracelib/preload/runtime_watch.h"
-
-#include <link.h>
 
 namespace stopline::preload {
 
@@ -38,13 +37,5 @@ class ProcessMemory {
     Word m_staticBegin = 0;
     Word m_staticEnd = 0;
 };
-
-/// A program or library in memory.
-struct LoadedModule {
-    const char* path = nullptr; ///< null: there is none; empty: the program
-    Word base = 0;
-    std::span<const ElfW(Phdr)> segments;
-};
-[[nodiscard]] LoadedModule moduleAt(Word address);
 
 } // namespace stopline::preload

@@ -110,6 +110,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
                                      "fopen64", "fdopen", "fileno", "syscall", "_ZNSt13random_device9_M_getvalEv"};
     allowed.insert({"__start_stopline_next", "__stop_stopline_next"}); // hidden, but GNU ld lists them
     allowed.insert({"getrusage", "times"});
+    allowed.insert({"__cxa_finalize", "dlsym", "mprotect"});
     allowed.insert({"madvise", "mpi_comm_get_attr_", "pmpi_comm_get_attr_", "mpi_win_get_attr_", "pmpi_win_get_attr_"});
     // File protection and timed waits.
     allowed.insert({
