@@ -10,16 +10,22 @@ extern "C" __attribute__((weak, visibility("default"))) void threadSanitizerInit
 
 namespace stopline::preload {
 
+inline constexpr std::uintptr_t kAsideBegin = 0x2000'0000'0000;
+inline constexpr std::uintptr_t kAsideBytes = 0x0800'0000'0000;
+inline constinit std::atomic<std::uintptr_t> asideBytesUsed{0};
+
 /// A hint for mmap, far from the program's memory. The default size leaves room to grow.
 inline void* asideAddress(std::size_t bytes = std::size_t{1} << 32) {
-    constexpr std::uintptr_t kFirst = 0x2000'0000'0000;
-    constexpr std::uintptr_t kRange = 0x0800'0000'0000;
     constexpr std::size_t kUnit = std::size_t{1} << 16;
-    static std::atomic<std::uintptr_t> used{0};
     if (&threadSanitizerInit != nullptr) {
         return nullptr; // it allows only some address ranges
     }
-    return reinterpret_cast<void*>(kFirst + used.fetch_add((bytes / kUnit + 2) * kUnit) % kRange);
+    return reinterpret_cast<void*>(kAsideBegin +
+                                   asideBytesUsed.fetch_add((bytes / kUnit + 2) * kUnit) % kAsideBytes);
+}
+
+[[nodiscard]] inline bool liesAside(std::uintptr_t address) {
+    return address - kAsideBegin < kAsideBytes && address - kAsideBegin < asideBytesUsed.load();
 }
 
 } // namespace stopline::preload

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <pthread.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 
 /// Defined by the runtime of every sanitizer that replaces malloc.
 extern "C" __attribute__((weak, visibility("default"))) void
@@ -25,6 +26,8 @@ constexpr std::size_t kGrowthBytes = std::size_t{1} << 20;
 constexpr std::size_t kLargeBytes = std::size_t{128} << 10;
 /// Collectives allocate their buffers in every call, so some free pages stay resident.
 constexpr std::size_t kMostKeptBytes = std::size_t{64} << 20;
+
+constexpr std::size_t kLimitPerBlock = 512;
 
 /// Precedes the memory that the caller gets.
 struct BlockHeader {
@@ -73,6 +76,10 @@ void LibraryHeap::enable() {
         return;
     }
     m_enabled = true;
+    // Free blocks keep their addresses, which the program may need under `ulimit -v`. libc unmaps large ones.
+    if (rlimit limit{}; kernel(SYS_prlimit64, 0, RLIMIT_AS, 0, &limit) == 0) {
+        m_mostBytes = std::clamp<std::size_t>(limit.rlim_cur / kLimitPerBlock, kGrowthBytes, kRangeBytes);
+    }
     const LibraryScope scope;
     // The compiler would assume that these two read no variable.
     void* (*const volatile take)(std::size_t) = std::malloc;
@@ -89,7 +96,7 @@ void LibraryHeap::enable() {
 }
 
 void* LibraryHeap::allocate(std::size_t bytes, std::size_t alignment, bool zeroed) {
-    if (bytes >= kRangeBytes || alignment >= kRangeBytes) {
+    if (bytes >= m_mostBytes || alignment >= m_mostBytes) {
         return nullptr;
     }
     alignment = std::max(alignment, kAlignment);
@@ -117,7 +124,7 @@ void* LibraryHeap::allocate(std::size_t bytes, std::size_t alignment, bool zeroe
 }
 
 void LibraryHeap::release(void* pointer) {
-    if (reinterpret_cast<std::uintptr_t>(pointer) < range().begin) {
+    if (reinterpret_cast<std::uintptr_t>(pointer) - range().begin >= kRangeBytes) {
         return; // a block of the live rank, whose address claim() may hand out again
     }
     const BlockHeader block = headerOf(pointer);

@@ -32,10 +32,11 @@ class LibraryHeap {
     void enable();
     [[nodiscard]] bool serves() const { return thread.inLibrary && m_enabled; }
     [[nodiscard]] bool owns(const void* pointer) const {
-        return reinterpret_cast<std::uintptr_t>(pointer) - kLiveBegin < 2 * kRangeBytes && m_enabled;
+        const auto address = reinterpret_cast<std::uintptr_t>(pointer);
+        return (address - kLiveBegin < kRangeBytes || address - kReplayBegin < kRangeBytes) && m_enabled;
     }
 
-    /// Null without memory. `alignment` is a power of two.
+    /// Null if the next allocator has to serve the request. `alignment` is a power of two.
     void* allocate(std::size_t bytes, std::size_t alignment = kAlignment, bool zeroed = false);
     void release(void* pointer);
     static std::size_t usableSize(const void* pointer);
@@ -49,8 +50,10 @@ class LibraryHeap {
 
   private:
     static constexpr std::uintptr_t kRangeBytes = std::uintptr_t{1} << 41;
+    // The kernel places the program's mappings below 0x1556'0000'0000 if the stack is unlimited, and above
+    // 0x2aaa'0000'0000 otherwise. Stored data logs have addresses of the live range.
     static constexpr std::uintptr_t kLiveBegin = 0x2800'0000'0000;
-    static constexpr std::uintptr_t kReplayBegin = kLiveBegin + kRangeBytes;
+    static constexpr std::uintptr_t kReplayBegin = 0x1800'0000'0000;
     static constexpr std::uintptr_t kMappingsBegin = kReplayBegin + kRangeBytes;
 
     struct Range {
@@ -68,6 +71,7 @@ class LibraryHeap {
 
     bool m_enabled = false;
     bool m_replays = false;
+    std::size_t m_mostBytes = kRangeBytes; ///< of a block
     std::atomic<bool> m_locked{false};
     Range m_live{kLiveBegin};
     Range m_replay{kReplayBegin};
