@@ -1,6 +1,8 @@
 #include "gdbmi/host/agent_mapping.h"
 
 #include "gdbmi/host/agent_process.h"
+#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/library_notices.h"
 #include "tracelib/format/values.h"
 #include "gdbmi/protocol/staging_transfer.h"
 
@@ -10,7 +12,9 @@
 #include <cstring>
 #include <fcntl.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
+#include <utility>
 #include <unistd.h>
 
 namespace stopline::agent {
@@ -20,6 +24,15 @@ namespace {
 constexpr std::uint64_t kMaxBlockBytesPerFrame = 32u << 20;
 std::string sizeText(std::size_t bytes) {
     return std::to_string(bytes >> 20) + " MiB";
+}
+
+/// The buffer counts against the rank's limit of address space, which it inherits from the agent.
+std::uint64_t defaultBlockBytes() {
+    constexpr std::uint64_t kShare = 256;
+    rlimit limit{};
+    return ::getrlimit(RLIMIT_AS, &limit) == 0
+               ? std::clamp<std::uint64_t>(limit.rlim_cur / kShare, trace::kLeastBlockBytes, trace::kDefaultBlockBytes)
+               : trace::kDefaultBlockBytes;
 }
 
 int openUnnamedFile(const std::string& directory) {
@@ -108,7 +121,8 @@ std::string Mapping::noted(std::uint64_t from) const {
 }
 
 std::optional<FaultText> Mapping::create(const std::string& directory, int rank, std::uint64_t blockBytes) {
-    m_ring = trace::blockBytesFor(blockBytes);
+    m_rank = rank;
+    m_ring = trace::blockBytesFor(blockBytes != 0 ? blockBytes : defaultBlockBytes());
     const std::string place = directory.empty() ? "memory" : "\"" + directory + "\"";
     const auto fault = [&](const std::string& what, int error) {
         const std::string remedy =
@@ -137,7 +151,10 @@ std::optional<FaultText> Mapping::create(const std::string& directory, int rank,
     void* base =
         ::mmap(nullptr, trace::mappedBytes(m_ring), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_NORESERVE, m_fd, 0);
     if (base == MAP_FAILED) {
-        return fault("map the recording", errno);
+        return FaultText{"mapping",
+                         "Rank " + std::to_string(rank) + ": cannot map the trace buffer (" + sizeText(m_ring) +
+                             "): " + std::strerror(errno) + ".",
+                         "Choose a smaller --keep, or raise `ulimit -v`."};
     }
     m_base = static_cast<std::byte*>(base);
 
@@ -178,6 +195,31 @@ bool Mapping::attach(const std::string& path, std::uint64_t device, std::uint64_
         m_notedFd = ::open(noted.c_str(), O_RDONLY | O_CLOEXEC);
     }
     return true;
+}
+
+std::optional<FaultText> Mapping::takeNotice() {
+    using trace::LibraryNotices;
+    static_assert(LibraryNotices::kOffset + sizeof(LibraryNotices) <= trace::kDataDescriptorOffset);
+    if (m_base == nullptr) {
+        return std::nullopt;
+    }
+    LibraryNotices& notices = LibraryNotices::of(header());
+    if (const std::uint32_t part = notices.fault.load() - LibraryNotices::kRaised;
+        part != 0 && part < trace::kFaultWords.size() && !std::exchange(m_faultTold, true)) {
+        return FaultText{"library-fault",
+                         "Rank " + std::to_string(m_rank) + " " + trace::kFaultWords[part].text,
+                         trace::kFaultWords[part].remedy};
+    }
+    // A data log tells the reason for its end itself.
+    std::int32_t dataLog = 0;
+    std::memcpy(&dataLog, m_base + trace::kDataDescriptorOffset, sizeof dataLog);
+    if (notices.deviceMemory.load() == LibraryNotices::kRaised && dataLog == 0 && !std::exchange(m_deviceTold, true)) {
+        return FaultText{"device-memory",
+                         "A rank passes MPI memory that the processor cannot read, such as a GPU's. "
+                         "The data of those messages is not checked.",
+                         {}};
+    }
+    return std::nullopt;
 }
 
 std::string Mapping::environmentPath() const {

@@ -48,6 +48,9 @@ class Mapping {
     /// the address of its stack, does not depend on process numbers.
     [[nodiscard]] std::string environmentPath() const;
 
+    /// Something that the library wants the user to know, once.
+    [[nodiscard]] std::optional<FaultText> takeNotice();
+
     /// Body of a Trace frame: everything beyond the lengths that the window says it has. When the program has
     /// overwritten the mapping: what was copied before.
     [[nodiscard]] std::string copyForWindow(const Fields& pull);
@@ -60,6 +63,9 @@ class Mapping {
     [[nodiscard]] trace::CopiedBlocks newBlocks(std::uint64_t have, const trace::MappingHeader& recorded,
                                                 std::size_t size) const;
 
+    int m_rank = 0;
+    bool m_faultTold = false;
+    bool m_deviceTold = false;
     int m_fd = -1;
     int m_orderFd = -1;
     int m_givenFd = -1;

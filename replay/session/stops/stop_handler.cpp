@@ -1,6 +1,7 @@
 #include "replay/session/stops/stop_handler.h"
 
 #include "replay/describe/words.h"
+#include "replay/job/library_fault.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
 #include "replay/rewind/rewind_control.h"
@@ -43,6 +44,15 @@ void StopHandler::onArrived(RankProcess* rank) {
 void StopHandler::onStopped(RankProcess* rank) {
     emit stopping(rank);
     m_runToLine.leave(rank);
+    askFaultyPart(*rank, [this, guarded = QPointer<RankProcess>(rank)](trace::LibraryPart part) {
+        if (guarded && part != trace::LibraryPart::None) {
+            const trace::FaultWords& words = trace::kFaultWords.at(std::size_t(part));
+            m_notices.say(
+                Severity::Error,
+                QStringLiteral("Rank %1 %2").arg(rankText(guarded->rank()), QLatin1String(words.text)),
+                QLatin1String(words.remedy));
+        }
+    });
     m_locator.locate(rank, [this, rank] { onLocated(rank); });
 }
 

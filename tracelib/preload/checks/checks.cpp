@@ -8,6 +8,7 @@
 #include "tracelib/preload/checks/crash_watch.h"
 #include "tracelib/preload/checks/file_accesses.h"
 #include "tracelib/preload/checks/integer_sums.h"
+#include "tracelib/preload/checks/library_fault.h"
 #include "tracelib/preload/checks/poll_watch.h"
 #include "tracelib/preload/checks/python_arrays.h"
 #include "tracelib/preload/checks/window_checks.h"
@@ -58,6 +59,7 @@ class CheckScope {
         return taken;
     }
 
+    LibraryWork m_work{trace::LibraryPart::Checks, LibraryWork::Reads::Anything};
     int m_savedErrno = errno;
     bool m_wasAsking = std::exchange(thread.asking, true);
     SpinGuard m_guard;

@@ -1,5 +1,6 @@
 #include "tracelib/preload/checks/crash_watch.h"
 
+#include "tracelib/preload/checks/library_fault.h"
 #include "tracelib/preload/datalog/kernel.h"
 #include "tracelib/preload/interpose.h"
 #include "tracelib/preload/pool.h"
@@ -14,6 +15,7 @@ namespace {
 
 constexpr int kFatalSignals[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
 
+constinit bool watchesCrashes = false;
 constinit CrashWatch::Observer crashObserver = nullptr;
 constinit SignalAction programActions[NSIG] = {};
 __thread sigjmp_buf* faultRecovery __attribute__((tls_model("initial-exec")));
@@ -52,7 +54,8 @@ void onFatalSignal(int number, siginfo_t* info, void* context) {
     // A program may handle faults as part of its work.
     constexpr int kMostHandled = 64;
     static constinit std::atomic<int> handled{0};
-    if (byDefault || handled < kMostHandled) {
+    const bool ours = reportLibraryFault(number, *info, *static_cast<ucontext_t*>(context));
+    if (!ours && crashObserver != nullptr && (byDefault || handled < kMostHandled)) {
         ++handled;
         const int savedErrno = errno;
         observeSignal(number, *info, *static_cast<ucontext_t*>(context));
@@ -72,7 +75,8 @@ void onFatalSignal(int number, siginfo_t* info, void* context) {
 }
 
 bool isWatched(int number) {
-    return crashObserver != nullptr && std::ranges::count(kFatalSignals, number) > 0;
+    return watchesCrashes && std::ranges::count(kFatalSignals, number) > 0 &&
+           (number != SIGABRT || crashObserver != nullptr);
 }
 
 /// libc's code that returns from a handler. A default action lacks it.
@@ -93,14 +97,15 @@ void watchSignal(int number) {
     SignalAction action{};
     exchangeAction(number, nullptr, &action);
     // A handler that restores the default is about to raise the signal again, which has been seen.
-    if (action.handler == reinterpret_cast<void*>(SIG_IGN) ||
+    if (!isWatched(number) || action.handler == reinterpret_cast<void*>(SIG_IGN) ||
         action.handler == reinterpret_cast<void*>(onFatalSignal) ||
         (inProgramHandler && action.handler == reinterpret_cast<void*>(SIG_DFL))) {
         return;
     }
     programActions[number] = action;
     action.handler = reinterpret_cast<void*>(onFatalSignal);
-    action.flags = (action.flags & ~SA_RESETHAND) | SA_SIGINFO | SA_ONSTACK | kHasRestorer;
+    action.flags = (action.flags & ~SA_RESETHAND) | SA_SIGINFO | kHasRestorer |
+                   (crashObserver != nullptr ? SA_ONSTACK : 0);
     action.restorer = action.restorer != nullptr ? action.restorer : signalRestorer();
     if (action.restorer != nullptr) {
         exchangeAction(number, &action, nullptr);
@@ -136,8 +141,15 @@ void watchSanitizer() {
 void CrashWatch::start(Observer observer) {
     crashObserver = observer;
     provideSignalStack();
-    std::ranges::for_each(kFatalSignals, watchSignal);
+    watchLibrary();
     watchSanitizer();
+}
+
+void CrashWatch::watchLibrary() {
+    if (!std::exchange(watchesCrashes, true)) {
+        prepareFaultReports();
+        std::ranges::for_each(kFatalSignals, watchSignal);
+    }
 }
 
 CrashWatch::Lifted::Lifted(int number) : m_number(number) {

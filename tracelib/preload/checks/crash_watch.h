@@ -12,6 +12,8 @@ class CrashWatch {
     /// Gets a signal, or 0 and a sanitizer's verdict.
     using Observer = void (*)(int signal, const char* verdict);
     static void start(Observer observer);
+    /// Without an observer, only the faults of this library are reported.
+    static void watchLibrary();
 
     /// While it exists, the kernel has the program's own action for the signal.
     class Lifted {

@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/segments.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
+#include "tracelib/preload/checks/crash_watch.h"
 
 #include <cerrno>
 #include <cstdlib>
@@ -73,6 +74,9 @@ void becomeLive() {
     rank.header->worldRank.store(number, std::memory_order_release);
     const int savedErrno = errno;
     on_exit(onExit, nullptr);
+    if (rank.header->gate.load(std::memory_order_relaxed) == 0) { // a debugger sees the faults itself
+        CrashWatch::watchLibrary();
+    }
     errno = savedErrno;
     rank.phase = Phase::Live;
 }
