@@ -4,6 +4,7 @@
 #include "tracelib/preload/checkpoint/filter_program.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/checkpoint/signals.h"
+#include "tracelib/preload/datalog/pages.h"
 #include "tracelib/preload/files/past.h"
 #include "tracelib/preload/inputs/logged_descriptors.h"
 #include "tracelib/preload/inputs/values_impl.h"
@@ -22,29 +23,14 @@
 namespace stopline::preload {
 
 bool forEachSharedMapping(Call<std::uint64_t, std::uint64_t> visit) {
-    const long maps = kernel(SYS_openat, AT_FDCWD, "/proc/self/maps", O_RDONLY);
-    bool done = maps >= 0;
-    char buffer[4096];
-    char line[48] = {}; // "begin-end rwxs"
-    std::size_t used = 0;
-    for (long size = 0; (size = kernel(SYS_read, maps, buffer, sizeof buffer)) > 0;) {
-        for (const char c : std::span(buffer, static_cast<std::size_t>(size))) {
-            if (c != '\n') {
-                line[used] = c;
-                used += used + 2 < sizeof line ? 1 : 0;
-                continue;
-            }
-            used = 0;
-            char* rest = nullptr;
-            const std::uint64_t begin = std::strtoull(line, &rest, 16);
-            const std::uint64_t end = std::strtoull(rest + 1, &rest, 16);
-            if (rest[2] == 'w' && rest[4] == 's') {
-                done = visit(begin, end) >= 0 && done;
-            }
+    bool done = true;
+    const bool listed = forEachMapping([&](const MappedRange& mapping, std::string_view) {
+        if (mapping.writable && mapping.shared) {
+            done = visit(mapping.range.begin, mapping.range.end()) >= 0 && done;
         }
-    }
-    kernel(SYS_close, maps);
-    return done;
+        return 0;
+    });
+    return listed && done;
 }
 
 bool dropSharedMemory(const void* control, const void* past) {

@@ -1,8 +1,11 @@
 #include "tracelib/preload/checkpoint/replay_layer.h"
 
+#include "tracelib/format/library_notices.h"
 #include "tracelib/preload/checkpoint/fork_safety.h"
+#include "tracelib/preload/checkpoint/gpu_use.h"
 #include "tracelib/preload/checkpoint/handler_counter.h"
 #include "tracelib/preload/checkpoint/signals.h"
+#include "tracelib/preload/checks/library_fault.h"
 #include "tracelib/preload/datalog/probe.h"
 #include "tracelib/preload/inputs/input_call.h"
 #include "tracelib/preload/inputs/sent.h"
@@ -84,6 +87,12 @@ void ReplayLayer::wakeAgent() const {
 void ReplayLayer::endLog(DataLimit limit) {
     if (m_mode == Mode::Log) {
         m_logger.end(limit);
+    }
+}
+
+void ReplayLayer::onOpened(int descriptor) {
+    if (m_mode == Mode::Log && m_control->interval != 0 && gpuUse.examineDescriptor(descriptor)) {
+        m_logger.end(trace::kGpuLimit);
     }
 }
 
@@ -181,6 +190,7 @@ void ReplayLayer::enterCall(const LoggedCall* call) {
 }
 
 bool ReplayLayer::beginCall() {
+    const LibraryWork work(trace::LibraryPart::DataLog, LibraryWork::Reads::Anything);
     const int savedErrno = errno;
     enterCall(&m_call);
     const CallSpec& spec = *m_call.spec;
@@ -210,6 +220,8 @@ bool ReplayLayer::beginCall() {
 }
 
 void ReplayLayer::end(Word result) {
+    const LibraryWork work(trace::LibraryPart::DataLog, result == MPI_SUCCESS ? LibraryWork::Reads::Accepted
+                                                                              : LibraryWork::Reads::Anything);
     const int savedErrno = errno;
     const bool replayable = m_logger.after(m_call, result);
     if (m_logger.ended()) [[unlikely]] {
@@ -319,6 +331,14 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
     if (m_control->interval == 0 || (!replays() && (m_logger.ended() || m_callbacks != 0))) {
         return;
     }
+    if (isLive() && gpuUse.forbidsFork()) {
+        // A shadow could not stand in either, because it would need the device.
+        m_control->refusal = trace::kGpuLimit;
+        endLog(trace::kGpuLimit);
+        m_control->interval = 0;
+        return;
+    }
+    const LibraryWork work(trace::LibraryPart::DataLog, LibraryWork::Reads::Accepted);
     m_output.compare(m_replayer, m_state.position.calls + 1);
     m_output.beforeCheckpoint(*m_control);
     trace::CheckpointInfo info;

@@ -63,6 +63,8 @@ class ReplayLayer {
     /// The agent has no thread that watches the state of a past process.
     void wakeAgent() const;
     void endLog(trace::DataLimit limit);
+    /// No earlier checkpoint may replay the rank beyond the opening of a GPU. Any thread may call this.
+    void onOpened(int descriptor);
     /// Called by the library's exit handlers.
     void beforeExit();
     [[nodiscard]] bool replays() const { return m_mode == Mode::Replay; }

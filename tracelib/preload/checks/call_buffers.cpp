@@ -3,6 +3,7 @@
 #include "tracelib/preload/checks/arguments.h"
 #include "tracelib/preload/checks/python_api.h"
 #include "tracelib/preload/checks/python_arrays.h"
+#include "tracelib/preload/datalog/readable_memory.h"
 
 #include <cstring>
 
@@ -211,7 +212,8 @@ std::span<const BufferUse> CallBuffers::recall(const CheckedCall& call) {
     // The buffer may have been freed, and a smaller one allocated in its place.
     if (!m_memory.isOneObject(known.region.begin, known.region.end()) ||
         (known.realBytes != 0 && !m_sentNan &&
-         firstNanIn(known.region.begin, known.region.bytes, known.realBytes) >= 0)) {
+         (!readableMemory.has(known.region.begin, std::uint64_t(known.region.bytes)) ||
+          firstNanIn(known.region.begin, known.region.bytes, known.realBytes) >= 0))) {
         return {};
     }
     m_uses[0] = {{&known.region, 1},
@@ -306,6 +308,9 @@ void CallBuffers::findNan(const CheckedCall& call, const Transfer& transfer) {
         return;
     }
     forEachRegion(call, transfer, [&](const Region& region) {
+        if (!readableMemory.has(region.begin, std::uint64_t(region.end() - region.begin))) {
+            return false; // a datatype with absolute addresses can have a part on a device
+        }
         for (std::int64_t i = 0; i < region.count && !m_sentNan; ++i) {
             const Word begin = region.block(i);
             const std::int64_t index = firstNanIn(begin, region.bytes, width);

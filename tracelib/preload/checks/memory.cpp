@@ -1,5 +1,7 @@
 #include "tracelib/preload/checks/memory.h"
 
+#include "tracelib/preload/checkpoint/gpu_use.h"
+#include "tracelib/preload/datalog/readable_memory.h"
 #include "tracelib/preload/rank.h"
 
 #include <sys/auxv.h>
@@ -37,13 +39,15 @@ bool ProcessMemory::isOneObject(Word begin, Word end) const {
 }
 
 bool ProcessMemory::readable(const Region& region) const {
-    if (isOneObject(region.begin, region.end())) {
-        return true;
+    // Only a live object is known not to have been released.
+    const auto bytes = std::uint64_t(region.end() - region.begin);
+    const bool readable = isOneObject(region.begin, region.end())
+                              ? readableMemory.has(region.begin, bytes)
+                              : ReadableMemory::hasNow(region.begin, bytes);
+    if (!readable) {
+        gpuUse.examineBuffer(region.begin);
     }
-    char ends[2];
-    const iovec to{ends, sizeof ends};
-    const iovec from[] = {{fromWord<void*>(region.begin), 1}, {fromWord<void*>(region.end() - 1), 1}};
-    return kernel(SYS_process_vm_readv, rank.pid, &to, 1, &from, 2, 0) == sizeof ends;
+    return readable;
 }
 
 bool ProcessMemory::peek(Word address, void* bytes, std::size_t size) {

@@ -36,10 +36,13 @@ void OpenBuffers::checkOverlap(const CheckedCall& call, std::span<const BufferUs
 
 std::uint64_t OpenBuffers::hashOf(const Entry& entry) {
     // A datatype with absolute addresses has its regions in several objects.
-    const bool oneObject = entry.regions == 1 || m_memory.isOneObject(entry.begin, entry.end);
+    const bool oneObject = entry.regions > 1 && m_memory.isOneObject(entry.begin, entry.end);
+    if (oneObject && !m_memory.readable({entry.begin, entry.end - entry.begin, 1, 0})) {
+        return 0;
+    }
     std::uint64_t hash = 0;
     for (const Region& region : useOf(entry).regions) {
-        if ((entry.regions == 1 || !oneObject) && !m_memory.readable(region)) {
+        if (!oneObject && !m_memory.readable(region)) {
             return 0;
         }
         for (std::int64_t i = 0; i < region.count; ++i) {

@@ -3,6 +3,7 @@
 #include "tracelib/preload/checks/crash_watch.h"
 #include "tracelib/preload/checks/place_log.h"
 #include "tracelib/preload/checks/python_stack.h"
+#include "tracelib/preload/datalog/readable_memory.h"
 #include "tracelib/preload/inputs/values.h"
 
 #include <cstring>
@@ -89,6 +90,9 @@ class PointerSearch {
         }
         const HeapBlock object = m_memory.blockAt(value);
         const Word bytes = object.begin == m_block.begin ? 0 : std::min(object.end - value, kObjectBytes);
+        if (bytes <= 0 || !readableMemory.has(value, std::uint64_t(bytes))) {
+            return;
+        }
         for (Word offset = 0; offset + Word{sizeof(Word)} <= bytes; offset += sizeof(Word)) {
             log(*fromWord<const Word*>(value + offset), slot, offset + 1);
         }

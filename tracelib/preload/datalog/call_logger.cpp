@@ -1,7 +1,12 @@
 #include "tracelib/preload/datalog/call_logger.h"
 
+#include "tracelib/format/library_notices.h"
+#include "tracelib/preload/checkpoint/gpu_use.h"
 #include "tracelib/preload/checkpoint/handler_counter.h"
+#include "tracelib/preload/checks/library_fault.h"
 #include "tracelib/preload/datalog/annotations.h"
+#include "tracelib/preload/datalog/datatypes.h"
+#include "tracelib/preload/datalog/readable_memory.h"
 #include "tracelib/preload/rank.h"
 #include "tracelib/preload/spin_lock.h"
 
@@ -32,6 +37,14 @@ bool saysNo(const LoggedCall& call) {
 
 bool movesData(Action action) {
     return action >= Action::Message && action <= Action::Pack;
+}
+
+std::optional<Word> unreadableBlockOf(const Effect& effect, Word start) {
+    const Word first = start + effect.offset;
+    if (effect.runs != 0) {
+        return readableMemory.unreadableBlock(first, trace::runsOf(effect), effect.value);
+    }
+    return readableMemory.has(first, effect.value) ? std::nullopt : std::optional(first);
 }
 
 bool isPredefinedAttribute(Word key) {
@@ -276,6 +289,8 @@ void CallLogger::act(const LoggedCall& call) {
     default:
         if (movesData(call.spec->action)) {
             transfer(call);
+        } else if (call.has(Role::File) && call.has(Role::SendBuffer)) {
+            examineWrittenData(call);
         }
     }
 }
@@ -358,7 +373,17 @@ void CallLogger::logPayload(const LoggedCall& call, const Effect& described, std
     }
     auto* effect = reinterpret_cast<Effect*>(m_record.bytes().data() + at);
     effect->value = size;
-    const std::byte* bytes = m_state->packed(*effect, m_state->base(call, effect->base));
+    const Word start = m_state->base(call, effect->base);
+    const bool transferred = effect->kind != EffectKind::Sent ||
+                             (call.spec->timing == Timing::Now && call.spec->action != Action::Start);
+    const LibraryWork work(trace::LibraryPart::DataLog,
+                           transferred ? LibraryWork::Reads::Accepted : LibraryWork::Reads::Buffer);
+    if (const std::optional<Word> block = unreadableBlockOf(*effect, start)) [[unlikely]] {
+        onUnreadable(*block, transferred);
+        m_record.truncate(at);
+        return;
+    }
+    const std::byte* bytes = m_state->packed(*effect, start);
     if (bytes == nullptr) {
         end(DataLimit::Memory);
         return;
@@ -379,9 +404,41 @@ void CallLogger::logPayload(const LoggedCall& call, const Effect& described, std
     }
 }
 
+/// An invalid buffer is left to MPI, which faults as it does without Stopline. The log goes on until then, so
+/// that the user can go back from the crash.
+void CallLogger::onUnreadable(Word buffer, bool transferred) {
+    if (transferred) {
+        gpuUse.noteDeviceMemory();
+    }
+    if (transferred || gpuUse.examineBuffer(buffer)) {
+        end(trace::kGpuLimit);
+    }
+    m_lacksSentData = true;
+}
+
+/// For a buffer that the log does not read now. Device memory ends it at once, before the next fork.
+void CallLogger::examineStart(Word buffer) {
+    if (!readableMemory.has(buffer) && gpuUse.examineBuffer(buffer)) [[unlikely]] {
+        end(trace::kGpuLimit);
+    }
+}
+
+void CallLogger::examineWrittenData(const LoggedCall& call) {
+    const TypeLayout* layout =
+        call.get(Role::SendCount) > 0 ? typeLayouts.of(call.get<MPI_Datatype>(Role::SendType)) : nullptr;
+    if (layout != nullptr && layout->size > 0) {
+        examineStart(call.get(Role::SendBuffer) +
+                     (layout->runs.empty() ? layout->start : layout->runs.front().offset));
+    }
+}
+
 void CallLogger::logPacked(const LoggedCall& call) {
-    store(call, call.argument(Role::RecvBuffer), static_cast<std::size_t>(m_before),
-          static_cast<std::size_t>(call.element(Role::Position, 0) - m_before));
+    const auto bytes = static_cast<std::size_t>(call.element(Role::Position, 0) - m_before);
+    if (const Word first = call.get(Role::RecvBuffer) + m_before;
+        bytes > 0 && !readableMemory.has(first, bytes)) {
+        return onUnreadable(first, true);
+    }
+    store(call, call.argument(Role::RecvBuffer), static_cast<std::size_t>(m_before), bytes);
     annotatePacking(call, m_record);
 }
 
@@ -406,6 +463,8 @@ void CallLogger::transfer(const LoggedCall& call) {
             logPayload(call, effect, effect.kind == EffectKind::Received ? statusBytes(*m_statuses) : kWhole);
             return;
         }
+        examineStart(call.words[effect.base] + effect.offset +
+                     (effect.runs != 0 ? trace::runsOf(effect).front().offset : 0));
         if (number == 0) {
             number = m_pending.add(timing == Timing::FileEnd ? keyOf(call.get<MPI_File>(Role::File))
                                    : timing == Timing::Epoch
@@ -454,6 +513,9 @@ void CallLogger::start(const LoggedCall& call) {
 void CallLogger::complete(const LoggedCall& call) {
     if (saysNo(call)) {
         return;
+    }
+    if (m_lacksSentData) [[unlikely]] {
+        return onUnreadable(0, true); // MPI has survived the buffer
     }
     const auto one = [&](Word index, Word status) {
         if (index >= 0) { // not MPI_UNDEFINED

@@ -70,6 +70,9 @@ class CallLogger {
 
     void transfer(const LoggedCall& call);
     void logPayload(const LoggedCall& call, const Effect& described, std::uint64_t receivedBytes);
+    void onUnreadable(Word buffer, bool transferred);
+    void examineStart(Word buffer);
+    void examineWrittenData(const LoggedCall& call);
     void logPacked(const LoggedCall& call);
     void start(const LoggedCall& call);
     void complete(const LoggedCall& call);
@@ -91,6 +94,7 @@ class CallLogger {
     std::uint32_t m_nextKept = 0;
     InterruptedCall m_interrupted[kMostNestedCallbacks];
     bool m_hasErrorHandlers = false;
+    bool m_lacksSentData = false;    ///< of a started send whose buffer seems to be invalid
     std::uint64_t m_handlerRuns = 0; ///< as last logged
 
     // Of the call in progress.

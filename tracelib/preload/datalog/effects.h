@@ -14,6 +14,8 @@ using trace::EffectKind;
 class EffectList {
   public:
     void clear() { m_size = 0; }
+    /// `size` is an earlier size of bytes().
+    void truncate(std::size_t size) { m_size = size; }
     /// True once an allocation has failed.
     [[nodiscard]] bool failed() const { return m_failed; }
     [[nodiscard]] std::span<std::byte> bytes() {

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <cstring>
 #include <fcntl.h>
 #include <span>
 #include <sys/mman.h>
 #include <sys/sysinfo.h>
+#include <utility>
 
 namespace stopline::preload {
 
@@ -22,30 +24,40 @@ bool isMapped(AddressRange range) {
     return kernel(SYS_msync, pages.begin, pages.bytes, MS_ASYNC) == 0;
 }
 
-AddressRange sharedMappingOf(std::uint64_t address) {
+bool forEachMapping(Call<const MappedRange&, std::string_view> visit) {
     const long maps = kernel(SYS_openat, AT_FDCWD, "/proc/self/maps", O_RDONLY | O_CLOEXEC);
-    AddressRange found;
-    char buffer[4096];
-    char line[48] = {}; // "begin-end rwxs"
+    char buffer[2048];
+    char line[256]; // "begin-end rwxs offset device inode path"
     std::size_t used = 0;
-    std::uint64_t end = 0;
-    for (long size = 0; end <= address && (size = kernel(SYS_read, maps, buffer, sizeof buffer)) > 0;) {
+    bool wanted = true;
+    for (long size = 0; wanted && (size = kernel(SYS_read, maps, buffer, sizeof buffer)) > 0;) {
         for (const char c : std::span(buffer, static_cast<std::size_t>(size))) {
             if (c != '\n') {
                 line[used] = c;
-                used += used + 2 < sizeof line ? 1 : 0;
+                used += used + 1 < sizeof line ? 1 : 0;
                 continue;
             }
-            used = 0;
+            line[std::exchange(used, 0)] = '\0';
             char* rest = nullptr;
             const std::uint64_t begin = std::strtoull(line, &rest, 16);
-            end = std::strtoull(rest + 1, &rest, 16);
-            if (begin <= address && address < end && rest[4] == 's') {
-                found = {begin, end - begin};
-            }
+            const std::uint64_t end = std::strtoull(rest + 1, &rest, 16);
+            const char* path = std::strchr(rest, '/');
+            wanted = wanted && visit({{begin, end - begin}, rest[2] == 'w', rest[4] == 's'},
+                                     path != nullptr ? path : "") >= 0;
         }
     }
     kernel(SYS_close, maps);
+    return maps >= 0;
+}
+
+MappedRange mappingOf(std::uint64_t address) {
+    MappedRange found;
+    forEachMapping([&](const MappedRange& mapping, std::string_view) {
+        if (address - mapping.range.begin < mapping.range.bytes) {
+            found = mapping;
+        }
+        return mapping.range.end() > address ? -1 : 0;
+    });
     return found;
 }
 

@@ -2,6 +2,9 @@
 #pragma once
 
 #include "tracelib/preload/datalog/kernel.h"
+#include "tracelib/preload/function_ref.h"
+
+#include <string_view>
 
 namespace stopline::preload {
 
@@ -21,8 +24,17 @@ struct AddressRange {
 /// Private zeroed pages, at `address` if that range is free. 0 without memory.
 Word mapPagesNear(std::uint64_t address, std::uint64_t bytes);
 [[nodiscard]] bool isMapped(AddressRange range);
-/// Empty if the address is in no shared mapping.
-[[nodiscard]] AddressRange sharedMappingOf(std::uint64_t address);
+
+struct MappedRange {
+    AddressRange range;
+    bool writable = false;
+    bool shared = false;
+};
+/// Visits the mappings in ascending order, each with the start of its path, until a visit fails. False if
+/// the list cannot be read.
+bool forEachMapping(Call<const MappedRange&, std::string_view> visit);
+/// Its range is empty if the address is in no mapping.
+[[nodiscard]] MappedRange mappingOf(std::uint64_t address);
 
 /// Finds the pages of a range that no process has touched. Reading such a page of shared memory would
 /// allocate it, and on the wrong NUMA node.

@@ -1,6 +1,9 @@
 #include "tracelib/preload/datalog/window_logger.h"
 
+#include "tracelib/format/library_notices.h"
+#include "tracelib/preload/checkpoint/gpu_use.h"
 #include "tracelib/preload/datalog/pages.h"
+#include "tracelib/preload/datalog/readable_memory.h"
 #include "tracelib/preload/datalog/window_table.h"
 #include "tracelib/preload/datalog/window_writes.h"
 #include "tracelib/preload/rank.h"
@@ -205,15 +208,21 @@ void WindowLogger::addSharedRegions(const Window& window, MPI_Win handle) {
 
 /// `argument` holds the address, unless the memory is MPI's.
 void WindowLogger::addRegion(const Window& window, WindowRegion region, std::uint32_t argument) {
+    if (region.bytes > 0 && !ReadableMemory::hasNow(toWord(region.address)) &&
+        gpuUse.examineBuffer(toWord(region.address))) {
+        m_failure = trace::kGpuLimit;
+        return;
+    }
     region.liveAddress = region.address;
     if (region.ownedByMpi() && region.bytes > 0) {
         const auto all = windowTable.slots();
         const auto neighbor = std::ranges::find_if(all, [&](const WindowRegion& other) {
             return region.address - other.mapping < other.mappingBytes;
         });
-        const AddressRange mapping = neighbor != all.end()
-                                         ? AddressRange{neighbor->mapping, neighbor->mappingBytes}
-                                         : sharedMappingOf(region.address);
+        const MappedRange found = neighbor != all.end()
+                                      ? MappedRange{{neighbor->mapping, neighbor->mappingBytes}, true, true}
+                                      : mappingOf(region.address);
+        const AddressRange mapping = found.shared ? found.range : AddressRange{};
         region.mapping = mapping.begin;
         region.mappingBytes =
             mapping.bytes == 0 ? 0 : std::max(mapping.end(), region.address + region.bytes) - mapping.begin;

@@ -1,8 +1,14 @@
 #include "tracelib/preload/datalog/window_output.h"
 
+#include "tracelib/preload/datalog/readable_memory.h"
 #include "tracelib/preload/datalog/window_table.h"
 
 namespace stopline::preload {
+
+bool canRead(const trace::WindowRegion& region) {
+    return region.ownedByMpi() || (isMapped({region.address, region.bytes}) &&
+                                   readableMemory.has(toWord(region.address), region.bytes));
+}
 
 std::span<const std::byte> WindowOutput::copy(const trace::WindowRegion& region, const trace::Run& range) {
     m_base = trace::kRegionBases + windowTable.slotOf(region);

@@ -7,6 +7,9 @@
 
 namespace stopline::preload {
 
+/// Programs often release their memory before its window.
+[[nodiscard]] bool canRead(const trace::WindowRegion& region);
+
 /// Other ranks can write to a window at any time, so contents are copied before they are hashed and logged.
 class WindowOutput {
   public:

@@ -85,8 +85,7 @@ bool WindowScanner::scan(Urgency urgency, WindowOutput* output) {
 void WindowScanner::scanRegion(const WindowRegion& region, WindowOutput* output) {
     const std::uint32_t slot = windowTable.slotOf(region);
     const Blocks blocks = slot < m_blocks.capacity() ? m_blocks[slot] : Blocks{};
-    // Programs often release their memory before its window.
-    if (blocks.count == 0 || (!region.ownedByMpi() && !isMapped({region.address, region.bytes}))) {
+    if (blocks.count == 0 || !canRead(region)) {
         return;
     }
     UntouchedPages untouched({region.address, region.bytes});

@@ -1,7 +1,6 @@
 #include "tracelib/preload/datalog/window_writes.h"
 
 #include "tracelib/preload/datalog/datatypes.h"
-#include "tracelib/preload/datalog/pages.h"
 #include "tracelib/preload/datalog/transfer_walk.h"
 #include "tracelib/preload/datalog/window_table.h"
 #include "tracelib/preload/rank.h"
@@ -97,8 +96,7 @@ void logAnnouncedWrites(std::uint64_t window, WriteBoard& board, WriteBoard::Occ
             Run range = notice.range;
             range.offset -= toWord(region.firstOffset());
             forEachPart(range, toWord(region.bytes), [&](const Run& part, std::int64_t packed) {
-                // Programs often release their memory before its window.
-                if (&region != mapped && !region.ownedByMpi() && !isMapped({region.address, region.bytes})) {
+                if (&region != mapped && !canRead(region)) {
                     return;
                 }
                 mapped = &region;

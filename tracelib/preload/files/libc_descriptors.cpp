@@ -2,6 +2,7 @@
 #undef _FORTIFY_SOURCE // its inline wrappers would clash with the definitions here
 #include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/checkpoint/mapped_files.h"
+#include "tracelib/preload/datalog/readable_memory.h"
 #include "tracelib/preload/files/descriptors.h"
 #include "tracelib/preload/files/disk_room.h"
 #include "tracelib/preload/files/own_writes.h"
@@ -93,6 +94,9 @@ void* mapFile(void* address, size_t length, int protection, int flags, int fd, o
             syscall(SYS_mmap, address, length, long{protection}, long{flags}, long{fd}, offset));
     }
     void* mapping = nextMmap(address, length, protection, flags, fd, offset);
+    if (mapping != MAP_FAILED && (fd >= 0 || (protection & PROT_READ) == 0)) {
+        readableMemory.forget(mapping, length); // it may be a device's
+    }
     if (mapping != MAP_FAILED && fd >= 0 && (flags & MAP_SHARED) != 0 && (protection & PROT_WRITE) != 0) {
         beginUnseenWrites(mapping, fd, static_cast<size_t>(offset) + length);
     }
@@ -295,6 +299,7 @@ STOPLINE_ALIAS(mmap64, mmap);
 
 STOPLINE_EXPORT int munmap(void* address, size_t length) noexcept {
     endUnseenWrites(address);
+    readableMemory.forget(address, length);
     mappedFiles.remove({reinterpret_cast<std::uint64_t>(address), length});
     return nextMunmap != nullptr ? nextMunmap(address, length)
                                  : static_cast<int>(syscall(SYS_munmap, address, length));

@@ -96,6 +96,7 @@ int LoggedDescriptors::add(InputCall& input, int fd, files::At at) {
     Entry entry{};
     if (!input.replayed()) {
         entry = {++m_openings, 0, 0, classify(fd)};
+        replayLayer.onOpened(fd);
     }
     input.of(fd).exchange(&entry, sizeof entry);
     static constinit std::atomic<bool> placing{false}; // a new placeholder looks like one of MPI's

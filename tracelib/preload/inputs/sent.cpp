@@ -1,6 +1,10 @@
 #include "tracelib/preload/inputs/sent.h"
 
 #include "tracelib/format/data_log.h"
+#include "tracelib/preload/checkpoint/gpu_use.h"
+#include "tracelib/preload/checks/library_fault.h"
+#include "tracelib/preload/datalog/datatypes.h"
+#include "tracelib/preload/datalog/readable_memory.h"
 #include "tracelib/preload/inputs/heap.h"
 #include "tracelib/preload/inputs/sent_version1.h"
 #include "tracelib/preload/inputs/values_impl.h"
@@ -52,11 +56,23 @@ void Sent::add(const void* buffer, std::int64_t count, MPI_Datatype datatype, MP
                       real.Type_size(datatype, &size) == MPI_SUCCESS && size > 0 &&
                       real.Type_get_extent(datatype, &low, &extent) == MPI_SUCCESS &&
                       real.Type_get_true_extent(datatype, &trueLow, &trueExtent) == MPI_SUCCESS;
-    if (!some) {
+    const bool onePiece = extent == size && trueExtent == size; // whatever the order of its parts
+    const Word first = toWord(buffer) + trueLow;
+    const std::size_t bytes = static_cast<std::size_t>(count) * static_cast<std::size_t>(size);
+    std::optional<Word> unreadable;
+    if (some && !readableMemory.has(first, onePiece ? bytes : static_cast<std::size_t>(trueExtent))) {
+        unreadable = first;
+    } else if (const TypeLayout* layout = some && !onePiece ? typeLayouts.of(datatype) : nullptr) {
+        unreadable = readableMemory.unreadableBlock(toWord(buffer), layout->runs, bytes);
+    }
+    if (unreadable && !gpuUse.examineBuffer(*unreadable)) {
+        m_skipped = true;
+    }
+    if (!some || unreadable) {
         extend(nullptr, 0);
-    } else if (extent == size && trueExtent == size) { // one piece of memory, whatever the order of its parts
-        const auto* from = reinterpret_cast<const std::byte*>(reinterpret_cast<std::intptr_t>(buffer) + trueLow);
-        extend(from, static_cast<std::size_t>(count) * static_cast<std::size_t>(size));
+    } else if (onePiece) {
+        const LibraryWork work(trace::LibraryPart::SentHashes, LibraryWork::Reads::Buffer);
+        extend(fromWord<const std::byte*>(first), bytes);
     } else {
         hashPacked(buffer, count, datatype, comm);
     }
@@ -192,6 +208,9 @@ void Sent::forget(std::uint32_t serial) {
 }
 
 void Sent::compare() const {
+    if (m_skipped) {
+        gpuUse.noteDeviceMemory(); // MPI has survived the buffer
+    }
     if (thread.ordinal == 0) {
         compareSent(m_hash, true);
     }

@@ -57,6 +57,7 @@ class Sent {
 
     std::atomic<bool> m_on{false};
     bool m_version1 = false;
+    bool m_skipped = false; ///< a buffer that seemed to be invalid
     std::uint64_t m_hash = 0;
     std::uint64_t m_count = 0;
     std::size_t m_persistents = 0;

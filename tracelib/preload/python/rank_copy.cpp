@@ -4,6 +4,7 @@
 #include "tracelib/preload/checkpoint/confinement.h"
 #include "tracelib/preload/checkpoint/filter_program.h"
 #include "tracelib/preload/checkpoint/fork_safety.h"
+#include "tracelib/preload/checkpoint/gpu_use.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/checks/imports.h"
@@ -205,6 +206,10 @@ bool runInCopy(Call<std::span<char>> work, std::span<char> reply) {
         copyText("Python values are read in a copy of the rank, but it has registered memory for RDMA and "
                  "cannot fork. Go back to a past place first.",
                  reply);
+        return false;
+    }
+    if (gpuUse.forbidsFork()) {
+        copyText("Python values are read in a copy of the rank, but it uses a GPU and must not fork.", reply);
         return false;
     }
     const long shared = kernel(SYS_mmap, asideAddress(reply.size()), reply.size(), PROT_READ | PROT_WRITE,
