@@ -7,6 +7,7 @@
 #include "app/commands/check_main.h"
 #include "app/commands/diff_main.h"
 #include "app/commands/doctor_main.h"
+#include "app/commands/named_run.h"
 #include "app/commands/record_main.h"
 #include "app/commands/recording_mains.h"
 #include "app/commands/replay_main.h"
@@ -110,9 +111,9 @@ int runWithoutWindow(const app::CommandLine& line, char** argv) {
     QCoreApplication::setApplicationName(QStringLiteral("stopline"));
     switch (line.mode) {
     case app::RunMode::Record:
-        return app::runRecord(line);
+        return app::runWithOwnName(line, app::runRecord);
     case app::RunMode::Replay:
-        return app::runReplay(line);
+        return app::runWithOwnName(line, app::runReplay);
     case app::RunMode::Info:
         return app::runInfo(line);
     case app::RunMode::Diff:
@@ -122,7 +123,7 @@ int runWithoutWindow(const app::CommandLine& line, char** argv) {
     case app::RunMode::Doctor:
         return app::runDoctor(line, STOPLINE_GUI != 0);
     case app::RunMode::Check:
-        return app::runCheck(line);
+        return app::runWithOwnName(line, app::runCheck);
     default:
         return runBatch(line);
     }

@@ -1,0 +1,14 @@
+# What the commands do with names, files and memory.
+include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
+include(${CMAKE_SOURCE_DIR}/resources/mpi_programs.cmake)
+
+set(built)
+file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} programs/*.c)
+foreach(source IN LISTS sources)
+    cmake_path(GET source STEM name)
+    list(APPEND built ${CMAKE_CURRENT_BINARY_DIR}/${name})
+    stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${name} COMPILER ${STOPLINE_MPICC} SOURCES ${source})
+endforeach()
+add_custom_target(front_end_programs ALL DEPENDS ${built})
+
+stopline_case_tests(front_end concurrent openmpi ${MPIRUN_OPENMPI} . "records|checks|abandoned_name")
