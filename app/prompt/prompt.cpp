@@ -64,7 +64,9 @@ class Prompt : public QObject {
         ScriptOptions result;
         result.verbose = line.verbose;
         result.interactive = true;
-        result.asking = [this] { return m_editor.asking(); };
+        if (m_editor.onTerminal()) {
+            result.asking = [this] { return m_editor.asking(); };
+        }
         result.wait = line.wait;
         result.out = [this](const QString& text) { print(stdout, text); };
         result.err = [this](const QString& text) { print(stderr, text); };

@@ -71,10 +71,14 @@ void RestartGuard::askForMove(const QString& reason, const std::vector<Target>& 
 }
 
 void RestartGuard::askForCommand(const QString& command, const std::function<void(bool)>& then) {
-    if (!asks() || !m_ranks.jobLives()) {
-        then(true);
-        return;
-    }
+    asks() && m_ranks.jobLives() ? askToEndJob(command, then) : then(true);
+}
+
+void RestartGuard::askForUnlaunch(const QString& command, const std::function<void(bool)>& then) {
+    m_notices.canAsk() && !m_ranks.killed() && m_ranks.jobLives() ? askToEndJob(command, then) : then(true);
+}
+
+void RestartGuard::askToEndJob(const QString& command, const std::function<void(bool)>& then) {
     Cut present(std::size_t(m_ranks.count()));
     for (const RankProcess* live : m_ranks.liveProcesses()) {
         present[std::size_t(live->rank().value())] = live->view().place;

@@ -22,6 +22,8 @@ class RestartGuard {
     /// The user can allow what allows() does not.
     [[nodiscard]] bool negotiable() const;
     [[nodiscard]] bool hasCheckpoints() const;
+    /// The mode lets no move end the job, and the job lives.
+    [[nodiscard]] bool forbidden() const;
     /// `reason` follows "because". A yes holds until endMove().
     void askForMove(const QString& reason, const std::vector<Target>& targets,
                     const std::function<void(bool)>& then);
@@ -32,12 +34,14 @@ class RestartGuard {
     /// For a command that always ends the job. `command` is the subject of a sentence. Without a live job or
     /// a user, the answer is yes and comes at once.
     void askForCommand(const QString& command, const std::function<void(bool)>& then);
+    /// The same for a move to the time before the launch, which also asks in the mode that always re-executes.
+    void askForUnlaunch(const QString& command, const std::function<void(bool)>& then);
     /// Tells why a move restarts the job, and how long that will take.
     void announce(const QString& reason, const std::vector<Target>& targets);
 
   private:
-    [[nodiscard]] bool forbidden() const;
     [[nodiscard]] bool asks() const;
+    void askToEndJob(const QString& command, const std::function<void(bool)>& then);
     [[nodiscard]] TimeNs timeTo(const Cut& cut) const;
 
     const RankTable& m_ranks;

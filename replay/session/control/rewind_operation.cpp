@@ -77,6 +77,36 @@ void RewindOperation::surveyToEndJob(const QString& command, const std::function
     });
 }
 
+void RewindOperation::surveyToLeaveJob(Verb verb, bool beforeLaunch, const std::function<void()>& then) {
+    const QString move =
+        (beforeLaunch ? tr("%1 leads to the time before the launch") : tr("%1 leads to another execution"))
+            .arg(verbName(verb));
+    if (keepsJob(move)) {
+        return;
+    }
+    if (!beforeLaunch) {
+        surveyToEndJob(move + tr(", and"), then);
+        return;
+    }
+    const auto confirmed = m_rewind.survey([this, then] {
+        if (!m_launchFiles.refusesProgram()) {
+            survey(then);
+        }
+    });
+    m_guard.askForUnlaunch(move + tr(", and"), [this, confirmed](bool yes) {
+        yes ? confirmed() : cancelSurvey(tr("cancelled; the ranks stay where they are"));
+    });
+}
+
+bool RewindOperation::keepsJob(const QString& move) {
+    if (!m_guard.forbidden()) {
+        return false;
+    }
+    m_notices.refuse(tr("%1, and --rewind checkpoint lets no move end the live job").arg(move),
+                     tr("Kill the job first if it is to end."));
+    return true;
+}
+
 void RewindOperation::cancelSurvey(const QString& why) {
     if (!m_rewind.cancelSurvey()) {
         return;
@@ -92,7 +122,14 @@ void RewindOperation::start(Verb verb, std::vector<Target> to, std::function<voi
     m_refused = false;
     m_guard.endMove();
     m_history.close();
-    moveTo(m_planner.closed(std::move(to)));
+    to = m_planner.closed(std::move(to));
+    if (isNotStarted(to) && m_guard.forbidden()) {
+        m_done = nullptr;
+        m_history.restore(m_doneBefore, m_undoneBefore);
+        keepsJob(tr("%1 leads to the time before the launch").arg(verbName(verb)));
+        return;
+    }
+    moveTo(std::move(to));
 }
 
 void RewindOperation::cancel() {

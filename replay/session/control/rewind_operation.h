@@ -44,6 +44,9 @@ class RewindOperation : public QObject {
     void confirmEndOfJob(const QString& command, const std::function<void()>& then);
     /// confirmEndOfJob(), and then survey().
     void surveyToEndJob(const QString& command, const std::function<void()>& then);
+    /// survey() for a move that leaves the live job behind: to the time before the launch, or else to another
+    /// execution. The user is asked first, and the move is refused if the mode protects the job.
+    void surveyToLeaveJob(Verb verb, bool beforeLaunch, const std::function<void()>& then);
     void cancelSurvey(const QString& why);
     /// Brings the ranks to the closure of `to`. `done` learns whether they arrived, before the user does.
     void start(Verb verb, std::vector<Target> to, std::function<void(bool)> done);
@@ -65,6 +68,8 @@ class RewindOperation : public QObject {
     void cancelling();
 
   private:
+    /// Refuses a move that would end a protected job.
+    bool keepsJob(const QString& move);
     void moveTo(std::vector<Target> to);
     void onMoved(const RewindOutcome& outcome);
     void offerRestart(const QString& reason);

@@ -29,11 +29,8 @@ namespace {
 
 void surveyFor(RewindOperation& operation, Verb verb, const Command& command,
                const std::function<void()>& then) {
-    if (command.execution != 0) {
-        operation.surveyToEndJob(QObject::tr("%1 leads to another execution, and").arg(verbName(verb)), then);
-    } else if (isNotStarted(command.before)) {
-        operation.surveyToEndJob(
-            QObject::tr("%1 leads to the time before the launch, and").arg(verbName(verb)), then);
+    if (command.execution != 0 || isNotStarted(command.before)) {
+        operation.surveyToLeaveJob(verb, command.execution == 0, then);
     } else {
         operation.survey(then);
     }
