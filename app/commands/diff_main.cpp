@@ -1,5 +1,6 @@
 #include "app/commands/diff_main.h"
 
+#include "app/commands/record_main.h"
 #include "replay/compare/comparison.h"
 #include "replay/compare/recorded_run.h"
 
@@ -55,8 +56,11 @@ int runDiff(const CommandLine& line) {
         std::fprintf(stderr, "stopline: %s.\n", error.what());
         return kRunsNotCompared;
     }
+    for (const QString& warning : report.warnings) {
+        say(warning);
+    }
     const QByteArray text = line.json ? QJsonDocument(report.toJson()).toJson(QJsonDocument::Compact)
-                                      : report.lines().join(u'\n').toUtf8();
+                                      : report.lines().mid(report.warnings.size()).join(u'\n').toUtf8();
     std::fprintf(stdout, "%s\n", text.constData());
     if (std::fflush(stdout) != 0 || !report.comparedAnything()) {
         return kRunsNotCompared;

@@ -214,6 +214,9 @@ void ComparisonDock::reload() {
         }
         m_list->setCurrentItem(m_list->topLevelItem(0));
         status = {report->totalsText()};
+        if (!report->warnings.isEmpty()) {
+            status << tr("Warning: %1.").arg(report->warnings.last());
+        }
         for (const QString& note : report->notes) {
             status << tr("Note: %1.").arg(note);
         }

@@ -162,6 +162,10 @@ class Comparison {
             m_threaded << rank.id.value();
             return;
         }
+        if (rank.reference->mayBeCutOff(pair.bad, rank.reader.dependsOnTiming())) {
+            m_cutOff << rank.id.value();
+            return;
+        }
         if (expected != nullptr) {
             pair.good = *expected;
         }
@@ -178,6 +182,8 @@ class Comparison {
         const RankEnding ending = m_bad.ending(rank.id);
         if (rank.reader.hasThreads()) {
             m_threaded << rank.id.value();
+        } else if (expected != nullptr && ending == RankEnding::CutOff) {
+            m_cutOff << rank.id.value();
         } else if (expected != nullptr && ending == RankEnding::Unfinished) {
             m_unfinished << rank.id.value();
         } else if (expected != nullptr) {
@@ -277,6 +283,7 @@ class Comparison {
         }
         aboutRanks(m_departed, u"the comparison of %1 ends at the first differing call"_s);
         aboutRanks(m_threaded, u"the comparison of %1 ends at the first MPI call outside the main thread"_s);
+        aboutRanks(m_cutOff, u"the comparison of %1 ends where a recording is cut off"_s);
         aboutRanks(m_unfinished, u"the good run goes on beyond the present place of %1"_s);
         if (const std::uint64_t count = m_messages.unlogged() + m_unloggedResults; count > 0) {
             notes << u"not compared: the data of %1, which a data log lacks"_s.arg(
@@ -309,6 +316,7 @@ class Comparison {
     QVector<int> m_departed;
     QVector<int> m_threaded;
     QVector<int> m_unfinished;
+    QVector<int> m_cutOff;
     std::uint64_t m_skippedMessages = 0;
     std::uint64_t m_unloggedResults = 0;
     std::set<QString> m_skippedSites;
@@ -339,7 +347,14 @@ Report compareWithReference(RunSource& bad, const Options& options, const Progre
     if (!options.noise.isEmpty()) {
         second.emplace(QFile::encodeName(options.noise).toStdString());
     }
-    return compareRuns(good, second ? &*second : nullptr, bad, options, progress);
+    Report report = compareRuns(good, second ? &*second : nullptr, bad, options, progress);
+    for (const RunSource* run : std::initializer_list<RunSource*>{&good, second ? &*second : nullptr, &bad}) {
+        for (const std::string& text : run != nullptr ? run->damage() : std::vector<std::string>()) {
+            report.warnings << QString::fromStdString(text);
+        }
+    }
+    report.warnings.removeDuplicates();
+    return report;
 }
 
 } // namespace stopline::compare

@@ -2,6 +2,8 @@
 
 #include "tracelib/format/input_record.h"
 
+#include <algorithm>
+
 namespace stopline::compare {
 
 using trace::CallRecord;
@@ -62,6 +64,14 @@ CallData LogCursor::dataOf(std::uint64_t endEvent) {
                                                trace::signatureOf(effect)});
         }
     });
+    // Without contents, the hashes of the senders are compared.
+    m_contentsEnded = m_contentsEnded || std::ranges::any_of(data.filled, [this](const auto& entry) {
+                          const Block& block = entry.second.block;
+                          return block.bytes != 0 && block.position + block.bytes > m_source.contentsEnd();
+                      });
+    if (m_contentsEnded) {
+        data.filled.clear();
+    }
     return data;
 }
 

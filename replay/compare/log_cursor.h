@@ -35,6 +35,7 @@ class LogCursor {
     RankSource& m_source;
     bool m_started = false;
     bool m_ended = false;
+    bool m_contentsEnded = false;
     std::uint64_t m_position = 0;
     std::uint64_t m_bufferStart = 0;
     std::string m_buffer;

@@ -74,6 +74,9 @@ class RecordedRankSource final : public RankSource {
     RecordedRankSource(const std::string& path, replay::FileBytes& file, const replay::RecordedRank& recorded,
                        const replay::CallSites& sites, RankId rank)
         : m_path(path), m_sites(sites), m_rank(rank), m_clockOffset(recorded.clockOffset),
+          m_contentsEnd(recorded.data.version == 0 || recorded.data.damaged
+                            ? recorded.data.bytes[trace::kContentStream]
+                            : UINT64_MAX),
           m_image(recorded.image),
           m_blocks(file, recorded.pieces, m_image), m_streams{{path, file, recorded.data.pieces[0],
                                                                recorded.data.bytes[0]},
@@ -111,6 +114,8 @@ class RecordedRankSource final : public RankSource {
         return m_streams[stream].read(position, size);
     }
 
+    std::uint64_t contentsEnd() const override { return m_contentsEnd; }
+
   private:
     bool decodeMore() {
         if (m_image.header.empty() || (m_started && !m_reader.behind() && m_blocks.atEnd())) {
@@ -133,6 +138,7 @@ class RecordedRankSource final : public RankSource {
     const replay::CallSites& m_sites;
     RankId m_rank;
     TimeNs m_clockOffset;
+    std::uint64_t m_contentsEnd;
     trace::RankImage m_image;
     replay::BlockStream m_blocks;
     trace::RankReader m_reader;
@@ -153,7 +159,7 @@ RecordedRun::RecordedRun(const std::string& path) : m_path(path) {
     if (error.empty() && m_file.finished && !m_file.problems.empty()) {
         error = m_file.problems.front().text;
     } else if (error.empty() && m_file.ranks.empty()) {
-        error = "it has no ranks";
+        error = m_file.finished ? "it has no ranks" : "the recording was cut off before its first rank";
     }
     if (!error.empty()) {
         throw CompareError(path + ": " + error);
@@ -162,8 +168,11 @@ RecordedRun::RecordedRun(const std::string& path) : m_path(path) {
         if (rank.job != kFirstJob) {
             throw CompareError(path + " has spawned processes, whose messages are not logged");
         }
-        if (rank.data.version == 0) {
-            throw CompareError(path + " has no message contents. Record it with --data=all");
+        // The version follows a rank's data log, and its command precedes it.
+        const bool logCutOff = !damage().empty() && (!rank.present || !rank.command.empty());
+        if (rank.data.version == 0 && !logCutOff) {
+            throw CompareError(path + (m_file.finished ? "" : " was cut off, and") +
+                               " has no message contents. Record it with --data=all");
         }
         if (rank.data.version > trace::kDataLogVersion) {
             throw CompareError(path + " has a data log of version " + std::to_string(rank.data.version) +
@@ -186,7 +195,30 @@ std::uint64_t RecordedRun::eventCount() const {
 }
 
 RankEnding RecordedRun::ending(RankId rank) const {
+    const replay::RecordedRank& recorded = m_file.ranks.at(std::size_t(rank.value()));
+    std::uint32_t recordingOff = 0;
+    if (recorded.image.header.size() >= sizeof(trace::MappingHeader)) {
+        std::memcpy(&recordingOff, recorded.image.header.data() + offsetof(trace::MappingHeader, recordingOff),
+                    sizeof recordingOff);
+    }
+    if (recordingOff != 0 || (!m_file.lost.empty() && !recorded.ended) ||
+        (!m_file.finished && (!recorded.ended || recorded.waitStatus == -1))) {
+        return RankEnding::CutOff;
+    }
     return m_file.firstFailed == rank.value() ? RankEnding::FailedFirst : RankEnding::Ended;
+}
+
+std::vector<std::string> RecordedRun::damage() const {
+    const std::string name = std::filesystem::path(m_path).filename().string() + ": ";
+    std::vector<std::string> texts;
+    texts.reserve(m_file.problems.size());
+    for (const replay::FileProblem& problem : m_file.problems) {
+        texts.push_back(name + problem.text);
+    }
+    if (!m_file.lost.empty()) {
+        texts.push_back(name + "the recording was cut off, as it could not be written in full: " + m_file.lost);
+    }
+    return texts;
 }
 
 std::string RecordedRun::program() const {

@@ -72,6 +72,14 @@ std::optional<Operation> ReferenceRank::takeStarted(const Operation& operation, 
     return remove(m_started, *serial);
 }
 
+bool ReferenceRank::mayBeCutOff(const Operation& operation, bool anyOrder) {
+    if (!m_cutOff) {
+        return false;
+    }
+    return nextStarted() == nullptr || ((anyOrder || m_reader.dependsOnTiming()) && !operation.blocksAll &&
+                                        m_barriers.empty() && m_reader.peek() == nullptr);
+}
+
 std::optional<Operation> ReferenceRank::takeData(const Operation::Key& key,
                                                  std::optional<std::uint64_t> hash) {
     // The hashes differ if the sender has changed its buffer during the send, so the search must be short.
@@ -88,6 +96,9 @@ std::optional<Operation> ReferenceRank::takeData(const Operation::Key& key,
         } else if (!readAhead()) {
             break;
         }
+    }
+    if (m_cutOff && m_reader.peek() == nullptr) {
+        return std::nullopt; // the one with the hash may be cut off
     }
     const auto serial = firstWith(key);
     return serial ? std::optional(remove(m_data, *serial)) : std::nullopt;

@@ -12,11 +12,14 @@ class ReferenceRank {
   public:
     static constexpr std::uint64_t kWindow = 1 << 16;
 
-    ReferenceRank(RunSource& run, RankId rank, const QStringList& ignored) : m_reader(run, rank, ignored) {}
+    ReferenceRank(RunSource& run, RankId rank, const QStringList& ignored)
+        : m_reader(run, rank, ignored), m_cutOff(run.ending(rank) == RankEnding::CutOff) {}
 
     /// The counterpart of an operation that the program starts. It must be the next one, unless `anyOrder` is
     /// set. Ignored operations without a counterpart are passed over.
     [[nodiscard]] std::optional<Operation> takeStarted(const Operation& operation, bool anyOrder);
+    /// After takeStarted() has failed: the counterpart may be in the part of the recording that is cut off.
+    [[nodiscard]] bool mayBeCutOff(const Operation& operation, bool anyOrder);
     /// The first started operation that has not been taken and is not ignored; null if there is none.
     [[nodiscard]] const Operation* nextStarted();
     /// The first delivery, result or input with this key. One whose data has the hash is preferred, because
@@ -37,6 +40,7 @@ class ReferenceRank {
     Operation remove(Queue& queue, std::uint64_t serial);
 
     OperationReader m_reader;
+    bool m_cutOff;
     Queue m_started;
     Queue m_data;
     std::set<std::pair<Operation::Key, std::uint64_t>> m_index; ///< of both queues

@@ -247,6 +247,9 @@ QString Report::totalsText() const {
 QStringList Report::lines() const {
     constexpr std::size_t kMostListed = 10;
     QStringList text;
+    for (const QString& warning : warnings) {
+        text << u"Warning: %1."_s.arg(warning);
+    }
     for (std::size_t i = 0; i < std::min(differences.size(), kMostListed); ++i) {
         const Difference& one = differences[i];
         if (i == 1) {
@@ -285,11 +288,15 @@ QJsonObject Report::toJson() const {
                 {u"from"_s, received ? QJsonValue(one.firstReceived->call.rank.value()) : QJsonValue()}};
         }
     }
-    return {{u"differences"_s, list},
-            {u"spread"_s, spread},
-            {u"messages"_s, qint64(messages)},
-            {u"collectives"_s, qint64(collectives)},
-            {u"notes"_s, QJsonArray::fromStringList(notes)}};
+    QJsonObject json{{u"differences"_s, list},
+                     {u"spread"_s, spread},
+                     {u"messages"_s, qint64(messages)},
+                     {u"collectives"_s, qint64(collectives)},
+                     {u"notes"_s, QJsonArray::fromStringList(notes)}};
+    if (!warnings.isEmpty()) {
+        json[u"warnings"] = QJsonArray::fromStringList(warnings);
+    }
+    return json;
 }
 
 } // namespace stopline::compare

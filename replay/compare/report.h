@@ -84,6 +84,7 @@ struct Report {
     std::uint64_t collectives = 0;
     bool sameRanks = true; ///< both runs have as many
     QStringList notes;     ///< what was ignored or could not be compared
+    QStringList warnings;  ///< what is missing from the recordings
 
     [[nodiscard]] bool comparedAnything() const { return messages + collectives > 0 || !differences.empty(); }
     [[nodiscard]] QString totalsText() const;

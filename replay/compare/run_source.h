@@ -7,6 +7,7 @@
 #include <memory>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 namespace stopline::compare {
 
@@ -35,12 +36,15 @@ class RankSource {
     /// Bytes of a stream of the data log; fewer at its end.
     [[nodiscard]] virtual std::string read(std::size_t stream, std::uint64_t position,
                                            std::uint64_t size) = 0;
+    /// Where the content stream breaks off although the call stream goes on.
+    [[nodiscard]] virtual std::uint64_t contentsEnd() const { return UINT64_MAX; }
 };
 
 enum class RankEnding {
     Unfinished, ///< the rank is still there, so it may yet make the calls that it lacks
     Ended,
     FailedFirst,
+    CutOff, ///< the recording lacks the rank's last events
 };
 
 class RunSource {
@@ -53,6 +57,8 @@ class RunSource {
     [[nodiscard]] virtual RankEnding ending(RankId rank) const = 0;
     /// The path of the first rank's program.
     [[nodiscard]] virtual std::string program() const = 0;
+    /// What is missing from the source, in the words of `stopline open`.
+    [[nodiscard]] virtual std::vector<std::string> damage() const { return {}; }
     /// The result must not outlive this object.
     [[nodiscard]] virtual std::unique_ptr<RankSource> open(RankId rank) = 0;
 };
