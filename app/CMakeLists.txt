@@ -13,8 +13,10 @@ pkg_check_modules(READLINE REQUIRED IMPORTED_TARGET readline)
 set_target_properties(PkgConfig::READLINE PROPERTIES INTERFACE_COMPILE_OPTIONS "")
 stopline_component(stopline_prompt prompt QT core USES stopline_app_core PRIVATE PkgConfig::READLINE)
 
+stopline_component(stopline_libc_border libc_border QT core USES stopline_native PRIVATE ${CMAKE_DL_LIBS})
+
 add_executable(stopline main.cpp)
-target_link_libraries(stopline PRIVATE $<$<BOOL:${STOPLINE_GUI}>:stopline_app> stopline_prompt stopline_commands stopline_dap stopline_replay)
+target_link_libraries(stopline PRIVATE $<$<BOOL:${STOPLINE_GUI}>:stopline_app> stopline_prompt stopline_commands stopline_dap stopline_replay stopline_libc_border)
 target_compile_definitions(stopline PRIVATE STOPLINE_GUI=$<BOOL:${STOPLINE_GUI}> STOPLINE_DIAGRAM=$<BOOL:${STOPLINE_DIAGRAM}>)
 stopline_precompile(stopline core)
 

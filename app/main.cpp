@@ -12,6 +12,7 @@
 #include "app/commands/recording_mains.h"
 #include "app/commands/replay_main.h"
 #include "app/dap_diagram/painting_application.h"
+#include "app/libc_border/libc_border.h"
 #include "app/batch/script_files.h"
 #include "app/verbs/verbs.h"
 #include "app/window/window_main.h"
@@ -132,16 +133,13 @@ int runWithoutWindow(const app::CommandLine& line, char** argv) {
 } // namespace
 
 int main(int argc, char* argv[]) {
+    const QStringList arguments = app::enterLibcBorder(argc, argv);
     if (stopline::agent::freeTasks(1) == 0 && !stopline::replay::canStartThread()) {
         std::fputs("stopline: cannot start a thread. End other programs, or raise `ulimit -u` or the cgroup's pids.max.\n", stderr);
         return 1;
     }
     std::signal(SIGPIPE, SIG_IGN); // a reader of our output that goes away must not end the session
     hideLocaleWarning();
-    QStringList arguments;
-    for (int i = 1; i < argc; ++i) {
-        arguments << QString::fromLocal8Bit(argv[i]);
-    }
     const app::CommandLine line = app::parseCommandLine(arguments);
     if (const QString wrong = app::startDebugLog(line.debugLog, arguments); !wrong.isEmpty()) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));

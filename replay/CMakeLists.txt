@@ -12,7 +12,7 @@ stopline_component(stopline_recordings recording QT core USES stopline_order sto
 stopline_component(stopline_findings findings QT core USES stopline_recordings)
 stopline_component(stopline_report report QT core USES stopline_findings)
 stopline_component(stopline_export export QT core USES stopline_recordings)
-stopline_component(stopline_file_protection files QT core USES stopline_files)
+stopline_component(stopline_file_protection files QT core USES stopline_files stopline_native)
 stopline_component(stopline_job job QT core USES stopline_file_protection stopline_recordings stopline_link stopline_launcher)
 target_link_libraries(stopline_job PRIVATE ${CMAKE_DL_LIBS})
 stopline_component(stopline_rewind rewind QT core USES stopline_job)

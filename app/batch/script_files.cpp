@@ -1,5 +1,7 @@
 #include "app/batch/script_files.h"
 
+#include "gdbmi/native/native_text.h"
+
 namespace stopline::app {
 
 std::optional<QString> readScript(const QString& path, QString& error) {
@@ -10,7 +12,9 @@ std::optional<QString> readScript(const QString& path, QString& error) {
         error = QStringLiteral("The script %1 cannot be read: %2.").arg(path, file.errorString());
         return std::nullopt;
     }
-    return QString::fromUtf8(file.readAll());
+    const QByteArray bytes = file.readAll();
+    constexpr QByteArrayView kByteOrderMark = "\xef\xbb\xbf";
+    return fromNative(bytes.mid(bytes.startsWith(kByteOrderMark) ? kByteOrderMark.size() : 0).toStdString());
 }
 
 QString TextSink::openTranscript(const QString& path) {

@@ -2,6 +2,7 @@
 
 #include "app/commands/record_main.h"
 #include "app/commands/watched_replay.h"
+#include "gdbmi/native/native_text.h"
 #include "replay/findings/one_sided_check.h"
 #include "replay/findings/watched_accesses.h"
 #include "replay/recording/loaded_recording.h"
@@ -18,10 +19,10 @@ namespace {
 
 /// The address in the recorded rank, whose libraries may have been elsewhere. 0 if it did not have the file.
 std::uint64_t recordedAddress(const RecordedRank& rank, const QString& file, std::uint64_t offset) {
-    const QString real = QFileInfo(QDir(QFile::decodeName(rank.directory.c_str())), file).canonicalFilePath();
+    const QString real = QFileInfo(QDir(fromNative(rank.directory)), file).canonicalFilePath();
     for (const CodeModule& module : rank.modules) {
         if (offset - 1 - module.offset < module.end - module.begin &&
-            QFile::decodeName(module.path.c_str()) == real) {
+            fromNative(module.path) == real) {
             return module.begin + offset - module.offset;
         }
     }

@@ -1,6 +1,7 @@
 #include "app/batch/exit_codes.h"
 #include "app/commands/recording_mains.h"
 
+#include "gdbmi/native/native_text.h"
 #include "replay/export/export_chrome.h"
 #include "replay/export/export_otf2.h"
 #include "replay/job/private_contents.h"
@@ -43,7 +44,7 @@ int runExport(const CommandLine& line) {
     const QStringList command = replay::publicCommand(loaded.file);
     loaded.file.command.clear();
     for (const QString& word : command) {
-        loaded.file.command.push_back(word.toStdString());
+        loaded.file.command.push_back(toNative(word));
     }
     const QString wrong = strips ? replay::writeStrippedCopy(line.openFile, line.exportTo)
                           : otf2 ? replay::exportOtf2(loaded, line.exportTo)

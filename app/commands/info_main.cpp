@@ -1,6 +1,7 @@
 #include "app/batch/exit_codes.h"
 #include "app/commands/recording_mains.h"
 
+#include "gdbmi/native/native_text.h"
 #include "replay/findings/analysis.h"
 #include "replay/findings/suppressions.h"
 #include "replay/job/private_contents.h"
@@ -27,7 +28,7 @@ int runInfo(const CommandLine& line) {
     }
     std::vector<replay::Finding> findings = replay::findingsOf(loaded);
     replay::Suppressions suppressions;
-    if (const QString wrong = suppressions.loadDefault(QString::fromStdString(loaded.file.directory)); !wrong.isEmpty()) {
+    if (const QString wrong = suppressions.loadDefault(fromNative(loaded.file.directory)); !wrong.isEmpty()) {
         std::fprintf(stderr, "stopline: %s\n", qPrintable(wrong));
     }
     if (const std::size_t suppressed = suppressions.apply(findings); suppressed + findings.size() > 0) {

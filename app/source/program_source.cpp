@@ -1,5 +1,7 @@
 #include "app/source/program_source.h"
 
+#include "gdbmi/native/native_text.h"
+
 #include <QDir>
 #include <QFileInfo>
 #include <QProcess>
@@ -40,7 +42,7 @@ void ProgramSource::find(const QString& program, const QString& directory) {
     m_gdb = new QProcess(this);
     QTimer::singleShot(kPatienceMs, m_gdb, &QProcess::kill);
     connect(m_gdb, &QProcess::finished, this, [this] {
-        const QString text = QString::fromUtf8(m_gdb->readAllStandardOutput());
+        const QString text = fromNative(m_gdb->readAllStandardOutput().toStdString());
         m_gdb->deleteLater();
         m_gdb = nullptr;
         static const QRegularExpression path(QStringLiteral("^Located in (.*)$"),

@@ -1,6 +1,7 @@
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/gdb/gdb_session_impl.h"
 #include "gdbmi/gdb/gdb_values.h"
+#include "gdbmi/native/native_text.h"
 
 #include <QLoggingCategory>
 
@@ -66,7 +67,7 @@ GdbSession::Impl::Impl(GdbSession* owner, MiTransport* mi) : q(owner), transport
         if (diagnostics::logIsOn) {
             diagnostics::writeLog("to " + q->objectName().toStdString(), line.toStdString());
         }
-        transport->send(line);
+        transport->send(QByteArray::fromStdString(unescapeBytes({line.constData(), std::size_t(line.size())})));
     });
     QObject::connect(&queue, &CommandQueue::notResponding, q, &GdbSession::notResponding);
     QObject::connect(&queue, &CommandQueue::resumeTakenBack, q,

@@ -1,5 +1,7 @@
 #include "gdbmi/gdb/gdb_values.h"
 
+#include "gdbmi/native/native_text.h"
+
 #include <array>
 #include <charconv>
 #include <cstdlib>
@@ -62,7 +64,7 @@ qint64 lwpOf(std::string_view target) {
 } // namespace
 
 QString toText(const std::string& bytes) {
-    return QString::fromUtf8(bytes.data(), static_cast<qsizetype>(bytes.size()));
+    return fromNative(bytes);
 }
 
 /// gdb leaves the names of C++ OpenMP regions mangled: "_Z5solvei._omp_fn.0(void)" becomes "solve._omp_fn.0".

@@ -1,21 +1,19 @@
 #include "gdbmi/link/rewind_state.h"
 
 #include "gdbmi/link/agent_link_impl.h"
-
-#include <QFile>
+#include "gdbmi/native/native_text.h"
 
 namespace stopline::agent {
 
 Fields DataConfig::fields() const {
-    const auto path = [](const QString& name) { return QFile::encodeName(name).toStdString(); };
     return {{"data", std::to_string(static_cast<int>(use))},
             {"interval", std::to_string(intervalNs)},
             {"every", std::to_string(everyEvents)},
             {"memory", std::to_string(memoryBytes)},
             {"disk", std::to_string(diskBytes)},
-            {"logdir", path(directory)},
-            {"stream0", path(streams[0])},
-            {"stream1", path(streams[1])},
+            {"logdir", toNative(directory)},
+            {"stream0", toNative(streams[0])},
+            {"stream1", toNative(streams[1])},
             {"calls", std::to_string(calls)},
             {"ignoresends", ignoreSends ? "1" : "0"}};
 }

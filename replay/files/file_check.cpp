@@ -1,5 +1,6 @@
 #include "replay/files/file_check.h"
 
+#include "gdbmi/native/native_text.h"
 #include "replay/files/own_output.h"
 #include "tracelib/files/journal.h"
 
@@ -62,14 +63,14 @@ FileFindings checkFiles(const files::Store& store) {
         const files::FileState entry =
             files::Store(there).get(files::kProblems, path).value_or(files::FileState{});
         const QString prefix = host.empty() ? QString() : QFile::decodeName(there.host.c_str()) + u':';
-        addUnprotected(prefix + QFile::decodeName(path.c_str()), static_cast<files::Problem>(entry.flags));
+        addUnprotected(prefix + fromNative(path.c_str()), static_cast<files::Problem>(entry.flags));
     });
     store.forEach(files::kOriginals, [&](std::string_view host, const files::Path& path) {
         const auto original = store.get(files::kOriginals, path);
         if (!host.empty() || !original) {
             return;
         }
-        found.outputs << QFile::decodeName(path.c_str());
+        found.outputs << fromNative(path.c_str());
         if (files::Path source; S_ISREG(original->mode) && original->flags != files::FileState::kDiscarded &&
                                 store.has(files::kInputs, path) && !store.has(files::kProblems, path) &&
                                 !files::Journal(store).findContents(path, *original, source)) {
@@ -81,7 +82,7 @@ FileFindings checkFiles(const files::Store& store) {
         if (host.empty() && read &&
             !read->sameVersion(
                 store.get(files::kOriginals, path).value_or(files::FileState::of(path.c_str())))) {
-            found.changedInputs << QFile::decodeName(path.c_str());
+            found.changedInputs << fromNative(path.c_str());
         }
     });
     found.unprotected.sort();
@@ -91,7 +92,7 @@ FileFindings checkFiles(const files::Store& store) {
 
 void findUnseenWrites(const files::Store& store, const QString& directory, qint64 fromNs, qint64 toNs,
                       const QStringList& ignored) {
-    const std::string top = QFile::encodeName(QDir(directory).canonicalPath()).toStdString();
+    const std::string top = toNative(QDir(directory).canonicalPath());
     if ((files::FileState::of(top.c_str()).mode & S_ISVTX) != 0) {
         return; // a directory like /tmp, where every program writes
     }
@@ -117,7 +118,7 @@ void findUnseenWrites(const files::Store& store, const QString& directory, qint6
     const std::set<std::string> ours = changed.empty() ? std::set<std::string>() : debuggersFiles();
     for (const std::string& path : changed) {
         if (!ours.contains(path) &&
-            !QDir::match(ignored, QFile::decodeName(path.c_str()).section(u'/', -1))) {
+            !QDir::match(ignored, fromNative(path.c_str()).section(u'/', -1))) {
             files::Journal(store).noteProblem(files::Path(path), files::Problem::Unseen);
         }
     }

@@ -1,5 +1,6 @@
 #include "replay/files/file_protection.h"
 
+#include "gdbmi/native/native_text.h"
 #include "replay/files/file_check.h"
 #include "replay/files/journal_archive.h"
 #include "replay/files/store_setup.h"
@@ -125,7 +126,7 @@ void FileProtection::endRunNow() {
 void FileProtection::postWarnings(const std::vector<std::string>& warnings) {
     for (const std::string& warning : warnings) {
         if (m_warned.insert(warning).second) {
-            post([this, text = QFile::decodeName(warning.c_str())] { m_warn(text); });
+            post([this, text = fromNative(warning)] { m_warn(text); });
         }
     }
 }

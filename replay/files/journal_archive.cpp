@@ -3,6 +3,8 @@
 // bytes, or the name of a file in the directory of large originals.
 #include "replay/files/journal_archive.h"
 
+#include "gdbmi/native/native_text.h"
+
 #include <QCborArray>
 #include <QCborMap>
 #include <QDir>
@@ -51,7 +53,7 @@ files::FileState unpackState(const QCborArray& numbers) {
 }
 
 QCborValue packContents(const char* saved, const QDir& large, qint64& room) {
-    QFile file(QFile::decodeName(saved));
+    QFile file(fromNative(saved));
     if (file.size() <= room && file.open(QIODevice::ReadOnly)) {
         room -= file.size();
         return file.readAll();
@@ -65,8 +67,7 @@ QCborValue packContents(const char* saved, const QDir& large, qint64& room) {
     // A link leads to the original of the replayed recording, which may be deleted before this one.
     if (const QString linked = file.symLinkTarget(); linked.isEmpty()) {
         file.rename(kept);
-    } else if (!files::sys::makeLink(QFile::encodeName(linked).constData(),
-                                     QFile::encodeName(kept).constData())) {
+    } else if (!files::sys::makeLink(toNative(linked).c_str(), toNative(kept).c_str())) {
         file.copy(kept);
     }
     return name;
@@ -75,10 +76,9 @@ QCborValue packContents(const char* saved, const QDir& large, qint64& room) {
 bool unpackContents(const QCborValue& value, const QDir& large, const char* saved) {
     if (value.isString()) {
         return !value.toString().contains(u'/') &&
-               files::sys::makeSymlink(
-                   QFile::encodeName(large.absoluteFilePath(value.toString())).constData(), saved);
+               files::sys::makeSymlink(toNative(large.absoluteFilePath(value.toString())).c_str(), saved);
     }
-    QFile file(QFile::decodeName(saved));
+    QFile file(fromNative(saved));
     const QByteArray bytes = value.toByteArray();
     return file.open(QIODevice::NewOnly) && file.write(bytes) == bytes.size() && file.flush();
 }
@@ -138,9 +138,9 @@ JournalFiles listJournal(const QByteArray& archive) {
         const QCborArray entry = value.toArray();
         const std::string table = entry.at(0).toByteArray().toStdString();
         if (table == files::kSaved) {
-            listed.saved << QFile::decodeName(entry.at(2).toByteArray());
+            listed.saved << fromNative(entry.at(2).toByteArray().toStdString());
         } else if (table == files::kInputs && unpackState(entry.at(3).toArray()).size != 0) {
-            listed.read << QFile::decodeName(entry.at(2).toByteArray());
+            listed.read << fromNative(entry.at(2).toByteArray().toStdString());
         }
     }
     listed.saved.sort();

@@ -1,5 +1,7 @@
 #include "replay/files/store_setup.h"
 
+#include "gdbmi/native/native_text.h"
+
 #include <QDateTime>
 #include <QDir>
 #include <QFile>
@@ -39,7 +41,7 @@ CreatedStore createFileStore(const QString& workingDirectory, bool publishes) {
                        QDir::tempPath()};
     places.removeAll(QString());
     for (const QString& place : places) {
-        const std::string directory = QFile::encodeName(QDir(place).absolutePath()).toStdString();
+        const std::string directory = toNative(QDir(place).absolutePath());
         files::StoreLease::recoverAbandoned(directory);
         if (auto lease = files::StoreLease::create(directory, limit.value_or(files::kDefaultCopyLimit))) {
             if (!publishes) {

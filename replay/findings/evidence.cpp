@@ -1,5 +1,6 @@
 #include "replay/findings/evidence.h"
 
+#include "gdbmi/native/native_text.h"
 #include "replay/describe/call_words.h"
 #include "replay/findings/file_findings.h"
 #include "replay/recording/loaded_recording.h"
@@ -122,12 +123,12 @@ FindingSide Evidence::lastSide(RankId rank) const {
 void useRecordedSites(Evidence& evidence, const LoadedRecording& loaded) {
     evidence.moduleAt = [&loaded](RankId rank, CodeAddress site) {
         const CodeModule* module = loaded.sites.moduleAt(rank, site);
-        return module != nullptr ? QString::fromStdString(module->path) : QString();
+        return module != nullptr ? fromNative(module->path) : QString();
     };
     evidence.framesAt = [&loaded](RankId rank, CodeAddress site) {
         SiteText text = loaded.sites.of(rank, site);
         text.function = text.function.empty() ? loaded.sites.codeText(rank, site) : text.function;
-        return inlinedFrames(text, QString::fromStdString);
+        return inlinedFrames(text, fromNative);
     };
 }
 

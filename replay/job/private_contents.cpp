@@ -1,6 +1,7 @@
 #include "replay/job/private_contents.h"
 
 #include "gdbmi/launcher/launcher_rewrite.h"
+#include "gdbmi/native/native_text.h"
 #include "replay/files/journal_archive.h"
 #include "replay/job/replay_launch.h"
 #include "replay/recording/recording_reader.h"
@@ -36,7 +37,7 @@ std::optional<std::string> strippedChunk(ChunkType type, std::string_view bytes,
     };
     switch (type) {
     case ChunkType::Job:
-        return with({{"command", publicCommand(file).join(u'\n').toStdString()},
+        return with({{"command", toNative(publicCommand(file).join(u'\n'))},
                      {"stripped", file.stripped || !privateContents(file).isEmpty() ? "1" : "0"}});
     case ChunkType::Rank:
         return with({{"command", ""}});

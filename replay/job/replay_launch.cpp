@@ -1,6 +1,7 @@
 #include "replay/job/replay_launch.h"
 
 #include "gdbmi/launcher/launcher_rewrite.h"
+#include "gdbmi/native/native_text.h"
 #include "replay/recording/recording_reader.h"
 
 #include <QFileInfo>
@@ -43,7 +44,7 @@ void changeLauncher(agent::LauncherCommand& command, const QString& launcher, La
 QStringList recordedCommand(const RecordingFile& file) {
     QStringList words;
     for (const std::string& word : file.command) {
-        words << QString::fromStdString(word);
+        words << fromNative(word);
     }
     return words;
 }
@@ -51,7 +52,7 @@ QStringList recordedCommand(const RecordingFile& file) {
 LaunchSpec recordedLaunch(const RecordingFile& file, const LauncherChoice& choice) {
     LaunchSpec spec;
     spec.command = recordedCommand(file);
-    spec.workingDirectory = QString::fromStdString(file.directory);
+    spec.workingDirectory = fromNative(file.directory);
     spec.alsoNoted = file.noted;
     const auto parsed = parseByName(spec);
     if (spec.command.isEmpty() || !parsed) {
@@ -61,7 +62,7 @@ LaunchSpec recordedLaunch(const RecordingFile& file, const LauncherChoice& choic
     if (!choice.launcher.isEmpty()) {
         changeLauncher(command, choice.launcher, spec);
         if (!file.ranks.empty() && !file.ranks.front().directory.empty()) { // an option may have chosen it
-            spec.workingDirectory = QString::fromStdString(file.ranks.front().directory);
+            spec.workingDirectory = fromNative(file.ranks.front().directory);
         }
     }
     agent::supplyRankCount(command,

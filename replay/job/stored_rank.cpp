@@ -1,5 +1,6 @@
 #include "replay/job/stored_rank.h"
 
+#include "gdbmi/native/native_text.h"
 #include "replay/recording/file_bytes.h"
 
 #include <QCoreApplication>
@@ -58,13 +59,13 @@ QString StoredRank::prepareLaunch(const RecordingFile& file, const RecordedRank&
         return u"The recording does not have the command line of rank %1."_s.arg(m_options.rank);
     }
     for (const std::string& word : rank.command) {
-        m_launch.command << QFile::decodeName(word.c_str());
+        m_launch.command << fromNative(word);
     }
     if (!m_options.program.isEmpty()) {
         m_launch.command.first() = m_options.program;
     }
     m_launch.command = m_options.wrapper + m_launch.command;
-    const QString directory = QFile::decodeName(rank.directory.c_str());
+    const QString directory = fromNative(rank.directory);
     m_launch.workingDirectory = QDir(directory).exists() ? directory : QDir::currentPath();
     m_launch.alsoNoted = file.noted;
     m_launch.environment = {{u"PMIX_RANK"_s, QString::number(m_options.rank)},

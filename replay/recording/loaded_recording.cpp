@@ -1,5 +1,6 @@
 #include "replay/recording/loaded_recording.h"
 
+#include "gdbmi/native/native_text.h"
 #include "replay/recording/file_decoder.h"
 #include "replay/timeline/rank_end.h"
 #include "tracelib/reader/history_advance.h"
@@ -36,7 +37,7 @@ QString buildText(const std::string& build) {
 }
 
 void noteChanged(const CallSites::Changed& changed, LoadedRecording& loaded) {
-    const QString path = QString::fromStdString(changed.path);
+    const QString path = fromNative(changed.path);
     const QString lines =
         changed.resolved
             ? QStringLiteral("lines are those of the recorded build; a source file may have changed since")

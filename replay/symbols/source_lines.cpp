@@ -2,6 +2,7 @@
 
 #include "gdbmi/image/debug_file.h"
 #include "gdbmi/image/process_maps.h"
+#include "gdbmi/native/native_text.h"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -35,7 +36,7 @@ QString sharedText(const std::string& text) {
     const std::lock_guard guard(lock);
     const auto [entry, added] = known.try_emplace(text);
     if (added) {
-        entry->second = QString::fromLocal8Bit(text.c_str());
+        entry->second = fromNative(text);
     }
     return entry->second;
 }

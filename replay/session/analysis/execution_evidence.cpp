@@ -1,5 +1,6 @@
 #include "replay/session/analysis/execution_evidence.h"
 
+#include "gdbmi/native/native_text.h"
 #include "replay/describe/call_words.h"
 #include "replay/describe/signals.h"
 #include "replay/job/python_frames.h"
@@ -242,7 +243,7 @@ bool ExecutionEvidence::isInside(CallRef call) const {
 }
 
 QString ExecutionEvidence::directory() const {
-    return m_opener.opened() != nullptr ? QString::fromStdString(m_opener.opened()->file.directory)
+    return m_opener.opened() != nullptr ? fromNative(m_opener.opened()->file.directory)
                                         : m_recording.execution().spec.workingDirectory;
 }
 

@@ -1,5 +1,6 @@
 #include "replay/session/jobs/job_files.h"
 
+#include "gdbmi/native/native_text.h"
 #include "replay/files/file_check.h"
 #include "replay/files/store_setup.h"
 #include "replay/job/rank_process.h"
@@ -34,7 +35,7 @@ void JobFiles::warn(const QString& text) {
 }
 
 void JobFiles::useRecording(const LoadedRecording& loaded) {
-    m_unloaded = {QString::fromStdString(loaded.file.directory), loaded.path,
+    m_unloaded = {fromNative(loaded.file.directory), loaded.path,
                   QByteArray::fromStdString(loaded.file.fileJournal)};
     m_run.reset();
     m_furthest.reset();

@@ -1,6 +1,7 @@
 #include "replay/session/record/launch_files.h"
 
 #include "gdbmi/image/elf_file.h"
+#include "gdbmi/native/native_text.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
@@ -42,7 +43,7 @@ void LaunchFiles::noteBuilds(const LoadedRecording& loaded) {
     m_journaledInputs.clear();
     for (const CallSites::Code& code : loaded.sites.callers()) {
         if (!code.build.empty()) {
-            m_builds[QString::fromStdString(code.path)] = code.build;
+            m_builds[fromNative(code.path)] = code.build;
         }
     }
 }

@@ -1,5 +1,6 @@
 #include "replay/session/record/source_locator.h"
 
+#include "gdbmi/native/native_text.h"
 #include "replay/describe/words.h"
 #include "replay/recording/loaded_recording.h"
 #include "replay/recording/python_sites.h"
@@ -26,7 +27,7 @@ SourceLocation SourceLocator::siteOf(RankId rank, CodeAddress address) const {
     SourceLocation location;
     if (const LoadedRecording* file = m_opener.file(); file != nullptr) {
         const SiteText found = file->sites.of(rank, address);
-        location.file = QString::fromStdString(found.file);
+        location.file = fromNative(found.file);
         location.line = found.line;
         location.function = QString::fromStdString(found.function);
         if (m_opener.opened() != nullptr || location.line != 0 || !location.function.isEmpty()) {
@@ -39,7 +40,7 @@ SourceLocation SourceLocator::siteOf(RankId rank, CodeAddress address) const {
         addPythonSites(m_recording.execution().values.of(rank).toStdString(), defined);
         for (const auto& [site, text] : defined) {
             m_sites[{int(rank.value()), site}] = {
-                QString::fromStdString(text.file), text.line, QString::fromStdString(text.function), {}};
+                fromNative(text.file), text.line, QString::fromStdString(text.function), {}};
         }
         return defined.contains(address.value()) ? m_sites[key] : location;
     }

@@ -1,5 +1,6 @@
 #include "replay/session/search/past_value_search.h"
 
+#include "gdbmi/native/native_text.h"
 #include "gdbmi/protocol/wire.h"
 #include "replay/describe/words.h"
 #include "replay/job/countdown.h"
@@ -70,7 +71,7 @@ void PastValueSearch::ask(std::size_t index, const seek::Trail& trail, const std
     };
     seek::Query question{seek::Query::Kind::Visits, {}, trail};
     question.text = wire::encode(seek::VisitRequest{
-        query.expression.toStdString(), query.file.toStdString(), query.line, query.untilTrue,
+        query.expression.toStdString(), toNative(query.file), query.line, query.untilTrue,
         live != nullptr && live->ended(), int(std::ranges::count_if(query.ranks, sharesHost)),
         std::max(kMostVisits / quint64(query.ranks.size()), kLeastVisitsOfRank)});
     m_search.ask(rank, question, [this, index, done](const seek::Answer& answer) {

@@ -2,6 +2,7 @@
 
 #include "gdbmi/gdb/gdb_session.h"
 #include "gdbmi/image/process_maps.h"
+#include "gdbmi/native/native_text.h"
 #include "replay/describe/words.h"
 #include "replay/job/deferred_gdb.h"
 #include "replay/job/python_frames.h"
@@ -57,7 +58,7 @@ void warnOfRebuiltLibraries(const RankView& view, Notices& notices) {
         if (!code.deleted || !code.isCode() || !image::pathOfDeleted(view.pid, code).empty()) {
             continue;
         }
-        if (const QString path = QFile::decodeName(code.path.c_str());
+        if (const QString path = fromNative(code.path);
             QFile::exists(path) && notices.firstTime(QStringLiteral("rebuilt ") + path)) {
             notices.say(Severity::Warning,
                         QStringLiteral("%1 has been rebuilt since the job loaded it.").arg(path),
