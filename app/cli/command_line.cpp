@@ -50,6 +50,10 @@ struct Options {
         QStringLiteral("Maximum number of events to keep, over all ranks (default 500000000; 0 keeps all). The oldest are "
                        "dropped."),
         QStringLiteral("count")};
+    QCommandLineOption historySize{
+        QStringLiteral("history-size"),
+        QStringLiteral("Maximum memory for the events of all ranks (default 1G; 0 keeps all). The oldest are dropped."),
+        QStringLiteral("size")};
     QCommandLineOption replayBy{
         QStringLiteral("replay-by"),
         QStringLiteral("How replay reproduces wildcard matches. source (default) forces the recorded source. tag marks "
@@ -61,7 +65,7 @@ struct Options {
     [[nodiscard]] QList<QCommandLineOption> all() const {
         return launch.all() + rewindOptions() + aloneOptions() + QList{referenceOption()} + diffOptions() +
                QList<QCommandLineOption>{run,         stopAtStart, cli, batch, json, wait,  verbose, sessionScript,
-                                                        screenshots, transcript,  screenshot, style, historyEvents, replayBy, debugLogOption(), help, version};
+                                                        screenshots, transcript,  screenshot, style, historyEvents, historySize, replayBy, debugLogOption(), help, version};
     }
 };
 
@@ -228,6 +232,13 @@ CommandLine parseCommandLine(const QStringList& arguments) {
         if (!ok || (result.historyEvents != 0 && result.historyEvents < 1000)) {
             return invalid(QStringLiteral("--history-events needs a number of 1000 or more, or 0 for all, not `%1`.")
                                .arg(parser.value(options.historyEvents)));
+        }
+    }
+    if (parser.isSet(options.historySize)) {
+        result.historyBytes = bytesOf(parser.value(options.historySize));
+        if (!result.historyBytes || (*result.historyBytes != 0 && *result.historyBytes < quint64{1} << 20)) {
+            return invalid(QStringLiteral("--history-size needs a size of at least 1M, such as 512M or 4G, or 0 for all, not `%1`.")
+                               .arg(parser.value(options.historySize)));
         }
     }
     // The session looks at the environment as well; here it is told where that makes no sense.

@@ -61,6 +61,7 @@ struct CommandLine {
     bool stopAtStart = false;
     bool runAtOnce = false;
     quint64 historyEvents = replay::kDefaultHistoryEvents; ///< see Session::setHistoryEvents()
+    std::optional<quint64> historyBytes;
     replay::ReplayBy replayBy = replay::ReplayBy::Source;  ///< see Session::setReplayBy()
     CheckOptions check;
     compare::Options comparison;

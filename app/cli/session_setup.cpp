@@ -8,6 +8,9 @@ void applySessionOptions(replay::Uses<replay::JobApi, replay::ComparisonApi> ses
                          const CommandLine& line) {
     session.job().setStopAtStart(line.stopAtStart);
     session.job().setHistoryEvents(line.historyEvents);
+    if (line.historyBytes) {
+        session.job().setHistoryBytes(*line.historyBytes);
+    }
     session.job().setReplayBy(line.replayBy);
     session.job().setRewindSettings(line.rewind);
     session.job().setReplayOptions(line.alone, line.replayLauncher);

@@ -18,7 +18,8 @@ bool CallFilter::passes(const Timeline& timeline, CallRef call, DetailsId begin)
     if (!checksArguments()) {
         return true;
     }
-    const trace::EventDetails& details = timeline.details(call.rank, begin);
+    const DetailsPtr detailsOwner = timeline.sharedDetails(call.rank, begin);
+    const trace::EventDetails& details = *detailsOwner;
     if (details.comm != kNoComm) {
         if (comm && timeline.comm(call.rank, details.comm).id != comm) {
             return false;
@@ -30,7 +31,7 @@ bool CallFilter::passes(const Timeline& timeline, CallRef call, DetailsId begin)
             return false;
         }
         if (const Call whole = timeline.call(call);
-            whole.end.value() != 0 && timeline.details(call.rank, whole.endDetails).status.tag == tag) {
+            whole.end.value() != 0 && timeline.sharedDetails(call.rank, whole.endDetails)->status.tag == tag) {
             return true;
         }
     }

@@ -16,8 +16,10 @@ class CallReader {
         }
         return m_ids[call - m_first];
     }
+    /// Valid until the next call.
     [[nodiscard]] const trace::EventDetails& details(std::uint32_t call) {
-        return m_timeline->details(m_rank, id(call));
+        m_last = m_timeline->sharedDetails(m_rank, id(call));
+        return *m_last;
     }
 
   private:
@@ -27,6 +29,7 @@ class CallReader {
     RankId m_rank;
     std::uint32_t m_first = 0;
     std::vector<DetailsId> m_ids;
+    DetailsPtr m_last;
 };
 
 /// The number of the rank's calls that begin before an event.

@@ -63,7 +63,8 @@ void RangeProfile::addCall(CallRef ref, bool atEdge) {
             m_range.clippedLength(from, open ? m_end : m_timeline->axisTime(ref.rank, call.end));
         length = open ? inside : std::min(length, inside);
     }
-    const trace::EventDetails& begin = m_timeline->details(ref.rank, call.beginDetails);
+    const DetailsPtr beginOwner = m_timeline->sharedDetails(ref.rank, call.beginDetails);
+    const trace::EventDetails& begin = *beginOwner;
     m_sites[{begin.site, begin.function}].add({begin.function, {}, 1, length, length, ref});
     if (!atEdge || call.begin >= m_range.events(*m_timeline, ref.rank).first) {
         addMessages(ref, begin);

@@ -122,6 +122,7 @@ class RecordedRankSource final : public RankSource {
             return false;
         }
         m_reader.discard(std::exchange(m_next, 0));
+        m_reader.forgetDetails();
         std::string error = m_started && m_reader.behind() ? "" : m_blocks.advance(m_reader.blocksRead());
         m_started = true;
         error = error.empty() ? m_reader.update(m_image, 1) : error;

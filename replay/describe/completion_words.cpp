@@ -62,11 +62,11 @@ Completions completionsOf(const EventDetails& begin, const EventDetails& end) {
 }
 
 /// Null where the event is no end.
-const EventDetails* beginOf(const Timeline& timeline, RankId rank, EventIndex event,
+DetailsPtr beginOf(const Timeline& timeline, RankId rank, EventIndex event,
                             const EventDetails& end) {
     const auto call = timeline.callAt(rank, event);
     return call && end.kind == trace::EventKind::End
-               ? &timeline.details(rank, timeline.call(*call).beginDetails)
+               ? timeline.sharedDetails(rank, timeline.call(*call).beginDetails)
                : nullptr;
 }
 
@@ -74,10 +74,10 @@ class Words {
   public:
     Words(const Timeline& timeline, RankId rank, EventIndex event, const CompletionNames& names)
         : m_timeline(timeline), m_rank(rank), m_event(event), m_names(names),
-          m_end(timeline.details(rank, timeline.eventDetails(rank, event))) {}
+          m_end(*timeline.sharedDetails(rank, timeline.eventDetails(rank, event))) {}
 
     QString text() {
-        const EventDetails* begin = beginOf(m_timeline, m_rank, m_event, m_end);
+        const DetailsPtr begin = beginOf(m_timeline, m_rank, m_event, m_end);
         return begin == nullptr ? QString() : text(*begin, completionsOf(*begin, m_end));
     }
 
@@ -150,8 +150,8 @@ class Words {
     /// "MPI_Irecv of event 7 from 3 tag 1 4 B"
     [[nodiscard]] QString requestText(const Completion& one) const {
         const auto by = m_names.maker(m_event, one.request);
-        const EventDetails* made =
-            by ? &m_timeline.details(m_rank, m_timeline.eventDetails(m_rank, *by)) : nullptr;
+        const DetailsPtr made =
+            by ? m_timeline.sharedDetails(m_rank, m_timeline.eventDetails(m_rank, *by)) : nullptr;
         QString text =
             made != nullptr
                 ? QStringLiteral("%1 of event %2").arg(functionText(made->function)).arg(by->value())
@@ -184,7 +184,7 @@ class Words {
     RankId m_rank;
     EventIndex m_event;
     const CompletionNames& m_names;
-    const EventDetails& m_end;
+    const EventDetails m_end;
 };
 
 } // namespace
@@ -199,7 +199,8 @@ CompletionNames completionNames(const Timeline& timeline, RankId rank) {
 RequestMakers::RequestMakers(const Timeline& timeline, RankId rank) {
     for (EventIndex at = timeline.firstEvent(rank); at <= timeline.lastEvent(rank);
          at = EventIndex(at.value() + 1)) {
-        const EventDetails& details = timeline.details(rank, timeline.eventDetails(rank, at));
+        const DetailsPtr detailsOwner = timeline.sharedDetails(rank, timeline.eventDetails(rank, at));
+        const EventDetails& details = *detailsOwner;
         if (details.kind == trace::EventKind::Begin &&
             trace::createsRequest(trace::functionClass(details.function))) {
             m_makers.push_back(at);
@@ -218,8 +219,9 @@ QString completedText(const Timeline& timeline, RankId rank, EventIndex end, con
 }
 
 QString chosenText(const Timeline& timeline, RankId rank, EventIndex event) {
-    const EventDetails& end = timeline.details(rank, timeline.eventDetails(rank, event));
-    const EventDetails* begin = beginOf(timeline, rank, event, end);
+    const DetailsPtr endOwner = timeline.sharedDetails(rank, timeline.eventDetails(rank, event));
+    const EventDetails& end = *endOwner;
+    const DetailsPtr begin = beginOf(timeline, rank, event, end);
     if (begin == nullptr || !choosesSome(end.function) || !end.flag) {
         return {};
     }

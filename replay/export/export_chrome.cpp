@@ -82,7 +82,7 @@ class Export {
         return std::max(beginOf(ref), end.value() == 0 ? m_end : m_timeline.axisTime(ref.rank, end));
     }
     [[nodiscard]] int threadOf(CallRef ref) const {
-        return m_timeline.details(ref.rank, m_timeline.call(ref).beginDetails).thread;
+        return m_timeline.sharedDetails(ref.rank, m_timeline.call(ref).beginDetails)->thread;
     }
 
     void name(int process, int thread, const char* what, const QString& text) {
@@ -111,7 +111,8 @@ class Export {
 
     void writeCall(CallRef ref) {
         const Call call = m_timeline.call(ref);
-        const trace::EventDetails& begin = m_timeline.details(ref.rank, call.beginDetails);
+        const DetailsPtr beginOwner = m_timeline.sharedDetails(ref.rank, call.beginDetails);
+        const trace::EventDetails& begin = *beginOwner;
         QJsonObject arguments{{QStringLiteral("event"), static_cast<qint64>(call.begin.value())},
                               {QStringLiteral("call"), detailsText(begin)}};
         if (begin.comm != kNoComm) {
@@ -132,7 +133,8 @@ class Export {
         if (call.end.value() == 0) {
             arguments.insert(QStringLiteral("unfinished"), true);
         } else {
-            const trace::EventDetails& end = m_timeline.details(ref.rank, call.endDetails);
+            const DetailsPtr endOwner = m_timeline.sharedDetails(ref.rank, call.endDetails);
+            const trace::EventDetails& end = *endOwner;
             if (end.status.source >= 0) {
                 arguments.insert(QStringLiteral("source"), end.status.source);
                 arguments.insert(QStringLiteral("tag"), end.status.tag);

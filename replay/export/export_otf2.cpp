@@ -86,7 +86,7 @@ class ArchiveWriter {
             const EventIndex event{number};
             const CallRef ref = *m_timeline.callAt(rank, event);
             const Call call = m_timeline.call(ref);
-            m_begin = &m_timeline.details(rank, call.beginDetails);
+            m_begin = m_timeline.sharedDetails(rank, call.beginDetails);
             const int thread = m_begin->thread;
             OTF2_EvtWriter*& writer = writers[thread];
             if (writer == nullptr) {
@@ -102,7 +102,7 @@ class ArchiveWriter {
                 oneSided.begin({m_writer, m_time}, ref, call);
             } else {
                 oneSided.end({m_writer, m_time}, ref, call);
-                end(m_timeline.details(rank, m_timeline.eventDetails(rank, event)));
+                end(*m_timeline.sharedDetails(rank, m_timeline.eventDetails(rank, event)));
                 OTF2_EvtWriter_Leave(m_writer, nullptr, m_time, region);
                 if (!inside[thread].empty()) {
                     inside[thread].pop_back();
@@ -135,7 +135,7 @@ class ArchiveWriter {
     struct Pending {
         bool send = false;
         OTF2_CommRef comm = OTF2_UNDEFINED_COMM;
-        const trace::EventDetails* begin = nullptr;
+        DetailsPtr begin = nullptr;
     };
 
     void begin() {
@@ -273,7 +273,7 @@ class ArchiveWriter {
     TimeNs m_end = 0;
     // Of the rank and event at hand.
     RankId m_rank{0};
-    const trace::EventDetails* m_begin = nullptr;
+    DetailsPtr m_begin;
     OTF2_EvtWriter* m_writer = nullptr;
     OTF2_TimeStamp m_time = 0;
     std::uint64_t m_created = 0;

@@ -37,10 +37,12 @@ OTF2_RmaAtomicType atomicTypeOf(FunctionId function) {
 } // namespace
 
 OTF2_RmaWinRef Otf2OneSided::windowOf(const Call& call) const {
-    const trace::EventDetails& arguments = m_timeline.details(m_rank, call.beginDetails);
+    const DetailsPtr argumentsOwner = m_timeline.sharedDetails(m_rank, call.beginDetails);
+    const trace::EventDetails& arguments = *argumentsOwner;
     CommIndex window = arguments.sendPeer == kProcNull ? kNoComm : arguments.comm;
     if (call.end.value() != 0) {
-        const trace::EventDetails& result = m_timeline.details(m_rank, call.endDetails);
+        const DetailsPtr resultOwner = m_timeline.sharedDetails(m_rank, call.endDetails);
+        const trace::EventDetails& result = *resultOwner;
         if (result.error != trace::ErrorClass::Success || !result.flag) {
             return OTF2_UNDEFINED_RMA_WIN;
         }
@@ -67,7 +69,8 @@ void Otf2OneSided::begin(Stamp at, CallRef ref, const Call& call) {
     if (window == OTF2_UNDEFINED_RMA_WIN) {
         return;
     }
-    const trace::EventDetails& arguments = m_timeline.details(m_rank, call.beginDetails);
+    const DetailsPtr argumentsOwner = m_timeline.sharedDetails(m_rank, call.beginDetails);
+    const trace::EventDetails& arguments = *argumentsOwner;
     if (isWindowCollective(arguments.function)) {
         OTF2_EvtWriter_RmaCollectiveBegin(at.writer, nullptr, at.time);
     } else if (arguments.function == FunctionId::Win_lock || arguments.function == FunctionId::Win_lock_all) {
@@ -115,7 +118,8 @@ void Otf2OneSided::end(Stamp at, CallRef ref, const Call& call) {
     if (window == OTF2_UNDEFINED_RMA_WIN) {
         return;
     }
-    const trace::EventDetails& arguments = m_timeline.details(m_rank, call.beginDetails);
+    const DetailsPtr argumentsOwner = m_timeline.sharedDetails(m_rank, call.beginDetails);
+    const trace::EventDetails& arguments = *argumentsOwner;
     if (isWindowCollective(arguments.function)) {
         endCollective(at, window, trace::plainFunction(arguments.function));
     } else {

@@ -10,13 +10,12 @@ namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
 
-const trace::EventDetails& Evidence::arguments(CallRef call) const {
-    return timeline.details(call.rank, timeline.call(call).beginDetails);
+trace::EventDetails Evidence::arguments(CallRef call) const {
+    return *timeline.sharedDetails(call.rank, timeline.call(call).beginDetails);
 }
 
-const trace::EventDetails& Evidence::results(CallRef call) const {
-    static const trace::EventDetails none;
-    return finished(call) ? timeline.details(call.rank, timeline.call(call).endDetails) : none;
+trace::EventDetails Evidence::results(CallRef call) const {
+    return finished(call) ? *timeline.sharedDetails(call.rank, timeline.call(call).endDetails) : trace::EventDetails();
 }
 
 QString Evidence::nameOf(CallRef call) const {

@@ -36,8 +36,8 @@ struct Evidence {
     }
     /// Equal for the calls of one rank from one place in the user's sources.
     [[nodiscard]] CodeAddress siteOf(CallRef call) const;
-    [[nodiscard]] const trace::EventDetails& arguments(CallRef call) const;
-    [[nodiscard]] const trace::EventDetails& results(CallRef call) const;
+    [[nodiscard]] trace::EventDetails arguments(CallRef call) const;
+    [[nodiscard]] trace::EventDetails results(CallRef call) const;
     [[nodiscard]] trace::CallClass classOf(CallRef call) const {
         return trace::functionClass(arguments(call).function);
     }

@@ -42,7 +42,8 @@ bool RankScan::advance(FindingList& findings) {
     const std::uint64_t last = timeline.lastEvent(m_rank).value();
     for (const std::uint64_t stop = std::min(last, m_next + kEventsAtOnce); m_next <= stop; ++m_next) {
         const EventIndex event(m_next);
-        const trace::EventDetails& details = timeline.details(m_rank, timeline.eventDetails(m_rank, event));
+        const DetailsPtr detailsOwner = timeline.sharedDetails(m_rank, timeline.eventDetails(m_rank, event));
+        const trace::EventDetails& details = *detailsOwner;
         m_requests.add(event, details);
         m_listsCut = m_listsCut || details.truncated;
         if (details.kind == trace::EventKind::Begin) {

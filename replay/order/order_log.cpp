@@ -38,24 +38,16 @@ bool concernsOrder(const EventDetails& details) {
            std::ranges::any_of(details.completions, [](const trace::Completion& one) { return one.status.cancelled; });
 }
 
-/// Looks at the distinct details only, so it takes no longer for a long run.
 bool hasFixedOrder(const Timeline& timeline, RankId rank) {
-    for (std::uint32_t id = 0; id < timeline.detailsCount(rank); ++id) {
-        if (concernsOrder(timeline.details(rank, DetailsId(id)))) {
-            return false;
-        }
+    if (timeline.anyDetails(rank, concernsOrder)) {
+        return false;
     }
     const RankEnd* end = timeline.endOf(rank);
     return end == nullptr || !end->result;
 }
 
 bool cancelsAny(const Timeline& timeline, RankId rank) {
-    for (std::uint32_t id = 0; id < timeline.detailsCount(rank); ++id) {
-        if (trace::functionClass(timeline.details(rank, DetailsId(id)).function) == CallClass::Cancel) {
-            return true;
-        }
-    }
-    return false;
+    return timeline.anyDetails(rank, [](const EventDetails& one) { return trace::functionClass(one.function) == CallClass::Cancel; });
 }
 
 } // namespace
@@ -163,7 +155,8 @@ class OrderWalk {
     void takeCall(CallRef at) {
         m_at = at;
         const Call call = m_timeline.call(m_at);
-        const EventDetails& begin = m_timeline.details(m_rank, call.beginDetails);
+        const DetailsPtr beginOwner = m_timeline.sharedDetails(m_rank, call.beginDetails);
+        const EventDetails& begin = *beginOwner;
         if (!m_log.unforced) {
             if (const auto why = whyUnforced(m_timeline, m_at)) {
                 m_log.unforced = Unforced{*why, call.begin};
@@ -175,7 +168,7 @@ class OrderWalk {
         }
         takeBegin(call, begin);
         if (call.end.value() != 0) {
-            takeEnd(call, begin, m_timeline.details(m_rank, call.endDetails));
+            takeEnd(call, begin, *m_timeline.sharedDetails(m_rank, call.endDetails));
         } else if (const RankEnd* end = m_timeline.endOf(m_rank); !m_chosen && end != nullptr && end->failedCall == call.begin) {
             Call failed = call;
             failed.pollFailures = m_openFailures;

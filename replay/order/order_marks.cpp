@@ -59,18 +59,18 @@ class Marker {
     [[nodiscard]] bool isWhole() const {
         return std::all_of(m_data.ranks.begin(), m_data.ranks.end(), [](const RankData& rank) {
             return rank.early == nullptr &&
-                   std::all_of(rank.details.begin(), rank.details.end(),
+                   std::all_of(rank.details.samples().begin(), rank.details.samples().end(),
                                [](const EventDetails& details) { return details.thread == 0; });
         });
     }
 
-    [[nodiscard]] const EventDetails* endDetails(std::int32_t rank, std::uint32_t call) const {
+    [[nodiscard]] DetailsPtr endDetails(std::int32_t rank, std::uint32_t call) const {
         const RankData& data = m_data.rank(rank);
         const std::uint64_t end = data.events.endOf(call);
-        return end == 0 ? nullptr : &data.details[data.events.detailsOf(end)];
+        return end == 0 ? nullptr : data.details.shared(data.events.detailsOf(end));
     }
     [[nodiscard]] bool endedWell(std::int32_t rank, std::uint32_t call) const {
-        const EventDetails* end = endDetails(rank, call);
+        const DetailsPtr end = endDetails(rank, call);
         return end != nullptr && end->error == trace::ErrorClass::Success;
     }
 
@@ -84,7 +84,7 @@ class Marker {
         for (std::int32_t rank = 0; rank < m_data.rankCount(); ++rank) {
             const RankData& data = m_data.rank(rank);
             for (std::uint32_t call = 0; call < data.events.callCount(); ++call) {
-                const CallClass callClass = trace::functionClass(m_data.beginDetails(rank, call).function);
+                const CallClass callClass = trace::functionClass(m_data.beginSample(rank, call).function);
                 if ((callClass != CallClass::Init && callClass != CallClass::CommCreate) ||
                     !endedWell(rank, call)) {
                     continue;
@@ -118,7 +118,7 @@ class Marker {
         }
         const EventDetails& sends = m_data.beginDetails(send.rank, send.call);
         const EventDetails& posts = m_data.beginDetails(recv->rank, recv->post);
-        const EventDetails* sent = endDetails(send.rank, send.call);
+        const DetailsPtr sent = endDetails(send.rank, send.call);
         return isPlain(sends.function, true) && isPlain(posts.function, false) &&
                (sent == nullptr || endedWell(send.rank, send.call)) && endedWell(recv->rank, recv->post) &&
                endedWell(recv->rank, recv->done) && canHaveTwin(m_data.channels[send.channel].comm);
@@ -232,7 +232,7 @@ class Marker {
     /// A call of its own, which MPI can be left to give its message. Polls are forced anyway, persistent
     /// requests have one entry for all of a call.
     [[nodiscard]] bool isReceive(std::int32_t rank, std::uint32_t call) const {
-        switch (trace::functionClass(m_data.beginDetails(rank, call).function)) {
+        switch (trace::functionClass(m_data.beginSample(rank, call).function)) {
         case CallClass::Recv:
         case CallClass::Irecv:
         case CallClass::Sendrecv:

@@ -15,7 +15,7 @@ bool hasSpawnedRanks(const Timeline& timeline, RankId rank, const Call& call) {
     if (call.end.value() == 0) {
         return false;
     }
-    const CommIndex made = timeline.details(rank, call.endDetails).newComm;
+    const CommIndex made = timeline.sharedDetails(rank, call.endDetails)->newComm;
     if (made == kNoComm) {
         return true; // none has been started
     }
@@ -36,7 +36,8 @@ bool failsInPart(const EventDetails& end) {
 
 std::optional<Unforced::Why> whyUnforced(const Timeline& timeline, CallRef ref) {
     const Call call = timeline.call(ref);
-    const EventDetails& begin = timeline.details(ref.rank, call.beginDetails);
+    const DetailsPtr beginOwner = timeline.sharedDetails(ref.rank, call.beginDetails);
+    const EventDetails& begin = *beginOwner;
     if (begin.thread != 0) {
         return Unforced::Why::Threads;
     }
@@ -54,7 +55,8 @@ std::optional<Unforced::Why> whyUnforced(const Timeline& timeline, CallRef ref) 
         return Unforced::Why::TooLong;
     }
     if (call.end.value() != 0) {
-        const EventDetails& end = timeline.details(ref.rank, call.endDetails);
+        const DetailsPtr endOwner = timeline.sharedDetails(ref.rank, call.endDetails);
+        const EventDetails& end = *endOwner;
         if (end.truncated && (deliversSome(end.function) || failsInPart(end))) {
             return Unforced::Why::TooLong;
         }

@@ -92,7 +92,7 @@ void RaceWindows::fillLanes(const TimelineData& data, const DataOrder& order, st
 
 void RaceWindows::addSend(const TimelineData& data, WindowClass& to, std::uint32_t send) {
     const SendHalf& half = data.sends[send];
-    const std::uint16_t thread = data.beginDetails(half.rank, half.call).thread;
+    const std::uint16_t thread = data.beginSample(half.rank, half.call).thread;
     auto lane = std::find_if(to.lanes.begin(), to.lanes.end(), [&](const Lane& one) {
         return one.source == half.rank && one.thread == thread;
     });

@@ -57,7 +57,7 @@ std::uint32_t placeAmong(const TimelineData& data, std::uint32_t id) {
         if (recv.rank != data.recvs[id].rank || recv.post != data.recvs[id].post) {
             break; // those of one call are together
         }
-        place += data.rank(recv.rank).details[recv.details].recvPeer == kAnySource ? 1 : 0;
+        place += data.rank(recv.rank).details.sample(recv.details).recvPeer == kAnySource ? 1 : 0;
     }
     return place;
 }

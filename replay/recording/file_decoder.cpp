@@ -68,9 +68,9 @@ std::unique_ptr<Recording> FileDecoder::decodeStart(std::size_t events) {
     return recording->upTo(cut, {});
 }
 
-std::unique_ptr<Recording> FileDecoder::decodeAll(const Progress& progress) {
+std::unique_ptr<Recording> FileDecoder::decodeAll(const Progress& progress, std::uint64_t mostBytes) {
     std::unique_ptr<Recording> recording = emptyRecording();
-    const Timeline& timeline = recording->timeline();
+    recording->setMostBytes(mostBytes);
     // The rank that is furthest behind in time gets its next block, so that both halves of a message arrive
     // before its page is compressed.
     using Turn = std::pair<TimeNs, std::size_t>;
@@ -108,9 +108,14 @@ std::unique_ptr<Recording> FileDecoder::decodeAll(const Progress& progress) {
             ahead = std::async(readBlock, nextRank());
         }
         const RankId rank(static_cast<std::int32_t>(read.rank));
-        decoded -= timeline.lastEvent(rank).value();
+        decoded -= recording->timeline().lastEvent(rank).value();
         (void)recording->take(rank, std::chrono::hours(24)); // a first execution differs from nothing
-        decoded += timeline.lastEvent(rank).value();
+        decoded += recording->timeline().lastEvent(rank).value();
+        if (mostBytes != 0 && recording->startDue()) {
+            ahead.valid() ? ahead.wait() : void();
+            recording->startAnew();
+            m_trimmed = true;
+        }
         if (read.more) {
             due.emplace(read.until, read.rank);
         }

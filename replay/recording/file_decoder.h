@@ -20,7 +20,9 @@ class FileDecoder {
     /// Gets the number of events decoded so far. Returns false to cancel.
     using Progress = std::function<bool(std::uint64_t events)>;
     /// Uses up the ranks' images. Null if cancelled.
-    [[nodiscard]] std::unique_ptr<Recording> decodeAll(const Progress& progress);
+    [[nodiscard]] std::unique_ptr<Recording> decodeAll(const Progress& progress, std::uint64_t mostBytes = 0);
+    /// decodeAll() has dropped the oldest events, to stay within `mostBytes`.
+    [[nodiscard]] bool trimmed() const { return m_trimmed; }
     /// Why decodeAll() could not read all of a rank; empty if it could.
     [[nodiscard]] const QString& error(std::size_t rank) const { return m_errors[rank]; }
 
@@ -30,6 +32,7 @@ class FileDecoder {
     RecordingFile& m_file;
     DiskBytes m_disk;
     std::vector<QString> m_errors;
+    bool m_trimmed = false;
 };
 
 } // namespace stopline::replay

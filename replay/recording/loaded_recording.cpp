@@ -193,7 +193,7 @@ QString endText(const RecordedRank& rank) {
 }
 
 QString loadRecording(const QString& path, LoadedRecording& loaded, const std::atomic<bool>* cancelled,
-                      std::uint64_t mostEvents, Tallied tallied, const LoadObserver* observer) {
+                      std::uint64_t mostEvents, Tallied tallied, const LoadObserver* observer, std::uint64_t mostBytes) {
     loaded.path = path;
     const std::string file = QFile::encodeName(path).toStdString();
     const std::string wrong = readRecordingFile(file, loaded.file, BlocksIn::File);
@@ -243,14 +243,14 @@ QString loadRecording(const QString& path, LoadedRecording& loaded, const std::a
             observer->progress(int(kDecodingPercent * double(decoded) / double(total)));
         }
         return !isCancelled();
-    });
+    }, mostBytes);
     if (isCancelled()) {
         return QStringLiteral("cancelled");
     }
     QVector<RankId> leftOut;
     for (std::size_t i = 0; i < loaded.file.ranks.size(); ++i) {
         const std::string& unread = prepared[i].unread;
-        finishRank(i, loaded, prepared[i].leftOut, unread.empty() ? decoder.error(i) : QString::fromStdString(unread));
+        finishRank(i, loaded, prepared[i].leftOut || decoder.trimmed(), unread.empty() ? decoder.error(i) : QString::fromStdString(unread));
         if (prepared[i].leftOut) {
             leftOut.push_back(RankId{static_cast<std::int32_t>(i)});
             loaded.latest = mostEvents;
@@ -258,6 +258,10 @@ QString loadRecording(const QString& path, LoadedRecording& loaded, const std::a
         loaded.file.ranks[i].image = {}; // it is in the timeline now
     }
     noteLeftOut(leftOut, mostEvents, loaded);
+    if (decoder.trimmed()) {
+        loaded.notes << QStringLiteral("The events take more than %1 MiB, so only the latest are shown (--history-size).")
+                            .arg(mostBytes >> 20);
+    }
     if (observer != nullptr) {
         loaded.recording->buildIndex(cancelled);
     }

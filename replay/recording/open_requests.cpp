@@ -64,7 +64,7 @@ std::vector<OpenRequest> openRequests(const Timeline& timeline, RankId rank) {
     RequestTracker tracker;
     for (EventIndex event = timeline.firstEvent(rank); event <= timeline.lastEvent(rank);
          event = EventIndex(event.value() + 1)) {
-        tracker.add(event, timeline.details(rank, timeline.eventDetails(rank, event)));
+        tracker.add(event, *timeline.sharedDetails(rank, timeline.eventDetails(rank, event)));
     }
     std::vector<OpenRequest> open;
     for (const RequestTracker::Open& one : tracker.open()) {

@@ -71,32 +71,39 @@ void Recording::noteOutside(const RankFeed& feed, const trace::EventDetails& det
     }
 }
 
-DetailsId Recording::translate(RankFeed& feed, DetailsId id) {
-    if (feed.toTimeline.size() <= id.value()) {
-        feed.toTimeline.resize(std::max<std::size_t>(feed.reader.detailsCount(), id.value() + std::size_t{1}), kUntranslated);
+/// Details of the reader, with the call site that they have in the recording.
+DetailsPtr Recording::executedDetails(const RankFeed& feed, DetailsId id) {
+    const trace::EventDetails& details = feed.reader.details(id);
+    noteOutside(feed, details);
+    const auto site = m_sitesMoved ? feed.recordedSite.find(details.site.value()) : feed.recordedSite.end();
+    if (site == feed.recordedSite.end()) {
+        return {DetailsPtr(), &details};
     }
+    const auto moved = std::make_shared<trace::EventDetails>(details);
+    moved->site = site->second;
+    return moved;
+}
+
+DetailsId Recording::translate(RankFeed& feed, DetailsId id) {
+    feed.toTimeline.resize(feed.reader.detailsCount(), kUntranslated);
     DetailsId& translated = feed.toTimeline[id.value()];
     if (translated == kUntranslated) {
-        const trace::EventDetails& details = feed.reader.details(id);
-        noteOutside(feed, details);
-        trace::EventDetails moved;
-        if (const auto site = feed.recordedSite.find(details.site.value()); m_sitesMoved && site != feed.recordedSite.end()) {
-            moved = details;
-            moved.site = site->second;
-        }
-        translated = intern(feed, moved.site.value() != 0 ? moved : details);
+        translated = intern(feed, *executedDetails(feed, id));
     }
     return translated;
 }
 
-/// The timeline's number for details.
+/// The timeline's number for details. Where there are very many, equal ones may get different numbers.
 DetailsId Recording::intern(RankFeed& feed, const trace::EventDetails& details) {
+    constexpr std::size_t kMostKnown = 4096;
     std::string key = keyOf(details);
     if (const auto it = feed.known.find(key); it != feed.known.end()) {
         return it->second;
     }
     const DetailsId added = m_timeline->addDetails(feed.rank, details);
-    feed.known.emplace(std::move(key), added);
+    if (feed.known.size() < kMostKnown) {
+        feed.known.emplace(std::move(key), added);
+    }
     return added;
 }
 
@@ -155,7 +162,8 @@ DetailsId Recording::toAppend(RankFeed& feed, DetailsId id) {
     if (feed.freed.empty() && feed.names.empty()) {
         return translated;
     }
-    const trace::EventDetails& event = m_timeline->details(feed.rank, translated);
+    const DetailsPtr executed = executedDetails(feed, id);
+    const trace::EventDetails& event = *executed;
     feed.freed.pass(event);
     feed.names.pass(event);
     const bool ofFreed = !feed.freed.empty() && tellsOfFreed(event);
@@ -196,6 +204,7 @@ void Recording::append(RankFeed& feed, std::size_t to) {
         feed.lastTime = time;
         m_timeline->addEvents(feed.rank, std::span(batch).first(count));
         feed.consumed += count;
+        m_eventsToMeasure -= std::int64_t(count);
         feed.lastExecuted = events[feed.consumed - 1].execution;
     }
 }
@@ -209,18 +218,31 @@ std::optional<Difference> Recording::compare(RankFeed& feed, std::size_t to) {
             feed.lastExecuted = feed.reader.events()[feed.consumed].execution;
             continue; // before the start of the recorded history: there is nothing to compare it with
         }
-        const DetailsId executed = translate(feed, feed.reader.events()[feed.consumed].details);
+        const DetailsId raw = feed.reader.events()[feed.consumed].details;
         const DetailsId recorded = m_timeline->eventDetails(feed.rank, number);
         if (!feed.freed.empty()) {
-            feed.freed.pass(m_timeline->details(feed.rank, recorded));
+            feed.freed.pass(*m_timeline->sharedDetails(feed.rank, recorded));
         }
         if (!feed.names.empty()) {
-            feed.names.pass(m_timeline->details(feed.rank, recorded));
+            feed.names.pass(*m_timeline->sharedDetails(feed.rank, recorded));
         }
-        if (executed != recorded || !feed.names.empty()) {
-            const trace::EventDetails& now = m_timeline->details(feed.rank, executed);
-            const trace::EventDetails& then = m_timeline->details(feed.rank, recorded);
-            const DetailsId raw = feed.reader.events()[feed.consumed].details;
+        // Nothing is added to the timeline here, as a replay would double the details of a program with varying tags.
+        const auto isIdentical = [&] {
+            if (raw.value() < feed.toTimeline.size() && feed.toTimeline[raw.value()] == recorded) {
+                return true;
+            }
+            if (*executedDetails(feed, raw) != *m_timeline->sharedDetails(feed.rank, recorded)) {
+                return false;
+            }
+            feed.toTimeline.resize(feed.reader.detailsCount(), kUntranslated);
+            feed.toTimeline[raw.value()] = recorded;
+            return true;
+        };
+        if (!feed.names.empty() || !isIdentical()) {
+            const DetailsPtr nowOwner = executedDetails(feed, raw);
+            const DetailsPtr thenOwner = m_timeline->sharedDetails(feed.rank, recorded);
+            const trace::EventDetails& now = *nowOwner;
+            const trace::EventDetails& then = *thenOwner;
             if (m_sitesMoved && sameAtMovedSite(feed, raw, number, now)) {
                 // That the site has moved is known from here on.
             } else if (!same(feed, number, now)) {
@@ -238,9 +260,9 @@ std::optional<Difference> Recording::compare(RankFeed& feed, std::size_t to) {
 bool Recording::same(RankFeed& feed, EventIndex event, const trace::EventDetails& executed) {
     const auto shares = [&](trace::RequestRef ref) {
         const auto by = madeBy(*m_timeline, feed.rank, event, ref);
-        return !by || mayShareHandle(m_timeline->details(feed.rank, m_timeline->eventDetails(feed.rank, *by)));
+        return !by || mayShareHandle(*m_timeline->sharedDetails(feed.rank, m_timeline->eventDetails(feed.rank, *by)));
     };
-    return feed.names.same(executed, m_timeline->details(feed.rank, m_timeline->eventDetails(feed.rank, event)), shares);
+    return feed.names.same(executed, *m_timeline->sharedDetails(feed.rank, m_timeline->eventDetails(feed.rank, event)), shares);
 }
 
 /// Whether the call site of a details of the reader may be the recorded one, moved: neither is known to be another one's.
@@ -252,7 +274,7 @@ bool Recording::siteMayBe(const RankFeed& feed, DetailsId executedRaw, CodeAddre
 
 /// The events are the same but for their call sites, and these may be one: then they are from here on.
 bool Recording::sameAtMovedSite(RankFeed& feed, DetailsId executedRaw, EventIndex event, const trace::EventDetails& executed) {
-    const CodeAddress recorded = m_timeline->details(feed.rank, m_timeline->eventDetails(feed.rank, event)).site;
+    const CodeAddress recorded = m_timeline->sharedDetails(feed.rank, m_timeline->eventDetails(feed.rank, event))->site;
     if (trace::isPythonSite(executed.site.value()) && !trace::isPythonSite(recorded.value())) {
         trace::EventDetails now = executed; // older recordings have one site in mpi4py for many Python lines
         now.site = recorded;
@@ -311,8 +333,11 @@ QString Recording::read(RankId rank, const trace::RankImage& image, std::size_t 
     if (image.clockShifted) {
         m_timeline->allowClockError();
     }
-    noteOpenPoll(*m_feeds[std::size_t(rank.value())], image);
-    return QString::fromStdString(m_feeds[std::size_t(rank.value())]->reader.update(image, most));
+    RankFeed& feed = *m_feeds[std::size_t(rank.value())];
+    noteOpenPoll(feed, image);
+    // Decoding must not run ahead of take(), or the reader could never forget details.
+    const bool waits = most != std::size_t(-1) && !feed.different && !feed.gap && feed.consumed != 0;
+    return QString::fromStdString(feed.reader.update(image, waits ? 0 : most));
 }
 
 bool Recording::behind(RankId rank) const {
@@ -351,8 +376,8 @@ Recording::Taken Recording::take(RankId rank, std::chrono::microseconds budget) 
         if (first + feed.consumed > recorded) {
             if (m_timeline->endOf(rank) != nullptr && feed.recordedBefore.value() == recorded) {
                 feed.different = true;
-                const DetailsId executed = translate(feed, feed.reader.events()[feed.consumed].details);
-                return {true, Difference{rank, EventIndex(recorded + 1), {}, m_timeline->details(rank, executed), false, false, true}};
+                const DetailsPtr executed = executedDetails(feed, feed.reader.events()[feed.consumed].details);
+                return {true, Difference{rank, EventIndex(recorded + 1), {}, *executed, false, false, true}};
             }
             append(feed, to);
         } else {
@@ -363,10 +388,12 @@ Recording::Taken Recording::take(RankId rank, std::chrono::microseconds budget) 
         }
         taken.all = feed.consumed == all || std::chrono::steady_clock::now() - started < budget;
     }
-    if (feed.consumed * 2 >= all) { // what is left is moved to the front: not for a few
-        feed.reader.discard(feed.consumed);
-        feed.consumed = 0;
+    if (feed.consumed == all) {
+        feed.reader.discard(std::exchange(feed.consumed, 0));
+        feed.reader.forgetDetails();
+        feed.toTimeline.resize(std::min<std::size_t>(feed.toTimeline.size(), feed.reader.detailsCount()));
     }
+    measure();
     if (taken.all) {
         takeStops(feed);
     }

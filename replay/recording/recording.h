@@ -4,6 +4,7 @@
 #include "tracelib/reader/reader.h"
 #include "replay/order/order_log.h"
 #include "replay/order/replay_by.h"
+#include "replay/recording/dropped_messages.h"
 #include "replay/timeline/timeline.h"
 
 #include <QString>
@@ -83,6 +84,8 @@ class Recording {
     /// Most events of all ranks together that are kept; 0: all. When there are more, the ranks with the most keep three
     /// quarters of what each may have.
     void setMostEvents(std::uint64_t most) { m_mostEvents = most; }
+    /// The same for the bytes that the timeline and its races take.
+    void setMostBytes(std::uint64_t most) { m_mostBytes = most; }
 
     /// Replaces the recording by what the present execution has done so far. What has been compared equal keeps its
     /// recorded times; the rest follows it. Returns what was recorded before.
@@ -155,6 +158,9 @@ class Recording {
     void tellStart(RankFeed& feed, std::size_t to);
     void takeOverComms(RankFeed& feed, const Timeline& old);
     [[nodiscard]] std::uint64_t share() const;
+    [[nodiscard]] std::uint64_t eventsKept() const;
+    void measure();
+    [[nodiscard]] DetailsPtr executedDetails(const RankFeed& feed, DetailsId id);
     DetailsId translate(RankFeed& feed, DetailsId id);
     DetailsId intern(RankFeed& feed, const trace::EventDetails& details);
     void noteOutside(const RankFeed& feed, const trace::EventDetails& details);
@@ -171,6 +177,10 @@ class Recording {
     std::optional<Outside> m_outside;
     bool m_sitesMoved = false;
     std::uint64_t m_mostEvents = 0;
+    std::uint64_t m_mostBytes = 0;
+    std::uint64_t m_eventsThatFit = 0;  ///< in m_mostBytes; 0 while all do
+    std::int64_t m_eventsToMeasure = 0; ///< before the bytes are counted again
+    DroppedMessages m_dropped;
 };
 
 } // namespace stopline::replay

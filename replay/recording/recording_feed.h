@@ -43,7 +43,7 @@ struct Recording::RankFeed {
     EventIndex openPoll{0}; ///< begin of the latest poll that had not ended when it was read; 0: none
     std::uint64_t openFailures = 0; ///< of it, so far
     std::vector<DetailsId> toTimeline;   ///< by DetailsId of the reader; value()==UINT32_MAX: not translated yet
-    std::unordered_map<std::string, DetailsId> known; ///< timeline's ids by encoded details
+    std::unordered_map<std::string, DetailsId> known; ///< timeline's ids by encoded details, of the first few thousand
     // Times of a later execution are moved so that they go on where the recording ended (see append()).
     bool firstExecution = true;
     bool shifted = false;

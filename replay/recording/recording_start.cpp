@@ -72,12 +72,35 @@ std::uint64_t Recording::share() const {
     for (const auto& feed : m_feeds) {
         kept.push_back(m_timeline->lastEvent(feed->rank).value() + 1 - m_timeline->firstEvent(feed->rank).value());
     }
-    return historyShare(std::move(kept), m_mostEvents);
+    const bool byBytes = m_eventsThatFit != 0 && (m_mostEvents == 0 || m_eventsThatFit < m_mostEvents);
+    return historyShare(std::move(kept), byBytes ? m_eventsThatFit : m_mostEvents);
+}
+
+std::uint64_t Recording::eventsKept() const {
+    std::uint64_t sum = 0;
+    for (const auto& feed : m_feeds) {
+        sum += m_timeline->lastEvent(feed->rank).value() + 1 - m_timeline->firstEvent(feed->rank).value();
+    }
+    return sum;
+}
+
+/// Counting the bytes takes a pass over ranks and channels, so it is rare while there is much room.
+void Recording::measure() {
+    constexpr std::uint64_t kLargeEventBytes = 256;
+    constexpr std::uint64_t kFewestEvents = 1 << 16; // the tables of an empty timeline may exceed a small limit
+    if (m_mostBytes == 0 || m_eventsToMeasure > 0) {
+        return;
+    }
+    const std::uint64_t bytes = m_timeline->memoryBytes() + m_races.memoryBytes();
+    m_eventsToMeasure = std::int64_t(std::max(kFewestEvents / 4, (m_mostBytes - std::min(m_mostBytes, bytes)) / kLargeEventBytes));
+    m_eventsThatFit = bytes <= m_mostBytes
+                          ? 0
+                          : std::max(kFewestEvents, std::uint64_t(double(eventsKept()) * double(m_mostBytes) / double(bytes)));
 }
 
 bool Recording::startDue() const {
     const bool gaps = std::any_of(m_feeds.begin(), m_feeds.end(), [](const auto& feed) { return feed->gap; });
-    return gaps || (m_mostEvents != 0 && share() != std::numeric_limits<std::uint64_t>::max());
+    return gaps || share() != std::numeric_limits<std::uint64_t>::max();
 }
 
 void Recording::takeOverComms(RankFeed& feed, const Timeline& old) {
@@ -109,13 +132,11 @@ void Recording::keep(RankFeed& feed, const Timeline& old, std::uint64_t made, Ev
         }
         DetailsId& kept = ids[id.value()];
         if (kept == kNoDetails) {
-            const trace::EventDetails& details = old.details(feed.rank, id);
-            kept = m_timeline->addDetails(feed.rank, details);
-            feed.known.emplace(keyOf(details), kept);
+            kept = intern(feed, *old.sharedDetails(feed.rank, id));
         }
         DetailsId told = kept;
         if (open.value() != 0) {
-            const trace::EventDetails& details = old.details(feed.rank, id);
+            const trace::EventDetails details = *old.sharedDetails(feed.rank, id);
             if (details.kind == trace::EventKind::Begin) {
                 posts.begin(event.value(), details);
             } else if (tellsOfFreed(details) && !details.completions.empty()) {
@@ -152,6 +173,10 @@ std::unique_ptr<Recording> Recording::handOver() {
     taken->m_outside = m_outside;
     taken->m_sitesMoved = m_sitesMoved;
     taken->m_mostEvents = m_mostEvents;
+    taken->m_mostBytes = m_mostBytes;
+    taken->m_dropped = m_dropped;
+    m_eventsThatFit = 0;
+    m_eventsToMeasure = 0;
     for (std::size_t i = 0; i < m_feeds.size(); ++i) {
         const RankFeed& from = *m_feeds[i];
         RankFeed& to = *taken->m_feeds[i];
@@ -175,9 +200,9 @@ std::unique_ptr<Recording> Recording::handOver() {
 /// How many communicators a rank has had made by the end of this event.
 std::uint32_t Recording::commsUpTo(const Timeline& timeline, RankId rank, EventIndex last, std::uint32_t all) {
     for (EventIndex event(last.value() + 1); event <= timeline.lastEvent(rank); event = EventIndex(event.value() + 1)) {
-        const trace::EventDetails& details = timeline.details(rank, timeline.eventDetails(rank, event));
-        if (details.kind == trace::EventKind::End && details.newComm != kNoComm) {
-            all = std::min(all, details.newComm.value());
+        const DetailsPtr details = timeline.sharedDetails(rank, timeline.eventDetails(rank, event));
+        if (details->kind == trace::EventKind::End && details->newComm != kNoComm) {
+            all = std::min(all, details->newComm.value());
         }
     }
     return all;
@@ -189,6 +214,7 @@ std::unique_ptr<Recording> Recording::upTo(const std::vector<EventIndex>& last, 
     made->m_planned = std::move(planned);
     made->m_sitesMoved = m_sitesMoved;
     made->m_mostEvents = m_mostEvents;
+    made->m_mostBytes = m_mostBytes;
     for (std::size_t i = 0; i < m_feeds.size(); ++i) {
         const RankFeed& from = *m_feeds[i];
         RankFeed& to = *made->m_feeds[i];
@@ -217,6 +243,9 @@ std::unique_ptr<Recording> Recording::branch() {
             ++feed->commsSeen;
         }
         feed->commsRecorded = feed->commsSeen;
+    }
+    m_dropped.tell(*m_timeline);
+    for (auto& feed : m_feeds) {
         const std::uint64_t done = feed->reader.firstEvent().value() + feed->consumed;
         if (feed->start != nullptr && done < feed->start->firstEvent) {
             // This execution has not come to where the recorded history starts: what it has done is not known.
@@ -247,16 +276,33 @@ std::unique_ptr<Recording> Recording::startAnew() {
     m_planned = planned; // it is the same execution
     const Timeline* old = before->m_timeline.get();
     bool anyGap = false;
+    std::vector<EventIndex> firstKept;
+    DroppedMessages::Starts starts;
     for (auto& feed : m_feeds) {
         feed->known.clear();
         feed->toTimeline.clear();
         takeOverComms(*feed, *old);
         const std::uint64_t last = old->lastEvent(feed->rank).value();
         std::uint64_t first = old->firstEvent(feed->rank).value();
+        if (!feed->gap && last + 1 - first > most) {
+            first = std::max(first, last - most / 4 * 3);
+            while (first < last && !old->isBegin(feed->rank, EventIndex{first})) {
+                ++first;
+            }
+        }
+        firstKept.emplace_back(first);
+        starts.push_back(&feed->start);
+    }
+    m_dropped.advance(*old, firstKept, starts);
+    m_dropped.tell(*m_timeline);
+    for (auto& feed : m_feeds) {
+        const std::uint64_t last = old->lastEvent(feed->rank).value();
+        const std::uint64_t first = old->firstEvent(feed->rank).value();
         if (feed->gap) {
             feed->gap = false;
             feed->names.clear();
             feed->start = std::make_unique<trace::HistoryStart>(*feed->reader.start());
+            feed->start->incomplete |= m_dropped.concerns(feed->rank) ? 1U : 0U; // it would count messages twice
             if (feed->recordedOrigin != 0) {
                 m_timeline->setOrigin(feed->rank, feed->recordedOrigin);
             }
@@ -278,15 +324,6 @@ std::unique_ptr<Recording> Recording::startAnew() {
             continue;
         }
         const EventIndex unread = last + 1 - first > most ? EventIndex{0} : old->unreadFrom(feed->rank);
-        if (last + 1 - first > most) {
-            trace::HistoryAdvance advance(feed->start.get());
-            const std::uint64_t goal = last - most / 4 * 3;
-            while (first < last && (first < goal || !old->isBegin(feed->rank, EventIndex{first}))) {
-                advance.add(old->details(feed->rank, old->eventDetails(feed->rank, EventIndex{first})));
-                ++first;
-            }
-            feed->start = std::make_unique<trace::HistoryStart>(advance.start());
-        }
         feed->startTold = false;
         tellStart(*feed, 0);
         keep(*feed, *old, last);

@@ -102,6 +102,7 @@ std::vector<RankTally> tallyRecording(const std::string& path, RecordingFile& fi
                 }
                 tally.lastEvent = reader.lastEvent().value();
                 reader.discard(events.size());
+                reader.forgetDetails();
                 if (!error.empty()) {
                     break;
                 }
@@ -126,7 +127,7 @@ RankTally tallyTimeline(const Timeline& timeline, RankId rank) {
     tally.lastEvent = timeline.lastEvent(rank).value();
     for (std::uint64_t event = tally.firstEvent; event <= tally.lastEvent; ++event) {
         counter.add(EventIndex{event},
-                    timeline.details(rank, timeline.eventDetails(rank, EventIndex{event})));
+                    *timeline.sharedDetails(rank, timeline.eventDetails(rank, EventIndex{event})));
     }
     counter.finish();
     return tally;

@@ -48,8 +48,8 @@ void addChannelAcross(const TimelineData& data, const Channel& channel, std::spa
 
 std::vector<MessageIndex> findMessagesAcross(const TimelineData& data, std::span<const EventIndex> last) {
     std::vector<MessageIndex> found;
-    for (const Channel& channel : data.channels) {
-        addChannelAcross(data, channel, last, found);
+    for (std::size_t id = 0; id < data.channels.size(); ++id) {
+        addChannelAcross(data, data.channels[id], last, found);
     }
     std::sort(found.begin(), found.end());
     return found;

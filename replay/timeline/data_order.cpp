@@ -15,7 +15,7 @@ bool isSynchronous(const TimelineData& data, const SendHalf& send) {
     if (!send.waitsForReceiver) {
         return false;
     }
-    if (isSynchronousSend(data.beginDetails(send.rank, send.call).function)) {
+    if (isSynchronousSend(data.beginSample(send.rank, send.call).function)) {
         return true;
     }
     // A started one: of the sends that wait, those below the limit are synchronous; of the others it is not
@@ -45,7 +45,7 @@ bool isFreed(const TimelineData& data, const RecvHalf& recv) {
     }
     // Polls that are one call may begin as a probe and end as a Test.
     const RankData& own = data.rank(recv.rank);
-    const EventDetails& end = own.details[own.events.detailsOf(own.events.endOf(recv.done))];
+    const EventDetails& end = own.details.sample(own.events.detailsOf(own.events.endOf(recv.done)));
     return !trace::completesRequests(trace::functionClass(end.function));
 }
 
@@ -106,7 +106,7 @@ bool DataOrder::overtaken(const TimelineData& data) const {
     }
     for (std::uint32_t probe = 0; probe < m_usedByProbe.size(); ++probe) {
         const ProbeHalf& half = data.probes[probe];
-        const IdList& sends = data.channels[half.channel].sends;
+        const IdView sends = data.channels[half.channel].sends;
         if (m_usedByProbe[probe] != kNone &&
             (half.position >= sends.size() || sends[half.position] != m_usedByProbe[probe])) {
             return true;

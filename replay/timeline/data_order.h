@@ -253,7 +253,7 @@ class DataOrder {
 [[nodiscard]] Tick decidedAt(const TimelineData& data, const RecvHalf& recv);
 /// Posted with any source.
 [[nodiscard]] inline bool fromAnySource(const TimelineData& data, const RecvHalf& recv) {
-    return data.rank(recv.rank).details[recv.details].recvPeer == kAnySource;
+    return data.rank(recv.rank).details.sample(recv.details).recvPeer == kAnySource;
 }
 /// The receive has been seen complete at some call by chance, as its request was freed while it was active. Nothing in the
 /// program waits for that, so it may be so later the next time: nothing follows from it. (One that takes what a matched

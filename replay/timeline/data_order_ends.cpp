@@ -16,7 +16,7 @@ namespace {
 [[nodiscard]] bool probesAnySource(const TimelineData& data, std::int32_t rank, std::uint32_t call) {
     const RankData& own = data.rank(rank);
     const EventDetails& end = own.details[own.events.detailsOf(own.events.endOf(call))];
-    return (end.recvPeer != kNoPeer ? end : data.beginDetails(rank, call)).recvPeer == kAnySource;
+    return (end.recvPeer != kNoPeer ? end : data.beginSample(rank, call)).recvPeer == kAnySource;
 }
 
 } // namespace
@@ -321,7 +321,7 @@ void DataOrder::noteFailedProbe(const TimelineData& data, std::int32_t rank, std
                                 std::uint64_t event) {
     const RankData& own = data.rank(rank);
     const std::uint32_t begin = own.events.detailsOf(own.events.beginOf(call));
-    const CallClass callClass = own.cache[begin].callClass;
+    const CallClass callClass = own.cache[own.details.sampleOf(begin)].callClass;
     if (callClass != CallClass::Iprobe && callClass != CallClass::Improbe) {
         return;
     }

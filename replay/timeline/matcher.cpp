@@ -21,57 +21,19 @@ bool isBufferedSend(FunctionId named) {
            function == FunctionId::Bsend_init;
 }
 
-namespace {
-
-std::size_t hashOf(std::uint32_t comm, std::int32_t source, std::int32_t destination, std::int32_t tag) {
-    const std::uint64_t high = (std::uint64_t{comm} << 32U) | static_cast<std::uint32_t>(tag);
-    const std::uint64_t low =
-        (std::uint64_t{static_cast<std::uint32_t>(source)} << 32U) | static_cast<std::uint32_t>(destination);
-    std::uint64_t x = high * 0x9e3779b97f4a7c15ULL ^ low;
-    x ^= x >> 32U;
-    x *= 0xd6e8feb86659fd93ULL;
-    x ^= x >> 32U;
-    return static_cast<std::size_t>(x);
-}
-
-} // namespace
-
-void Matcher::growTable() {
-    const std::size_t size = std::max<std::size_t>(64, m_table.size() * 2);
-    m_table.assign(size, kNone);
-    for (std::uint32_t id = 0; id < m_data.channels.size(); ++id) {
-        const Channel& ch = m_data.channels[id];
-        std::size_t at = hashOf(ch.comm, ch.source, ch.destination, ch.tag) & (size - 1);
-        while (m_table[at] != kNone) {
-            at = (at + 1) & (size - 1);
-        }
-        m_table[at] = id;
-    }
-}
-
 std::uint32_t Matcher::channel(std::uint32_t comm, std::int32_t source, std::int32_t destination,
                                std::int32_t tag) {
-    if (m_data.channels.size() * 2 >= m_table.size()) {
-        growTable();
-    }
-    const std::size_t mask = m_table.size() - 1;
-    std::size_t at = hashOf(comm, source, destination, tag) & mask;
-    for (; m_table[at] != kNone; at = (at + 1) & mask) {
-        const Channel& ch = m_data.channels[m_table[at]];
-        if (ch.tag == tag && ch.source == source && ch.destination == destination && ch.comm == comm) {
-            return m_table[at];
+    const std::size_t known = m_data.channels.size();
+    const std::uint32_t id = m_data.channels.idOf({comm, source, destination, tag});
+    for (const std::int32_t rank : {source, destination}) {
+        if (id == known && m_data.hasEarly(rank) && m_data.rank(rank).early->incomplete) {
+            m_data.channels.open(id).unknown = true;
         }
     }
-    m_table[at] = static_cast<std::uint32_t>(m_data.channels.size());
-    m_data.channels.push_back({comm, source, destination, tag, {}, {}, {}, 0, false, 0, 0});
-    for (const std::int32_t rank : {source, destination}) {
-        m_data.channels.back().unknown |= m_data.hasEarly(rank) && m_data.rank(rank).early->incomplete;
-    }
-    return m_table[at];
+    return id;
 }
 
-std::uint32_t Matcher::prototype(std::int32_t rank, const EventDetails& d, bool send,
-                                 std::uint32_t channelId) {
+Message Matcher::prototype(std::int32_t rank, const EventDetails& d, bool send) const {
     Message record;
     record.commId = m_data.commEntries[m_data.commEntry(rank, d.comm)].id;
     record.state = send ? MessageState::Unreceived : MessageState::Unsent;
@@ -79,7 +41,7 @@ std::uint32_t Matcher::prototype(std::int32_t rank, const EventDetails& d, bool 
         record.bytes = d.sendBytes;
         record.tag = d.sendTag;
         record.sender = RankId{rank};
-        record.receiver = RankId{m_data.channels[channelId].destination};
+        record.receiver = RankId{m_data.worldRank(rank, d.comm, d.sendPeer)};
     } else {
         record.bytes = d.recvBytes;
         record.tag = d.recvTag;
@@ -89,14 +51,20 @@ std::uint32_t Matcher::prototype(std::int32_t rank, const EventDetails& d, bool 
         record.wildcardSource = d.recvPeer == kAnySource;
         record.wildcardTag = d.recvTag == kAnyTag;
     }
-    m_data.prototypes.push_back(record);
-    return static_cast<std::uint32_t>(m_data.prototypes.size() - 1);
+    return record;
 }
 
 DetailsCache& Matcher::resolveFirst(std::int32_t rank, std::uint32_t details) {
     RankData& data = m_data.rank(rank);
-    DetailsCache& cache = data.cache[details];
-    const EventDetails& d = data.details[details];
+    const bool plain = details < DetailsTable::kPlain;
+    DetailsCache& cache = plain ? data.cache[details] : m_packed = {};
+    const EventDetails& d = data.details.read(details, m_buffer);
+    const auto keepPrototype = [&](bool send) {
+        const std::size_t at = plain ? m_data.prototypes.size() : send ? 0 : 1;
+        m_data.prototypes.resize(std::max(m_data.prototypes.size(), at + 1));
+        m_data.prototypes[at] = prototype(rank, d, send);
+        return static_cast<std::uint32_t>(at);
+    };
     const std::uint32_t comm = m_data.commEntry(rank, d.comm);
     if (comm == kNone) {
         return cache; // the communicator may still be told
@@ -106,7 +74,7 @@ DetailsCache& Matcher::resolveFirst(std::int32_t rank, std::uint32_t details) {
                              (d.sendBytes > m_data.rules.eagerLimit && !isBufferedSend(d.function));
     if (const std::int32_t to = m_data.worldRank(rank, d.comm, d.sendPeer); to >= 0) {
         cache.sendChannel = channel(comm, rank, to, d.sendTag);
-        cache.sendRecord = prototype(rank, d, true, cache.sendChannel);
+        cache.sendRecord = keepPrototype(true);
     }
     const std::int32_t from = m_data.worldRank(rank, d.comm, d.recvPeer);
     cache.receives = d.recvPeer == kAnySource || from >= 0;
@@ -115,7 +83,7 @@ DetailsCache& Matcher::resolveFirst(std::int32_t rank, std::uint32_t details) {
         if (!cache.wildcard) {
             cache.recvChannel = channel(comm, from, rank, d.recvTag);
         }
-        cache.recvRecord = prototype(rank, d, false, cache.recvChannel);
+        cache.recvRecord = keepPrototype(false);
     }
     return cache;
 }
@@ -126,7 +94,7 @@ DetailsCache& Matcher::resolveFirst(std::int32_t rank, std::uint32_t details) {
         return kNone;
     }
     const auto id = static_cast<std::uint32_t>(m_data.sends.size());
-    Channel& ch = m_data.channels[cache.sendChannel];
+    OpenChannel& ch = m_data.channels.open(cache.sendChannel);
     const std::int64_t receive = ch.receiveAt(ch.sends.size());
     ch.sends.append(id);
     m_data.link(rank, call, Role::Send, id);
@@ -185,7 +153,7 @@ std::uint32_t Matcher::newHalf(std::int32_t rank, std::uint32_t call, std::uint3
     bool early = false;
     if (!cache.wildcard) {
         // No receive and no probe of this rank was later: it goes to the end of its channel.
-        Channel& ch = m_data.channels[cache.recvChannel];
+        OpenChannel& ch = m_data.channels.open(cache.recvChannel);
         const std::int64_t sent = ch.sendAt(ch.recvs.size());
         ch.recvs.append(id);
         early = sent < 0;
@@ -229,7 +197,7 @@ void Matcher::resolveWildcard(std::uint32_t half, const trace::Status& status) {
     const RecvHalf& recv = m_data.recvs[half];
     if (recv.channel == kNone && !recv.cancelled) {
         const std::int32_t rank = recv.rank;
-        const EventDetails& d = m_data.rank(rank).details[recv.details];
+        const EventDetails& d = m_data.rank(rank).details.read(recv.details, m_buffer);
         const std::int32_t from =
             m_data.worldRank(rank, d.comm, d.recvPeer == kAnySource ? status.source : d.recvPeer);
         const std::int32_t tag = d.recvTag == kAnyTag ? status.tag : d.recvTag;
@@ -258,7 +226,7 @@ void Matcher::resolveWildcard(std::uint32_t half, const trace::Status& status) {
     resolveWildcard(half, status);
     if (recv.channel != kNone) {
         const RankEvents& events = m_data.rank(rank).events;
-        std::uint64_t& longest = m_data.channels[recv.channel].longestReceive;
+        std::uint64_t& longest = m_data.channels.open(recv.channel).longestReceive;
         longest = std::max(longest, events.lastEvent() - events.beginOf(recv.post));
     }
     const std::uint32_t message = recv.message;
@@ -293,7 +261,7 @@ void Matcher::probed(std::int32_t rank, std::uint32_t call, const EventDetails& 
         join(half, channelId);
         return;
     }
-    Channel& ch = m_data.channels[channelId];
+    OpenChannel& ch = m_data.channels.open(channelId);
     const auto id = static_cast<std::uint32_t>(m_data.probes.size());
     m_data.probes.push_back({rank, call, channelId, static_cast<std::uint32_t>(ch.recvs.size()),
                              static_cast<std::uint32_t>(m_data.recvs.size())});

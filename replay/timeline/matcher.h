@@ -59,7 +59,11 @@ class Matcher {
     [[gnu::noinline]] std::uint32_t settleMatched(std::int32_t rank, std::uint32_t half, const trace::Status& status);
 
   private:
+    /// Valid until the next call.
     DetailsCache& resolve(std::int32_t rank, std::uint32_t details) {
+        if (details >= DetailsTable::kPlain) [[unlikely]] {
+            return resolveFirst(rank, details);
+        }
         DetailsCache& cache = m_data.rank(rank).cache[details];
         return cache.resolved ? cache : resolveFirst(rank, details);
     }
@@ -71,12 +75,11 @@ class Matcher {
     [[gnu::noinline]] void leaveRecv(std::uint32_t half);
     [[gnu::noinline]] void leaveSend(std::uint32_t half);
     /// Pairs anew what is at or behind this place in the order of receives, which may be that of a missing one.
-    void repair(Channel& channel, std::int64_t from);
+    void repair(OpenChannel& channel, std::int64_t from);
     /// The other half of a message lies before the start of its rank's history.
     [[gnu::noinline]] void setEarly(std::uint32_t message);
-    [[nodiscard]] bool isEarly(const MessageHalves& halves) const;
-    std::uint32_t prototype(std::int32_t rank, const trace::EventDetails& d, bool send,
-                            std::uint32_t channel);
+    [[nodiscard]] bool isEarly(const MessageHalves& halves);
+    [[nodiscard]] Message prototype(std::int32_t rank, const trace::EventDetails& d, bool send) const;
     /// A record of one half alone, which counts as open.
     std::uint32_t newRecord(const Message& record, std::uint32_t send, std::uint32_t recv);
     std::uint32_t newMessage(std::uint32_t recv);
@@ -89,13 +92,13 @@ class Matcher {
     /// The calls of both halves have got or lost an edge.
     void touchMessage(std::uint32_t message);
     /// The same for the probes that saw, or now see, the send at this place or behind it.
-    void touchProbes(const Channel& ch, std::int64_t receive);
+    void touchProbes(const OpenChannel& ch, std::int64_t receive);
     void open(std::uint32_t message);
     void close(std::uint32_t message);
-    void growTable();
 
     TimelineData& m_data;
-    std::vector<std::uint32_t> m_table; ///< channels by hash, open addressing; kNone: free
+    trace::EventDetails m_buffer; ///< for DetailsTable::read()
+    DetailsCache m_packed;        ///< of the latest details that are not plain
 };
 
 /// Ssend and its kin: complete only when the receiver has started. Bsend and its kin never wait.

@@ -8,7 +8,7 @@
 
 namespace stopline::replay {
 
-void Matcher::touchProbes(const Channel& ch, std::int64_t receive) {
+void Matcher::touchProbes(const OpenChannel& ch, std::int64_t receive) {
     for (std::size_t i = ch.probes.size(); i > 0; --i) {
         const ProbeHalf& probe = m_data.probes[ch.probes[i - 1]];
         if (probe.position < receive) {
@@ -44,14 +44,14 @@ void Matcher::setEarly(std::uint32_t message) {
 
 void Matcher::addMissing(std::uint32_t comm, std::int32_t source, std::int32_t destination, std::int32_t tag, bool sends,
                          std::int64_t count) {
-    Channel& ch = m_data.channels[channel(comm, source, destination, tag)];
+    OpenChannel& ch = m_data.channels.open(channel(comm, source, destination, tag));
     ch.shift += sends ? -count : count;
     repair(ch, std::numeric_limits<std::int32_t>::min());
 }
 
 void Matcher::addSeen(std::uint32_t comm, std::int32_t source, std::int32_t destination, std::int32_t tag,
                       std::uint32_t count) {
-    Channel& ch = m_data.channels[channel(comm, source, destination, tag)];
+    OpenChannel& ch = m_data.channels.open(channel(comm, source, destination, tag));
     ch.seen = std::max(ch.seen, static_cast<std::uint32_t>(ch.recvs.size()) + count);
     for (std::size_t k = 0; k < ch.sends.size() && ch.receiveAt(k) < std::int64_t{ch.seen}; ++k) {
         m_data.noteMissing(source, m_data.sends[ch.sends[k]].call);
@@ -59,10 +59,12 @@ void Matcher::addSeen(std::uint32_t comm, std::int32_t source, std::int32_t dest
 }
 
 void Matcher::missUnknown(std::int32_t rank) {
-    for (Channel& ch : m_data.channels) {
-        if (ch.source == rank || ch.destination == rank) {
+    for (std::uint32_t id = 0; id < m_data.channels.size(); ++id) {
+        if (const ChannelKey key = m_data.channels[id]; key.source == rank || key.destination == rank) {
+            OpenChannel& ch = m_data.channels.open(id);
             ch.unknown = true;
             repair(ch, 0);
+            m_data.compact(rank);
         }
     }
 }

@@ -10,7 +10,7 @@ namespace {
 
 /// A receive with this number has come into the channel before the probes that were made after its posting,
 /// or has gone.
-void shiftProbes(TimelineData& data, const Channel& ch, std::uint32_t recv, std::int32_t by) {
+void shiftProbes(TimelineData& data, const OpenChannel& ch, std::uint32_t recv, std::int32_t by) {
     for (std::size_t i = ch.probes.size(); i > 0 && data.probes[ch.probes[i - 1]].before > recv; --i) {
         data.probes[ch.probes[i - 1]].position += static_cast<std::uint32_t>(by);
         ++data.revised;
@@ -21,7 +21,7 @@ void shiftProbes(TimelineData& data, const Channel& ch, std::uint32_t recv, std:
 
 void Matcher::join(std::uint32_t half, std::uint32_t channelId) {
     m_data.recvs[half].channel = channelId;
-    Channel& ch = m_data.channels[channelId];
+    OpenChannel& ch = m_data.channels.open(channelId);
     const std::size_t position = ch.recvs.lowerBound(half);
     ch.recvs.insert(position, half);
     shiftProbes(m_data, ch, half, 1);
@@ -36,7 +36,7 @@ void Matcher::leaveRecv(std::uint32_t half) {
         refresh(recv.message);
         return;
     }
-    Channel& ch = m_data.channels[recv.channel];
+    OpenChannel& ch = m_data.channels.open(recv.channel);
     const std::size_t position = ch.recvs.lowerBound(half);
     ch.recvs.erase(position);
     shiftProbes(m_data, ch, half, -1);
@@ -57,7 +57,7 @@ void Matcher::leaveSend(std::uint32_t half) {
     SendHalf& send = m_data.sends[half];
     send.cancelled = true;
     ++m_data.revised;
-    Channel& ch = m_data.channels[send.channel];
+    OpenChannel& ch = m_data.channels.open(send.channel);
     const std::size_t position = ch.sends.lowerBound(half);
     ch.sends.erase(position);
     const std::uint32_t message = send.message;
@@ -88,7 +88,7 @@ void Matcher::withdrawRecv(std::uint32_t half) {
     m_data.recvs[half].message = kNone;
 }
 
-void Matcher::repair(Channel& ch, std::int64_t from) {
+void Matcher::repair(OpenChannel& ch, std::int64_t from) {
     if (!ch.probes.empty()) {
         m_data.touchAll(); // they may see other sends now
     }
@@ -153,16 +153,16 @@ void Matcher::repair(Channel& ch, std::int64_t from) {
 }
 
 /// Of a message of which one half is there.
-bool Matcher::isEarly(const MessageHalves& halves) const {
+bool Matcher::isEarly(const MessageHalves& halves) {
     const std::uint32_t channel =
         halves.send != kNone ? m_data.sends[halves.send].channel : m_data.recvs[halves.recv].channel;
     if (channel == kNone) {
         return false;
     }
-    const Channel& ch = m_data.channels[channel];
-    if (ch.shift == 0 && !ch.unknown) {
+    if (const Channel& seen = m_data.channels[channel]; seen.shift == 0 && !seen.unknown) {
         return false;
     }
+    const OpenChannel& ch = m_data.channels.open(channel); // it is the one that is being changed
     return halves.send != kNone ? ch.receiveAt(ch.sends.lowerBound(halves.send)) < 0
                                 : ch.sendAt(ch.recvs.lowerBound(halves.recv)) < 0;
 }
@@ -177,7 +177,7 @@ std::uint32_t Matcher::newRecord(const Message& record, std::uint32_t send, std:
 
 std::uint32_t Matcher::newMessage(std::uint32_t recv) {
     RecvHalf& half = m_data.recvs[recv];
-    const trace::EventDetails& d = m_data.rank(half.rank).details[half.details];
+    const trace::EventDetails& d = m_data.rank(half.rank).details.read(half.details, m_buffer);
     Message record;
     record.bytes = d.recvBytes;
     record.tag = d.recvTag;
@@ -251,7 +251,7 @@ void Matcher::refresh(std::uint32_t message) {
     record.wildcardSource = false;
     record.wildcardTag = false;
     if (recv != nullptr) {
-        const trace::EventDetails& d = m_data.rank(recv->rank).details[recv->details];
+        const trace::EventDetails& d = m_data.rank(recv->rank).details.read(recv->details, m_buffer);
         record.post = m_data.ref(recv->rank, recv->post);
         if (recv->done != kNone) {
             record.done = m_data.ref(recv->rank, recv->done);

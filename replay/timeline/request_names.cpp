@@ -27,7 +27,8 @@ std::optional<EventIndex> madeBy(const Timeline& timeline, RankId rank, EventInd
     std::uint32_t back = 0;
     for (EventIndex at = std::min(event, timeline.lastEvent(rank));
          at.value() != 0 && at >= timeline.firstEvent(rank); at = EventIndex(at.value() - 1)) {
-        const trace::EventDetails& details = timeline.details(rank, timeline.eventDetails(rank, at));
+        const DetailsPtr detailsOwner = timeline.sharedDetails(rank, timeline.eventDetails(rank, at));
+        const trace::EventDetails& details = *detailsOwner;
         if (details.kind == trace::EventKind::Begin &&
             trace::createsRequest(trace::functionClass(details.function)) && back++ == ref.back) {
             return at;

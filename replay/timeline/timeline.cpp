@@ -27,6 +27,13 @@ void Timeline::setStart(RankId rank, const trace::HistoryStart& start) {
     }
 }
 
+void Timeline::addMissingMessages(RankId rank, CommIndex comm, std::int32_t peer, std::int32_t tag, bool sends,
+                                  std::int64_t count) {
+    if (m_impl->has(rank)) {
+        m_impl->recorder.missMessages(rank.value(), comm.value(), peer, tag, sends, count);
+    }
+}
+
 void Timeline::addEvent(RankId rank, DetailsId details, TimeNs execution, std::uint64_t pollFailures) {
     if (m_impl->has(rank)) {
         m_impl->recorder.addEvent(rank.value(), details, execution, pollFailures);
@@ -151,7 +158,8 @@ std::int32_t Timeline::rankCount() const {
 }
 
 std::size_t Timeline::memoryBytes() const {
-    return m_impl->data.bytes() + m_impl->axis.bytes();
+    const std::lock_guard guard(m_impl->lentLock);
+    return m_impl->data.bytes() + m_impl->axis.bytes() + m_impl->lentBytes;
 }
 
 EventIndex Timeline::lastEvent(RankId rank) const {
@@ -218,9 +226,28 @@ std::size_t Timeline::detailsCount(RankId rank) const {
 
 const trace::EventDetails& Timeline::details(RankId rank, DetailsId id) const {
     static const trace::EventDetails none;
-    return m_impl->has(rank) && id.value() < m_impl->data.rank(rank.value()).details.size()
-               ? m_impl->data.rank(rank.value()).details[id.value()]
-               : none;
+    if (id.value() >= detailsCount(rank)) {
+        return none;
+    }
+    const DetailsTable& table = m_impl->data.rank(rank.value()).details;
+    if (id.value() < DetailsTable::kPlain) {
+        return table.sample(id.value());
+    }
+    const std::lock_guard guard(m_impl->lentLock);
+    const auto [entry, added] = m_impl->lent.try_emplace({rank, id});
+    if (added) {
+        m_impl->lentBytes += DetailsTable::bytesOf(table.read(id.value(), entry->second));
+    }
+    return entry->second;
+}
+
+DetailsPtr Timeline::sharedDetails(RankId rank, DetailsId id) const {
+    return id.value() < detailsCount(rank) ? m_impl->data.rank(rank.value()).details.shared(id.value())
+                                           : DetailsPtr(DetailsPtr(), &details(rank, id));
+}
+
+bool Timeline::anyDetails(RankId rank, bool (*test)(const trace::EventDetails&)) const {
+    return m_impl->has(rank) && std::ranges::any_of(m_impl->data.rank(rank.value()).details.samples(), test);
 }
 
 DetailsId Timeline::eventDetails(RankId rank, EventIndex event) const {

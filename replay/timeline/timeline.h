@@ -21,6 +21,9 @@ struct HistoryStart;
 
 namespace stopline::replay {
 
+/// Details that live as long as this pointer and their timeline.
+using DetailsPtr = std::shared_ptr<const trace::EventDetails>;
+
 /// One traced call as the timeline sees it. `end` is 0 while it is unfinished.
 struct Call {
     EventIndex begin{0};
@@ -213,6 +216,8 @@ class Timeline {
     CommIndex addComm(RankId rank, trace::CommInfo info);
     /// The rank's history starts behind missing events. To be called before its first event, with its communicators added.
     void setStart(RankId rank, const trace::HistoryStart& start);
+    /// So many more of a rank's sends or receives are missing than its start says. `peer` is a rank in `comm`.
+    void addMissingMessages(RankId rank, CommIndex comm, std::int32_t peer, std::int32_t tag, bool sends, std::int64_t count);
     /// The events from this one to where the rank's history starts were overwritten before they could be read; those before
     /// had been read. 0: nothing of the kind.
     void setUnread(RankId rank, EventIndex from);
@@ -259,8 +264,16 @@ class Timeline {
     [[nodiscard]] Call call(CallRef ref) const;
     [[nodiscard]] std::optional<CallRef> callAt(RankId rank, EventIndex event) const;
     [[nodiscard]] bool isBegin(RankId rank, EventIndex event) const;
+    /// The reference lasts as long as the timeline. A rank's later details are stored packed, and each one that is read
+    /// here then takes a few hundred bytes. A pass over many events uses sharedDetails().
     [[nodiscard]] const trace::EventDetails& details(RankId rank, DetailsId id) const;
-    /// The number of different details that the rank's events have.
+    /// Never null. It keeps nothing in the timeline.
+    [[nodiscard]] DetailsPtr sharedDetails(RankId rank, DetailsId id) const;
+    /// Tests one of each sort of details, so it takes no longer for a long run. `test` may depend on the kind, function,
+    /// thread, site, error, `flag`, `shared`, `truncated` and the sizes of the lists. It may also ask whether `recvPeer` is
+    /// kAnySource or kProcNull, and whether a completion was cancelled.
+    [[nodiscard]] bool anyDetails(RankId rank, bool (*test)(const trace::EventDetails&)) const;
+    /// The number of details that have been added.
     [[nodiscard]] std::size_t detailsCount(RankId rank) const;
     [[nodiscard]] DetailsId eventDetails(RankId rank, EventIndex event) const;
     [[nodiscard]] const trace::CommInfo& comm(RankId rank, CommIndex index) const;

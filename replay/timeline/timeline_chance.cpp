@@ -44,8 +44,8 @@ Timeline::ChanceCalls Timeline::chanceCalls(std::optional<RankId> rank) const {
         for (std::size_t id = 0; id < of.cache.size(); ++id) {
             all.severalThreads = all.severalThreads || (of.cache[id].ended != 0 && of.cache[id].thread != 0);
             if ((!rank || rank->value() == one) && of.cache[id].ended != 0 &&
-                mayEndOtherwise(of.details[id])) {
-                counts[of.details[id].function] += of.cache[id].ended;
+                mayEndOtherwise(of.details.samples()[id])) {
+                counts[of.details.samples()[id].function] += of.cache[id].ended;
             }
         }
     }

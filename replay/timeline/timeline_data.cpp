@@ -15,6 +15,7 @@ std::array<PackedPages*, 11> sharedTables(TimelineData& data) {
 
 void TimelineData::compact(std::int32_t rankId) {
     std::ranges::for_each(sharedTables(*this), &PackedPages::compact);
+    channels.compact();
     RankData& own = rank(rankId);
     std::ranges::for_each(own.events.tables(), &PackedPages::compact);
     own.links.compact();
@@ -34,18 +35,11 @@ std::size_t TimelineData::bytes() const {
     std::size_t sum = links.bytes() + sends.bytes() + recvs.bytes() + probes.bytes() + messages.bytes() +
                       halves.bytes() + openMessages.bytes() + collectives.bytes() + collRules.bytes() +
                       parts.bytes() + transfers.bytes() + syncEdges.bytes() + digest.bytes() + prototypes.size() * sizeof(Message) +
-                      calls.bytes() + channels.size() * sizeof(Channel);
+                      calls.bytes() + channels.bytes();
     for (const RankData& rank : ranks) {
         sum += rank.events.bytes() + rank.requests.bytes() + rank.links.bytes() +
                rank.locks.size() * sizeof(LockSpan) +
-               rank.cache.size() * (sizeof(DetailsCache) + sizeof(trace::EventDetails));
-        for (const trace::EventDetails& d : rank.details) {
-            sum += d.requests.size() * sizeof(trace::RequestRef) +
-                   d.completions.size() * sizeof(trace::Completion) + d.peers.size() * sizeof(std::int32_t);
-        }
-    }
-    for (const Channel& channel : channels) {
-        sum += channel.sends.bytes() + channel.recvs.bytes() + channel.probes.bytes();
+               rank.cache.size() * sizeof(DetailsCache) + rank.details.bytes();
     }
     for (const CommEntry& entry : commEntries) {
         sum += entry.members.size() * sizeof(RankId) + entry.collectives.bytes();

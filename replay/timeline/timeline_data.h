@@ -3,7 +3,8 @@
 
 #include "tracelib/format/history_start.h"
 #include "replay/timeline/causality_digest.h"
-#include "replay/timeline/id_list.h"
+#include "replay/timeline/channel_table.h"
+#include "replay/timeline/details_table.h"
 #include "replay/timeline/one_sided_data.h"
 #include "replay/timeline/timeline.h"
 #include "replay/timeline/timeline_array.h"
@@ -73,38 +74,6 @@ struct ProbeHalf {
     std::uint32_t channel = kNone;
     std::uint32_t position = 0; ///< of the next receive, in Channel::recvs
     std::uint32_t before = 0; ///< receives of this rank with this number or a higher one were posted later
-};
-
-/// One (communicator, source, destination, tag). The k-th send belongs to the k-th receive in posting order; those that
-/// are missing before the start of a rank's history count.
-struct Channel {
-    std::uint32_t comm = 0;
-    std::int32_t source = 0;
-    std::int32_t destination = 0;
-    std::int32_t tag = 0;
-    IdList sends;  ///< ids, in order of sending (so ascending)
-    IdList recvs;  ///< ids, in order of posting (so ascending)
-    IdList probes; ///< ids, ascending, and so by position
-    /// Receives missing less sends missing.
-    std::int64_t shift = 0;
-    bool unknown = false; ///< how many are missing is not known: nothing can be paired
-    /// The messages of the first so many receives may have been seen by probes before the start of the history.
-    std::uint32_t seen = 0;
-    std::uint64_t longestReceive = 0; ///< most events from a post to its completion
-
-    static constexpr std::int64_t kMissing = -1;
-    /// The place in `sends` of what belongs to a place in `recvs`, and the other way round; negative for one that is
-    /// missing, and beyond the end for one that has not come.
-    [[nodiscard]] std::int64_t sendAt(std::size_t receive) const {
-        return unknown ? kMissing : static_cast<std::int64_t>(receive) + shift;
-    }
-    [[nodiscard]] std::int64_t receiveAt(std::size_t send) const {
-        return unknown ? kMissing : static_cast<std::int64_t>(send) - shift;
-    }
-    [[nodiscard]] bool hasSend(std::int64_t at) const { return at >= 0 && at < static_cast<std::int64_t>(sends.size()); }
-    [[nodiscard]] bool hasReceive(std::int64_t at) const {
-        return at >= 0 && at < static_cast<std::int64_t>(recvs.size());
-    }
 };
 
 /// The halves of a public message, and its place in the list of open ones.
@@ -235,8 +204,8 @@ struct RankData {
     bool brokenOff = false; ///< the rank has done more than has been recorded
     /// No call that begins before this event has got or lost an edge since the digest was made.
     mutable std::uint64_t touched = kUntouched;
-    std::deque<trace::EventDetails> details; // references stay valid
-    std::vector<DetailsCache> cache;
+    DetailsTable details;
+    std::vector<DetailsCache> cache; ///< by DetailsTable::sampleOf(); only plain details are ever resolved
     std::deque<trace::CommInfo> comms;
     std::vector<CommView> views;
     PackedArray<Request> requests; ///< by serial - 1
@@ -277,11 +246,12 @@ struct TimelineData {
     PackedArray<SendHalf> sends{kOpenPages};
     PackedArray<RecvHalf> recvs{kOpenPages};
     PackedArray<ProbeHalf> probes{kOpenPages};
-    std::vector<Channel> channels;
+    ChannelTable channels;
     PackedArray<Message> messages{kOpenPages};
     PackedArray<MessageHalves> halves{kOpenPages}; ///< by message
     GrowingArray<std::uint32_t> openMessages;
-    std::vector<Message> prototypes; ///< of messages, as their first half makes them
+    /// Of messages, as their first half makes them. The first two serve the latest details that are not plain.
+    std::vector<Message> prototypes{2};
     PackedArray<Collective> collectives{kOpenPages / 4};
     PackedArray<CollRules> collRules{kOpenPages / 4}; ///< by collective
     PackedArray<CollPart> parts;
@@ -411,9 +381,14 @@ struct TimelineData {
         const RankData& data = rank(rankId);
         return comm.value() < data.views.size() ? data.views[comm.value()].entry : kNone;
     }
-    [[nodiscard]] const trace::EventDetails& beginDetails(std::int32_t rankId, std::uint32_t call) const {
+    [[nodiscard]] trace::EventDetails beginDetails(std::int32_t rankId, std::uint32_t call) const {
         const RankData& data = rank(rankId);
         return data.details[data.events.detailsOf(data.events.beginOf(call))];
+    }
+    /// Faster, where the function, the thread or the site is enough: see DetailsTable.
+    [[nodiscard]] const trace::EventDetails& beginSample(std::int32_t rankId, std::uint32_t call) const {
+        const RankData& data = rank(rankId);
+        return data.details.sample(data.events.detailsOf(data.events.beginOf(call)));
     }
     /// Of the messages that a call sends and receives one whose half is not done, the received one first; kNone: none.
     [[nodiscard]] std::uint32_t openMessageOf(std::int32_t rankId, std::uint32_t call) const;

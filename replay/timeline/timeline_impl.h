@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <map>
+#include <mutex>
 
 namespace stopline::replay {
 
@@ -40,6 +41,10 @@ struct Timeline::Impl {
     Recorder recorder;
     TimeAxis axis;
     std::map<RankId, RankEnd> ends;
+    /// The decoded details that Timeline::details() has returned references to.
+    std::map<std::pair<RankId, DetailsId>, trace::EventDetails> lent;
+    std::size_t lentBytes = 0;
+    std::mutex lentLock;
 };
 
 } // namespace stopline::replay

@@ -49,7 +49,7 @@ std::vector<Timeline::Awaited> Timeline::awaited(CallRef ref) const {
     // References count from the latest request that there was; other threads may have made more since.
     std::size_t made = rank.requests.size();
     for (std::uint32_t later = ref.call.value() + 1; later < rank.events.callCount(); ++later) {
-        made -= trace::createsRequest(trace::functionClass(data.beginDetails(ref.rank.value(), later).function)) ? 1 : 0;
+        made -= trace::createsRequest(trace::functionClass(data.beginSample(ref.rank.value(), later).function)) ? 1 : 0;
     }
     for (const trace::RequestRef request : begin.requests) {
         Awaited& one = result.emplace_back();

@@ -48,9 +48,9 @@ DetailsId Recorder::addDetails(std::int32_t rank, EventDetails details) {
     cache.failed = details.error != trace::ErrorClass::Success;
     cache.thread = details.thread;
     m_data.anySource = m_data.anySource || details.recvPeer == kAnySource;
-    data.cache.push_back(cache);
-    data.details.push_back(std::move(details));
-    return DetailsId{static_cast<std::uint32_t>(data.details.size() - 1)};
+    const DetailsId id{data.details.add(std::move(details))};
+    data.cache.resize(data.details.samples().size(), cache);
+    return id;
 }
 
 CommIndex Recorder::addComm(std::int32_t rank, trace::CommInfo info) {
@@ -65,14 +65,14 @@ CommIndex Recorder::addComm(std::int32_t rank, trace::CommInfo info) {
     if (data.events.lastEvent() % kCompactEvery == 0) {
         m_data.compact(rank);
     }
-    if (details.value() >= data.cache.size()) {
+    if (details.value() >= data.details.size()) {
         // Event numbers must stay right: record it as an end that belongs to no call.
         EventDetails unknown;
         unknown.kind = EventKind::End;
         unknown.thread = 0xffff;
         details = addDetails(rank, std::move(unknown));
     }
-    const DetailsCache& cache = data.cache[details.value()];
+    const DetailsCache& cache = data.cache[data.details.sampleOf(details.value())];
     const bool mayEndEarly = data.early != nullptr && !data.early->calls.empty();
     if (mayEndEarly && data.events.empty() && !cache.begin && endEarly(rank, details.value())) {
         data.events.startBehind(data.events.missing() + 1); // the history starts with the begin of a call
@@ -91,7 +91,7 @@ CommIndex Recorder::addComm(std::int32_t rank, trace::CommInfo info) {
         begin(rank, added.call, details.value());
         return;
     }
-    DetailsCache& begun = data.cache[data.events.detailsOf(data.events.beginOf(added.call))];
+    DetailsCache& begun = data.cache[data.details.sampleOf(data.events.detailsOf(data.events.beginOf(added.call)))];
     ++begun.ended;
     if (cache.completes || cache.failed || endMatters(begun.callClass)) {
         end(rank, added.call, begun.callClass, details.value());
@@ -116,8 +116,9 @@ Request* Recorder::request(std::int32_t rank, trace::RequestRef ref) {
 void Recorder::begin(std::int32_t rank, std::uint32_t call, std::uint32_t details) {
     RankData& data = m_data.rank(rank);
     Request created;
-    created.details = details & 0x0fffffffU;
-    switch (data.cache[details].callClass) {
+    const auto arguments = [&]() -> const EventDetails& { return data.details.read(details, m_begin); };
+    const auto persistent = [details](RequestKind kind) { return Request{kNone, details & 0x0fffffffU, kind}; };
+    switch (data.cache[data.details.sampleOf(details)].callClass) {
     case CallClass::Send:
         m_matcher.send(rank, call, details);
         break;
@@ -147,44 +148,41 @@ void Recorder::begin(std::int32_t rank, std::uint32_t call, std::uint32_t detail
         break;
     case CallClass::CollectiveInit:
     case CallClass::NeighborInit:
-        created.kind = RequestKind::CollInit;
-        data.requests.push_back(created);
+        data.requests.push_back(persistent(RequestKind::CollInit));
         break;
     case CallClass::SendInit:
-        created.kind = RequestKind::SendInit;
-        data.requests.push_back(created);
+        data.requests.push_back(persistent(RequestKind::SendInit));
         break;
     case CallClass::RecvInit:
-        created.kind = RequestKind::RecvInit;
-        data.requests.push_back(created);
+        data.requests.push_back(persistent(RequestKind::RecvInit));
         break;
     case CallClass::Imrecv: {
         const auto index = static_cast<std::uint32_t>(data.requests.size());
         created.kind = RequestKind::Recv;
-        created.target = m_matcher.startMatched(rank, call, data.details[details].comm,
-                                                data.details[details].message, index);
+        created.target = m_matcher.startMatched(rank, call, arguments().comm,
+                                                arguments().message, index);
         data.requests.push_back(created);
         break;
     }
     case CallClass::Mrecv:
-        m_matcher.startMatched(rank, call, data.details[details].comm, data.details[details].message, kNone);
+        m_matcher.startMatched(rank, call, arguments().comm, arguments().message, kNone);
         break;
     case CallClass::Start:
-        start(rank, call, data.details[details]);
+        start(rank, call, arguments());
         break;
     case CallClass::Icollective:
     case CallClass::Ineighbor:
     case CallClass::FileIcollective:
     case CallClass::CommIdup:
         created.kind = RequestKind::Coll;
-        created.target = m_collectives.start(rank, call, data.details[details]);
+        created.target = m_collectives.start(rank, call, arguments());
         data.requests.push_back(created);
         break;
     case CallClass::CommCreate:
-        if (isGroupConstructor(data.details[details].function)) {
+        if (isGroupConstructor(arguments().function)) {
             m_collectives.startGroup(rank, call);
         } else {
-            m_collectives.start(rank, call, data.details[details]);
+            m_collectives.start(rank, call, arguments());
         }
         break;
     case CallClass::Collective:
@@ -197,22 +195,22 @@ void Recorder::begin(std::int32_t rank, std::uint32_t call, std::uint32_t detail
     case CallClass::FileOpen:
     case CallClass::FileClose:
     case CallClass::FileCollective:
-        m_collectives.start(rank, call, data.details[details]);
+        m_collectives.start(rank, call, arguments());
         break;
     case CallClass::FileBegin:
-        data.splitParts.emplace_back(data.details[details].comm,
-                                     m_collectives.start(rank, call, data.details[details]));
+        data.splitParts.emplace_back(arguments().comm,
+                                     m_collectives.start(rank, call, arguments()));
         break;
     case CallClass::Rma:
-        m_oneSided.move(rank, call, data.details[details]);
+        m_oneSided.move(rank, call, arguments());
         break;
     case CallClass::RmaRequest:
         created.kind = RequestKind::Transfer;
-        created.target = m_oneSided.move(rank, call, data.details[details]);
+        created.target = m_oneSided.move(rank, call, arguments());
         data.requests.push_back(created);
         break;
     case CallClass::WinSync:
-        m_oneSided.begin(rank, call, data.details[details]);
+        m_oneSided.begin(rank, call, arguments());
         break;
     case CallClass::FileRequest:
     case CallClass::Grequest:
@@ -223,7 +221,7 @@ void Recorder::begin(std::int32_t rank, std::uint32_t call, std::uint32_t detail
         m_collectives.startWorld(rank, call, FunctionId::Finalize);
         break;
     case CallClass::Init:
-        m_collectives.startWorld(rank, call, data.details[details].function);
+        m_collectives.startWorld(rank, call, arguments().function);
         break;
     case CallClass::Abort:
     case CallClass::Wait:
@@ -313,8 +311,8 @@ void Recorder::complete(std::int32_t rank, std::uint32_t call, const EventDetail
 }
 
 void Recorder::end(std::int32_t rank, std::uint32_t call, CallClass callClass, std::uint32_t detailsId) {
-    const DetailsCache& cache = m_data.rank(rank).cache[detailsId];
-    const EventDetails& details = m_data.rank(rank).details[detailsId];
+    const DetailsCache& cache = m_data.rank(rank).cache[m_data.rank(rank).details.sampleOf(detailsId)];
+    const EventDetails& details = m_data.rank(rank).details.read(detailsId, m_end);
     if (cache.completes) {
         complete(rank, call, details);
     }
@@ -322,7 +320,7 @@ void Recorder::end(std::int32_t rank, std::uint32_t call, CallClass callClass, s
     if (trace::isPoll(callClass) && trace::isPoll(cache.callClass)) {
         callClass = cache.callClass;
     }
-    if (cache.failed && trace::isRefusal(details.error) && !isGroupConstructor(m_data.beginDetails(rank, call).function)) {
+    if (cache.failed && trace::isRefusal(details.error) && !isGroupConstructor(m_data.beginSample(rank, call).function)) {
         refuse(rank, call);
         return;
     }
@@ -385,7 +383,7 @@ void Recorder::end(std::int32_t rank, std::uint32_t call, CallClass callClass, s
 
 void Recorder::finishCollective(std::int32_t rank, std::uint32_t call, CallClass callClass,
                                 const EventDetails& details) {
-    const EventDetails& begin = m_data.beginDetails(rank, call);
+    const EventDetails& begin = m_data.beginSample(rank, call);
     if (callClass == CallClass::CommCreate && isGroupConstructor(begin.function)) {
         m_collectives.created(rank, call, begin.function, details.newComm);
         return;
@@ -397,7 +395,7 @@ void Recorder::finishCollective(std::int32_t rank, std::uint32_t call, CallClass
     }
     m_collectives.finish(rank, part, call);
     if (callClass == CallClass::WinCollective && details.error == trace::ErrorClass::Success) {
-        m_oneSided.fenced(rank, call, begin, m_data.parts[part].collective);
+        m_oneSided.fenced(rank, call, m_data.beginDetails(rank, call), m_data.parts[part].collective);
     }
 }
 

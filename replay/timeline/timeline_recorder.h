@@ -14,6 +14,8 @@ class Recorder {
     DetailsId addDetails(std::int32_t rank, trace::EventDetails details);
     CommIndex addComm(std::int32_t rank, trace::CommInfo info);
     void setStart(std::int32_t rank, const trace::HistoryStart& start);
+    void missMessages(std::int32_t rank, std::uint32_t comm, std::int32_t peer, std::int32_t tag, bool sends,
+                      std::int64_t count);
     void addEvent(std::int32_t rank, DetailsId details, TimeNs time, std::uint64_t pollFailures);
     void addEvents(std::int32_t rank, std::span<const NewEvent> events);
     /// The call has failed fatally with this result, and will never end.
@@ -40,13 +42,13 @@ class Recorder {
     /// The end of a call that began there; false when `details` is none.
     bool endEarly(std::int32_t rank, std::uint32_t details);
     void noteSeen(std::int32_t rank, std::uint32_t comm, std::int32_t peer, std::int32_t tag);
-    void missMessages(std::int32_t rank, std::uint32_t comm, std::int32_t peer, std::int32_t tag, bool sends,
-                      std::int64_t count);
 
     TimelineData& m_data;
     Matcher m_matcher;
     CollectiveTable m_collectives;
     OneSided m_oneSided;
+    trace::EventDetails m_begin; ///< for DetailsTable::read(), as the next one
+    trace::EventDetails m_end;
 };
 
 } // namespace stopline::replay

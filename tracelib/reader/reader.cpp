@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <deque>
 #include <limits>
 #include <unordered_map>
 #include <utility>
@@ -42,7 +43,7 @@ struct RankReader::Impl {
     std::uint64_t first = 0;
     std::uint64_t next = 0; // number of the event behind the last one read; 0: none has been
     TimeNs lastExecution = 0;
-    std::vector<EventDetails> details;
+    std::deque<EventDetails> details;
     std::vector<std::uint8_t> endsPoll;                       // by DetailsId: a count of failures follows
     std::vector<DetailsId> dictionary;                        // by position in the dictionary
     std::unordered_map<std::string, DetailsId> inlineDetails; // by their bytes
@@ -406,6 +407,19 @@ const EventDetails& RankReader::details(DetailsId id) const {
 }
 std::uint32_t RankReader::detailsCount() const {
     return static_cast<std::uint32_t>(m_impl->details.size());
+}
+void RankReader::forgetDetails() {
+    constexpr std::size_t kFew = 8192; // these may repeat
+    Impl& impl = *m_impl;
+    const std::size_t kept = impl.dictionary.empty() ? 0 : impl.dictionary.back().value() + std::size_t{1};
+    if (!impl.events.empty() || impl.details.size() - kept <= kFew) {
+        return;
+    }
+    for (; impl.details.size() > kept; impl.details.pop_back()) {
+        impl.listed -= impl.details.back().requests.size() + impl.details.back().completions.size();
+    }
+    impl.endsPoll.resize(kept);
+    impl.inlineDetails = {};
 }
 const std::vector<CommInfo>& RankReader::comms() const {
     return m_impl->comms;

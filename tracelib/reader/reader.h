@@ -88,6 +88,9 @@ class RankReader {
     [[nodiscard]] std::uint32_t starts() const;
     [[nodiscard]] const EventDetails& details(DetailsId id) const;
     [[nodiscard]] std::uint32_t detailsCount() const;
+    /// Details that the rank's dictionary had no room for would take ever more memory. If there are many and events() is
+    /// empty, this drops them. detailsCount() then shrinks, and the ids from there on get new meanings.
+    void forgetDetails();
     [[nodiscard]] const std::vector<CommInfo>& comms() const; ///< by CommIndex
     [[nodiscard]] const std::vector<StopRecord>& stops() const;
     [[nodiscard]] TimeNs originNs() const;

@@ -20,7 +20,8 @@ inline EventReader::Kind EventReader::kindOf(RankId rank, DetailsId id) const {
 
 EventReader::Kind EventReader::classify(RankId rank, DetailsId id) const {
     constexpr std::size_t kMostCached = 1 << 14; // a program with ever new tags has details for every call
-    const trace::EventDetails& details = m_timeline->details(rank, id);
+    const replay::DetailsPtr detailsOwner = m_timeline->sharedDetails(rank, id);
+    const trace::EventDetails& details = *detailsOwner;
     const trace::CallClass callClass = trace::functionClass(details.function);
     const Kind kind{true, details.kind == trace::EventKind::Begin, isPost(callClass), styleOf(callClass),
                     details.error == trace::ErrorClass::Success ? severityOf(details) : Severity::Error};

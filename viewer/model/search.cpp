@@ -107,7 +107,8 @@ SearchQuery::Word SearchQuery::parse(const QString& word) {
 bool SearchQuery::holds(const Word& word, const replay::Timeline& timeline, CallRef ref,
                         const RaceIndex* races) {
     const replay::Call& call = timeline.call(ref);
-    const trace::EventDetails& begin = timeline.details(ref.rank, call.beginDetails);
+    const replay::DetailsPtr beginOwner = timeline.sharedDetails(ref.rank, call.beginDetails);
+    const trace::EventDetails& begin = *beginOwner;
     const auto compare = [&word](std::int64_t value) {
         return word.compare == Compare::Less      ? value < word.number
                : word.compare == Compare::Greater ? value > word.number
@@ -155,7 +156,7 @@ bool SearchQuery::holds(const Word& word, const replay::Timeline& timeline, Call
     case Kind::Race:
         return races != nullptr && races->races(ref);
     case Kind::Error:
-        return call.end != EventIndex{0} && timeline.details(ref.rank, call.endDetails).error != trace::ErrorClass::Success;
+        return call.end != EventIndex{0} && timeline.sharedDetails(ref.rank, call.endDetails)->error != trace::ErrorClass::Success;
     case Kind::Unfinished:
         return call.end == EventIndex{0};
     case Kind::Poll:

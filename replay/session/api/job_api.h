@@ -24,6 +24,8 @@ class JobApi : public Interface {
     virtual void setReplayBy(ReplayBy how) = 0;
     /// The limit on events of all ranks together; 0 means none.
     virtual void setHistoryEvents(quint64 most) = 0;
+    /// The same in bytes of memory.
+    virtual void setHistoryBytes(quint64 /*most*/) {}
     /// The number of jobs that have been started.
     [[nodiscard]] virtual std::uint32_t launches() const = 0;
     [[nodiscard]] virtual QString gdbPath() const = 0;

@@ -41,6 +41,10 @@ void JobService::setReplayBy(ReplayBy how) {
     m_record.order.setReplayBy(how);
 }
 
+void JobService::setHistoryBytes(quint64 most) {
+    m_record.recording.setHistoryBytes(most);
+}
+
 void JobService::setHistoryEvents(quint64 most) {
     m_record.recording.setHistoryEvents(most);
 }

@@ -24,6 +24,7 @@ class JobService final : public JobApi {
     void setRewindSettings(const RewindSettings& settings) override;
     void setReplayBy(ReplayBy how) override;
     void setHistoryEvents(quint64 most) override;
+    void setHistoryBytes(quint64 most) override;
     std::uint32_t launches() const override;
     QString gdbPath() const override;
     void setReplayOptions(const AloneOptions& alone, const LauncherChoice& launcher) override;

@@ -54,7 +54,8 @@ void RecordingImporter::open(const QString& file) {
                       onOpened(std::move(loaded), error);
                   },
                   {[this](std::unique_ptr<Recording> start) { onPreview(std::move(start)); },
-                   [this] { emit m_events.operationChanged(); }});
+                   [this] { emit m_events.operationChanged(); }},
+                  m_recording.historyBytes());
     emit m_events.operationChanged();
     emit m_events.verbsChanged();
 }

@@ -33,6 +33,7 @@ void CurrentRecording::show(ExecutionState execution, std::unique_ptr<Recording>
 void CurrentRecording::reset(int ranks) {
     m_recording = std::make_unique<Recording>(ranks);
     m_recording->setMostEvents(m_historyEvents);
+    m_recording->setMostBytes(historyBytes());
 }
 
 std::unique_ptr<Recording> CurrentRecording::replace(std::unique_ptr<Recording> next) {
@@ -42,6 +43,17 @@ std::unique_ptr<Recording> CurrentRecording::replace(std::unique_ptr<Recording> 
 void CurrentRecording::setHistoryEvents(quint64 most) {
     m_historyEvents = most;
     m_recording->setMostEvents(most);
+    m_recording->setMostBytes(historyBytes());
+}
+
+quint64 CurrentRecording::historyBytes() const {
+    constexpr quint64 kDefaultBytes = quint64{1} << 30;
+    return m_historyBytes.value_or(m_historyEvents == 0 || m_historyEvents > kDefaultHistoryEvents ? 0 : kDefaultBytes);
+}
+
+void CurrentRecording::setHistoryBytes(quint64 most) {
+    m_historyBytes = most;
+    m_recording->setMostBytes(most);
 }
 
 } // namespace stopline::replay

@@ -32,11 +32,15 @@ class CurrentRecording {
     /// The limit on events of all ranks together; 0 means none.
     [[nodiscard]] quint64 historyEvents() const { return m_historyEvents; }
     void setHistoryEvents(quint64 most);
+    /// Unless it is set, there is no limit for a user who has asked for more than the default number of events.
+    [[nodiscard]] quint64 historyBytes() const;
+    void setHistoryBytes(quint64 most);
 
   private:
     ExecutionState m_execution;
     std::unique_ptr<Recording> m_recording = std::make_unique<Recording>(0);
     quint64 m_historyEvents = kDefaultHistoryEvents;
+    std::optional<quint64> m_historyBytes;
 };
 
 } // namespace stopline::replay

@@ -76,8 +76,8 @@ bool RankComparison::same(EventIndex event) {
     if (m_names.empty() && m_same.contains(pair)) {
         return true;
     }
-    const trace::EventDetails& one = m_a.details(m_rank, a);
-    trace::EventDetails other = m_b.details(m_rank, b);
+    const trace::EventDetails one = *m_a.sharedDetails(m_rank, a);
+    trace::EventDetails other = *m_b.sharedDetails(m_rank, b);
     if (!m_names.empty()) {
         m_names.pass(one);
     }
@@ -88,13 +88,13 @@ bool RankComparison::same(EventIndex event) {
     const bool named = !m_names.empty();
     const bool same = m_names.same(other, one, [&](trace::RequestRef ref) {
         const auto by = madeBy(m_a, m_rank, event, ref);
-        return !by || mayShareHandle(m_a.details(m_rank, m_a.eventDetails(m_rank, *by)));
+        return !by || mayShareHandle(*m_a.sharedDetails(m_rank, m_a.eventDetails(m_rank, *by)));
     });
     if (same) {
         m_second.emplace(one.site, site);
         m_first.emplace(site, one.site);
     }
-    if (same && !named && m_names.empty()) {
+    if (constexpr std::size_t kMostPairs = 1 << 16; same && !named && m_names.empty() && m_same.size() < kMostPairs) {
         m_same.insert(pair);
     }
     return same;

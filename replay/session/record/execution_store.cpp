@@ -136,10 +136,13 @@ void ExecutionStore::dropTooMany() {
     const auto isPart = [](const KeptExecution& kept) { return kept.part; };
     const auto tooManyEvents = [this] {
         quint64 events = eventsOf(m_recording.timeline());
+        quint64 bytes = m_recording.timeline().memoryBytes();
         for (const KeptExecution& kept : m_keptExecutions) {
             events += kept.part ? eventsOf(kept.recording->timeline()) : 0;
+            bytes += kept.part ? kept.recording->timeline().memoryBytes() : 0;
         }
-        return m_recording.historyEvents() != 0 && events > m_recording.historyEvents();
+        return (m_recording.historyEvents() != 0 && events > m_recording.historyEvents()) ||
+               (m_recording.historyBytes() != 0 && bytes > m_recording.historyBytes());
     };
     for (auto part = m_keptExecutions.begin();
          (part = std::find_if(m_keptExecutions.begin(), m_keptExecutions.end(), isPart)) !=

@@ -35,7 +35,7 @@ void HistoryTrimmer::check(RankId rank) {
                           .arg(rankText(rank))
                           .arg(first),
                       QStringLiteral("Event numbers stay. --keep lets a rank keep more before it is read, "
-                                     "--history-events shows more."));
+                                     "--history-events shows more, within --history-size."));
     }
 }
 

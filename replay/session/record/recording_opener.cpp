@@ -8,12 +8,12 @@
 namespace stopline::replay {
 
 void RecordingOpener::read(const QString& path, quint64 mostEvents, const Done& done,
-                           const Updates& updates) {
+                           const Updates& updates, quint64 mostBytes) {
     stopReading();
     m_path = path;
     m_cancelled = false;
     m_percent = 0;
-    m_thread = inBackground([this, path, mostEvents, done, updates, serial = m_serial] {
+    m_thread = inBackground([this, path, mostEvents, mostBytes, done, updates, serial = m_serial] {
         LoadObserver observer;
         observer.preview = [&](std::unique_ptr<Recording> start) {
             if (updates.preview) {
@@ -34,7 +34,7 @@ void RecordingOpener::read(const QString& path, quint64 mostEvents, const Done& 
             }
         };
         auto loaded = std::make_shared<std::unique_ptr<LoadedRecording>>(std::make_unique<LoadedRecording>());
-        const QString error = loadRecording(path, **loaded, &m_cancelled, mostEvents, Tallied::No, &observer);
+        const QString error = loadRecording(path, **loaded, &m_cancelled, mostEvents, Tallied::No, &observer, mostBytes);
         post(serial, [this, loaded, error, done] {
             stopReading();
             done(std::move(*loaded), error);

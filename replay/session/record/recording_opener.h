@@ -27,7 +27,8 @@ class RecordingOpener : public QObject {
     ~RecordingOpener() override { stopReading(); }
 
     /// Calls `done` from the event loop, unless close() or another read() comes first.
-    void read(const QString& path, quint64 mostEvents, const Done& done, const Updates& updates = {});
+    void read(const QString& path, quint64 mostEvents, const Done& done, const Updates& updates = {},
+              quint64 mostBytes = 0);
     /// Makes the read fail early.
     void cancel() { m_cancelled = true; }
     /// Empty unless a file is being read.

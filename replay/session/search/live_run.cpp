@@ -113,7 +113,7 @@ class LiveRun::Rank final : public compare::RankSource {
             kept = m_batch.empty() || timeline.firstEvent(m_rank).value() <= m_event + 1;
             m_batch.resize(kept ? timeline.readEvents(m_rank, EventIndex(m_event + 1), m_batch) : 0);
             for (const AxisEvent& event : m_batch) {
-                m_known.try_emplace(event.details.value(), timeline.details(m_rank, event.details));
+                m_known.try_emplace(event.details.value(), *timeline.sharedDetails(m_rank, event.details));
             }
         });
         if (!kept) {

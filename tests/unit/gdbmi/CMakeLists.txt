@@ -28,7 +28,7 @@ set(definitions
     TRANSCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/data"
     $<$<TARGET_EXISTS:gdbmi_fields>:HAVE_FORTRAN>)
 
-stopline_unit_tests(gdbmi_tests FOLDERS mi gdb protocol host probe link launcher agent
+stopline_unit_tests(gdbmi_tests FOLDERS native mi gdb protocol host probe link launcher agent
     SOURCES gdb/scenes.cpp agent/window.cpp LIBRARIES stopline_probe stopline_gdbmi stopline_trace_reader)
 target_compile_definitions(gdbmi_tests PRIVATE ${definitions})
 add_dependencies(gdbmi_tests ${programs})
