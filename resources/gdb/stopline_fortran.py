@@ -8,6 +8,7 @@ import gdb  # type: ignore
 _LIBRARY_MODULE = re.compile(r"(p?mpi(_f08\w*|_constants|_base)?|omp_lib\w*|iso_\w+|ieee_\w+)$")
 # Strings and dotted operators, or a name that is neither a component nor qualified.
 _TOKEN = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|(?<![\w%$])(?<!::)([A-Za-z]\w*)\b(?!::)""")
+_SUBSCRIPTED = re.compile(r"""'[^']*'|"[^"]*"|(?<![\w$])([A-Za-z][\w%]*)\s*\(""")
 
 
 def in_fortran() -> bool:
@@ -51,8 +52,26 @@ def _qualified(match: Any) -> str:
     return choices[0] if choices else str(match[0])
 
 
+def _check_subscripted(match: Any) -> str:
+    """gdb aborts if it subscripts an array whose descriptor the compiler has optimised out."""
+    name = match[1]
+    if name and not match.string[:match.start()].rstrip().endswith("%"):
+        try:
+            value = gdb.parse_and_eval(name)
+        except gdb.error:
+            return ""
+        kind = value.type.strip_typedefs()
+        if kind.code == gdb.TYPE_CODE_ARRAY and kind.dynamic and value.address is None:
+            raise ValueError(f"The array {name} is optimised out here. Look at it in the caller, or compile with -O0.")
+    return ""
+
+
 def qualify(expression: str) -> str:
-    return _TOKEN.sub(_qualified, expression) if in_fortran() else expression
+    if not in_fortran():
+        return expression
+    qualified = _TOKEN.sub(_qualified, expression)
+    _SUBSCRIPTED.sub(_check_subscripted, qualified)
+    return qualified
 
 
 def evaluate(expression: str) -> Any:
