@@ -163,6 +163,12 @@ void ScriptRunner::printJson(const QString& object) const {
 }
 
 void ScriptRunner::endJob() {
+    m_aborted = false;
+    // After the ranks have exited, a launcher waits for the program's background processes.
+    const replay::RankApi& ranks = m_dispatcher.session().ranks();
+    for (QEventLoop loop; ranks.jobExists() && !ranks.anyoneLives() && !m_aborted;) {
+        loop.processEvents(QEventLoop::WaitForMoreEvents);
+    }
     if (jobIsGone(m_dispatcher.session())) {
         return;
     }

@@ -1,5 +1,6 @@
 #include "app/cli/quit_on_signal.h"
 
+#include "replay/job/signal_relay.h"
 #include "replay/session/api/uses.h"
 
 #include <QPointer>
@@ -36,6 +37,7 @@ void onSignal(int number) {
 } // namespace
 
 void quitOnSignals(replay::Uses<replay::RankApi, replay::JobApi, replay::ControlApi> session) {
+    replay::SignalRelay::start(replay::SignalRelay::Scope::Notifications);
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, channel.data()) != 0) {
         return; // signals then do what they always do
     }

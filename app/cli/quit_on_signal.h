@@ -6,8 +6,8 @@
 namespace stopline::app {
 
 /// From now on SIGTERM, SIGHUP and SIGINT end the session's job first, so that the launcher can clear up, and then the
-/// program, with exit code 128 + signal, after ten seconds at the latest. A second signal ends it at once. The session
-/// must live until the program ends; call once, with a running QCoreApplication.
+/// program, with exit code 128 + signal, after ten seconds at the latest. A second signal ends it at once. Signals such
+/// as SIGUSR1 go to the launcher. The session must live until the program ends; call once, with a running QCoreApplication.
 void quitOnSignals(replay::Uses<replay::RankApi, replay::JobApi, replay::ControlApi> session);
 
 } // namespace stopline::app

@@ -4,67 +4,22 @@
 #include "app/batch/exit_codes.h"
 
 #include "replay/job/recording_job.h"
+#include "replay/job/signal_relay.h"
 
 #include <QCoreApplication>
 #include <QElapsedTimer>
 #include <QFile>
-#include <QSocketNotifier>
 #include <QTimer>
 
-#include <array>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
-#include <sys/socket.h>
-#include <unistd.h>
 
 namespace stopline::app {
 
-namespace {
-
-std::array<int, 2> channel{-1, -1}; ///< a handler may only write; the event loop reads
-
-struct Caught {
-    int signal;
-    bool fromTerminal; ///< then the launcher, which is in the same group, has got it as well
-};
-
-void onSignal(int number, siginfo_t* info, void*) {
-    const Caught caught{number, info->si_code == SI_KERNEL};
-    if (::write(channel[0], &caught, sizeof caught) != static_cast<ssize_t>(sizeof caught)) {
-        ::_exit(128 + number);
-    }
-}
-
-} // namespace
-
-void onInterrupt(QObject* owner, const std::function<void(int signal, bool fromTerminal)>& handle) {
-    for (int& end : channel) { // of the run before
-        if (end >= 0) {
-            ::close(end);
-            end = -1;
-        }
-    }
-    if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, channel.data()) != 0) {
-        return; // signals then do what they always do
-    }
-    auto* notifier = new QSocketNotifier(channel[1], QSocketNotifier::Read, owner);
-    QObject::connect(notifier, &QSocketNotifier::activated, owner, [handle] {
-        Caught caught{};
-        if (::read(channel[1], &caught, sizeof caught) == static_cast<ssize_t>(sizeof caught)) {
-            handle(caught.signal, caught.fromTerminal);
-        }
-    });
-    struct sigaction action {};
-    action.sa_sigaction = onSignal;
-    action.sa_flags = SA_SIGINFO | SA_RESTART;
-    for (const int number : {SIGTERM, SIGHUP, SIGINT, SIGQUIT}) {
-        struct sigaction before {};
-        // One that was ignored when the program was started (nohup) stays so.
-        if (::sigaction(number, nullptr, &before) == 0 && before.sa_handler != SIG_IGN) {
-            ::sigaction(number, &action, nullptr);
-        }
-    }
+void onInterrupt(QObject* owner, const std::function<void(int signal)>& handle) {
+    using replay::SignalRelay;
+    QObject::connect(&SignalRelay::start(SignalRelay::Scope::All), &SignalRelay::interrupted, owner, handle);
 }
 
 void say(const QString& text) {
@@ -80,14 +35,11 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
         QCoreApplication::quit();
     });
     // Signals end the job and not the recorder, which then writes what there is.
-    onInterrupt(&job, [&](int number, bool fromTerminal) {
+    onInterrupt(&job, [&](int number) {
         end.interrupted = true;
         job.setEndedBy(QStringLiteral("killed when stopline was interrupted by signal %1 (%2)")
                            .arg(number)
                            .arg(QString::fromLocal8Bit(::strsignal(number))));
-        if (!fromTerminal) {
-            job.signalLauncher(number);
-        }
     });
     job.setJitter(jitter);
     job.setFindRaces(line.findRaces);
@@ -194,7 +146,13 @@ int runRecord(const CommandLine& line) {
     if (line.jitter != 0) {
         say(QStringLiteral("Calls are delayed at random, one in eight by up to 4 ms: --jitter %1.").arg(line.jitter));
     }
-    return runOnce(line, line.recordFile, line.jitter).code;
+    const bool existed = QFile::exists(line.recordFile); // then the job says that it keeps the file
+    const RunEnd end = runOnce(line, line.recordFile, line.jitter);
+    if (!end.recorded && !existed && QFile::exists(line.recordFile)) {
+        say(QStringLiteral("No rank has called MPI_Init, so %1 holds no calls. `stopline doctor` examines the program and its MPI.")
+                .arg(line.recordFile));
+    }
+    return end.code;
 }
 
 } // namespace stopline::app

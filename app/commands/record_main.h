@@ -29,8 +29,8 @@ struct RunEnd {
 /// Records one run, which `prepare` may change before it starts.
 RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, const PrepareJob& prepare = {});
 
-/// Calls `handle` from the event loop for SIGINT and the like, while `owner` lives and until the next call.
-void onInterrupt(QObject* owner, const std::function<void(int signal, bool fromTerminal)>& handle);
+/// From now on signals go to the launcher. While `owner` lives, `handle` is called for those that end a job.
+void onInterrupt(QObject* owner, const std::function<void(int signal)>& handle);
 
 /// Prints a line of ours to standard error.
 void say(const QString& text);

@@ -75,7 +75,7 @@ void WatchedReplay::run(const QString& path, const RecordingFile& file, RankId r
         explain(stored->warning().isEmpty() ? text : stored->warning());
     });
     QObject::connect(&replay, &AloneRun::finished, &loop, &QEventLoop::quit);
-    onInterrupt(&loop, [&](int, bool) {
+    onInterrupt(&loop, [&](int) {
         m_interrupted = true;
         explain(u"It was interrupted."_s);
         replay.kill();

@@ -209,14 +209,13 @@ void VariablesDock::reload() {
     const QString scope =
         QStringLiteral("%1 %2 %3").arg(rankText(rank)).arg(m_look->frames().size() - level).arg(function) +
                           QStringLiteral(" thread %1").arg(m_session.ranks().rank(rank).thread);
-    const qint64 process = m_session.ranks().rank(rank).pid;
     if (scope != m_scope) {
         clearValues(); // under the new title they would be taken for this frame's
     }
     await();
     readVariableRows(
         m_session, rank, frame,
-        [self = QPointer(this), request, rank, function, scope, process](Result<QVector<mi::Variable>> answer) {
+        [self = QPointer(this), request, rank, function, scope](Result<QVector<mi::Variable>> answer) {
             if (!self || self->m_request != request) {
                 return;
             }
@@ -228,7 +227,9 @@ void VariablesDock::reload() {
                     self->m_rank = rank;
                 }
                 self->m_scope = scope;
-                self->m_model->setVariables(scope, answer.value(), process);
+                // The opened values end with their process, and with their gdb.
+                const replay::RankView view = self->m_session.ranks().rank(rank);
+                self->m_model->setVariables(scope, answer.value(), view.gdbPid << 32 | view.pid);
                 self->update(rank);
             } else {
                 self->clearValues();

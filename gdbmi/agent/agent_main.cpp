@@ -73,10 +73,9 @@ std::string bootId() {
 /// Blocks what must not end the agent by surprise and gives it a descriptor. Synchronous faults stay deadly.
 int takeSignals(sigset_t& before) {
     sigset_t taken;
-    sigemptyset(&taken);
-    for (const int number : {SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGCHLD, SIGPIPE, SIGUSR1, SIGUSR2, SIGTSTP,
-                             SIGTTOU, SIGTTIN, SIGALRM, SIGVTALRM, SIGPROF, SIGIO, SIGPWR, SIGXCPU}) {
-        sigaddset(&taken, number);
+    sigfillset(&taken);
+    for (const int number : {SIGSEGV, SIGBUS, SIGILL, SIGFPE}) {
+        sigdelset(&taken, number);
     }
     ::sigprocmask(SIG_BLOCK, &taken, &before);
     return ::signalfd(-1, &taken, SFD_CLOEXEC | SFD_NONBLOCK);

@@ -137,6 +137,7 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
 }
 
 int Session::run(const Fields& config) {
+    m_config = config;
     int exitCode = 0;
     if (const auto problem = start(config, exitCode)) {
         killGdb();
@@ -262,14 +263,16 @@ void Session::loop() {
             readWindow();
         }
         reapChildren();
+        admitNextProcess();
         if (m_rewind) {
             m_rewind->update();
         }
         checkRank();
-        const bool childEnded = m_childReaped || (m_rankEnded && m_mpiPid == 0);
-        if (m_retireAsked && !m_retired && childEnded) {
+        const bool programEnded = childEnded() && (m_killAsked || !backgroundRuns());
+        if (m_retireAsked && !m_retired && programEnded) {
             retire();
         }
+        reportBackground();
         sendState();
         if (m_leaving == Leaving::No && !m_window.open()) {
             m_leaving = Leaving::WindowGone;
@@ -277,7 +280,7 @@ void Session::loop() {
         if (m_leaving == Leaving::No && ::getppid() != m_setup.launcher) {
             m_leaving = Leaving::LauncherGone;
         }
-        if (m_leaving == Leaving::No && m_finish && childEnded) {
+        if (m_leaving == Leaving::No && m_finish && programEnded) {
             m_leaving = Leaving::Finished;
         }
     }
@@ -344,6 +347,7 @@ int Session::leave() {
         m_window.flushFor(forced ? 300 : 2000);
     }
     m_rewind.reset();
+    m_witness.reset();
     if (m_leaving == Leaving::Terminated) {
         return 128 + SIGTERM;
     }
@@ -363,19 +367,18 @@ int Session::leave() {
 void Session::readSignals() {
     signalfd_siginfo info{};
     while (::read(m_setup.signalFd, &info, sizeof info) == static_cast<ssize_t>(sizeof info)) {
-        switch (info.ssi_signo) {
-        case SIGTERM:
-        case SIGINT:
-        case SIGHUP:
-        case SIGQUIT:
-            if (m_record && !launcherGone()) {
-                passOn(static_cast<int>(info.ssi_signo));
-            } else if (m_leaving == Leaving::No) {
-                m_leaving = m_record ? Leaving::LauncherGone : Leaving::Terminated;
-            }
-            break;
-        default:
-            break; // CHLD: the loop looks; others reach the rank through its group
+        const auto signal = static_cast<int>(info.ssi_signo);
+        // A blocked signal arrives even if it is ignored, as under nohup.
+        struct sigaction action {};
+        const bool ignored = ::sigaction(signal, nullptr, &action) == 0 && action.sa_handler == SIG_IGN;
+        const bool endsAgent = !ignored && (signal == SIGTERM || signal == SIGINT || signal == SIGHUP || signal == SIGQUIT);
+        if (signal == SIGCHLD || static_cast<pid_t>(info.ssi_pid) == ::getpid()) {
+            continue; // the loop looks at the children, and SIGPIPE and SIGXFSZ come with a failed write
+        }
+        if (m_record && !launcherGone()) {
+            passOn(signal);
+        } else if (endsAgent && m_leaving == Leaving::No) {
+            m_leaving = m_record ? Leaving::LauncherGone : Leaving::Terminated;
         }
     }
 }

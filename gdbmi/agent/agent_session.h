@@ -8,6 +8,7 @@
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/agent/agent_spawn.h"
 #include "gdbmi/host/mpi_segments.h"
+#include "gdbmi/host/signal_witness.h"
 #include "gdbmi/agent/rewind_service.h"
 
 #include <csignal>
@@ -33,7 +34,7 @@ struct SessionSetup {
     bool remote = false; ///< the debugger cannot read this host's /proc
     int rank = 0;
     pid_t launcher = 0;    ///< our parent at the start
-    int signalFd = -1;     ///< TERM, INT, HUP, QUIT, CHLD and what else must not end the agent
+    int signalFd = -1;     ///< all signals except faults
     sigset_t signalMask{}; ///< as the launcher gave it, for rank and gdb
     std::vector<std::string> arguments;
     std::string order;  ///< log that the rank is to follow; empty: none
@@ -71,9 +72,18 @@ class Session {
     void drainOutputs(int milliseconds);
 
     void watchMpiProcess(); ///< when MPI runs in another process than the child
+    /// No process has called MPI_Init, and the child may be a wrapper script that has yet to start the rank.
+    [[nodiscard]] bool provisional() const;
+    void forgetMpiProcess();
+    void admitNextProcess();
     void reapChildren();
     void checkRank();
     void gdbEnded(int status);
+    void restartGdb(bool resumeRank);
+    [[nodiscard]] bool childEnded() const;
+    /// The rank has ended, but a launcher would still wait for other processes of the program.
+    [[nodiscard]] bool backgroundRuns() const;
+    void reportBackground();
     void killRank();
     void killAll();
     void retire();
@@ -97,6 +107,7 @@ class Session {
 
     Connection& m_window;
     SessionSetup m_setup;
+    Fields m_config;
     MpiSegments m_segments;
     Mapping m_mapping;
     HoldClock m_hold{m_mapping};
@@ -105,6 +116,7 @@ class Session {
 
     // Recording without gdb.
     bool m_record = false;
+    std::optional<SignalWitness> m_witness;
     ModuleReader m_modules;
     std::string m_modulesTold;
     bool m_gateOpened = false;
@@ -119,6 +131,8 @@ class Session {
     pid_t m_mpiPid = 0; ///< the process that uses MPI, where it is not the child; 0: it is
     int m_mpiFd = -1;
     int m_mpiStatus = -1; ///< wait status, where it has become a child of the agent
+    pid_t m_formerPid = 0; ///< the last MPI process that turned out not to be the rank
+    int m_formerCount = 0;
     bool m_mpiFdReadable = false;
     bool m_childFdReadable = false;
     bool m_rankEnded = false; ///< noticed
@@ -132,6 +146,8 @@ class Session {
     bool m_finish = false;
     bool m_retireAsked = false;
     bool m_retired = false;
+    bool m_killAsked = false;
+    bool m_backgroundTold = false;
 
     // gdb.
     std::string m_gdbProgram;
@@ -145,6 +161,8 @@ class Session {
     bool m_gdbRestarted = false;
     bool m_attachAsked = false;
     bool m_exitAsked = false;
+    bool m_gdbOutdated = false; ///< it is ended, or has been, because another process takes the rank's place
+    std::string m_gdbLoss;      ///< how the last one died, while the rescued rank waits for a new one
 
     int m_stateEvent = -1;      ///< eventfd of the thread that waits for the mapping's state
     std::string m_lastState;    ///< what was told last, without the progress

@@ -1,14 +1,18 @@
 // The session's dealings with its two processes: the rank and gdb.
 #include "gdbmi/agent/agent_session.h"
 
+#include "gdbmi/agent/gdb_watch.h"
+#include "gdbmi/agent/rank_rescue.h"
+#include "gdbmi/host/background_processes.h"
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstring>
 #include <poll.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <utility>
 
 namespace stopline::agent {
 namespace {
@@ -22,14 +26,6 @@ constexpr std::int64_t kOutputGraceNs = 30'000'000;
 constexpr std::int64_t kCheckNs = 20'000'000;
 /// A running rank's event number alone is told no more often than this.
 constexpr std::int64_t kProgressNs = 100'000'000;
-
-std::string statusText(int status) {
-    if (WIFSIGNALED(status)) {
-        return std::string("signal ") + std::to_string(WTERMSIG(status)) + " (" +
-               ::strsignal(WTERMSIG(status)) + ")";
-    }
-    return "exit code " + std::to_string(WEXITSTATUS(status));
-}
 
 } // namespace
 
@@ -53,6 +49,7 @@ void Session::toGdb(std::string_view bytes) {
             break;
         case MiCommandKind::Attach:
             m_attachAsked = true;
+            watchGdb(m_gdb.pid, rankPid());
             m_gdbReplay.clear();
             break;
         case MiCommandKind::Detach:
@@ -180,14 +177,25 @@ void Session::gdbEnded(int status) {
     if (m_leaving != Leaving::No || m_rankEnded) {
         return;
     }
+    if (m_gdbOutdated) {
+        if (m_attachAsked && !hasEnded(rankPid())) { // it runs on without a debugger
+            ::kill(rankPid(), rescueFromDeadGdb(rankPid(), !m_hold.stoppedByGdb()).empty() ? SIGCONT : SIGKILL);
+        }
+        return;
+    }
     if (m_attachAsked) {
-        // A rank without its gdb would run on unseen, or stand at a breakpoint's trap for ever.
+        const std::string obstacle = m_exitAsked ? "" : rescueFromDeadGdb(rankPid(), !m_hold.stoppedByGdb());
+        if (!m_exitAsked && obstacle.empty()) {
+            m_hold.stopped(monotonicNs());
+            m_gdbLoss = statusText(status);
+            return;
+        }
         killRank();
         if (!m_exitAsked) {
             fault({"gdb-died",
                    "gdb ended with " + statusText(status) + " while it was attached to rank " +
-                       std::to_string(m_setup.rank) + "; the rank was killed." +
-                       (m_gdbErrors.empty() ? "" : " It said: " + m_gdbErrors),
+                       std::to_string(m_setup.rank) + ". The rank cannot go on: " + obstacle + "." +
+                       (m_gdbErrors.empty() ? "" : " gdb said: " + m_gdbErrors),
                    "Restart the job."});
         }
         return;
@@ -211,13 +219,35 @@ void Session::gdbEnded(int status) {
            "Run it by hand (" + m_gdbProgram + " --version) to see what is wrong with it."});
 }
 
+/// The debugger asks for this once it has stopped talking to the dead gdb.
+void Session::restartGdb(bool resumeRank) {
+    if (m_gdb.pid > 0 || m_rankEnded || m_exitAsked) {
+        return;
+    }
+    if (resumeRank && !m_gdbLoss.empty()) {
+        m_hold.ended(monotonicNs());
+        ::kill(rankPid(), SIGCONT);
+    }
+    for (std::string* text : {&m_gdbLoss, &m_gdbPartial, &m_gdbReplay, &m_gdbErrors}) {
+        text->clear();
+    }
+    m_gdbLines = {};
+    m_attachAsked = m_gdbOutdated = m_gdbRestarted = false;
+    m_replayPossible = true;
+    if (const auto problem = startGdb(m_gdbProgram, m_setup.signalMask, m_gdb)) {
+        fault(*problem);
+        killRank();
+    }
+    sendState(); // the debugger notices a gdb's end only after it has heard of its start
+}
+
 void Session::watchMpiProcess() {
     if (m_mpiPid != 0 || m_rankEnded || !m_mapping.guard().look()) {
         return;
     }
     // The rank's end will be that of this process: nobody else's number may stand there by mistake.
     const pid_t pid = m_mapping.guard().header().pid.load(std::memory_order_relaxed);
-    if (pid <= 0 || pid == m_child || !isDescendant(pid)) {
+    if (pid <= 0 || pid == m_child || pid == m_formerPid || !isDescendant(pid)) {
         return;
     }
     m_mpiPid = pid;
@@ -225,10 +255,57 @@ void Session::watchMpiProcess() {
     guardAgainstOwnDeath(pid);
 }
 
+bool Session::provisional() const {
+    const trace::MappingHeader& header = m_mapping.guard().header();
+    return !m_rankEnded && header.pid.load() != m_child && header.eventCount.load() == 0;
+}
+
+void Session::forgetMpiProcess() {
+    m_formerPid = std::exchange(m_mpiPid, 0);
+    ::close(std::exchange(m_mpiFd, -1));
+    m_mpiFdReadable = false;
+    m_mpiStatus = -1;
+    m_hold.ended(monotonicNs());
+}
+
+/// A process that finds the mapping claimed by one without events clears the pid, and waits for the state Absent.
+/// It then gets new logs, and a new gdb.
+void Session::admitNextProcess() {
+    trace::MappingHeader& header = m_mapping.header();
+    const auto absent = static_cast<std::uint32_t>(trace::RankState::Absent);
+    // In this order, because the first process sets the pid before the state.
+    if (header.state.load() == absent || header.pid.load() != 0 || header.eventCount.load() != 0 ||
+        !m_mapping.guard().look()) {
+        return;
+    }
+    if (m_gdb.pid > 0) {
+        m_gdbOutdated = true;
+        ::kill(m_gdb.pid, SIGKILL);
+        return;
+    }
+    forgetMpiProcess();
+    ++m_formerCount;
+    m_rewind.reset();
+    m_rewind = RewindService::create(m_window, m_mapping, m_config, m_setup.signalMask);
+    if (m_rewind) {
+        m_rewind->output().connect(m_outputs);
+    }
+    const std::uint64_t gate = m_record ? std::uint64_t(trace::Gate::Constructor) : unsignedField(m_config, "gate", 0);
+    header.gate.store(m_rankEnded ? 0 : static_cast<std::uint32_t>(gate));
+    m_gateOpened = false;
+    header.gateOpen.store(0);
+    header.mpiLinked.store(0);
+    header.valueLength.store(0);
+    header.state.store(absent);
+    sendState(); // before the next answer to a pull, whose values start anew
+}
+
 void Session::reapChildren() {
     int status = 0;
     for (pid_t pid = 0; (pid = ::waitpid(-1, &status, WNOHANG)) > 0;) {
-        if (pid == m_child) {
+        if (WIFSTOPPED(status)) {
+            resumeWatchedGdb(pid, status);
+        } else if (pid == m_child) {
             m_childReaped = true;
             m_childStatus = status;
         } else if (pid == m_gdb.pid) {
@@ -253,6 +330,10 @@ void Session::checkRank() {
         const bool isChild = m_mpiPid == 0;
         const bool ended = isChild ? m_childReaped || hasEnded(pid) : m_mpiFdReadable || hasEnded(pid);
         if (!ended) {
+            return;
+        }
+        if (!isChild && m_mapping.guard().look() && provisional() && !m_killAsked) {
+            forgetMpiProcess(); // the rank is now the wrapper script, or the next MPI process that it starts
             return;
         }
         if (isChild) {
@@ -281,10 +362,46 @@ void Session::killRank() {
     }
 }
 
+bool Session::childEnded() const {
+    return m_childReaped || (m_rankEnded && m_mpiPid == 0);
+}
+
+bool Session::backgroundRuns() const {
+    const auto hasWriter = [](const OutputPipe& output) {
+        pollfd wait{output.fd, POLLIN, 0};
+        return output.fd >= 0 && ::poll(&wait, 1, 0) >= 0 && (wait.revents & POLLHUP) == 0;
+    };
+    return m_rankEnded && (!childEnded() || (m_rankStatus == 0 && std::ranges::any_of(m_outputs, hasWriter)));
+}
+
+void Session::reportBackground() {
+    constexpr std::int64_t kQuietNs = 1'000'000'000;
+    if (!m_record && !m_killAsked && (m_finish || m_retireAsked) && monotonicNs() > m_endTime + kQuietNs &&
+        backgroundRuns() && !std::exchange(m_backgroundTold, true)) {
+        const std::string names = namesOf(programChildren());
+        fault({kBackgroundWaitsCode,
+               "The ranks have exited, but other processes of the program still run" +
+                   (names.empty() ? "" : " (" + names + ")") + ". The job ends when they do.",
+               "Kill or Ctrl+C ends them."});
+    }
+}
+
 /// Ends the rank with all that it has started, also what has left its session. A program that has ended well
 /// by itself has left behind what it wanted to.
 void Session::killAll() {
     const bool endedWell = m_rankEnded && m_rankStatus == 0;
+    const bool finished = endedWell && !backgroundRuns();
+    if (!std::exchange(m_killAsked, true) && !finished) {
+        std::vector<BackgroundProcess> victims = programChildren();
+        std::erase_if(victims, [&](const BackgroundProcess& one) {
+            return (!m_rankEnded && (one.pid == m_child || one.pid == m_mpiPid)) || (endedWell && one.inOwnSession);
+        });
+        if (!victims.empty()) {
+            fault({kBackgroundEndedCode,
+                   "Background processes of the program were ended with the job (" + namesOf(victims) + ").",
+                   "Their output may be incomplete."});
+        }
+    }
     // The rank goes first, because it would run on, and write files, between gdb's death and its own.
     if (m_gdb.pid > 0) {
         ::kill(m_gdb.pid, SIGSTOP); // so that it does not report the rank's death as a crash
@@ -292,7 +409,9 @@ void Session::killAll() {
     killRank();
     killGdb();
     m_segments.remove();
-    killOwnGroup();
+    if (!finished) {
+        killOwnGroup();
+    }
     if (!endedWell) {
         killDescendants();
     }
@@ -301,7 +420,7 @@ void Session::killAll() {
 void Session::killGdb() {
     if (m_gdb.pid > 0) {
         m_exitAsked = true;
-        ::kill(m_gdb.pid, SIGKILL);
+        killWatchedGdb(m_gdb.pid);
     }
 }
 
@@ -354,6 +473,11 @@ void Session::sendState() {
         fields["retired"] = flag(m_retired);
     }
     fields["gdb"] = number(std::max(m_gdb.pid, 0));
+    fields["gdbloss"] = m_gdbLoss;
+    fields["gdboutdated"] = flag(m_gdbOutdated);
+    fields["provisional"] = flag(provisional());
+    fields["former"] = number(m_formerCount);
+    fields["background"] = flag(m_backgroundTold);
     fields["recordingoff"] = number(header.recordingOff.load());
     fields["build"] = number(header.libraryBuild);
     std::string text = encodeFields(fields);

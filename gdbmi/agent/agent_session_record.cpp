@@ -19,6 +19,7 @@ std::optional<FaultText> Session::startRecorded(RankStart start, int& exitCode) 
     // However short it lives: where its code is must have been seen.
     m_mapping.header().gate.store(static_cast<std::uint32_t>(trace::Gate::Constructor));
     start.ownOutput = true;
+    m_witness.emplace();
     StartedRank rank;
     if (auto problem = startRank(start, rank)) {
         exitCode = 126;
@@ -38,10 +39,10 @@ std::optional<FaultText> Session::startRecorded(RankStart start, int& exitCode) 
     return std::nullopt;
 }
 
-/// A signal that is to end the agent is meant for the rank. Launchers send to the group that they have made
-/// for the agent, in which the rank is too; without such a group the rank has not got it.
+/// The agent stands where the rank would, so its signals are meant for the rank. Most launchers signal the whole
+/// process group, and then the rank has got the signal already.
 void Session::passOn(int signal) {
-    if (::getpgrp() != ::getpid() && !m_rankEnded && m_child > 0) {
+    if (m_witness && !m_witness->alsoReached(m_child, signal).value_or(::getpgrp() == ::getpid()) && !m_childReaped) {
         ::kill(m_child, signal);
     }
 }

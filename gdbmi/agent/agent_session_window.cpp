@@ -35,7 +35,9 @@ void Session::readWindow() {
     Frame frame;
     while (m_window.next(frame)) {
         logFrame("gets", frame.channel(), frame.body);
-        if (m_rewind) {
+        // The logs of a process that may not be the rank stay here, unless the user is looking at it.
+        const bool withheld = frame.channel() == Channel::Pull && provisional() && !m_hold.stoppedByGdb();
+        if (m_rewind && !withheld) {
             m_rewind->handle(frame, m_rankEnded ? 0 : rankPid());
         }
         switch (frame.channel()) {
@@ -53,7 +55,8 @@ void Session::readWindow() {
             if (m_mapping.guard().header().dictionaryLength.load(std::memory_order_relaxed) != m_modulesLength) {
                 sendModules(); // calls from code that may have been loaded since
             }
-            for (std::uint64_t have = unsignedField(pull, "values", 0);;) {
+            const bool ofThisProcess = numberField(pull, "former", 0) == m_formerCount;
+            for (std::uint64_t have = ofThisProcess ? unsignedField(pull, "values", 0) : 0; !withheld;) {
                 const std::string part = m_mapping.noted(have);
                 if (part.empty()) {
                     break;
@@ -93,6 +96,8 @@ void Session::obey(const Fields& command) {
         }
     } else if (what == "kill") {
         killAll();
+    } else if (what == "newgdb") {
+        restartGdb(numberField(command, "resume", 0) != 0);
     } else if (what == "finish") {
         m_finish = true;
     } else if (what == "retire") {

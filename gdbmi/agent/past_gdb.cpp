@@ -1,5 +1,6 @@
 #include "gdbmi/agent/past_gdb.h"
 
+#include "gdbmi/agent/gdb_watch.h"
 #include "gdbmi/image/process_maps.h"
 
 #include <array>
@@ -59,7 +60,7 @@ void PastGdb::reset() {
 
 void PastGdb::stop() {
     if (m_process.pid > 0) {
-        ::kill(m_process.pid, SIGKILL);
+        killWatchedGdb(m_process.pid);
         reaped(m_process.pid);
     }
 }

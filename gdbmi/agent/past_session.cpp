@@ -1,11 +1,19 @@
 #include "gdbmi/agent/past_session.h"
 
+#include "gdbmi/agent/gdb_watch.h"
+#include "gdbmi/agent/rank_rescue.h"
 #include "gdbmi/host/agent_hold.h"
 #include "gdbmi/host/agent_process.h"
 
 #include <utility>
 
 namespace stopline::agent {
+
+namespace {
+
+constexpr const char* kLostGdb = "lost the gdb of its past process";
+
+} // namespace
 
 PastSession::PastSession(Connection& window, std::uint32_t number, PastGdb& gdb,
                          std::unique_ptr<ReplayProcess> process, PastWay way)
@@ -17,6 +25,10 @@ void PastSession::send(Channel channel, std::string_view body) {
 
 void PastSession::handle(const Frame& frame) {
     if (frame.channel() == Channel::Mi) {
+        if (classifyCommand(frame.body).kind == MiCommandKind::Attach) {
+            m_attachAsked = true;
+            watchGdb(m_gdb.pid(), m_process->pid());
+        }
         m_gdb.send(frame.body);
     } else if (frame.channel() == Channel::Command) {
         obey(decodeFields(frame.body));
@@ -38,15 +50,29 @@ void PastSession::obey(const Fields& command) {
         storeAndWake(m_process->header().release, 1);
     } else if (what == "stop" && m_process->pid() > 0) {
         ::syscall(SYS_tgkill, m_process->pid(), m_process->pid(), SIGSTOP);
+    } else if (what == "newgdb" && numberField(command, "resume", 0) != 0) {
+        m_process->fail(kLostGdb); // it was still on its way to its place
     } else if (what == "poll") {
         m_lastState.clear();
+    }
+}
+
+void PastSession::onGdbEnded(int status) {
+    if (std::exchange(m_attachAsked, false) && m_process->pid() > 0 &&
+        rescueFromDeadGdb(m_process->pid(), true).empty()) {
+        m_gdbLoss = statusText(status);
+    } else {
+        m_process->fail(kLostGdb);
     }
 }
 
 void PastSession::update(const OutputCopy& liveOutput) {
     constexpr std::int64_t kCheckIntervalNs = 100'000'000;
     const std::string output = m_gdb.receive();
-    const bool checks = monotonicNs() > m_lastCheck + kCheckIntervalNs;
+    if (m_attachAsked && !m_gdbLoss.empty() && tracerOf(m_process->pid()) != 0) {
+        m_gdbLoss.clear();
+    }
+    const bool checks = m_gdbLoss.empty() && monotonicNs() > m_lastCheck + kCheckIntervalNs;
     if (checks) {
         m_lastCheck = monotonicNs();
         m_process->checkProgress();
@@ -66,10 +92,10 @@ void PastSession::update(const OutputCopy& liveOutput) {
     trace::PastEnd ended = m_process->ended();
     // When gdb dies, the process can run to the end of its log before the agent hears of that.
     const bool hasHeld = header.stopCount.load() != trace::kMaxStops;
-    if (ended == trace::PastEnd::Present && hasHeld && m_process->pid() > 0 &&
+    if (ended == trace::PastEnd::Present && hasHeld && m_process->pid() > 0 && m_gdbLoss.empty() &&
         tracerOf(m_process->pid()) == 0) {
         m_process->replay().ended = trace::PastEnd::None;
-        m_process->fail("lost the gdb of its past process");
+        m_process->fail(kLostGdb);
         ended = trace::PastEnd::Failed;
     }
     const auto text = [](const auto& word) { return std::to_string(word.load()); };
@@ -84,7 +110,8 @@ void PastSession::update(const OutputCopy& liveOutput) {
                                       {"world", text(header.worldRank)},
                                       {"size", text(header.worldSize)},
                                       {"alive", "1"},
-                                      {"gdb", std::to_string(m_gdb.pid())},
+                                      {"gdb", std::to_string(std::max(m_gdb.pid(), 0))},
+                                      {"gdbloss", m_gdbLoss},
                                       {"way", std::to_string(static_cast<int>(m_way))},
                                       {"missing", text(replay.awaited)},
                                       {"ended", std::to_string(static_cast<int>(ended))},

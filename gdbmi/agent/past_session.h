@@ -22,6 +22,8 @@ class PastSession {
     void handle(const Frame& frame);
     /// Reports the state, then relays gdb's output.
     void update(const OutputCopy& liveOutput);
+    /// Keeps the process for a new gdb, or else fails it.
+    void onGdbEnded(int status);
 
   private:
     void obey(const Fields& command);
@@ -36,6 +38,8 @@ class PastSession {
     std::string m_lastProgress;
     std::int64_t m_lastCheck = 0;
     bool m_hasArrived = false;
+    bool m_attachAsked = false; ///< of the present gdb
+    std::string m_gdbLoss;      ///< how the last gdb died, until the next one attaches
 };
 
 } // namespace stopline::agent

@@ -369,7 +369,7 @@ void RewindService::reaped(pid_t pid, int status) {
     m_seeker.reaped(pid);
     m_follower.reaped(pid, status);
     if (m_gdb.reaped(pid) && m_past) {
-        m_past->process().fail("lost the gdb of its past process");
+        m_past->onGdbEnded(status);
     }
     if (m_past) {
         m_past->process().reaped(pid, status);

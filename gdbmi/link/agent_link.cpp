@@ -43,6 +43,11 @@ RankStatus statusFrom(const Fields& fields) {
     status.endedWithJob = flag("withjob");
     status.retired = flag("retired");
     status.gdbPid = numberField(fields, "gdb", 0);
+    status.gdbLoss = fieldText(fields, "gdbloss");
+    status.gdbOutdated = flag("gdboutdated");
+    status.provisional = flag("provisional");
+    status.formerProcesses = static_cast<int>(numberField(fields, "former", 0));
+    status.background = flag("background");
     status.recordingOff = static_cast<int>(numberField(fields, "recordingoff", 0));
     status.replay = ReplayStatus::from(fields);
     return status;
@@ -161,6 +166,10 @@ void AgentLink::leaveOrder() {
 void AgentLink::stopRank() {
     m_impl->command("stop");
 }
+void AgentLink::restartGdb(bool resumeRank) {
+    m_impl->transport->reopen();
+    m_impl->send(Channel::Command, Fields{{"do", "newgdb"}, {"resume", resumeRank ? "1" : "0"}});
+}
 void AgentLink::kill() {
     m_impl->command("kill");
 }
@@ -193,7 +202,8 @@ Fields AgentLink::Impl::trace() const {
             {"comms", std::to_string(image.comms.size())},
             {"stops", std::to_string(image.stops.size())},
             {"blocks", std::to_string(image.blocksFrom + image.blocks.size())},
-            {"values", std::to_string(values.size())}};
+            {"values", std::to_string(values.size())},
+            {"former", std::to_string(status.formerProcesses)}};
 }
 
 void AgentLink::Impl::askForTrace() {
@@ -317,6 +327,9 @@ void AgentLink::Impl::handleData(std::string_view body) {
 void AgentLink::Impl::handleState(const Fields& fields) {
     const RankStatus before = status;
     status = statusFrom(fields);
+    if (status.formerProcesses != before.formerProcesses) {
+        values.clear();
+    }
     const QPointer<AgentLink> guard(link);
     if (before.gdbPid != 0 && status.gdbPid == 0) {
         transport->end(QStringLiteral("The gdb of rank %1 has ended.").arg(name));

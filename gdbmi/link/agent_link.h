@@ -42,6 +42,11 @@ struct RankStatus {
     bool endedWithJob = false; ///< it lived when the launcher ended the job; valid when ended
     bool retired = false;      ///< see AgentLink::retire()
     qint64 gdbPid = 0;
+    QString gdbLoss;          ///< how gdb died, if the rank has survived that and waits for restartGdb()
+    bool gdbOutdated = false; ///< gdb was ended because another process takes the rank's place
+    bool provisional = false; ///< before MPI_Init: a wrapper script may yet start another process as the rank
+    int formerProcesses = 0;  ///< earlier MPI-linked processes that turned out not to be the rank
+    bool background = false;  ///< the agent has said that it waits for other processes of the program
     int recordingOff = 0; ///< errno
     ReplayStatus replay;
 };
@@ -105,6 +110,9 @@ class AgentLink : public QObject {
     void giveWholeOrder(const QByteArray& log); ///< after a partial RankConfig::order
     void leaveOrder(); ///< the rank follows its log of order no further
     void stopRank(); ///< SIGSTOP to the rank
+    /// Starts a new gdb on the same transport, after the last one has ended. A rank that was stopped at the loss
+    /// stays so, unless `resumeRank` is set.
+    void restartGdb(bool resumeRank);
     void kill();
     void finish();
     /// The rank has ended. The agent completes its output and files, and keeps its checkpoints until finish().

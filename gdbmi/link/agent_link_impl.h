@@ -37,6 +37,7 @@ class LinkTransport : public mi::MiTransport {
     using Sender = std::function<void(const QByteArray&)>;
     explicit LinkTransport(Sender sender) : m_sender(std::move(sender)) {}
     void send(const QByteArray& bytes) override { m_sender(bytes); }
+    void reopen() { m_ended = false; }
     void end(const QString& why) {
         if (!m_ended) {
             m_ended = true;

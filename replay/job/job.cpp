@@ -290,11 +290,21 @@ void Job::finishAgents() {
             rank->link()->finish();
         }
     }
-    QTimer::singleShot(2 * kTerminateMs, this, [this] {
-        if (!m_launcherDone) {
+    auto* patience = new QTimer(this);
+    for (const RankProcess* rank : m_ranks) {
+        if (rank != nullptr) {
+            connect(rank->link(), &agent::AgentLink::closed, patience, qOverload<>(&QTimer::start));
+        }
+    }
+    patience->callOnTimeout(this, [this] {
+        const auto waits = [](const RankProcess* rank) {
+            return rank != nullptr && rank->link()->connected() && rank->link()->status().background;
+        };
+        if (!m_launcherDone && std::ranges::none_of(m_ranks, waits)) {
             m_launcher.kill();
         }
     });
+    patience->start(2 * kTerminateMs);
 }
 
 void Job::kill(LastSteps last) {

@@ -5,6 +5,7 @@
 #include "gdbmi/launcher/launcher.h"
 #include "gdbmi/launcher/launcher_check.h"
 #include "gdbmi/launcher/launcher_rewrite.h"
+#include "replay/job/signal_relay.h"
 
 #include <QDir>
 #include <QMap>
@@ -139,7 +140,11 @@ void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::Ag
         launcher.setStandardInputFile(spec.inputFile);
     }
     static const rlimit usersLimit = raiseDescriptorLimit();
+    if (!spec.alone) {
+        SignalRelay::setLauncher(launcher);
+    }
     launcher.setChildProcessModifier([] {
+        SignalRelay::restoreInheritedActions();
         ::prctl(PR_SET_PDEATHSIG, SIGTERM);
         ::setrlimit(RLIMIT_NOFILE, &usersLimit);
     });

@@ -28,7 +28,7 @@ void RankProcess::resume(mi::Resume how, int frame) {
     if (m_stopsSent > 0) { // see afterStop()
         m_gdb->setSignals({{.name = QStringLiteral("SIGSTOP"), .stop = true, .pass = false}}, {});
     }
-    m_gdb->resume(how, m_thread, frame, [this](Status status) {
+    m_gdb->resume(how, m_thread, frame, [this, gdb = m_gdb](Status status) {
         if (status || ended()) {
             return;
         }
@@ -36,6 +36,9 @@ void RankProcess::resume(mi::Resume how, int frame) {
             return; // a late answer has said so meanwhile
         }
         if (status.error().code == ErrorCode::GdbDied) {
+            if (gdb != m_gdb && attached()) {
+                resume(m_lastResume, m_lastFrame);
+            }
             return; // told by itself, with its reason, unless the job has been killed
         }
         if (status.error().code == ErrorCode::TimedOut) {
@@ -58,11 +61,14 @@ void RankProcess::onResumeFailed(const QString& why) {
     m_plan = Plan::None;
     emit fault(QStringLiteral("Rank %1 could not go on: %2").arg(rankText(m_rank)).arg(why),
                QStringLiteral("If it is a breakpoint that cannot be set there, delete it; then Continue."));
-    m_gdb->stack(m_thread, 1, [this](Result<QVector<mi::Frame>> frames) {
+    stopHere({});
+}
+
+void RankProcess::stopHere(mi::StopEvent event) {
+    m_gdb->stack(m_thread, 1, [this, event](Result<QVector<mi::Frame>> frames) mutable {
         if (ended() || stopped()) {
             return;
         }
-        mi::StopEvent event;
         event.threadId = m_thread;
         if (frames && !frames.value().isEmpty()) {
             event.frame = frames.value().first();
@@ -94,7 +100,7 @@ void RankProcess::letGo() {
 /// Fortran's own main program first: its C main is nothing the user has written.
 void RankProcess::runToFirst(const QString& function, std::function<void()> otherwise) {
     m_gdb->insertBreakpoint(function, {}, true, [this, function, otherwise = std::move(otherwise)](Result<mi::Breakpoint> bp) {
-        if (ended()) {
+        if (ended() || (!bp && bp.error().code == ErrorCode::GdbDied)) {
             return;
         }
         if (stopped()) { // paused meanwhile: whoever lets it go then says how far

@@ -10,6 +10,8 @@
 #include "gdbmi/gdb/resume_gate.h"
 #include "replay/job/deferred_gdb.h"
 #include "gdbmi/gdb/gdb_commands.h"
+#include "gdbmi/gdb/gdb_requests.h"
+#include "gdbmi/host/background_processes.h"
 
 #include <QLoggingCategory>
 #include <QTimer>
@@ -47,6 +49,7 @@ bool legal(RankPhase from, RankPhase to) {
 }
 
 constexpr int kAloneMs = 800;
+constexpr int kMostGdbLosses = 4;
 
 bool isOverwritten(const agent::RankStatus& status) {
     return status.recordingOff == static_cast<int>(agent::kOverwritten);
@@ -69,66 +72,18 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
     qCDebug(logRank) << "rank" << rank.value() << "connected";
     m_view.rank = rank;
     m_view.phase = RankPhase::Starting;
-    m_gdb = new mi::GdbSession(link->gdb(), this);
-    m_gdb->setObjectName(QStringLiteral("gdb %1.%2").arg(rankText(rank)).arg(config.incarnation.value()));
-    if (link->hello().remote) {
-        m_view.host = link->hello().host;
-        m_gdb->setDeadline(agent::linkTimeout() + std::chrono::seconds(20)); // a request outlasts an outage
-    }
+    m_view.host = link->hello().remote ? link->hello().host : QString();
+    startGdb(QStringLiteral("gdb %1.%2").arg(rankText(rank)).arg(config.incarnation.value()));
     if (const QString folder = qEnvironmentVariable("STOPLINE_TRANSCRIPTS"); !folder.isEmpty()) {
         m_gdb->recordTranscript(QStringLiteral("%1/rank%2.%3.mi").arg(folder).arg(rankText(rank)).arg(
             config.incarnation.value()));
     }
-    connect(m_gdb, &mi::GdbSession::stopped, this, &RankProcess::onStopped);
-    connect(m_gdb, &mi::GdbSession::exited, this, [this](const mi::StopEvent& event) {
-        if (m_view.past) {
-            return; // the rank has not ended; the agent reports the end of the replay
-        }
-        m_lastStop = event;
-        m_lastLibraries = m_gdb->libraries();
-        // The agent's word follows and has the true wait status, but gdb is first to know of a traced process.
-        const int status = event.cause == mi::StopCause::ExitedSignalled ? 0 : (event.exitCode & 0xff) << 8;
-        if (event.cause == mi::StopCause::ExitedSignalled) {
-            m_link->poll();
-            const int signal = signalOfName(event.signalName);
-            if (m_killing && signal == SIGKILL) {
-                setEndedWithJob();
-            } else {
-                m_view.exitSignal = signal;
-                setPhase(RankPhase::Exited, StopWhy::None,
-                         signal > 0 ? killedText(signal) : QStringLiteral("killed by %1").arg(event.signalName));
-            }
-            readLast([this] { emit ended_(); });
-            return;
-        }
-        readLast([this, status] { endOf(status); });
-    });
-    connect(m_gdb, &mi::GdbSession::died, this, [this](const QString& why) {
-        if (ended() || m_killing) {
-            return;
-        }
-        // When the launcher ends the job, gdbs go just before their agents: only a gdb that dies alone is a failure.
-        QTimer::singleShot(kAloneMs, this, [this, why] {
-            if (ended() || m_killing || !m_link->connected()) {
-                return;
-            }
-            setPhase(RankPhase::Failed, StopWhy::None, QStringLiteral("its gdb has died (%1)").arg(why));
-            emit fault(QStringLiteral("The gdb of rank %1 has died (%2); the rank is ended with it.").arg(rankText(m_rank)).arg(why),
-                       QStringLiteral("Undo or Restart brings the job back; the other ranks are untouched."));
-            m_link->kill();
-            emit ended_();
-        });
-    });
-    connect(m_gdb, &mi::GdbSession::resumeFailed, this, &RankProcess::onResumeFailed);
-    connect(m_gdb, &mi::GdbSession::notResponding, this, [this](const QString& why) {
-        setSilent(true);
-        emit fault(QStringLiteral("The gdb of rank %1 does not answer: %2.").arg(rankText(m_rank)).arg(why),
-                   QStringLiteral("It may be reading symbols; Kill ends the job if it stays so."));
-    });
     connect(link->gdb(), &mi::MiTransport::received, this, [this] { setSilent(false); });
     connect(link, &agent::AgentLink::statusChanged, this, &RankProcess::onStatus);
-    connect(link, &agent::AgentLink::fault, this, [this](const QString&, const QString& text, const QString& remedy) {
-        emit fault(text, remedy);
+    connect(link, &agent::AgentLink::fault, this, [this](const QString& code, const QString& text, const QString& remedy) {
+        if (!agent::isBackgroundNotice(code.toStdString())) {
+            emit fault(text, remedy);
+        }
     });
     connect(link, &agent::AgentLink::closed, this, [this](const QString& why) {
         const auto lost = [this, why] {
@@ -148,7 +103,37 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
             readLast(lost);
         }
     });
-    m_gdb->initialise([this](Status status) {
+    link->configure(config);
+}
+
+RankProcess::~RankProcess() {
+    m_deferred.reset();
+    // Before the link, whose transport they use. Dead gdbs are kept for the callbacks that still name them.
+    qDeleteAll(findChildren<mi::GdbSession*>(Qt::FindDirectChildrenOnly));
+}
+
+void RankProcess::startGdb(const QString& name) {
+    m_gdb = new mi::GdbSession(m_link->gdb(), this);
+    m_gdb->setObjectName(name);
+    if (m_link->hello().remote) {
+        m_gdb->setDeadline(agent::linkTimeout() + std::chrono::seconds(20)); // a request outlasts an outage
+    }
+    connect(m_gdb, &mi::GdbSession::stateChanged, this, [this](mi::GdbState state) {
+        m_gdbRuns = state == mi::GdbState::Dead ? m_gdbRuns : state == mi::GdbState::Running;
+    });
+    connect(m_gdb, &mi::GdbSession::stopped, this, &RankProcess::onStopped);
+    connect(m_gdb, &mi::GdbSession::exited, this, &RankProcess::onExited);
+    connect(m_gdb, &mi::GdbSession::died, this, &RankProcess::onGdbDied);
+    connect(m_gdb, &mi::GdbSession::resumeFailed, this, &RankProcess::onResumeFailed);
+    connect(m_gdb, &mi::GdbSession::notResponding, this, [this](const QString& why) {
+        setSilent(true);
+        emit fault(QStringLiteral("The gdb of rank %1 does not answer: %2.").arg(rankText(m_rank)).arg(why),
+                   QStringLiteral("It may be reading symbols; Kill ends the job if it stays so."));
+    });
+    m_gdb->initialise([this, gdb = m_gdb](Status status) {
+        if (gdb != m_gdb) {
+            return;
+        }
         if (!status) {
             if (!ended() && !m_killing && m_link->connected()) {
                 emit fault(QStringLiteral("gdb of rank %1 could not be started: %2").arg(rankText(m_rank)).arg(
@@ -161,12 +146,155 @@ RankProcess::RankProcess(RankId rank, agent::AgentLink* link, const agent::RankC
         qCDebug(logRank) << "rank" << m_rank.value() << "gdb is ready";
         tryJoin();
     });
-    link->configure(config);
 }
 
-RankProcess::~RankProcess() {
+void RankProcess::onExited(const mi::StopEvent& event) {
+    if (m_view.past) {
+        return; // the rank has not ended; the agent reports the end of the replay
+    }
+    if (m_link->status().provisional) {
+        // It has not called MPI_Init. The agent reports the next such process, or the end of the wrapper script.
+        m_attached = m_waiting = false;
+        return;
+    }
+    m_lastStop = event;
+    m_lastLibraries = m_gdb->libraries();
+    // The agent's word follows and has the true wait status, but gdb is first to know of a traced process.
+    const int status = event.cause == mi::StopCause::ExitedSignalled ? 0 : (event.exitCode & 0xff) << 8;
+    if (event.cause == mi::StopCause::ExitedSignalled) {
+        m_link->poll();
+        const int signal = signalOfName(event.signalName);
+        if (m_killing && signal == SIGKILL) {
+            setEndedWithJob();
+        } else {
+            m_view.exitSignal = signal;
+            setPhase(RankPhase::Exited, StopWhy::None,
+                     signal > 0 ? killedText(signal) : QStringLiteral("killed by %1").arg(event.signalName));
+        }
+        readLast([this] { emit ended_(); });
+        return;
+    }
+    readLast([this, status] { endOf(status); });
+}
+
+void RankProcess::onGdbDied(const QString& why) {
+    const agent::RankStatus& status = m_link->status();
+    if (ended() || m_killing || (m_view.past && status.replay.ended == trace::PastEnd::Failed)) {
+        return;
+    }
+    if (m_link->connected() && (status.gdbOutdated || (!status.gdbLoss.isEmpty() && ++m_gdbLosses <= kMostGdbLosses))) {
+        replaceGdb();
+        return;
+    }
+    // When the launcher ends the job, gdbs go just before their agents: only a gdb that dies alone is a failure.
+    QTimer::singleShot(kAloneMs, this, [this, why] {
+        if (ended() || m_killing || !m_link->connected()) {
+            return;
+        }
+        setPhase(RankPhase::Failed, StopWhy::None, QStringLiteral("its gdb has died (%1)").arg(why));
+        emit fault(QStringLiteral("The gdb of rank %1 has died (%2); the rank is ended with it.").arg(rankText(m_rank)).arg(why),
+                   QStringLiteral("Undo or Restart brings the job back; the other ranks are untouched."));
+        m_link->kill();
+        emit ended_();
+    });
+}
+
+/// A rank that had been joined is taken over as it is. Any other one is joined from the beginning.
+void RankProcess::replaceGdb() {
+    const agent::RankStatus status = m_link->status();
+    const bool joined = m_takeover || (m_attached && !m_deferred && m_view.phase != RankPhase::Starting);
+    const bool keepsPlace = joined && !status.gdbOutdated;
+    if (m_view.past && !keepsPlace) {
+        m_link->restartGdb(true); // the agent answers with the end of the replay
+        return;
+    }
+    if (status.gdbOutdated && m_stopAddress != 0) {
+        emit warning(QStringLiteral("The stops so far were in a process that has not called MPI_Init. Its rank goes on in a new process."), {});
+    }
+    if (!keepsPlace) {
+        m_takeover.reset();
+    } else if (!m_takeover) {
+        m_takeover = {status.gdbLoss, m_gdbRuns};
+        // Only a plain Continue can be repeated: a step, and a run to some place, depend on the dead gdb's state.
+        const bool toMain = m_startBreakpoint != 0 && m_stopAddress == 0;
+        const bool plain = m_lastResume == mi::Resume::Continue && m_runToBreakpoint == 0 && !toMain;
+        m_pauseWanted = m_pauseWanted || (m_gdbRuns && (!plain || m_gdbLosses > 1));
+    }
+    m_lastStop.breakpoints.clear();
+    emit gdbLost();
     m_deferred.reset();
-    delete m_gdb; // before the link, whose transport it uses
+    m_gdbReady = m_attaching = m_attached = m_gdbRuns = false;
+    m_stopBreakpoint = m_pythonBreakpoint = m_startBreakpoint = m_runToBreakpoint = m_stopsSent = 0;
+    const QVector<mi::Library> libraries = m_gdb->libraries();
+    startGdb(m_gdb->objectName());
+    m_link->restartGdb(!keepsPlace);
+    if (keepsPlace) {
+        deferGdb(libraries); // the user's requests wait until the new gdb has attached
+        m_deferred->want();
+    } else {
+        m_waiting = m_rejoinWanted = m_quietWanted = false;
+        m_work.clear();
+        m_stopAddress = 0;
+        m_thread = 1;
+        m_view.phase = RankPhase::Starting;
+        setPhase(RankPhase::Starting);
+    }
+    emit gdbReplaced();
+}
+
+void RankProcess::takeOver() {
+    // A fault repeats itself. Another signal that had stopped the rank was known only to the dead gdb.
+    const int signal = m_lastStop.cause == mi::StopCause::SignalReceived ? signalOfName(m_lastStop.signalName) : 0;
+    const bool undelivered = !m_takeover->wasRunning && signal > 0 && !isOwnFault(signal) && signal != SIGSTOP &&
+                             signal != SIGINT && signal != SIGTRAP;
+    mi::callHelper(*m_gdb, {}, "takeover.begin",
+                   {QString::number(m_stopAddress, 16), m_thread, undelivered ? m_lastStop.signalName : QString()},
+                   [this, gdb = m_gdb](const Result<QJsonValue>& thread) {
+                       if (gdb == m_gdb && gdb->state() != mi::GdbState::Dead && !ended()) {
+                           finishTakeover(thread ? thread.value().toInt() : m_thread);
+                       }
+                   });
+}
+
+/// `stoppedThread` is 0 if no thread is at the rank's last stop.
+void RankProcess::finishTakeover(int stoppedThread) {
+    const Takeover takeover = *std::exchange(m_takeover, std::nullopt);
+    const bool moved = stopped() && !m_working && m_stopAddress != 0 && stoppedThread == 0;
+    const bool stops = takeover.wasRunning && (m_pauseWanted || m_quietWanted);
+    m_view.thread = m_thread = std::max(stoppedThread, 1);
+    m_gdbLosses = takeover.wasRunning ? m_gdbLosses : 0;
+    const QString outcome = moved                 ? QStringLiteral("is no longer at its stop")
+                            : stopped()           ? QStringLiteral("is still stopped at the same place")
+                            : stops && m_pauseWanted ? QStringLiteral("has been paused")
+                                                  : QStringLiteral("runs on");
+    emit warning(QStringLiteral("The gdb of rank %1 ended with %2 and has been replaced. The rank %3.")
+                     .arg(rankText(m_rank), takeover.loss, outcome),
+                 moved ? QStringLiteral("If gdb was calling a function in it, that call cannot return: go back, or restart the job.")
+                       : QString());
+    endDeferral();
+    if (moved || stops) {
+        m_pauseWanted = m_pauseWanted || moved;
+        m_view.phase = RankPhase::Running;
+        ++m_stopsSent; // the agent's stop counts as the one that was wanted
+        mi::StopEvent event;
+        event.cause = mi::StopCause::SignalReceived;
+        event.signalName = QStringLiteral("SIGSTOP");
+        awaitGdb([this, event] { stopHere(event); });
+    } else if (takeover.wasRunning) {
+        awaitGdb([this] { continueAfterTakeover(); });
+    } else if (!stopped() && (m_pauseWanted || m_quietWanted) && m_stopsSent == 0) {
+        stopByAgent(); // the takeover has discarded the earlier signal
+    }
+}
+
+void RankProcess::continueAfterTakeover() {
+    mi::callHelper(*m_gdb, {}, "takeover.unseen_breakpoint", {}, [this](const Result<QJsonValue>& address) {
+        if (address && !address.value().toString().isEmpty()) {
+            m_gdb->post({.text = "-exec-jump *" + address.value().toString().toLatin1(), .kind = mi::Command::Kind::Resume});
+        } else if (!ended()) {
+            resume(mi::Resume::Continue);
+        }
+    });
 }
 
 void RankProcess::setPhase(RankPhase phase, StopWhy why, const QString& detail) {
@@ -200,14 +328,17 @@ void RankProcess::tryJoin() {
     }
     const agent::RankStatus& status = m_link->status();
     const bool waits = status.atGate || status.state == trace::RankState::Arrived;
-    if (status.pid <= 0 || !status.alive || !(waits || m_joinWanted)) {
+    if (status.pid <= 0 || !status.alive || !(waits || m_joinWanted || m_takeover)) {
         return;
     }
     m_attaching = true;
     qCDebug(logRank) << "rank" << m_rank.value() << "waits; gdb attaches";
     m_view.pid = status.pid;
     m_view.gdbPid = status.gdbPid;
-    const auto attached = [this](Status result) {
+    const auto attached = [this, gdb = m_gdb](Status result) {
+        if (gdb != m_gdb) {
+            return;
+        }
         m_attaching = false;
         if (ended() || m_killing || !m_link->connected()) {
             return;
@@ -267,6 +398,10 @@ void RankProcess::onAttached() {
         });
     }
     watchStopFunction([this] {
+        if (m_takeover) {
+            takeOver();
+            return;
+        }
         if (m_deferred) { // into the stop function, unseen
             m_link->release();
             m_gdb->post({.text = "-exec-continue", .kind = mi::Command::Kind::Resume});
@@ -301,7 +436,10 @@ void RankProcess::onAttached() {
 void RankProcess::watchStopFunction(std::function<void()> done) {
     const quint64 address = m_link->status().stopFunction;
     // A rank that was joined in an earlier library's constructor has not told the address yet, but has the name.
-    auto watched = [this, address, done](const Result<mi::Breakpoint>& bp) {
+    auto watched = [this, address, done, gdb = m_gdb](const Result<mi::Breakpoint>& bp) {
+        if (gdb != m_gdb) {
+            return;
+        }
         if (bp) {
             m_stopBreakpoint = bp.value().number;
         } else if (ended() || m_killing || !m_link->connected()) {
@@ -319,7 +457,10 @@ void RankProcess::watchStopFunction(std::function<void()> done) {
             watched(bp);
             return;
         }
-        m_gdb->deleteBreakpoint(bp.value().number, [this, address, watched](Status) {
+        m_gdb->deleteBreakpoint(bp.value().number, [this, address, watched](Status deleted) {
+            if (!deleted && deleted.error().code == ErrorCode::GdbDied) {
+                return;
+            }
             if (address == 0) {
                 watched(Error{ErrorCode::Cancelled, QStringLiteral("the library is not loaded yet")});
                 return;
@@ -353,11 +494,11 @@ void RankProcess::onStatus(const agent::RankStatus& before, const agent::RankSta
     tryJoin();
     if (m_rejoinWanted && now.atGate) {
         rejoin();
-    } else if (now.atGate && !before.atGate && m_attached && m_view.phase == RankPhase::Running) {
+    } else if (now.atGate && !before.atGate && (m_attached || m_takeover) && m_view.phase == RankPhase::Running) {
         m_link->openGate(); // joined before it came there, and let go since
     }
     if (now.state == trace::RankState::Arrived && before.state != trace::RankState::Arrived) {
-        if (m_deferred) {
+        if (m_deferred && !m_takeover) {
             arriveWithoutGdb();
             return;
         }

@@ -168,10 +168,29 @@ class RankProcess : public QObject {
     void programReplaced(const QString& path, bool recorded);
     void rejoined();   ///< the new program's libraries are there; it goes on by itself
     void fault(const QString& text, const QString& remedy);
+    void warning(const QString& text, const QString& remedy);
+    void gdbLost(); ///< the rank has survived its gdb, which gdb() still returns
+    /// gdb() is a new one, without breakpoints. If attached(), it takes requests at once; otherwise joined() follows.
+    void gdbReplaced();
 
   private:
     enum class Plan { None, FinishThenNext, FinishThenStep };
 
+    /// While a new gdb takes the rank over from one that has died.
+    struct Takeover {
+        QString loss; ///< how that one died
+        bool wasRunning = false;
+    };
+
+    void startGdb(const QString& name);
+    void onExited(const mi::StopEvent& event);
+    void onGdbDied(const QString& why);
+    void replaceGdb();
+    void takeOver();
+    void finishTakeover(int stoppedThread);
+    void continueAfterTakeover();
+    /// Reports a stop for which gdb has sent no record.
+    void stopHere(mi::StopEvent event);
     void tryJoin();
     void onAttached();
     void arriveWithoutGdb();
@@ -200,8 +219,11 @@ class RankProcess : public QObject {
 
     RankId m_rank;
     agent::AgentLink* m_link;
-    mi::GdbSession* m_gdb;
+    mi::GdbSession* m_gdb = nullptr;
     std::unique_ptr<DeferredGdb> m_deferred;
+    std::optional<Takeover> m_takeover;
+    int m_gdbLosses = 0; ///< since the rank was last stopped under a working gdb
+    bool m_gdbRuns = false; ///< the last state of a living gdb
     RankView m_view;
     mi::StopEvent m_lastStop;
     QVector<mi::Library> m_lastLibraries;

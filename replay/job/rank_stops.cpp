@@ -291,6 +291,7 @@ void RankProcess::afterStop() {
     }
     m_pauseWanted = false;
     m_runToBreakpoint = 0;
+    m_gdbLosses = 0;
     setPhase(RankPhase::Stopped, why, detail);
     emit stoppedNow();
 }

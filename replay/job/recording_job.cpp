@@ -1,5 +1,6 @@
 #include "replay/job/recording_job.h"
 
+#include "gdbmi/host/background_processes.h"
 #include "replay/files/store_setup.h"
 #include "replay/job/launch_plan.h"
 #include "replay/job/recording_job_rank.h"
@@ -227,8 +228,10 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
         add(ChunkType::Modules, rank.number, rank.modules);
     });
     connect(link, &agent::AgentLink::fault, this,
-            [this, &rank](const QString&, const QString& text, const QString& remedy) {
-                rank.faults += bytesOf(text) + '\n';
+            [this, &rank](const QString& code, const QString& text, const QString& remedy) {
+                if (code != QLatin1StringView(agent::kBackgroundEndedCode)) {
+                    rank.faults += bytesOf(text) + '\n';
+                }
                 sayFault(remedy.isEmpty() ? text : text + u' ' + remedy);
             });
     connect(link, &agent::AgentLink::closed, this, [this, &rank] { onClosed(rank); });

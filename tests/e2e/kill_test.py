@@ -5,7 +5,8 @@ usage: kill_test.py --stopline BIN --program LONGRUN --victim window|agent|gdb|m
        kill_test.py --stopline BIN --program LONGRUN --victim agent|mpirun|job --last [--launcher MPIRUN]
        kill_test.py --stopline BIN --program LONGRUN --victim window --starting mpirun|agent|gdb
 
-For a rank the session must go on: the rank is shown as killed, the others stay as they were. With --starting the window
+For a rank the session must go on: the rank is shown as killed, the others stay as they were. A gdb is replaced,
+and then the window is told to end. With --starting the window
 gets a SIGTERM as soon as such a process exists, and must end with 143. With --last the ranks have come
 far since anybody looked at them; all that they have done must be there afterwards, and come again in a replay.
 """
@@ -77,7 +78,7 @@ def main():
         lines += ["replay", *stays, *outputs, "quit"]
         arguments = [str(ROUNDS), "1000", "stay"]
     else:
-        one_rank = options.victim in ("rank", "gdb")
+        one_rank = options.victim == "rank"
         if options.stopped and not one_rank:
             lines.append("expect not ranks contains paused within 30")
         lines += ["expect ranks contains killed within 30" if one_rank else "wait exited", "ranks", "quit"]
@@ -127,15 +128,17 @@ def main():
         if process.wait(60) not in (128 + signal.SIGTERM, -signal.SIGTERM):
             failures.append(f"exit code {process.returncode}, expected {128 + signal.SIGTERM}")
         killed = time.monotonic()
-    if options.victim in ("rank", "gdb"):
+    if options.victim == "gdb":
+        if not until(25, lambda: any("has been replaced" in line for line in output)):
+            failures.append("the gdb is not replaced")
+        process.terminate()
+    if options.victim == "rank":
         process.wait(60)
         reader.join(5)
         shown = [line for line in output if re.match(r"\[\d\] ", line)]
         gone = [line for line in shown if re.search(r"killed|failed|signal 9", line)]
-        if options.victim == "rank" and len(gone) != 1:
+        if len(gone) != 1:
             failures.append(f"{len(gone)} ranks are shown as killed, expected 1")
-        if options.victim == "gdb" and len(gone) < 1:
-            failures.append("no rank is shown as failed")
         killed = time.monotonic()
     elif options.victim != "window":
         process.wait(150)

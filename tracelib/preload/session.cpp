@@ -1,6 +1,8 @@
 // From the constructor to the claim: which process is the rank, and where it waits for its debugger.
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/checks/checks.h"
+#include "tracelib/preload/displaced.h"
+#include "tracelib/preload/interpose.h"
 #include "tracelib/preload/order/forced.h"
 #include "tracelib/preload/python/python_rank.h"
 #include "tracelib/preload/rank.h"
@@ -39,6 +41,7 @@ trace::RecorderMemory recorderMemory;
 char mapPath[PATH_MAX];
 std::size_t mapBytes;
 std::atomic<bool> spinLock;
+bool wasForked; ///< from the process that had claimed the mapping
 
 constexpr const char* kVersionString = "stopline-mpi 0.1.0";
 
@@ -56,6 +59,7 @@ TimeNs toleranceWanted() {
 void forget() {
     rank.recording.store(false, std::memory_order_relaxed);
     rank.owner = false;
+    wasForked = true;
 }
 
 bool isFit(const MappingHeader& header) {
@@ -155,11 +159,63 @@ void openOrder(const MappingHeader& header) {
     forced.follow(static_cast<const std::byte*>(log), bytes);
 }
 
-/// True when the process that claimed the mapping is gone and never recorded anything: a helper program of a
-/// script.
-bool isAbandoned(const MappingHeader& header, std::int32_t owner) {
-    return header.eventCount.load(std::memory_order_acquire) == 0 &&
-           (owner == rank.pid || (kill(owner, 0) != 0 && errno == ESRCH));
+bool hasAgent() {
+    char path[PATH_MAX];
+    return findAgent(path, sizeof path);
+}
+
+/// A process that calls MPI_Init with these variables takes the rank's place in the launcher's job.
+bool hasLauncherPlace() {
+    return std::getenv("PMIX_RANK") != nullptr || std::getenv("PMI_RANK") != nullptr;
+}
+
+/// Enters this process in the mapping. A wrapper script may have run other MPI-linked programs before: one that
+/// has recorded nothing gives way when it has ended, or when this process calls MPI_Init.
+bool takeMapping(MappingHeader& header, bool inInit) {
+    constexpr TimeNs kLookNs = 2'000'000;
+    while (true) {
+        // The agent answers a cleared pid with new logs and the state Absent.
+        const bool isFresh = header.state.load() == static_cast<std::uint32_t>(RankState::Absent);
+        std::int32_t owner = header.pid.load();
+        if (owner == rank.pid && header.eventCount.load() == 0) {
+            // The same process after an exec. Its debugger has to learn where the stop function is now.
+            header.gateOpen.store(0, std::memory_order_release);
+            return true;
+        }
+        if (owner == 0 && !isFresh && hasAgent()) {
+            futexWait(header.state, header.state.load(), kLookNs);
+        } else if (owner == 0) {
+            if (header.pid.compare_exchange_strong(owner, rank.pid)) {
+                return true;
+            }
+        } else if (header.eventCount.load() != 0) {
+            return false;
+        } else if ((kill(owner, 0) != 0 && errno == ESRCH) || (inInit && !wasForked && hasLauncherPlace() && hasAgent())) {
+            header.pid.compare_exchange_strong(owner, 0);
+            header.stateSequence.fetch_add(1);
+            futexWake(header.stateSequence);
+        } else {
+            if (inInit && wasForked) {
+                complain("MPI_Init was called in a forked child of the program", 0);
+            }
+            return false;
+        }
+    }
+}
+
+/// Leaves the default action in effect. The handler exists so that the rank survives a breakpoint that it hits
+/// while gdb is dying: the agent finds the thread at the handler's entry, and takes it back.
+void onTrap(int number) {
+    STOPLINE_NEXT(signal)(number, SIG_DFL);
+    raise(number);
+}
+
+void catchTraps() {
+    struct sigaction action {};
+    if (STOPLINE_NEXT(sigaction)(SIGTRAP, nullptr, &action) == 0 && action.sa_handler == SIG_DFL) {
+        action.sa_handler = onTrap;
+        STOPLINE_NEXT(sigaction)(SIGTRAP, &action, nullptr);
+    }
 }
 
 } // namespace
@@ -226,6 +282,9 @@ void futexWait(std::atomic<std::uint32_t>& word, std::uint32_t value, TimeNs tim
 }
 
 void setState(RankState state) {
+    if (isDisplaced()) {
+        return;
+    }
     const int savedErrno = errno;
     rank.header->state.store(static_cast<std::uint32_t>(state), std::memory_order_release);
     rank.header->stateSequence.fetch_add(1, std::memory_order_acq_rel);
@@ -251,6 +310,9 @@ void waitAtGate(Gate gate) {
         // With a limit: an agent that only stores the word is heard as well.
         futexWait(header.gateOpen, 0, 50'000'000);
     }
+    if (debuggerIsThere()) {
+        catchTraps();
+    }
     bookHeld(begin, heldAtBegin);
     setState(RankState::Running);
     errno = savedErrno;
@@ -271,9 +333,9 @@ int growFile(void*, std::uint64_t bytes) {
     return error;
 }
 
-bool claim() {
+static bool claimAt(bool inInit) {
     if (rank.owner) {
-        return true;
+        return rank.owner = !isDisplaced();
     }
     if (rank.header == nullptr) {
         rank.header = openMapping();
@@ -283,18 +345,10 @@ bool claim() {
     }
     MappingHeader& header = *rank.header;
     rank.pid = getpid();
-    std::int32_t owner = 0;
-    while (!header.pid.compare_exchange_strong(owner, rank.pid, std::memory_order_acq_rel)) {
-        if (!isAbandoned(header, owner)) {
-            munmap(rank.header, mapBytes);
-            rank.header = nullptr;
-            return false;
-        }
-        if (owner == rank.pid) {
-            // The same process after an exec. Its debugger has to learn where the stop function is now.
-            header.gateOpen.store(0, std::memory_order_release);
-            break;
-        }
+    if (!takeMapping(header, inInit)) {
+        munmap(rank.header, mapBytes);
+        rank.header = nullptr;
+        return false;
     }
     rank.owner = true;
     pthread_atfork(nullptr, nullptr, forget);
@@ -330,12 +384,16 @@ bool claim() {
     return true;
 }
 
+bool claim() {
+    return claimAt(true);
+}
+
 __attribute__((constructor)) static void load() {
     const LibraryScope scope;
     const int savedErrno = errno;
     findClocks();
     // A process that is not linked with MPI may come to it later, as python does; until then only its inputs are noted.
-    if (notePath() && mpiIsLinked() && claim()) {
+    if (notePath() && mpiIsLinked() && claimAt(false)) {
         rank.header->mpiLinked.store(1, std::memory_order_release);
         waitAtGate(Gate::Constructor);
     } else if (mapPath[0] != '\0' && !mpiIsLinked()) {

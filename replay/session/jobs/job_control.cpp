@@ -1,5 +1,6 @@
 #include "replay/session/jobs/job_control.h"
 
+#include "gdbmi/host/background_processes.h"
 #include "replay/job/countdown.h"
 #include "replay/job/launch_plan.h"
 #include "replay/job/rank_table.h"
@@ -162,6 +163,13 @@ void JobControl::listenTo(Job* started, bool replay) {
     });
     connect(started, &Job::rankAdded, this, [this, started](RankProcess* rank) {
         if (m_ranks.job() == started) {
+            // Also heard after another job has replaced this one.
+            connect(rank->link(), &agent::AgentLink::fault, this,
+                    [this](const QString& code, const QString& text, const QString& remedy) {
+                        if (agent::isBackgroundNotice(code.toStdString()) && m_notices.firstTime(text)) {
+                            m_notices.say(Severity::Warning, text, remedy);
+                        }
+                    });
             emit rankAdded(rank);
         }
     });

@@ -182,9 +182,22 @@ void AssignmentLog::configure(RankId rank, agent::RankConfig& config) const {
 
 void AssignmentLog::watch(RankProcess* rank) {
     connect(rank, &RankProcess::joined, this, [this, rank] { install(rank, shown()); });
-    connect(rank->gdb(), &mi::GdbSession::consoleOutput, this, [this](const QString& text) {
-        if (text.startsWith(u"stopline-assignment ")) {
-            report(text.section(u' ', 1, 1).toInt(), text.section(u' ', 2).trimmed());
+    const auto listen = [this, rank] {
+        connect(rank->gdb(), &mi::GdbSession::consoleOutput, this, [this](const QString& text) {
+            if (text.startsWith(u"stopline-assignment ")) {
+                report(text.section(u' ', 1, 1).toInt(), text.section(u' ', 2).trimmed());
+            }
+        });
+    };
+    listen();
+    connect(rank, &RankProcess::gdbReplaced, this, [this, rank, listen] {
+        listen();
+        if (rank->attached()) {
+            std::vector<Assignment> due = shown();
+            std::erase_if(due, [this](const Assignment& one) {
+                return one.madeInJob == m_scope.serial() || one.appliedInJob == m_scope.serial();
+            });
+            install(rank, due);
         }
     });
 }

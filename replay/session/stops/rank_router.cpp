@@ -92,6 +92,30 @@ void RankRouter::watch(RankProcess* rank) {
             m_notices.say(Severity::Error, text, remedy);
         }
     });
+    connect(rank, &RankProcess::warning, this, [this, rank](const QString& text, const QString& remedy) {
+        if (m_ranks.current(rank->rank()) == rank) {
+            m_notices.say(Severity::Warning, text, remedy);
+        }
+    });
+    listen(&RankProcess::gdbLost, [this, rank] { emit gdbLost(rank); });
+    connect(rank, &RankProcess::gdbReplaced, this, [this, rank] {
+        watchGdb(rank);
+        if (rank->attached()) {
+            rank->gdb()->loadUserLibraries([](const Status&) {});
+        }
+        if (rank->attached() && m_ranks.current(rank->rank()) == rank) {
+            m_breakpoints.applyTo(rank, [] {});
+        }
+    });
+    watchGdb(rank);
+    connect(rank->link(), &agent::AgentLink::output, this, [this, rank](int stream, const QByteArray& bytes) {
+        if (m_ranks.live(rank->rank()) == rank) {
+            m_io.addOutput(rank->rank(), stream, bytes);
+        }
+    });
+}
+
+void RankRouter::watchGdb(RankProcess* rank) {
     connect(rank->gdb(), &mi::GdbSession::conditionFailed, this,
             [this, rank](int number, const QString& why) {
                 if (m_ranks.current(rank->rank()) == rank) {
@@ -102,11 +126,6 @@ void RankRouter::watch(RankProcess* rank) {
             [this, rank](int id, const QString& text) { m_breakpoints.onLogged(rank->rank(), id, text); });
     connect(rank->gdb(), &mi::GdbSession::hitIgnored, this,
             [this, rank](int id) { m_breakpoints.onIgnored(rank->rank(), id); });
-    connect(rank->link(), &agent::AgentLink::output, this, [this, rank](int stream, const QByteArray& bytes) {
-        if (m_ranks.live(rank->rank()) == rank) {
-            m_io.addOutput(rank->rank(), stream, bytes);
-        }
-    });
 }
 
 } // namespace stopline::replay

@@ -23,7 +23,7 @@ class TraceFollower;
 /// Routes the signals of rank processes to the parts that handle them. Only a rank's current process is
 /// heard, and only its live process supplies trace and output.
 class RankRouter : public QObject {
-
+    Q_OBJECT
   public:
     RankRouter(Core& core, RecordSystem& record, BreakpointTable& breakpoints, RankStarter& starter,
                StopHandler& stopHandler);
@@ -31,8 +31,13 @@ class RankRouter : public QObject {
     void addLive(RankProcess* rank);
     void onCurrentChanged(RankId rank);
 
+  signals:
+    /// The rank's current process has survived its gdb, whose breakpoints are gone.
+    void gdbLost(stopline::replay::RankProcess* rank);
+
   private:
     void watch(RankProcess* rank);
+    void watchGdb(RankProcess* rank);
 
     SessionEvents& m_events;
     const RankTable& m_ranks;

@@ -1,5 +1,7 @@
 #include "replay/session/stops/stop_system.h"
 
+#include "replay/describe/words.h"
+
 namespace stopline::replay {
 
 StopSystem::StopSystem(Core& core, RecordSystem& record)
@@ -20,6 +22,14 @@ StopSystem::StopSystem(Core& core, RecordSystem& record)
                          m_locator.forget(rank);
                          router.onCurrentChanged(rank);
                      });
+    QObject::connect(&router, &RankRouter::gdbLost, [this, &core](RankProcess* rank) {
+        breakpoints.leaveProcess(rank->rank(), nullptr);
+        runToLine.leave(rank);
+        if (core.rewind.moving() && !rank->link()->status().gdbOutdated &&
+            rank->view().phase != RankPhase::Starting) {
+            core.rewind.cancel(QStringLiteral("the gdb of rank %1 has died").arg(rankText(rank->rank())));
+        }
+    });
     QObject::connect(&stopHandler, &StopHandler::stopping, [this, &record](RankProcess* rank) {
         inspector.selectFrame(rank->rank(), std::nullopt);
         breakpoints.onStopped(rank);

@@ -19,15 +19,19 @@ namespace stopline::replay {
 
 namespace {
 
-/// A handle names its process: another process of the same rank counts its values from one again.
+QString keeperOf(const RankProcess& process) {
+    return QStringLiteral("%1.%2").arg(process.link()->status().pid).arg(process.link()->status().gdbPid);
+}
+
+/// A handle names its process and its gdb: any other one counts its values from one again.
 QString handleOf(const RankProcess& process, const QString& gdbName) {
-    return QStringLiteral("%1/%2").arg(process.link()->status().pid).arg(gdbName);
+    return QStringLiteral("%1/%2").arg(keeperOf(process), gdbName);
 }
 
 /// gdb's name of a value, or nothing when the gdb that keeps it is gone.
 std::optional<QString> gdbNameOf(const RankProcess& process, const QString& handle) {
     const qsizetype slash = handle.indexOf(u'/');
-    if (slash < 0 || handle.left(slash) != QString::number(process.link()->status().pid)) {
+    if (slash < 0 || handle.left(slash) != keeperOf(process)) {
         return std::nullopt;
     }
     return handle.mid(slash + 1);

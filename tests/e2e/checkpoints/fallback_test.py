@@ -100,7 +100,7 @@ class Tests(Case):
         self.killed_in_the_past("ring", 4)
 
     def test_killed_gdb(self) -> None:
-        self.killed_in_the_past("gdb")
+        self.killed_in_the_past("gdb", noticed="-stack; stack; expect state all stopped at stopline")
 
     def test_killed_agent(self) -> None:
         self.killed_in_the_past("stopline-agent")

@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/checkpoint/descriptors.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
+#include "tracelib/preload/displaced.h"
 #include "tracelib/preload/inputs/logged_descriptors.h"
 #include "tracelib/preload/inputs/values_impl.h"
 
@@ -45,7 +46,7 @@ void InputCall::enable() {
 
 InputCall::InputCall(const char* function)
     : m_function(function), m_outermost(!thread.inInput),
-      m_active(inputsEnabled && m_outermost && !thread.inLibrary && replayLayer.usesLog()) {
+      m_active(inputsEnabled && m_outermost && !thread.inLibrary && replayLayer.usesLog() && !isDisplaced()) {
     setInInput(true);
     if (m_active) {
         m_query.key = trace::contentHash(function, std::strlen(function));

@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/aside.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
+#include "tracelib/preload/displaced.h"
 #include "tracelib/preload/inputs/heap.h"
 #include "tracelib/preload/inputs/input_call.h"
 #include "tracelib/preload/rank.h"
@@ -182,6 +183,9 @@ void noteValue(ValueKind kind, std::int64_t value, const std::byte* random) {
         if (extra <= trace::kMaxRandomBytes && values.used + trace::ValueWriter::kItemBytes + extra <= kEarlyBytes) {
             values.used += writer.put(values.out + values.used, kind, 0, value, random);
         }
+        return;
+    }
+    if (isDisplaced()) {
         return;
     }
     static constinit std::atomic<bool> writing{false}; // the checks write from any thread

@@ -56,12 +56,13 @@ TEST_P(Kill, Agent) {
 TEST_P(Kill, Gdb) {
     ::kill(static_cast<pid_t>(link(1)->status().gdbPid), SIGKILL);
     if (GetParam()) {
-        // It was attached: its rank goes with it, the others stay until the window says so.
+        // It was attached: its rank survives, and waits for the window to ask for another one.
+        EXPECT_TRUE(window.waitFor("the loss", [&] { return link(1)->status().gdbPid == 0; }));
+        EXPECT_EQ(link(1)->status().gdbLoss, QStringLiteral("signal 9 (Killed)"));
+        EXPECT_TRUE(link(1)->status().alive);
+        EXPECT_TRUE(window.ranks[1].faults.isEmpty());
+        link(1)->kill();
         EXPECT_TRUE(window.waitFor("the rank's end", [&] { return link(1)->status().ended; }));
-        EXPECT_TRUE(window.waitFor("the fault", [&] { return !window.ranks[1].faults.isEmpty(); }));
-        EXPECT_TRUE(window.ranks[1].faults.value(0).startsWith(QStringLiteral("gdb-died")));
-        EXPECT_EQ(link(1)->status().gdbPid, 0);
-        EXPECT_TRUE(link(0)->status().alive);
         link(1)->finish();
     } else {
         // Nothing depended on it yet: another one takes its place, told what the first had been told.

@@ -1,0 +1,90 @@
+#include "gdbmi/agent/leftover_breakpoints.h"
+
+#include "gdbmi/image/elf_file.h"
+#include "gdbmi/image/process_maps.h"
+
+#include <algorithm>
+#include <array>
+#include <fcntl.h>
+#include <unistd.h>
+#include <vector>
+
+namespace stopline::agent {
+namespace {
+
+constexpr std::uint64_t kCodePageBytes = 4096;
+constexpr std::uint8_t kInt3 = 0xcc;
+using CodePage = std::array<std::uint8_t, kCodePageBytes>;
+
+image::FileDescriptor openForRescue(const std::string& path, int flags) {
+    return image::FileDescriptor(::open(path.c_str(), flags | O_CLOEXEC));
+}
+
+/// The pages that are private copies, and so have been written to. All pages if the kernel does not tell.
+std::vector<std::uint64_t> writtenPages(int pagemap, const image::Mapping& code) {
+    constexpr std::uint64_t kPresentOrSwapped = 3ULL << 62;
+    constexpr std::uint64_t kOfFile = 1ULL << 61;
+    std::vector<std::uint64_t> entries((code.end - code.begin) / kCodePageBytes);
+    const std::size_t bytes = entries.size() * sizeof(std::uint64_t);
+    const auto first = static_cast<off_t>(code.begin / kCodePageBytes * sizeof(std::uint64_t));
+    const bool known = ::pread(pagemap, entries.data(), bytes, first) == static_cast<ssize_t>(bytes);
+    std::vector<std::uint64_t> pages;
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+        if (!known || ((entries[i] & kPresentOrSwapped) != 0 && (entries[i] & kOfFile) == 0)) {
+            pages.push_back(code.begin + i * kCodePageBytes);
+        }
+    }
+    return pages;
+}
+
+/// Libraries such as UCX patch code too, so only a run of changed bytes that are all int3 counts as gdb's.
+void findBreakpoints(const CodePage& memory, const CodePage& file, std::uint64_t page,
+                     RemovedBreakpoints& found) {
+    for (std::size_t begin = 0; begin < memory.size(); ++begin) {
+        std::size_t end = begin;
+        bool onlyInt3 = true;
+        for (; end < memory.size() && memory[end] != file[end]; ++end) {
+            onlyInt3 = onlyInt3 && memory[end] == kInt3;
+        }
+        for (; begin < end; ++begin) {
+            if (onlyInt3) {
+                found.originals[page + begin] = file[begin];
+            }
+        }
+    }
+}
+
+} // namespace
+
+RemovedBreakpoints removeLeftoverBreakpoints(pid_t pid) {
+    const std::string process = "/proc/" + std::to_string(pid);
+    const image::FileDescriptor memory = openForRescue(process + "/mem", O_RDWR);
+    const image::FileDescriptor pagemap = openForRescue(process + "/pagemap", O_RDONLY);
+    RemovedBreakpoints found;
+    for (const image::Mapping& code : image::mapsOf(pid)) {
+        if (!code.isCode() || code.shared || code.writable) {
+            continue;
+        }
+        const image::FileDescriptor file = openForRescue(
+            code.deleted ? image::pathOfDeleted(pid, code) : process + "/root" + code.path, O_RDONLY);
+        for (const std::uint64_t page : writtenPages(pagemap.get(), code)) {
+            CodePage now{};
+            CodePage original{};
+            const auto offset = static_cast<off_t>(code.offset + page - code.begin);
+            if (::pread(memory.get(), now.data(), now.size(), static_cast<off_t>(page)) > 0 &&
+                ::pread(file.get(), original.data(), original.size(), offset) > 0) {
+                findBreakpoints(now, original, page, found);
+            } else {
+                found.uncheckedFile = code.path;
+            }
+        }
+    }
+    for (const auto& [address, byte] : found.originals) {
+        if (::pwrite(memory.get(), &byte, 1, static_cast<off_t>(address)) != 1) {
+            found.uncheckedFile = process + "/mem";
+        }
+    }
+    return found;
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,64 @@
+#include "gdbmi/host/background_processes.h"
+
+#include "tracelib/format/mapping.h"
+
+#include <filesystem>
+#include <fstream>
+#include <set>
+#include <sstream>
+#include <unistd.h>
+
+namespace stopline::agent {
+namespace {
+
+/// False for a zombie.
+bool hasRankEnvironment(const std::filesystem::path& process) {
+    std::ifstream environment(process / "environ");
+    for (std::string entry; std::getline(environment, entry, '\0');) {
+        if (entry.starts_with(std::string(trace::kMapVariable) + '=')) {
+            return true;
+        }
+    }
+    return false;
+}
+
+} // namespace
+
+std::vector<BackgroundProcess> programChildren() {
+    std::vector<BackgroundProcess> found;
+    std::error_code error;
+    for (std::filesystem::directory_iterator it("/proc", error), end; it != end; it.increment(error)) {
+        const auto pid = static_cast<pid_t>(std::strtol(it->path().filename().c_str(), nullptr, 10));
+        const pid_t session = pid > 0 ? ::getsid(pid) : -1;
+        const bool inOwnSession = session != ::getsid(0);
+        // Checkpoints and replays have process groups of their own in the agent's session.
+        if (session < 0 || (!inOwnSession && ::getpgid(pid) != ::getpgrp())) {
+            continue;
+        }
+        std::string stat;
+        std::getline(std::ifstream(it->path() / "stat"), stat, '\0');
+        const std::size_t open = stat.find('(');
+        const std::size_t close = stat.rfind(')');
+        char state = 0;
+        pid_t parent = 0;
+        if (close != std::string::npos && std::istringstream(stat.substr(close + 1)) >> state >> parent &&
+            parent == ::getpid() && hasRankEnvironment(it->path())) {
+            found.push_back({pid, stat.substr(open + 1, close - open - 1), inOwnSession});
+        }
+    }
+    return found;
+}
+
+std::string namesOf(const std::vector<BackgroundProcess>& processes) {
+    std::set<std::string> names;
+    for (const BackgroundProcess& process : processes) {
+        names.insert(process.name);
+    }
+    std::string text;
+    for (const std::string& name : names) {
+        text += (text.empty() ? "" : ", ") + name;
+    }
+    return text;
+}
+
+} // namespace stopline::agent

@@ -1,0 +1,29 @@
+"""Takes over a rank whose gdb has died. The agent has repaired it, and stopped it with SIGSTOP."""
+import os
+import re
+import signal
+
+import gdb  # type: ignore
+
+
+def begin(stop_address: str, thread: int, undelivered: str) -> int:
+    """Returns this gdb's number of the thread that was stopped at the address, or 0 if none is there."""
+    # Ends the job-control stop and discards the SIGSTOPs that are still pending. gdb keeps the threads stopped.
+    gdb.execute("handle SIGCONT nostop noprint pass", to_string=True)
+    os.kill(gdb.selected_inferior().pid, signal.SIGCONT)
+    selected = gdb.selected_thread()
+    for candidate in sorted(gdb.selected_inferior().threads(), key=lambda one: (one.num != thread, one.num)):
+        candidate.switch()
+        if gdb.newest_frame().pc() == int(stop_address, 16):
+            if undelivered:
+                gdb.execute(f"queue-signal {undelivered}")
+            return int(candidate.num)
+    selected.switch()
+    return 0
+
+
+def unseen_breakpoint() -> str:
+    """The address of a breakpoint that the selected thread has just reached. `continue` would step over it."""
+    frame = gdb.newest_frame()
+    listed = re.search(rf"\by\s+0x0*{frame.pc():x}\b", gdb.execute("info breakpoints", to_string=True))
+    return hex(frame.pc()) if listed and int(frame.read_register("orig_rax")) < 0 else ""
