@@ -1,5 +1,6 @@
 // From the constructor to the claim: which process is the rank, and where it waits for its debugger.
 #include "tracelib/preload/checkpoint/replay_layer.h"
+#include "tracelib/files/system.h"
 #include "tracelib/preload/checks/checks.h"
 #include "tracelib/preload/displaced.h"
 #include "tracelib/preload/interpose.h"
@@ -323,7 +324,7 @@ int growFile(void*, std::uint64_t bytes) {
     const int fd = open(mapPath, O_RDWR | O_CLOEXEC);
     int error = fd < 0 ? errno : 0;
     if (fd >= 0) {
-        error = posix_fallocate(fd, 0, static_cast<off_t>(bytes));
+        error = stopline::files::sys::fitsSizeLimit(bytes) ? posix_fallocate(fd, 0, static_cast<off_t>(bytes)) : EFBIG;
         close(fd);
     }
     if (error != 0) {

@@ -1,5 +1,6 @@
 #include "tracelib/preload/inputs/values_impl.h"
 
+#include "tracelib/files/system.h"
 #include "tracelib/preload/aside.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/displaced.h"
@@ -122,7 +123,7 @@ bool makeRoom(std::size_t bytes) {
         return true;
     }
     const std::uint64_t larger = values.fileBytes + trace::kValueGrowBytes;
-    if (wanted > larger || larger > trace::kValueBytes) {
+    if (wanted > larger || larger > trace::kValueBytes || !stopline::files::sys::fitsSizeLimit(larger)) {
         return false;
     }
     const LibraryScope scope;
