@@ -15,7 +15,8 @@ trace::EventDetails Evidence::arguments(CallRef call) const {
 }
 
 trace::EventDetails Evidence::results(CallRef call) const {
-    return finished(call) ? *timeline.sharedDetails(call.rank, timeline.call(call).endDetails) : trace::EventDetails();
+    return finished(call) ? *timeline.sharedDetails(call.rank, timeline.call(call).endDetails)
+                          : trace::EventDetails();
 }
 
 QString Evidence::nameOf(CallRef call) const {
@@ -142,6 +143,11 @@ void addRecordedRanks(Evidence& evidence, const LoadedRecording& loaded) {
     for (std::size_t i = 0; i < std::min(evidence.ranks.size(), loaded.ranks.size()); ++i) {
         const RecordedRank& recorded = loaded.file.ranks[i];
         evidence.ranks[i].values = QByteArray::fromStdString(recorded.values);
+        for (std::size_t part = 1; part < trace::kFaultWords.size(); ++part) {
+            if (recorded.faults.find(trace::kFaultWords.at(part).text) != std::string::npos) {
+                evidence.ranks[i].faultyPart = trace::LibraryPart(part);
+            }
+        }
         evidence.timedOut = evidence.timedOut || recorded.endedBy == kEndedByTimeout;
         const MaybeCall last = evidence.lastCall(RankId(std::int32_t(i)));
         if (loaded.ranks[i].insideCall ||

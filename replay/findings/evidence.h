@@ -3,6 +3,7 @@
 #include "replay/findings/finding.h"
 #include "replay/findings/recorded_stacks.h"
 #include "replay/timeline/deadlock_search.h"
+#include "tracelib/format/library_notices.h"
 
 namespace stopline::replay {
 
@@ -17,6 +18,7 @@ struct Evidence {
         QByteArray values; ///< its value log, with the results of its own checks
         int signal = 0;    ///< a fatal one at which gdb has stopped it
         CallStack stackAtSignal = {};
+        trace::LibraryPart faultyPart = trace::LibraryPart::None; ///< of the preloaded library
     };
 
     explicit Evidence(const Timeline& of) : timeline(of), ranks(std::size_t(of.rankCount())) {}

@@ -88,6 +88,14 @@ bool findCrash(const Evidence& evidence, const CheckResults& results, RankId ran
     const int signal =
         state.signal == 0 && end != nullptr && end->kind == RankEnd::Kind::Signal ? end->code : state.signal;
     const MaybeCall last = evidence.lastCall(rank);
+    if (state.faultyPart != trace::LibraryPart::None) {
+        const trace::FaultWords& words = trace::kFaultWords.at(std::size_t(state.faultyPart));
+        findings.add(
+            FindingKind::StoplineFault,
+            u"Rank %1 %2 %3"_s.arg(rankText(rank), QLatin1String(words.text), QLatin1String(words.remedy)),
+            {evidence.lastSide(rank)});
+        return true;
+    }
     if (const CheckResults::Note* verdict = endNote(results, 0, true)) {
         reportCrash(rank, u"was stopped by AddressSanitizer for a %1"_s.arg(QString::fromUtf8(verdict->text)),
                     failurePlace(evidence, rank, verdict), findings);

@@ -106,6 +106,8 @@ std::span<const FindingRule> findingRules() {
          u"Call the matching free function, or MPI_File_close."},
         {u"mpi-error", Error, u"MPI ended the job with an error that no other finding explains.",
          u"See MPI's message in the program's output."},
+        {u"stopline-fault", Error, u"A rank crashed inside Stopline's library, and not in the program.",
+         u"Use the option that the text names, and report the fault."},
         {u"crash", Error, u"A rank crashed.", u"Replay the recording to stop at the crash."},
         {u"abort", Error, u"A rank called MPI_Abort.", u"See the program's output."},
         {u"exit-code", Error, u"The job ended with an error code.", u"See the program's output."},

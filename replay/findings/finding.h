@@ -48,6 +48,7 @@ enum class FindingKind {
     WindowLeak,
     HandleLeak,
     MpiError,
+    StoplineFault,
     Crash,
     Abort,
     ExitCode,

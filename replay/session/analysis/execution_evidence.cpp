@@ -3,6 +3,7 @@
 #include "gdbmi/native/native_text.h"
 #include "replay/describe/call_words.h"
 #include "replay/describe/signals.h"
+#include "replay/job/library_fault.h"
 #include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/session/core/core.h"
@@ -155,6 +156,11 @@ bool ExecutionEvidence::readsCrashes(const std::function<void()>& done) {
         const EventIndex event = process->view().place.event;
         if (!m_crashes.contains(rank) || m_crashes[rank].event != event) {
             m_crashes[rank] = {event, signal, std::nullopt};
+            askFaultyPart(*process, [this, rank](trace::LibraryPart part) { // answered before the stack
+                if (m_crashes.contains(rank)) {
+                    m_crashes[rank].faultyPart = part;
+                }
+            });
             readSourceStack(process, process->thread(), kMostFrames,
                             [this, rank, done](const Result<QVector<mi::Frame>>& frames) {
                                 if (m_crashes.contains(rank)) {
@@ -221,6 +227,7 @@ Evidence ExecutionEvidence::collect() {
         if (const auto crash = m_crashes.find(rank);
             crash != m_crashes.end() && crash->second.event == last) {
             state.signal = crash->second.signal;
+            state.faultyPart = crash->second.faultyPart;
             state.stackAtSignal = crash->second.stack.value_or(CallStack());
         }
         if (opened == nullptr) {

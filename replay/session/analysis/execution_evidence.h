@@ -43,6 +43,7 @@ class ExecutionEvidence {
         EventIndex event{0};
         int signal = 0;
         std::optional<CallStack> stack; ///< nothing: gdb has been asked
+        trace::LibraryPart faultyPart = trace::LibraryPart::None;
     };
 
     const RankTable& m_ranks;
