@@ -83,6 +83,8 @@ QString RewindState::explain(trace::DataLimit reason) const {
         return QStringLiteral("has a thread that cannot be interrupted for a checkpoint");
     case DataLimit::Fork:
         return QStringLiteral("could not fork a checkpoint (check ulimit -u and the free memory)");
+    case DataLimit::Gpu:
+        return QStringLiteral("uses a GPU or other memory that the processor cannot read");
     case DataLimit::None:
         break;
     }

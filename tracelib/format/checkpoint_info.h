@@ -23,6 +23,7 @@ enum class DataLimit : std::uint32_t {
     Budget,
     BusyThread,
     Fork,
+    Gpu, ///< ends the log and the checkpoints
 };
 
 enum class CheckpointKind : std::uint32_t {

@@ -2,14 +2,11 @@
 // them in every mode.
 #pragma once
 
-#include "tracelib/format/checkpoint_info.h"
 #include "tracelib/format/mapping.h"
 
 #include <array>
 
 namespace stopline::trace {
-
-inline constexpr auto kGpuLimit = DataLimit{14};
 
 /// The part of the library that has caused a fault.
 enum class LibraryPart : std::uint8_t { None, Tracing, DataLog, Checks, SentHashes };

@@ -11,7 +11,6 @@
 #include "replay/session/record/record_system.h"
 #include "replay/session/record/stopline_selection.h"
 #include "replay/session/record/trace_follower.h"
-#include "tracelib/format/library_notices.h"
 
 namespace stopline::replay {
 
@@ -82,7 +81,7 @@ void CheckpointKeeper::watch(RankProcess* live) {
                           tr("Rank %1 %2.").arg(rankText(live->rank()), state.explain(state.limit)),
                           tr("The job goes on. Going back will re-execute it."));
         }
-        if (state.limit == trace::kGpuLimit && m_notices.firstTime(QStringLiteral("GPU"))) {
+        if (state.limit == trace::DataLimit::Gpu && m_notices.firstTime(QStringLiteral("GPU"))) {
             m_notices.say(Severity::Info,
                           tr("Rank %1 %2.").arg(rankText(live->rank()), state.explain(state.limit)),
                           tr("Its message data is not logged, and it takes no checkpoints. Going back will "

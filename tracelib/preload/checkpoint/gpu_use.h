@@ -14,6 +14,8 @@ class GpuUse {
     /// True if MPI has got device memory, or if a device file of CUDA, ROCm or Level Zero is open or mapped.
     /// Call it before each fork.
     [[nodiscard]] bool forbidsFork();
+    /// The same, but it searches for a context only the first time.
+    [[nodiscard]] bool isKnown() { return m_searched.exchange(true) ? m_used.load() : forbidsFork(); }
     /// The program has opened this descriptor. True if it is such a device file.
     bool examineDescriptor(int descriptor);
 
@@ -25,6 +27,7 @@ class GpuUse {
 
   private:
     std::atomic<bool> m_used{false};
+    std::atomic<bool> m_searched{false};
 };
 extern GpuUse gpuUse;
 

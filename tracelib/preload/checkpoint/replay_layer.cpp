@@ -1,6 +1,5 @@
 #include "tracelib/preload/checkpoint/replay_layer.h"
 
-#include "tracelib/format/library_notices.h"
 #include "tracelib/preload/checkpoint/fork_safety.h"
 #include "tracelib/preload/checkpoint/gpu_use.h"
 #include "tracelib/preload/checkpoint/handler_counter.h"
@@ -92,7 +91,7 @@ void ReplayLayer::endLog(DataLimit limit) {
 
 void ReplayLayer::onOpened(int descriptor) {
     if (m_mode == Mode::Log && m_control->interval != 0 && gpuUse.examineDescriptor(descriptor)) {
-        m_logger.end(trace::kGpuLimit);
+        m_logger.end(DataLimit::Gpu);
     }
 }
 
@@ -333,8 +332,8 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
     }
     if (isLive() && gpuUse.forbidsFork()) {
         // A shadow could not stand in either, because it would need the device.
-        m_control->refusal = trace::kGpuLimit;
-        endLog(trace::kGpuLimit);
+        m_control->refusal = DataLimit::Gpu;
+        endLog(DataLimit::Gpu);
         m_control->interval = 0;
         return;
     }

@@ -1,6 +1,5 @@
 #include "tracelib/preload/datalog/call_logger.h"
 
-#include "tracelib/format/library_notices.h"
 #include "tracelib/preload/checkpoint/gpu_use.h"
 #include "tracelib/preload/checkpoint/handler_counter.h"
 #include "tracelib/preload/checks/library_fault.h"
@@ -411,7 +410,7 @@ void CallLogger::onUnreadable(Word buffer, bool transferred) {
         gpuUse.noteDeviceMemory();
     }
     if (transferred || gpuUse.examineBuffer(buffer)) {
-        end(trace::kGpuLimit);
+        end(DataLimit::Gpu);
     }
     m_lacksSentData = true;
 }
@@ -419,7 +418,7 @@ void CallLogger::onUnreadable(Word buffer, bool transferred) {
 /// For a buffer that the log does not read now. Device memory ends it at once, before the next fork.
 void CallLogger::examineStart(Word buffer) {
     if (!readableMemory.has(buffer) && gpuUse.examineBuffer(buffer)) [[unlikely]] {
-        end(trace::kGpuLimit);
+        end(DataLimit::Gpu);
     }
 }
 

@@ -1,5 +1,6 @@
 #include "tracelib/preload/datalog/readable_memory.h"
 
+#include "tracelib/preload/checkpoint/gpu_use.h"
 #include "tracelib/preload/interpose.h"
 #include "tracelib/preload/rank.h"
 
@@ -30,12 +31,12 @@ bool ReadableMemory::hasNow(Word begin, std::uint64_t bytes) {
     char ends[2];
     const iovec to{ends, sizeof ends};
     const iovec from[] = {{fromWord<void*>(begin), 1}, {fromWord<void*>(last), 1}};
-    // This call also refuses device memory that is mapped through the bus, where reading is very slow.
-    const long result = kernel(SYS_process_vm_readv, rank.pid, &to, 1, &from, 2, 0);
-    if (result < 0 && result != -EFAULT) { // a container may forbid the call
-        return futexCanRead(begin) && futexCanRead(last);
+    if (kernel(SYS_process_vm_readv, rank.pid, &to, 1, &from, 2, 0) == sizeof ends) {
+        return true;
     }
-    return result == sizeof ends;
+    // A container may forbid that call, and it refuses the memory of drivers. XPMEM's is ordinary memory, but
+    // reading a GPU's through the bus is very slow.
+    return futexCanRead(begin) && futexCanRead(last) && !gpuUse.isKnown();
 }
 
 std::optional<Word> ReadableMemory::unreadableBlock(Word element, std::span<const trace::Run> runs,

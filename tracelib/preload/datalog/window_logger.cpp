@@ -1,6 +1,5 @@
 #include "tracelib/preload/datalog/window_logger.h"
 
-#include "tracelib/format/library_notices.h"
 #include "tracelib/preload/checkpoint/gpu_use.h"
 #include "tracelib/preload/datalog/pages.h"
 #include "tracelib/preload/datalog/readable_memory.h"
@@ -210,7 +209,7 @@ void WindowLogger::addSharedRegions(const Window& window, MPI_Win handle) {
 void WindowLogger::addRegion(const Window& window, WindowRegion region, std::uint32_t argument) {
     if (region.bytes > 0 && !ReadableMemory::hasNow(toWord(region.address)) &&
         gpuUse.examineBuffer(toWord(region.address))) {
-        m_failure = trace::kGpuLimit;
+        m_failure = DataLimit::Gpu;
         return;
     }
     region.liveAddress = region.address;
