@@ -2,6 +2,7 @@
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/files/system.h"
 #include "tracelib/preload/checks/checks.h"
+#include "tracelib/preload/datalog/growing_mapping.h"
 #include "tracelib/preload/displaced.h"
 #include "tracelib/preload/interpose.h"
 #include "tracelib/preload/order/forced.h"
@@ -101,7 +102,7 @@ MappingHeader* openMapping() {
     if (lseek(fd, 0, SEEK_END) >= static_cast<off_t>(trace::kBlockOffset) &&
         pread(fd, &blockBytes, sizeof blockBytes, offsetof(MappingHeader, blockBytes)) == sizeof blockBytes) {
         mapBytes = trace::mappedBytes(trace::blockBytesFor(blockBytes));
-        base = mmap(nullptr, mapBytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_NORESERVE, fd, 0);
+        base = mapGrowingFile(fd, mapBytes);
     }
     const int error = errno;
     close(fd);
@@ -325,6 +326,7 @@ int growFile(void*, std::uint64_t bytes) {
     int error = fd < 0 ? errno : 0;
     if (fd >= 0) {
         error = stopline::files::sys::fitsSizeLimit(bytes) ? posix_fallocate(fd, 0, static_cast<off_t>(bytes)) : EFBIG;
+        error = error != 0 ? error : extendMapping(rank.header, fd, bytes);
         close(fd);
     }
     if (error != 0) {

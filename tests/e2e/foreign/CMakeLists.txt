@@ -10,3 +10,4 @@ function(foreign_tests topic quick)
 endfunction()
 
 foreign_tests(names "plugin_with_fortran_name|weak_references|lookups_of_a_wheel|late_fortran|profiling_layer")
+foreign_tests(address_space "limit|legacy_layout")

@@ -3,6 +3,7 @@
 #include "tracelib/files/system.h"
 #include "tracelib/preload/aside.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
+#include "tracelib/preload/datalog/growing_mapping.h"
 #include "tracelib/preload/displaced.h"
 #include "tracelib/preload/inputs/heap.h"
 #include "tracelib/preload/inputs/input_call.h"
@@ -39,6 +40,7 @@ struct Values {
     bool logged; ///< the present value goes into the data log too
     std::byte* out;
     std::uint64_t used;
+    void* mapping; ///< of the file, which `out` becomes
     std::uint64_t fileBytes;
     std::int32_t file; ///< number of the agent's descriptor
     int (*openFile)(std::int32_t number, int flags);
@@ -129,7 +131,8 @@ bool makeRoom(std::size_t bytes) {
     const LibraryScope scope;
     const int savedErrno = errno;
     const int fd = values.openFile(values.file, O_RDWR);
-    const bool done = fd >= 0 && posix_fallocate(fd, 0, static_cast<off_t>(larger)) == 0;
+    const bool done = fd >= 0 && posix_fallocate(fd, 0, static_cast<off_t>(larger)) == 0 &&
+                      extendMapping(values.mapping, fd, larger) == 0;
     if (fd >= 0) {
         close(fd);
     }
@@ -340,8 +343,9 @@ void openValues(trace::MappingHeader& header, int (*openFile)(std::int32_t numbe
     values.fileBytes = trace::kInitialValueBytes;
     const int fd = openFile(values.file, O_RDWR);
     if (fd >= 0) {
-        void* base = mmap(nullptr, trace::kValueBytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_NORESERVE, fd, 0);
+        void* base = mapGrowingFile(fd, trace::kValueBytes);
         close(fd);
+        values.mapping = base;
         if (base != MAP_FAILED && makeRoom(trace::ValueWriter::kItemBytes)) {
             if (std::byte* early = std::exchange(values.out, static_cast<std::byte*>(base))) {
                 std::memcpy(values.out, early, values.used);
