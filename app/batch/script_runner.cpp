@@ -1,6 +1,7 @@
 #include "app/batch/script_runner.h"
 
 #include "app/batch/json_lines.h"
+#include "app/batch/undo_guard.h"
 
 #include <QEventLoop>
 
@@ -138,8 +139,15 @@ Reply ScriptRunner::perform(const ScriptLine& line, Output output) {
     if (m_aborted) {
         abort();
     }
+    auto& guard = m_dispatcher.state<UndoGuard>();
+    if (const QString why = m_options.asking ? QString() : guard.whyNot(line); !why.isEmpty()) {
+        invocation.cancel(why);
+    }
     runToEnd(invocation);
     m_current = nullptr;
+    if (invocation.reply().error) {
+        guard.noteFailure(line);
+    }
     if (output == Output::Shown && m_options.json) {
         m_options.out(replyJsonLine(line, invocation.reply()));
     }
