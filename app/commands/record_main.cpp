@@ -1,5 +1,6 @@
 #include "app/commands/record_main.h"
 
+#include "gdbmi/native/native_text.h"
 #include "replay/files/journal_archive.h"
 #include "app/batch/exit_codes.h"
 
@@ -23,7 +24,7 @@ void onInterrupt(QObject* owner, const std::function<void(int signal)>& handle) 
 }
 
 void say(const QString& text) {
-    std::fprintf(stderr, "stopline: %s\n", qPrintable(text));
+    std::fprintf(stderr, "stopline: %s\n", toNative(text).c_str());
 }
 
 RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, const PrepareJob& prepare) {

@@ -2,6 +2,7 @@
 
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/host/agent_process.h"
+#include "gdbmi/native/native_text.h"
 #include "gdbmi/protocol/link_timeout.h"
 #include "tracelib/reader/clock_shift.h"
 #include "gdbmi/protocol/staging_transfer.h"
@@ -128,10 +129,10 @@ void AgentLink::configure(const RankConfig& config) {
                  Fields{{"gate", std::to_string(static_cast<unsigned>(config.gate))},
                         {"threshold", std::to_string(config.threshold.value())},
                         {"incarnation", std::to_string(config.incarnation.value())},
-                        {"library", QFile::encodeName(config.libraryDirectory).toStdString()},
-                        {"gdb", QFile::encodeName(config.gdbProgram).toStdString()},
+                        {"library", toNative(config.libraryDirectory)},
+                        {"gdb", toNative(config.gdbProgram)},
                         {"outage", std::to_string(hello().remote ? linkTimeout().count() : 0)},
-                        {"mapdir", QFile::encodeName(config.mapDirectory).toStdString()},
+                        {"mapdir", toNative(config.mapDirectory)},
                         {"keep", std::to_string(config.keepBytes)},
                         {"randomize", config.randomizeAddresses ? "1" : "0"},
                         {"noted", std::to_string(config.alsoNoted)},

@@ -1,6 +1,7 @@
 // What the link and the server that makes it share; private to both.
 #pragma once
 
+#include "gdbmi/native/native_text.h"
 #include "gdbmi/protocol/agent_frames.h"
 #include "gdbmi/link/agent_link.h"
 #include "gdbmi/host/agent_mapping.h"
@@ -17,7 +18,7 @@
 namespace stopline::agent {
 
 [[nodiscard]] inline QString fieldText(const Fields& fields, std::string_view name) {
-    return QString::fromStdString(textField(fields, name));
+    return fromNative(textField(fields, name));
 }
 
 [[nodiscard]] inline std::string_view bytesView(const QByteArray& bytes) {

@@ -1,6 +1,7 @@
 #include "replay/job/recording_job.h"
 
 #include "gdbmi/host/background_processes.h"
+#include "gdbmi/native/native_text.h"
 #include "replay/files/store_setup.h"
 #include "replay/job/launch_plan.h"
 #include "replay/job/recording_job_rank.h"
@@ -30,7 +31,7 @@ constexpr int kFetchStepMs = 5;
 constexpr int kPatienceMs = 4000;
 
 std::string bytesOf(const QString& text) {
-    return QFile::encodeName(text).toStdString();
+    return toNative(text);
 }
 
 QStringList words(const LaunchSpec& spec) {
@@ -101,7 +102,7 @@ QString RecordingJob::flush() {
             keep(*rank, true);
         }
     }
-    return QFile::decodeName(m_writer.partName().c_str());
+    return fromNative(m_writer.partName());
 }
 
 const agent::AgentLink* RecordingJob::link(RankId rank) const {
@@ -116,7 +117,7 @@ QString RecordingJob::start() {
     }
     if (const std::string wrong = m_writer.open(bytesOf(m_file)); !wrong.empty()) {
         return QStringLiteral("The recording cannot be written: %1. Name another file with -o.")
-            .arg(QFile::decodeName(QByteArray::fromStdString(wrong)));
+            .arg(fromNative(wrong));
     }
     if (const QString wrong = m_server.listen(plan.listen); !wrong.isEmpty()) {
         m_writer.discard();

@@ -12,6 +12,7 @@ endforeach()
 add_custom_target(front_end_programs ALL DEPENDS ${built})
 
 stopline_case_tests(front_end concurrent openmpi ${MPIRUN_OPENMPI} . "records|checks|abandoned_name")
-stopline_case_tests(front_end keeps_job openmpi ${MPIRUN_OPENMPI} "checkpoint|prompt" ".*")
+stopline_case_tests(front_end keeps_job openmpi ${MPIRUN_OPENMPI} . ".*")
 stopline_case_tests(front_end cut_diff openmpi ${MPIRUN_OPENMPI} . "stored_recording|difference_before_the_cut")
+stopline_case_tests(front_end latin1 openmpi ${MPIRUN_OPENMPI} . "record_and_replay|re_execution|check")
 stopline_case_tests(front_end history_size openmpi ${MPIRUN_OPENMPI} . "limit")

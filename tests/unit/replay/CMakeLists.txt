@@ -17,7 +17,8 @@ set_property(SOURCE files/file_store_test.cpp files/publishing_model_test.cpp PR
     RANDOM_FILE_OPERATIONS="${CMAKE_CURRENT_SOURCE_DIR}/files/random_operations.py")
 
 add_subdirectory(symbols)
-set_source_files_properties(races/races_oracle.cpp PROPERTIES COMPILE_OPTIONS -O1 SKIP_PRECOMPILE_HEADERS ON)
+set_source_files_properties(races/races_oracle.cpp recording/varying_recording_test.cpp
+    PROPERTIES COMPILE_OPTIONS -O1 SKIP_PRECOMPILE_HEADERS ON)
 
 add_test(NAME PublishingModel.OnASmallDisk COMMAND ${PROJECT_SOURCE_DIR}/tests/e2e/with_small_disk sh -c
     "STOPLINE_TEST_SMALL_DISK=$STOPLINE_MAP_DIRECTORY STOPLINE_TEST_FIRST_SEED=1000 \"$0\" --gtest_filter=PublishingModel.*"

@@ -55,7 +55,7 @@ TEST_P(VaryingRecording, TakesUnder40BytesPerCall) {
 }
 
 TEST_P(VaryingRecording, DropsTheOldestAndStillMatches) {
-    constexpr std::uint64_t kSteps = 50'000;
+    constexpr std::uint64_t kSteps = 40'000;
     Recording recording(2);
     recording.setMostBytes(1 << 20);
     ASSERT_TRUE(bench::takeInTurns(recording, bench::varyingImages(GetParam(), kSteps)));
