@@ -2,6 +2,7 @@
 
 #include "gdbmi/host/agent_hold.h"
 #include "gdbmi/host/agent_process.h"
+#include "gdbmi/host/host_limits.h"
 
 #include <algorithm>
 #include <array>
@@ -87,8 +88,10 @@ bool wasSuperseded(int signal) {
 } // namespace
 
 SignalWitness::SignalWitness() {
+    constexpr std::uint64_t kSpareTasks = 64; // near the limit of processes, the job comes first
     std::array<int, 2> ends{};
-    if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) {
+    if (freeTasks(kSpareTasks) < kSpareTasks ||
+        ::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) {
         return;
     }
     m_socket = image::FileDescriptor(ends[0]);
