@@ -31,6 +31,8 @@ constexpr int kTickMs = 200;
 /// holds it.
 constexpr int kHeldTickMs = 100;
 constexpr std::int64_t kRecheckNs = 50'000'000;
+constexpr int kOwedTurnMs = 1;
+constexpr std::int64_t kTurnNs = 20'000'000;
 constexpr std::int64_t kReapNs = 1'000'000'000;
 
 void closeFd(int& fd) {
@@ -202,6 +204,8 @@ int Session::timeoutMs() const {
 
 void Session::loop() {
     std::uint32_t seenSequence = 0; // without a state thread
+    bool turnOwed = false;
+    std::int64_t lastTurn = 0;
     while (m_leaving == Leaving::No) {
         std::vector<pollfd> waits;
         const auto add = [&waits](int fd, short events) {
@@ -226,12 +230,19 @@ void Session::loop() {
         for (const OutputPipe& output : m_outputs) {
             add(output.fd, m_window.queued() < kOutputQueueLimit ? POLLIN : 0);
         }
-        if (::poll(waits.data(), waits.size(), timeoutMs()) < 0 && errno != EINTR) {
+        const int ready = ::poll(waits.data(), waits.size(), turnOwed ? kOwedTurnMs : timeoutMs());
+        if (ready < 0 && errno != EINTR) {
             return;
         }
         if (waits[signals].revents != 0) {
             readSignals();
         }
+        // gdb gets several signals for each hit of a conditional breakpoint, and waits for the agent at each.
+        turnOwed = waits[signals].revents != 0 && reapChildren() && ready == 1 && monotonicNs() < lastTurn + kTurnNs;
+        if (turnOwed) {
+            continue;
+        }
+        lastTurn = monotonicNs();
         const std::uint32_t sequence = m_mapping.header().stateSequence.load();
         if (waits[state].revents != 0 || (m_stateEvent < 0 && std::exchange(seenSequence, sequence) != sequence)) {
             std::uint64_t count = 0;
@@ -268,11 +279,15 @@ void Session::loop() {
             m_rewind->update();
         }
         checkRank();
-        const bool programEnded = childEnded() && (m_killAsked || !backgroundRuns());
+        const bool endAsked = m_finish || (m_retireAsked && !m_retired);
+        const bool waitsForBackground = endAsked && !m_killAsked && backgroundRuns();
+        const bool programEnded = childEnded() && !waitsForBackground;
         if (m_retireAsked && !m_retired && programEnded) {
             retire();
         }
-        reportBackground();
+        if (waitsForBackground) {
+            reportBackground();
+        }
         sendState();
         if (m_leaving == Leaving::No && !m_window.open()) {
             m_leaving = Leaving::WindowGone;

@@ -76,7 +76,8 @@ class Session {
     [[nodiscard]] bool provisional() const;
     void forgetMpiProcess();
     void admitNextProcess();
-    void reapChildren();
+    /// True if a watched gdb had stopped for a signal.
+    bool reapChildren();
     void checkRank();
     void gdbEnded(int status);
     void restartGdb(bool resumeRank);

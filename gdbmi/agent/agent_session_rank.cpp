@@ -300,11 +300,13 @@ void Session::admitNextProcess() {
     sendState(); // before the next answer to a pull, whose values start anew
 }
 
-void Session::reapChildren() {
+bool Session::reapChildren() {
+    bool gdbHadStopped = false;
     int status = 0;
     for (pid_t pid = 0; (pid = ::waitpid(-1, &status, WNOHANG)) > 0;) {
         if (WIFSTOPPED(status)) {
             resumeWatchedGdb(pid, status);
+            gdbHadStopped = true;
         } else if (pid == m_child) {
             m_childReaped = true;
             m_childStatus = status;
@@ -316,6 +318,7 @@ void Session::reapChildren() {
             m_rewind->reaped(pid, status);
         } // else an orphan of the rank: nobody asks how it ended
     }
+    return gdbHadStopped;
 }
 
 void Session::checkRank() {
@@ -371,13 +374,15 @@ bool Session::backgroundRuns() const {
         pollfd wait{output.fd, POLLIN, 0};
         return output.fd >= 0 && ::poll(&wait, 1, 0) >= 0 && (wait.revents & POLLHUP) == 0;
     };
-    return m_rankEnded && (!childEnded() || (m_rankStatus == 0 && std::ranges::any_of(m_outputs, hasWriter)));
+    if (!m_rankEnded || !childEnded()) {
+        return m_rankEnded;
+    }
+    return m_rankStatus == 0 && (std::ranges::any_of(m_outputs, hasWriter) || childHoldsLauncherOutput());
 }
 
 void Session::reportBackground() {
     constexpr std::int64_t kQuietNs = 1'000'000'000;
-    if (!m_record && !m_killAsked && (m_finish || m_retireAsked) && monotonicNs() > m_endTime + kQuietNs &&
-        backgroundRuns() && !std::exchange(m_backgroundTold, true)) {
+    if (!m_record && monotonicNs() > m_endTime + kQuietNs && !std::exchange(m_backgroundTold, true)) {
         const std::string names = namesOf(programChildren());
         fault({kBackgroundWaitsCode,
                "The ranks have exited, but other processes of the program still run" +

@@ -2,6 +2,7 @@
 
 #include "tracelib/format/mapping.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -16,6 +17,21 @@ bool hasRankEnvironment(const std::filesystem::path& process) {
     std::ifstream environment(process / "environ");
     for (std::string entry; std::getline(environment, entry, '\0');) {
         if (entry.starts_with(std::string(trace::kMapVariable) + '=')) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/// Whether the process has the agent's standard output open under a number above 2.
+bool hasCopyOfOutput(pid_t pid) {
+    std::error_code error;
+    const std::filesystem::path output = std::filesystem::read_symlink("/proc/self/fd/1", error);
+    std::filesystem::directory_iterator it("/proc/" + std::to_string(pid) + "/fd", error);
+    for (; output.native().starts_with("pipe:") && it != std::filesystem::directory_iterator();
+         it.increment(error)) {
+        if (std::strtol(it->path().filename().c_str(), nullptr, 10) > STDERR_FILENO &&
+            std::filesystem::read_symlink(it->path(), error) == output) {
             return true;
         }
     }
@@ -47,6 +63,11 @@ std::vector<BackgroundProcess> programChildren() {
         }
     }
     return found;
+}
+
+bool childHoldsLauncherOutput() {
+    return hasCopyOfOutput(::getpid()) &&
+           std::ranges::any_of(programChildren(), hasCopyOfOutput, &BackgroundProcess::pid);
 }
 
 std::string namesOf(const std::vector<BackgroundProcess>& processes) {

@@ -25,6 +25,10 @@ struct BackgroundProcess {
 /// while they live. Checkpoints, replays and gdbs are not.
 [[nodiscard]] std::vector<BackgroundProcess> programChildren();
 
+/// MPICH's launcher leaks its output pipe into the rank under another number. It therefore also waits for
+/// processes that have redirected their output.
+[[nodiscard]] bool childHoldsLauncherOutput();
+
 /// "gzip, sh", for messages.
 [[nodiscard]] std::string namesOf(const std::vector<BackgroundProcess>& processes);
 

@@ -93,7 +93,8 @@ void RankRouter::watch(RankProcess* rank) {
         }
     });
     connect(rank, &RankProcess::warning, this, [this, rank](const QString& text, const QString& remedy) {
-        if (m_ranks.current(rank->rank()) == rank) {
+        const bool forAllRanks = rank->link()->status().gdbOutdated;
+        if (m_ranks.current(rank->rank()) == rank && (!forAllRanks || m_notices.firstTime(text))) {
             m_notices.say(Severity::Warning, text, remedy);
         }
     });

@@ -1,4 +1,5 @@
 """Stopline waits for the program's background processes as the launcher does, and never ends them unnoticed."""
+import os
 import unittest
 from pathlib import Path
 
@@ -39,12 +40,15 @@ class Tests(ProcessCase):
         self.expect_wait()
 
     def test_detached(self):
-        """The launcher does not wait for a process that has given up the job's output."""
+        """Only MPICH's launcher waits for a process that has redirected its output."""
         for mode in ("auto", "rerun"):
             self.enter_new_folder()
             self.addCleanup(Path("go").resolve().touch)
             command = f"sh -c '{WORK}' >/dev/null 2>&1 &"
-            self.assertNotIn(ENDED, self.script("run; wait exited", "--rewind", mode, *job(1, "runs_command", command)))
+            self.start_script("run; wait exited", "--rewind", mode, *job(1, "runs_command", command))
+            if os.environ["TEST_MPI"] == "mpich":
+                self.expect_wait()
+            self.assertNotIn(ENDED, self.finish())
             Path("go").touch()
             self.wait_until(lambda: text_of("post") == "part1\npart2\n", "it has been ended")
 

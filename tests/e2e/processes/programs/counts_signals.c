@@ -11,7 +11,7 @@ static volatile sig_atomic_t warned;
 
 static void onSignal(int number) {
     const char line[] = {(char)('0' + number / 10), (char)('0' + number % 10), '\n'};
-    warned = write(logFile, line, sizeof line) > 0 && number == SIGUSR1;
+    warned |= write(logFile, line, sizeof line) > 0 && number == SIGUSR1;
 }
 
 static void writeNumber(const char* name, int number) {
