@@ -142,6 +142,21 @@ class Tests(unittest.TestCase):
         self.assertIn("node1  ranks 0,1\n  node2  ranks 2,3", printed)
         self.assertRegex(printed, r"MPI_Wait +40  10 on ranks 0-3")
 
+    def test_sbatch_warning_signal(self):
+        """The manual's recipe. Slurm looks at time limits every 30 s, and so sends the warning after 10 to 40 s."""
+        os.environ.update(self.cluster.start_slurm())
+        Path("batch").write_text("#!/bin/sh\n#SBATCH -N 2 -n 4 -t 3\n#SBATCH --signal=B:USR1@140\n"
+                                 f"exec '{STOPLINE}' record -o \"$SLURM_JOB_ID.stopline\" srun "
+                                 f"'{BUILD}/tests/e2e/processes/openmpi/counts_signals' restart\n")
+        job = subprocess.check_output(["sbatch", "--parsable", "batch"], text=True).strip()
+        wait_until(Path("parent").exists, "the ranks run")
+        subprocess.check_call(["scancel", "--signal=USR2", job])  # to every process of the step
+        wait_until(Path(f"{job}.stopline").exists, "the recording is written", 150)
+        self.assertEqual(Path("restart.dat").read_text(), "10\n")
+        self.assertEqual([sorted(Path(f"signals.{rank}").read_text().split()) for rank in range(4)], [["10", "12"]] * 4)
+        self.start(STOPLINE, "info", f"{job}.stopline")
+        self.assertRegex(self.finish(), r"whole +yes(?s:.*)MPI_Finalize +4 ")
+
     def test_sbatch_replayed(self):
         """The manual's recipe, replayed outside its allocation."""
         os.environ.update(self.cluster.start_slurm())
