@@ -172,6 +172,10 @@ std::string openMpThreads() {
 } // namespace
 
 int main(int argc, char** argv) {
+    if (argc == 3 && std::strcmp(argv[1], stopline::files::kRecoverOption) == 0) {
+        stopline::files::StoreLease::recoverWhenUnused(argv[2]);
+        return 0;
+    }
     const pid_t launcher = ::getppid();
     sigset_t before;
     const int signalFd = takeSignals(before);

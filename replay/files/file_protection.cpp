@@ -10,7 +10,8 @@
 
 namespace stopline::replay {
 
-FileProtection::FileProtection(std::function<void(const QString&)> warn) : m_warn(std::move(warn)) {
+FileProtection::FileProtection(QString agent, std::function<void(const QString&)> warn)
+    : m_agent(std::move(agent)), m_warn(std::move(warn)) {
     m_worker.setMaxThreadCount(1);
     m_worker.setExpiryTimeout(-1); // the job may leave no room for another thread
 }
@@ -27,7 +28,7 @@ void FileProtection::open(const QString& directory, bool publishes, const QStrin
     m_worker.start([this, directory, publishes, launcherFiles] {
         endRunNow();
         m_lease.reset();
-        CreatedStore created = createFileStore(directory, publishes);
+        CreatedStore created = createFileStore(directory, publishes, m_agent);
         m_lease = std::move(created.lease);
         m_directory = directory;
         m_launcherFiles = launcherFiles;

@@ -20,7 +20,7 @@ struct FileFindings;
 /// large files. Callbacks come from the event loop.
 class FileProtection : public QObject {
   public:
-    explicit FileProtection(std::function<void(const QString&)> warn);
+    FileProtection(QString agent, std::function<void(const QString&)> warn);
     ~FileProtection() override;
 
     /// Closes the present store and creates one for a job in `directory`.
@@ -54,6 +54,7 @@ class FileProtection : public QObject {
     void endRunNow();
     void postWarnings(const std::vector<std::string>& warnings);
 
+    QString m_agent; ///< the path of stopline-agent
     std::function<void(const QString&)> m_warn;
     // Only the worker uses the members from here to m_warned.
     std::unique_ptr<files::StoreLease> m_lease;

@@ -23,7 +23,7 @@ std::optional<std::uint64_t> parseCopyLimit(const QString& text) {
 
 } // namespace
 
-CreatedStore createFileStore(const QString& workingDirectory, bool publishes) {
+CreatedStore createFileStore(const QString& workingDirectory, bool publishes, const QString& agent) {
     const QString chosen = qEnvironmentVariable("STOPLINE_FILE_STORE");
     if (chosen == u"off") {
         return {};
@@ -44,6 +44,9 @@ CreatedStore createFileStore(const QString& workingDirectory, bool publishes) {
         const std::string directory = toNative(QDir(place).absolutePath());
         files::StoreLease::recoverAbandoned(directory);
         if (auto lease = files::StoreLease::create(directory, limit.value_or(files::kDefaultCopyLimit))) {
+            if (!agent.isEmpty()) {
+                lease->startKeeper(toNative(agent));
+            }
             if (!publishes) {
                 lease->disableWriteLog();
             }

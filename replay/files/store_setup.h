@@ -13,8 +13,10 @@ struct CreatedStore {
 };
 
 /// Prefers the job's directory, which all hosts usually see and whose files can be published without copying.
-/// Only a store that `publishes` logs the job's writes.
-[[nodiscard]] CreatedStore createFileStore(const QString& workingDirectory, bool publishes = false);
+/// Only a store that `publishes` logs the job's writes. `agent`, if given, finishes the store if this process
+/// is killed.
+[[nodiscard]] CreatedStore createFileStore(const QString& workingDirectory, bool publishes = false,
+                                           const QString& agent = {});
 
 /// The present time in ns since 1970, as file times count it.
 [[nodiscard]] qint64 fileTimeNow();

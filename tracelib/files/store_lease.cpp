@@ -35,6 +35,13 @@ StorePath leaseFile(const Store& store) {
     return store.at("lease-") << host;
 }
 
+/// Empty, with errno set, on failure. The debugger's realpath() would escape bytes that are not UTF-8.
+std::string canonicalDirectory(const std::string& directory) {
+    const sys::File opened(directory.c_str(), O_PATH | O_DIRECTORY);
+    Path path;
+    return opened && sys::readLink(sys::descriptorLink(opened.fd()).c_str(), path) ? path.c_str() : "";
+}
+
 } // namespace
 
 StoreLease::StoreLease(const Settings& settings)
@@ -43,10 +50,10 @@ StoreLease::StoreLease(const Settings& settings)
 }
 
 std::unique_ptr<StoreLease> StoreLease::create(const std::string& directory, std::uint64_t copyLimit) {
-    std::error_code error;
-    std::string root = (std::filesystem::canonical(directory, error) / kStorePrefix).string() + "XXXXXX";
-    errno = error ? error.value() : ENAMETOOLONG;
-    if (error || root.size() > kMaxStoreRoot || mkdtemp(root.data()) == nullptr) {
+    const std::string canonical = canonicalDirectory(directory);
+    std::string root = (std::filesystem::path(canonical) / kStorePrefix).string() + "XXXXXX";
+    errno = canonical.empty() ? errno : ENAMETOOLONG;
+    if (canonical.empty() || root.size() > kMaxStoreRoot || mkdtemp(root.data()) == nullptr) {
         return nullptr;
     }
     removexattr(root.c_str(), kDefaultAcl); // a private file gets the ACL of its own directory when published
@@ -77,8 +84,7 @@ std::unique_ptr<StoreLease> StoreLease::join(const Settings& settings) {
 }
 
 void StoreLease::recoverAbandoned(const std::string& directory) {
-    std::error_code error;
-    const std::string canonical = std::filesystem::canonical(directory, error);
+    const std::string canonical = canonicalDirectory(directory);
     sys::forEachName(canonical.c_str(), [&](std::string_view name) {
         if (!name.starts_with(kStorePrefix)) {
             return;
@@ -91,6 +97,15 @@ void StoreLease::recoverAbandoned(const std::string& directory) {
             const StoreLease last(settings);
         }
     });
+}
+
+void StoreLease::recoverWhenUnused(const std::string& root) {
+    Settings settings;
+    settings.root.assign(root);
+    if (const sys::File lease(leaseFile(Store(settings)).c_str(), O_RDWR); lease) {
+        flock(lease.fd(), LOCK_EX);
+    }
+    recoverAbandoned(std::string(parentOf(root)));
 }
 
 StoreLease::~StoreLease() {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "tracelib/files/publisher.h"
+#include "tracelib/files/store_keeper.h"
 
 #include <memory>
 
@@ -18,6 +19,8 @@ class StoreLease {
     /// Finishes the stores in `directory` whose debugger and agents on this host were all killed. A store
     /// that has been copied or moved there is left alone.
     static void recoverAbandoned(const std::string& directory);
+    /// Waits until the debugger and the agents on this host have left the store, and then does the same.
+    static void recoverWhenUnused(const std::string& root);
 
     /// On another host than the debugger's, this publishes that host's local files.
     ~StoreLease();
@@ -25,6 +28,8 @@ class StoreLease {
     StoreLease& operator=(const StoreLease&) = delete;
 
     [[nodiscard]] const Settings& settings() const { return m_store.settings(); }
+    /// Lets the program `agent` finish the store if this process is killed.
+    void startKeeper(const std::string& agent) { m_keeper.emplace(agent, settings().root.c_str()); }
     /// The store as one run sees it.
     [[nodiscard]] Store ofRun(std::uint64_t run) const;
     /// Creates the layer of a run. Returns false and sets errno on failure.
@@ -45,6 +50,7 @@ class StoreLease {
     Store m_store;
     sys::File m_lock;
     bool m_creator = false;
+    std::optional<StoreKeeper> m_keeper;
 };
 
 } // namespace stopline::files

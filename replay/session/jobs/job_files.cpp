@@ -21,7 +21,7 @@ namespace stopline::replay {
 
 JobFiles::JobFiles(Core& core, RecordSystem& record)
     : m_ranks(core.ranks), m_notices(core.notices), m_launchFiles(record.launchFiles),
-      m_protection([this](const QString& text) { warn(text); }) {
+      m_protection(core.launch.installation().agent, [this](const QString& text) { warn(text); }) {
     m_nextPublish.setSingleShot(true);
     connect(&m_nextPublish, &QTimer::timeout, this, &JobFiles::publish);
 }
