@@ -139,6 +139,7 @@ int main(int argc, char* argv[]) {
         return 1;
     }
     std::signal(SIGPIPE, SIG_IGN); // a reader of our output that goes away must not end the session
+    std::signal(SIGXFSZ, SIG_IGN); // at `ulimit -f` our write fails, and we say so
     hideLocaleWarning();
     const app::CommandLine line = app::parseCommandLine(arguments);
     if (const QString wrong = app::startDebugLog(line.debugLog, arguments); !wrong.isEmpty()) {

@@ -75,6 +75,13 @@ std::unique_ptr<RewindService> RewindService::create(Connection& window, Mapping
                                                      const Fields& config, const sigset_t& signalMask) {
     auto control =
         unsignedField(config, "data", 0) != 0 ? std::make_unique<Control>("stopline-data") : nullptr;
+    if (control && !control->valid() && errno == EFBIG) {
+        window.send(Channel::Fault,
+                    Fields{{"code", "data-log"},
+                           {"text", "There is no data log, because `ulimit -f` forbids its buffer of " +
+                                        std::to_string((sizeof(trace::DataControl) >> 20) + 1) + " MiB."},
+                           {"remedy", "The job goes on. Raise the limit for checkpoints and --data."}});
+    }
     if (!control || !control->valid()) {
         return nullptr;
     }
@@ -153,10 +160,7 @@ void RewindService::shareDisk() {
             m_files.fail(m_space.shortage());
         }
     }
-    if (m_use == DataUse::Store) {
-        return; // the files are emptied as the recorder fetches them
-    }
-    if (!m_files.wraps()) {
+    if (m_use != DataUse::Store && !m_files.wraps()) { // a recorder empties the files as it fetches them
         m_keptLogBytes = m_space.share();
         m_control.logStep = m_keptLogBytes / 4;
     }

@@ -126,6 +126,7 @@ std::optional<FaultText> Mapping::create(const std::string& directory, int rank,
     const std::string place = directory.empty() ? "memory" : "\"" + directory + "\"";
     const auto fault = [&](const std::string& what, int error) {
         const std::string remedy =
+            error == EFBIG    ? "Raise `ulimit -f`, which also limits files in memory." :
             directory.empty() ? "Free memory, or choose a directory for the recordings that has space."
                               : "Free space there, or choose another directory for the recordings.";
         return FaultText{"mapping",

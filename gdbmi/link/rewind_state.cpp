@@ -72,10 +72,11 @@ QString RewindState::explain(trace::DataLimit reason) const {
     case DataLimit::Memory:
         return QStringLiteral("has no memory for its data log");
     case DataLimit::Disk:
-        return QStringLiteral(
-                   "could not write its data log%1 (choose another directory with --log-directory)")
+        return QStringLiteral("could not write its data log%1 (%2)")
             .arg(diskError == 0 ? QString()
-                                : QStringLiteral(" in %1: %2").arg(directory, qt_error_string(diskError)));
+                                : QStringLiteral(" in %1: %2").arg(directory, qt_error_string(diskError)),
+                 diskError == EFBIG ? QStringLiteral("raise `ulimit -f`")
+                                    : QStringLiteral("choose another directory with --log-directory"));
     case DataLimit::Budget:
         return QStringLiteral(
             "is too large for its share of the checkpoint memory (raise --checkpoint-memory)");

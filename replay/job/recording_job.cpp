@@ -123,7 +123,7 @@ QString RecordingJob::start() {
         m_writer.discard();
         return wrong;
     }
-    CreatedStore store = m_configureReplay ? CreatedStore{std::move(m_files), {}} : createFileStore(m_spec.workingDirectory);
+    CreatedStore store = m_configureReplay ? CreatedStore{std::move(m_files), {}} : createFileStore(m_spec.workingDirectory, false, m_installation.agent);
     m_files = std::move(store.lease);
     if (m_files && !m_files->beginRun(0)) {
         m_files->ofRun(0).clearFlag(files::kJournalComplete);
@@ -263,9 +263,12 @@ void RecordingJob::keepData(Rank& rank, agent::DataHeader header, std::string_vi
     using Kind = agent::DataHeader::Kind;
     if ((header.kind == Kind::Calls || header.kind == Kind::Contents) && !rank.dataLost) {
         const ChunkType type = header.kind == Kind::Calls ? ChunkType::DataCalls : ChunkType::DataContents;
-        rank.dataLost = !m_writer.add(type, rank.number, bytes, header.value);
+        // The program may need the disk for its results.
+        const bool crowds = files::sys::freeBytes(toNative(QFileInfo(m_file).path()).c_str()) < m_writer.bytesWritten();
+        rank.dataLost = crowds || !m_writer.add(type, rank.number, bytes, header.value);
         if (rank.dataLost) {
-            sayFault(tr("%1: %2. The job goes on, but its data log is cut short.").arg(m_file, qt_error_string(m_writer.fault())));
+            sayFault(tr("%1: %2. The job goes on, but its data log is cut short.")
+                         .arg(m_file, crowds ? tr("It has taken half of the free space") : qt_error_string(m_writer.fault())));
         }
     } else if (header.kind == Kind::End && bytes.size() == sizeof(trace::LogPosition)) {
         const trace::LogPosition end = agent::decodeEntries<trace::LogPosition>(bytes).front();

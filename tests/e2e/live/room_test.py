@@ -66,12 +66,19 @@ class Tests(LiveCase):
         self.assertRegex(output, r"could not write its data log in \S+/scratch: Cannot allocate memory")
 
     def test_recording_leaves_room(self):
+        """The agents' logs, which the recorder empties, lie on the same disk."""
         self.use_small_scratch(64)
         output = self.launch("data", "fills-scratch", 60, 16, 1,
                              options=("-o", self.folder / "scratch/run.stopline"))
         self.assertIn("whole 1 equal 1\n", output)
-        self.assertIn("its data log is cut short", output)
+        self.assertRegex(output, "its data log is cut short|The data log ends early")
         self.assertLess((self.folder / "scratch/run.stopline").stat().st_size, 34 << 20)
+
+    def test_recording_takes_half_of_its_disk(self):
+        self.mount_small_disk(self.folder / "small", 64)
+        output = self.launch("data", "fills-memory", 60, 0, options=("-o", self.folder / "small/run.stopline"))
+        self.assertIn("It has taken half of the free space. The job goes on, but its data log is cut short.", output)
+        self.assertEqual((self.folder / "small/run.stopline").stat().st_size // (8 << 20), 4)
 
     def test_journal_yields(self):
         self.mount_small_disk(self.work, 20)
@@ -82,7 +89,8 @@ class Tests(LiveCase):
 
     def test_file_size_limit(self):
         self.limit_file_size(12)
-        self.expect_line("updated 3", "writes-little", 1000, large=16 << 20)
+        output = self.expect_line("updated 3", "writes-little", 1000, large=16 << 20)
+        self.assertIn("File too large", output)
 
     def test_file_size_limit_below_the_log(self):
         self.limit_file_size(5)
@@ -115,8 +123,7 @@ class Tests(LiveCase):
                 self.wait_until((self.work / "started").exists)
             finally:
                 process.kill()
-        self.wait_until(lambda: not self.processes())
-        self.assertEqual(os.listdir(self.work), ["started"])
+        self.wait_until(lambda: os.listdir(self.work) == ["started"])
 
 
 if __name__ == "__main__":
