@@ -64,6 +64,9 @@ void Session::readWindow() {
                 m_window.send(Channel::Values, part);
                 have += part.size();
             }
+            while (const auto notice = m_mapping.takeNotice()) {
+                fault(*notice);
+            }
             m_window.send(Channel::Trace, m_mapping.copyForWindow(pull));
             break;
         }

@@ -81,8 +81,8 @@ void CheckpointKeeper::watch(RankProcess* live) {
                           tr("Rank %1 %2.").arg(rankText(live->rank()), state.explain(state.limit)),
                           tr("The job goes on. Going back will re-execute it."));
         }
-        if (state.limit == trace::DataLimit::Gpu && m_notices.firstTime(QStringLiteral("GPU"))) {
-            m_notices.say(Severity::Info,
+        if (state.limit == trace::DataLimit::Gpu && !std::exchange(m_saidGpu, true)) {
+            m_notices.say(Severity::Warning,
                           tr("Rank %1 %2.").arg(rankText(live->rank()), state.explain(state.limit)),
                           tr("Its message data is not logged, and it takes no checkpoints. Going back will "
                              "re-execute the job."));
