@@ -7,7 +7,8 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 
 UndoGuard::UndoGuard(Dispatcher& dispatcher) : m_session(dispatcher.session()) {
-    connect(m_session.events(), &replay::SessionEvents::historyChanged, this, [this] { m_refusedMove.clear(); });
+    connect(m_session.events(), &replay::SessionEvents::historyChanged, this,
+            [this] { m_refusedMove.clear(); });
 }
 
 void UndoGuard::noteFailure(const ScriptLine& line) {

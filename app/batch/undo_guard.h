@@ -6,8 +6,8 @@
 
 namespace stopline::app {
 
-/// A refused move leaves no entry in the history, so a script that undoes it would undo `run` instead. That ends
-/// the live job, and a script has no user to ask.
+/// A refused move leaves no entry in the history, so a script that undoes it would undo `run` instead. That
+/// ends the live job, and a script has no user to ask.
 class UndoGuard : public QObject {
   public:
     explicit UndoGuard(Dispatcher& dispatcher);

@@ -21,8 +21,7 @@ namespace {
 std::uint64_t recordedAddress(const RecordedRank& rank, const QString& file, std::uint64_t offset) {
     const QString real = QFileInfo(QDir(fromNative(rank.directory)), file).canonicalFilePath();
     for (const CodeModule& module : rank.modules) {
-        if (offset - 1 - module.offset < module.end - module.begin &&
-            fromNative(module.path) == real) {
+        if (offset - 1 - module.offset < module.end - module.begin && fromNative(module.path) == real) {
             return module.begin + offset - module.offset;
         }
     }

@@ -20,7 +20,8 @@ CallFacts fileFacts(Uses<RecordingApi, FindingApi> session, CallRef call) {
 
 QString eventText(const Context& c, CallRef call, EventIndex event, const CompletionNames& names) {
     const Timeline& timeline = c.session.recording().timeline();
-    const replay::DetailsPtr detailsOwner = timeline.sharedDetails(call.rank, timeline.eventDetails(call.rank, event));
+    const replay::DetailsPtr detailsOwner =
+        timeline.sharedDetails(call.rank, timeline.eventDetails(call.rank, event));
     const trace::EventDetails& details = *detailsOwner;
     if (timeline.isBegin(call.rank, event)) {
         QString text = u"%1 begin %2"_s.arg(event.value()).arg(c.session.recording().callText(call));
@@ -65,7 +66,8 @@ QJsonObject transferSideJson(int peer, int tag, std::uint64_t bytes) {
 
 QJsonObject eventJson(Uses<RecordingApi, FindingApi> session, CallRef call, EventIndex event) {
     const Timeline& timeline = session.recording().timeline();
-    const replay::DetailsPtr detailsOwner = timeline.sharedDetails(call.rank, timeline.eventDetails(call.rank, event));
+    const replay::DetailsPtr detailsOwner =
+        timeline.sharedDetails(call.rank, timeline.eventDetails(call.rank, event));
     const trace::EventDetails& details = *detailsOwner;
     const bool begin = timeline.isBegin(call.rank, event);
     QJsonObject object{{u"event"_s, toJson(event)},

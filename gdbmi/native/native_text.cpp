@@ -6,7 +6,8 @@ namespace stopline {
 
 namespace {
 
-/// The UTF-8 of U+10FE80 to U+10FEFF is this, then 0xb8 + the byte's two high bits, then 0x80 + its other bits.
+/// The UTF-8 of U+10FE80 to U+10FEFF is this, then 0xb8 + the byte's two high bits, then 0x80 + its other
+/// bits.
 constexpr std::string_view kEscapePrefix = "\xf4\x8f";
 constexpr std::size_t kEscapeBytes = 4;
 constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf"; // Qt drops it at the start of a text
@@ -20,8 +21,8 @@ bool isContinuation(char byte) {
 }
 
 bool startsWithEscape(std::string_view text) {
-    return text.size() >= kEscapeBytes && text.starts_with(kEscapePrefix) &&
-           (byteAt(text, 2) | 1U) == 0xbb && isContinuation(text[3]);
+    return text.size() >= kEscapeBytes && text.starts_with(kEscapePrefix) && (byteAt(text, 2) | 1U) == 0xbb &&
+           isContinuation(text[3]);
 }
 
 /// Of the first character; 0 if the text does not start with valid UTF-8.

@@ -31,7 +31,8 @@ bool CallFilter::passes(const Timeline& timeline, CallRef call, DetailsId begin)
             return false;
         }
         if (const Call whole = timeline.call(call);
-            whole.end.value() != 0 && timeline.sharedDetails(call.rank, whole.endDetails)->status.tag == tag) {
+            whole.end.value() != 0 &&
+            timeline.sharedDetails(call.rank, whole.endDetails)->status.tag == tag) {
             return true;
         }
     }

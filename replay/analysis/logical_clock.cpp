@@ -180,7 +180,8 @@ bool LogicalClock::begin(CallRef call) {
 bool LogicalClock::end(CallRef call) {
     Rank& rank = of(call.rank);
     std::uint64_t latest = rank.now;
-    const DetailsPtr resultOwner = m_timeline->sharedDetails(call.rank, m_timeline->eventDetails(call.rank, rank.next()));
+    const DetailsPtr resultOwner =
+        m_timeline->sharedDetails(call.rank, m_timeline->eventDetails(call.rank, rank.next()));
     const trace::EventDetails& result = *resultOwner;
     const trace::CallClass kind = trace::functionClass(result.function);
     const bool mayReceive =

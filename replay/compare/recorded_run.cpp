@@ -199,7 +199,8 @@ RankEnding RecordedRun::ending(RankId rank) const {
     const replay::RecordedRank& recorded = m_file.ranks.at(std::size_t(rank.value()));
     std::uint32_t recordingOff = 0;
     if (recorded.image.header.size() >= sizeof(trace::MappingHeader)) {
-        std::memcpy(&recordingOff, recorded.image.header.data() + offsetof(trace::MappingHeader, recordingOff),
+        std::memcpy(&recordingOff,
+                    recorded.image.header.data() + offsetof(trace::MappingHeader, recordingOff),
                     sizeof recordingOff);
     }
     if (recordingOff != 0 || (!m_file.lost.empty() && !recorded.ended) ||
@@ -217,7 +218,8 @@ std::vector<std::string> RecordedRun::damage() const {
         texts.push_back(name + problem.text);
     }
     if (!m_file.lost.empty()) {
-        texts.push_back(name + "the recording was cut off, as it could not be written in full: " + m_file.lost);
+        texts.push_back(name +
+                        "the recording was cut off, as it could not be written in full: " + m_file.lost);
     }
     return texts;
 }

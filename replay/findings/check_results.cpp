@@ -48,7 +48,8 @@ MaybeCall CheckResults::callOf(const trace::CallMark& mark) const {
         return {};
     }
     for (std::uint64_t event = mark.event + 1; event <= last; ++event) {
-        const DetailsPtr detailsOwner = timeline.sharedDetails(m_rank, timeline.eventDetails(m_rank, EventIndex(event)));
+        const DetailsPtr detailsOwner =
+            timeline.sharedDetails(m_rank, timeline.eventDetails(m_rank, EventIndex(event)));
         const trace::EventDetails& details = *detailsOwner;
         if (details.kind == trace::EventKind::Begin && details.thread == mark.thread) {
             const auto call = timeline.callAt(m_rank, EventIndex(event));

@@ -11,7 +11,8 @@ using trace::Counted;
 void DroppedMessages::advance(const Timeline& timeline, const std::vector<EventIndex>& first,
                               const Starts& starts) {
     // One event can add a count for each open request.
-    constexpr std::uint32_t kCrowded = trace::HistoryStart::kMaxCounts - trace::HistoryStart::kMaxRequests - 2;
+    constexpr std::uint32_t kCrowded =
+        trace::HistoryStart::kMaxCounts - trace::HistoryStart::kMaxRequests - 2;
     constexpr std::uint64_t kEventsPerTurn = 4096;
     std::vector<std::unique_ptr<trace::HistoryAdvance>> advances(first.size());
     std::uint64_t longest = 0;
@@ -85,7 +86,8 @@ void DroppedMessages::takeSettled(const Timeline& timeline, RankId rank, trace::
                 .try_emplace({comm.id, sends ? rank.value() : peer, sends ? peer : rank.value(), count.tag},
                              Balance{rank, count})
                 .first;
-        entry->second.surplus += std::int64_t(count.count) * (entry->second.named.what == count.what ? 1 : -1);
+        entry->second.surplus +=
+            std::int64_t(count.count) * (entry->second.named.what == count.what ? 1 : -1);
         if (entry->second.surplus == 0) {
             m_balances.erase(entry);
         }

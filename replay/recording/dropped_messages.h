@@ -9,8 +9,9 @@
 
 namespace stopline::replay {
 
-/// Counts the messages of a dropped history for which a HistoryStart has no room, as in a program with ever new tags.
-/// Matching needs only the difference between the sends and the receives of a channel, and that is mostly 0.
+/// Counts the messages of a dropped history for which a HistoryStart has no room, as in a program with ever
+/// new tags. Matching needs only the difference between the sends and the receives of a channel, and that is
+/// mostly 0.
 class DroppedMessages {
   public:
     /// The starts of the ranks' histories, null where nothing is missing.

@@ -42,8 +42,8 @@ QByteArray kernelIdentity() {
 }
 
 bool isOpenAs(int descriptor, const QString& path) {
-    struct stat opened{};
-    struct stat named{};
+    struct stat opened {};
+    struct stat named {};
     return ::fstat(descriptor, &opened) == 0 && ::stat(QFile::encodeName(path).constData(), &named) == 0 &&
            opened.st_dev == named.st_dev && opened.st_ino == named.st_ino;
 }
@@ -70,7 +70,7 @@ bool isReserved(const QString& recording) {
     if (lock < 0) {
         return errno != ENOENT;
     }
-    struct stat status{};
+    struct stat status {};
     const bool abandoned = isAbandoned(lock, status);
     ::close(lock);
     return !abandoned;

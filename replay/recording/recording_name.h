@@ -8,14 +8,16 @@
 
 namespace stopline::replay {
 
-/// Reserves the name of a recording for one run, and with it all names that derive from it, such as NAME.part and
-/// NAME.files. A run that starts alone gets the name that it asks for, and replaces an earlier recording. While
-/// other runs use that name, it gets the first unused one of run.stopline, run.2.stopline and so on.
+/// Reserves the name of a recording for one run, and with it all names that derive from it, such as NAME.part
+/// and NAME.files. A run that starts alone gets the name that it asks for, and replaces an earlier recording.
+/// While other runs use that name, it gets the first unused one of run.stopline, run.2.stopline and so on.
 ///
-/// The reservation is the hidden file .NAME.lock. It also works between hosts whose file system has no common locks.
+/// The reservation is the hidden file .NAME.lock. It also works between hosts whose file system has no common
+/// locks.
 class RecordingName {
   public:
-    /// Where no file can be created, the result is `wanted`, and the writer of the recording reports the reason.
+    /// Where no file can be created, the result is `wanted`, and the writer of the recording reports the
+    /// reason.
     explicit RecordingName(const QString& wanted);
     ~RecordingName();
     RecordingName(const RecordingName&) = delete;

@@ -73,8 +73,10 @@ OpenChannel& ChannelTable::reopen(std::uint32_t id) {
 
 void ChannelTable::packIfSmall(std::uint32_t id) {
     OpenChannel& channel = m_open[m_places[id]];
-    if (std::max({channel.sends.size(), channel.recvs.size(), channel.probes.size()}) > IdView::Few().size() ||
-        !std::in_range<std::int32_t>(channel.shift) || !std::in_range<std::uint32_t>(channel.longestReceive)) {
+    if (std::max({channel.sends.size(), channel.recvs.size(), channel.probes.size()}) >
+            IdView::Few().size() ||
+        !std::in_range<std::int32_t>(channel.shift) ||
+        !std::in_range<std::uint32_t>(channel.longestReceive)) {
         return;
     }
     m_rows.growTo(id + std::size_t{1}, {});

@@ -26,7 +26,8 @@ struct BasicChannel : ChannelKey {
     /// Receives missing less sends missing.
     std::int64_t shift = 0;
     bool unknown = false; ///< how many are missing is not known: nothing can be paired
-    /// The messages of the first so many receives may have been seen by probes before the start of the history.
+    /// The messages of the first so many receives may have been seen by probes before the start of the
+    /// history.
     std::uint32_t seen = 0;
     std::uint64_t longestReceive = 0; ///< most events from a post to its completion
 
@@ -76,8 +77,9 @@ class IdView {
 using Channel = BasicChannel<IdView>;
 using OpenChannel = BasicChannel<IdList>;
 
-/// The channels of a timeline, numbered in the order of adding. A program with ever new tags has a channel for each
-/// message. A channel that has had only a few messages is therefore packed into a row when it has been idle for a while.
+/// The channels of a timeline, numbered in the order of adding. A program with ever new tags has a channel
+/// for each message. A channel that has had only a few messages is therefore packed into a row when it has
+/// been idle for a while.
 class ChannelTable {
   public:
     [[nodiscard]] std::size_t size() const { return m_places.size(); }
@@ -123,8 +125,8 @@ class ChannelTable {
     std::vector<std::uint32_t> m_freePlaces;
     std::deque<std::uint32_t> m_recent; ///< ids, in the order of opening
     PackedArray<Row> m_rows{16};        ///< by id, up to the last that was packed
-    /// Open addressing. The low bits of a cell are the id plus 1, and the others are those of the key's hash, which
-    /// saves most looks at packed rows.
+    /// Open addressing. The low bits of a cell are the id plus 1, and the others are those of the key's hash,
+    /// which saves most looks at packed rows.
     std::vector<std::uint32_t> m_index;
 };
 

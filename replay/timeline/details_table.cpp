@@ -20,8 +20,8 @@ DetailsSort sortOf(const trace::EventDetails& d) {
     const bool cancels =
         std::ranges::any_of(d.completions, [](const trace::Completion& one) { return one.status.cancelled; });
     std::uint64_t flags = d.thread;
-    for (const bool flag : {d.kind == trace::EventKind::Begin, d.flag, d.shared, d.truncated, cancels, active > 0,
-                            active > 1, d.recvPeer == kAnySource, d.recvPeer == kProcNull}) {
+    for (const bool flag : {d.kind == trace::EventKind::Begin, d.flag, d.shared, d.truncated, cancels,
+                            active > 0, active > 1, d.recvPeer == kAnySource, d.recvPeer == kProcNull}) {
         flags = flags << 1U | (flag ? 1U : 0U);
     }
     return {d.site.value(), flags, std::uint64_t(d.function) << 32U | std::uint32_t(d.error),
@@ -30,7 +30,8 @@ DetailsSort sortOf(const trace::EventDetails& d) {
 
 /// Visits the same field of both. Their lists have equal sizes.
 template <typename Details, typename Visit>
-[[gnu::always_inline]] inline void forEachVaryingField(Details& a, const trace::EventDetails& b, Visit&& visit) {
+[[gnu::always_inline]] inline void forEachVaryingField(Details& a, const trace::EventDetails& b,
+                                                       Visit&& visit) {
     const auto visitStatus = [&visit](auto& x, const trace::Status& y) {
         visit(x.source, y.source);
         visit(x.tag, y.tag);
@@ -144,9 +145,10 @@ std::uint32_t DetailsTable::addSample(trace::EventDetails details) {
 
 std::uint32_t DetailsTable::findSample(const trace::EventDetails& details) {
     const DetailsSort sort = sortOf(details);
-    const std::uint64_t hash = std::accumulate(sort.begin(), sort.end(), std::uint64_t{0}, [](auto sum, auto word) {
-        return (sum ^ word) * 0x9e3779b97f4a7c15ULL + (sum >> 32U);
-    });
+    const std::uint64_t hash =
+        std::accumulate(sort.begin(), sort.end(), std::uint64_t{0}, [](auto sum, auto word) {
+            return (sum ^ word) * 0x9e3779b97f4a7c15ULL + (sum >> 32U);
+        });
     for (auto [known, end] = m_sampleByHash.equal_range(hash); known != end; ++known) {
         if (sortOf(m_samples[known->second]) == sort) {
             return known->second;
@@ -175,7 +177,9 @@ const trace::EventDetails& DetailsTable::unpack(std::uint32_t id, trace::EventDe
     const std::uint8_t* in = bytes.data();
     const trace::EventDetails& sample = m_samples[kPlain + takeEntryNumber(in)];
     into = sample;
-    const auto takeEqual = [&] { return in == bytes.data() + bytes.size() ? UINT64_MAX : takeEntryNumber(in); };
+    const auto takeEqual = [&] {
+        return in == bytes.data() + bytes.size() ? UINT64_MAX : takeEntryNumber(in);
+    };
     std::uint64_t equal = takeEqual();
     forEachVaryingField(into, sample, [&]<typename Field>(Field& own, Field usual) {
         if (equal-- == 0) {

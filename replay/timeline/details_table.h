@@ -11,9 +11,10 @@ namespace stopline::replay {
 
 /// The details of one rank's events, numbered in the order of adding.
 ///
-/// Most programs repeat a few details, and the first kPlain are stored as they are. A program with varying tags or
-/// sizes has new details for almost every call. Those are stored as the fields that differ from a *sample*: the first
-/// details of the same sort. Details of one sort agree in all that Timeline::anyDetails() names.
+/// Most programs repeat a few details, and the first kPlain are stored as they are. A program with varying
+/// tags or sizes has new details for almost every call. Those are stored as the fields that differ from a
+/// *sample*: the first details of the same sort. Details of one sort agree in all that Timeline::anyDetails()
+/// names.
 class DetailsTable {
   public:
     static constexpr std::uint32_t kPlain = 2048;
@@ -27,7 +28,9 @@ class DetailsTable {
     [[nodiscard, gnu::always_inline]] std::uint32_t sampleOf(std::uint32_t id) const {
         return id < kPlain ? id : packedSampleOf(id);
     }
-    [[nodiscard]] const trace::EventDetails& sample(std::uint32_t id) const { return m_samples[sampleOf(id)]; }
+    [[nodiscard]] const trace::EventDetails& sample(std::uint32_t id) const {
+        return m_samples[sampleOf(id)];
+    }
 
     /// Decodes into `buffer` only if the details are not plain.
     [[nodiscard, gnu::always_inline]] const trace::EventDetails& read(std::uint32_t id,
@@ -52,8 +55,8 @@ class DetailsTable {
     std::deque<trace::EventDetails> m_samples;
     std::size_t m_sampleBytes = 0;
     std::unordered_multimap<std::uint64_t, std::uint32_t> m_sampleByHash; ///< of the sort
-    /// Varints. An entry has its length, its sample, and for each differing field the number of equal fields before
-    /// it and the difference.
+    /// Varints. An entry has its length, its sample, and for each differing field the number of equal fields
+    /// before it and the difference.
     GrowingArray<std::uint8_t> m_entries;
     GrowingArray<std::uint64_t> m_groupStarts; ///< in m_entries, of every 16th entry
 };

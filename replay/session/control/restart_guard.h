@@ -34,7 +34,8 @@ class RestartGuard {
     /// For a command that always ends the job. `command` is the subject of a sentence. Without a live job or
     /// a user, the answer is yes and comes at once.
     void askForCommand(const QString& command, const std::function<void(bool)>& then);
-    /// The same for a move to the time before the launch, which also asks in the mode that always re-executes.
+    /// The same for a move to the time before the launch, which also asks in the mode that always
+    /// re-executes.
     void askForUnlaunch(const QString& command, const std::function<void(bool)>& then);
     /// Tells why a move restarts the job, and how long that will take.
     void announce(const QString& reason, const std::vector<Target>& targets);

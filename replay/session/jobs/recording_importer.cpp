@@ -45,17 +45,18 @@ void RecordingImporter::open(const QString& file) {
         return;
     }
     leave();
-    m_opener.read(file, m_recording.historyEvents(),
-                  [this](std::unique_ptr<LoadedRecording> loaded, QString error) {
-                      const AloneOptions alone = std::exchange(m_nextAlone, {});
-                      if (error.isEmpty() && alone.rank >= 0) {
-                          m_stored = StoredRank::unpack(loaded->path, loaded->file, alone, error);
-                      }
-                      onOpened(std::move(loaded), error);
-                  },
-                  {[this](std::unique_ptr<Recording> start) { onPreview(std::move(start)); },
-                   [this] { emit m_events.operationChanged(); }},
-                  m_recording.historyBytes());
+    m_opener.read(
+        file, m_recording.historyEvents(),
+        [this](std::unique_ptr<LoadedRecording> loaded, QString error) {
+            const AloneOptions alone = std::exchange(m_nextAlone, {});
+            if (error.isEmpty() && alone.rank >= 0) {
+                m_stored = StoredRank::unpack(loaded->path, loaded->file, alone, error);
+            }
+            onOpened(std::move(loaded), error);
+        },
+        {[this](std::unique_ptr<Recording> start) { onPreview(std::move(start)); },
+         [this] { emit m_events.operationChanged(); }},
+        m_recording.historyBytes());
     emit m_events.operationChanged();
     emit m_events.verbsChanged();
 }

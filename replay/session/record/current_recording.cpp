@@ -48,7 +48,8 @@ void CurrentRecording::setHistoryEvents(quint64 most) {
 
 quint64 CurrentRecording::historyBytes() const {
     constexpr quint64 kDefaultBytes = quint64{1} << 30;
-    return m_historyBytes.value_or(m_historyEvents == 0 || m_historyEvents > kDefaultHistoryEvents ? 0 : kDefaultBytes);
+    return m_historyBytes.value_or(
+        m_historyEvents == 0 || m_historyEvents > kDefaultHistoryEvents ? 0 : kDefaultBytes);
 }
 
 void CurrentRecording::setHistoryBytes(quint64 most) {

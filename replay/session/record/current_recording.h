@@ -32,7 +32,8 @@ class CurrentRecording {
     /// The limit on events of all ranks together; 0 means none.
     [[nodiscard]] quint64 historyEvents() const { return m_historyEvents; }
     void setHistoryEvents(quint64 most);
-    /// Unless it is set, there is no limit for a user who has asked for more than the default number of events.
+    /// Unless it is set, there is no limit for a user who has asked for more than the default number of
+    /// events.
     [[nodiscard]] quint64 historyBytes() const;
     void setHistoryBytes(quint64 most);
 

@@ -7,8 +7,8 @@
 
 namespace stopline::replay {
 
-void RecordingOpener::read(const QString& path, quint64 mostEvents, const Done& done,
-                           const Updates& updates, quint64 mostBytes) {
+void RecordingOpener::read(const QString& path, quint64 mostEvents, const Done& done, const Updates& updates,
+                           quint64 mostBytes) {
     stopReading();
     m_path = path;
     m_cancelled = false;
@@ -34,7 +34,8 @@ void RecordingOpener::read(const QString& path, quint64 mostEvents, const Done& 
             }
         };
         auto loaded = std::make_shared<std::unique_ptr<LoadedRecording>>(std::make_unique<LoadedRecording>());
-        const QString error = loadRecording(path, **loaded, &m_cancelled, mostEvents, Tallied::No, &observer, mostBytes);
+        const QString error =
+            loadRecording(path, **loaded, &m_cancelled, mostEvents, Tallied::No, &observer, mostBytes);
         post(serial, [this, loaded, error, done] {
             stopReading();
             done(std::move(*loaded), error);

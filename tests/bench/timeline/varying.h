@@ -39,10 +39,12 @@ inline std::vector<trace::EventDetails> varyingStep(Varying program, std::int32_
         end.kind = trace::EventKind::End;
         begin.comm = function == FunctionId::Waitall ? kNoComm : kCommWorld;
         if (function == FunctionId::Send || function == FunctionId::Isend) {
-            std::tie(begin.sendPeer, begin.sendTag, begin.sendBytes) = std::tuple(peer, tag, bytesFrom(rank, way));
+            std::tie(begin.sendPeer, begin.sendTag, begin.sendBytes) =
+                std::tuple(peer, tag, bytesFrom(rank, way));
         } else if (function != FunctionId::Waitall) {
             std::tie(begin.recvPeer, begin.recvTag, begin.recvBytes) = std::tuple(peer, tag, 32768);
-            end.status = function == FunctionId::Irecv ? trace::Status() : trace::Status{peer, tag, bytesFrom(peer, way)};
+            end.status = function == FunctionId::Irecv ? trace::Status()
+                                                       : trace::Status{peer, tag, bytesFrom(peer, way)};
         }
         events.insert(events.end(), {begin, end});
     };
@@ -65,7 +67,9 @@ inline std::vector<trace::EventDetails> varyingStep(Varying program, std::int32_
         const auto way = std::int32_t(index / 2);
         events[8].requests.push_back({3 - index});
         events[9].completions.push_back(
-            {{3 - index}, index, index % 2 == 0 ? trace::Status{peer, tag + way, bytesFrom(peer, way)} : trace::Status()});
+            {{3 - index},
+             index,
+             index % 2 == 0 ? trace::Status{peer, tag + way, bytesFrom(peer, way)} : trace::Status()});
     }
     return events;
 }

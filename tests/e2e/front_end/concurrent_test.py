@@ -30,7 +30,8 @@ class Tests(FrontEndCase):
     def test_records(self):
         a = self.begin("A", "record", file="a.dat")
         b = self.begin("B", "record", code=3, file="b.dat")
-        self.assertEqual(self.end("A", a), ["This run is recorded in run.stopline. Runs at the same time got numbered names."])
+        self.assertEqual(self.end("A", a),
+                         ["This run is recorded in run.stopline. Runs at the same time got numbered names."])
         c = self.begin("C", "record")  # the next task of the array: B still runs
         self.assertEqual(self.end("B", b, 3),
                          ["Another run is using the name run.stopline, so this one is recorded in run.2.stopline."])
@@ -80,7 +81,8 @@ class Tests(FrontEndCase):
         processes = [self.start("record", "-n", 1, PROGRAMS / "gated", self.gates, name, 0) for name in names]
         self.wait_until(lambda: len(list(self.gates.glob("*.up"))) == len(names))
         said = [self.end(name, process) for name, process in zip(names, processes)]
-        self.expect_recordings({re.search(r"recorded in (\S+stopline)", lines[0])[1]: name for name, lines in zip(names, said)})
+        files = [re.search(r"recorded in (\S+stopline)", lines[0])[1] for lines in said]
+        self.expect_recordings(dict(zip(files, names)))
         self.assertEqual(len(os.listdir(self.folder)), len(names))
 
 

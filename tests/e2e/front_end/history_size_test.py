@@ -23,7 +23,8 @@ class Tests(FrontEndCase):
                 peak = re.search(r"VmHWM:\s+(\d+)", Path(f"/proc/{pid}/status").read_text())
                 found[name] = max(found.get(name, 0), int(peak[1]) << 10 if peak else 0)
 
-        self.script(f"{TO_END}; {MEANWHILE}", "--wait", 600, "--rewind", "rerun", "-n", 2, PROGRAMS / "varying", steps, meanwhile=look)
+        self.script(f"{TO_END}; {MEANWHILE}", "--wait", 600, "--rewind", "rerun", "-n", 2, PROGRAMS / "varying", steps,
+                    meanwhile=look)
         return found
 
     def test_bytes_per_call(self):
@@ -33,8 +34,8 @@ class Tests(FrontEndCase):
             self.assertLess((long[name] - short[name]) / calls, 40, name)
 
     def limited(self, *options):
-        _, err = self.batch(f"{TO_END}; {go_to(19_000)}", "--verbose", "--wait", 600, "--history-size", "1M", *options,
-                            "-n", 2, PROGRAMS / "varying", 20_000)
+        _, err = self.batch(f"{TO_END}; {go_to(19_000)}", "--verbose", "--wait", 600, "--history-size", "1M",
+                            *options, "-n", 2, PROGRAMS / "varying", 20_000)
         self.assertRegex(err, r"The history of rank 0 starts at event \d+; older events are gone")
 
     def test_limit(self):

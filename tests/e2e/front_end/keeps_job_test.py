@@ -16,7 +16,8 @@ STILL_LIVE = "expect print argc = 1; continue; wait exited; expect state 0 exite
 class Tests(FrontEndCase):
     def test_checkpoint_mode(self):
         _, err = self.batch(f"{START}; -undo; -rollback; -undo; {STILL_LIVE}", "--rewind", "checkpoint", *JOB)
-        self.assertIn("Undo leads to the time before the launch, and --rewind checkpoint lets no move end the live job", err)
+        self.assertIn("Undo leads to the time before the launch, "
+                      "and --rewind checkpoint lets no move end the live job", err)
 
     def test_script_after_refusal(self):
         """Without checkpoints there is no reverse step."""
@@ -25,8 +26,9 @@ class Tests(FrontEndCase):
 
     def test_prompt_asks_in_rerun_mode(self):
         ours, theirs = pty.openpty()
-        process = subprocess.Popen([STOPLINE, "--cli", "--rewind", "rerun", *JOB], cwd=self.folder, stdin=theirs, stdout=theirs,
-                                   stderr=theirs, env=dict(self.environment, XDG_CONFIG_HOME=self.gates, XDG_DATA_HOME=self.gates))
+        self.environment.update(XDG_CONFIG_HOME=self.gates, XDG_DATA_HOME=self.gates)
+        process = subprocess.Popen([STOPLINE, "--cli", "--rewind", "rerun", *JOB], cwd=self.folder,
+                                   env=self.environment, stdin=theirs, stdout=theirs, stderr=theirs)
         self.addCleanup(process.kill)
 
         def type_in(text, reply):

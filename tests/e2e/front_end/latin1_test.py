@@ -34,8 +34,9 @@ class Tests(FrontEndCase):
         self.folder = self.marked
         super().tearDown()
 
-    def expect_inputs(self, output, given=WORD):
-        wanted = {"word": WORD, "directory": self.folder, "INHERITED": WORD, "GIVEN": given, "TMPDIR": self.environment["TMPDIR"]}
+    def expect_inputs(self, output):
+        wanted = {"word": WORD, "directory": self.folder, "INHERITED": WORD, "GIVEN": WORD,
+                  "TMPDIR": self.environment["TMPDIR"]}
         self.assertEqual(dict(re.findall(r"(\w+)=([0-9a-f]*)$", output, re.M)),
                          {name: os.fsencode(text).hex() for name, text in wanted.items()})
         self.assertEqual(self.counter.read_bytes().strip(), b"1")
@@ -54,8 +55,9 @@ class Tests(FrontEndCase):
         self.expect_inputs(self.call("replay", "--rank", 0, recording)[0])
 
     def debug(self, mode):
-        out, err = self.batch(f"{STOP}; run; wait; {SAME}; expect list contains line 35; point 0 3 before; stopline past; go; "
-                              f"{SAME}; continue; wait; continue; wait exited; output", "--rewind", mode, *self.job)
+        out, err = self.batch(f"{STOP}; run; wait; {SAME}; expect list contains line 35; "
+                              f"point 0 3 before; stopline past; go; {SAME}; "
+                              "continue; wait; continue; wait exited; output", "--rewind", mode, *self.job)
         self.expect_inputs(out)
         self.assertNotIn("warning", err)
 

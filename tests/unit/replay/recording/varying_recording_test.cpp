@@ -61,14 +61,16 @@ TEST_P(VaryingRecording, DropsTheOldestAndStillMatches) {
     ASSERT_TRUE(bench::takeInTurns(recording, bench::varyingImages(GetParam(), kSteps)));
     const Timeline& timeline = recording.timeline();
     const std::uint64_t eventsPerStep = bench::varyingStep(GetParam(), 0, 0).size();
-    const std::uint64_t first = std::max(timeline.firstEvent(RankId(0)), timeline.firstEvent(RankId(1))).value();
+    const std::uint64_t first =
+        std::max(timeline.firstEvent(RankId(0)), timeline.firstEvent(RankId(1))).value();
     EXPECT_GT(first, kSteps * eventsPerStep / 2);
     EXPECT_LE(timeline.reachableFrom(RankId(0)).event.value(), first + 2 * eventsPerStep);
     expectSteps(timeline, first / eventsPerStep + 1, kSteps);
 }
 
 INSTANTIATE_TEST_SUITE_P(Programs, VaryingRecording,
-                         testing::Values(Varying::Halo, Varying::NewTags, Varying::RandomTags, Varying::Probed));
+                         testing::Values(Varying::Halo, Varying::NewTags, Varying::RandomTags,
+                                         Varying::Probed));
 
 } // namespace
 } // namespace stopline::replay::test

@@ -22,14 +22,33 @@ trace::EventDetails randomDetails(std::mt19937_64& random) {
                           std::uint16_t(rarely()),
                           CodeAddress{random() % 2},
                           CommIndex{std::uint32_t(word())},
-                          number(), number(), word(), number(), number(), word(), number(), number(),
-                          {}, {}, trace::ErrorClass(rarely()), number(), rarely(), status(), {},
-                          CommIndex{std::uint32_t(word())}, {std::uint32_t(word())}, rarely(), rarely()};
+                          number(),
+                          number(),
+                          word(),
+                          number(),
+                          number(),
+                          word(),
+                          number(),
+                          number(),
+                          {},
+                          {},
+                          trace::ErrorClass(rarely()),
+                          number(),
+                          rarely(),
+                          status(),
+                          {},
+                          CommIndex{std::uint32_t(word())},
+                          {std::uint32_t(word())},
+                          rarely(),
+                          rarely()};
     for (std::uint64_t count = rarely() ? 40 : random() % 2; count > 0; --count) {
         d.peers.push_back(number());
         d.requests.push_back({std::uint32_t(word())});
-        d.completions.push_back(
-            {{std::uint32_t(word())}, std::uint32_t(word()), status(), trace::ErrorClass(random() % 9), number()});
+        d.completions.push_back({{std::uint32_t(word())},
+                                 std::uint32_t(word()),
+                                 status(),
+                                 trace::ErrorClass(random() % 9),
+                                 number()});
     }
     return d;
 }
