@@ -40,10 +40,10 @@ class Comparison {
             schedule(*rank);
         }
         while (!m_due.empty() || !m_waiting.empty()) {
-            // If all ranks wait, the call that the earliest one waits for is not in the recording.
             const bool forced = m_due.empty();
-            Rank& rank = rankOf((forced ? *m_waiting.begin() : m_due.top()).second);
-            forced ? void(m_waiting.erase(m_waiting.begin())) : m_due.pop();
+            const Turn turn = forced ? hopelessTurn() : m_due.top();
+            Rank& rank = rankOf(turn.second);
+            forced ? void(m_waiting.erase(turn)) : m_due.pop();
             if (forced || isReady(rank)) {
                 step(rank, rank.reader.take());
                 schedule(rank);
@@ -105,6 +105,25 @@ class Comparison {
         return next.key.kind == Operation::Kind::Delivery ? m_messages.hasSendFor(rank.id, next)
                : next.key.kind == Operation::Kind::Result ? m_collectives.canComplete(next)
                                                           : true;
+    }
+
+    /// If all ranks wait, one waits for a call that is not in the recording. Times are too coarse to tell
+    /// which, and a delivery that overtook its send would shift all later pairs of its channel.
+    Turn hopelessTurn() {
+        const auto hasEnded = [this](int number) {
+            return number < 0 || number >= std::ssize(m_ranks) ||
+                   rankOf(RankId(number)).reader.peek() == nullptr;
+        };
+        std::optional<Turn> inCollective;
+        for (const Turn& turn : m_waiting) {
+            const Operation& next = *rankOf(turn.second).reader.peek();
+            if (next.key.kind != Operation::Kind::Delivery) {
+                inCollective = inCollective.value_or(turn);
+            } else if (hasEnded(next.key.peer)) {
+                return turn;
+            }
+        }
+        return inCollective.value_or(*m_waiting.begin());
     }
 
     void step(Rank& rank, Operation operation) {
