@@ -64,7 +64,7 @@ bool wasSuperseded(int signal) {
 /// Runs after a fork of a process with threads, with all signals blocked.
 [[noreturn]] void runWitness(int socket, std::span<char> arguments) {
     // A signal to all processes of the parent's name does not reach the launcher or the rank either.
-    ::prctl(PR_SET_NAME, kWitnessName.data());
+    ::prctl(PR_SET_NAME, kWitnessName.data()); // NOLINT(bugprone-suspicious-stringview-data-usage): a literal
     std::ranges::fill(arguments, '\0');
     if (arguments.size() > kWitnessName.size()) {
         std::ranges::copy(kWitnessName, arguments.begin());

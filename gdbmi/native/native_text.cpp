@@ -86,8 +86,7 @@ std::string unescapeBytes(std::string_view text) {
 
 QString fromNative(std::string_view bytes) {
     const bool ascii = std::ranges::all_of(bytes, [](unsigned char byte) { return byte < 0x80; });
-    return ascii ? QString::fromLatin1(bytes.data(), std::ssize(bytes))
-                 : QString::fromStdString(escapeBytes(bytes));
+    return ascii ? QString::fromLatin1(QByteArrayView(bytes)) : QString::fromStdString(escapeBytes(bytes));
 }
 
 std::string toNative(const QString& text) {

@@ -117,7 +117,7 @@ void findUnseenWrites(const files::Store& store, const QString& directory, qint6
     }
     const std::set<std::string> ours = changed.empty() ? std::set<std::string>() : debuggersFiles();
     for (const std::string& path : changed) {
-        if (!ours.contains(path) && !QDir::match(ignored, fromNative(path.c_str()).section(u'/', -1))) {
+        if (!ours.contains(path) && !QDir::match(ignored, fromNative(path).section(u'/', -1))) {
             files::Journal(store).noteProblem(files::Path(path), files::Problem::Unseen);
         }
     }

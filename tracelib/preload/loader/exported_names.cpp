@@ -129,6 +129,7 @@ bool ExportedNames::markDefiners(std::span<Module> added) const {
 /// The modules of the start are searched first. The others may be private to a plug-in, and are searched only
 /// for the modules that were loaded with them or that depend on them.
 bool ExportedNames::deservesExport(const SymbolName& name, std::span<const Module* const> definers) {
+    // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): names in a string table end with a null
     const bool ofMpi = isMpiName(name.text.data());
     bool inMpi = false;
     bool inProgram = false;
