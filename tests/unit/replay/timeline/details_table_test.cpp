@@ -54,7 +54,7 @@ trace::EventDetails randomDetails(std::mt19937_64& random) {
 }
 
 TEST(DetailsTable, GivesBackWhatWasAdded) {
-    std::mt19937_64 random(1); // NOLINT(cert-msc*): the test repeats
+    std::mt19937_64 random(1); // NOLINT(bugprone-random-generator-seed): the test repeats
     DetailsTable table;
     std::vector<trace::EventDetails> added;
     for (std::uint32_t id = 0; id < 5 * DetailsTable::kPlain; ++id) {
