@@ -13,7 +13,7 @@
 #ifdef __x86_64__
 extern "C" {
 extern void* stoplineTrampolineNext[];
-extern const char* const stoplineTrampolineName[];
+extern const int stoplineTrampolineName[]; // offsets from this table
 }
 #endif
 
@@ -104,9 +104,10 @@ static_assert(offsetof(ThreadState, fortranCallerBefore) == 24, "and the one bef
 /// Called from the assembly with the number of an entry point; returns where to go on.
 extern "C" __attribute__((visibility("hidden"))) void* stoplineFindFortran(int number) {
     const int savedErrno = errno;
-    void* next = stopline::preload::nextDefinition(stoplineTrampolineName[number]);
+    const char* name = reinterpret_cast<const char*>(stoplineTrampolineName) + stoplineTrampolineName[number];
+    void* next = stopline::preload::nextDefinition(name);
     if (next == nullptr) {
-        std::fprintf(stderr, "stopline: undefined symbol: %s\n", stoplineTrampolineName[number]);
+        std::fprintf(stderr, "stopline: undefined symbol: %s\n", name);
         std::abort();
     }
     stopline::preload::noteLibraryOf(next);

@@ -246,12 +246,12 @@ def write_trampolines(rows, dialect, path):
         out.write(f"    .size stoplineTrampolineNext, {8 * len(names)}\nstoplineTrampolineNext:\n")
         for number in range(len(names)):
             out.write(f"    .quad .Lresolve{number}\n")
-        out.write("\n    .section .data.rel.ro, \"aw\"\n    .balign 8\n    .globl stoplineTrampolineName\n"
+        # Offsets from the table need no relocation, so all ranks share its pages.
+        out.write("\n    .section .rodata\n    .balign 4\n    .globl stoplineTrampolineName\n"
                   "    .hidden stoplineTrampolineName\n    .type stoplineTrampolineName, @object\n")
-        out.write(f"    .size stoplineTrampolineName, {8 * len(names)}\nstoplineTrampolineName:\n")
+        out.write(f"    .size stoplineTrampolineName, {4 * len(names)}\nstoplineTrampolineName:\n")
         for number in range(len(names)):
-            out.write(f"    .quad .Lname{number}\n")
-        out.write("\n    .section .rodata.str1.1, \"aMS\", @progbits, 1\n")
+            out.write(f"    .long .Lname{number} - stoplineTrampolineName\n")
         for number, name in enumerate(names):
             out.write(f'.Lname{number}: .string "{name}"\n')
         out.write("#endif\n    .section .note.GNU-stack, \"\", @progbits\n")
