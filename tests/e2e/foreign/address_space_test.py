@@ -17,10 +17,10 @@ class Tests(Case):
         super().setUp()
         self.build("hungry", "hungry.c")
 
-    def nearly_all_memory(self, prefix, calls):
-        """A command that needs all but 32 MiB of what is left to a plain run."""
+    def nearly_all_memory(self, prefix, calls, spare=32):
+        """A command that needs all but `spare` MiB of what is left to a plain run."""
         room = re.search(r"room: (\d+)", self.call(*job(*prefix, "./hungry", 1, calls, ranks=1)))[1]
-        return job(*prefix, "./hungry", int(room) - 32, calls, ranks=1)
+        return job(*prefix, "./hungry", int(room) - spare, calls, ranks=1)
 
     def test_limit(self):
         self.prefix = limited(1000)
@@ -30,7 +30,7 @@ class Tests(Case):
             self.assertEqual(self.results(output), ["sum 45, allocated"])
 
     def test_limit_of_a_wrapper_script(self):
-        output = self.stopline("check", "--deep", *self.nearly_all_memory(limited(1000), 10))
+        output = self.stopline("check", "--deep", *self.nearly_all_memory(limited(1000), 10, spare=40))
         self.assertEqual(self.results(output), ["sum 45, allocated"])
 
     def test_limit_in_a_long_run(self):

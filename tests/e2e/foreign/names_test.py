@@ -66,7 +66,7 @@ class Tests(Case):
             "from array import array\nfrom mpi4py import MPI\nworld = MPI.COMM_WORLD\n"
             "value = array('i', [world.rank + 5])\n"
             "world.Send(value, 1) if world.rank == 0 else world.Recv(value, 0)\n"
-            "print(f'result: MPI {MPI.Get_version()[0]}, value {value[0]}')\n")
+            "print(f'result: MPI {MPI.Get_version()[0]}, value {value[0]}\\n', end='')\n")  # one write
         launch = (folder / "mpiexec", "-n", 2, folder / "python", "ring.py")
         for output in (self.stopline("record", *launch), self.stopline("check", *launch),
                        self.script("run; wait exited; output", *launch)):
