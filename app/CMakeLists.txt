@@ -38,7 +38,7 @@ endif()
 
 stopline_component(stopline_widgets widgets QT widgets USES stopline_app_core Qt6::Widgets)
 stopline_component(stopline_source source QT widgets USES stopline_widgets ${QSCINTILLA_LIBRARY})
-stopline_component(stopline_panels panels QT widgets USES stopline_widgets stopline_viewer)
+stopline_component(stopline_panels panels GROUPED QT widgets USES stopline_widgets stopline_viewer)
 stopline_component(stopline_views views QT widgets USES stopline_widgets)
 stopline_component(stopline_analysis_panels analysis QT widgets USES stopline_widgets stopline_viewer)
 stopline_component(stopline_app window QT widgets USES stopline_analysis_panels stopline_views stopline_panels stopline_source PRIVATE stopline_session ALONE window_main.cpp)

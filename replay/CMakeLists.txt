@@ -1,7 +1,7 @@
 find_package(PkgConfig REQUIRED)
 
 stopline_component(stopline_source_lines symbols QT core USES stopline_image stopline_gdb)
-stopline_component(stopline_timeline timeline USES stopline_trace_reader ALONE data_order.cpp)
+stopline_component(stopline_timeline timeline GROUPED USES stopline_trace_reader ALONE causality/data_order.cpp)
 # With -fPIC alone, GCC inlines none of the small functions that run for every event.
 target_compile_options(stopline_timeline PRIVATE -fno-semantic-interposition)
 stopline_component(stopline_analysis analysis USES stopline_timeline)
@@ -9,7 +9,7 @@ stopline_component(stopline_races races USES stopline_timeline)
 stopline_component(stopline_order order USES stopline_races)
 stopline_component(stopline_words describe QT core USES stopline_races stopline_analysis ALONE difference_words.cpp)
 stopline_component(stopline_recordings recording QT core USES stopline_order stopline_words stopline_source_lines)
-stopline_component(stopline_findings findings QT core USES stopline_recordings)
+stopline_component(stopline_findings findings GROUPED QT core USES stopline_recordings)
 stopline_component(stopline_report report QT core USES stopline_findings)
 stopline_component(stopline_export export QT core USES stopline_recordings)
 stopline_component(stopline_file_protection files QT core USES stopline_files stopline_native)

@@ -3,7 +3,7 @@
 #include "gdbmi/image/process_image.h"
 #include "replay/files/journal_archive.h"
 #include "replay/findings/analysis.h"
-#include "replay/findings/deadlocks.h"
+#include "replay/findings/hangs/deadlocks.h"
 #include "replay/job/recording_job.h"
 
 #include <QFile>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "app/commands/record_main.h"
-#include "replay/findings/stall_tracker.h"
+#include "replay/findings/hangs/stall_tracker.h"
 #include "replay/recording/loaded_recording.h"
 
 #include <QDeadlineTimer>

@@ -1,6 +1,6 @@
 #include "app/window/command_palette.h"
 
-#include "app/panels/message_bar.h"
+#include "app/panels/status/message_bar.h"
 #include "app/widgets/theme.h"
 #include "app/window/main_window.h"
 

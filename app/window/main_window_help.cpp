@@ -3,7 +3,7 @@
 
 #include "viewer/widget/diagram_widget.h"
 #include "viewer/widget/help_overlay.h"
-#include "app/panels/diagram_pane.h"
+#include "app/panels/diagram/diagram_pane.h"
 #include "app/window/guide.h"
 #include "app/widgets/icons.h"
 

@@ -1,10 +1,10 @@
 // Sizes, places and colours of the window, and what is remembered of them.
 #include "app/window/main_window.h"
 
-#include "app/panels/call_dock.h"
-#include "app/panels/message_bar.h"
-#include "app/panels/stack_dock.h"
-#include "app/panels/variables_dock.h"
+#include "app/panels/messages/call_dock.h"
+#include "app/panels/status/message_bar.h"
+#include "app/panels/frames/stack_dock.h"
+#include "app/panels/frames/variables_dock.h"
 #include "app/source/source_view.h"
 #include "app/widgets/actions.h"
 #include "app/widgets/look.h"

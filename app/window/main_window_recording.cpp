@@ -1,7 +1,7 @@
 // The window's part in showing recordings.
 #include "app/window/main_window.h"
 
-#include "app/panels/message_bar.h"
+#include "app/panels/status/message_bar.h"
 #include "app/source/source_view.h"
 
 #include <QDir>

@@ -2,7 +2,7 @@
 
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/host/preload_plan.h"
-#include "tracelib/format/check_log.h"
+#include "tracelib/format/logs/check_log.h"
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "gdbmi/agent/data_log_files.h"
 
-#include "tracelib/format/log_file.h"
+#include "tracelib/format/logs/log_file.h"
 
 #include <algorithm>
 #include <cerrno>

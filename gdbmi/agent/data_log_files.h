@@ -3,7 +3,7 @@
 
 #include "gdbmi/protocol/rewind_protocol.h"
 #include "gdbmi/protocol/seek_protocol.h"
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 namespace stopline::agent {
 

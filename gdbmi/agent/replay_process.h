@@ -2,7 +2,7 @@
 #pragma once
 
 #include "gdbmi/host/shared_block.h"
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 #include <optional>
 #include <string>

@@ -3,7 +3,7 @@
 
 #include "gdbmi/host/host_limits.h"
 #include "gdbmi/host/process_census.h"
-#include "tracelib/format/checkpoint_info.h"
+#include "tracelib/format/control/checkpoint_info.h"
 
 #include <span>
 

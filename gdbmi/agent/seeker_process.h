@@ -3,7 +3,7 @@
 
 #include "gdbmi/protocol/agent_frames.h"
 #include "gdbmi/protocol/seek_protocol.h"
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 #include <poll.h>
 #include <set>

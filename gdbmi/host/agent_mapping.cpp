@@ -1,9 +1,9 @@
 #include "gdbmi/host/agent_mapping.h"
 
 #include "gdbmi/host/agent_process.h"
-#include "tracelib/format/checkpoint_control.h"
-#include "tracelib/format/library_notices.h"
-#include "tracelib/format/values.h"
+#include "tracelib/format/control/checkpoint_control.h"
+#include "tracelib/format/control/library_notices.h"
+#include "tracelib/format/logs/values.h"
 #include "gdbmi/protocol/staging_transfer.h"
 
 #include <algorithm>

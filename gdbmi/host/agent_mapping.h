@@ -2,7 +2,7 @@
 #pragma once
 
 #include "tracelib/format/mapping.h"
-#include "tracelib/format/ring_copy.h"
+#include "tracelib/format/trace/ring_copy.h"
 #include "gdbmi/protocol/agent_frames.h"
 #include "gdbmi/host/agent_guard.h"
 #include "gdbmi/host/agent_program.h"

@@ -1,6 +1,6 @@
 #include "gdbmi/host/checkpoint_policy.h"
 
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 #include <algorithm>
 #include <limits>

@@ -1,7 +1,7 @@
 // Which checkpoints to keep, and which one to start from.
 #pragma once
 
-#include "tracelib/format/checkpoint_info.h"
+#include "tracelib/format/control/checkpoint_info.h"
 
 #include <optional>
 

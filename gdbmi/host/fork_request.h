@@ -1,6 +1,6 @@
 #pragma once
 
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 namespace stopline::agent {
 

@@ -1,7 +1,7 @@
 #include "gdbmi/host/mpi_segments.h"
 
 #include "gdbmi/host/agent_process.h"
-#include "tracelib/format/segment_list.h"
+#include "tracelib/format/control/segment_list.h"
 
 #include <fcntl.h>
 #include <fstream>

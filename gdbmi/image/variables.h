@@ -1,7 +1,7 @@
 // Finding the variable at an address.
 #pragma once
 
-#include "tracelib/format/check_log.h"
+#include "tracelib/format/logs/check_log.h"
 
 #include <string>
 

@@ -3,7 +3,7 @@
 
 #include "gdbmi/protocol/agent_protocol.h"
 #include "gdbmi/protocol/rewind_protocol.h"
-#include "tracelib/format/checkpoint_info.h"
+#include "tracelib/format/control/checkpoint_info.h"
 
 #include <QString>
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "gdbmi/protocol/moment.h"
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 
 #include <optional>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "gdbmi/protocol/seek_protocol.h"
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 #include <functional>
 #include <set>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "gdbmi/probe/process_memory.h"
-#include "tracelib/format/python_control.h"
+#include "tracelib/format/control/python_control.h"
 
 #include <cstring>
 #include <optional>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "gdbmi/probe/process_memory.h"
-#include "tracelib/format/window_log.h"
+#include "tracelib/format/logs/window_log.h"
 
 #include <optional>
 

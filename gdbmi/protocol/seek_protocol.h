@@ -3,7 +3,7 @@
 #pragma once
 
 #include "gdbmi/protocol/moment.h"
-#include "tracelib/format/probe_control.h"
+#include "tracelib/format/control/probe_control.h"
 
 #include <string>
 

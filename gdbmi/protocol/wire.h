@@ -1,7 +1,7 @@
 // Encodes numbers, strings, vectors, type signatures, and structures that list their members in fields().
 #pragma once
 
-#include "tracelib/format/type_signature.h"
+#include "tracelib/format/data/type_signature.h"
 
 #include <cstdint>
 #include <optional>

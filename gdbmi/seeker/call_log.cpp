@@ -1,7 +1,7 @@
 #include "gdbmi/seeker/call_log.h"
 
-#include "tracelib/format/input_record.h"
-#include "tracelib/format/log_file.h"
+#include "tracelib/format/logs/input_record.h"
+#include "tracelib/format/logs/log_file.h"
 
 #include <fcntl.h>
 

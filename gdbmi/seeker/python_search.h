@@ -1,9 +1,9 @@
 // Searches a rank's past by Python line. A probe counts the lines of its main thread and notes those that
-// match, so it runs through a window without stopping. See tracelib/format/python_control.h.
+// match, so it runs through a window without stopping. See tracelib/format/control/python_control.h.
 #pragma once
 
 #include "gdbmi/seeker/history_search.h"
-#include "tracelib/format/python_control.h"
+#include "tracelib/format/control/python_control.h"
 
 namespace stopline::seek {
 

@@ -1,6 +1,6 @@
 #include "gdbmi/seeker/replayed_call.h"
 
-#include "tracelib/format/window_log.h"
+#include "tracelib/format/logs/window_log.h"
 
 #include <algorithm>
 

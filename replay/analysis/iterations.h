@@ -2,7 +2,7 @@
 
 #include "replay/analysis/call_filter.h"
 #include "replay/analysis/loop_finder.h"
-#include "replay/timeline/packed_array.h"
+#include "replay/timeline/storage/packed_array.h"
 
 #include <deque>
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "replay/analysis/deadline.h"
-#include "replay/timeline/packed_array.h"
+#include "replay/timeline/storage/packed_array.h"
 #include "replay/timeline/timeline.h"
 
 #include <deque>

@@ -1,6 +1,6 @@
 #include "replay/compare/collective_comparer.h"
 
-#include "tracelib/format/function_forms.h"
+#include "tracelib/format/functions/function_forms.h"
 
 namespace stopline::compare {
 

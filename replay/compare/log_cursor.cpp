@@ -1,6 +1,6 @@
 #include "replay/compare/log_cursor.h"
 
-#include "tracelib/format/input_record.h"
+#include "tracelib/format/logs/input_record.h"
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 
 #include "replay/compare/operation.h"
 #include "replay/compare/run_source.h"
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 
 namespace stopline::compare {
 

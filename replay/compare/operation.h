@@ -3,9 +3,9 @@
 #pragma once
 
 #include "replay/recording/recording_file.h"
+#include "tracelib/format/control/probe_control.h"
+#include "tracelib/format/data/type_signature.h"
 #include "tracelib/format/event.h"
-#include "tracelib/format/probe_control.h"
-#include "tracelib/format/type_signature.h"
 
 #include <algorithm>
 #include <compare>

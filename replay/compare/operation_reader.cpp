@@ -1,7 +1,7 @@
 #include "replay/compare/operation_reader.h"
 
 #include "replay/compare/options.h"
-#include "tracelib/format/function_forms.h"
+#include "tracelib/format/functions/function_forms.h"
 
 #include <algorithm>
 #include <cctype>

@@ -1,6 +1,6 @@
 #include "replay/compare/value_compare.h"
 
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,7 +1,7 @@
 #include "replay/describe/completion_words.h"
 
 #include "replay/describe/call_words.h"
-#include "replay/timeline/request_names.h"
+#include "replay/timeline/repetition/request_names.h"
 #include "replay/describe/words.h"
 
 #include <QStringList>

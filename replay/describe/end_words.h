@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/timeline/rank_end.h"
+#include "replay/timeline/waits/rank_end.h"
 
 #include <QString>
 

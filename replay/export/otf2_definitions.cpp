@@ -1,6 +1,6 @@
 #include "replay/export/otf2_definitions.h"
 
-#include "tracelib/format/function_forms.h"
+#include "tracelib/format/functions/function_forms.h"
 
 #include <QString>
 

@@ -1,6 +1,6 @@
 #include "replay/export/otf2_one_sided.h"
 
-#include "tracelib/format/function_forms.h"
+#include "tracelib/format/functions/function_forms.h"
 
 namespace stopline::replay {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/findings/evidence.h"
+#include "replay/findings/evidence/evidence.h"
 
 #include <chrono>
 #include <memory>

@@ -1,7 +1,7 @@
 // A named defect of the program. The window, scripts, `info` and `check` all show these.
 #pragma once
 
-#include "replay/findings/call_stack.h"
+#include "replay/findings/evidence/call_stack.h"
 #include "replay/timeline/timeline.h"
 
 #include <QStringList>

@@ -5,7 +5,7 @@
 #include "gdbmi/launcher/launcher_check.h"
 #include "replay/describe/words.h"
 #include "replay/job/launch_plan.h"
-#include "tracelib/format/verbs_fork.h"
+#include "tracelib/format/control/verbs_fork.h"
 
 #include <QDir>
 #include <QProcess>

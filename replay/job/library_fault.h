@@ -1,7 +1,7 @@
 // Whether a rank's fatal signal is a fault of the preloaded library, and not of the program.
 #pragma once
 
-#include "tracelib/format/library_notices.h"
+#include "tracelib/format/control/library_notices.h"
 
 #include <functional>
 

@@ -3,7 +3,7 @@
 #include "gdbmi/gdb/gdb_requests.h"
 #include "replay/job/user_frames.h"
 #include "replay/symbols/code_owner.h"
-#include "tracelib/format/python_control.h"
+#include "tracelib/format/control/python_control.h"
 
 #include <QFile>
 #include <QRegularExpression>

@@ -1,6 +1,6 @@
 #include "replay/order/chosen_order.h"
 
-#include "replay/timeline/recording_compare.h"
+#include "replay/timeline/repetition/recording_compare.h"
 #include "replay/order/unforced.h"
 
 #include <algorithm>

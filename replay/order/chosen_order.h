@@ -3,7 +3,7 @@
 #pragma once
 
 #include "replay/races/race_choice.h"
-#include "replay/timeline/request_posts.h"
+#include "replay/timeline/tables/request_posts.h"
 
 #include <cstdint>
 #include <map>

@@ -1,10 +1,10 @@
 #include "replay/order/order_controls.h"
 
-#include "replay/timeline/causality.h"
-#include "replay/timeline/data_order.h"
+#include "replay/timeline/causality/causality.h"
+#include "replay/timeline/causality/data_order.h"
 #include "replay/order/order_log_entries.h"
 
-#include "tracelib/format/order.h"
+#include "tracelib/format/logs/order.h"
 
 #include <algorithm>
 #include <map>

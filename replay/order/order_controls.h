@@ -9,7 +9,7 @@
 // is buffered again, and no more.
 #pragma once
 
-#include "replay/timeline/timeline_data.h"
+#include "replay/timeline/tables/timeline_data.h"
 
 #include <atomic>
 #include <cstddef>

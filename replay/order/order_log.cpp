@@ -1,10 +1,10 @@
 #include "replay/order/order_log.h"
 
-#include "replay/timeline/rank_end.h"
+#include "replay/timeline/waits/rank_end.h"
 #include "replay/order/chosen_order.h"
 #include "replay/order/order_log_entries.h"
 #include "replay/order/order_marks.h"
-#include "replay/timeline/request_posts.h"
+#include "replay/timeline/tables/request_posts.h"
 
 #include <algorithm>
 #include <map>

@@ -6,7 +6,7 @@
 #include "replay/timeline/timeline.h"
 #include "replay/order/unforced.h"
 
-#include "tracelib/format/order.h"
+#include "tracelib/format/logs/order.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -15,7 +15,7 @@ void keepRacing(OrderEntries& entries, StartedSources& started, const FoundRaces
 
 /// Appends a varint, as trace::ByteReader reads it.
 void put(std::vector<std::byte>& bytes, std::uint64_t number);
-/// Appends an entry that lies `step` events behind the previous one, as tracelib/format/order.h says.
+/// Appends an entry that lies `step` events behind the previous one, as tracelib/format/logs/order.h says.
 void put(std::vector<std::byte>& bytes, std::uint64_t step, const OrderEntry& entry);
 
 } // namespace stopline::replay

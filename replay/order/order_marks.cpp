@@ -1,6 +1,6 @@
 #include "replay/order/order_marks.h"
 
-#include "replay/timeline/causality.h"
+#include "replay/timeline/causality/causality.h"
 #include "replay/races/races_impl.h"
 
 #include <algorithm>

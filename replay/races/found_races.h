@@ -3,7 +3,7 @@
 #pragma once
 
 #include "tracelib/format/types.h"
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 
 #include <cstddef>
 #include <cstdint>

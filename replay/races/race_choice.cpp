@@ -2,7 +2,7 @@
 
 #include "tracelib/format/functions.h"
 #include "replay/timeline/jobs.h"
-#include "replay/timeline/matcher.h"
+#include "replay/timeline/matching/matcher.h"
 
 #include <algorithm>
 

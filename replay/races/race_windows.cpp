@@ -1,6 +1,6 @@
 #include "replay/races/race_windows.h"
 
-#include "replay/timeline/causality.h"
+#include "replay/timeline/causality/causality.h"
 
 #include <algorithm>
 

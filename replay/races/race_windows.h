@@ -12,7 +12,7 @@
 // is the same interval.
 #pragma once
 
-#include "replay/timeline/data_order.h"
+#include "replay/timeline/causality/data_order.h"
 
 #include <cstdint>
 #include <functional>

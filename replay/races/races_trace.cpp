@@ -1,7 +1,7 @@
 // What a trace has to hold so that a re-execution is the same.
 #include "replay/races/races_impl.h"
 
-#include "replay/timeline/causality.h"
+#include "replay/timeline/causality/causality.h"
 
 #include <algorithm>
 #include <map>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "tracelib/format/check_log.h"
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/check_log.h"
+#include "tracelib/format/logs/values.h"
 
 #include <QByteArray>
 

@@ -1,6 +1,6 @@
 #include "replay/recording/heap_evidence.h"
 
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 
 namespace stopline::replay {
 

@@ -2,7 +2,7 @@
 
 #include "gdbmi/native/native_text.h"
 #include "replay/recording/file_decoder.h"
-#include "replay/timeline/rank_end.h"
+#include "replay/timeline/waits/rank_end.h"
 #include "tracelib/reader/history_advance.h"
 #include "replay/recording/history_share.h"
 #include "replay/describe/signals.h"

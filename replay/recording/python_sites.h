@@ -2,7 +2,7 @@
 #pragma once
 
 #include "replay/recording/recording_file.h"
-#include "tracelib/format/python_control.h"
+#include "tracelib/format/control/python_control.h"
 
 namespace stopline::replay {
 

@@ -1,7 +1,7 @@
 #include "replay/recording/recording.h"
 
-#include "tracelib/format/python_control.h"
-#include "replay/timeline/rank_end.h"
+#include "tracelib/format/control/python_control.h"
+#include "replay/timeline/waits/rank_end.h"
 #include "replay/recording/recording_feed.h"
 
 #include <algorithm>

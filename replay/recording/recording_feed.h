@@ -3,8 +3,8 @@
 
 #include "tracelib/format/history_start.h"
 #include "replay/recording/recording.h"
-#include "replay/timeline/recording_compare.h"
-#include "replay/timeline/request_names.h"
+#include "replay/timeline/repetition/recording_compare.h"
+#include "replay/timeline/repetition/request_names.h"
 
 #include <memory>
 #include <string>

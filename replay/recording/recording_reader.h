@@ -3,7 +3,7 @@
 
 #include "replay/timeline/jobs.h"
 #include "replay/recording/recording_file.h"
-#include "tracelib/format/checkpoint_info.h"
+#include "tracelib/format/control/checkpoint_info.h"
 
 #include <array>
 #include <cstdint>

@@ -2,7 +2,7 @@
 
 #include "replay/recording/python_sites.h"
 #include "tracelib/reader/decode.h"
-#include "tracelib/format/signatures.h"
+#include "tracelib/format/trace/signatures.h"
 #include "gdbmi/image/debug_file.h"
 
 #include <algorithm>

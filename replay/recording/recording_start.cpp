@@ -2,7 +2,7 @@
 // overwritten before they were read or are more than are to be kept.
 #include "replay/recording/history_share.h"
 #include "replay/recording/recording_feed.h"
-#include "replay/timeline/request_posts.h"
+#include "replay/timeline/tables/request_posts.h"
 
 #include "tracelib/reader/history_advance.h"
 

@@ -3,8 +3,8 @@
 #include "replay/describe/end_words.h"
 #include "replay/describe/call_words.h"
 #include "replay/recording/recording_summary_parts.h"
-#include "replay/timeline/wait_circles.h"
-#include "replay/timeline/wait_mismatches.h"
+#include "replay/timeline/waits/wait_circles.h"
+#include "replay/timeline/waits/wait_mismatches.h"
 #include "replay/describe/words.h"
 
 #include <QDateTime>

@@ -1,9 +1,9 @@
 // Packed message data as values.
 #pragma once
 
-#include "tracelib/format/type_signature.h"
+#include "tracelib/format/data/type_signature.h"
+#include "tracelib/format/data/value_type.h"
 #include "tracelib/format/types.h"
-#include "tracelib/format/value_type.h"
 
 #include <QStringList>
 

@@ -1,5 +1,5 @@
-#include "replay/timeline/data_order.h"
-#include "replay/timeline/cut_messages.h"
+#include "replay/timeline/causality/data_order.h"
+#include "replay/timeline/matching/cut_messages.h"
 #include "replay/timeline/timeline_impl.h"
 
 #include <algorithm>

@@ -15,7 +15,7 @@
 // follows its send whatever that takes, up to 4 s.
 #pragma once
 
-#include "replay/timeline/timeline_data.h"
+#include "replay/timeline/tables/timeline_data.h"
 
 #include <limits>
 #include <vector>

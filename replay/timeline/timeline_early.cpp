@@ -1,5 +1,5 @@
 // What is known of a rank before the start of its history, and what of it comes to its end behind the start.
-#include "replay/timeline/timeline_recorder.h"
+#include "replay/timeline/matching/timeline_recorder.h"
 
 #include <algorithm>
 #include <utility>

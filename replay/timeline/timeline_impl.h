@@ -3,12 +3,12 @@
 
 #include "replay/timeline/timeline.h"
 
-#include "replay/timeline/closure.h"
-#include "replay/timeline/one_sided.h"
-#include "replay/timeline/rank_end.h"
+#include "replay/timeline/causality/closure.h"
+#include "replay/timeline/matching/one_sided.h"
+#include "replay/timeline/waits/rank_end.h"
 #include "replay/timeline/timeline_axis.h"
-#include "replay/timeline/timeline_reason.h"
-#include "replay/timeline/timeline_recorder.h"
+#include "replay/timeline/waits/timeline_reason.h"
+#include "replay/timeline/matching/timeline_recorder.h"
 
 #include <algorithm>
 #include <map>

@@ -34,12 +34,18 @@ function(stopline_precompile target name)
     endif()
 endfunction()
 
-# stopline_component(<target> <folder> [QT core|widgets] [USES <target>...] [PRIVATE <target>...] [ALONE <file>...])
-# Builds every source file of the folder. USES names the components whose headers the folder may include.
+# stopline_component(<target> <folder> [QT core|widgets] [USES <target>...] [PRIVATE <target>...] [ALONE <file>...]
+#                    [GROUPED])
+# Builds every source file of the folder, and with GROUPED those of its subfolders.
+# USES names the components whose headers the folder may include.
 # ALONE names files that stay out of the unity build, because their file-local names clash with another file's.
 function(stopline_component target folder)
-    cmake_parse_arguments(PARSE_ARGV 2 arg "" "QT" "USES;PRIVATE;ALONE")
-    file(GLOB sources CONFIGURE_DEPENDS ${folder}/*.cpp ${folder}/*.h)
+    cmake_parse_arguments(PARSE_ARGV 2 arg "GROUPED" "QT" "USES;PRIVATE;ALONE")
+    set(patterns ${folder}/*.cpp ${folder}/*.h)
+    if(arg_GROUPED)
+        list(APPEND patterns ${folder}/*/*.cpp ${folder}/*/*.h)
+    endif()
+    file(GLOB sources CONFIGURE_DEPENDS ${patterns})
     add_library(${target} STATIC ${sources})
     target_link_libraries(${target} PUBLIC ${arg_USES} PRIVATE ${arg_PRIVATE} stopline_warnings stopline_sanitizers)
     set_target_properties(${target} PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 0)

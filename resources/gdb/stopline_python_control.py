@@ -1,4 +1,4 @@
-"""The control block of tracelib/format/python_control.h, and calls of the library's functions."""
+"""The control block of tracelib/format/control/python_control.h, and calls of the library's functions."""
 import ast
 import functools
 import os

@@ -19,6 +19,11 @@ def reachable(folder):
     return {folder}.union(*map(reachable, USES[folder]))
 
 
+def component(path):
+    """The declared folder that builds the file: its own, or the one that groups it."""
+    return next((str(folder) for folder in path.parents if str(folder) in USES), None)
+
+
 def allowed(source, header):
     source, header = Path(source), Path(header)
     if header.parts[0] not in TOP_LEVEL or ".." in header.parts:
@@ -28,8 +33,8 @@ def allowed(source, header):
     if source.parts[0] == "app" and header.parts[:2] == ("replay", "session") and header.parts[2] != "api":
         return str(source) in SESSION_OWNERS and header.name == "session.h"
     # Outside replay/, a folder declares just its dependencies within its own top-level folder.
-    declared = str(source.parent) in USES and source.parts[0] in ("replay", header.parts[0])
-    return not declared or str(header.parent) in reachable(str(source.parent))
+    declared = component(source) and source.parts[0] in ("replay", header.parts[0])
+    return not declared or component(header) in reachable(component(source))
 
 
 class Layering(unittest.TestCase):
@@ -45,8 +50,8 @@ class Layering(unittest.TestCase):
             self.assertFalse(allowed("app/panels/a.cpp", header), header)
 
     def test_every_replay_folder_is_a_component(self):
-        folders = {str(path.parent.relative_to(ROOT)) for path in ROOT.glob("replay/**/*.cpp")}
-        self.assertEqual(folders - set(USES), set())
+        sources = [path.relative_to(ROOT) for path in ROOT.glob("replay/**/*.cpp")]
+        self.assertEqual([path for path in sources if not component(path)], [])
 
     def test_includes(self):
         sources = [path for top in TOP_LEVEL for path in (ROOT / top).rglob("*") if path.suffix in (".h", ".cpp")]

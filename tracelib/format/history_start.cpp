@@ -1,7 +1,7 @@
-#include "tracelib/format/history_tracker.h"
+#include "tracelib/format/trace/history_tracker.h"
 
-#include "tracelib/format/details_scan.h"
-#include "tracelib/format/history_calls.h"
+#include "tracelib/format/trace/details_scan.h"
+#include "tracelib/format/trace/history_calls.h"
 
 #include <limits>
 

@@ -19,7 +19,7 @@ function(stopline_preload_module dialect)
     set(entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect}.cpp)
     set(trampolines ${CMAKE_CURRENT_BINARY_DIR}/trampolines_${dialect}.S)
     set(local_entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect}_local.cpp)
-    file(GLOB local_tables ../format/functions_local*.def ../format/functions_handles.def)
+    file(GLOB local_tables ../format/functions/*.def)
     file(GLOB replay_sources CONFIGURE_DEPENDS checkpoint/*.cpp checks/*.cpp datalog/*.cpp loader/*.cpp python/*.cpp watch/*.cpp)
     list(TRANSFORM arg_TABLES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/../format/)
     add_custom_command(OUTPUT ${entries} ${local_entries} ${trampolines} ${arg_GENERATES}
@@ -37,19 +37,19 @@ function(stopline_preload_module dialect)
         ${arg_SOURCES}
         ${local_entries}
         ${replay_sources}
-        ../format/access_log.cpp
-        ../format/block_ring.cpp
-        ../format/check_log.cpp
+        ../format/logs/access_log.cpp
+        ../format/trace/block_ring.cpp
+        ../format/logs/check_log.cpp
         ../format/codec.cpp
-        ../format/data_log.cpp
+        ../format/logs/data_log.cpp
         ../format/errors.cpp
         ../format/functions.cpp
-        ../format/history_drop.cpp
+        ../format/trace/history_drop.cpp
         ../format/history_start.cpp
-        ../format/recorder.cpp
-        ../format/signatures.cpp
-        ../format/type_signature.cpp
-        ../format/wide_hash.cpp
+        ../format/trace/recorder.cpp
+        ../format/trace/signatures.cpp
+        ../format/data/type_signature.cpp
+        ../format/data/wide_hash.cpp
         clock.cpp
         comms.cpp
         comms_jobs.cpp

@@ -203,7 +203,8 @@ END_LINES = ["    if (logged) {", "        replayLayer.end(toWord(returned));", 
 
 def read_local_functions(table: str) -> list[tuple[str, str, Arguments]]:
     """Result type, name and arguments of the functions of a table that get a wrapper."""
-    text = re.sub(r"//.*", "", (pathlib.Path(__file__).parent.parent / "format" / table).read_text(encoding="utf-8"))
+    path = pathlib.Path(__file__).parent.parent / "format" / "functions" / table
+    text = re.sub(r"//.*", "", path.read_text(encoding="utf-8"))
     text = text.replace("int (*ranges)[3]", "RankRange* ranges")
     functions = []
     for body in re.findall(r"STOPLINE_LOCAL\(([^)]*)\)", text):

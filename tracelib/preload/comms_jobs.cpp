@@ -3,7 +3,7 @@
 
 #include "tracelib/preload/rank.h"
 
-#include "tracelib/format/recorder.h"
+#include "tracelib/format/trace/recorder.h"
 
 #include <algorithm>
 #include <cstdio>

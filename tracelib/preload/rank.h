@@ -6,7 +6,7 @@
 #include "tracelib/preload/requests.h"
 
 #include "tracelib/format/mapping.h"
-#include "tracelib/format/recorder.h"
+#include "tracelib/format/trace/recorder.h"
 
 #include <atomic>
 #include <cstdint>

@@ -3,7 +3,7 @@
 
 #include "tracelib/preload/dialect.h"
 
-#include "tracelib/format/function_forms.h"
+#include "tracelib/format/functions/function_forms.h"
 
 namespace stopline::preload {
 

@@ -1,7 +1,7 @@
 // Tells the agent which shared-memory files the rank has mapped.
 #pragma once
 
-#include "tracelib/format/segment_list.h"
+#include "tracelib/format/control/segment_list.h"
 
 namespace stopline::preload {
 

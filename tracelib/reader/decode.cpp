@@ -1,6 +1,6 @@
 #include "tracelib/reader/decode.h"
 
-#include "tracelib/format/details_scan.h"
+#include "tracelib/format/trace/details_scan.h"
 #include "tracelib/reader/reader.h"
 
 namespace stopline::trace {

@@ -1,6 +1,6 @@
 #include "tracelib/reader/history_advance.h"
 
-#include "tracelib/format/history_tracker.h"
+#include "tracelib/format/trace/history_tracker.h"
 
 #include <cstdlib>
 #include <new>

@@ -12,7 +12,7 @@
 #include "replay/session/record/recorded_values.h"
 #include "replay/session/record/recording_opener.h"
 #include "replay/session/record/source_locator.h"
-#include "tracelib/format/python_control.h"
+#include "tracelib/format/control/python_control.h"
 
 namespace stopline::replay {
 

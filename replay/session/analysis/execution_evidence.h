@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replay/findings/stall_tracker.h"
+#include "replay/findings/hangs/stall_tracker.h"
 
 namespace stopline::replay {
 

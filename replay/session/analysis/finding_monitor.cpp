@@ -1,6 +1,6 @@
 #include "replay/session/analysis/finding_monitor.h"
 
-#include "replay/findings/deadlocks.h"
+#include "replay/findings/hangs/deadlocks.h"
 #include "replay/session/analysis/execution_evidence.h"
 #include "replay/session/analysis/race_finder.h"
 #include "replay/session/api/session_events.h"

@@ -13,8 +13,8 @@
 #include "replay/session/stops/rank_views.h"
 #include "replay/session/stops/stop_system.h"
 #include "replay/timeline/timeline.h"
-#include "replay/timeline/wait_circles.h"
-#include "replay/timeline/wait_mismatches.h"
+#include "replay/timeline/waits/wait_circles.h"
+#include "replay/timeline/waits/wait_mismatches.h"
 
 #include <QString>
 

@@ -11,7 +11,7 @@
 #include "replay/session/core/notices.h"
 #include "replay/session/record/launch_files.h"
 #include "replay/session/record/record_system.h"
-#include "replay/timeline/rank_end.h"
+#include "replay/timeline/waits/rank_end.h"
 
 #include <QElapsedTimer>
 

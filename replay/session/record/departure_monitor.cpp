@@ -15,7 +15,7 @@
 #include "replay/session/record/replay_order.h"
 #include "replay/session/record/source_locator.h"
 #include "replay/timeline/timeline.h"
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 
 #include <QMap>
 #include <QStringList>

@@ -10,7 +10,7 @@
 #include "replay/recording/recording.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/job_scope.h"
-#include "replay/timeline/standstill.h"
+#include "replay/timeline/waits/standstill.h"
 #include "tracelib/format/mapping.h"
 
 #include <cstdint>

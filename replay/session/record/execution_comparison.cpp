@@ -2,7 +2,7 @@
 
 #include "replay/describe/call_words.h"
 #include "replay/describe/difference_words.h"
-#include "replay/timeline/recording_compare.h"
+#include "replay/timeline/repetition/recording_compare.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,7 +1,7 @@
 // Two executions, call by call.
 #pragma once
 
-#include "replay/timeline/request_names.h"
+#include "replay/timeline/repetition/request_names.h"
 #include "replay/session/api/session_types.h"
 #include "replay/timeline/timeline.h"
 

@@ -1,6 +1,6 @@
 #include "replay/session/record/recorded_values.h"
 
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 
 namespace stopline::replay {
 

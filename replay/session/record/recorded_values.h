@@ -14,7 +14,7 @@ namespace stopline::replay {
 class RecordedValues {
 
   public:
-    /// In the format of tracelib/format/values.h.
+    /// In the format of tracelib/format/logs/values.h.
     [[nodiscard]] QByteArray of(RankId rank) const;
     void set(RankId rank, const QByteArray& values) { m_values[rank] = values; }
     /// Keeps `values` if they reach further than the known ones.

@@ -7,7 +7,7 @@
 // communicators, events.
 #include "replay/recording/loaded_recording.h"
 #include "replay/order/replay_logs.h"
-#include "tracelib/format/order.h"
+#include "tracelib/format/logs/order.h"
 #include "tests/bench/measure.h"
 
 #include <cstdio>

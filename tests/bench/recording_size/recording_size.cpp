@@ -5,7 +5,7 @@
 //
 // Prints one line of words for each rank: what, then name=value. Again: times are those that the file holds,
 // so that an error is the difference to them; for a truth as good as can be, record with a tolerance of 0.
-#include "tracelib/format/recorder.h"
+#include "tracelib/format/trace/recorder.h"
 #include "tests/suite/mapping_file.h"
 
 #include <array>

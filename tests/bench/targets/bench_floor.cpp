@@ -1,6 +1,6 @@
 // What any recorder has to pay on this machine. It prints nanoseconds: for one reading of the processor's
 // clock, and per byte for a copy, a hash and a write to a new file in the given directory.
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 
 #include <chrono>
 #include <cstdio>

@@ -4,7 +4,7 @@
 
 #include "replay/timeline/timeline.h"
 #include "tracelib/reader/reader.h"
-#include "tracelib/format/recorder.h"
+#include "tracelib/format/trace/recorder.h"
 #include "tests/bench/measure.h"
 
 #include <cerrno>

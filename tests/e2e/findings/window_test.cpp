@@ -1,6 +1,6 @@
 // The banner and the Findings panel on real ranks.
-#include "app/panels/diagram_pane.h"
-#include "app/panels/rank_strip.h"
+#include "app/panels/diagram/diagram_pane.h"
+#include "app/panels/status/rank_strip.h"
 #include "app/script/diagram_marks.h"
 #include "app/views/findings_dock.h"
 #include "app/views/wait_graph_view.h"

@@ -1,6 +1,6 @@
 // The panels, operated by mouse and keyboard on real ranks.
 #include "app/batch/script_runner.h"
-#include "app/panels/variables_dock.h"
+#include "app/panels/frames/variables_dock.h"
 #include "app/source/quick_open.h"
 #include "app/source/source_view.h"
 #include "app/verbs/verbs.h"

@@ -1,7 +1,7 @@
 // The analysis bar, the panels about a range, and the views that the window chooses.
 #include "app/analysis/call_table.h"
 #include "app/analysis/matrix_view.h"
-#include "app/panels/diagram_pane.h"
+#include "app/panels/diagram/diagram_pane.h"
 #include "app/script/text.h"
 #include "app/source/source_view.h"
 #include "app/window/diagram_tools.h"

@@ -2,8 +2,8 @@
 #include "tests/gui/suite.h"
 #include "app/widgets/column_share.h"
 #include "app/widgets/look.h"
-#include "app/panels/variables_dock.h"
-#include "app/panels/variables_model.h"
+#include "app/panels/frames/variables_dock.h"
+#include "app/panels/frames/variables_model.h"
 #include "tests/gui/app/own_settings.h"
 #include "tests/gui/app/scripted_session.h"
 

@@ -1,6 +1,6 @@
 // Searching the source: the bar, its keys, and what the same key does in the diagram.
 #include "tests/gui/suite.h"
-#include "app/panels/diagram_pane.h"
+#include "app/panels/diagram/diagram_pane.h"
 #include "app/source/source_view.h"
 #include "viewer/widget/diagram_widget.h"
 #include "tests/gui/app/window_fixture.h"

@@ -2,7 +2,7 @@
 #include "tests/gui/suite.h"
 #include "app/batch/script.h"
 #include "app/window/window_script.h"
-#include "app/panels/diagram_pane.h"
+#include "app/panels/diagram/diagram_pane.h"
 #include "app/window/guide.h"
 #include "viewer/widget/diagram_widget.h"
 #include "viewer/widget/help_overlay.h"

@@ -1,7 +1,7 @@
 // What the window says when ranks have been taken back or forth.
 #include "tests/gui/suite.h"
-#include "app/panels/log_dock.h"
-#include "app/panels/log_model.h"
+#include "app/panels/output/log_dock.h"
+#include "app/panels/output/log_model.h"
 #include "tests/gui/app/window_fixture.h"
 
 #include <QStatusBar>

@@ -1,5 +1,5 @@
 // The room that source, diagram and panels get, and the group of buttons for going back.
-#include "app/panels/diagram_pane.h"
+#include "app/panels/diagram/diagram_pane.h"
 #include "app/source/source_view.h"
 #include "app/window/inspection_panels.h"
 #include "tests/gui/app/window_fixture.h"

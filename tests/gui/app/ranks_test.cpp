@@ -1,8 +1,8 @@
 // The strip of ranks: what it shows, whom the focus is on, which rank is shown.
 #include "tests/gui/suite.h"
-#include "app/panels/focus_selector.h"
+#include "app/panels/status/focus_selector.h"
 #include "app/window/live_ranks.h"
-#include "app/panels/status_line.h"
+#include "app/panels/status/status_line.h"
 #include "app/script/text.h"
 #include "tests/gui/app/window_fixture.h"
 

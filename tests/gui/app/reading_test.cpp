@@ -1,9 +1,9 @@
 // Values that are on their way: what the Variables panel shows until they are there.
 #include "tests/gui/suite.h"
 #include "app/widgets/look.h"
-#include "app/panels/variables_dock.h"
-#include "app/panels/variables_model.h"
-#include "app/panels/watch_memory.h"
+#include "app/panels/frames/variables_dock.h"
+#include "app/panels/frames/variables_model.h"
+#include "app/panels/frames/watch_memory.h"
 #include "tests/gui/app/own_settings.h"
 #include "tests/gui/app/scripted_session.h"
 

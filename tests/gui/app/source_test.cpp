@@ -1,7 +1,7 @@
 // Source files that change while they are on show, and where they come from.
 #include "tests/gui/suite.h"
-#include "app/panels/log_dock.h"
-#include "app/panels/log_model.h"
+#include "app/panels/output/log_dock.h"
+#include "app/panels/output/log_model.h"
 #include "app/source/source_view.h"
 #include "tests/gui/app/window_fixture.h"
 

@@ -1,7 +1,7 @@
 // Colours, icons and pictures of the window, light and dark.
 #include "tests/gui/suite.h"
 #include "app/widgets/icons.h"
-#include "app/panels/output_dock.h"
+#include "app/panels/output/output_dock.h"
 #include "app/source/source_view.h"
 #include "app/window/diagram_tools.h"
 #include "app/window/inspection_panels.h"

@@ -1,8 +1,8 @@
 // Variables as trees: the model by itself, and the dock with a session behind it.
 #include "tests/gui/suite.h"
 #include "app/widgets/look.h"
-#include "app/panels/variables_dock.h"
-#include "app/panels/variables_model.h"
+#include "app/panels/frames/variables_dock.h"
+#include "app/panels/frames/variables_model.h"
 #include "tests/gui/app/own_settings.h"
 #include "tests/gui/app/scripted_session.h"
 

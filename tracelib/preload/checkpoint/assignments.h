@@ -2,7 +2,7 @@
 // checkpoint at its next call, and replays from earlier checkpoints end there.
 #pragma once
 
-#include "tracelib/format/fidelity.h"
+#include "tracelib/format/control/fidelity.h"
 
 /// gdb sets it after an assignment.
 extern "C" __attribute__((visibility("hidden"))) volatile int stopline_assigned;

@@ -1,7 +1,7 @@
 // Separates a checkpoint from the descriptors that a fork shares with the live rank.
 #pragma once
 
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 namespace stopline::preload {
 

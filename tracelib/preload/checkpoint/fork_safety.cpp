@@ -1,6 +1,6 @@
 #include "tracelib/preload/checkpoint/fork_safety.h"
 
-#include "tracelib/format/verbs_fork.h"
+#include "tracelib/format/control/verbs_fork.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/interpose.h"
 

@@ -3,7 +3,7 @@
 // page.
 #pragma once
 
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 #include <atomic>
 

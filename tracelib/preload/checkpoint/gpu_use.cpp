@@ -1,6 +1,6 @@
 #include "tracelib/preload/checkpoint/gpu_use.h"
 
-#include "tracelib/format/library_notices.h"
+#include "tracelib/format/control/library_notices.h"
 #include "tracelib/preload/datalog/readable_memory.h"
 #include "tracelib/preload/rank.h"
 

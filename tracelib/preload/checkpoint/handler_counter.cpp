@@ -1,6 +1,6 @@
 #include "tracelib/preload/checkpoint/handler_counter.h"
 
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 #include "tracelib/preload/checkpoint/signals.h"
 #include "tracelib/preload/datalog/kernel.h"
 #include "tracelib/preload/rank.h"

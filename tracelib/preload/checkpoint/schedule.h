@@ -1,7 +1,7 @@
 // Decides when the next periodic checkpoint is due.
 #pragma once
 
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 namespace stopline::preload {
 

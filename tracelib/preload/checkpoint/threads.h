@@ -4,7 +4,7 @@
 // advance.
 #pragma once
 
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 #include "tracelib/preload/function_ref.h"
 
 #include <optional>

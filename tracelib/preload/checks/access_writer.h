@@ -1,6 +1,6 @@
 #pragma once
 
-#include "tracelib/format/access_log.h"
+#include "tracelib/format/logs/access_log.h"
 #include "tracelib/preload/checks/reporter.h"
 
 namespace stopline::preload {

@@ -1,7 +1,7 @@
 #include "tracelib/preload/checks/call_stacks.h"
 
-#include "tracelib/format/data_log.h"
-#include "tracelib/format/python_control.h"
+#include "tracelib/format/control/python_control.h"
+#include "tracelib/format/logs/data_log.h"
 #include "tracelib/preload/checks/unwinding.h"
 #include "tracelib/preload/inputs/values.h"
 

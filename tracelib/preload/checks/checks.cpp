@@ -1,6 +1,6 @@
 #include "tracelib/preload/checks/checks.h"
 
-#include "tracelib/format/python_control.h"
+#include "tracelib/format/control/python_control.h"
 #include "tracelib/preload/checkpoint/replay_layer.h"
 #include "tracelib/preload/checks/arguments.h"
 #include "tracelib/preload/checks/call_buffers.h"

@@ -2,7 +2,7 @@
 // unless the address may have come from the program.
 #pragma once
 
-#include "tracelib/format/library_notices.h"
+#include "tracelib/format/control/library_notices.h"
 
 #include <csignal>
 #include <ucontext.h>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "tracelib/format/region.h"
+#include "tracelib/format/logs/region.h"
 #include "tracelib/preload/checks/reporter.h"
 #include "tracelib/preload/loader/dynamic_module.h"
 #include "tracelib/preload/runtime_watch.h"

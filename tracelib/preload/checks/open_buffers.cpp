@@ -1,6 +1,6 @@
 #include "tracelib/preload/checks/open_buffers.h"
 
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 #include "tracelib/preload/rank.h"
 
 namespace stopline::preload {

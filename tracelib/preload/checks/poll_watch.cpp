@@ -1,6 +1,6 @@
 #include "tracelib/preload/checks/poll_watch.h"
 
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 #include "tracelib/preload/checks/memory.h"
 #include "tracelib/preload/rank.h"
 

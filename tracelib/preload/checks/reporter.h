@@ -1,7 +1,7 @@
 #pragma once
 
-#include "tracelib/format/check_log.h"
 #include "tracelib/format/codec.h"
+#include "tracelib/format/logs/check_log.h"
 #include "tracelib/preload/checks/checks.h"
 #include "tracelib/preload/datalog/call.h"
 

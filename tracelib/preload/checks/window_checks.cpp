@@ -1,6 +1,6 @@
 #include "tracelib/preload/checks/window_checks.h"
 
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 #include "tracelib/preload/checks/arguments.h"
 #include "tracelib/preload/rank.h"
 

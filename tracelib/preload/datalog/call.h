@@ -4,7 +4,7 @@
 #include "tracelib/preload/datalog/kernel.h"
 #include "tracelib/preload/real.h"
 
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 namespace stopline::preload {
 

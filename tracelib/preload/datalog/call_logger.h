@@ -1,7 +1,7 @@
 // Writes the effects of the live rank's calls to the data log.
 #pragma once
 
-#include "tracelib/format/input_record.h"
+#include "tracelib/format/logs/input_record.h"
 #include "tracelib/preload/datalog/attribute_callbacks.h"
 #include "tracelib/preload/datalog/pending_transfers.h"
 #include "tracelib/preload/datalog/stream_writer.h"

@@ -1,6 +1,6 @@
 #include "tracelib/preload/datalog/call_replayer.h"
 
-#include "tracelib/format/log_file.h"
+#include "tracelib/format/logs/log_file.h"
 #include "tracelib/preload/checkpoint/handler_counter.h"
 #include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/datalog/fortran_keys.h"

@@ -1,7 +1,7 @@
 // State that logging and replay keep alike, so that a fork of a logging process can replay.
 #pragma once
 
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 #include "tracelib/preload/datalog/call.h"
 #include "tracelib/preload/pool.h"
 

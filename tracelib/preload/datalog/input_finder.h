@@ -1,7 +1,7 @@
 // Finds the logged input that answers a libc call of a replay.
 #pragma once
 
-#include "tracelib/format/input_record.h"
+#include "tracelib/format/logs/input_record.h"
 
 namespace stopline::preload {
 

@@ -1,7 +1,7 @@
-// The library's part in a probe. See tracelib/format/probe_control.h.
+// The library's part in a probe. See tracelib/format/control/probe_control.h.
 #pragma once
 
-#include "tracelib/format/probe_control.h"
+#include "tracelib/format/control/probe_control.h"
 #include "tracelib/preload/datalog/effects.h"
 
 namespace stopline::preload {

@@ -1,7 +1,7 @@
 // Tells whether the processor can read a buffer. A GPU-aware MPI accepts addresses that only the device can.
 #pragma once
 
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 #include "tracelib/preload/datalog/pages.h"
 
 #include <atomic>

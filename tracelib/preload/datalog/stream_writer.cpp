@@ -1,6 +1,6 @@
 #include "tracelib/preload/datalog/stream_writer.h"
 
-#include "tracelib/format/log_file.h"
+#include "tracelib/format/logs/log_file.h"
 #include "tracelib/preload/datalog/kernel.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // The library's end of a StreamRing.
 #pragma once
 
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 namespace stopline::preload {
 

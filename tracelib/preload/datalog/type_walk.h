@@ -1,7 +1,7 @@
 // The one walk that finds the basic types of a datatype, for the checks and for the data log.
 #pragma once
 
-#include "tracelib/format/type_signature.h"
+#include "tracelib/format/data/type_signature.h"
 #include "tracelib/preload/dialect.h"
 
 namespace stopline::preload {

@@ -1,7 +1,7 @@
 // Writes the present contents of window memory to the data log.
 #pragma once
 
-#include "tracelib/format/window_log.h"
+#include "tracelib/format/logs/window_log.h"
 #include "tracelib/preload/datalog/effects.h"
 #include "tracelib/preload/datalog/stream_writer.h"
 

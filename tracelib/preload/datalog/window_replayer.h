@@ -1,7 +1,7 @@
 // Gives a replay the memory of its windows, and applies the logged changes to it.
 #pragma once
 
-#include "tracelib/format/window_log.h"
+#include "tracelib/format/logs/window_log.h"
 #include "tracelib/preload/datalog/effects.h"
 
 namespace stopline::preload {

@@ -1,7 +1,7 @@
 // The window regions of this process. Logging and replay keep the table alike.
 #pragma once
 
-#include "tracelib/format/window_log.h"
+#include "tracelib/format/logs/window_log.h"
 
 #include <span>
 

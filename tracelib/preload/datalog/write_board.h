@@ -2,7 +2,7 @@
 // the announced ranges, however large the window is.
 #pragma once
 
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 
 #include <algorithm>
 #include <atomic>

@@ -2,7 +2,7 @@
 // each clock keeps its last difference and so continues from the last replayed value.
 #pragma once
 
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 
 #include <ctime>
 

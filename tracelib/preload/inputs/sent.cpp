@@ -1,6 +1,6 @@
 #include "tracelib/preload/inputs/sent.h"
 
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 #include "tracelib/preload/checkpoint/gpu_use.h"
 #include "tracelib/preload/checks/library_fault.h"
 #include "tracelib/preload/datalog/datatypes.h"

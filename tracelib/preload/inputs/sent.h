@@ -6,7 +6,7 @@
 #include "tracelib/preload/pool.h"
 
 #include "tracelib/format/functions.h"
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 
 #include <atomic>
 #include <cstddef>

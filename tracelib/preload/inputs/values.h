@@ -2,7 +2,7 @@
 #pragma once
 
 #include "tracelib/format/mapping.h"
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 
 #include <ctime>
 

@@ -1,6 +1,6 @@
 #include "tracelib/preload/loader/exported_names.h"
 
-#include "tracelib/format/exports.h"
+#include "tracelib/format/control/exports.h"
 #include "tracelib/preload/checkpoint/library_heap.h"
 #include "tracelib/preload/datalog/pages.h"
 #include "tracelib/preload/interpose.h"

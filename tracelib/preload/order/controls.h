@@ -11,7 +11,7 @@
 #include "tracelib/preload/pool.h"
 #include "tracelib/preload/real.h"
 
-#include "tracelib/format/order.h"
+#include "tracelib/format/logs/order.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -9,7 +9,7 @@
 #include "tracelib/preload/scratch.h"
 
 #include "tracelib/format/codec.h"
-#include "tracelib/format/order.h"
+#include "tracelib/format/logs/order.h"
 
 #include <atomic>
 #include <cstddef>

@@ -25,7 +25,7 @@
 #include "tracelib/preload/pool.h"
 #include "tracelib/preload/real.h"
 
-#include "tracelib/format/order.h"
+#include "tracelib/format/logs/order.h"
 
 #include <cstddef>
 #include <cstdint>

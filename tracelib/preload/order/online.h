@@ -20,7 +20,7 @@
 #include "tracelib/preload/pool.h"
 
 #include "tracelib/format/codec.h"
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 
 namespace stopline::preload {
 

@@ -4,8 +4,8 @@
 
 #include "tracelib/preload/rank.h"
 
-#include "tracelib/format/data_flow.h"
-#include "tracelib/format/function_forms.h"
+#include "tracelib/format/functions/data_flow.h"
+#include "tracelib/format/functions/function_forms.h"
 
 namespace stopline::preload {
 

@@ -1,6 +1,6 @@
 #include "tracelib/preload/python/conditions.h"
 
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 #include "tracelib/preload/python/rank_copy.h"
 
 #include <cstdio>

@@ -1,6 +1,6 @@
 #include "tracelib/preload/python/frame_reader.h"
 
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 #include "tracelib/preload/checks/reporter.h"
 
 #include <algorithm>

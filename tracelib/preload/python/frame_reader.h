@@ -2,7 +2,7 @@
 // lock for its own frames.
 #pragma once
 
-#include "tracelib/format/python_control.h"
+#include "tracelib/format/control/python_control.h"
 #include "tracelib/preload/checks/python_api.h"
 #include "tracelib/preload/python/memo.h"
 

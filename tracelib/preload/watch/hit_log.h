@@ -1,6 +1,6 @@
 #pragma once
 
-#include "tracelib/format/watch_file.h"
+#include "tracelib/format/control/watch_file.h"
 #include "tracelib/preload/datalog/pages.h"
 #include "tracelib/preload/watch/access_width.h"
 

@@ -1,7 +1,7 @@
 // What the program writes into the mapping is noticed, and changes nothing of what was read before.
 #include "gdbmi/host/agent_mapping.h"
 
-#include "tracelib/format/recorder.h"
+#include "tracelib/format/trace/recorder.h"
 
 #include <cstdlib>
 #include <cstring>

@@ -1,7 +1,7 @@
 #include "tests/unit/gdbmi/seeker/fake_rank.h"
 
 #include "gdbmi/host/shared_block.h"
-#include "tracelib/format/checkpoint_control.h"
+#include "tracelib/format/control/checkpoint_control.h"
 
 #include <csignal>
 #include <cstdlib>

@@ -1,12 +1,12 @@
 #include "replay/findings/analysis.h"
-#include "replay/findings/deadlocks.h"
-#include "replay/findings/mismatches.h"
+#include "replay/findings/hangs/deadlocks.h"
+#include "replay/findings/messages/mismatches.h"
 #include "replay/findings/suppressions.h"
 #include "replay/report/report.h"
 #include "tests/unit/replay/support/simulator.h"
 #include "tests/unit/replay/timeline/wait_texts.h"
-#include "tracelib/format/region.h"
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/region.h"
+#include "tracelib/format/logs/values.h"
 
 #include <QStringEncoder>
 #include <QTemporaryDir>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "replay/order/order_log.h"
-#include "tracelib/format/order.h"
+#include "tracelib/format/logs/order.h"
 
 #include <cstdint>
 #include <string>

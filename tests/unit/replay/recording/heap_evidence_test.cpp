@@ -1,6 +1,6 @@
 // What two logs of values say of where a program's memory was, and the words for it.
 #include "replay/recording/heap_evidence.h"
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 
 #include <gtest/gtest.h>
 

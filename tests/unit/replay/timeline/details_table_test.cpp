@@ -1,4 +1,4 @@
-#include "replay/timeline/details_table.h"
+#include "replay/timeline/storage/details_table.h"
 #include "replay/timeline/timeline.h"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // The compressed containers against std::vector.
-#include "replay/timeline/id_list.h"
-#include "replay/timeline/packed_array.h"
+#include "replay/timeline/storage/id_list.h"
+#include "replay/timeline/storage/packed_array.h"
 
 #include <gtest/gtest.h>
 

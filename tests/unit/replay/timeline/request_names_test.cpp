@@ -2,7 +2,7 @@
 #include "tests/bench/timeline/halo.h"
 
 #include "replay/recording/recording.h"
-#include "replay/timeline/request_names.h"
+#include "replay/timeline/repetition/request_names.h"
 
 #include <gtest/gtest.h>
 

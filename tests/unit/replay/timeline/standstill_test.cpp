@@ -1,7 +1,7 @@
 // A re-execution that waits for what cannot come: which message, and why.
 #include "tests/unit/replay/support/script.h"
 
-#include "replay/timeline/standstill.h"
+#include "replay/timeline/waits/standstill.h"
 
 #include <gtest/gtest.h>
 

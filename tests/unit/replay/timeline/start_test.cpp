@@ -2,7 +2,7 @@
 #include "tests/unit/replay/support/script.h"
 #include "tests/unit/replay/support/simulator.h"
 
-#include "tracelib/format/history_tracker.h"
+#include "tracelib/format/trace/history_tracker.h"
 #include "tracelib/reader/reader.h"
 
 #include <gtest/gtest.h>

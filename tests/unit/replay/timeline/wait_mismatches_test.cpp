@@ -1,7 +1,7 @@
 // Collectives that do not fit together.
 #include "tests/unit/replay/timeline/wait_texts.h"
 
-#include "replay/timeline/wait_mismatches.h"
+#include "replay/timeline/waits/wait_mismatches.h"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
 
 #include "tests/unit/replay/support/window_job.h"
 
-#include "replay/timeline/wait_circles.h"
+#include "replay/timeline/waits/wait_circles.h"
 
 #include <string>
 #include <vector>

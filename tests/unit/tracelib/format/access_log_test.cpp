@@ -1,4 +1,4 @@
-#include "tracelib/format/access_log.h"
+#include "tracelib/format/logs/access_log.h"
 #include "tracelib/preload/watch/access_width.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "tracelib/format/data_log.h"
+#include "tracelib/format/logs/data_log.h"
 
 #include <gtest/gtest.h>
 

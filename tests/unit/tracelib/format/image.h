@@ -2,8 +2,8 @@
 #pragma once
 
 #include "tracelib/reader/reader.h"
-#include "tracelib/format/recorder.h"
-#include "tracelib/format/ring_copy.h"
+#include "tracelib/format/trace/recorder.h"
+#include "tracelib/format/trace/ring_copy.h"
 
 #include <cerrno>
 #include <cstdlib>

@@ -1,4 +1,4 @@
-#include "tracelib/format/log_output.h"
+#include "tracelib/format/logs/log_output.h"
 
 #include <gtest/gtest.h>
 

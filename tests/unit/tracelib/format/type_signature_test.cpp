@@ -1,4 +1,4 @@
-#include "tracelib/format/type_signature.h"
+#include "tracelib/format/data/type_signature.h"
 
 #include <gtest/gtest.h>
 

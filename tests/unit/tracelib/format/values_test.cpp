@@ -1,5 +1,5 @@
 // The log of times and random bytes: what is written is read again, and damage ends it.
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 
 #include <gtest/gtest.h>
 

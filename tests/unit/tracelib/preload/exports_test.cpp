@@ -1,6 +1,6 @@
 // What the library shows to the process.
 #include "tracelib/format/functions.h"
-#include "tracelib/format/recorder.h"
+#include "tracelib/format/trace/recorder.h"
 
 #include <gtest/gtest.h>
 
@@ -170,9 +170,9 @@ TEST(Exports, OnlyWhatIsDocumented) {
     }
 #define STOPLINE_LOCAL(result, name, ...) "MPI_" #name, "PMPI_" #name,
     allowed.insert({
-#include "tracelib/format/functions_handles.def"
-#include "tracelib/format/functions_local.def"
-#include "tracelib/format/functions_local_mpi4.def"
+#include "tracelib/format/functions/functions_handles.def"
+#include "tracelib/format/functions/functions_local.def"
+#include "tracelib/format/functions/functions_local_mpi4.def"
     });
 #undef STOPLINE_LOCAL
     const std::set<std::string> defined = definedIn(STOPLINE_PRELOAD);

@@ -17,7 +17,7 @@
 
 #include "tracelib/format/codec.h"
 #include "tracelib/reader/reader.h"
-#include "tracelib/format/values.h"
+#include "tracelib/format/logs/values.h"
 
 #include <cerrno>
 #include <chrono>

@@ -33,11 +33,11 @@ namespace {
 #undef STOPLINE_FUNCTION
 #define STOPLINE_LOCAL(result, name, ...)                                                                    \
     static_assert(std::is_same_v<decltype(MPI_##name), result(__VA_ARGS__)>, #name);
-#include "tracelib/format/functions_local.def"
+#include "tracelib/format/functions/functions_local.def"
 #ifdef STOPLINE_MPICH
-#include "tracelib/format/functions_local_mpi4.def"
+#include "tracelib/format/functions/functions_local_mpi4.def"
 #else
-#include "tracelib/format/functions_handles.def"
+#include "tracelib/format/functions/functions_handles.def"
 #endif
 #undef STOPLINE_LOCAL
 
@@ -52,11 +52,11 @@ const std::set<std::string> kTracedNames = {
 
 const std::set<std::string> kLocalNames = {
 #define STOPLINE_LOCAL(result, name, ...) "MPI_" #name,
-#include "tracelib/format/functions_local.def"
+#include "tracelib/format/functions/functions_local.def"
 #ifdef STOPLINE_MPICH
-#include "tracelib/format/functions_local_mpi4.def"
+#include "tracelib/format/functions/functions_local_mpi4.def"
 #else
-#include "tracelib/format/functions_handles.def"
+#include "tracelib/format/functions/functions_handles.def"
 #endif
 #undef STOPLINE_LOCAL
 };
@@ -68,7 +68,7 @@ const std::set<std::string> kOptionalNames = {
 #include "tracelib/format/functions_mpi4.def"
 #undef STOPLINE_FUNCTION
 #define STOPLINE_LOCAL(result, name, ...) "MPI_" #name,
-#include "tracelib/format/functions_local_mpi4.def"
+#include "tracelib/format/functions/functions_local_mpi4.def"
 #undef STOPLINE_LOCAL
     "MPI_Session_c2f", "MPI_Session_f2c",
     "MPI_Session_set_info", // not in the standard

@@ -1,0 +1,336 @@
+#include "app/panels/diagram/diagram_pane.h"
+
+#include "app/panels/diagram/difference_overlay.h"
+#include "app/panels/diagram/origin_overlay.h"
+#include "viewer/widget/diagram_widget.h"
+#include "app/widgets/actions.h"
+#include "app/widgets/command_launcher.h"
+#include "app/widgets/look.h"
+#include "app/script/diagram_marks.h"
+#include "app/script/text.h"
+
+#include <QEvent>
+#include <QLabel>
+#include <QTimer>
+#include <QToolBar>
+#include <QToolButton>
+#include <QVBoxLayout>
+
+namespace stopline::app {
+
+using namespace replay;
+
+DiagramPane::DiagramPane(Access session, Look* look, Actions* actions, QWidget* parent)
+    : QWidget(parent), m_look(look), m_session(session), m_actions(actions),
+      m_diagram(new viewer::DiagramWidget(this)), m_bar(new QToolBar(this)) {
+    auto* layout = new QVBoxLayout(this);
+    layout->setContentsMargins(0, 0, 0, 0);
+    layout->setSpacing(0);
+    layout->addWidget(m_bar);
+    layout->addWidget(m_diagram, 1);
+    buildToolBar();
+    followTimeline();
+    showOriginOn(m_diagram, m_session);
+    showDifferencesOn(m_diagram, m_session);
+
+    connect(m_diagram, &viewer::DiagramWidget::selectionChanged, this,
+            [this](const std::optional<CallRef>& call) { m_look->selectCall(call, call.has_value()); });
+    connect(m_diagram, &viewer::DiagramWidget::pointPicked, this, &DiagramPane::pickPoint);
+    connect(m_diagram, &viewer::DiagramWidget::frontierRequested, this, [this](bool future) {
+        // The key shows a frontier and chooses it for the stopline; only the button hides it again.
+        if (!m_session.stoplines().point()) {
+            setPoint(false);
+        }
+        (future ? m_actions->futureFrontier : m_actions->pastFrontier)->setChecked(true);
+        chooseFrontier(future ? Frontier::Future : Frontier::Past, true);
+        emit hovered(future ? tr("The future frontier is chosen: L makes it the stopline.")
+                            : tr("The past frontier is chosen: L makes it the stopline."));
+    });
+    connect(m_diagram, &viewer::DiagramWidget::stoplineRequested, this, [this] {
+        // There the point is meant, which its menu has just set; F4 means the selected call.
+        if (m_session.stoplines().point()) {
+            makeChosenFrontierTheStopline();
+        } else {
+            setStopline();
+        }
+    });
+    m_diagram->setSiteText([this](const CallRef& call) { return locationText(m_session.recording().sourceOf(call)); });
+    connect(m_diagram, &viewer::DiagramWidget::goRequested, this,
+            [this] { perform(Verb::Go, QStringLiteral("go")); });
+    connect(m_diagram, &viewer::DiagramWidget::undoRequested, this,
+            [this] { perform(Verb::Undo, QStringLiteral("undo")); });
+    connect(m_diagram, &viewer::DiagramWidget::rollbackRequested, this,
+            [this] { perform(Verb::Rollback, QStringLiteral("rollback")); });
+    connect(m_diagram, &viewer::DiagramWidget::sourceRequested, this,
+            [this](const CallRef& call) { m_look->selectCall(call, true); });
+    connect(m_diagram, &viewer::DiagramWidget::callActivated, this, &DiagramPane::visit);
+    connect(look, &Look::visitWanted, this, &DiagramPane::visit);
+    connect(m_diagram, &viewer::DiagramWidget::focusRequested, this,
+            [this](RankId rank) { m_look->showRank(rank); });
+    connect(m_diagram, &viewer::DiagramWidget::hovered, this, &DiagramPane::hovered);
+
+    connect(look, &Look::callChanged, this, [this] {
+        if (m_diagram->selection() != m_look->call()) {
+            m_diagram->select(m_look->call());
+            if (m_look->call()) {
+                m_diagram->reveal(*m_look->call());
+            }
+        }
+        m_actions->setSelectionAvailable(m_look->call().has_value());
+    });
+    // Another execution: places on the axis of the one before mean nothing.
+    connect(m_session.events(), &SessionEvents::executionsChanged, m_diagram, &viewer::DiagramWidget::fitWork);
+    connect(m_session.events(), &SessionEvents::racesChanged, this, &DiagramPane::updateRaces);
+    m_diagram->setAlternatives([this](const CallRef& call) {
+        std::vector<CallRef> sends;
+        for (const Race& race : m_session.races().analysis().racesOf(call)) {
+            for (const Alternative& one : m_session.races().analysis().alternatives(race)) {
+                sends.push_back(one.send);
+            }
+        }
+        return sends;
+    });
+    connect(m_diagram, &viewer::DiagramWidget::otherMessageRequested, this,
+            [this](const CallRef& call, const CallRef& send) { m_actions->take(call, send); });
+    connect(m_session.events(), &SessionEvents::timelineChanged, m_diagram, &viewer::DiagramWidget::timelineChanged);
+    connect(m_session.events(), &SessionEvents::stoplineChanged, this, &DiagramPane::updateLines);
+    connect(m_session.events(), &SessionEvents::ranksChanged, this, &DiagramPane::scheduleRows);
+    connect(m_session.events(), &SessionEvents::rankChanged, this, &DiagramPane::scheduleRows);
+    connect(m_session.events(), &SessionEvents::findingsChanged, this, &DiagramPane::scheduleRows);
+    connect(m_session.events(), &SessionEvents::checkpointsChanged, this, &DiagramPane::scheduleRows);
+    connect(m_session.events(), &SessionEvents::stopped, this, &DiagramPane::updateStops);
+    connect(m_session.events(), &SessionEvents::stopped, this, [this] {
+        if (m_session.ranks().jobExists() && !m_diagram->viewChosen()) {
+            m_diagram->fitRecent();
+        }
+    });
+    connect(m_session.events(), &SessionEvents::jobEnded, this, [this] {
+        if (!m_diagram->viewChosen()) {
+            m_diagram->fitWork();
+        }
+    });
+    connect(m_session.events(), &SessionEvents::historyChanged, this, &DiagramPane::updateStops);
+    connect(m_session.events(), &SessionEvents::operationFinished, this, &DiagramPane::updateStops);
+    connect(m_session.events(), &SessionEvents::focusChanged, this,
+            [this] { m_diagram->setFocusRank(m_session.ranks().shownRank()); });
+    m_diagram->setTimeline(&m_session.recording().timeline());
+    updateRows();
+    updateLines();
+}
+
+/// The session may emit other signals between freeing a timeline and timelineReplaced(). These connections come first,
+/// so that no later one makes the diagram read the old timeline.
+void DiagramPane::followTimeline() {
+    const auto take = [this] { m_diagram->setTimeline(&m_session.recording().timeline()); };
+    const auto check = [this, take] {
+        if (m_diagram->timeline() != &m_session.recording().timeline()) {
+            take();
+        }
+    };
+    connect(m_session.events(), &SessionEvents::timelineReplaced, this, take);
+    for (const auto signal : {&SessionEvents::executionsChanged, &SessionEvents::racesChanged, &SessionEvents::focusChanged, &SessionEvents::stoplineChanged,
+                              &SessionEvents::historyChanged, &SessionEvents::stopped, &SessionEvents::timelineChanged}) {
+        connect(m_session.events(), signal, this, check);
+    }
+    connect(m_session.events(), &SessionEvents::operationFinished, this, check);
+    connect(m_session.events(), &SessionEvents::jobEnded, this, check);
+    connect(m_look, &Look::callChanged, this, check);
+}
+
+void DiagramPane::addBar(QWidget* bar) {
+    static_cast<QVBoxLayout*>(layout())->insertWidget(1, bar);
+}
+
+void DiagramPane::buildToolBar() {
+    m_bar->setIconSize(QSize(18, 18));
+    m_bar->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
+    const auto add = [this](QAction* action, const QString& shortText) {
+        m_bar->addAction(action);
+        auto* button = qobject_cast<QToolButton*>(m_bar->widgetForAction(action));
+        if (button == nullptr) {
+            return;
+        }
+        if (shortText.isEmpty()) {
+            button->setToolButtonStyle(Qt::ToolButtonIconOnly);
+        } else {
+            action->setIconText(shortText);
+        }
+    };
+    add(m_actions->pointBefore, {});
+    add(m_actions->pointAfter, {});
+    add(m_actions->pastFrontier, tr("Past"));
+    add(m_actions->futureFrontier, tr("Future"));
+    m_bar->addSeparator();
+    add(m_actions->stoplineHere, tr("Stopline"));
+    m_bar->addSeparator();
+    add(m_actions->axisTime, tr("Time"));
+    add(m_actions->axisLogical, tr("Logical"));
+    add(m_actions->axisEvents, tr("Events"));
+    for (QAction* axis : {m_actions->axisTime, m_actions->axisLogical, m_actions->axisEvents}) {
+        qobject_cast<QToolButton*>(m_bar->widgetForAction(axis))->setToolButtonStyle(Qt::ToolButtonTextOnly);
+    }
+    m_bar->addSeparator();
+    add(m_actions->zoomOut, {});
+    add(m_actions->zoomIn, {});
+    add(m_actions->fitAll, {});
+    add(m_actions->lastStop, {});
+    m_bar->addSeparator();
+    add(m_actions->refresh, {});
+    add(m_actions->follow, {});
+    m_bar->addSeparator();
+    add(m_actions->analysisBar, tr("Analyse"));
+
+    connect(m_actions->pointBefore, &QAction::triggered, this, [this] { setPoint(false); });
+    connect(m_actions->pointAfter, &QAction::triggered, this, [this] { setPoint(true); });
+    connect(m_actions->pastFrontier, &QAction::triggered, this,
+            [this](bool on) { chooseFrontier(Frontier::Past, on); });
+    connect(m_actions->futureFrontier, &QAction::triggered, this,
+            [this](bool on) { chooseFrontier(Frontier::Future, on); });
+    connect(m_actions->stoplineHere, &QAction::triggered, this, &DiagramPane::setStopline);
+    const std::array axisActions{m_actions->axisTime, m_actions->axisEvents, m_actions->axisLogical};
+    for (const viewer::Axis axis : viewer::kAxes) {
+        connect(axisActions[std::size_t(axis)], &QAction::triggered, this, [this, axis] { m_diagram->setAxis(axis); });
+    }
+    connect(m_diagram, &viewer::DiagramWidget::axisChanged, this,
+            [this, axisActions] { axisActions[std::size_t(m_diagram->axis())]->setChecked(true); });
+    connect(m_actions->recentCalls, &QAction::triggered, m_diagram, &viewer::DiagramWidget::fitRecent);
+    connect(m_actions->fitAll, &QAction::triggered, m_diagram, &viewer::DiagramWidget::fitAll);
+    connect(m_actions->lastStop, &QAction::triggered, m_diagram, &viewer::DiagramWidget::fitLastStop);
+    connect(m_actions->zoomIn, &QAction::triggered, this, [this] { m_diagram->zoomBy(1.25); });
+    connect(m_actions->zoomOut, &QAction::triggered, this, [this] { m_diagram->zoomBy(0.8); });
+    m_actions->pastFrontier->setChecked(true);
+    m_actions->futureFrontier->setChecked(true);
+}
+
+void DiagramPane::perform(Verb verb, const QString& command) {
+    const QString why = m_actions->commands()->whyNot(command);
+    if (why.isEmpty()) {
+        emit m_actions->commandGiven(verb);
+        m_actions->commands()->start(command);
+    } else {
+        emit hovered(tr("%1: not now. %2").arg(verbName(verb), why));
+    }
+}
+
+void DiagramPane::visit(const CallRef& call) {
+    if (const QString operation = m_session.control().operation(); !operation.isEmpty()) {
+        emit hovered(tr("Not now: %1").arg(operation));
+        return;
+    }
+    m_look->showRank(call.rank);
+    pickPoint({call, false});
+    makeChosenFrontierTheStopline();
+    perform(Verb::Go, QStringLiteral("go"));
+}
+
+void DiagramPane::setPoint(bool after) {
+    const auto call = m_look->call();
+    if (!call || !hasCall(m_session.recording().timeline(), *call)) {
+        emit hovered(tr("Select a call first."));
+        return;
+    }
+    if (after && m_session.recording().timeline().call(*call).end.value() == 0) {
+        emit hovered(tr("The call has not ended: there is no place after it yet."));
+        return;
+    }
+    pickPoint(Point{*call, after});
+}
+
+void DiagramPane::chooseFrontier(Frontier which, bool shown) {
+    if (!m_session.stoplines().point() && m_look->call()) {
+        setPoint(false);
+    }
+    const bool otherShown = which == Frontier::Past ? m_actions->futureFrontier->isChecked()
+                                                    : m_actions->pastFrontier->isChecked();
+    if (shown || otherShown) {
+        m_chosen = shown ? which : (which == Frontier::Past ? Frontier::Future : Frontier::Past);
+    }
+    updateLines();
+}
+
+/// The selected call wins over a point set earlier: that is what the user looks at.
+void DiagramPane::setStopline() {
+    const auto call = m_look->call();
+    const auto point = m_session.stoplines().point();
+    if (call && (!point || point->call != *call)) {
+        setPoint(false);
+    }
+    if (!m_session.stoplines().point()) {
+        emit hovered(tr("Select a call first: the stopline goes through it."));
+        return;
+    }
+    makeChosenFrontierTheStopline();
+}
+
+void DiagramPane::pickPoint(const Point& point) {
+    m_actions->commands()->start(QStringLiteral("point %1 call %2 %3")
+                                     .arg(rankText(point.call.rank))
+                                     .arg(point.call.call.value())
+                                     .arg(point.after ? u"after" : u"before"));
+}
+
+void DiagramPane::makeChosenFrontierTheStopline() {
+    m_actions->commands()->start(m_chosen == Frontier::Past ? QStringLiteral("stopline past")
+                                                            : QStringLiteral("stopline future"));
+}
+
+void DiagramPane::preview(const std::optional<Cut>& places) {
+    m_diagram->setGhost(places);
+}
+
+void DiagramPane::previewOnHover(QToolButton* button) {
+    button->installEventFilter(this);
+}
+
+bool DiagramPane::eventFilter(QObject* watched, QEvent* event) {
+    if (event->type() == QEvent::Enter || event->type() == QEvent::Leave) {
+        const auto* button = qobject_cast<QToolButton*>(watched);
+        const QAction* action = button != nullptr ? button->defaultAction() : nullptr;
+        const bool enter = event->type() == QEvent::Enter;
+        if (action == m_actions->undo) {
+            preview(enter ? m_session.travel().undoTarget() : std::nullopt);
+        } else if (action == m_actions->rollback) {
+            preview(enter ? m_session.travel().rollbackTarget() : std::nullopt);
+        }
+    }
+    return QWidget::eventFilter(watched, event);
+}
+
+void DiagramPane::updateLines() {
+    m_diagram->setPoint(m_session.stoplines().point());
+    const auto shown = [this](QAction* action, Frontier which) {
+        return action->isChecked() ? m_session.stoplines().frontier(which) : std::nullopt;
+    };
+    m_diagram->setPastFrontier(shown(m_actions->pastFrontier, Frontier::Past));
+    m_diagram->setFutureFrontier(shown(m_actions->futureFrontier, Frontier::Future));
+    m_diagram->setChosenFrontier(m_chosen == Frontier::Future);
+    m_diagram->setStopline(m_session.stoplines().stopline());
+    m_actions->stoplineHere->setText(m_chosen == Frontier::Past ? tr("&Set stopline (past frontier)")
+                                                                : tr("&Set stopline (future frontier)"));
+    m_actions->stoplineHere->setIconText(tr("Stopline"));
+}
+
+void DiagramPane::updateRaces() {
+    m_diagram->setRaces(diagramRaces(m_session));
+}
+
+/// Many ranks change at once; one repaint serves them all.
+void DiagramPane::scheduleRows() {
+    if (!m_rowsDue) {
+        m_rowsDue = true;
+        QTimer::singleShot(0, this, &DiagramPane::updateRows);
+    }
+}
+
+void DiagramPane::updateRows() {
+    m_rowsDue = false;
+    m_diagram->setRowStates(diagramRows(m_session));
+    m_diagram->setFocusRank(m_session.ranks().shownRank());
+}
+
+void DiagramPane::updateStops() {
+    m_diagram->setStops(diagramStops(m_session));
+    updateRows();
+}
+
+} // namespace stopline::app

@@ -1,0 +1,78 @@
+#include "app/panels/history/past_banner.h"
+
+#include "app/widgets/actions.h"
+#include "app/widgets/command_launcher.h"
+#include "replay/describe/words.h"
+#include "replay/session/api/uses.h"
+
+#include <QHBoxLayout>
+#include <QLabel>
+#include <QTimer>
+#include <QToolButton>
+
+namespace stopline::app {
+
+PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
+    : Banner(QColor::fromRgb(kPastTint), parent), m_session(session), m_text(new QLabel(this)),
+      m_exact(new QToolButton(this)), m_present(new QToolButton(this)), m_release(new QToolButton(this)) {
+    setObjectName(QStringLiteral("pastBanner"));
+    m_present->setDefaultAction(actions->present);
+    m_present->setToolButtonStyle(Qt::ToolButtonTextBesideIcon);
+    m_exact->setText(tr("Nearest exact place"));
+    m_exact->setToolTip(tr("Take each rank that may differ to its nearest checkpoint of the live run"));
+    connect(m_exact, &QToolButton::clicked, this,
+            [actions] { actions->commands()->start(QStringLiteral("go exact")); });
+    m_release->setText(tr("Release"));
+    m_release->setToolTip(
+        tr("Discard the checkpoints and let the launcher exit. Going back then re-executes the job."));
+    connect(m_release, &QToolButton::clicked, this,
+            [actions] { actions->commands()->start(QStringLiteral("kill")); });
+    m_text->setWordWrap(true);
+    auto* row = new QHBoxLayout(this);
+    row->setContentsMargins(12, 2, 4, 2);
+    row->addWidget(m_text, 1);
+    for (QToolButton* button : {m_exact, m_present, m_release}) {
+        row->addWidget(button);
+    }
+
+    auto* due = new QTimer(this); // many ranks change at once
+    due->setSingleShot(true);
+    connect(due, &QTimer::timeout, this, &PastBanner::refresh);
+    connect(session.events(), &replay::SessionEvents::verbsChanged, due, qOverload<>(&QTimer::start));
+    connect(session.events(), &replay::SessionEvents::focusChanged, due, qOverload<>(&QTimer::start));
+    refresh();
+}
+
+void PastBanner::refresh() {
+    QVector<RankId> past;
+    QVector<RankId> differing;
+    for (int i = 0; i < m_session.ranks().rankCount(); ++i) {
+        const replay::RankView view = m_session.ranks().rank(RankId(i));
+        if (view.past) {
+            past << RankId(i);
+        }
+        if (!view.difference.isEmpty()) {
+            differing << RankId(i);
+        }
+    }
+    const bool retired = m_session.ranks().retired();
+    setVisible(!past.isEmpty() || retired);
+    m_exact->setVisible(!differing.isEmpty());
+    m_present->setVisible(!past.isEmpty());
+    m_release->setVisible(past.isEmpty());
+    QString text = past.isEmpty() ? tr("<b>The program has exited, and you can still go back.</b> ")
+                                  : tr("<b>In the past: %1.</b> ").arg(replay::rankListText(past));
+    text += retired ? tr("The checkpoints hold the job's allocation.")
+                    : tr("The live job waits, and keeps its output and files.");
+    if (!differing.isEmpty()) {
+        const RankId rank =
+            differing.takeAt(std::max<qsizetype>(differing.indexOf(m_session.ranks().shownRank()), 0));
+        text +=
+            tr("<br><b>Rank %1</b> %2.")
+                .arg(rankText(rank), replay::differenceText(m_session.ranks().rank(rank)).toHtmlEscaped());
+        text += differing.isEmpty() ? QString() : tr(" So may %1.").arg(replay::rankListText(differing));
+    }
+    m_text->setText(text);
+}
+
+} // namespace stopline::app

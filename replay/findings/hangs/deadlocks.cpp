@@ -1,0 +1,134 @@
+#include "replay/findings/hangs/deadlocks.h"
+
+#include "replay/describe/argument_words.h"
+#include "replay/describe/call_words.h"
+#include "replay/describe/words.h"
+#include "replay/findings/hangs/wait_graph.h"
+#include "replay/findings/messages/collective_check.h"
+#include "replay/timeline/waits/deadlock_search.h"
+
+namespace stopline::replay {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+DeadlockSearch searchDeadlock(const Evidence& evidence, std::vector<RankId> polling) {
+    DeadlockSearch::Assumptions assumptions;
+    for (const Evidence::Rank& rank : evidence.ranks) {
+        assumptions.activities.push_back(rank.activity);
+    }
+    assumptions.polling = std::move(polling);
+    assumptions.mismatched = [&evidence,
+                              results = std::vector<CheckResults>()](const Collective& collective) mutable {
+        for (std::size_t i = results.size(); i < evidence.ranks.size(); ++i) {
+            results.emplace_back(evidence, RankId(std::int32_t(i)));
+        }
+        // MPI may have left out the part of a member with an invalid argument.
+        for (const MaybeCall call : collective.arrived) {
+            if (call && results[std::size_t(call->rank.value())].rejected(*call)) {
+                return true;
+            }
+        }
+        FindingList differences;
+        AgreedLists agreed;
+        compareCollective(evidence, results, collective, agreed, differences);
+        return differences.has(FindingKind::CollectiveMismatch) || differences.has(FindingKind::TypeMismatch);
+    };
+    return {evidence.timeline, std::move(assumptions)};
+}
+
+QString blockedCallDetail(const Evidence& evidence, CallRef call) {
+    const auto index = evidence.timeline.collectiveOf(call);
+    if (!index || evidence.finalizes(call.rank)) {
+        return evidence.classOf(call) == trace::CallClass::Send
+                   ? u"%1 bytes"_s.arg(evidence.arguments(call).sendBytes)
+                   : QString();
+    }
+    const Collective& collective = evidence.timeline.collectives()[index->value()];
+    std::size_t entered = 0;
+    for (const MaybeCall member : collective.arrived) {
+        entered += member ? 1 : 0;
+    }
+    return collective.mismatch || entered == collective.members.size()
+               ? QString()
+               : u"entered by %1 of %2 ranks"_s.arg(entered).arg(collective.members.size());
+}
+
+/// The probe's envelope, or the first open request of a test.
+QString polledText(const Evidence& evidence, CallRef call) {
+    const Timeline& timeline = evidence.timeline;
+    for (const Timeline::Awaited& one : timeline.awaited(call)) {
+        if (one.collective) {
+            return functionText(timeline.collectives()[one.collective->value()].function);
+        }
+        const Message message =
+            one.message && !one.done ? timeline.messages()[one.message->value()] : Message();
+        if (message.state == MessageState::Unsent && message.post) {
+            return u"a receive with "_s + tagText(message.wildcardTag ? kAnyTag : message.tag);
+        }
+        if (message.state == MessageState::Unreceived && message.send) {
+            return u"a send with "_s + tagText(message.tag);
+        }
+    }
+    const std::int32_t tag = evidence.arguments(call).recvTag;
+    return tag != kNoTag ? u"a message with "_s + tagText(tag) : QString();
+}
+
+Deadlock reportDeadlock(const Evidence& evidence, const DeadlockSearch& search, FindingList& findings) {
+    Deadlock found;
+    WaitGraph graph;
+    for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
+        const RankId rank(i);
+        if (!search.blocked(rank)) {
+            continue;
+        }
+        const CallRef call = *evidence.lastCall(rank);
+        const bool polls = trace::isPoll(evidence.classOf(call));
+        QVector<RankId> awaited;
+        for (const WaitClause& clause : polls ? evidence.timeline.waits(call) : search.unmet(rank)) {
+            std::ranges::transform(clause.ranks, std::back_inserter(awaited),
+                                   [](std::int32_t one) { return RankId(one); });
+        }
+        found.ranks << rank;
+        found.probable = found.probable || polls;
+        found.threadMayHelp =
+            found.threadMayHelp || (!evidence.finalizes(rank) && mayGetHelpFromThread(evidence, rank));
+        graph.add(evidence.side(call), awaited,
+                  polls ? polledText(evidence, call) : blockedCallDetail(evidence, call));
+        if (polls) {
+            graph.markPolling();
+        }
+    }
+    // Waiting in MPI_Finalize for a rank that skips it is no second defect.
+    if (std::ranges::all_of(found.ranks, [&](RankId rank) { return evidence.finalizes(rank); })) {
+        return {};
+    }
+    for (const RankId rank : graph.awaited()) {
+        if (search.gone(rank)) {
+            FindingSide side = evidence.lastSide(rank);
+            side.action = evidence.finalizes(rank) ? u"finished"_s : u"exited without MPI_Finalize"_s;
+            graph.add(side, {});
+        }
+    }
+    graph.report(FindingKind::Deadlock,
+                 (found.probable ? u"Probable deadlock"_s : u"Deadlock"_s) +
+                     (found.threadMayHelp ? u", unless another thread calls MPI: %1."_s : u": %1."_s),
+                 {u"waits"_s, u"wait"_s}, findings);
+    return found;
+}
+
+} // namespace
+
+Deadlock findDeadlock(const Evidence& evidence, FindingList& findings) {
+    Deadlock certain = reportDeadlock(evidence, searchDeadlock(evidence, {}), findings);
+    std::vector<RankId> polling;
+    for (std::int32_t i = 0; certain.ranks.isEmpty() && i < evidence.timeline.rankCount(); ++i) {
+        if (evidence.activity(RankId(i)) == Evidence::Activity::Stuck && onlyPolls(evidence, RankId(i))) {
+            polling.emplace_back(i);
+        }
+    }
+    return polling.empty() ? certain : reportDeadlock(evidence, searchDeadlock(evidence, polling), findings);
+}
+
+} // namespace stopline::replay

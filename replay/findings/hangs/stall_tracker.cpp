@@ -1,0 +1,46 @@
+#include "replay/findings/hangs/stall_tracker.h"
+
+namespace stopline::replay {
+
+void StallTracker::observe(RankId rank, EventIndex event, bool waits) {
+    constexpr qint64 kLongestGapMs =
+        400; // a longer one means that the observer was busy, and its news is old
+    Rank& state = m_ranks[rank];
+    const qint64 now = m_clock.elapsed();
+    if (state.event != event) {
+        state = {event, -1, 0};
+    } else if (waits && state.lastSeen >= 0) {
+        const qint64 before =
+            std::exchange(state.waited, state.waited + std::min(now - state.lastSeen, kLongestGapMs));
+        m_news = m_news || (before < kStuckMs && state.waited >= kStuckMs);
+    }
+    state.lastSeen = waits ? now : -1;
+}
+
+bool StallTracker::stillPolls(RankId rank, std::uint64_t failures) {
+    constexpr qint64 kLongestPauseMs = 1500;
+    Polls& polls = m_polls[rank];
+    if (std::exchange(polls.failures, failures) != failures) {
+        polls.recent.setRemainingTime(failures != 0 ? kLongestPauseMs : 0);
+    }
+    return !polls.recent.hasExpired();
+}
+
+bool StallTracker::anyPolls() const {
+    return std::ranges::any_of(m_polls, [](const auto& entry) { return !entry.second.recent.hasExpired(); });
+}
+
+qint64 StallTracker::waitedMs(RankId rank, EventIndex event) const {
+    const auto found = m_ranks.find(rank);
+    return found != m_ranks.end() && found->second.event == event ? found->second.waited : 0;
+}
+
+bool StallTracker::allStuck() const {
+    return std::ranges::all_of(m_ranks, [](const auto& entry) { return entry.second.waited >= kStuckMs; });
+}
+
+bool StallTracker::takeNews() {
+    return std::exchange(m_news, false);
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,62 @@
+// The facts about checkpoints and replays that reach the debugger.
+#pragma once
+
+#include "tracelib/format/logs/data_log.h"
+#include "tracelib/format/types.h"
+
+namespace stopline::trace {
+
+/// Why a rank's log ended early, or why it takes no checkpoints.
+enum class DataLimit : std::uint32_t {
+    None,
+    OneSided,
+    Processes,
+    Threads,
+    FreedReceive,
+    Function, ///< generalized requests, partitioned arrival, sessions, data representations
+    Datatype,
+    Exec,
+    Values, ///< clock readings are no longer recorded
+    Memory,
+    Disk,
+    // These prevent a checkpoint only.
+    Budget,
+    BusyThread,
+    Fork,
+    Gpu, ///< ends the log and the checkpoints
+};
+
+enum class CheckpointKind : std::uint32_t {
+    BeforeCall,     ///< on entry to an MPI call, before its first event
+    AtEvent,        ///< no program code has run since the event: the start, the end of MPI_Init or of a gap
+    AfterLocalCall, ///< after a call without events that cannot be replayed
+    AtStop,         ///< where gdb had stopped the rank
+};
+
+struct CheckpointInfo {
+    CheckpointKind kind = CheckpointKind::BeforeCall;
+    std::uint32_t replayed = 0; ///< 1: taken by a past process
+    std::uint64_t event = 0;
+    std::uint64_t stop = 0; ///< the debugger's number of the stop
+    LogPosition position;
+    TimeNs time = 0;                   ///< execution time
+    std::uint64_t bytes = 0;           ///< private memory, the most that the checkpoint can come to occupy
+    std::uint32_t assignments = 0;     ///< of the user, that it contains
+    std::uint16_t afterAssignment = 0; ///< 1: no earlier checkpoint can stand in for it
+    std::uint16_t inexact = 0;         ///< 1: taken by a past process that may differ from the live run
+};
+
+/// The stop number of the checkpoint that follows an assignment, in the call with this serial number.
+[[nodiscard]] constexpr std::uint64_t assignmentStop(std::uint64_t call) {
+    return std::uint64_t{1} << 62 | call;
+}
+
+/// How a replay ended.
+enum class PastEnd : std::uint32_t {
+    None,
+    Present, ///< the next call is not in the log, or the program exits
+    Gap,     ///< the call in progress cannot be replayed; a checkpoint may follow it
+    Failed,
+};
+
+} // namespace stopline::trace

@@ -1,0 +1,167 @@
+// What the checks inside a rank tell the debugger. Each record is one ValueKind::Check item of the value log.
+// The numbers of all enumerators here are stored in recordings: append only.
+#pragma once
+
+#include "tracelib/format/data/type_signature.h"
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+namespace stopline::trace {
+
+/// The name of the library that follows allocations and threads. It is preloaded only with checks.
+inline constexpr const char* kCheckLibrary = "libstopline-checks.so";
+
+/// "SUM" and so on. Index 0 is no operation, and 1 is one that the program defined.
+[[nodiscard]] std::span<const std::string_view> operationNames();
+
+/// Names a call before it has an event: it is the thread's first call after `event`.
+struct CallMark {
+    std::uint64_t event = 0;
+    std::uint16_t thread = 0;
+    std::uint64_t site = 0;  ///< 0: no call
+    bool traced = true;      ///< false: the call makes no event
+    std::uint32_t stack = 0; ///< the number of its innermost Frame record; 0: not known
+};
+
+enum class RankProblem : std::uint8_t {
+    InvalidArgument,
+    OutsideMpi,
+    BufferOverlap,
+    BufferModified,
+    BufferFreed,
+    BufferTooSmall,
+    DatatypeLeak,
+    ThreadLevel,
+    NotANumber,
+    BufferType,
+    HandleLeak,
+    Exception,
+    Count
+};
+/// A rank reports a problem this many times per call site.
+inline constexpr std::uint32_t kMostRepeats = 100;
+
+/// What a Place record asks of the debug information.
+enum class PlaceUse : std::uint8_t {
+    Data,    ///< the variable that is a buffer; this is a Buffer record
+    Pointer, ///< the type of a variable that points to a heap buffer, or to its allocation
+    // The size of an array argument.
+    Statuses,
+    Requests,
+    Counts,
+    Displacements,
+    Handle,       ///< the name of an invalid handle
+    ArgumentList, ///< of the Fortran call at `code`; `bytes` arguments precede ierror, and `count` is a
+                  ///< nameHash()
+    Count
+};
+
+/// "statuses" and so on, for the uses from Statuses to Displacements.
+[[nodiscard]] constexpr const char* arrayName(PlaceUse use) {
+    return use == PlaceUse::Statuses   ? "statuses"
+           : use == PlaceUse::Requests ? "requests"
+           : use == PlaceUse::Counts   ? "counts"
+                                       : "displacements";
+}
+
+/// Of a function's name, in either case. A Fortran binding may call other functions besides its own.
+[[nodiscard]] constexpr std::uint32_t nameHash(std::string_view name) {
+    std::uint32_t hash = 0;
+    for (const char letter : name) {
+        hash = hash * 37 + (std::uint32_t(letter) | 0x20U);
+    }
+    return hash;
+}
+
+/// Memory that may be a variable of the program.
+struct BufferPlace {
+    bool output = false;
+    std::uint64_t address = 0; ///< in static memory: as the linker assigned it
+    std::uint64_t bytes = 0;
+    // The frame that holds it. The code address is the linker's, and 0 for static memory.
+    std::uint64_t code = 0;
+    std::uint64_t frameAddress = 0;
+    std::uint64_t stackPointer = 0;
+    std::uint64_t framePointer = 0;
+    std::uint64_t modified = 0; ///< of the program or library, ns since 1970
+    PlaceUse use = PlaceUse::Data;
+    // Of a pointer.
+    std::uint64_t inRegister = 0; ///< 1 + the DWARF number of the register that stands for `address`
+    std::uint64_t inTarget = 0;   ///< 1 + its offset in the heap block to which the variable points
+};
+
+struct CheckRecord {
+    enum class Kind : std::uint8_t {
+        Started, ///< the checks are on
+        Problem, ///< problem, count, other, text
+        /// sent, received, operation, and any list of pieces in `text`. They hold for later calls of that
+        /// thread from that site too.
+        Types,
+        Buffer,  ///< buffer, its datatype in `sent`, the program or library in `text`
+        Threads, ///< the program has further threads that may call MPI at any time
+        /// Only release 0.1 writes it: a Python line in `count`, and its file in `text` if that changed.
+        Line,
+        // All further kinds store `count` and `text`.
+        /// Defines the frame `call.stack`, which the frame `count` has called. It has the return address
+        /// `call.site`, or the Python line `call.event` and in `text` a file, a null byte and a function.
+        Frame,
+        Stack,      ///< `call.stack` holds for later calls of that thread from that site too
+        End,        ///< where the rank fails: any signal in `count`, a sanitizer's verdict in `text`
+        Place,      ///< as Buffer, with all members of `buffer`
+        Polling,    ///< the rank does nothing but poll if `count` is 1, and has other work again if it is 0
+        Summands,   ///< of an integer sum, see kSummandShare
+        FileName,   ///< of the file that the call opens, in `text`
+        FileAccess, ///< the offset in the view in `count`, and in `text` the numbers of FileAccessField
+        Limit,      ///< further stacks, lists, summands and file accesses are left out
+        // The ranks write these, and FileAccess without its text, also when the checks are off.
+        Released, ///< a callback has freed the communicator or window with the index `count`
+        Hidden,   ///< a callback has communicated, which the trace does not show
+        Access,   ///< a record of access_log.h in `text`; only with checks
+        Site,     ///< defines the Python site `call.site`: its line in `count`, and `text` as in Frame
+        Count
+    };
+    Kind kind = Kind::Started;
+    CallMark call;
+    RankProblem problem = RankProblem::InvalidArgument;
+    std::uint64_t count = 1;
+    CallMark other;
+    TypeSignature sent;
+    TypeSignature received;
+    std::uint8_t operation = 0;
+    BufferPlace buffer;
+    std::string_view text;
+};
+
+// Some records hold a list of signed varints in their text.
+
+/// A list of pieces has 1 for MPI_IN_PLACE or 0, and then these numbers for each piece that is not empty. The
+/// type is 0 unless each piece has its own.
+enum PieceField : std::uint8_t {
+    kPieceReceived,
+    kPiecePeer,
+    kPieceBytes,
+    kPieceType,
+    kPieceTypeBytes,
+    kPieceFields
+};
+
+/// A Summands record lists the index and the value of the first kMostSummands elements that exceed the type's
+/// maximum divided by kSummandShare times the number of ranks. `count` is 0 for a rank's contribution, and 1
+/// for the result.
+inline constexpr std::int64_t kSummandShare = 16;
+inline constexpr std::size_t kMostSummands = 16;
+
+/// After these numbers come the first byte, size, count and stride of each region of the file.
+enum FileAccessField : std::uint8_t { kFileWrites, kFileAtomic, kFileDataHash, kFileFields };
+
+/// False if a variable with such elements contradicts the datatype.
+[[nodiscard]] bool canHold(ValueClass values, std::uint64_t elementBytes, const TypeSignature& signature);
+
+/// Returns the bytes used, or 0 if the record does not fit.
+[[nodiscard]] std::size_t encodeCheckRecord(const CheckRecord& record, std::span<std::byte> out);
+/// False for damaged bytes. The text points into them.
+[[nodiscard]] bool decodeCheckRecord(std::span<const std::byte> bytes, CheckRecord& record);
+
+} // namespace stopline::trace
