@@ -13,11 +13,11 @@ namespace stopline::seek {
 namespace {
 
 /// The moments at which a snapshot would serve further steps back, and the destination.
-std::vector<Moment> stagesTo(const Moment& moment) {
+std::vector<Mark> stagesTo(const Mark& moment) {
     constexpr std::uint64_t kCallsBefore = 8;
     constexpr std::uint64_t kPassesBefore = 24;
-    std::vector<Moment> stages{{moment.calls - std::min(moment.calls, kCallsBefore)}, {moment.calls}};
-    Moment passed{moment.calls};
+    std::vector<Mark> stages{{moment.calls - std::min(moment.calls, kCallsBefore)}, {moment.calls}};
+    Mark passed{moment.calls};
     for (const Hop& hop : moment.hops) {
         passed = passed.then(hop.trigger, hop.count);
         if (hop.count > 4 * kPassesBefore) {
@@ -57,7 +57,7 @@ void Replays::refresh() {
     std::erase_if(m_assignments, [](const auto& one) { return !holdsStop(*one.second.slot, one.first); });
 }
 
-bool Replays::addAssignment(const Moment& moment, const Probe& probe, std::uint64_t stop) {
+bool Replays::addAssignment(const Mark& moment, const Probe& probe, std::uint64_t stop) {
     for (trace::CheckpointSlot& slot : m_inquiry.control.slots) {
         if (holdsStop(slot, stop) && !m_assignments.contains(stop)) {
             m_assignments[stop] = {
@@ -68,8 +68,8 @@ bool Replays::addAssignment(const Moment& moment, const Probe& probe, std::uint6
     return m_assignments.contains(stop);
 }
 
-std::vector<Moment> Replays::assignments() const {
-    std::vector<Moment> moments;
+std::vector<Mark> Replays::assignments() const {
+    std::vector<Mark> moments;
     std::ranges::transform(m_assignments, std::back_inserter(moments),
                            [](const auto& one) { return one.second.moment; });
     return moments;
@@ -85,7 +85,7 @@ const Root& Replays::rootOf(std::uint64_t segment) const {
     return *std::prev(later);
 }
 
-std::unique_ptr<Probe> Replays::startBefore(const Moment& moment, Moment& start) {
+std::unique_ptr<Probe> Replays::startBefore(const Mark& moment, Mark& start) {
     const Root& root = rootOf(moment.calls);
     start = {root.firstSegment};
     auto best = m_snapshots.end();
@@ -136,7 +136,7 @@ bool Replays::canAfford(Probe& probe) const {
            std::max(m_inquiry.control.spareBytes.load(), m_inquiry.control.searchBytes.load());
 }
 
-bool Replays::keep(Probe& probe, const Moment& moment) {
+bool Replays::keep(Probe& probe, const Mark& moment) {
     if (!canAfford(probe) || probe.tracee().hasThreads() || moment.endsWith(Trigger::Kind::End) ||
         moment.endsWith(Trigger::Kind::Output) || moment.endsWith(Trigger::Kind::Exception)) {
         return false;
@@ -150,21 +150,21 @@ bool Replays::keep(Probe& probe, const Moment& moment) {
     return slot != nullptr;
 }
 
-std::unique_ptr<Probe> Replays::reach(const Moment& moment) {
+std::unique_ptr<Probe> Replays::reach(const Mark& moment) {
     for (const Hop& hop : moment.hops) {
         if (hop.trigger.lineage != 0 && hop.trigger.lineage != rootOf(moment.calls).lineage) {
             throw SearchError("no longer has the checkpoint from which that place was found");
         }
     }
     auto begin = Clock::now();
-    Moment at;
+    Mark at;
     auto probe = startBefore(moment, at);
     STOPLINE_ASSERT(at.leadsTo(moment), "a probe starts on the way to its destination");
     STOPLINE_LOG("probe ", probe->tracee().pid(), " goes from ", at.text(), " to ", moment.text());
     m_forkTime = Clock::now() - begin;
     const auto worthKeeping = 2 * m_forkTime + std::chrono::milliseconds(2);
     begin = Clock::now();
-    for (const Moment& stage : stagesTo(moment)) {
+    for (const Mark& stage : stagesTo(moment)) {
         if (at == stage || !at.leadsTo(stage)) {
             continue;
         }

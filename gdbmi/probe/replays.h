@@ -31,19 +31,19 @@ class Replays {
     /// Oldest first; not empty.
     [[nodiscard]] const std::vector<Root>& roots() const { return m_roots; }
     [[nodiscard]] const Root& rootOf(std::uint64_t segment) const;
-    std::unique_ptr<Probe> reach(const Moment& moment);
+    std::unique_ptr<Probe> reach(const Mark& moment);
     /// For a walk that stops at each of many hits: now and then it keeps a snapshot at the hit, so that they
     /// need not be counted again. If it returns true, the walk must go on with a new probe.
     bool keepOnTheWay(Probe& probe, const Hit& hit);
     /// The user assigned to a variable at this moment, at which `probe` is. Replays through it will start
     /// from the checkpoint of that stop. False if there is none.
-    bool addAssignment(const Moment& moment, const Probe& probe, std::uint64_t stop);
+    bool addAssignment(const Mark& moment, const Probe& probe, std::uint64_t stop);
     /// Those moments, latest first.
-    [[nodiscard]] std::vector<Moment> assignments() const;
+    [[nodiscard]] std::vector<Mark> assignments() const;
 
   private:
     struct Snapshot {
-        Moment moment;
+        Mark moment;
         std::uint64_t lineage;
         user_regs_struct registers;
         std::shared_ptr<trace::CheckpointSlot> slot;
@@ -51,9 +51,9 @@ class Replays {
     };
     using Clock = std::chrono::steady_clock;
     /// A probe at the latest moment that is kept and leads to `moment`.
-    std::unique_ptr<Probe> startBefore(const Moment& moment, Moment& start);
+    std::unique_ptr<Probe> startBefore(const Mark& moment, Mark& start);
     [[nodiscard]] bool canAfford(Probe& probe) const;
-    bool keep(Probe& probe, const Moment& moment);
+    bool keep(Probe& probe, const Mark& moment);
 
     Inquiry& m_inquiry;
     Clock::duration m_forkTime{};

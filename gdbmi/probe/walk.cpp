@@ -8,18 +8,18 @@ namespace stopline::seek {
 
 using trace::ProbeTrap;
 
-Moment Position::onTo(const Moment& destination) const {
+Mark Position::onTo(const Mark& destination) const {
     if (at.calls != destination.calls) {
         return destination;
     }
-    Moment moment = at;
+    Mark moment = at;
     for (const Hop& hop : destination.after(passed)) {
         moment = moment.then(hop.trigger, hop.count);
     }
     return moment;
 }
 
-Walk::Walk(Probe& probe, Position from, const Moment& to, Observed observed)
+Walk::Walk(Probe& probe, Position from, const Mark& to, Observed observed)
     : m_probe(probe), m_base(std::move(from)), m_segment(to.calls), m_observed(std::move(observed)) {
     STOPLINE_ASSERT(m_base.at.calls == m_base.passed.calls, "both moments of a position lie in one segment");
     STOPLINE_ASSERT(std::ranges::count(to.hops, 0U, &Hop::count) == 0, "every hop moves");
@@ -150,7 +150,7 @@ void Walk::advance() {
         for (const Trigger& trigger : trap.written) {
             if (trigger.kind == Trigger::Kind::Code ? trigger.address == m_observed.othersCode
                                                     : observes(trigger)) {
-                m_hits.push_back({trigger, thread ? m_base : Position::on(Moment::endOf(m_base.at.calls)),
+                m_hits.push_back({trigger, thread ? m_base : Position::on(Mark::endOf(m_base.at.calls)),
                                   !thread, thread ? trap.pc : 0, false, trap.thread});
             }
         }
@@ -259,7 +259,7 @@ void Walk::occurred(const std::vector<Trigger>& triggers, std::uint64_t times) {
     }
 }
 
-void Walk::rebase(const Moment& moment) {
+void Walk::rebase(const Mark& moment) {
     m_base = Position::on(moment);
     m_counts.clear();
 }

@@ -8,12 +8,12 @@ namespace stopline::seek {
 
 /// A moment on the way to a destination.
 struct Position {
-    Moment at;
-    Moment passed; ///< the last moment up to `at` that leads to the destination by its own hops
+    Mark at;
+    Mark passed; ///< the last moment up to `at` that leads to the destination by its own hops
 
-    [[nodiscard]] static Position on(const Moment& moment) { return {moment, moment}; }
+    [[nodiscard]] static Position on(const Mark& moment) { return {moment, moment}; }
     /// The destination, described by a way through this position.
-    [[nodiscard]] Moment onTo(const Moment& destination) const;
+    [[nodiscard]] Mark onTo(const Mark& destination) const;
 };
 
 struct Hit {
@@ -40,7 +40,7 @@ struct Observed {
 class Walk {
   public:
     /// The probe is at `from`.
-    Walk(Probe& probe, Position from, const Moment& to, Observed observed = {});
+    Walk(Probe& probe, Position from, const Mark& to, Observed observed = {});
 
     /// Nothing once the probe has arrived.
     std::optional<Hit> next();
@@ -64,7 +64,7 @@ class Walk {
     void onLibraryTrap();
     void onSegmentEnd();
     void occurred(const std::vector<Trigger>& triggers, std::uint64_t times);
-    void rebase(const Moment& moment);
+    void rebase(const Mark& moment);
 
     Probe& m_probe;
     Position m_base; ///< hits are counted from here

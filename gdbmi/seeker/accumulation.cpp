@@ -73,13 +73,13 @@ class TermCollector {
 };
 
 /// They reach back to the start of the segment, and grow slowly enough for a search that stops at each hit.
-std::vector<Window> growingWindows(const Moment& end) {
+std::vector<Window> growingWindows(const Mark& end) {
     constexpr std::uint64_t kGrowth = 8;
     std::vector<Window> windows;
-    Moment to = end;
+    Mark to = end;
     for (std::uint64_t step = 1; !to.hops.empty();) {
         const bool lastOfHop = step >= to.hops.back().count;
-        const Moment from = to.back(std::min(step, to.hops.back().count));
+        const Mark from = to.back(std::min(step, to.hops.back().count));
         windows.push_back({Position::on(from), std::exchange(to, from)});
         step = lastOfHop ? 1 : step * kGrowth;
     }
@@ -201,7 +201,7 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle) const {
     return terms.result();
 }
 
-Accumulation AccumulationSearch::inMemory(const Moment& write, const Cell& cell, bool real,
+Accumulation AccumulationSearch::inMemory(const Mark& write, const Cell& cell, bool real,
                                           const std::function<bool(const Term&)>& updates) const {
     const bool seeksNan = real && !isFiniteReal(cell.bytes);
     const auto valueOf = real ? flow::realOf : flow::integerOf;

@@ -7,9 +7,9 @@ namespace stopline::seek {
 
 /// One update of the value.
 struct Term {
-    Moment after;
+    Mark after;
     flow::Part result; ///< where the new value is, with that value
-    Moment before;     ///< a moment at which the old value is still in `carried`
+    Mark before;       ///< a moment at which the old value is still in `carried`
     flow::Part carried;
     Input input = {};  ///< of an update in a register
     double weight = 0; ///< the larger, the more the term matters
@@ -35,7 +35,7 @@ class AccumulationSearch {
     [[nodiscard]] Accumulation inRegisters(const Cycle& cycle) const;
     /// The same for the stores to `cell`, of which the last one is `write`. `updates` tells whether a store
     /// by another instruction of the same function has added to the value too.
-    [[nodiscard]] Accumulation inMemory(const Moment& write, const Cell& cell, bool real,
+    [[nodiscard]] Accumulation inMemory(const Mark& write, const Cell& cell, bool real,
                                         const std::function<bool(const Term&)>& updates) const;
 
   private:

@@ -41,12 +41,12 @@ class BreakpointSearch {
         }
     }
 
-    void run(const Moment& from, Answer& answer) {
-        Moment searched = from; // for the hits of other threads
+    void run(const Mark& from, Answer& answer) {
+        Mark searched = from; // for the hits of other threads
         for (Window window : m_search.windowsBefore(from)) {
             carryInto(window);
             std::optional<Found> found = has(false) ? m_threads.lastIn(window, wanted(false)) : std::nullopt;
-            const Moment start = window.from.at;
+            const Mark start = window.from.at;
             if (found) {
                 startAt(*found, window);
             }
@@ -84,7 +84,7 @@ class BreakpointSearch {
     static void startAt(const Found& found, Window& window) {
         window.from = found.hit.position;
         window.from.passed =
-            window.from.passed.leadsTo(window.to) ? window.from.passed : Moment{found.moment().calls};
+            window.from.passed.leadsTo(window.to) ? window.from.passed : Mark{found.moment().calls};
     }
 
     [[nodiscard]] const Entry& entryOf(const Hit& hit) const {
@@ -162,7 +162,7 @@ class BreakpointSearch {
 
     /// Replaces `found` by a later hit of another thread. Threads in one function run side by side, and the
     /// followed one is preferred there, so that repeated searches make progress.
-    void addOtherThreads(std::uint64_t segment, const Moment& to, const Moment& from,
+    void addOtherThreads(std::uint64_t segment, const Mark& to, const Mark& from,
                          std::optional<Found>& found) const {
         for (const Entry& entry : m_entries) {
             const Function* function =
@@ -174,7 +174,7 @@ class BreakpointSearch {
                 !found ? segment
                        : found->moment().calls +
                              (found->hit.trigger == entry.trigger && entry.site->rule.empty() ? 1 : 0);
-            if (first > to.calls || Moment{first} == to ||
+            if (first > to.calls || Mark{first} == to ||
                 (to == from && first == to.calls && !to.endsWith(Trigger::Kind::End) &&
                  std::ranges::count(m_search.at(from).stack, function, &StackFrame::function) != 0)) {
                 continue;
@@ -210,7 +210,7 @@ class BreakpointSearch {
 
 } // namespace
 
-void findLastHit(Inquiry& inquiry, const HistorySearch& search, const Moment& from,
+void findLastHit(Inquiry& inquiry, const HistorySearch& search, const Mark& from,
                  const std::vector<Site>& sites, Answer& answer) {
     BreakpointSearch hits(inquiry, search);
     for (const auto probe = search.replays().reach(from); const Site& site : sites) {

@@ -6,7 +6,7 @@ namespace stopline::seek {
 
 /// Sets `spot` and `site` to the last hit of a breakpoint before `from`, or to the line that last changed
 /// watched memory. The program `gdb` evaluates conditions.
-void findLastHit(Inquiry& inquiry, const HistorySearch& search, const Moment& from,
+void findLastHit(Inquiry& inquiry, const HistorySearch& search, const Mark& from,
                  const std::vector<Site>& sites, Answer& answer);
 
 } // namespace stopline::seek

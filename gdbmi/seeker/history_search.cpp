@@ -49,17 +49,17 @@ class FilteredWalk {
 
 } // namespace
 
-std::vector<Window> HistorySearch::windowsBefore(const Moment& moment) const {
+std::vector<Window> HistorySearch::windowsBefore(const Mark& moment) const {
     std::vector<Window> windows;
-    Moment to = moment;
-    const auto add = [&](const Moment& from) {
+    Mark to = moment;
+    const auto add = [&](const Mark& from) {
         if (from != to && from.leadsTo(to)) {
             windows.push_back({Position::on(from), to});
             to = from;
         }
     };
-    const auto extend = [&](const Moment& from) {
-        for (const Moment& assignment : m_replays.assignments()) {
+    const auto extend = [&](const Mark& from) {
+        for (const Mark& assignment : m_replays.assignments()) {
             if (from.leadsTo(assignment)) {
                 add(assignment);
             }
@@ -92,7 +92,7 @@ bool HistorySearch::carryInto(const Window& window, std::vector<Trigger>& trigge
             continue;
         }
         if (!later) {
-            const Moment lastSegment{window.to.calls - 1};
+            const Mark lastSegment{window.to.calls - 1};
             later = m_replays.reach(window.to);
             earlier = m_replays.reach(lastSegment);
             Walk(*earlier, Position::on(lastSegment), window.to).next();
@@ -125,7 +125,7 @@ std::optional<Hit> HistorySearch::narrow(Window window, const Wanted& wanted) co
     std::optional<Hit> best;
     std::set<Address, std::greater<>> shared; // after the exit of a loop, its head need not be counted
     for (bool complete = false; !complete;) {
-        const Moment start = window.from.at;
+        const Mark start = window.from.at;
         const auto probe = m_replays.reach(start);
         FilteredWalk hits(*probe, window, wanted);
         const Trigger counted =
@@ -181,7 +181,7 @@ std::optional<Found> HistorySearch::lastIn(const Window& window, const Wanted& w
     return hit ? std::optional(describe(*hit, *m_replays.reach(hit->position.at))) : std::nullopt;
 }
 
-std::optional<Found> HistorySearch::last(const Moment& before, const Wanted& wanted) const {
+std::optional<Found> HistorySearch::last(const Mark& before, const Wanted& wanted) const {
     for (const Window& window : windowsBefore(before)) {
         if (auto found = lastIn(window, wanted)) {
             return found;
@@ -197,7 +197,7 @@ Wanted HistorySearch::inFrame(const StackFrame& frame, std::vector<Address> code
             }};
 }
 
-Found HistorySearch::lastRow(const Moment& before, const StackFrame& frame) const {
+Found HistorySearch::lastRow(const Mark& before, const StackFrame& frame) const {
     if (auto found =
             last(before, inFrame(frame, frame.function->addresses([](const Row&) { return true; })))) {
         return *std::move(found);
@@ -207,10 +207,10 @@ Found HistorySearch::lastRow(const Moment& before, const StackFrame& frame) cons
 
 /// In a sweep over an array, a nearby element was written shortly before. Going through that write saves
 /// counting the iterations up to it.
-Moment HistorySearch::throughNeighbour(const Found& write) const {
+Mark HistorySearch::throughNeighbour(const Found& write) const {
     constexpr Address kDistance = 192; // a multiple of common element sizes, and wider than a vector store
     constexpr int kMostHits = 200;
-    Moment moment = write.moment();
+    Mark moment = write.moment();
     if (moment.endsWith(Trigger::Kind::Write)) {
         std::vector<Trigger> neighbours(2, write.hit.trigger);
         neighbours[0].address -= kDistance;
@@ -247,7 +247,7 @@ Found HistorySearch::describe(const Hit& hit, Probe& probe) const {
     return {hit, m_image.unwind(probe.tracee()), probe.event()};
 }
 
-Found HistorySearch::at(const Moment& moment) const {
+Found HistorySearch::at(const Mark& moment) const {
     return describe({{}, Position::on(moment)}, *m_replays.reach(moment));
 }
 

@@ -8,7 +8,7 @@ namespace stopline::seek {
 
 struct Window {
     Position from;
-    Moment to;
+    Mark to;
 };
 
 struct Wanted {
@@ -23,7 +23,7 @@ struct Found {
     Stack stack;
     std::uint64_t event = 0;
 
-    [[nodiscard]] const Moment& moment() const { return hit.position.at; }
+    [[nodiscard]] const Mark& moment() const { return hit.position.at; }
 };
 
 class HistorySearch {
@@ -34,7 +34,7 @@ class HistorySearch {
     [[nodiscard]] ProgramImage& image() const { return m_image; }
 
     /// They cover the history before `moment`, latest first. None spans two roots.
-    [[nodiscard]] std::vector<Window> windowsBefore(const Moment& moment) const;
+    [[nodiscard]] std::vector<Window> windowsBefore(const Mark& moment) const;
     /// Translates watched heap addresses into the window's replays, from those that follow it. False if one
     /// of them cannot be found; it is left as it was.
     bool carryInto(const Window& window, std::vector<Trigger>& triggers) const;
@@ -43,20 +43,20 @@ class HistorySearch {
                  const std::function<bool(const Hit&, Probe&)>& visit) const;
     [[nodiscard]] std::optional<Found> lastIn(const Window& window, const Wanted& wanted) const;
     /// For code only.
-    [[nodiscard]] std::optional<Found> last(const Moment& before, const Wanted& wanted) const;
+    [[nodiscard]] std::optional<Found> last(const Mark& before, const Wanted& wanted) const;
     /// Wants these addresses in one activation of their function.
     [[nodiscard]] Wanted inFrame(const StackFrame& frame, std::vector<Address> code) const;
     /// The last row that a frame has begun before the moment.
-    [[nodiscard]] Found lastRow(const Moment& before, const StackFrame& frame) const;
+    [[nodiscard]] Found lastRow(const Mark& before, const StackFrame& frame) const;
     /// The moment of a write, described by a way on which the instructions before it are quickly reached.
-    [[nodiscard]] Moment throughNeighbour(const Found& write) const;
+    [[nodiscard]] Mark throughNeighbour(const Found& write) const;
     /// The last row before a write.
     [[nodiscard]] Found rowOfWrite(const Found& write, const StackFrame& frame) const;
 
     /// Watches memory of a probe.
     [[nodiscard]] std::vector<Trigger> watch(const Probe& probe, Address address, std::uint64_t size) const;
     [[nodiscard]] Found describe(const Hit& hit, Probe& probe) const;
-    [[nodiscard]] Found at(const Moment& moment) const;
+    [[nodiscard]] Found at(const Mark& moment) const;
     /// The error of a search that has found nothing.
     [[nodiscard]] SearchError nothingFound(const std::string& what) const;
 

@@ -46,7 +46,7 @@ bool isRepeatable(const std::vector<Step>& steps) {
 
 } // namespace
 
-Position InstructionTracer::anchorBefore(const Moment& end, const Probe& atEnd, const Stack& stack,
+Position InstructionTracer::anchorBefore(const Mark& end, const Probe& atEnd, const Stack& stack,
                                          Address inside) const {
     const ProcessMemory& memory = atEnd.memory();
     const StackFrame& frame = frameBefore(stack);
@@ -74,7 +74,7 @@ Position InstructionTracer::anchorBefore(const Moment& end, const Probe& atEnd, 
     return Position::on({end.calls});
 }
 
-InstructionTrace InstructionTracer::before(const Moment& end, Address inside) const {
+InstructionTrace InstructionTracer::before(const Mark& end, Address inside) const {
     constexpr int kMostLoops = 6;
     auto probe = m_search.replays().reach(end);
     const Stack lastStack = m_search.image().unwind(probe->tracee());
@@ -94,7 +94,7 @@ InstructionTrace InstructionTracer::before(const Moment& end, Address inside) co
     throw SearchError("has too many loops before that place");
 }
 
-std::optional<InstructionTrace> InstructionTracer::repeatStatement(const Moment& store) const {
+std::optional<InstructionTrace> InstructionTracer::repeatStatement(const Mark& store) const {
     const Address instruction = store.hops.back().trigger.instruction;
     const Function* function = m_search.image().functionAt(instruction);
     if (function == nullptr || function->body == function->begin) {
@@ -107,7 +107,7 @@ std::optional<InstructionTrace> InstructionTracer::repeatStatement(const Moment&
     }
     probe->tracee().jumpTo(statementStart(*function, instruction));
     StepRecorder recorder(*probe, m_search.image(), m_code, {});
-    const Moment here{store.calls};
+    const Mark here{store.calls};
     if (recorder.record(Position::on(here), here.then(Trigger::code(decoded->next))) ||
         recorder.trace().steps.empty() || !isRepeatable(recorder.trace().steps)) {
         return std::nullopt;
@@ -119,8 +119,8 @@ std::optional<InstructionTrace> InstructionTracer::repeatStatement(const Moment&
     return std::move(recorder.trace());
 }
 
-Moment InstructionTracer::afterLastWriter(const InstructionTrace& later,
-                                          const std::vector<flow::Part>& registers) const {
+Mark InstructionTracer::afterLastWriter(const InstructionTrace& later,
+                                        const std::vector<flow::Part>& registers) const {
     const bool inCall = m_search.image().moduleAt(later.stack.front().pc) == Module::Stopline;
     const StackFrame* frame = inCall ? programFrame(later.stack) : &later.stack.front();
     if (frame == nullptr || frame->function == nullptr || frame->pc == frame->function->begin) {

@@ -24,18 +24,18 @@ struct Step {
         LoggedCall, ///< the same for a call that Stopline replays
     };
     Kind kind = Kind::Instruction;
-    Moment moment; ///< before it
+    Mark moment; ///< before it
     Activation frame;
     Address next = 0; ///< the address of the following instruction
     std::vector<flow::Flow> flows = {};
     std::string name = {};
     // Of a call that is left out.
-    Moment returned = {};
+    Mark returned = {};
     Address inside = 0; ///< an instruction that the called function has executed
 };
 
 struct InstructionTrace {
-    Moment begin;
+    Mark begin;
     Stack stack; ///< at `begin`
     std::vector<Step> steps = {};
 };
@@ -46,17 +46,17 @@ class InstructionTracer {
 
     /// The instructions up to `end`, since the start of their statement, loop iteration or function. If `end`
     /// is the return from a call that was left out, `inside` makes the trace start in that call.
-    [[nodiscard]] InstructionTrace before(const Moment& end, Address inside = 0) const;
+    [[nodiscard]] InstructionTrace before(const Mark& end, Address inside = 0) const;
     /// Executes the statement of a Trigger::Kind::Store again, which needs no repeatable order of threads.
     /// Nothing unless the statement is sure to do the same the second time.
-    [[nodiscard]] std::optional<InstructionTrace> repeatStatement(const Moment& store) const;
+    [[nodiscard]] std::optional<InstructionTrace> repeatStatement(const Mark& store) const;
     /// The moment before the start of a trace at which the last of these registers has got its value, or else
     /// an earlier moment from which to go on.
-    [[nodiscard]] Moment afterLastWriter(const InstructionTrace& later,
-                                         const std::vector<flow::Part>& registers) const;
+    [[nodiscard]] Mark afterLastWriter(const InstructionTrace& later,
+                                       const std::vector<flow::Part>& registers) const;
 
   private:
-    [[nodiscard]] Position anchorBefore(const Moment& end, const Probe& atEnd, const Stack& stack,
+    [[nodiscard]] Position anchorBefore(const Mark& end, const Probe& atEnd, const Stack& stack,
                                         Address inside) const;
 
     const HistorySearch& m_search;

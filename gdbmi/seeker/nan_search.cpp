@@ -63,7 +63,7 @@ std::uint64_t NanSearch::firstSuspectSegment() const {
     return std::prev(std::partition_point(roots.begin() + 1, roots.end(), isClean))->firstSegment;
 }
 
-void NanSearch::run(const std::function<Moment()>& present) {
+void NanSearch::run(const std::function<Mark()>& present) {
     const std::uint64_t last = m_inquiry.context.end.calls;
     const std::vector<Root>& roots = m_search.replays().roots();
     for (std::uint64_t from = m_range.firstSegment != 0 ? m_range.firstSegment : firstSuspectSegment();
@@ -83,7 +83,7 @@ void NanSearch::run(const std::function<Moment()>& present) {
     }
 }
 
-std::uint64_t NanSearch::scan(const Moment& from, const Moment& to) {
+std::uint64_t NanSearch::scan(const Mark& from, const Mark& to) {
     constexpr std::uint64_t kEnoughRepeats = 500;
     const auto probe = m_search.replays().reach(from);
     probe->tracee().awaitRestoredThreads();
@@ -94,7 +94,7 @@ std::uint64_t NanSearch::scan(const Moment& from, const Moment& to) {
     while (true) {
         // A pause of the traps ends with its segment at the latest.
         const bool pauses = trapped != flow::kFloatExceptions;
-        const Moment goal = pauses && position.at.calls < to.calls ? Moment{position.at.calls + 1} : to;
+        const Mark goal = pauses && position.at.calls < to.calls ? Mark{position.at.calls + 1} : to;
         Observed observed;
         observed.code.assign(pauses && pauseEnd != 0 ? 1 : 0, pauseEnd);
         observed.others.assign(trapped != 0 ? 1 : 0, exceptionTrigger(trapped));
@@ -151,7 +151,7 @@ std::uint32_t NanSearch::onException(const Hit& hit, Probe& probe, std::uint32_t
     raised.push_back(exceptions);
 
     const Stack stack = m_search.image().unwind(tracee, registers);
-    Moment moment = hit.position.at;
+    Mark moment = hit.position.at;
     if (tracee.hasThreads()) {
         moment = inThread(m_segment.number, registers.fs_base)
                      .then(exceptionTrigger(trapped),

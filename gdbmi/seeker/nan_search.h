@@ -15,7 +15,7 @@ class NanSearch {
     NanSearch(Inquiry& inquiry, const HistorySearch& search, const NanRange& range, Answer& answer);
 
     /// `present` gives the rank's place in its last segment.
-    void run(const std::function<Moment()>& present);
+    void run(const std::function<Mark()>& present);
 
   private:
     /// The exceptions of the segment that the probe is in.
@@ -30,7 +30,7 @@ class NanSearch {
     [[nodiscard]] std::uint64_t firstSuspectSegment() const;
     [[nodiscard]] bool mayClearFlags() const;
     /// Returns the segment at which it has ended early, or 0.
-    std::uint64_t scan(const Moment& from, const Moment& to);
+    std::uint64_t scan(const Mark& from, const Mark& to);
     /// Returns the exceptions to ignore for a while, because known lines keep raising them.
     std::uint32_t onException(const Hit& hit, Probe& probe, std::uint32_t trapped);
     /// Where the traps can be set again after the instruction of the hit; 0: in the next segment.

@@ -11,7 +11,7 @@ namespace stopline::seek {
 
 namespace {
 
-Slice::Want wholeValue(const flow::Part& value, bool real, const Moment& moment) {
+Slice::Want wholeValue(const flow::Part& value, bool real, const Mark& moment) {
     return {{value.at, value.size}, {{Operand::Role::Value, {value.at, value.value}, moment, real, true}}};
 }
 
@@ -98,15 +98,14 @@ bool endsBad(const Cycle& cycle) {
 
 } // namespace
 
-std::optional<Moment> OperandSearch::lastSpill(const Slice::Open& open) const {
+std::optional<Mark> OperandSearch::lastSpill(const Slice::Open& open) const {
     const flow::Part& slot = open.wants.front().part;
     const auto found = m_search.last(open.moment, {{{}, {writeTriggers(slot.at, slot.size).front()}}});
     return found && !found->hit.inCall && found->hit.threadPc == 0 ? std::optional(found->moment())
                                                                    : std::nullopt;
 }
 
-Slice OperandSearch::sliceBefore(const Moment& end, const flow::Part& value, bool real,
-                                 std::set<Input> ends) {
+Slice OperandSearch::sliceBefore(const Mark& end, const flow::Part& value, bool real, std::set<Input> ends) {
     constexpr int kMostTraces = 24;
     auto probe = m_search.replays().reach(end);
     Slice slice(m_search.image(), probe->memory(), m_search.image().unwind(probe->tracee()), std::move(ends));
@@ -142,7 +141,7 @@ Slice OperandSearch::sliceBefore(const Moment& end, const flow::Part& value, boo
     return slice;
 }
 
-std::optional<Slice> OperandSearch::sliceRepeatedStatement(const Moment& store, const Cell& cell) {
+std::optional<Slice> OperandSearch::sliceRepeatedStatement(const Mark& store, const Cell& cell) {
     try {
         const auto trace = m_tracer.repeatStatement(store);
         if (!trace) {
@@ -229,7 +228,7 @@ void OperandSearch::addSum(const Cycle& cycle, bool isOnly, Computation& computa
     }
 }
 
-OperandSearch::Result OperandSearch::explainSlice(const Slice& slice, const Moment& end) {
+OperandSearch::Result OperandSearch::explainSlice(const Slice& slice, const Mark& end) {
     constexpr std::size_t kMostCycles = 8;
     Result result{{{}, slice.exception().empty() ? "" : "computed from " + slice.exception(), slice.gap()},
                   slice.source()};
@@ -259,7 +258,7 @@ OperandSearch::Result OperandSearch::explainSlice(const Slice& slice, const Mome
 }
 
 /// A heap block can lie elsewhere in the replays from an earlier checkpoint.
-void OperandSearch::markForeignAddresses(Computation& computation, const Moment& end) const {
+void OperandSearch::markForeignAddresses(Computation& computation, const Mark& end) const {
     const Replays& replays = m_search.replays();
     const ProcessMemory memory(replays.roots().back().slot->pid.load());
     for (Operand& operand : computation.operands) {
@@ -269,12 +268,12 @@ void OperandSearch::markForeignAddresses(Computation& computation, const Moment&
     }
 }
 
-OperandSearch::Result OperandSearch::explainWrite(const Moment& write, const Cell& cell) {
+OperandSearch::Result OperandSearch::explainWrite(const Mark& write, const Cell& cell) {
     const bool parallel = write.endsWith(Trigger::Kind::Store);
     if (const auto slice = parallel ? sliceRepeatedStatement(write, cell) : std::nullopt) {
         return explainSlice(*slice, write);
     }
-    const Moment end = parallel ? ThreadSearch(m_inquiry, m_search).inOwnThread(write) : write;
+    const Mark end = parallel ? ThreadSearch(m_inquiry, m_search).inOwnThread(write) : write;
     const Slice slice = sliceBefore(end, {cell.address, cell.bytes.size(), 0, 0, cell.bytes}, false);
     const Leaf* old = previousValue(slice, cell.address);
     if (old == nullptr || parallel) {
@@ -318,7 +317,7 @@ OperandSearch::Result OperandSearch::explainWrite(const Moment& write, const Cel
     return result;
 }
 
-OperandSearch::Result OperandSearch::ofWrite(const Moment& write, const Cell& cell) {
+OperandSearch::Result OperandSearch::ofWrite(const Mark& write, const Cell& cell) {
     try {
         return explainWrite(write, cell);
     } catch (const SearchError& error) {
@@ -326,7 +325,7 @@ OperandSearch::Result OperandSearch::ofWrite(const Moment& write, const Cell& ce
     }
 }
 
-OperandSearch::Result OperandSearch::ofRegister(const Moment& moment, const Cell& cell, bool real) {
+OperandSearch::Result OperandSearch::ofRegister(const Mark& moment, const Cell& cell, bool real) {
     try {
         return explainSlice(sliceBefore(moment, {cell.address, cell.bytes.size(), 0, 0, cell.bytes}, real),
                             moment);

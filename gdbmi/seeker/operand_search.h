@@ -9,7 +9,7 @@ class OperandSearch {
   public:
     struct Result {
         Computation computation = {};
-        std::optional<Moment> source = {}; ///< of the instruction that has computed or loaded the value
+        std::optional<Mark> source = {}; ///< of the instruction that has computed or loaded the value
         /// An earlier write by the same instruction, which has made the value NaN or infinite. The operands
         /// are those of that write.
         std::optional<Term> earlierWrite = {};
@@ -20,25 +20,25 @@ class OperandSearch {
         : m_inquiry(inquiry), m_search(search), m_term(term) {}
 
     /// `write` is the moment of a store to `cell`. A failure becomes the gap of the computation.
-    [[nodiscard]] Result ofWrite(const Moment& write, const Cell& cell);
+    [[nodiscard]] Result ofWrite(const Mark& write, const Cell& cell);
     /// The same for the value that a register has at a moment.
-    [[nodiscard]] Result ofRegister(const Moment& moment, const Cell& cell, bool real);
+    [[nodiscard]] Result ofRegister(const Mark& moment, const Cell& cell, bool real);
     [[nodiscard]] CodeMap& code() { return m_code; }
 
   private:
     /// Widens the trace until all operands are found.
-    [[nodiscard]] Slice sliceBefore(const Moment& end, const flow::Part& value, bool real,
+    [[nodiscard]] Slice sliceBefore(const Mark& end, const flow::Part& value, bool real,
                                     std::set<Input> ends = {});
-    [[nodiscard]] std::optional<Slice> sliceRepeatedStatement(const Moment& store, const Cell& cell);
-    [[nodiscard]] std::optional<Moment> lastSpill(const Slice::Open& open) const;
-    [[nodiscard]] Result explainWrite(const Moment& write, const Cell& cell);
+    [[nodiscard]] std::optional<Slice> sliceRepeatedStatement(const Mark& store, const Cell& cell);
+    [[nodiscard]] std::optional<Mark> lastSpill(const Slice::Open& open) const;
+    [[nodiscard]] Result explainWrite(const Mark& write, const Cell& cell);
     /// The leaves of a slice, with the terms of its accumulations in place of their last ones.
-    [[nodiscard]] Result explainSlice(const Slice& slice, const Moment& end);
+    [[nodiscard]] Result explainSlice(const Slice& slice, const Mark& end);
     void addSum(const Cycle& cycle, bool isOnly, Computation& computation);
     /// Lists the largest terms, or the one that was asked for.
     void addFiniteTerms(const Accumulation& sum, bool real, bool multiplies, Computation& computation);
     void addTerm(const Term& term, bool real, const std::string& remark, Computation& computation);
-    void markForeignAddresses(Computation& computation, const Moment& end) const;
+    void markForeignAddresses(Computation& computation, const Mark& end) const;
 
     Inquiry& m_inquiry;
     const HistorySearch& m_search;

@@ -23,7 +23,7 @@ bool isReversed(const std::string& bytes, const std::string& value) {
 
 } // namespace
 
-void OriginSearch::startAt(const Moment& moment, const Cell& cell) {
+void OriginSearch::startAt(const Mark& moment, const Cell& cell) {
     const auto probe = m_search.replays().reach(moment);
     const auto address = addressInProbe(m_inquiry, m_search.image(), *probe, cell.address, cell.bytes.size());
     if (!address) {
@@ -51,14 +51,14 @@ void OriginSearch::startAt(const SentElement& element, const std::string& receiv
     add(Link::Kind::Sent, spotOfCall(call, element.event), call.facts().name);
 }
 
-void OriginSearch::followOperand(const Moment& moment, const Cell& cell) {
+void OriginSearch::followOperand(const Mark& moment, const Cell& cell) {
     m_moment = moment;
     m_address = cell.address;
     m_value = cell.bytes;
     flow::isRegister(cell.address) ? explainRegister() : follow();
 }
 
-Spot OriginSearch::spotOfInstruction(const Moment& moment) const {
+Spot OriginSearch::spotOfInstruction(const Mark& moment) const {
     const Found found = m_search.at(moment);
     if (m_python.covers(found.stack)) {
         return m_python.next(moment);
@@ -76,7 +76,7 @@ void OriginSearch::explainRegister() {
     add(Link::Kind::Computed, spotOfInstruction(result.source.value_or(m_moment)));
 }
 
-void OriginSearch::explainException(const Moment& moment) {
+void OriginSearch::explainException(const Mark& moment) {
     const auto probe = m_search.replays().reach(moment);
     const Stack stack = m_search.image().unwind(probe->tracee());
     const flow::Instruction* instruction = m_operands.code().at(probe->memory(), stack.front().pc);

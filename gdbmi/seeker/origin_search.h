@@ -14,14 +14,14 @@ class OriginSearch {
           m_operands(inquiry, search, term) {}
 
     /// Starts at memory of the process that the user sees.
-    void startAt(const Moment& moment, const Cell& cell);
+    void startAt(const Mark& moment, const Cell& cell);
     /// Starts in a send buffer, with a link for the send.
     void startAt(const SentElement& element, const std::string& received);
     void follow();
     /// Starts at memory or a register of the moment's replays, and follows it.
-    void followOperand(const Moment& moment, const Cell& cell);
+    void followOperand(const Mark& moment, const Cell& cell);
     /// Adds the link of the operation that is about to make a NaN or an infinity.
-    void explainException(const Moment& moment);
+    void explainException(const Mark& moment);
     /// Follows a value that another rank has found in a window. Adds no link if it is not from this rank.
     void followInWindow(const WindowElement& element, const std::string& value);
 
@@ -48,7 +48,7 @@ class OriginSearch {
     /// Sets the answer's computation. If an earlier write has made the value NaN, the search moves there.
     void findOperands(Found& write);
     /// At the instruction, or at the line that has called its library.
-    [[nodiscard]] Spot spotOfInstruction(const Moment& moment) const;
+    [[nodiscard]] Spot spotOfInstruction(const Mark& moment) const;
     void add(Link::Kind kind, Spot spot, std::string by = {});
     [[nodiscard]] Spot spotOfCall(const ReplayedCall& call, std::uint64_t event) const;
 
@@ -59,7 +59,7 @@ class OriginSearch {
     OperandSearch m_operands;
     PythonSearch m_python{m_search};
     // The value, and where it is in the replays of the moment.
-    Moment m_moment;
+    Mark m_moment;
     Address m_address = 0;
     std::string m_value;
 };

@@ -110,7 +110,7 @@ Spot findOutput(Inquiry& inquiry, const HistorySearch& search, const Query& quer
     for (std::size_t i = 0; i < roots.size() && roots[i].firstSegment <= lastSegment; ++i) {
         const bool last = i + 1 == roots.size() || roots[i + 1].firstSegment > lastSegment;
         windows.push_back({Position::on({roots[i].firstSegment}),
-                           last ? Moment::endOf(lastSegment) : Moment{roots[i + 1].firstSegment}});
+                           last ? Mark::endOf(lastSegment) : Mark{roots[i + 1].firstSegment}});
         near = roots[i].info.event <= query.nearEvent ? i : near;
     }
     std::optional<Found> found;

@@ -61,14 +61,14 @@ void PythonSearch::addPlace(const Probe& probe, Spot& spot) {
 }
 
 /// The marks save a stop at each line.
-Moment PythonSearch::momentOf(const PythonVisit& visit) const {
+Mark PythonSearch::momentOf(const PythonVisit& visit) const {
     const std::uint64_t marks = (visit.number - 1) / PythonControl::kLinesPerMark;
-    const Moment start{visit.calls};
+    const Mark start{visit.calls};
     return (marks > 0 ? start.then(Trigger::code(m_markFunction), marks) : start)
         .then(Trigger::code(m_lineFunction), visit.number - marks * PythonControl::kLinesPerMark);
 }
 
-Moment PythonSearch::endOfRoute(const std::string& route, std::uint64_t segment) const {
+Mark PythonSearch::endOfRoute(const std::string& route, std::uint64_t segment) const {
     trace::PythonRoute wanted{};
     std::memcpy(&wanted, route.data(), std::min(route.size(), sizeof wanted));
     if (wanted.length == 0) {
@@ -76,10 +76,10 @@ Moment PythonSearch::endOfRoute(const std::string& route, std::uint64_t segment)
             "has stopped outside its main thread or in a callback of MPI, from where Python lines "
             "cannot be searched");
     }
-    const Moment start{wanted.calls};
+    const Mark start{wanted.calls};
     const auto probe = m_search.replays().reach(start);
     writeControl(probe->memory(), offsetof(PythonControl, wanted), &wanted);
-    if (!Walk(*probe, Position::on(start), Moment::endOf(segment), {{m_arrivalFunction}}).next()) {
+    if (!Walk(*probe, Position::on(start), Mark::endOf(segment), {{m_arrivalFunction}}).next()) {
         throw SearchError(
             "does not pass its present line with the same numbers in a replay; continue to a later "
             "stop first");
@@ -101,7 +101,7 @@ PythonSearch::lastMatch(const Window& window,
     if (match.number == 0) {
         return std::nullopt;
     }
-    const Moment moment = momentOf(match);
+    const Mark moment = momentOf(match);
     probe = m_search.replays().reach(moment);
     if (readControl<PythonVisit>(probe->memory(), offsetof(PythonControl, current)) != match) {
         throw SearchError("runs other Python lines in each replay, perhaps in finalizers or signal handlers");
@@ -111,14 +111,14 @@ PythonSearch::lastMatch(const Window& window,
     return std::pair(spot, rule);
 }
 
-PythonSearch::Frames PythonSearch::framesAt(const Moment& moment) const {
+PythonSearch::Frames PythonSearch::framesAt(const Mark& moment) const {
     const auto probe = m_search.replays().reach(moment);
     const ProcessMemory& memory = probe->memory();
     Frames frames;
     frames.atLine = probe->registers().rip == m_lineFunction;
     const auto current = readControl<PythonVisit>(memory, offsetof(PythonControl, current));
     frames.inLibrary = frames.atLine && current != lastLineOfUser(*probe);
-    frames.moment = current.number == 0 || current.calls != moment.calls ? Moment{moment.calls}
+    frames.moment = current.number == 0 || current.calls != moment.calls ? Mark{moment.calls}
                     : frames.atLine                                      ? momentOf(current)
                                     : momentOf(current).then(Trigger::code(m_passedFunction));
     std::ranges::transform(pythonFramesOf(memory), std::back_inserter(frames.firstLines),
@@ -142,17 +142,17 @@ Spot PythonSearch::stepBack(const Frames& frames, PythonStep step) const {
     throw m_search.nothingFound("earlier Python line since MPI_Init");
 }
 
-Spot PythonSearch::step(const Moment& from) const {
+Spot PythonSearch::step(const Mark& from) const {
     return stepBack(framesAt(from), PythonStep::Into);
 }
 
 /// At an uncaught exception and at the exit, all frames have been left.
-Spot PythonSearch::next(const Moment& from) const {
+Spot PythonSearch::next(const Mark& from) const {
     const Frames frames = framesAt(from);
     return stepBack(frames, frames.firstLines.empty() ? PythonStep::Into : PythonStep::Over);
 }
 
-Spot PythonSearch::finish(const Moment& from) const {
+Spot PythonSearch::finish(const Mark& from) const {
     Frames frames = framesAt(from);
     frames = frames.atLine ? frames : framesAt(next(from).moment);
     if (frames.firstLines.size() < 2) {

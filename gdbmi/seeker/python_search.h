@@ -19,12 +19,12 @@ class PythonSearch {
     [[nodiscard]] bool isLine(Address address) const { return present() && address == m_lineFunction; }
 
     /// The stop to which the bytes of a trace::PythonRoute lead.
-    [[nodiscard]] Moment endOfRoute(const std::string& route, std::uint64_t segment) const;
+    [[nodiscard]] Mark endOfRoute(const std::string& route, std::uint64_t segment) const;
 
-    [[nodiscard]] Spot step(const Moment& from) const;
+    [[nodiscard]] Spot step(const Mark& from) const;
     /// From the middle of a line, this is the start of that line.
-    [[nodiscard]] Spot next(const Moment& from) const;
-    [[nodiscard]] Spot finish(const Moment& from) const;
+    [[nodiscard]] Spot next(const Mark& from) const;
+    [[nodiscard]] Spot finish(const Mark& from) const;
     /// The last hit of the breakpoints with these ids, which the process `shown` has, and its id.
     [[nodiscard]] std::optional<std::pair<Spot, int>> lastHit(const Window& window, int shown,
                                                               const std::set<int>& ids) const;
@@ -42,17 +42,17 @@ class PythonSearch {
         std::vector<std::uint32_t> firstLines;
         /// After the same lines, but described by lines alone. Matching calls memcpy, for one, so it would
         /// upset other hops.
-        Moment moment;
+        Mark moment;
         bool atLine = false;
         bool inLibrary = false;
     };
 
-    [[nodiscard]] Frames framesAt(const Moment& moment) const;
+    [[nodiscard]] Frames framesAt(const Mark& moment) const;
     [[nodiscard]] Spot stepBack(const Frames& frames, trace::PythonStep step) const;
     /// `prepare` tells the probe which lines match.
     [[nodiscard]] std::optional<std::pair<Spot, int>>
     lastMatch(const Window& window, const std::function<void(const ProcessMemory&)>& prepare) const;
-    [[nodiscard]] Moment momentOf(const trace::PythonVisit& visit) const;
+    [[nodiscard]] Mark momentOf(const trace::PythonVisit& visit) const;
 
     const HistorySearch& m_search;
     Address m_lineFunction = 0;

@@ -21,7 +21,7 @@ class ReplayedCall {
     /// The call that begins with this event.
     [[nodiscard]] static ReplayedCall atEvent(Replays& replays, const CallLog& log, std::uint64_t event);
 
-    [[nodiscard]] Moment entry() const { return Moment::endOf(m_call - 1); }
+    [[nodiscard]] Mark entry() const { return Mark::endOf(m_call - 1); }
     [[nodiscard]] Probe& probe() const { return *m_probe; }
     [[nodiscard]] const trace::CallFacts& facts() const { return m_probe->replay().probe.call; }
     [[nodiscard]] std::uint64_t endEvent() const { return m_endEvent; }

@@ -30,7 +30,7 @@ bool stepStopsAt(const Found& entry, const Found& before) {
 
 } // namespace
 
-Found ReverseStepper::lastOrFail(const Moment& before, const Wanted& wanted) const {
+Found ReverseStepper::lastOrFail(const Mark& before, const Wanted& wanted) const {
     if (m_search.image().statements().empty()) {
         throw SearchError(
             "has no line information; compile the program with -g, and do not replace it while it runs");
@@ -45,7 +45,7 @@ Found ReverseStepper::lastOrFail(const Moment& before, const Wanted& wanted) con
 Found ReverseStepper::lastAnywhere(const Found& before, const Wanted& wanted) const {
     constexpr std::size_t kManyStatements = 5000;
     const StackFrame* frame = programFrame(before.stack);
-    Moment moment = before.moment();
+    Mark moment = before.moment();
     if (wanted.observed.code.size() > kManyStatements && frame != nullptr && !moment.hops.empty()) {
         const auto isWanted = [&](const Row& row) {
             return std::ranges::binary_search(wanted.observed.code, row.address);
@@ -68,7 +68,7 @@ Found ReverseStepper::lineEntry(const Found& other, const Found& last) const {
     const auto code = function.addresses(
         [&](const Row& row) { return row.statement && continuesLine(function, row, rowOf(last)); });
     // `last` is among these hits, so the walk ends before its destination.
-    const Window window{{other.moment(), {other.moment().calls}}, Moment::endOf(last.moment().calls)};
+    const Window window{{other.moment(), {other.moment().calls}}, Mark::endOf(last.moment().calls)};
     std::optional<Found> entry;
     m_search.forEach(window, m_search.inFrame(frame, code), [&](const Hit& hit, Probe& probe) {
         entry = m_search.describe(hit, probe);
@@ -77,7 +77,7 @@ Found ReverseStepper::lineEntry(const Found& other, const Found& last) const {
     return entry.value_or(last);
 }
 
-Found ReverseStepper::step(const Moment& from) const {
+Found ReverseStepper::step(const Mark& from) const {
     ProgramImage& image = m_search.image();
     Found last = lastAnywhere(m_search.at(from), {{image.statements()}});
     while (true) {
@@ -111,7 +111,7 @@ Found ReverseStepper::step(const Moment& from) const {
     }
 }
 
-Found ReverseStepper::next(const Moment& from) const {
+Found ReverseStepper::next(const Mark& from) const {
     Found here = m_search.at(from);
     if (programFrame(here.stack) == nullptr) {
         return step(from);
@@ -142,7 +142,7 @@ Found ReverseStepper::next(const Moment& from) const {
 }
 
 Found ReverseStepper::lastLine(std::uint64_t segment) const {
-    const Moment end = Moment::endOf(segment);
+    const Mark end = Mark::endOf(segment);
     const Stack earlier = m_search.at({segment}).stack;
     const auto main = std::ranges::find_if(earlier, [](const StackFrame& frame) {
         return frame.function != nullptr &&
@@ -157,7 +157,7 @@ Found ReverseStepper::lastLine(std::uint64_t segment) const {
 
 /// gdb shows the first instruction of an inlined call inside that call, so this stops at the caller's last
 /// row before it.
-std::optional<Found> ReverseStepper::inlinedCall(const Moment& from, const StackFrame& frame) const {
+std::optional<Found> ReverseStepper::inlinedCall(const Mark& from, const StackFrame& frame) const {
     image::ProcessImage& files = m_search.image().files();
     const Function& function = *frame.function;
     std::vector<Address> outer = files.inlinedCalls(frame.code);
@@ -166,7 +166,7 @@ std::optional<Found> ReverseStepper::inlinedCall(const Moment& from, const Stack
     }
     const Address entry = std::max(outer.back(), function.begin);
     outer.pop_back();
-    Moment before = from;
+    Mark before = from;
     if (frame.pc != entry) { // optimised code can also enter the call elsewhere
         const Found found = lastOrFail(from, m_search.inFrame(frame, {function.begin, entry}));
         before = found.stack.front().pc != function.begin ? found.moment() : from;
@@ -177,7 +177,7 @@ std::optional<Found> ReverseStepper::inlinedCall(const Moment& from, const Stack
     return lastOrFail(before, m_search.inFrame(frame, function.addresses(isCallers)));
 }
 
-Found ReverseStepper::finish(const Moment& from) const {
+Found ReverseStepper::finish(const Mark& from) const {
     constexpr Address kCallBytes = 5;
     constexpr std::uint64_t kCallOpcode = 0xe8;
     const auto probe = m_search.replays().reach(from);

@@ -9,17 +9,17 @@ class ReverseStepper {
   public:
     explicit ReverseStepper(const HistorySearch& search) : m_search(search) {}
 
-    [[nodiscard]] Found step(const Moment& from) const;
-    [[nodiscard]] Found next(const Moment& from) const;
+    [[nodiscard]] Found step(const Mark& from) const;
+    [[nodiscard]] Found next(const Mark& from) const;
     /// The call of the current function.
-    [[nodiscard]] Found finish(const Moment& from) const;
+    [[nodiscard]] Found finish(const Mark& from) const;
     /// The call of exit, or the last line of the main program, in a rank whose last segment is `segment`.
     [[nodiscard]] Found lastLine(std::uint64_t segment) const;
 
   private:
     /// Nothing if the frame is not inside an inlined function.
-    [[nodiscard]] std::optional<Found> inlinedCall(const Moment& from, const StackFrame& frame) const;
-    [[nodiscard]] Found lastOrFail(const Moment& before, const Wanted& wanted) const;
+    [[nodiscard]] std::optional<Found> inlinedCall(const Mark& from, const StackFrame& frame) const;
+    [[nodiscard]] Found lastOrFail(const Mark& before, const Wanted& wanted) const;
     [[nodiscard]] Found lastAnywhere(const Found& before, const Wanted& wanted) const;
     /// The first statement of the frame of `last` after `other`.
     [[nodiscard]] Found lineEntry(const Found& other, const Found& last) const;

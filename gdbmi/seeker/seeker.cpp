@@ -17,13 +17,13 @@ namespace stopline::seek {
 
 namespace {
 
-Spot stepBack(Inquiry& inquiry, const HistorySearch& search, Query::Kind kind, const Moment& stop) {
+Spot stepBack(Inquiry& inquiry, const HistorySearch& search, Query::Kind kind, const Mark& stop) {
     using enum Query::Kind;
     if (const PythonSearch python(search); python.present() && python.covers(search.at(stop).stack)) {
         return kind == Step ? python.step(stop) : kind == Next ? python.next(stop) : python.finish(stop);
     }
     const ReverseStepper stepper(search);
-    const Moment from = ThreadSearch(inquiry, search).inOwnThread(stop);
+    const Mark from = ThreadSearch(inquiry, search).inOwnThread(stop);
     return spotOf(kind == Step   ? stepper.step(from)
                   : kind == Next ? stepper.next(from)
                                  : stepper.finish(from));
@@ -111,7 +111,7 @@ void Seeker::perform(const Query& query, Answer& result) {
         NanSearch(m_inquiry, m_search, query.nans, result).run([&] {
             return query.trail.state.pc != 0 && !query.trail.broken && !query.trail.crashed
                        ? stop()
-                       : Moment::endOf(context.end.calls);
+                       : Mark::endOf(context.end.calls);
         });
         break;
     case Kind::Operation:
@@ -139,7 +139,7 @@ void Seeker::perform(const Query& query, Answer& result) {
         break;
     case Kind::LastLine:
         result.spot = PythonSearch(m_search).present()
-                          ? PythonSearch(m_search).step(Moment::endOf(context.end.calls))
+                          ? PythonSearch(m_search).step(Mark::endOf(context.end.calls))
                           : spotOf(ReverseStepper(m_search).lastLine(context.end.calls));
         break;
     case Kind::Checkpoint:

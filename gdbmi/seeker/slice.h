@@ -17,7 +17,7 @@ struct Input {
 struct Passage {
     Input input;
     flow::Flow flow;
-    Moment before;
+    Mark before;
     Address next = 0;
     std::uint64_t execution = 0; ///< the same for all inputs of one executed flow
     std::shared_ptr<const Passage> later = {};
@@ -45,7 +45,7 @@ class Slice {
     /// Those that a trace has not explained. Their origin lies before `moment`.
     struct Open {
         std::vector<Want> wants;
-        Moment moment;
+        Mark moment;
         Address inside = 0; ///< as for InstructionTracer::before(), if they are results of a long call
     };
 
@@ -66,7 +66,7 @@ class Slice {
     /// has.
     [[nodiscard]] const std::string& exception() const { return m_exception; }
     /// Of the latest instruction that has computed or loaded the value.
-    [[nodiscard]] const std::optional<Moment>& source() const { return m_source; }
+    [[nodiscard]] const std::optional<Mark>& source() const { return m_source; }
 
   private:
     void passCall(const Step& step, std::vector<Open>& open);
@@ -90,7 +90,7 @@ class Slice {
     std::vector<Cycle> m_cycles;
     std::string m_gap;
     std::string m_exception;
-    std::optional<Moment> m_source;
+    std::optional<Mark> m_source;
     std::uint64_t m_executions = 0;
 };
 

@@ -90,7 +90,7 @@ void StepRecorder::leaveReturnedCalls() {
     }
 }
 
-std::optional<Hit> StepRecorder::record(const Position& from, const Moment& to) {
+std::optional<Hit> StepRecorder::record(const Position& from, const Mark& to) {
     m_trace.begin = from.at;
     for (std::optional<Position> position = from; position;) {
         Walk walk(m_probe, *std::exchange(position, std::nullopt), to, {.everyInstruction = true});
@@ -150,7 +150,7 @@ const flow::Instruction* StepRecorder::addStep(const Hit& hit) {
     return instruction;
 }
 
-std::optional<Position> StepRecorder::leaveOutCall(const Hit& hit, const Moment& to, Module module) {
+std::optional<Position> StepRecorder::leaveOutCall(const Hit& hit, const Mark& to, Module module) {
     // A segment starts deep inside the library.
     while (m_calls.size() > 2 && !m_calls.back().step &&
            moduleAt(m_calls.back().returnAddress) == Module::Stopline) {
@@ -178,7 +178,7 @@ std::optional<Position> StepRecorder::leaveOutCall(const Hit& hit, const Moment&
     return after;
 }
 
-std::optional<Position> StepRecorder::runTo(Address pc, Address sp, const Position& from, const Moment& to) {
+std::optional<Position> StepRecorder::runTo(Address pc, Address sp, const Position& from, const Mark& to) {
     Walk walk(m_probe, from, to, {{pc}});
     while (const auto hit = walk.next()) {
         if (m_probe.registers().rsp >= sp) {

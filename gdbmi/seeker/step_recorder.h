@@ -11,7 +11,7 @@ class StepRecorder {
     StepRecorder(Probe& probe, ProgramImage& image, CodeMap& code, Stack lastStack);
 
     /// The probe is at `from`. If it enters a loop that cannot be left out, it stops and returns a hit in it.
-    [[nodiscard]] std::optional<Hit> record(const Position& from, const Moment& to);
+    [[nodiscard]] std::optional<Hit> record(const Position& from, const Mark& to);
     [[nodiscard]] InstructionTrace& trace() { return m_trace; }
 
   private:
@@ -33,8 +33,8 @@ class StepRecorder {
     /// Returns the instruction; null if it cannot be decoded.
     const flow::Instruction* addStep(const Hit& hit);
     /// These return nothing if the destination comes first.
-    std::optional<Position> leaveOutCall(const Hit& hit, const Moment& to, Module module);
-    std::optional<Position> runTo(Address pc, Address sp, const Position& from, const Moment& to);
+    std::optional<Position> leaveOutCall(const Hit& hit, const Mark& to, Module module);
+    std::optional<Position> runTo(Address pc, Address sp, const Position& from, const Mark& to);
 
     Probe& m_probe;
     ProgramImage& m_image;

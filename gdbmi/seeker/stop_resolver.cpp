@@ -61,8 +61,8 @@ class StopResolver {
   public:
     StopResolver(Inquiry& inquiry, const HistorySearch& search) : m_inquiry(inquiry), m_search(search) {}
 
-    std::optional<Moment> followClues(const Trail& trail) {
-        Moment moment = trail.known;
+    std::optional<Mark> followClues(const Trail& trail) {
+        Mark moment = trail.known;
         std::unique_ptr<Probe> probe;
         for (Clue clue : trail.clues) {
             if (m_python.isLine(clue.pc) && !clue.cells.empty()) {
@@ -90,7 +90,7 @@ class StopResolver {
         return moment;
     }
 
-    Moment matchState(const Trail& trail) {
+    Mark matchState(const Trail& trail) {
         constexpr std::uint64_t kRedZone = 128;
         constexpr std::uint64_t kFrameBytes = 512;
         const Clue& stop = trail.state;
@@ -110,7 +110,7 @@ class StopResolver {
             return state;
         };
         ClosestVisit visits(stateOf(trail.registers.data(), ProcessMemory(m_inquiry.shown())));
-        std::optional<Moment> closest;
+        std::optional<Mark> closest;
         m_search.forEach(restOfSegment(trail.known), {{{stop.pc}}}, [&](const Hit& hit, Probe& probe) {
             if (probe.registers().rsp == stop.sp &&
                 visits.add(stateOf(probe.tracee().dwarfRegisters().data(), probe.memory()))) {
@@ -147,13 +147,13 @@ class StopResolver {
     }
 
   private:
-    static Window restOfSegment(const Moment& moment) {
-        return {{moment, {moment.calls}}, Moment::endOf(moment.calls)};
+    static Window restOfSegment(const Mark& moment) {
+        return {{moment, {moment.calls}}, Mark::endOf(moment.calls)};
     }
 
     /// Leaves a probe at the match.
-    std::optional<Moment> firstMatch(std::unique_ptr<Probe>& probe, Moment from, const Clue& clue,
-                                     const Trigger& trigger) const {
+    std::optional<Mark> firstMatch(std::unique_ptr<Probe>& probe, Mark from, const Clue& clue,
+                                   const Trigger& trigger) const {
         const auto holds = [&probe](const Cell& cell) {
             return probe->memory().read(cell.address, cell.bytes.size()) == cell.bytes;
         };
@@ -183,7 +183,7 @@ class StopResolver {
     }
 
     /// Moves the clue's heap addresses and pointers into the replays, as they are at the first visit.
-    bool translate(const Moment& from, Clue& clue, Trigger& trigger) const {
+    bool translate(const Mark& from, Clue& clue, Trigger& trigger) const {
         auto probe = m_search.replays().reach(from);
         if (!firstMatch(probe, from, {clue.pc, clue.sp}, trigger)) {
             return false;
@@ -215,7 +215,7 @@ class StopResolver {
 
 } // namespace
 
-Moment resolveStop(Inquiry& inquiry, const HistorySearch& search, const Trail& trail) {
+Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Trail& trail) {
     StopResolver resolver(inquiry, search);
     if (trail.crashed) {
         resolver.checkCrash(trail);
@@ -224,7 +224,7 @@ Moment resolveStop(Inquiry& inquiry, const HistorySearch& search, const Trail& t
     if (!atPythonLine && !trail.clues.empty() && trail.state.pc != 0 &&
         (trail.thread != 0 || changesThread(trail.known))) {
         Trail own = trail;
-        own.known = trail.thread != 0 ? inThread(trail.known.calls, trail.thread) : Moment{trail.known.calls};
+        own.known = trail.thread != 0 ? inThread(trail.known.calls, trail.thread) : Mark{trail.known.calls};
         return resolver.matchState(own);
     }
     const auto moment = trail.broken ? std::nullopt : resolver.followClues(trail);

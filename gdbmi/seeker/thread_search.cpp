@@ -29,11 +29,11 @@ Wanted codeOfOthers(Address address) {
 
 } // namespace
 
-Moment inThread(std::uint64_t segment, Address thread) {
-    return Moment{segment}.then({Trigger::Kind::Thread, thread});
+Mark inThread(std::uint64_t segment, Address thread) {
+    return Mark{segment}.then({Trigger::Kind::Thread, thread});
 }
 
-bool changesThread(const Moment& moment) {
+bool changesThread(const Mark& moment) {
     return std::ranges::any_of(moment.hops,
                                [](const Hop& hop) { return hop.trigger.kind >= Trigger::Kind::Thread; });
 }
@@ -65,7 +65,7 @@ std::optional<Found> ThreadSearch::lastIn(const Window& window, const Wanted& wa
 }
 
 std::optional<Found> ThreadSearch::lastStore(const Window& window, const Wanted& wanted) const {
-    const Moment start{window.from.at.calls};
+    const Mark start{window.from.at.calls};
     const auto probe = m_search.replays().reach(start);
     const auto valueOf = [&probe](const Trigger& trigger) {
         return probe->memory().word(trigger.address, trigger.size);
@@ -84,10 +84,9 @@ std::optional<Found> ThreadSearch::lastStore(const Window& window, const Wanted&
         const std::uint64_t earlier = counts[{segment, trigger}]++;
         if (const std::uint64_t value = valueOf(trigger);
             std::exchange(values[trigger], value) != value || !wanted.onlyChanges) {
-            last = {
-                trigger,
-                Position::on(Moment{segment}.then(withKind(trigger, Trigger::Kind::SharedWrite), earlier)),
-                hit->inCall};
+            last = {trigger,
+                    Position::on(Mark{segment}.then(withKind(trigger, Trigger::Kind::SharedWrite), earlier)),
+                    hit->inCall};
             after = hit->threadPc != 0 ? hit->threadPc : probe->registers().rip;
         }
     }
@@ -128,7 +127,7 @@ std::optional<ThreadHit> ThreadSearch::lastThatHolds(const Window& window, const
                       (m_inquiry.sawThreads ? kUnevenThreads : ""));
 }
 
-std::optional<Found> ThreadSearch::lastByOthers(std::uint64_t segment, const Moment& to,
+std::optional<Found> ThreadSearch::lastByOthers(std::uint64_t segment, const Mark& to,
                                                 const Site& site) const {
     const Window window{Position::on({segment}), to};
     const Trigger code = Trigger::code(site.address);
@@ -146,7 +145,7 @@ std::optional<Found> ThreadSearch::lastByOthers(std::uint64_t segment, const Mom
     for (auto& [own, hits] : last ? bySegment : decltype(bySegment)()) {
         auto& [thread, ordinal] = *last;
         if (ordinal <= hits[thread]) {
-            const Moment moment = inThread(own, thread).then(code, ordinal);
+            const Mark moment = inThread(own, thread).then(code, ordinal);
             return m_search.describe({code, Position::on(moment)}, *m_search.replays().reach(moment));
         }
         ordinal -= hits[thread];
@@ -154,7 +153,7 @@ std::optional<Found> ThreadSearch::lastByOthers(std::uint64_t segment, const Mom
     return std::nullopt;
 }
 
-bool ThreadSearch::follows(const Found& hit, const Moment& moment) const {
+bool ThreadSearch::follows(const Found& hit, const Mark& moment) const {
     if (hit.moment().calls != moment.calls) {
         return hit.moment().calls > moment.calls;
     }
@@ -169,10 +168,10 @@ bool ThreadSearch::follows(const Found& hit, const Moment& moment) const {
     return passed < hit.moment().hops.back().count;
 }
 
-Moment ThreadSearch::inOwnThread(const Moment& moment) const {
+Mark ThreadSearch::inOwnThread(const Mark& moment) const {
     if (moment.endsWith(Trigger::Kind::Store)) {
         const Trigger write = withKind(moment.hops.back().trigger, Trigger::Kind::Write);
-        const Moment start{moment.calls};
+        const Mark start{moment.calls};
         const auto probe = m_search.replays().reach(start);
         ThreadCounts earlier;
         Walk walk(*probe, Position::on(start), moment, {{}, {write}});
@@ -182,7 +181,7 @@ Moment ThreadSearch::inOwnThread(const Moment& moment) const {
         const Address thread = probe->registers().fs_base;
         return inThread(moment.calls, thread).then(write, earlier[thread] + 1);
     }
-    if (moment == Moment::endOf(moment.calls) && moment.calls == m_inquiry.context.end.calls) {
+    if (moment == Mark::endOf(moment.calls) && moment.calls == m_inquiry.context.end.calls) {
         if (const auto probe = m_search.replays().reach(moment); probe->tracee().followsWorker()) {
             return inThread(moment.calls, probe->registers().fs_base).then(moment.hops.back().trigger);
         }

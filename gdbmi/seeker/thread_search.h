@@ -8,8 +8,8 @@
 namespace stopline::seek {
 
 /// The start of a segment, for the thread with this pointer.
-[[nodiscard]] Moment inThread(std::uint64_t segment, Address thread);
-[[nodiscard]] bool changesThread(const Moment& moment);
+[[nodiscard]] Mark inThread(std::uint64_t segment, Address thread);
+[[nodiscard]] bool changesThread(const Mark& moment);
 
 /// A number of hits for each thread pointer.
 using ThreadCounts = std::map<Address, std::uint64_t>;
@@ -23,16 +23,16 @@ class ThreadSearch {
     /// As HistorySearch::lastIn(). The moment of a write in parallel code ends with Trigger::Kind::Store.
     [[nodiscard]] std::optional<Found> lastIn(const Window& window, const Wanted& wanted) const;
     /// The last hit of a breakpoint by another thread, from the start of a segment to a moment.
-    [[nodiscard]] std::optional<Found> lastByOthers(std::uint64_t segment, const Moment& to,
+    [[nodiscard]] std::optional<Found> lastByOthers(std::uint64_t segment, const Mark& to,
                                                     const Site& site) const;
     /// True if that result comes after the moment.
-    [[nodiscard]] bool follows(const Found& hit, const Moment& moment) const;
+    [[nodiscard]] bool follows(const Found& hit, const Mark& moment) const;
     /// Has gdb evaluate conditions at the counted hits of a window. `sites` is the rest of the arguments of
     /// stopline_reverse.last_hit.
     [[nodiscard]] std::optional<ThreadHit> lastThatHolds(const Window& window, const ThreadCounts& counts,
                                                          const std::string& sites) const;
     /// The same place by the hops of its own thread, so that a step back stays in that thread.
-    [[nodiscard]] Moment inOwnThread(const Moment& moment) const;
+    [[nodiscard]] Mark inOwnThread(const Mark& moment) const;
 
   private:
     [[nodiscard]] std::optional<Found> lastStore(const Window& window, const Wanted& wanted) const;

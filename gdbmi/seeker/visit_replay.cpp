@@ -99,9 +99,8 @@ bool VisitReplay::observe(const Window& window, const std::vector<Address>& addr
         ThreadVisit found{pointer == mainThread ? 0 : pointer, {0, probe->event(), hit->trigger.address}};
         const std::uint64_t count = ++counts[pointer];
         found.visit.moment =
-            other
-                ? (found.thread == 0 ? Moment{segment} : inThread(segment, pointer)).then(hit->trigger, count)
-                : hit->position.at;
+            other ? (found.thread == 0 ? Mark{segment} : inThread(segment, pointer)).then(hit->trigger, count)
+                  : hit->position.at;
         if (const expression::Evaluator& evaluator = m_code.evaluators.at(hit->trigger.address)) {
             found.visit.value = evaluateAt(evaluator, tracee, other);
         }

@@ -23,15 +23,15 @@ bool isTrueValue(const VisitValue& value) {
 }
 
 /// The whole history, earliest first.
-std::vector<Window> intervalsBefore(const HistorySearch& search, const Moment& end) {
+std::vector<Window> intervalsBefore(const HistorySearch& search, const Mark& end) {
     std::vector<Window> windows;
     if (!search.replays().assignments().empty()) {
         windows = search.windowsBefore(end);
     } else {
         const std::vector<Root>& roots = search.replays().roots();
-        Moment to = end;
+        Mark to = end;
         for (auto root = roots.rbegin(); root != roots.rend(); ++root) {
-            if (const Moment from{root->firstSegment}; from != to && from.leadsTo(to)) {
+            if (const Mark from{root->firstSegment}; from != to && from.leadsTo(to)) {
                 windows.push_back({Position::on(from), std::exchange(to, from)});
             }
         }
@@ -253,9 +253,9 @@ void findVisits(Inquiry& inquiry, const HistorySearch& search, const Query& quer
     STOPLINE_LOG("the line has ", code->evaluators.size(), " addresses; ",
                  code->whyGdb.empty() ? "the seeker evaluates" : "gdb evaluates, because " + code->whyGdb);
     const std::uint64_t logged = inquiry.context.end.calls;
-    const Moment end = request.exited                     ? Moment::endOf(logged)
-                       : query.trail.known.calls > logged ? Moment{logged}
-                                                          : resolveStop(inquiry, search, query.trail);
+    const Mark end = request.exited                     ? Mark::endOf(logged)
+                     : query.trail.known.calls > logged ? Mark{logged}
+                                                        : resolveStop(inquiry, search, query.trail);
     VisitSummary summary{code->file, code->line, code->function, 0, 0, {}};
     ParallelVisits(inquiry, search.replays(), *code, request, intervalsBefore(search, end)).run(summary);
     constexpr std::uint64_t kEndOfInit = 2;

@@ -110,8 +110,8 @@ std::optional<WindowElement> WindowSearch::fetchedBy(const ReplayedCall& call, s
     return found;
 }
 
-std::optional<std::pair<Moment, Address>> WindowSearch::findValue(const WindowElement& element,
-                                                                  const std::string& value) const {
+std::optional<std::pair<Mark, Address>> WindowSearch::findValue(const WindowElement& element,
+                                                                const std::string& value) const {
     std::set<std::uint64_t> tried;
     for (std::uint64_t distance = 0; distance <= kEventSlack;
          distance += std::max<std::uint64_t>(distance / 2, 2)) {
@@ -124,8 +124,8 @@ std::optional<std::pair<Moment, Address>> WindowSearch::findValue(const WindowEl
             if (!tried.insert(call).second || call <= m_replays.roots().front().firstSegment) {
                 continue;
             }
-            const Moment segment{call - 1};
-            for (const Moment& moment : {Moment::endOf(call - 1), segment}) {
+            const Mark segment{call - 1};
+            for (const Mark& moment : {Mark::endOf(call - 1), segment}) {
                 const auto probe = m_replays.reach(moment);
                 if (const auto address = addressOfElement(probe->memory(), element);
                     address && probe->memory().read(*address, value.size()) == value) {

@@ -17,8 +17,8 @@ class WindowSearch {
                                                          std::uint64_t offset) const;
 
     /// A moment near the element's event at which this rank sees the value there, and its address.
-    [[nodiscard]] std::optional<std::pair<Moment, Address>> findValue(const WindowElement& element,
-                                                                      const std::string& value) const;
+    [[nodiscard]] std::optional<std::pair<Mark, Address>> findValue(const WindowElement& element,
+                                                                    const std::string& value) const;
     /// This rank's call near that event that has put the value there, or else has accumulated into it.
     [[nodiscard]] std::optional<SentElement> findWrite(const WindowElement& element,
                                                        const std::string& value) const;

@@ -70,7 +70,7 @@ class SeekerSearch : public testing::Test {
     }
 
     [[nodiscard]] Address addressOf(std::size_t member) const { return m_control->jobKey + member; }
-    [[nodiscard]] long sumAt(const Moment& moment) {
+    [[nodiscard]] long sumAt(const Mark& moment) {
         return static_cast<long>(
             m_replays.reach(moment)->memory().word(addressOf(offsetof(FakeValues, sum))));
     }
@@ -85,7 +85,7 @@ class SeekerSearch : public testing::Test {
     std::vector<std::pair<Link::Kind, std::string>> originOf(std::size_t member, long value) {
         Answer answer;
         OriginSearch(m_inquiry, m_search, answer)
-            .followOperand(Moment::endOf(2),
+            .followOperand(Mark::endOf(2),
                            {addressOf(member), std::string(reinterpret_cast<char*>(&value), sizeof value)});
         std::vector<std::pair<Link::Kind, std::string>> links;
         links.reserve(answer.links.size());
@@ -109,22 +109,22 @@ TEST_F(SeekerSearch, HopsCountCodeAndWrites) {
     const Trigger add = codeOf("ADD");
     const Trigger write = writeTriggers(addressOf(offsetof(FakeValues, sum)), sizeof(long)).front();
     EXPECT_EQ(sumAt({1}), 0);
-    EXPECT_EQ(sumAt(Moment{1}.then(add, 4)), 1 + 4 + 9);
-    EXPECT_EQ(sumAt(Moment{1}.then(write, 4)), 1 + 4 + 9 + 16);
-    EXPECT_EQ(sumAt(Moment{1}.then(write, 2).then(add, 2)), 1 + 4 + 9);
-    EXPECT_EQ(sumAt(Moment{1}.then(add, 200)),
+    EXPECT_EQ(sumAt(Mark{1}.then(add, 4)), 1 + 4 + 9);
+    EXPECT_EQ(sumAt(Mark{1}.then(write, 4)), 1 + 4 + 9 + 16);
+    EXPECT_EQ(sumAt(Mark{1}.then(write, 2).then(add, 2)), 1 + 4 + 9);
+    EXPECT_EQ(sumAt(Mark{1}.then(add, 200)),
               kSumOfSquares - 200L * 200); // long enough for the kernel to count
-    EXPECT_EQ(sumAt(Moment::endOf(1)), kSumOfSquares);
+    EXPECT_EQ(sumAt(Mark::endOf(1)), kSumOfSquares);
 }
 
 TEST_F(SeekerSearch, AMomentThatNeverComesIsAnError) {
-    EXPECT_EQ(errorOf([&] { return sumAt(Moment{1}.then(codeOf("ADD"), 201)); }),
+    EXPECT_EQ(errorOf([&] { return sumAt(Mark{1}.then(codeOf("ADD"), 201)); }),
               "takes another path in the replay after event 2");
 }
 
 TEST_F(SeekerSearch, WindowsCoverThePastWithoutGaps) {
-    const Moment moment = Moment{2}.then(codeOf("SQUARE"), 40).then(codeOf("END"), 3);
-    Moment to = moment;
+    const Mark moment = Mark{2}.then(codeOf("SQUARE"), 40).then(codeOf("END"), 3);
+    Mark to = moment;
     for (const Window& window : m_search.windowsBefore(moment)) {
         EXPECT_EQ(window.to.text(), to.text());
         EXPECT_TRUE(window.from.at != to && window.from.at.leadsTo(to));
@@ -135,27 +135,27 @@ TEST_F(SeekerSearch, WindowsCoverThePastWithoutGaps) {
 
 TEST_F(SeekerSearch, FindsTheLastHitInAnEarlierSegment) {
     const Trigger add = codeOf("ADD");
-    const auto last = m_search.last(Moment::endOf(2), {{{add.address}}});
+    const auto last = m_search.last(Mark::endOf(2), {{{add.address}}});
     ASSERT_TRUE(last);
-    EXPECT_EQ(last->moment().text(), Moment{1}.then(add, 200).text());
+    EXPECT_EQ(last->moment().text(), Mark{1}.then(add, 200).text());
     EXPECT_EQ(last->event, 2U);
     const auto before = m_search.last(last->moment(), {{{add.address}}});
     ASSERT_TRUE(before);
-    EXPECT_EQ(before->moment().text(), Moment{1}.then(add, 199).text());
-    EXPECT_FALSE(m_search.last(Moment{1}.then(add), {{{add.address}}}));
+    EXPECT_EQ(before->moment().text(), Mark{1}.then(add, 199).text());
+    EXPECT_FALSE(m_search.last(Mark{1}.then(add), {{{add.address}}}));
 }
 
 TEST_F(SeekerSearch, FindsTheLastHitThatMeetsACondition) {
     const auto below100 = [&](const Hit&, Probe& probe) {
         return probe.memory().word(addressOf(offsetof(FakeValues, sum))) < 100;
     };
-    const auto found = m_search.last(Moment::endOf(2), {{{codeOf("ADD").address}}, below100});
+    const auto found = m_search.last(Mark::endOf(2), {{{codeOf("ADD").address}}, below100});
     ASSERT_TRUE(found);
     EXPECT_EQ(sumAt(found->moment()), 91);
 }
 
 TEST_F(SeekerSearch, NextStaysInItsFunctionAndCrossesCalls) {
-    Moment moment = Moment{2}.then(codeOf("CALL3"));
+    Mark moment = Mark{2}.then(codeOf("CALL3"));
     for (const char* marker : {"LAST", "COPY", "CALL2", "LOOP", "ADD"}) {
         const Found found = m_stepper.next(moment);
         EXPECT_EQ(markerOf(found), marker);
@@ -165,7 +165,7 @@ TEST_F(SeekerSearch, NextStaysInItsFunctionAndCrossesCalls) {
 }
 
 TEST_F(SeekerSearch, StepEntersTheFunctionThatHasReturned) {
-    Moment moment = Moment{2}.then(codeOf("CALL3"));
+    Mark moment = Mark{2}.then(codeOf("CALL3"));
     for (const char* marker : {"END", "RETURN", "SQUARE", "LAST", "COPY"}) {
         const Found found = m_stepper.step(moment);
         EXPECT_EQ(markerOf(found), marker);
@@ -174,15 +174,14 @@ TEST_F(SeekerSearch, StepEntersTheFunctionThatHasReturned) {
 }
 
 TEST_F(SeekerSearch, FinishGoesToTheCallOfThisActivation) {
-    const Found call = m_stepper.finish(Moment{1}.then(codeOf("RETURN"), 4));
+    const Found call = m_stepper.finish(Mark{1}.then(codeOf("RETURN"), 4));
     EXPECT_EQ(markerOf(call), "ADD");
     EXPECT_EQ(sumAt(call.moment()), 1 + 4 + 9);
     EXPECT_EQ(errorOf([&] { return m_stepper.finish(call.moment()); }), "is in its outermost function");
 }
 
 TEST_F(SeekerSearch, TheFirstLineHasNoEarlierOne) {
-    EXPECT_EQ(errorOf([&] { return m_stepper.next(Moment{0}.then(codeOf("FIRST"))); }),
-              "has no earlier line");
+    EXPECT_EQ(errorOf([&] { return m_stepper.next(Mark{0}.then(codeOf("FIRST"))); }), "has no earlier line");
 }
 
 TEST_F(SeekerSearch, OriginFollowsCopiesToTheAssignment) {
@@ -203,7 +202,7 @@ TEST_F(SeekerSearch, AKilledProbeIsAnErrorAndNoAnswer) {
         checkedPtrace({PTRACE_CONT, pid});
     }
     const std::string error =
-        errorOf([&] { return Walk(*probe, Position::on({1}), Moment{1}.then(codeOf("ADD"))).next(); });
+        errorOf([&] { return Walk(*probe, Position::on({1}), Mark{1}.then(codeOf("ADD"))).next(); });
     EXPECT_TRUE(error.starts_with("cannot be searched, because ptrace failed: No such process")) << error;
     EXPECT_FALSE(ptraceIfAlive({PTRACE_CONT, pid}));
     EXPECT_THROW(std::ignore = takeDebugStatus(pid), SearchError);
@@ -216,8 +215,8 @@ TEST_F(SeekerSearch, OtherPtraceFailuresAreErrorsToo) {
 }
 
 TEST(SeekerAssertions, SayWhatFailedAndWhere) {
-    const Moment one = Moment{1}.then(Trigger::code(1));
-    const Moment other = Moment{1}.then(Trigger::code(2));
+    const Mark one = Mark{1}.then(Trigger::code(1));
+    const Mark other = Mark{1}.then(Trigger::code(2));
     if (diagnostics::assertionsOn) {
         EXPECT_DEATH(
             std::ignore = one.after(other),
