@@ -23,7 +23,7 @@ if(STOPLINE_GUI)
 endif()
 option(STOPLINE_TESTS "Build the tests and benchmarks" ON)
 option(STOPLINE_WARNINGS_AS_ERRORS "Treat compiler warnings as errors" OFF)
-option(STOPLINE_ASSERTIONS "Check the invariants of rewinding and searching" OFF)
+option(STOPLINE_ASSERTIONS "Check the invariants of the debugger, the agent and the seeker" ON)
 set(STOPLINE_SANITIZE "" CACHE STRING "Sanitizers (not in what is preloaded): address,undefined or thread")
 
 # Every target links this interface; nothing else sets warning flags.
@@ -45,7 +45,6 @@ endif()
 find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Qt6 6.4 REQUIRED COMPONENTS Core Network)
-set(CMAKE_AUTOMOC OFF) # each Qt target switches it on: tracelib and the agent know no Qt
 add_library(stopline_qt INTERFACE)
 target_compile_definitions(stopline_qt INTERFACE QT_NO_CAST_FROM_ASCII QT_NO_FOREACH QT_DISABLE_DEPRECATED_BEFORE=0x060400
     STOPLINE_VERSION="${PROJECT_VERSION}")
@@ -78,12 +77,6 @@ if(STOPLINE_TESTS AND NOT (STOPLINE_GUI AND TARGET stopline_mpi_openmpi))
 endif()
 
 if(STOPLINE_TESTS)
-    # Many programs are linked, each with most of the libraries: gold takes half the time.
-    include(CheckLinkerFlag)
-    check_linker_flag(CXX -fuse-ld=gold STOPLINE_HAS_GOLD)
-    if(STOPLINE_HAS_GOLD AND NOT STOPLINE_SANITIZE)
-        string(APPEND CMAKE_EXE_LINKER_FLAGS " -fuse-ld=gold")
-    endif()
     enable_testing()
     find_package(GTest REQUIRED)
 endif()

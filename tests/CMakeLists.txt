@@ -2,6 +2,13 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES
     ${CMAKE_CURRENT_SOURCE_DIR}/mpi_env.cmake ${CMAKE_CURRENT_SOURCE_DIR}/long.cmake)
 
+# Many programs are linked, each with most of the libraries: gold takes half the time.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -fuse-ld=gold STOPLINE_HAS_GOLD)
+if(STOPLINE_HAS_GOLD AND NOT STOPLINE_SANITIZE)
+    string(APPEND CMAKE_EXE_LINKER_FLAGS " -fuse-ld=gold")
+endif()
+
 add_subdirectory(programs)
 add_subdirectory(suite)
 add_subdirectory(bench EXCLUDE_FROM_ALL) # `ninja tests/bench/all` builds them

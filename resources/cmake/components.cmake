@@ -6,12 +6,12 @@ option(STOPLINE_UNITY_BUILD "Compile each folder as one translation unit" ON)
 
 # stopline_header_set(<name> HEADERS <header>... [LIBRARIES <target>...])
 # Precompiles headers once for all targets that call stopline_precompile(<target> <name>).
-# A release build also gets the set <name>_light, with -O1: GCC needs the same level for a header and its users.
+# A release build also gets the set <name>_light, with -Og: GCC needs the same level for a header and its users.
 function(stopline_header_set name)
     cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "HEADERS;LIBRARIES")
     add_library(stopline_headers_${name} INTERFACE)
     if(name MATCHES "_light$")
-        target_compile_options(stopline_headers_${name} INTERFACE -O1)
+        target_compile_options(stopline_headers_${name} INTERFACE -Og)
     elseif(CMAKE_BUILD_TYPE STREQUAL Release)
         stopline_header_set(${name}_light ${ARGN})
     endif()
@@ -54,12 +54,16 @@ function(stopline_component target folder)
     list(TRANSFORM arg_ALONE PREPEND ${folder}/)
     set_property(SOURCE ${arg_ALONE} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${folder})
-    # These folders mostly wait for the user or for gdb, and -O1 saves a third of their build time.
-    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|replay/session)(/|$)")
+    # These folders mostly wait for the user or for gdb, and -Og halves their build time.
+    if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|launcher)|replay/(files|job|report|reverse|rewind|session))(/|$)")
         string(APPEND arg_QT _light)
     endif()
     if(arg_QT)
-        set_target_properties(${target} PROPERTIES AUTOMOC ON AUTOGEN_ORIGIN_DEPENDS OFF)
+        list(FILTER sources INCLUDE REGEX "\\.h$")
+        set(script ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/moc.cmake)
+        add_custom_command(OUTPUT ${target}_moc.cpp DEPENDS ${script} ${sources} VERBATIM
+            COMMAND ${CMAKE_COMMAND} -D MOC=$<TARGET_FILE:Qt6::moc> "-DHEADERS=${sources}" -D OUTPUT=${target}_moc.cpp -P ${script})
+        target_sources(${target} PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${target}_moc.cpp)
         target_link_libraries(${target} PUBLIC Qt6::Core)
         stopline_precompile(${target} ${arg_QT})
     endif()
