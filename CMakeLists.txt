@@ -1,6 +1,11 @@
 cmake_minimum_required(VERSION 3.25)
 project(Stopline VERSION 0.2.0 LANGUAGES C CXX)
 
+set(STOPLINE_PROCESSOR ${CMAKE_SYSTEM_PROCESSOR})
+if(NOT IS_DIRECTORY ${PROJECT_SOURCE_DIR}/gdbmi/${STOPLINE_PROCESSOR}/processor)
+    message(FATAL_ERROR "Stopline runs only on x86_64, not on ${STOPLINE_PROCESSOR}. See resources/docs/internals/languages.md for porting.")
+endif()
+
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)

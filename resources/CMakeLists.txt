@@ -33,7 +33,7 @@ install(PROGRAMS ${demo_outputs} DESTINATION ${STOPLINE_PRIVATE_DIR}/demo)
 install(DIRECTORY demo DESTINATION ${STOPLINE_PRIVATE_DIR})
 
 # The agent finds gdb's helper scripts beside itself.
-file(GLOB gdb_scripts CONFIGURE_DEPENDS gdb/*.py)
+file(GLOB gdb_scripts CONFIGURE_DEPENDS gdb/*.py gdb/${STOPLINE_PROCESSOR}/*.py)
 foreach(script IN LISTS gdb_scripts)
     configure_file(${script} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/ COPYONLY)
 endforeach()

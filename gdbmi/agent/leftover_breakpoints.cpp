@@ -2,6 +2,7 @@
 
 #include "gdbmi/image/elf_file.h"
 #include "gdbmi/image/process_maps.h"
+#include "gdbmi/processor/processor.h"
 
 #include <algorithm>
 #include <array>
@@ -13,7 +14,6 @@ namespace stopline::agent {
 namespace {
 
 constexpr std::uint64_t kCodePageBytes = 4096;
-constexpr std::uint8_t kInt3 = 0xcc;
 using CodePage = std::array<std::uint8_t, kCodePageBytes>;
 
 image::FileDescriptor openForRescue(const std::string& path, int flags) {
@@ -37,17 +37,18 @@ std::vector<std::uint64_t> writtenPages(int pagemap, const image::Mapping& code)
     return pages;
 }
 
-/// Libraries such as UCX patch code too, so only a run of changed bytes that are all int3 counts as gdb's.
+/// Libraries such as UCX patch code too, so only a run of changed bytes that are all traps counts as gdb's.
 void findBreakpoints(const CodePage& memory, const CodePage& file, std::uint64_t page,
                      RemovedBreakpoints& found) {
     for (std::size_t begin = 0; begin < memory.size(); ++begin) {
         std::size_t end = begin;
-        bool onlyInt3 = true;
+        bool onlyTraps = true;
         for (; end < memory.size() && memory[end] != file[end]; ++end) {
-            onlyInt3 = onlyInt3 && memory[end] == kInt3;
+            onlyTraps =
+                onlyTraps && char(memory[end]) == processor::kBreakpoint[end % processor::kBreakpoint.size()];
         }
         for (; begin < end; ++begin) {
-            if (onlyInt3) {
+            if (onlyTraps) {
                 found.originals[page + begin] = file[begin];
             }
         }

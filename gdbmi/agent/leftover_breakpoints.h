@@ -12,7 +12,7 @@ struct RemovedBreakpoints {
     std::string uncheckedFile; ///< its code has been written to, but the file cannot be read any more
 };
 
-/// Takes a dead gdb's int3 instructions out of a stopped process, by comparing its code with the files.
+/// Takes a dead gdb's breakpoint instructions out of a stopped process, by comparing its code with the files.
 [[nodiscard]] RemovedBreakpoints removeLeftoverBreakpoints(pid_t pid);
 
 } // namespace stopline::agent

@@ -3,26 +3,24 @@
 #include "gdbmi/agent/leftover_breakpoints.h"
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/host/agent_hold.h"
+#include "gdbmi/processor/registers.h"
 
 #include <algorithm>
 #include <array>
 #include <csignal>
-#include <cstddef>
 #include <elf.h>
 #include <filesystem>
 #include <fstream>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
-#include <sys/user.h>
+#include <sys/uio.h>
 #include <sys/wait.h>
-#include <ucontext.h>
 #include <unistd.h>
 #include <vector>
 
 namespace stopline::agent {
 namespace {
 
-constexpr std::uint64_t kTrapFlag = 0x100;
 constexpr int kSyscallStop = SIGTRAP | 0x80;
 
 bool becomesTrue(const auto& condition) {
@@ -65,11 +63,6 @@ std::uint64_t entryPointOf(pid_t pid) {
     return 0;
 }
 
-/// push, pop, nop, xchg, the sign extensions, ret and leave.
-bool isWholeInstruction(std::uint8_t byte) {
-    return (byte >= 0x50 && byte <= 0x5f) || (byte >= 0x90 && byte <= 0x99) || byte == 0xc3 || byte == 0xc9;
-}
-
 /// A thread of a process that SIGSTOP has stopped. It stops again when it is let go.
 class SeizedThread {
   public:
@@ -82,34 +75,33 @@ class SeizedThread {
     SeizedThread& operator=(const SeizedThread&) = delete;
 
     [[nodiscard]] bool repair(const RemovedBreakpoints& breakpoints) {
-        constexpr std::size_t kDebugControl = offsetof(user, u_debugreg) + 7 * sizeof(long);
-        if (!m_held) {
+        bool atBreakpoint = false;
+        if (!m_held || !leaveTrapHandler(atBreakpoint) || !dropPendingTrap(atBreakpoint)) {
             return false;
         }
-        ::ptrace(PTRACE_POKEUSER, m_thread, kDebugControl, nullptr);
-        bool atInt3 = false;
-        if (!leaveTrapHandler(atInt3) || !dropPendingTrap(atInt3)) {
-            return false;
-        }
-        user_regs_struct now = registers();
+        processor::Registers now = registers();
+        processor::endDebugging(m_thread, now);
         // gdb may also have died between seeing a trap and setting the thread back.
-        const auto before = breakpoints.originals.find(now.rip - 1);
-        const bool inSyscall = static_cast<std::int64_t>(now.orig_rax) >= 0;
+        const auto before = breakpoints.originals.find(now.pc() - processor::kTrapDistance);
         if (before != breakpoints.originals.end() &&
-            (atInt3 || (!inSyscall && !isWholeInstruction(before->second)))) {
-            --now.rip;
+            (atBreakpoint || (now.systemCall() < 0 && !processor::isShortInstruction(before->second)))) {
+            now.setPc(before->first);
         }
-        now.eflags &= ~kTrapFlag;
-        return ::ptrace(PTRACE_SETREGS, m_thread, nullptr, &now) == 0;
+        return transfer(PTRACE_SETREGSET, now);
     }
 
-    [[nodiscard]] user_regs_struct registers() const {
-        user_regs_struct now{};
-        ::ptrace(PTRACE_GETREGS, m_thread, nullptr, &now);
+    [[nodiscard]] processor::Registers registers() const {
+        processor::Registers now;
+        transfer(PTRACE_GETREGSET, now);
         return now;
     }
 
   private:
+    bool transfer(__ptrace_request request, processor::Registers& registers) const {
+        iovec buffer{&registers, sizeof registers};
+        return ::ptrace(request, m_thread, long{NT_PRSTATUS}, &buffer) == 0;
+    }
+
     /// The stop's signal and event, or 0 if the thread has ended. An exit is left to the agent's loop.
     [[nodiscard]] int awaitStop() const {
         siginfo_t info{};
@@ -132,29 +124,21 @@ class SeizedThread {
 
     /// A trap that gdb had not collected has become a SIGTRAP, and the thread stands at the first instruction
     /// of its handler. This returns from the handler without running it.
-    [[nodiscard]] bool leaveTrapHandler(bool& atInt3) const {
-        constexpr std::uint64_t kKernelContextBytes =
-            offsetof(ucontext_t, uc_sigmask) + sizeof(std::uint64_t);
-        constexpr long kInt3Trap = 3;
-        user_regs_struct now = registers();
-        const std::uint64_t context = now.rsp + sizeof(std::uint64_t);
-        if (now.rdi != SIGTRAP || now.rax != 0 || now.rdx != context ||
-            now.rsi != context + kKernelContextBytes) {
+    [[nodiscard]] bool leaveTrapHandler(bool& atBreakpoint) const {
+        processor::Registers now = registers();
+        const std::optional<bool> byBreakpoint = processor::returnFromTrapHandler(m_thread, now);
+        if (!byBreakpoint) {
             return true;
         }
-        const std::uint64_t trap =
-            context + offsetof(ucontext_t, uc_mcontext.gregs) + REG_TRAPNO * sizeof(greg_t);
-        atInt3 = ::ptrace(PTRACE_PEEKDATA, m_thread, trap, nullptr) == kInt3Trap;
-        now.rip = static_cast<std::uint64_t>(::ptrace(PTRACE_PEEKDATA, m_thread, now.rsp, nullptr));
-        now.rsp = context;
+        atBreakpoint = *byBreakpoint;
         const std::uint64_t all = ~std::uint64_t{0}; // rt_sigreturn restores the mask
-        return ::ptrace(PTRACE_SETREGS, m_thread, nullptr, &now) == 0 &&
+        return transfer(PTRACE_SETREGSET, now) &&
                ::ptrace(PTRACE_SETSIGMASK, m_thread, sizeof all, &all) == 0 && runUntil(kSyscallStop) &&
                runUntil(kSyscallStop);
     }
 
     /// The stop has come between a trap and the delivery of its SIGTRAP.
-    [[nodiscard]] bool dropPendingTrap(bool& atInt3) const {
+    [[nodiscard]] bool dropPendingTrap(bool& atBreakpoint) const {
         std::array<siginfo_t, 8> pending{};
         const __ptrace_peeksiginfo_args range{0, 0, static_cast<std::int32_t>(pending.size())};
         ::ptrace(PTRACE_PEEKSIGINFO, m_thread, &range, pending.data());
@@ -163,7 +147,7 @@ class SeizedThread {
         if (trap == pending.end()) {
             return true;
         }
-        atInt3 = trap->si_code == SI_KERNEL;
+        atBreakpoint = trap->si_code == SI_KERNEL;
         return runUntil(SIGTRAP);
     }
 
@@ -203,7 +187,7 @@ std::string rescueFromDeadGdb(pid_t pid, bool wasRunning) {
             return "its thread " + std::to_string(thread) + " could not be repaired";
         }
         // Newer gdbs step over a breakpoint by running a copy of the instruction at the entry point.
-        if (seized.registers().rip - entry < kScratchBytes) {
+        if (seized.registers().pc() - entry < kScratchBytes) {
             return "gdb was stepping over a breakpoint";
         }
     }

@@ -47,7 +47,7 @@ void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code) {
             if (one->branch == Branch::Jump) {
                 one->target() != 0 ? void(edges.emplace_back(node, one->target())) : switches.push_back(node);
             }
-            fallsIn = one->name != "jmp" && one->branch != Branch::Return;
+            fallsIn = one->fallsThrough;
             if (fallsIn) {
                 edges.emplace_back(node, one->next);
             }
@@ -136,11 +136,10 @@ void FlowGraph::findLoops(const std::vector<std::size_t>& order) {
 
 bool FlowGraph::hasInnerLoopNear(std::uint64_t address) const {
     constexpr std::uint64_t kCacheLine = 64;
-    constexpr std::uint64_t kLongestInstruction = 15;
     const auto own = m_nodeAt.find(address);
     const std::uint64_t start = address / kCacheLine * kCacheLine;
     return own != m_nodeAt.end() &&
-           std::any_of(m_nodeAt.lower_bound(start - std::min(start, kLongestInstruction)),
+           std::any_of(m_nodeAt.lower_bound(start - std::min(start, processor::kLongestInstruction)),
                        m_nodeAt.lower_bound(start + kCacheLine), [&](const auto& other) {
                            return m_nodes[other.second].depth > m_nodes[own->second].depth;
                        });

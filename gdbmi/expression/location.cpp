@@ -2,6 +2,7 @@
 
 #include "gdbmi/expression/syntax.h"
 #include "gdbmi/expression/view_list.h"
+#include "gdbmi/processor/processor.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -15,9 +16,6 @@ namespace stopline::expression {
 
 namespace {
 
-constexpr unsigned kFirstVectorRegister = 17;
-constexpr unsigned kRegisterCount = 33;
-
 [[noreturn]] void throwOptimisedOut() {
     throw NoValue("optimised out");
 }
@@ -27,8 +25,8 @@ Place placeOfBytes(std::string_view bytes) {
 }
 
 std::string registerBytes(const ThreadView& thread, unsigned number) {
-    return number >= kFirstVectorRegister
-               ? thread.vectorRegister(number - kFirstVectorRegister)
+    return number >= processor::kFirstVector
+               ? thread.vectorRegister(number - processor::kFirstVector)
                : Number::ofInteger(static_cast<std::int64_t>(thread.registers[number])).encode();
 }
 
@@ -217,13 +215,13 @@ class Translator {
     static Instruction registerInstruction(const Dwarf_Op& operation) {
         const unsigned atom = operation.atom;
         if (atom == DW_OP_regx || (atom >= DW_OP_reg0 && atom <= DW_OP_reg31)) {
-            const unsigned number =
-                registerNumber(atom == DW_OP_regx ? operation.number : atom - DW_OP_reg0, kRegisterCount);
+            const unsigned number = registerNumber(atom == DW_OP_regx ? operation.number : atom - DW_OP_reg0,
+                                                   processor::kFirstVector + processor::kVectorCount);
             return [number](StackMachine& m) { m.value = placeOfBytes(registerBytes(m.thread, number)); };
         }
         if (atom == DW_OP_bregx || (atom >= DW_OP_breg0 && atom <= DW_OP_breg31)) {
             const unsigned number = registerNumber(
-                atom == DW_OP_bregx ? operation.number : atom - DW_OP_breg0, kFirstVectorRegister);
+                atom == DW_OP_bregx ? operation.number : atom - DW_OP_breg0, processor::kFirstVector);
             return [number, offset = atom == DW_OP_bregx ? operation.number2 : operation.number](
                        StackMachine& m) { m.push(m.thread.registers[number] + offset); };
         }
@@ -308,10 +306,11 @@ class Translator {
         switch (operation.atom) {
         case DW_OP_regval_type:
         case DW_OP_GNU_regval_type:
-            return [number = registerNumber(operation.number, kRegisterCount),
-                    type = typeOfOperand()](StackMachine& m) {
-                m.stack.push_back(Number::decode(registerBytes(m.thread, number), type));
-            };
+            return
+                [number = registerNumber(operation.number, processor::kFirstVector + processor::kVectorCount),
+                 type = typeOfOperand()](StackMachine& m) {
+                    m.stack.push_back(Number::decode(registerBytes(m.thread, number), type));
+                };
         case DW_OP_deref_type:
         case DW_OP_GNU_deref_type:
             return dereference(typeOfOperand(), false);

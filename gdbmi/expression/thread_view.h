@@ -1,10 +1,10 @@
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <functional>
 #include <stdexcept>
 #include <string>
+#include <vector>
 
 namespace stopline::expression {
 
@@ -15,7 +15,7 @@ struct NoValue : std::runtime_error {
 
 /// A stopped thread.
 struct ThreadView {
-    std::array<std::uint64_t, 17> registers; ///< rax to r15 in DWARF's order, and rip
+    std::vector<std::uint64_t> registers; ///< the general ones in DWARF's order, and the pc
     std::function<std::string(unsigned number)> vectorRegister;
     /// Shorter where the memory ends.
     std::function<std::string(std::uint64_t address, std::uint64_t size)> read;

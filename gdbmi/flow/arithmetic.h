@@ -5,7 +5,7 @@
 
 namespace stopline::flow {
 
-/// The exceptions that make a NaN or an infinity, as bits of the MXCSR register.
+/// The exceptions that make a NaN or an infinity, as bits of a set.
 inline constexpr std::uint32_t kInvalid = 1;
 inline constexpr std::uint32_t kDivisionByZero = 4;
 inline constexpr std::uint32_t kOverflow = 8;

@@ -1,4 +1,4 @@
-// x86-64 instructions, decoded by Capstone.
+// Decoded instructions. The folder of the processor implements this file and flow.h.
 #pragma once
 
 #include "gdbmi/flow/location.h"
@@ -9,15 +9,13 @@
 
 namespace stopline::flow {
 
-inline constexpr std::uint64_t kLongestInstruction = 15;
-
 /// An operand as the instruction names it.
 struct Argument {
     enum class Kind : std::uint8_t { Register, Memory, Immediate };
     Kind kind = Kind::Register;
     Location base = 0; ///< the register itself, or the base of an address; 0: none that is modelled
     std::uint64_t size = 0;
-    std::uint64_t constant = 0; ///< the immediate, or the displacement, which includes rip
+    std::uint64_t constant = 0; ///< the immediate, or the displacement, which includes the pc
     Location index = 0;
     std::uint64_t scale = 1;
     bool threadLocal = false;
@@ -30,12 +28,13 @@ struct Instruction {
     std::uint64_t address = 0;
     std::uint64_t next = 0;
     std::string name;                ///< without prefixes
-    std::vector<Argument> arguments; ///< in Intel's order, without the mask
+    std::vector<Argument> arguments; ///< the destination first, without the mask
     std::vector<Argument> implicitReads;
     std::vector<Argument> implicitWrites;
     Branch branch = Branch::None;
-    bool repeated = false; ///< by a rep prefix
-    Location mask = 0;     ///< of AVX-512
+    bool fallsThrough = true; ///< `next` can follow it
+    bool repeated = false;    ///< it is a loop by itself
+    Location mask = 0;        ///< the register that selects lanes
     bool zeroesMasked = false;
 
     /// Of a direct jump or call; otherwise 0.
@@ -49,8 +48,10 @@ class Decoder {
     Decoder(const Decoder&) = delete;
     Decoder& operator=(const Decoder&) = delete;
 
-    /// The first instruction of `code`. Nothing if Capstone does not know it.
+    /// The first instruction of `code`. Nothing if it is unknown.
     [[nodiscard]] std::optional<Instruction> decode(std::string_view code, std::uint64_t address) const;
+    /// `code` ends at address `end`. The address of its last instruction if that is a call, or else 0.
+    [[nodiscard]] std::uint64_t callBefore(std::string_view code, std::uint64_t end) const;
 
   private:
     std::size_t m_handle = 0;

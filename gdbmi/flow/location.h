@@ -1,9 +1,8 @@
-// One address space for the memory and the registers of an x86-64 thread, so that a range of bytes can name a
+// One address space for the memory and the registers of a thread, so that a range of bytes can name a
 // variable, a register or a vector lane.
 #pragma once
 
-#include <cstdint>
-#include <string>
+#include "gdbmi/processor/processor.h"
 
 namespace stopline::flow {
 
@@ -13,32 +12,19 @@ using Location = std::uint64_t;
 inline constexpr Location kRegisters = Location{1} << 63;
 inline constexpr Location kRegisterBytes = 64;
 
-/// In DWARF's order: rax, rdx, rcx, rbx, rsi, rdi, rbp, rsp, r8 to r15.
+/// By DWARF's number. The 32 places after the general registers are for the processor's own use.
 [[nodiscard]] constexpr Location generalRegister(unsigned number) {
     return kRegisters + number * kRegisterBytes;
 }
-[[nodiscard]] constexpr Location maskRegister(unsigned number) {
-    return generalRegister(24 + number);
-}
 [[nodiscard]] constexpr Location vectorRegister(unsigned number) {
-    return generalRegister(32 + number);
+    return generalRegister(64 + number);
 }
-
-inline constexpr Location kRax = generalRegister(0);
-inline constexpr Location kRdx = generalRegister(1);
-inline constexpr Location kRcx = generalRegister(2);
-inline constexpr Location kRsi = generalRegister(4);
-inline constexpr Location kRdi = generalRegister(5);
-inline constexpr Location kRbp = generalRegister(6);
-inline constexpr Location kRsp = generalRegister(7);
-inline constexpr Location kFlags = generalRegister(16);
-inline constexpr Location kThreadPointer = generalRegister(17);
 
 [[nodiscard]] constexpr bool isRegister(Location at) {
     return at >= kRegisters;
 }
 [[nodiscard]] constexpr bool isGeneral(Location at) {
-    return at >= kRegisters && at < kFlags;
+    return at >= kRegisters && at < generalRegister(32);
 }
 [[nodiscard]] constexpr bool isVector(Location at) {
     return at >= vectorRegister(0);

@@ -1,6 +1,7 @@
 #include "gdbmi/image/dwarf_variables.h"
 
 #include "gdbmi/image/dwarf_lines.h"
+#include "gdbmi/processor/processor.h"
 
 #include <dwarf.h>
 
@@ -163,26 +164,26 @@ const Dwarf_Op* simpleLocation(Dwarf_Die variable, std::uint64_t code) {
     return operations.size() == 1 ? operations.data() : nullptr;
 }
 
-/// Registers 6 and 7 are rbp and rsp. Returns 0 for other places.
+/// Returns 0 unless it follows from the frame address, the frame pointer or the stack pointer.
 std::uint64_t frameBaseOf(Dwarf_Die function, const trace::BufferPlace& place) {
     const auto base = locationOf(function, DW_AT_frame_base, place.code);
     if (std::ranges::equal(base, std::array{DW_OP_call_frame_cfa, DW_OP_consts, DW_OP_plus}, {},
                            &Dwarf_Op::atom)) {
         return place.frameAddress + base[1].number; // Clang without a frame pointer
     }
-    const int atom = base.size() == 1 ? base.front().atom : 0;
-    return atom == DW_OP_call_frame_cfa ? place.frameAddress
-           : atom == DW_OP_reg6         ? place.framePointer
-           : atom == DW_OP_reg7         ? place.stackPointer
-                                        : 0;
+    const unsigned atom = base.size() == 1 ? base.front().atom : 0;
+    return atom == DW_OP_call_frame_cfa                    ? place.frameAddress
+           : atom == DW_OP_reg0 + processor::kFramePointer ? place.framePointer
+           : atom == DW_OP_reg0 + processor::kSp           ? place.stackPointer
+                                                           : 0;
 }
 
 /// 0 if the operation gives no address in the frame.
 std::uint64_t addressInFrame(const Dwarf_Op& at, const trace::BufferPlace& place, std::uint64_t frameBase) {
-    const std::uint64_t base = at.atom == DW_OP_fbreg   ? frameBase
-                               : at.atom == DW_OP_breg6 ? place.framePointer
-                               : at.atom == DW_OP_breg7 ? place.stackPointer
-                                                        : 0;
+    const std::uint64_t base = at.atom == DW_OP_fbreg                              ? frameBase
+                               : at.atom == DW_OP_breg0 + processor::kFramePointer ? place.framePointer
+                               : at.atom == DW_OP_breg0 + processor::kSp           ? place.stackPointer
+                                                                                   : 0;
     return base != 0 ? base + at.number : 0;
 }
 

@@ -1,20 +1,12 @@
 #include "gdbmi/image/fortran_calls.h"
 
+#include "gdbmi/processor/processor.h"
+
 #include <algorithm>
-#include <cstring>
 
 namespace stopline::image {
 
 namespace {
-
-constexpr std::size_t kLongestCall = 6;
-
-/// The target of the instruction that ends with these bytes, at `end`.
-std::uint64_t relativeTarget(std::string_view code, std::uint64_t end) {
-    std::int32_t distance = 0;
-    std::memcpy(&distance, &code[code.size() - sizeof distance], sizeof distance);
-    return end + std::uint64_t(std::int64_t{distance});
-}
 
 /// "mpi_wait" for "mpi_wait_" and "mpi_wait_f08_".
 std::string subroutineName(std::string symbol) {
@@ -25,20 +17,7 @@ std::string subroutineName(std::string symbol) {
 } // namespace
 
 std::string FortranCalls::calleeOf(std::string_view code, std::uint64_t end) {
-    constexpr std::size_t kStubBytes = 16;
-    if (code.size() != kLongestCall) {
-        return {};
-    }
-    std::uint64_t slot = code.starts_with("\xff\x15") ? relativeTarget(code, end) : 0; // -fno-plt
-    if (code[1] == '\xe8') {
-        const std::uint64_t target = relativeTarget(code, end);
-        const std::string stub = m_file.bytesAt(target, kStubBytes);
-        if (const std::size_t jump = stub.find("\xff\x25");
-            jump < kLongestCall && stub.size() == kStubBytes) {
-            slot = relativeTarget(std::string_view(stub).substr(jump, kLongestCall),
-                                  target + jump + kLongestCall);
-        }
-    }
+    const std::uint64_t slot = processor::importSlot(code, end, std::bind_front(&ElfFile::bytesAt, &m_file));
     if (slot != 0 && !m_imports) {
         m_imports = m_file.imports();
     }
@@ -46,7 +25,8 @@ std::string FortranCalls::calleeOf(std::string_view code, std::uint64_t end) {
 }
 
 std::string FortranCalls::calleeAt(std::uint64_t address) {
-    return calleeOf(m_file.bytesAt(address + 1 - kLongestCall, kLongestCall), address + 1);
+    const std::uint64_t size = processor::kLongestInstruction;
+    return calleeOf(m_file.bytesAt(address + 1 - size, size), address + 1);
 }
 
 const FortranSource& FortranCalls::sourceOf(const std::string& path) {
@@ -70,9 +50,8 @@ void FortranCalls::correctLine(std::uint64_t address, CodeLine& place) {
     const DwarfLines::LineRun run = m_lines.runAt(address);
     const std::string code = m_file.bytesAt(run.begin, address - run.begin);
     auto chosen = std::ranges::upper_bound(lines, run.lineBefore);
-    for (std::size_t end = kLongestCall; end <= code.size() && chosen != lines.end(); ++end) {
-        if (calleeOf(std::string_view(code).substr(end - kLongestCall, kLongestCall), run.begin + end) ==
-            symbol) {
+    for (std::size_t end = 1; end <= code.size() && chosen != lines.end(); ++end) {
+        if (calleeOf(std::string_view(code).substr(0, end), run.begin + end) == symbol) {
             ++chosen;
         }
     }

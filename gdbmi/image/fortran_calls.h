@@ -9,7 +9,7 @@
 
 namespace stopline::image {
 
-/// Compares the MPI calls in the x86-64 code of a file with their Fortran source. Addresses are those of the
+/// Compares the MPI calls in the machine code of a file with their Fortran source. Addresses are those of the
 /// last byte of a call. Not thread-safe.
 class FortranCalls {
   public:

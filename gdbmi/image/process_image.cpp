@@ -3,6 +3,7 @@
 #include "gdbmi/image/dwarf_lines.h"
 #include "gdbmi/image/dwarf_variables.h"
 #include "gdbmi/image/process_maps.h"
+#include "gdbmi/processor/processor.h"
 
 #include <algorithm>
 #include <dwarf.h>
@@ -14,8 +15,6 @@
 namespace stopline::image {
 
 namespace {
-
-constexpr unsigned kDwarfSp = 7;
 
 /// Only the program's own modules have user data. The system's debug files are large and not needed.
 int findOwnDebugFile(Dwfl_Module* module, void** user, const char* name, Dwarf_Addr base, const char* file,
@@ -69,7 +68,7 @@ std::vector<UnwoundFrame> framesOf(Dwfl* process, pid_t thread, std::size_t most
         UnwoundFrame frame;
         bool interrupted = false;
         if (!stack.empty()) {
-            dwfl_frame_reg(state, kDwarfSp, &stack.back().cfa);
+            dwfl_frame_reg(state, processor::kSp, &stack.back().cfa);
         }
         if (stack.size() == most || !dwfl_frame_pc(state, &frame.pc, &interrupted)) {
             return DWARF_CB_ABORT;

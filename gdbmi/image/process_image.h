@@ -7,7 +7,6 @@
 #include "gdbmi/image/variables.h"
 #include "tracelib/format/types.h"
 
-#include <array>
 #include <functional>
 #include <map>
 #include <memory>
@@ -22,7 +21,7 @@ class DwarfLines;
 
 /// A stopped thread.
 struct ThreadState {
-    std::array<std::uint64_t, 17> registers; ///< rax to r15 in DWARF's order, and rip
+    std::vector<std::uint64_t> registers; ///< the general ones in DWARF's order, and the pc
     std::function<std::uint64_t(std::uint64_t address)> readWord;
 };
 

@@ -2,7 +2,7 @@
 
 #include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/probe/inquiry.h"
-#include "gdbmi/probe/ptrace_calls.h"
+#include "gdbmi/processor/processor.h"
 
 #include <algorithm>
 #include <csignal>
@@ -10,43 +10,24 @@
 #include <linux/hw_breakpoint.h>
 #include <linux/perf_event.h>
 #include <sys/syscall.h>
-#include <sys/user.h>
 #include <unistd.h>
 #include <utility>
 
 namespace stopline::seek {
 
-namespace {
-
-constexpr char kInt3 = '\xcc';
-constexpr std::size_t kStatusRegister = 6;
-constexpr std::size_t kControlRegister = 7;
-
-std::size_t debugRegisterOffset(std::size_t number) {
-    return offsetof(user, u_debugreg) + number * sizeof(long);
-}
-
-bool pokeDebugRegister(int thread, std::size_t number, std::uint64_t value) {
-    const int error = ptraceError({PTRACE_POKEUSER, thread, value, debugRegisterOffset(number)});
-    if (error != 0 && error != ESRCH) {
-        throw SearchError("cannot be searched, because its host offers no hardware breakpoints");
-    }
-    return error == 0;
-}
-
-} // namespace
-
 void CodePatches::insert(std::span<const Address> addresses) {
     constexpr Address kChunk = 64 << 10;
+    const std::string_view trap = processor::kBreakpoint;
     STOPLINE_ASSERT(std::ranges::is_sorted(addresses), "patches are looked up by binary search");
     while (!addresses.empty()) {
         const Address first = addresses.front();
         const std::span chunk(addresses.begin(), std::ranges::lower_bound(addresses, first + kChunk));
-        std::string code = m_memory.read(first, chunk.back() - first + 1);
+        std::string code = m_memory.read(first, chunk.back() - first + trap.size());
         m_originals.emplace_back(first, code);
         for (const Address address : chunk) {
             if (address - first < code.size()) {
-                m_patches.push_back({address, std::exchange(code[address - first], kInt3), true});
+                m_patches.push_back({address, code.substr(address - first, trap.size()), true});
+                code.replace(address - first, trap.size(), trap);
             }
         }
         if (!code.empty() && !m_memory.write(first, code)) {
@@ -73,8 +54,8 @@ std::size_t CodePatches::indexOf(Address address) const {
 void CodePatches::setActive(Address address, bool active) {
     if (const std::size_t i = indexOf(address);
         i < m_patches.size() && std::exchange(m_patches[i].active, active) != active) {
-        std::ignore =
-            m_memory.write(address, {active ? &kInt3 : &m_patches[i].original, 1}); // it may have died
+        std::ignore = m_memory.write(address, active ? processor::kBreakpoint
+                                                     : m_patches[i].original); // it may have died
     }
 }
 
@@ -89,33 +70,6 @@ std::vector<Trigger> writeTriggers(Address address, std::uint64_t size) {
         address += piece;
     }
     return pieces;
-}
-
-bool setDebugRegisters(int thread, std::span<const Trigger> triggers) {
-    if (triggers.size() > kDebugRegisters) {
-        throw SearchError("needs more hardware breakpoints than the processor has; watch less memory");
-    }
-    bool alive = pokeDebugRegister(thread, kControlRegister,
-                                   0); // the kernel checks a new address against the old length
-    std::uint64_t control = 0;
-    for (std::size_t i = 0; i < triggers.size(); ++i) {
-        alive = alive && pokeDebugRegister(thread, i, triggers[i].address);
-        control |= std::uint64_t{1} << (2 * i);
-        if (triggers[i].kind == Trigger::Kind::Write) {
-            const std::uint64_t length = triggers[i].size == 8 ? 2 : triggers[i].size - 1;
-            control |= (length << 2 | 1) << (16 + 4 * i);
-        }
-    }
-    return alive && pokeDebugRegister(thread, kControlRegister, control);
-}
-
-unsigned takeDebugStatus(int thread) {
-    std::uint64_t status = 0;
-    checkedPtrace({PTRACE_PEEKUSER, thread, &status, debugRegisterOffset(kStatusRegister)});
-    if ((status & 15) != 0) {
-        checkedPtrace({PTRACE_POKEUSER, thread, std::uintptr_t{0}, debugRegisterOffset(kStatusRegister)});
-    }
-    return static_cast<unsigned>(status & 15);
 }
 
 KernelCounter::KernelCounter(int thread, const Trigger& trigger, std::uint64_t limit) {

@@ -25,7 +25,7 @@ class CodePatches {
   private:
     struct Patch {
         Address address;
-        char original;
+        std::string original;
         bool active;
     };
     [[nodiscard]] std::size_t indexOf(Address address) const;
@@ -35,14 +35,8 @@ class CodePatches {
     std::vector<std::pair<Address, std::string>> m_originals; ///< of the chunks with patches
 };
 
-inline constexpr std::size_t kDebugRegisters = 4;
-
 /// Covers memory with the aligned pieces that debug registers can watch.
 [[nodiscard]] std::vector<Trigger> writeTriggers(Address address, std::uint64_t size);
-/// The thread must be stopped. False if it is being killed.
-[[nodiscard]] bool setDebugRegisters(int thread, std::span<const Trigger> triggers);
-/// One bit for each register that has caused the present stop.
-[[nodiscard]] unsigned takeDebugStatus(int thread);
 
 /// Counts a trigger in the kernel, several times as fast as stops do. Sends SIGSTOP at the limit.
 class KernelCounter {

@@ -89,14 +89,14 @@ void Probe::fail() const {
                                                        : reason);
 }
 
-void Probe::returnTo(user_regs_struct interrupted) {
+void Probe::returnTo(Registers interrupted) {
     do {
         if (const Trap::Kind kind = run({{}, true}).kind; kind != Trap::Kind::CallEntry &&
                                                           kind != Trap::Kind::CallExit &&
                                                           kind != Trap::Kind::OtherThread) {
             fail();
         }
-    } while (registers().rip != interrupted.rip || registers().rsp != interrupted.rsp);
+    } while (registers().pc() != interrupted.pc() || registers().sp() != interrupted.sp());
 }
 
 bool Probe::takeCheckpoint(const std::function<bool()>& ready) {
@@ -112,7 +112,7 @@ bool Probe::takeCheckpoint(const std::function<bool()>& ready) {
 void Probe::publishCheckpoint(std::uint64_t stop) {
     replay().probe.privateCheckpoint = 0;
     replay().probe.stop = stop;
-    replay().shownThread = m_tracee->followsWorker() ? registers().fs_base : 0;
+    replay().shownThread = m_tracee->followsWorker() ? registers().threadPointer() : 0;
     const auto isPending = [stop](const CheckpointSlot& slot) {
         return slot.info.stop == stop && slot.state.load() == CheckpointSlot::State::Claimed;
     };

@@ -19,13 +19,13 @@ class Probe {
 
     [[nodiscard]] Tracee& tracee() { return *m_tracee; }
     [[nodiscard]] const ProcessMemory& memory() const { return m_tracee->memory(); }
-    [[nodiscard]] const user_regs_struct& registers() const { return m_tracee->registers(); }
+    [[nodiscard]] const Registers& registers() const { return m_tracee->registers(); }
     [[nodiscard]] trace::ReplayControl& replay() const { return (*m_block)->replay; }
     [[nodiscard]] std::uint64_t event() const { return (*m_block)->header.eventCount.load(); }
 
     Trap run(const Resumption& how);
     /// Runs until the handler of the checkpoint signal has returned to the code with these registers.
-    void returnTo(user_regs_struct interrupted);
+    void returnTo(Registers interrupted);
     /// Takes a checkpoint for the agent, under a stop number.
     void publishCheckpoint(std::uint64_t stop);
     /// Takes a checkpoint that lives as long as the result. Null if that fails. It works once for each probe.

@@ -51,8 +51,7 @@ std::vector<Row> rowsOfUnit(const char* directory, std::span<const image::LineRo
 
 /// gdb steps over a prologue only if it sets up a frame pointer.
 Address bodyOf(const Function& function, const ProcessMemory& memory) {
-    const std::string code = memory.read(function.begin, 8);
-    const bool framed = code.starts_with("\x55\x48\x89\xe5") || code == "\xf3\x0f\x1e\xfa\x55\x48\x89\xe5";
+    const bool framed = processor::setsFramePointer(memory.read(function.begin, 16));
     const auto second = std::find_if(function.rows.begin() + 1, function.rows.end(),
                                      [](const Row& row) { return row.statement && !row.continues; });
     return framed && second != function.rows.end() ? second->address : function.begin;
@@ -195,11 +194,11 @@ Stack ProgramImage::unwind(const Tracee& tracee, std::size_t most) {
     return unwind(tracee, tracee.registers(), most);
 }
 
-Stack ProgramImage::unwind(const Tracee& tracee, const user_regs_struct& registers, std::size_t most) {
-    if (m_process.fileAt(registers.rip).empty()) { // a library that was loaded after the newest checkpoint
+Stack ProgramImage::unwind(const Tracee& tracee, const Registers& registers, std::size_t most) {
+    if (m_process.fileAt(registers.pc()).empty()) { // a library that was loaded after the newest checkpoint
         m_process.map(tracee.pid());
     }
-    const image::ThreadState thread{inDwarfOrder(registers),
+    const image::ThreadState thread{registers.inDwarfOrder(),
                                     [&tracee](Address address) { return tracee.memory().word(address); }};
     Stack stack;
     for (const image::UnwoundFrame& frame : m_process.unwind(thread, most)) {

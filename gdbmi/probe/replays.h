@@ -45,7 +45,7 @@ class Replays {
     struct Snapshot {
         Mark moment;
         std::uint64_t lineage;
-        user_regs_struct registers;
+        Registers registers;
         std::shared_ptr<trace::CheckpointSlot> slot;
         bool onTheWay = false;
     };

@@ -6,9 +6,11 @@
 
 #include <algorithm>
 #include <csignal>
+#include <elf.h>
 #include <filesystem>
 #include <fstream>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <sys/wait.h>
 #include <thread>
 #include <unistd.h>
@@ -20,13 +22,17 @@ namespace {
 
 constexpr std::uintptr_t kTraceOptions =
     PTRACE_O_EXITKILL | PTRACE_O_TRACECLONE | PTRACE_O_TRACEEXIT | PTRACE_O_TRACESYSGOOD;
-/// RF: the processor ignores hardware breakpoints for one instruction. The kernel sets it after a hit.
-constexpr unsigned long long kResumeFlag = 1 << 16;
 /// The wait status of a thread that has merely been interrupted.
 constexpr int kInterrupted = PTRACE_EVENT_STOP << 16 | W_STOPCODE(SIGTRAP);
 
 void restartThread(int request, int thread, int signal = 0) {
     std::ignore = ptraceIfAlive({request, thread, static_cast<std::uintptr_t>(signal)});
+}
+
+/// `call` is checkedPtrace or ptraceIfAlive.
+auto transfer(auto call, int request, int thread, Registers& registers) {
+    iovec buffer{&registers, sizeof registers};
+    return call({request, thread, &buffer, NT_PRSTATUS});
 }
 
 /// The kernel refuses to attach to a thread that is ours already, and to one that has exited.
@@ -53,7 +59,7 @@ bool blocksCheckpointSignal(int thread) {
     return false;
 }
 
-bool stoppedByInt3(int thread) {
+bool stoppedByPatch(int thread) {
     siginfo_t info{};
     checkedPtrace({PTRACE_GETSIGINFO, thread, &info});
     return info.si_code == SI_KERNEL;
@@ -63,9 +69,9 @@ bool isWrite(const Trigger& trigger) {
     return trigger.kind == Trigger::Kind::Write;
 }
 
-bool isFatal(int signal, const user_regs_struct& registers) {
+bool isFatal(int signal, const Registers& registers) {
     if (signal == SIGSYS) { // the filter of a past process has caught a system call
-        return registers.orig_rax == SYS_tgkill && registers.rdx == SIGABRT;
+        return registers.systemCall() == SYS_tgkill && registers.argument(2) == SIGABRT;
     }
     return signal == SIGSEGV || signal == SIGBUS || signal == SIGFPE || signal == SIGILL || signal == SIGABRT;
 }
@@ -152,9 +158,9 @@ void Tracee::release() {
     checkedPtrace({PTRACE_DETACH, m_followed});
 }
 
-user_regs_struct Tracee::otherRegisters() const {
-    user_regs_struct own{};
-    checkedPtrace({PTRACE_GETREGS, m_threadStops.back().first, &own});
+Registers Tracee::otherRegisters() const {
+    Registers own{};
+    transfer(checkedPtrace, PTRACE_GETREGSET, m_threadStops.back().first, own);
     return own;
 }
 
@@ -185,11 +191,6 @@ void Tracee::interrupt(int thread) {
     }
 }
 
-std::array<std::uint64_t, 17> inDwarfOrder(const user_regs_struct& r) {
-    return {r.rax, r.rdx, r.rcx, r.rbx, r.rsi, r.rdi, r.rbp, r.rsp, r.r8,
-            r.r9,  r.r10, r.r11, r.r12, r.r13, r.r14, r.r15, r.rip};
-}
-
 void Tracee::setHardware(const std::vector<Trigger>& triggers) {
     if (triggers != m_hardware) {
         m_hardware = triggers;
@@ -217,14 +218,15 @@ void Tracee::resume(const Resumption& how) {
     }
     // The followed thread must not run before it has the breakpoints of the others.
     m_handsOver = m_wanted != 0 && std::ranges::any_of(m_threadStops, [this](const auto& stop) {
-                      user_regs_struct own{};
-                      return ptraceIfAlive({PTRACE_GETREGS, stop.first, &own}) && own.fs_base == m_wanted;
+                      Registers own{};
+                      return transfer(ptraceIfAlive, PTRACE_GETREGSET, stop.first, own) &&
+                             own.threadPointer() == m_wanted;
                   });
     if (m_handsOver) {
         return;
     }
     std::vector<Trigger> hardware = how.hardware;
-    const Trigger here = Trigger::code(m_registers.rip);
+    const Trigger here = Trigger::code(m_registers.pc());
     const bool patched = m_patches.isActive(here.address);
     const bool steps = how.oneInstruction || passesException;
     if (how.counted && !steps && m_canCount && (!patched || how.counted->trigger == here)) {
@@ -237,9 +239,9 @@ void Tracee::resume(const Resumption& how) {
         }
     }
     setHardware(hardware);
-    if ((m_registers.eflags & kResumeFlag) == 0 && (m_counter || std::ranges::count(hardware, here) != 0)) {
-        m_registers.eflags |= kResumeFlag;
-        checkedPtrace({PTRACE_SETREGS, m_followed, &m_registers});
+    if (!m_registers.passesHardwareBreakpoint() && (m_counter || std::ranges::count(hardware, here) != 0)) {
+        m_registers.passHardwareBreakpoint();
+        transfer(checkedPtrace, PTRACE_SETREGSET, m_followed, m_registers);
     }
     if (patched) {
         m_patches.setActive(m_lifted = here.address, false);
@@ -300,7 +302,7 @@ void Tracee::follow(int thread) {
     m_running = false;
     m_counter.reset();
     m_patches.setActive(std::exchange(m_lifted, 0), true);
-    checkedPtrace({PTRACE_GETREGS, thread, &m_registers});
+    transfer(checkedPtrace, PTRACE_GETREGSET, thread, m_registers);
 }
 
 Trap Tracee::followEnded() {
@@ -308,30 +310,30 @@ Trap Tracee::followEnded() {
     m_ended.pop_back();
     const std::uint64_t counted = m_counter ? m_counter->count() : 0;
     follow(thread);
-    return {kind, m_registers.rip, {}, counted};
+    return {kind, m_registers.pc(), {}, counted};
 }
 
 void Tracee::jumpTo(Address pc) {
     STOPLINE_ASSERT(!m_running, "only a stopped thread can jump");
-    m_registers.rip = pc;
-    checkedPtrace({PTRACE_SETREGS, m_followed, &m_registers});
+    m_registers.setPc(pc);
+    transfer(checkedPtrace, PTRACE_SETREGSET, m_followed, m_registers);
 }
 
 void Tracee::endResumption(Trap& trap) {
     m_running = false;
-    trap.pc = m_registers.rip;
+    trap.pc = m_registers.pc();
     m_patches.setActive(std::exchange(m_lifted, 0), true);
     if (m_counter) {
         const bool includesThis = trap.kind == Trap::Kind::Arrival &&
                                   m_counted.trigger == Trigger::code(trap.pc) &&
-                                  (m_registers.eflags & kResumeFlag) != 0;
+                                  m_registers.passesHardwareBreakpoint();
         trap.counted = m_counter->count() - (includesThis ? 1 : 0);
         m_counter.reset();
     }
 }
 
 std::optional<Trap> Tracee::onFollowedStop(int status) {
-    checkedPtrace({PTRACE_GETREGS, m_followed, &m_registers});
+    transfer(checkedPtrace, PTRACE_GETREGSET, m_followed, m_registers);
     const int event = status >> 16;
     const int signal = event == 0 ? WSTOPSIG(status) : 0;
     if (signal == SIGFPE && m_floatTraps.hasCaused(m_followed)) {
@@ -345,8 +347,7 @@ std::optional<Trap> Tracee::onFollowedStop(int status) {
         return classifyTrap();
     }
     if (signal == (SIGTRAP | 0x80)) {
-        return Trap{static_cast<long>(m_registers.rax) == -ENOSYS ? Trap::Kind::CallEntry
-                                                                  : Trap::Kind::CallExit};
+        return Trap{m_registers.entersSystemCall() ? Trap::Kind::CallEntry : Trap::Kind::CallExit};
     }
     if (signal == SIGSTOP && m_counter && m_counter->count() >= m_counted.count) {
         return Trap{Trap::Kind::Arrival};
@@ -356,14 +357,14 @@ std::optional<Trap> Tracee::onFollowedStop(int status) {
 }
 
 Trap Tracee::classifyTrap() {
-    if ((m_registers.eflags & kResumeFlag) != 0 || !stoppedByInt3(m_followed)) {
+    if (m_registers.passesHardwareBreakpoint() || !stoppedByPatch(m_followed)) {
         return {Trap::Kind::Arrival, 0, takeWrites(m_followed, m_hardware)};
     }
-    if (!m_patches.has(m_registers.rip - 1)) {
+    if (!m_patches.has(m_registers.pc() - processor::kTrapDistance)) {
         return {Trap::Kind::Library};
     }
-    --m_registers.rip;
-    checkedPtrace({PTRACE_SETREGS, m_followed, &m_registers});
+    m_registers.setPc(m_registers.pc() - processor::kTrapDistance);
+    transfer(checkedPtrace, PTRACE_SETREGSET, m_followed, m_registers);
     return {Trap::Kind::Arrival};
 }
 
@@ -374,11 +375,11 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
     }
     const int signal = status >> 16 == 0 ? WSTOPSIG(status) : 0;
     std::vector<Trigger>& watches = m_threads[thread];
-    user_regs_struct own{};
-    if (!ptraceIfAlive({PTRACE_GETREGS, thread, &own})) {
+    Registers own{};
+    if (!transfer(ptraceIfAlive, PTRACE_GETREGSET, thread, own)) {
         return std::nullopt;
     }
-    const bool wanted = m_wanted != 0 && own.fs_base == m_wanted;
+    const bool wanted = m_wanted != 0 && own.threadPointer() == m_wanted;
     if (wanted && signal == 0) {
         follow(thread);
         return Trap{Trap::Kind::Followed};
@@ -386,7 +387,7 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
     if (signal == SIGFPE && m_floatTraps.hasCaused(thread)) {
         m_raising.insert(thread);
         m_threadStops.emplace_back(thread, kInterrupted);
-        return Trap{Trap::Kind::OtherThread, own.rip, {}, 0, own.fs_base};
+        return Trap{Trap::Kind::OtherThread, own.pc(), {}, 0, own.threadPointer()};
     }
     if (m_raising.erase(thread) != 0) {
         m_floatTraps.set(thread, 0);
@@ -394,18 +395,20 @@ std::optional<Trap> Tracee::onThreadStop(int thread, int status) {
         const int stepped = awaitThread(thread);
         return onThreadStop(thread, stepped == W_STOPCODE(SIGTRAP) ? kInterrupted : stepped);
     }
-    if (signal == SIGTRAP && !stoppedByInt3(thread)) {
+    if (signal == SIGTRAP && !stoppedByPatch(thread)) {
         std::vector<Trigger> hit = takeWrites(thread, watches);
-        if (const Trigger here = Trigger::code(own.rip);
-            (own.eflags & kResumeFlag) != 0 && std::ranges::count(watches, here) != 0) {
+        if (const Trigger here = Trigger::code(own.pc());
+            own.passesHardwareBreakpoint() && std::ranges::count(watches, here) != 0) {
             hit.push_back(here);
         }
         m_threadStops.emplace_back(thread, kInterrupted);
-        return Trap{Trap::Kind::OtherThread, own.rip, hit, 0, own.fs_base};
+        return Trap{Trap::Kind::OtherThread, own.pc(), hit, 0, own.threadPointer()};
     }
-    if (signal == SIGTRAP && m_patches.has(--own.rip)) {
-        m_patches.setActive(m_sharedCode.emplace_back(own.rip), false);
-        std::ignore = ptraceIfAlive({PTRACE_SETREGS, thread, &own});
+    if (const Address patch = own.pc() - processor::kTrapDistance;
+        signal == SIGTRAP && m_patches.has(patch)) {
+        m_patches.setActive(m_sharedCode.emplace_back(patch), false);
+        own.setPc(patch);
+        std::ignore = transfer(ptraceIfAlive, PTRACE_SETREGSET, thread, own);
     } else if (signal == SIGTRAP || isFatal(signal, own)) {
         m_ended.emplace_back(thread, signal == SIGTRAP ? Trap::Kind::Library : Trap::Kind::Failure);
         m_threads.erase(thread);

@@ -1,14 +1,12 @@
 #pragma once
 
 #include "gdbmi/probe/breakpoints.h"
-#include "gdbmi/probe/thread_machine.h"
+#include "gdbmi/probe/hardware.h"
 
-#include <array>
 #include <functional>
 #include <map>
 #include <optional>
 #include <set>
-#include <sys/user.h>
 
 namespace stopline::seek {
 
@@ -44,9 +42,6 @@ struct Resumption {
     std::uint32_t othersExceptions = 0; ///< they are reported as Trap::Kind::OtherThread, without triggers
 };
 
-/// rax to r15, and rip.
-[[nodiscard]] std::array<std::uint64_t, 17> inDwarfOrder(const user_regs_struct& r);
-
 /// A process under ptrace. One thread, at first the main one, is followed and stops for the caller. A thread
 /// that crashes or traps in the library becomes that thread.
 class Tracee {
@@ -70,14 +65,14 @@ class Tracee {
     [[nodiscard]] int pid() const { return m_pid; }
     [[nodiscard]] const ProcessMemory& memory() const { return m_memory; }
     [[nodiscard]] CodePatches& patches() { return m_patches; }
-    [[nodiscard]] const user_regs_struct& registers() const { return m_registers; }
-    [[nodiscard]] std::array<std::uint64_t, 17> dwarfRegisters() const { return inDwarfOrder(m_registers); }
+    [[nodiscard]] const Registers& registers() const { return m_registers; }
+    [[nodiscard]] std::vector<Address> dwarfRegisters() const { return m_registers.inDwarfOrder(); }
     [[nodiscard]] ThreadMachine machine() const { return {m_followed, m_registers, m_memory}; }
     /// Of the thread of the last Trap::Kind::OtherThread, as the next one.
     [[nodiscard]] ThreadMachine otherMachine() const {
         return {m_threadStops.back().first, otherRegisters(), m_memory};
     }
-    [[nodiscard]] user_regs_struct otherRegisters() const;
+    [[nodiscard]] Registers otherRegisters() const;
     /// The floating-point exceptions that any thread has raised so far.
     [[nodiscard]] std::uint32_t raisedExceptions();
     /// Waits until the other threads have taken their registers back from the checkpoint.
@@ -106,7 +101,7 @@ class Tracee {
     std::function<void()> m_tick;
     ProcessMemory m_memory;
     CodePatches m_patches{m_memory};
-    user_regs_struct m_registers{};
+    Registers m_registers{};
     std::vector<Trigger> m_hardware;
     std::vector<Trigger> m_threadWatches;
     std::map<int, std::vector<Trigger>> m_threads;  ///< the others, with their debug registers

@@ -25,12 +25,13 @@ Walk::Walk(Probe& probe, Position from, const Mark& to, Observed observed)
     STOPLINE_ASSERT(std::ranges::count(to.hops, 0U, &Hop::count) == 0, "every hop moves");
     std::ranges::copy(to.after(m_base.passed), std::back_inserter(m_hops));
     // One register is for the hops, and one for the kernel's counter.
-    if (!m_observed.onlyPatches && m_observed.code.size() + m_observed.others.size() <= kDebugRegisters - 2) {
+    if (!m_observed.onlyPatches &&
+        m_observed.code.size() + m_observed.others.size() <= processor::kDebugRegisters - 2) {
         std::ranges::transform(m_observed.code, std::back_inserter(m_observed.others), Trigger::code);
         m_observed.code.clear();
     }
     probe.tracee().patches().insert(m_observed.code);
-    if (const Trigger here = Trigger::code(probe.registers().rip); observes(here) && !arrived()) {
+    if (const Trigger here = Trigger::code(probe.registers().pc()); observes(here) && !arrived()) {
         m_hits.push_back({here, m_base});
     }
 }
@@ -104,7 +105,8 @@ Resumption Walk::plan() const {
 /// A patch takes two stops for each hit, and a debug register one.
 void Walk::promoteHotCode() {
     constexpr std::uint64_t kHot = 8;
-    if (!m_observed.onlyPatches && m_streak.count >= kHot && m_observed.others.size() < kDebugRegisters - 2 &&
+    if (!m_observed.onlyPatches && m_streak.count >= kHot &&
+        m_observed.others.size() < processor::kDebugRegisters - 2 &&
         m_probe.tracee().patches().isActive(m_streak.trigger.address)) {
         ignore(m_streak.trigger);
         m_observed.others.push_back(m_streak.trigger);
@@ -121,9 +123,9 @@ void Walk::advance() {
         (how.counted ? m_base.passed.calls : m_segment) + 1; // counts end with their segment
     const std::optional<Trigger> shared = sharedGoal();
     const std::string old = shared ? m_probe.memory().read(shared->address, shared->size) : std::string();
-    const Address before = m_probe.registers().rip;
+    const Address before = m_probe.registers().pc();
     const Trap trap =
-        how.follow == m_probe.registers().fs_base ? Trap{Trap::Kind::Followed} : m_probe.run(how);
+        how.follow == m_probe.registers().threadPointer() ? Trap{Trap::Kind::Followed} : m_probe.run(how);
     if (trap.counted > 0) {
         occurred({m_streak.trigger}, trap.counted);
         for (Hit& hit : m_hits) {
@@ -160,9 +162,9 @@ void Walk::advance() {
             triggers.push_back(Trigger::code(trap.pc));
         }
         occurred(triggers, 1);
-    } else if (const auto call = m_probe.registers().orig_rax;
+    } else if (const auto call = m_probe.registers().systemCall();
                trap.kind == Trap::Kind::CallEntry && (call == SYS_write || call == SYS_writev)) {
-        occurred({{Trigger::Kind::Output, m_probe.registers().rdi, 0, 0}}, 1);
+        occurred({{Trigger::Kind::Output, m_probe.registers().argument(0), 0, 0}}, 1);
     }
 }
 
@@ -182,10 +184,9 @@ void Walk::onSharedWrite(const Trap& trap, const std::string& old) {
     std::vector<Trigger> triggers{goal};
     // A watchpoint fires after its instruction, so the store is taken back. Racing threads can make another
     // instruction the writer.
-    constexpr Address kLongestInstruction = 15;
     if (goal.kind == Trigger::Kind::SharedWrite) {
         triggers.insert(triggers.end(), trap.written.begin(), trap.written.end());
-    } else if (trap.pc - goal.instruction <= kLongestInstruction &&
+    } else if (trap.pc - goal.instruction <= processor::kLongestInstruction &&
                m_probe.memory().write(goal.address, old)) {
         m_probe.tracee().jumpTo(goal.instruction);
     }

@@ -206,8 +206,8 @@ Accumulation AccumulationSearch::inMemory(const Mark& write, const Cell& cell, b
     const bool seeksNan = real && !isFiniteReal(cell.bytes);
     const auto valueOf = real ? flow::realOf : flow::integerOf;
     auto probe = m_search.replays().reach(write);
-    const Function* function = m_search.image().functionAt(probe->registers().rip);
-    std::map<Address, bool> isUpdate{{probe->registers().rip, true}}; // by the address after the store
+    const Function* function = m_search.image().functionAt(probe->registers().pc());
+    std::map<Address, bool> isUpdate{{probe->registers().pc(), true}}; // by the address after the store
     std::vector<Trigger> watched{m_search.watch(*probe, cell.address, cell.bytes.size()).front()};
     std::vector<Window> windows = growingWindows(write);
     if (seeksNan) { // otherwise each time step would be a link
@@ -231,7 +231,7 @@ Accumulation AccumulationSearch::inMemory(const Mark& write, const Cell& cell, b
                       old,
                       {},
                       std::abs(valueOf(value.value) - valueOf(old.value))};
-            const Address pc = hit->inCall || hit->threadPc != 0 ? 0 : probe->registers().rip;
+            const Address pc = hit->inCall || hit->threadPc != 0 ? 0 : probe->registers().pc();
             const auto [known, isNew] = isUpdate.try_emplace(pc);
             if (isNew && function != nullptr && m_search.image().functionAt(pc) == function) {
                 known->second = updates(term);

@@ -32,10 +32,10 @@ class BreakpointSearch {
             return;
         }
         const Stack stack = m_search.image().unwind(probe.tracee());
-        const StackFrame* owner = frameHolding(stack, probe.registers().rsp, *address);
+        const StackFrame* owner = frameHolding(stack, probe.registers().sp(), *address);
         for (const Trigger& trigger : m_search.watch(probe, *address, site.size)) {
             m_entries.push_back({&site, trigger, owner != nullptr ? *owner : StackFrame()});
-            if (++m_watches == kDebugRegisters) {
+            if (++m_watches == processor::kDebugRegisters) {
                 throw SearchError("can watch only three values of 8 bytes backwards; disable a watchpoint");
             }
         }
@@ -137,7 +137,7 @@ class BreakpointSearch {
         ThreadCounts counts;
         m_search.forEach(window, wanted(true), [&](const Hit& hit, Probe& probe) {
             if (hit.threadPc == 0) {
-                ++counts[probe.registers().fs_base];
+                ++counts[probe.registers().threadPointer()];
             } else {
                 m_inquiry.doubts.insert("has writes by other threads, at which the condition of watchpoint " +
                                         std::to_string(entryOf(hit).site->id) + " was not evaluated");
@@ -151,7 +151,8 @@ class BreakpointSearch {
         std::optional<Found> found;
         if (auto last = counts.empty() ? std::nullopt : m_threads.lastThatHolds(window, counts, sites)) {
             m_search.forEach(window, wanted(true), [&](const Hit& hit, Probe& probe) {
-                if (hit.threadPc == 0 && probe.registers().fs_base == last->first && --last->second == 0) {
+                if (hit.threadPc == 0 && probe.registers().threadPointer() == last->first &&
+                    --last->second == 0) {
                     found = m_search.describe(hit, probe);
                 }
                 return !found;

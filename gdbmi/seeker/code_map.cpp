@@ -7,10 +7,10 @@ namespace stopline::seek {
 const flow::Instruction* CodeMap::at(const ProcessMemory& memory, Address address) {
     auto known = m_instructions.find(address);
     if (known == m_instructions.end()) {
-        known =
-            m_instructions
-                .emplace(address, m_decoder.decode(memory.read(address, flow::kLongestInstruction), address))
-                .first;
+        known = m_instructions
+                    .emplace(address,
+                             m_decoder.decode(memory.read(address, processor::kLongestInstruction), address))
+                    .first;
     }
     return known->second ? &*known->second : nullptr;
 }
@@ -33,7 +33,7 @@ std::vector<Address> CodeMap::regionStarts(const ProcessMemory& memory, const Fu
     std::set<Address> starts{function.begin};
     for (const flow::Instruction* one : instructionsOf(memory, function)) {
         // An unconditional jump mostly returns from a rare case that the compiler has moved out of the way.
-        if (one->branch == flow::Instruction::Branch::Jump && one->name != "jmp" &&
+        if (one->branch == flow::Instruction::Branch::Jump && one->fallsThrough &&
             one->target() >= function.begin && one->target() <= one->address) {
             starts.insert({one->target(), one->next});
         }
@@ -58,16 +58,8 @@ std::vector<Address> CodeMap::writersOf(const ProcessMemory& memory, const Funct
 }
 
 Address CodeMap::callBefore(const ProcessMemory& memory, Address returnAddress) {
-    for (const Address length : {5, 6, 7, 3, 2, 4}) { // the common forms first
-        const flow::Instruction* call = at(memory, returnAddress - length);
-        if (call != nullptr && call->branch == flow::Instruction::Branch::Call &&
-            call->next == returnAddress) {
-            // An indirect call also decodes without the prefix that selects r8 to r15.
-            const std::uint64_t start = memory.word(call->address - 1, 2);
-            return call->address - (start >= 0xff41 && start <= 0xff43 ? 1 : 0);
-        }
-    }
-    return 0;
+    const Address size = processor::kLongestInstruction;
+    return m_decoder.callBefore(memory.read(returnAddress - size, size), returnAddress);
 }
 
 Address statementStart(const Function& function, Address code) {

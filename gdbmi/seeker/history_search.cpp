@@ -98,7 +98,7 @@ bool HistorySearch::carryInto(const Window& window, std::vector<Trigger>& trigge
             Walk(*earlier, Position::on(lastSegment), window.to).next();
         }
         const auto moved = relocate(later->memory(), earlier->memory(), trigger.address, trigger.size,
-                                    later->registers().rsp);
+                                    later->registers().sp());
         if (!moved) {
             return false;
         }
@@ -219,7 +219,7 @@ Mark HistorySearch::throughNeighbour(const Found& write) const {
         forEach({Position::on(moment.back(1)), write.moment()}, {{{}, neighbours}},
                 [&](const Hit& hit, Probe& probe) {
                     // Libraries use the stack differently from replay to replay, which would spoil the count.
-                    if (hit.threadPc != 0 || m_image.functionAt(probe.registers().rip) == nullptr) {
+                    if (hit.threadPc != 0 || m_image.functionAt(probe.registers().pc()) == nullptr) {
                         return false;
                     }
                     moment = hit.position.onTo(write.moment());
@@ -295,10 +295,11 @@ const StackFrame* authorFrame(const Stack& stack) {
 }
 
 const StackFrame* frameHolding(const Stack& stack, Address sp, Address address) {
-    constexpr Address kRedZone = 128;
     const auto frame =
         std::ranges::find_if(stack, [address](const StackFrame& one) { return address < one.cfa; });
-    return address >= sp - kRedZone && frame != stack.end() && frame->function != nullptr ? &*frame : nullptr;
+    return address >= sp - processor::kRedZone && frame != stack.end() && frame->function != nullptr
+               ? &*frame
+               : nullptr;
 }
 
 } // namespace stopline::seek

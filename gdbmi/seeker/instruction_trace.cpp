@@ -34,7 +34,7 @@ bool isRepeatable(const std::vector<Step>& steps) {
             std::ranges::copy(one.from, std::back_inserter(read));
             const bool inCallee = steps.front().frame.sp - one.to.at - 1 < kStackDistance;
             const bool isTemporary =
-                one.to.base == flow::kRbp && one.to.index == 0 &&
+                one.to.base == flow::generalRegister(processor::kFramePointer) && one.to.index == 0 &&
                 std::ranges::none_of(read, [&one](const auto& part) { return part.overlaps(one.to); });
             if (!flow::isRegister(one.to.at) && !inCallee && !isTemporary) {
                 return false;
@@ -102,7 +102,7 @@ std::optional<InstructionTrace> InstructionTracer::repeatStatement(const Mark& s
     }
     const auto probe = m_search.replays().reach(store);
     const flow::Instruction* decoded = m_code.at(probe->memory(), instruction);
-    if (decoded == nullptr || probe->registers().rip != instruction) {
+    if (decoded == nullptr || probe->registers().pc() != instruction) {
         return std::nullopt;
     }
     probe->tracee().jumpTo(statementStart(*function, instruction));

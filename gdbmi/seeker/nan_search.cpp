@@ -132,11 +132,11 @@ Address NanSearch::endOfPause(Probe& probe) {
 std::uint32_t NanSearch::onException(const Hit& hit, Probe& probe, std::uint32_t trapped) {
     Tracee& tracee = probe.tracee();
     const bool other = hit.thread != 0;
-    const user_regs_struct registers = other ? tracee.otherRegisters() : probe.registers();
+    const Registers registers = other ? tracee.otherRegisters() : probe.registers();
     if (m_segment.number != hit.position.at.calls) {
         m_segment = {hit.position.at.calls};
     }
-    const flow::Instruction* instruction = m_code.at(probe.memory(), registers.rip);
+    const flow::Instruction* instruction = m_code.at(probe.memory(), registers.pc());
     const std::vector<flow::Flow> flows =
         instruction != nullptr ? flow::flowsOf(*instruction, other ? tracee.otherMachine() : tracee.machine())
                                : std::vector<flow::Flow>();
@@ -147,13 +147,13 @@ std::uint32_t NanSearch::onException(const Hit& hit, Probe& probe, std::uint32_t
         bad = bad == nullptr && (exceptions & trapped) != 0 ? &one : bad;
     }
     exceptions = exceptions != 0 ? exceptions : flow::kInvalid; // a comparison, or a conversion to an integer
-    std::vector<std::uint32_t>& raised = m_segment.raised[registers.fs_base];
+    std::vector<std::uint32_t>& raised = m_segment.raised[registers.threadPointer()];
     raised.push_back(exceptions);
 
     const Stack stack = m_search.image().unwind(tracee, registers);
     Mark moment = hit.position.at;
     if (tracee.hasThreads()) {
-        moment = inThread(m_segment.number, registers.fs_base)
+        moment = inThread(m_segment.number, registers.threadPointer())
                      .then(exceptionTrigger(trapped),
                            std::uint64_t(std::ranges::count_if(
                                raised, [trapped](std::uint32_t one) { return (one & trapped) != 0; })));

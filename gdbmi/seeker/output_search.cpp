@@ -12,13 +12,13 @@ namespace {
 
 /// The probe is at the entry of write or writev.
 std::string bytesToWrite(const Probe& probe) {
-    const user_regs_struct& call = probe.registers();
+    const Registers& call = probe.registers();
     const ProcessMemory& memory = probe.memory();
-    if (call.orig_rax == SYS_write) {
-        return memory.read(call.rsi, call.rdx);
+    if (call.systemCall() == SYS_write) {
+        return memory.read(call.argument(1), call.argument(2));
     }
     std::string bytes;
-    for (Address part = call.rsi; part < call.rsi + 16 * call.rdx; part += 16) {
+    for (Address part = call.argument(1); part < call.argument(1) + 16 * call.argument(2); part += 16) {
         bytes += memory.read(memory.word(part), memory.word(part + 8));
     }
     return bytes;

@@ -81,11 +81,11 @@ void Slice::giveUp(const Want& want) {
     Leaf leaf = want.leaf;
     const flow::Location at = leaf.operand.cell.address;
     if (flow::isRegister(at)) {
-        constexpr unsigned kFirstDwarfVector = 17;
-        const auto number = unsigned((at - flow::kRegisters) / flow::kRegisterBytes);
+        const auto number = unsigned(
+            (at - (flow::isVector(at) ? flow::vectorRegister(0) : flow::kRegisters)) / flow::kRegisterBytes);
         if (at % flow::kRegisterBytes == 0 && (flow::isGeneral(at) || flow::isVector(at))) {
             leaf.operand.name = m_image.files().variableInRegister(
-                want.pc, flow::isVector(at) ? number - 32 + kFirstDwarfVector : number);
+                want.pc, flow::isVector(at) ? processor::kFirstVector + number : number);
         }
     }
     const bool isIntermediate = flow::isRegister(at) || want.isSpill;
@@ -217,14 +217,14 @@ bool Slice::closesCycle(const Want& want, const Input& input) {
 void Slice::request(const Step& step, Want want) {
     const Part part = want.part;
     if (flow::isRegister(part.at)) {
-        if (part.at != flow::kRsp) {
+        if (part.at != flow::generalRegister(processor::kSp)) {
             push(std::move(want));
         }
         return;
     }
-    const bool onFrame =
-        part.base == flow::kRsp ||
-        (part.base == flow::kRbp && part.at - step.frame.sp + 128 < step.frame.cfa - step.frame.sp + 256);
+    const bool onFrame = part.base == flow::generalRegister(processor::kSp) ||
+                         (part.base == flow::generalRegister(processor::kFramePointer) &&
+                          part.at - step.frame.sp + 128 < step.frame.cfa - step.frame.sp + 256);
     for (const flow::Location at : {onFrame ? 0 : part.base, part.index}) {
         if (at != 0) {
             push({{at, 8}, {{Operand::Role::Index, {at, {}}, step.moment}}, step.frame.code});
@@ -264,23 +264,23 @@ void Slice::requestMemory(const Step& step, Want want) {
 }
 
 bool Slice::requestLocal(const Step& step, Want& want) {
-    constexpr Address kRedZone = 128;
     const Address address = want.part.at;
     const Activation* frame = &step.frame;
     while (frame != nullptr && address >= frame->cfa) {
         frame = frame->caller.get();
     }
-    if (address < step.frame.sp - kRedZone || frame == nullptr || frame->cfa == UINT64_MAX) {
+    if (address < step.frame.sp - processor::kRedZone || frame == nullptr || frame->cfa == UINT64_MAX) {
         return false;
     }
     const Function* function = m_image.functionAt(frame->code);
-    const auto variable = function != nullptr && function->isAuthors()
-                              ? m_image.files().localAt({.address = address,
-                                                         .code = frame->code,
-                                                         .frameAddress = frame->cfa,
-                                                         .stackPointer = frame->sp,
-                                                         .framePointer = frame->cfa - 16})
-                              : std::nullopt;
+    const auto variable =
+        function != nullptr && function->isAuthors()
+            ? m_image.files().localAt({.address = address,
+                                       .code = frame->code,
+                                       .frameAddress = frame->cfa,
+                                       .stackPointer = frame->sp,
+                                       .framePointer = frame->cfa - processor::kFrameRecord})
+            : std::nullopt;
     const bool hasReturned = std::ranges::none_of(
         m_frames, [&](const StackFrame& one) { return one.cfa == frame->cfa && one.function == function; });
     Operand& operand = want.leaf.operand;

@@ -12,16 +12,18 @@ constexpr int kMostIterations = 48;
 /// in tables, and return constants for bad arguments.
 std::vector<flow::Flow> mathFlows(std::span<const Step> steps, Address cfa) {
     constexpr Address kOwnStack = 1 << 16;
+    const flow::Location integer = flow::generalRegister(processor::kFirstArgument);
     const flow::Location candidates[] = {flow::vectorRegister(0), flow::vectorRegister(1),
-                                         flow::vectorRegister(2), flow::vectorRegister(3), flow::kRdi};
+                                         flow::vectorRegister(2), flow::vectorRegister(3), integer};
     std::map<flow::Location, flow::Part> arguments;
     std::set<flow::Location> overwritten;
-    std::vector<flow::Part> results{
-        {flow::vectorRegister(0), 8}, {flow::vectorRegister(1), 8}, {flow::kRax, 8}};
+    std::vector<flow::Part> results{{flow::vectorRegister(0), 8},
+                                    {flow::vectorRegister(1), 8},
+                                    {flow::generalRegister(processor::kResult), 8}};
     for (const Step& step : steps) {
         for (const flow::Flow& one : step.flows) {
             for (const flow::Part& source : one.from) {
-                const bool isPointer = source.at == flow::kRdi && source.size == 8;
+                const bool isPointer = source.at == integer && source.size == 8;
                 if (std::ranges::count(candidates, source.at) != 0 && !overwritten.contains(source.at) &&
                     !isPointer) {
                     flow::Part& argument = arguments.try_emplace(source.at, source.piece(0, 8)).first->second;
@@ -80,7 +82,7 @@ bool StepRecorder::isTooLong(const Call& call) const {
 
 void StepRecorder::leaveReturnedCalls() {
     std::vector<Step>& steps = m_trace.steps;
-    for (; m_calls.size() > 1 && m_calls.back().cfa <= m_probe.registers().rsp; m_calls.pop_back()) {
+    for (; m_calls.size() > 1 && m_calls.back().cfa <= m_probe.registers().sp(); m_calls.pop_back()) {
         if (const Call& call = m_calls.back(); call.math && call.step) {
             const std::size_t first = *call.step;
             steps[first].flows = mathFlows(std::span(steps).subspan(first + 1), call.cfa);
@@ -123,7 +125,7 @@ std::optional<Hit> StepRecorder::record(const Position& from, const Mark& to) {
 
 const flow::Instruction* StepRecorder::addStep(const Hit& hit) {
     const Address pc = hit.trigger.address;
-    const Address sp = m_probe.registers().rsp;
+    const Address sp = m_probe.registers().sp();
     Call& call = m_calls.back();
     if (!m_trace.steps.empty()) {
         const Activation& before = m_trace.steps.back().frame;
@@ -181,7 +183,7 @@ std::optional<Position> StepRecorder::leaveOutCall(const Hit& hit, const Mark& t
 std::optional<Position> StepRecorder::runTo(Address pc, Address sp, const Position& from, const Mark& to) {
     Walk walk(m_probe, from, to, {{pc}});
     while (const auto hit = walk.next()) {
-        if (m_probe.registers().rsp >= sp) {
+        if (m_probe.registers().sp() >= sp) {
             return hit->position;
         }
     }

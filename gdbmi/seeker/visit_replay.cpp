@@ -18,7 +18,7 @@ namespace {
 VisitValue evaluateAt(const expression::Evaluator& evaluator, const Tracee& tracee, bool other) {
     using Kind = VisitValue::Kind;
     const expression::ThreadView view{
-        other ? inDwarfOrder(tracee.otherRegisters()) : tracee.dwarfRegisters(),
+        (other ? tracee.otherRegisters() : tracee.registers()).inDwarfOrder(),
         [&tracee, other](unsigned number) {
             constexpr std::uint64_t kBytes = 16;
             return (other ? tracee.otherMachine() : tracee.machine())
@@ -77,7 +77,7 @@ bool VisitReplay::observe(const Window& window, const std::vector<Address>& addr
                           const Visitor& visitor) {
     const auto probe = m_replays.reach(window.from.at);
     Tracee& tracee = probe->tracee();
-    const Address mainThread = tracee.followsWorker() ? 0 : probe->registers().fs_base;
+    const Address mainThread = tracee.followsWorker() ? 0 : probe->registers().threadPointer();
     std::map<Address, std::uint64_t> counts; // in this segment, by thread
     std::uint64_t segment = 0;
     if (!allThreads && tracee.hasThreads()) {
@@ -95,7 +95,7 @@ bool VisitReplay::observe(const Window& window, const std::vector<Address>& addr
             counts.clear();
         }
         const bool other = hit->threadPc != 0;
-        const Address pointer = other ? hit->thread : probe->registers().fs_base;
+        const Address pointer = other ? hit->thread : probe->registers().threadPointer();
         ThreadVisit found{pointer == mainThread ? 0 : pointer, {0, probe->event(), hit->trigger.address}};
         const std::uint64_t count = ++counts[pointer];
         found.visit.moment =
@@ -151,7 +151,7 @@ void VisitReplay::findAll(const Window& window, const Visitor& visitor) {
 
 void VisitReplay::evaluateInGdb(const Window& window, std::vector<ThreadVisit>& visits) {
     const auto probe = m_replays.reach(window.from.at);
-    const Address mainThread = probe->registers().fs_base;
+    const Address mainThread = probe->registers().threadPointer();
     probe->replay().probe.beforeCall = window.to.calls + 1;
     const ExchangeFile file;
     std::ofstream(file.path()) << m_request.expression;

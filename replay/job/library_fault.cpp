@@ -1,6 +1,7 @@
 #include "replay/job/library_fault.h"
 
 #include "gdbmi/gdb/gdb_session.h"
+#include "gdbmi/processor/processor.h"
 #include "replay/describe/signals.h"
 #include "replay/job/rank_process.h"
 
@@ -20,13 +21,14 @@ void askFaultyPart(RankProcess& rank, const std::function<void(trace::LibraryPar
     const QString command =
         QStringLiteral(
             "with language c -- thread apply %1 -q printf \"%d\\n\", "
-            "(unsigned long)$pc - %2 < %3 || *(unsigned long*)$sp - %2 < %3 ? "
+            "(unsigned long)$pc - %2 < %3 || %5 - %2 < %3 ? "
             "((long (*)(long, long, long, long, long))stopline_faulty_part)(%4, $_siginfo.si_code, "
             "(long)$_siginfo._sifields._sigfault.si_addr, (long)$pc, (long)$sp) : 0")
             .arg(rank.thread())
             .arg(base)
             .arg(kMostLibraryBytes)
-            .arg(signal);
+            .arg(signal)
+            .arg(QLatin1StringView(processor::kReturnAddress));
     rank.gdb()->console(command, [done](const Result<QString>& answer) {
         const uint part = answer ? answer.value().trimmed().toUInt() : 0;
         done(part < trace::kFaultWords.size() ? trace::LibraryPart(part) : trace::LibraryPart::None);

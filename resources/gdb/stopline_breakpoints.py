@@ -6,9 +6,8 @@ from typing import Any, Dict, Iterator, Optional, Set, Tuple
 import gdb  # type: ignore
 
 from stopline_fortran import evaluate
+from stopline_processor import RED_ZONE, argument
 
-_ARGUMENT_REGISTERS = ("rdi", "rsi", "rdx", "rcx", "r8", "r9")
-_RED_ZONE = 128
 # An element of the array viewer, in any language.
 PLAIN_MEMORY = re.compile(r"\*\((unsigned )?(char|short|int|long|float|double)\*\)(0x[0-9a-f]+)")
 C_SIZES = {"char": 1, "short": 2, "int": 4, "long": 8, "float": 4, "double": 8}
@@ -60,15 +59,7 @@ gdb.events.stop.connect(lambda _event: _reached.clear())
 
 def _arguments(mask: int) -> Iterator[int]:
     """The int arguments whose bits are set, at the first instruction of a function."""
-    frame = gdb.newest_frame()
-    for index in range(mask.bit_length()):
-        if not mask >> index & 1:
-            continue
-        if index < len(_ARGUMENT_REGISTERS):
-            yield int(frame.read_register(_ARGUMENT_REGISTERS[index])) & 0xFFFFFFFF
-        else:
-            slot = int(frame.read_register("rsp")) + 8 * (index - len(_ARGUMENT_REGISTERS) + 1)
-            yield int.from_bytes(bytes(gdb.selected_inferior().read_memory(slot, 4)), "little")
+    return (argument(index) & 0xFFFFFFFF for index in range(mask.bit_length()) if mask >> index & 1)
 
 
 def _select_program_frame() -> None:
@@ -151,6 +142,6 @@ def locate(expression: str) -> Dict[str, Any]:
     count = kind.sizeof // element.sizeof if name else kind.sizeof
     frame = gdb.selected_frame()
     caller = frame.older()
-    local = caller and int(frame.read_register("sp")) - _RED_ZONE <= address < int(caller.read_register("sp"))
+    local = caller and int(frame.read_register("sp")) - RED_ZONE <= address < int(caller.read_register("sp"))
     return {"memory": f"*({name or 'unsigned char'}*){address:#x}" + (f"@{count}" if count > 1 else ""),
             "bytes": kind.sizeof, "address": address, "local": bool(local) and expression.isidentifier()}

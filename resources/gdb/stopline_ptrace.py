@@ -3,6 +3,7 @@
 gdb's calls are not safe at any instruction: before version 14 they lose the AVX-512 registers on AMD processors, and
 fail on those with AMX. They also deliver pending signals.
 """
+import array
 import contextlib
 import ctypes
 import os
@@ -10,20 +11,14 @@ import signal
 import time
 from typing import Any
 
-import gdb  # type: ignore
+import stopline_processor as processor
 
-_CONTINUE, _GET_REGISTERS, _SET_REGISTERS = 7, 12, 13
+_CONTINUE, _GENERAL_SET = 7, 1
 _GET_SIGNAL, _SET_SIGNAL, _GET_SET, _SET_SET, _GET_MASK, _SET_MASK = 0x4202, 0x4203, 0x4204, 0x4205, 0x420A, 0x420B
-_EXTENDED_STATE = 0x202
-_RAX, _ORIG_RAX, _RIP, _FLAGS, _RSP = 10, 15, 16, 18, 19
-_TRAP_AND_DIRECTION_FLAGS = 0x500
-_RED_ZONE = 128
 _ALL_THREADS = 0x40000000
-_SYS_TGKILL = 234
 _SECONDS = 30
 
 _libc = ctypes.CDLL(None, use_errno=True)
-_Registers = ctypes.c_uint64 * 27
 
 
 def _ptrace(request: int, thread: int, address: int, data: Any) -> None:
@@ -32,17 +27,16 @@ def _ptrace(request: int, thread: int, address: int, data: Any) -> None:
         raise ValueError(f"The thread cannot be made to call a function: {os.strerror(ctypes.get_errno())}.")
 
 
-def extended_state(thread: int) -> bytes:
-    """The floating-point and vector registers, in the processor's XSAVE format."""
+def register_set(thread: int, number: int) -> bytes:
     state = ctypes.create_string_buffer(1 << 16)
     vector = (ctypes.c_uint64 * 2)(ctypes.addressof(state), len(state))
-    _ptrace(_GET_SET, thread, _EXTENDED_STATE, vector)
+    _ptrace(_GET_SET, thread, number, vector)
     return state.raw[:vector[1]]
 
 
-def set_extended_state(thread: int, contents: bytes) -> None:
+def set_register_set(thread: int, number: int, contents: bytes) -> None:
     state = ctypes.create_string_buffer(contents, len(contents))
-    _ptrace(_SET_SET, thread, _EXTENDED_STATE, (ctypes.c_uint64 * 2)(ctypes.addressof(state), len(state)))
+    _ptrace(_SET_SET, thread, number, (ctypes.c_uint64 * 2)(ctypes.addressof(state), len(state)))
 
 
 def block_signals(thread: int) -> int:
@@ -68,7 +62,7 @@ def _run_to_trap(process: int, thread: int) -> bool:
         if seen is None:
             if not late and time.monotonic() > deadline:
                 late = True
-                _libc.syscall(_SYS_TGKILL, process, thread, signal.SIGSTOP)
+                _libc.syscall(processor.SYS_TGKILL, process, thread, signal.SIGSTOP)
             time.sleep(0.0005)
         elif seen.si_code != os.CLD_TRAPPED:
             return False
@@ -77,33 +71,28 @@ def _run_to_trap(process: int, thread: int) -> bool:
             _ptrace(_CONTINUE, thread, 0, None)
         else:
             if paused:
-                _libc.syscall(_SYS_TGKILL, process, thread, signal.SIGSTOP)
+                _libc.syscall(processor.SYS_TGKILL, process, thread, signal.SIGSTOP)
             return seen.si_status == signal.SIGTRAP
 
 
 def call(thread: Any, function: int, trap: int) -> int:
     """The function has no arguments, and returns to the breakpoint instruction at `trap`."""
     process, number, _ = thread.ptid
-    registers, signal_info = _Registers(), ctypes.create_string_buffer(128)
-    _ptrace(_GET_REGISTERS, number, 0, registers)
-    state = extended_state(number)
+    signal_info = ctypes.create_string_buffer(128)
+    saved = {kind: register_set(number, kind) for kind in (_GENERAL_SET, processor.VECTOR_SET)}
     with contextlib.suppress(ValueError):  # a process that was stopped before gdb attached has none
         _ptrace(_GET_SIGNAL, number, 0, signal_info)
 
-    entry = _Registers(*registers)
-    entry[_RSP] = (registers[_RSP] - _RED_ZONE) // 16 * 16 - 8
-    entry[_RIP], entry[_ORIG_RAX] = function, 2 ** 64 - 1
-    entry[_FLAGS] &= ~_TRAP_AND_DIRECTION_FLAGS
-    gdb.selected_inferior().write_memory(entry[_RSP], trap.to_bytes(8, "little"))
+    entry = array.array("Q", saved[_GENERAL_SET])
+    processor.enter_call(entry, function, trap)
     mask = block_signals(number)
     try:
-        _ptrace(_SET_REGISTERS, number, 0, entry)
+        set_register_set(number, _GENERAL_SET, entry.tobytes())
         if not _run_to_trap(process, number):
             raise ValueError("The interpreter cannot be asked at this instruction. Let the rank run on a little.")
-        _ptrace(_GET_REGISTERS, number, 0, entry)
-        return int(entry[_RAX])
+        return array.array("Q", register_set(number, _GENERAL_SET))[processor.RESULT]
     finally:
-        _ptrace(_SET_REGISTERS, number, 0, registers)
-        set_extended_state(number, state)
+        for kind, contents in saved.items():
+            set_register_set(number, kind, contents)
         set_signal_mask(number, mask)
         _ptrace(_SET_SIGNAL, number, 0, signal_info)

@@ -6,6 +6,8 @@ from typing import Any, Dict, Iterator, List, Optional, Tuple
 
 import gdb  # type: ignore
 
+from stopline_processor import argument
+
 _MAX_FRAMES = 256
 _MAX_VALUE = 1024
 
@@ -38,7 +40,7 @@ def _exception() -> Optional[Any]:
     frame = gdb.newest_frame()
     if frame.pc() != int(gdb.parse_and_eval("&PyErr_Display")):
         return None
-    return _cast(frame.read_register("rsi"), "PyBaseExceptionObject")
+    return _cast(gdb.Value(argument(1)), "PyBaseExceptionObject")
 
 
 def _walk() -> Iterator[Tuple[Any, int]]:

@@ -5,6 +5,8 @@ import signal
 
 import gdb  # type: ignore
 
+from stopline_processor import in_system_call
+
 
 def begin(stop_address: str, thread: int, undelivered: str) -> int:
     """Returns this gdb's number of the thread that was stopped at the address, or 0 if none is there."""
@@ -26,4 +28,4 @@ def unseen_breakpoint() -> str:
     """The address of a breakpoint that the selected thread has just reached. `continue` would step over it."""
     frame = gdb.newest_frame()
     listed = re.search(rf"\by\s+0x0*{frame.pc():x}\b", gdb.execute("info breakpoints", to_string=True))
-    return hex(frame.pc()) if listed and int(frame.read_register("orig_rax")) < 0 else ""
+    return hex(frame.pc()) if listed and not in_system_call() else ""

@@ -5,6 +5,8 @@ from typing import List, Tuple
 
 import gdb  # type: ignore
 
+from stopline_processor import thread_pointer
+
 # The numbers of seek::VisitValue::Kind.
 _MISSING, _SIGNED, _UNSIGNED, _FLOAT, _DOUBLE, _TEXT = range(6)
 _INTEGERS = (gdb.TYPE_CODE_INT, gdb.TYPE_CODE_CHAR, gdb.TYPE_CODE_BOOL, gdb.TYPE_CODE_ENUM, gdb.TYPE_CODE_PTR)
@@ -45,8 +47,7 @@ class _Visits:
         self.done = False
 
     def add(self) -> None:
-        frame = gdb.newest_frame()
-        place = _word(int(frame.read_register("fs_base"))) + _word(frame.pc())
+        place = _word(thread_pointer()) + _word(gdb.newest_frame().pc())
         try:
             kind, bits, text = _evaluate(self.expression)
         except gdb.error as error:

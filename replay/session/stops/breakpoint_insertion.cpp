@@ -182,8 +182,8 @@ void watchExpression(RankProcess* process, const InsertRequest& request,
                         return;
                     }
                     const QJsonValue& place = found.value();
-                    const int registers =
-                        int(std::min<qint64>((place[u"bytes"].toInteger() + 7) / 8, kDebugRegisters + 1));
+                    const int registers = int(std::min<qint64>((place[u"bytes"].toInteger() + 7) / 8,
+                                                               qint64(processor::kDebugRegisters) + 1));
                     const auto address = quint64(place[u"address"].toInteger());
                     translateWatch(gdb, request, seek::Query::Kind::ToLive, address, [=](quint64 live) {
                         watchMemory(gdb, scope, request,

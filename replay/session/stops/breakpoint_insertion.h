@@ -1,6 +1,7 @@
 // Turns one user breakpoint into breakpoints of one gdb.
 #pragma once
 
+#include "gdbmi/processor/processor.h"
 #include "replay/job/rank_process.h"
 #include "replay/session/api/session_types.h"
 
@@ -24,14 +25,12 @@ struct WatchedMemory {
     quint64 liveAddress = 0; ///< a heap block can lie elsewhere in a past process
 };
 
-inline constexpr int kDebugRegisters = 4;
-
 struct InsertRequest {
     int id = 0;
     BreakpointSpec spec;
     int frame = -1;       ///< of a watched expression; negative means the program's innermost one
     WatchedMemory memory; ///< from an earlier process of the rank, if any
-    int freeRegisters = kDebugRegisters;
+    int freeRegisters = int(processor::kDebugRegisters);
     RankProcess* live = nullptr; ///< of a past process
 };
 

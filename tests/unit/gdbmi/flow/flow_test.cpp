@@ -1,7 +1,8 @@
 // Compares the flows of instructions with what the processor does.
 #include "gdbmi/flow/arithmetic.h"
+#include "gdbmi/probe/hardware.h"
 #include "gdbmi/probe/ptrace_calls.h"
-#include "gdbmi/probe/thread_machine.h"
+#include "gdbmi/x86_64/flow/flow_builder.h"
 
 #include <gtest/gtest.h>
 
@@ -103,7 +104,7 @@ using seek::checkedPtrace;
 class Stepper {
   public:
     explicit Stepper(void (*block)(double*)) : m_pid(start(block)), m_memory(m_pid) {
-        while (registers().rip != reinterpret_cast<std::uint64_t>(block)) {
+        while (registers().pc() != reinterpret_cast<std::uint64_t>(block)) {
             step();
         }
     }
@@ -118,8 +119,8 @@ class Stepper {
         checkedPtrace({PTRACE_SINGLESTEP, m_pid});
         ::waitpid(m_pid, nullptr, 0);
     }
-    [[nodiscard]] user_regs_struct registers() const {
-        user_regs_struct all{};
+    [[nodiscard]] seek::Registers registers() const {
+        seek::Registers all;
         checkedPtrace({PTRACE_GETREGS, m_pid, &all});
         return all;
     }
@@ -156,10 +157,10 @@ void expectFlowsOfProcessor(void (*block)(double*), int leastInstructions) {
                                     {kRdx, 8},
                                     {vectorRegister(0), 64},
                                     {vectorRegister(18), 64},
-                                    {child.registers().rdi, 512}};
+                                    {child.registers().argument(0), 512}};
     for (int count = 0;; ++count) {
-        const std::uint64_t pc = child.registers().rip;
-        const auto instruction = decoder.decode(child.machine().read(pc, kLongestInstruction), pc);
+        const std::uint64_t pc = child.registers().pc();
+        const auto instruction = decoder.decode(child.machine().read(pc, processor::kLongestInstruction), pc);
         ASSERT_TRUE(instruction) << "instruction " << count;
         if (instruction->name == "int3") {
             EXPECT_GE(count, leastInstructions);

@@ -1,4 +1,4 @@
-#include "gdbmi/flow/instruction.h"
+#include "gdbmi/x86_64/flow/flow_builder.h"
 
 #include <capstone.h>
 
@@ -36,7 +36,7 @@ Argument registerArgument(unsigned id) {
                                     {X86_REG_XMM0, 32, vectorRegister(0), 16},
                                     {X86_REG_YMM0, 32, vectorRegister(0), 32},
                                     {X86_REG_ZMM0, 32, vectorRegister(0), 64},
-                                    {X86_REG_K0, 8, maskRegister(0), 8},
+                                    {X86_REG_K0, 8, kFirstMask, 8},
                                     {X86_REG_EFLAGS, 1, kFlags, 8}};
     for (const Family& family : kFamilies) {
         if (id - family.first < family.count) {
@@ -113,6 +113,7 @@ std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t 
     result.next = address + decoded->size;
     result.name = mnemonic.substr(mnemonic.rfind(' ') + 1);
     result.branch = branchOf(result.name);
+    result.fallsThrough = result.name != "jmp" && result.branch != Instruction::Branch::Return;
     result.repeated = mnemonic.starts_with("rep") && result.branch == Instruction::Branch::None;
     result.zeroesMasked = operands.find("{z}") != std::string_view::npos;
     const bool masked = operands.find("{k") != std::string_view::npos;
@@ -131,6 +132,19 @@ std::optional<Instruction> Decoder::decode(std::string_view code, std::uint64_t 
     std::transform(detail.regs_write, detail.regs_write + detail.regs_write_count,
                    std::back_inserter(result.implicitWrites), registerArgument);
     return result;
+}
+
+std::uint64_t Decoder::callBefore(std::string_view code, std::uint64_t end) const {
+    for (const std::size_t length : {5, 6, 7, 3, 2, 4}) { // the common forms first
+        const auto call =
+            length < code.size() ? decode(code.substr(code.size() - length), end - length) : std::nullopt;
+        if (call && call->branch == Instruction::Branch::Call && call->next == end) {
+            // An indirect call also decodes without the prefix that selects r8 to r15.
+            const std::string_view start = code.substr(code.size() - length - 1, 2);
+            return call->address - (start[0] >= 0x41 && start[0] <= 0x43 && start[1] == '\xff' ? 1 : 0);
+        }
+    }
+    return 0;
 }
 
 } // namespace stopline::flow

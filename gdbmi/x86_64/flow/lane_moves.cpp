@@ -1,4 +1,4 @@
-#include "gdbmi/flow/lane_moves.h"
+#include "gdbmi/x86_64/flow/flow_builder.h"
 
 #include <functional>
 

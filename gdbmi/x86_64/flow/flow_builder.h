@@ -6,6 +6,10 @@
 
 namespace stopline::flow {
 
+inline constexpr Location kRax = generalRegister(0), kRcx = generalRegister(2), kRdx = generalRegister(1),
+                          kRbp = generalRegister(6), kRsp = generalRegister(7), kFlags = generalRegister(32),
+                          kThreadPointer = generalRegister(33), kFirstMask = generalRegister(40);
+
 /// Resolves the arguments of one instruction and collects its flows. It applies the rules that hold for all
 /// instructions: the zeroing of upper halves, and the masks and broadcasts of AVX-512.
 class FlowBuilder {
@@ -55,5 +59,12 @@ class FlowBuilder {
 
 /// Bytes of an element: `suffix` is b, w, d or q, or ends in ss, ps, sd or pd. Otherwise 0.
 [[nodiscard]] std::uint64_t elementBytes(std::string_view suffix);
+
+/// For an instruction without vector registers.
+void addIntegerFlows(FlowBuilder& builder);
+/// For a vector instruction that only moves elements. False if it is none that is known.
+[[nodiscard]] bool addLaneMoves(FlowBuilder& builder);
+/// For a vector instruction that computes. False if it is none that is known.
+[[nodiscard]] bool addLaneOperations(FlowBuilder& builder);
 
 } // namespace stopline::flow

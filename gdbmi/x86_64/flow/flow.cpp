@@ -1,8 +1,4 @@
-#include "gdbmi/flow/flow.h"
-
-#include "gdbmi/flow/integer_flows.h"
-#include "gdbmi/flow/lane_moves.h"
-#include "gdbmi/flow/lane_operations.h"
+#include "gdbmi/x86_64/flow/flow_builder.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "gdbmi/flow/integer_flows.h"
+#include "gdbmi/x86_64/flow/flow_builder.h"
 
 #include <algorithm>
 

@@ -4,7 +4,8 @@ from typing import Any, Dict, Set
 
 import gdb  # type: ignore
 
-from stopline_ptrace import extended_state, set_extended_state
+from stopline_processor import VECTOR_SET
+from stopline_ptrace import register_set, set_register_set
 
 _IN_USE = 512  # the offset of the first byte of XSTATE_BV
 _AVX512_BITS = 0xE0
@@ -17,10 +18,10 @@ _calling: Set[int] = set()
 def _restore(thread: int) -> None:
     """Leaves the older registers, which hold the call's result or the user's assignments."""
     with contextlib.suppress(ValueError):  # the thread has ended
-        saved, state = _saved[thread], bytearray(extended_state(thread))
+        saved, state = _saved[thread], bytearray(register_set(thread, VECTOR_SET))
         state[_IN_USE] = state[_IN_USE] & ~_AVX512_BITS | saved[_IN_USE] & _AVX512_BITS
         state[_AFTER_AVX:] = saved[_AFTER_AVX:]
-        set_extended_state(thread, bytes(state))
+        set_register_set(thread, VECTOR_SET, bytes(state))
 
 
 def on_call(event: Any) -> None:
@@ -30,7 +31,7 @@ def on_call(event: Any) -> None:
         # While a condition is evaluated, the thread counts as running, and an earlier state is out of date.
         if thread not in _saved or gdb.selected_thread().is_running():
             with contextlib.suppress(ValueError):
-                _saved[thread] = extended_state(thread)
+                _saved[thread] = register_set(thread, VECTOR_SET)
     else:
         _calling.discard(thread)
         if thread in _saved:

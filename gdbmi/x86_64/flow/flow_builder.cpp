@@ -1,4 +1,4 @@
-#include "gdbmi/flow/flow_builder.h"
+#include "gdbmi/x86_64/flow/flow_builder.h"
 
 #include <algorithm>
 

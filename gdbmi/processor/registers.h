@@ -1,0 +1,47 @@
+#pragma once
+
+#include "gdbmi/processor/processor.h"
+
+#include <optional>
+#include <sys/procfs.h>
+#include <vector>
+
+namespace stopline::processor {
+
+/// The general registers of a stopped thread, as ptrace transfers them in the set NT_PRSTATUS.
+struct Registers {
+    // The names, for the searches that do not use the functions yet.
+    union {
+        elf_gregset_t words{};
+        __extension__ struct {
+            Word before[12], rdx, rsi, rdi, call, rip, cs, flags, rsp, ss, fs_base;
+        };
+    };
+    operator user_regs_struct() const { return __builtin_bit_cast(user_regs_struct, words); }
+
+    [[nodiscard]] Word pc() const;
+    [[nodiscard]] Word sp() const { return inDwarfOrder()[kSp]; }
+    [[nodiscard]] Word threadPointer() const;
+    /// The general registers, and then the pc.
+    [[nodiscard]] std::vector<Word> inDwarfOrder() const;
+    /// One of the first three, at the entry of a function or of a system call.
+    [[nodiscard]] Word argument(unsigned index) const;
+    /// Its number; negative outside a system call.
+    [[nodiscard]] long systemCall() const;
+    [[nodiscard]] bool entersSystemCall() const;
+    /// The next instruction ignores hardware breakpoints, as it does after a hit.
+    [[nodiscard]] bool passesHardwareBreakpoint() const;
+    void passHardwareBreakpoint();
+    void setPc(Word pc);
+};
+
+// For a thread that a dead gdb has left. The caller traces it, and writes its registers back.
+
+/// Ends its single step, and switches its debug registers off.
+void endDebugging(int thread, Registers& registers);
+/// Returns from a SIGTRAP handler that has not begun, and tells whether kBreakpoint has raised the signal.
+[[nodiscard]] std::optional<bool> returnFromTrapHandler(int thread, Registers& registers);
+/// An instruction that starts with this byte can end within kTrapDistance.
+[[nodiscard]] bool isShortInstruction(std::uint8_t byte);
+
+} // namespace stopline::processor

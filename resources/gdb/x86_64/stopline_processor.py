@@ -1,0 +1,47 @@
+"""The processor, as the other helpers see it. Registers are those of the newest frame."""
+import re
+from typing import Any
+
+import gdb  # type: ignore
+
+DWARF_REGISTERS = ["rax", "rdx", "rcx", "rbx", "rsi", "rdi", "rbp", "rsp"] + [f"r{number}" for number in range(8, 16)]
+RED_ZONE = 128
+SYS_TGKILL = 234
+# ptrace's set of the floating-point and vector registers, and the place of a result in its general set.
+VECTOR_SET, RESULT = 0x202, 10
+_ORIG_RAX, _RIP, _FLAGS, _RSP = 15, 16, 18, 19
+_TRAP_AND_DIRECTION_FLAGS = 0x500
+_ARGUMENTS = ("rdi", "rsi", "rdx", "rcx", "r8", "r9")
+
+
+def register(name: str) -> int:
+    return int(gdb.newest_frame().read_register(name)) % 2 ** 64
+
+
+def thread_pointer() -> int:
+    return register("fs_base")
+
+
+def in_system_call() -> bool:
+    return register("orig_rax") < 2 ** 63
+
+
+def argument(index: int) -> int:
+    """An integer or pointer, at the first instruction of a function."""
+    if index < len(_ARGUMENTS):
+        return register(_ARGUMENTS[index])
+    slot = register("rsp") + 8 * (index - len(_ARGUMENTS) + 1)
+    return int.from_bytes(bytes(gdb.selected_inferior().read_memory(slot, 8)), "little")
+
+
+def is_plain_store(assembly: str) -> bool:
+    """The instruction changes only memory and flags."""
+    return bool(re.match(r"(?!.*%es:)(v?(mask)?mov|v?p?extr|add|sub|inc|dec|and|or|xor|set)", assembly))
+
+
+def enter_call(words: Any, function: int, return_address: int) -> None:
+    """Changes ptrace's general registers, so that the thread calls a function without arguments."""
+    words[_RSP] = (words[_RSP] - RED_ZONE) // 16 * 16 - 8
+    words[_RIP], words[_ORIG_RAX] = function, 2 ** 64 - 1
+    words[_FLAGS] &= ~_TRAP_AND_DIRECTION_FLAGS
+    gdb.selected_inferior().write_memory(words[_RSP], return_address.to_bytes(8, "little"))
