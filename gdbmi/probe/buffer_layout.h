@@ -1,6 +1,6 @@
 #pragma once
 
-#include "gdbmi/protocol/moment.h"
+#include "gdbmi/protocol/mark.h"
 #include "tracelib/format/logs/data_log.h"
 
 #include <optional>

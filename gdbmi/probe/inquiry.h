@@ -10,8 +10,6 @@
 
 namespace stopline::seek {
 
-using Mark = Moment;
-
 /// The text completes "rank N ...".
 struct SearchError : std::runtime_error {
     using std::runtime_error::runtime_error;

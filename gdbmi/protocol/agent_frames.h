@@ -41,15 +41,11 @@ class FrameReader {
     bool next(Frame& frame);
     /// Empty, or why the stream cannot be read any further.
     [[nodiscard]] const std::string& error() const { return m_error; }
-    /// Version that the other side sent in its first frame; 0 before. For the message about a version
-    /// mismatch.
-    [[nodiscard]] std::uint8_t otherVersion() const { return m_otherVersion; }
 
   private:
     std::string m_buffer;
     std::size_t m_used = 0;
     std::uint32_t m_limit;
-    std::uint8_t m_otherVersion = 0;
     std::string m_error;
 };
 

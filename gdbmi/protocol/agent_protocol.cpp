@@ -110,7 +110,7 @@ bool FrameReader::next(Frame& frame) {
     std::memcpy(&header, m_buffer.data() + m_used, sizeof header);
     if (header.magic != kFrameMagic) {
         m_error = "the bytes are no frame of Stopline's agent protocol";
-    } else if (m_otherVersion = header.version; header.version != kProtocolVersion) {
+    } else if (header.version != kProtocolVersion) {
         m_error = "the other side speaks version " + std::to_string(header.version) +
                   " of the agent protocol, this side version " + std::to_string(kProtocolVersion);
     } else if (header.channel < static_cast<std::uint8_t>(Channel::Hello) ||

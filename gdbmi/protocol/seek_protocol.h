@@ -2,7 +2,7 @@
 // relays them to its seeker. The seeker answers them in order.
 #pragma once
 
-#include "gdbmi/protocol/moment.h"
+#include "gdbmi/protocol/mark.h"
 #include "tracelib/format/control/probe_control.h"
 
 #include <string>
@@ -20,36 +20,6 @@ struct QueryContext {
     trace::LogPosition end;
     std::int32_t live = 0; ///< pid; 0: none, as the next one
     std::int32_t past = 0;
-};
-
-/// Memory of the process that the user sees.
-struct Cell {
-    Address address = 0;
-    std::string bytes;
-    auto fields() { return std::tie(address, bytes); }
-};
-
-/// A stop of gdb: the first visit of `pc` with this stack pointer and these cells since the stop before.
-struct Clue {
-    Address pc = 0;
-    Address sp = 0;
-    bool watched = false; ///< the instruction before has changed the first cell
-    std::vector<Cell> cells = {};
-    std::uint64_t assignedStop = 0; ///< its number, if the user assigned to a variable there
-    auto fields() { return std::tie(pc, sp, watched, cells, assignedStop); }
-};
-
-/// How a rank came to its stop.
-struct Trail {
-    Moment known;
-    std::vector<Clue> clues = {}; ///< the stops since
-    bool broken = false;          ///< one of them was no first visit, as after a Pause
-    bool crashed = false;         ///< the rank stands at a faulting instruction
-    // The present state, which identifies the stop if the clues do not.
-    Clue state = {};
-    std::vector<std::uint64_t> registers = {}; ///< rax to r15, in DWARF's order
-    Address thread = 0; ///< the thread pointer of the stopped thread; 0: the main thread
-    auto fields() { return std::tie(known, clues, broken, crashed, state, registers, thread); }
 };
 
 /// A breakpoint or a watchpoint of the user.
@@ -127,31 +97,31 @@ struct NanRange {
 
 struct Query {
     enum class Kind : std::uint8_t {
-        Step, ///< from `trail`, as the next four
+        Step, ///< from `mark`, as the next four
         Next,
         Finish,
         Continue,     ///< to one of the `sites`
         Origin,       ///< of `cell`
-        Operand,      ///< the same for an address in the replays of `trail.known`
+        Operand,      ///< the same for an address in the replays of `mark`
         SentOrigin,   ///< of the `sent` element, which has the size of `cell`
         SentValue,    ///< only the first link of that
-        Nans,         ///< links for the operations in `nans`, up to `trail` if that is a known stop
-        Operation,    ///< the link and the operands of the one at `trail.known`
-        Evaluate,     ///< at `trail`; `text` has the JSON arguments of stopline_calls.evaluate
+        Nans,         ///< links for the operations in `nans`, up to `mark` if that is a known stop
+        Operation,    ///< the link and the operands of the one at `mark`
+        Evaluate,     ///< at `mark`; `text` has the JSON arguments of stopline_calls.evaluate
         WindowOrigin, ///< of the value `cell` in `window`; no links if this rank is not its source
         Payload,      ///< of the call of `sent`
         Stack,        ///< of that call too
         Output,       ///< the line `text` of `stream`
         LastLine,     ///< of a rank that has exited
         Visits,       ///< `text` is an encoded VisitRequest; see visit_protocol.h
-        Checkpoint,   ///< takes one at `trail`, for the stop number `stop`
+        Checkpoint,   ///< takes one at `mark`, for the stop number `stop`
         ToLive,       ///< translates the address of `cell` from the past process to the live one
         ToPast,
         ReadLog, ///< the `range` of `stream`; the agent answers, with the first kept position as `address`
     };
     Kind kind = Kind::Step;
     std::vector<std::string> libraries = {}; ///< the program's own
-    Trail trail = {};
+    Mark mark = {};
     std::vector<Site> sites = {};
     Cell cell = {};
     SentElement sent = {};
@@ -165,14 +135,14 @@ struct Query {
     std::uint64_t term = 0; ///< whose operands to list if the value is a sum, from 1; 0: those of the largest
     LogRange range = {};
     auto fields() {
-        return std::tie(kind, libraries, trail, sites, cell, sent, stop, text, stream, occurrence, nearEvent,
+        return std::tie(kind, libraries, mark, sites, cell, sent, stop, text, stream, occurrence, nearEvent,
                         window, range, nans, term);
     }
 };
 
 /// A moment with its description.
 struct Spot {
-    Moment moment;
+    Mark moment;
     std::uint64_t event = 0;
     Address pc = 0; ///< 0: only the event is known
     std::string file = {};
@@ -219,7 +189,7 @@ struct Operand {
     };
     Role role = Role::Value;
     Cell cell = {};        ///< in the replays of `moment`; the address can be a flow::Location in a register
-    Moment moment = {};    ///< when it was read
+    Mark moment = {};      ///< when it was read
     bool real = false;     ///< it was used as a floating-point number
     bool copied = false;   ///< nothing but copies lie between it and the link's value
     bool atLink = true;    ///< the address means the same at the link, so gdb can name it there

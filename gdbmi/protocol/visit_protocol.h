@@ -2,7 +2,7 @@
 // VisitRequest. Partial answers carry lists of Visit in the order of the run, and the answer a VisitSummary.
 #pragma once
 
-#include "gdbmi/protocol/moment.h"
+#include "gdbmi/protocol/mark.h"
 
 namespace stopline::seek {
 
@@ -11,7 +11,7 @@ struct VisitRequest {
     std::string file; ///< the end of a path
     int line = 0;
     bool untilTrue = false; ///< only the first visit with a value other than 0 is wanted
-    bool exited = false;    ///< the past ends with the rank's log, not at the query's trail
+    bool exited = false;    ///< the past ends with the rank's log, not at the query's mark
     int ranksOnHost = 1;    ///< that are searched at the same time
     std::uint64_t mostVisits = 0;
     auto fields() { return std::tie(expression, file, line, untilTrue, exited, ranksOnHost, mostVisits); }
@@ -37,7 +37,7 @@ struct Visit {
     std::uint64_t event = 0;  ///< the rank's last one before the visit
     Address pc = 0;
     int thread = 0; ///< 0 is the main thread, and the others count up as they first visit the line
-    Moment moment = {};
+    Mark moment = {};
     VisitValue value = {};
     auto fields() { return std::tie(number, event, pc, thread, moment, value); }
 };

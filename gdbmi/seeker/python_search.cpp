@@ -3,7 +3,7 @@
 #include "gdbmi/probe/python_memory.h"
 
 #include <algorithm>
-#include <cstring>
+#include <ranges>
 
 namespace stopline::seek {
 
@@ -68,9 +68,11 @@ Mark PythonSearch::momentOf(const PythonVisit& visit) const {
         .then(Trigger::code(m_lineFunction), visit.number - marks * PythonControl::kLinesPerMark);
 }
 
-Mark PythonSearch::endOfRoute(const std::string& route, std::uint64_t segment) const {
-    trace::PythonRoute wanted{};
-    std::memcpy(&wanted, route.data(), std::min(route.size(), sizeof wanted));
+Mark PythonSearch::endOf(const PythonLine& line, std::uint64_t segment) const {
+    decltype(PythonControl::wanted) wanted{line.event, line.calls, 0, {}};
+    for (const LineHop& hop : line.hops | std::views::take(std::size(wanted.hops))) {
+        wanted.hops[wanted.length++] = {hop.line, hop.visits, hop.fingerprint};
+    }
     if (wanted.length == 0) {
         throw SearchError(
             "has stopped outside its main thread or in a callback of MPI, from where Python lines "

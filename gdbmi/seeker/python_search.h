@@ -18,8 +18,8 @@ class PythonSearch {
     /// Python breakpoints and stops have this address.
     [[nodiscard]] bool isLine(Address address) const { return present() && address == m_lineFunction; }
 
-    /// The stop to which the bytes of a trace::PythonRoute lead.
-    [[nodiscard]] Mark endOfRoute(const std::string& route, std::uint64_t segment) const;
+    /// Counts the lines up to that one, which lies in this segment.
+    [[nodiscard]] Mark endOf(const PythonLine& line, std::uint64_t segment) const;
 
     [[nodiscard]] Spot step(const Mark& from) const;
     /// From the middle of a line, this is the start of that line.

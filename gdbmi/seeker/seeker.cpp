@@ -35,8 +35,7 @@ Answer Seeker::answer(const Query& query) {
     Answer result;
     m_inquiry.doubts.clear();
     m_inquiry.passes = 0;
-    STOPLINE_LOG("query ", m_inquiry.context.number, " of kind ", query.kind, " from ",
-                 query.trail.known.text(), " with ", query.trail.clues.size(), " clues");
+    STOPLINE_LOG("query ", m_inquiry.context.number, " of kind ", query.kind, " from ", query.mark.text());
     try {
         m_inquiry.tick();
         perform(query, result);
@@ -80,7 +79,7 @@ void Seeker::perform(const Query& query, Answer& result) {
     if (query.kind < Kind::Checkpoint && query.kind != Kind::Payload && query.kind != Kind::Stack) {
         m_image.readLines(newest, query.libraries, m_inquiry.tick);
     }
-    const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.trail); };
+    const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.mark); };
     switch (query.kind) {
     case Kind::Step:
     case Kind::Next:
@@ -105,17 +104,16 @@ void Seeker::perform(const Query& query, Answer& result) {
         OriginSearch(m_inquiry, m_search, result, query.term).followInWindow(query.window, query.cell.bytes);
         break;
     case Kind::Operand:
-        OriginSearch(m_inquiry, m_search, result, query.term).followOperand(query.trail.known, query.cell);
+        OriginSearch(m_inquiry, m_search, result, query.term).followOperand(query.mark, query.cell);
         break;
     case Kind::Nans:
         NanSearch(m_inquiry, m_search, query.nans, result).run([&] {
-            return query.trail.state.pc != 0 && !query.trail.broken && !query.trail.crashed
-                       ? stop()
-                       : Mark::endOf(context.end.calls);
+            return !query.mark.pending().empty() && query.mark.isTraceable() ? stop()
+                                                                             : Mark::endOf(context.end.calls);
         });
         break;
     case Kind::Operation:
-        OriginSearch(m_inquiry, m_search, result).explainException(query.trail.known);
+        OriginSearch(m_inquiry, m_search, result).explainException(query.mark);
         break;
     case Kind::Evaluate:
         result.spot.moment = stop();

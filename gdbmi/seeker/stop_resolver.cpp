@@ -61,12 +61,12 @@ class StopResolver {
   public:
     StopResolver(Inquiry& inquiry, const HistorySearch& search) : m_inquiry(inquiry), m_search(search) {}
 
-    std::optional<Mark> followClues(const Trail& trail) {
-        Mark moment = trail.known;
+    std::optional<Mark> followClues(const Mark& mark) {
+        Mark moment{mark.calls, mark.hops};
         std::unique_ptr<Probe> probe;
-        for (Clue clue : trail.clues) {
-            if (m_python.isLine(clue.pc) && !clue.cells.empty()) {
-                moment = m_python.endOfRoute(clue.cells.front().bytes, trail.known.calls);
+        for (Stop clue : mark.pending()) {
+            if (clue.python.present) {
+                moment = m_python.endOf(clue.python, mark.calls);
                 continue;
             }
             Trigger trigger = Trigger::code(clue.pc);
@@ -90,29 +90,30 @@ class StopResolver {
         return moment;
     }
 
-    Mark matchState(const Trail& trail) {
+    Mark matchState(const Mark& from, const Stop& stop) {
         constexpr std::uint64_t kRedZone = 128;
         constexpr std::uint64_t kFrameBytes = 512;
-        const Clue& stop = trail.state;
+        constexpr std::size_t kStackPointer = 7;
+        const Address sp = stop.registers.at(kStackPointer);
         if (m_python.present() && m_search.image().functionAt(stop.pc) == nullptr) {
             throw SearchError("has stopped in the middle of a Python line; step to the next line first");
         }
-        std::vector<std::pair<Address, std::uint64_t>> ranges{{stop.sp - kRedZone, kFrameBytes}};
-        for (const Cell& cell : stop.cells) {
+        std::vector<std::pair<Address, std::uint64_t>> ranges{{sp - kRedZone, kFrameBytes}};
+        for (const Cell& cell : stop.variables) {
             ranges.emplace_back(cell.address, (cell.bytes.size() + 3) / 4 * 4);
         }
         const auto stateOf = [&](const std::uint64_t* registers, const ProcessMemory& memory) {
             std::string state(reinterpret_cast<const char*>(registers),
-                              std::min<std::size_t>(trail.registers.size(), 16) * 8);
+                              std::min<std::size_t>(stop.registers.size(), 16) * 8);
             for (const auto& [address, size] : ranges) {
                 state += memory.read(address, size);
             }
             return state;
         };
-        ClosestVisit visits(stateOf(trail.registers.data(), ProcessMemory(m_inquiry.shown())));
+        ClosestVisit visits(stateOf(stop.registers.data(), ProcessMemory(m_inquiry.shown())));
         std::optional<Mark> closest;
-        m_search.forEach(restOfSegment(trail.known), {{{stop.pc}}}, [&](const Hit& hit, Probe& probe) {
-            if (probe.registers().rsp == stop.sp &&
+        m_search.forEach(restOfSegment(from), {{{stop.pc}}}, [&](const Hit& hit, Probe& probe) {
+            if (probe.registers().rsp == sp &&
                 visits.add(stateOf(probe.tracee().dwarfRegisters().data(), probe.memory()))) {
                 closest = hit.position.at;
             }
@@ -130,16 +131,16 @@ class StopResolver {
     }
 
     /// An overrun of a heap block faults at another index if the block lies elsewhere.
-    void checkCrash(const Trail& trail) {
-        const auto probe = m_search.replays().reach(trail.known);
-        if (probe->registers().rip != trail.state.pc) {
+    void checkCrash(const Mark& end, const Stop& stop) {
+        const auto probe = m_search.replays().reach(end);
+        if (probe->registers().rip != stop.pc) {
             throw SearchError("does not crash at the same place in a replay; roll back and run to a "
                               "breakpoint before the crash");
         }
         const auto registers = probe->tracee().dwarfRegisters();
-        for (std::size_t i = 0; i < 2 && i < trail.registers.size(); ++i) {
-            if (registers[i] != trail.registers[i] &&
-                std::max(registers[i], trail.registers[i]) <= UINT32_MAX) {
+        for (std::size_t i = 0; i < 2 && i < stop.registers.size(); ++i) {
+            if (registers[i] != stop.registers[i] &&
+                std::max(registers[i], stop.registers[i]) <= UINT32_MAX) {
                 m_inquiry.doubts.insert(
                     "crashes with other registers in the replay, perhaps in another iteration");
             }
@@ -152,7 +153,7 @@ class StopResolver {
     }
 
     /// Leaves a probe at the match.
-    std::optional<Mark> firstMatch(std::unique_ptr<Probe>& probe, Mark from, const Clue& clue,
+    std::optional<Mark> firstMatch(std::unique_ptr<Probe>& probe, Mark from, const Stop& clue,
                                    const Trigger& trigger) const {
         const auto holds = [&probe](const Cell& cell) {
             return probe->memory().read(cell.address, cell.bytes.size()) == cell.bytes;
@@ -183,9 +184,9 @@ class StopResolver {
     }
 
     /// Moves the clue's heap addresses and pointers into the replays, as they are at the first visit.
-    bool translate(const Mark& from, Clue& clue, Trigger& trigger) const {
+    bool translate(const Mark& from, Stop& clue, Trigger& trigger) const {
         auto probe = m_search.replays().reach(from);
-        if (!firstMatch(probe, from, {clue.pc, clue.sp}, trigger)) {
+        if (!firstMatch(probe, from, {.pc = clue.pc, .sp = clue.sp}, trigger)) {
             return false;
         }
         for (Cell& cell : clue.cells) {
@@ -215,23 +216,26 @@ class StopResolver {
 
 } // namespace
 
-Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Trail& trail) {
+Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Mark& mark) {
     StopResolver resolver(inquiry, search);
-    if (trail.crashed) {
-        resolver.checkCrash(trail);
+    Mark counted{mark.calls, mark.hops};
+    if (mark.pending().empty()) {
+        if (mark.stops.size() > 0 && mark.stops.back().faulted) {
+            resolver.checkCrash(counted, mark.stops.back());
+        }
+        return counted;
     }
-    const bool atPythonLine = PythonSearch(search).isLine(trail.state.pc);
-    if (!atPythonLine && !trail.clues.empty() && trail.state.pc != 0 &&
-        (trail.thread != 0 || changesThread(trail.known))) {
-        Trail own = trail;
-        own.known = trail.thread != 0 ? inThread(trail.known.calls, trail.thread) : Mark{trail.known.calls};
-        return resolver.matchState(own);
+    const Stop& stop = mark.stops.back();
+    const bool hasState = !stop.registers.empty();
+    if (const Address thread = stop.thread.pointer;
+        hasState && !stop.python.present && (thread != 0 || changesThread(counted))) {
+        return resolver.matchState(thread != 0 ? inThread(mark.calls, thread) : Mark{mark.calls}, stop);
     }
-    const auto moment = trail.broken ? std::nullopt : resolver.followClues(trail);
-    if (!moment && trail.state.pc == 0) {
+    const auto moment = mark.isTraceable() ? resolver.followClues(mark) : std::nullopt;
+    if (!moment && !hasState) {
         throw SearchError("does not pass that stop in a replay");
     }
-    return moment ? *moment : resolver.matchState(trail);
+    return moment ? *moment : resolver.matchState(counted, stop);
 }
 
 std::optional<Address> addressInProbe(const Inquiry& inquiry, const ProgramImage& image, const Probe& probe,

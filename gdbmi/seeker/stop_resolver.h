@@ -4,8 +4,8 @@
 
 namespace stopline::seek {
 
-/// Finds the moment at which gdb has stopped the rank.
-[[nodiscard]] Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Trail& trail);
+/// Counts the pending stops of a mark in replays from checkpoints. The result has only hops.
+[[nodiscard]] Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Mark& mark);
 
 /// Where memory of the process that the user sees lies in a probe. `equalBytes` as for relocate().
 [[nodiscard]] std::optional<Address> addressInProbe(const Inquiry& inquiry, const ProgramImage& image,

@@ -253,9 +253,9 @@ void findVisits(Inquiry& inquiry, const HistorySearch& search, const Query& quer
     STOPLINE_LOG("the line has ", code->evaluators.size(), " addresses; ",
                  code->whyGdb.empty() ? "the seeker evaluates" : "gdb evaluates, because " + code->whyGdb);
     const std::uint64_t logged = inquiry.context.end.calls;
-    const Mark end = request.exited                     ? Mark::endOf(logged)
-                     : query.trail.known.calls > logged ? Mark{logged}
-                                                        : resolveStop(inquiry, search, query.trail);
+    const Mark end = request.exited              ? Mark::endOf(logged)
+                     : query.mark.calls > logged ? Mark{logged}
+                                                 : resolveStop(inquiry, search, query.mark);
     VisitSummary summary{code->file, code->line, code->function, 0, 0, {}};
     ParallelVisits(inquiry, search.replays(), *code, request, intervalsBefore(search, end)).run(summary);
     constexpr std::uint64_t kEndOfInit = 2;

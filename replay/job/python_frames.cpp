@@ -3,7 +3,6 @@
 #include "gdbmi/gdb/gdb_requests.h"
 #include "replay/job/user_frames.h"
 #include "replay/symbols/code_owner.h"
-#include "tracelib/format/control/python_control.h"
 
 #include <QFile>
 #include <QRegularExpression>
@@ -14,25 +13,14 @@ using namespace Qt::StringLiterals;
 
 namespace {
 
-constexpr QStringView kRoutePrefix = u"python route ";
-
-/// What the last reading of a stack has said about the stop.
-class PythonStop : public QObject {
-  public:
-    static PythonStop& of(mi::GdbSession& gdb) {
-        auto* stop = gdb.findChild<QObject*>(u"python stop"_s, Qt::FindDirectChildrenOnly);
-        return stop != nullptr ? static_cast<PythonStop&>(*stop) : *new PythonStop(gdb);
+seek::PythonLine lineOfRoute(const QJsonValue& route) {
+    const auto word = [](const QJsonValue& number) { return quint64(number.toInteger()); };
+    seek::PythonLine line{route.isObject(), word(route[u"event"]), word(route[u"calls"])};
+    for (const QJsonValue hop : route[u"hops"].toArray()) {
+        line.hops.push_back({word(hop[0]), word(hop[1]), word(hop[2])});
     }
-
-    QString route;
-    QString problem;
-
-  private:
-    explicit PythonStop(mi::GdbSession& gdb) : QObject(&gdb) {
-        setObjectName(u"python stop"_s);
-        connect(&gdb, &mi::GdbSession::running, this, [this] { route = problem = QString(); });
-    }
-};
+    return line;
+}
 
 /// Keeps the native frames that Python has called: those of MPI, or of the user's extension module.
 QVector<mi::Frame> withPythonFrames(QVector<mi::Frame> frames, const QJsonArray& python) {
@@ -76,42 +64,18 @@ void readSourceStack(RankProcess* process, int thread, int limit,
                 handler(native);
                 return;
             }
-            mi::callHelper(*process->gdb(), {thread, 0}, "python.stack", {},
-                           [process, native, handler](const Result<QJsonValue>& python) {
-                               const QJsonValue found = python ? python.value() : QJsonValue();
-                               if (found[u"exception"].isString()) {
-                                   process->setDetail(u"uncaught "_s + found[u"exception"].toString());
-                               }
-                               PythonStop& stop = PythonStop::of(*process->gdb());
-                               stop.problem = found[u"problem"].toString();
-                               if (found[u"route"].isString()) {
-                                   stop.route = kRoutePrefix.toString() + found[u"route"].toString();
-                               }
-                               const QJsonArray frames = found[u"frames"].toArray();
-                               handler(frames.isEmpty() ? native.value()
-                                                        : withPythonFrames(native.value(), frames));
-                           });
+            mi::callHelper(
+                *process->gdb(), {thread, 0}, "python.stack", {},
+                [process, native, handler](const Result<QJsonValue>& python) {
+                    const QJsonValue found = python ? python.value() : QJsonValue();
+                    if (found[u"exception"].isString()) {
+                        process->setDetail(u"uncaught "_s + found[u"exception"].toString());
+                    }
+                    process->setPythonStop(lineOfRoute(found[u"route"]), found[u"problem"].toString());
+                    const QJsonArray frames = found[u"frames"].toArray();
+                    handler(frames.isEmpty() ? native.value() : withPythonFrames(native.value(), frames));
+                });
         });
-}
-
-QString pythonRouteOf(const RankProcess& process) {
-    return PythonStop::of(*process.gdb()).route;
-}
-
-QString pythonProblemOf(const RankProcess& process) {
-    return PythonStop::of(*process.gdb()).problem;
-}
-
-bool isPythonRoute(const QString& condition) {
-    return condition.startsWith(kRoutePrefix);
-}
-
-QByteArray bytesOfRoute(const QString& condition) {
-    return QByteArray::fromHex(condition.mid(kRoutePrefix.size()).toLatin1());
-}
-
-bool routeHasHops(const QString& condition) {
-    return std::size_t(bytesOfRoute(condition).size()) > offsetof(trace::PythonRoute, hops);
 }
 
 } // namespace stopline::replay

@@ -1,7 +1,6 @@
 #include "replay/job/python_lines.h"
 
 #include "gdbmi/gdb/gdb_requests.h"
-#include "replay/job/python_frames.h"
 #include "replay/job/user_frames.h"
 
 namespace stopline::replay {
@@ -45,9 +44,12 @@ void insertRunToBreakpoint(RankProcess& process, const QString& location, const 
         [gdb = process.gdb(), location, handler] { gdb->insertBreakpoint(location, {}, true, handler); });
 }
 
-void insertRouteEnd(RankProcess& process, const QString& route, const BreakpointHandler& handler) {
-    mi::callHelper(*process.gdb(), {}, "python_lines.follow",
-                   {QString::fromLatin1(bytesOfRoute(route).toHex())},
+void insertLineArrival(RankProcess& process, const seek::PythonLine& line, const BreakpointHandler& handler) {
+    QJsonArray hops;
+    for (const seek::LineHop& hop : line.hops) {
+        hops.append(QJsonArray{qint64(hop.line), qint64(hop.visits), qint64(hop.fingerprint)});
+    }
+    mi::callHelper(*process.gdb(), {}, "python_lines.follow", {qint64(line.event), qint64(line.calls), hops},
                    [handler](const Result<QJsonValue>& reply) { handler(breakpointOfReply(reply)); });
 }
 

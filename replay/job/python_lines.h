@@ -15,8 +15,8 @@ void insertPythonBreakpoint(RankProcess& process, int id, const QString& locatio
                             const BreakpointHandler& handler, const std::function<void()>& otherwise);
 /// A temporary breakpoint at a line of any language.
 void insertRunToBreakpoint(RankProcess& process, const QString& location, const BreakpointHandler& handler);
-/// Stops at the end of a route of pythonRouteOf(). The process must be in the call at which the route starts.
-void insertRouteEnd(RankProcess& process, const QString& route, const BreakpointHandler& handler);
+/// Stops at that execution of a line. The process must be in the call at which its hops start.
+void insertLineArrival(RankProcess& process, const seek::PythonLine& line, const BreakpointHandler& handler);
 /// Stops at an uncaught exception.
 void insertExceptionBreakpoint(mi::GdbSession& gdb, const BreakpointHandler& handler);
 

@@ -209,6 +209,14 @@ quint64 newStopNumber() {
     return ++last;
 }
 
+bool Target::operator==(const Target& other) const {
+    const auto key = [](const Target& one) {
+        return std::tuple(one.place, one.mark.kind, one.why, one.stop, one.alone,
+                          one.mark.kind == Mark::Kind::Code ? one.mark.stops.back().assignment : 0);
+    };
+    return key(*this) == key(other);
+}
+
 void RankProcess::markStop(const Target& stop) {
     if (m_deferred && m_deferred->stopAddress() != 0) { // it has yet to get there
         m_deferred->await([this, stop] { markStop(stop); });
@@ -217,7 +225,7 @@ void RankProcess::markStop(const Target& stop) {
     // A pending signal comes first, and only the main thread can return to its stop.
     const bool restorable = !stoppedByFailure(m_view) && m_thread == 1 && stop.place == m_view.place &&
                             !m_lastStop.afterConditionCall &&
-                            (stop.runOn.kind == RunOn::Kind::Address || m_link->status().replay.inCall);
+                            (stop.mark.kind == Mark::Kind::Code || m_link->status().replay.inCall);
     m_link->markStop(restorable ? stop.stop : 0);
 }
 

@@ -121,6 +121,7 @@ void RankProcess::startGdb(const QString& name) {
     connect(m_gdb, &mi::GdbSession::stateChanged, this, [this](mi::GdbState state) {
         m_gdbRuns = state == mi::GdbState::Dead ? m_gdbRuns : state == mi::GdbState::Running;
     });
+    connect(m_gdb, &mi::GdbSession::running, this, [this] { setPythonStop({}, {}); });
     connect(m_gdb, &mi::GdbSession::stopped, this, &RankProcess::onStopped);
     connect(m_gdb, &mi::GdbSession::exited, this, &RankProcess::onExited);
     connect(m_gdb, &mi::GdbSession::died, this, &RankProcess::onGdbDied);

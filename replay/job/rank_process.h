@@ -4,6 +4,9 @@
 #include "gdbmi/link/agent_link.h"
 #include "gdbmi/gdb/gdb_session.h"
 #include "replay/job/rank_view.h"
+#ifndef Q_MOC_RUN // moc cannot parse <concepts>
+#include "gdbmi/protocol/mark.h"
+#endif
 
 #include <QElapsedTimer>
 #include <QObject>
@@ -19,42 +22,17 @@ namespace stopline::replay {
 
 class DeferredGdb;
 
-/// A variable: the number of its frame among the user's, innermost 0, and its name.
-using FrameVariable = std::pair<int, QString>;
-using FrameValues = std::map<FrameVariable, QString>;
-
-/// How a rank goes on from its arrival at an event to a place between events.
-struct RunOn {
-    enum class Kind {
-        None,    ///< the place is at the event
-        Address, ///< to a code address: the first time that all that is known of the old stop is so again
-        Signal,  ///< until the signal comes again
-        Abort,   ///< until the library's own stop (abort, fatal error, exit without finalize) comes again
-        Exit,    ///< to the end of the program
-        Start,   ///< to the start of main: of where it stood before its first event no more is known
-        Inside,  ///< into the call whose begin is the event, and paused there
-    };
-    Kind kind = Kind::None;
-    quint64 address = 0;
-    int depth = 0;      ///< number of frames on the stack, 0: not compared
-    int ordinal = 1;    ///< of the times that count: where the condition held, at any depth; fewer is too early
-    QString condition;  ///< of the user's breakpoint that stopped it there; empty: none
-    /// Plain values of the innermost frames of the user's at that place: tells the rounds of a loop apart. Empty: not
-    /// compared.
-    FrameValues values;
-    bool counted = false; ///< every visit since the event was a stop, so `ordinal` is exact
-    friend bool operator==(const RunOn&, const RunOn&) = default;
-};
+using seek::Mark;
 
 /// Where a rank is to be brought.
 struct Target {
     Place place;
-    RunOn runOn;
+    Mark mark; ///< where it is after that event
     StopWhy why = StopWhy::Stopline; ///< why it stood there, to be shown again
-    quint64 stop = 0;   ///< names the checkpoint taken when the rank left this stop; 0: none
+    quint64 stop = 0;   ///< names the stop, and the checkpoint taken when the rank left it; 0: none
     bool alone = false; ///< part of a cut that only past processes can hold, because it need not be closed
-    bool sought = false; ///< the seeker has found it, so `runOn.ordinal` is unknown
-    friend bool operator==(const Target&, const Target&) = default;
+    /// The mark of one stop gains facts over time, so the stop's number stands for it.
+    [[nodiscard]] bool operator==(const Target& other) const;
 };
 
 /// For Target::stop.
@@ -88,6 +66,16 @@ class RankProcess : public QObject {
     [[nodiscard]] bool stopped() const { return m_view.phase == RankPhase::Stopped; }
     [[nodiscard]] int thread() const { return m_thread; }
     [[nodiscard]] quint64 stopAddress() const { return m_stopAddress; }
+    /// The facts of the present stop that need no request to gdb. The lines are known once the stack has been read.
+    [[nodiscard]] seek::Stop observedStop() const {
+        return {.pc = m_stopAddress, .thread = m_stoppedThread, .python = m_pythonLine, .line = m_view.location.line};
+    }
+    /// Why the Python frames could not be read at this stop; empty if they could.
+    [[nodiscard]] const QString& pythonProblem() const { return m_pythonProblem; }
+    void setPythonStop(seek::PythonLine line, const QString& problem) {
+        m_pythonLine = std::move(line);
+        m_pythonProblem = problem;
+    }
     [[nodiscard]] const mi::StopEvent& lastStop() const { return m_lastStop; }
     /// The rank is inside a traced call or holds, as its mapping said when it was last read.
     [[nodiscard]] bool insideCall() const { return m_insideCall; }
@@ -241,6 +229,9 @@ class RankProcess : public QObject {
     int m_stopBreakpoint = 0;
     int m_thread = 1;
     quint64 m_stopAddress = 0;
+    seek::ThreadId m_stoppedThread;
+    seek::PythonLine m_pythonLine;
+    QString m_pythonProblem;
     int m_runToBreakpoint = 0;
     int m_startBreakpoint = 0;
     int m_pythonBreakpoint = 0; ///< at an uncaught Python exception

@@ -92,7 +92,8 @@ void RankProcess::onStopped(const mi::StopEvent& event) {
     m_lastStop = event;
     m_view.thread = m_thread = event.threadId > 0 ? event.threadId : 1;
     m_stopAddress = event.frame.address;
-    m_link->pull([this, event](bool ok) {
+    m_stoppedThread = {m_thread == 1 ? 0 : seek::ThreadId::kUnknown, m_thread};
+    const auto pulled = [this, event](bool ok) {
         if (ended()) {
             return;
         }
@@ -101,6 +102,14 @@ void RankProcess::onStopped(const mi::StopEvent& event) {
                 classify(event);
             }
         });
+    };
+    if (m_thread == 1) {
+        m_link->pull(pulled);
+        return;
+    }
+    m_gdb->readNumber(QStringLiteral("$fs_base"), m_thread, 0, [this, pulled](const Result<quint64>& pointer) {
+        m_stoppedThread.pointer = pointer ? pointer.value() : seek::ThreadId::kUnknown;
+        m_link->pull(pulled);
     });
 }
 

@@ -7,7 +7,7 @@ namespace stopline::replay {
 /// The first operation of one rank and source line that has made a NaN or an infinity.
 struct NanOperation {
     OriginLink link; ///< without a target
-    seek::Moment moment;
+    seek::Mark moment;
     quint64 depth = 0; ///< the number of events that happened before it, in all ranks
     bool visited = false;
 };

@@ -1,7 +1,9 @@
 #include "replay/rewind/approach.h"
 
+#include "gdbmi/diagnostics/assertion.h"
 #include "replay/describe/signals.h"
 #include "replay/describe/words.h"
+#include "replay/rewind/arrival_check.h"
 
 #include <algorithm>
 
@@ -22,7 +24,7 @@ Approach::Approach(const Recording& recording, std::vector<Target> targets, QObj
         }
         const Target& spawner = m_targets[std::size_t(job->spawner.value())];
         const bool spawned = spawner.place.event > job->spawnEvent || (spawner.place.event == job->spawnEvent && spawner.place.inside) ||
-                             spawner.runOn.kind == RunOn::Kind::Exit;
+                             spawner.mark.kind == Mark::Kind::Exit;
         if (!spawned) {
             m_travellers[i].leg = Leg::There; // it is not to be yet
         }
@@ -57,16 +59,16 @@ void Approach::addRanks(int count) {
 
 EventIndex Approach::thresholdOf(RankId rank) const {
     const Target& target = targetOf(rank);
-    switch (target.runOn.kind) {
-    case RunOn::Kind::None:
-    case RunOn::Kind::Address:
+    switch (target.mark.kind) {
+    case Mark::Kind::Event:
+    case Mark::Kind::Code:
         return target.place.event.value() == 0 ? kNoThreshold : target.place.event;
-    case RunOn::Kind::Inside: // a guard: it is to block in the call, so its end must not come
-    case RunOn::Kind::Signal:
+    case Mark::Kind::Inside: // a guard: it is to block in the call, so its end must not come
+    case Mark::Kind::Signal:
         return EventIndex(target.place.event.value() + 1);
-    case RunOn::Kind::Abort:
-    case RunOn::Kind::Exit:
-    case RunOn::Kind::Start:
+    case Mark::Kind::Abort:
+    case Mark::Kind::Exit:
+    case Mark::Kind::Start:
         break;
     }
     return kNoThreshold;
@@ -74,7 +76,7 @@ EventIndex Approach::thresholdOf(RankId rank) const {
 
 EventIndex Approach::firstThresholdOf(RankId rank) const {
     const Target& target = targetOf(rank);
-    const bool fails = target.runOn.kind == RunOn::Kind::Abort || target.runOn.kind == RunOn::Kind::Signal;
+    const bool fails = target.mark.kind == Mark::Kind::Abort || target.mark.kind == Mark::Kind::Signal;
     return fails && target.place.event.value() >= 2 ? target.place.event : thresholdOf(rank);
 }
 
@@ -122,10 +124,9 @@ void Approach::continueFrom(const std::vector<RankProcess*>& ranks, const std::v
         traveller.process = rank;
         traveller.still.start();
         const Target& target = targetOf(rank->rank());
-        const bool atPlace = rank->view().place == target.place && target.runOn.kind == RunOn::Kind::None;
+        const bool atPlace = rank->view().place == target.place && target.mark.kind == Mark::Kind::Event;
         if (stays[std::size_t(rank->rank().value())]) {
             traveller.leg = Leg::There;
-            traveller.passes = target.runOn.ordinal;
             continue;
         }
         if (rank->ended() || (atPlace && rank->view().why != StopWhy::Stopline)) {
@@ -153,16 +154,16 @@ void Approach::joined(RankProcess* rank) {
     const Target& target = targetOf(rank->rank());
     if (target.place.event.value() == 0) {
         // One that loads MPI late is known from MPI_Init on: that is as near to its start as it can be held.
-        if (target.runOn.kind == RunOn::Kind::None || !rank->link()->status().mpiLinked) {
+        if (target.mark.kind == Mark::Kind::Event || !rank->link()->status().mpiLinked) {
             rank->keep();
             there(rank);
             return;
         }
-        if (target.runOn.kind == RunOn::Kind::Address) {
+        if (target.mark.kind == Mark::Kind::Code) {
             runOn(rank);
             return;
         }
-        if (target.runOn.kind == RunOn::Kind::Start) {
+        if (target.mark.kind == Mark::Kind::Start) {
             runToMain(rank);
             return;
         }
@@ -193,7 +194,7 @@ void Approach::arrived(RankProcess* rank) {
     }
     Traveller& traveller = of(rank);
     if (traveller.leg == Leg::RunningOn || traveller.leg == Leg::Pausing) {
-        rank->release(); // the guard: atRunOnStop() or stopped() sees where it is
+        rank->release(); // the guard: stopped() sees where it is
         return;
     }
     if (traveller.leg != Leg::Travelling && traveller.leg != Leg::Inside && traveller.leg != Leg::Stuck &&
@@ -226,7 +227,11 @@ void Approach::stopped(RankProcess* rank) {
     const Target& target = targetOf(rank->rank());
     switch (traveller.leg) {
     case Leg::RunningOn:
-        atRunOnStop(rank);
+        if (traveller.follower) {
+            traveller.follower->onStop();
+        } else {
+            view.why == StopWhy::Start ? there(rank) : followed(rank, {MarkFollower::Outcome::Kind::Failed}, stateText(view));
+        }
         return;
     case Leg::Failing:
         if (view.why == StopWhy::Stopline) {
@@ -237,7 +242,7 @@ void Approach::stopped(RankProcess* rank) {
         }
         break;
     case Leg::Releasing:
-        if (target.runOn.kind == RunOn::Kind::Address && view.why == StopWhy::Stopline) {
+        if (target.mark.kind == Mark::Kind::Code && view.why == StopWhy::Stopline) {
             runOn(rank);
             return;
         }
@@ -252,20 +257,20 @@ void Approach::stopped(RankProcess* rank) {
         rank->letGo(); // the recorded run has passed this signal too
         return;
     }
-    const bool signal = target.runOn.kind == RunOn::Kind::Signal && view.why == StopWhy::Signal;
-    const bool abort = target.runOn.kind == RunOn::Kind::Abort &&
+    const bool signal = target.mark.kind == Mark::Kind::Signal && view.why == StopWhy::Signal;
+    const bool abort = target.mark.kind == Mark::Kind::Abort &&
                        (view.why == StopWhy::Abort || view.why == StopWhy::MpiError || view.why == StopWhy::ExitNoFinalize);
     const bool place = view.place == target.place;
     if ((signal || abort) && view.place.event == target.place.event) {
         there(rank);
     } else if (place && (view.why == StopWhy::Stopline || view.why == StopWhy::Paused)) {
         there(rank);
-    } else if (target.runOn.kind == RunOn::Kind::Inside && view.why == StopWhy::Stopline &&
+    } else if (target.mark.kind == Mark::Kind::Inside && view.why == StopWhy::Stopline &&
                view.place.event.value() == target.place.event.value() + 1) {
         // The plan assumes the smallest eager limit. A transport with a larger one completes the send by itself.
         Target& reached = m_targets[std::size_t(rank->rank().value())];
         reached.place = view.place;
-        reached.runOn = {};
+        reached.mark = {};
         m_unblocked << rank->rank();
         there(rank);
     } else if (view.why == StopWhy::Signal && isOwnFault(signalOfName(rank->lastStop().signalName))) {
@@ -294,7 +299,7 @@ void Approach::ended(RankProcess* rank) {
     if (traveller.leg == Leg::There || traveller.leg == Leg::Elsewhere) {
         return;
     }
-    if (targetOf(rank->rank()).runOn.kind == RunOn::Kind::Exit) {
+    if (targetOf(rank->rank()).mark.kind == Mark::Kind::Exit) {
         there(rank);
     } else {
         m_broken = true;
@@ -334,13 +339,100 @@ void Approach::releaseAll() {
     finishIfDone();
 }
 
+void Approach::runOnFrom(const std::vector<RankProcess*>& ranks) {
+    m_released = true;
+    for (Traveller& traveller : m_travellers) {
+        traveller.leg = Leg::There;
+    }
+    for (RankProcess* rank : ranks) {
+        of(rank).process = rank;
+        if (targetOf(rank->rank()).mark.kind == Mark::Kind::Signal) {
+            of(rank).leg = Leg::Failing;
+            stopped(rank);
+            continue;
+        }
+        targetOf(rank->rank()).mark.kind == Mark::Kind::Start ? runToMain(rank) : runOn(rank);
+    }
+    finishIfDone();
+}
+
+void Approach::runOn(RankProcess* rank) {
+    STOPLINE_ASSERT(!of(rank).follower, "a rank follows its mark once in an approach");
+    of(rank).leg = Leg::RunningOn;
+    openGates();
+    of(rank).follower = std::make_unique<MarkFollower>(*rank, targetOf(rank->rank()), std::bind_front(&Approach::followed, this, rank));
+}
+
+/// The nearest place to wherever it stood before its first event that can be found again.
+void Approach::runToMain(RankProcess* rank) {
+    Traveller& traveller = of(rank);
+    traveller.leg = Leg::RunningOn;
+    traveller.approximate = true;
+    m_starts << rank->rank();
+    openGates();
+    if (rank->stopped()) {
+        rank->showRunning();
+    }
+    rank->runToMain([this, self = QPointer<Approach>(this), rank] {
+        if (self) {
+            rank->keep();
+            there(rank);
+        }
+    });
+}
+
+void Approach::followed(RankProcess* rank, const MarkFollower::Outcome& outcome, const QString& problem) {
+    if (outcome.doubtful) {
+        of(rank).approximate = true;
+        m_rounds << rank->rank();
+    }
+    if (outcome.kind == MarkFollower::Outcome::Kind::Arrived) {
+        there(rank);
+    } else if (outcome.kind == MarkFollower::Outcome::Kind::Failed) {
+        elsewhere(rank, QStringLiteral("rank %1: %2").arg(rankText(rank->rank()), problem));
+    } else {
+        Target& target = m_targets[std::size_t(rank->rank().value())];
+        target.mark = outcome.retry;
+        target.stop = newStopNumber();
+        if (target.mark.kind == Mark::Kind::Event) {
+            m_early << rank->rank();
+        }
+        m_guardFired = true;
+        elsewhere(rank, {});
+    }
+}
+
+QString Approach::note() const {
+    const std::pair<QVector<RankId>, const char*> all[] = {
+        {m_early, " did not pass the old place between two calls again; the place is the call before it"},
+        {m_starts, ": at the start; the exact place before MPI_Init cannot be found again"},
+        {m_rounds, ": the line is that of the old place, but whether the values are cannot be told: it may be another round of a loop"},
+        {m_otherThread, ": another thread has come to the old place"},
+        {m_unblocked, ": MPI completed the call without waiting, so the place is after the call"}};
+    QStringList notes;
+    for (const auto& [ranks, text] : all) {
+        if (!ranks.isEmpty()) {
+            notes << rankListText(ranks) + QLatin1String(text);
+        }
+    }
+    return notes.join(QStringLiteral("; "));
+}
+
 void Approach::there(RankProcess* rank) {
+    const Target& target = targetOf(rank->rank());
+    const ArrivalMismatch mismatch = rank->ended() ? ArrivalMismatch() : checkArrival(target, rank->view(), rank->observedStop());
+    if (mismatch.onlyThread) {
+        of(rank).approximate = true;
+        m_otherThread << rank->rank();
+    } else if (!mismatch.text.isEmpty()) {
+        elsewhere(rank, QStringLiteral("rank %1 %2").arg(rankText(rank->rank()), mismatch.text));
+        return;
+    }
     of(rank).leg = Leg::There;
     openGates();
-    const Target& target = targetOf(rank->rank());
-    if (target.runOn.kind == RunOn::Kind::Address) {
+    if (target.mark.kind == Mark::Kind::Code) {
         rank->setWhy(target.why); // not the breakpoint that served to bring it here
-    } else if (target.runOn.kind == RunOn::Kind::Inside || target.runOn.kind == RunOn::Kind::Signal) {
+    } else if (target.mark.kind == Mark::Kind::Inside || target.mark.kind == Mark::Kind::Signal) {
         rank->link()->setThreshold(kNoThreshold); // the guard behind the place is not to stop the user's next command
     }
     emit progressed();
@@ -362,7 +454,7 @@ void Approach::finishIfDone() {
     if (m_finished || !m_released || m_cancelling) {
         return;
     }
-    Outcome outcome;
+    RewindOutcome outcome;
     outcome.ok = true;
     QStringList reasons;
     for (std::size_t i = 0; i < m_travellers.size(); ++i) {
@@ -383,7 +475,6 @@ void Approach::finishIfDone() {
     }
     outcome.text = reasons.join(QStringLiteral("; "));
     if (m_guardFired) {
-        outcome.again = true;
         outcome.retry = m_targets;
     }
     finish(outcome);
@@ -400,8 +491,8 @@ void Approach::cancel(const QString& why) {
         if (traveller.process == nullptr || traveller.process->ended()) {
             continue;
         }
-        if (traveller.runOnBreakpoint != 0 && traveller.process->stopped()) {
-            traveller.process->gdb()->deleteBreakpoint(traveller.runOnBreakpoint, [](Status) {});
+        if (traveller.follower) {
+            traveller.follower->cancel();
         }
         traveller.process->link()->setThreshold(kNoThreshold);
         traveller.process->pause();
@@ -425,12 +516,15 @@ void Approach::finishCancel() {
             return;
         }
     }
-    Outcome outcome;
+    RewindOutcome outcome;
     outcome.text = m_cancelText;
     finish(outcome);
 }
 
-void Approach::finish(const Outcome& outcome) {
+void Approach::finish(RewindOutcome outcome) {
+    for (std::size_t i = 0; i < m_travellers.size(); ++i) {
+        outcome.arrivals.push_back({m_targets[i], m_travellers[i].leg == Leg::There && !m_travellers[i].approximate});
+    }
     m_finished = true;
     m_tick.stop();
     emit finished(outcome);
@@ -449,8 +543,8 @@ QString Approach::progress() const {
     // wait for no longer.
     for (std::size_t i = 0; i < m_travellers.size(); ++i) {
         const Traveller& traveller = m_travellers[i];
-        if (traveller.leg == Leg::RunningOn && traveller.searching.isValid() && traveller.searching.elapsed() > kPatienceMs) {
-            text += QStringLiteral("; rank %1 has been running from its last call to its old place for %2 s").arg(rankText(RankId(std::int32_t(i)))).arg(traveller.searching.elapsed() / 1000);
+        if (traveller.leg == Leg::RunningOn && traveller.follower && traveller.follower->elapsedMs() > kPatienceMs) {
+            text += QStringLiteral("; rank %1 has been running from its last call to its old place for %2 s").arg(rankText(RankId(std::int32_t(i)))).arg(traveller.follower->elapsedMs() / 1000);
         }
     }
     return text;

@@ -1,7 +1,8 @@
 // Bringing every rank to its place: the one mechanism behind go, undo, redo, rollback and forward.
 #pragma once
 
-#include "replay/rewind/frame_values.h"
+#include "replay/rewind/mark_follower.h"
+#include "replay/rewind/rewinder.h"
 #include "replay/job/rank_process.h"
 #include "replay/recording/recording.h"
 
@@ -22,13 +23,6 @@ namespace stopline::replay {
 class Approach : public QObject {
     Q_OBJECT
   public:
-    struct Outcome {
-        bool ok = false;
-        bool again = false; ///< a guard fired: go again with `retry`
-        std::vector<Target> retry;
-        QString text; ///< for the user: where the ranks are, and why not where they should be
-    };
-
     Approach(const Recording& recording, std::vector<Target> targets, QObject* parent);
 
     /// Gate and threshold of a rank of a new job.
@@ -56,18 +50,11 @@ class Approach : public QObject {
 
     [[nodiscard]] QString progress() const; ///< "2 of 4 ranks there"
     [[nodiscard]] const std::vector<Target>& targets() const { return m_targets; }
-    /// At its target, with all that is known of it.
-    [[nodiscard]] bool exactlyThere(RankId rank) const {
-        const Traveller& traveller = m_travellers[std::size_t(rank.value())];
-        return traveller.leg == Leg::There && !traveller.approximate;
-    }
-    /// How often it has passed the address of its target since its event; 0: it has not been on that leg.
-    [[nodiscard]] int passes(RankId rank) const { return m_travellers[std::size_t(rank.value())].passes; }
 
   signals:
     void progressed();
     void silent(stopline::RankId rank); ///< has not joined, or not stopped, for long: its agent or gdb does not answer
-    void finished(const stopline::replay::Approach::Outcome& outcome);
+    void finished(const stopline::replay::RewindOutcome& outcome);
 
   private:
     enum class Leg {
@@ -89,11 +76,8 @@ class Approach : public QObject {
         QPointer<RankProcess> process; ///< goes with its job
         Leg leg = Leg::Absent;
         QString reason;
-        int runOnBreakpoint = 0;
-        int passes = 0;          ///< of the address of its target, since its event
         bool approximate = false; ///< there, but perhaps in another round of a loop, or only near
-        QElapsedTimer searching; ///< for the round of the loop
-        VisitSearch visits;
+        std::unique_ptr<MarkFollower> follower;
         EventIndex seen{0};
         bool looking = false; ///< its trace is being read
         bool warned = false;
@@ -120,19 +104,14 @@ class Approach : public QObject {
     void releaseAll();
     void runOn(RankProcess* rank);
     void runToMain(RankProcess* rank);
-    void insertRunOn(RankProcess* rank, const QString& condition);
-    void atRunOnStop(RankProcess* rank);
-    void passed(RankProcess* rank);
-    void passOn(RankProcess* rank);
-    void doubt(RankProcess* rank);
-    void arriveBetween(RankProcess* rank);
-    void leaveRunOn(RankProcess* rank, std::function<void()> then);
+    void followed(RankProcess* rank, const MarkFollower::Outcome& outcome, const QString& problem);
     [[nodiscard]] QString note() const;
+    /// Verifies the arrival.
     void there(RankProcess* rank);
     void elsewhere(RankProcess* rank, const QString& reason);
     void finishIfDone();
     void finishCancel();
-    void finish(const Outcome& outcome);
+    void finish(RewindOutcome outcome);
 
     const Recording& m_recording;
     std::vector<Target> m_targets;
@@ -146,6 +125,7 @@ class Approach : public QObject {
     bool m_broken = false; ///< a rank has ended on its way: the others may wait for it for ever
     QVector<RankId> m_early;  ///< stay at their event, as they did not pass their place again
     QVector<RankId> m_rounds; ///< perhaps in another round of a loop
+    QVector<RankId> m_otherThread;
     QVector<RankId> m_unblocked; ///< stand after the call in which they were to wait
     QVector<RankId> m_starts; ///< at the start of main, or before it, in place of somewhere before MPI_Init
     bool m_cancelling = false;

@@ -111,7 +111,7 @@ void Approach::looked() {
         if (!status.insideCall || status.inHold) {
             continue;
         }
-        if (target.runOn.kind == RunOn::Kind::Inside && status.event == target.place.event) {
+        if (target.mark.kind == Mark::Kind::Inside && status.event == target.place.event) {
             traveller.leg = Leg::Inside;
             continue;
         }

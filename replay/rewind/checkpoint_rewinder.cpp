@@ -5,6 +5,7 @@
 #include "gdbmi/host/checkpoint_policy.h"
 #include "replay/describe/words.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/reverse/seek_client.h"
 #include "replay/rewind/cuts.h"
 
 #include <QHash>
@@ -19,9 +20,9 @@ enum class Relation { Behind, Present, Ahead };
 
 /// Where a target lies relative to the live process.
 Relation relationOf(const Target& target, const RankProcess& live, const Target& present) {
-    using Kind = RunOn::Kind;
+    using Kind = Mark::Kind;
     const RankView& view = live.view();
-    const Kind kind = target.runOn.kind;
+    const Kind kind = target.mark.kind;
     if (kind == Kind::Exit) {
         return live.ended() ? Relation::Present : Relation::Ahead;
     }
@@ -39,37 +40,43 @@ Relation relationOf(const Target& target, const RankProcess& live, const Target&
     }
     const bool atEvent = live.link()->status().replay.inCall && !stoppedByFailure(view) &&
                          (view.insideMpi || live.link()->status().inHold);
-    return atEvent && (kind == Kind::None || kind == Kind::Inside) ? Relation::Present : Relation::Behind;
+    return atEvent && (kind == Kind::Event || kind == Kind::Inside) ? Relation::Present : Relation::Behind;
 }
 
-bool isSameStop(const Target& one, const Target& other) {
-    return one.place == other.place && one.runOn == other.runOn &&
-           (one.stop == other.stop || (one.runOn.kind == RunOn::Kind::None && !one.place.inside));
+bool isSameStop(Target one, const Target& other) {
+    one.why = other.why;
+    one.alone = other.alone;
+    one.stop = one.mark.kind == Mark::Kind::Event && !one.place.inside ? other.stop : one.stop;
+    return one == other;
+}
+
+bool hasCheckpoint(const RankProcess& live, const Target& target) {
+    const auto& all = live.link()->rewindState().checkpoints;
+    return target.stop != 0 && std::ranges::count(all, target.stop, &trace::CheckpointInfo::stop) != 0;
 }
 
 /// No process has stood there yet, so nothing else tells it from other visits of its address.
 bool needsItsCheckpoint(const Target& target) {
-    return target.sought && target.runOn.depth == 0;
+    return target.mark.isSought() && target.mark.stops.back().depth == 0;
 }
 
 QString whyNoCheckpoint(const RankProcess& live, const Target& target) {
     const agent::RewindState& state = live.link()->rewindState();
     const QString rank = QStringLiteral("rank %1 ").arg(rankText(live.rank()));
     // A replay repeats a crash in the program's own code.
-    if ((target.runOn.kind == RunOn::Kind::Signal && target.place.inside) ||
-        target.runOn.kind == RunOn::Kind::Abort) {
+    if ((target.mark.kind == Mark::Kind::Signal && target.place.inside) ||
+        target.mark.kind == Mark::Kind::Abort) {
         return rank + QObject::tr("has to fail again");
     }
     if (needsItsCheckpoint(target)) {
         return {};
     }
-    const bool isStart = target.place.event.value() == 0 && target.runOn.kind == RunOn::Kind::None;
+    const bool isStart = target.place.event.value() == 0 && target.mark.kind == Mark::Kind::Event;
     if (isStart || (target.place.event.value() < 2 && !live.link()->status().mpiLinked)) {
         return rank + QObject::tr("has to start again");
     }
-    const bool atStop = target.stop != 0 &&
-                        std::ranges::count(state.checkpoints, target.stop, &trace::CheckpointInfo::stop) != 0;
-    return atStop || agent::nearestCheckpoint(state.checkpoints, target.place.event.value())
+    return hasCheckpoint(live, target) ||
+                   agent::nearestCheckpoint(state.checkpoints, target.place.event.value())
                ? QString()
                : rank + state.explain(state.refusal);
 }
@@ -97,13 +104,13 @@ RankArrival CheckpointRewinder::presentOf(const RankProcess& live, const RewindR
     STOPLINE_ASSERT(std::size_t(live.rank().value()) < request.from.size(),
                     "a request covers every live rank");
     const Target& last = request.from[std::size_t(live.rank().value())];
-    if (live.view().phase == RankPhase::Exited && last.runOn.kind != RunOn::Kind::Exit) {
+    if (live.view().phase == RankPhase::Exited && last.mark.kind != Mark::Kind::Exit) {
         RankArrival exit = unrememberedStop(live); // its last events are still being read
-        exit.target.runOn.kind = RunOn::Kind::Exit;
+        exit.target.mark.kind = Mark::Kind::Exit;
         return exit;
     }
     const bool known = (live.stopped() || live.ended()) && last.place == live.view().place;
-    return known ? RankArrival{last, true, last.runOn.ordinal} : unrememberedStop(live);
+    return known ? RankArrival{last, true} : unrememberedStop(live);
 }
 
 QString CheckpointRewinder::whyNot(const RewindRequest& request) const {
@@ -144,6 +151,9 @@ void CheckpointRewinder::start(const RewindRequest& request) {
     m_note.clear();
     m_cancelled = false;
     m_advanced = false;
+    if (std::ranges::any_of(request.to, needsItsCheckpoint)) {
+        m_searchedJob = m_services.job();
+    }
     m_states.assign(request.to.size(), {});
     enter(Stage::Pausing);
     emit started();
@@ -254,7 +264,7 @@ void CheckpointRewinder::restore() {
         RankState& state = stateOf(rank);
         const Target& target = targetOf(rank);
         const RankProcess* past = m_pasts.process(rank);
-        state.arrival = {target, true, target.runOn.ordinal};
+        state.arrival = {target, true};
         state.arrival.target.alone = false;
         if (relationOf(target, *live, state.present.target) != Relation::Behind) {
             returnToLive(rank);
@@ -284,18 +294,32 @@ void CheckpointRewinder::restore() {
     }
 }
 
+/// Reverse steps push the checkpoints of earlier stops out, so the seeker restores those too.
+bool CheckpointRewinder::asksSeeker(const RankProcess& live, const Target& target) const {
+    const Mark& mark = target.mark;
+    return mark.kind == Mark::Kind::Code && mark.job == m_services.job() && mark.job == m_searchedJob &&
+           mark.isTraceable() && (mark.isSought() || !mark.endsWith(seek::Trigger::Kind::End)) &&
+           !hasCheckpoint(live, target);
+}
+
 void CheckpointRewinder::startPast(RankId rank) {
-    m_pasts.checkpointProvider()(
-        rank, targetOf(rank), [this, rank, stage = QPointer(m_stageContext.get())](const QString& problem) {
-            if (stage && targetOf(rank).sought && !problem.isEmpty()) {
-                giveUp(problem);
-            } else if (stage) {
-                const RunOn::Kind kind = targetOf(rank).runOn.kind;
-                m_pasts.start(rank, targetOf(rank), stateOf(rank).present,
-                              m_ranks.count() > PastProcesses::kMostRanksWithGdb &&
-                                  kind != RunOn::Kind::Start && kind != RunOn::Kind::Signal);
-            }
-        });
+    const auto start = [this, rank, stage = QPointer(m_stageContext.get())](const seek::Answer& answer) {
+        if (stage && targetOf(rank).mark.isSought() && !answer.error.empty()) {
+            giveUp(rankSentence(rank, answer.error));
+        } else if (stage) {
+            const Mark::Kind kind = targetOf(rank).mark.kind;
+            m_pasts.start(rank, targetOf(rank), stateOf(rank).present,
+                          m_ranks.count() > PastProcesses::kMostRanksWithGdb && kind != Mark::Kind::Start &&
+                              kind != Mark::Kind::Signal);
+        }
+    };
+    if (RankProcess& live = *m_ranks.live(rank); asksSeeker(live, targetOf(rank))) {
+        seek::Query query{seek::Query::Kind::Checkpoint, {}, targetOf(rank).mark.trimmed()};
+        query.stop = targetOf(rank).stop;
+        SeekClient::of(live).ask(query, start);
+    } else {
+        start({});
+    }
 }
 
 void CheckpointRewinder::joined(RankProcess* rank) {
@@ -345,17 +369,16 @@ void CheckpointRewinder::ended(RankProcess* rank) {
 
 void CheckpointRewinder::runOn() {
     enter(Stage::RunningOn);
-    std::vector<Target> targets = m_request.to;
     std::vector<RankProcess*> running;
     for (RankProcess* rank : m_ranks.processes()) {
         if (!stateOf(rank->rank()).restored) {
             continue;
         }
-        Target& target = targets[std::size_t(rank->rank().value())];
+        const Target& target = targetOf(rank->rank());
         const agent::PastWay way = rank->link()->status().replay.way;
-        const RunOn::Kind kind = target.runOn.kind;
+        const Mark::Kind kind = target.mark.kind;
         if (way == agent::PastWay::Call ||
-            (kind != RunOn::Kind::Address && kind != RunOn::Kind::Start && kind != RunOn::Kind::Signal)) {
+            (kind != Mark::Kind::Code && kind != Mark::Kind::Start && kind != Mark::Kind::Signal)) {
             if (target.place.inside) {
                 rank->showInsideCall();
             }
@@ -368,46 +391,36 @@ void CheckpointRewinder::runOn() {
         }
         if (DeferredGdb* deferred = DeferredGdb::of(*rank->gdb());
             way == agent::PastWay::Stop && deferred != nullptr && !deferred->wanted()) {
-            deferred->setStopAddress(target.runOn.address);
+            deferred->setStopAddress(target.mark.stops.back().pc);
             rank->setWhy(target.why);
             continue;
         }
-        if (way == agent::PastWay::Stop) { // it only has to return from the signal handler
-            target.runOn.ordinal = 1;
-            target.runOn.condition.clear();
-            target.runOn.values.clear();
-        }
         running.push_back(rank);
     }
-    m_approach = new Approach(m_services.recording(), std::move(targets), this);
+    m_approach = new Approach(m_services.recording(), m_request.to, this);
     connect(m_approach, &Approach::finished, this, &CheckpointRewinder::onRanOn);
     m_approach->runOnFrom(running);
 }
 
-void CheckpointRewinder::onRanOn(const Approach::Outcome& result) {
-    if (!result.ok && !result.again) {
+void CheckpointRewinder::onRanOn(const RewindOutcome& result) {
+    if (!result.ok && !result.retry) {
         giveUp(result.text);
         return;
     }
     RewindOutcome outcome;
     outcome.ok = result.ok;
-    outcome.text = result.text.isEmpty() ? m_note : result.text;
+    outcome.text =
+        m_note + (m_note.isEmpty() || result.text.isEmpty() ? QString() : QStringLiteral("; ")) + result.text;
     std::vector<Target> retry = m_request.to;
     for (const RankProcess* rank : m_ranks.processes()) {
         const auto i = std::size_t(rank->rank().value());
         if (!m_states[i].restored) {
             continue;
         }
-        m_states[i].arrival.exact = m_approach->exactlyThere(rank->rank());
-        if (rank->link()->status().replay.way == agent::PastWay::Event) {
-            m_states[i].arrival.passes = m_approach->passes(rank->rank());
-        }
-        if (result.again && !m_states[i].arrival.exact) {
-            retry[i] = result.retry[i];
-            retry[i].stop = 0;
-        }
+        m_states[i].arrival.exact = result.arrivals[i].exact;
+        retry[i] = result.arrivals[i].target;
     }
-    if (result.again) {
+    if (result.retry) {
         // The session's idea of where the ranks are is out of date, so the next attempt is made here.
         m_note = outcome.text;
         for (std::size_t i = 0; i < retry.size(); ++i) {

@@ -52,8 +52,9 @@ class CheckpointRewinder : public Rewinder {
     void onAdvanced(const RewindOutcome& outcome);
     void restore();
     void startPast(RankId rank);
+    [[nodiscard]] bool asksSeeker(const RankProcess& live, const Target& target) const;
     void runOn();
-    void onRanOn(const Approach::Outcome& result);
+    void onRanOn(const RewindOutcome& result);
     void returnToLive(RankId rank);
     void giveUp(const QString& why);
     void stopShort(const QString& why, bool restartHelps = false);
@@ -71,6 +72,7 @@ class CheckpointRewinder : public Rewinder {
     QPointer<Approach> m_approach;
     bool m_advanced = false; ///< this rewind has moved the live job
     bool m_cancelled = false;
+    int m_searchedJob = 0; ///< the last one in which a target was a result of the seeker
     QString m_note;
 };
 

@@ -23,7 +23,7 @@ std::vector<Target> targetsOf(const Cut& cut) {
     for (std::size_t i = 0; i < cut.size(); ++i) {
         to[i].place = cut[i];
         if (cut[i].inside) {
-            to[i].runOn.kind = RunOn::Kind::Inside;
+            to[i].mark.kind = Mark::Kind::Inside;
         }
     }
     return to;
@@ -55,8 +55,7 @@ std::vector<Target> closeTargets(const Timeline& timeline, std::vector<Target> t
         }
         for (std::size_t i = 0; i < to.size(); ++i) {
             Target& target = to[i];
-            const bool kept =
-                target.runOn.kind != RunOn::Kind::None && target.runOn.kind != RunOn::Kind::Inside;
+            const bool kept = target.mark.kind != Mark::Kind::Event && target.mark.kind != Mark::Kind::Inside;
             if (!target.place.inside || kept) {
                 continue;
             }
@@ -69,10 +68,10 @@ std::vector<Target> closeTargets(const Timeline& timeline, std::vector<Target> t
             const bool held =
                 call && timeline.call(*call).end.value() == 0 && isHeld(rank, target.place.event);
             if (held || timeline.blockedBy(lowered.cut, rank)) {
-                target.runOn.kind = RunOn::Kind::Inside;
+                target.mark.kind = Mark::Kind::Inside;
             } else {
                 target.place.inside = false;
-                target.runOn = {};
+                target.mark = {};
                 target.why = whyNear(target.why);
                 changed = true;
             }
@@ -169,23 +168,21 @@ QString whyUnreachable(const Timeline& timeline, const Cut& cut) {
 
 bool canRunForward(const RankView& view, const Target& from, const Target& to) {
     const bool ended = view.phase == RankPhase::Exited || view.phase == RankPhase::Lost;
-    const bool failed = view.why == StopWhy::Abort || view.why == StopWhy::MpiError ||
-                        view.why == StopWhy::ExitNoFinalize || view.why == StopWhy::Signal;
     // Two positions after the same event have no known order.
     const bool unordered = view.place == to.place && from != to &&
-                           (from.runOn.kind != RunOn::Kind::None || to.runOn.kind != RunOn::Kind::None);
-    return !ended && !failed && !unordered && view.place <= to.place;
+                           (from.mark.kind != Mark::Kind::Event || to.mark.kind != Mark::Kind::Event);
+    return !ended && !stoppedByFailure(view) && !unordered && view.place <= to.place;
 }
 
 bool isNotStarted(const std::vector<Target>& targets) {
     return std::ranges::all_of(targets, [](const Target& one) {
-        return one.place.event.value() == 0 && one.runOn.kind == RunOn::Kind::None;
+        return one.place.event.value() == 0 && one.mark.kind == Mark::Kind::Event;
     });
 }
 
 void keepStarted(Target& target) {
-    if (target.place.event.value() == 0 && target.runOn.kind == RunOn::Kind::None) {
-        target.runOn.kind = RunOn::Kind::Start;
+    if (target.place.event.value() == 0 && target.mark.kind == Mark::Kind::Event) {
+        target.mark.kind = Mark::Kind::Start;
     }
 }
 

@@ -1,60 +1,31 @@
 #include "replay/rewind/frame_values.h"
+#include "replay/job/countdown.h"
 #include "replay/job/user_frames.h"
-
-#include <memory>
-#include <utility>
 
 namespace stopline::replay {
 
-namespace {
-
-constexpr qsizetype kFrames = 4; ///< as far out as the counter of the loop around a call may well be
-
-struct Reading {
-    QPointer<RankProcess> rank;
-    QVector<int> levels;
-    int next = 0; ///< of those, to be read
-    FrameValues read;
-    std::function<void(FrameValues)> done;
-};
-
-void readNext(const std::shared_ptr<Reading>& job) {
-    if (job->next == job->levels.size() || !job->rank) {
-        job->done(job->rank ? job->read : FrameValues());
-        return;
-    }
-    job->rank->gdb()->scalars(job->rank->thread(), job->levels[job->next], [job](const Result<std::map<QString, QString>>& values) {
-        if (!values && values.error().code != ErrorCode::GdbError) {
-            job->done({}); // it goes on, or its gdb is gone
-            return;
-        }
-        if (values) {
-            for (const auto& [name, value] : values.value()) {
-                job->read[{job->next, name}] = value;
-            }
-        }
-        ++job->next;
-        readNext(job);
-    });
-}
-
-std::shared_ptr<Reading> begin(RankProcess* rank, const QVector<mi::Frame>& frames) {
-    auto job = std::make_shared<Reading>();
-    job->rank = rank;
-    for (const mi::Frame& frame : frames) {
-        if (frame.line > 0 && !isLibraryFrame(frame) && job->levels.size() < kFrames) {
-            job->levels << frame.level;
-        }
-    }
-    return job;
-}
-
-} // namespace
-
 void readFrameValues(RankProcess* rank, const QVector<mi::Frame>& frames, std::function<void(FrameValues)> done) {
-    const auto job = begin(rank, frames);
-    job->done = std::move(done);
-    readNext(job);
+    constexpr int kFrames = 4; // as far out as the counter of the loop around a call may well be
+    const auto read = std::make_shared<std::optional<FrameValues>>(std::in_place);
+    const Countdown answered([read, done = std::move(done)] { done(read->value_or(FrameValues())); });
+    int number = 0;
+    for (const mi::Frame& frame : frames) {
+        if (frame.line <= 0 || isLibraryFrame(frame) || number == kFrames) {
+            continue;
+        }
+        answered.begin();
+        rank->gdb()->scalars(rank->thread(), frame.level, [read, answered, own = number++](const auto& values) {
+            if (values && *read) {
+                for (const auto& [name, value] : values.value()) {
+                    (**read)[{own, name.toStdString()}] = value.toStdString();
+                }
+            } else if (!values && values.error().code != ErrorCode::GdbError) {
+                read->reset(); // it goes on, or its gdb is gone
+            }
+            answered();
+        });
+    }
+    answered();
 }
 
 VisitSearch::Verdict VisitSearch::look(int ordinal, const FrameValues& wanted, const FrameValues& found) {

@@ -11,6 +11,9 @@
 
 namespace stopline::replay {
 
+using seek::FrameValues;
+using seek::FrameVariable;
+
 /// The plain values of the innermost frames of the user's, of a stopped rank whose stack is `frames`. Without those of
 /// frames of which gdb cannot tell; nothing at all when the rank goes on meanwhile.
 void readFrameValues(RankProcess* rank, const QVector<mi::Frame>& frames, std::function<void(FrameValues)> done);

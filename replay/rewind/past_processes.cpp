@@ -9,11 +9,7 @@
 namespace stopline::replay {
 
 RankArrival unrememberedStop(const RankProcess& process) {
-    RankArrival arrival;
-    arrival.target.place = process.view().place;
-    arrival.target.why = process.view().why;
-    arrival.target.stop = newStopNumber();
-    return arrival;
+    return {{process.view().place, {}, process.view().why, newStopNumber()}};
 }
 
 PastProcesses::PastProcesses(RankTable& ranks) : m_ranks(ranks) {

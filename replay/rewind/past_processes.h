@@ -20,12 +20,6 @@ class PastProcesses : public QObject {
     [[nodiscard]] const RewindSettings& settings() const { return m_settings; }
     void setSettings(const RewindSettings& settings) { m_settings = settings; }
 
-    /// Sees to it that a checkpoint exists at the target's stop, where that is possible. It calls back,
-    /// perhaps at once, with the reason of a failure.
-    using CheckpointProvider =
-        std::function<void(RankId, const Target&, const std::function<void(const QString&)>&)>;
-    void setCheckpointProvider(CheckpointProvider provider) { m_provider = std::move(provider); }
-    [[nodiscard]] const CheckpointProvider& checkpointProvider() const { return m_provider; }
     /// Forks a past process and makes it current. `present` is where the live process is.
     RankProcess* start(RankId rank, const Target& target, const RankArrival& present, bool deferGdb = false);
     /// Null if the rank is not in the past, as the next one.
@@ -69,7 +63,6 @@ class PastProcesses : public QObject {
     RankTable& m_ranks;
     RewindSettings m_settings;
     std::map<RankId, Entry> m_entries;
-    CheckpointProvider m_provider = [](RankId, const Target&, const auto& done) { done({}); };
     QString m_distrust;
     bool m_mustRerun = false;
 };

@@ -62,7 +62,7 @@ void ReExecution::continueJob(const RewindRequest& request) {
     std::vector<bool> stays;
     for (std::size_t i = 0; i < request.to.size(); ++i) {
         const Target& to = request.to[i];
-        const bool findable = to.runOn.kind == RunOn::Kind::Address || to.runOn.kind == RunOn::Kind::Start;
+        const bool findable = to.mark.kind == Mark::Kind::Code || to.mark.kind == Mark::Kind::Start;
         const RankProcess* rank = m_ranks.live(RankId(std::int32_t(i)));
         stays.push_back(rank != nullptr && findable && request.from[i] == to &&
                         rank->view().place == to.place);
@@ -79,21 +79,9 @@ void ReExecution::continueJob(const RewindRequest& request) {
     cleared();
 }
 
-void ReExecution::onFinished(const Approach::Outcome& result) {
-    Approach* approach = std::exchange(m_approach, nullptr);
-    STOPLINE_ASSERT(approach != nullptr, "an approach finishes once");
-    approach->deleteLater();
-    RewindOutcome outcome;
-    outcome.ok = result.ok;
-    outcome.text = result.text;
-    if (result.again) {
-        outcome.retry = result.retry;
-    }
-    for (std::size_t i = 0; i < approach->targets().size(); ++i) {
-        const RankId rank{std::int32_t(i)};
-        outcome.arrivals.push_back(
-            {approach->targets()[i], approach->exactlyThere(rank), approach->passes(rank)});
-    }
+void ReExecution::onFinished(const RewindOutcome& outcome) {
+    STOPLINE_ASSERT(m_approach != nullptr, "an approach finishes once");
+    std::exchange(m_approach, nullptr)->deleteLater();
     emit finished(outcome);
 }
 

@@ -26,6 +26,7 @@ class ReExecution : public Rewinder {
         std::function<void(RankProcess* rank, std::function<void()> done)> clearBreakpoints;
         std::function<std::vector<Target>(std::vector<Target> targets)> close;
         std::function<bool()> mayRestart = [] { return true; };
+        std::function<int()> job = [] { return 0; }; ///< as in Mark::job
     };
     ReExecution(const RankTable& ranks, Services services)
         : m_ranks(ranks), m_services(std::move(services)) {}
@@ -51,7 +52,7 @@ class ReExecution : public Rewinder {
 
   private:
     void continueJob(const RewindRequest& request);
-    void onFinished(const Approach::Outcome& result);
+    void onFinished(const RewindOutcome& outcome);
 
     const RankTable& m_ranks;
     Services m_services;

@@ -19,7 +19,7 @@ std::string eventsOfTargets(const std::vector<Target>& targets) {
     std::string text;
     for (const Target& target : targets) {
         text += diagnostics::joinText(" ", target.place.event.value(),
-                                      target.runOn.kind != RunOn::Kind::None ? "+" : "");
+                                      target.mark.kind != Mark::Kind::Event ? "+" : "");
     }
     return text;
 }

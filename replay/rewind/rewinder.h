@@ -21,7 +21,6 @@ struct RewindRequest {
 struct RankArrival {
     Target target;
     bool exact = false; ///< it is at the target, in the right round of any loop
-    int passes = 0;     ///< visits of the target's address since its event
 };
 
 struct RewindOutcome {

@@ -94,7 +94,7 @@ def watch_exceptions() -> Dict[str, int]:
 def stack() -> Dict[str, Any]:
     if not control.is_present():
         return extension.stack()
-    reply: Dict[str, Any] = {"route": control.route().hex()} if control.get("atLine") else {}
+    reply: Dict[str, Any] = {"route": control.route()} if control.get("atLine") else {}
     try:
         current = current_frame()
     except (ValueError, gdb.error) as error:

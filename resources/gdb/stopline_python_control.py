@@ -3,7 +3,7 @@ import ast
 import functools
 import os
 import struct
-from typing import Any, Tuple
+from typing import Any, Dict, Sequence, Tuple
 
 import gdb  # type: ignore
 
@@ -16,8 +16,8 @@ MOST_STEP_FRAMES = 4096
 MOST_RULES = 60
 TEXT_BYTES = 1024
 _ROUTE_HEADER = struct.Struct("3Q")  # event, calls, length
-_HOP_BYTES = 24
-_ROUTE_BYTES = _ROUTE_HEADER.size + 256 * _HOP_BYTES
+_HOP = struct.Struct("3q")  # signed, because Qt reads no larger integers from JSON
+_ROUTE_BYTES = _ROUTE_HEADER.size + 256 * _HOP.size
 _RULE = struct.Struct(f"qQQ{TEXT_BYTES}s{TEXT_BYTES}s{TEXT_BYTES}s{TEXT_BYTES}s")
 _QUERY_BYTES = 4 << 20
 
@@ -62,16 +62,15 @@ def set_step_frames(first_lines: "list[int]") -> None:
     put("stepDepth", len(first_lines))
 
 
-def route() -> bytes:
+def route() -> Dict[str, Any]:
     """It has no hops if the thread at the line has no route."""
     event, calls, length = _ROUTE_HEADER.unpack(read(_ROUTE, _ROUTE_HEADER.size))
-    if not get("hasRoute"):
-        return _ROUTE_HEADER.pack(event, calls, 0)
-    return read(_ROUTE, _ROUTE_HEADER.size + length * _HOP_BYTES)
+    hops = _HOP.iter_unpack(read(_ROUTE + _ROUTE_HEADER.size, length * _HOP.size)) if get("hasRoute") and length else ()
+    return {"event": event, "calls": calls, "hops": list(hops)}
 
 
-def set_wanted_route(data: bytes = bytes(_ROUTE_HEADER.size)) -> None:
-    _write(_WANTED, data[:_ROUTE_BYTES])
+def set_wanted_route(event: int = 0, calls: int = 0, hops: Sequence[Sequence[int]] = ()) -> None:
+    _write(_WANTED, _ROUTE_HEADER.pack(event, calls, len(hops)) + b"".join(_HOP.pack(*hop) for hop in hops))
 
 
 def add_rule(number: int, line: int, *texts: str) -> int:

@@ -65,9 +65,9 @@ def step(kind: str, depth: int) -> Dict[str, int]:
     return {"number": _insert_reached(lambda: control.put("step", 0)), "depth": len(frames) - current.level}
 
 
-def follow(route: str) -> Dict[str, int]:
+def follow(event: int, calls: int, hops: List[List[int]]) -> Dict[str, int]:
     """The rank must be in the MPI call at which the route starts."""
-    control.set_wanted_route(bytes.fromhex(route))
+    control.set_wanted_route(event, calls, hops)
     return {"number": _insert_reached(control.set_wanted_route)}
 
 

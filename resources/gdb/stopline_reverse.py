@@ -35,7 +35,6 @@ def state() -> Dict[str, Any]:
         with contextlib.suppress(gdb.error, ValueError):
             cells.append(cell_of(symbol.name, symbol.value(frame)))
     return {"registers": [f"{int(frame.read_register(name)) % 2 ** 64:x}" for name in _REGISTERS],
-            "thread": _thread_pointer() if gdb.selected_thread().num != 1 else 0,
             "cells": cells[:_MOST_CELLS]}
 
 

@@ -24,6 +24,7 @@ void ControlSystem::addRewinders(Core& core, RecordSystem& record, StopSystem& s
     };
     services.close = [&stops](std::vector<Target> to) { return stops.planner.closed(std::move(to)); };
     services.mayRestart = [this] { return m_restartGuard.allows(); };
+    services.job = [&core] { return core.job.serial(); };
     services.clearBreakpoints = [&stops](RankProcess* rank, std::function<void()> done) {
         stops.breakpoints.clearFrom(rank, std::move(done));
     };

@@ -186,12 +186,12 @@ bool PastRunner::interceptStop(RankProcess* rank) {
         live->pause();
         return true;
     }
-    const RunOn& here = m_targets.all()[std::size_t(rank->rank().value())].runOn;
-    const RunOn& present = m_pasts.present(rank->rank())->target.runOn;
+    const Mark& here = m_targets.all()[std::size_t(rank->rank().value())].mark;
+    const Mark& present = m_pasts.present(rank->rank())->target.mark;
     const bool sameCode =
         rank->link()->status().replay.calls == live->link()->status().replay.calls && live->stopped();
-    const bool sameVisit = here.counted && present.counted && here.address == present.address &&
-                           here.ordinal == present.ordinal && here.condition == present.condition;
+    const bool sameVisit = here.kind == Mark::Kind::Code && present.kind == Mark::Kind::Code &&
+                           here.stops.back().isSameVisit(present.stops.back());
     const bool signalled = rank->view().why == StopWhy::Signal;
     if (sameCode && (signalled ? live->view().detail == rank->view().detail : sameVisit)) {
         showPresent(rank->rank());

@@ -2,7 +2,7 @@
 
 #include "replay/job/rank_table.h"
 #include "replay/reverse/seek_client.h"
-#include "replay/session/search/stop_trails.h"
+#include "replay/session/search/search_operation.h"
 #include "replay/session/stops/variable_inspector.h"
 
 #include <QJsonArray>
@@ -34,12 +34,12 @@ void CallEvaluator::evaluateInReplay(RankId rank, const QJsonArray& arguments, c
         handler(plain);
         return;
     }
-    m_trails.trailOf(process, [=, this](const Result<seek::Trail>& trail) {
-        if (!trail || m_ranks.live(rank) == nullptr) {
+    m_search.markOf(process, [=, this](const Result<seek::Mark>& mark) {
+        if (!mark || m_ranks.live(rank) == nullptr) {
             handler(plain);
             return;
         }
-        seek::Query query{seek::Query::Kind::Evaluate, {}, trail.value()};
+        seek::Query query{seek::Query::Kind::Evaluate, {}, mark.value()};
         query.text = QJsonDocument(arguments).toJson(QJsonDocument::Compact).toStdString();
         askSeeker(rank, query, handler);
     });

@@ -8,7 +8,7 @@
 namespace stopline::replay {
 
 class RankTable;
-class StopTrails;
+class SearchOperation;
 class VariableInspector;
 
 /// Evaluates expressions that call functions. A copy of the rank makes the calls, so the rank stays
@@ -18,11 +18,11 @@ class CallEvaluator {
     struct Value {
         QString text;
         Result<Scalar> scalar; ///< its address holds in the replays of `moment`
-        seek::Moment moment;
+        seek::Mark moment;
     };
 
-    CallEvaluator(const RankTable& ranks, const StopTrails& trails, VariableInspector& inspector)
-        : m_ranks(ranks), m_trails(trails), m_inspector(inspector) {}
+    CallEvaluator(const RankTable& ranks, const SearchOperation& search, VariableInspector& inspector)
+        : m_ranks(ranks), m_search(search), m_inspector(inspector) {}
 
     /// It has the form of a call.
     [[nodiscard]] static bool mayCall(const QString& expression);
@@ -38,7 +38,7 @@ class CallEvaluator {
     void askSeeker(RankId rank, const seek::Query& query, const ResultHandler<Value>& handler) const;
 
     const RankTable& m_ranks;
-    const StopTrails& m_trails;
+    const SearchOperation& m_search;
     VariableInspector& m_inspector;
 };
 

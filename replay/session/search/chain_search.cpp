@@ -7,7 +7,6 @@
 #include "replay/session/record/record_system.h"
 #include "replay/session/record/trace_follower.h"
 #include "replay/session/search/search_operation.h"
-#include "replay/session/search/stop_trails.h"
 
 namespace stopline::replay {
 
@@ -24,8 +23,8 @@ seek::Query senderQuery(seek::Query::Kind kind, const Sender& sender, const Scal
 
 } // namespace
 
-ChainSearch::ChainSearch(RecordSystem& record, StopTrails& trails, SearchOperation& search)
-    : m_recording(record.recording), m_follower(record.follower), m_trails(trails), m_search(search) {}
+ChainSearch::ChainSearch(RecordSystem& record, SearchOperation& search)
+    : m_recording(record.recording), m_follower(record.follower), m_search(search) {}
 
 OriginChoice ChainSearch::choiceOf(const Sender& sender, const Scalar& scalar) {
     return {sender.rank, scalar, senderQuery(seek::Query::Kind::SentOrigin, sender, scalar)};
@@ -109,7 +108,7 @@ void ChainSearch::onAnswer(RankId rank, const seek::Answer& answer) {
     for (const seek::Link& link : links) {
         OriginLink shown = OriginLink::from(rank, link, m_scalar);
         if (link.kind < LinkKind::Initial) {
-            shown.target = m_trails.targetOf(link.spot, StopWhy::Step);
+            shown.target = m_search.targetOf(link.spot, StopWhy::Step);
         }
         m_draft->links << shown;
     }

@@ -9,7 +9,6 @@ namespace stopline::replay {
 class CurrentRecording;
 class RecordSystem;
 class SearchOperation;
-class StopTrails;
 class TraceFollower;
 
 /// Extends a copy of a chain from rank to rank, until its value was computed. It works inside a search
@@ -25,7 +24,7 @@ class ChainSearch {
         QString kind;                         ///< of the value
     };
 
-    ChainSearch(RecordSystem& record, StopTrails& trails, SearchOperation& search);
+    ChainSearch(RecordSystem& record, SearchOperation& search);
 
     [[nodiscard]] static OriginChoice choiceOf(const Sender& sender, const Scalar& scalar);
     void extend(const OriginChain& chain, const OriginChoice& choice);
@@ -49,7 +48,6 @@ class ChainSearch {
 
     const CurrentRecording& m_recording;
     TraceFollower& m_follower;
-    StopTrails& m_trails;
     SearchOperation& m_search;
     std::optional<OriginChain> m_draft;
     std::optional<qsizetype> m_destination;

@@ -5,7 +5,6 @@
 #include "replay/job/rank_table.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/search/search_operation.h"
-#include "replay/session/search/stop_trails.h"
 
 namespace stopline::replay {
 
@@ -42,8 +41,8 @@ void NanScan::run(NanList::Request request, const ResultHandler<qsizetype>& done
 }
 
 void NanScan::ask(RankId rank, const std::function<void()>& done) {
-    const auto send = [this, rank, done](const Result<seek::Trail>& present) {
-        seek::Query query{seek::Query::Kind::Nans, {}, present ? present.value() : seek::Trail()};
+    const auto send = [this, rank, done](const Result<seek::Mark>& present) {
+        seek::Query query{seek::Query::Kind::Nans, {}, present ? present.value() : seek::Mark()};
         query.nans = m_unfinished.at(rank);
         m_search.ask(rank, query, [this, rank, done](const seek::Answer& answer) {
             add(rank, answer);
@@ -53,9 +52,9 @@ void NanScan::ask(RankId rank, const std::function<void()>& done) {
     // A replay would run on beyond a stop between two calls.
     if (RankProcess* live = m_ranks.live(rank);
         live != nullptr && live == m_ranks.current(rank) && live->stopped()) {
-        m_trails.trailOf(live, m_search.whileSearching(send));
+        m_search.markOf(live, m_search.whileSearching(send));
     } else {
-        send(seek::Trail());
+        send(seek::Mark());
     }
 }
 

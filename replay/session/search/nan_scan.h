@@ -8,14 +8,12 @@ namespace stopline::replay {
 class CurrentRecording;
 class RankTable;
 class SearchOperation;
-class StopTrails;
 
 /// Asks the ranks' seekers for the operations that make NaNs and infinities, and keeps their list.
 class NanScan {
   public:
-    NanScan(const RankTable& ranks, const CurrentRecording& recording, const StopTrails& trails,
-            SearchOperation& search)
-        : m_ranks(ranks), m_recording(recording), m_trails(trails), m_search(search) {}
+    NanScan(const RankTable& ranks, const CurrentRecording& recording, SearchOperation& search)
+        : m_ranks(ranks), m_recording(recording), m_search(search) {}
 
     [[nodiscard]] const NanList& list() const { return m_list; }
     void clear();
@@ -32,7 +30,6 @@ class NanScan {
 
     const RankTable& m_ranks;
     const CurrentRecording& m_recording;
-    const StopTrails& m_trails;
     SearchOperation& m_search;
     NanList m_list;
     std::map<RankId, seek::NanRange> m_unfinished;

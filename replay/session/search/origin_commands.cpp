@@ -1,6 +1,5 @@
 #include "replay/session/search/origin_commands.h"
 
-#include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/user_frames.h"
 #include "replay/reverse/good_operands.h"
@@ -9,7 +8,6 @@
 #include "replay/session/core/core.h"
 #include "replay/session/record/record_system.h"
 #include "replay/session/record/trace_follower.h"
-#include "replay/session/search/stop_trails.h"
 #include "replay/session/stops/rank_targets.h"
 #include "replay/session/stops/stop_system.h"
 #include "replay/session/stops/variable_inspector.h"
@@ -19,11 +17,11 @@
 
 namespace stopline::replay {
 
-OriginCommands::OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, StopTrails& trails,
-                               SearchOperation& search, GoodChain::SessionFactory sessions)
-    : m_ranks(core.ranks), m_targets(stops.targets), m_trails(trails), m_follower(record.follower),
-      m_inspector(stops.inspector), m_search(search), m_extension(record, trails, search),
-      m_calls(core.ranks, trails, stops.inspector), m_nans(core.ranks, record.recording, trails, search),
+OriginCommands::OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search,
+                               GoodChain::SessionFactory sessions)
+    : m_ranks(core.ranks), m_targets(stops.targets), m_follower(record.follower),
+      m_inspector(stops.inspector), m_search(search), m_extension(record, search),
+      m_calls(core.ranks, search, stops.inspector), m_nans(core.ranks, record.recording, search),
       m_goodChain(std::move(sessions)) {
     connect(&search, &SearchOperation::finished, this, &OriginCommands::onFinished);
     connect(&search, &SearchOperation::cancelling, this, &OriginCommands::onCancelling);
@@ -57,8 +55,7 @@ void OriginCommands::locate(RankId rank, const QString& expression) {
             return;
         }
         const Scalar& scalar = value.value().scalar.value();
-        startAtValue(
-            {rank, scalar, {seek::Query::Kind::Operand, {}, {value.value().moment}, {}, scalar.cell}});
+        startAtValue({rank, scalar, {seek::Query::Kind::Operand, {}, value.value().moment, {}, scalar.cell}});
     });
     const auto inRank = [this, rank, expression, inCopy](const Result<QJsonValue>& found) {
         if (!found) {
@@ -81,13 +78,12 @@ void OriginCommands::locate(RankId rank, const QString& expression) {
                 });
             return;
         }
-        m_trails.trailOf(
-            m_ranks.current(rank),
-            m_search.whileSearching([this, rank, scalar](const Result<seek::Trail>& trail) {
-                trail ? startAtValue(
-                            {rank, scalar, {seek::Query::Kind::Origin, {}, trail.value(), {}, scalar.cell}})
-                      : m_search.end(trail.error().text);
-            }));
+        m_search.markOf(m_ranks.current(rank), m_search.whileSearching([this, rank, scalar](
+                                                                           const Result<seek::Mark>& mark) {
+            mark
+                ? startAtValue({rank, scalar, {seek::Query::Kind::Origin, {}, mark.value(), {}, scalar.cell}})
+                : m_search.end(mark.error().text);
+        }));
     };
     m_inspector.callHelper(rank, -1, "origin.locate", {expression}, m_search.whileSearching(inRank));
 }
@@ -161,7 +157,7 @@ void OriginCommands::startAtNan(qsizetype operation) {
     setRepeats(false);
     extend({}, {chosen.link.rank,
                 {{}, QStringLiteral("real"), {}},
-                {seek::Query::Kind::Operation, {}, {chosen.moment}}});
+                {seek::Query::Kind::Operation, {}, chosen.moment}});
 }
 
 void OriginCommands::evaluateCalls(RankId rank, const QString& expression, const Error& plain,
@@ -306,7 +302,7 @@ void OriginCommands::nameOperands(const ChainSearch::Outcome& outcome) {
                                cellsToName(outcome.answer)};
     const auto token = std::make_shared<bool>();
     m_reading = token;
-    const bool inPython = !pythonRouteOf(*m_ranks.current(link.rank)).isEmpty();
+    const bool inPython = m_ranks.current(link.rank)->observedStop().python.present;
     m_inspector.callHelper(
         link.rank, inPython ? kFirstPythonLevel : 0, "origin.explain", arguments,
         [this, token, outcome](const Result<QJsonValue>& found) {

@@ -16,7 +16,6 @@ struct Core;
 class RankTargets;
 class RecordSystem;
 class StopSystem;
-class StopTrails;
 class TraceFollower;
 class VariableInspector;
 
@@ -24,8 +23,8 @@ class VariableInspector;
 class OriginCommands final : public QObject, public OriginApi {
     Q_OBJECT
   public:
-    OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, StopTrails& trails,
-                   SearchOperation& search, GoodChain::SessionFactory sessions);
+    OriginCommands(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search,
+                   GoodChain::SessionFactory sessions);
 
     Status start(RankId rank, const QString& expression) override;
     Status startAtSent(const std::vector<Sender>& senders, const Scalar& scalar,
@@ -66,7 +65,6 @@ class OriginCommands final : public QObject, public OriginApi {
 
     const RankTable& m_ranks;
     const RankTargets& m_targets;
-    StopTrails& m_trails;
     TraceFollower& m_follower;
     VariableInspector& m_inspector;
     SearchOperation& m_search;

@@ -4,12 +4,11 @@
 #include "replay/session/api/session_events.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
-#include "replay/session/search/stop_trails.h"
 
 namespace stopline::replay {
 
-OutputMoments::OutputMoments(Core& core, StopTrails& trails, SearchOperation& search)
-    : m_ranks(core.ranks), m_notices(core.notices), m_trails(trails), m_search(search) {
+OutputMoments::OutputMoments(Core& core, SearchOperation& search)
+    : m_ranks(core.ranks), m_notices(core.notices), m_search(search) {
     connect(&core.events, &SessionEvents::outputAdded, this, &OutputMoments::add);
     connect(&core.events, &SessionEvents::outputCleared, this, [this] {
         m_lines.clear();
@@ -81,7 +80,7 @@ Status OutputMoments::goTo(qint64 number) {
                 m_notices.say(Severity::Warning,
                               tr("The place may not be exact: %1.").arg(rankSentence(rank, doubt)));
             }
-            m_search.moveTo({{rank, m_trails.targetOf(answer.spot, StopWhy::Step)}});
+            m_search.moveTo({{rank, m_search.targetOf(answer.spot, StopWhy::Step)}});
         });
     };
     return m_search.begin(Verb::GoToOutput, search, line->rank);

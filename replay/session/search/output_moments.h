@@ -8,13 +8,12 @@ namespace stopline::replay {
 
 struct Core;
 class Notices;
-class StopTrails;
 
 /// Takes a rank to the statement that printed a line. Lines are numbered from 0 in the order in which
 /// SessionEvents::outputAdded() completes them.
 class OutputMoments : public QObject {
   public:
-    OutputMoments(Core& core, StopTrails& trails, SearchOperation& search);
+    OutputMoments(Core& core, SearchOperation& search);
 
     /// The lines of these ranks that contain the text.
     [[nodiscard]] QVector<qint64> find(const QVector<RankId>& ranks, const QString& text) const;
@@ -32,7 +31,6 @@ class OutputMoments : public QObject {
 
     const RankTable& m_ranks;
     Notices& m_notices;
-    StopTrails& m_trails;
     SearchOperation& m_search;
     std::deque<Printed> m_lines;
     qint64 m_dropped = 0;

@@ -5,14 +5,11 @@
 #include "replay/describe/words.h"
 #include "replay/job/countdown.h"
 #include "replay/session/record/record_system.h"
-#include "replay/session/search/stop_trails.h"
 
 namespace stopline::replay {
 
-PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopTrails& trails,
-                                 SearchOperation& search)
-    : m_signals(core.events), m_ranks(core.ranks), m_recording(record.recording), m_trails(trails),
-      m_search(search) {
+PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, SearchOperation& search)
+    : m_signals(core.events), m_ranks(core.ranks), m_recording(record.recording), m_search(search) {
     connect(&core.job, &JobScope::renewed, this, [this] {
         m_values = {};
         emit m_signals.pastValuesChanged();
@@ -46,20 +43,20 @@ void PastValueSearch::searchAll(const VisitQuery& query) {
             ask(index, {}, answered);
             continue;
         }
-        m_trails.liveTrailOf(
-            live, m_search.whileSearching([this, index, answered](const Result<seek::Trail>& trail) {
-                if (trail) {
-                    ask(index, trail.value(), answered);
-                } else {
-                    m_values.ranks[index].error = trail.error().text;
-                    answered();
-                }
-            }));
+        m_search.markOf(live,
+                        m_search.whileSearching([this, index, answered](const Result<seek::Mark>& mark) {
+                            if (mark) {
+                                ask(index, mark.value(), answered);
+                            } else {
+                                m_values.ranks[index].error = mark.error().text;
+                                answered();
+                            }
+                        }));
     }
     answered();
 }
 
-void PastValueSearch::ask(std::size_t index, const seek::Trail& trail, const std::function<void()>& done) {
+void PastValueSearch::ask(std::size_t index, const seek::Mark& mark, const std::function<void()>& done) {
     constexpr quint64 kMostVisits = 1'000'000;
     constexpr quint64 kLeastVisitsOfRank = 20'000;
     const VisitQuery& query = m_values.query;
@@ -69,7 +66,7 @@ void PastValueSearch::ask(std::size_t index, const seek::Trail& trail, const std
         return live != nullptr && m_ranks.live(other) != nullptr &&
                m_ranks.live(other)->view().host == live->view().host;
     };
-    seek::Query question{seek::Query::Kind::Visits, {}, trail};
+    seek::Query question{seek::Query::Kind::Visits, {}, mark};
     question.text = wire::encode(seek::VisitRequest{
         query.expression.toStdString(), toNative(query.file), query.line, query.untilTrue,
         live != nullptr && live->ended(), int(std::ranges::count_if(query.ranks, sharesHost)),
@@ -159,7 +156,7 @@ Status PastValueSearch::goTo(RankId rank, std::size_t index) {
 void PastValueSearch::moveTo(RankId rank, std::size_t index) {
     const seek::Visit& visit = std::ranges::find(m_values.ranks, rank, &RankVisits::rank)->visits[index];
     m_destination = {rank, index};
-    m_search.moveTo({{rank, m_trails.targetOf({visit.moment, visit.event, visit.pc}, StopWhy::Step)}});
+    m_search.moveTo({{rank, m_search.targetOf({visit.moment, visit.event, visit.pc}, StopWhy::Step)}});
 }
 
 } // namespace stopline::replay

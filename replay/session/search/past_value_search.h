@@ -8,7 +8,7 @@ namespace stopline::replay {
 /// Asks the seekers of several ranks for the values at the visits of a line, and keeps the answers.
 class PastValueSearch final : public QObject, public PastValuesApi {
   public:
-    PastValueSearch(Core& core, RecordSystem& record, StopTrails& trails, SearchOperation& search);
+    PastValueSearch(Core& core, RecordSystem& record, SearchOperation& search);
 
     Status start(const VisitQuery& query) override;
     Status goTo(RankId rank, std::size_t index) override;
@@ -17,7 +17,7 @@ class PastValueSearch final : public QObject, public PastValuesApi {
 
   private:
     void searchAll(const VisitQuery& query);
-    void ask(std::size_t index, const seek::Trail& trail, const std::function<void()>& done);
+    void ask(std::size_t index, const seek::Mark& mark, const std::function<void()>& done);
     void onAnswer(RankVisits& rank, const seek::Answer& answer);
     void conclude();
     [[nodiscard]] const RankVisits* causallyFirst() const;
@@ -26,7 +26,6 @@ class PastValueSearch final : public QObject, public PastValuesApi {
     SessionEvents& m_signals;
     const RankTable& m_ranks;
     const CurrentRecording& m_recording;
-    StopTrails& m_trails;
     SearchOperation& m_search;
     PastValues m_values;
     bool m_searching = false;

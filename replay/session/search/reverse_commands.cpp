@@ -7,7 +7,6 @@
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
 #include "replay/session/core/rank_focus.h"
-#include "replay/session/search/stop_trails.h"
 #include "replay/session/stops/breakpoint_table.h"
 #include "replay/session/stops/stop_system.h"
 
@@ -32,10 +31,10 @@ std::string reverseRule(const BreakpointSpec& spec, const QJsonValue& masks) {
 
 } // namespace
 
-ReverseCommands::ReverseCommands(Core& core, StopSystem& stops, ControlSystem& control, StopTrails& trails,
+ReverseCommands::ReverseCommands(Core& core, StopSystem& stops, ControlSystem& control,
                                  SearchOperation& search)
-    : m_notices(core.notices), m_focus(core.focus), m_breakpoints(stops.breakpoints), m_trails(trails),
-      m_rules(control.rules), m_search(search) {}
+    : m_notices(core.notices), m_focus(core.focus), m_breakpoints(stops.breakpoints), m_rules(control.rules),
+      m_search(search) {}
 
 QString ReverseCommands::whyNot(Verb verb) const {
     const QString why = m_rules.whyNot(verb);
@@ -89,19 +88,19 @@ void ReverseCommands::searchAll(Verb verb) {
 
 void ReverseCommands::prepare(RankProcess* rank, Verb verb, const ResultHandler<seek::Query>& handler) const {
     using Kind = seek::Query::Kind;
-    m_trails.trailOf(rank, [this, rank, verb, handler](const Result<seek::Trail>& trail) {
-        if (!trail) {
-            handler(trail.error());
+    m_search.markOf(rank, [this, rank, verb, handler](const Result<seek::Mark>& mark) {
+        if (!mark) {
+            handler(mark.error());
         } else if (verb == Verb::ReverseContinue) {
-            rank->awaitGdb([this, rank, trail, handler] {
-                addSites(rank, {Kind::Continue, {}, trail.value()}, handler);
+            rank->awaitGdb([this, rank, mark, handler] {
+                addSites(rank, {Kind::Continue, {}, mark.value()}, handler);
             });
         } else {
             handler(seek::Query{verb == Verb::ReverseStep   ? Kind::Step
                                 : verb == Verb::ReverseNext ? Kind::Next
                                                             : Kind::Finish,
                                 {},
-                                trail.value()});
+                                mark.value()});
         }
     });
 }
@@ -150,7 +149,7 @@ void ReverseCommands::onAnswer(RankId rank, const seek::Query& query, const seek
         return;
     }
     const auto site = std::ranges::find(query.sites, answer.site, &seek::Site::id);
-    m_found[rank] = m_trails.targetOf(answer.spot, site == query.sites.end() ? StopWhy::Step
+    m_found[rank] = m_search.targetOf(answer.spot, site == query.sites.end() ? StopWhy::Step
                                                    : site->size == 0         ? StopWhy::Breakpoint
                                                                              : StopWhy::Watchpoint);
     for (const std::string& doubt : answer.doubts) {

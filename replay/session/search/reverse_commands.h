@@ -10,13 +10,11 @@ class ControlSystem;
 struct Core;
 class Notices;
 class StopSystem;
-class StopTrails;
 
 /// Reverse step, next, finish and continue, for the stopped ranks of the focus.
 class ReverseCommands {
   public:
-    ReverseCommands(Core& core, StopSystem& stops, ControlSystem& control, StopTrails& trails,
-                    SearchOperation& search);
+    ReverseCommands(Core& core, StopSystem& stops, ControlSystem& control, SearchOperation& search);
 
     [[nodiscard]] QString whyNot(Verb verb) const;
     /// If it succeeds, the search operation has begun.
@@ -33,7 +31,6 @@ class ReverseCommands {
     Notices& m_notices;
     const RankFocus& m_focus;
     const BreakpointTable& m_breakpoints;
-    StopTrails& m_trails;
     const VerbRules& m_rules;
     SearchOperation& m_search;
     // Of the search under way.

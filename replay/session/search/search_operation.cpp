@@ -1,5 +1,6 @@
 #include "replay/session/search/search_operation.h"
 
+#include "gdbmi/diagnostics/assertion.h"
 #include "replay/job/countdown.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/cuts.h"
@@ -14,7 +15,6 @@
 #include "replay/session/core/rank_focus.h"
 #include "replay/session/record/current_recording.h"
 #include "replay/session/record/record_system.h"
-#include "replay/session/search/stop_trails.h"
 #include "replay/session/stops/command_tracker.h"
 #include "replay/session/stops/cut_planner.h"
 #include "replay/session/stops/stop_system.h"
@@ -23,11 +23,11 @@
 
 namespace stopline::replay {
 
-SearchOperation::SearchOperation(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control,
-                                 StopTrails& trails)
+SearchOperation::SearchOperation(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control)
     : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_pasts(core.pasts),
-      m_focus(core.focus), m_recording(record.recording), m_planner(stops.planner), m_tracker(stops.tracker),
-      m_rules(control.rules), m_operation(control.operation), m_travel(control.travel), m_trails(trails) {
+      m_scope(core.job), m_targets(stops.targets), m_focus(core.focus), m_recording(record.recording),
+      m_planner(stops.planner), m_tracker(stops.tracker), m_rules(control.rules),
+      m_operation(control.operation), m_travel(control.travel) {
     connect(&core.events, &SessionEvents::operationFinished, this, &SearchOperation::onOperationFinished);
     connect(&control.operation, &RewindOperation::cancelling, this, [this] {
         m_cancelled = true;
@@ -89,7 +89,7 @@ void SearchOperation::revive(const std::function<void()>& work, std::optional<Ra
                                .exitCode == 0;
     std::vector<Target> to = targetsOf(exits ? finalized : before);
     if (exits) {
-        to[std::size_t(whole->value())].runOn.kind = RunOn::Kind::Exit;
+        to[std::size_t(whole->value())].mark.kind = Mark::Kind::Exit;
     }
     if (m_travel.refusesPlaces(to)) {
         return;
@@ -117,7 +117,7 @@ void SearchOperation::leaveExit(const QVector<RankId>& ranks, const std::functio
                 end(rankSentence(rank, answer.error));
                 return;
             }
-            (*found)[rank] = m_trails.targetOf(answer.spot, StopWhy::Step);
+            (*found)[rank] = targetOf(answer.spot, StopWhy::Step);
             answered();
         });
     }
@@ -154,6 +154,31 @@ void SearchOperation::showProgress(const QString& text) {
     if (m_stage == Stage::Searching) {
         m_operation.setSearchProgress(tr("%1: %2").arg(verbName(m_verb), text));
     }
+}
+
+void SearchOperation::markOf(RankProcess* process, const mi::GdbSession::Handler<Mark>& handler) const {
+    const auto index = std::size_t(process->rank().value());
+    const RankArrival* present = process->view().past ? nullptr : m_pasts.present(process->rank());
+    const Mark mark = present != nullptr               ? present->target.mark
+                      : index < m_targets.all().size() ? m_targets.all()[index].mark
+                                                       : Mark();
+    if (mark.job == m_scope.serial() && process->stopped()) {
+        markForQuery(process, mark, handler);
+    } else if (present != nullptr || !process->stopped()) {
+        handler(Mark{UINT64_MAX}); // somewhere beyond its log
+    } else {
+        handler(Error{ErrorCode::Unavailable, rankSentence(process->rank(), "has not run yet")});
+    }
+}
+
+Target SearchOperation::targetOf(const seek::Spot& spot, StopWhy why) const {
+    STOPLINE_ASSERT(spot.moment.pending().empty(), "the seeker answers with hops alone");
+    if (spot.pc == 0) {
+        return {{EventIndex(spot.event), false}, {}};
+    }
+    Mark mark{spot.moment.calls, spot.moment.hops, {}, 1, Mark::Kind::Code, m_scope.serial()};
+    mark.stops.emplace_back({spot.pc, mark.threadOfHops()}).ordinal = 0;
+    return {{EventIndex(spot.event), false}, mark, why, newStopNumber()};
 }
 
 void SearchOperation::ask(RankId rank, const seek::Query& query, const SeekClient::Handler& handler) {

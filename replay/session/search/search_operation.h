@@ -9,15 +9,16 @@ class ControlSystem;
 struct Core;
 class CurrentRecording;
 class CutPlanner;
+class JobScope;
 class PastProcesses;
 class RankFocus;
 class RankTable;
+class RankTargets;
 class RecordSystem;
 class RewindControl;
 class RewindOperation;
 class SessionEvents;
 class StopSystem;
-class StopTrails;
 class TravelCommands;
 class VerbRules;
 
@@ -26,8 +27,7 @@ class VerbRules;
 class SearchOperation : public QObject {
     Q_OBJECT
   public:
-    SearchOperation(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control,
-                    StopTrails& trails);
+    SearchOperation(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control);
 
     /// Why the past cannot be searched now; empty if it can.
     [[nodiscard]] QString whyNot() const;
@@ -48,6 +48,10 @@ class SearchOperation : public QObject {
             }
         };
     }
+    /// Of a stopped process, for a query. A live process can be asked while its rank is in the past.
+    void markOf(RankProcess* process, const mi::GdbSession::Handler<Mark>& handler) const;
+    /// Makes a result of the seeker a stop that a rewind can go to.
+    [[nodiscard]] Target targetOf(const seek::Spot& spot, StopWhy why) const;
     void ask(RankId rank, const seek::Query& query, const SeekClient::Handler& handler);
     /// During a search: takes ranks that have exited to the last line of their program, where gdb can look at
     /// them. The search then goes on with `work`, or ends there if that is empty.
@@ -80,6 +84,8 @@ class SearchOperation : public QObject {
     const RankTable& m_ranks;
     RewindControl& m_rewind;
     const PastProcesses& m_pasts;
+    const JobScope& m_scope;
+    const RankTargets& m_targets;
     RankFocus& m_focus;
     const CurrentRecording& m_recording;
     const CutPlanner& m_planner;
@@ -87,7 +93,6 @@ class SearchOperation : public QObject {
     const VerbRules& m_rules;
     RewindOperation& m_operation;
     TravelCommands& m_travel;
-    StopTrails& m_trails;
     bool m_inHistory = false; ///< the operation has moved ranks before its search
     bool m_cancelled = false;
     Stage m_stage = Stage::Idle;

@@ -8,7 +8,6 @@
 #include "replay/session/search/reverse_commands.h"
 #include "replay/session/search/search_operation.h"
 #include "replay/session/search/search_service.h"
-#include "replay/session/search/stop_trails.h"
 
 namespace stopline::replay {
 
@@ -24,7 +23,6 @@ class SearchSystem {
     [[nodiscard]] PastValuesApi& pastValuesApi() { return m_pastValues; }
 
   private:
-    StopTrails m_trails;
     SearchOperation m_search;
     ReverseCommands m_reverse;
     OriginCommands m_origin;

@@ -21,20 +21,27 @@ constexpr const char* kReapplyScript =
 #include "reapply_assignments.inc"
     ;
 
-/// A gdb variable that becomes true at the place of an assignment.
-QString assignedFlag(int number) {
-    return QStringLiteral("$stopline_assigned_%1").arg(number);
-}
-
-QJsonArray stopsAsJson(const std::vector<RunOn>& stops) {
+/// The stops that reapply_assignments.py has to pass after the event; nothing if they miss the mark.
+std::optional<QJsonArray> stopsToRepeat(const Mark& mark) {
     QJsonArray list;
-    for (const RunOn& stop : stops) {
-        list.append(QJsonObject{{QStringLiteral("address"), static_cast<qint64>(stop.address)},
-                                {QStringLiteral("condition"), stop.condition},
-                                {QStringLiteral("depth"), stop.depth},
-                                {QStringLiteral("count"), stop.ordinal}});
+    bool exact = true;
+    for (const seek::Stop& stop : mark.stops) {
+        if (stop.inCall) {
+            continue;
+        }
+        exact = exact && stop.first && !stop.watched && !stop.python.present;
+        const bool fromEvent = !exact && stop.counted && !stop.python.present;
+        if (fromEvent) {
+            list = {};
+            exact = true;
+        }
+        list.append(QJsonObject{{QStringLiteral("address"), static_cast<qint64>(stop.pc)},
+                                {QStringLiteral("thread"), stop.thread.number},
+                                {QStringLiteral("condition"), QString::fromStdString(stop.condition)},
+                                {QStringLiteral("depth"), fromEvent ? 0 : stop.depth},
+                                {QStringLiteral("count"), fromEvent ? stop.ordinal : 1}});
     }
-    return list;
+    return exact && mark.kind <= Mark::Kind::Code ? std::optional(list) : std::nullopt;
 }
 
 } // namespace
@@ -43,13 +50,7 @@ AssignmentLog::AssignmentLog(Core& core, RecordSystem& record, RankTargets& targ
     : m_pasts(core.pasts), m_notices(core.notices), m_targets(targets), m_executions(record.executions),
       m_scope(core.job), m_job(core.job) {
     connect(&core.pasts, &PastProcesses::changesDiscarded, this, &AssignmentLog::dropPast);
-    connect(&targets, &RankTargets::remembered, this, &AssignmentLog::noteStop);
-    connect(&targets, &RankTargets::depthFound, this, [this](RankId rank, int depth) {
-        if (std::vector<RunOn>& stops = m_job->routes[rank].stops;
-            !stops.empty() && stops.back().ordinal == 1) {
-            stops.back().depth = depth; // a step over a recursive call passes its address at other depths
-        }
-    });
+    connect(&targets, &RankTargets::arrived, this, &AssignmentLog::repeatInCall);
     connect(&core.job, &JobScope::begun, this, [this](const JobStart& how) { beginJob(how.replay); });
 }
 
@@ -64,50 +65,22 @@ const std::vector<AssignmentLog::Assignment>& AssignmentLog::shown() const {
     return own != m_byExecution.end() ? own->second : m_byExecution.at(m_execution);
 }
 
-void AssignmentLog::noteStop(RankId rank, const Target& target, bool byRewind) {
-    if (RankProcess* past = m_pasts.process(rank); byRewind && past != nullptr) {
-        repeatInCall(past, target.place.event.value());
-    }
-    Route& route = m_job->routes[rank];
-    if (byRewind || route.event != target.place.event) {
-        route = {target.place.event, {}, true};
-    }
-    if (target.runOn.kind != RunOn::Kind::Address) {
-        route.repeatable = target.runOn.kind == RunOn::Kind::None || target.runOn.kind == RunOn::Kind::Inside;
-        return;
-    }
-    for (const Assignment& one : shown()) {
-        if (target.runOn.condition == assignedFlag(one.number)) {
-            route = one.route;
-            return;
-        }
-    }
-    RunOn& stop = route.stops.emplace_back();
-    stop.address = target.runOn.address;
-    stop.condition = target.runOn.condition;
-    stop.ordinal = byRewind ? target.runOn.ordinal : 1;
-    route.repeatable = route.repeatable && !target.sought &&
-                       (byRewind || (target.why != StopWhy::Paused && target.why != StopWhy::Watchpoint));
-}
-
 void AssignmentLog::add(const RankProcess& rank, const QString& expression, int frame) {
-    const Route& route = m_job->routes[rank.rank()];
-    const SourceLocation& line = rank.view().location;
-    const QString place = line.known() ? lineText(line) : QStringLiteral("event %1").arg(route.event.value());
     const auto index = std::size_t(rank.rank().value());
-    const quint64 stop = index < m_targets.all().size() ? m_targets.all()[index].stop : 0;
-    m_byExecution[m_execution].push_back({++m_lastNumber, rank.rank(), expression, frame, route, place,
-                                          m_scope.serial(), m_scope.serial(), stop, rank.view().past});
-    if (route.repeatable && !route.stops.empty()) {
-        // The values and the condition that identified this stop may just have changed.
-        m_targets.identifyBy(rank.rank(), assignedFlag(m_lastNumber));
+    const Target here = index < m_targets.all().size() ? m_targets.all()[index] : Target();
+    const SourceLocation& line = rank.view().location;
+    const EventIndex event = here.place.event;
+    const QString place = line.known() ? lineText(line) : QStringLiteral("event %1").arg(event.value());
+    m_byExecution[m_execution].push_back({++m_lastNumber, rank.rank(), expression, frame, event, here.mark,
+                                          place, m_scope.serial(), m_scope.serial(), rank.view().past});
+    if (here.mark.kind == Mark::Kind::Code) {
+        m_targets.noteAssignment(rank.rank(), stopsToRepeat(here.mark) ? m_lastNumber : 0, !rank.view().past);
     }
     const QString why = tr("a variable has been assigned to");
     if (rank.view().past) {
         m_pasts.distrust(why + tr(" in the past"), true);
         return;
     }
-    emit changedLive(rank.rank(), stop);
     rank.gdb()->console(QStringLiteral("with language c -- set variable *(int*)&stopline_assigned = 1"),
                         [this, why, job = m_scope.serial()](const Result<QString>& result) {
                             if (!result && job == m_scope.serial()) {
@@ -117,16 +90,18 @@ void AssignmentLog::add(const RankProcess& rank, const QString& expression, int 
 }
 
 /// A stop inside a call has no checkpoint of its own, so a past process arrives there without the assignment.
-void AssignmentLog::repeatInCall(RankProcess* past, quint64 event) {
+void AssignmentLog::repeatInCall(RankId rank, const Target& target) {
+    RankProcess* past = m_pasts.process(rank);
     std::vector<Assignment> here;
     for (const Assignment& one : shown()) {
-        if (one.route.event.value() == event && one.route.stops.empty() && one.route.repeatable &&
+        if (one.event == target.place.event && stopsToRepeat(one.mark) == QJsonArray() &&
             !(one.inPast && one.madeInJob == m_scope.serial())) {
-            here.emplace_back(one).route = {};
+            here.emplace_back(one).event = EventIndex(0);
         }
     }
-    const bool atBegin = event % 2 == 1; // at the end of the call, the checkpoint has the assignment
-    if (!here.empty() && past->link()->status().inHold && atBegin &&
+    // At the end of the call, the checkpoint has the assignment.
+    const bool atBegin = target.place.event.value() % 2 == 1;
+    if (past != nullptr && !here.empty() && past->link()->status().inHold && atBegin &&
         std::exchange(m_job->repeatedIn[past->rank()], past) != past) {
         install(past, here);
     }
@@ -141,8 +116,8 @@ void AssignmentLog::dropPast() {
 }
 
 bool AssignmentLog::precedes(RankId rank, EventIndex event) const {
-    return std::ranges::any_of(
-        shown(), [&](const Assignment& one) { return one.rank == rank && one.route.event <= event; });
+    return std::ranges::any_of(shown(),
+                               [&](const Assignment& one) { return one.rank == rank && one.event <= event; });
 }
 
 void AssignmentLog::clear() {
@@ -158,7 +133,7 @@ void AssignmentLog::beginJob(bool replay) {
     m_execution = m_executions.shown().number;
     m_byExecution[m_execution] = inherited;
     for (const Assignment& one : inherited) {
-        if (!one.route.repeatable) {
+        if (!stopsToRepeat(one.mark)) {
             report(one.number, QStringLiteral("the place of a pause, watchpoint or signal cannot be found "
                                               "again exactly, nor one after ignored hits"));
         }
@@ -206,14 +181,13 @@ void AssignmentLog::install(RankProcess* rank, const std::vector<Assignment>& as
     QJsonArray request;
     std::vector<int> numbers;
     for (const Assignment& one : assignments) {
-        if (one.rank == rank->rank()) {
+        if (one.rank == rank->rank() && stopsToRepeat(one.mark)) {
             numbers.push_back(one.number);
-            request.append(
-                QJsonObject{{QStringLiteral("number"), one.number},
-                            {QStringLiteral("event"), static_cast<qint64>(one.route.event.value())},
-                            {QStringLiteral("expression"), one.expression},
-                            {QStringLiteral("frame"), one.frame},
-                            {QStringLiteral("route"), stopsAsJson(one.route.stops)}});
+            request.append(QJsonObject{{QStringLiteral("number"), one.number},
+                                       {QStringLiteral("event"), static_cast<qint64>(one.event.value())},
+                                       {QStringLiteral("expression"), one.expression},
+                                       {QStringLiteral("frame"), one.frame},
+                                       {QStringLiteral("route"), *stopsToRepeat(one.mark)}});
         }
     }
     if (numbers.empty()) {

@@ -21,12 +21,7 @@ class RecordSystem;
 
 /// Remembers the user's assignments to the program's variables, and has gdb repeat them in each re-execution.
 /// The live process is told of each one, and takes a checkpoint.
-///
-/// A place between two events is the list of stops since the event. Each stop was the first time after the
-/// one before that the rank came to its address with its condition true, so the list identifies one round of
-/// a loop.
 class AssignmentLog : public QObject {
-    Q_OBJECT
   public:
     AssignmentLog(Core& core, RecordSystem& record, RankTargets& targets);
 
@@ -46,33 +41,23 @@ class AssignmentLog : public QObject {
     /// The job has departed, and is now another execution.
     void onBranched();
 
-  signals:
-    /// The user has changed the live process at this stop.
-    void changedLive(stopline::RankId rank, quint64 stop);
-
   private:
     void beginJob(bool replay);
-    struct Route {
-        EventIndex event{0};
-        std::vector<RunOn> stops; ///< `ordinal` counts from the stop before
-        bool repeatable = true;
-    };
     struct Assignment {
         int number = 0;
         RankId rank;
         QString expression;
         int frame = 0;
-        Route route;
+        EventIndex event{0};
+        Mark mark;
         QString place;
         int madeInJob = 0;
         int appliedInJob = 0;
-        quint64 stop = 0;
         bool inPast = false; ///< it was made in a past process
     };
     [[nodiscard]] const std::vector<Assignment>& shown() const;
-    void noteStop(RankId rank, const Target& target, bool byRewind);
     void install(RankProcess* rank, const std::vector<Assignment>& assignments);
-    void repeatInCall(RankProcess* past, quint64 stop);
+    void repeatInCall(RankId rank, const Target& target);
     void dropPast();
     /// An empty `error` means that the assignment has been repeated.
     void report(int number, const QString& error);
@@ -87,7 +72,6 @@ class AssignmentLog : public QObject {
     int m_lastNumber = 0;
 
     struct JobState {
-        std::map<RankId, Route> routes;
         std::map<RankId, QPointer<RankProcess>> repeatedIn; ///< see repeatInCall()
     };
     PerJob<JobState> m_job;

@@ -3,21 +3,17 @@
 #include "replay/job/rank_process.h"
 #include "replay/rewind/rewinder.h"
 #include "replay/session/core/job_scope.h"
+#include "replay/session/stops/mark_builder.h"
 
 #include <QObject>
 #include <QPointer>
-#include <QString>
 
-#include <cstdint>
 #include <functional>
 #include <map>
-#include <tuple>
 #include <vector>
 
 namespace stopline::replay {
 
-class BreakpointTable;
-struct Core;
 class RankTable;
 class RewindControl;
 
@@ -25,7 +21,7 @@ class RewindControl;
 class RankTargets : public QObject {
     Q_OBJECT
   public:
-    RankTargets(Core& core, const BreakpointTable& breakpoints);
+    RankTargets(Core& core, const CurrentRecording& recording, const BreakpointTable& breakpoints);
 
     /// By rank; empty before the first stop.
     [[nodiscard]] const std::vector<Target>& all() const { return m_targets; }
@@ -42,38 +38,33 @@ class RankTargets : public QObject {
     void leaveProcess(RankId rank);
     void clear();
     void addRanks();
-    /// The rank's present stop is the first visit of its address at which `condition` holds.
-    void identifyBy(RankId rank, const QString& condition);
+    /// The user has assigned to a variable at the rank's present stop. `number` is for Stop::assignment.
+    void noteAssignment(RankId rank, int number, bool live);
 
   signals:
-    void remembered(stopline::RankId rank, const stopline::replay::Target& target, bool byRewind);
-    /// The number of frames at the stop that was remembered last.
-    void depthFound(stopline::RankId rank, int depth);
+    void arrived(stopline::RankId rank, const stopline::replay::Target& target);
 
   private:
-    using Visit = std::tuple<int, std::uint64_t, quint64, QString>; ///< rank, event, address, condition
     struct Remembering {
         QPointer<RankProcess> rank;
-        int serial = 0; ///< of the stop; answers about earlier stops are dropped
+        quint64 stop = 0; ///< answers about other stops are dropped
         bool asked = false;
     };
-    [[nodiscard]] static Visit visitOf(int rank, const Target& target);
-    void askPlaceOf(RankProcess* rank, std::size_t index, int serial);
+    [[nodiscard]] Target* awaitingDetails(RankId rank, quint64 stop);
+    void askDetailsOf(RankProcess* process, quint64 number);
     /// Calls `then` when all details are known, or after a timeout.
     void onceRemembered(std::function<void()> then);
     void checkRemembered();
 
     const RankTable& m_ranks;
     const RewindControl& m_rewind;
-    const BreakpointTable& m_breakpoints;
+    MarkBuilder m_builder;
 
     std::vector<Target> m_targets;
-    int m_rememberSerial = 0;
     std::vector<std::function<void()>> m_whenRemembered;
 
     struct JobState {
-        std::map<Visit, int> visits;            ///< number of stops there in this job
-        std::map<int, Remembering> remembering; ///< ranks whose details are still missing
+        std::map<RankId, Remembering> remembering; ///< ranks whose details are still missing
     };
     PerJob<JobState> m_job;
 };

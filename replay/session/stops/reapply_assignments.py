@@ -2,6 +2,7 @@
 
 The breakpoints are internal and never stop the rank, so stepping and rewinding do not notice them.
 """
+import itertools
 import json
 from typing import Any, Callable, Dict, Iterator, List
 
@@ -16,6 +17,14 @@ def frames() -> Iterator[Any]:
     while frame is not None:
         yield frame
         frame = frame.older()
+
+
+def depth() -> int:
+    """As depthOf() in arrival_check.cpp."""
+    stack = list(itertools.islice(frames(), MOST_FRAMES))
+    while len(stack) > 1 and stack[1].pc() == stack[0].pc() and stack[1].name() != stack[0].name():
+        stack.pop(0)
+    return len(stack)
 
 
 class Hook(gdb.Breakpoint):  # type: ignore
@@ -40,7 +49,8 @@ class Assignment:
 
     def advance(self, address: int) -> None:
         stop = self.route[0]
-        if stop["address"] != address or (stop["depth"] and stop["depth"] != min(len(list(frames())), MOST_FRAMES)):
+        if (stop["address"], stop["thread"]) != (address, gdb.selected_thread().num) or (
+                stop["depth"] and stop["depth"] != depth()):
             return
         try:
             if stop["condition"] and not gdb.parse_and_eval(stop["condition"]):

@@ -162,7 +162,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
 }
 
 void StopLocator::warnOfMissingLines(RankProcess* rank) {
-    if (const QString problem = pythonProblemOf(*rank); !problem.isEmpty()) {
+    if (const QString& problem = rank->pythonProblem(); !problem.isEmpty()) {
         if (m_notices.firstTime(problem)) {
             m_notices.say(
                 Severity::Warning,

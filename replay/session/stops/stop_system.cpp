@@ -5,7 +5,7 @@
 namespace stopline::replay {
 
 StopSystem::StopSystem(Core& core, RecordSystem& record)
-    : breakpoints(core), targets(core, breakpoints), m_locator(core, record),
+    : breakpoints(core), targets(core, record.recording, breakpoints), m_locator(core, record),
       views(core, record, targets, m_locator), m_exits(core, views), assignments(core, record, targets),
       planner(core, record, targets, views, m_exits),
       tracker(core, record, breakpoints, m_locator, views, planner), runToLine(core), inspector(core),

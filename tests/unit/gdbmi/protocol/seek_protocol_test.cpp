@@ -7,11 +7,11 @@
 
 namespace stopline::seek {
 
-TEST(Moment, SplitsAtEveryOccurrence) {
-    const Moment whole = Moment{7}.then(Trigger::code(1), 2).then(Trigger::code(1)).then(Trigger::code(2), 4);
+TEST(Mark, SplitsAtEveryOccurrence) {
+    const Mark whole = Mark{7}.then(Trigger::code(1), 2).then(Trigger::code(1)).then(Trigger::code(2), 4);
     ASSERT_EQ(whole.hops.size(), 2U);
     for (std::uint64_t back = 0; back <= 7; ++back) {
-        Moment part = whole.back(back);
+        Mark part = whole.back(back);
         EXPECT_EQ(part.length(), 7 - back);
         EXPECT_TRUE(part.leadsTo(whole));
         EXPECT_EQ(whole.leadsTo(part), back == 0);
@@ -20,19 +20,19 @@ TEST(Moment, SplitsAtEveryOccurrence) {
         }
         EXPECT_EQ(part, whole);
     }
-    EXPECT_TRUE(Moment::endOf(6).leadsTo(whole));
-    EXPECT_FALSE(Moment{8}.leadsTo(whole));
-    EXPECT_FALSE(Moment{7}.then(Trigger::code(2)).leadsTo(whole));
+    EXPECT_TRUE(Mark::endOf(6).leadsTo(whole));
+    EXPECT_FALSE(Mark{8}.leadsTo(whole));
+    EXPECT_FALSE(Mark{7}.then(Trigger::code(2)).leadsTo(whole));
 }
 
 TEST(SeekProtocol, SurvivesTruncationAndMutation) {
     Answer answer;
     answer.doubts = {"one", ""};
     answer.links = {
-        {Link::Kind::Sent, {Moment::endOf(3), 5, 0, "a.c", 12}, std::string("\0\1", 2), "MPI_Send"}};
+        {Link::Kind::Sent, {Mark::endOf(3), 5, 0, "a.c", 12}, std::string("\0\1", 2), "MPI_Send"}};
     const std::string bytes = wire::encode(answer);
     const Answer read = wire::decode<Answer>(bytes).value();
-    EXPECT_EQ(read.links.at(0).spot.moment, Moment::endOf(3));
+    EXPECT_EQ(read.links.at(0).spot.moment, Mark::endOf(3));
     EXPECT_EQ(read.received.peer, -1);
     EXPECT_EQ(wire::encode(read), bytes);
     for (std::size_t size = 0; size < bytes.size(); ++size) {

@@ -125,7 +125,8 @@ TEST(ReExecution, ConfiguresRanksForTheRewindUnderWay) {
 TEST(ReExecution, ContinuesOnlyTowardsLaterTargets) {
     const Target here = targetAt(4);
     Target between = here;
-    between.runOn.kind = RunOn::Kind::Address;
+    between.mark.kind = Mark::Kind::Code;
+    between.mark.stops.emplace_back();
     RankView view;
     view.phase = RankPhase::Stopped;
     view.place = here.place;

@@ -9,10 +9,10 @@ namespace {
 using Verdict = VisitSearch::Verdict;
 
 FrameValues frame(int i, double sum, int garbage) {
-    return {{{0, QStringLiteral("i")}, QString::number(i)},
-            {{0, QStringLiteral("sum")}, QString::number(sum)},
-            {{0, QStringLiteral("unset")}, QString::number(garbage)},
-            {{1, QStringLiteral("argc")}, QStringLiteral("1")}};
+    return {{{0, "i"}, std::to_string(i)},
+            {{0, "sum"}, std::to_string(sum)},
+            {{0, "unset"}, std::to_string(garbage)},
+            {{1, "argc"}, "1"}};
 }
 
 TEST(Visits, AllValuesAreTheSame) {

@@ -1,0 +1,213 @@
+// The position of a rank, in a form that every replay can reach. See resources/docs/internals/positions.md.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <span>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace stopline::seek {
+
+using Address = std::uint64_t;
+
+/// Something that happens in a process and can be counted.
+struct Trigger {
+    enum class Kind : std::uint8_t {
+        Code,   ///< the followed thread is about to execute `address`
+        Write,  ///< it has written to the `size` bytes at `address`
+        Output, ///< it is about to write to descriptor `address`
+        End,    ///< it enters its next logged call, crashes or exits
+        /// It is about to raise one of the floating-point exceptions in `size`, which are bits of MXCSR.
+        Exception,
+        /// The thread with the thread pointer `address` exists, and is followed instead of the main thread.
+        Thread,
+        /// Any thread has written to `address`. The count does not depend on how threads share their work.
+        SharedWrite,
+        /// Any thread is about to do so at `instruction`, and is followed from there.
+        Store,
+    };
+    Kind kind = Kind::Code;
+    Address address = 0;
+    std::uint64_t size = 0;
+    std::uint64_t lineage = 0; ///< a heap address holds only in replays from one checkpoint; 0: in all
+    Address instruction = 0;   ///< of Store; 0: unknown, so the thread stays just after it
+
+    [[nodiscard]] static Trigger code(Address at) { return {Kind::Code, at, 0, 0}; }
+    friend auto operator<=>(const Trigger&, const Trigger&) = default;
+    auto fields() { return std::tie(kind, address, size, lineage, instruction); }
+};
+
+/// Leads to the `count`-th next occurrence of a trigger.
+struct Hop {
+    Trigger trigger;
+    std::uint64_t count = 1;
+
+    friend bool operator==(const Hop&, const Hop&) = default;
+    auto fields() { return std::tie(trigger, count); }
+};
+
+/// Memory of the process that the user sees.
+struct Cell {
+    Address address = 0;
+    std::string bytes;
+    auto fields() { return std::tie(address, bytes); }
+};
+
+struct ThreadId {
+    static constexpr Address kUnknown = UINT64_MAX;
+
+    Address pointer = 0; ///< holds in all processes of one job; 0: the main thread
+    int number = 1;      ///< gdb's, which holds in the live processes of all jobs; 0: unknown
+
+    [[nodiscard]] bool matches(const ThreadId& found, bool live) const {
+        // The seeker can name the main thread by its real pointer.
+        return pointer == kUnknown || pointer == found.pointer || (live && number == found.number) ||
+               (number == 0 && found.pointer == 0);
+    }
+};
+
+/// Leads to a later execution of a Python line, as trace::PythonHop does in the rank.
+struct LineHop {
+    std::uint64_t line = 0;
+    std::uint64_t visits = 0;
+    std::uint64_t fingerprint = 0;
+
+    friend bool operator==(const LineHop&, const LineHop&) = default;
+    auto fields() { return std::tie(line, visits, fingerprint); }
+};
+
+/// The way to a Python line from the return of the last MPI call with an event.
+struct PythonLine {
+    bool present = false;
+    std::uint64_t event = 0;
+    std::uint64_t calls = 0;
+    std::vector<LineHop> hops = {}; ///< empty outside the main thread and in a callback of MPI
+
+    friend bool operator==(const PythonLine&, const PythonLine&) = default;
+    auto fields() { return std::tie(present, event, calls, hops); }
+};
+
+/// A variable: the number of its frame among the user's, innermost 0, and its name.
+using FrameVariable = std::pair<int, std::string>;
+using FrameValues = std::map<FrameVariable, std::string>;
+
+/// A stop of gdb, with the facts that tell it from other visits of its address.
+struct Stop {
+    Address pc = 0;
+    ThreadId thread = {};
+    PythonLine python = {};
+    bool first = false; ///< no visit since the stop before had these facts; false after a Pause
+
+    // For the seeker. They hold only in the job of the mark.
+    Address sp = 0;
+    std::vector<Cell> cells = {};   ///< the watched memory, and the operands of the condition
+    int unanswered = 0;             ///< gdb's replies that `sp` and `cells` still lack
+    bool watched = false;           ///< the instruction before has changed the first cell
+    bool faulted = false;           ///< the instruction at `pc` crashes
+    std::uint64_t assignedStop = 0; ///< the number of the checkpoint that has the user's assignment here
+    std::vector<std::uint64_t> registers = {}; ///< in DWARF's order; only in a query, as the next one
+    std::vector<Cell> variables = {};
+
+    // For gdb. They hold in every job, and are not sent to the seeker.
+    std::string condition = {}; ///< of the user's breakpoint
+    int ordinal = 1; ///< at least so many of the thread's visits since the event met the condition; 0: sought
+    bool counted = false;    ///< `ordinal` is exact
+    int depth = 0;           ///< of the stack; 0: unknown
+    FrameValues values = {}; ///< empty: unknown or not needed
+    int line = 0;
+    int assignment = 0;     ///< the number of the last one that re-executions repeat here; 0: none
+    bool anyThread = false; ///< `thread` has not come here in a replay, so another one will do
+    bool inCall = false;    ///< at an event or inside a call, so no breakpoint leads here
+
+    /// Both are counted by the same ordinals.
+    [[nodiscard]] bool countsWith(const Stop& other) const {
+        return pc == other.pc && thread.pointer == other.thread.pointer && condition == other.condition &&
+               python == other.python;
+    }
+    /// Both follow the same event. False if that is not certain.
+    [[nodiscard]] bool isSameVisit(const Stop& other) const {
+        return counted && other.counted && ordinal == other.ordinal && countsWith(other);
+    }
+    auto fields() {
+        return std::tie(pc, thread.pointer, python, first, sp, cells, unanswered, watched, faulted,
+                        assignedStop, registers, variables);
+    }
+};
+
+/// A list whose copies share their common stops. The undo history therefore grows linearly, and it sees the
+/// facts that gdb supplies after a copy was made. Lists are equal if one is a copy of the other.
+class StopList {
+  public:
+    [[nodiscard]] std::size_t size() const { return m_size; }
+    [[nodiscard]] Stop* begin() const { return m_all ? m_all->data() : nullptr; }
+    [[nodiscard]] Stop* end() const { return begin() + m_size; }
+    [[nodiscard]] Stop& back() const;
+    /// Copies keep their length. References to their stops become invalid.
+    Stop& emplace_back(Stop stop = {});
+    /// The last stop, which no copy shares from now on.
+    Stop& detachBack();
+
+    friend bool operator==(const StopList&, const StopList&) = default;
+
+  private:
+    std::shared_ptr<std::vector<Stop>> m_all;
+    std::size_t m_size = 0;
+};
+
+/// A segment is the program code between two logged calls. A mark is the start of a segment, followed by
+/// counted hops, and then by the stops that nobody has counted yet. Different marks can name one position.
+struct Mark {
+    enum class Kind : std::uint8_t {
+        Event,  ///< the rank holds at its last event
+        Inside, ///< it waits in the call that began with that event
+        Code,   ///< it stands at the last stop
+        Signal, ///< it has crashed
+        Abort,  ///< the library has stopped it at an abort, a fatal error or an exit without MPI_Finalize
+        Exit,
+        Start, ///< somewhere before its first event, for which the start of main stands
+    };
+
+    std::uint64_t calls = 0; ///< completed before the segment
+    std::vector<Hop> hops = {};
+    StopList stops = {};       ///< all since the last event
+    std::uint64_t covered = 0; ///< so many of them lie no later than the end of the hops
+    Kind kind = Kind::Event;
+    int job = 0; ///< in whose replays `calls` and `hops` hold; 0: they are unknown, or the seeker's own
+
+    /// The stops after the hops.
+    [[nodiscard]] std::span<const Stop> pending() const;
+    /// The seeker can follow those stops without comparing the state of a process.
+    [[nodiscard]] bool isTraceable() const;
+    /// The seeker has found it, and no replay under gdb has counted the visits.
+    [[nodiscard]] bool isSought() const { return kind == Kind::Code && stops.back().ordinal == 0; }
+    /// For a query: without the covered stops, except the last one. It shares no stop.
+    [[nodiscard]] Mark trimmed() const;
+    /// The thread that is followed at the end of the hops.
+    [[nodiscard]] ThreadId threadOfHops() const;
+
+    // The others are for marks without pending stops.
+    [[nodiscard]] static Mark endOf(std::uint64_t segment) {
+        return Mark{segment}.then({Trigger::Kind::End, 0, 0, 0});
+    }
+    [[nodiscard]] Mark then(const Trigger& trigger, std::uint64_t count = 1) const;
+    /// Without the last occurrences, but not earlier than the start of the segment.
+    [[nodiscard]] Mark back(std::uint64_t occurrences) const;
+    [[nodiscard]] std::uint64_t length() const; ///< in occurrences
+    [[nodiscard]] bool endsWith(Trigger::Kind trigger) const {
+        return !hops.empty() && hops.back().trigger.kind == trigger;
+    }
+    /// It lies in an earlier segment, or on the way that `other` describes.
+    [[nodiscard]] bool leadsTo(const Mark& other) const;
+    /// The hops that remain after a mark that leads here.
+    [[nodiscard]] std::vector<Hop> after(const Mark& passed) const;
+    /// For the debug log: "call 7, code 401a2c x3".
+    [[nodiscard]] std::string text() const;
+
+    friend bool operator==(const Mark&, const Mark&) = default;
+    auto fields() { return std::tie(calls, hops, stops, covered); }
+};
+
+} // namespace stopline::seek

@@ -1,0 +1,199 @@
+#include "replay/session/stops/mark_builder.h"
+
+#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/gdb/gdb_requests.h"
+#include "replay/describe/signals.h"
+#include "replay/job/deferred_gdb.h"
+#include "replay/reverse/origin_chain.h"
+#include "replay/rewind/arrival_check.h"
+#include "replay/session/core/core.h"
+#include "replay/session/record/current_recording.h"
+#include "replay/session/stops/breakpoint_table.h"
+
+namespace stopline::replay {
+
+namespace {
+
+Mark::Kind markKindOf(const RankProcess& rank) {
+    using enum Mark::Kind;
+    const StopWhy why = rank.view().why;
+    if (stoppedByFailure(rank.view())) {
+        const int signal = signalOfName(rank.lastStop().signalName);
+        return why == StopWhy::Signal && (signal < 0 || isOwnFault(signal)) ? Signal : Abort;
+    }
+    if (why != StopWhy::Paused && why != StopWhy::Breakpoint && why != StopWhy::Watchpoint &&
+        why != StopWhy::Step && why != StopWhy::Start) {
+        return Event;
+    }
+    // Without an address, gdb has just joined it and nothing of the program has run.
+    return rank.view().insideMpi ? Inside : rank.stopAddress() != 0 ? Code : Event;
+}
+
+} // namespace
+
+Mark MarkBuilder::atStop(RankProcess& rank, const Target& before) const {
+    const bool strayed = m_core.rewind.state() == RewindControl::State::Arriving; // it has missed its target
+    const bool continues =
+        !strayed && before.mark.job == m_core.job.serial() && before.place.event == rank.view().place.event;
+    Mark mark = continues ? before.mark : Mark();
+    mark.kind = markKindOf(rank);
+    seek::Stop stop = rank.observedStop();
+    const mi::StopCause cause = rank.lastStop().cause;
+    stop.first =
+        !strayed && cause != mi::StopCause::SignalReceived && cause != mi::StopCause::WatchpointScope;
+    stop.inCall = mark.kind == Mark::Kind::Event || mark.kind == Mark::Kind::Inside;
+    if (stop.python.present) {
+        stop.counted = !stop.python.hops.empty();
+    } else if (mark.kind == Mark::Kind::Code) {
+        stop.condition = m_breakpoints.conditionHit(&rank).toStdString();
+        stop.counted = m_breakpoints.allVisitsWereStops(&rank);
+        const auto first = std::reverse_iterator(mark.stops.begin());
+        const auto last = std::find_if(std::reverse_iterator(mark.stops.end()), first,
+                                       std::bind_front(&seek::Stop::countsWith, &stop));
+        stop.ordinal = last != first ? last->ordinal + 1 : 1;
+    }
+    mark.stops.emplace_back(std::move(stop));
+    anchor(rank, mark, continues);
+    addCauseOfStop(rank, mark);
+    return mark;
+}
+
+void MarkBuilder::adopt(const RankProcess& rank, Mark& mark) const {
+    // Until its gdb comes, such a process holds inside the library although its place is between calls.
+    const DeferredGdb* deferred = DeferredGdb::of(*rank.gdb());
+    const bool awaitsGdb = deferred != nullptr && deferred->stopAddress() != 0;
+    const bool holds = mark.kind == Mark::Kind::Code && mark.job == m_core.job.serial() &&
+                       (awaitsGdb || !rank.link()->status().replay.inCall);
+    const seek::Stop seen = rank.observedStop();
+    if (mark.kind == Mark::Kind::Event || mark.stops.size() == 0) {
+        mark.stops = {};
+        mark.stops.emplace_back(seen).inCall = true;
+    }
+    seek::Stop& stop = mark.stops.back();
+    if (!awaitsGdb && !(holds && stop.line != 0)) {
+        stop.thread = seen.thread;
+        stop.line = seen.line;
+        stop.python = stop.python.present ? stop.python : seen.python;
+    }
+    if (!holds) {
+        stop.unanswered = 1; // its stack pointer and cells are those of another job
+        anchor(rank, mark, false);
+    }
+}
+
+void MarkBuilder::anchor(const RankProcess& rank, Mark& mark, bool continues) const {
+    const agent::ReplayStatus& status = rank.link()->status().replay;
+    const auto lead = [&mark](const Mark& counted, std::size_t pending) {
+        mark.calls = counted.calls;
+        mark.hops = counted.hops;
+        mark.covered = mark.stops.size() - pending;
+    };
+    const QString signal = rank.lastStop().signalName;
+    const bool signalled = rank.view().why == StopWhy::Signal;
+    seek::Stop& stop = mark.stops.back();
+    if (status.inCall) {
+        lead(hopsInCall(rank), 0);
+    } else if (rank.lastStop().frame.function == u"stopline_python_uncaught") {
+        lead(Mark{status.calls}.then(seek::Trigger::code(rank.stopAddress())), 0);
+    } else if (signalled ? isOwnFault(signalOfName(signal)) : stoppedByFailure(rank.view())) {
+        lead(Mark::endOf(status.calls), 0);
+        stop.faulted = signalled && signal != u"SIGABRT";
+        stop.pc = rank.stopAddress();
+    } else if (!continues || stop.python.present || stop.pc == 0 || mark.calls != status.calls ||
+               mark.endsWith(seek::Trigger::Kind::End)) {
+        lead({status.calls}, stop.pc != 0 ? 1 : 0);
+    }
+    mark.job = m_core.job.serial();
+    STOPLINE_ASSERT(mark.covered <= mark.stops.size(), "hops cover only stops that the mark has");
+}
+
+/// A live rank that is held at the end of a call has not logged the call yet, so no replay gets past it.
+Mark MarkBuilder::hopsInCall(const RankProcess& rank) const {
+    const quint64 calls = rank.link()->status().replay.calls;
+    const EventIndex event = rank.view().place.event;
+    const Timeline& timeline = m_recording.timeline();
+    const agent::AgentLink& live = *m_core.ranks.live(rank.rank())->link();
+    if (!rank.view().past || event > timeline.lastEvent(rank.rank()) ||
+        event < timeline.firstEvent(rank.rank()) || timeline.isBegin(rank.rank(), event) ||
+        !timeline.details(rank.rank(), timeline.eventDetails(rank.rank(), event)).flag) {
+        return Mark::endOf(calls);
+    }
+    if (rank.link()->status().replay.way == agent::PastWay::Call && rank.view().why != StopWhy::Stopline) {
+        return Mark::endOf(calls); // in a call without events
+    }
+    const bool counted =
+        std::ranges::any_of(live.rewindState().checkpoints, [&](const trace::CheckpointInfo& one) {
+            return one.kind == trace::CheckpointKind::AtEvent && one.event == event.value() &&
+                   one.position.calls == calls;
+        });
+    return rank.link()->status().inHold ? Mark{calls + (counted ? 0 : 1)} : Mark::endOf(calls);
+}
+
+/// Notes what made gdb stop at this visit. The seeker's facts arrive before the rank's next stop.
+void MarkBuilder::addCauseOfStop(RankProcess& rank, const Mark& mark) const {
+    seek::Stop& stop = mark.stops.back();
+    const auto all = m_breakpoints.insertedIn(&rank);
+    const auto hit = std::ranges::find_if(all, [](const BreakpointTable::Inserted& one) {
+        return one.stopped && one.spec.kind != BreakpointKind::Mpi; // a segment has one MPI call
+    });
+    if (hit != all.end()) {
+        stop.watched = hit->spec.kind == BreakpointKind::Watch;
+        stop.first = stop.first && !hit->missesHits &&
+                     (stop.watched ? hit->memory.bytes != 0 : !m_breakpoints.skipsHits(&rank));
+    }
+    if (m_core.pasts.settings().mode == RewindMode::Rerun || m_core.ranks.isExternal() ||
+        mark.pending().empty() || stop.python.present || !mark.isTraceable()) {
+        return;
+    }
+    const auto expect = [&mark](auto take) {
+        ++mark.stops.back().unanswered;
+        return [stops = mark.stops, take](const auto& answer) {
+            if (answer) {
+                --stops.back().unanswered;
+                take(stops.back(), answer.value());
+            }
+        };
+    };
+    mi::GdbSession& gdb = *rank.gdb();
+    gdb.readNumber(QStringLiteral("$sp"), 1, 0, expect([](seek::Stop& to, quint64 sp) { to.sp = sp; }));
+    if (stop.watched) {
+        mi::readMemory(gdb, hit->memory.address, hit->memory.bytes,
+                       expect([address = hit->memory.address](seek::Stop& to, const QByteArray& bytes) {
+                           to.cells.insert(to.cells.begin(), {address, bytes.toStdString()});
+                       }));
+    }
+    if (hit != all.end() && !hit->spec.condition.isEmpty()) {
+        mi::callHelper(gdb, {1, 0}, "reverse.condition_cells", {hit->spec.condition},
+                       expect([](seek::Stop& to, const QJsonValue& cells) {
+                           for (const QJsonValue cell : cells.toArray()) {
+                               to.cells.push_back(Scalar::fromJson(cell).cell);
+                           }
+                       }));
+    }
+}
+
+void markForQuery(RankProcess* rank, const Mark& mark, const mi::GdbSession::Handler<Mark>& handler) {
+    if (mark.pending().empty() && !mark.stops.back().faulted) {
+        handler(Mark{mark.calls, mark.hops});
+        return;
+    }
+    // gdb answers in order, so the other facts of the stop are complete by then.
+    mi::callHelper(*rank->gdb(), {std::max(rank->lastStop().threadId, 1), 0}, "reverse.state", {},
+                   [mark, handler](const Result<QJsonValue>& state) {
+                       if (!state) {
+                           handler(state.error());
+                           return;
+                       }
+                       Mark full = mark.trimmed();
+                       seek::Stop& stop = full.stops.back();
+                       for (const QJsonValue word : state.value()[u"registers"].toArray()) {
+                           stop.registers.push_back(word.toString().toULongLong(nullptr, 16));
+                       }
+                       for (const QJsonValue cell : state.value()[u"cells"].toArray()) {
+                           stop.variables.push_back(Scalar::fromJson(cell).cell);
+                       }
+                       handler(full);
+                   });
+}
+
+} // namespace stopline::replay
