@@ -66,7 +66,6 @@ class Tracee {
     [[nodiscard]] const ProcessMemory& memory() const { return m_memory; }
     [[nodiscard]] CodePatches& patches() { return m_patches; }
     [[nodiscard]] const Registers& registers() const { return m_registers; }
-    [[nodiscard]] std::vector<Address> dwarfRegisters() const { return m_registers.inDwarfOrder(); }
     [[nodiscard]] ThreadMachine machine() const { return {m_followed, m_registers, m_memory}; }
     /// Of the thread of the last Trap::Kind::OtherThread, as the next one.
     [[nodiscard]] ThreadMachine otherMachine() const {

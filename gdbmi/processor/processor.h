@@ -15,7 +15,8 @@ extern const Word kLongestInstruction;
 extern const Word kDebugRegisters;
 extern const std::string_view kBreakpoint; ///< the instruction
 extern const Word kTrapDistance;           ///< from that instruction to the pc after its trap
-extern const char* const kReturnAddress;   ///< as an expression for gdb, at the entry of a function
+/// Expressions for gdb. The first one holds at the entry of a function.
+extern const char *const kReturnAddress, *const kThreadPointer;
 
 /// DWARF's numbers of registers. The general ones start at 0. The argument and the result are integers.
 extern const unsigned kSp, kFramePointer, kFirstArgument, kResult, kGeneralCount, kFirstVector, kVectorCount;

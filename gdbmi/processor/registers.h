@@ -10,14 +10,7 @@ namespace stopline::processor {
 
 /// The general registers of a stopped thread, as ptrace transfers them in the set NT_PRSTATUS.
 struct Registers {
-    // The names, for the searches that do not use the functions yet.
-    union {
-        elf_gregset_t words{};
-        __extension__ struct {
-            Word before[12], rdx, rsi, rdi, call, rip, cs, flags, rsp, ss, fs_base;
-        };
-    };
-    operator user_regs_struct() const { return __builtin_bit_cast(user_regs_struct, words); }
+    elf_gregset_t words{};
 
     [[nodiscard]] Word pc() const;
     [[nodiscard]] Word sp() const { return inDwarfOrder()[kSp]; }

@@ -20,7 +20,7 @@ struct Trigger {
         Write,  ///< it has written to the `size` bytes at `address`
         Output, ///< it is about to write to descriptor `address`
         End,    ///< it enters its next logged call, crashes or exits
-        /// It is about to raise one of the floating-point exceptions in `size`, which are bits of MXCSR.
+        /// It is about to raise one of the floating-point exceptions in `size`, as in flow/arithmetic.h.
         Exception,
         /// The thread with the thread pointer `address` exists, and is followed instead of the main thread.
         Thread,

@@ -166,7 +166,7 @@ std::optional<Found> OriginSearch::lastWrite() {
     {
         const auto probe = m_search.replays().reach(m_moment);
         const Stack stack = m_search.image().unwind(probe->tracee());
-        if (const StackFrame* owner = frameHolding(stack, probe->registers().rsp, m_address)) {
+        if (const StackFrame* owner = frameHolding(stack, probe->registers().sp(), m_address)) {
             wanted =
                 m_search.inFrame(*owner, {owner->function->begin}); // earlier writes were to other variables
         }
@@ -281,12 +281,12 @@ std::optional<Operand> OriginSearch::sourceOfMemoryCopy(const Found& write, cons
     if (!entry || entry->stack.size() < 2 || entry->stack[1].pc != write.stack[1].pc) {
         return std::nullopt;
     }
-    const user_regs_struct arguments = m_search.replays().reach(entry->moment())->registers();
-    if (arguments.rsp < probe->registers().rsp || cell.address - arguments.rdi >= arguments.rdx) {
+    const Registers entered = m_search.replays().reach(entry->moment())->registers();
+    if (entered.sp() < probe->registers().sp() || cell.address - entered.argument(0) >= entered.argument(2)) {
         return std::nullopt;
     }
     return Operand{Operand::Role::Value,
-                   {arguments.rsi + (cell.address - arguments.rdi), cell.bytes},
+                   {entered.argument(1) + (cell.address - entered.argument(0)), cell.bytes},
                    entry->moment(),
                    false,
                    true};

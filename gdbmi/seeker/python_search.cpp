@@ -117,7 +117,7 @@ PythonSearch::Frames PythonSearch::framesAt(const Mark& moment) const {
     const auto probe = m_search.replays().reach(moment);
     const ProcessMemory& memory = probe->memory();
     Frames frames;
-    frames.atLine = probe->registers().rip == m_lineFunction;
+    frames.atLine = probe->registers().pc() == m_lineFunction;
     const auto current = readControl<PythonVisit>(memory, offsetof(PythonControl, current));
     frames.inLibrary = frames.atLine && current != lastLineOfUser(*probe);
     frames.moment = current.number == 0 || current.calls != moment.calls ? Mark{moment.calls}

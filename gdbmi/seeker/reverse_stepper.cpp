@@ -178,8 +178,6 @@ std::optional<Found> ReverseStepper::inlinedCall(const Mark& from, const StackFr
 }
 
 Found ReverseStepper::finish(const Mark& from) const {
-    constexpr Address kCallBytes = 5;
-    constexpr std::uint64_t kCallOpcode = 0xe8;
     const auto probe = m_search.replays().reach(from);
     const Stack stack = m_search.image().unwind(probe->tracee());
     const StackFrame* frame = programFrame(stack);
@@ -191,10 +189,9 @@ Found ReverseStepper::finish(const Mark& from) const {
     if (caller == nullptr || frame->function->symbol == "MAIN__") {
         throw SearchError("is in its outermost function");
     }
-    const Address call = caller->pc - kCallBytes;
-    const auto distance = static_cast<std::int32_t>(probe->memory().word(call + 1, 4));
-    if (probe->memory().word(call, 1) == kCallOpcode &&
-        caller->pc + static_cast<Address>(distance) == frame->function->begin) {
+    const Address size = processor::kLongestInstruction;
+    const std::string code = probe->memory().read(caller->pc - size, size);
+    if (const Address call = processor::directCall(code, caller->pc, frame->function->begin)) {
         return lastOrFail(from, m_search.inFrame(*caller, {call}));
     }
     return m_search.lastRow(from, *caller);

@@ -91,20 +91,19 @@ class StopResolver {
     }
 
     Mark matchState(const Mark& from, const Stop& stop) {
-        constexpr std::uint64_t kRedZone = 128;
         constexpr std::uint64_t kFrameBytes = 512;
         constexpr std::size_t kStackPointer = 7;
         const Address sp = stop.registers.at(kStackPointer);
         if (m_python.present() && m_search.image().functionAt(stop.pc) == nullptr) {
             throw SearchError("has stopped in the middle of a Python line; step to the next line first");
         }
-        std::vector<std::pair<Address, std::uint64_t>> ranges{{sp - kRedZone, kFrameBytes}};
+        std::vector<std::pair<Address, std::uint64_t>> ranges{{sp - processor::kRedZone, kFrameBytes}};
         for (const Cell& cell : stop.variables) {
             ranges.emplace_back(cell.address, (cell.bytes.size() + 3) / 4 * 4);
         }
         const auto stateOf = [&](const std::uint64_t* registers, const ProcessMemory& memory) {
             std::string state(reinterpret_cast<const char*>(registers),
-                              std::min<std::size_t>(stop.registers.size(), 16) * 8);
+                              std::min<std::size_t>(stop.registers.size(), processor::kGeneralCount) * 8);
             for (const auto& [address, size] : ranges) {
                 state += memory.read(address, size);
             }
@@ -113,8 +112,8 @@ class StopResolver {
         ClosestVisit visits(stateOf(stop.registers.data(), ProcessMemory(m_inquiry.shown())));
         std::optional<Mark> closest;
         m_search.forEach(restOfSegment(from), {{{stop.pc}}}, [&](const Hit& hit, Probe& probe) {
-            if (probe.registers().rsp == sp &&
-                visits.add(stateOf(probe.tracee().dwarfRegisters().data(), probe.memory()))) {
+            if (probe.registers().sp() == sp &&
+                visits.add(stateOf(probe.registers().inDwarfOrder().data(), probe.memory()))) {
                 closest = hit.position.at;
             }
             return !visits.settled();
@@ -133,11 +132,11 @@ class StopResolver {
     /// An overrun of a heap block faults at another index if the block lies elsewhere.
     void checkCrash(const Mark& end, const Stop& stop) {
         const auto probe = m_search.replays().reach(end);
-        if (probe->registers().rip != stop.pc) {
+        if (probe->registers().pc() != stop.pc) {
             throw SearchError("does not crash at the same place in a replay; roll back and run to a "
                               "breakpoint before the crash");
         }
-        const auto registers = probe->tracee().dwarfRegisters();
+        const auto registers = probe->registers().inDwarfOrder();
         for (std::size_t i = 0; i < 2 && i < stop.registers.size(); ++i) {
             if (registers[i] != stop.registers[i] &&
                 std::max(registers[i], stop.registers[i]) <= UINT32_MAX) {
@@ -169,8 +168,8 @@ class StopResolver {
                 continue;
             }
             // The interpreter's use of the stack depends on which of its lines are traced.
-            const bool sameDepth = probe->registers().rsp == clue.sp || m_python.present();
-            if (!unchanged && probe->registers().rip == clue.pc && sameDepth &&
+            const bool sameDepth = probe->registers().sp() == clue.sp || m_python.present();
+            if (!unchanged && probe->registers().pc() == clue.pc && sameDepth &&
                 std::ranges::all_of(clue.cells, holds)) {
                 return hit->position.at;
             }
@@ -241,9 +240,9 @@ Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Mark& mark
 std::optional<Address> addressInProbe(const Inquiry& inquiry, const ProgramImage& image, const Probe& probe,
                                       Address address, std::uint64_t equalBytes) {
     const ProcessMemory shown(inquiry.shown());
-    return image.isFixed(shown, address)
-               ? address
-               : relocate(shown, probe.memory(), address, equalBytes, probe.registers().rsp - 128);
+    return image.isFixed(shown, address) ? address
+                                         : relocate(shown, probe.memory(), address, equalBytes,
+                                                    probe.registers().sp() - processor::kRedZone);
 }
 
 } // namespace stopline::seek

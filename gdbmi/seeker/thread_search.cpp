@@ -87,7 +87,7 @@ std::optional<Found> ThreadSearch::lastStore(const Window& window, const Wanted&
             last = {trigger,
                     Position::on(Mark{segment}.then(withKind(trigger, Trigger::Kind::SharedWrite), earlier)),
                     hit->inCall};
-            after = hit->threadPc != 0 ? hit->threadPc : probe->registers().rip;
+            after = hit->threadPc != 0 ? hit->threadPc : probe->registers().pc();
         }
     }
     if (!last || last->inCall) {
@@ -162,7 +162,7 @@ bool ThreadSearch::follows(const Found& hit, const Mark& moment) const {
     wanted.observed.code = {hit.hit.trigger.address};
     std::uint64_t passed = 0;
     m_search.forEach({Position::on({moment.calls}), moment}, wanted, [&](const Hit& one, Probe& probe) {
-        passed += (one.thread != 0 ? one.thread : probe.registers().fs_base) == thread ? 1 : 0;
+        passed += (one.thread != 0 ? one.thread : probe.registers().threadPointer()) == thread ? 1 : 0;
         return true;
     });
     return passed < hit.moment().hops.back().count;
@@ -176,14 +176,15 @@ Mark ThreadSearch::inOwnThread(const Mark& moment) const {
         ThreadCounts earlier;
         Walk walk(*probe, Position::on(start), moment, {{}, {write}});
         while (walk.next()) {
-            ++earlier[probe->registers().fs_base];
+            ++earlier[probe->registers().threadPointer()];
         }
-        const Address thread = probe->registers().fs_base;
+        const Address thread = probe->registers().threadPointer();
         return inThread(moment.calls, thread).then(write, earlier[thread] + 1);
     }
     if (moment == Mark::endOf(moment.calls) && moment.calls == m_inquiry.context.end.calls) {
         if (const auto probe = m_search.replays().reach(moment); probe->tracee().followsWorker()) {
-            return inThread(moment.calls, probe->registers().fs_base).then(moment.hops.back().trigger);
+            return inThread(moment.calls, probe->registers().threadPointer())
+                .then(moment.hops.back().trigger);
         }
     }
     return moment;

@@ -2,6 +2,7 @@
 #include "replay/job/rank_process.h"
 
 #include "gdbmi/host/agent_guard.h"
+#include "gdbmi/processor/processor.h"
 #include "tracelib/format/errors.h"
 #include "replay/job/deferred_gdb.h"
 
@@ -107,7 +108,7 @@ void RankProcess::onStopped(const mi::StopEvent& event) {
         m_link->pull(pulled);
         return;
     }
-    m_gdb->readNumber(QStringLiteral("$fs_base"), m_thread, 0, [this, pulled](const Result<quint64>& pointer) {
+    m_gdb->readNumber(QLatin1StringView(processor::kThreadPointer), m_thread, 0, [this, pulled](const Result<quint64>& pointer) {
         m_stoppedThread.pointer = pointer ? pointer.value() : seek::ThreadId::kUnknown;
         m_link->pull(pulled);
     });

@@ -13,6 +13,7 @@ import gdb  # type: ignore
 
 import stopline_python_control as control
 import stopline_python_extension as extension
+from stopline_processor import thread_pointer
 
 _MOST_FRAMES = 256
 _INSTALLED = re.compile(r"^/usr/lib/|/(site|dist)-packages/|/lib(64)?/python3")
@@ -75,7 +76,7 @@ def _shown_frames() -> List[Frame]:
 def current_frame() -> Optional[Frame]:
     """The frame that has stopped at a line, or else the innermost one of the user."""
     frames = _shown_frames()
-    at_line = control.get("atLine") == control.thread_pointer()
+    at_line = control.get("atLine") == thread_pointer()
     return next(iter([frame for frame in frames if at_line or not is_installed(frame.file)] + frames), None)
 
 

@@ -7,6 +7,8 @@ from typing import Any, Dict, Sequence, Tuple
 
 import gdb  # type: ignore
 
+from stopline_processor import thread_pointer
+
 _ADDRESS = 0x1FFF_0000_0000
 _MAGIC = int.from_bytes(b"PYTHON1", "little")
 _WORDS = ("magic stopFunction uncaughtFunction wakeFunction queryFunction returnTrap generation atLine inCall "
@@ -49,10 +51,6 @@ def is_present() -> bool:
         return get("magic") == _MAGIC and "native" in gdb.execute("maintenance print target-stack", to_string=True)
     except gdb.error:
         return False
-
-
-def thread_pointer() -> int:
-    return int(gdb.newest_frame().read_register("fs_base"))
 
 
 def set_step_frames(first_lines: "list[int]") -> None:

@@ -16,6 +16,7 @@ import gdb  # type: ignore
 import stopline_breakpoints
 import stopline_python
 import stopline_python_control as control
+from stopline_processor import thread_pointer
 
 _REACHED = -1  # the number of the rule for steps and routes
 _STEP_INTO, _STEP_OVER = 1, 2
@@ -59,7 +60,7 @@ def step(kind: str, depth: int) -> Dict[str, int]:
         raise ValueError("The thread runs no Python code.")
     kept = frames[current.level + (kind == "out"):]
     control.set_step_frames([frame.first_line for frame in reversed(kept)])
-    control.put("stepThread", control.thread_pointer())
+    control.put("stepThread", thread_pointer())
     control.put("stepsInLibraries", stopline_python.is_installed(current.file))
     control.put("step", _STEP_INTO if kind == "into" else _STEP_OVER)
     return {"number": _insert_reached(lambda: control.put("step", 0)), "depth": len(frames) - current.level}

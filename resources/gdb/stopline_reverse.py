@@ -9,22 +9,17 @@ import stopline_breakpoints
 from stopline_fortran import in_fortran
 from stopline_names import frame_variables
 from stopline_origin import Cell, cell_of, is_scalar, try_read
+from stopline_processor import DWARF_REGISTERS, is_plain_store, register, thread_pointer
 from stopline_statements import references
 
-_REGISTERS = ["rax", "rdx", "rcx", "rbx", "rsi", "rdi", "rbp", "rsp"] + [f"r{number}" for number in range(8, 16)]
 _MOST_CELLS = 32
-
-
-def _thread_pointer() -> int:
-    return int(gdb.newest_frame().read_register("fs_base"))
 
 
 def store_before(function: int, after: int) -> int:
     """The address of the instruction that ends at `after`, or 0 unless it changes only memory and flags."""
     last = gdb.newest_frame().architecture().disassemble(function, after - 1)[-1]
     gdb.execute("kill", to_string=True)
-    plain = re.match(r"v?(?:mask)?mov|v?p?extr|add|sub|inc|dec|and|or|xor|set", last["asm"])
-    return int(last["addr"]) if plain and "%es:" not in last["asm"] and last["addr"] + last["length"] == after else 0
+    return int(last["addr"]) if is_plain_store(last["asm"]) and last["addr"] + last["length"] == after else 0
 
 
 def state() -> Dict[str, Any]:
@@ -34,7 +29,7 @@ def state() -> Dict[str, Any]:
     for symbol in frame_variables():
         with contextlib.suppress(gdb.error, ValueError):
             cells.append(cell_of(symbol.name, symbol.value(frame)))
-    return {"registers": [f"{int(frame.read_register(name)) % 2 ** 64:x}" for name in _REGISTERS],
+    return {"registers": [f"{register(name):x}" for name in DWARF_REGISTERS],
             "cells": cells[:_MOST_CELLS]}
 
 
@@ -75,7 +70,7 @@ class _Tally:
             self.total += count
 
     def hit(self, rules: List[Dict[str, Any]]) -> bool:
-        number = next(self.numbers.get(_thread_pointer(), iter(())), 0)
+        number = next(self.numbers.get(thread_pointer(), iter(())), 0)
         if number:
             self.seen += 1
             for rule in rules:
@@ -116,7 +111,7 @@ def last_hit(totals: List[List[int]], *entries: Any) -> int:
     gdb.execute("set language auto", to_string=True)
     for thread in gdb.selected_inferior().threads():  # gdb steps over a breakpoint in the selected thread
         thread.switch()
-        if _thread_pointer() == totals[0][0]:
+        if thread_pointer() == totals[0][0]:
             break
     here = rules.get((gdb.newest_frame().pc(), 0))
     if here is None or not tally.hit(here):
