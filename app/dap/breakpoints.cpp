@@ -157,7 +157,8 @@ Task<> Breakpoints::dataInfo(Context& c, Request& request) {
         place.frame = co_await m_frames.find(request[u"frameId"]);
     }
     const QString rank = QString::number(place.frame.rank.value());
-    c.reply.set(u"dataId", u"%1 %2 %3"_s.arg(rank, QString::number(place.frame.level()), place.expression));
+    c.reply.set(u"dataId",
+                u"%1 %2 %3"_s.arg(rank, QString::number(place.frame.id.number()), place.expression));
     c.reply.set(u"description", u"%1 on %2"_s.arg(place.expression, rankListText({place.frame.rank})));
     c.reply.set(u"accessTypes", QJsonArray{u"write"_s});
     co_return Unit{};
@@ -172,7 +173,7 @@ Task<> Breakpoints::setData(Context& c, Request& request) {
         const auto id = kDataId.match(item[u"dataId"].toString());
         const RankId rank(id.captured(1).toInt());
         Entry& entry = wanted.emplace_back(read(item, BreakpointKind::Watch, id.captured(3)));
-        entry.frames[rank] = id.captured(2).toInt();
+        entry.frames[rank] = FrameId::fromNumber(id.captured(2).toInt());
         if (entry.spec.condition == item[u"condition"].toString().trimmed()) { // it names no ranks
             entry.spec.ranks = {rank};
         }

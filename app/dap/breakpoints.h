@@ -19,10 +19,10 @@ class Breakpoints : public QObject {
         replay::BreakpointSpec spec;
         QString path{}; ///< of a source breakpoint, as the client names it
         int line = 0;
-        std::map<RankId, int> frames{}; ///< of a data breakpoint
-        QString problem{};              ///< with what the client has sent
-        QString refusal{};              ///< of the session, for the present job
-        int id = 0;                     ///< the client's
+        std::map<RankId, replay::FrameId> frames{}; ///< of a data breakpoint
+        QString problem{};                          ///< with what the client has sent
+        QString refusal{};                          ///< of the session, for the present job
+        int id = 0;                                 ///< the client's
         int sessionId = 0;
         QJsonObject reported{};
     };

@@ -1,6 +1,7 @@
 #include "app/dap/console.h"
 
 #include "app/dispatch/completion.h"
+#include "app/script/selected_frame.h"
 
 #include <QRegularExpression>
 
@@ -77,7 +78,7 @@ Task<Reply> Console::perform(Context& c, Request& request, ScriptLine line) {
     if (!reply.error && (line.name == u"thread" || (selects && m_session.ranks().shownRank() != shown))) {
         m_stops.revealShownRank();
     }
-    if (isAssignment(line.rest)) {
+    if (selectedLanguage(m_session).assigns(line.rest)) {
         co_await m_variables.refresh(c);
     }
     if (reply.error && !reply.text.isEmpty()) {
@@ -91,14 +92,15 @@ Task<Reply> Console::perform(Context& c, Request& request, ScriptLine line) {
 
 /// Programs have variables such as `n` and `step`. Looking at one must not move the job.
 Task<bool> Console::startsWithVariable(Context& c, RankFrame frame, QString text) {
-    static const QRegularExpression kOperand(uR"(^(\w+)(?:\s+(?:[-+*/%<>&|^!=]+\s|[=<>]).*)?$)"_s);
-    const QString name = kOperand.match(text).captured(1);
+    static const QRegularExpression kOperand(uR"(^(\w+)(?:\s+(?:[-+*/%<>&|^!]+[\s=]|[=<>]).*)?$)"_s);
+    const bool beforeWord = languageOf(frame.id).startsWithOperatorWord(text.section(u' ', 1).trimmed());
+    const QString name = kOperand.match(beforeWord ? text.section(u' ', 0, 0) : text).captured(1);
     if (name.isEmpty() || frame.rank.value() >= m_session.ranks().rankCount() ||
         !m_session.inspector().readable(frame.rank)) {
         co_return false;
     }
     const Pending<QString> value(c.waiter);
-    m_session.inspector().evaluate(frame.rank, frame.level(), name, value);
+    m_session.inspector().evaluate(frame.rank, frame.id, name, value);
     co_await c.until([&] { return value.ready(); }, noAnswerFromGdb());
     static const QRegularExpression kFunction(uR"(^\{.*\} 0x[0-9a-f]+ <)"_s);
     co_return value.result() && !value.result().value().contains(kFunction);
@@ -132,11 +134,15 @@ Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text)
         co_return textResult(reply.text.join(u'\n'));
     }
     // Two words in a row are no expression, so they were meant as a verb.
-    static const QRegularExpression kWords(uR"(^(?!sizeof)[a-z-]+\s+[\w"])"_s);
+    static const QRegularExpression kWords(uR"(^[a-z-]+\s+([\w"].*))"_s);
+    const Language& language = languageOf(frame.id);
+    const QString second = kWords.match(text).captured(1);
+    const bool words = !second.isEmpty() && !language.startsWithOperatorWord(text) &&
+                       !language.startsWithOperatorWord(second);
     const bool readable =
         frame.rank.value() < m_session.ranks().rankCount() && m_session.inspector().readable(frame.rank);
     const bool wrongUsage = line.error().text.startsWith(u"usage:") && !text.contains(u' ');
-    if (!line && (!readable || text.contains(kWords))) {
+    if (!line && (!readable || words)) {
         co_return line.error();
     }
     if (wrongUsage) {
@@ -148,7 +154,7 @@ Task<QJsonObject> Console::interpret(Context& c, Request& request, QString text)
     co_await selected;
     const Variables::Place place{frame, text};
     const QJsonObject body = co_await m_variables.evaluate(c, place, Variables::Purpose::Look);
-    if (isAssignment(text)) {
+    if (language.assigns(text)) {
         co_await m_variables.refresh(c);
     }
     co_return body;
@@ -165,11 +171,12 @@ Task<> Console::evaluate(Context& c, Request& request) {
             }
             body = co_await interpret(c, request, line.trimmed());
         }
-    } else if (isAssignment(text)) {
-        co_return failure(u"This expression would change the program. Type it in the debug console."_s);
     } else {
         using enum Variables::Purpose;
         const RankFrame frame = co_await m_frames.find(request[u"frameId"]);
+        if (languageOf(frame.id).assigns(text)) {
+            co_return failure(u"This expression would change the program. Type it in the debug console."_s);
+        }
         const Variables::Place place{frame, text};
         const Variables::Purpose purpose = context == u"hover"       ? Hover
                                            : context == u"clipboard" ? Copy
@@ -200,7 +207,7 @@ Task<> Console::completions(Context& c, Request& request) {
     QStringList names;
     if (const Result<RankFrame> frame = m_frames.find(request[u"frameId"]); frame && frame.value().frame) {
         const Pending<QVector<mi::Variable>> found(c.waiter);
-        m_session.inspector().variables(frame.value().rank, frame.value().level(), found);
+        m_session.inspector().variables(frame.value().rank, frame.value().id, found);
         co_await c.until([&] { return found.ready(); }, noAnswerFromGdb());
         for (const mi::Variable& variable :
              found.result() ? found.result().value() : QVector<mi::Variable>()) {

@@ -42,7 +42,10 @@ Frames::Frames(Adapter& adapter, StopReporter& stops) : m_adapter(adapter) {
 
 Result<RankFrame> Frames::find(const QJsonValue& frameId) const {
     if (!frameId.isDouble()) {
-        return RankFrame{m_adapter.session.ranks().shownRank(), std::nullopt};
+        const RankId shown = m_adapter.session.ranks().shownRank();
+        const FrameId frame =
+            currentFrame(m_adapter.session.inspector(), m_adapter.session.ranks().rank(shown));
+        return RankFrame{shown, std::nullopt, true, {-1, frame.language}};
     }
     const auto found = m_frames.find(frameId.toInt());
     if (found == m_frames.end()) {
@@ -52,7 +55,7 @@ Result<RankFrame> Frames::find(const QJsonValue& frameId) const {
 }
 
 QJsonObject Frames::describe(const RankFrame& frame, QString name, const QString& file, int line) {
-    int& id = m_ids[frame.rank][frame.level()];
+    int& id = m_ids[frame.rank][frame.id.number()];
     id = id == 0 ? ++m_lastId : id;
     m_frames[id] = frame;
     QJsonObject object = m_adapter.sources.position(file, line);
@@ -78,7 +81,7 @@ QJsonArray Frames::describeStack(const RankView& view, const QVector<mi::Frame>&
             !callee.isEmpty()) {
             name += u" (in %1)"_s.arg(callee);
         }
-        QJsonObject object = describe({view.rank, frame, &frame == own}, name,
+        QJsonObject object = describe({view.rank, frame, &frame == own, frame}, name,
                                       frame.fullName.isEmpty() ? frame.file : frame.fullName,
                                       library && !all ? 0 : frame.line);
         if (library) {

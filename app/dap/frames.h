@@ -8,9 +8,7 @@ struct RankFrame {
     RankId rank{0};
     std::optional<mi::Frame> frame; ///< none if the rank has no process, or if the client names no frame
     bool innermost = true;          ///< of the program's frames
-
-    /// Negative for the selected frame.
-    [[nodiscard]] int level() const { return frame ? frame->level : -1; }
+    replay::FrameId id = {};        ///< without `frame`, the selected one
 };
 
 /// Serves `stackTrace`, and numbers the frames. A number is never used again after its rank has moved.
@@ -29,7 +27,7 @@ class Frames : public QObject {
 
     Adapter& m_adapter;
     std::map<int, RankFrame> m_frames;
-    std::map<RankId, std::map<int, int>> m_ids; ///< by rank and level
+    std::map<RankId, std::map<int, int>> m_ids; ///< by rank and FrameId::number()
     int m_lastId = 0;
 };
 

@@ -1,5 +1,7 @@
 #include "app/dap/variables.h"
 
+#include "replay/language/language.h"
+
 #include <QRegularExpression>
 
 namespace stopline::app::dap {
@@ -24,17 +26,16 @@ bool isVector(const QString& type) {
 }
 
 /// An expression that can be evaluated again without an effect; empty if there is none.
-QString harmlessExpression(const VariableNode& node) {
-    static const QRegularExpression kCall(uR"(\w\s*\()"_s);
+QString harmlessExpression(const VariableNode& node, FrameId frame) {
     const QString expression = expressionOf(node);
-    const bool calls = !fortranBounds(node.type).hasMatch() && expression.contains(kCall);
-    return calls || isAssignment(expression) ? QString() : expression;
+    return languageOf(frame).calls(expression) || languageOf(frame).assigns(expression) ? QString()
+                                                                                        : expression;
 }
 
 /// An expression for some elements of an array; empty if there is none. To list any child of the whole
 /// array, gdb would first create all of them.
-QString sliceOf(const VariableNode& whole, int first, int count) {
-    const QString base = harmlessExpression(whole);
+QString sliceOf(const VariableNode& whole, FrameId frame, int first, int count) {
+    const QString base = harmlessExpression(whole, frame);
     if (base.isEmpty()) {
         return {};
     }
@@ -122,7 +123,7 @@ Result<Variables::Place> Variables::placeOf(const QJsonValue& reference, const Q
 
 Task<Result<mi::ValueTree>> Variables::open(Context& c, Place place) {
     const Pending<mi::ValueTree> answer(c.waiter);
-    m_inspector.openValue(place.frame.rank, place.frame.level(), place.expression, answer);
+    m_inspector.openValue(place.frame.rank, place.frame.id, place.expression, answer);
     co_await c.until([&] { return answer.ready(); }, noAnswerFromGdb());
     if (answer.result()) {
         m_opened[place.frame.rank].handles << answer.result().value().handle;
@@ -133,13 +134,13 @@ Task<Result<mi::ValueTree>> Variables::open(Context& c, Place place) {
 /// Of an array or a std::vector, and otherwise 0. gdb does not count the parts that a printer shows.
 Task<int> Variables::lengthOf(Context& c, RankFrame frame, std::shared_ptr<VariableNode> node, int parts) {
     static const QRegularExpression kArray(uR"(^\[\d+\]$)"_s);
-    const QString base = harmlessExpression(*node);
+    const QString base = harmlessExpression(*node, frame.id);
     if (!isVector(node->type) || base.isEmpty()) {
         co_return node->value.contains(kArray) ? parts : 0;
     }
     const Pending<QString> length(c.waiter);
-    m_inspector.evaluate(frame.rank, frame.level(),
-                         u"(%1)._M_impl._M_finish - (%1)._M_impl._M_start"_s.arg(base), length);
+    m_inspector.evaluate(frame.rank, frame.id, u"(%1)._M_impl._M_finish - (%1)._M_impl._M_start"_s.arg(base),
+                         length);
     co_await c.until([&] { return length.ready(); }, noAnswerFromGdb());
     co_return length.result() ? std::max(0, length.result().value().toInt()) : 0;
 }
@@ -181,8 +182,7 @@ Task<> Variables::scopes(Context& c, Request& request) {
                         {u"presentationHint"_s, u"locals"_s},
                         {u"variablesReference"_s, add({.kind = Container::Kind::Locals, .frame = frame})},
                         {u"expensive"_s, false}};
-    static const QRegularExpression kFortran(uR"(\.f\w*$)"_s, QRegularExpression::CaseInsensitiveOption);
-    if (frame.frame->file.contains(kFortran)) {
+    if (languageOf(frame.id).hasModules()) {
         list << QJsonObject{
             {u"name"_s, u"Modules"_s},
             {u"variablesReference"_s, add({.kind = Container::Kind::Modules, .frame = frame})},
@@ -212,8 +212,8 @@ Task<> Variables::listScope(Context& c, Shared scope) {
     const RankFrame frame = scope->frame;
     const bool modules = scope->kind == Container::Kind::Modules;
     const auto found = co_await c.ask<QVector<mi::Variable>>([&](const auto& done) {
-        modules ? m_inspector.modules(frame.rank, frame.level(), done)
-                : m_inspector.variables(frame.rank, frame.level(), done);
+        modules ? m_inspector.modules(frame.rank, frame.id, done)
+                : m_inspector.variables(frame.rank, frame.id, done);
     });
     QJsonArray& list = c.reply.list(u"variables");
     std::map<QString, int> shadowed;
@@ -251,7 +251,9 @@ Task<QVector<mi::ValueTree>> Variables::readParts(Context& c, Shared whole, int 
     const VariableNode& node = *whole->node;
     QString handle = node.handle;
     int from = first;
-    const Place slice{whole->frame, whole->length > kPartsAtOnce ? sliceOf(node, first, count) : QString()};
+    const Place slice{whole->frame, whole->length > kPartsAtOnce
+                                        ? sliceOf(node, whole->frame.id, first, count)
+                                        : QString()};
     if (!slice.expression.isEmpty()) {
         const Result<mi::ValueTree> opened = co_await open(c, slice);
         if (opened && opened.value().parts == count) {
@@ -312,7 +314,7 @@ Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) 
     // Python's values cannot be opened, and a process in the past makes calls in a copy of itself.
     const auto text = co_await c.ask<QString>([&](const auto& done) {
         m_inspector.evaluate(
-            rank, place.frame.level(), place.expression,
+            rank, place.frame.id, place.expression,
             [&origin = c.session.origin(), place, purpose, done](const Result<QString>& value) {
                 value || purpose == Purpose::Hover
                     ? done(value)
@@ -337,9 +339,8 @@ Task<> Variables::refresh(Context& c) {
 
 Task<> Variables::assign(Context& c, Place place, QString value) {
     const QString assignment = place.expression + u" = "_s + value;
-    co_await c.ask<QString>([&](const auto& done) {
-        m_inspector.evaluate(place.frame.rank, place.frame.level(), assignment, done);
-    });
+    co_await c.ask<QString>(
+        [&](const auto& done) { m_inspector.evaluate(place.frame.rank, place.frame.id, assignment, done); });
     co_await refresh(c);
     const QJsonObject now = co_await evaluate(c, place, Purpose::Hover);
     c.reply.set(u"value", now[u"result"]);

@@ -132,7 +132,7 @@ class Prompt : public QObject {
         for (const SourceLibrary::Line& line : sources.excerpt(selectedLocation(m_session), 0)) {
             print(stdout, line.numbered());
         }
-        m_session.inspector().variables(m_session.ranks().shownRank(), -1,
+        m_session.inspector().variables(m_session.ranks().shownRank(), {},
                                         [self = QPointer(this)](const Result<QVector<mi::Variable>>& found) {
                                             if (self && found) {
                                                 self->m_variables = found.value();

@@ -10,6 +10,10 @@ SourceLocation selectedLocation(Uses<RankApi, InspectorApi> session) {
                  : session.ranks().rank(session.ranks().shownRank()).location;
 }
 
+const Language& selectedLanguage(Uses<RankApi, InspectorApi> session) {
+    return languageOf(currentFrame(session.inspector(), session.ranks().rank(session.ranks().shownRank())));
+}
+
 QString selectedFunction(Uses<RankApi, InspectorApi> session) {
     return session.inspector().selectedFrame(session.ranks().shownRank()).value_or(mi::Frame{}).function;
 }
@@ -25,10 +29,10 @@ int addBreakpointHere(Uses<RankApi, BreakpointApi, InspectorApi> session, Breakp
                                            spec.ranks.isEmpty() ? std::nullopt
                                                                 : std::optional(spec.ranks.first()));
     }
-    std::map<RankId, int> frames;
+    std::map<RankId, FrameId> frames;
     for (int rank = 0; rank < session.ranks().rankCount(); ++rank) {
         if (const auto frame = session.inspector().selectedFrame(RankId(rank))) {
-            frames[RankId(rank)] = frame->level;
+            frames[RankId(rank)] = *frame;
         }
     }
     return session.breakpoints().add(spec, frames);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/language/language.h"
 #include "replay/session/api/uses.h"
 
 namespace stopline::app {
@@ -12,6 +13,8 @@ int addBreakpointHere(replay::Uses<replay::RankApi, replay::BreakpointApi, repla
 /// The location of the shown rank's selected frame.
 [[nodiscard]] replay::SourceLocation
 selectedLocation(replay::Uses<replay::RankApi, replay::InspectorApi> session);
+[[nodiscard]] const replay::Language&
+selectedLanguage(replay::Uses<replay::RankApi, replay::InspectorApi> session);
 /// The function in which views across ranks evaluate. Empty while the shown rank is in its innermost frame.
 [[nodiscard]] QString selectedFunction(replay::Uses<replay::RankApi, replay::InspectorApi> session);
 

@@ -2,7 +2,7 @@
 
 #include "app/widgets/icons.h"
 #include "app/widgets/theme.h"
-#include "app/script/source_expression.h"
+#include "replay/language/language.h"
 
 #include <Qsci/qscilexercpp.h>
 #include <QPainter>
@@ -80,10 +80,7 @@ void paint(QsciLexer* lexer, const QColor& colour, std::initializer_list<int> st
 QsciLexer* makeLexerFor(const QString& file, bool dark, QObject* parent) {
     const QString suffix = QFileInfo(file).suffix().toLower();
     const SyntaxColours c = syntaxColours(dark);
-    if (QStringList{QStringLiteral("f"), QStringLiteral("for"), QStringLiteral("f77"), QStringLiteral("f90"),
-                    QStringLiteral("f95"), QStringLiteral("f03"), QStringLiteral("f08"),
-                    QStringLiteral("ftn")}
-            .contains(suffix)) {
+    if (replay::languageOfFile(file) == replay::LanguageId::Fortran) {
         using L = QsciLexerFortran77;
         const bool fixedForm = suffix == QLatin1StringView("f") || suffix == QLatin1StringView("for") ||
                                suffix == QLatin1StringView("f77") || suffix == QLatin1StringView("ftn");
@@ -96,7 +93,7 @@ QsciLexer* makeLexerFor(const QString& file, bool dark, QObject* parent) {
         paint(lexer, c.type, {L::IntrinsicFunction, L::ExtendedFunction});
         return lexer;
     }
-    if (suffix == QLatin1StringView("py")) {
+    if (replay::languageOfFile(file) == replay::LanguageId::Python) {
         using L = QsciLexerPython;
         auto* lexer = new QsciLexerPython(parent);
         paint(lexer, c.keyword, {L::Keyword, L::Decorator});
@@ -384,7 +381,7 @@ QString SourceEditor::variableAt(const QPoint& point) const {
     int line = 0;
     int column = 0;
     lineIndexFromPosition(int(position), &line, &column);
-    return expressionAt(text(line), column);
+    return replay::languageOf({0, replay::languageOfFile(m_debugPath)}).variableAt(text(line), column);
 }
 
 void SourceEditor::contextMenuEvent(QContextMenuEvent* event) {

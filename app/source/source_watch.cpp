@@ -132,7 +132,7 @@ QString SourceWatch::moduleOf(RankId rank, const QString& file) const {
 }
 
 bool SourceWatch::newerThanProgramOf(RankId rank, const QString& file) const {
-    if (file.endsWith(u".py")) {
+    if (replay::languageOfFile(file) == replay::LanguageId::Python) {
         return false; // a script is not built into its interpreter
     }
     const auto process = m_processes.constFind(rank.value());

@@ -33,7 +33,7 @@ bool ValueHover::eventFilter(QObject* /*watched*/, QEvent* event) {
         return false;
     }
     m_session.inspector().evaluate(
-        m_look->rank(), frame.level, expression,
+        m_look->rank(), frame, expression,
         [self = QPointer(this), moves = m_moves, expression,
          at = help->globalPos()](const Result<QString>& value) {
             constexpr qsizetype kLongest = 400;

@@ -153,7 +153,7 @@ Task<> modulesVerb(Context& c) {
     const RankId rank = c.session.ranks().shownRank();
     if (c.line.words.isEmpty()) {
         const auto modules = co_await c.ask<QVector<mi::Variable>>(
-            [&](const auto& done) { inspector.modules(rank, -1, done); });
+            [&](const auto& done) { inspector.modules(rank, {}, done); });
         QJsonArray& list = c.reply.list(u"modules");
         for (const mi::Variable& found : modules) {
             c.print(u"%1: %2"_s.arg(found.name, found.value));
@@ -162,7 +162,7 @@ Task<> modulesVerb(Context& c) {
         co_return Unit{};
     }
     const auto whole = co_await c.ask<mi::ValueTree>(
-        [&](const auto& done) { inspector.openValue(rank, -1, u"module "_s + c.line.rest.toLower(), done); });
+        [&](const auto& done) { inspector.openValue(rank, {}, u"module "_s + c.line.rest.toLower(), done); });
     const auto close = qScopeGuard([&] { inspector.closeValue(rank, whole.handle); });
     const auto parts = co_await c.ask<QVector<mi::ValueTree>>(
         [&](const auto& done) { inspector.valueParts(rank, whole.handle, 0, whole.parts, done); });

@@ -105,7 +105,7 @@ QJsonObject toJson(const SourceLocation& location) {
 QJsonObject toJson(const mi::Frame& frame, bool internal) {
     const SourceLocation location{frame.fullName.isEmpty() ? frame.file : frame.fullName, frame.line,
                                   frame.function, frame.from};
-    return {{u"level"_s, frame.level},
+    return {{u"level"_s, FrameId(frame).number()},
             {u"address"_s, u"0x%1"_s.arg(frame.address, 0, 16)},
             {u"internal"_s, internal},
             {u"location"_s, toJson(location)}};

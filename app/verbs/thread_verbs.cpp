@@ -52,8 +52,8 @@ Task<> moveFrame(Context& c, qsizetype distance, bool fromInnermost) {
     QVector<RankAnswer> answers;
     for (ThreadStack stack : stacks) {
         stack.frames.removeIf(LibraryFrames(stack.frames));
-        const int level = inspector.selectedFrame(stack.rank).value_or(mi::Frame{}).level;
-        const auto isInner = [level](const mi::Frame& frame) { return frame.level < level; };
+        const int level = FrameId(inspector.selectedFrame(stack.rank).value_or(mi::Frame{})).number();
+        const auto isInner = [level](const mi::Frame& frame) { return FrameId(frame).number() < level; };
         const qsizetype index = distance + (fromInnermost ? 0 : std::ranges::count_if(stack.frames, isInner));
         if (index < 0 || index >= stack.frames.size()) {
             answers.append(

@@ -16,10 +16,8 @@ using namespace replay;
 
 namespace {
 
-int frameOf(Uses<RankApi, InspectorApi> session, RankId rank) {
-    const auto selected = session.inspector().selectedFrame(rank);
-    return selected ? selected->level
-                    : session.ranks().rank(rank).userFrame; // negative: the session finds it
+FrameId frameOf(Uses<RankApi, InspectorApi> session, RankId rank) {
+    return currentFrame(session.inspector(), session.ranks().rank(rank));
 }
 
 template <typename T>
@@ -132,7 +130,8 @@ Task<> localsVerb(Context& c) {
 }
 
 QString stackFrameText(const mi::Frame& frame, bool verbose) {
-    QString text = verbose ? u"#%1 0x%2 "_s.arg(frame.level).arg(frame.address, 0, 16) : QString();
+    QString text =
+        verbose ? u"#%1 0x%2 "_s.arg(FrameId(frame).number()).arg(frame.address, 0, 16) : QString();
     text += frame.function;
     if (frame.line > 0) {
         const QString file =

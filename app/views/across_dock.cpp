@@ -43,7 +43,7 @@ void AcrossDock::setExpression(const QString& expression) {
 }
 
 void AcrossDock::reload() {
-    const bool assigns = isAssignment(m_expression);
+    const bool assigns = selectedLanguage(m_session).assigns(m_expression);
     m_view->setNote(
         assigns ? tr("This expression would change the program at every stop. Assign in the gdb console.")
                 : tr("Type an expression to compare its value on all stopped ranks."));

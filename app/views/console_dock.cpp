@@ -3,6 +3,7 @@
 #include "app/script/text.h"
 #include "app/widgets/theme.h"
 #include "replay/inspect/rank_queries.h"
+#include "replay/language/language.h"
 
 #include <QBoxLayout>
 #include <QPointer>
@@ -62,7 +63,7 @@ void ConsoleDock::send() {
                       }
                       self->m_text->appendPlainText(groups ? answerLines(groups.value()).join(u'\n')
                                                            : groups.error().text);
-                      if (isAssignment(command)) {
+                      if (cLanguage().assigns(command)) { // it finds the assignments of Fortran too
                           emit self->m_look->valueEdited();
                       }
                   });

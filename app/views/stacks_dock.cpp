@@ -76,9 +76,9 @@ void StacksDock::choose(const QModelIndex& index) {
         return;
     }
     m_session.threads().selectThread(member->rank, member->thread,
-                                     [self = QPointer(this), level = member->level](const Status& selected) {
+                                     [self = QPointer(this), frame = member->frame](const Status& selected) {
                                          if (self && selected) {
-                                             self->look().selectLevel(level);
+                                             self->look().selectId(frame);
                                          }
                                      });
 }

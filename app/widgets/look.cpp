@@ -49,9 +49,9 @@ Look::Look(Access session, QObject* parent) : QObject(parent), m_session(session
         }
         refresh();
     });
-    connect(session.events(), &SessionEvents::frameSelected, this, [this](RankId rank, int level) {
+    connect(session.events(), &SessionEvents::frameSelected, this, [this](RankId rank, FrameId frame) {
         if (rank == m_session.ranks().shownRank()) {
-            selectLevel(level);
+            selectId(frame);
         }
     });
     connect(session.events(), &SessionEvents::focusChanged, this, &Look::refresh);
@@ -184,7 +184,7 @@ void Look::loadStack() {
     m_stale = true;
     m_reading = true;
     const auto selected = m_session.inspector().selectedFrame(m_standing.rank);
-    m_wantedLevel = selected ? selected->level : -1;
+    m_wanted = selected ? *selected : FrameId();
     m_session.inspector().stack(m_standing.rank, [self = QPointer(this), request](Result<QVector<mi::Frame>> answer) {
         if (!self || self->m_request != request) {
             return;
@@ -193,9 +193,8 @@ void Look::loadStack() {
         self->m_reading = false;
         self->m_frames = answer ? answer.value() : QVector<mi::Frame>{};
         self->m_problem = answer ? QString() : answer.error().text;
-        const int user = self->m_session.ranks().rank(self->m_standing.rank).userFrame;
-        self->m_frame = user;
-        if (user < 0 || user >= self->m_frames.size()) {
+        self->m_frame = self->indexOf(FrameId::fromNumber(self->m_session.ranks().rank(self->m_standing.rank).userFrame));
+        if (self->m_frame == self->m_frames.size()) {
             const auto first = std::ranges::find_if_not(self->m_frames, LibraryFrames(self->m_frames));
             self->m_frame = self->m_frames.isEmpty() ? -1
                             : first == self->m_frames.end()
@@ -204,7 +203,7 @@ void Look::loadStack() {
         }
         emit self->stackChanged();
         self->announceFrame();
-        self->selectLevel(self->m_wantedLevel);
+        self->selectId(self->m_wanted);
     });
 }
 
@@ -219,10 +218,14 @@ void Look::selectFrame(int level) {
     }
 }
 
-void Look::selectLevel(int level) {
-    m_wantedLevel = level;
+int Look::indexOf(FrameId frame) const {
+    return int(std::find(m_frames.begin(), m_frames.end(), frame) - m_frames.begin());
+}
+
+void Look::selectId(FrameId frame) {
+    m_wanted = frame;
     if (!m_reading) {
-        selectFrame(int(std::ranges::find(std::as_const(m_frames), level, &mi::Frame::level) - m_frames.cbegin()));
+        selectFrame(indexOf(frame));
     }
 }
 

@@ -36,8 +36,8 @@ class Look : public QObject {
     /// Level of the selected frame, or -1.
     [[nodiscard]] int frame() const { return m_frame; }
     void selectFrame(int level);
-    /// By mi::Frame::level, which differs from the position for Python frames. Waits for a stack that is being read.
-    void selectLevel(int level);
+    /// Waits for a stack that is being read.
+    void selectId(replay::FrameId frame);
     [[nodiscard]] std::optional<replay::CallRef> call() const { return m_call; }
     /// `showSource`: also bring its line into view.
     void selectCall(std::optional<replay::CallRef> call, bool showSource = false);
@@ -68,12 +68,13 @@ class Look : public QObject {
     void noteStop(RankId rank);
     void follow();
     void announceFrame();
+    [[nodiscard]] int indexOf(replay::FrameId frame) const; ///< the size of the stack if it is not there
 
     Access m_session;
     QVector<mi::Frame> m_frames;
     QString m_problem;
     int m_frame = -1;
-    int m_wantedLevel = -1;
+    replay::FrameId m_wanted;
     bool m_stale = false;
     bool m_reading = false;
     std::optional<replay::CallRef> m_call;

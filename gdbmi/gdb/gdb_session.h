@@ -38,6 +38,7 @@ struct Frame {
     QString fullName; ///< absolute path, may be empty
     QString from;     ///< shared object, empty for the program itself or where gdb gives none
     int line = 0;     ///< 0 when unknown
+    bool interpreted = false; ///< a frame of a script, which gdb does not know; `level` counts only those
 };
 
 struct Variable {
@@ -123,11 +124,6 @@ enum class Resume { Continue, Next, Step, Finish, NextInstruction, StepInstructi
 
 /// State of the connection to one gdb. Failed and Dead are final.
 enum class GdbState { Starting, Ready, Running, Stopped, Dead };
-
-struct FrameFilter {
-    /// True for frames that are the debugger's or MPI's, not the user's. Used to find the user's frame.
-    std::function<bool(const Frame&)> isInternal;
-};
 
 /// One gdb process. All requests are asynchronous; the handler is called exactly once, also when gdb dies, from the
 /// event loop, never from inside the call; only deleting the session drops handlers uncalled. Requests are queued

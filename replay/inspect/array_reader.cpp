@@ -50,9 +50,9 @@ ArrayReader::ArrayReader(InspectorApi& inspector, const QVector<RankId>& ranks, 
     for (const RankId rank : ranks) {
         described.begin();
         findFrame(inspector, rank, function,
-                  [&inspector, rank, expression, descriptions, described](int level) {
+                  [&inspector, rank, expression, descriptions, described](FrameId frame) {
                       inspector.describeArray(
-                          rank, level, expression,
+                          rank, frame, expression,
                           [rank, descriptions, described](const Result<QJsonValue>& description) {
                               descriptions->emplace(rank, description);
                               described();

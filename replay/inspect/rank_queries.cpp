@@ -52,20 +52,21 @@ QVector<RankId> everyRank(const RankApi& job) {
 }
 
 void findFrame(InspectorApi& inspector, RankId rank, const QString& function,
-               const std::function<void(int)>& handler) {
+               const std::function<void(FrameId)>& handler) {
     if (function.isEmpty()) {
-        handler(-1);
+        handler({});
         return;
     }
     inspector.stack(rank, [function, handler, selected = inspector.selectedFrame(rank)](
                               const Result<QVector<mi::Frame>>& frames) {
-        int level = -1;
+        FrameId found;
         for (const mi::Frame& frame : frames ? frames.value() : QVector<mi::Frame>()) {
-            if (frame.function == function && (level < 0 || (selected && frame.level == selected->level))) {
-                level = frame.level;
+            if (frame.function == function &&
+                (found.level < 0 || (selected && FrameId(frame) == *selected))) {
+                found = frame;
             }
         }
-        handler(level);
+        handler(found);
     });
 }
 
@@ -74,8 +75,8 @@ void evaluateAcross(InspectorApi& inspector, const QVector<RankId>& ranks, const
     gatherAnswers(
         ranks,
         [&](RankId rank, const ResultHandler<QString>& answer) {
-            findFrame(inspector, rank, function, [&inspector, rank, expression, answer](int level) {
-                inspector.evaluate(rank, level, expression, answer);
+            findFrame(inspector, rank, function, [&inspector, rank, expression, answer](FrameId frame) {
+                inspector.evaluate(rank, frame, expression, answer);
             });
         },
         handler);

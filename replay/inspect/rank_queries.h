@@ -12,7 +12,7 @@ namespace stopline::replay {
 /// The level of the rank's innermost frame of `function`, unless its selected frame is one. -1 if there is
 /// none.
 void findFrame(InspectorApi& inspector, RankId rank, const QString& function,
-               const std::function<void(int)>& handler);
+               const std::function<void(FrameId)>& handler);
 /// Each rank evaluates in its frame of `function`, or else in its default frame.
 void evaluateAcross(InspectorApi& inspector, const QVector<RankId>& ranks, const QString& function,
                     const QString& expression, const ResultHandler<QVector<AnswerGroup>>& handler);

@@ -55,7 +55,7 @@ QVector<mi::Frame> functionsBeside(const QString& script) {
 SourceIndex::SourceIndex(Uses<RankApi, JobApi, InspectorApi> session, const QString& program) {
     const QStringList files =
         QStringList(program) + session.inspector().ownLibraries(session.ranks().shownRank());
-    if (program.endsWith(u".py")) {
+    if (languageOfFile(program) == LanguageId::Python) {
         add(functionsBeside(program));
     }
     m_pending = files.size();

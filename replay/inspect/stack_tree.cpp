@@ -48,7 +48,7 @@ QVector<mi::Frame>::const_reverse_iterator outermostFrame(const QVector<mi::Fram
         return frames.crbegin();
     }
     const bool generated = entry != frames.crbegin() && entry + 1 != frames.crend() &&
-                           entry->file.section(u'.', -1).startsWith(u'f', Qt::CaseInsensitive);
+                           FrameId(*entry).language == LanguageId::Fortran;
     return generated ? entry + 1 : entry;
 }
 
@@ -88,11 +88,11 @@ StackNode mergeStacks(const QVector<ThreadStack>& stacks) {
     StackNode root;
     for (const ThreadStack& stack : stacks) {
         if (stack.frames.isEmpty()) {
-            enterNode(root, {{}, 0, u"(%1)"_s.arg(stack.problem), {}}, true, {stack.rank, 0, -1});
+            enterNode(root, {{}, 0, u"(%1)"_s.arg(stack.problem), {}}, true, {stack.rank});
             continue;
         }
         StackNode* node = &root;
-        int level = -1;
+        FrameId own;
         QVector<mi::Frame> run;
         const LibraryFrames isLibrary(stack.frames);
         for (auto frame = outermostFrame(stack.frames); frame != stack.frames.crend(); ++frame) {
@@ -101,12 +101,12 @@ StackNode mergeStacks(const QVector<ThreadStack>& stacks) {
                 continue;
             }
             run.clear(); // library frames that call the program, such as a thread's start, are left out
-            level = frame->level;
-            node = &enterNode(*node, frameLocation(*frame), false, {stack.rank, stack.thread, level});
+            own = *frame;
+            node = &enterNode(*node, frameLocation(*frame), false, {stack.rank, stack.thread, own});
         }
         if (!run.isEmpty()) {
             enterNode(*node, {{}, 0, node == &root ? u"(library code)"_s : foldedName(run), {}}, true,
-                      {stack.rank, stack.thread, level});
+                      {stack.rank, stack.thread, own});
         }
     }
     return root;

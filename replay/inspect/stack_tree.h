@@ -10,7 +10,7 @@ struct StackNode {
     struct Member {
         RankId rank{0};
         int thread = 0;
-        int level = 0;
+        FrameId frame = {};
     };
     SourceLocation location;
     bool library = false; ///< stands for a run of library frames, or for ranks without a stack

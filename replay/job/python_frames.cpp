@@ -44,7 +44,8 @@ QVector<mi::Frame> withPythonFrames(QVector<mi::Frame> frames, const QJsonArray&
     for (int index = 0; index < python.size(); ++index) {
         const QJsonValue entry = python[index];
         mi::Frame frame;
-        frame.level = kFirstPythonLevel + index;
+        frame.level = index;
+        frame.interpreted = true;
         frame.function = entry[u"function"].toString();
         frame.file = frame.fullName = entry[u"file"].toString();
         frame.line = entry[u"line"].toInt();

@@ -58,7 +58,7 @@ void insertExceptionBreakpoint(mi::GdbSession& gdb, const BreakpointHandler& han
                    [handler](const Result<QJsonValue>& reply) { handler(breakpointOfReply(reply)); });
 }
 
-void stepInPython(RankProcess& process, Verb how, int depth, int& begunAt) {
+void stepInPython(RankProcess& process, Verb how, int depth, FrameId& begunAt) {
     const QString kind = how == Verb::StepInto ? u"into"_s : how == Verb::StepOut ? u"out"_s : u"over"_s;
     mi::callHelper(*process.gdb(), {process.thread(), 0}, "python_lines.step", {kind, depth},
                    [rank = &process, &begunAt](const Result<QJsonValue>& reply) {
@@ -69,7 +69,7 @@ void stepInPython(RankProcess& process, Verb how, int depth, int& begunAt) {
                            emit rank->gdb()->resumeFailed(reply.error().text);
                            return;
                        }
-                       begunAt = kFirstPythonLevel + reply.value()[u"depth"].toInt();
+                       begunAt = {reply.value()[u"depth"].toInt(), LanguageId::Python};
                        // Any stop ends the step.
                        const int number = reply.value()[u"number"].toInt();
                        QObject::connect(

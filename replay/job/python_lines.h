@@ -21,8 +21,7 @@ void insertLineArrival(RankProcess& process, const seek::PythonLine& line, const
 void insertExceptionBreakpoint(mi::GdbSession& gdb, const BreakpointHandler& handler);
 
 /// Resumes the process for a step from the Python frame at `depth`, or from its current frame if that is 0.
-/// Depths count from the outermost frame. `begunAt` belongs to the process, and gets the frame's depth plus
-/// kFirstPythonLevel.
-void stepInPython(RankProcess& process, Verb how, int depth, int& begunAt);
+/// Depths count from the outermost frame. `begunAt` belongs to the process, and gets the frame's depth.
+void stepInPython(RankProcess& process, Verb how, int depth, FrameId& begunAt);
 
 } // namespace stopline::replay

@@ -134,13 +134,13 @@ void RankProcess::finishToUser(Plan then) {
             return;
         }
         const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
-        if (frame != nullptr && frame->level >= kFirstPythonLevel) {
+        if (frame != nullptr && frame->interpreted) {
             stepInPython(*this, then == Plan::FinishThenNext ? Verb::StepOver : Verb::StepInto, 0, m_stepDepth);
             return;
         }
         const int user = frame != nullptr ? frame->level : -1;
         m_callLine = frame != nullptr ? frame->line : m_callLine;
-        m_stepDepth = frames ? int(frames.value().size()) - std::max(user, 0) : 0;
+        m_stepDepth = {frames ? int(frames.value().size()) - std::max(user, 0) : 0, LanguageId::Unknown};
         if (m_link->status().atGate) {
             m_link->openGate();
         }
@@ -169,18 +169,19 @@ void RankProcess::step(Verb how) {
             return;
         }
         const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
-        if (frame != nullptr && frame->level >= kFirstPythonLevel) {
+        if (frame != nullptr && frame->interpreted) {
             stepInPython(*this, Verb::StepOut, 0, m_stepDepth);
             return;
         }
-        m_stepDepth = frames ? int(frames.value().size()) - (frame != nullptr ? frame->level : 0) : 0;
-        resume(mi::Resume::Finish, frame != nullptr ? frame->level : 0);
+        const int user = frame != nullptr ? frame->level : 0;
+        m_stepDepth = {frames ? int(frames.value().size()) - user : 0, LanguageId::Unknown};
+        resume(mi::Resume::Finish, user);
     });
 }
 
 void RankProcess::finishStepOf(const RankProcess& other, Verb how) {
-    if (other.m_stepDepth > kFirstPythonLevel) {
-        stepInPython(*this, how, other.m_stepDepth - kFirstPythonLevel, m_stepDepth);
+    if (other.m_stepDepth.interpreted() && other.m_stepDepth.level > 0) {
+        stepInPython(*this, how, other.m_stepDepth.level, m_stepDepth);
         return;
     }
     if (how == Verb::StepInto) {
@@ -188,7 +189,7 @@ void RankProcess::finishStepOf(const RankProcess& other, Verb how) {
         return;
     }
     m_callLine = other.m_callLine;
-    m_gdb->stack(m_thread, kStepFrames, [this, how, depth = other.m_stepDepth](Result<QVector<mi::Frame>> frames) {
+    m_gdb->stack(m_thread, kStepFrames, [this, how, depth = other.m_stepDepth.level](Result<QVector<mi::Frame>> frames) {
         const int level = frames ? int(frames.value().size()) - depth : 0;
         if (ended()) {
             return;
@@ -341,9 +342,9 @@ void RankProcess::kill(LastSteps last) {
     m_link->kill();
 }
 
-void RankProcess::setLocation(const SourceLocation& location, int userFrame) {
+void RankProcess::setLocation(const SourceLocation& location, FrameId userFrame) {
     m_view.location = location;
-    m_view.userFrame = userFrame;
+    m_view.userFrame = userFrame.number();
 }
 
 void RankProcess::setWhy(StopWhy why) {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "gdbmi/link/agent_link.h"
-#include "gdbmi/gdb/gdb_session.h"
+#include "replay/job/frame_id.h"
 #include "replay/job/rank_view.h"
 #ifndef Q_MOC_RUN // moc cannot parse <concepts>
 #include "gdbmi/protocol/mark.h"
@@ -113,7 +113,7 @@ class RankProcess : public QObject {
     void setTaker(Taker taker) { m_taker = std::move(taker); }
 
     /// Source location of the last event's call site; set by the session, which knows the symbols.
-    void setLocation(const SourceLocation& location, int userFrame);
+    void setLocation(const SourceLocation& location, FrameId userFrame);
     /// What is shown as the reason of the present stop; for a rank brought back to an earlier one.
     void setWhy(StopWhy why);
     /// Adds to the reason of the present stop.
@@ -237,7 +237,7 @@ class RankProcess : public QObject {
     int m_pythonBreakpoint = 0; ///< at an uncaught Python exception
     Taker m_taker;
     Plan m_plan = Plan::None;
-    int m_stepDepth = 0; ///< of the frame in which the last step began, counted from the outermost one
+    FrameId m_stepDepth; ///< the frame in which the last step began; its level counts from the outermost one
     int m_callLine = 0; ///< of the call that the plan finishes
     mi::Resume m_lastResume = mi::Resume::Continue;
     int m_lastFrame = -1;

@@ -55,7 +55,7 @@ struct RankView {
     bool insideMpi = false;
     QString callName;        ///< "MPI_Recv" when inside or before a call, else empty
     SourceLocation location; ///< user's frame; from the trace while it is inside MPI and not unwound
-    int userFrame = -1;      ///< level of the user's innermost frame in the stack; -1 unknown
+    int userFrame = -1;      ///< FrameId::number() of the user's innermost frame; -1 unknown
     int thread = 1;          ///< gdb's number of the thread that is inspected and stepped
     qint64 pid = 0;
     qint64 gdbPid = 0;

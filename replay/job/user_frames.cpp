@@ -10,7 +10,7 @@
 namespace stopline::replay {
 
 bool isLibraryFrame(const mi::Frame& frame) {
-    if (frame.level >= kFirstPythonLevel) {
+    if (frame.interpreted) {
         return !frame.from.isEmpty();
     }
     if (frame.function.startsWith(u"stopline_") || frame.function == u"??") {
@@ -24,7 +24,7 @@ bool isLibraryFrame(const mi::Frame& frame) {
 LibraryFrames::LibraryFrames(const QVector<mi::Frame>& stack)
     : m_hasUserLine(std::ranges::any_of(
           stack, [](const mi::Frame& frame) { return frame.line > 0 && !isLibraryFrame(frame); })),
-      m_hasPython(!stack.isEmpty() && stack.last().level >= kFirstPythonLevel) {}
+      m_hasPython(!stack.isEmpty() && stack.last().interpreted) {}
 
 bool LibraryFrames::operator()(const mi::Frame& frame) const {
     if (m_hasPython && frame.line == 0) {

@@ -6,9 +6,6 @@
 
 namespace stopline::replay {
 
-/// Python frames are numbered from here, so that a level also tells which kind of frame it is.
-inline constexpr int kFirstPythonLevel = 1'000'000;
-
 /// True for frames of Stopline, MPI and system libraries, and for installed Python code that the user's has
 /// called.
 [[nodiscard]] bool isLibraryFrame(const mi::Frame& frame);

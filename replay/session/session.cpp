@@ -196,19 +196,24 @@ bool Session::breakpointSettled(int id) const {
 }
 
 void Session::stack(RankId rank, Handler<QVector<mi::Frame>> handler) {
-    api().inspector.stack(rank, handler);
+    api().inspector.stack(rank, [handler](Result<QVector<mi::Frame>> frames) {
+        for (qsizetype i = 0; frames && i < frames.value().size(); ++i) {
+            frames.value()[i].level = FrameId(frames.value()[i]).number();
+        }
+        handler(frames);
+    });
 }
 
 void Session::variables(RankId rank, int frame, Handler<QVector<mi::Variable>> handler) {
-    api().inspector.variables(rank, frame, handler);
+    api().inspector.variables(rank, FrameId::fromNumber(frame), handler);
 }
 
 void Session::evaluate(RankId rank, int frame, const QString& expression, Handler<QString> handler) {
-    api().inspector.evaluate(rank, frame, expression, handler);
+    api().inspector.evaluate(rank, FrameId::fromNumber(frame), expression, handler);
 }
 
 void Session::openValue(RankId rank, int frame, const QString& expression, Handler<mi::ValueTree> handler) {
-    api().inspector.openValue(rank, frame, expression, handler);
+    api().inspector.openValue(rank, FrameId::fromNumber(frame), expression, handler);
 }
 
 void Session::valueParts(RankId rank, const QString& handle, int from, int to,

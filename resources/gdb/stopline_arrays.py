@@ -5,7 +5,7 @@ from typing import Any, Dict, List, NamedTuple, Optional, Tuple
 
 import gdb  # type: ignore
 
-from stopline_fortran import evaluate, in_fortran
+from stopline_fortran import evaluate, in_fortran, refuse_assignment
 
 _MAX_ROWS = 100000
 
@@ -207,6 +207,7 @@ def local_process() -> Dict[str, Any]:
 
 
 def describe(text: str) -> Dict[str, Any]:
+    refuse_assignment(text)
     fortran, text = in_fortran(), text.strip()
     member = re.fullmatch(r"(.*[(\[].*:.*[)\]])((?:[.%]\w+)+)", text)
     blocks, axes, kind = (fortran_shape if fortran else _c_shape)(member[1] if member else text)

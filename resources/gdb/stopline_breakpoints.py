@@ -5,7 +5,7 @@ from typing import Any, Dict, Iterator, Optional, Set, Tuple
 
 import gdb  # type: ignore
 
-from stopline_fortran import evaluate
+from stopline_fortran import evaluate, refuse_assignment
 from stopline_processor import RED_ZONE, argument
 
 # An element of the array viewer, in any language.
@@ -130,6 +130,7 @@ def locate(expression: str) -> Dict[str, Any]:
     plain = PLAIN_MEMORY.fullmatch(expression)
     if plain:
         return {"memory": expression, "bytes": C_SIZES[plain[2]], "address": int(plain[3], 16), "local": False}
+    refuse_assignment(expression)
     value = evaluate(expression)
     if value.address is None:
         raise ValueError(f"{expression} is not in memory. Watch a variable, or compile with -O0.")

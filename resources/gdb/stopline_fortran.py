@@ -5,6 +5,8 @@ from typing import Any, Dict, List
 
 import gdb  # type: ignore
 
+from stopline_statements import assigns
+
 _LIBRARY_MODULE = re.compile(r"(p?mpi(_f08\w*|_constants|_base)?|omp_lib\w*|iso_\w+|ieee_\w+)$")
 # Strings and dotted operators, or a name that is neither a component nor qualified.
 _TOKEN = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|(?<![\w%$])(?<!::)([A-Za-z]\w*)\b(?!::)""")
@@ -72,6 +74,11 @@ def qualify(expression: str) -> str:
     qualified = _TOKEN.sub(_qualified, expression)
     _SUBSCRIPTED.sub(_check_subscripted, qualified)
     return qualified
+
+
+def refuse_assignment(text: str) -> None:
+    if assigns(text, in_fortran()):
+        raise ValueError(f"{text} would change the program. Leave out assignments and increments.")
 
 
 def evaluate(expression: str) -> Any:

@@ -6,7 +6,7 @@ import gdb  # type: ignore
 import stopline_arrays
 import stopline_statements as statements
 from stopline_breakpoints import C_SIZES, PLAIN_MEMORY
-from stopline_fortran import evaluate, in_fortran
+from stopline_fortran import evaluate, in_fortran, refuse_assignment
 from stopline_names import names_of
 
 Cell = Dict[str, Any]
@@ -41,8 +41,7 @@ def cell_of(text: str, value: Any) -> Cell:
 
 def read(text: str) -> Any:
     """Evaluates without changing the process."""
-    if statements.has_side_effects(text):
-        raise ValueError(f"{text} would change the program. Leave out assignments and increments.")
+    refuse_assignment(text)
     allowed = gdb.parameter("may-call-functions")
     gdb.execute("set may-call-functions off")
     try:

@@ -280,3 +280,12 @@ def explain(_frame: int, path: str, line: int, cells: List[Optional[List[int]]])
         else:  # the first cell is the one that is assigned
             names.append({"guess": "an intermediate value"} if names and one and one[2] else {})
     return {"statement": _statement(path, line), "names": names}
+
+
+def counterpart(frame: int, helper: str, arguments: List[Any]) -> Any:
+    """Does the work of a helper for compiled code."""
+    known: Dict[str, Any] = {"arrays.describe": describe, "breakpoints.locate": watched_memory,
+                             "origin.explain": explain, "origin.locate": locate}
+    if helper not in known:
+        raise ValueError("This does not work in a Python frame.")
+    return known[helper](frame, *arguments)

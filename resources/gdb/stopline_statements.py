@@ -5,7 +5,10 @@ from typing import Iterator, List, NamedTuple
 _MOST_LINES = 30
 _C_NOISE = re.compile(r'"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\'|//.*|/\*(?s:.*?)\*/|^[ \t]*#.*', re.MULTILINE)
 _FORTRAN_NOISE = re.compile(r"""'[^'\n]*'|"[^"\n]*"|!.*""")
-_ASSIGNS = re.compile(r"(<<|>>|[-+*/%&|^]|(?<![=!<>]))=(?![=>])")
+# As in replay/language. Only the group is an assignment; the other alternatives skip tokens.
+_C_ASSIGNS = re.compile(r"[=!<>]=|\boperator\s*[-+*/%&|^<>=!]+(?![-+*/%&|^<>=!]|\s*\()|(?<=\w)<\w[\w\s:,*<]*>+|"
+                        r"(\+\+|--|<<=|>>=|=)")
+_FORTRAN_ASSIGNS = re.compile(r"[=/<>]=|=>|(=)")
 _NAME = re.compile(r"(?<![\w.$])[A-Za-z_]\w*(?:::\w+)*")
 
 
@@ -76,5 +79,6 @@ def references(expression: str, fortran: bool) -> Iterator[Reference]:
         name = _NAME.search(text, end)
 
 
-def has_side_effects(expression: str) -> bool:
-    return bool(_ASSIGNS.search(expression) or re.search(r"\+\+|--", expression))
+def assigns(expression: str, fortran: bool) -> bool:
+    noise, tokens = (_FORTRAN_NOISE, _FORTRAN_ASSIGNS) if fortran else (_C_NOISE, _C_ASSIGNS)
+    return any(tokens.findall(noise.sub(" ", expression)))

@@ -7,6 +7,7 @@
 #include "app/panels/frames/watch_memory.h"
 #include "replay/describe/words.h"
 #include "app/widgets/value_actions.h"
+#include "replay/language/language.h"
 
 #include <QAction>
 #include <QItemSelectionModel>
@@ -31,12 +32,12 @@ QString failureText(const Error& error) {
 /// The variables of a frame. A Fortran frame also gets a row for each module.
 void readVariableRows(replay::Uses<replay::InspectorApi> session, RankId rank, const mi::Frame& frame,
                       const replay::ResultHandler<QVector<mi::Variable>>& handler) {
-    session.inspector().variables(rank, frame.level, [session, rank, frame, handler](const Result<QVector<mi::Variable>>& locals) {
-        if (!locals || !frame.file.section(u'.', -1).startsWith(u'f', Qt::CaseInsensitive)) {
+    session.inspector().variables(rank, frame, [session, rank, frame, handler](const Result<QVector<mi::Variable>>& locals) {
+        if (!locals || !replay::languageOf(frame).hasModules()) {
             handler(locals);
             return;
         }
-        session.inspector().modules(rank, frame.level, [locals, handler](const Result<QVector<mi::Variable>>& modules) {
+        session.inspector().modules(rank, frame, [locals, handler](const Result<QVector<mi::Variable>>& modules) {
             handler(modules ? locals.value() + modules.value() : locals.value());
         });
     });
@@ -163,7 +164,7 @@ void VariablesDock::assign(const QString& expression, const QString& value) {
                                                  tr("%1 was not changed: %2").arg(expression, answer.error().text));
         }
     };
-    m_session.inspector().evaluate(m_look->rank(), m_look->frames().at(m_look->frame()).level,
+    m_session.inspector().evaluate(m_look->rank(), m_look->frames().at(m_look->frame()),
                                 QStringLiteral("%1 = %2").arg(expression, value), done);
 }
 
@@ -253,7 +254,7 @@ void VariablesDock::open(quint64 row, const QString& expression) {
         m_model->partsFailed(row, {});
         return;
     }
-    m_session.inspector().openValue(m_look->rank(), m_look->frames().at(level).level, expression,
+    m_session.inspector().openValue(m_look->rank(), m_look->frames().at(level), expression,
                                  [self = QPointer(this), row](Result<mi::ValueTree> answer) {
                                      if (self && answer) {
                                          self->m_model->valueOpened(row, answer.value());
@@ -279,9 +280,13 @@ void VariablesDock::evaluateWatches() {
     if (level < 0 || m_look->stale()) {
         return;
     }
-    const int frame = m_look->frames().at(level).level;
+    const replay::FrameId frame = m_look->frames().at(level);
     const quint64 request = m_request;
     for (const QString& expression : m_model->watches()) {
+        if (replay::languageOf(frame).assigns(expression)) {
+            m_model->setWatchValue(expression, tr("This would change the program at every stop."), true);
+            continue;
+        }
         m_session.inspector().evaluate(m_look->rank(), frame, expression,
                                     [self = QPointer(this), request, expression](Result<QString> answer) {
                                         if (!self || self->m_request != request) {

@@ -12,8 +12,8 @@ namespace stopline::replay {
 class BreakpointApi : public Interface {
   public:
     /// Returns the id, or 0 after telling the user why there can be no such breakpoint. A watched expression
-    /// is evaluated in each rank's level of `frames`, or else in the program's innermost frame.
-    virtual int add(const BreakpointSpec& spec, const std::map<RankId, int>& frames = {}) = 0;
+    /// is evaluated in each rank's entry of `frames`, or else in the program's innermost frame.
+    virtual int add(const BreakpointSpec& spec, const std::map<RankId, FrameId>& frames = {}) = 0;
     /// As add(), for a line or function.
     int addAt(const QString& location, const QString& condition = {}, std::optional<RankId> onlyRank = {}) {
         BreakpointSpec spec;

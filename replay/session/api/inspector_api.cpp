@@ -1,13 +1,12 @@
 #include "replay/session/api/inspector_api.h"
 
-#include <QRegularExpression>
-
 namespace stopline::replay {
 
-bool isAssignment(const QString& expression) {
-    static const QRegularExpression kLiterals(QStringLiteral(R"("(\\.|[^"\\])*"|'(\\.|[^'\\])*')"));
-    static const QRegularExpression kOperators(QStringLiteral(R"(\+\+|--|<<=|>>=|(?<![=!<>])=(?!=))"));
-    return QString(expression).remove(kLiterals).contains(kOperators);
+FrameId currentFrame(const InspectorApi& inspector, const RankView& rank) {
+    const FrameId user = FrameId::fromNumber(rank.userFrame);
+    const FrameId byFile(user.level, languageOfFile(rank.location.file));
+    const auto selected = inspector.selectedFrame(rank.rank);
+    return selected ? *selected : byFile == user ? byFile : user;
 }
 
 } // namespace stopline::replay

@@ -7,7 +7,7 @@
 
 namespace stopline::replay {
 
-/// Stacks, variables and memory of a stopped rank. A negative `frame` means the selected one, which is the
+/// Stacks, variables and memory of a stopped rank. The default `frame` means the selected one, which is the
 /// program's innermost one after each stop. Handlers are called from the event loop.
 class InspectorApi : public Interface {
   public:
@@ -15,14 +15,15 @@ class InspectorApi : public Interface {
     virtual void selectFrame(RankId rank, const std::optional<mi::Frame>& frame) = 0;
     [[nodiscard]] virtual std::optional<mi::Frame> selectedFrame(RankId rank) const = 0;
 
-    virtual void variables(RankId rank, int frame, const ResultHandler<QVector<mi::Variable>>& handler) = 0;
+    virtual void variables(RankId rank, FrameId frame,
+                           const ResultHandler<QVector<mi::Variable>>& handler) = 0;
     /// One row for each Fortran module. openValue() accepts their names.
-    virtual void modules(RankId rank, int frame, const ResultHandler<QVector<mi::Variable>>& handler) = 0;
-    virtual void evaluate(RankId rank, int frame, const QString& expression,
+    virtual void modules(RankId rank, FrameId frame, const ResultHandler<QVector<mi::Variable>>& handler) = 0;
+    virtual void evaluate(RankId rank, FrameId frame, const QString& expression,
                           const ResultHandler<QString>& handler) = 0;
 
     /// The rank's gdb keeps the value until it is closed, its frame is left or the process ends.
-    virtual void openValue(RankId rank, int frame, const QString& expression,
+    virtual void openValue(RankId rank, FrameId frame, const QString& expression,
                            const ResultHandler<mi::ValueTree>& handler) = 0;
     virtual void valueParts(RankId rank, const QString& handle, int from, int to,
                             const ResultHandler<QVector<mi::ValueTree>>& handler) = 0;
@@ -30,7 +31,7 @@ class InspectorApi : public Interface {
     virtual void closeValue(RankId rank, const QString& handle) = 0;
 
     /// The input for ArrayLayout.
-    virtual void describeArray(RankId rank, int frame, const QString& expression,
+    virtual void describeArray(RankId rank, FrameId frame, const QString& expression,
                                const ResultHandler<QJsonValue>& handler) = 0;
     /// The rank's process stands still, so its memory can be read.
     [[nodiscard]] virtual bool readable(RankId rank) const = 0;
@@ -44,7 +45,7 @@ class InspectorApi : public Interface {
     virtual void console(RankId rank, const QString& command, const ResultHandler<QString>& handler) = 0;
 };
 
-/// True if evaluating the expression changes the program.
-[[nodiscard]] bool isAssignment(const QString& expression);
+/// The rank's selected frame. It has the language of the rank's line, even if its level is not known yet.
+[[nodiscard]] FrameId currentFrame(const InspectorApi& inspector, const RankView& rank);
 
 } // namespace stopline::replay

@@ -36,7 +36,7 @@ class SessionEvents : public QObject {
     void messageGone(const QString& text);
     void jobEnded(const QString& summary);
 
-    void frameSelected(stopline::RankId rank, int level);
+    void frameSelected(stopline::RankId rank, stopline::replay::FrameId frame);
     void checkpointsChanged();
     void originChanged();
     void comparisonChanged();

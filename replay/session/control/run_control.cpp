@@ -145,7 +145,7 @@ void RunControl::prepareStepOut(RankProcess* rank, std::function<void(const Refu
     readSourceStack(rank, rank->thread(), 256,
                     [answer = std::move(answer)](Result<QVector<mi::Frame>> frames) {
                         const mi::Frame* user = frames ? innermostUserFrame(frames.value()) : nullptr;
-                        const bool last = user != nullptr && user->level == frames.value().last().level;
+                        const bool last = user != nullptr && user == &frames.value().constLast();
                         answer(last ? VerbRules::outermost(user->function) : Refusal());
                     });
 }

@@ -7,22 +7,19 @@
 
 #include <QJsonArray>
 #include <QJsonDocument>
-#include <QRegularExpression>
 
 namespace stopline::replay {
 
-bool CallEvaluator::mayCall(const QString& expression) {
-    static const QRegularExpression call(QStringLiteral(R"([\w\]]\s*\()"));
-    return expression.contains(call) && !isAssignment(expression);
-}
-
 void CallEvaluator::evaluate(RankId rank, const QString& expression, const Error& plain,
                              const ResultHandler<Value>& handler) const {
-    if (!mayCall(expression) || m_ranks.isExternal()) {
+    const RankProcess* process = m_ranks.current(rank);
+    const Language& language =
+        languageOf(process != nullptr ? currentFrame(m_inspector, process->view()) : FrameId());
+    if (!language.calls(expression) || language.assigns(expression) || m_ranks.isExternal()) {
         handler(plain);
         return;
     }
-    m_inspector.callHelper(rank, -1, "calls.place", {}, [=, this](const Result<QJsonValue>& frame) {
+    m_inspector.callHelper(rank, {}, "calls.place", {}, [=, this](const Result<QJsonValue>& frame) {
         frame ? evaluateInReplay(rank, {expression, frame.value()}, plain, handler) : handler(plain);
     });
 }

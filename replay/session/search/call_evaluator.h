@@ -24,8 +24,6 @@ class CallEvaluator {
     CallEvaluator(const RankTable& ranks, const SearchOperation& search, VariableInspector& inspector)
         : m_ranks(ranks), m_search(search), m_inspector(inspector) {}
 
-    /// It has the form of a call.
-    [[nodiscard]] static bool mayCall(const QString& expression);
     /// In the rank's selected frame. The error `plain` of an evaluation without a copy stands if no copy is
     /// tried.
     void evaluate(RankId rank, const QString& expression, const Error& plain,

@@ -85,7 +85,7 @@ void OriginCommands::locate(RankId rank, const QString& expression) {
                 : m_search.end(mark.error().text);
         }));
     };
-    m_inspector.callHelper(rank, -1, "origin.locate", {expression}, m_search.whileSearching(inRank));
+    m_inspector.callHelper(rank, {}, "origin.locate", {expression}, m_search.whileSearching(inRank));
 }
 
 void OriginCommands::startAtValue(const OriginChoice& value) {
@@ -304,7 +304,7 @@ void OriginCommands::nameOperands(const ChainSearch::Outcome& outcome) {
     m_reading = token;
     const bool inPython = m_ranks.current(link.rank)->observedStop().python.present;
     m_inspector.callHelper(
-        link.rank, inPython ? kFirstPythonLevel : 0, "origin.explain", arguments,
+        link.rank, {0, inPython ? LanguageId::Python : LanguageId::Unknown}, "origin.explain", arguments,
         [this, token, outcome](const Result<QJsonValue>& found) {
             if (m_reading.lock() != token) {
                 return;

@@ -7,8 +7,8 @@
 #include "replay/job/python_frames.h"
 #include "replay/job/python_lines.h"
 #include "replay/job/user_frames.h"
+#include "replay/language/language.h"
 #include "replay/reverse/seek_client.h"
-#include "replay/session/stops/python_values.h"
 #include "replay/symbols/code_owner.h"
 
 #include <QPointer>
@@ -145,15 +145,6 @@ void translateWatch(mi::GdbSession* gdb, const InsertRequest& request, seek::Que
              });
 }
 
-void locateWatched(mi::GdbSession& gdb, mi::Scope scope, const QString& expression,
-                   const ResultHandler<QJsonValue>& handler) {
-    if (scope.frame >= kFirstPythonLevel) {
-        PythonValues(gdb, scope).callCounterpart("breakpoints.locate", {expression}, handler);
-    } else {
-        mi::callHelper(gdb, scope, "breakpoints.locate", {expression}, handler);
-    }
-}
-
 void watchExpression(RankProcess* process, const InsertRequest& request,
                      const ResultHandler<Insertion>& done) {
     mi::GdbSession* gdb = process->gdb();
@@ -168,14 +159,14 @@ void watchExpression(RankProcess* process, const InsertRequest& request,
                        });
         return;
     }
-    gdb->loadCxxLibrary();
     readSourceStack(
         process, process->thread(), 64,
         [gdb, thread = process->thread(), request, done](const Result<QVector<mi::Frame>>& frames) {
             const mi::Frame* user = frames ? innermostUserFrame(frames.value()) : nullptr;
-            const mi::Scope scope{thread, request.frame < 0 && user != nullptr ? user->level : request.frame};
-            locateWatched(
-                *gdb, scope, request.spec.location,
+            const FrameId frame = request.frame.level < 0 && user != nullptr ? *user : request.frame;
+            const mi::Scope scope{thread, frame.level};
+            languageOf(frame).locate(
+                {*gdb, scope}, "breakpoints.locate", {request.spec.location},
                 [gdb, scope, request, done](const Result<QJsonValue>& found) {
                     if (!found) {
                         done(found.error());

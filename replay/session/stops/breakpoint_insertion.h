@@ -28,7 +28,7 @@ struct WatchedMemory {
 struct InsertRequest {
     int id = 0;
     BreakpointSpec spec;
-    int frame = -1;       ///< of a watched expression; negative means the program's innermost one
+    FrameId frame;        ///< of a watched expression; the default is the program's innermost one
     WatchedMemory memory; ///< from an earlier process of the rank, if any
     int freeRegisters = int(processor::kDebugRegisters);
     RankProcess* live = nullptr; ///< of a past process

@@ -100,7 +100,7 @@ QString BreakpointTable::whyNot(const BreakpointSpec& spec) const {
     return {};
 }
 
-int BreakpointTable::add(const BreakpointSpec& spec, const std::map<RankId, int>& frames) {
+int BreakpointTable::add(const BreakpointSpec& spec, const std::map<RankId, FrameId>& frames) {
     if (const QString why = whyNot(spec); !why.isEmpty()) {
         m_notices.say(Severity::Warning,
                       QObject::tr("There can be no breakpoint at %1: %2").arg(spec.location, why));
@@ -114,7 +114,7 @@ int BreakpointTable::add(const BreakpointSpec& spec, const std::map<RankId, int>
     }
     if (!m_rewind.moving()) { // else they are set on arrival
         for (RankProcess* rank : m_ranks.processes()) {
-            insertWhileStopped(id, rank, frames.contains(rank->rank()) ? frames.at(rank->rank()) : -1);
+            insertWhileStopped(id, rank, frames.contains(rank->rank()) ? frames.at(rank->rank()) : FrameId());
         }
     }
     emit m_events.breakpointsChanged();
@@ -431,13 +431,13 @@ BreakpointTable::BreakpointState* BreakpointTable::find(int id) {
 }
 
 void BreakpointTable::insert(BreakpointState& state, RankProcess* rank, const std::function<void()>& done,
-                             std::optional<int> frame) {
+                             std::optional<FrameId> frame) {
     const RankId id = rank->rank();
     if (!state.wantedOn(id) || !state.on(id).numbers.isEmpty() || state.on(id).request != 0) {
         done();
         return;
     }
-    InsertRequest request{state.shown.id, state.shown, frame.value_or(-1), state.watched[id]};
+    InsertRequest request{state.shown.id, state.shown, frame.value_or(FrameId()), state.watched[id]};
     request.live = rank->view().past ? m_ranks.live(id) : nullptr;
     if (m_rewind.state() != RewindControl::State::Idle) {
         state.job->ignored.erase(id);
@@ -485,7 +485,7 @@ void BreakpointTable::onInserted(BreakpointState& state, RankProcess* rank, cons
         if (m_notices.firstTime(QStringLiteral("pending ") + shown.location)) {
             m_notices.say(
                 Severity::Warning, QStringLiteral("There is no code at %1 yet.").arg(shown.location),
-                shown.location.contains(u".py:")
+                languageOfFile(shown.location.section(u':', 0, 0)) == LanguageId::Python
                     ? QStringLiteral(
                           "No Python file of that name was found. The breakpoint takes effect if one "
                           "is imported later.")
@@ -518,7 +518,7 @@ void BreakpointTable::onRefused(BreakpointState& state, RankProcess* rank, const
     }
 }
 
-void BreakpointTable::insertWhileStopped(int id, RankProcess* rank, int frame) {
+void BreakpointTable::insertWhileStopped(int id, RankProcess* rank, FrameId frame) {
     if (rank->view().phase == RankPhase::Running) {
         find(id)->job->late.insert(rank->rank());
     }

@@ -31,7 +31,7 @@ class BreakpointTable final : public BreakpointApi {
   public:
     explicit BreakpointTable(Core& core);
 
-    int add(const BreakpointSpec& spec, const std::map<RankId, int>& frames = {}) override;
+    int add(const BreakpointSpec& spec, const std::map<RankId, FrameId>& frames = {}) override;
     void remove(int id) override;
     void setEnabled(int id, bool enabled) override;
     [[nodiscard]] QVector<UserBreakpoint> list() const override;
@@ -117,8 +117,8 @@ class BreakpointTable final : public BreakpointApi {
     BreakpointState* find(int id);
     /// `frame` is given when the user asks for it now. Otherwise a watchpoint that fails stays pending.
     void insert(BreakpointState& state, RankProcess* rank, const std::function<void()>& done,
-                std::optional<int> frame = {});
-    void insertWhileStopped(int id, RankProcess* rank, int frame = -1);
+                std::optional<FrameId> frame = {});
+    void insertWhileStopped(int id, RankProcess* rank, FrameId frame = {});
     void onInserted(BreakpointState& state, RankProcess* rank, const Insertion& made);
     void onRefused(BreakpointState& state, RankProcess* rank, const QString& why);
 

@@ -113,7 +113,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     const bool python = runsPython(*rank->gdb());
     if (!python && view.why != StopWhy::Stopline && !view.insideMpi && frame.line > 0 &&
         !isLibraryFrame(frame)) {
-        rank->setLocation(locationOf(frame), 0);
+        rank->setLocation(locationOf(frame), frame);
         done();
         return;
     }
@@ -122,7 +122,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
         // A site is a return address, which lies behind its instruction.
         const SourceLocation line = m_sources.siteOf(rank->rank(), CodeAddress(deferred->stopAddress() + 1));
         if (line.known()) {
-            rank->setLocation(line, 0);
+            rank->setLocation(line, {0, LanguageId::Unknown});
             done();
             return;
         }
@@ -140,12 +140,12 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
             timeline.details(rank->rank(), timeline.eventDetails(rank->rank(), view.place.event));
         const SourceLocation site = m_sources.siteOf(rank->rank(), details.site);
         if (site.known()) {
-            rank->setLocation(site, -1);
+            rank->setLocation(site, {});
             done();
             return;
         }
     }
-    rank->setLocation({}, -1);
+    rank->setLocation({}, {});
     readSourceStack(
         rank, rank->thread(), 64,
         [guarded = QPointer<RankProcess>(rank), done = std::move(done)](Result<QVector<mi::Frame>> frames) {
@@ -155,7 +155,7 @@ void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
             const mi::Frame* user =
                 frames && guarded->stopped() ? innermostUserFrame(frames.value()) : nullptr;
             if (user != nullptr) {
-                guarded->setLocation(locationOf(*user), user->level);
+                guarded->setLocation(locationOf(*user), *user);
             }
             done();
         });

@@ -74,20 +74,19 @@ void ThreadInspector::selectThread(RankId rank, int thread, const ResultHandler<
             handler(Error{ErrorCode::NotStopped, u"Rank %1 is not stopped."_s.arg(rankText(rank))});
             return;
         }
-        readSourceStack(
-            process, thread, kMergedDepth,
-            [this, process, thread, handler](const Result<QVector<mi::Frame>>& frames) {
-                if (!frames) {
-                    handler(frames.error());
-                    return;
-                }
-                const mi::Frame* user = innermostUserFrame(frames.value());
-                const mi::Frame frame = user != nullptr ? *user : frames.value().value(0);
-                m_inspector.selectFrame(process->rank(), std::nullopt);
-                process->setLocation({frame.fullName, frame.line, frame.function, {}}, frame.level);
-                process->selectThread(thread);
-                handler(Unit{});
-            });
+        readSourceStack(process, thread, kMergedDepth,
+                        [this, process, thread, handler](const Result<QVector<mi::Frame>>& frames) {
+                            if (!frames) {
+                                handler(frames.error());
+                                return;
+                            }
+                            const mi::Frame* user = innermostUserFrame(frames.value());
+                            const mi::Frame frame = user != nullptr ? *user : frames.value().value(0);
+                            m_inspector.selectFrame(process->rank(), std::nullopt);
+                            process->setLocation({frame.fullName, frame.line, frame.function, {}}, frame);
+                            process->selectThread(thread);
+                            handler(Unit{});
+                        });
     });
 }
 

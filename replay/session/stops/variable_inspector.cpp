@@ -1,14 +1,12 @@
 #include "replay/session/stops/variable_inspector.h"
 
+#include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/gdb/gdb_libraries.h"
-#include "gdbmi/gdb/gdb_requests.h"
 #include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/user_frames.h"
 #include "replay/session/core/core.h"
 #include "replay/session/stops/assignment_log.h"
-#include "replay/session/stops/fortran_modules.h"
-#include "replay/session/stops/python_values.h"
 
 #include <QPointer>
 
@@ -43,28 +41,48 @@ void refuse(QObject* context, const ResultHandler<T>& handler, ErrorCode code, c
         context, [handler, error = Error{code, why}] { handler(error); }, Qt::QueuedConnection);
 }
 
-bool isPython(mi::Scope scope) {
-    return scope.frame >= kFirstPythonLevel;
+/// Appends the changes of each language to `found`. Only the first one, which is gdb itself, can fail the
+/// request.
+void collectChanges(RankProcess* process, QVector<const Language*> left,
+                    const QVector<mi::ValueChange>& found,
+                    const ResultHandler<QVector<mi::ValueChange>>& handler) {
+    if (left.isEmpty()) {
+        handler(found);
+        return;
+    }
+    const Language* language = left.takeFirst();
+    language->update(
+        {*process->gdb(), {process->thread()}}, [=](const Result<QVector<mi::ValueChange>>& answer) {
+            QVector<mi::ValueChange> more = answer ? answer.value() : QVector<mi::ValueChange>();
+            for (mi::ValueChange& change : more) {
+                change.handle = handleOf(*process, change.handle);
+            }
+            answer || language != &cLanguage() ? collectChanges(process, left, found + more, handler)
+                                               : handler(answer);
+        });
 }
 
 } // namespace
 
 template <typename T, typename Work>
-void VariableInspector::inFrame(RankId rank, int frame, const ResultHandler<T>& handler, const Work& work) {
+void VariableInspector::inFrame(RankId rank, FrameId frame, const ResultHandler<T>& handler,
+                                const Work& work) {
     RankProcess* process = m_ranks.current(rank);
     if (process == nullptr || !process->stopped()) {
         refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
         return;
     }
-    const auto start = [process, handler, work](int level) {
-        if (process->stopped()) {
-            work(process, mi::Scope{process->thread(), level});
-        } else {
+    const auto start = [process, handler, work](FrameId found) {
+        STOPLINE_ASSERT(found.level >= 0, "a request works in a definite frame");
+        if (!process->stopped()) {
             handler(Error{ErrorCode::NotStopped, tr("the rank is not stopped")});
+            return;
         }
+        const FrameContext in{*process->gdb(), {process->thread(), found.level}};
+        findLanguage(in, found.language, [=](const Language& language) { work(process, language, in); });
     };
-    if (const auto selected = selectedFrame(rank); frame >= 0 || selected) {
-        start(frame >= 0 ? frame : selected->level);
+    if (const auto selected = selectedFrame(rank); frame.level >= 0 || selected) {
+        start(frame.level >= 0 ? frame : *selected);
     } else {
         findUserFrame(process, start);
     }
@@ -73,24 +91,31 @@ void VariableInspector::inFrame(RankId rank, int frame, const ResultHandler<T>& 
 VariableInspector::VariableInspector(Core& core) : m_ranks(core.ranks), m_events(core.events) {}
 
 template <typename T>
-ResultHandler<T> VariableInspector::loggingAssignment(RankProcess* rank, int frame, const QString& expression,
+ResultHandler<T> VariableInspector::loggingAssignment(RankProcess* rank, const Language& language,
+                                                      mi::Scope scope, const QString& expression,
                                                       ResultHandler<T> handler) {
-    if (!isAssignment(expression) || !rank->stopped()) {
+    if (!language.assigns(expression) || !rank->stopped()) {
         return handler;
     }
-    return [this, guarded = QPointer<RankProcess>(rank), frame, expression,
-            handler](const Result<T>& result) {
+    return [=, this, guarded = QPointer<RankProcess>(rank)](const Result<T>& result) {
         if (!result || !guarded) {
             handler(result);
             return;
         }
-        guarded->gdb()->stack(guarded->thread(), 256, [=, this](const Result<QVector<mi::Frame>>& frames) {
-            const auto isInner = [frame](const mi::Frame& one) { return one.level < frame && one.line > 0; };
+        const auto log = [=, this](const Result<QVector<mi::Frame>>& frames) {
+            const auto isInner = [scope](const mi::Frame& one) {
+                return one.level < scope.frame && one.line > 0;
+            };
             if (guarded) {
                 emit assigned(*guarded, expression,
                               frames ? int(std::ranges::count_if(frames.value(), isInner)) : 0);
             }
             handler(result);
+        };
+        // A command of gdb has been judged as C, so gdb's own language has the last word.
+        findLanguage({*guarded->gdb(), scope}, LanguageId::Unknown, [=](const Language& used) {
+            const bool changed = guarded && used.assigns(expression);
+            changed ? guarded->gdb()->stack(guarded->thread(), 256, log) : handler(result);
         });
     };
 }
@@ -104,73 +129,50 @@ void VariableInspector::stack(RankId rank, const ResultHandler<QVector<mi::Frame
     readSourceStack(process, process->thread(), 256, handler);
 }
 
-void VariableInspector::variables(RankId rank, int frame,
+void VariableInspector::variables(RankId rank, FrameId frame,
                                   const ResultHandler<QVector<mi::Variable>>& handler) {
-    inFrame(rank, frame, handler, [handler](RankProcess* process, mi::Scope scope) {
-        if (isPython(scope)) {
-            PythonValues(*process->gdb(), scope).variables(handler);
-        } else {
-            process->gdb()->variables(scope.thread, scope.frame, handler);
-        }
+    inFrame(rank, frame, handler, [=](RankProcess*, const Language& language, FrameContext in) {
+        language.variables(in, handler);
     });
 }
 
-void VariableInspector::modules(RankId rank, int frame, const ResultHandler<QVector<mi::Variable>>& handler) {
-    inFrame(rank, frame, handler, [handler](RankProcess* process, mi::Scope scope) {
-        FortranModules::of(*process->gdb()).list(scope, handler);
-    });
+void VariableInspector::modules(RankId rank, FrameId frame,
+                                const ResultHandler<QVector<mi::Variable>>& handler) {
+    inFrame(rank, frame, handler,
+            [=](RankProcess*, const Language& language, FrameContext in) { language.modules(in, handler); });
 }
 
-void VariableInspector::evaluate(RankId rank, int frame, const QString& expression,
+void VariableInspector::evaluate(RankId rank, FrameId frame, const QString& expression,
                                  const ResultHandler<QString>& handler) {
-    inFrame(rank, frame, handler, [this, expression, handler](RankProcess* process, mi::Scope scope) {
-        if (isPython(scope)) {
-            PythonValues(*process->gdb(), scope).evaluate(expression, handler);
-            return;
-        }
-        FortranModules::of(*process->gdb())
-            .qualify(scope, expression, [this, process, scope, handler](const Result<QString>& qualified) {
-                if (qualified) {
-                    process->gdb()->evaluate(
-                        qualified.value(), scope.thread, scope.frame,
-                        loggingAssignment(process, scope.frame, qualified.value(), handler));
-                } else {
-                    handler(qualified);
-                }
-            });
+    inFrame(rank, frame, handler, [=, this](RankProcess* process, const Language& language, FrameContext in) {
+        language.qualify(in, expression, [=, this, &language](const Result<QString>& text) {
+            text ? language.evaluate(in, text.value(),
+                                     loggingAssignment(process, language, in.scope, text.value(), handler))
+                 : handler(text);
+        });
     });
 }
 
-void VariableInspector::openValue(RankId rank, int frame, const QString& expression,
+void VariableInspector::openValue(RankId rank, FrameId frame, const QString& expression,
                                   const ResultHandler<mi::ValueTree>& handler) {
-    inFrame(rank, frame, handler, [this, expression, handler](RankProcess* process, mi::Scope scope) {
-        const auto opened = [process, handler](Result<mi::ValueTree> answer) {
+    inFrame(rank, frame, handler, [=, this](RankProcess* process, const Language& own, FrameContext in) {
+        const ResultHandler<mi::ValueTree> opened = [process, handler](Result<mi::ValueTree> answer) {
             if (answer) {
                 answer.value().handle = handleOf(*process, answer.value().handle);
             }
             handler(answer);
         };
-        FortranModules& fortran = FortranModules::of(*process->gdb());
-        if (isPython(scope)) {
-            PythonValues(*process->gdb(), scope).open(expression, opened);
-        } else if (FortranModules::isModule(expression)) {
-            fortran.open(scope, expression, opened);
-        } else {
-            fortran.qualify(
-                scope, expression, [this, process, scope, opened](const Result<QString>& qualified) {
-                    if (qualified) {
-                        process->gdb()->openValue(qualified.value(), scope.thread, scope.frame,
-                                                  loggingAssignment<mi::ValueTree>(
-                                                      process, scope.frame, qualified.value(), opened));
-                    } else {
-                        opened(qualified.error());
-                    }
-                });
-        }
+        const Language& language =
+            languageOfHandle(expression).hasModules() ? languageOfHandle(expression) : own;
+        language.qualify(in, expression, [=, this, &language](const Result<QString>& text) {
+            text ? language.open(in, text.value(),
+                                 loggingAssignment(process, language, in.scope, text.value(), opened))
+                 : opened(text.error());
+        });
     });
 }
 
-void VariableInspector::describeArray(RankId rank, int frame, const QString& expression,
+void VariableInspector::describeArray(RankId rank, FrameId frame, const QString& expression,
                                       const ResultHandler<QJsonValue>& handler) {
     callHelper(rank, frame, "arrays.describe", {expression}, handler);
 }
@@ -201,31 +203,27 @@ QStringList VariableInspector::ownLibraries(RankId rank) const {
     return paths;
 }
 
-void VariableInspector::callHelper(RankId rank, int frame, const char* name, const QJsonArray& arguments,
+void VariableInspector::callHelper(RankId rank, FrameId frame, const char* name, const QJsonArray& arguments,
                                    const ResultHandler<QJsonValue>& handler) {
-    inFrame(rank, frame, handler, [name, arguments, handler](RankProcess* process, mi::Scope scope) {
-        if (isPython(scope)) {
-            PythonValues(*process->gdb(), scope).callCounterpart(name, arguments, handler);
-            return;
-        }
-        process->gdb()->loadCxxLibrary();
-        mi::callHelper(*process->gdb(), scope, name, arguments, handler);
+    inFrame(rank, frame, handler, [=](RankProcess*, const Language& language, FrameContext in) {
+        language.locate(in, name, arguments, handler);
     });
 }
 
 void VariableInspector::console(RankId rank, const QString& command, const ResultHandler<QString>& handler) {
-    inFrame(rank, -1, handler, [this, command, handler](RankProcess* process, mi::Scope scope) {
-        process->gdb()->loadCxxLibrary();
+    inFrame(rank, {}, handler, [=, this](RankProcess* process, const Language& language, FrameContext in) {
+        const mi::Scope scope = language.gdbScope(in.scope);
+        in.gdb.loadCxxLibrary();
         mi::runConsole(
-            *process->gdb(), {scope.thread, isPython(scope) ? 0 : scope.frame}, command,
-            loggingAssignment(process, scope.frame, AssignmentLog::expressionOf(command), handler));
+            in.gdb, scope, command,
+            loggingAssignment(process, cLanguage(), scope, AssignmentLog::expressionOf(command), handler));
     });
 }
 
 void VariableInspector::selectFrame(RankId rank, const std::optional<mi::Frame>& frame) {
     if (frame) {
         m_selected[rank] = *frame;
-        emit m_events.frameSelected(rank, frame->level);
+        emit m_events.frameSelected(rank, *frame);
     } else {
         m_selected.erase(rank);
     }
@@ -253,13 +251,7 @@ void VariableInspector::valueParts(RankId rank, const QString& handle, int from,
         }
         handler(answer);
     };
-    if (PythonValues::isHandle(*name)) {
-        PythonValues(*process->gdb(), {process->thread()}).parts(*name, from, to, listed);
-    } else if (FortranModules::isModule(*name)) {
-        FortranModules::of(*process->gdb()).parts(*name, from, to, listed);
-    } else {
-        process->gdb()->valueParts(*name, from, to, listed);
-    }
+    languageOfHandle(*name).parts({*process->gdb(), {process->thread()}}, *name, from, to, listed);
 }
 
 void VariableInspector::updateValues(RankId rank, const ResultHandler<QVector<mi::ValueChange>>& handler) {
@@ -268,37 +260,14 @@ void VariableInspector::updateValues(RankId rank, const ResultHandler<QVector<mi
         refuse(this, handler, ErrorCode::NotStopped, tr("the rank is not stopped"));
         return;
     }
-    process->gdb()->updateValues([process, handler](const Result<QVector<mi::ValueChange>>& answer) {
-        if (!answer) {
-            handler(answer);
-            return;
-        }
-        const auto report = [process, handler](QVector<mi::ValueChange> changes) {
-            for (mi::ValueChange& change : changes) {
-                change.handle = handleOf(*process, change.handle);
-            }
-            handler(changes);
-        };
-        FortranModules::of(*process->gdb())
-            .update([process, report, answer](const QVector<mi::ValueChange>& reallocated) {
-                PythonValues(*process->gdb(), {process->thread()})
-                    .update([report, native = answer.value() + reallocated](
-                                const QVector<mi::ValueChange>& python) { report(native + python); });
-            });
-    });
+    collectChanges(process, {&cLanguage(), &fortranLanguage(), &pythonLanguage()}, {}, handler);
 }
 
 void VariableInspector::closeValue(RankId rank, const QString& handle) {
     const RankProcess* process = m_ranks.current(rank);
-    if (process == nullptr || process->ended()) {
-        return;
-    }
-    if (const auto name = gdbNameOf(*process, handle); name && FortranModules::isModule(*name)) {
-        FortranModules::of(*process->gdb()).close(*name);
-    } else if (name && PythonValues::isHandle(*name)) {
-        PythonValues(*process->gdb(), {}).close(*name);
-    } else if (name) {
-        process->gdb()->closeValue(*name);
+    if (const auto name =
+            process != nullptr && !process->ended() ? gdbNameOf(*process, handle) : std::nullopt) {
+        languageOfHandle(*name).close({*process->gdb(), {}}, *name);
     }
 }
 
@@ -308,16 +277,16 @@ void VariableInspector::gdbCommand(RankId rank, const QString& command, ResultHa
         refuse(this, handler, ErrorCode::Unavailable, tr("the rank has no gdb"));
         return;
     }
-    process->gdb()->console(
-        command,
-        loggingAssignment<QString>(process, 0, AssignmentLog::expressionOf(command), std::move(handler)));
+    process->gdb()->console(command,
+                            loggingAssignment(process, cLanguage(), {}, AssignmentLog::expressionOf(command),
+                                              std::move(handler)));
 }
 
-void VariableInspector::findUserFrame(RankProcess* rank, const std::function<void(int)>& handler) {
+void VariableInspector::findUserFrame(RankProcess* rank, const std::function<void(FrameId)>& handler) {
     readSourceStack(rank, rank->thread(), 64,
                     [handler, guarded = QPointer<RankProcess>(rank)](Result<QVector<mi::Frame>> frames) {
                         const mi::Frame* frame = frames ? innermostUserFrame(frames.value()) : nullptr;
-                        const int user = frame != nullptr ? frame->level : 0;
+                        const FrameId user = frame != nullptr ? *frame : FrameId(0, LanguageId::Unknown);
                         if (guarded && guarded->stopped()) {
                             guarded->setLocation(guarded->view().location, user);
                         }

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "gdbmi/gdb/gdb_requests.h"
-#include "gdbmi/gdb/gdb_session.h"
 #include "replay/job/rank_process.h"
+#include "replay/language/language.h"
 #include "replay/session/api/inspector_api.h"
 #include "replay/session/api/session_types.h"
 
@@ -25,10 +24,10 @@ class VariableInspector final : public QObject, public InspectorApi {
     explicit VariableInspector(Core& core);
 
     void stack(RankId rank, const ResultHandler<QVector<mi::Frame>>& handler) override;
-    void variables(RankId rank, int frame, const ResultHandler<QVector<mi::Variable>>& handler) override;
-    void evaluate(RankId rank, int frame, const QString& expression,
+    void variables(RankId rank, FrameId frame, const ResultHandler<QVector<mi::Variable>>& handler) override;
+    void evaluate(RankId rank, FrameId frame, const QString& expression,
                   const ResultHandler<QString>& handler) override;
-    void openValue(RankId rank, int frame, const QString& expression,
+    void openValue(RankId rank, FrameId frame, const QString& expression,
                    const ResultHandler<mi::ValueTree>& handler) override;
     void valueParts(RankId rank, const QString& handle, int from, int to,
                     const ResultHandler<QVector<mi::ValueTree>>& handler) override;
@@ -37,16 +36,16 @@ class VariableInspector final : public QObject, public InspectorApi {
     void gdbCommand(RankId rank, const QString& command, ResultHandler<QString> handler) override;
 
     void console(RankId rank, const QString& command, const ResultHandler<QString>& handler) override;
-    void modules(RankId rank, int frame, const ResultHandler<QVector<mi::Variable>>& handler) override;
+    void modules(RankId rank, FrameId frame, const ResultHandler<QVector<mi::Variable>>& handler) override;
     [[nodiscard]] bool readable(RankId rank) const override;
     void readMemory(RankId rank, quint64 address, qsizetype size,
                     const ResultHandler<QByteArray>& handler) override;
     [[nodiscard]] QStringList ownLibraries(RankId rank) const override;
 
-    /// As mi::callHelper(), in a frame.
-    void callHelper(RankId rank, int frame, const char* name, const QJsonArray& arguments,
+    /// As Language::locate().
+    void callHelper(RankId rank, FrameId frame, const char* name, const QJsonArray& arguments,
                     const ResultHandler<QJsonValue>& handler);
-    void describeArray(RankId rank, int frame, const QString& expression,
+    void describeArray(RankId rank, FrameId frame, const QString& expression,
                        const ResultHandler<QJsonValue>& handler) override;
 
     void selectFrame(RankId rank, const std::optional<mi::Frame>& frame) override;
@@ -60,13 +59,14 @@ class VariableInspector final : public QObject, public InspectorApi {
   private:
     /// Makes `handler` emit assigned() first, if the expression is an assignment and succeeds.
     template <typename T>
-    ResultHandler<T> loggingAssignment(RankProcess* rank, int frame, const QString& expression,
-                                       ResultHandler<T> handler);
-    /// Calls `work` with the stopped process and the frame's scope, or else `handler` with the reason.
+    ResultHandler<T> loggingAssignment(RankProcess* rank, const Language& language, mi::Scope scope,
+                                       const QString& expression, ResultHandler<T> handler);
+    /// Calls `work` with the stopped process and the frame's language and context, or else `handler` with the
+    /// reason.
     template <typename T, typename Work>
-    void inFrame(RankId rank, int frame, const ResultHandler<T>& handler, const Work& work);
+    void inFrame(RankId rank, FrameId frame, const ResultHandler<T>& handler, const Work& work);
     /// Unwinds to the user's innermost frame, once a stop; 0 where there is none.
-    static void findUserFrame(RankProcess* rank, const std::function<void(int)>& handler);
+    static void findUserFrame(RankProcess* rank, const std::function<void(FrameId)>& handler);
 
     const RankTable& m_ranks;
     SessionEvents& m_events;

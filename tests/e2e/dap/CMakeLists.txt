@@ -8,7 +8,7 @@ stopline_mpi_program(${here}/containers COMPILER ${STOPLINE_MPICXX} SOURCES prog
 stopline_mpi_program(${here}/fields COMPILER ${STOPLINE_MPIFORT} SOURCES programs/fields.f90)
 add_custom_target(dap_programs ALL DEPENDS ${here}/relay ${here}/containers ${here}/fields)
 
-stopline_case_tests(dap protocol openmpi ${MPIRUN_OPENMPI} . "session|deadlock|bad_requests|client_disappears")
+stopline_case_tests(dap protocol openmpi ${MPIRUN_OPENMPI} . "session|deadlock|bad_requests|client_disappears|fortran_comparison")
 
 # Debian's Python has Debian's Selenium.
 add_test(NAME e2e.vscode.tutorial COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/vscode_test.py)

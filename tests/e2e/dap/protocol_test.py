@@ -411,6 +411,18 @@ class Tests(unittest.TestCase):
         modules = client.children(client.scope(0, 1))
         self.assertEqual(values(client.children(modules["module settings"])), {"cycles": "12"})
 
+    def test_fortran_comparison(self):
+        source = SOURCES / "fields.f90"
+        client = self.start({"line": at("filled", source)}, source=source, program=str(PROGRAMS / "fields"), ranks=1)
+        client.wait_stopped(0)
+        for context in ("watch", "hover", "repl"):
+            self.assertEqual(self.value("cycles /= 0", 0, context=context), ".TRUE.")
+        self.assertEqual(self.value("cycles--1", 0), "13")
+        self.assert_refused("would change the program", "evaluate", expression="cycles = 0", context="watch")
+        client.move("stepBack", 0, 0)
+        self.assertEqual(self.lines(0), [at("filled", source) - 1])
+        self.assertEqual(self.value("cycles /= 12", 0), ".FALSE.")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -54,6 +54,20 @@ STEPS = """
 
 
 class Tests(PythonCase):
+    def editor_at(self, line: int, condition: str) -> Client:
+        client = Client(BUILD / "bin/stopline", self.folder)
+        self.addCleanup(client.process.stdout.close)
+        self.addCleanup(client.process.stdin.close)
+        client.request("initialize", adapterID="stopline")
+        client.until(lambda: client.events("initialized"))
+        launch = client.send("launch", program=self.python, args=[str(SOURCES / "heat.py")], ranks=2,
+                             launcher=self.launcher)
+        client.set_breakpoints(SOURCES / "heat.py", {"line": line, "condition": condition})
+        client.request("configurationDone")
+        client.result(launch)
+        self.assertEqual(client.wait_stopped(0, 1), ["breakpoint"] * 2)
+        return client
+
     def test_values(self) -> None:
         self.dialogue("""
             > break relax
@@ -448,24 +462,36 @@ class Tests(PythonCase):
         self.assertIn(with_lines("tag 0 0 B from 0 any tag  @<to the right>"), output)
 
     def test_debug_adapter(self) -> None:
-        client = Client(BUILD / "bin/stopline", self.folder)
-        self.addCleanup(client.process.stdout.close)
-        self.addCleanup(client.process.stdin.close)
-        client.request("initialize", adapterID="stopline")
-        client.until(lambda: client.events("initialized"))
-        launch = client.send("launch", program=self.python, args=[str(SOURCES / "heat.py")], ranks=2,
-                             launcher=self.launcher)
         line = number_of("call relax")[1]
-        client.set_breakpoints(SOURCES / "heat.py", {"line": line, "condition": "step == 1"})
-        client.request("configurationDone")
-        client.result(launch)
-        self.assertEqual(client.wait_stopped(0, 1), ["breakpoint"] * 2)
+        client = self.editor_at(line, "step == 1")
         self.assertEqual([(frame["name"], frame["line"]) for frame in client.stack(1)],
                          [("solve", line), ("<module>", number_of("call solve")[1])])
         row = client.children(client.children(client.children(client.scope(1))["grid"])["u"])["[2]"]
         self.assertEqual((row["value"], row["evaluateName"]), ("[24.0, 24.0, 32.0, 32.0, 16.0, 0.0]", "grid.u[2]"))
         self.assertEqual(client.move("stepIn", 1, 1), ["step"])
         self.assertEqual(client.evaluate("weight * 4", 1)["result"], "2.0")
+        client.request("disconnect")
+        self.assertEqual(client.leftovers(), [])
+
+    def test_keyword_arguments(self) -> None:
+        client = self.editor_at(number_of("first of relax")[1], "u[0, 1] != 0")
+        before = "[48.0, 96.0, 96.0, 96.0, 96.0, 0.0]"
+
+        def expect(sums: str) -> None:
+            for context in ("watch", "hover", "repl"):
+                self.assertEqual(client.evaluate("u.sum(axis=0)", 1, context)["result"], sums)
+            self.assertEqual(client.console("print u.sum(axis=0) rank 1"), "[1] u.sum(axis=0) = " + sums)
+            self.assertEqual(client.evaluate("(weight := 3) + 1", 1)["result"], "4")
+            self.assertEqual(client.evaluate("weight if u.any() else None", 1, "repl")["result"], "0.5")
+
+        expect(before)
+        client.move("continue", 1, 0, 1)
+        expect("[72.0, 72.0, 96.0, 96.0, 48.0, 0.0]")
+        client.move("reverseContinue", 1, 1)
+        expect(before)
+        self.assertEqual(client.evaluate("step in (0, 7)", 1, "repl", level=1)["result"], "True")
+        place = client.request("dataBreakpointInfo", name="u[0, 1]", frameId=client.stack(1)[1]["id"])
+        self.assertEqual(place["dataId"], "1 1000001 u[0, 1]")
         client.request("disconnect")
         self.assertEqual(client.leftovers(), [])
 

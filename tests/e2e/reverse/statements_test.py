@@ -5,7 +5,7 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "resources/gdb"))
-from stopline_statements import has_side_effects, references, statement_at  # noqa: E402
+from stopline_statements import assigns, references, statement_at  # noqa: E402
 
 
 class Tests(unittest.TestCase):
@@ -19,7 +19,14 @@ class Tests(unittest.TestCase):
         self.assertEqual([one.text for one in references("s->a[i].x * *p + 1e3 * ns::f(y) - *q++", False)],
                          ["s->a[i].x", "*p", "ns::f(y)", "*q++"])
         self.assertEqual([one.text for one in references("t%u(i, j) .and. 1.d0 * k", True)], ["t%u(i, j)", "k"])
-        self.assertEqual([has_side_effects(text) for text in ("b[m++]", "b[m = 2]", "b[m == 2]")], [True, True, False])
+
+    def test_assignments(self) -> None:
+        """The debugger's own scanner passes the same table."""
+        table = Path(__file__).resolve().parents[2] / "unit/replay/language/expressions.txt"
+        rows = [line.split(None, 2) for line in table.read_text().splitlines() if line.startswith(("c ", "fortran "))]
+        self.assertGreater(len(rows), 50)
+        for language, effects, text in rows:
+            self.assertEqual(assigns(text, language == "fortran"), "assigns" in effects, text)
 
     def test_mutations(self) -> None:
         chance = random.Random(1)
@@ -29,6 +36,7 @@ class Tests(unittest.TestCase):
                 text[chance.randrange(len(text))] = chance.choice("()[]{};,=+-*&!'\"\n\0é ")
             fortran = chance.random() < 0.5
             statement = statement_at("".join(text), chance.randrange(5), fortran)
+            self.assertTrue(assigns("a = " + "".join(text), fortran))
             for reference in references(statement, fortran):
                 self.assertTrue(all(inner in reference.text for inner in reference.inner), statement)
 

@@ -183,11 +183,11 @@ void ScriptedSession::stack(RankId, const ResultHandler<QVector<mi::Frame>>& han
     answer<QVector<mi::Frame>>(m_script, handler, m_script.frames);
 }
 
-void ScriptedSession::variables(RankId, int, const ResultHandler<QVector<mi::Variable>>& handler) {
+void ScriptedSession::variables(RankId, FrameId, const ResultHandler<QVector<mi::Variable>>& handler) {
     answer<QVector<mi::Variable>>(m_script, handler, m_script.variables);
 }
 
-void ScriptedSession::evaluate(RankId, int, const QString& expression, const ResultHandler<QString>& handler) {
+void ScriptedSession::evaluate(RankId, FrameId, const QString& expression, const ResultHandler<QString>& handler) {
     const auto found = m_script.values.find(expression);
     if (found == m_script.values.end()) {
         answer<QString>(m_script, handler,
@@ -198,7 +198,7 @@ void ScriptedSession::evaluate(RankId, int, const QString& expression, const Res
     }
 }
 
-void ScriptedSession::openValue(RankId, int, const QString& expression, const ResultHandler<mi::ValueTree>& handler) {
+void ScriptedSession::openValue(RankId, FrameId, const QString& expression, const ResultHandler<mi::ValueTree>& handler) {
     const auto found = m_script.trees.find(expression);
     m_script.calls << QStringLiteral("openValue ") + expression;
     if (found == m_script.trees.end()) {
@@ -436,7 +436,7 @@ QVector<ExecutionDifference> ScriptedSession::differences(int number) const {
     return m_script.differences.value(number);
 }
 
-int ScriptedSession::add(const BreakpointSpec& spec, const std::map<RankId, int>&) {
+int ScriptedSession::add(const BreakpointSpec& spec, const std::map<RankId, FrameId>&) {
     UserBreakpoint b;
     static_cast<BreakpointSpec&>(b) = spec;
     b.id = m_script.breakpoints.isEmpty() ? 1 : m_script.breakpoints.last().id + 1;
@@ -452,15 +452,15 @@ int ScriptedSession::add(const BreakpointSpec& spec, const std::map<RankId, int>
 void ScriptedSession::selectFrame(RankId rank, const std::optional<mi::Frame>& frame) {
     m_script.selected[rank] = frame;
     if (frame) {
-        emit frameSelected(rank, frame->level);
+        emit frameSelected(rank, *frame);
     }
 }
 
-void ScriptedSession::modules(RankId, int, const ResultHandler<QVector<mi::Variable>>& handler) {
+void ScriptedSession::modules(RankId, FrameId, const ResultHandler<QVector<mi::Variable>>& handler) {
     answer<QVector<mi::Variable>>(m_script, handler, QVector<mi::Variable>());
 }
 
-void ScriptedSession::describeArray(RankId, int, const QString&, const ResultHandler<QJsonValue>& handler) {
+void ScriptedSession::describeArray(RankId, FrameId, const QString&, const ResultHandler<QJsonValue>& handler) {
     answer<QJsonValue>(m_script, handler, Error{ErrorCode::GdbError, QStringLiteral("not an array")});
 }
 

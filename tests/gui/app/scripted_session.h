@@ -104,9 +104,9 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     void setEnabled(int id, bool enabled) override;
     QVector<UserBreakpoint> list() const override;
     void stack(RankId, const ResultHandler<QVector<mi::Frame>>& handler) override;
-    void variables(RankId, int, const ResultHandler<QVector<mi::Variable>>& handler) override;
-    void evaluate(RankId, int, const QString& expression, const ResultHandler<QString>& handler) override;
-    void openValue(RankId, int, const QString& expression, const ResultHandler<mi::ValueTree>& handler) override;
+    void variables(RankId, FrameId, const ResultHandler<QVector<mi::Variable>>& handler) override;
+    void evaluate(RankId, FrameId, const QString& expression, const ResultHandler<QString>& handler) override;
+    void openValue(RankId, FrameId, const QString& expression, const ResultHandler<mi::ValueTree>& handler) override;
     void valueParts(RankId, const QString& handle, int from, int to, const ResultHandler<QVector<mi::ValueTree>>& handler) override;
     void updateValues(RankId, const ResultHandler<QVector<mi::ValueChange>>& handler) override;
     void closeValue(RankId, const QString& handle) override;
@@ -154,10 +154,10 @@ class ScriptedSession final : public SessionEvents, public NoticeApi, public Ran
     QVector<ExecutionSummary> executions() const override;
     void showExecution(int number) override;
     QVector<ExecutionDifference> differences(int number) const override;
-    int add(const BreakpointSpec& spec, const std::map<RankId, int>& = {}) override;
+    int add(const BreakpointSpec& spec, const std::map<RankId, FrameId>& = {}) override;
     void selectFrame(RankId rank, const std::optional<mi::Frame>& frame) override;
-    void modules(RankId, int, const ResultHandler<QVector<mi::Variable>>& handler) override;
-    void describeArray(RankId, int, const QString&, const ResultHandler<QJsonValue>& handler) override;
+    void modules(RankId, FrameId, const ResultHandler<QVector<mi::Variable>>& handler) override;
+    void describeArray(RankId, FrameId, const QString&, const ResultHandler<QJsonValue>& handler) override;
     void readMemory(RankId, quint64, qsizetype, const ResultHandler<QByteArray>& handler) override;
 
     void say(Severity severity, const QString& text, const QString& remedy) override { emit message(severity, text, remedy); }

@@ -1,8 +1,7 @@
-// The parsers of script lines, breakpoint commands and hovered expressions.
+// The parsers of script lines and breakpoint commands.
 #include "app/batch/script.h"
 #include "app/dispatch/line_spelling.h"
 #include "app/script/breakpoint_syntax.h"
-#include "app/script/source_expression.h"
 #include "app/verbs/verbs.h"
 #include "tests/gui/suite.h"
 
@@ -47,14 +46,6 @@ class SpellingTest : public QObject {
         QCOMPARE(closestWord(u"xyzzy"_s, standardCommands().names()), QString());
     }
 
-    void hoverTakesThePathToAName() {
-        QCOMPARE(expressionAt(u"x = a[i].p->mass + 1;"_s, 13), u"a[i].p->mass"_s);
-        QCOMPARE(expressionAt(u"c(i, 2)%mass"_s, 9), u"c(i, 2)%mass"_s);
-        QCOMPARE(expressionAt(u"next().mass"_s, 8), QString());
-        QCOMPARE(expressionAt(u"a[i++].mass"_s, 8), QString());
-        QCOMPARE(expressionAt(u"1e5"_s, 1), QString());
-    }
-
     void mutatedCommandsFailOrReadBack() {
         const QStringList seeds{u"log a.c:3 \"if {i} rank 2\" ignore 2 rank 0-3,7 if rank > 1"_s,
                                 u"catch send peer 1 tag 7"_s, u"watch a[i].rank rank 1"_s,
@@ -73,7 +64,6 @@ class SpellingTest : public QObject {
                              alphabet[random.bounded(alphabet.size())]);
             }
             const auto spec = parse(normalizeLine(standardCommands(), text));
-            QVERIFY(text.contains(expressionAt(text, random.bounded(text.size()))));
             if (!spec) {
                 QVERIFY(!spec.error().text.isEmpty());
             } else if (!spec.value().location.contains(u'"')) {

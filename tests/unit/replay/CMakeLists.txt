@@ -5,9 +5,11 @@ target_link_libraries(stopline_timeline_testing PUBLIC stopline_order PRIVATE st
 target_compile_options(stopline_timeline_testing PRIVATE -O1)
 
 stopline_unit_tests(replay_tests
-    FOLDERS symbols timeline analysis races order describe findings recording export job rewind session inspect
+    FOLDERS symbols timeline analysis races order describe findings recording export job language rewind session inspect
     SOURCES races/races_oracle.cpp races/races_oracle_program.cpp races/races_oracle_replay.cpp
     LIBRARIES stopline_replay stopline_timeline_testing)
+set_property(SOURCE language/language_test.cpp PROPERTY COMPILE_DEFINITIONS
+    EXPRESSION_TABLE="${CMAKE_CURRENT_SOURCE_DIR}/language/expressions.txt")
 
 stopline_unit_tests(files_tests FOLDERS files LIBRARIES stopline_file_protection)
 add_executable(file_actor files/file_actor.c)

@@ -1,0 +1,30 @@
+#pragma once
+
+#include "gdbmi/gdb/gdb_session.h"
+
+namespace stopline::replay {
+
+/// C includes C++.
+enum class LanguageId : std::uint8_t { Unknown, C, Fortran, Python };
+
+/// By its suffix. Unknown for a file that several languages include, such as a .h file.
+[[nodiscard]] LanguageId languageOfFile(const QString& path);
+
+/// A frame of a stopped thread. Only a compiled frame can have an unknown language.
+struct FrameId {
+    int level =
+        -1; ///< among the compiled frames, or among the interpreted ones; negative: the selected frame
+    LanguageId language = LanguageId::Unknown;
+
+    FrameId() = default;
+    FrameId(int frameLevel, LanguageId frameLanguage) : level(frameLevel), language(frameLanguage) {}
+    FrameId(const mi::Frame& frame);
+
+    [[nodiscard]] bool interpreted() const { return language == LanguageId::Python; }
+    /// The released form: the `level` that scripts, editors and the users of Session see. It grows outwards.
+    [[nodiscard]] int number() const;
+    [[nodiscard]] static FrameId fromNumber(int number);
+    [[nodiscard]] bool operator==(const FrameId& other) const { return number() == other.number(); }
+};
+
+} // namespace stopline::replay
