@@ -47,6 +47,6 @@ target_sources(stopline_widgets PRIVATE ../resources/stopline.qrc)
 set_target_properties(stopline_widgets PROPERTIES AUTORCC ON)
 
 # The Help menu shows the manual.
-file(GLOB manual CONFIGURE_DEPENDS ../README.md ../resources/docs/*.md ../resources/screenshots/*.png
-    ../resources/screenshots/*.gif)
+file(GLOB manual CONFIGURE_DEPENDS ../README.md ../resources/docs/*.md ../resources/docs/internals/*.md
+    ../resources/screenshots/*.png ../resources/screenshots/*.gif)
 qt_add_resources(stopline_app manual PREFIX / BASE ${PROJECT_SOURCE_DIR} FILES ${manual})

@@ -8,3 +8,6 @@ add_test(NAME structure.long_sample
 set_tests_properties(structure.long_sample PROPERTIES LABELS structure)
 add_test(NAME structure.skips COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/skips_test.py)
 set_tests_properties(structure.skips PROPERTIES LABELS structure)
+add_test(NAME structure.documented_names
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/documented_names_test.py)
+set_tests_properties(structure.documented_names PROPERTIES LABELS structure)

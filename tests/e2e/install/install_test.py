@@ -30,7 +30,7 @@ class Tests(Case):
                                        self.stopline, *typed.split()).strip(), offered)
 
     def test_manual_links(self):
-        for page in [ROOT / "README.md", *ROOT.glob("resources/docs/*.md")]:
+        for page in [ROOT / "README.md", *ROOT.glob("resources/docs/**/*.md")]:
             text = page.read_text()
             for target in re.findall(r"\]\(([^):#]+)[#)]", re.sub(r"(?s)```.*?```", "", text)):
                 self.assertTrue((page.parent / target).exists(), f"{page.name}: {target}")

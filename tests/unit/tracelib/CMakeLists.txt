@@ -103,17 +103,3 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPICC_MPICH AND STOPLINE_MPIFORT_MPICH
 else()
     message(STATUS "No MPICH (Debian: mpich, libmpich-dev): its library is not tested")
 endif()
-
-if(STOPLINE_FUZZ)
-    # Everything of it with the fuzzer's instrumentation, not the libraries that the tests use.
-    foreach(library stopline_trace_format stopline_trace_reader stopline_timeline stopline_races)
-        get_target_property(files ${library} SOURCES)
-        get_target_property(folder ${library} SOURCE_DIR)
-        list(TRANSFORM files PREPEND ${folder}/ REGEX "^[^/$]")
-        list(APPEND reader_sources ${files})
-    endforeach()
-    add_executable(fuzz_reader reader/fuzz_reader.cpp ${reader_sources})
-    target_compile_options(fuzz_reader PRIVATE -fsanitize=fuzzer,address,undefined)
-    target_link_options(fuzz_reader PRIVATE -fsanitize=fuzzer,address,undefined)
-    target_link_libraries(fuzz_reader PRIVATE ZLIB::ZLIB stopline_warnings)
-endif()

@@ -1,4 +1,3 @@
-// libFuzzer target: -DSTOPLINE_FUZZ=ON with clang; then `fuzz_mi_parser -max_total_time=60 <corpus>`.
 #include "gdbmi/mi/mi_parser.h"
 
 #include <cstdlib>

@@ -1,5 +1,3 @@
-// libFuzzer target: -DSTOPLINE_FUZZ=ON with clang; then
-//   mkdir corpus; STOPLINE_FUZZ_SEEDS=corpus fuzz_reader -runs=0; fuzz_reader -max_total_time=600 corpus
 // Reads hostile recordings and builds the history of the events that they hold.
 //
 // Input: a byte of flags, five lengths (4 bytes each: staging, dictionary, communicators, stops, blocks),

@@ -1,0 +1,22 @@
+# libFuzzer targets, for tests/fuzz/run. An ordinary build runs them on their seeds, so that they keep working.
+function(fuzz_target name)
+    add_executable(fuzz_${name} ${name}.cpp)
+    target_link_libraries(fuzz_${name} PRIVATE ${ARGN} stopline_warnings stopline_sanitizers)
+    if(STOPLINE_SANITIZE MATCHES fuzzer)
+        target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
+        return()
+    endif()
+    target_link_libraries(fuzz_${name} PRIVATE fuzz_main)
+    file(GLOB seeds CONFIGURE_DEPENDS seeds/${name}/*)
+    if(name STREQUAL trace) # it writes its seeds in the current format
+        set(seeds raw packed)
+    endif()
+    add_test(NAME fuzz.${name} COMMAND fuzz_${name} ${seeds})
+    set_tests_properties(fuzz.${name} PROPERTIES LABELS fuzz ENVIRONMENT STOPLINE_FUZZ_SEEDS=.)
+endfunction()
+
+add_library(fuzz_main OBJECT without_libfuzzer.cpp)
+fuzz_target(expression stopline_expression)
+fuzz_target(maps stopline_image)
+fuzz_target(mi stopline_mi)
+fuzz_target(trace stopline_timeline)

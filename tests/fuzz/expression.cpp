@@ -1,0 +1,18 @@
+#include "gdbmi/expression/syntax.h"
+
+#include <cstdlib>
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    using namespace stopline::expression;
+    for (const bool fortran : {false, true}) {
+        try {
+            const Syntax tree = parse({reinterpret_cast<const char*>(data), size}, fortran);
+            if (tree.kind == Syntax::Kind::Binary && tree.operands.size() != 2) {
+                std::abort();
+            }
+        } catch (const Unsupported&) {
+            continue; // the only permitted way to fail
+        }
+    }
+    return 0;
+}
