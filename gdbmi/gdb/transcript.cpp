@@ -61,15 +61,6 @@ void TranscriptWriter::note(const QString& text) {
 
 TranscriptPlayer::TranscriptPlayer(QObject* parent) : MiTransport(parent) {}
 
-bool TranscriptPlayer::load(const QString& path) {
-    QFile file(path);
-    if (!file.open(QIODevice::ReadOnly)) {
-        return false;
-    }
-    loadText(file.readAll());
-    return true;
-}
-
 void TranscriptPlayer::loadText(const QByteArray& text) {
     for (const QByteArray& line : text.split('\n')) {
         if (line.startsWith("> ") || line.startsWith("< ")) {

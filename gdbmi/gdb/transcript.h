@@ -36,8 +36,6 @@ class TranscriptPlayer : public MiTransport {
     Q_OBJECT
   public:
     explicit TranscriptPlayer(QObject* parent = nullptr);
-    /// False when the file cannot be read.
-    [[nodiscard]] bool load(const QString& path);
     void loadText(const QByteArray& text);
     /// Sends everything recorded before the first request. Call it once the session is connected.
     void start();

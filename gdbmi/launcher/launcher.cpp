@@ -329,17 +329,4 @@ QStringList withoutAgent(const LauncherCommand& command) {
     return assemble(command, {}, false);
 }
 
-bool namesHosts(const LauncherCommand& command) {
-    for (const AppContext& context : command.contexts) {
-        for (qsizetype i = 0; i < context.options.size(); ++i) {
-            const OptionInfo info = optionInfo(command.kind, context.options.at(i));
-            if (info.role == OptionRole::Hosts) {
-                return true;
-            }
-            i += std::max(info.values, 0);
-        }
-    }
-    return false;
-}
-
 } // namespace stopline::agent

@@ -48,10 +48,6 @@ struct LauncherCommand {
 /// Asks the launcher itself (blocks, at most 5 s). Unknown when it cannot be run or says nothing known.
 [[nodiscard]] LauncherKind detectLauncher(const QString& launcher);
 
-/// Number of values the option takes: 0 when it is a flag, -1 when it is unknown. `option` as it stands on
-/// the command line; one that carries its value ("--map-by=core", "-n4") takes none.
-[[nodiscard]] int optionValues(LauncherKind kind, const QString& option);
-
 /// Splits `mpirun -n 4 --bind-to none ./app args : -n 2 ./b`. Error: no program, an option without its value,
 /// or an option nobody here knows before which the program's begin cannot be told.
 [[nodiscard]] Result<LauncherCommand> parseCommand(const QStringList& words, LauncherKind kind);
@@ -66,7 +62,5 @@ struct LauncherCommand {
                                     bool exportEnvironment = false);
 /// The command line as the user would give it without Stopline.
 [[nodiscard]] QStringList withoutAgent(const LauncherCommand& command);
-/// True when an option names hosts, so that ranks may run on others than this one.
-[[nodiscard]] bool namesHosts(const LauncherCommand& command);
 
 } // namespace stopline::agent

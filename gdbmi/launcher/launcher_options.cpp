@@ -223,8 +223,4 @@ OptionInfo optionInfo(LauncherKind kind, const QString& word) {
     return {};
 }
 
-int optionValues(LauncherKind kind, const QString& option) {
-    return optionInfo(kind, option).values;
-}
-
 } // namespace stopline::agent

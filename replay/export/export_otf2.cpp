@@ -282,10 +282,6 @@ class ArchiveWriter {
 
 } // namespace
 
-bool hasOtf2() {
-    return true;
-}
-
 QString exportOtf2(const LoadedRecording& loaded, const QString& directory) {
     if (QFileInfo::exists(directory)) {
         return QStringLiteral("%1 exists already; an OTF2 archive is a new directory").arg(directory);
@@ -314,10 +310,6 @@ QString exportOtf2(const LoadedRecording& loaded, const QString& directory) {
 #else
 
 namespace stopline::replay {
-
-bool hasOtf2() {
-    return false;
-}
 
 QString exportOtf2(const LoadedRecording&, const QString&) {
     return QStringLiteral(

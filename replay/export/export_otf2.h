@@ -7,9 +7,6 @@
 
 namespace stopline::replay {
 
-/// False in a build without libopen-trace-format2: exportOtf2() then says what to do about it.
-[[nodiscard]] bool hasOtf2();
-
 /// Makes the directory `directory`, which must not exist, with the archive "traces" in it. Regions are MPI
 /// functions, location groups are ranks, locations their threads; messages, requests and blocking collectives
 /// are records of their own, call sites attributes of Enter. Times are nanoseconds since the earliest begin;

@@ -1,5 +1,7 @@
 #include "replay/order/order_log_entries.h"
 
+#include "tracelib/format/varint.h"
+
 #include <utility>
 
 namespace stopline::replay {
@@ -28,10 +30,7 @@ void keepRacing(OrderEntries& entries, StartedSources& started, const FoundRaces
 }
 
 void put(std::vector<std::byte>& bytes, std::uint64_t number) {
-    for (; number >= 0x80; number >>= 7) {
-        bytes.push_back(std::byte((number & 0x7f) | 0x80));
-    }
-    bytes.push_back(std::byte(number));
+    trace::appendVarint(bytes, number);
 }
 
 void put(std::vector<std::byte>& bytes, std::uint64_t step, const OrderEntry& entry) {

@@ -1,5 +1,6 @@
 #include "replay/recording/recording_file.h"
 
+#include "tracelib/format/varint.h"
 #include "tracelib/reader/decode.h"
 
 #include <algorithm>
@@ -15,10 +16,7 @@ constexpr std::uint64_t kMaxEntries = 1U << 24;
 constexpr std::uint64_t kMaxText = 1U << 16;
 
 void putNumber(std::string& out, std::uint64_t value) {
-    for (; value >= 0x80; value >>= 7) {
-        out += static_cast<char>(value | 0x80);
-    }
-    out += static_cast<char>(value);
+    trace::appendVarint(out, value);
 }
 
 void putText(std::string& out, std::string_view text) {

@@ -4,6 +4,7 @@
 
 #include "tracelib/format/event.h"
 #include "tracelib/format/mapping.h"
+#include "tracelib/format/varint.h"
 
 #include <array>
 #include <bit>
@@ -107,11 +108,7 @@ class ByteWriter {
         }
     }
     void varint(std::uint64_t v) {
-        while (v >= 0x80) {
-            byte(static_cast<std::uint8_t>(v | 0x80));
-            v >>= 7;
-        }
-        byte(static_cast<std::uint8_t>(v));
+        writeVarint(v, [this](std::uint8_t part) { byte(part); });
     }
     void signedVarint(std::int64_t v) { varint(zigzag(v)); }
     [[nodiscard]] std::size_t used() const { return m_used; }

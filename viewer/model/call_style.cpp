@@ -94,13 +94,4 @@ bool isPost(CallClass c) {
            c == CallClass::Start || c == CallClass::Icollective;
 }
 
-bool receives(CallClass c) {
-    return c == CallClass::Recv || c == CallClass::Irecv || c == CallClass::Mrecv || c == CallClass::Imrecv ||
-           c == CallClass::Sendrecv;
-}
-
-bool sends(CallClass c) {
-    return c == CallClass::Send || c == CallClass::Isend || c == CallClass::Sendrecv;
-}
-
 } // namespace stopline::viewer

@@ -38,9 +38,5 @@ enum class Severity : std::uint8_t {
 [[nodiscard]] Severity severityOf(const trace::EventDetails& begin);
 /// True when the call only starts something that a later Wait or Test completes.
 [[nodiscard]] bool isPost(trace::CallClass c);
-/// True when the call receives, now or by request.
-[[nodiscard]] bool receives(trace::CallClass c);
-/// True when the call sends, now or by request.
-[[nodiscard]] bool sends(trace::CallClass c);
 
 } // namespace stopline::viewer

@@ -31,7 +31,6 @@ class DiagramPane : public QWidget {
     void preview(const std::optional<replay::Cut>& places);
     /// The target of an Undo or Roll back button is previewed while the mouse is over it.
     void previewOnHover(QToolButton* button);
-    [[nodiscard]] replay::Frontier chosenFrontier() const { return m_chosen; }
 
   signals:
     void hovered(const QString& text);

@@ -1,5 +1,7 @@
 #include "replay/timeline/storage/details_table.h"
 
+#include "tracelib/format/varint.h"
+
 #include <algorithm>
 #include <array>
 #include <numeric>
@@ -87,25 +89,6 @@ Field fieldOfWord(std::uint64_t word) {
     }
 }
 
-template <typename Bytes>
-void putEntryNumber(Bytes& out, std::uint64_t value) {
-    for (; value >= 0x80; value >>= 7U) {
-        out.push_back(static_cast<std::uint8_t>(value | 0x80U));
-    }
-    out.push_back(static_cast<std::uint8_t>(value));
-}
-
-std::uint64_t takeEntryNumber(const std::uint8_t*& in) {
-    std::uint64_t value = 0;
-    for (unsigned shift = 0;; shift += 7) {
-        const std::uint8_t byte = *in++;
-        value |= std::uint64_t{byte & 0x7fU} << shift;
-        if (byte < 0x80) {
-            return value;
-        }
-    }
-}
-
 } // namespace
 
 std::uint32_t DetailsTable::add(trace::EventDetails details) {
@@ -116,7 +99,7 @@ std::uint32_t DetailsTable::add(trace::EventDetails details) {
     const std::uint32_t sample = findSample(details);
     thread_local std::vector<std::uint8_t> bytes;
     bytes.clear();
-    putEntryNumber(bytes, sample - kPlain);
+    trace::appendVarint(bytes, sample - kPlain);
     std::uint64_t equal = 0;
     forEachVaryingField(details, m_samples[sample], [&equal](auto own, auto usual) {
         const std::uint64_t difference = wordOfField(own) - wordOfField(usual);
@@ -124,13 +107,13 @@ std::uint32_t DetailsTable::add(trace::EventDetails details) {
             ++equal;
             return;
         }
-        putEntryNumber(bytes, std::exchange(equal, 0));
-        putEntryNumber(bytes, (difference << 1U) ^ (0 - (difference >> 63U)));
+        trace::appendVarint(bytes, std::exchange(equal, 0));
+        trace::appendVarint(bytes, (difference << 1U) ^ (0 - (difference >> 63U)));
     });
     if ((id - kPlain) % kEntriesPerGroup == 0) {
         m_groupStarts.push_back(m_entries.size());
     }
-    putEntryNumber(m_entries, bytes.size());
+    trace::appendVarint(m_entries, bytes.size());
     for (const std::uint8_t byte : bytes) {
         m_entries.push_back(byte);
     }
@@ -159,31 +142,31 @@ std::uint32_t DetailsTable::findSample(const trace::EventDetails& details) {
 
 std::span<const std::uint8_t> DetailsTable::entry(std::uint32_t id) const {
     const std::uint8_t* in = m_entries.begin() + m_groupStarts[(id - kPlain) / kEntriesPerGroup];
-    std::uint64_t length = takeEntryNumber(in);
+    std::uint64_t length = trace::takeVarint(in);
     for (std::uint32_t skipped = (id - kPlain) % kEntriesPerGroup; skipped > 0; --skipped) {
         in += length;
-        length = takeEntryNumber(in);
+        length = trace::takeVarint(in);
     }
     return {in, length};
 }
 
 std::uint32_t DetailsTable::packedSampleOf(std::uint32_t id) const {
     const std::uint8_t* in = entry(id).data();
-    return kPlain + static_cast<std::uint32_t>(takeEntryNumber(in));
+    return kPlain + static_cast<std::uint32_t>(trace::takeVarint(in));
 }
 
 const trace::EventDetails& DetailsTable::unpack(std::uint32_t id, trace::EventDetails& into) const {
     const std::span<const std::uint8_t> bytes = entry(id);
     const std::uint8_t* in = bytes.data();
-    const trace::EventDetails& sample = m_samples[kPlain + takeEntryNumber(in)];
+    const trace::EventDetails& sample = m_samples[kPlain + trace::takeVarint(in)];
     into = sample;
     const auto takeEqual = [&] {
-        return in == bytes.data() + bytes.size() ? UINT64_MAX : takeEntryNumber(in);
+        return in == bytes.data() + bytes.size() ? UINT64_MAX : trace::takeVarint(in);
     };
     std::uint64_t equal = takeEqual();
     forEachVaryingField(into, sample, [&]<typename Field>(Field& own, Field usual) {
         if (equal-- == 0) {
-            const std::uint64_t code = takeEntryNumber(in);
+            const std::uint64_t code = trace::takeVarint(in);
             own = fieldOfWord<Field>(wordOfField(usual) + ((code >> 1U) ^ (0 - (code & 1U))));
             equal = takeEqual();
         }

@@ -1,5 +1,7 @@
 #include "replay/timeline/storage/page_codec.h"
 
+#include "tracelib/format/varint.h"
+
 #include <algorithm>
 #include <array>
 #include <bit>
@@ -32,21 +34,7 @@ FourWords loadFour(const PageWord* from) {
 }
 
 void putPageVarint(std::uint8_t*& out, std::uint64_t value) {
-    for (; value >= 0x80; value >>= 7U) {
-        *out++ = static_cast<std::uint8_t>(value | 0x80U);
-    }
-    *out++ = static_cast<std::uint8_t>(value);
-}
-
-[[gnu::always_inline]] inline std::uint64_t takePageVarint(const std::uint8_t*& in) {
-    std::uint64_t value = 0;
-    for (unsigned shift = 0;; shift += 7) {
-        const std::uint8_t byte = *in++;
-        value |= std::uint64_t{byte & 0x7fU} << shift;
-        if (byte < 0x80) {
-            return value;
-        }
-    }
+    trace::writeVarint(value, [&out](std::uint8_t byte) { *out++ = byte; });
 }
 
 /// A RowPredictor in units of words.
@@ -167,9 +155,9 @@ std::vector<std::uint8_t> PageEncoder::encode(const PageWord* words, std::size_t
 void decodePage(const std::vector<std::uint8_t>& encoded, std::size_t width, PageWord* words) {
     const std::uint8_t* in = encoded.data();
     const std::uint8_t* const end = in + encoded.size();
-    const std::size_t count = takePageVarint(in) * width;
-    const auto period = static_cast<std::uint32_t>(takePageVarint(in));
-    const auto step = static_cast<std::uint32_t>(takePageVarint(in));
+    const std::size_t count = trace::takeVarint(in) * width;
+    const auto period = static_cast<std::uint32_t>(trace::takeVarint(in));
+    const auto step = static_cast<std::uint32_t>(trace::takeVarint(in));
     const WordPredictor predictor({period, step}, width);
 
     thread_local std::vector<std::uint32_t> scratch; // unlike `words`, it is in the processor's cache
@@ -177,8 +165,8 @@ void decodePage(const std::vector<std::uint8_t>& encoded, std::size_t width, Pag
     PageWord* const errors = scratch.data();
     std::memset(errors, 0, count * sizeof(PageWord));
     for (PageWord* out = errors; in != end;) {
-        const std::uint64_t code = takePageVarint(in);
-        out += (code & kLongGap) == kLongGap ? takePageVarint(in) : code & kLongGap;
+        const std::uint64_t code = trace::takeVarint(in);
+        out += (code & kLongGap) == kLongGap ? trace::takeVarint(in) : code & kLongGap;
         const auto zigzag = static_cast<std::uint32_t>(code >> kGapBits);
         *out++ = (zigzag >> 1U) ^ (0U - (zigzag & 1U));
     }

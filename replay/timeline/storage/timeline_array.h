@@ -19,6 +19,9 @@ void freeBlock(void* block, std::size_t bytes) noexcept;
 
 template <typename T>
 class GrowingArray {
+  public:
+    using value_type = T;
+
     static_assert(std::is_trivially_copyable_v<T> && std::is_trivially_destructible_v<T>);
 
   public:

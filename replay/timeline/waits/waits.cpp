@@ -272,12 +272,6 @@ class Waits {
 
 } // namespace
 
-std::vector<WaitClause> waitsOf(const TimelineData& data, std::int32_t rank, std::uint32_t call) {
-    // Between two polls the program may do anything.
-    return trace::isPoll(trace::functionClass(data.beginDetails(rank, call).function)) ? std::vector<WaitClause>()
-                                                                                       : waitsWithPolls(data, rank, call);
-}
-
 std::vector<WaitClause> waitsWithPolls(const TimelineData& data, std::int32_t rank, std::uint32_t call) {
     return Waits(data, rank, call).find();
 }

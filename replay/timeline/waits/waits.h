@@ -11,9 +11,7 @@
 namespace stopline::replay {
 
 /// What the call that a rank has not left waits for: all of these. Whatever is not known for certain counts as there; empty: it
-/// can go on, or nothing is known.
-[[nodiscard]] std::vector<WaitClause> waitsOf(const TimelineData& data, std::int32_t rank, std::uint32_t call);
-/// The same, but a poll counts as the call that would block for its result.
+/// can go on, or nothing is known. A poll counts as the call that would block for its result.
 [[nodiscard]] std::vector<WaitClause> waitsWithPolls(const TimelineData& data, std::int32_t rank, std::uint32_t call);
 
 /// A message to `rank` which has been sent and not received, fits what a receive or probe asks for, and that `wanted` takes.

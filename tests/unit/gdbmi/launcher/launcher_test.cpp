@@ -122,11 +122,6 @@ TEST(Launcher, Ranks) {
 }
 
 TEST(Launcher, Hosts) {
-    const auto hosts = [](const char* line) { return namesHosts(parseCommand(words(line), k4).value()); };
-    EXPECT_TRUE(hosts("mpirun -H a,b ./a"));
-    EXPECT_TRUE(hosts("mpirun -n 1 ./a : --hostfile f ./b"));
-    EXPECT_FALSE(hosts("mpirun -n 1 -x -H ./a")); // the value of -x
-    EXPECT_FALSE(hosts("mpirun -n 1 ./a -H x"));
     const auto command = parseCommand(words("mpirun -H a ./a : ./b"), k4).value();
     EXPECT_EQ(joinWords(withAgent(command, QStringLiteral("G"), true)).toStdString(),
               "mpirun -H a -x STOPLINE_CONNECT -x STOPLINE_TOKEN G ./a : -x STOPLINE_CONNECT -x "
