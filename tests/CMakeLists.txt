@@ -28,15 +28,31 @@ function(stopline_discover_tests target prefix)
     set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${list}.include)
 endfunction()
 
-# stopline_unit_tests(<target> FOLDERS <folder>... [PREFIX <of test names>] [SOURCES <file>...] LIBRARIES <target>...)
+# stopline_group_tests(<target> [<file>...])
+# Compiles the target's *_test.cpp files as one unit per folder. The given files stay alone, because their file-local
+# names clash with another file's.
+function(stopline_group_tests target)
+    set_target_properties(${target} PROPERTIES UNITY_BUILD ${STOPLINE_UNITY_BUILD} UNITY_BUILD_MODE GROUP)
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+    get_target_property(sources ${target} SOURCES)
+    foreach(source IN LISTS sources)
+        if(source MATCHES "(([^/]+)/[^/]+_test[.]cpp)$" AND NOT CMAKE_MATCH_1 IN_LIST ARGN)
+            set_property(SOURCE ${source} PROPERTY UNITY_GROUP ${CMAKE_MATCH_2})
+        endif()
+    endforeach()
+endfunction()
+
+# stopline_unit_tests(<target> FOLDERS <folder>... [PREFIX <of test names>] [SOURCES <file>...] LIBRARIES <target>...
+#                     [ALONE <file>...])
 # Links the *_test.cpp files of the folders into one executable.
 function(stopline_unit_tests target)
-    cmake_parse_arguments(PARSE_ARGV 1 arg "" "PREFIX" "FOLDERS;SOURCES;LIBRARIES")
+    cmake_parse_arguments(PARSE_ARGV 1 arg "" "PREFIX" "FOLDERS;SOURCES;LIBRARIES;ALONE")
     list(TRANSFORM arg_FOLDERS APPEND /*_test.cpp)
     file(GLOB sources CONFIGURE_DEPENDS ${arg_FOLDERS})
     add_executable(${target} ${sources} ${arg_SOURCES} ${PROJECT_SOURCE_DIR}/tests/unit/main.cpp)
     target_link_libraries(${target} PRIVATE ${arg_LIBRARIES})
     stopline_precompile(${target} gtest)
+    stopline_group_tests(${target} ${arg_ALONE})
     stopline_discover_tests(${target} "${arg_PREFIX}")
 endfunction()
 

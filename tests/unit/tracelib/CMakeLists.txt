@@ -3,7 +3,7 @@ find_package(MPI REQUIRED COMPONENTS C)
 find_program(STOPLINE_MPIFORT NAMES mpifort.openmpi mpifort REQUIRED)
 find_program(STOPLINE_MPIRUN NAMES mpirun.openmpi mpirun REQUIRED)
 
-stopline_unit_tests(tracelib_tests FOLDERS format reader
+stopline_unit_tests(tracelib_tests FOLDERS format reader ALONE format/ring_test.cpp
     SOURCES preload/requests_test.cpp preload/write_board_test.cpp preload/input_finder_test.cpp
         ${PROJECT_SOURCE_DIR}/tracelib/preload/datalog/input_finder.cpp
         ${PROJECT_SOURCE_DIR}/tracelib/preload/requests.cpp LIBRARIES stopline_trace_reader)
@@ -81,6 +81,7 @@ function(stopline_trace_test target)
         GTest::gtest GTest::gtest_main)
     add_dependencies(${target} map_run stopline_mpi_${arg_DIALECT})
     stopline_precompile(${target} gtest)
+    stopline_group_tests(${target} preload/exports_test.cpp)
     stopline_discover_tests(${target} "${arg_PREFIX}")
 endfunction()
 
