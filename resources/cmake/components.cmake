@@ -57,6 +57,8 @@ function(stopline_component target folder)
     # These folders mostly wait for the user or for gdb, and -Og halves their build time.
     if(TARGET stopline_headers_${arg_QT}_light AND path MATCHES "^(app|gdbmi/(gdb|launcher)|replay/(files|job|report|reverse|rewind|session))(/|$)")
         string(APPEND arg_QT _light)
+    elseif(CMAKE_BUILD_TYPE STREQUAL Release AND path MATCHES "^gdbmi/(flow|host|image|probe|protocol|seeker)")
+        target_compile_options(${target} PRIVATE -O1) # their time goes to ptrace, libdw and Capstone
     endif()
     if(arg_QT)
         list(FILTER sources INCLUDE REGEX "\\.h$")

@@ -19,12 +19,11 @@ void freeBlock(void* block, std::size_t bytes) noexcept;
 
 template <typename T>
 class GrowingArray {
-  public:
-    using value_type = T;
-
     static_assert(std::is_trivially_copyable_v<T> && std::is_trivially_destructible_v<T>);
 
   public:
+    using value_type = T;
+
     GrowingArray() = default;
     ~GrowingArray() { freeBlock(m_data, m_capacity * sizeof(T)); }
     GrowingArray(GrowingArray&& other) noexcept
