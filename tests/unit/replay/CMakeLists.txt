@@ -8,7 +8,8 @@ stopline_unit_tests(replay_tests
     FOLDERS symbols timeline analysis races order describe findings recording export job language rewind session inspect
     SOURCES races/races_oracle.cpp races/races_oracle_program.cpp races/races_oracle_replay.cpp
     LIBRARIES stopline_replay stopline_timeline_testing
-    ALONE races/races_random_test.cpp recording/recording_test.cpp)
+    ALONE order/order_marks_test.cpp races/found_races_test.cpp races/races_random_test.cpp recording/recording_test.cpp
+        recording/replay_logs_maker_test.cpp)
 set_property(SOURCE language/language_test.cpp PROPERTY COMPILE_DEFINITIONS
     EXPRESSION_TABLE="${CMAKE_CURRENT_SOURCE_DIR}/language/expressions.txt")
 
