@@ -1,8 +1,12 @@
 get_property(components GLOBAL PROPERTY STOPLINE_COMPONENTS)
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/components.txt "${components}")
+get_property(folders GLOBAL PROPERTY STOPLINE_PRELOAD_FOLDERS)
+get_property(objects GLOBAL PROPERTY STOPLINE_PRELOAD_OBJECTS)
+file(GENERATE OUTPUT preload.txt CONTENT "${folders}\n${objects}")
 add_test(NAME structure.layering
-    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/layering_test.py ${PROJECT_SOURCE_DIR} components.txt)
-set_tests_properties(structure.layering PROPERTIES LABELS structure)
+    COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/layering_test.py ${PROJECT_SOURCE_DIR} components.txt preload.txt)
+add_test(NAME structure.machine COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/machine_test.py ${PROJECT_SOURCE_DIR})
+set_tests_properties(structure.layering structure.machine PROPERTIES LABELS structure)
 add_test(NAME structure.long_sample
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/long_sample_test.py)
 set_tests_properties(structure.long_sample PROPERTIES LABELS structure)

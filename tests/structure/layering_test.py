@@ -1,8 +1,12 @@
 """Rejects includes that go against the dependencies declared in CMake, or that do not start at the repository root.
 
-usage: layering_test.py ROOT COMPONENTS_FILE
+In the preload library it also rejects references at link level that go upwards. PRELOAD_FILE lists the library's
+folders from the bottom up, and then in each line a folder and its object files.
+
+usage: layering_test.py ROOT COMPONENTS_FILE PRELOAD_FILE
 """
 import re
+import subprocess
 import sys
 import unittest
 from pathlib import Path
@@ -12,6 +16,8 @@ ROWS = [line.split() for line in Path(sys.argv[2]).read_text().splitlines() if l
 FOLDER = {row[0]: row[1] for row in ROWS}
 USES = {row[1]: [FOLDER[name] for name in row[2:] if name in FOLDER] for row in ROWS}
 TOP_LEVEL = ["tracelib", "gdbmi", "replay", "viewer", "app"]
+PRELOAD = Path("tracelib/preload")
+PRELOAD_FOLDERS, *PRELOAD_OBJECTS = [line.split(";") for line in Path(sys.argv[3]).read_text().splitlines()]
 SESSION_OWNERS = ["app/main.cpp", "app/window/window_main.cpp"]
 
 
@@ -24,12 +30,38 @@ def component(path):
     return next((str(folder) for folder in path.parents if str(folder) in USES), None)
 
 
+def allowed_in_preload(source, header):
+    if not source.is_relative_to(PRELOAD):
+        return False
+    user, used = (str(path.parent.relative_to(PRELOAD)) for path in (source, header))
+    if user == "runtime_watch":  # a library of its own
+        return used == "base"
+    return {user, used} <= set(PRELOAD_FOLDERS) and PRELOAD_FOLDERS.index(used) <= PRELOAD_FOLDERS.index(user)
+
+
+def readelf(option, files):
+    return subprocess.run(["readelf", "--wide", option, *files], check=True, capture_output=True, text=True).stdout
+
+
+def symbols(files):
+    """The global names that the object files use, define, and export in place of another library's."""
+    rows = re.findall(r"(?:GLOBAL|WEAK|UNIQUE) +(\w+) +(\w+) (\S+)$", readelf("--syms", files), re.MULTILINE)
+    defined = {name for _, section, name in rows if section != "UND"}
+    interposed = {name for visibility, _, name in rows
+                  if name in defined and visibility == "DEFAULT" and not re.match("stopline|_Z.*St", name)}
+    return {name for _, _, name in rows} - defined, defined - interposed, interposed
+
+
 def allowed(source, header):
     source, header = Path(source), Path(header)
     if header.parts[0] not in TOP_LEVEL or ".." in header.parts:
         return False
     if TOP_LEVEL.index(header.parts[0]) > TOP_LEVEL.index(source.parts[0]):
         return False
+    if header.is_relative_to(PRELOAD):
+        return allowed_in_preload(source, header)
+    if header.is_relative_to("tracelib/machine"):
+        return Path("tracelib/machine/machine.h") in (source, header)
     if source.parts[0] == "app" and header.parts[:2] == ("replay", "session") and header.parts[2] != "api":
         return str(source) in SESSION_OWNERS and header.name == "session.h"
     # Outside replay/, a folder declares just its dependencies within its own top-level folder.
@@ -52,6 +84,33 @@ class Layering(unittest.TestCase):
     def test_every_replay_folder_is_a_component(self):
         sources = [path.relative_to(ROOT) for path in ROOT.glob("replay/**/*.cpp")]
         self.assertEqual([path for path in sources if not component(path)], [])
+
+    def test_rule_in_preload(self):
+        source = "tracelib/preload/features/files/a.cpp"
+        for header in ("preload/base", "preload/features/files", "preload/features/loader"):
+            self.assertTrue(allowed(source, f"tracelib/{header}/b.h"), header)
+        for header in ("preload/features/inputs", "preload/entry/libc", "preload", "machine/x86_64"):
+            self.assertFalse(allowed(source, f"tracelib/{header}/b.h"), header)
+        self.assertFalse(allowed("gdbmi/agent/a.cpp", "tracelib/preload/base/b.h"))
+
+    def test_every_preload_source_is_in_a_layer(self):
+        folders = {str(path.parent.relative_to(ROOT / PRELOAD)) for path in (ROOT / PRELOAD).rglob("*")
+                   if path.suffix in (".h", ".cpp", ".S", ".inc", ".py")}
+        self.assertEqual(folders, {*PRELOAD_FOLDERS, "runtime_watch"})
+
+    def test_preload_links_downwards(self):
+        units = [(PRELOAD_FOLDERS.index(folder), *symbols(files)) for folder, *files in PRELOAD_OBJECTS]
+        lowest = {name: level for level, _, defined, _ in sorted(units, key=lambda unit: -unit[0]) for name in defined}
+        self.assertEqual(PRELOAD_FOLDERS[lowest["stoplineThread"]], "base")
+        self.assertEqual([f"{PRELOAD_FOLDERS[level]} uses {name}" for level, used, _, _ in units for name in used
+                          if lowest.get(name, level) > level], [])
+        interposing = {PRELOAD_FOLDERS[level] for level, _, _, interposed in units if interposed}
+        self.assertEqual(interposing, {"entry/mpi", "entry/libc"})
+
+    def test_preload_has_one_constructor(self):
+        tables = [(folder, int(size, 16) // 8) for folder, *files in PRELOAD_OBJECTS
+                  for size in re.findall(r"INIT_ARRAY +\w+ \w+ (\w+)", readelf("--sections", files))]
+        self.assertEqual(set(tables), {("entry/libc", 1)})
 
     def test_includes(self):
         sources = [path for top in TOP_LEVEL for path in (ROOT / top).rglob("*") if path.suffix in (".h", ".cpp")]

@@ -90,7 +90,6 @@ enum class Standing : std::uint8_t {
 class Layer {
   public:
     static Layer ofRun(std::uint64_t run) { return Layer(Name("run-").hex(run)); }
-    static Layer ofPast(std::uint64_t past) { return Layer(Name("past-").hex(past)); }
 
     [[nodiscard]] const Name& name() const { return m_name; }
     /// Private files. A directory is represented by an empty directory.

@@ -1,4 +1,15 @@
 # What is loaded into the user's program: one module for each MPI implementation, since their mpi.h differ.
+
+# The folders from the bottom up, one layer in each line. A folder uses only earlier ones; the test structure.layering
+# checks that. Those with a star need mpi.h and are compiled for each module. The others are compiled once.
+set(preload_folders
+    base
+    rank/process rank/python rank/mpi*
+    logs/values logs/data*
+    features/loader features/faults features/files features/watch features/inputs* features/checkpoint*
+        features/order* features/sent* features/trace* features/checks* features/python*
+    entry/stages* entry/wrappers* entry/mpi* entry/libc*)
+
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 include(find_mpi.cmake)
 find_library(STOPLINE_STATIC_ZLIB NAMES libz.a REQUIRED)
@@ -6,183 +17,123 @@ enable_language(ASM)
 # Before glibc 2.34 these are separate libraries. They must be loaded for us to find the functions that we interpose.
 # CMake then adds libstdc++, which must not be loaded into the program.
 set(libc_parts -Wl,--no-as-needed,-ldl,-lpthread,-lrt,--as-needed)
+cmake_path(GET CMAKE_CURRENT_SOURCE_DIR PARENT_PATH tracelib)
+set(machine ${tracelib}/machine/${CMAKE_SYSTEM_PROCESSOR})
 
 # The module carries the script, because replays without a gdb need it too.
-file(READ python/conditions.py script)
+file(READ features/python/conditions.py script)
 file(CONFIGURE OUTPUT python_conditions.inc CONTENT "R\"script(@script@)script\"\n" @ONLY)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS python/conditions.py)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS features/python/conditions.py)
 
-# stopline_preload_module(<dialect> INCLUDES <folder>... TABLES <file>... [SOURCES <file>...] [GENERATES <file>...])
-# Adds the target stopline_mpi_<dialect>: libstopline-mpi-<dialect>.so.
-function(stopline_preload_module dialect)
-    cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "INCLUDES;TABLES;SOURCES;GENERATES")
-    set(entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect}.cpp)
-    set(trampolines ${CMAKE_CURRENT_BINARY_DIR}/trampolines_${dialect}.S)
-    set(local_entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect}_local.cpp)
-    file(GLOB local_tables ../format/functions/*.def)
-    file(GLOB replay_sources CONFIGURE_DEPENDS checkpoint/*.cpp checks/*.cpp datalog/*.cpp loader/*.cpp python/*.cpp watch/*.cpp)
-    list(TRANSFORM arg_TABLES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/../format/)
-    add_custom_command(OUTPUT ${entries} ${local_entries} ${trampolines} ${arg_GENERATES}
-        COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/generate_entries.py
-            ${dialect} ${arg_TABLES} ${entries} ${trampolines}
-        DEPENDS generate_entries.py call_specs.py check_specs.py datalog/call.h ${local_tables} ${arg_TABLES}
-        VERBATIM)
-    set_source_files_properties(${trampolines} PROPERTIES OBJECT_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/trampoline_x86_64.inc)
-
-    set(target stopline_mpi_${dialect})
-    string(TOUPPER ${dialect} name)
-    add_library(${target} MODULE
-        ${entries}
-        ${trampolines}
-        ${arg_SOURCES}
-        ${local_entries}
-        ${replay_sources}
-        ../format/logs/access_log.cpp
-        ../format/trace/block_ring.cpp
-        ../format/logs/check_log.cpp
-        ../format/codec.cpp
-        ../format/logs/data_log.cpp
-        ../format/errors.cpp
-        ../format/functions.cpp
-        ../format/trace/history_drop.cpp
-        ../format/history_start.cpp
-        ../format/trace/recorder.cpp
-        ../format/trace/signatures.cpp
-        ../format/data/type_signature.cpp
-        ../format/data/wide_hash.cpp
-        clock.cpp
-        comms.cpp
-        comms_jobs.cpp
-        ends.cpp
-        fatal_end.cpp
-        interpose.cpp
-        ../files/disk_flag.cpp
-        ../files/journal.cpp
-        ../files/record_locks.cpp
-        ../files/store.cpp
-        ../files/system.cpp
-        ../files/write_log.cpp
-        files/descriptors.cpp
-        files/disk_room.cpp
-        files/libc_descriptors.cpp
-        files/libc_directories.cpp
-        files/libc_fortified.cpp
-        files/libc_paths.cpp
-        files/libc_status.cpp
-        files/libc_streams.cpp
-        files/listing.cpp
-        files/operations.cpp
-        files/own_writes.cpp
-        files/past.cpp
-        files/programs.cpp
-        files/stdio_hook.cpp
-        files/view.cpp
-        inputs/clock_shift.cpp
-        inputs/input_call.cpp
-        inputs/large_files.cpp
-        inputs/libc_channels.cpp
-        inputs/libc_lookups.cpp
-        inputs/libc_processes.cpp
-        inputs/logged_descriptors.cpp
-        inputs/processor_times.cpp
-        inputs/timed_waits.cpp
-        order/controls.cpp
-        order/forced.cpp
-        order/forced_receives.cpp
-        fortran.cpp
-        frame.cpp
-        freed.cpp
-        inputs/heap.cpp
-        hold.cpp
-        order/jitter.cpp
-        order/marked.cpp
-        order/online.cpp
-        order/online_check.cpp
-        order/online_collectives.cpp
-        order/online_match.cpp
-        loader_events.cpp
-        real.cpp
-        requests.cpp
-        inputs/raw_random.cpp
-        inputs/sent.cpp
-        inputs/sent_version1.cpp
-        segments.cpp
-        spawn.cpp
-        session.cpp
-        inputs/values.cpp
-        inputs/values_random.cpp
-        inputs/values_sent.cpp
-        wrappers/wrappers_collective.cpp
-        wrappers/wrappers_init.cpp
-        wrappers/wrappers_wait.cpp
-        wrappers/wrappers_window.cpp)
-    target_include_directories(${target} PRIVATE $<$<COMPILE_LANGUAGE:ASM>:${CMAKE_CURRENT_SOURCE_DIR}> ${CMAKE_CURRENT_BINARY_DIR})
-    target_include_directories(${target} SYSTEM PRIVATE ${arg_INCLUDES} ${ZLIB_INCLUDE_DIRS})
-    target_compile_definitions(${target} PRIVATE _GNU_SOURCE STOPLINE_DIALECT_${name})
+# stopline_preload_unit(<target> <source>...): compiles the sources as one unit.
+function(stopline_preload_unit target)
+    add_library(${target} OBJECT ${ARGN})
+    set_target_properties(${target} PROPERTIES
+        POSITION_INDEPENDENT_CODE ON UNITY_BUILD "${STOPLINE_UNITY_BUILD}" UNITY_BUILD_BATCH_SIZE 0)
+    target_include_directories(${target} PRIVATE $<$<COMPILE_LANGUAGE:ASM>:${machine}> ${CMAKE_CURRENT_BINARY_DIR})
+    target_include_directories(${target} SYSTEM PRIVATE ${ZLIB_INCLUDE_DIRS})
+    target_link_libraries(${target} PRIVATE stopline_warnings)
     # It lives in other people's processes: no C++ runtime, nothing visible by accident, no line tables (so that `step`
-    # in gdb passes over it) but symbols and unwind information for stacks.
-    target_compile_options(${target} PRIVATE $<$<COMPILE_LANGUAGE:CXX>:-O2 -g0 -fno-exceptions -fno-rtti
-        -fno-threadsafe-statics -fvisibility=hidden -fno-omit-frame-pointer -fasynchronous-unwind-tables -fno-sanitize=all>)
-    target_compile_options(${target} PRIVATE $<$<COMPILE_LANGUAGE:ASM>:-g0>)
-    # The module defines libc functions, of which fortified headers have inline versions.
-    target_compile_options(${target} PRIVATE -U_FORTIFY_SOURCE)
-    # Files with constructors stay alone, because those run in the order of linking.
-    set_target_properties(${target} PROPERTIES UNITY_BUILD "${STOPLINE_UNITY_BUILD}" UNITY_BUILD_MODE GROUP)
-    target_compile_options(${target} PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-subobject-linkage>)
-    foreach(folder checkpoint checks datalog inputs loader order python watch wrappers)
-        get_target_property(unit ${target} SOURCES)
-        list(FILTER unit INCLUDE REGEX "(^|/)${folder}/[^/]+\\.cpp$")
-        set_source_files_properties(${unit} PROPERTIES UNITY_GROUP ${folder})
-    endforeach()
-    if(STOPLINE_PRECOMPILED_HEADERS)
+    # in gdb passes over it) but symbols and unwind information for stacks. It defines libc functions, of which
+    # fortified headers have inline versions.
+    target_compile_options(${target} PRIVATE -g0 -D_GNU_SOURCE -U_FORTIFY_SOURCE
+        $<$<COMPILE_LANGUAGE:CXX>:-O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics -fvisibility=hidden
+            -fno-omit-frame-pointer -fasynchronous-unwind-tables -fno-sanitize=all>
+        $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-Wno-subobject-linkage -fpch-preprocess>)
+    if(STOPLINE_PRECOMPILED_HEADERS AND target STREQUAL stopline_preload_format)
         foreach(header algorithm array atomic functional optional span string vector)
             target_precompile_headers(${target} PRIVATE "$<$<COMPILE_LANGUAGE:CXX>:<${header}$<ANGLE-R>>")
         endforeach()
-        target_compile_options(${target} PRIVATE $<$<COMPILE_LANG_AND_ID:CXX,GNU>:-fpch-preprocess>)
+    elseif(STOPLINE_PRECOMPILED_HEADERS)
+        target_precompile_headers(${target} REUSE_FROM stopline_preload_format)
     endif()
-    stopline_link_module(${dialect})
 endfunction()
 
-function(stopline_link_module dialect)
-    set(target stopline_mpi_${dialect})
-    target_link_libraries(${target} PRIVATE stopline_warnings ${STOPLINE_STATIC_ZLIB} ${libc_parts})
+# stopline_preload_folders(<list of targets> <dialect>): adds the units of the folders with a star, or for the dialect
+# `common` those of the others. A file whose name ends in a dialect belongs to that one alone.
+function(stopline_preload_folders list dialect)
+    foreach(entry IN LISTS preload_folders)
+        string(REPLACE "*" "" folder ${entry})
+        string(COMPARE EQUAL ${folder} ${entry} is_common)
+        if((is_common AND dialect STREQUAL common) OR NOT (is_common OR dialect STREQUAL common))
+            file(GLOB sources CONFIGURE_DEPENDS ${folder}/*.cpp ${folder}/*.S)
+            list(FILTER sources EXCLUDE REGEX "_(openmpi|mpich)\\.[^/]*$")
+            file(GLOB own CONFIGURE_DEPENDS ${folder}/*_${dialect}.cpp ${folder}/*_${dialect}.S)
+            string(REPLACE "/" "_" target stopline_${dialect}_${folder})
+            stopline_preload_unit(${target} ${sources} ${own})
+            list(APPEND ${list} ${target})
+            set_property(GLOBAL APPEND_STRING PROPERTY STOPLINE_PRELOAD_OBJECTS "${folder};$<TARGET_OBJECTS:${target}>\n")
+        endif()
+    endforeach()
+    set(${list} ${${list}} PARENT_SCOPE)
+endfunction()
+
+# stopline_preload_module(<name> <unit>...): adds the target stopline_mpi_<name>, which is libstopline-mpi-<name>.so.
+function(stopline_preload_module name)
+    set(target stopline_mpi_${name})
+    add_library(${target} MODULE)
+    target_link_libraries(${target} PRIVATE ${common_units} ${ARGN} ${STOPLINE_STATIC_ZLIB} ${libc_parts})
     target_link_options(${target} PRIVATE -Wl,--exclude-libs,ALL -Wl,-z,defs -Wl,-z,relro -Wl,-z,now -static-libgcc)
     add_dependencies(${target} stopline-checks)
-    set_target_properties(${target} PROPERTIES
-        OUTPUT_NAME stopline-mpi-${dialect}
-        PREFIX lib
-        LINKER_LANGUAGE C)
+    set_target_properties(${target} PROPERTIES OUTPUT_NAME stopline-mpi-${name} PREFIX lib LINKER_LANGUAGE C)
     install(TARGETS ${target} DESTINATION ${STOPLINE_PRIVATE_DIR})
 endfunction()
 
-# Preloaded beside the module when checks are on.
-add_library(stopline-checks MODULE runtime_watch.cpp interpose.cpp)
+# stopline_preload_dialect(<dialect> <generated file>...): adds the module, and sets `units` to its own units.
+function(stopline_preload_dialect dialect)
+    string(TOUPPER ${dialect} name)
+    set(entries ${CMAKE_CURRENT_BINARY_DIR}/entries_${dialect})
+    set(generated ${entries}.cpp ${entries}_local.cpp ${entries}_fortran.S)
+    file(GLOB_RECURSE inputs entry/mpi/*.py ${tracelib}/format/functions*.def)
+    add_custom_command(OUTPUT ${generated} ${entries}_names.cpp ${ARGN}
+        COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/entry/mpi/generate_entries.py ${dialect}
+            ${tracelib}/format/functions.def ${tracelib}/format/functions_mpi4.def ${entries}.cpp ${entries}_fortran.S
+        DEPENDS ${inputs} rank/mpi/call.h
+        VERBATIM)
+    add_custom_target(stopline_${dialect}_generated DEPENDS ${generated})
+    set(units)
+    stopline_preload_folders(units ${dialect})
+    foreach(unit IN LISTS units)
+        target_include_directories(${unit} SYSTEM PRIVATE ${STOPLINE_${name}_INCLUDE})
+        target_compile_definitions(${unit} PRIVATE STOPLINE_DIALECT_${name})
+        add_dependencies(${unit} stopline_${dialect}_generated)
+    endforeach()
+    target_sources(stopline_${dialect}_logs_data PRIVATE ${entries}_names.cpp)
+    target_sources(stopline_${dialect}_entry_mpi PRIVATE ${generated})
+    set_property(SOURCE ${generated} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
+    stopline_preload_module(${dialect} ${units})
+    set(units ${units} PARENT_SCOPE)
+endfunction()
+
+# The parts of tracelib that the debugger has too, compiled again with the library's options.
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${tracelib}/format/*.cpp ${machine}/*.cpp)
+stopline_preload_unit(stopline_preload_format ${sources})
+set_property(SOURCE ${tracelib}/format/codec.cpp ${machine}/wide_hash.cpp PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
+set(sources disk_flag journal record_locks store system write_log)
+list(TRANSFORM sources REPLACE ".+" "${tracelib}/files/\\0.cpp")
+stopline_preload_unit(stopline_preload_store ${sources})
+set(common_units stopline_preload_format stopline_preload_store)
+stopline_preload_folders(common_units common)
+string(REPLACE "*" "" folders "${preload_folders}")
+set_property(GLOBAL PROPERTY STOPLINE_PRELOAD_FOLDERS ${folders})
+
+# Preloaded beside the module when checks are on. It uses only `base`.
+add_library(stopline-checks MODULE runtime_watch/runtime_watch.cpp base/interpose.cpp)
 target_compile_options(stopline-checks PRIVATE -O2 -g0 -fno-exceptions -fno-rtti -fvisibility=hidden -fno-sanitize=all)
 target_link_libraries(stopline-checks PRIVATE stopline_warnings ${libc_parts})
 set_target_properties(stopline-checks PROPERTIES LINKER_LANGUAGE C)
 install(TARGETS stopline-checks DESTINATION ${STOPLINE_PRIVATE_DIR})
 
 if(STOPLINE_OPENMPI_INCLUDE)
-    stopline_preload_module(openmpi
-        INCLUDES ${STOPLINE_OPENMPI_INCLUDE}
-        TABLES functions.def functions_mpi4.def
-        GENERATES openmpi_mpi4.inc openmpi4.map
-        SOURCES ends_openmpi.cpp ends_openmpi_x86_64.S init_openmpi.cpp)
+    stopline_preload_dialect(openmpi openmpi_mpi4.inc openmpi4.map)
     target_link_options(stopline_mpi_openmpi PRIVATE "-Wl,--version-script=${CMAKE_CURRENT_BINARY_DIR}/openmpi4.map")
-    # The same code, with the MPI 4 functions visible.
-    add_library(stopline_mpi_openmpi5 MODULE $<TARGET_OBJECTS:stopline_mpi_openmpi>)
-    add_dependencies(stopline_mpi_openmpi5 stopline_mpi_openmpi)
-    stopline_link_module(openmpi5)
+    stopline_preload_module(openmpi5 ${units}) # the same code, with the MPI 4 functions visible
 else()
     message(STATUS "Open MPI not found: stopline-add-mpi can add its module later")
 endif()
 
 if(STOPLINE_MPICH_INCLUDE)
-    stopline_preload_module(mpich
-        INCLUDES ${STOPLINE_MPICH_INCLUDE}
-        TABLES functions.def functions_mpi4.def
-        GENERATES mpich_mpi4.inc
-        SOURCES ends_mpich.cpp)
+    stopline_preload_dialect(mpich mpich_mpi4.inc)
 else()
     message(STATUS "MPICH not found: stopline-add-mpi can add its module later")
 endif()

@@ -60,7 +60,7 @@ class Tests(Case):
         ours, usual = ({name for _, name, _ in self.exports(path) if "mpi" not in name.lower()}
                        for path in (module, BUILD / "bin" / module.name))
         self.assertEqual(ours, usual)
-        table = (ROOT / "tracelib/preload/interpose.h").read_text()
+        table = (ROOT / "tracelib/machine/x86_64/inlines.h").read_text()
         for library in GLIBC_FILES:
             symbols = self.exports(SYSROOT / "lib64" / library)
             first = {name: address for address, name, version in symbols if version == "@GLIBC_2.2.5"}

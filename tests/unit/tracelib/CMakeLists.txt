@@ -5,8 +5,8 @@ find_program(STOPLINE_MPIRUN NAMES mpirun.openmpi mpirun REQUIRED)
 
 stopline_unit_tests(tracelib_tests FOLDERS format reader ALONE format/log_output_test.cpp format/ring_test.cpp
     SOURCES preload/requests_test.cpp preload/write_board_test.cpp preload/input_finder_test.cpp
-        ${PROJECT_SOURCE_DIR}/tracelib/preload/datalog/input_finder.cpp
-        ${PROJECT_SOURCE_DIR}/tracelib/preload/requests.cpp LIBRARIES stopline_trace_reader)
+        ${PROJECT_SOURCE_DIR}/tracelib/preload/logs/data/input_finder.cpp
+        ${PROJECT_SOURCE_DIR}/tracelib/preload/rank/mpi/requests.cpp LIBRARIES stopline_trace_reader)
 target_include_directories(tracelib_tests SYSTEM PRIVATE ${MPI_C_INCLUDE_DIRS})
 
 add_executable(map_run preload/map_run.cpp preload/event_text.h preload/event_text.cpp)

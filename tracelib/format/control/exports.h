@@ -12,9 +12,9 @@
 //   open open64 openat openat64 __open_2 __open64_2 read __read_chk close fopen fopen64 fdopen fileno
 //   std::random_device::_M_getval()
 //                          libc and libstdc++: what the program is told of the world outside is noted, and told again
-//   the functions of preload/files/libc_*.cpp
+//   the functions of preload/entry/libc/libc_*.cpp
 //                          libc: changes to files are journaled, or redirected in a replay
-//   timespec_get and the functions of preload/inputs/timed_waits.cpp
+//   timespec_get and the functions of preload/entry/libc/timed_waits.cpp
 //                          libc and libstdc++: deadlines follow the replayed clocks
 //   ompi_mpi_errors_are_fatal_{comm,win,file}_handler ompi_mpi_abort
 //                          Open MPI: a rank stops before a fatal MPI error ends the job
@@ -22,7 +22,7 @@
 //   usleep                 libc, with Open MPI: a rank that waits in MPI_Init under a debugger asks less often
 //   MPIR_Err_return_comm MPIR_Err_return_win
 //                          MPICH: both of these
-//   dlsym __cxa_finalize   libc: see preload/loader, which hides each name above while nothing behind it has that name
+//   dlsym __cxa_finalize   libc: see preload/features/loader, which hides each name above while nothing behind it has that name
 //   mprotect               libc: a buffer may have become unreadable
 //
 // A test compares this list with the dynamic symbols of the library.

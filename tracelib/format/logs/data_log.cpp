@@ -1,7 +1,7 @@
 #include "tracelib/format/logs/data_log.h"
 
-#include "tracelib/format/data/wide_hash.h"
 #include "tracelib/format/logs/input_record.h"
+#include "tracelib/machine/machine.h"
 
 #include <algorithm>
 
@@ -24,8 +24,8 @@ bool isWellFormedInput(const CallRecord& record) {
 
 std::uint64_t contentHash(const void* bytes, std::size_t size) {
     constexpr std::size_t kWideBytes = 512;
-    return size >= kWideBytes && __builtin_cpu_supports("avx2") ? wideContentHash(bytes, size)
-                                                                : XXH3_64bits(bytes, size);
+    return size >= kWideBytes && machine::hasWideHash() ? machine::wideHash(bytes, size)
+                                                        : XXH3_64bits(bytes, size);
 }
 
 std::uint64_t chainHash(std::uint64_t before, const void* bytes, std::size_t size) {

@@ -1,6 +1,8 @@
 // The memory of one-sided windows, as the data log and the seeker know it.
 #pragma once
 
+#include "tracelib/machine/machine.h"
+
 #include <cstdint>
 
 namespace stopline::trace {
@@ -34,7 +36,7 @@ inline constexpr std::uint32_t kRegionBases = 1U << 23;
 
 /// A rank and its replays keep this table at a fixed address, from their first window on.
 struct WindowRegions {
-    static constexpr std::uint64_t kAddress = 0x1fff'0000'0000;
+    static constexpr std::uint64_t kAddress = machine::kControlAddress;
     static constexpr std::uint64_t kMagic = 0x73'776f'646e'6977;
     static constexpr std::uint32_t kSlots = 1U << 18;
 

@@ -1,5 +1,5 @@
 #include "tracelib/format/logs/access_log.h"
-#include "tracelib/preload/watch/access_width.h"
+#include "tracelib/machine/machine.h"
 
 #include <gtest/gtest.h>
 
@@ -66,7 +66,7 @@ TEST(AccessWidth, KnowsCommonMovesAndGuessesNoOthers) {
     struct Row {
         const char* instruction;
         std::vector<std::uint8_t> code;
-        preload::AccessWidth width;
+        machine::AccessWidth width;
     };
     const Row rows[] = {{"mov (%rax),%ecx", {0x8b, 0x08}, {4, false}},
                         {"mov %rcx,(%rax)", {0x48, 0x89, 0x08}, {8, false}},
@@ -82,7 +82,7 @@ TEST(AccessWidth, KnowsCommonMovesAndGuessesNoOthers) {
                         {"vmovupd (%rax),%zmm0", {0x62, 0xf1, 0xfd, 0x48, 0x10, 0x00}, {64, true}},
                         {"vmovupd (%rax),%zmm0{%k1}", {0x62, 0xf1, 0xfd, 0x49, 0x10, 0x00}, {1, true}}};
     for (const Row& row : rows) {
-        EXPECT_EQ(preload::accessWidth(row.code.data()), row.width) << row.instruction;
+        EXPECT_EQ(machine::accessWidth(row.code.data()), row.width) << row.instruction;
     }
 }
 

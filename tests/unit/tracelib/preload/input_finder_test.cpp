@@ -1,4 +1,4 @@
-#include "tracelib/preload/datalog/input_finder.h"
+#include "tracelib/preload/logs/data/input_finder.h"
 
 #include <gtest/gtest.h>
 

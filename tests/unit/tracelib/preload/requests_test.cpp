@@ -1,4 +1,4 @@
-#include "tracelib/preload/requests.h"
+#include "tracelib/preload/rank/mpi/requests.h"
 
 #include <gtest/gtest.h>
 

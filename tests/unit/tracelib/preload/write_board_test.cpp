@@ -1,4 +1,4 @@
-#include "tracelib/preload/datalog/write_board.h"
+#include "tracelib/preload/logs/data/write_board.h"
 
 #include <gtest/gtest.h>
 

@@ -1,0 +1,88 @@
+// Everything in tracelib that depends on the processor. A port is a folder beside x86_64 with:
+// - inlines.h, which defines the constants and the inline functions. If the kernel lacks old system calls
+// such as
+//   SYS_open, it also gives them unused numbers: the library names them only in filters;
+// - stubs.inc, with the assembler macros that define entry points;
+// - sources that define the rest.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string_view>
+
+extern "C" {
+/// Two stubs that make a system call, and the addresses after their instructions. A seccomp filter knows a
+/// caller only by that address, so each exemption needs its own stub. They return -errno and leave errno
+/// alone.
+long stoplineSystemCall(long number, long a = 0, long b = 0, long c = 0, long d = 0, long e = 0, long f = 0);
+long stoplineUnfilteredCall(long number, long a = 0, long b = 0, long c = 0, long d = 0, long e = 0,
+                            long f = 0);
+extern const char stoplineSystemCallReturn[];
+extern const char stoplineUnfilteredReturn[];
+/// The restorer of a signal handler.
+void stoplineSignalReturn();
+/// A breakpoint instruction, to which a call of the debugger can return.
+void stoplineReturnTrap();
+}
+
+namespace stopline::machine {
+
+/// Raises SIGTRAP.
+inline void trap();
+inline std::uint64_t readCycleCounter();
+/// True if the kernel's clock source with this name is the cycle counter, running at one rate.
+bool followsCycleCounter(std::string_view clockSource);
+/// The rounding mode and the exception flags of the thread.
+unsigned floatState();
+void setFloatState(unsigned state);
+
+/// The stack pointer that the caller of the function with this frame address had.
+inline std::intptr_t callerStackPointer(const void* frame);
+/// The return address of the call that was made with this stack pointer.
+inline std::intptr_t returnAddressBelow(std::intptr_t stackPointer);
+/// An argument, counted from 0, of the thread's last call of a STOPLINE_TRAMPOLINE that notes them.
+std::intptr_t notedArgument(unsigned number);
+
+// These take the context that a signal handler gets.
+struct CodePlace {
+    std::intptr_t instruction;
+    std::intptr_t stack;
+};
+CodePlace placeOf(const void* context);
+void setPlace(void* context, CodePlace place);
+/// Where a function without a frame has its return address.
+std::intptr_t leafReturnSlot(CodePlace place);
+/// A place inside the call that has led to such a function. It reads the stack.
+CodePlace callOfLeaf(CodePlace place);
+/// After SIGTRAP: moves back to the breakpoint instruction, and returns its address.
+std::intptr_t rewindBreakpoint(void* context);
+void setSingleStep(void* context, bool on);
+enum class Fault : std::uint8_t { Load, Store, Fetch };
+Fault faultOf(const void* context);
+using SystemCallArguments = std::array<long, 6>;
+SystemCallArguments systemCallArguments(const void* context);
+void setSystemCallResult(void* context, long result);
+
+/// True for the ELF relocation types that store a symbol's address.
+bool storesAddress(std::uint32_t relocationType);
+
+/// The size of an instruction's memory operand. A fault names only the first byte.
+struct AccessWidth {
+    int bytes = 1; ///< never too many; 1 for an instruction that is not known here
+    bool vector = false;
+
+    friend bool operator==(const AccessWidth&, const AccessWidth&) = default;
+};
+/// Reads no byte beyond the instruction.
+AccessWidth accessWidth(const std::uint8_t* code);
+
+/// XXH3 with wider vectors than every processor has, if hasWideHash().
+[[nodiscard]] std::uint64_t wideHash(const void* bytes, std::size_t size);
+inline bool hasWideHash();
+
+} // namespace stopline::machine
+
+#ifdef __x86_64__
+#include "tracelib/machine/x86_64/inlines.h"
+#endif

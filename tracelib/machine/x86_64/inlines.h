@@ -1,0 +1,59 @@
+// The constants and inline functions of machine.h, which includes this file.
+#pragma once
+
+#include <cstdint>
+
+namespace stopline::machine {
+
+inline constexpr std::uint64_t kPageBytes = 4096;
+inline constexpr unsigned kAddressBits = 47;
+
+// Fixed addresses. The kernel places the program's mappings below 0x1556'0000'0000 if the stack is unlimited,
+// and above 0x2aaa'0000'0000 otherwise. Stored data logs have addresses of the live heap.
+inline constexpr std::uintptr_t kHeapBytes = std::uintptr_t{1} << 41;
+inline constexpr std::uintptr_t kReplayHeapBegin = 0x1800'0000'0000; ///< two ranges for MPI's mappings follow
+inline constexpr std::uintptr_t kControlAddress = 0x1fff'0000'0000;  ///< of a block that the debugger reads
+inline constexpr std::uintptr_t kAsideBegin = 0x2000'0000'0000;
+inline constexpr std::uintptr_t kAsideBytes = 0x0800'0000'0000;
+inline constexpr std::uintptr_t kLiveHeapBegin = 0x2800'0000'0000;
+
+inline constexpr unsigned char kBreakpointOpcode = 0xcc;
+inline constexpr unsigned char kReturnOpcode = 0xc3;
+/// The DWARF numbers of the registers that calls preserve, the frame pointer first: rbp, rbx, r12 to r15.
+inline constexpr int kSavedRegisters[] = {6, 3, 12, 13, 14, 15};
+
+inline constexpr unsigned long kHasRestorer = 0x04000000; ///< SA_RESTORER
+/// AUDIT_ARCH_I386: system calls with other numbers, which a process can make too.
+inline constexpr std::uint32_t kForeignAuditArch = 0x40000003;
+
+inline constexpr int kStatVersion = 1; ///< for __xstat
+inline constexpr const char* kFirstGlibcVersion = "GLIBC_2.2.5";
+/// The interposed functions whose first version differs from the current one. The first realpath cannot
+/// allocate, and the first condition variables have another layout.
+inline constexpr const char* kCurrentGlibcVersions[][2] = {{"glob", "GLIBC_2.27"},
+                                                           {"posix_spawn", "GLIBC_2.15"},
+                                                           {"posix_spawnp", "GLIBC_2.15"},
+                                                           {"pthread_cond_timedwait", "GLIBC_2.3.2"},
+                                                           {"realpath", "GLIBC_2.3"}};
+
+inline void trap() {
+    asm volatile("int3" ::: "memory");
+}
+
+inline std::uint64_t readCycleCounter() {
+    return __builtin_ia32_rdtsc();
+}
+
+inline std::intptr_t callerStackPointer(const void* frame) {
+    return reinterpret_cast<std::intptr_t>(frame) + 16; // past the saved rbp and the return address
+}
+
+inline std::intptr_t returnAddressBelow(std::intptr_t stackPointer) {
+    return reinterpret_cast<const std::intptr_t*>(stackPointer)[-1];
+}
+
+inline bool hasWideHash() {
+    return __builtin_cpu_supports("avx2");
+}
+
+} // namespace stopline::machine

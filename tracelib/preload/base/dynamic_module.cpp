@@ -1,0 +1,188 @@
+#include "tracelib/preload/base/dynamic_module.h"
+
+#include "tracelib/preload/base/pages.h"
+
+#include <algorithm>
+#include <sys/mman.h>
+
+namespace stopline::preload {
+
+namespace {
+
+/// The section DT_GNU_HASH: a Bloom filter, and buckets of consecutive symbols.
+struct GnuHashTable {
+    explicit GnuHashTable(const std::uint32_t* words)
+        : firstSymbol(words[1]), shift(words[3]),
+          filter(reinterpret_cast<const std::uint64_t*>(words + 4), words[2]),
+          buckets(reinterpret_cast<const std::uint32_t*>(filter.data() + filter.size()), words[0]) {}
+
+    [[nodiscard]] bool mayHave(std::uint32_t hash) const {
+        const std::uint64_t bits = std::uint64_t{1} << hash % 64 | std::uint64_t{1} << (hash >> shift) % 64;
+        return !buckets.empty() && (filter[hash / 64 & (filter.size() - 1)] & bits) == bits;
+    }
+    /// The symbol's hash. Its lowest bit marks the end of a bucket.
+    [[nodiscard]] std::uint32_t chainAt(std::uint32_t symbol) const {
+        return buckets.data()[buckets.size() + symbol - firstSymbol];
+    }
+
+    std::uint32_t firstSymbol;
+    std::uint32_t shift;
+    std::span<const std::uint64_t> filter;
+    std::span<const std::uint32_t> buckets;
+};
+
+} // namespace
+
+const ElfW(Phdr) * LoadedModule::segmentAt(Word address, ElfW(Word) type) const {
+    const auto found = std::ranges::find_if(segments, [&](const ElfW(Phdr) & segment) {
+        return segment.p_type == type && std::uint64_t(address - base) - segment.p_vaddr < segment.p_memsz;
+    });
+    return found != segments.end() ? &*found : nullptr;
+}
+
+void forEachModule(Call<const LoadedModule&> visit) {
+    dl_iterate_phdr(
+        [](dl_phdr_info* module, std::size_t, void* given) {
+            const LoadedModule one{
+                module->dlpi_name, Word(module->dlpi_addr), {module->dlpi_phdr, module->dlpi_phnum}};
+            return (*static_cast<Call<const LoadedModule&>*>(given))(one) < 0 ? 1 : 0;
+        },
+        &visit);
+}
+
+LoadedModule moduleAt(Word address) {
+    LoadedModule found;
+    forEachModule([&](const LoadedModule& module) {
+        if (module.segmentAt(address) == nullptr) {
+            return 0;
+        }
+        found = module;
+        return -1;
+    });
+    return found;
+}
+
+DynamicModule::DynamicModule(const LoadedModule& module) : m_module(module) {
+    const auto segment = std::ranges::find(module.segments, ElfW(Word){PT_DYNAMIC}, &ElfW(Phdr)::p_type);
+    if (segment == module.segments.end()) {
+        return;
+    }
+    Word entries[DT_JMPREL + 1] = {};
+    Word gnuHash = 0;
+    std::size_t relative = 0; // they come first, and name no symbol
+    for (const auto* entry = fromWord<const ElfW(Dyn)*>(module.base + Word(segment->p_vaddr));
+         entry->d_tag != DT_NULL; ++entry) {
+        if (std::size_t(entry->d_tag) < std::size(entries)) {
+            entries[entry->d_tag] = Word(entry->d_un.d_val);
+        }
+        gnuHash = entry->d_tag == DT_GNU_HASH ? Word(entry->d_un.d_val) : gnuHash;
+        relative = entry->d_tag == DT_RELACOUNT ? entry->d_un.d_val : relative;
+    }
+    // glibc has relocated the addresses in a writable dynamic section.
+    const auto address = [&](Word value) {
+        return value != 0 && value < module.base ? value + module.base : value;
+    };
+    const auto table = [&](int start, int bytes) {
+        return std::span(fromWord<const ElfW(Rela)*>(address(entries[start])),
+                         std::size_t(entries[bytes]) / sizeof(ElfW(Rela)));
+    };
+    m_symbols = fromWord<Symbol*>(address(entries[DT_SYMTAB]));
+    m_strings = fromWord<const char*>(address(entries[DT_STRTAB]));
+    m_gnuHash = fromWord<const std::uint32_t*>(address(gnuHash));
+    m_oldHash = fromWord<const std::uint32_t*>(address(entries[DT_HASH]));
+    const auto data = table(DT_RELA, DT_RELASZ);
+    m_relocations[0] = data.subspan(std::min(relative, data.size()));
+    m_relocations[1] = table(DT_JMPREL, DT_PLTRELSZ);
+}
+
+const Symbol* DynamicModule::definitionAt(std::uint32_t index, const SymbolName& name) const {
+    const Symbol& symbol = m_symbols[index];
+    return symbol.st_shndx != SHN_UNDEF && ELF64_ST_BIND(symbol.st_info) != STB_LOCAL &&
+                   nameOf(symbol) == name.text
+               ? &symbol
+               : nullptr;
+}
+
+const Symbol* DynamicModule::find(const SymbolName& name) const {
+    if (m_gnuHash == nullptr) {
+        return findByOldHash(name);
+    }
+    const GnuHashTable table(m_gnuHash);
+    std::uint32_t index = table.mayHave(name.hash) ? table.buckets[name.hash % table.buckets.size()] : 0;
+    for (; index != 0; index = (table.chainAt(index) & 1) != 0 ? 0 : index + 1) {
+        if (const Symbol* symbol =
+                (table.chainAt(index) ^ name.hash) <= 1 ? definitionAt(index, name) : nullptr) {
+            return symbol;
+        }
+    }
+    return nullptr;
+}
+
+/// DT_HASH has the numbers of buckets and symbols, the first symbol of each bucket, and each one's successor.
+const Symbol* DynamicModule::findByOldHash(const SymbolName& name) const {
+    if (m_oldHash == nullptr || m_oldHash[0] == 0) {
+        return nullptr;
+    }
+    std::uint32_t hash = 0;
+    for (const char c : name.text) {
+        hash = hash * 16 + static_cast<unsigned char>(c);
+        hash = (hash ^ (hash >> 24 & 0xf0)) & 0x0fff'ffff;
+    }
+    const std::uint32_t* successors = m_oldHash + 2 + m_oldHash[0];
+    for (std::uint32_t index = m_oldHash[2 + hash % m_oldHash[0]]; index != 0; index = successors[index]) {
+        if (const Symbol* symbol = definitionAt(index, name)) {
+            return symbol;
+        }
+    }
+    return nullptr;
+}
+
+std::span<Symbol> DynamicModule::symbols() const {
+    if (m_gnuHash == nullptr) {
+        return {m_symbols, m_oldHash != nullptr ? m_oldHash[1] : 0};
+    }
+    const GnuHashTable table(m_gnuHash);
+    std::uint32_t last = table.buckets.empty() ? 0 : std::ranges::max(table.buckets);
+    if (last == 0) {
+        return {};
+    }
+    while ((table.chainAt(last) & 1) == 0) {
+        ++last;
+    }
+    return {m_symbols + table.firstSymbol, m_symbols + last + 1};
+}
+
+void DynamicModule::changeImports(Call<const Symbol&, Word> change) const {
+    for (const auto relocations : m_relocations) {
+        for (const ElfW(Rela) & relocation : relocations) {
+            if (!machine::storesAddress(ELF64_R_TYPE(relocation.r_info)) || relocation.r_addend != 0) {
+                continue;
+            }
+            const Word slot = m_module.base + Word(relocation.r_offset);
+            const Word before = *fromWord<const Word*>(slot);
+            if (const Word after = change(m_symbols[ELF64_R_SYM(relocation.r_info)], before);
+                after != before) {
+                storeImport(slot, after);
+            }
+        }
+    }
+}
+
+void DynamicModule::storeImport(Word slot, Word value) const {
+    constexpr Word kPage = AddressRange::kPage;
+    const ElfW(Phdr)* segment = m_module.segmentAt(slot);
+    if (segment == nullptr || (segment->p_flags & PF_W) == 0) {
+        return;
+    }
+    // The loader has protected the pages that end in this segment.
+    const Word page = slot / kPage * kPage;
+    const bool sealed = m_module.segmentAt(page + kPage - 1, PT_GNU_RELRO) != nullptr;
+    if (!sealed || kernel(SYS_mprotect, page, kPage, PROT_READ | PROT_WRITE) == 0) {
+        *fromWord<Word*>(slot) = value;
+    }
+    if (sealed) {
+        kernel(SYS_mprotect, page, kPage, PROT_READ);
+    }
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,17 @@
+#include "tracelib/preload/base/interpose.h"
+
+asm(".hidden __start_stopline_next\n.hidden __stop_stopline_next");
+
+namespace stopline::preload {
+
+extern NextFunction firstNextFunction[] asm("__start_stopline_next");
+extern NextFunction endOfNextFunctions[] asm("__stop_stopline_next");
+
+void resolveNextFunctions() {
+    for (NextFunction* entry = firstNextFunction; entry != endOfNextFunctions; ++entry) {
+        findNext(entry->address, entry->name);
+    }
+    dlerror(); // an older libc lacks some of them
+}
+
+} // namespace stopline::preload

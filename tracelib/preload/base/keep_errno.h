@@ -1,0 +1,19 @@
+#pragma once
+
+#include <cerrno>
+
+namespace stopline::preload {
+
+/// Keeps errno across the library's own work.
+class KeepErrno {
+  public:
+    KeepErrno() = default;
+    ~KeepErrno() { errno = m_saved; }
+    KeepErrno(const KeepErrno&) = delete;
+    KeepErrno& operator=(const KeepErrno&) = delete;
+
+  private:
+    int m_saved = errno;
+};
+
+} // namespace stopline::preload

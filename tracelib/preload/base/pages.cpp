@@ -1,0 +1,79 @@
+#include "tracelib/preload/base/pages.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <cstring>
+#include <fcntl.h>
+#include <span>
+#include <sys/mman.h>
+#include <sys/sysinfo.h>
+#include <utility>
+
+namespace stopline::preload {
+
+Word mapPagesNear(std::uint64_t address, std::uint64_t bytes) {
+    constexpr int kFlags = MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE;
+    // A mere hint is passed over if the gap has no room to align huge pages.
+    const long exact =
+        kernel(SYS_mmap, address, bytes, PROT_READ | PROT_WRITE, kFlags | MAP_FIXED_NOREPLACE, -1, 0);
+    return exact > 0 ? exact : toWord(mapAside(-1, bytes, PROT_READ | PROT_WRITE));
+}
+
+bool isMapped(AddressRange range) {
+    const AddressRange pages = range.wholePages();
+    return kernel(SYS_msync, pages.begin, pages.bytes, MS_ASYNC) == 0;
+}
+
+bool forEachMapping(Call<const MappedRange&, std::string_view> visit) {
+    const long maps = kernel(SYS_openat, AT_FDCWD, "/proc/self/maps", O_RDONLY | O_CLOEXEC);
+    char buffer[2048];
+    char line[640]; // "begin-end rwxs offset device inode path"
+    std::size_t used = 0;
+    bool wanted = true;
+    for (long size = 0; wanted && (size = kernel(SYS_read, maps, buffer, sizeof buffer)) > 0;) {
+        for (const char c : std::span(buffer, static_cast<std::size_t>(size))) {
+            if (c != '\n') {
+                line[used] = c;
+                used += used + 1 < sizeof line ? 1 : 0;
+                continue;
+            }
+            line[std::exchange(used, 0)] = '\0';
+            char* rest = nullptr;
+            const std::uint64_t begin = std::strtoull(line, &rest, 16);
+            const std::uint64_t end = std::strtoull(rest + 1, &rest, 16);
+            const char* path = std::strchr(rest, '/');
+            wanted = wanted && visit({{begin, end - begin}, rest[2] == 'w', rest[4] == 's'},
+                                     path != nullptr ? path : "") >= 0;
+        }
+    }
+    kernel(SYS_close, maps);
+    return maps >= 0;
+}
+
+MappedRange mappingOf(std::uint64_t address) {
+    MappedRange found;
+    forEachMapping([&](const MappedRange& mapping, std::string_view) {
+        if (address - mapping.range.begin < mapping.range.bytes) {
+            found = mapping;
+        }
+        return mapping.range.end() > address ? -1 : 0;
+    });
+    return found;
+}
+
+bool UntouchedPages::contains(std::uint64_t address) {
+    constexpr std::uint64_t kPage = AddressRange::kPage;
+    if (address - m_known.begin >= m_known.bytes) {
+        m_known.begin = address / kPage * kPage;
+        m_known.bytes = std::min(m_end - m_known.begin, sizeof m_resident * kPage);
+        struct sysinfo host {};
+        // A page in swap space is not resident either.
+        if (kernel(SYS_mincore, m_known.begin, m_known.bytes, m_resident) != 0 ||
+            kernel(SYS_sysinfo, &host) != 0 || host.freeswap != host.totalswap) {
+            std::ranges::fill(m_resident, 1);
+        }
+    }
+    return (m_resident[(address - m_known.begin) / kPage] & 1) == 0;
+}
+
+} // namespace stopline::preload

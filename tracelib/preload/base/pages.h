@@ -1,0 +1,53 @@
+// Questions to the kernel about this process's address space.
+#pragma once
+
+#include "tracelib/preload/base/function_ref.h"
+#include "tracelib/preload/base/kernel.h"
+
+#include <string_view>
+
+namespace stopline::preload {
+
+struct AddressRange {
+    static constexpr std::uint64_t kPage = machine::kPageBytes;
+
+    std::uint64_t begin = 0;
+    std::uint64_t bytes = 0;
+
+    [[nodiscard]] std::uint64_t end() const { return begin + bytes; }
+    [[nodiscard]] AddressRange wholePages() const {
+        const std::uint64_t first = begin / kPage * kPage;
+        return {first, (end() - first + kPage - 1) / kPage * kPage};
+    }
+};
+
+/// Private zeroed pages, at `address` if that range is free. 0 without memory.
+Word mapPagesNear(std::uint64_t address, std::uint64_t bytes);
+[[nodiscard]] bool isMapped(AddressRange range);
+
+struct MappedRange {
+    AddressRange range;
+    bool writable = false;
+    bool shared = false;
+};
+/// Visits the mappings in ascending order, each with the start of its path, until a visit fails. False if
+/// the list cannot be read.
+bool forEachMapping(Call<const MappedRange&, std::string_view> visit);
+/// Its range is empty if the address is in no mapping.
+[[nodiscard]] MappedRange mappingOf(std::uint64_t address);
+
+/// Finds the pages of a range that no process has touched. Reading such a page of shared memory would
+/// allocate it, and on the wrong NUMA node.
+class UntouchedPages {
+  public:
+    explicit UntouchedPages(AddressRange range) : m_end(range.wholePages().end()) {}
+    /// Fastest for rising addresses.
+    bool contains(std::uint64_t address);
+
+  private:
+    std::uint64_t m_end;
+    AddressRange m_known;
+    unsigned char m_resident[1024] = {};
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,135 @@
+// The allocation functions. The program's own calls jump on to its allocator.
+#include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/library_heap.h"
+#include "tracelib/preload/base/mpi_names.h"
+#include "tracelib/preload/logs/values/values.h"
+#include "tracelib/preload/rank/process/rank.h"
+
+#include <algorithm>
+#include <bit>
+#include <cstdlib>
+#include <cstring>
+#include <malloc.h>
+#include <pthread.h>
+
+using namespace stopline::preload;
+
+namespace {
+
+/// Null if the next allocator has to serve the request.
+inline void* fromLibraryHeap(std::size_t bytes, std::size_t alignment = LibraryHeap::kAlignment,
+                             bool zeroed = false) {
+    return libraryHeap.serves() && std::has_single_bit(alignment)
+               ? libraryHeap.allocate(bytes, alignment, zeroed)
+               : nullptr;
+}
+
+/// The dlsym that finds the next allocator may call calloc and free, and copes if they do nothing.
+__thread volatile bool findsAllocator __attribute__((tls_model("initial-exec")));
+
+struct ThreadStart {
+    void* (*function)(void*);
+    void* argument;
+};
+
+void* startLibraryThread(void* given) {
+    const ThreadStart start = *static_cast<ThreadStart*>(given);
+    thread.inLibrary = true;
+    free(given);
+    return start.function(start.argument);
+}
+
+} // namespace
+
+/// The blocks of MPI's threads are freed in MPI calls. libc would hand them to the program next.
+STOPLINE_EXPORT int pthread_create(pthread_t* id, const pthread_attr_t* attributes, void* (*function)(void*),
+                                   void* argument) noexcept {
+    const bool isMpis = thread.inLibrary &&
+                        (rank.phase == Phase::Starting || !isProgramCode(reinterpret_cast<void*>(function)));
+    auto* start = isMpis ? static_cast<ThreadStart*>(malloc(sizeof(ThreadStart))) : nullptr;
+    if (start == nullptr) {
+        return STOPLINE_NEXT(pthread_create)(id, attributes, function, argument);
+    }
+    *start = {function, argument};
+    const int error = STOPLINE_NEXT(pthread_create)(id, attributes, startLibraryThread, start);
+    if (error != 0) {
+        free(start);
+    }
+    return error;
+}
+
+STOPLINE_EXPORT void* malloc(std::size_t bytes) noexcept {
+    void* memory = fromLibraryHeap(bytes);
+    return memory != nullptr ? memory : STOPLINE_NEXT(malloc)(bytes);
+}
+
+STOPLINE_EXPORT void* calloc(std::size_t count, std::size_t size) noexcept {
+    std::size_t bytes = 0;
+    void* memory = __builtin_mul_overflow(count, size, &bytes)
+                       ? nullptr
+                       : fromLibraryHeap(bytes, LibraryHeap::kAlignment, true);
+    if (memory != nullptr || findsAllocator) {
+        return memory;
+    }
+    findsAllocator = true;
+    const auto next = STOPLINE_NEXT(calloc);
+    findsAllocator = false;
+    return next(count, size);
+}
+
+STOPLINE_EXPORT void free(void* pointer) noexcept {
+    if (libraryHeap.owns(pointer)) {
+        libraryHeap.release(pointer);
+    } else if (!findsAllocator) {
+        findsAllocator = true;
+        const auto next = STOPLINE_NEXT(free);
+        findsAllocator = false;
+        next(pointer);
+    }
+}
+
+/// A block stays in its heap.
+STOPLINE_EXPORT void* realloc(void* pointer, std::size_t bytes) noexcept {
+    if (!libraryHeap.owns(pointer)) {
+        void* memory = pointer == nullptr ? fromLibraryHeap(bytes) : nullptr;
+        return memory != nullptr ? memory : STOPLINE_NEXT(realloc)(pointer, bytes);
+    }
+    const std::size_t usable = LibraryHeap::usableSize(pointer);
+    if (bytes <= usable && bytes > usable / 4) {
+        return pointer;
+    }
+    void* memory = nullptr;
+    if (bytes != 0) {
+        const LibraryScope scope;
+        memory = malloc(bytes);
+        if (memory == nullptr) {
+            return nullptr;
+        }
+        std::memcpy(memory, pointer, std::min(bytes, usable));
+    }
+    libraryHeap.release(pointer);
+    return memory;
+}
+
+STOPLINE_EXPORT int posix_memalign(void** result, std::size_t alignment, std::size_t bytes) noexcept {
+    if (void* memory = alignment >= sizeof(void*) ? fromLibraryHeap(bytes, alignment) : nullptr) {
+        *result = memory;
+        return 0;
+    }
+    return STOPLINE_NEXT(posix_memalign)(result, alignment, bytes);
+}
+
+STOPLINE_EXPORT void* aligned_alloc(std::size_t alignment, std::size_t bytes) noexcept {
+    void* memory = fromLibraryHeap(bytes, alignment);
+    return memory != nullptr ? memory : STOPLINE_NEXT(aligned_alloc)(alignment, bytes);
+}
+
+STOPLINE_EXPORT void* memalign(std::size_t alignment, std::size_t bytes) noexcept {
+    void* memory = fromLibraryHeap(bytes, alignment);
+    return memory != nullptr ? memory : STOPLINE_NEXT(memalign)(alignment, bytes);
+}
+
+STOPLINE_EXPORT std::size_t malloc_usable_size(void* pointer) noexcept {
+    return libraryHeap.owns(pointer) ? LibraryHeap::usableSize(pointer)
+                                     : STOPLINE_NEXT(malloc_usable_size)(pointer);
+}

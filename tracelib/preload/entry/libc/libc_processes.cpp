@@ -1,0 +1,109 @@
+// Child processes. A replay starts none: their ids, output and exit codes come from the log.
+#include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/library_heap.h"
+#include "tracelib/preload/entry/libc/programs.h"
+#include "tracelib/preload/entry/stages/replay_layer.h"
+#include "tracelib/preload/features/inputs/input_call.h"
+
+#include <cstdlib>
+#include <spawn.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+using namespace stopline::preload;
+
+namespace {
+
+int startProgram(const char* function, const char* command, pid_t* child, Call<> call) {
+    InputCall input(function);
+    const LibraryScope scope;
+    return static_cast<int>(input.named(command).changes().run(call, Filled::object(child)));
+}
+
+/// posix_spawn returns its error instead of setting errno.
+long spawnInView(const char* path, files::Search search, Call<const char*> spawn) {
+    const long result = files::withProgram(path, search, spawn);
+    return result < 0 ? errno : result;
+}
+
+} // namespace
+
+STOPLINE_EXPORT int system(const char* command) {
+    return startProgram("system", command, nullptr, [&] { return STOPLINE_NEXT(system)(command); });
+}
+
+STOPLINE_EXPORT int posix_spawn(pid_t* child, const char* path, const posix_spawn_file_actions_t* actions,
+                                const posix_spawnattr_t* attributes, char* const* arguments,
+                                char* const* environment) {
+    return startProgram("posix_spawn", path, child, [&] {
+        return spawnInView(path, files::Search::No, [&](const char* used) {
+            return STOPLINE_NEXT(posix_spawn)(child, used, actions, attributes, arguments, environment);
+        });
+    });
+}
+
+STOPLINE_EXPORT int posix_spawnp(pid_t* child, const char* file, const posix_spawn_file_actions_t* actions,
+                                 const posix_spawnattr_t* attributes, char* const* arguments,
+                                 char* const* environment) {
+    return startProgram("posix_spawnp", file, child, [&] {
+        return spawnInView(file, files::Search::Yes, [&](const char* used) {
+            return STOPLINE_NEXT(posix_spawnp)(child, used, actions, attributes, arguments, environment);
+        });
+    });
+}
+
+STOPLINE_EXPORT pid_t fork() noexcept {
+    return static_cast<pid_t>(InputCall("fork").run([] { return STOPLINE_NEXT(fork)(); }));
+}
+
+STOPLINE_EXPORT pid_t wait4(pid_t child, int* status, int options, rusage* usage) noexcept {
+    InputCall input("wait");
+    const long result = input.of(child).sleeps().run(
+        [&] { return STOPLINE_NEXT(wait4)(child, status, options, usage); }, Filled::object(status));
+    input.exchange(usage, result > 0 && usage != nullptr ? sizeof *usage : 0);
+    return static_cast<pid_t>(result);
+}
+
+/// Before glibc 2.31 this can be cancelled, and wait4 cannot.
+STOPLINE_EXPORT pid_t waitpid(pid_t child, int* status, int options) {
+    return static_cast<pid_t>(InputCall("wait").of(child).sleeps().run(
+        [&] { return STOPLINE_NEXT(waitpid)(child, status, options); }, Filled::object(status)));
+}
+
+STOPLINE_EXPORT pid_t wait(int* status) {
+    return waitpid(-1, status, 0);
+}
+
+STOPLINE_EXPORT int waitid(idtype_t type, id_t id, siginfo_t* info, int options) {
+    return static_cast<int>(InputCall("waitid").of(id).sleeps().run(
+        [&] { return STOPLINE_NEXT(waitid)(type, id, info, options); }, Filled::object(info)));
+}
+
+STOPLINE_EXPORT int kill(pid_t process, int number) noexcept {
+    InputCall input("kill");
+    if (process == rank.pid) {
+        input.deactivate(); // a replay has to run its handler
+    }
+    // A logged id may belong to another process by now.
+    const bool discarded = input.active() && rank.replays();
+    return static_cast<int>(
+        input.of(number).run([&] { return discarded ? 0 : STOPLINE_NEXT(kill)(process, number); }));
+}
+
+// The child of vfork shares the thread's variables, where inInput keeps its calls out of the log.
+
+/// Returns the result of a replayed call, or 0 if the call has to be made.
+extern "C" __attribute__((used)) long stoplineBeforeVfork() {
+    const long child = rank.replays() ? InputCall("vfork").run([] { return 0; }) : 0;
+    thread.inInput = child == 0;
+    return child;
+}
+
+/// In the parent. `result` is that of the system call.
+extern "C" __attribute__((used)) long stoplineAfterVfork(long result) {
+    thread.inInput = false;
+    errno = result < 0 ? static_cast<int>(-result) : errno;
+    result = result < 0 ? -1 : result;
+    return rank.replays() ? result : InputCall("vfork").run([result] { return result; });
+}

@@ -1,0 +1,65 @@
+// libc functions in which helper threads sleep. See ProgramThreads::sleepIn().
+#include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/entry/stages/replay_layer.h"
+
+#include <sys/epoll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+using namespace stopline::preload;
+
+namespace {
+
+template <typename Function, typename... Arguments>
+auto asleep(Function function, Arguments... arguments) {
+    return static_cast<decltype(function(arguments...))>(
+        rank.programThreads.repeatableSleep([&] { return function(arguments...); }));
+}
+
+} // namespace
+
+STOPLINE_EXPORT int nanosleep(const timespec* time, timespec* left) {
+    return asleep(STOPLINE_NEXT(nanosleep), time, left);
+}
+
+#ifndef STOPLINE_DIALECT_OPENMPI // init_openmpi.cpp has one that calls nanosleep
+STOPLINE_EXPORT int usleep(useconds_t microseconds) {
+    return asleep(STOPLINE_NEXT(usleep), microseconds);
+}
+#endif
+
+STOPLINE_EXPORT unsigned sleep(unsigned seconds) {
+    return asleep(STOPLINE_NEXT(sleep), seconds);
+}
+
+STOPLINE_EXPORT int pause() {
+    return asleep(STOPLINE_NEXT(pause));
+}
+
+STOPLINE_EXPORT int sigsuspend(const sigset_t* mask) {
+    return asleep(STOPLINE_NEXT(sigsuspend), mask);
+}
+
+STOPLINE_EXPORT int sigwait(const sigset_t* signals, int* number) {
+    return asleep(STOPLINE_NEXT(sigwait), signals, number);
+}
+
+STOPLINE_EXPORT int sigwaitinfo(const sigset_t* signals, siginfo_t* info) {
+    return asleep(STOPLINE_NEXT(sigwaitinfo), signals, info);
+}
+
+STOPLINE_EXPORT int sigtimedwait(const sigset_t* signals, siginfo_t* info, const timespec* timeout) {
+    return asleep(STOPLINE_NEXT(sigtimedwait), signals, info, timeout);
+}
+
+STOPLINE_EXPORT int epoll_wait(int fd, epoll_event* events, int count, int timeout) {
+    return asleep(STOPLINE_NEXT(epoll_wait), fd, events, count, timeout);
+}
+
+STOPLINE_EXPORT int epoll_pwait(int fd, epoll_event* events, int count, int timeout, const sigset_t* mask) {
+    return asleep(STOPLINE_NEXT(epoll_pwait), fd, events, count, timeout, mask);
+}
+
+STOPLINE_EXPORT ssize_t recvmsg(int fd, msghdr* message, int flags) {
+    return asleep(STOPLINE_NEXT(recvmsg), fd, message, flags);
+}

@@ -1,0 +1,33 @@
+#include "tracelib/preload/entry/libc/library_load.h"
+
+#include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/thread_state.h"
+#include "tracelib/preload/entry/stages/session.h"
+#include "tracelib/preload/features/files/own_writes.h"
+#include "tracelib/preload/features/files/view.h"
+#include "tracelib/preload/features/loader/exported_names.h"
+
+namespace stopline::preload {
+
+/// The only constructor. All state is constant-initialised, because other libraries' constructors call the
+/// entry points earlier.
+__attribute__((constructor)) static void load() {
+    exportedNames.start();
+    hookFileStreams();
+    resolveNextFunctions();
+    findNextMmap();
+    files::View::instance(); // the program may change its environment before its first file operation
+    const LibraryScope scope;
+    const KeepErrno keep;
+    findClocks();
+    findRandom();
+    findSystemCall();
+    startSession(); // takes the first checkpoint
+}
+
+__attribute__((destructor)) static void unload() {
+    endSession();
+    files::endAllWrites();
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,72 @@
+#include "tracelib/preload/entry/stages/fatal_end.h"
+
+#include "tracelib/preload/features/checks/checks.h"
+#include "tracelib/preload/features/trace/frame.h"
+#include "tracelib/preload/logs/values/values.h"
+
+#include <unistd.h>
+
+namespace stopline::preload {
+
+using trace::ErrorClass;
+using trace::ValueKind;
+
+namespace {
+
+template <typename Low, typename High>
+void notePair(ValueKind kind, Low low, High high) {
+    noteValue(kind, static_cast<std::int64_t>(
+                        bothOf(static_cast<std::int32_t>(low), static_cast<std::int32_t>(high))));
+}
+
+/// Returns the error class; for MPI_ERR_IN_STATUS, that of the request that failed.
+ErrorClass noteFailedCall(ErrorClass error) {
+    const PendingResult* pending = PendingResult::current;
+    notePair(ValueKind::FatalCall, thread.ordinal,
+             pending != nullptr ? static_cast<int>(pending->function()) : -1);
+    if (pending == nullptr || (!hasReceived(error) && error != ErrorClass::InStatus)) {
+        return error; // MPI has not filled in any status
+    }
+    const RankLock lock;
+    DetailsView d;
+    pending->describe(d, MPI_ERR_TRUNCATE);
+    notePair(ValueKind::FatalStatus, d.status.source, d.status.tag);
+    for (const Completion& completion : std::span(d.completions, d.completionCount)) {
+        notePair(ValueKind::FatalRequest, completion.request.back, completion.index);
+        notePair(ValueKind::FatalStatus, completion.status.source, completion.status.tag);
+        if (error == ErrorClass::InStatus && completion.error != ErrorClass::Success) {
+            error = completion.error;
+        }
+    }
+    return error;
+}
+
+/// Writes ValueKind::Fatal and the items before it.
+void noteFatalEnd(trace::StopReason reason, std::int32_t code) {
+    static constinit std::atomic<bool> noted{false};
+    if (!valueLog.noting || valueLog.busy || noted.exchange(true)) {
+        return;
+    }
+    valueLog.busy = true;
+    if (reason == trace::StopReason::MpiError && thread.depth != 0) {
+        code = static_cast<std::int32_t>(noteFailedCall(static_cast<ErrorClass>(code)));
+    }
+    notePair(ValueKind::Fatal, code, reason);
+    valueLog.busy = false;
+}
+
+} // namespace
+
+void stopBeforeEnd(trace::StopReason reason, std::int32_t code) {
+    if (thread.stoppedForEnd || rank.header == nullptr || !rank.owner || getpid() != rank.pid) {
+        return;
+    }
+    thread.stoppedForEnd = true;
+    noteFatalEnd(reason, code);
+    if (rankChecker != nullptr) {
+        noteEndStack();
+    }
+    stopForDebugger(reason, code);
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,40 @@
+// Records why a rank is about to end. A call that fails fatally never returns, so its wrapper records no end
+// event.
+#pragma once
+
+#include "tracelib/preload/rank/process/rank.h"
+
+namespace stopline::preload {
+
+/// While it exists, a fatal error of this thread's call also records the messages that the call has matched.
+class PendingResult {
+  public:
+    /// `fill(DetailsView&, int code)` adds the status or the completions. It must outlive this object.
+    template <typename Fill>
+    PendingResult(FunctionId function, const Fill& fill)
+        : m_function(function), m_fill(&fill), m_invoke([](const void* target, DetailsView& d, int code) {
+              (*static_cast<const Fill*>(target))(d, code);
+          }) {
+        current = this;
+    }
+    ~PendingResult() { current = nullptr; }
+    PendingResult(const PendingResult&) = delete;
+    PendingResult& operator=(const PendingResult&) = delete;
+
+    [[nodiscard]] FunctionId function() const { return m_function; }
+    void describe(DetailsView& d, int code) const { m_invoke(m_fill, d, code); }
+
+    [[gnu::tls_model("initial-exec")]] static inline constinit thread_local const PendingResult* current =
+        nullptr;
+
+  private:
+    FunctionId m_function;
+    const void* m_fill;
+    void (*m_invoke)(const void*, DetailsView&, int);
+};
+
+/// Stops before something that would end the rank, if a debugger is there. Once for each reason to end.
+/// `code` is as MappingHeader::stopCode.
+void stopBeforeEnd(trace::StopReason reason, std::int32_t code);
+
+} // namespace stopline::preload

@@ -1,0 +1,451 @@
+#include "tracelib/preload/entry/stages/replay_layer.h"
+
+#include "tracelib/preload/base/library_heap.h"
+#include "tracelib/preload/features/faults/library_fault.h"
+#include "tracelib/preload/features/inputs/input_call.h"
+#include "tracelib/preload/features/python/python_rank.h"
+#include "tracelib/preload/features/sent/sent.h"
+#include "tracelib/preload/features/watch/memory_watcher.h"
+#include "tracelib/preload/logs/data/probe.h"
+#include "tracelib/preload/logs/values/values.h"
+#include "tracelib/preload/rank/process/library_work.h"
+#include "tracelib/preload/rank/process/signals.h"
+
+#include <cstdio>
+#include <cstdlib>
+#include <fcntl.h>
+
+namespace stopline::preload {
+
+using trace::CheckpointKind;
+using trace::DataLimit;
+using trace::PastEnd;
+
+constinit ReplayLayer replayLayer{};
+
+namespace {
+
+/// Checkpoints forced by calls that cannot be replayed, between two periodic ones.
+constexpr unsigned kMostGapCheckpoints = 8;
+
+} // namespace
+
+void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
+    std::int32_t descriptor = 0;
+    std::memcpy(&descriptor, reinterpret_cast<const std::byte*>(rank.header) + trace::kDataDescriptorOffset,
+                sizeof descriptor);
+    const int file = descriptor > 0 ? openFile(descriptor, O_RDWR) : -1;
+    if (file < 0) {
+        return;
+    }
+    m_control = static_cast<trace::DataControl*>(mapAside(file, sizeof *m_control, PROT_READ | PROT_WRITE));
+    kernel(SYS_close, file);
+    if (m_control == nullptr || m_control->version != trace::kDataLogVersion) {
+        return;
+    }
+    rank.dataControl = m_control;
+    dataLog.owner = &thread;
+    if (m_control->claimed.exchange(1) != 0 && m_control->alone == 0) {
+        m_control->limit.store(DataLimit::Exec);
+        return;
+    }
+    if (m_control->alone != 0) {
+        startReplay(m_control->replay);
+        startWatching();
+    } else {
+        dataLog.logger.open(*m_control, dataLog.state);
+        rank.logMode = LogMode::Log;
+    }
+    InputCall::enable();
+    rank.handlers.start();
+    if (m_control->interval != 0) {
+        rank.signals.reserve(trace::kCheckpointSignal, onSignal, true);
+        setInCall(true);
+        checkpoint(CheckpointKind::AtEvent);
+        leaveCall();
+    }
+}
+
+void ReplayLayer::setInCall(bool inCall) {
+    // The checkpoint signal can come between any two instructions, and dataLog.inCall keeps it from switching
+    // modes.
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    dataLog.inCall.store(true, std::memory_order_relaxed);
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    (rank.replays() ? m_replay->inCall : m_control->inCall).store(inCall ? 1 : 0, std::memory_order_relaxed);
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    dataLog.inCall.store(inCall, std::memory_order_relaxed);
+}
+
+/// Local calls of other threads go to MPI, whose state a checkpoint has.
+void ReplayLayer::calledByOtherThread(Events events) {
+    if (events != Events::None && rank.replays()) {
+        dataLog.replayer.end(PastEnd::Failed, "calls MPI from several threads");
+    } else if (events != Events::None) {
+        dataLog.logger.end(DataLimit::Threads);
+    }
+}
+
+bool ReplayLayer::concernsAbort() {
+    if (&thread == dataLog.owner) {
+        return concerns(Events::Call);
+    }
+    if (rank.replays()) { // the main thread may have made further calls before the live worker came here
+        for (const timespec pause{0, 1'000'000}; m_replay->calls.load() < m_replay->end.calls;) {
+            kernel(SYS_nanosleep, &pause, 0);
+        }
+        if (!isProbe()) {
+            rank.header->eventCount.store(dataLog.state.event + 1);
+            holdIfWanted(dataLog.state.event + 1);
+        }
+        dataLog.replayer.end(PastEnd::Present, "calls MPI_Abort");
+    }
+    return false;
+}
+
+void ReplayLayer::checkAssignments(bool runs) {
+    const auto* next = m_assignments.next(m_control->assignments);
+    if (next == nullptr || dataLog.state.position.calls < next->calls) [[likely]] {
+        return;
+    }
+    const bool passed = dataLog.state.position.calls > next->calls;
+    if (passed && !isProbe()) {
+        m_replay->calls.store(next->calls); // as if it had failed in that call
+        dataLog.replayer.end(PastEnd::Gap, "has no checkpoint after your assignment");
+    }
+    m_replay->nearAssignment.store(1);
+    if (runs && (passed || !next->inCall)) {
+        dataLog.replayer.noteDifference("%s", trace::kLacksAssignment);
+    }
+}
+
+void ReplayLayer::leaveCall() {
+    if (isLive() && m_assignments.publish(m_control->assignments, {dataLog.state.position.calls - 1, true}))
+        [[unlikely]] {
+        checkpoint(dataLog.state.event != m_eventAtEntry && !dataLog.state.pollOpen
+                       ? CheckpointKind::AtEvent
+                       : CheckpointKind::AfterLocalCall);
+    }
+    if (rank.replays()) {
+        dataLog.replayer.awaitLog();
+    }
+    setInCall(false);
+    if (isProbe() && m_replay->probe.afterCalls == dataLog.state.position.calls) [[unlikely]] {
+        trapProbe(m_replay->probe, trace::ProbeTrap::AfterCall);
+    }
+    if (rank.replays()) {
+        checkAssignments(true);
+    }
+    if (memoryWatcher != nullptr) [[unlikely]] {
+        watchedCallEnds(m_call.words, dataLog.state.event);
+    }
+}
+
+void ReplayLayer::enterCall(const LoggedCall* call) {
+    if (memoryWatcher != nullptr) [[unlikely]] {
+        watchedCallBegins();
+    }
+    if (isProbe() && m_replay->probe.beforeCall == dataLog.state.position.calls + 1) [[unlikely]] {
+        m_replay->probe.call =
+            call != nullptr ? describeForProbe(*call, dataLog.state, m_mpiIsReady) : trace::CallFacts{};
+        trapProbe(m_replay->probe, trace::ProbeTrap::BeforeCall);
+    }
+    setInCall(true);
+    if (!rank.replays() && dataLog.state.position.totalBytes() >
+                               m_control->logCeiling.load(std::memory_order_relaxed)) [[unlikely]] {
+        awaitShadow();
+    }
+    m_eventAtEntry = dataLog.state.event;
+    if (isLive() && m_assignments.publish(m_control->assignments, {dataLog.state.position.calls, false}))
+        [[unlikely]] {
+        checkpoint(CheckpointKind::BeforeCall);
+    }
+    if (rank.replays() && call != nullptr && call->events != Events::None && !dataLog.state.pollOpen) {
+        m_output.unbuffer();
+        m_output.compare(dataLog.replayer, dataLog.state.position.calls + 1);
+    }
+    if (isLive() && m_control->holdAtCall.load(std::memory_order_relaxed) == dataLog.state.position.calls + 1)
+        [[unlikely]] {
+        rank.header->threshold.store(dataLog.state.event);
+        holdIfWanted(dataLog.state.event);
+    }
+}
+
+bool ReplayLayer::beginCall() {
+    const LibraryWork work(trace::LibraryPart::DataLog, LibraryWork::Reads::Anything);
+    const int savedErrno = errno;
+    enterCall(&m_call);
+    const CallSpec& spec = *m_call.spec;
+    if (spec.limit != DataLimit::None) [[unlikely]] {
+        endDataLog(spec.limit);
+    }
+    if (m_call.events != Events::None && m_control->interval != 0 && checkpointIsDue()) [[unlikely]] {
+        m_gapCheckpoints = 0;
+        checkpoint(CheckpointKind::BeforeCall);
+    }
+    if (spec.action == Action::CreateKey) [[unlikely]] {
+        dataLog.callbacks.add(m_call);
+    }
+    const bool replayed = rank.replays();
+    if (replayed) {
+        replayCallbacks();
+        m_result = dataLog.replayer.perform(m_call);
+        leaveCall();
+    } else {
+        if (spec.action == Action::Init) [[unlikely]] {
+            rank.programThreads.beforeMpiInit();
+        }
+        dataLog.logger.before(m_call);
+    }
+    errno = savedErrno;
+    return replayed;
+}
+
+void ReplayLayer::end(Word result) {
+    const LibraryWork work(trace::LibraryPart::DataLog, result == MPI_SUCCESS ? LibraryWork::Reads::Accepted
+                                                                              : LibraryWork::Reads::Anything);
+    const int savedErrno = errno;
+    const bool replayable = dataLog.logger.after(m_call, result);
+    if (dataLog.logger.ended()) [[unlikely]] {
+        rank.logMode = LogMode::Off;
+        dataLog.logger.windows().close();
+    } else if (m_call.spec->action == Action::Init) [[unlikely]] {
+        rank.programThreads.afterMpiInit(*m_control);
+        m_mpiIsReady = true;
+        rank.forkSafety.afterMpiInit();
+        checkpoint(CheckpointKind::AtEvent);
+    } else if (!replayable && m_gapCheckpoints++ < kMostGapCheckpoints) [[unlikely]] {
+        checkpoint(m_call.spec->events == Events::None ? CheckpointKind::AfterLocalCall
+                                                       : CheckpointKind::AtEvent);
+    }
+    leaveCall();
+    errno = savedErrno;
+}
+
+void ReplayLayer::wrapCallbacks(void*& copy, void*& remove, void*& state) {
+    static constexpr auto kCopy = [](MPI_Comm object, int key, void* number, void* value, void* result,
+                                     int* flag) {
+        const Callback callback{std::uint32_t(toWord(number)), key, encodeHandle(toWord(object)),
+                                toWord(value)};
+        return replayLayer.callBack(callback, result, flag);
+    };
+    const auto onDelete = [](MPI_Comm object, int key, void* value, void* number) {
+        return kCopy(object, key, number, value, nullptr, nullptr);
+    };
+    dataLog.callbacks.wrap(copy, remove, state, kCopy, onDelete);
+}
+
+int ReplayLayer::callBack(Callback callback, void* copy, int* flag) {
+    if (m_callbacks == CallLogger::kMostNestedCallbacks) {
+        endDataLog(DataLimit::Function);
+    }
+    if (rank.logMode != LogMode::Log || dataLog.logger.ended() || !rank.owner || &thread != dataLog.owner ||
+        !dataLog.inCall) {
+        return dataLog.callbacks.invoke(callback, copy, flag);
+    }
+    dataLog.logger.beginCallback(m_call, callback, flag != nullptr, m_callbacks);
+    const int result = runCallback(callback, copy, flag);
+    dataLog.logger.endCallback(m_callbacks);
+    return result;
+}
+
+void ReplayLayer::replayCallbacks() {
+    while (const std::optional<Callback> callback = dataLog.replayer.nextCallback(m_call)) {
+        void* copy = nullptr;
+        int flag = 0;
+        const std::uint32_t traced = m_call.events != Events::None ? 1 : 0;
+        thread.depth += traced;
+        runCallback(*callback, static_cast<void*>(&copy),
+                    callback->copyBase != Callback::kDeletes ? &flag : nullptr);
+        thread.depth -= traced;
+    }
+}
+
+/// The parts of the interrupted call before and after the callback count as two calls.
+int ReplayLayer::runCallback(const Callback& callback, void* copy, int* flag) {
+    const LoggedCall interrupted = m_call;
+    ++m_callbacks;
+    leaveCall();
+    const int result = dataLog.callbacks.invoke(callback, copy, flag);
+    if (flag != nullptr && *flag != 0) {
+        dataLog.state.remember(callback.copyBase, toWord(*static_cast<void**>(copy)));
+    }
+    m_call = interrupted;
+    m_call.begun = true;
+    enterCall(&m_call);
+    --m_callbacks;
+    return result;
+}
+
+bool ReplayLayer::beginValue(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current) {
+    enterCall(nullptr);
+    if (!rank.replays()) {
+        return false;
+    }
+    m_result = dataLog.replayer.value(kind, buffer, current);
+    leaveCall();
+    return true;
+}
+
+void ReplayLayer::endValue(std::uint32_t kind, std::int64_t value, std::span<const std::byte> bytes) {
+    if (!dataLog.logger.ended()) {
+        dataLog.logger.value(kind, value, bytes);
+    }
+    leaveCall();
+}
+
+TimeNs ReplayLayer::now() const {
+    return rank.replays() ? m_replayOrigin + kernelTime(CLOCK_THREAD_CPUTIME_ID) : executionTime(clockNow());
+}
+
+/// The log would otherwise be discarded before the shadow has replayed it.
+void ReplayLayer::awaitShadow() const {
+    kernel(SYS_kill, m_control->agent, SIGCHLD);
+    for (const timespec pause{0, 500'000};
+         dataLog.state.position.totalBytes() > m_control->logCeiling.load();) {
+        kernel(SYS_nanosleep, &pause, 0);
+    }
+}
+
+bool ReplayLayer::checkpointIsDue() {
+    const auto isDue = [this] {
+        return m_schedule.isDue(*m_control, dataLog.state.event, dataLog.state.position.totalBytes(), now());
+    };
+    if (!rank.replays()) {
+        return dataLog.state.event > 0 && m_control->forkHazard.load() == trace::ForkHazard::None && isDue();
+    }
+    if (m_replay->laysCheckpoints != 0) {
+        return m_schedule.isDueBefore(m_replay->lastEvent, dataLog.state.event, now());
+    }
+    return (m_control->alone != 0 || m_replay->follows != 0) && !isProbe() && isDue();
+}
+
+void ReplayLayer::checkpoint(CheckpointKind kind) {
+    if (!ProgramSignals::hasHandler(trace::kCheckpointSignal, onSignal)) {
+        m_control->interval = 0; // also when the program has taken the signal over
+    }
+    // A past process could not return from a callback into MPI.
+    if (m_control->interval == 0 || (!rank.replays() && (dataLog.logger.ended() || m_callbacks != 0))) {
+        return;
+    }
+    if (isLive() && rank.gpu.forbidsFork()) {
+        // A shadow could not stand in either, because it would need the device.
+        m_control->refusal = DataLimit::Gpu;
+        endDataLog(DataLimit::Gpu);
+        m_control->interval = 0;
+        return;
+    }
+    const LibraryWork work(trace::LibraryPart::DataLog, LibraryWork::Reads::Accepted);
+    m_output.compare(dataLog.replayer, dataLog.state.position.calls + 1);
+    m_output.beforeCheckpoint(*m_control);
+    trace::CheckpointInfo info;
+    info.kind = kind;
+    info.replayed = !rank.replays() ? 0 : m_replay->follows != 0 ? trace::kStandsInForLive : 1;
+    info.inexact = dataLog.replayer.differs() ? 1 : 0;
+    info.event = dataLog.state.event;
+    info.stop = kind != CheckpointKind::AtStop ? 0
+                : isProbe()                    ? m_replay->probe.stop
+                                               : m_control->stop.load();
+    const std::uint32_t assigned = m_assignments.count();
+    const bool afterCall = kind == CheckpointKind::AtEvent || kind == CheckpointKind::AfterLocalCall;
+    const std::uint64_t segment = dataLog.state.position.calls - (afterCall ? 1 : 0);
+    if (isLive() &&
+        m_assignments.publish(m_control->assignments, {segment, kind != CheckpointKind::AtStop})) {
+        info.afterAssignment = kind != CheckpointKind::AtStop || m_assignments.count() != assigned ? 1 : 0;
+        if (kind != CheckpointKind::AtStop) {
+            info.stop = trace::assignmentStop(segment + 1);
+            m_assignments.checkpointTaken();
+        }
+    }
+    if (!rank.replays() && rank.forkSafety.hazard() != trace::ForkHazard::None) {
+        if (m_control->forkHazard.load() == trace::ForkHazard::None) {
+            m_control->logCeiling =
+                dataLog.state.position.totalBytes() + m_control->logStep; // until the shadow runs
+            m_control->forkHazard = rank.forkSafety.hazard();
+        }
+        return;
+    }
+    info.assignments = m_assignments.count();
+    info.position = dataLog.state.position;
+    info.time = now();
+    const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
+    trace::CheckpointSlot* own =
+        isProbe() && m_replay->probe.privateCheckpoint != 0 ? &m_replay->ownSlot : nullptr;
+    if (trace::PastControl* past = m_checkpointer.take(*m_control, info, isProbe(), own)) {
+        becomePast(*past, info);
+        return;
+    }
+    if (!rank.replays() && m_control->refusal.load() == DataLimit::None) {
+        dataLog.logger.windows().noteCheckpoint();
+    }
+    if (kind != CheckpointKind::AtStop) {
+        m_schedule.taken(info, now(), kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin);
+    }
+}
+
+void ReplayLayer::startReplay(trace::ReplayControl& control) {
+    rank.logMode = LogMode::Replay;
+    m_replay = &control;
+    libraryHeap.startReplay();
+    rank.phase =
+        dataLog.state.event == 0 ? Phase::Outside : Phase::Ending; // nothing may ask MPI for progress
+    sent.setOn(false);
+    valueLog.hashesSent = false;
+    valueLog.following.on = false;
+    rank.header->stagedFirst.store(0); // events are counted, but not staged
+    dataLog.replayer.open(*m_control, control, dataLog.state);
+}
+
+void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointInfo& info) {
+    rank.header = &past.header;
+    past.header.eventCount.store(dataLog.state.event);
+    past.header.pollOpen.store(dataLog.state.pollOpen ? 1 : 0);
+    startReplay(past.replay);
+    enterPythonPast(isProbe());
+    setInCall(true);
+    dataLog.replayer.awaitLog();
+    m_replayOrigin = info.time;
+    m_schedule.taken(info, info.time, 0);
+    // To show a stop exactly, the other threads must stay where they were until the user goes on.
+    const bool staysHere = past.header.threshold.load() <= dataLog.state.event;
+    const bool showsStop = staysHere && info.kind == CheckpointKind::AtStop;
+    if (const char* problem = m_checkpointer.resume(showsStop ? &past.replay.interactive : nullptr)) {
+        dataLog.replayer.end(PastEnd::Failed, "%s", problem);
+    }
+    m_output.start(*m_control, past.replay);
+    checkAssignments(info.kind == CheckpointKind::AtStop && !showsStop);
+    if (isProbe()) {
+        startProbe(past.replay.probe);
+    }
+    holdIfWanted(dataLog.state.event);
+}
+
+void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
+    if (info->si_code != SI_TKILL) {
+        rank.signals.forward(number, info, context);
+        return;
+    }
+    const LibraryScope scope;
+    const int savedErrno = errno;
+    ReplayLayer& self = replayLayer;
+    if (&thread != dataLog.owner) {
+        rank.programThreads.park();
+    } else if (self.concerns(Events::None) && (!thread.inInput || rank.replays())) {
+        const std::uint64_t shown = self.isProbe() ? self.m_replay->shownThread : 0;
+        self.setInCall(true);
+        self.checkpoint(CheckpointKind::AtStop);
+        self.setInCall(false);
+        rank.programThreads.yieldTo(fromWord<void*>(toWord(shown)));
+    }
+    rank.signals.unblockReserved(maskAfterHandler(context));
+    errno = savedErrno;
+}
+
+void ReplayLayer::beforeExit() {
+    // MPI's own exit handlers must not run in a past process: they would wait for threads that it lacks.
+    if (rank.replays() && m_control->alone == 0 && dataLog.replayer.atEndOfLog()) {
+        dataLog.replayer.end(PastEnd::Present, "exits");
+    }
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,203 @@
+#include "tracelib/preload/features/checkpoint/checkpointer.h"
+
+#include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/features/checkpoint/confinement.h"
+#include "tracelib/preload/features/files/past.h"
+#include "tracelib/preload/features/inputs/descriptors.h"
+#include "tracelib/preload/rank/process/rank.h"
+#include "tracelib/preload/rank/process/signals.h"
+
+#include <algorithm>
+#include <csignal>
+#include <cstdlib>
+#include <fcntl.h>
+#include <sched.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+
+namespace stopline::preload {
+
+using trace::CheckpointSlot;
+using trace::DataLimit;
+
+namespace {
+
+void dieWithAgent(long agent) {
+    kernel(SYS_prctl, PR_SET_PDEATHSIG, SIGKILL);
+    if (kernel(SYS_getppid) != agent) {
+        kernel(SYS_exit_group, 1);
+    }
+}
+
+/// The kernel kills checkpoints before the job when memory runs out, and a past process dumps no core.
+void becomeExpendable() {
+    const long file = kernel(SYS_openat, AT_FDCWD, "/proc/self/oom_score_adj", O_WRONLY);
+    kernel(SYS_write, file, "1000", 4);
+    kernel(SYS_close, file);
+    const rlimit noCore{0, 0};
+    kernel(SYS_prlimit64, 0, RLIMIT_CORE, &noCore, 0);
+}
+
+CheckpointSlot* claimSlot(trace::DataControl& control) {
+    for (CheckpointSlot& slot : control.slots) {
+        auto expected = CheckpointSlot::State::Free;
+        if (slot.state.compare_exchange_strong(expected, CheckpointSlot::State::Claimed)) {
+            return &slot;
+        }
+    }
+    return nullptr;
+}
+
+/// The agent ends an old checkpoint for each new one that exceeds a limit. Periodic ones wait for that.
+DataLimit exceededLimit(const trace::DataControl& control, const trace::CheckpointInfo& info) {
+    std::uint64_t bytes = 0;
+    std::uint64_t processes = 0;
+    for (const CheckpointSlot& slot : control.slots) {
+        if (info.kind == trace::CheckpointKind::BeforeCall &&
+            slot.state.load() != CheckpointSlot::State::Free &&
+            (slot.info.replayed == 0 || slot.info.kind != trace::CheckpointKind::AtStop)) {
+            bytes += slot.info.bytes;
+            ++processes;
+        }
+    }
+    return std::max(bytes, info.bytes) > control.memoryBytes.load()           ? DataLimit::Budget
+           : std::max<std::uint64_t>(processes, 1) > control.processes.load() ? DataLimit::Fork
+                                                                              : DataLimit::None;
+}
+
+} // namespace
+
+std::uint64_t Checkpointer::privateBytes() {
+    char text[128];
+    readText("/proc/self/statm", text, sizeof text);
+    char* rest = text + std::strcspn(text, " ");
+    const std::uint64_t resident = std::strtoull(rest, &rest, 10);
+    const std::uint64_t shared = std::strtoull(rest, nullptr, 10);
+    return (resident - std::min(shared, resident)) * machine::kPageBytes;
+}
+
+/// No atfork handler runs, and the program gets neither a child nor SIGCHLD. gdb sees an ordinary fork, so it
+/// removes its breakpoints from the copy.
+long Checkpointer::forkForAgent(long agent) {
+    if (kernel(SYS_getppid) == agent) {
+        return kernel(SYS_clone, CLONE_PARENT | SIGCHLD);
+    }
+    // A script has started the rank. The agent adopts orphans, so fork twice.
+    struct sigaction onChild {};
+    sigaction(SIGCHLD, nullptr, &onChild);
+    if (onChild.sa_handler != SIG_DFL) {
+        return -EPERM;
+    }
+    const long middle = kernel(SYS_clone, SIGCHLD);
+    if (middle != 0) {
+        int status = 1;
+        while (middle > 0 && kernel(SYS_wait4, middle, &status, 0, 0) == -EINTR) {
+        }
+        return status == 0 ? middle : -EAGAIN;
+    }
+    const long parent = kernel(SYS_getpid);
+    if (const long child = kernel(SYS_clone, SIGCHLD); child != 0) {
+        kernel(SYS_exit_group, child < 0 ? 1 : 0);
+    }
+    for (const timespec pause{0, 200'000}; kernel(SYS_getppid) == parent;) {
+        kernel(SYS_nanosleep, &pause, 0);
+    }
+    return 0;
+}
+
+trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
+                                       CheckpointSlot* ownSlot) {
+    const std::uint64_t all =
+        ~(std::uint64_t{1} << (SIGSYS - 1)); // the filter of a past process needs that one
+    kernel(SYS_rt_sigprocmask, SIG_SETMASK, &all, &m_signalMask, sizeof all);
+    info.bytes = privateBytes() + rank.mappedFiles.bytes() + (info.replayed == 0 ? WindowCopies::bytes() : 0);
+    awaitOwnDescriptors();
+    DataLimit refusal = admitted ? DataLimit::None : exceededLimit(control, info);
+    CheckpointSlot* slot = refusal != DataLimit::None ? nullptr
+                           : ownSlot != nullptr       ? ownSlot
+                                                      : claimSlot(control);
+    if (slot == nullptr) {
+        refusal = refusal != DataLimit::None ? refusal : DataLimit::Budget;
+    } else if (!rank.programThreads.capture(control, info.kind == trace::CheckpointKind::AtStop)) {
+        refusal = DataLimit::BusyThread;
+    } else {
+        slot->info = info;
+        m_forkedNs = files::isPast() ? m_forkedNs : kernelTime(CLOCK_REALTIME_COARSE);
+        noteDescriptorOffsets();
+        const bool copied = rank.mappedFiles.copy() && (info.replayed != 0 || m_windows.make());
+        const long child = copied ? forkForAgent(control.agent) : -ENOMEM;
+        if (child == 0) {
+            return serve(control, *slot);
+        }
+        noteSharedDescriptors(child > 0 && info.replayed == 0 ? slot : nullptr);
+        m_windows.discard();
+        rank.mappedFiles.discardCopies();
+        refusal = child < 0 ? DataLimit::Fork : DataLimit::None;
+    }
+    if (slot != nullptr && refusal != DataLimit::None) {
+        slot->state.store(CheckpointSlot::State::Free);
+    }
+    control.refusal.store(refusal);
+    rank.programThreads.release();
+    kernel(SYS_rt_sigprocmask, SIG_SETMASK, &m_signalMask, 0, sizeof all);
+    return nullptr;
+}
+
+trace::PastControl* Checkpointer::serve(trace::DataControl& control, CheckpointSlot& slot) {
+    const long agent = control.agent;
+    dieWithAgent(agent);
+    kernel(SYS_setpgid, 0, 0); // the launcher's signals are for the live rank
+    kernel(SYS_prctl, PR_GET_NAME, m_name);
+    kernel(SYS_prctl, PR_SET_NAME, "stopline-ckpt");
+    becomeExpendable();
+    if (!rank.mappedFiles.install() || !m_windows.install() || !detachDescriptors()) {
+        slot.state.store(CheckpointSlot::State::Free);
+        kernel(SYS_exit_group, 1);
+    }
+    slot.pid.store(static_cast<std::int32_t>(kernel(SYS_getpid)));
+    slot.state.store(CheckpointSlot::State::Ready, std::memory_order_release);
+    kernel(SYS_kill, agent, SIGCHLD);
+    while (true) {
+        futexWait(slot.request, 0, TimeNs{3600} * 1'000'000'000);
+        const std::uint32_t descriptor = slot.request.load();
+        if (descriptor == 0) {
+            continue;
+        }
+        const long owner = (descriptor & CheckpointSlot::kFromSeeker) != 0 ? control.seeker : agent;
+        const long file = reopenDescriptor(owner, descriptor & ~CheckpointSlot::kFromSeeker, O_RDWR);
+        auto* past = static_cast<trace::PastControl*>(
+            file < 0 ? nullptr : mapAside(file, sizeof(trace::PastControl), PROT_READ | PROT_WRITE));
+        kernel(SYS_close, file);
+        const long child = past == nullptr ? -1 : kernel(SYS_clone, CLONE_PARENT | SIGCHLD);
+        if (child == 0) {
+            dieWithAgent(agent);
+            kernel(SYS_prctl, PR_SET_PTRACER, agent);
+            kernel(SYS_prctl, PR_SET_NAME, m_name);
+            if (!dropSharedMemory(&control, past)) {
+                kernel(SYS_exit_group, 1);
+            }
+            return past;
+        }
+        if (past != nullptr) {
+            past->header.pid.store(static_cast<std::int32_t>(child));
+            kernel(SYS_munmap, past, sizeof *past);
+        }
+        slot.request.store(0);
+        futexWake(slot.request);
+    }
+}
+
+const char* Checkpointer::resume(std::atomic<std::uint32_t>* threadGate) {
+    files::enterPast();
+    if (!confineProcess(m_forkedNs)) {
+        return "cannot be kept from changing files, because seccomp filters are unavailable";
+    }
+    if (!rank.programThreads.recreate(threadGate)) {
+        return "cannot start its threads again";
+    }
+    rank.signals.unblockReserved(m_signalMask);
+    kernel(SYS_rt_sigprocmask, SIG_SETMASK, &m_signalMask, 0, sizeof m_signalMask);
+    return nullptr;
+}
+
+} // namespace stopline::preload

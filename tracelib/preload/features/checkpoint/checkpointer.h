@@ -1,0 +1,33 @@
+// Takes checkpoints. A checkpoint is a frozen fork, a child of the agent, that forks a past process on
+// request.
+#pragma once
+
+#include "tracelib/preload/features/checkpoint/window_copies.h"
+#include "tracelib/preload/rank/process/threads.h"
+
+namespace stopline::preload {
+
+class Checkpointer {
+  public:
+    /// Returns null in the caller. Returns again, with its control block, in each past process. That process
+    /// has one thread and blocked signals until resume(). `admitted`: the agent has found room for it
+    /// outside the budget.
+    trace::PastControl* take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
+                             trace::CheckpointSlot* ownSlot = nullptr);
+    /// Returns null, or why the past process cannot run.
+    const char* resume(std::atomic<std::uint32_t>* threadGate);
+
+    /// The process's private memory in bytes.
+    static std::uint64_t privateBytes();
+
+  private:
+    static long forkForAgent(long agent);
+    trace::PastControl* serve(trace::DataControl& control, trace::CheckpointSlot& slot);
+
+    WindowCopies m_windows;
+    std::uint64_t m_signalMask = 0;
+    std::int64_t m_forkedNs = 0; ///< the time of day at which this process left the live rank
+    char m_name[16] = {};
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,285 @@
+#include "tracelib/preload/features/checkpoint/confinement.h"
+
+#include "tracelib/preload/base/filter_program.h"
+#include "tracelib/preload/base/pages.h"
+#include "tracelib/preload/features/files/past.h"
+#include "tracelib/preload/features/inputs/descriptors.h"
+#include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/rank/process/signals.h"
+
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <fcntl.h>
+#include <sched.h>
+#include <string_view>
+#include <sys/ioctl.h>
+#include <tuple>
+
+namespace stopline::preload {
+
+bool forEachSharedMapping(Call<std::uint64_t, std::uint64_t> visit) {
+    bool done = true;
+    const bool listed = forEachMapping([&](const MappedRange& mapping, std::string_view) {
+        if (mapping.writable && mapping.shared) {
+            done = visit(mapping.range.begin, mapping.range.end()) >= 0 && done;
+        }
+        return 0;
+    });
+    return listed && done;
+}
+
+bool dropSharedMemory(const void* control, const void* past) {
+    return forEachSharedMapping([control, past](std::uint64_t begin, std::uint64_t end) {
+        return toWord(begin) == toWord(control) || toWord(begin) == toWord(past)
+                   ? 0
+                   : kernel(SYS_mmap, begin, end - begin, PROT_NONE,
+                            MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    });
+}
+
+namespace {
+
+/// Every writable descriptor is private, so writing needs no check.
+// clang-format off
+constexpr std::uint32_t kPrivateCalls[] = {
+    SYS_futex, SYS_write, SYS_writev, SYS_pwrite64, SYS_pwritev, SYS_lseek, SYS_close, SYS_fstat,
+    SYS_fadvise64, SYS_dup, SYS_dup2, SYS_dup3,
+    SYS_pipe, SYS_pipe2, SYS_eventfd2, SYS_epoll_create1, SYS_memfd_create, SYS_getcwd, SYS_chdir, SYS_fchdir, SYS_umask,
+    SYS_timerfd_create, SYS_timerfd_settime, SYS_timerfd_gettime,
+    SYS_readlink, SYS_readlinkat, SYS_statfs, SYS_fstatfs, SYS_brk, SYS_munmap, SYS_mremap, SYS_mprotect,
+    SYS_madvise, SYS_msync, SYS_mincore, SYS_mlock, SYS_munlock, SYS_mbind, SYS_get_mempolicy,
+    SYS_set_mempolicy, SYS_membarrier, SYS_rt_sigreturn,
+    SYS_rt_sigpending, SYS_sigaltstack, SYS_restart_syscall, SYS_sched_yield, SYS_sched_getaffinity,
+    SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_get_priority_min, SYS_sched_get_priority_max,
+    SYS_getcpu, SYS_getpid, SYS_getppid, SYS_gettid, SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid,
+    SYS_getpriority, SYS_getgroups, SYS_getresuid, SYS_getresgid, SYS_getpgid, SYS_getsid, SYS_getitimer,
+    SYS_getpgrp, SYS_uname, SYS_sysinfo, SYS_getrusage, SYS_times, SYS_getrlimit, SYS_getrandom,
+    SYS_clock_gettime, SYS_clock_getres, SYS_gettimeofday, SYS_time, SYS_set_robust_list,
+    SYS_set_tid_address, SYS_rseq, SYS_arch_prctl, SYS_prctl, SYS_exit, SYS_exit_group};
+constexpr std::uint32_t kFileCalls[] = {
+    SYS_mmap, SYS_stat, SYS_lstat, SYS_newfstatat, SYS_statx, SYS_access, SYS_faccessat, SYS_faccessat2,
+    SYS_getxattr, SYS_lgetxattr};
+/// These succeed without an effect.
+constexpr std::uint32_t kIgnoredCalls[] = {
+    SYS_flock, SYS_sync, SYS_fsync, SYS_fdatasync, SYS_sync_file_range, SYS_readahead, SYS_fchown, SYS_fchmod,
+    SYS_unlink, SYS_unlinkat, SYS_rename, SYS_renameat, SYS_renameat2, SYS_link, SYS_linkat, SYS_symlink,
+    SYS_symlinkat, SYS_mkdir, SYS_mkdirat, SYS_mknodat, SYS_rmdir, SYS_chmod, SYS_fchmodat, SYS_utimensat,
+    SYS_truncate, SYS_setpriority, SYS_alarm, SYS_setitimer, SYS_timer_create,
+    SYS_timer_settime, SYS_timer_delete, SYS_mlockall, SYS_munlockall};
+// clang-format on
+
+constinit std::int64_t unchangedBeforeNs = 0;
+
+/// For reads that the data log does not have.
+void checkUnchanged(int descriptor) {
+    struct stat status {};
+    kernel(SYS_fstat, descriptor, &status);
+    const bool isFile = (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) && status.st_size != 0;
+    if (!isFile || thread.inLibrary || files::sys::nanoseconds(status.st_ctim) < unchangedBeforeNs) {
+        return;
+    }
+    const files::Path path = files::pathOfDescriptor(descriptor);
+    if (!path.view().starts_with("/sys/") && !path.view().starts_with("/proc/")) {
+        dataLog.replayer.noteDifference("reads %s, which has changed since", path.c_str());
+    }
+}
+
+/// A file that is opened for writing can be read until it is written.
+long openWithoutEffect(int directory, long path, int flags) {
+    const bool reads = (flags & O_ACCMODE) != O_WRONLY && (flags & (O_TRUNC | O_EXCL | O_DIRECTORY)) == 0;
+    const long descriptor = kernel(SYS_openat, directory, path, reads ? O_RDONLY | O_NONBLOCK : O_PATH);
+    if (descriptor < 0 ? (flags & O_CREAT) == 0 : reads) {
+        return descriptor;
+    }
+    kernel(SYS_close, descriptor);
+    return openDisconnected();
+}
+
+class TrappedCall {
+  public:
+    TrappedCall(long number, void* context)
+        : m_number(number), m_mask(maskAfterHandler(context)),
+          m_words(machine::systemCallArguments(context)) {}
+
+    long emulate() {
+        switch (m_number) {
+        case SYS_rt_sigaction:
+            return rank.signals.setAction(integer(0), fromWord<const SignalAction*>(m_words[1]),
+                                          fromWord<SignalAction*>(m_words[2]));
+        case SYS_rt_sigprocmask:
+            return rank.signals.changeMask(integer(0), fromWord<const SignalMask*>(m_words[1]),
+                                           fromWord<SignalMask*>(m_words[2]), m_mask);
+        case SYS_read:
+        case SYS_readv:
+        case SYS_pread64:
+        case SYS_preadv:
+        case SYS_getdents64:
+            return read();
+        case SYS_ftruncate:
+        case SYS_fallocate:
+            std::ignore = perform(); // it works only on memory files, since no other is open for writing
+            return 0;
+        case SYS_wait4:
+            return thread.inInput ? -ECHILD : refuse(); // pclose
+        case SYS_fcntl:
+            return integer(1) <= F_GETLK || integer(1) == F_DUPFD_CLOEXEC ? perform() : 0; // takes no locks
+        case SYS_ioctl:
+            return integer(1) == TCGETS || integer(1) == TIOCGWINSZ || integer(1) == FIOCLEX ||
+                           integer(1) == FIONCLEX
+                       ? perform()
+                       : omit(ENOTTY);
+        case SYS_sched_setaffinity: // libomp visits each processor to learn the topology
+            return integer(0) == 0 ? perform() : 0;
+        case SYS_prlimit64:
+            return integer(0) == 0 ? perform() : refuse();
+        case SYS_select:
+        case SYS_pselect6:
+            return integer(0) == 0 ? sleep() : awaitOutside();
+        case SYS_poll:
+        case SYS_ppoll:
+            return m_words[1] == 0 ? sleep() : awaitOutside();
+        case SYS_epoll_wait:
+        case SYS_epoll_pwait:
+        case SYS_accept:
+        case SYS_accept4:
+        case SYS_recvfrom:
+        case SYS_recvmsg:
+        case SYS_pause:
+            return awaitOutside();
+        case SYS_rt_sigtimedwait:
+        case SYS_rt_sigsuspend: // the process may have sent the signal itself
+            return !isMainThread() || hasPendingSignal() ? perform() : refuse();
+        case SYS_nanosleep:
+        case SYS_clock_nanosleep:
+            return sleep();
+        case SYS_kill:
+        case SYS_tgkill:
+            if (m_number == SYS_kill && integer(1) == 0) {
+                return perform();
+            }
+            if (integer(0) != rank.pid && integer(0) != kernel(SYS_getpid)) {
+                return refuse();
+            }
+            m_words[0] = kernel(SYS_getpid);
+            if (m_number == SYS_tgkill) {
+                m_words[1] = rank.programThreads.currentId(integer(1));
+            }
+            return perform();
+        case SYS_open:
+            return openWithoutEffect(AT_FDCWD, m_words[0], integer(1));
+        case SYS_openat:
+            return openWithoutEffect(integer(0), m_words[1], integer(2));
+        case SYS_clone:
+        case SYS_fork:
+        case SYS_vfork:
+        case SYS_execve:
+            return refuse("starts another program");
+        default:
+            return omit(ENOSYS);
+        }
+    }
+
+  private:
+    [[nodiscard]] int integer(int i) const { return static_cast<int>(m_words[i]); }
+    [[nodiscard]] long perform() const {
+        return kernel(m_number, m_words[0], m_words[1], m_words[2], m_words[3], m_words[4], m_words[5]);
+    }
+    [[nodiscard]] long read() const {
+        if (!isDisconnected(integer(0))) {
+            checkUnchanged(integer(0));
+            return perform();
+        }
+        if (!isMainThread() && m_number == SYS_read &&
+            loggedDescriptors.kindOf(integer(0)) != LoggedDescriptors::Kind::File) {
+            return awaitOutside();
+        }
+        dataLog.replayer.end(trace::PastEnd::Failed, "reads %s, which is not in the data log",
+                             integer(0) == 0 ? "standard input" : "from a descriptor");
+    }
+    /// Clock readings come from the log, so sleeping would only delay the arrival.
+    [[nodiscard]] long sleep() const {
+        return &thread == dataLog.owner && !dataLog.replayer.isInteractive() ? 0 : perform();
+    }
+    /// A helper thread that waits for the outside just goes on waiting.
+    [[nodiscard]] long awaitOutside() const {
+        while (!isMainThread()) {
+            kernel(SYS_ppoll);
+        }
+        return refuse();
+    }
+    static bool hasPendingSignal() {
+        SignalMask pending = 0;
+        kernel(SYS_rt_sigpending, &pending, sizeof pending);
+        return pending != 0;
+    }
+    /// Programs often cope with the failure of a call that they make without libc, and so does libc itself.
+    [[nodiscard]] long omit(int error) const {
+        dataLog.replayer.noteDifference("makes system call %ld, which fails in a replay", m_number);
+        return -error;
+    }
+    [[nodiscard]] long refuse(const char* action = "acts outside its process") const {
+        dataLog.replayer.end(trace::PastEnd::Failed, "%s (system call %ld), which a replay must not repeat",
+                             action, m_number);
+    }
+
+    long m_number;
+    SignalMask& m_mask;
+    machine::SystemCallArguments m_words;
+};
+
+void onTrappedCall(int number, siginfo_t* info, void* context) {
+    if (info->si_code <= 0) { // sent by a process
+        rank.signals.forward(number, info, context);
+        return;
+    }
+    const int savedErrno = errno;
+    machine::setSystemCallResult(context, TrappedCall(info->si_syscall, context).emulate());
+    errno = savedErrno;
+}
+
+void onMemoryFault(int, siginfo_t* info, void*) {
+    dataLog.replayer.end(trace::PastEnd::Failed, "%s",
+                         info->si_code == SEGV_ACCERR
+                             ? "uses shared memory or protected pages, which a checkpoint does not keep"
+                             : "got SIGSEGV in the replay");
+}
+
+} // namespace
+
+bool confineProcess(std::int64_t forkedNs) {
+    static bool confined = false; // a filter is inherited
+    if (confined) {
+        return true;
+    }
+    unchangedBeforeNs = forkedNs;
+    rank.signals.reserve(SIGSYS, onTrappedCall, false);
+    rank.signals.reserve(SIGSEGV, onMemoryFault, false);
+
+    static_assert(2 * (std::size(kPrivateCalls) + std::size(kFileCalls) + std::size(kIgnoredCalls)) + 32 <=
+                  FilterProgram::kMostInstructions);
+    FilterProgram filter;
+    filter.load(offsetof(seccomp_data, arch));
+    filter.answerIf(machine::kForeignAuditArch, SECCOMP_RET_KILL_PROCESS);
+    filter.allowFrom(stoplineSystemCallReturn);
+    filter.load(offsetof(seccomp_data, nr));
+    for (const std::uint32_t call : kPrivateCalls) {
+        filter.answerIf(call, SECCOMP_RET_ALLOW);
+    }
+    for (const std::uint32_t call : kFileCalls) {
+        filter.answerIf(call, SECCOMP_RET_ALLOW);
+    }
+    for (const std::uint32_t call : kIgnoredCalls) {
+        filter.answerIf(call, SECCOMP_RET_ERRNO);
+    }
+    filter.answerIf(SYS_clone3, SECCOMP_RET_ERRNO | ENOSYS); // libc then uses clone, whose flags are visible
+    filter.decideByFlags(SYS_clone, 0, CLONE_THREAD, true);
+    filter.decideByFlags(SYS_open, 1, O_ACCMODE | O_CREAT | O_TRUNC, false);
+    filter.decideByFlags(SYS_openat, 2, O_ACCMODE | O_CREAT | O_TRUNC, false);
+    filter.answer(SECCOMP_RET_TRAP);
+    confined = filter.install();
+    return confined;
+}
+
+} // namespace stopline::preload

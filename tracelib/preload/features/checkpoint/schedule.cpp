@@ -1,0 +1,69 @@
+#include "tracelib/preload/features/checkpoint/schedule.h"
+
+#include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/features/checkpoint/checkpointer.h"
+
+#include <algorithm>
+#include <bit>
+#include <sys/resource.h>
+#include <utility>
+
+namespace stopline::preload {
+
+namespace {
+
+/// The first write to a page after a fork costs a fault and a copy.
+constexpr TimeNs kPageCopyCost = 3'000;
+/// The rank runs about this many times as long as a checkpoint has cost before it takes the next.
+constexpr TimeNs kRunPerCost = 50;
+/// Checkpoints are the only exact places of a rank whose replays differ, so it takes them more often.
+constexpr TimeNs kUnrepeatableFactor = 4;
+constexpr TimeNs kShortestReplayInterval = 15'000'000;
+
+std::int64_t pageFaults() {
+    rusage usage{};
+    kernel(SYS_getrusage, RUSAGE_SELF, &usage);
+    return usage.ru_minflt;
+}
+
+} // namespace
+
+bool CheckpointSchedule::hasPaidOff(const trace::DataControl& control, TimeNs now) {
+    // Pages that were not there at the fork have cost nothing, but they will at the next one.
+    const auto pages = static_cast<std::int64_t>(Checkpointer::privateBytes() / machine::kPageBytes);
+    const TimeNs cost = m_cost + std::min(pageFaults() - m_faults, pages) * kPageCopyCost;
+    // Only processor time counts: a replay does not repeat the time that the rank slept or waited for a core.
+    const TimeNs worked = kernelTime(CLOCK_THREAD_CPUTIME_ID) - m_processorTime;
+    const TimeNs factor = control.unrepeatable.load() != 0 ? kUnrepeatableFactor : 1;
+    const TimeNs needed = cost * kRunPerCost / factor;
+
+    // The time of day is divided into ticks, and a rank takes its checkpoints at every 2^n-th one. Ranks then
+    // pay for them together instead of delaying each other in turn, and few messages cross checkpoints.
+    const TimeNs tick = std::max<TimeNs>(control.interval / factor, 1);
+    const TimeNs timeOfDay = kernelTime(CLOCK_REALTIME);
+    const TimeNs before = std::exchange(m_ticks, timeOfDay / tick);
+    m_next = now + tick - timeOfDay % tick;
+    if (3 * worked < needed || 2 * (now - m_time) < tick) {
+        return false;
+    }
+    const TimeNs neededTicks = (now - m_time) * (1024 * needed / (worked + 1)) / 1024 / tick;
+    const auto stride =
+        static_cast<TimeNs>(std::bit_ceil(static_cast<std::uint64_t>(2 * neededTicks / 3 + 1)));
+    return m_ticks / stride != before / stride;
+}
+
+bool CheckpointSchedule::isDueBefore(std::uint64_t goal, std::uint64_t event, TimeNs now) const {
+    return event < goal && goal - event <= event - m_event &&
+           now - m_time >= std::max(kShortestReplayInterval, 4 * m_cost);
+}
+
+void CheckpointSchedule::taken(const trace::CheckpointInfo& info, TimeNs now, TimeNs cost) {
+    m_event = info.event;
+    m_logBytes = info.position.totalBytes();
+    m_time = m_next = now;
+    m_cost = cost;
+    m_processorTime = kernelTime(CLOCK_THREAD_CPUTIME_ID);
+    m_faults = pageFaults();
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "tracelib/preload/features/checks/reporter.h"
+#include "tracelib/preload/rank/python/python_stack.h"
+
+namespace stopline::preload {
+
+/// Numbers the call stacks of a rank, and logs each frame once. Unwinding takes microseconds, so it remembers
+/// where each frame keeps its return address; a known stack then costs one table look-up per frame.
+class CallStacks {
+  public:
+    explicit CallStacks(Reporter& reporter) : m_reporter(reporter) {}
+
+    /// Sets the mark's stack to that of the caller of the function with this frame address. The stack begins
+    /// at the mark's site. A mark without a site gets the innermost one outside MPI.
+    void addToCall(CallMark& mark, const void* frame, const ScriptStack& script);
+    /// The same for the whole thread, or for the code that a signal has interrupted.
+    void addToEnd(CallMark& mark, bool interrupted, const ScriptStack& script);
+    /// The same for Python frames alone.
+    void addToScript(CallMark& mark, const ScriptStack& script);
+    /// Logs the stack of a traced call, unless the last call from its site had the same.
+    void logUse(const CallMark& mark);
+
+  private:
+    static constexpr std::size_t kMostFrames = 64;
+
+    bool followKnownFrames(Word stackPointer, Word returnAddress);
+    void unwindFrom(Word stackPointer);
+    [[nodiscard]] Word& callerStackPointer(Word stackPointer, Word returnAddress);
+    [[nodiscard]] std::uint32_t numberOf(std::span<const Word> native, const ScriptStack& script);
+    [[nodiscard]] std::uint32_t frameNumber(std::uint32_t caller, Word address, const ScriptFrame* script);
+
+    Reporter& m_reporter;
+    Word m_frames[kMostFrames] = {}; ///< return addresses, innermost first
+    std::size_t m_count = 0;
+    std::uint32_t m_lastNumber = 0;
+    RecentValues<Word, 8192> m_callerStackPointers;
+    RecentValues<std::uint32_t, 16384> m_frameNumbers;
+    RecentValues<std::uint32_t, 8192> m_stackNumbers;
+    RecentValues<std::uint32_t, 2048> m_lastUses; ///< by site and thread
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,70 @@
+// The checks that run inside a rank, as the entry points see them. They observe and never change a call.
+#pragma once
+
+#include "tracelib/preload/rank/mpi/call.h"
+
+#include <array>
+#include <initializer_list>
+#include <span>
+
+namespace stopline::preload {
+
+enum class HandleKind : std::uint8_t { Comm, Datatype, Errhandler, File, Group, Info, Op, Request, Win };
+enum class HandleUse : std::uint8_t {
+    Value, ///< the others are passed by pointer
+    Read,
+    Freed,
+    Made,
+    Lent, ///< the program gets it, but need not free it
+};
+
+/// check_specs.py generates these.
+struct HandleArgument {
+    HandleKind kind;
+    HandleUse use;
+    std::uint8_t argument;
+    std::int8_t count; ///< the argument that holds the length of the list; -1: one handle
+    const char* name;
+};
+
+struct EntryCall {
+    const CallSpec& spec;
+    std::span<const HandleArgument> handles;
+    const void* frame; ///< of the entry point
+    std::initializer_list<Word> arguments;
+};
+
+// These three keep the findings of any recording right, so they work without the checks.
+
+void noteNestedFree(HandleKey handle);
+void noteNestedCall(const void* caller);
+void noteFileOffset(std::int64_t offset);
+
+class RankChecker;
+/// Null unless checks are on. The functions below, except the first, need them to be.
+extern RankChecker* rankChecker;
+
+void startChecks();
+void checkBefore(const EntryCall& entry, CodeAddress site, const MPI_Status* programStatus);
+void checkAfter(int result);
+/// For a function that is not being traced and needs MPI to be initialised.
+void checkInitialised(const char* function, const void* frame);
+/// A conversion to Fortran, or a conversion from Fortran that has given no handle.
+void noteFortranHandle(HandleKind kind, HandleKey handle, int number);
+/// Logs the stack of a thread that is about to end the rank.
+void noteEndStack();
+
+/// A local function, or one that a callback or MPI itself calls.
+class UntracedCall {
+  public:
+    void begin(const EntryCall& entry);
+    void end(int result);
+
+  private:
+    LoggedCall m_call;
+    std::span<const HandleArgument> m_handles; ///< empty: there is nothing to do at the end
+    const void* m_frame;
+    HandleKey m_freed;
+};
+
+} // namespace stopline::preload

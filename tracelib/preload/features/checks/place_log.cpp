@@ -1,0 +1,141 @@
+#include "tracelib/preload/features/checks/place_log.h"
+
+#include "tracelib/preload/base/memo.h"
+#include "tracelib/preload/base/unwinding.h"
+#include "tracelib/preload/features/checks/pointer_search.h"
+
+#include <cstring>
+#include <fcntl.h>
+#include <sys/stat.h>
+
+namespace stopline::preload {
+
+using trace::PlaceUse;
+
+namespace {
+
+CheckRecord placeRecord(const CallMark& call, PlaceUse use, Word address, Word bytes) {
+    CheckRecord record;
+    record.kind = use == PlaceUse::Data ? CheckRecord::Kind::Buffer : CheckRecord::Kind::Place;
+    record.call = call;
+    record.buffer.use = use;
+    record.buffer.address = std::uint64_t(address);
+    record.buffer.bytes = std::uint64_t(bytes);
+    return record;
+}
+
+} // namespace
+
+void writePlace(CheckRecord record) {
+    trace::BufferPlace& place = record.buffer;
+    std::uint64_t& anchor = place.code != 0 ? place.code : place.address;
+    const LoadedModule module = moduleAt(Word(anchor));
+    if (module.path == nullptr) {
+        return;
+    }
+    anchor -= std::uint64_t(module.base);
+    char program[512] = {};
+    if (module.path[0] == '\0') {
+        kernel(SYS_readlinkat, AT_FDCWD, "/proc/self/exe", &program, sizeof program - 1);
+    }
+    const char* const path = module.path[0] == '\0' ? program : module.path;
+    record.text = path;
+    if (struct stat status{}; kernel(SYS_newfstatat, AT_FDCWD, path, &status, 0) == 0) {
+        place.modified = std::uint64_t(status.st_mtim.tv_sec * 1'000'000'000 + status.st_mtim.tv_nsec);
+        Reporter::write(record);
+    }
+}
+
+bool PlaceLog::isNew(std::initializer_list<Word> identity) {
+    std::uint64_t hash = 1;
+    for (const Word word : identity) {
+        hash = mixKey(hash, word);
+    }
+    return !std::exchange(m_seen[hash], true);
+}
+
+void PlaceLog::logVariable(CheckRecord& record) const {
+    trace::BufferPlace& place = record.buffer;
+    if (m_memory.onMainStack(Word(place.address))) {
+        forEachFrame([&place](const NativeFrame& frame) {
+            if (std::uint64_t(frame.stackPointer) > place.address) {
+                place.frameAddress = std::uint64_t(frame.stackPointer);
+            } else {
+                describeFrame(frame, place);
+            }
+            return place.frameAddress == 0;
+        });
+    }
+    if ((place.code == 0) == (place.frameAddress == 0)) {
+        writePlace(record);
+    }
+}
+
+void PlaceLog::logBuffer(const CheckedCall& call, Word begin, Word bytes, const trace::TypeSignature& type,
+                         bool output) {
+    // Per call site the debugger examines the first buffers, then those that reach further than all before.
+    constexpr std::uint32_t kFirstPlaces = 32;
+    constexpr std::uint32_t kMostPlaces = 1024;
+    const std::uint64_t argument = call.mark.site * 2 + (output ? 1 : 0);
+    LoggedPlaces& logged = m_logged[argument];
+    if (logged.count < (begin + bytes > logged.highestEnd ? kMostPlaces : kFirstPlaces) &&
+        isNew({Word(argument), begin, bytes, type.runs[0].type})) {
+        logged = {logged.count + 1, std::max(logged.highestEnd, begin + bytes)};
+        CheckRecord record = placeRecord(call.mark, PlaceUse::Data, begin, bytes);
+        record.sent = type;
+        record.buffer.output = output;
+        logVariable(record);
+    }
+}
+
+void PlaceLog::logPointers(const CheckedCall& call, Word begin, HeapBlock block,
+                           const trace::TypeSignature& type, bool output) {
+    constexpr std::uint32_t kMostSearches = 1024;
+    const bool canContradict = !trace::canHold(trace::ValueClass::Real, 0, type);
+    if (canContradict && m_pointerSearches < kMostSearches &&
+        isNew({Word(call.mark.site), call.mark.stack, output ? 1 : 0, type.runs[0].type})) {
+        ++m_pointerSearches;
+        CheckRecord record = placeRecord(call.mark, PlaceUse::Pointer, 0, sizeof(Word));
+        record.sent = type;
+        record.buffer.output = output;
+        logPointersTo(begin, block, record, call.stackPointer, m_memory);
+    }
+}
+
+void PlaceLog::checkArray(const CheckedCall& call, PlaceUse use, Word begin, Word bytes) {
+    constexpr std::uint32_t kMostArrays = 4096;
+    if (begin == 0 || bytes <= 0 || !isNew({Word(call.mark.site), Word(use), begin, bytes})) {
+        return;
+    }
+    const HeapBlock block = m_memory.blockAt(begin);
+    if (block.begin == 0 && m_arrays < kMostArrays) {
+        ++m_arrays;
+        CheckRecord record = placeRecord(call.mark, use, begin, bytes);
+        logVariable(record);
+    } else if (block.begin != 0 && begin + bytes > block.end) {
+        m_reporter.report(RankProblem::BufferTooSmall, call.mark, {},
+                          "%s needs %ld bytes for its %s, but the allocation ends after %ld.",
+                          call.spec->name, bytes, trace::arrayName(use), block.end - begin);
+    }
+}
+
+void PlaceLog::logHandle(const CheckedCall& call, Word address) {
+    if (isNew({Word(call.mark.site), Word(PlaceUse::Handle)})) {
+        CheckRecord record = placeRecord(call.mark, PlaceUse::Handle, address, 1);
+        logVariable(record);
+    }
+}
+
+void PlaceLog::logArgumentList(const CallMark& call, std::size_t arguments, const char* function) {
+    // Only the C forms of MPI_Init and MPI_Init_thread take the command line.
+    arguments -=
+        std::strcmp(function, "MPI_Init") == 0 || std::strcmp(function, "MPI_Init_thread") == 0 ? 2 : 0;
+    if (isNew({Word(call.site), Word(PlaceUse::ArgumentList), toWord(function)})) {
+        CheckRecord record = placeRecord(call, PlaceUse::ArgumentList, 0, Word(arguments));
+        record.buffer.code = call.site - 1;
+        record.count = trace::nameHash(function);
+        writePlace(record);
+    }
+}
+
+} // namespace stopline::preload

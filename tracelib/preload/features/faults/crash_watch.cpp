@@ -1,0 +1,149 @@
+#include "tracelib/preload/features/faults/crash_watch.h"
+
+#include "tracelib/preload/base/guarded_access.h"
+#include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/base/pool.h"
+#include "tracelib/preload/features/faults/library_fault.h"
+#include "tracelib/preload/rank/process/signals.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace stopline::preload {
+
+namespace {
+
+constexpr int kFatalSignals[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
+
+constinit bool watchesCrashes = false;
+constinit CrashWatch::Observer crashObserver = nullptr;
+constinit SignalAction programActions[NSIG] = {};
+__thread bool inProgramHandler __attribute__((tls_model("initial-exec")));
+
+/// The unwinder cannot start at the target of a call through a bad pointer, so it starts at the call.
+void observeSignal(int number, const siginfo_t& info, void* context) {
+    const machine::CodePlace place = machine::placeOf(context);
+    if (number == SIGSEGV && info.si_code > 0 && toWord(info.si_addr) == place.instruction) {
+        runGuarded([&] { machine::setPlace(context, machine::callOfLeaf(place)); });
+    }
+    crashObserver(number, "");
+    machine::setPlace(context, place);
+}
+
+void onFatalSignal(int number, siginfo_t* info, void* context) {
+    abandonGuardedWork();
+    const SignalAction action = programActions[number];
+    const bool byDefault = action.handler == reinterpret_cast<void*>(SIG_DFL);
+    // A program may handle faults as part of its work.
+    constexpr int kMostHandled = 64;
+    static constinit std::atomic<int> handled{0};
+    const bool ours = reportLibraryFault(number, *info, context);
+    if (!ours && crashObserver != nullptr && (byDefault || handled < kMostHandled)) {
+        ++handled;
+        const int savedErrno = errno;
+        observeSignal(number, *info, context);
+        errno = savedErrno;
+    }
+    if (byDefault || (action.flags & SA_RESETHAND) != 0) {
+        const SignalAction standard{};
+        kernelAction(number, &standard, nullptr);
+    }
+    if (!byDefault) {
+        const bool nested = std::exchange(inProgramHandler, true);
+        reinterpret_cast<ProgramSignals::Handler>(action.handler)(number, info, context);
+        inProgramHandler = nested;
+    } else if (info->si_code <= 0) { // a fault repeats by itself
+        kernel(SYS_tgkill, kernel(SYS_getpid), kernel(SYS_gettid), number);
+    }
+}
+
+bool isWatched(int number) {
+    return watchesCrashes && std::ranges::count(kFatalSignals, number) > 0 &&
+           (number != SIGABRT || crashObserver != nullptr);
+}
+
+/// libc's code that returns from a handler. A default action lacks it.
+void* signalRestorer() {
+    static constinit void* restorer = nullptr;
+    if (SignalAction before{}; restorer == nullptr && kernelAction(SIGSEGV, nullptr, &before) == 0) {
+        struct sigaction probe {};
+        SignalAction filled{};
+        STOPLINE_NEXT(sigaction)(SIGSEGV, &probe, nullptr);
+        kernelAction(SIGSEGV, &before, &filled);
+        restorer = filled.restorer;
+    }
+    return restorer;
+}
+
+void watchSignal(int number) {
+    SignalAction action{};
+    kernelAction(number, nullptr, &action);
+    // A handler that restores the default is about to raise the signal again, which has been seen.
+    if (!isWatched(number) || action.handler == reinterpret_cast<void*>(SIG_IGN) ||
+        action.handler == reinterpret_cast<void*>(onFatalSignal) ||
+        (inProgramHandler && action.handler == reinterpret_cast<void*>(SIG_DFL))) {
+        return;
+    }
+    programActions[number] = action;
+    action.handler = reinterpret_cast<void*>(onFatalSignal);
+    action.flags = (action.flags & ~SA_RESETHAND) | SA_SIGINFO | machine::kHasRestorer |
+                   (crashObserver != nullptr ? SA_ONSTACK : 0);
+    action.restorer = action.restorer != nullptr ? action.restorer : signalRestorer();
+    if (action.restorer != nullptr) {
+        kernelAction(number, &action, nullptr);
+    }
+}
+
+/// Without it, a stack overflow could not be handled.
+void provideSignalStack() {
+    constexpr std::size_t kBytes = 1 << 20;
+    stack_t stack{};
+    if (kernel(SYS_sigaltstack, 0, &stack) == 0 && (stack.ss_flags & SS_DISABLE) != 0) {
+        stack = {takePages(kBytes), 0, kBytes};
+        if (stack.ss_sp != nullptr) {
+            kernel(SYS_sigaltstack, &stack, 0);
+        }
+    }
+}
+
+void watchSanitizer() {
+    static const char* (*verdict)() = nullptr;
+    verdict = reinterpret_cast<decltype(verdict)>(dlsym(RTLD_DEFAULT, "__asan_get_report_description"));
+    const auto setCallback = reinterpret_cast<void (*)(void (*)(const char*))>(
+        dlsym(RTLD_DEFAULT, "__asan_set_error_report_callback"));
+    if (verdict != nullptr && setCallback != nullptr) {
+        setCallback([](const char*) { crashObserver(0, verdict()); });
+    } else {
+        dlerror();
+    }
+}
+
+} // namespace
+
+void CrashWatch::start(Observer observer) {
+    crashObserver = observer;
+    provideSignalStack();
+    watchLibrary();
+    watchSanitizer();
+}
+
+void CrashWatch::watchLibrary() {
+    if (!std::exchange(watchesCrashes, true)) {
+        std::ranges::for_each(kFatalSignals, watchSignal);
+    }
+}
+
+CrashWatch::Lifted::Lifted(int number) : m_number(number) {
+    if (isWatched(number) && ProgramSignals::hasHandler(number, onFatalSignal)) {
+        kernelAction(number, &programActions[number], nullptr);
+    }
+}
+
+CrashWatch::Lifted::~Lifted() {
+    if (isWatched(m_number)) {
+        watchSignal(m_number);
+    }
+}
+
+} // namespace stopline::preload

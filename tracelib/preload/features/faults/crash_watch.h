@@ -1,0 +1,28 @@
+#pragma once
+
+namespace stopline::preload {
+
+/// Sees fatal signals and sanitizer errors before the program's own handlers do, without showing in
+/// sigaction().
+class CrashWatch {
+  public:
+    /// Gets a signal, or 0 and a sanitizer's verdict.
+    using Observer = void (*)(int signal, const char* verdict);
+    static void start(Observer observer);
+    /// Without an observer, only the faults of this library are reported.
+    static void watchLibrary();
+
+    /// While it exists, the kernel has the program's own action for the signal.
+    class Lifted {
+      public:
+        explicit Lifted(int number);
+        ~Lifted();
+        Lifted(const Lifted&) = delete;
+        Lifted& operator=(const Lifted&) = delete;
+
+      private:
+        int m_number;
+    };
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,203 @@
+#include "tracelib/preload/features/inputs/input_call.h"
+
+#include "tracelib/preload/features/inputs/descriptors.h"
+#include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/values/values.h"
+
+#include <algorithm>
+#include <cinttypes>
+#include <unistd.h>
+
+namespace stopline::preload {
+
+using trace::InputRecord;
+using trace::PastEnd;
+
+namespace {
+
+constinit bool inputsEnabled = false;
+__thread std::uint64_t inputCursor __attribute__((tls_model("initial-exec")));
+
+void setInInput(bool inside) {
+    std::atomic_signal_fence(std::memory_order_seq_cst); // no checkpoint may switch the mode from here on
+    thread.inInput = inside;
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+}
+
+} // namespace
+
+bool InputCall::enabled() {
+    return inputsEnabled;
+}
+
+void InputCall::enable() {
+    // A log that has inputs begins with an empty one.
+    if (!rank.replays()) {
+        dataLog.logger.input({}, {});
+    }
+    inputsEnabled =
+        !rank.replays() || dataLog.replayer.findInput({.onlyFailure = true}, inputCursor) != nullptr;
+    if (inputsEnabled) {
+        loggedDescriptors.start();
+    }
+}
+
+InputCall::InputCall(const char* function)
+    : m_function(function), m_outermost(!thread.inInput),
+      m_active(inputsEnabled && m_outermost && !thread.inLibrary && dataLog.isUsable() && !isDisplaced()) {
+    setInInput(true);
+    if (m_active) {
+        m_query.key = trace::contentHash(function, std::strlen(function));
+        m_query.function = static_cast<std::uint32_t>(m_query.key);
+        m_query.mainThread = isMainThread();
+    }
+}
+
+InputCall::~InputCall() {
+    setInInput(!m_outermost);
+}
+
+InputCall& InputCall::of(std::int64_t argument) {
+    m_query.key = (m_query.key ^ static_cast<std::uint64_t>(argument)) * 0x9e3779b97f4a7c15ULL;
+    m_query.key ^= m_query.key >> 32;
+    return *this;
+}
+
+InputCall& InputCall::named(const char* name) {
+    if (m_active && name != nullptr) {
+        m_name = name;
+        of(toWord(trace::contentHash(name, std::strlen(name))));
+    }
+    return *this;
+}
+
+InputCall& InputCall::sleeps(bool can) {
+    m_query.sleeps = can;
+    return *this;
+}
+
+InputCall& InputCall::changes(bool only) {
+    m_query.anyName = only;
+    return *this;
+}
+
+InputCall& InputCall::needs(int descriptor) {
+    m_needed = descriptor;
+    return *this;
+}
+
+long InputCall::run(Call<> call, Filled filled) {
+    while (true) {
+        if (m_active && rank.replays()) {
+            if (const InputRecord* record = find()) {
+                return replay(*record, filled);
+            }
+            reportMissing();
+            m_active = false;
+        }
+        // A checkpoint can be taken during a sleep. Its past process comes back here and asks the log.
+        if (const auto result = m_query.sleeps && m_outermost ? rank.programThreads.sleepIn(call) : call()) {
+            log(*result, *result < 0 ? Filled{} : filled);
+            return *result;
+        }
+    }
+}
+
+long InputCall::runExpecting(long usual, Call<> call) {
+    if (m_active && rank.replays()) {
+        m_query.onlyFailure = true;
+        const InputRecord* record = find();
+        return record != nullptr ? replay(*record, {}) : call();
+    }
+    const long result = call();
+    if (result != usual) {
+        log(result, {});
+    }
+    return result;
+}
+
+void InputCall::exchange(void* data, std::size_t bytes) {
+    if (!m_active || bytes == 0) {
+        return;
+    }
+    of(1);
+    if (!m_replayed) {
+        log(0, {data, bytes});
+    } else if (const InputRecord* record = find()) {
+        replay(*record, {data, bytes});
+    } else {
+        CallReplayer& replayer = dataLog.replayer;
+        replayer.end(replayer.atEndOfLog() ? PastEnd::Present : PastEnd::Failed, "calls %s", m_function);
+    }
+}
+
+const InputRecord* InputCall::find() const {
+    return dataLog.replayer.findInput(m_query, inputCursor);
+}
+
+long InputCall::replay(const InputRecord& record, Filled filled) {
+    CallReplayer& replayer = dataLog.replayer;
+    // A sleeping thread wakes no earlier than it did live.
+    while (m_query.sleeps && !m_query.mainThread && replayer.calls() + 1 < record.header.call) {
+        const timespec pause{0, 2'000'000};
+        rank.programThreads.repeatableSleep([&] { return kernel(SYS_nanosleep, &pause, 0); });
+    }
+    const std::span<const std::byte> data = record.data();
+    if (data.size() > filled.bytes || trace::contentHash(data.data(), data.size()) != record.hash) {
+        replayer.damaged();
+    }
+    std::ranges::copy(data, static_cast<std::byte*>(filled.data));
+    m_replayed = true;
+    errno = record.error;
+    return record.result;
+}
+
+void InputCall::log(long result, Filled filled) const {
+    if (!m_active || !rank.owner) { // the child of a fork returns here too
+        return;
+    }
+    InputRecord record{};
+    record.header.arguments = m_query.function;
+    record.key = m_query.key;
+    record.result = result;
+    record.error = errno;
+    record.byOtherThread = m_query.mainThread ? 0 : 1;
+    const std::size_t bytes = filled.data == nullptr ? 0
+                              : filled.upToResult ? std::min(filled.bytes, static_cast<std::size_t>(result))
+                                                  : filled.bytes;
+    // A signal handler that logged a clock reading now would wait for this thread's lock on the log.
+    const bool wasBusy = m_query.mainThread && std::exchange(valueLog.busy, true);
+    dataLog.logger.input(record, {static_cast<const std::byte*>(filled.data), bytes});
+    if (m_query.mainThread) {
+        valueLog.busy = wasBusy;
+    }
+    errno = record.error;
+}
+
+/// Returns if the replay can make the call itself.
+void InputCall::reportMissing() const {
+    CallReplayer& replayer = dataLog.replayer;
+    // A rank that runs alone has another environment, so it may well ask other questions.
+    const bool forked = rank.dataControl->alone == 0;
+    const bool impossible = m_needed >= 0 && (forked || isDisconnected(m_needed));
+    if (m_query.sleeps && !m_query.mainThread && (forked || impossible)) {
+        while (true) {
+            pause(); // the live thread is still waiting
+        }
+    }
+    if (!impossible && !(forked && m_query.mainThread)) {
+        return;
+    }
+    if (replayer.atEndOfLog()) {
+        replayer.end(PastEnd::Present, "calls %s", m_function);
+    }
+    if (impossible) {
+        replayer.end(PastEnd::Failed,
+                     "diverged after event %" PRIu64 ": it calls %s, which the log does not have",
+                     rank.header->eventCount.load(), m_function);
+    }
+    replayer.noteDifference("calls %s(%s), which it did not do live", m_function, m_name);
+}
+
+} // namespace stopline::preload

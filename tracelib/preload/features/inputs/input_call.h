@@ -1,0 +1,76 @@
+// One libc call of the program that asks or changes the outside: files, pipes, other processes, name
+// services. The live rank logs its results. A replay takes them from the log, and does not make the call.
+#pragma once
+
+#include "tracelib/preload/base/function_ref.h"
+#include "tracelib/preload/logs/data/input_finder.h"
+
+#include <cstddef>
+
+namespace stopline::preload {
+
+/// Memory that a call fills if it succeeds.
+struct Filled {
+    void* data = nullptr;
+    std::size_t bytes = 0;
+    bool upToResult = false; ///< the call returns the number of bytes
+
+    template <typename Object>
+    static Filled object(Object* pointer) {
+        return {static_cast<void*>(pointer), sizeof(Object)};
+    }
+    static Filled counted(void* buffer, std::size_t capacity) { return {buffer, capacity, true}; }
+};
+
+/// While it exists, further libc calls of the thread belong to it and are not logged.
+class InputCall {
+  public:
+    explicit InputCall(const char* function);
+    ~InputCall();
+    InputCall(const InputCall&) = delete;
+    InputCall& operator=(const InputCall&) = delete;
+
+    /// Starts logging or replaying inputs, unless the log is of version 1.
+    static void enable();
+    [[nodiscard]] static bool enabled();
+
+    /// False if run() just makes the call: there is no log, or the caller is not the program.
+    [[nodiscard]] bool active() const { return m_active; }
+    /// After run(): the call was not made.
+    [[nodiscard]] bool replayed() const { return m_replayed; }
+    void deactivate() { m_active = false; }
+
+    // These describe the call before run(). Arguments that select the answer become part of its key.
+    InputCall& of(std::int64_t argument);
+    InputCall& named(const char* name);
+    /// The call can wait in the kernel for long, and takes no lock.
+    InputCall& sleeps(bool can = true);
+    /// The call reads nothing that depends on its name.
+    InputCall& changes(bool only = true);
+    /// A replay may make the call itself only if this descriptor still has its file.
+    InputCall& needs(int descriptor);
+
+    /// Returns the call's result, and sets errno. If a replay finds no record, it makes the call and the
+    /// object becomes inactive.
+    long run(Call<> call, Filled filled = {});
+    /// For a call that a replay makes as well, without an effect. Only another result than `usual` is logged.
+    long runExpecting(long usual, Call<> call);
+    /// After run(): logs or restores a further result.
+    void exchange(void* data, std::size_t bytes);
+
+  private:
+    [[nodiscard]] const trace::InputRecord* find() const;
+    long replay(const trace::InputRecord& record, Filled filled);
+    void log(long result, Filled filled) const;
+    void reportMissing() const;
+
+    const char* m_function;
+    const char* m_name = "";
+    InputQuery m_query;
+    int m_needed = -1;
+    bool m_outermost;
+    bool m_active;
+    bool m_replayed = false;
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,262 @@
+#include "tracelib/preload/features/inputs/logged_descriptors.h"
+
+#include "tracelib/preload/base/spin_lock.h"
+#include "tracelib/preload/features/files/past.h"
+#include "tracelib/preload/features/inputs/descriptors.h"
+#include "tracelib/preload/features/inputs/large_files.h"
+#include "tracelib/preload/logs/data/data_log.h"
+
+#include <algorithm>
+
+namespace stopline::preload {
+
+constinit LoggedDescriptors loggedDescriptors{};
+
+namespace {
+
+using Kind = LoggedDescriptors::Kind;
+
+constexpr off_t kLargeFileBytes = off_t{32} << 20;
+/// The identity of a placeholder that another thread may be about to close. place() must not take it over.
+constexpr std::uint64_t kClosedInReplay = 1;
+
+long openPlaceholder(Kind kind, files::At at) {
+    const std::string_view path = at.path;
+    long fd = -1;
+    if (path == "/dev/stdout" || path == "/dev/stderr") {
+        fd = kernel(SYS_dup, path == "/dev/stdout" ? STDOUT_FILENO : STDERR_FILENO);
+    } else if (kind == Kind::LargeFile) {
+        fd = openLargeFile(at);
+    } else if (kind == Kind::Directory) { // libc checks that it is one
+        fd = kernel(SYS_openat, at.directory, at.path, O_RDONLY | O_DIRECTORY);
+        fd = fd >= 0 ? fd : kernel(SYS_openat, AT_FDCWD, "/proc/self", O_RDONLY);
+    }
+    return fd >= 0 ? fd : openDisconnected();
+}
+
+/// Other processes write to it, so a private copy would silently lack their changes.
+bool isSharedMemory(int fd) {
+    return files::pathOfDescriptor(fd).view().starts_with("/dev/shm/");
+}
+
+} // namespace
+
+void LoggedDescriptors::start() {
+    m_entries = static_cast<Entry*>(mapAside(-1, kEntries * sizeof(Entry), PROT_READ | PROT_WRITE));
+    m_startNs = kernelTime(CLOCK_REALTIME_COARSE);
+    NumberedEntries open("/proc/self/fd");
+    for (int fd = open.next(); fd >= 0 && fd < kEntries && m_entries != nullptr; fd = open.next()) {
+        // A rank that runs alone inherits other descriptors than it did from its launcher.
+        const files::Path path = files::pathOfDescriptor(fd);
+        const std::uint64_t name = fd > STDERR_FILENO ? files::hashOf(files::nameOf(path)) : 0;
+        if (fd != open.descriptor()) {
+            m_entries[fd] = {~(name + static_cast<unsigned>(fd)), 0, 0,
+                             fd > STDERR_FILENO ? classify(fd) : Kind::Stream};
+        }
+    }
+}
+
+Kind LoggedDescriptors::classify(int fd) const {
+    struct stat status {};
+    kernel(SYS_fstat, fd, &status);
+    if (!S_ISREG(status.st_mode)) {
+        return S_ISDIR(status.st_mode) ? Kind::Directory : Kind::Stream;
+    }
+    const bool large = status.st_size >= kLargeFileBytes &&
+                       files::sys::nanoseconds(status.st_mtim) < m_startNs &&
+                       (kernel(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) != O_WRONLY;
+    return large ? Kind::LargeFile : Kind::File;
+}
+
+/// The number is taken over if it is free, or if MPI had it at the checkpoint.
+int LoggedDescriptors::place(long placeholder, int number) const {
+    if (placeholder < 0) {
+        dataLog.replayer.end(trace::PastEnd::Failed, "has no descriptor left for a file that it opens");
+    }
+    long moved = -1;
+    if (placeholder != number) {
+        const bool leftOver = number > STDERR_FILENO && number < kEntries &&
+                              kindOf(number) == Kind::Unlogged &&
+                              m_entries[number].identity != kClosedInReplay && isDisconnected(number);
+        moved = leftOver ? kernel(SYS_dup3, placeholder, number, 0)
+                         : kernel(SYS_fcntl, placeholder, F_DUPFD, number);
+    }
+    if (moved < 0) {
+        return static_cast<int>(placeholder);
+    }
+    kernel(SYS_close, placeholder);
+    return static_cast<int>(moved);
+}
+
+int LoggedDescriptors::add(InputCall& input, int fd, files::At at) {
+    if (fd < 0 || m_entries == nullptr || !input.active()) {
+        return fd;
+    }
+    Entry entry{};
+    if (!input.replayed()) {
+        entry = {++m_openings, 0, 0, classify(fd)};
+        // No earlier checkpoint may replay the rank beyond the opening of a GPU.
+        if (rank.logMode == LogMode::Log && rank.dataControl->interval != 0 &&
+            rank.gpu.examineDescriptor(fd)) {
+            endDataLog(trace::DataLimit::Gpu);
+        }
+    }
+    input.of(fd).exchange(&entry, sizeof entry);
+    static constinit std::atomic<bool> placing{false}; // a new placeholder looks like one of MPI's
+    const SpinGuard guard(placing);
+    fd = input.replayed() ? place(openPlaceholder(entry.kind, at), fd) : fd;
+    if (fd < kEntries) {
+        m_entries[fd] = entry;
+    }
+    return fd;
+}
+
+int LoggedDescriptors::open(InputCall& input, Call<> call, files::At at) {
+    return add(input, static_cast<int>(input.run(call)), at);
+}
+
+/// libc allocates the stream in a replay as well, also for a failure, so the heap stays as it was live.
+FILE* LoggedDescriptors::openStream(InputCall& input, const char* path, FILE*& stream, Call<> call,
+                                    Call<const char*> substitute) {
+    const auto fd = static_cast<int>(input.run(call));
+    const KeepErrno keep;
+    if (input.replayed()) {
+        const long own = substitute(fd < 0 ? "" : "/dev/null");
+        if (kindOf(static_cast<int>(own)) != Kind::Unlogged) { // freopen has kept the number
+            m_entries[own] = {};
+        }
+        kernel(SYS_close, own);
+    }
+    if (stream != nullptr) {
+        stream->_fileno = add(input, fd, {AT_FDCWD, path != nullptr ? path : ""});
+    }
+    return stream;
+}
+
+int LoggedDescriptors::duplicate(int fd, Call<> call) {
+    const bool nested = thread.inInput; // also in the child of vfork, which shares this table
+    const InputCall input("dup");
+    const auto copy = static_cast<int>(call());
+    if (nested || m_entries == nullptr || copy < 0 || copy >= kEntries || copy == fd) {
+        return copy;
+    }
+    m_entries[copy] = {};
+    if (input.active() && kindOf(fd) != Kind::Unlogged) {
+        Entry& source = m_entries[fd];
+        const std::uint64_t origin[] = {source.identity, ++source.reads};
+        m_entries[copy] = {trace::contentHash(origin, sizeof origin), 0, 0, source.kind};
+    }
+    return copy;
+}
+
+void LoggedDescriptors::close(int fd) {
+    awaitOwnDescriptors();
+    if (!thread.inInput && kindOf(fd) != Kind::Unlogged) {
+        m_entries[fd] = {rank.replays() ? kClosedInReplay : 0, 0, 0, Kind::Unlogged};
+    }
+}
+
+InputCall& LoggedDescriptors::concern(InputCall& input, int fd, bool consumes) {
+    if (!input.active() || kindOf(fd) == Kind::Unlogged) {
+        input.deactivate();
+        return input;
+    }
+    std::atomic_ref reads(m_entries[fd].reads);
+    return input.of(toWord(m_entries[fd].identity)).of(toWord(consumes ? reads++ : reads.load()));
+}
+
+long LoggedDescriptors::read(int fd, const iovec* parts, int count, off_t offset, Call<> call) {
+    const Kind kind = kindOf(fd);
+    InputCall input("read");
+    concern(input, fd, offset < 0)
+        .of(offset)
+        .needs(fd)
+        .sleeps(kind == Kind::Stream || kind == Kind::Unlogged);
+    if (!input.active() || parts == nullptr) {
+        return input.run(call);
+    }
+    if (count == 1 && kind != Kind::LargeFile) {
+        return input.of(toWord(parts->iov_len)).run(call, Filled::counted(parts->iov_base, parts->iov_len));
+    }
+    offset = offset < 0 && kind == Kind::LargeFile ? kernel(SYS_lseek, fd, 0, SEEK_CUR) : offset;
+    const long result = input.run(call);
+    for (long done = 0; done < result && count-- > 0; ++parts) {
+        const std::size_t bytes = std::min(parts->iov_len, static_cast<std::size_t>(result - done));
+        if (kind == Kind::LargeFile) {
+            exchangeLargeRead(input, fd, {parts->iov_base, bytes}, offset + done);
+        } else {
+            input.exchange(parts->iov_base, bytes);
+        }
+        done += toWord(bytes);
+    }
+    return result;
+}
+
+long LoggedDescriptors::write(int fd, std::size_t usual, Call<> call) {
+    InputCall input("write");
+    bool readOnlyInReplay = files::isPast() && fd > STDERR_FILENO && kindOf(fd) == Kind::Unlogged;
+    if (concern(input, fd).active()) {
+        input.of(std::atomic_ref(m_entries[fd].writes)++);
+        if (m_entries[fd].kind == Kind::LargeFile) {
+            m_entries[fd].kind = Kind::File; // its contents are logged from here on
+            readOnlyInReplay = rank.replays();
+        }
+    }
+    if (readOnlyInReplay && (kernel(SYS_fcntl, fd, F_GETFL) & O_ACCMODE) == O_RDONLY) {
+        disconnect(fd);
+    }
+    return input.runExpecting(toWord(usual), call);
+}
+
+long LoggedDescriptors::ask(const char* function, int fd, long argument, Call<> call, Filled filled) {
+    InputCall input(function);
+    return concern(input, fd).of(argument).run(call, filled);
+}
+
+long LoggedDescriptors::change(const char* function, int fd, Call<> call) {
+    InputCall input(function);
+    const bool discarded = concern(input, fd).active() && rank.replays();
+    return input.run([&] { return discarded ? 0 : call(); });
+}
+
+/// A replay gets private memory with the contents that the file had when it was mapped.
+void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int fd, off_t offset,
+                             Call<> call) {
+    constexpr std::size_t kPieceBytes = std::size_t{1} << 30;
+    InputCall input("mmap");
+    long address = concern(input, fd).of(offset).of(toWord(length)).needs(fd).run(call);
+    if (!input.active() || address == -1) {
+        return fromWord<void*>(address);
+    }
+    struct stat status {};
+    kernel(SYS_fstat, fd, &status);
+    input.exchange(&status, sizeof status);
+    const bool large = kindOf(fd) == Kind::LargeFile;
+    if (input.replayed()) {
+        if (large) {
+            requireVersion(fd, status);
+        }
+        address = kernel(SYS_mmap, address, length, PROT_READ | PROT_WRITE,
+                         (flags & MAP_FIXED) | MAP_PRIVATE | MAP_NORESERVE | (large ? 0 : MAP_ANONYMOUS), fd,
+                         offset);
+        if (address < 0) {
+            dataLog.replayer.end(trace::PastEnd::Failed, "has no memory for a file that it maps");
+        }
+    }
+    // A large output that has just been created is all zeros.
+    const bool hasContents = !large && protection != PROT_NONE && status.st_size > offset &&
+                             (status.st_blocks != 0 || status.st_size < kLargeFileBytes);
+    const std::size_t bytes =
+        hasContents ? std::min(length, static_cast<std::size_t>(status.st_size - offset)) : 0;
+    for (std::size_t done = 0; done < bytes; done += kPieceBytes) {
+        input.exchange(fromWord<char*>(address) + done, std::min(bytes - done, kPieceBytes));
+    }
+    if (input.replayed()) {
+        kernel(SYS_mprotect, address, length, protection);
+    } else if (S_ISREG(status.st_mode) && !large && protection != PROT_NONE && !isSharedMemory(fd)) {
+        rank.mappedFiles.add({static_cast<std::uint64_t>(address), length}, protection);
+    }
+    return fromWord<void*>(address);
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,72 @@
+// The program's descriptors, whose results are in the data log. In a replay they are placeholders with the
+// same numbers. Descriptors that libc, the loader or MPI open for themselves are not logged.
+#pragma once
+
+#include "tracelib/preload/features/inputs/input_call.h"
+#include "tracelib/preload/features/inputs/operations.h"
+
+#include <sys/uio.h>
+
+namespace stopline::preload {
+
+class LoggedDescriptors {
+  public:
+    enum class Kind : std::uint32_t {
+        Unlogged,
+        File,
+        LargeFile, ///< older than the job; only hashes of its contents are logged
+        Directory,
+        Stream,
+    };
+
+    /// Takes over the descriptors that are open.
+    void start();
+    [[nodiscard]] Kind kindOf(int fd) const {
+        return m_entries != nullptr && fd >= 0 && fd < kEntries ? m_entries[fd].kind : Kind::Unlogged;
+    }
+
+    /// Runs a call that returns a descriptor. `at` names its file, if it has one.
+    int open(InputCall& input, Call<> call, files::At at = {AT_FDCWD, ""});
+    /// The same for a stream. `call` returns its descriptor. A replay lets `substitute` open another path.
+    FILE* openStream(InputCall& input, const char* path, FILE*& stream, Call<> call,
+                     Call<const char*> substitute);
+    /// After a call that has made `fd`. Returns its number in this process.
+    int add(InputCall& input, int fd, files::At at = {AT_FDCWD, ""});
+    /// Runs dup or a relative of it.
+    int duplicate(int fd, Call<> call);
+    void close(int fd);
+
+    /// Makes the call specific to the descriptor. `consumes`: the next such call gets another answer.
+    InputCall& concern(InputCall& input, int fd, bool consumes = false);
+    /// `offset` is -1 for the descriptor's own.
+    long read(int fd, const iovec* parts, int count, off_t offset, Call<> call);
+    long read(int fd, void* buffer, std::size_t length, off_t offset, Call<> call) {
+        const iovec part{buffer, length};
+        return read(fd, &part, 1, offset, call);
+    }
+    /// `usual` is the result of a complete write.
+    long write(int fd, std::size_t usual, Call<> call);
+    long ask(const char* function, int fd, long argument, Call<> call, Filled filled = {});
+    /// For a change of the file that a replay must not make.
+    long change(const char* function, int fd, Call<> call);
+    void* map(std::size_t length, int protection, int flags, int fd, off_t offset, Call<> call);
+
+  private:
+    static constexpr int kEntries = 1 << 16;
+    struct Entry {
+        std::uint64_t identity; ///< of this opening, in the live rank and in a replay
+        std::uint64_t reads;
+        std::uint32_t writes;
+        Kind kind;
+    };
+
+    [[nodiscard]] Kind classify(int fd) const;
+    [[nodiscard]] int place(long placeholder, int number) const;
+
+    Entry* m_entries = nullptr;
+    std::atomic<std::uint64_t> m_openings{0};
+    std::int64_t m_startNs = 0;
+};
+extern LoggedDescriptors loggedDescriptors;
+
+} // namespace stopline::preload

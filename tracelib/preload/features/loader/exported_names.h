@@ -1,0 +1,54 @@
+// A preloaded library comes first in every search for a symbol. So that the program finds what it finds in a
+// plain run, this one exports a name only while the function that it wraps is there.
+#pragma once
+
+#include "tracelib/preload/base/dynamic_module.h"
+#include "tracelib/preload/base/pool.h"
+
+namespace stopline::preload {
+
+/// Hides and reveals symbols in the library's own table in memory. The loader passes over hidden ones.
+class ExportedNames {
+  public:
+    /// Decides for the modules that the program started with, and corrects what the loader has bound in them.
+    /// Later calls do nothing.
+    void start();
+    /// Decides again if modules were loaded or unloaded. It runs under the loader's lock, before the new
+    /// modules are bound.
+    void update();
+
+    [[nodiscard]] const DynamicModule& library() const { return m_library; }
+    [[nodiscard]] bool isInLibc(Word address) const { return m_libc.segmentAt(address) != nullptr; }
+    [[nodiscard]] static bool isExported(const Symbol* symbol) {
+        return symbol != nullptr && symbol->st_other == STV_DEFAULT;
+    }
+
+  private:
+    enum class Age : std::uint8_t { Start, Earlier, Newest };
+    /// A module behind this library.
+    struct Module {
+        DynamicModule dynamic;
+        std::uint64_t identity;
+        Age age;
+        bool definesOurs;
+    };
+
+    [[nodiscard]] std::span<Module> modules() { return {m_modules.data(), m_count}; }
+    /// Returns true if the change can affect a name.
+    bool listModules(Age age);
+    bool markDefiners(std::span<Module> added) const;
+    [[nodiscard]] static bool deservesExport(const SymbolName& name, std::span<const Module* const> definers);
+    void decide();
+    void rebind(const DynamicModule& module);
+    /// `change` may write to the symbols.
+    void changeSymbols(Call<> change) const;
+
+    bool m_started = false;
+    DynamicModule m_library;
+    LoadedModule m_libc;
+    Pool<Module, 64> m_modules; ///< in the order of loading
+    std::size_t m_count = 0;
+};
+extern ExportedNames exportedNames;
+
+} // namespace stopline::preload

@@ -1,0 +1,55 @@
+#include "tracelib/preload/features/python/call_sites.h"
+
+#include "tracelib/preload/features/checks/memory.h"
+#include "tracelib/preload/features/checks/reporter.h"
+
+#include <cstdio>
+
+namespace stopline::preload {
+
+const void* PythonCallSites::threadState() const {
+    if (python.isInitialized() == 0) {
+        return nullptr;
+    }
+    return threadPointer() == m_firstThread ? m_firstState : python.threadState();
+}
+
+PythonCallSites::Line PythonCallSites::callingLine() const {
+    Line line;
+    m_frames.forEachFrame(threadState(), [&](const void* frame, PythonObject code) {
+        const CodeFacts facts = m_frames.factsOf(code);
+        if (facts.isUsers || (facts.hasFile && line.code == nullptr)) {
+            line = {code, m_frames.instructionOf(frame, code), facts.key};
+        }
+        return !facts.isUsers;
+    });
+    return line;
+}
+
+std::uint64_t PythonCallSites::define(const Line& line, std::uint64_t key) const {
+    const int number = python.lineOfInstruction(line.code, line.instruction);
+    const std::uint64_t site = trace::kPythonSiteBit | (mixKey(key, number) & (trace::kPythonSiteBit - 1));
+    char names[960];
+    m_frames.fileOf(line.code, {names, 800});
+    const std::size_t name = std::strlen(names) + 1;
+    m_frames.nameOf(line.code, std::span(names).subspan(name));
+    Reporter::write(CheckRecord::Kind::Site, {0, 0, site, false}, std::uint64_t(std::max(number, 0)),
+                    {names, name + std::strlen(names + name)});
+    return site;
+}
+
+std::uint64_t PythonCallSites::siteOf(std::uint64_t native, std::uint16_t function) {
+    const std::uint64_t installed = m_installedCallers.get(mixKey(1, Word(native)), [native] {
+        const char* path = moduleAt(Word(native)).path;
+        return path != nullptr && (isInstalledPath(path) || std::strstr(path, "/mpi4py/") != nullptr);
+    });
+    const Line line = installed != 0 ? callingLine() : Line();
+    if (line.code == nullptr) {
+        return native;
+    }
+    // As with addresses, each function of a line has its own site.
+    const std::uint64_t key = mixKey(line.key, function);
+    return m_sites.get(mixKey(key, line.instruction), [&] { return define(line, key); });
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,34 @@
+// Gives the MPI calls of a script the Python line that makes them, in place of an address in mpi4py.
+#pragma once
+
+#include "tracelib/preload/rank/python/frame_reader.h"
+
+namespace stopline::preload {
+
+class PythonCallSites {
+  public:
+    struct Line {
+        PythonObject code = nullptr; ///< null: the thread runs no script
+        int instruction = 0;
+        std::uint64_t key = 0; ///< of the code
+    };
+
+    explicit PythonCallSites(FrameReader& frames) : m_frames(frames) {}
+
+    /// Of the thread's innermost frame of the user, or else of its innermost frame with a file.
+    [[nodiscard]] Line callingLine() const;
+    /// `native` itself if that is a better site: in an extension module that the user has built.
+    [[nodiscard]] std::uint64_t siteOf(std::uint64_t native, std::uint16_t function);
+
+  private:
+    [[nodiscard]] const void* threadState() const;
+    [[nodiscard]] std::uint64_t define(const Line& line, std::uint64_t key) const;
+
+    FrameReader& m_frames;
+    std::uint64_t m_firstThread = threadPointer();
+    const void* m_firstState = python.threadState();
+    Memo<256> m_installedCallers;
+    Memo<4096> m_sites;
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,93 @@
+#include "tracelib/preload/features/python/conditions.h"
+
+#include "tracelib/format/logs/data_log.h"
+#include "tracelib/preload/features/python/rank_copy.h"
+
+#include <cstdio>
+
+namespace stopline::preload {
+
+namespace {
+
+constexpr const char* kConditionScript =
+#include "python_conditions.inc"
+    ;
+
+PythonObject variableOfFrame(PythonObject, const PythonObject* arguments, ssize_t) {
+    PythonObject value = FrameReader::variableOf(arguments[0], std::size_t(python.integer(arguments[1])));
+    return value != nullptr ? python.build("(O)", value) : python.build("()");
+}
+
+/// A collection would run the program's finalizers, whose lines are then not reported.
+class CollectorPause {
+  public:
+    CollectorPause() : m_wasOn(python.disableCollector != nullptr && python.disableCollector() != 0) {}
+    ~CollectorPause() {
+        if (m_wasOn) {
+            python.enableCollector();
+        }
+    }
+    CollectorPause(const CollectorPause&) = delete;
+    CollectorPause& operator=(const CollectorPause&) = delete;
+
+  private:
+    bool m_wasOn;
+};
+
+} // namespace
+
+PythonObject runPythonScript(const char* source, const char* name, PythonObject value) {
+    constexpr int kFileInput = 257;
+    PythonObject names = value != nullptr ? python.build("{sO}", name, value) : python.build("{}");
+    PythonObject result = names != nullptr ? python.run(source, kFileInput, names, names, nullptr) : nullptr;
+    python.release(result);
+    return result != nullptr ? names : nullptr;
+}
+
+void copyPythonText(PythonObject text, std::span<char> out, const char* otherwise) {
+    const char* utf8 = text != nullptr ? python.utf8(text, nullptr) : nullptr;
+    std::snprintf(out.data(), out.size(), "%s", utf8 != nullptr ? utf8 : otherwise);
+}
+
+PythonObject PythonConditions::function(const char* name) {
+    if (m_script == nullptr) {
+        static constinit PythonMethod reader{"variable_of", variableOfFrame};
+        m_script = runPythonScript(kConditionScript, reader.name,
+                                   python.layout.minor < 13 ? python.newFunction(&reader, nullptr, nullptr)
+                                                            : python.none);
+    }
+    return m_script != nullptr ? python.item(m_script, name) : nullptr;
+}
+
+void PythonConditions::decide(trace::PythonRule& rule) {
+    using Outcome = trace::PythonRule::Outcome;
+    const PythonScope scope;
+    const CollectorPause pause;
+    const auto evaluate = [&](bool inCopy, std::span<char> out) {
+        PythonObject answer = python.call(function("decide"), "Ossi", python.currentFrame(), rule.condition,
+                                          rule.message, int(inCopy));
+        copyPythonText(answer, out, "2The evaluation was interrupted.");
+        python.release(answer);
+        return 0;
+    };
+    char answer[trace::PythonRule::kTextBytes];
+    evaluate(false, answer);
+    const bool answered =
+        answer[0] != '?' || runInCopy([&](std::span<char> out) { return evaluate(true, out); }, answer);
+    rule.outcome = !answered || answer[0] == '2' ? Outcome::Failed
+                   : answer[0] == '1'            ? Outcome::Hit
+                                                 : Outcome::None;
+    std::snprintf(rule.text, sizeof rule.text, "%s", answer + (answered ? 1 : 0));
+}
+
+std::uint64_t PythonConditions::fingerprint() {
+    const PythonScope scope;
+    const CollectorPause pause;
+    PythonObject numbers = python.call(function("numbers"), "O", python.currentFrame());
+    const char* text = numbers != nullptr ? python.utf8(numbers, nullptr) : nullptr;
+    const std::uint64_t hash = text != nullptr ? trace::chainHash(1, text, std::strlen(text)) : 0;
+    python.release(numbers);
+    return hash;
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,29 @@
+// Evaluates expressions at a Python line, with conditions.py.
+#pragma once
+
+#include "tracelib/preload/rank/python/frame_reader.h"
+
+namespace stopline::preload {
+
+/// There is one instance. Its functions need the interpreter's lock, and look at the thread's current frame.
+class PythonConditions {
+  public:
+    /// Sets the rule's outcome and text.
+    void decide(trace::PythonRule& rule);
+    /// A hash of the numbers in all frames; 0 if they cannot be read.
+    [[nodiscard]] std::uint64_t fingerprint();
+
+  private:
+    /// Borrowed. The script is run at its first use.
+    [[nodiscard]] PythonObject function(const char* name);
+
+    PythonObject m_script = nullptr;
+};
+
+/// Runs a script, and returns its variables or null. They start with `name`, unless `value` is null.
+[[nodiscard]] PythonObject runPythonScript(const char* source, const char* name = nullptr,
+                                           PythonObject value = nullptr);
+/// Copies a Python string, which may be null after an error.
+void copyPythonText(PythonObject text, std::span<char> out, const char* otherwise);
+
+} // namespace stopline::preload

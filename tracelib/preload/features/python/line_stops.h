@@ -1,0 +1,52 @@
+// Decides at which Python lines a rank stops: for breakpoints, steps and routes. In a probe it notes those
+// lines for the seeker instead.
+#pragma once
+
+#include "tracelib/preload/features/python/line_events.h"
+#include "tracelib/preload/features/python/route_tracker.h"
+
+namespace stopline::preload {
+
+class LineStops final : public LineListener {
+  public:
+    LineStops(trace::PythonControl& control, FrameReader& frames);
+
+    /// Acts on the debugger's changes, if there are any. It takes the interpreter's lock then.
+    void refresh();
+    /// The main thread returns from a traced MPI call.
+    void onReturn();
+    /// This process has been forked from a checkpoint. Safe in a signal handler.
+    void enterPast(bool isProbe);
+    /// Tells the seeker where a probe is.
+    void publishPlace(PythonObject code, int line);
+    [[nodiscard]] bool isProbe() const { return m_isProbe; }
+
+    [[nodiscard]] bool wantsCode(PythonObject code) override;
+    bool onLine(PythonObject code, int line) override;
+
+  private:
+    /// One bit for each rule in the code's file that may lie in the code, and kStepBit.
+    [[nodiscard]] std::uint64_t interestIn(PythonObject code, CodeFacts facts);
+    [[nodiscard]] std::uint64_t findInterest(PythonObject code, CodeFacts facts) const;
+    [[nodiscard]] bool endsStep(PythonObject code) const;
+    /// The rules among `interest` that are for this line.
+    [[nodiscard]] std::uint64_t rulesAt(PythonObject code, CodeFacts facts, int line,
+                                        std::uint64_t interest) const;
+    /// Sets their outcomes, and returns the last one that is hit.
+    const trace::PythonRule* decide(std::uint64_t rules);
+    void passInProbe(PythonObject code, CodeFacts facts, int line, std::uint64_t lineKey);
+    void callStopFunction(bool hasRoute);
+
+    trace::PythonControl& m_control;
+    FrameReader& m_frames;
+    LineEvents m_events{m_frames, *this};
+    PythonConditions m_conditions;
+    RouteTracker m_routes{m_control, m_conditions};
+    std::uint64_t m_mainThread;
+    std::uint64_t m_generation = 0; ///< that has been acted on
+    bool m_isProbe = false;
+    std::uint64_t m_publishedCode = 0;
+    Memo<4096> m_interest;
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,15 @@
+// Runs Python code in a copy of the rank that is thrown away, so that the code cannot change the program.
+#pragma once
+
+#include "tracelib/preload/base/function_ref.h"
+
+#include <span>
+
+namespace stopline::preload {
+
+/// Any thread may call it at any instruction. In the copy, `work` has the interpreter's lock and writes a
+/// terminated text into its argument, which then arrives in `reply`. False if the copy has failed; `reply`
+/// then says why.
+bool runInCopy(Call<std::span<char>> work, std::span<char> reply);
+
+} // namespace stopline::preload

@@ -1,0 +1,622 @@
+#include "tracelib/preload/logs/data/call_logger.h"
+
+#include "tracelib/preload/base/spin_lock.h"
+#include "tracelib/preload/logs/data/annotations.h"
+#include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/datatypes.h"
+#include "tracelib/preload/rank/mpi/mpi_state.h"
+#include "tracelib/preload/rank/process/library_work.h"
+
+#include <algorithm>
+
+namespace stopline::preload {
+
+using trace::CallRecord;
+using trace::DataLimit;
+
+namespace {
+
+/// Lower addresses are null or sentinels such as MPI_UNWEIGHTED.
+constexpr Word kFirstAddress = 4096;
+constexpr std::uint64_t kMostRestoredBroadcastBytes = 256;
+
+Role requestRole(const LoggedCall& call) {
+    return call.has(Role::Requests) ? Role::Requests : Role::Request;
+}
+
+Role statusRole(const LoggedCall& call) {
+    return call.has(Role::Statuses) ? Role::Statuses : Role::Status;
+}
+
+bool saysNo(const LoggedCall& call) {
+    return call.has(Role::Flag) && *call.get<const int*>(Role::Flag) == 0;
+}
+
+bool movesData(Action action) {
+    return action >= Action::Message && action <= Action::Pack;
+}
+
+std::optional<Word> unreadableBlockOf(const Effect& effect, Word start) {
+    const Word first = start + effect.offset;
+    if (effect.runs != 0) {
+        return rank.readable.unreadableBlock(first, trace::runsOf(effect), effect.value);
+    }
+    return rank.readable.has(first, effect.value) ? std::nullopt : std::optional(first);
+}
+
+bool isPredefinedAttribute(Word key) {
+    const Word keys[] = {MPI_TAG_UB, MPI_HOST,          MPI_IO,          MPI_WTIME_IS_GLOBAL,
+                         MPI_APPNUM, MPI_UNIVERSE_SIZE, MPI_LASTUSEDCODE};
+    return std::ranges::find(keys, key) != std::end(keys);
+}
+
+} // namespace
+
+void CallLogger::open(trace::DataControl& control, LogState& state) {
+    m_control = &control;
+    m_state = &state;
+    m_windows.open(control, m_record, m_streams[trace::kContentStream]);
+    for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
+        m_streams[i].open(control.streams[i], control.agent);
+    }
+}
+
+void CallLogger::end(DataLimit limit) {
+    DataLimit none = DataLimit::None;
+    m_control->limit.compare_exchange_strong(none, limit);
+}
+
+void CallLogger::beginRecord() {
+    const CallRecord header{};
+    m_record.clear();
+    m_record.append(&header, sizeof header);
+    m_replayable = true;
+}
+
+void CallLogger::endOnError(int error) {
+    if (error != 0) {
+        m_control->diskError.store(error);
+        end(DataLimit::Disk);
+    }
+}
+
+void CallLogger::write(std::size_t stream, const std::byte* bytes, std::size_t size) {
+    endOnError(m_streams[stream].append(bytes, size));
+}
+
+void CallLogger::commit(std::uint32_t function, std::uint64_t key) {
+    const std::span<std::byte> bytes = m_record.bytes();
+    if (m_record.failed() || bytes.size() > UINT32_MAX) {
+        end(DataLimit::Memory);
+    }
+    const std::span<const std::byte> effects = bytes.subspan(sizeof(CallRecord));
+    const std::uint64_t event = rank.recorder.lastEvent();
+    const bool eventless = event == m_state->event;
+    const RepeatedCalls::Entry* last =
+        eventless && !RepeatedCalls::alwaysHasRecord(function) ? m_state->repeated.find(key) : nullptr;
+    const SpinGuard guard(m_writesCalls);
+    ++m_state->position.calls;
+    m_state->event = event;
+    if (last == nullptr || last->size != effects.size() ||
+        std::memcmp(last->effects, effects.data(), last->size) != 0) {
+        auto& record = *reinterpret_cast<CallRecord*>(bytes.data());
+        record = {0,        static_cast<std::uint32_t>(bytes.size()), m_state->position.calls, event,
+                  function, static_cast<std::uint32_t>(key)};
+        record.checksum = trace::recordChecksum(record);
+        write(trace::kCallStream, bytes.data(), bytes.size());
+        if (eventless) {
+            m_state->repeated.store(key, effects);
+        }
+    }
+    if (ended()) {
+        return;
+    }
+    for (const std::size_t i : {trace::kContentStream, trace::kCallStream}) {
+        m_state->position.bytes[i] = m_streams[i].length();
+        m_control->streams[i].length.store(m_streams[i].length(), std::memory_order_release);
+    }
+    m_control->calls.store(m_state->position.calls, std::memory_order_release);
+}
+
+void CallLogger::value(std::uint32_t kind, std::int64_t result, std::span<const std::byte> bytes) {
+    beginRecord();
+    m_record.add(EffectKind::Result, 0, 0, static_cast<std::uint64_t>(result));
+    if (!bytes.empty()) {
+        m_record.add(EffectKind::Store, 0, 0, bytes.size());
+        m_record.append(bytes.data(), bytes.size());
+    }
+    commit(kind, kind + 1);
+}
+
+void CallLogger::input(trace::InputRecord record, std::span<const std::byte> data) {
+    constexpr std::byte kPadding[8] = {};
+    const std::size_t padding = trace::paddedTo8(data.size()) - data.size();
+    record.header.function = trace::kInputRecord;
+    record.header.bytes = static_cast<std::uint32_t>(sizeof record + data.size() + padding);
+    record.store = {EffectKind::Store, 0, 0, 0, trace::InputRecord::kStoredBytes + data.size()};
+    record.hash = trace::contentHash(data.data(), data.size());
+    const SpinGuard guard(m_writesCalls);
+    record.header.call = m_state->position.calls + 1;
+    record.header.event = m_state->event;
+    record.header.checksum = trace::recordChecksum(record.header);
+    for (const auto part : {std::as_bytes(std::span(&record, 1)), data, std::span(kPadding, padding)}) {
+        if (!part.empty() && !ended()) {
+            write(trace::kCallStream, part.data(), part.size());
+        }
+    }
+    if (!ended()) {
+        const std::uint64_t length = m_streams[trace::kCallStream].length();
+        m_state->position.bytes[trace::kCallStream] = length;
+        m_control->streams[trace::kCallStream].length.store(length, std::memory_order_release);
+    }
+}
+
+void CallLogger::before(const LoggedCall& call) {
+    beginRecord();
+    if (m_windows.concerns(call)) [[unlikely]] {
+        ended() ? m_windows.close() : m_windows.before(call);
+    }
+    const Action action = call.spec->action;
+    const auto count =
+        static_cast<std::size_t>(call.has(Role::Requests) ? std::max<Word>(call.get(Role::Count), 0) : 1);
+    m_statuses = call.get<MPI_Status*>(statusRole(call));
+    m_requestCount = 0;
+    if (action == Action::None) {
+        return;
+    }
+    if (!m_requests.reserve(count) || !m_ownStatuses.reserve(count)) {
+        end(DataLimit::Memory);
+        return;
+    }
+    if (isIgnored(m_statuses)) {
+        m_statuses = m_ownStatuses.data();
+    }
+    if (action == Action::Start || action == Action::Complete || action == Action::FreeRequest) {
+        m_requests[0] = call.get<MPI_Request>(Role::RequestValue);
+        if (const auto* requests = call.get<const MPI_Request*>(requestRole(call))) {
+            std::copy_n(requests, m_requestCount = count, m_requests.data());
+        }
+    } else if (action == Action::Pack && call.get(Role::Position) != 0) {
+        m_before = call.element(Role::Position, 0);
+    } else if (call.has(Role::SendBuffer) && call.has(Role::RecvBuffer)) {
+        hashInPlaceData(call, m_record);
+    }
+}
+
+bool CallLogger::after(const LoggedCall& call, Word result) {
+    if (ended()) {
+        return true;
+    }
+    const CallSpec& spec = *call.spec;
+    if (spec.returns == Returns::Handle) {
+        m_record.add(EffectKind::ResultHandle, 0, 0, encodeHandle(result));
+    } else if (result != 0) {
+        m_record.add(EffectKind::Result, 0, 0, static_cast<std::uint64_t>(result));
+    }
+    if (spec.returns == Returns::Code && result != MPI_SUCCESS) [[unlikely]] {
+        logError(call);
+    } else {
+        act(call);
+        logOutputs(call);
+    }
+    if (m_windows.concerns(call)) [[unlikely]] {
+        logWindows(call, result == MPI_SUCCESS);
+    }
+    m_state->pollOpen = rank.header->pollOpen.load(std::memory_order_relaxed) != 0;
+    if (call.events == Events::Poll && m_state->pollOpen) {
+        m_record.add(EffectKind::PollFailed);
+    } else if (call.events == Events::None && rank.recorder.lastEvent() != m_state->event) {
+        interrupt(EffectKind::Gap); // an error handler has communicated
+    }
+    if (call.events == Events::Call && rank.handlers.runs() != m_handlerRuns) [[unlikely]] {
+        logHandlerRuns();
+    }
+    commit(spec.id, call.key());
+    return m_replayable;
+}
+
+/// A checkpoint after the call makes later places exact again. A periodic timer would cause too many.
+void CallLogger::logHandlerRuns() {
+    constexpr std::uint64_t kRunsWithCheckpoint = 16;
+    m_replayable = m_replayable && m_handlerRuns >= kRunsWithCheckpoint;
+    m_handlerRuns = rank.handlers.runs();
+    m_record.add(EffectKind::HandlersRan, 0, rank.handlers.lastSignal(), m_handlerRuns);
+}
+
+void CallLogger::interrupt(EffectKind kind) {
+    m_record.add(kind);
+    m_replayable = false;
+}
+
+/// MPI does not define the state of buffers after an error, and an error handler is program code.
+void CallLogger::logError(const LoggedCall& call) {
+    if (call.spec->action != Action::None || m_hasErrorHandlers) {
+        interrupt(EffectKind::Gap);
+    }
+    for (const Output& output : call.spec->outputs) {
+        if (output.kind == Output::Kind::Handle && output.count < 0 &&
+            call.words[output.argument] >= kFirstAddress) {
+            storeHandle(call, output.argument, 0, output.bytes);
+        }
+    }
+    for (std::size_t i = 0; i < m_requestCount; ++i) {
+        const std::uint32_t number = m_pending.find(keyOf(m_requests[i]));
+        if (number != 0 && call.get<const MPI_Request*>(requestRole(call))[i] == mpi.predefined.requestNull) {
+            m_pending.remove(number);
+        }
+    }
+}
+
+void CallLogger::act(const LoggedCall& call) {
+    switch (call.spec->action) {
+    case Action::Pack:
+        return logPacked(call);
+    case Action::Start:
+        return start(call);
+    case Action::Complete:
+        return complete(call);
+    case Action::FreeRequest:
+        return freeRequest();
+    case Action::EndFileRead:
+        return deliver(call, keyOf(call.get<MPI_File>(Role::File)), *m_statuses);
+    case Action::SetAttribute:
+        return keepPointer(call, 2);
+    case Action::GetAttribute:
+        if (readsWindowProperty(call)) {
+            return;
+        }
+        if (!saysNo(call) && isPredefinedAttribute(call.words[1])) {
+            m_record.add(EffectKind::StoreInteger, 2, 0,
+                         static_cast<std::uint64_t>(**fromWord<int**>(call.words[2])));
+        } else if (!saysNo(call)) {
+            returnPointer(call, 2);
+        }
+        return;
+    case Action::Allocate:
+        return store(call, 2, 0, sizeof(void*));
+    case Action::AttachBuffer:
+        return keepPointer(call, 0);
+    case Action::DetachBuffer:
+        return returnPointer(call, 0);
+    case Action::CreateErrorHandler:
+        m_hasErrorHandlers = true;
+        return;
+    case Action::CallErrorHandler:
+        return interrupt(EffectKind::Gap);
+    default:
+        if (movesData(call.spec->action)) {
+            transfer(call);
+        } else if (call.has(Role::File) && call.has(Role::SendBuffer)) {
+            examineWrittenData(call);
+        }
+    }
+}
+
+void CallLogger::store(const LoggedCall& call, std::uint32_t argument, std::size_t offset,
+                       std::size_t bytes) {
+    if (bytes > 0) {
+        m_record.add(EffectKind::Store, argument, toWord(offset), bytes);
+        m_record.append(fromWord<const char*>(call.words[argument]) + offset, bytes);
+    }
+}
+
+void CallLogger::storeHandle(const LoggedCall& call, std::uint32_t argument, std::size_t index,
+                             std::size_t bytes) {
+    if (bytes != sizeof(Word)) {
+        store(call, argument, index * bytes, bytes);
+        return;
+    }
+    Word handle = 0;
+    std::memcpy(&handle, fromWord<const char*>(call.words[argument]) + index * bytes, sizeof handle);
+    m_record.add(EffectKind::StoreHandle, argument, toWord(index * bytes), encodeHandle(handle));
+}
+
+void CallLogger::logOutputs(const LoggedCall& call) {
+    const bool no = saysNo(call);
+    for (const Output& output : call.spec->outputs) {
+        if (output.kind == Output::Kind::None) {
+            break;
+        }
+        const auto count =
+            static_cast<std::size_t>(output.count < 0 ? 1 : std::max<Word>(call.words[output.count], 0));
+        if (call.words[output.argument] < kFirstAddress) {
+            continue;
+        }
+        if (output.kind == Output::Kind::Plain) {
+            store(call, output.argument, 0, count * output.bytes);
+        } else if (output.kind == Output::Kind::Handle) {
+            for (std::size_t i = 0; i < count; ++i) {
+                storeHandle(call, output.argument, i, output.bytes);
+            }
+        } else if (!no) {
+            store(call, output.argument, 0,
+                  std::strlen(fromWord<const char*>(call.words[output.argument])) + 1);
+        }
+    }
+    for (std::size_t i = 0; i < m_requestCount; ++i) {
+        if (call.get<const MPI_Request*>(requestRole(call))[i] != m_requests[i]) {
+            storeHandle(call, call.argument(requestRole(call)), i, sizeof(MPI_Request));
+        }
+    }
+    std::size_t statusCount = call.has(Role::Statuses) ? m_requestCount : 1;
+    if (call.has(Role::OutCount)) {
+        statusCount = static_cast<std::size_t>(std::max(*call.get<const int*>(Role::OutCount), 0));
+        store(call, call.argument(Role::Indices), 0, statusCount * sizeof(int));
+    }
+    if (!no && call.get(statusRole(call)) >= kFirstAddress) {
+        store(call, call.argument(statusRole(call)), 0, statusCount * sizeof(MPI_Status));
+    }
+}
+
+void CallLogger::remember(const LoggedCall& call, std::uint32_t argument, std::uint32_t base) {
+    m_record.add(EffectKind::Remember, argument, 0, base);
+    if (!m_state->remember(base, call.words[argument])) {
+        end(DataLimit::Memory);
+    }
+}
+
+void CallLogger::logPayload(const LoggedCall& call, const Effect& described, std::uint64_t receivedBytes) {
+    const std::uint64_t size =
+        described.kind == EffectKind::Received ? std::min(described.value, receivedBytes) : described.value;
+    if (size == 0 || ended()) {
+        return;
+    }
+    const std::size_t at = m_record.bytes().size();
+    constexpr std::size_t kPlainBytes = sizeof(Effect) + sizeof(trace::Payload);
+    m_record.append(&described, kPlainBytes);
+    m_record.append(&trace::payloadOf(described) + 1, trace::effectBytes(described) - kPlainBytes);
+    if (m_record.failed()) {
+        return;
+    }
+    auto* effect = reinterpret_cast<Effect*>(m_record.bytes().data() + at);
+    effect->value = size;
+    const Word start = m_state->base(call, effect->base);
+    const bool transferred = effect->kind != EffectKind::Sent ||
+                             (call.spec->timing == Timing::Now && call.spec->action != Action::Start);
+    const LibraryWork work(trace::LibraryPart::DataLog,
+                           transferred ? LibraryWork::Reads::Accepted : LibraryWork::Reads::Buffer);
+    if (const std::optional<Word> block = unreadableBlockOf(*effect, start)) [[unlikely]] {
+        onUnreadable(*block, transferred);
+        m_record.truncate(at);
+        return;
+    }
+    const std::byte* bytes = m_state->packed(*effect, start);
+    if (bytes == nullptr) {
+        end(DataLimit::Memory);
+        return;
+    }
+    auto* payload = reinterpret_cast<trace::Payload*>(effect + 1);
+    payload->hash = trace::contentHash(bytes, size);
+    if (effect->kind != EffectKind::Sent) {
+        endOnError(m_streams[trace::kContentStream].alignFor(bytes, size));
+        payload->position = m_streams[trace::kContentStream].length();
+        write(trace::kContentStream, bytes, size);
+    } else if (size <= kMostRestoredBroadcastBytes && call.spec->action == Action::Bcast &&
+               call.spec->timing == Timing::Now) {
+        // A root often broadcasts a decision that it takes by cycle counts. Its replay must follow the live
+        // one.
+        trace::forEachBlock(described, [&](std::int64_t offset, std::uint64_t part) {
+            store(call, described.base, static_cast<std::size_t>(offset), part);
+        });
+    }
+}
+
+/// An invalid buffer is left to MPI, which faults as it does without Stopline. The log goes on until then, so
+/// that the user can go back from the crash.
+void CallLogger::onUnreadable(Word buffer, bool transferred) {
+    if (transferred) {
+        rank.gpu.noteDeviceMemory();
+    }
+    if (transferred || rank.gpu.examineBuffer(buffer)) {
+        end(DataLimit::Gpu);
+    }
+    m_lacksSentData = true;
+}
+
+/// For a buffer that the log does not read now. Device memory ends it at once, before the next fork.
+void CallLogger::examineStart(Word buffer) {
+    if (!rank.readable.has(buffer) && rank.gpu.examineBuffer(buffer)) [[unlikely]] {
+        end(DataLimit::Gpu);
+    }
+}
+
+void CallLogger::examineWrittenData(const LoggedCall& call) {
+    const TypeLayout* layout =
+        call.get(Role::SendCount) > 0 ? dataLog.layouts.of(call.get<MPI_Datatype>(Role::SendType)) : nullptr;
+    if (layout != nullptr && layout->size > 0) {
+        examineStart(call.get(Role::SendBuffer) +
+                     (layout->runs.empty() ? layout->start : layout->runs.front().offset));
+    }
+}
+
+void CallLogger::logPacked(const LoggedCall& call) {
+    const auto bytes = static_cast<std::size_t>(call.element(Role::Position, 0) - m_before);
+    if (const Word first = call.get(Role::RecvBuffer) + m_before;
+        bytes > 0 && !rank.readable.has(first, bytes)) {
+        return onUnreadable(first, true);
+    }
+    store(call, call.argument(Role::RecvBuffer), static_cast<std::size_t>(m_before), bytes);
+    annotatePacking(call, m_record);
+}
+
+void CallLogger::transfer(const LoggedCall& call) {
+    EffectList* const transfers = m_transfers.of(call);
+    if (transfers == nullptr) {
+        end(DataLimit::Datatype);
+        return;
+    }
+    if (call.spec->action == Action::NeighborGather || call.spec->action == Action::NeighborAlltoall) {
+        annotateNeighbors(call, m_record);
+    }
+    if (call.has(Role::SendBuffer) && call.has(Role::RecvBuffer)) {
+        annotateInPlaceType(call, m_record);
+    }
+    const Timing timing = call.spec->timing;
+    std::uint32_t number = 0;
+    std::uint32_t lastBase = 0;
+    trace::forEachEffect(transfers->bytes(), [&](const Effect& effect) {
+        const bool isSent = effect.kind == EffectKind::Sent;
+        if (timing == Timing::Now || (isSent && timing != Timing::Persistent)) {
+            logPayload(call, effect, effect.kind == EffectKind::Received ? statusBytes(*m_statuses) : kWhole);
+            return;
+        }
+        examineStart(call.words[effect.base] + effect.offset +
+                     (effect.runs != 0 ? trace::runsOf(effect).front().offset : 0));
+        if (number == 0) {
+            number = m_pending.add(timing == Timing::FileEnd ? keyOf(call.get<MPI_File>(Role::File))
+                                   : timing == Timing::Epoch
+                                       ? ~HandleKey{m_state->position.calls} // no handle
+                                       : keyOf(*call.get<const MPI_Request*>(Role::Request)));
+            if (number != 0 && call.has(Role::Window)) {
+                m_pending.awaitEpoch(number, keyOf(call.get<MPI_Win>(Role::Window)),
+                                     call.get<int>(Role::Target));
+            }
+        }
+        PendingTransfers::Entry& entry = m_pending[number];
+        entry.persistent = timing == Timing::Persistent;
+        entry.active = !entry.persistent;
+        const std::uint32_t base = trace::kArgumentBases + kKeptPointers + 2 * number + (isSent ? 1 : 0);
+        if (base != lastBase) {
+            remember(call, effect.base, lastBase = base);
+        }
+        entry.effects.add(effect.kind, base, effect.offset, effect.value, effect.runs);
+        entry.effects.append(&effect + 1, trace::effectBytes(effect) - sizeof effect);
+        if (number == 0 || entry.effects.failed()) {
+            end(DataLimit::Memory);
+        }
+    });
+}
+
+void CallLogger::start(const LoggedCall& call) {
+    for (std::size_t i = 0; i < m_requestCount; ++i) {
+        // Open MPI can give a started request another handle, even one that an earlier request has just left.
+        std::uint32_t number = m_pending.find(keyOf(m_requests[i]));
+        while (number != 0 && m_pending[number].active) {
+            number = m_pending.find(keyOf(m_requests[i]), number);
+        }
+        if (number == 0) {
+            continue;
+        }
+        m_pending.rename(number, keyOf(call.get<const MPI_Request*>(requestRole(call))[i]));
+        m_pending[number].active = true;
+        trace::forEachEffect(m_pending[number].effects.bytes(), [&](const Effect& effect) {
+            if (effect.kind == EffectKind::Sent) {
+                logPayload(call, effect, kWhole);
+            }
+        });
+    }
+}
+
+void CallLogger::complete(const LoggedCall& call) {
+    if (saysNo(call)) {
+        return;
+    }
+    if (m_lacksSentData) [[unlikely]] {
+        return onUnreadable(0, true); // MPI has survived the buffer
+    }
+    const auto one = [&](Word index, Word status) {
+        if (index >= 0) { // not MPI_UNDEFINED
+            deliver(call, keyOf(m_requests.data()[index]), m_statuses[status]);
+        }
+    };
+    if (call.has(Role::Index)) {
+        one(*call.get<const int*>(Role::Index), 0);
+    } else if (call.has(Role::OutCount)) {
+        for (int i = 0; i < *call.get<const int*>(Role::OutCount); ++i) {
+            one(call.element(Role::Indices, i), i);
+        }
+    } else {
+        for (Word i = 0; i < (call.has(Role::Requests) ? call.get(Role::Count) : 1); ++i) {
+            one(i, i);
+        }
+    }
+}
+
+void CallLogger::deliver(const LoggedCall& call, HandleKey handle, const MPI_Status& status) {
+    for (std::uint32_t number = m_pending.find(handle); number != 0;) {
+        const std::uint32_t next = m_pending.find(handle, number);
+        PendingTransfers::Entry& entry = m_pending[number];
+        trace::forEachEffect(entry.effects.bytes(), [&](const Effect& effect) {
+            if (entry.active && effect.kind != EffectKind::Sent) {
+                logPayload(call, effect, statusCancelled(status) ? 0 : statusBytes(status));
+            }
+        });
+        entry.active = false;
+        if (!entry.persistent) {
+            m_pending.remove(number);
+        }
+        number = next;
+    }
+}
+
+void CallLogger::freeRequest() {
+    const std::uint32_t number = m_pending.find(keyOf(m_requests[0]));
+    if (number == 0) {
+        return;
+    }
+    trace::forEachEffect(m_pending[number].effects.bytes(), [&](const Effect& effect) {
+        if (m_pending[number].active && effect.kind != EffectKind::Sent) {
+            end(DataLimit::FreedReceive); // its data arrives at an unknown time
+        }
+    });
+    m_pending.remove(number);
+}
+
+void CallLogger::logWindows(const LoggedCall& call, bool succeeded) {
+    if (const HandleKey window = succeeded ? m_windows.completedWindow(call) : 0; window != 0) {
+        const int target = call.get<int>(Role::Target);
+        m_pending.completeEpoch(window, !call.has(Role::Target), target, [&](PendingTransfers::Entry& entry) {
+            trace::forEachEffect(entry.effects.bytes(),
+                                 [&](const Effect& effect) { logPayload(call, effect, kWhole); });
+        });
+    }
+    if (const DataLimit limit = m_windows.after(call, succeeded); limit != DataLimit::None) {
+        end(limit);
+    }
+}
+
+/// 0 if the pointer is not kept.
+std::uint32_t CallLogger::keptBase(const LoggedCall& call, Word pointer) {
+    for (std::uint32_t age = 1; age <= std::min(m_nextKept, kKeptPointers); ++age) {
+        const std::uint32_t base = trace::kArgumentBases + (m_nextKept - age) % kKeptPointers;
+        if (m_state->base(call, base) == pointer) {
+            return base;
+        }
+    }
+    return 0;
+}
+
+void CallLogger::keepPointer(const LoggedCall& call, std::uint32_t argument) {
+    const std::uint32_t base = keptBase(call, call.words[argument]);
+    remember(call, argument, base != 0 ? base : trace::kArgumentBases + m_nextKept++ % kKeptPointers);
+}
+
+void CallLogger::returnPointer(const LoggedCall& call, std::uint32_t argument) {
+    const Word pointer = toWord(*fromWord<void**>(call.words[argument]));
+    if (const std::uint32_t base = keptBase(call, pointer); base != 0) {
+        m_record.add(EffectKind::StorePointer, argument, 0, base);
+        return;
+    }
+    store(call, argument, 0, sizeof pointer); // a past process has the addresses of the live rank
+}
+
+void CallLogger::swapCall(InterruptedCall& other) {
+    std::swap(m_record, other.record);
+    std::swap(m_requests, other.requests);
+    std::swap(m_requestCount, other.requestCount);
+    std::swap(m_ownStatuses, other.ownStatuses);
+    std::swap(m_statuses, other.statuses);
+}
+
+void CallLogger::beginCallback(const LoggedCall& call, Callback& callback, bool copies, std::size_t depth) {
+    swapCall(m_interrupted[depth]);
+    callback.valueBase = keptBase(call, callback.value);
+    callback.copyBase = copies ? trace::kArgumentBases + m_nextKept++ % kKeptPointers : Callback::kDeletes;
+    beginRecord();
+    m_record.add(EffectKind::Store, 0, 0, sizeof callback);
+    m_record.append(&callback, sizeof callback);
+    m_state->pollOpen = rank.header->pollOpen.load(std::memory_order_relaxed) != 0;
+    commit(trace::kCallbackRecord, m_state->position.calls); // a key that never repeats
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,110 @@
+// Writes the effects of the live rank's calls to the data log.
+#pragma once
+
+#include "tracelib/format/logs/input_record.h"
+#include "tracelib/preload/logs/data/attribute_callbacks.h"
+#include "tracelib/preload/logs/data/pending_transfers.h"
+#include "tracelib/preload/logs/data/stream_writer.h"
+#include "tracelib/preload/logs/data/transfers.h"
+#include "tracelib/preload/logs/data/window_logger.h"
+
+namespace stopline::preload {
+
+class CallLogger {
+  public:
+    void open(trace::DataControl& control, LogState& state);
+
+    void before(const LoggedCall& call);
+    /// The status or statuses to pass to MPI: the length of a message is needed even if the program ignores
+    /// it.
+    [[nodiscard]] MPI_Status* statuses() const { return m_statuses; }
+    /// Returns false if a replay cannot pass this call.
+    bool after(const LoggedCall& call, Word result);
+    /// Logs a clock reading or random bytes.
+    void value(std::uint32_t kind, std::int64_t result, std::span<const std::byte> bytes);
+
+    /// Completes the record and logs it. Any thread may call this.
+    void input(trace::InputRecord record, std::span<const std::byte> data);
+
+    static constexpr std::size_t kMostNestedCallbacks = 8;
+    /// Sets the call in progress aside, and logs the callback with the bases that it chooses. `depth` counts
+    /// the callbacks that are already running.
+    void beginCallback(const LoggedCall& call, Callback& callback, bool copies, std::size_t depth);
+    void endCallback(std::size_t depth) { swapCall(m_interrupted[depth]); }
+
+    [[nodiscard]] WindowLogger& windows() { return m_windows; }
+
+    /// Ends the log. Any thread may call this.
+    void end(trace::DataLimit limit);
+    [[nodiscard]] bool ended() const {
+        return m_control->limit.load(std::memory_order_relaxed) != trace::DataLimit::None;
+    }
+
+  private:
+    /// Pointers that MPI keeps and returns later: attribute values and the attached buffer.
+    static constexpr std::uint32_t kKeptPointers = 240;
+    static constexpr std::uint64_t kWhole = ~std::uint64_t{0};
+
+    struct InterruptedCall {
+        EffectList record;
+        Pool<MPI_Request, 16> requests;
+        std::size_t requestCount = 0;
+        Pool<MPI_Status, 16> ownStatuses;
+        MPI_Status* statuses = nullptr;
+    };
+
+    void swapCall(InterruptedCall& other);
+    void beginRecord();
+    void commit(std::uint32_t function, std::uint64_t key);
+    void endOnError(int error);
+    void write(std::size_t stream, const std::byte* bytes, std::size_t size);
+
+    void act(const LoggedCall& call);
+    void logOutputs(const LoggedCall& call);
+    void logHandlerRuns();
+    void logError(const LoggedCall& call);
+    void store(const LoggedCall& call, std::uint32_t argument, std::size_t offset, std::size_t bytes);
+    void storeHandle(const LoggedCall& call, std::uint32_t argument, std::size_t index, std::size_t bytes);
+    void remember(const LoggedCall& call, std::uint32_t argument, std::uint32_t base);
+    void interrupt(EffectKind kind);
+
+    void transfer(const LoggedCall& call);
+    void logPayload(const LoggedCall& call, const Effect& described, std::uint64_t receivedBytes);
+    void onUnreadable(Word buffer, bool transferred);
+    void examineStart(Word buffer);
+    void examineWrittenData(const LoggedCall& call);
+    void logPacked(const LoggedCall& call);
+    void start(const LoggedCall& call);
+    void complete(const LoggedCall& call);
+    void deliver(const LoggedCall& call, HandleKey handle, const MPI_Status& status);
+    void freeRequest();
+    void logWindows(const LoggedCall& call, bool succeeded);
+
+    std::uint32_t keptBase(const LoggedCall& call, Word pointer);
+    void keepPointer(const LoggedCall& call, std::uint32_t argument);
+    void returnPointer(const LoggedCall& call, std::uint32_t argument);
+
+    trace::DataControl* m_control = nullptr;
+    LogState* m_state = nullptr;
+    StreamWriter m_streams[trace::kDataStreams];
+    std::atomic<bool> m_writesCalls{false}; ///< the lock of the call stream
+    TransferDescriptions m_transfers;
+    PendingTransfers m_pending;
+    WindowLogger m_windows;
+    std::uint32_t m_nextKept = 0;
+    InterruptedCall m_interrupted[kMostNestedCallbacks];
+    bool m_hasErrorHandlers = false;
+    bool m_lacksSentData = false;    ///< of a started send whose buffer seems to be invalid
+    std::uint64_t m_handlerRuns = 0; ///< as last logged
+
+    // Of the call in progress.
+    EffectList m_record;
+    Pool<MPI_Request, 16> m_requests; ///< as they were before the call
+    std::size_t m_requestCount = 0;
+    Pool<MPI_Status, 16> m_ownStatuses;
+    MPI_Status* m_statuses = nullptr;
+    Word m_before = 0; ///< the packing position
+    bool m_replayable = false;
+};
+
+} // namespace stopline::preload

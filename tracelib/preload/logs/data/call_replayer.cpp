@@ -1,0 +1,559 @@
+#include "tracelib/preload/logs/data/call_replayer.h"
+
+#include "tracelib/format/logs/log_file.h"
+#include "tracelib/preload/base/library_heap.h"
+#include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/probe.h"
+
+#include <algorithm>
+#include <cinttypes>
+#include <csignal>
+#include <cstdarg>
+#include <cstdio>
+#include <cstdlib>
+#include <fcntl.h>
+#include <utility>
+
+namespace stopline::preload {
+
+using trace::PastEnd;
+
+namespace {
+
+constexpr const char* kValueFunction = "a clock or random number function";
+
+void sleepInReplay(long nanoseconds) {
+    const timespec time{0, nanoseconds};
+    kernel(SYS_nanosleep, &time, 0);
+}
+
+} // namespace
+
+void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control, LogState& state) {
+    if (m_data == nullptr) {
+        m_start = m_afterEvent = state.position.bytes[trace::kCallStream];
+    }
+    m_data = &data;
+    m_control = &control;
+    m_state = &state;
+    m_next = nullptr;
+    m_sendsLength = 0;
+    control.calls.store(state.position.calls);
+    if (differs()) {
+        publishDifference();
+    }
+    for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
+        // An earlier mapping stays: a thread may be copying an input from it.
+        const long file = reopenDescriptor(data.agent, data.streams[i].descriptor, O_RDONLY | O_CLOEXEC);
+        const std::uint64_t size = control.end.bytes[i];
+        const void* bytes = m_streams[i].data();
+        if (control.follows == 0 || size >= m_mappedBytes[i]) {
+            kernel(SYS_madvise, bytes, m_streams[i].size(), MADV_DONTNEED);
+            m_mappedBytes[i] = (control.follows != 0 ? 2 * size : size) + 1; // its log will grow
+            bytes = file < 0 ? nullptr : mapAside(file, m_mappedBytes[i], PROT_READ);
+        }
+        const std::uint64_t ring = data.streams[i].ringBytes;
+        const auto map = [](auto... arguments) { return fromWord<void*>(kernel(SYS_mmap, arguments...)); };
+        if (bytes == nullptr || !trace::unrollRing(bytes, size, ring, static_cast<int>(file), map)) {
+            end(PastEnd::Failed, "cannot map its data log");
+        }
+        if (kernel(SYS_lseek, file, 0, SEEK_END) < toWord(trace::fileBytesOf(size, ring)) ||
+            state.position.bytes[i] > size) {
+            damaged();
+        }
+        kernel(SYS_close, file);
+        m_streams[i] = {static_cast<const std::byte*>(bytes), size};
+    }
+}
+
+void CallReplayer::awaitLog() {
+    while (m_control->follows != 0 && atEndOfLog()) {
+        m_control->awaitsLog.store(1);
+        kernel(SYS_kill, m_data->agent, SIGCHLD);
+        while (m_control->awaitsLog.load() != 0) {
+            futexWait(m_control->awaitsLog, 1, 1'000'000'000);
+        }
+        open(*m_data, *m_control, *m_state);
+    }
+}
+
+void CallReplayer::end(PastEnd how, const char* format, ...) {
+    std::va_list arguments;
+    va_start(arguments, format);
+    std::vsnprintf(m_control->reason, sizeof m_control->reason, format, arguments);
+    va_end(arguments);
+    if (how == PastEnd::Failed && differs()) {
+        const std::size_t used = std::strlen(m_control->reason);
+        std::snprintf(m_control->reason + used, sizeof m_control->reason - used, "; before that it %s",
+                      m_difference.cause);
+    }
+    if (how == PastEnd::Failed && m_control->nearAssignment.load() != 0) {
+        how = PastEnd::Gap; // the assignment has led the live process elsewhere
+    } else if (how == PastEnd::Failed) {
+        m_data->unrepeatable.store(1);
+    }
+    m_control->ended.store(how, std::memory_order_release);
+    kernel(SYS_kill, m_data->agent, SIGCHLD);
+    if (m_control->probe.attached.load() != 0) {
+        trapProbe(m_control->probe, trace::ProbeTrap::Ended);
+    }
+    if (m_control == &m_data->replay) {
+        // A rank that runs alone stays for its debugger. Otherwise it exits, so that a memory checker
+        // reports.
+        std::fflush(nullptr);
+        while (debuggerIsThere()) {
+            rank.header->threshold.store(0);
+            holdIfWanted(m_state->event);
+        }
+        kernel(SYS_exit_group, 0);
+    }
+    while (true) {
+        sleepInReplay(999'999'999);
+    }
+}
+
+void CallReplayer::noteDifference(const char* format, ...) {
+    if (m_differs.exchange(true)) {
+        return;
+    }
+    if (m_control->nearAssignment.load() == 0) {
+        m_data->unrepeatable.store(1);
+    }
+    m_difference.event = m_state->event;
+    std::va_list arguments;
+    va_start(arguments, format);
+    std::vsnprintf(m_difference.cause, sizeof m_difference.cause, format, arguments);
+    va_end(arguments);
+    publishDifference();
+}
+
+void CallReplayer::publishDifference() {
+    m_control->difference = m_difference;
+    m_control->differs.store(1, std::memory_order_release);
+    kernel(SYS_kill, m_data->agent, SIGCHLD);
+}
+
+void CallReplayer::damaged() {
+    end(PastEnd::Failed, "has a damaged data log after event %" PRIu64, m_state->event);
+}
+
+/// Null if the next call has no record.
+const trace::CallRecord* CallReplayer::nextRecord() {
+    std::uint64_t& position = m_state->position.bytes[trace::kCallStream];
+    const std::uint64_t serial = m_state->position.calls + 1;
+    while (position < m_streams[trace::kCallStream].size()) {
+        if (m_next == nullptr) {
+            m_next = trace::validRecord(m_streams[trace::kCallStream].subspan(position));
+        }
+        if (m_next == nullptr || m_next->call < serial) {
+            damaged();
+        }
+        if (m_next->call > serial || trace::asInput(*m_next) == nullptr) {
+            break;
+        }
+        position += std::exchange(m_next, nullptr)->bytes;
+    }
+    return m_next != nullptr && m_next->call == serial ? m_next : nullptr;
+}
+
+std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint32_t function,
+                                                     std::uint64_t key) {
+    const char* recorded = "another call";
+    m_eventAfter = m_state->event;
+    if (nextRecord() == nullptr) {
+        if (const RepeatedCalls::Entry* entry = m_state->repeated.find(key)) {
+            return {entry->effects, entry->size};
+        }
+    } else if (m_next->function != function) {
+        const char* other = loggedFunctionName(m_next->function);
+        recorded = other != nullptr ? other : kValueFunction;
+    } else if (m_next->arguments != static_cast<std::uint32_t>(key)) {
+        recorded = "other arguments or another call site";
+    } else {
+        const std::span<const std::byte> effects = trace::effectsOf(*m_next);
+        m_eventAfter = m_next->event;
+        if (m_eventAfter == m_state->event) {
+            m_state->repeated.store(key, effects);
+        }
+        m_state->position.bytes[trace::kCallStream] += m_next->bytes;
+        if (m_eventAfter != m_state->event) {
+            m_afterEvent = m_state->position.bytes[trace::kCallStream];
+        }
+        m_next = nullptr;
+        return effects;
+    }
+    end(PastEnd::Failed, "diverged after event %" PRIu64 ": it calls %s, and the log has %s", m_state->event,
+        name, recorded);
+}
+
+const trace::InputRecord* CallReplayer::findInput(const InputQuery& query, std::uint64_t& cursor) const {
+    const InputFinder finder{m_streams[trace::kCallStream], m_start, m_afterEvent,
+                             m_state->position.bytes[trace::kCallStream]};
+    return finder.find(query, m_state->event, cursor);
+}
+
+/// A timer in a parallel region is read by whichever thread gets the work, and only one thread is logged.
+void CallReplayer::skipClockReadings() {
+    while (m_data->alone == 0 && !atEndOfLog() && nextRecord() != nullptr &&
+           m_next->function < trace::kCallbackRecord) {
+        noteDifference("reads a clock less often than it did live");
+        nextEffects(kValueFunction, m_next->function, m_next->function + 1);
+        finishCall();
+    }
+}
+
+void CallReplayer::countEvent() {
+    rank.header->pollOpen.store(m_state->pollOpen ? 1 : 0, std::memory_order_relaxed);
+    rank.header->eventCount.store(++m_state->event, std::memory_order_release);
+    if (m_state->event == m_control->lastEvent) {
+        end(PastEnd::Present, "reached its last event");
+    }
+    holdIfWanted(m_state->event);
+}
+
+void CallReplayer::enterCall() {
+    if (m_state->position.calls + 1 == m_control->holdAtCall) {
+        rank.header->threshold.store(m_control->holdEvent);
+        holdIfWanted(m_state->event);
+    }
+}
+
+void CallReplayer::finishCall() {
+    m_extraReadings = 0;
+    // Batch systems count the mapped pages of the log as memory of the job.
+    constexpr std::uint64_t kMostMappedBytes = std::uint64_t{8} << 20;
+    if (m_state->position.totalBytes() > m_releasedAt + kMostMappedBytes) [[unlikely]] {
+        m_releasedAt = m_state->position.totalBytes();
+        for (const std::span<const std::byte> stream : m_streams) {
+            kernel(SYS_madvise, stream.data(), stream.size(), MADV_DONTNEED);
+        }
+    }
+    m_control->calls.store(++m_state->position.calls, std::memory_order_release);
+}
+
+/// The function of the next call, or `otherwise` if it has no record. The inputs before it stay available.
+std::uint32_t CallReplayer::upcomingFunction(std::uint32_t otherwise) {
+    const std::uint64_t position = m_state->position.bytes[trace::kCallStream];
+    const trace::CallRecord* record = nextRecord();
+    if (std::exchange(m_state->position.bytes[trace::kCallStream], position) != position) {
+        m_next = nullptr;
+    }
+    return record != nullptr ? record->function : otherwise;
+}
+
+std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current) {
+    enterCall();
+    if (atEndOfLog()) {
+        end(PastEnd::Present, "calls %s", kValueFunction);
+    }
+    // A further reading repeats the last one. The limit ends a loop that waits for the clock.
+    constexpr std::uint64_t kMostExtraReadings = 1'000'000;
+    const RepeatedCalls::Entry* last = m_state->repeated.find(kind + 1);
+    const bool mayLackRecord = last != nullptr && !RepeatedCalls::alwaysHasRecord(kind);
+    const bool extra = m_data->alone == 0 && buffer.empty() &&
+                       upcomingFunction(mayLackRecord ? kind : trace::kCallbackRecord) != kind &&
+                       ++m_extraReadings < kMostExtraReadings;
+    std::int64_t result = current;
+    trace::forEachEffect(
+        !extra            ? nextEffects(kValueFunction, kind, kind + 1)
+        : last != nullptr ? std::span(last->effects, last->size)
+                          : std::span<const std::byte>(),
+        [&](const Effect& effect) {
+            if (effect.kind == EffectKind::Result) {
+                result = toWord(effect.value);
+            } else if (effect.kind == EffectKind::Store && effect.value <= buffer.size()) {
+                std::copy_n(reinterpret_cast<const std::byte*>(&effect + 1), effect.value, buffer.data());
+            } else {
+                end(PastEnd::Failed, "diverged after event %" PRIu64 ": it asks for fewer random bytes",
+                    m_state->event);
+            }
+        });
+    if (extra) {
+        noteDifference("reads a clock more often than it did live");
+    } else {
+        finishCall();
+    }
+    return result;
+}
+
+void CallReplayer::countBegin(const LoggedCall& call) {
+    if (call.begun || call.events == Events::None) {
+        return;
+    }
+    if (call.events == Events::Call && m_state->pollOpen) {
+        m_state->pollOpen = false;
+        countEvent();
+    }
+    if (!m_state->pollOpen) {
+        m_state->pollOpen = call.events == Events::Poll;
+        countEvent();
+    }
+}
+
+std::optional<Callback> CallReplayer::nextCallback(const LoggedCall& call) {
+    skipClockReadings();
+    const trace::CallRecord* record = atEndOfLog() ? nullptr : nextRecord();
+    if (record == nullptr || record->function != trace::kCallbackRecord) {
+        return std::nullopt;
+    }
+    enterCall();
+    const auto effects = nextEffects(call.spec->name, trace::kCallbackRecord, m_state->position.calls);
+    Callback callback;
+    if (effects.size() == sizeof(Effect) + sizeof callback) {
+        std::memcpy(&callback, effects.data() + sizeof(Effect), sizeof callback);
+    }
+    if (!dataLog.callbacks.knows(callback)) {
+        damaged();
+    }
+    if (callback.valueBase != 0) {
+        callback.value = m_state->base(call, callback.valueBase);
+    }
+    countBegin(call);
+    finishCall();
+    return callback;
+}
+
+/// The live rank has left a polling loop because of a write that landed after its last call.
+bool CallReplayer::pollsOnceMore(const LoggedCall& call) {
+    const trace::CallRecord* next = call.events == Events::None || atEndOfLog() ? nullptr : nextRecord();
+    if (next == nullptr || next->arguments == static_cast<std::uint32_t>(call.key()) ||
+        std::exchange(m_extraPoll, m_state->position.calls) == m_state->position.calls) {
+        return false;
+    }
+    const trace::LogPosition position = m_state->position;
+    const auto late =
+        lateWindowChanges(m_streams[trace::kCallStream].subspan(position.bytes[trace::kCallStream]),
+                          m_state->event, call.key());
+    trace::forEachEffect(late, [&](const Effect& effect) {
+        if (trace::changesWindow(effect.kind)) {
+            noteDifference("polls a window with %s once more than it did live", call.spec->name);
+            deliver(call, effect);
+        }
+    });
+    m_state->position = position;
+    if (!late.empty() && call.has(Role::Flag)) {
+        *call.get<int*>(Role::Flag) = 0;
+    }
+    return !late.empty();
+}
+
+Word CallReplayer::perform(const LoggedCall& call) {
+    const CallSpec& spec = *call.spec;
+    if (!dataLog.windows.slots().empty() && pollsOnceMore(call)) [[unlikely]] {
+        return MPI_SUCCESS;
+    }
+    enterCall();
+    // The live rank may be inside this call. Then its begin can be reached, but not its end.
+    const bool logged = !atEndOfLog();
+    const std::span<const std::byte> effects =
+        logged ? nextEffects(spec.name, spec.id, call.key()) : std::span<const std::byte>();
+    bool ends = call.events != Events::None;
+    trace::forEachEffect(effects, [&](const Effect& effect) {
+        if (effect.kind == EffectKind::Sent) {
+            checkSent(call, effect);
+        } else if (effect.kind == EffectKind::HandlersRan && rank.handlers.runs() < effect.value) {
+            noteDifference("lacks signal %d, which the live run handled", static_cast<int>(effect.offset));
+        }
+        ends = ends && effect.kind != EffectKind::PollFailed;
+    });
+    countBegin(call);
+    if (!logged) {
+        end(PastEnd::Present, "calls %s", spec.name);
+    }
+    if (dataLog.callbacks.mayRunFortranCallback(spec.name)) [[unlikely]] {
+        noteDifference("omits the Fortran attribute callbacks that %s may have run", spec.name);
+    }
+    if (spec.action == Action::Allocate) {
+        *fromWord<void**>(call.words[2]) = nullptr; // version 1 does not log the address
+    }
+    Word result = 0;
+    trace::forEachEffect(effects, [&](const Effect& effect) { apply(call, effect, result); });
+    if (result == MPI_SUCCESS) {
+        emulate(call);
+    }
+    if (m_state->event + (ends ? 1 : 0) != m_eventAfter) {
+        damaged();
+    }
+    if (ends) {
+        m_state->pollOpen = false;
+        countEvent();
+    }
+    finishCall();
+    return result;
+}
+
+void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
+    if (m_control->ignoresSends != 0) {
+        return;
+    }
+    const std::byte* bytes = m_state->packed(effect, m_state->base(call, effect.base));
+    const std::uint64_t hash = trace::payloadOf(effect).hash;
+    if (bytes == nullptr || trace::contentHash(bytes, effect.value) != hash) {
+        // Other ranks need the exact bytes of a regenerated message.
+        const bool mustMatch =
+            m_control->sendsDescriptor != 0 || (m_data->alone != 0 && m_control->probe.enabled == 0);
+        if (!mustMatch) {
+            noteDifference("sends other data in %s than it did live", call.spec->name);
+            return;
+        }
+        end(PastEnd::Failed, "diverged at event %" PRIu64 ": %s sends other data than in the recorded run",
+            m_state->event + 1, call.spec->name);
+    }
+    if (m_control->sendsDescriptor != 0) {
+        const trace::SentMessage message{hash, effect.value};
+        const long file = reopenDescriptor(m_data->agent, m_control->sendsDescriptor, O_WRONLY | O_CLOEXEC);
+        if (writeFully(file, &message, sizeof message, m_sendsLength) != 0 ||
+            writeFully(file, bytes, effect.value, m_sendsLength + sizeof message) != 0) {
+            end(PastEnd::Failed, "has no memory for the messages that it regenerates");
+        }
+        kernel(SYS_close, file);
+        m_sendsLength += sizeof message + effect.value;
+        kernel(SYS_kill, m_data->agent, SIGCHLD);
+    }
+}
+
+void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& result) {
+    auto* const target = fromWord<void*>(m_state->base(call, effect.base) + effect.offset);
+    const auto storeWord = [target](Word word) { std::memcpy(target, &word, sizeof word); };
+    switch (effect.kind) {
+    case EffectKind::Result:
+        result = toWord(effect.value);
+        return;
+    case EffectKind::ResultHandle:
+        result = handle(call, effect.value);
+        return;
+    case EffectKind::Store:
+        // MPI does not write the buffer of a root, so a watchpoint must not see a store of equal bytes.
+        if (call.spec->action != Action::Bcast || std::memcmp(target, &effect + 1, effect.value) != 0) {
+            std::memcpy(target, &effect + 1, effect.value);
+        }
+        return;
+    case EffectKind::StoreHandle:
+        return storeWord(handle(call, effect.value));
+    case EffectKind::Remember:
+        if (!m_state->remember(effect.value, toWord(target))) {
+            damaged();
+        }
+        return;
+    case EffectKind::StorePointer:
+        return storeWord(m_state->base(call, effect.value));
+    case EffectKind::StoreInteger: {
+        int& attribute = m_attributes[static_cast<std::size_t>(call.words[1]) % std::size(m_attributes)];
+        attribute = static_cast<int>(effect.value);
+        return storeWord(toWord(&attribute));
+    }
+    case EffectKind::Callbacks:
+        return; // the hashes of the sends still check the result
+    case EffectKind::Gap:
+        end(PastEnd::Gap, "cannot replay %s at event %" PRIu64 ", which failed or ran an error handler",
+            call.spec->name, m_state->event);
+    case EffectKind::Received:
+    case EffectKind::Produced:
+    case EffectKind::WindowWritten:
+    case EffectKind::WindowChanged:
+        return deliver(call, effect);
+    case EffectKind::RegionAdded:
+    case EffectKind::RegionRemoved:
+    case EffectKind::WindowPointer:
+    case EffectKind::WindowProperty:
+        if (!m_windows.apply(call, effect)) {
+            end(PastEnd::Failed, "cannot restore the window memory of %s", call.spec->name);
+        }
+        return;
+    case EffectKind::ScanSkipped:
+        return noteDifference("has a window that is too large to compare at every call");
+    case EffectKind::WindowTarget:
+    case EffectKind::WindowWriter:
+    case EffectKind::PollEnded:
+    case EffectKind::HandlersRan:
+    case EffectKind::Count:
+    case EffectKind::PollFailed:
+    case EffectKind::Sent:
+    case EffectKind::Packed:
+    case EffectKind::Neighbors:
+        return;
+    }
+}
+
+void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
+    const trace::Payload& payload = trace::payloadOf(effect);
+    const std::span<const std::byte> contents = m_streams[trace::kContentStream];
+    if (payload.position > contents.size() || effect.value > contents.size() - payload.position) {
+        damaged();
+    }
+    const std::byte* bytes = contents.data() + payload.position;
+    while (true) {
+        const std::uint32_t restored = m_data->restored.load(std::memory_order_acquire);
+        if (trace::contentHash(bytes, effect.value) == payload.hash) {
+            break;
+        }
+        if (m_control->awaitsContents == 0 || effect.kind != EffectKind::Received) {
+            damaged();
+        }
+        if (m_control->awaited.exchange(payload.position + 1) == 0) {
+            kernel(SYS_kill, m_data->agent, SIGCHLD);
+        }
+        futexWait(m_data->restored, restored, 100'000'000);
+    }
+    m_control->awaited.store(0, std::memory_order_relaxed);
+    if (!trace::changesWindow(effect.kind)) {
+        const Word start = m_state->base(call, effect.base);
+        trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t size) {
+            std::memcpy(fromWord<void*>(start + offset), bytes, size);
+            bytes += size;
+        });
+    } else if (!WindowReplayer::store(effect, bytes)) {
+        damaged();
+    }
+    m_state->position.bytes[trace::kContentStream] = payload.position + effect.value;
+}
+
+/// Handles keep their recorded values, but no object stands behind a new one. Open MPI's Fortran layer reads
+/// the Fortran number from a request object, so it gets an object in which every field is that number.
+Word CallReplayer::handle(const LoggedCall& call, std::uint64_t encoded) {
+    constexpr Word kFields = 64;
+    constexpr Word kRequests = Word{1} << 20;
+    if (call.spec->action != Action::RequestFromFortran || isPredefinedHandle(encoded) || encoded == 0) {
+        libraryHeap.claim(encoded, kFields * sizeof(int));
+        return decodeHandle(encoded);
+    }
+    if (m_fortranRequests == nullptr) {
+        m_fortranRequests =
+            static_cast<int*>(mapAside(-1, kRequests * kFields * sizeof(int), PROT_READ | PROT_WRITE));
+    }
+    const Word number = call.words[0];
+    if (m_fortranRequests == nullptr || number < 0 || number >= kRequests) {
+        end(PastEnd::Failed, "has too many Fortran requests");
+    }
+    int* object = m_fortranRequests + number * kFields;
+    std::fill_n(object, kFields, static_cast<int>(number));
+    return toWord(object);
+}
+
+/// Results that are addresses of this process cannot come from the log.
+void CallReplayer::emulate(const LoggedCall& call) {
+    if (call.spec->action == Action::GetAddress) {
+        *fromWord<MPI_Aint*>(call.words[1]) = call.words[0];
+    } else if (call.spec->action == Action::Allocate) {
+        if (libraryHeap.claim(*fromWord<std::uintptr_t*>(call.words[2]),
+                              static_cast<std::size_t>(call.words[0]))) {
+            return;
+        }
+        void* memory = std::malloc(static_cast<std::size_t>(call.words[0]));
+        if (memory == nullptr || !m_allocated.reserve(m_allocatedCount + 1)) {
+            end(PastEnd::Failed, "has no memory for MPI_Alloc_mem");
+        }
+        *fromWord<void**>(call.words[2]) = m_allocated[m_allocatedCount++] = memory;
+    } else if (call.spec->action == Action::Deallocate) {
+        void** const last = m_allocated.data() + m_allocatedCount;
+        if (void** found = std::find(m_allocated.data(), last, fromWord<void*>(call.words[0]));
+            found != last) {
+            std::free(*found);
+            *found = m_allocated[--m_allocatedCount];
+        }
+    } else if (call.spec->action == Action::Finalize) {
+        rank.recording.store(false, std::memory_order_relaxed);
+    }
+}
+
+} // namespace stopline::preload

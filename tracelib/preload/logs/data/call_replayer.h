@@ -1,0 +1,80 @@
+// Performs a rank's calls from the data log. MPI is never called, and events are counted but not recorded.
+#pragma once
+
+#include "tracelib/preload/logs/data/attribute_callbacks.h"
+#include "tracelib/preload/logs/data/input_finder.h"
+#include "tracelib/preload/logs/data/window_replayer.h"
+
+#include <optional>
+
+namespace stopline::preload {
+
+class CallReplayer {
+  public:
+    /// Continues at the position in `state`.
+    void open(trace::DataControl& data, trace::ReplayControl& control, LogState& state);
+
+    /// The callback that MPI made next in this call, if any. perform() follows the last one.
+    std::optional<Callback> nextCallback(const LoggedCall& call);
+    /// A replay that follows the live rank waits here until its next call is logged, and
+    /// with it the inputs before that call.
+    void awaitLog();
+    Word perform(const LoggedCall& call);
+    /// Replays a clock reading, or random bytes into `buffer`. `current` is what the clock shows now.
+    std::int64_t value(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current);
+    /// See InputFinder. Any thread may call this.
+    const trace::InputRecord* findInput(const InputQuery& query, std::uint64_t& cursor) const;
+    [[nodiscard]] std::uint64_t calls() const { return m_control->calls.load(); }
+    /// The user lets the process run, so it must not skip its sleeps.
+    [[nodiscard]] bool isInteractive() const { return m_control->interactive.load() != 0; }
+    [[nodiscard]] bool atEndOfLog() const { return m_state->position.calls >= m_control->end.calls; }
+
+    /// Publishes the end of the replay and waits to be killed. The text completes "rank N ...".
+    [[noreturn]] __attribute__((format(printf, 3, 4))) void end(trace::PastEnd how, const char* format, ...);
+    [[noreturn]] void damaged();
+    /// Marks this process as "may differ from the live run since the current event", and goes on. The text
+    /// completes "rank N ...". Only the first call counts, and checkpoints of this process inherit it. Any
+    /// thread may call it, also in a signal handler.
+    __attribute__((format(printf, 2, 3))) void noteDifference(const char* format, ...);
+    [[nodiscard]] bool differs() const { return m_differs.load(); }
+
+  private:
+    void publishDifference();
+    const trace::CallRecord* nextRecord();
+    std::span<const std::byte> nextEffects(const char* name, std::uint32_t function, std::uint64_t key);
+    std::uint32_t upcomingFunction(std::uint32_t otherwise);
+    void skipClockReadings();
+    void countBegin(const LoggedCall& call);
+    void countEvent();
+    void enterCall();
+    void finishCall();
+    void checkSent(const LoggedCall& call, const Effect& effect);
+    void apply(const LoggedCall& call, const Effect& effect, Word& result);
+    void deliver(const LoggedCall& call, const Effect& effect);
+    Word handle(const LoggedCall& call, std::uint64_t encoded);
+    bool pollsOnceMore(const LoggedCall& call);
+    void emulate(const LoggedCall& call);
+
+    trace::DataControl* m_data = nullptr;
+    trace::ReplayControl* m_control = nullptr;
+    LogState* m_state = nullptr;
+    std::span<const std::byte> m_streams[trace::kDataStreams];
+    std::uint64_t m_mappedBytes[trace::kDataStreams] = {};
+    const trace::CallRecord* m_next = nullptr; ///< validated, not used yet
+    std::uint64_t m_eventAfter = 0;            ///< of the call in progress
+    std::uint64_t m_start = 0;                 ///< position in the call stream, as the next one
+    std::uint64_t m_afterEvent = 0;            ///< of the end of the last call that made an event
+    std::uint64_t m_extraReadings = 0;         ///< of clocks, since the last logged call
+    std::uint64_t m_releasedAt = 0;            ///< bytes of log
+    std::uint64_t m_sendsLength = 0;
+    std::atomic<bool> m_differs{false};
+    trace::Difference m_difference;
+    WindowReplayer m_windows;
+    std::uint64_t m_extraPoll = 0; ///< the number of calls before the last one
+    int m_attributes[16] = {};
+    int* m_fortranRequests = nullptr;
+    Pool<void*, 16> m_allocated; ///< for MPI_Alloc_mem
+    std::size_t m_allocatedCount = 0;
+};
+
+} // namespace stopline::preload

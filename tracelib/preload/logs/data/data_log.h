@@ -1,0 +1,30 @@
+#pragma once
+
+#include "tracelib/preload/logs/data/call_logger.h"
+#include "tracelib/preload/logs/data/call_replayer.h"
+#include "tracelib/preload/logs/data/datatypes.h"
+#include "tracelib/preload/logs/data/window_table.h"
+#include "tracelib/preload/rank/process/rank.h"
+
+namespace stopline::preload {
+
+/// The data log of the process. rank.logMode says whether it is written or replayed.
+struct DataLog {
+    const ThreadState* owner =
+        nullptr;                     ///< the thread that claimed the mapping; only its MPI calls are logged
+    std::atomic<bool> inCall{false}; ///< it is in a logged call
+    LogState state;
+    CallLogger logger;
+    CallReplayer replayer;
+    AttributeCallbacks callbacks;
+    WindowTable windows;
+    TypeLayouts layouts;
+
+    /// True if the calling thread may write or read the log now.
+    [[nodiscard]] bool isUsable() const {
+        return rank.logMode != LogMode::Off && rank.owner && (&thread != owner || !inCall);
+    }
+};
+extern DataLog dataLog;
+
+} // namespace stopline::preload

@@ -1,0 +1,95 @@
+#include "tracelib/preload/logs/data/effects.h"
+
+#include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/rank/mpi/mpi_state.h"
+
+#include <algorithm>
+#include <link.h>
+
+namespace stopline::preload {
+
+constinit DataLog dataLog{};
+
+namespace {
+
+constexpr unsigned kImageShift = 56;
+
+struct LoadedImage {
+    Word begin = 0;
+    Word end = 0;
+};
+/// The program and the MPI library.
+LoadedImage handleImages[2];
+
+int noteHandleImage(dl_phdr_info* info, std::size_t, void*) {
+    LoadedImage image{INTPTR_MAX, 0};
+    for (const ElfW(Phdr) & part : std::span(info->dlpi_phdr, info->dlpi_phnum)) {
+        if (part.p_type == PT_LOAD) {
+            image.begin = std::min(image.begin, toWord(info->dlpi_addr + part.p_vaddr));
+            image.end = std::max(image.end, toWord(info->dlpi_addr + part.p_vaddr + part.p_memsz));
+        }
+    }
+    if (handleImages[0].end == 0) {
+        handleImages[0] = image;
+    } else if (toWord(mpi.real.Init) >= image.begin && toWord(mpi.real.Init) < image.end) {
+        handleImages[1] = image;
+    }
+    return 0;
+}
+
+void findHandleImages() {
+    if (handleImages[0].end == 0) [[unlikely]] {
+        findReal();
+        dl_iterate_phdr(noteHandleImage, nullptr);
+    }
+}
+
+} // namespace
+
+std::uint64_t encodeHandle(Word handle) {
+    findHandleImages();
+    for (std::uint64_t i = 0; i < std::size(handleImages); ++i) {
+        if (handle >= handleImages[i].begin && handle < handleImages[i].end) {
+            return (i + 1) << kImageShift | static_cast<std::uint64_t>(handle - handleImages[i].begin);
+        }
+    }
+    return static_cast<std::uint64_t>(handle);
+}
+
+bool isPredefinedHandle(std::uint64_t encoded) {
+    return (encoded >> kImageShift) - 1 < std::size(handleImages);
+}
+
+Word decodeHandle(std::uint64_t encoded) {
+    if (!isPredefinedHandle(encoded)) {
+        return toWord(encoded);
+    }
+    findHandleImages();
+    return handleImages[(encoded >> kImageShift) - 1].begin +
+           toWord(encoded % (std::uint64_t{1} << kImageShift));
+}
+
+bool LogState::remember(std::uint64_t number, Word pointer) {
+    if (number >= std::uint64_t{1} << 24 || !m_bases.reserve(number + 1)) {
+        return false;
+    }
+    m_bases[number] = pointer;
+    return true;
+}
+
+const std::byte* LogState::packed(const Effect& effect, Word start) {
+    if (effect.runs == 0) {
+        return fromWord<const std::byte*>(start + effect.offset);
+    }
+    if (effect.value >= std::uint64_t{1} << machine::kAddressBits || !m_packed.reserve(effect.value)) {
+        return nullptr;
+    }
+    std::byte* out = m_packed.data();
+    trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t bytes) {
+        std::memcpy(out, fromWord<const void*>(start + offset), bytes);
+        out += bytes;
+    });
+    return m_packed.data();
+}
+
+} // namespace stopline::preload

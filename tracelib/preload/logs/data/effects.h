@@ -1,0 +1,114 @@
+// State that logging and replay keep alike, so that a fork of a logging process can replay.
+#pragma once
+
+#include "tracelib/format/logs/values.h"
+#include "tracelib/preload/base/pool.h"
+#include "tracelib/preload/rank/mpi/call.h"
+
+namespace stopline::preload {
+
+using trace::Effect;
+using trace::EffectKind;
+
+/// A growing sequence of effects. It can be moved with memcpy.
+class EffectList {
+  public:
+    void clear() { m_size = 0; }
+    /// `size` is an earlier size of bytes().
+    void truncate(std::size_t size) { m_size = size; }
+    /// True once an allocation has failed.
+    [[nodiscard]] bool failed() const { return m_failed; }
+    [[nodiscard]] std::span<std::byte> bytes() {
+        return {reinterpret_cast<std::byte*>(m_words.data()), m_size};
+    }
+
+    void add(EffectKind kind, std::uint32_t base = 0, std::int64_t offset = 0, std::uint64_t value = 0,
+             std::uint32_t runs = 0) {
+        const Effect effect{kind, base & 0xffffffU, runs, offset, value};
+        append(&effect, sizeof effect);
+    }
+    /// Inlined, so that most copies have a constant size.
+    [[gnu::always_inline]] void append(const void* data, std::size_t size) {
+        if (size == 0) {
+            return;
+        }
+        const std::size_t end = m_size + trace::paddedTo8(size);
+        if (!m_words.reserve(end / 8)) {
+            m_failed = true;
+            return;
+        }
+        m_words[end / 8 - 1] = 0;
+        std::memcpy(m_words.data() + m_size / 8, data, size);
+        m_size = end;
+    }
+
+  private:
+    Pool<std::uint64_t, 8> m_words;
+    std::size_t m_size = 0;
+    bool m_failed = false;
+};
+
+/// The last effects of recent calls that made no event. A call that repeats them needs no record.
+class RepeatedCalls {
+  public:
+    struct Entry {
+        std::uint64_t key;
+        std::uint64_t size;
+        std::byte effects[112];
+    };
+
+    /// True for readings of the precise clocks. A replay can thus tell them from repeated local calls.
+    static bool alwaysHasRecord(std::uint32_t function) {
+        constexpr auto kFirst = static_cast<std::uint32_t>(trace::ValueKind::Clock);
+        return function >= kFirst && function <= kFirst + CLOCK_MONOTONIC_RAW;
+    }
+
+    [[nodiscard]] const Entry* find(std::uint64_t key) const {
+        const Entry& entry = m_entries[key % kEntries];
+        return entry.key == key ? &entry : nullptr;
+    }
+    void store(std::uint64_t key, std::span<const std::byte> effects) {
+        Entry& entry = m_entries[key % kEntries];
+        if (effects.size() <= sizeof entry.effects) {
+            entry.key = key;
+            entry.size = effects.size();
+            std::memcpy(entry.effects, effects.data(), effects.size());
+        }
+    }
+
+  private:
+    static constexpr std::size_t kEntries = 256;
+    Entry m_entries[kEntries] = {};
+};
+
+class LogState {
+  public:
+    trace::LogPosition position;
+    std::uint64_t event = 0;
+    bool pollOpen = false;
+    RepeatedCalls repeated;
+
+    [[nodiscard]] Word base(const LoggedCall& call, std::uint64_t number) {
+        if (number < trace::kArgumentBases) {
+            return call.words[number];
+        }
+        return number < m_bases.capacity() ? m_bases[number] : 0;
+    }
+    [[nodiscard]] const Word* bases() { return m_bases.data(); }
+    /// False without memory.
+    bool remember(std::uint64_t number, Word pointer);
+    /// The bytes of an effect with a payload, contiguous until the next call. Null without memory.
+    const std::byte* packed(const Effect& effect, Word start);
+
+  private:
+    Pool<Word, 512> m_bases;
+    Pool<std::byte, 64> m_packed;
+};
+
+/// Open MPI's predefined handles are addresses in its library or in the program. The encoding does not
+/// depend on where these are loaded.
+std::uint64_t encodeHandle(Word handle);
+Word decodeHandle(std::uint64_t encoded);
+[[nodiscard]] bool isPredefinedHandle(std::uint64_t encoded);
+
+} // namespace stopline::preload

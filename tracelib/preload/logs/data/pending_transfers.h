@@ -1,0 +1,110 @@
+// Buffers of nonblocking and persistent operations, by request handle (Maruyama et al., section 3.3).
+#pragma once
+
+#include "tracelib/preload/logs/data/effects.h"
+
+#include <utility>
+
+namespace stopline::preload {
+
+/// Entries are numbered from 1. Several can have one handle: MPI shares a handle among operations that
+/// completed at once.
+class PendingTransfers {
+  public:
+    struct Entry {
+        HandleKey handle = 0;
+        std::uint32_t next = 0; ///< in its bucket, or among the free entries
+        bool persistent = false;
+        bool active = false;
+        // Of a one-sided fetch.
+        bool listed = false;
+        int target = 0;
+        HandleKey window = 0;
+        std::uint32_t nextFetch = 0;
+        EffectList effects;
+    };
+
+    /// Returns 0 without memory.
+    std::uint32_t add(HandleKey handle) {
+        std::uint32_t number = m_free;
+        if (number != 0) {
+            m_free = m_entries[number].next;
+        } else if (m_entries.reserve(m_count + 2)) {
+            number = ++m_count;
+        } else {
+            return 0;
+        }
+        m_entries[number].effects.clear();
+        link(number, handle);
+        return number;
+    }
+    void remove(std::uint32_t number) {
+        unlink(number);
+        m_entries[number].window = 0;
+        m_entries[number].next = m_free;
+        m_free = number;
+    }
+    void rename(std::uint32_t number, HandleKey handle) {
+        unlink(number);
+        link(number, handle);
+    }
+    /// The next entry of a handle after entry `after`, or its first one. 0: none.
+    std::uint32_t find(HandleKey handle, std::uint32_t after = 0) {
+        std::uint32_t number = after == 0 ? m_buckets[handle % kBuckets] : m_entries[after].next;
+        while (number != 0 && m_entries[number].handle != handle) {
+            number = m_entries[number].next;
+        }
+        return number;
+    }
+    Entry& operator[](std::uint32_t number) { return m_entries[number]; }
+
+    /// Makes the entry a fetch, which the end of its epoch completes unless its request does so first.
+    void awaitEpoch(std::uint32_t number, HandleKey window, int target) {
+        Entry& entry = m_entries[number];
+        entry.window = window;
+        entry.target = target;
+        if (!std::exchange(entry.listed, true)) {
+            entry.nextFetch = std::exchange(m_fetches, number);
+        }
+    }
+    /// Visits and removes the fetches from one target of a window, or from all.
+    template <typename Visit>
+    void completeEpoch(HandleKey window, bool allTargets, int target, Visit visit) {
+        for (std::uint32_t* place = &m_fetches; *place != 0;) {
+            Entry& entry = m_entries[*place];
+            if (entry.window == window && (allTargets || entry.target == target)) {
+                visit(entry);
+                remove(*place);
+            }
+            entry.listed = entry.window != 0;
+            if (entry.listed) {
+                place = &entry.nextFetch;
+            } else {
+                *place = entry.nextFetch;
+            }
+        }
+    }
+
+  private:
+    void link(std::uint32_t number, HandleKey handle) {
+        m_entries[number].handle = handle;
+        m_entries[number].next = m_buckets[handle % kBuckets];
+        m_buckets[handle % kBuckets] = number;
+    }
+    void unlink(std::uint32_t number) {
+        std::uint32_t* place = &m_buckets[m_entries[number].handle % kBuckets];
+        while (*place != number) {
+            place = &m_entries[*place].next;
+        }
+        *place = m_entries[number].next;
+    }
+
+    static constexpr std::size_t kBuckets = 4093;
+    std::uint32_t m_buckets[kBuckets] = {};
+    Pool<Entry, 32> m_entries;
+    std::uint32_t m_count = 0;
+    std::uint32_t m_free = 0;
+    std::uint32_t m_fetches = 0; ///< the newest; the list can have entries that were removed since
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,76 @@
+// Logs the life of the live rank's windows, and the changes that other ranks make to their memory.
+#pragma once
+
+#include "tracelib/preload/logs/data/host_meeting.h"
+#include "tracelib/preload/logs/data/window_scanner.h"
+#include "tracelib/preload/logs/data/write_board.h"
+
+namespace stopline::preload {
+
+/// True for MPI_Win_get_attr with a predefined key.
+[[nodiscard]] bool readsWindowProperty(const LoggedCall& call);
+
+/// Programs order their window accesses by barriers and messages too, so nearly every call logs changes. A
+/// WriteBoard finds them if all members share a host, and the WindowScanner otherwise.
+class WindowLogger {
+  public:
+    void open(trace::DataControl& control, EffectList& record, StreamWriter& contents);
+
+    [[nodiscard]] bool concerns(const LoggedCall& call) const {
+        return call.spec->window != WindowAction::None || (m_count > 0 && call.spec->events != Events::None);
+    }
+    void before(const LoggedCall& call);
+    /// The window whose fetches the call has completed, or 0.
+    [[nodiscard]] HandleKey completedWindow(const LoggedCall& call);
+    /// Returns why the log must end, if it must.
+    trace::DataLimit after(const LoggedCall& call, bool succeeded);
+    /// A checkpoint has seen changes that are not logged yet.
+    void noteCheckpoint();
+    /// The log has ended, so this rank no longer announces its writes.
+    void close();
+
+  private:
+    struct Window {
+        HandleKey handle = 0;
+        trace::WindowRegion pattern; ///< the fields that its regions have in common
+        int members = 0;
+        Word freedThrough = 0; ///< the argument of the MPI_Win_free in progress, which resets the handle
+        WriteBoard board;      ///< without memory: its regions are scanned
+    };
+
+    [[nodiscard]] std::span<Window> windows() { return {m_windows.data(), m_count}; }
+    Window* windowOf(const LoggedCall& call);
+    void prepareCreation(const LoggedCall& call);
+    void create(const LoggedCall& call);
+    void addRegion(const Window& window, trace::WindowRegion region, std::uint32_t argument);
+    void addSharedRegions(const Window& window, MPI_Win handle);
+    void removeRegion(trace::WindowRegion& region);
+    void remove(Window& window);
+    static void dropBoard(Window& window);
+    void switchToScanning(Window& window);
+
+    void act(const LoggedCall& call, Window& window);
+    bool logPointer(const LoggedCall& call, std::uint32_t argument, const Window& window);
+    void logAttribute(const LoggedCall& call, const Window& window);
+    void logAnnounced(WriteBoard::Occasion occasion, const Window* endedEpoch = nullptr);
+    void logChanges(const LoggedCall& call);
+    void followPolling(const LoggedCall& call);
+    void noteScan(bool complete);
+
+    trace::DataControl* m_control = nullptr;
+    trace::DataLimit m_failure = trace::DataLimit::None;
+    Pool<Window, 16> m_windows;
+    std::size_t m_count = 0;
+    WindowScanner m_scanner;
+    WindowOutput m_output;
+    bool m_afterCheckpoint = false;
+    std::uint64_t m_pollKey =
+        0; ///< of the last call, if the program may have been polling window memory with it
+    TimeNs m_syncEnd = 0;
+
+    // Of the creation in progress.
+    Window m_created;
+    HostMeeting m_meeting;
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,41 @@
+// Finds changes in window memory by hashing it in blocks. It serves shared windows, which peers change
+// without a call, and windows with members on other hosts.
+#pragma once
+
+#include "tracelib/preload/logs/data/window_output.h"
+
+namespace stopline::preload {
+
+/// It cannot tell the rank's own stores from those of its peers, so it logs both.
+class WindowScanner {
+  public:
+    /// How likely a call is to order accesses to a window. Each kind has its own share of the run time.
+    enum class Urgency : std::uint8_t { Barrier, Message, FailedPoll };
+
+    /// `zeroed`: a replay starts with zeros in the region. False without memory.
+    bool watch(const trace::WindowRegion& region, bool zeroed);
+    void forget(const trace::WindowRegion& region);
+    [[nodiscard]] bool idle() const { return m_bytes == 0; }
+
+    /// Notes changed blocks for the next log(). A peer may restore their logged contents before that, which a
+    /// replay would miss. False if there was no time for the large regions, as for the next one.
+    bool mark(Urgency urgency) { return scan(urgency, nullptr); }
+    bool log(Urgency urgency, WindowOutput& output) { return scan(urgency, &output); }
+    /// Null `output`: only marks.
+    void scanRegion(const trace::WindowRegion& region, WindowOutput* output);
+
+  private:
+    struct Blocks {
+        std::uint64_t* hashes; ///< 0: all zeros
+        std::uint64_t count;
+        std::uint64_t size;
+    };
+    bool scan(Urgency urgency, WindowOutput* output);
+
+    Pool<Blocks, 64> m_blocks; ///< by slot
+    std::uint64_t m_bytes = 0;
+    TimeNs m_paidUntil[2] =
+        {}; ///< by urgency: the processor time from which the scans are within their share
+};
+
+} // namespace stopline::preload

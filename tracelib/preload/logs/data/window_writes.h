@@ -1,0 +1,18 @@
+// Both ends of a one-sided access: the origin describes it, and the target logs the memory that it has
+// written.
+#pragma once
+
+#include "tracelib/preload/logs/data/window_output.h"
+#include "tracelib/preload/logs/data/write_board.h"
+
+namespace stopline::preload {
+
+/// Logs which memory of the target a successful call accesses, and announces a write. False if the datatype's
+/// layout is unknown.
+bool describeAccess(const LoggedCall& call, std::uint64_t window, WriteBoard& board, EffectList& record);
+
+/// Logs the announced writes to this rank's regions of a window.
+void logAnnouncedWrites(std::uint64_t window, WriteBoard& board, WriteBoard::Occasion occasion,
+                        WindowOutput& output);
+
+} // namespace stopline::preload

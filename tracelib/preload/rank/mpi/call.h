@@ -1,0 +1,211 @@
+// An MPI call as the data log sees it: a generated description of the function, and the arguments as words.
+#pragma once
+
+#include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/rank/mpi/real.h"
+
+#include "tracelib/format/control/checkpoint_control.h"
+
+namespace stopline::preload {
+
+/// Meaning of an argument. call_specs.py reads this list.
+enum class Role : std::uint8_t {
+    SendBuffer,
+    SendCount,
+    SendCounts,
+    SendOffsets,
+    SendType,
+    SendTypes,
+    RecvBuffer,
+    RecvCount,
+    RecvCounts,
+    RecvOffsets,
+    RecvType,
+    RecvTypes,
+    Count,
+    Partitions,
+    Source,
+    Dest,
+    Root,
+    Comm,
+    File,
+    Request,
+    Requests,
+    RequestValue,
+    Status,
+    Statuses,
+    Flag,
+    Index,
+    OutCount,
+    Indices,
+    Position,
+    Displacements,
+    SendTag,
+    RecvTag,
+    Operation,
+    Window,
+    WindowBase,
+    WindowBytes,
+    WindowUnit,
+    Target,
+    TargetOffset,
+    TargetCount,
+    TargetType,
+    Last,
+};
+
+/// The work that a function needs beyond its plain outputs.
+enum class Action : std::uint8_t {
+    None,
+    // These move data.
+    Message,
+    Bcast,
+    Gather,
+    Scatter,
+    Allgather,
+    Alltoall,
+    Reduce,
+    Allreduce,
+    Exscan,
+    ReduceScatter,
+    NeighborGather,
+    NeighborAlltoall,
+    Fill,
+    Access, ///< to a window
+    Pack,
+    // These do not.
+    Init,
+    Finalize,
+    Start,
+    Complete,
+    FreeRequest,
+    EndFileRead,
+    SetAttribute,
+    GetAttribute,
+    CreateKey,
+    AttachBuffer,
+    DetachBuffer,
+    CreateErrorHandler,
+    CallErrorHandler,
+    GetAddress,
+    Allocate,
+    Deallocate,
+    RequestFromFortran,
+};
+
+/// What a function does to a one-sided window.
+enum class WindowAction : std::uint8_t {
+    None,
+    // In the order of trace::WindowFlavor.
+    Create,
+    Allocate,
+    AllocateShared,
+    CreateDynamic,
+    // These use a window.
+    Attach,
+    Detach,
+    Query,
+    GetAttribute,
+    Access,
+    Lock,
+    Sync,
+    Post,
+    Wait,
+    // These also complete the rank's fetches.
+    FlushLocal,
+    Flush, ///< or an unlock
+    Fence,
+    Complete,
+    Free,
+};
+
+/// When the data of a call moves.
+enum class Timing : std::uint8_t { Now, Request, Persistent, FileEnd, Epoch };
+enum class Events : std::uint8_t { None, Call, Poll };
+enum class Returns : std::uint8_t { Code, Integer, Handle };
+
+/// An argument that points to results of the call.
+struct Output {
+    enum class Kind : std::uint8_t { None, Plain, Handle, Text };
+    Kind kind;
+    std::uint8_t argument;
+    std::uint8_t bytes; ///< of one element
+    std::int8_t count;  ///< argument that holds the number of elements; -1: one
+};
+
+struct CallSpec {
+    const char* name;
+    std::uint32_t id;
+    Events events;
+    Action action;
+    Timing timing;
+    WindowAction window;
+    trace::DataLimit limit; ///< not None: the function ends the log
+    Returns returns;
+    std::uint16_t integers; ///< bit i: argument i is an integer that a replay must repeat
+    std::uint16_t wide;     ///< bit i: argument i points to 64-bit integers
+    std::int8_t roles[static_cast<std::size_t>(Role::Last)]; ///< argument numbers; -1: absent
+    Output outputs[5];
+};
+
+/// Generated. Null for an unknown id.
+const char* loggedFunctionName(std::uint32_t id);
+
+class LoggedCall {
+  public:
+    const CallSpec* spec;
+    Events events; ///< None also for a call that is made inside a traced one
+    bool begun;    ///< a callback has run, so the begin event lies behind
+    Word site;
+    Word words[trace::kArgumentBases];
+
+    [[nodiscard]] bool has(Role role) const { return spec->roles[static_cast<std::size_t>(role)] >= 0; }
+    [[nodiscard]] std::uint32_t argument(Role role) const {
+        return static_cast<std::uint8_t>(spec->roles[static_cast<std::size_t>(role)]);
+    }
+    template <typename T = Word>
+    [[nodiscard]] T get(Role role) const {
+        return fromWord<T>(has(role) ? words[argument(role)] : 0);
+    }
+    /// Element of an array of int, MPI_Aint or MPI_Count.
+    [[nodiscard]] std::int64_t element(Role role, std::int64_t i) const {
+        return (spec->wide >> argument(role) & 1) != 0 ? get<const std::int64_t*>(role)[i]
+                                                       : get<const int*>(role)[i];
+    }
+
+    /// Identifies the function, its caller and its integer arguments, wherever the program is loaded.
+    [[nodiscard]] std::uint64_t key() const {
+        constexpr Word kPageMask = 0xfff;
+        std::uint64_t hash = spec->id;
+        const auto mix = [&hash](Word word) {
+            hash = (hash ^ static_cast<std::uint64_t>(word)) * 0x9e3779b97f4a7c15ULL;
+            hash ^= hash >> 32;
+        };
+        mix(site & kPageMask);
+        for (unsigned rest = spec->integers; rest != 0; rest &= rest - 1) {
+            mix(words[__builtin_ctz(rest)]);
+        }
+        // A datatype made from addresses describes the replay's memory only if they are the same.
+        for (Word i = 0; get(Role::Displacements) != 0 && i < words[0]; ++i) {
+            mix(element(Role::Displacements, i));
+        }
+        return hash;
+    }
+};
+
+/// Serial stand-ins for MPI may lack the profiling names.
+inline void* nextLocalFunction(const char* profilingName) {
+    void* next = nextDefinition(profilingName);
+    return next != nullptr ? next : nextDefinition(profilingName + 1);
+}
+
+using RankRange = int[3];
+
+/// The MPI library's own definition of a local function, looked up once.
+#define STOPLINE_LOCAL_MPI(name)                                                                             \
+    [] {                                                                                                     \
+        static const auto next = reinterpret_cast<decltype(&PMPI_##name)>(nextDefinition("PMPI_" #name));    \
+        return next;                                                                                         \
+    }()
+
+} // namespace stopline::preload

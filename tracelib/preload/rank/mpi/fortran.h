@@ -1,0 +1,23 @@
+#pragma once
+
+#include "tracelib/format/types.h"
+#include "tracelib/preload/base/thread_state.h"
+
+#include <cstdint>
+
+namespace stopline::preload {
+
+/// The program has used this Fortran entry point of MPI.
+void noteFortranLayer(const void* function);
+
+/// The code is in a library that has Fortran entry points of MPI, of which the program has used one.
+[[nodiscard]] bool isFortranLayerCode(const void* address);
+
+/// Where the user's code called from: past the Fortran layer of MPI where the call came through one.
+CodeAddress callSiteOfFortran(std::uintptr_t returnAddress);
+inline CodeAddress callSite(const void* returnAddress) {
+    const auto address = reinterpret_cast<std::uintptr_t>(returnAddress);
+    return thread.fortranCaller == 0 ? CodeAddress{address} : callSiteOfFortran(address);
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,76 @@
+#include "tracelib/preload/rank/mpi/real.h"
+
+#include "tracelib/preload/base/mpi_names.h"
+#include "tracelib/preload/rank/mpi/mpi_state.h"
+
+#include <cerrno>
+#include <cstring>
+#include <dlfcn.h>
+
+namespace stopline::preload {
+
+constinit MpiState mpi{};
+
+namespace {
+
+bool found = false;
+bool rightDialect = false;
+
+/// Other MPIs may have all the names, but other constants behind them.
+bool isOfDialect(decltype(mpi.real.Init) init) {
+    Dl_info info{};
+    if (dladdr(reinterpret_cast<void*>(init), &info) == 0 || info.dli_fname == nullptr) {
+        return true;
+    }
+    const char* base = std::strrchr(info.dli_fname, '/');
+    return !isForeignLibrary(base == nullptr ? info.dli_fname : base + 1);
+}
+
+} // namespace
+
+void* findMpiData(const char* name) {
+    // The program may hold its own copy of the library's data: the default order finds the one in use.
+    void* address = dlsym(RTLD_DEFAULT, name);
+    return address != nullptr ? address : findInMpiModules(name);
+}
+
+bool mpiIsLinked() {
+    return dlsym(RTLD_NEXT, "PMPI_Init") != nullptr;
+}
+
+bool findReal() {
+    if (found) {
+        return rightDialect;
+    }
+    const int savedErrno = errno;
+#define STOPLINE_FUNCTION(name, class_, ...)                                                                 \
+    mpi.real.name = reinterpret_cast<decltype(mpi.real.name)>(nextDefinition("PMPI_" #name));
+#include "tracelib/format/functions.def"
+#if STOPLINE_HAS_MPI4
+#include "tracelib/format/functions_mpi4.def"
+#endif
+#undef STOPLINE_FUNCTION
+#define STOPLINE_HELPER(name)                                                                                \
+    mpi.real.name = reinterpret_cast<decltype(mpi.real.name)>(nextDefinition("PMPI_" #name));
+    STOPLINE_HELPERS(STOPLINE_HELPER)
+#undef STOPLINE_HELPER
+    rightDialect = mpi.real.Init != nullptr && isOfDialect(mpi.real.Init) && findPredefined(mpi.predefined, findMpiData);
+    // Before MPI is there nothing is settled: a later call looks again.
+    found = mpi.real.Init != nullptr;
+    errno = savedErrno;
+    return rightDialect;
+}
+
+void makeProgress() {
+    if (rank.phase != Phase::Live) {
+        return;
+    }
+    // Any call that looks for a message makes progress unless it finds one: so it looks for what nobody
+    // sends. MPICH serves MPI_COMM_SELF from a queue of its own, without progress.
+    int own = 0;
+    int flag = 0;
+    mpi.real.Comm_rank(mpi.predefined.world, &own);
+    mpi.real.Iprobe(own, rank.tagUpperBound, mpi.predefined.world, &flag, MPI_STATUS_IGNORE);
+}
+
+} // namespace stopline::preload

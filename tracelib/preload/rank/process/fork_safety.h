@@ -1,0 +1,26 @@
+// Decides whether the live rank may fork. Without copy-on-fork, a write after a fork moves a registered page
+// away from the network adapter. Libraries prevent that with MADV_DONTFORK, and then the child lacks the
+// page.
+#pragma once
+
+#include "tracelib/format/control/checkpoint_control.h"
+
+#include <atomic>
+
+namespace stopline::preload {
+
+class ForkSafety {
+  public:
+    /// Not in a signal handler.
+    void afterMpiInit();
+    /// Any thread may call this.
+    void note(trace::ForkHazard hazard) { m_hazard.store(hazard); }
+    /// Call it before each fork. A hazard lasts for the rest of the run.
+    [[nodiscard]] trace::ForkHazard hazard();
+
+  private:
+    std::atomic<trace::ForkHazard> m_hazard{trace::ForkHazard::None};
+    bool m_pinningIsUnsafe = false;
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,33 @@
+// Finds out whether the rank uses a GPU. Such a rank must not fork: the copy would lack the context and the
+// device's memory, and the driver may have pinned the pages of the original.
+#pragma once
+
+#include "tracelib/preload/base/kernel.h"
+
+#include <atomic>
+
+namespace stopline::preload {
+
+/// Any thread may use it. A positive answer lasts for the rest of the run.
+class GpuUse {
+  public:
+    /// True if MPI has got device memory, or if a device file of CUDA, ROCm or Level Zero is open or mapped.
+    /// Call it before each fork.
+    [[nodiscard]] bool forbidsFork();
+    /// The same, but it searches for a context only the first time.
+    [[nodiscard]] bool isKnown() { return m_searched.exchange(true) ? m_used.load() : forbidsFork(); }
+    /// The program has opened this descriptor. True if it is such a device file.
+    bool examineDescriptor(int descriptor);
+
+    /// For a buffer that is not all readable, and that MPI has not used yet. True if it is device memory, and
+    /// false if it seems to be invalid.
+    bool examineBuffer(Word begin);
+    /// MPI has transferred a buffer that is not readable.
+    void noteDeviceMemory();
+
+  private:
+    std::atomic<bool> m_used{false};
+    std::atomic<bool> m_searched{false};
+};
+
+} // namespace stopline::preload

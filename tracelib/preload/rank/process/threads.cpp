@@ -1,0 +1,296 @@
+#include "tracelib/preload/rank/process/threads.h"
+
+#include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/rank/process/rank.h"
+#include "tracelib/preload/rank/process/signals.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <pthread.h>
+#include <sched.h>
+#include <sys/prctl.h>
+#include <utility>
+
+namespace stopline::preload {
+
+namespace {
+
+constexpr TimeNs kCapturePatience = 500'000'000;
+
+__thread volatile bool wasParked __attribute__((tls_model("initial-exec")));
+
+/// A signal makes most blocking system calls fail with EINTR, which would change the program.
+bool isInBlockingCall(int tid) {
+    char path[64];
+    char text[32];
+    std::snprintf(path, sizeof path, "/proc/self/task/%d/syscall", tid);
+    readText(path, text, sizeof text);
+    const long call = text[0] == 'r' ? -1 : std::strtol(text, nullptr, 10);
+    return call != -1 && call != SYS_futex && call != SYS_sched_yield;
+}
+
+bool takesSignal(int tid) {
+    char path[64];
+    char text[2048];
+    std::snprintf(path, sizeof path, "/proc/self/task/%d/status", tid);
+    readText(path, text, sizeof text);
+    const char* blocked = std::strstr(text, "SigBlk:");
+    return blocked != nullptr &&
+           (std::strtoull(blocked + std::strlen("SigBlk:"), nullptr, 16) >> (trace::kCheckpointSignal - 1) &
+            1) == 0;
+}
+
+template <typename Test>
+bool allOtherThreads(const trace::DataControl& control, Test test) {
+    const long self = kernel(SYS_gettid);
+    NumberedEntries tasks("/proc/self/task");
+    for (int tid = tasks.next(); tid >= 0; tid = tasks.next()) {
+        if (tid != self && std::ranges::count(control.mpiThreads, tid) == 0 && !test(tid)) {
+            return false;
+        }
+    }
+    return tasks.descriptor() >= 0;
+}
+
+} // namespace
+
+void ProgramThreads::Parked::describeThisThread() {
+    tid = kernel(SYS_gettid);
+    storage = __builtin_thread_pointer();
+    kernel(SYS_prctl, PR_GET_TID_ADDRESS, &joinWord);
+}
+
+void ProgramThreads::beforeMpiInit() {
+    NumberedEntries tasks("/proc/self/task");
+    for (int& tid : m_beforeInit) {
+        if (tid = tasks.next(); tid < 0) {
+            break;
+        }
+    }
+}
+
+void ProgramThreads::afterMpiInit(trace::DataControl& control) const {
+    NumberedEntries tasks("/proc/self/task");
+    std::size_t count = 0;
+    for (int tid = tasks.next(); tid >= 0 && count < std::size(control.mpiThreads); tid = tasks.next()) {
+        if (std::ranges::count(m_beforeInit, tid) == 0) {
+            control.mpiThreads[count++] = tid;
+        }
+    }
+}
+
+std::optional<long> ProgramThreads::sleepIn(Call<> call) {
+    using State = Sleeper::State;
+    if (isMainThread() || thread.inLibrary) {
+        return call();
+    }
+    Sleeper* const volatile self = std::ranges::find_if(
+        m_sleepers, [](Sleeper& one) { return one.change(State::Free, State::Claimed); });
+    if (self == std::end(m_sleepers)) {
+        return call();
+    }
+    SignalMask mask = 0;
+    kernel(SYS_rt_sigprocmask, SIG_BLOCK, 0, &mask, sizeof mask);
+    self->context.describeThisThread();
+    const volatile unsigned floatState = machine::floatState();
+    if (__builtin_setjmp(self->context.jump) != 0) {
+        machine::setFloatState(floatState); // a new thread has its creator's rounding and exception flags
+        self->state = State::Free;
+        pthread_setcanceltype(PTHREAD_CANCEL_DEFERRED, nullptr); // libc has changed it for the call
+        awaitGate();
+        rank.signals.unblockReserved(mask);
+        kernel(SYS_rt_sigprocmask, SIG_SETMASK, &mask, 0, sizeof mask);
+        return std::nullopt;
+    }
+    self->state = State::Asleep;
+    awaitRelease(); // a signal may be on its way
+    const long result = call();
+    do {
+        awaitRelease();
+    } while (!self->change(State::Asleep, State::Free));
+    return result;
+}
+
+long ProgramThreads::repeatableSleep(Call<> call) {
+    while (true) {
+        if (const std::optional<long> result = sleepIn(call)) {
+            return *result;
+        }
+    }
+}
+
+int ProgramThreads::waitThroughCheckpoints(Call<> wait) {
+    const int savedErrno = errno;
+    for (const std::uint64_t handlerRuns = rank.handlers.runs();; errno = savedErrno) {
+        wasParked = false;
+        const auto result = static_cast<int>(wait());
+        if (result == 0 || errno != EINTR || !wasParked || rank.handlers.runs() != handlerRuns) {
+            return result;
+        }
+    }
+}
+
+void ProgramThreads::awaitRelease() {
+    const int savedErrno = errno;
+    for (std::uint32_t generation = m_generation; m_capturing; generation = m_generation) {
+        futexWait(m_generation, generation, kCapturePatience);
+    }
+    errno = savedErrno;
+}
+
+void ProgramThreads::awaitGate() const {
+    while (m_gate != nullptr && *m_gate == 0 && m_admitted != __builtin_thread_pointer()) {
+        futexWait(*m_gate, 0, kCapturePatience);
+    }
+}
+
+void ProgramThreads::yieldTo(void* storage) {
+    if (m_gate != nullptr && storage != nullptr) {
+        m_admitted = storage;
+        futexWake(*m_gate);
+        awaitGate();
+    }
+}
+
+bool ProgramThreads::holdSleeper(int tid) {
+    return std::ranges::any_of(m_sleepers, [tid](Sleeper& one) {
+        using State = Sleeper::State;
+        return one.state >= State::Asleep && one.context.tid == tid &&
+               (one.state == State::Held || one.change(State::Asleep, State::Held));
+    });
+}
+
+long ProgramThreads::currentId(long id) const {
+    const Renamed* renamed = std::ranges::find(m_renamed, id, &Renamed::known);
+    return id == rank.pid ? kernel(SYS_getpid) : renamed != std::end(m_renamed) ? renamed->current : id;
+}
+
+void ProgramThreads::lock() {
+    while (m_locked.exchange(true, std::memory_order_acquire)) {
+        kernel(SYS_sched_yield);
+    }
+}
+
+bool ProgramThreads::isParked(int tid) const {
+    const Parked* parked = m_parked;
+    while (parked != nullptr && parked->tid != tid) {
+        parked = parked->next;
+    }
+    return parked != nullptr;
+}
+
+bool ProgramThreads::capture(const trace::DataControl& control, bool signalled) {
+    m_capturing = true;
+    const long pid = kernel(SYS_getpid);
+    for (Sleeper& sleeper : m_sleepers) {
+        if (sleeper.state == Sleeper::State::Asleep &&
+            kernel(SYS_tgkill, pid, sleeper.context.tid, 0) == -ESRCH) {
+            sleeper.state = Sleeper::State::Free; // it was cancelled, or it is not in this fork
+        }
+    }
+    const auto canStop = [&](int tid) {
+        return holdSleeper(tid) || (!isInBlockingCall(tid) && takesSignal(tid));
+    };
+    const auto signal = [&](int tid) {
+        return holdSleeper(tid) || kernel(SYS_tgkill, pid, tid, trace::kCheckpointSignal) == 0;
+    };
+    if (!signalled && !(allOtherThreads(control, canStop) && allOtherThreads(control, signal))) {
+        return false;
+    }
+    for (const TimeNs deadline = kernelTime() + kCapturePatience; kernelTime() < deadline;) {
+        const std::uint32_t arrivals = m_arrivals;
+        lock();
+        const bool all =
+            allOtherThreads(control, [this](int tid) { return isParked(tid) || holdSleeper(tid); });
+        m_locked = false;
+        if (all) {
+            return !m_inInput;
+        }
+        futexWait(m_arrivals, arrivals, kCapturePatience / 50);
+    }
+    return false;
+}
+
+void ProgramThreads::release() {
+    for (Sleeper& sleeper : m_sleepers) {
+        sleeper.change(Sleeper::State::Held, Sleeper::State::Asleep);
+    }
+    m_inInput = false;
+    lock();
+    m_parked = nullptr;
+    m_capturing = false;
+    ++m_generation;
+    m_locked = false;
+    futexWake(m_generation);
+}
+
+void ProgramThreads::park() {
+    wasParked = true;
+    Parked self{};
+    self.describeThisThread();
+    if (std::ranges::any_of(m_sleepers, [&self](const Sleeper& one) {
+            return one.state >= Sleeper::State::Asleep && one.context.tid == self.tid;
+        })) {
+        return;
+    }
+    if (thread.inInput && !rank.replays()) {
+        m_inInput = true;
+    }
+    if (__builtin_setjmp(self.jump) != 0) {
+        awaitGate();
+        return;
+    }
+    lock();
+    const std::uint32_t generation = m_generation;
+    self.next = std::exchange(m_parked, &self);
+    m_locked = false;
+    ++m_arrivals;
+    futexWake(m_arrivals);
+    const TimeNs deadline = kernelTime() + kCapturePatience;
+    while (m_generation == generation) {
+        futexWait(m_generation, generation, kCapturePatience);
+        if (m_generation != generation || m_capturing || kernelTime() < deadline) {
+            continue;
+        }
+        lock(); // the signal came after its checkpoint was given up
+        if (!m_capturing) {
+            m_parked = nullptr;
+            ++m_generation;
+        }
+        m_locked = false;
+    }
+}
+
+int ProgramThreads::resume(void* parked) {
+    __builtin_longjmp(static_cast<Parked*>(parked)->jump, 1);
+}
+
+bool ProgramThreads::recreate(std::atomic<std::uint32_t>* gate) {
+    // libc keeps the old thread ids, so locks that record their owner stay valid.
+    constexpr int kFlags = CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SYSVSEM |
+                           CLONE_SETTLS | CLONE_CHILD_CLEARTID;
+    m_gate = gate;
+    m_admitted = nullptr;
+    m_locked = false;
+    m_capturing = false;
+    for (Sleeper& sleeper : m_sleepers) {
+        if (sleeper.change(Sleeper::State::Held, Sleeper::State::Claimed)) {
+            sleeper.context.next = std::exchange(m_parked, &sleeper.context);
+        }
+    }
+    std::size_t count = 0;
+    for (Parked* next = std::exchange(m_parked, nullptr); next != nullptr;) {
+        Parked* parked = std::exchange(next, next->next);
+        Renamed& renamed = m_renamed[count++ % kMostThreads];
+        renamed.known = parked->joinWord != nullptr ? *parked->joinWord : 0;
+        renamed.current = clone(resume, std::end(parked->stack), kFlags, parked, nullptr, parked->storage,
+                                parked->joinWord);
+        if (renamed.current < 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+} // namespace stopline::preload

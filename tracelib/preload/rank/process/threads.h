@@ -1,0 +1,86 @@
+// A fork copies one thread. The program's other threads, such as an OpenMP pool, wait in a signal handler
+// while it is made, and a past process starts them again on their old stacks and thread-local storage.
+// A signal would interrupt a thread that sleeps in a system call, so that thread saves its context in
+// advance.
+#pragma once
+
+#include "tracelib/format/control/checkpoint_control.h"
+#include "tracelib/preload/base/function_ref.h"
+
+#include <optional>
+
+namespace stopline::preload {
+
+class ProgramThreads {
+  public:
+    /// Threads that appear between these two calls are MPI's.
+    void beforeMpiInit();
+    void afterMpiInit(trace::DataControl& control) const;
+
+    /// Makes a call that may sleep in the kernel and takes no lock. Returns nothing in a past process whose
+    /// checkpoint was taken during the call: there, the call has not been made.
+    std::optional<long> sleepIn(Call<> call);
+    /// The same, but a past process makes the call again.
+    long repeatableSleep(Call<> call);
+    /// Repeats a wait with a deadline if only a checkpoint has made it fail with EINTR.
+    static int waitThroughCheckpoints(Call<> wait);
+    /// The kernel's id of the thread that libc knows as `id`.
+    [[nodiscard]] long currentId(long id) const;
+
+    /// Parks the other threads. `signalled`: the agent has sent them the signal. release() must follow, also
+    /// after a failure.
+    bool capture(const trace::DataControl& control, bool signalled);
+    void release();
+    /// Called by the signal handler of the other threads.
+    void park();
+    /// Starts the captured threads in a past process. They wait until `gate`, if any, is not 0.
+    bool recreate(std::atomic<std::uint32_t>* gate);
+    /// Lets the thread with this pointer through the gate of recreate(), and waits there in its place.
+    void yieldTo(void* storage);
+
+  private:
+    struct Parked {
+        Parked* next;
+        long tid;
+        void* storage; ///< the thread pointer
+        int* joinWord; ///< holds libc's id of the thread; the kernel clears it when the thread exits
+        void* jump[5];
+        alignas(16) char stack[256]; ///< used until resume() has jumped
+
+        void describeThisThread();
+    };
+    /// Not on the thread's stack, because a sleeping thread can be cancelled.
+    struct Sleeper {
+        enum class State : std::uint8_t { Free, Claimed, Asleep, Held };
+        std::atomic<State> state;
+        Parked context;
+
+        bool change(State from, State to) { return state.compare_exchange_strong(from, to); }
+    };
+    struct Renamed {
+        int known;
+        int current;
+    };
+
+    bool holdSleeper(int tid);
+    void awaitRelease();
+    void awaitGate() const;
+    static int resume(void* parked);
+    bool isParked(int tid) const;
+    void lock();
+
+    static constexpr std::size_t kMostThreads = 512;
+    int m_beforeInit[kMostThreads] = {};
+    Sleeper m_sleepers[64] = {};
+    Renamed m_renamed[kMostThreads] = {};
+    std::atomic<bool> m_inInput{false}; ///< a thread was signalled while it logged an input
+    Parked* m_parked = nullptr;         ///< a list on the threads' own stacks
+    std::atomic<bool> m_locked{false};
+    std::atomic<std::uint32_t> m_generation{0}; ///< futex word, grows at release()
+    std::atomic<std::uint32_t> m_arrivals{0};   ///< futex word
+    std::atomic<bool> m_capturing{false};
+    std::atomic<std::uint32_t>* m_gate = nullptr;
+    std::atomic<void*> m_admitted{nullptr}; ///< the thread that need not wait for the gate
+};
+
+} // namespace stopline::preload

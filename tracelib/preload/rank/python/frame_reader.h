@@ -1,0 +1,82 @@
+// Reads the interpreter's frames and code objects directly. That allocates nothing, and a thread needs no
+// lock for its own frames.
+#pragma once
+
+#include "tracelib/preload/base/memo.h"
+#include "tracelib/preload/rank/python/python_api.h"
+
+#include <climits>
+#include <cstring>
+#include <span>
+
+namespace stopline::preload {
+
+using PythonObject = PythonApi::Object;
+
+/// The value of the register that gdb calls fs_base, which is also Python's identifier of the thread.
+[[nodiscard]] inline std::uint64_t threadPointer() {
+    return reinterpret_cast<std::uint64_t>(__builtin_thread_pointer());
+}
+
+/// What is known of a code object.
+struct CodeFacts {
+    std::uint64_t key : 61;    ///< a hash of its file, name and first line, which is equal in all processes
+    std::uint64_t hasFile : 1; ///< it is neither frozen nor made from a string
+    std::uint64_t isUsers : 1; ///< its file is not installed
+    std::uint64_t isExpression : 1; ///< a comprehension or a lambda
+};
+
+class FrameReader {
+  public:
+    void start();
+
+    /// As PythonLayout::forEachFrame().
+    template <typename Visit>
+    static void forEachFrame(const void* threadState, const Visit& visit) {
+        python.layout.forEachFrame(
+            std::uint64_t(toWord(threadState)), read, [&visit](std::uint64_t frame, std::uint64_t code) {
+                return visit(fromWord<void*>(Word(frame)), fromWord<PythonObject>(Word(code)));
+            });
+    }
+    [[nodiscard]] static PythonObject codeOf(const void* frame);
+    /// In bytes.
+    [[nodiscard]] static int instructionOf(const void* frame, PythonObject code);
+    /// Borrowed, and null if the variable is unbound. For the versions before 3.13.
+    [[nodiscard]] static PythonObject variableOf(PythonObject frameObject, std::size_t index);
+    [[nodiscard]] static void* tracerOf(const void* threadState) {
+        return member<void*>(threadState, python.layout.threadTracer);
+    }
+
+    [[nodiscard]] CodeFacts factsOf(PythonObject code);
+    [[nodiscard]] static int firstLineOf(PythonObject code) {
+        return member<int>(code, python.layout.codeFirstLine);
+    }
+    /// Absolute, if the code has a file.
+    void fileOf(PythonObject code, std::span<char> path) const;
+    static void nameOf(PythonObject code, std::span<char> name);
+
+    template <typename T>
+    [[nodiscard]] static T member(const void* object, std::uint64_t offset) {
+        T value;
+        std::memcpy(static_cast<void*>(&value), static_cast<const char*>(object) + offset, sizeof(T));
+        return value;
+    }
+
+  private:
+    static std::uint64_t read(std::uint64_t address, std::size_t size) {
+        std::uint64_t value = 0;
+        std::memcpy(&value, fromWord<const void*>(Word(address)), size);
+        return value;
+    }
+    [[nodiscard]] static const char* charactersOf(PythonObject text);
+    static void encode(PythonObject text, std::span<char> utf8);
+    [[nodiscard]] CodeFacts examine(PythonObject code) const;
+
+    char m_directory[PATH_MAX]; ///< at the start, for relative file names
+    Memo<4096> m_facts;
+};
+
+/// True for the files of Python's own library and of installed packages.
+[[nodiscard]] bool isInstalledPath(const char* path);
+
+} // namespace stopline::preload
