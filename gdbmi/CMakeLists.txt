@@ -7,7 +7,7 @@ pkg_check_modules(LIBDW REQUIRED IMPORTED_TARGET libdw>=0.188 libelf)
 stopline_component(stopline_image image USES stopline_processor stopline_trace_format PRIVATE PkgConfig::LIBDW ALONE elf_file.cpp process_maps.cpp)
 stopline_component(stopline_native native QT core)
 stopline_component(stopline_mi mi QT core USES stopline_native)
-stopline_component(stopline_gdb gdb QT core USES stopline_diagnostics stopline_mi ALONE gdb_session_data.cpp gdb_session_parts.cpp)
+stopline_component(stopline_gdb gdb QT core USES stopline_diagnostics stopline_mi)
 find_package(OpenSSL 1.1.1 REQUIRED)
 stopline_component(stopline_protocol protocol USES stopline_diagnostics stopline_trace_format OpenSSL::SSL)
 # A rank's process, program file and mapping. The agent uses them, and so does the debugger after an agent has died.

@@ -1,8 +1,6 @@
 #include "gdbmi/gdb/gdb_requests.h"
 
-#include "gdbmi/gdb/gdb_commands.h"
 #include "gdbmi/gdb/gdb_values.h"
-#include "gdbmi/mi/mi_parser.h"
 
 #include <QJsonDocument>
 
@@ -15,7 +13,7 @@ namespace {
 constexpr std::chrono::minutes kSymbolDeadline{3};
 
 QByteArray argument(const QString& text) {
-    return ' ' + QByteArray::fromStdString(quote(text.toStdString()));
+    return ' ' + quoted(text);
 }
 
 QByteArray scopeOptions(Scope scope) {
@@ -28,9 +26,7 @@ QByteArray scopeOptions(Scope scope) {
 
 template <typename T, typename Convert>
 void ask(GdbSession& gdb, Command command, GdbSession::Handler<T> handler, Convert convert) {
-    command.handler = [then = std::move(handler), convert](const Result<Answer>& answer) {
-        then(answer ? Result<T>(convert(answer.value())) : Result<T>(answer.error()));
-    };
+    command.handler = converting(std::move(handler), convert);
     gdb.post(std::move(command));
 }
 

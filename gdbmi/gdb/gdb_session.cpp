@@ -135,12 +135,8 @@ void GdbSession::Impl::closed(const QString& why) {
     }
     const Error error{ErrorCode::GdbDied, text};
     queue.close(error);
-    if (initialiseHandler) {
-        failLater([handler = std::exchange(initialiseHandler, {}), error] { handler(error); });
-    }
-    if (attachHandler) {
-        failLater([handler = std::exchange(attachHandler, {}), error] { handler(error); });
-    }
+    answerLater(std::exchange(initialiseHandler, {}), error);
+    answerLater(std::exchange(attachHandler, {}), error);
     attachTimer.stop();
     attachPhase = AttachPhase::None;
     const QPointer<GdbSession> alive(q);
@@ -181,10 +177,6 @@ void GdbSession::Impl::finishAttach(const Status& status) {
     if (attachHandler) {
         std::exchange(attachHandler, {})(status);
     }
-}
-
-void GdbSession::Impl::failLater(std::function<void()> call) {
-    QMetaObject::invokeMethod(q, std::move(call), Qt::QueuedConnection);
 }
 
 void GdbSession::Impl::request(Command command, GdbSession::Handler<Unit> handler) {

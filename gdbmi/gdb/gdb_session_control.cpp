@@ -58,10 +58,6 @@ QByteArray realTimeSignals() {
     return names.trimmed();
 }
 
-QByteArray quoted(const QString& text) {
-    return QByteArray::fromStdString(quote(text.toStdString()));
-}
-
 /// gdb takes an empty location for the place where the program stands.
 std::optional<Error> locationError(const QString& location) {
     if (location.trimmed().isEmpty()) {
@@ -116,11 +112,7 @@ void GdbSession::Impl::sendSettings(GdbSession::Handler<Unit> handler) {
 
 void GdbSession::setSignals(const QVector<SignalPolicy>& policies, Handler<Unit> handler) {
     if (policies.isEmpty()) {
-        m_impl->failLater([handler = std::move(handler)] {
-            if (handler) {
-                handler(Unit{});
-            }
-        });
+        m_impl->answerLater(handler, Unit{});
         return;
     }
     // The first failure is the answer.
@@ -163,9 +155,7 @@ void GdbSession::attach(qint64 pid, Handler<Unit> handler) {
         return;
     }
     if (d.attachPhase != Impl::AttachPhase::None) {
-        d.failLater([handler = std::move(handler)] {
-            handler(Error{ErrorCode::Unavailable, tr("gdb is attaching to a program already.")});
-        });
+        d.answerLater(handler, Error{ErrorCode::Unavailable, tr("gdb is attaching to a program already.")});
         return;
     }
     Command command{.text = "-target-attach " + QByteArray::number(pid), .needsNoProgram = true, .deadline = d.longDeadline()};
@@ -256,11 +246,7 @@ void GdbSession::Impl::sendResume(QByteArray text, Resume how, GdbSession::Handl
 void GdbSession::advance(const QString& location, int threadId, Handler<Unit> handler) {
     Impl& d = *m_impl;
     if (const auto error = locationError(location)) {
-        d.failLater([handler = std::move(handler), error] {
-            if (handler) {
-                handler(*error);
-            }
-        });
+        d.answerLater(handler, *error);
         return;
     }
     ++d.resumes;
@@ -295,11 +281,7 @@ void GdbSession::advance(const QString& location, int threadId, Handler<Unit> ha
 void GdbSession::insertBreakpoint(const QString& location, const QString& condition, bool temporary,
                                   Handler<Breakpoint> handler) {
     if (const auto error = locationError(location)) {
-        m_impl->failLater([handler = std::move(handler), error] {
-            if (handler) {
-                handler(*error);
-            }
-        });
+        m_impl->answerLater(handler, *error);
         return;
     }
     QByteArray text = "-break-insert";
@@ -313,21 +295,11 @@ void GdbSession::insertBreakpoint(const QString& location, const QString& condit
         text += " -c " + quoted(condition);
     }
     Command command{.text = text + ' ' + quoted(location)};
-    command.handler = [handler = std::move(handler)](const Result<Answer>& answer) {
-        if (!handler) {
-            return;
-        }
-        if (!answer) {
-            handler(answer.error());
-            return;
-        }
-        const Breakpoint breakpoint = toBreakpoint(answer.value().record["bkpt"]);
-        if (breakpoint.number == 0) {
-            handler(Error{ErrorCode::BadAnswer, tr("gdb has not said which breakpoint it made.")});
-            return;
-        }
-        handler(breakpoint);
-    };
+    command.handler = converting(std::move(handler), [](const Answer& answer) {
+        const Breakpoint breakpoint = toBreakpoint(answer.record["bkpt"]);
+        return breakpoint.number != 0 ? Result<Breakpoint>(breakpoint)
+                                      : Error{ErrorCode::BadAnswer, tr("gdb has not said which breakpoint it made.")};
+    });
     // Nobody will know of a breakpoint whose answer came too late.
     command.late = [this](const Record& record) {
         if (const int number = record["bkpt"]["number"].toInt(); number > 0) {
@@ -339,21 +311,17 @@ void GdbSession::insertBreakpoint(const QString& location, const QString& condit
 
 void GdbSession::breakpoints(Handler<QVector<Breakpoint>> handler) {
     Command command{.text = "-break-list", .kind = Command::Kind::Refresh};
-    command.handler = [this, handler = std::move(handler)](const Result<Answer>& answer) {
-        if (!answer) {
-            handler(answer.error());
-            return;
-        }
+    command.handler = converting(std::move(handler), [this](const Answer& answer) {
         QVector<Breakpoint> all;
-        for (const Value& value : answer.value().record["BreakpointTable"]["body"].children()) {
+        for (const Value& value : answer.record["BreakpointTable"]["body"].children()) {
             const Breakpoint breakpoint = toBreakpoint(value);
             if (breakpoint.number != m_impl->loadCatchpoint &&
                 breakpoint.number != m_impl->advanceBreakpoint) {
                 all.append(breakpoint);
             }
         }
-        handler(all);
-    };
+        return all;
+    });
     m_impl->queue.post(std::move(command));
 }
 

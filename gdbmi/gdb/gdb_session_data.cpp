@@ -7,14 +7,6 @@
 
 namespace stopline::mi {
 
-namespace {
-
-QByteArray quoted(const QString& text) {
-    return QByteArray::fromStdString(quote(text.toStdString()));
-}
-
-} // namespace
-
 void GdbSession::variables(int threadId, int frame, Handler<QVector<Variable>> handler) {
     m_impl->loadPrinters();
     const QByteArray text = "-stack-list-variables" + Impl::context(threadId, frame);
@@ -73,13 +65,9 @@ void GdbSession::scalars(int threadId, int frame, Handler<std::map<QString, QStr
     Command command{.text = "-stack-list-variables" + Impl::context(threadId, frame) + " --simple-values",
                     .kind = Command::Kind::Refresh,
                     .needsStopped = true};
-    command.handler = [handler = std::move(handler)](const Result<Answer>& answer) {
-        if (!answer) {
-            handler(answer.error());
-            return;
-        }
+    command.handler = converting(std::move(handler), [](const Answer& answer) {
         std::map<QString, QString> values;
-        for (const Value& variable : answer.value().record["variables"].children()) {
+        for (const Value& variable : answer.record["variables"].children()) {
             const QString type = toText(variable["type"].text()).trimmed();
             QString value = toText(variable["value"].text());
             if (value.startsWith(QLatin1StringView("@0x"))) { // what a reference refers to
@@ -90,8 +78,8 @@ void GdbSession::scalars(int threadId, int frame, Handler<std::map<QString, QStr
                 values.emplace(toText(variable["name"].text()), value.trimmed());
             }
         }
-        handler(values);
-    };
+        return values;
+    });
     m_impl->queue.post(std::move(command));
 }
 
@@ -118,20 +106,12 @@ void GdbSession::readNumber(const QString& expression, int threadId, int frame, 
     QByteArray text = Impl::consoleCommand("output/x " + expression.toUtf8());
     text.insert(qsizetype(sizeof("-interpreter-exec") - 1), Impl::context(threadId, frame));
     Command command{.text = text, .needsStopped = true, .mayCallFunctions = true, .captureConsole = true};
-    command.handler = [expression, handler = std::move(handler)](const Result<Answer>& answer) {
-        if (!answer) {
-            handler(answer.error());
-            return;
-        }
+    command.handler = converting(std::move(handler), [expression](const Answer& answer) {
         bool isNumber = false;
-        const quint64 number = answer.value().console.trimmed().toULongLong(&isNumber, 16);
-        if (isNumber) {
-            handler(number);
-        } else {
-            handler(Error{ErrorCode::BadAnswer,
-                          tr("%1 is no number: %2").arg(expression, answer.value().console)});
-        }
-    };
+        const quint64 number = answer.console.trimmed().toULongLong(&isNumber, 16);
+        return isNumber ? Result<quint64>(number)
+                        : Error{ErrorCode::BadAnswer, tr("%1 is no number: %2").arg(expression, answer.console)};
+    });
     m_impl->queue.post(std::move(command));
 }
 
@@ -144,17 +124,13 @@ void GdbSession::writeMemory(quint64 address, const QByteArray& bytes, Handler<U
 
 void GdbSession::threads(Handler<QVector<Thread>> handler) {
     Command command{.text = "-thread-info", .kind = Command::Kind::Refresh};
-    command.handler = [handler = std::move(handler)](const Result<Answer>& answer) {
-        if (!answer) {
-            handler(answer.error());
-            return;
-        }
+    command.handler = converting(std::move(handler), [](const Answer& answer) {
         QVector<Thread> all;
-        for (const Value& value : answer.value().record["threads"].children()) {
+        for (const Value& value : answer.record["threads"].children()) {
             all.append(toThread(value));
         }
-        handler(all);
-    };
+        return all;
+    });
     m_impl->queue.post(std::move(command));
 }
 

@@ -80,7 +80,12 @@ struct GdbSession::Impl {
     void request(Command command, GdbSession::Handler<Unit> handler);
     void request(QByteArray text, GdbSession::Handler<Unit> handler);
     static QByteArray consoleCommand(const QByteArray& command);
-    void failLater(std::function<void()> call);
+    /// Calls `handler`, if there is one, from the event loop.
+    void answerLater(const auto& handler, const auto& result) {
+        if (handler) {
+            QMetaObject::invokeMethod(q, [handler, result] { handler(result); }, Qt::QueuedConnection);
+        }
+    }
     /// " --thread T --frame F"; a thread of 0 means gdb's own choice.
     static QByteArray context(int threadId, int frame);
     void sendSettings(GdbSession::Handler<Unit> handler);

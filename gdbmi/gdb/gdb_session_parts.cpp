@@ -12,10 +12,6 @@ namespace stopline::mi {
 
 namespace {
 
-QByteArray quoted(const QString& text) {
-    return QByteArray::fromStdString(quote(text.toStdString()));
-}
-
 /// How many parts a Fortran array has, by its type, "real(kind=8) (3,0:1)": its last extent; -1 for all else.
 /// Of array sections gdb counts by the bytes that they span, which may be too many.
 int lastExtent(const QString& type) {
@@ -136,7 +132,7 @@ void GdbSession::openValue(const QString& expression, int threadId, int frame, H
 void GdbSession::valueParts(const QString& handle, int from, int to, Handler<QVector<ValueTree>> handler) {
     to = std::min(to, m_impl->extents.value(handle, to));
     if (from >= to) {
-        m_impl->failLater([handler = std::move(handler)] { handler(QVector<ValueTree>{}); });
+        m_impl->answerLater(handler, QVector<ValueTree>{});
         return;
     }
     const auto shown = m_impl->printed.constFind(handle);
@@ -202,14 +198,10 @@ void GdbSession::updateValues(Handler<QVector<ValueChange>> handler) {
                     .kind = Command::Kind::Refresh,
                     .needsStopped = true,
                     .mayCallFunctions = true};
-    command.handler = [this, handler = std::move(handler)](const Result<Answer>& answer) {
-        if (!answer) {
-            handler(answer.error());
-            return;
-        }
+    command.handler = converting(std::move(handler), [this](const Answer& answer) {
         QVector<ValueChange> changes;
         QSet<QString> otherKeys;
-        for (const Value& value : answer.value().record["changelist"].children()) {
+        for (const Value& value : answer.record["changelist"].children()) {
             ValueChange change;
             change.handle = toText(value["name"].text());
             change.value = toText(value["value"].text());
@@ -227,14 +219,10 @@ void GdbSession::updateValues(Handler<QVector<ValueChange>> handler) {
             changes.append(change);
         }
         for (const QString& map : otherKeys) { // its parts have other names now
-            ValueChange renamed;
-            renamed.handle = map;
-            renamed.value = QStringLiteral("{...}");
-            renamed.parts = 1;
-            changes.append(renamed);
+            changes.append({map, QStringLiteral("{...}"), {}, 1});
         }
-        handler(changes);
-    };
+        return changes;
+    });
     m_impl->queue.post(std::move(command));
 }
 

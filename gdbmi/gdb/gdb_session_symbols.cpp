@@ -127,8 +127,7 @@ void GdbSession::loadUserLibraries(Handler<Unit> handler) {
         d.loadUserLibrariesNow(std::move(handler));
         return;
     }
-    Command command{.text =
-                        "-catch-load " + QByteArray::fromStdString(quote(notSystemPattern().toStdString()))};
+    Command command{.text = "-catch-load " + QByteArray::fromStdString(quote(notSystemPattern().toStdString()))};
     command.handler = [&d, handler = std::move(handler)](const Result<Answer>& answer) {
         if (answer) {
             d.loadCatchpoint = answer.value().record["bkpt"]["number"].toInt();
@@ -152,9 +151,7 @@ void GdbSession::Impl::loadUserLibrariesNow(GdbSession::Handler<Unit> handler) {
 
 void GdbSession::Impl::loadNext(QStringList paths, GdbSession::Handler<Unit> handler) {
     if (paths.isEmpty()) {
-        if (handler) {
-            failLater([handler = std::move(handler)] { handler(Unit{}); });
-        }
+        answerLater(handler, Unit{});
         return;
     }
     const QString path = paths.takeFirst();

@@ -1,5 +1,6 @@
 #include "gdbmi/gdb/gdb_values.h"
 
+#include "gdbmi/mi/mi_parser.h"
 #include "gdbmi/native/native_text.h"
 
 #include <array>
@@ -62,6 +63,10 @@ qint64 lwpOf(std::string_view target) {
 }
 
 } // namespace
+
+QByteArray quoted(const QString& text) {
+    return QByteArray::fromStdString(quote(text.toStdString()));
+}
 
 QString toText(const std::string& bytes) {
     return fromNative(bytes);

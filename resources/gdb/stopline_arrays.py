@@ -6,6 +6,7 @@ from typing import Any, Dict, List, NamedTuple, Optional, Tuple
 import gdb  # type: ignore
 
 from stopline_fortran import evaluate, in_fortran, refuse_assignment
+from stopline_statements import masked
 
 _MAX_ROWS = 100000
 
@@ -24,24 +25,14 @@ Shape = Tuple[List[int], List[Axis], Any]
 
 def _split(text: str, separator: str) -> List[str]:
     """Splits outside brackets. A :: between two names is a scope."""
-    parts, depth = [""], 0
-    for token in re.findall(r"[A-Za-z_]\w*(?:::[A-Za-z_]\w*)*|.", text):
-        depth += (token in "([") - (token in ")]")
-        if token == separator and depth == 0:
-            parts.append("")
-        else:
-            parts[-1] += token
-    return [part.strip() for part in parts]
+    tokens = re.finditer(r"[A-Za-z_]\w*(?:::[A-Za-z_]\w*)*|.", masked(text))
+    cuts = [-1, *(token.start() for token in tokens if token[0] == separator), len(text)]
+    return [text[before + 1:end].strip() for before, end in zip(cuts, cuts[1:])]
 
 
 def _last_group(text: str, brackets: str) -> Tuple[str, Optional[str]]:
-    depth = 0
-    if text.endswith(brackets[1]):
-        for at in range(len(text) - 1, 0, -1):
-            depth += (text[at] == brackets[1]) - (text[at] == brackets[0])
-            if depth == 0:
-                return text[:at].rstrip(), text[at + 1:-1]
-    return text, None
+    at = masked(text).rfind(brackets[0])
+    return (text[:at].rstrip(), text[at + 1:-1]) if at > 0 and text.endswith(brackets[1]) else (text, None)
 
 
 def _select(subscript: str, lower: int, upper: Optional[int], stride: int, fortran: bool) -> Axis:

@@ -41,7 +41,7 @@ def statement_at(text: str, line: int, fortran: bool, fixed_form: bool = False) 
     return " ".join(" ".join(part.strip("& \t\r") if fortran else part for part in parts).split())
 
 
-def _masked(text: str) -> str:
+def masked(text: str) -> str:
     """The text with the contents of its round and square brackets blanked out."""
     depth, result = 0, []
     for character in text:
@@ -52,7 +52,7 @@ def _masked(text: str) -> str:
 
 
 def _closing(text: str, opening: int) -> int:
-    match = re.search(r"[)\]]", _masked(text[opening:]))
+    match = re.search(r"[)\]]", masked(text[opening:]))
     return opening + match.start() if match else len(text)
 
 
