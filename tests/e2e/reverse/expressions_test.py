@@ -7,7 +7,7 @@ from reverse_case import ReverseCase, answers, at
 class Tests(ReverseCase):
     def test_fortran_comparison(self) -> None:
         """After an assignment, the searches would be refused."""
-        look = "print n /= 0; print n /= 3; gdb output n /= 2"
+        look = "print n /= 0; print n /= 3; gdb 0 output n /= 2"
         output = self.debug(f"break walk.f90:10; run; wait; {look}; continue; wait; {look}; "
                             f"reverse-continue; {look}; reverse-next", "walk_f90", ranks=2)
         seen = [answer.splitlines()[0] for answer in answers(output, "print")]
@@ -22,7 +22,7 @@ class Tests(ReverseCase):
 
     def test_only_print_assigns(self) -> None:
         output = self.debug(f"break {at('SECTION', 'walk.f90')}; run; wait; -array field(turn = 2, :); "
-                            "watch field(turn = 3, 1); -origin field(turn = 2, 1); print turn", "walk_f90",
+                            "-watch field(turn = 3, 1); -origin field(turn = 2, 1); print turn", "walk_f90",
                             ranks=2, exact=False)
         for text in ("field(turn = 2, :)", "field(turn = 3, 1)", "field(turn = 2, 1)"):
             self.assertIn(f"{text} would change the program", output)
