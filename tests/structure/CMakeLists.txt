@@ -7,6 +7,8 @@ add_test(NAME structure.layering
     COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/layering_test.py ${PROJECT_SOURCE_DIR} components.txt preload.txt)
 add_test(NAME structure.machine COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/machine_test.py ${PROJECT_SOURCE_DIR})
 set_tests_properties(structure.layering structure.machine PROPERTIES LABELS structure)
+add_test(NAME structure.processor COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/processor_test.py ${PROJECT_SOURCE_DIR})
+set_tests_properties(structure.processor PROPERTIES LABELS structure)
 add_test(NAME structure.long_sample
     COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/long_sample_test.py)
 set_tests_properties(structure.long_sample PROPERTIES LABELS structure)
