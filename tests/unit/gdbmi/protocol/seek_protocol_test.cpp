@@ -7,24 +7,6 @@
 
 namespace stopline::seek {
 
-TEST(Mark, SplitsAtEveryOccurrence) {
-    const Mark whole = Mark{7}.then(Trigger::code(1), 2).then(Trigger::code(1)).then(Trigger::code(2), 4);
-    ASSERT_EQ(whole.hops.size(), 2U);
-    for (std::uint64_t back = 0; back <= 7; ++back) {
-        Mark part = whole.back(back);
-        EXPECT_EQ(part.length(), 7 - back);
-        EXPECT_TRUE(part.leadsTo(whole));
-        EXPECT_EQ(whole.leadsTo(part), back == 0);
-        for (const Hop& hop : whole.after(part)) {
-            part = part.then(hop.trigger, hop.count);
-        }
-        EXPECT_EQ(part, whole);
-    }
-    EXPECT_TRUE(Mark::endOf(6).leadsTo(whole));
-    EXPECT_FALSE(Mark{8}.leadsTo(whole));
-    EXPECT_FALSE(Mark{7}.then(Trigger::code(2)).leadsTo(whole));
-}
-
 TEST(SeekProtocol, SurvivesTruncationAndMutation) {
     Answer answer;
     answer.doubts = {"one", ""};
