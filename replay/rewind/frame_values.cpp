@@ -1,6 +1,7 @@
 #include "replay/rewind/frame_values.h"
 #include "replay/job/countdown.h"
 #include "replay/job/user_frames.h"
+#include "replay/rewind/arrival_check.h"
 
 namespace stopline::replay {
 
@@ -8,13 +9,15 @@ void readFrameValues(RankProcess* rank, const QVector<mi::Frame>& frames, std::f
     constexpr int kFrames = 4; // as far out as the counter of the loop around a call may well be
     const auto read = std::make_shared<std::optional<FrameValues>>(std::in_place);
     const Countdown answered([read, done = std::move(done)] { done(read->value_or(FrameValues())); });
+    const int inlined = int(frames.size()) - depthOf(frames); // gdb may hide those at another visit
     int number = 0;
     for (const mi::Frame& frame : frames) {
         if (frame.line <= 0 || isLibraryFrame(frame) || number == kFrames) {
             continue;
         }
         answered.begin();
-        rank->gdb()->scalars(rank->thread(), frame.level, [read, answered, own = number++](const auto& values) {
+        const int own = frame.level < inlined ? frame.level - inlined : number++;
+        rank->gdb()->scalars(rank->thread(), frame.level, [read, answered, own](const auto& values) {
             if (values && *read) {
                 for (const auto& [name, value] : values.value()) {
                     (**read)[{own, name.toStdString()}] = value.toStdString();

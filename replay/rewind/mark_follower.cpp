@@ -95,7 +95,7 @@ void MarkFollower::examine(bool ownThread, const QVector<mi::Frame>& frames) {
 
 void MarkFollower::compare(bool ownThread, const FrameValues& found) {
     (ownThread ? m_ownMatched : m_otherMatched) |= std::ranges::all_of(m_wanted.values, [&](const auto& one) {
-        return one.first.first != 0 || (found.contains(one.first) && found.at(one.first) == one.second);
+        return one.first.first > 0 || (found.contains(one.first) && found.at(one.first) == one.second);
     });
     if (ownThread && m_visits.look(m_passes, m_wanted.values, found) == VisitSearch::Verdict::This) {
         arrive();
@@ -130,7 +130,7 @@ void MarkFollower::miss() {
         stop.counted = false;
         stop.ordinal = 1;
         stop.depth = 0;
-        std::erase_if(stop.values, [](const auto& one) { return one.first.first != 0; });
+        std::erase_if(stop.values, [](const auto& one) { return one.first.first > 0; });
     } else if (m_visits.best()) {
         stop.ordinal = *m_visits.best();
         stop.values.clear();

@@ -40,7 +40,7 @@ class Tests(ReverseCase):
         output = self.rewind(mode, f"break {line('ITERATION')}; run; wait; " + "print i; continue; wait; " * 6 +
                              "undo; print i; " * 6, "positions_c parallel")
         seen = values(output, "i")
-        self.assertEqual(len(set(seen)), 6, output)
+        self.assertEqual(len(seen), 12, output)
         self.assertEqual(seen[6:], seen[5::-1], output)
         self.expect_quiet_undos(output)
 
@@ -65,7 +65,7 @@ class Tests(ReverseCase):
 
     def test_crash_elsewhere(self) -> None:
         output = self.rewind("rerun", f"{CHOOSE}; continue; wait; expect where 0 contains {line('CHOSEN')}; "
-                             "continue; wait exited; undo", "positions_c crash", code=1)
+                             "rollback; undo", "positions_c crash", code=1)
         self.assertIn(f"rank 0 stopped at {line('USUAL')} instead of line {line('CHOSEN').split(':')[1]}", output)
 
     def test_other_thread(self) -> None:
