@@ -221,8 +221,8 @@ bool OriginSearch::followOnce() {
         return false;
     }
     if (const Address pc = write->hit.threadPc; pc != 0) {
-        add(Link::Kind::Thread,
-            spotOf({{}, {{0, pc - 1, 0, m_search.image().functionAt(pc - 1)}}, write->event}));
+        const Stack stack{{0, pc - 1, 0, m_search.image().functionAt(pc - 1)}};
+        add(Link::Kind::Thread, spotOf({Hit(), stack, write->event}));
         return false;
     }
     if (write->hit.inCall) {

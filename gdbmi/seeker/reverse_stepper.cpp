@@ -68,7 +68,9 @@ Found ReverseStepper::lineEntry(const Found& other, const Found& last) const {
     const auto code = function.addresses(
         [&](const Row& row) { return row.statement && continuesLine(function, row, rowOf(last)); });
     // `last` is among these hits, so the walk ends before its destination.
-    const Window window{{other.moment(), {other.moment().calls}}, Mark::endOf(last.moment().calls)};
+    const Mark segment{other.moment().calls};
+    const Position from{other.moment(), segment};
+    const Window window{from, Mark::endOf(last.moment().calls)};
     std::optional<Found> entry;
     m_search.forEach(window, m_search.inFrame(frame, code), [&](const Hit& hit, Probe& probe) {
         entry = m_search.describe(hit, probe);
