@@ -1,7 +1,7 @@
 # Debugging Python programs, with Debian's interpreter and those of conda-forge.
 include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
 
-stopline_case_tests(python python openmpi ${MPIRUN_OPENMPI} . "values|steps_and_undo|origin|exception|program_is_untouched")
+stopline_case_tests(python python openmpi ${MPIRUN_OPENMPI} . "values|keyword_arguments|steps_and_undo|origin|exception|program_is_untouched")
 stopline_case_tests(python python_undo openmpi ${MPIRUN_OPENMPI} . ".*")
 stopline_case_tests(python python python314 none "[^m]" "")
 foreach(version 39 310 312 313)
