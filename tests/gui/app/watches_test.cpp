@@ -91,6 +91,13 @@ class WatchesTest : public QObject {
         QVERIFY(editor() == nullptr);
     }
 
+    void anAssignmentIsNotEvaluated() {
+        scriptOf(*m_session).values[QStringLiteral("n /= 2")] = QStringLiteral("8");
+        watch(QStringLiteral("n /= 2"));
+        QTRY_COMPARE(row(0).siblingAtColumn(VariablesModel::Value).data().toString(),
+                     QStringLiteral("This would change the program at every stop."));
+    }
+
     void typingInTheEmptyRowBeginsOne() {
         view()->setFocus();
         view()->setCurrentIndex(addRow());
