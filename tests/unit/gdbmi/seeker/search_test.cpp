@@ -220,7 +220,7 @@ TEST(SeekerAssertions, SayWhatFailedAndWhere) {
     if (diagnostics::assertionsOn) {
         EXPECT_DEATH(
             std::ignore = one.after(other),
-            "assertion failed in seeker_tests at moment.cpp:[0-9]+: the passed moment lies on the way");
+            "assertion failed in seeker_tests at mark.cpp:[0-9]+: the passed moment lies on the way");
     } else {
         EXPECT_TRUE(one.after(other).empty());
     }

@@ -192,7 +192,7 @@ TEST_F(SessionPart, OpenerDropsASupersededRead) {
 TEST_F(SessionPart, InspectorRefusesFromTheEventLoop) {
     VariableInspector inspector(core);
     QString error;
-    inspector.evaluate(RankId(0), -1, u"x"_s,
+    inspector.evaluate(RankId(0), {}, u"x"_s,
                        [&](const Result<QString>& result) { error = result.error().text; });
     EXPECT_TRUE(error.isEmpty());
     ASSERT_TRUE(eventually([&] { return !error.isEmpty(); }));
