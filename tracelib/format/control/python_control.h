@@ -10,7 +10,7 @@
 
 namespace stopline::trace {
 
-inline constexpr std::uint64_t kPythonControlAddress = machine::kControlAddress;
+inline constexpr std::uint64_t kPythonControlAddress = machine::kPythonBlock;
 inline constexpr std::uint64_t kPythonControlMagic = 0x31'4e'4f'48'54'59'50; ///< "PYTHON1"
 
 /// A call site with this bit is no address. A CheckRecord::Kind::Site gives its Python line.

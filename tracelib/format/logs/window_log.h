@@ -36,7 +36,7 @@ inline constexpr std::uint32_t kRegionBases = 1U << 23;
 
 /// A rank and its replays keep this table at a fixed address, from their first window on.
 struct WindowRegions {
-    static constexpr std::uint64_t kAddress = machine::kControlAddress;
+    static constexpr std::uint64_t kAddress = machine::kWindowBlock;
     static constexpr std::uint64_t kMagic = 0x73'776f'646e'6977;
     static constexpr std::uint32_t kSlots = 1U << 18;
 

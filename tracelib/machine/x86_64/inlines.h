@@ -12,7 +12,8 @@ inline constexpr unsigned kAddressBits = 47;
 // and above 0x2aaa'0000'0000 otherwise. Stored data logs have addresses of the live heap.
 inline constexpr std::uintptr_t kHeapBytes = std::uintptr_t{1} << 41;
 inline constexpr std::uintptr_t kReplayHeapBegin = 0x1800'0000'0000; ///< two ranges for MPI's mappings follow
-inline constexpr std::uintptr_t kControlAddress = 0x1fff'0000'0000;  ///< of a block that the debugger reads
+inline constexpr std::uintptr_t kPythonBlock = 0x1fff'0000'0000;
+inline constexpr std::uintptr_t kWindowBlock = 0x1fff'8000'0000;
 inline constexpr std::uintptr_t kAsideBegin = 0x2000'0000'0000;
 inline constexpr std::uintptr_t kAsideBytes = 0x0800'0000'0000;
 inline constexpr std::uintptr_t kLiveHeapBegin = 0x2800'0000'0000;
