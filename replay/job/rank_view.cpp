@@ -6,52 +6,6 @@
 
 namespace stopline::replay {
 
-QChar stateLetter(const RankView& view) {
-    switch (view.phase) {
-    case RankPhase::NotStarted:
-        return u'N';
-    case RankPhase::Starting:
-        return u'S';
-    case RankPhase::Running:
-        return view.deadlocked ? u'D' : u'R';
-    case RankPhase::Holding:
-        return u'H';
-    case RankPhase::Exited:
-        return u'X';
-    case RankPhase::Failed:
-        return u'F';
-    case RankPhase::Lost:
-        return u'?';
-    case RankPhase::Stopped:
-        break;
-    }
-    switch (view.why) {
-    case StopWhy::Breakpoint:
-        return u'B';
-    case StopWhy::Watchpoint:
-        return u'W';
-    case StopWhy::Step:
-        return u'T';
-    case StopWhy::Stopline:
-        return u'L';
-    case StopWhy::RolledBack:
-        return u'<';
-    case StopWhy::Forwarded:
-        return u'>';
-    case StopWhy::Signal:
-    case StopWhy::Abort:
-    case StopWhy::MpiError:
-    case StopWhy::ExitNoFinalize:
-    case StopWhy::Departure:
-        return u'!';
-    case StopWhy::Start:
-    case StopWhy::Paused:
-    case StopWhy::None:
-        break;
-    }
-    return u'P';
-}
-
 QString stateText(const RankView& view) {
     auto with = [&view](const QString& text) {
         return view.detail.isEmpty() ? text : QStringLiteral("%1 (%2)").arg(text, view.detail);

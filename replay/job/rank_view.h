@@ -71,9 +71,6 @@ struct RankView {
     EventIndex differsSince{0};
 };
 
-/// One letter for the rank strip and the diagram: N S R H P(aused) B(reakpoint) W T(step) ! (signal, abort,
-/// error) L(stopline) X(exited) F(ailed) ?(lost).
-[[nodiscard]] QChar stateLetter(const RankView& view);
 /// "stopped at breakpoint", "running", "waiting in MPI", "exited with code 1", … (conventions section 5.3)
 [[nodiscard]] QString stateText(const RankView& view);
 /// "may differ from the live run since event 7: it sends ..."; empty if no difference has been seen.

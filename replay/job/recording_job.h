@@ -36,7 +36,7 @@ class RecordingJob : public QObject {
     [[nodiscard]] QString start();
     /// Ranks delay their calls at random, so that rare orders happen; 0: they do not. Before start().
     void setJitter(quint64 seed) { m_jitter = seed; }
-    /// Which receives race is found while the job runs (tracelib/preload/online.h), and a replay of the recording is told the
+    /// Which receives race is found while the job runs (tracelib/preload/features/order/online.h), and a replay of the recording is told the
     /// sources of those alone. Before start().
     void setFindRaces(bool find) { m_findRaces = find; }
     /// The job's memory is at the same addresses each time, as in a replay; else the system chooses, as without us. Before start().

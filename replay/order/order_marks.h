@@ -1,7 +1,7 @@
 // Which messages are marked in a re-execution, and which receives of any source need no forcing then: the
 // replay of R. Netzer and B. Miller (Supercomputing 1992, section 4.2), as the other one beside forcing all
 // receives of any source to the source that they had. How marked messages travel, and why they need no
-// numbers, tells preload/marked.h.
+// numbers, tells preload/features/order/marked.h.
 //
 // Marked are the messages that MinimalTrace::traced names, as far as that can be done: the message is sent by
 // a call of its own and received by one - not by persistent requests, MPI_Sendrecv_replace or MPI_Isendrecv

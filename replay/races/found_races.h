@@ -1,4 +1,4 @@
-// The races that the ranks of a job have found themselves while it ran (tracelib/preload/online.h), as they
+// The races that the ranks of a job have found themselves while it ran (tracelib/preload/features/order/online.h), as they
 // noted them.
 #pragma once
 

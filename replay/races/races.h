@@ -123,7 +123,7 @@ struct MinimalTrace {
 enum class Orders : std::uint8_t {
     All,        ///< those of data_order.h
     OfMessages, ///< those alone that timestamps tell which go with messages and through collectives, as they do while a job
-                ///< runs (tracelib/preload/online.h): not that a synchronous send waits for its receive, nor one-sided ones
+                ///< runs (tracelib/preload/features/order/online.h): not that a synchronous send waits for its receive, nor one-sided ones
 };
 
 /// Finds the races of a timeline and keeps up with it as it grows.

@@ -1,5 +1,5 @@
 // Whether pointers may be why an execution parts from the recorded one: what both have noted of where the
-// program's memory is (tracelib/preload/heap.h).
+// program's memory is (tracelib/preload/features/sent/heap.h).
 #pragma once
 
 #include "tracelib/format/types.h"

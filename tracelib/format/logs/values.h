@@ -1,7 +1,7 @@
 // What the program took from outside of MPI: times and random bytes, in the order in which it asked. The library writes
 // one such log as it goes and, in a re-execution, gives back what is in another one, as long as the program asks for the
 // same at the same place. Between them stands what it sent, as hashes, where that is to be compared, which receives raced,
-// where that is to be found while the program runs, and now and then where its memory is (preload/heap.h).
+// where that is to be found while the program runs, and now and then where its memory is (preload/features/sent/heap.h).
 //
 // An item: byte, the kind in its low four bits and kValueHigh, and kValueMoved; with that a varint, how many events have been recorded since
 // the item before; a signed varint, the value less the last one of its kind; of ValueKind::Random so many bytes, if the
@@ -32,11 +32,11 @@ enum class ValueKind : std::uint8_t {
     Pid = 17,  ///< getpid
     /// As Raced: it did not, but only as an older receive was open that would have taken what else it could have got.
     Guarded = 18,
-    // No values that are given: where memory is (preload/heap.h). At one event they stand in this order.
+    // No values that are given: where memory is (preload/features/sent/heap.h). At one event they stand in this order.
     Base = 19,   ///< where the library has been loaded: elsewhere in each execution, if the system chooses addresses
     Heap = 20,   ///< hash of what malloc tells of the state of its heap, wherever that is
     Buffer = 21, ///< where a buffer of the call lies that is neither on the stack nor static
-    // Why the rank ends (preload/fatal_end.h). Each value holds two 32-bit numbers, the low one first.
+    // Why the rank ends (preload/entry/stages/fatal_end.h). Each value holds two 32-bit numbers, the low one first.
     FatalCall = 22,    ///< thread of the call that failed, and its FunctionId or -1
     FatalRequest = 23, ///< a request that the call completed: RequestRef::back and position in the call's list
     FatalStatus = 24,  ///< source and tag of the call or request before it
