@@ -11,8 +11,6 @@
 #include <QPointer>
 #include <QTimer>
 
-#include <functional>
-#include <optional>
 #include <vector>
 
 namespace stopline::replay {

@@ -411,23 +411,20 @@ void CheckpointRewinder::onRanOn(const RewindOutcome& result) {
     outcome.ok = result.ok;
     outcome.text =
         m_note + (m_note.isEmpty() || result.text.isEmpty() ? QString() : QStringLiteral("; ")) + result.text;
-    std::vector<Target> retry = m_request.to;
-    for (const RankProcess* rank : m_ranks.processes()) {
-        const auto i = std::size_t(rank->rank().value());
-        if (!m_states[i].restored) {
-            continue;
+    for (std::size_t i = 0; i < m_states.size(); ++i) {
+        if (m_states[i].restored) {
+            m_states[i].arrival.exact = result.arrivals[i].exact;
         }
-        m_states[i].arrival.exact = result.arrivals[i].exact;
-        retry[i] = result.arrivals[i].target;
     }
     if (result.retry) {
         // The session's idea of where the ranks are is out of date, so the next attempt is made here.
         m_note = outcome.text;
-        for (std::size_t i = 0; i < retry.size(); ++i) {
-            m_request.from[i] = m_states[i].arrival.exact ? retry[i] : Target{{kNoThreshold, false}, {}};
+        m_request.to = *result.retry;
+        for (std::size_t i = 0; i < m_states.size(); ++i) {
+            m_request.from[i] =
+                m_states[i].arrival.exact ? m_request.to[i] : Target{{kNoThreshold, false}, {}};
             m_states[i].restored = false;
         }
-        m_request.to = retry;
         restore();
         return;
     }

@@ -31,7 +31,7 @@ void readFrameValues(RankProcess* rank, const QVector<mi::Frame>& frames, std::f
     answered();
 }
 
-VisitSearch::Verdict VisitSearch::look(int ordinal, const FrameValues& wanted, const FrameValues& found) {
+bool VisitSearch::look(int ordinal, const FrameValues& wanted, const FrameValues& found) {
     std::set<FrameVariable> different;
     bool onlyGarbage = true;
     for (const auto& [name, value] : wanted) {
@@ -44,6 +44,7 @@ VisitSearch::Verdict VisitSearch::look(int ordinal, const FrameValues& wanted, c
         onlyGarbage = onlyGarbage && it != found.end() && m_different.count(name) != 0 && before != m_values.end() &&
                       before->second == it->second;
     }
+    const bool first = m_best == 0;
     const int score = int(wanted.size()) - int(different.size());
     if (score > m_bestScore) {
         m_bestScore = score;
@@ -52,7 +53,6 @@ VisitSearch::Verdict VisitSearch::look(int ordinal, const FrameValues& wanted, c
     } else if (score == m_bestScore) {
         ++m_bestCount;
     }
-    const bool first = !std::exchange(m_any, true);
     const bool fewer = different.size() < m_different.size();
     std::set<FrameVariable> still;
     for (const FrameVariable& name : different) {
@@ -62,10 +62,7 @@ VisitSearch::Verdict VisitSearch::look(int ordinal, const FrameValues& wanted, c
     }
     m_different = std::move(still);
     m_values = found;
-    if (different.empty() || (!first && onlyGarbage && fewer)) {
-        return Verdict::This;
-    }
-    return first || onlyGarbage ? Verdict::Unclear : Verdict::NotThis;
+    return different.empty() || (!first && onlyGarbage && fewer);
 }
 
 std::optional<int> VisitSearch::best() const {

@@ -3,8 +3,6 @@
 
 #include "replay/job/rank_process.h"
 
-#include <QPointer>
-
 #include <functional>
 #include <optional>
 #include <set>
@@ -22,13 +20,8 @@ void readFrameValues(RankProcess* rank, const QVector<mi::Frame>& frames, std::f
 /// hold garbage (not set yet) differ from run to run, but are the same at every visit: they do not count.
 class VisitSearch {
   public:
-    enum class Verdict {
-        This,    ///< as it was, but for what has been different at every visit
-        NotThis,
-        Unclear, ///< it may be this one; to be known when others have been seen
-    };
-    /// The next visit; `ordinal` counts them from one.
-    Verdict look(int ordinal, const FrameValues& wanted, const FrameValues& found);
+    /// The next visit; `ordinal` counts them from one. True if it is as it was, but for what has been different at every visit.
+    bool look(int ordinal, const FrameValues& wanted, const FrameValues& found);
     /// When all have been seen: the one that is most like the old place; nothing if there was none.
     [[nodiscard]] std::optional<int> best() const;
     /// No other is as much like it.
@@ -37,7 +30,6 @@ class VisitSearch {
   private:
     std::set<FrameVariable> m_different; ///< variables that were so at every visit until now
     FrameValues m_values;                ///< and the value each had
-    bool m_any = false;
     int m_best = 0;
     int m_bestScore = -1;
     int m_bestCount = 0;

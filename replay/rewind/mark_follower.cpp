@@ -64,8 +64,12 @@ void MarkFollower::onStop() {
     }
     const bool own = m_wanted.anyThread || m_wanted.thread.matches(m_rank->observedStop().thread, !view.past);
     m_othersPassed = m_othersPassed || !own;
-    if (own && ++m_passes < m_wanted.ordinal) {
+    const bool early = own && ++m_passes < m_wanted.ordinal;
+    if (early) {
         m_searching.restart();
+    }
+    // In a parallel region the count can be too high: gdb may report a hit twice, and schedules differ.
+    if (early && (!m_wanted.counted || m_wanted.values.empty())) {
         m_rank->letGo();
     } else if (m_wanted.depth == 0 && m_wanted.values.empty()) {
         own ? arrive(m_wanted.ordinal == 0) : passOn();
@@ -94,14 +98,21 @@ void MarkFollower::examine(bool ownThread, const QVector<mi::Frame>& frames) {
 }
 
 void MarkFollower::compare(bool ownThread, const FrameValues& found) {
-    (ownThread ? m_ownMatched : m_otherMatched) |= std::ranges::all_of(m_wanted.values, [&](const auto& one) {
+    const bool matches = std::ranges::all_of(m_wanted.values, [&](const auto& one) {
         return one.first.first > 0 || (found.contains(one.first) && found.at(one.first) == one.second);
     });
-    if (ownThread && m_visits.look(m_passes, m_wanted.values, found) == VisitSearch::Verdict::This) {
+    if (ownThread && m_passes < m_wanted.ordinal) {
+        m_earlier = matches ? m_passes : m_earlier;
+        passOn();
+        return;
+    }
+    (ownThread ? m_ownMatched : m_otherMatched) |= matches;
+    if (ownThread && m_visits.look(m_passes, m_wanted.values, found)) {
         arrive();
-    } else if (m_wanted.counted && m_passes > m_wanted.ordinal && m_visits.best() == m_wanted.ordinal &&
-               m_visits.unique()) {
-        miss(); // the count was right, and some variables are unset or belong to other threads
+    } else if (ownThread && (m_earlier != 0 ? !m_ownMatched
+                                            : m_wanted.counted && m_passes > m_wanted.ordinal &&
+                                                  m_visits.best() == m_wanted.ordinal && m_visits.unique())) {
+        miss(); // the right visit is known; variables that are unset or shared can differ there
     } else {
         passOn();
     }
@@ -124,17 +135,18 @@ void MarkFollower::arrive(bool doubtful) {
 void MarkFollower::miss() {
     Outcome outcome{Outcome::Kind::Missed, false, m_mark};
     seek::Stop& stop = outcome.retry.stops.detachBack();
-    if (m_othersPassed && (!m_visits.best() || (m_otherMatched && !m_ownMatched))) {
+    const bool earlier = m_earlier != 0 && !m_ownMatched;
+    if (!earlier && m_othersPassed && (!m_visits.best() || (m_otherMatched && !m_ownMatched))) {
         // The threads have divided their work differently. Their outer frames differ.
         stop.anyThread = true;
         stop.counted = false;
         stop.ordinal = 1;
         stop.depth = 0;
         std::erase_if(stop.values, [](const auto& one) { return one.first.first > 0; });
-    } else if (m_visits.best()) {
-        stop.ordinal = *m_visits.best();
+    } else if (earlier || m_visits.best()) {
+        stop.ordinal = earlier ? m_earlier : *m_visits.best();
         stop.values.clear();
-        outcome.doubtful = !m_visits.unique();
+        outcome.doubtful = !earlier && !m_visits.unique();
     } else {
         outcome.retry = {};
     }

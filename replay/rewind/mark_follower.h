@@ -2,6 +2,8 @@
 
 #include "replay/rewind/frame_values.h"
 
+#include <QPointer>
+
 namespace stopline::replay {
 
 /// Runs a rank under gdb from its event to the last stop of a mark. It puts a breakpoint at the address, and
@@ -39,7 +41,8 @@ class MarkFollower : public QObject {
     Done m_done;
     bool m_restored; ///< the rank only has to return from the signal handler of the stop's checkpoint
     int m_breakpoint = 0;
-    int m_passes = 0; ///< of the wanted thread
+    int m_passes = 0;  ///< of the wanted thread
+    int m_earlier = 0; ///< its last visit before the ordinal that had the wanted values
     VisitSearch m_visits;
     QElapsedTimer m_searching;
     bool m_othersPassed = false;

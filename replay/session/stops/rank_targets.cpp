@@ -99,7 +99,17 @@ void RankTargets::askDetails() {
 }
 
 void RankTargets::refresh(std::function<void()> then) {
-    const Countdown one([this, next = std::move(then)] { onceRemembered(next); });
+    constexpr int kLongestMs = 3000;
+    const auto call = [once = std::make_shared<std::function<void()>>(std::move(then))] {
+        if (auto now = std::exchange(*once, {})) {
+            now();
+        }
+    };
+    const Countdown one([this, call] {
+        askDetails();
+        m_whenRemembered.push_back(call);
+        m_job->remembering.empty() ? checkRemembered() : QTimer::singleShot(kLongestMs, this, call);
+    });
     for (RankProcess* rank : m_ranks.processes()) {
         if (rank->view().phase == RankPhase::Running) {
             one.begin();
@@ -161,18 +171,6 @@ void RankTargets::askDetailsOf(RankProcess* process, quint64 number) {
                             (stop.counted && !isInParallelRegion(frames.value()));
         unique ? done({}) : readFrameValues(process, frames.value(), done);
     });
-}
-
-void RankTargets::onceRemembered(std::function<void()> then) {
-    constexpr int kLongestMs = 3000;
-    const auto call = [once = std::make_shared<std::function<void()>>(std::move(then))] {
-        if (auto now = std::exchange(*once, {})) {
-            now();
-        }
-    };
-    askDetails();
-    m_whenRemembered.push_back(call);
-    m_job->remembering.empty() ? checkRemembered() : QTimer::singleShot(kLongestMs, this, call);
 }
 
 void RankTargets::checkRemembered() {

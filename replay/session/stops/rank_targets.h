@@ -32,7 +32,7 @@ class RankTargets : public QObject {
     /// Asks the gdbs for the stack depths and values that tell visits of one address apart. Call it after a
     /// stop has been shown, because it takes time.
     void askDetails();
-    /// Calls `then` once the positions of all ranks are known, including those that run.
+    /// Calls `then` once the positions of all ranks are known, including those that run, or after a timeout.
     void refresh(std::function<void()> then);
     /// Another process plays the rank from now on.
     void leaveProcess(RankId rank);
@@ -52,8 +52,6 @@ class RankTargets : public QObject {
     };
     [[nodiscard]] Target* awaitingDetails(RankId rank, quint64 stop);
     void askDetailsOf(RankProcess* process, quint64 number);
-    /// Calls `then` when all details are known, or after a timeout.
-    void onceRemembered(std::function<void()> then);
     void checkRemembered();
 
     const RankTable& m_ranks;

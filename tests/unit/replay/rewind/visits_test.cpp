@@ -6,8 +6,6 @@
 namespace stopline::replay {
 namespace {
 
-using Verdict = VisitSearch::Verdict;
-
 FrameValues frame(int i, double sum, int garbage) {
     return {{{0, "i"}, std::to_string(i)},
             {{0, "sum"}, std::to_string(sum)},
@@ -18,24 +16,24 @@ FrameValues frame(int i, double sum, int garbage) {
 TEST(Visits, AllValuesAreTheSame) {
     VisitSearch search;
     const FrameValues wanted = frame(1, 0.5, 7);
-    EXPECT_EQ(search.look(1, wanted, frame(0, 0, 7)), Verdict::Unclear);
-    EXPECT_EQ(search.look(2, wanted, frame(1, 0.5, 7)), Verdict::This);
+    EXPECT_FALSE(search.look(1, wanted, frame(0, 0, 7)));
+    EXPECT_TRUE(search.look(2, wanted, frame(1, 0.5, 7)));
 }
 
 TEST(Visits, WhatIsDifferentAtEveryVisitDoesNotCount) {
     VisitSearch search;
     const FrameValues wanted = frame(2, 1.5, 7);
-    EXPECT_EQ(search.look(1, wanted, frame(0, 0, 99)), Verdict::Unclear);
-    EXPECT_EQ(search.look(2, wanted, frame(1, 0.5, 99)), Verdict::NotThis);
-    EXPECT_EQ(search.look(3, wanted, frame(2, 1.5, 99)), Verdict::This);
+    EXPECT_FALSE(search.look(1, wanted, frame(0, 0, 99)));
+    EXPECT_FALSE(search.look(2, wanted, frame(1, 0.5, 99)));
+    EXPECT_TRUE(search.look(3, wanted, frame(2, 1.5, 99)));
 }
 
 TEST(Visits, TheFirstIsKnownWhenTheOthersHaveBeenSeen) {
     VisitSearch search;
     const FrameValues wanted = frame(0, 0, 7);
-    EXPECT_EQ(search.look(1, wanted, frame(0, 0, 99)), Verdict::Unclear);
+    EXPECT_FALSE(search.look(1, wanted, frame(0, 0, 99)));
     for (int visit = 2; visit <= 10; ++visit) {
-        EXPECT_EQ(search.look(visit, wanted, frame(visit - 1, visit * 0.5, 99)), Verdict::NotThis) << visit;
+        EXPECT_FALSE(search.look(visit, wanted, frame(visit - 1, visit * 0.5, 99))) << visit;
     }
     EXPECT_EQ(search.best(), 1);
     EXPECT_TRUE(search.unique());
@@ -44,18 +42,17 @@ TEST(Visits, TheFirstIsKnownWhenTheOthersHaveBeenSeen) {
 TEST(Visits, WhatChangesIsNoGarbage) {
     VisitSearch search;
     const FrameValues wanted = frame(5, 1.5, 7);
-    EXPECT_EQ(search.look(1, wanted, frame(5, 0, 1)), Verdict::Unclear);
-    EXPECT_EQ(search.look(2, wanted, frame(5, 0.5, 1)),
-              Verdict::NotThis); // the sum changes and is not there yet
-    EXPECT_EQ(search.look(3, wanted, frame(5, 1.5, 1)), Verdict::This);
+    EXPECT_FALSE(search.look(1, wanted, frame(5, 0, 1)));
+    EXPECT_FALSE(search.look(2, wanted, frame(5, 0.5, 1))); // the sum changes and is not there yet
+    EXPECT_TRUE(search.look(3, wanted, frame(5, 1.5, 1)));
 }
 
 TEST(Visits, SeveralThatAreAsLikeItAreNotOne) {
     VisitSearch search;
     EXPECT_FALSE(search.best().has_value());
     const FrameValues wanted = frame(5, 1, 7);
-    EXPECT_EQ(search.look(1, wanted, frame(4, 1, 1)), Verdict::Unclear);
-    EXPECT_EQ(search.look(2, wanted, frame(4, 1, 1)), Verdict::Unclear);
+    EXPECT_FALSE(search.look(1, wanted, frame(4, 1, 1)));
+    EXPECT_FALSE(search.look(2, wanted, frame(4, 1, 1)));
     EXPECT_EQ(search.best(), 1);
     EXPECT_FALSE(search.unique());
 }
