@@ -90,7 +90,7 @@ struct PythonLine {
     auto fields() { return std::tie(present, event, calls, hops); }
 };
 
-/// A variable: the number of its frame among the user's, innermost 0, and its name.
+/// A variable's frame and name. The user's frames count from 0; calls inlined at the stop are negative.
 using FrameVariable = std::pair<int, std::string>;
 using FrameValues = std::map<FrameVariable, std::string>;
 

@@ -62,8 +62,8 @@ struct PythonHop {
     std::uint64_t fingerprint; ///< of the numbers in all frames
 };
 
-/// The way of the main thread from the return of an MPI call to a stop. It holds in every replay.
-struct PythonRoute {
+/// The rank's fixed-size form of a seek::PythonLine: the way from the return of an MPI call to a stop.
+struct PythonHopBuffer {
     static constexpr std::size_t kMostHops = 256;
 
     std::uint64_t event;
@@ -128,8 +128,8 @@ struct PythonControl {
     std::uint64_t stepDepth;                   // D: the number of `stepFrames`
     std::uint32_t stepFrames[kMostStepFrames]; // D: the first lines of their functions, outermost first
 
-    PythonRoute route;  // L
-    PythonRoute wanted; // D
+    PythonHopBuffer route;  // L
+    PythonHopBuffer wanted; // D
     PythonRule rules[kMostRules];
     char query[kQueryBytes];
 

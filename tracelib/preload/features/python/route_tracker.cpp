@@ -5,7 +5,7 @@
 namespace stopline::preload {
 
 void RouteTracker::onReturn(std::uint64_t event, std::uint64_t calls) {
-    trace::PythonRoute& route = m_control.route;
+    trace::PythonHopBuffer& route = m_control.route;
     if (route.event != event) {
         route.event = event;
         route.calls = calls;
@@ -40,7 +40,7 @@ bool RouteTracker::visit(std::uint64_t line) {
 }
 
 bool RouteTracker::follow(std::uint64_t line) {
-    const trace::PythonRoute& wanted = m_control.wanted;
+    const trace::PythonHopBuffer& wanted = m_control.wanted;
     if (m_hop >= wanted.length || wanted.hops[m_hop].line != line) {
         return false;
     }
@@ -53,12 +53,12 @@ bool RouteTracker::follow(std::uint64_t line) {
 }
 
 void RouteTracker::addStop(std::uint64_t line) {
-    trace::PythonRoute& route = m_control.route;
+    trace::PythonHopBuffer& route = m_control.route;
     trace::PythonHop* const last = route.length > 0 ? &route.hops[route.length - 1] : nullptr;
     const bool counted = m_counted && m_visits != 0;
     if (counted && last != nullptr && last->line == line && last->visits != 0) {
         last->visits += m_visits;
-    } else if (counted && route.length < trace::PythonRoute::kMostHops) {
+    } else if (counted && route.length < trace::PythonHopBuffer::kMostHops) {
         route.hops[route.length++] = {line, m_visits, 0};
     } else {
         route.hops[0] = {line, 0, m_conditions.fingerprint()};
