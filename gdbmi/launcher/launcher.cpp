@@ -227,12 +227,6 @@ QString joinWords(const QStringList& words) {
     return quoted.join(u' ');
 }
 
-bool isLauncherName(const QString& word) {
-    static const QRegularExpression names(
-        QStringLiteral("^(mpirun|mpiexec|orterun|prterun|srun|oshrun|shmemrun)([.-].+)?$"));
-    return names.match(QFileInfo(word).fileName()).hasMatch();
-}
-
 LauncherKind kindFromVersion(const QString& versionText) {
     static const QRegularExpression openMpi(QStringLiteral("\\((?:Open MPI|OpenRTE)\\) v?(\\d+)\\."));
     if (const auto match = openMpi.match(versionText); match.hasMatch()) {

@@ -38,9 +38,6 @@ struct LauncherCommand {
 /// The inverse: words that a shell reads back the same.
 [[nodiscard]] QString joinWords(const QStringList& words);
 
-/// True when the word names a launcher (mpirun, mpiexec, mpiexec.hydra, orterun, prterun, srun, with or
-/// without path).
-[[nodiscard]] bool isLauncherName(const QString& word);
 /// What `mpirun --version` printed tells.
 [[nodiscard]] LauncherKind kindFromVersion(const QString& versionText);
 /// By its name alone where that says enough (srun, mpiexec.hydra, mpirun.openmpi), else Unknown.

@@ -30,7 +30,7 @@ set(definitions
 
 stopline_unit_tests(gdbmi_tests FOLDERS native mi gdb protocol host probe link launcher agent
     ALONE agent/kill_test.cpp gdb/session_test.cpp
-    SOURCES gdb/scenes.cpp agent/window.cpp LIBRARIES stopline_probe stopline_gdbmi stopline_trace_reader)
+    SOURCES gdb/scenes.cpp gdb/transcript_player.cpp agent/window.cpp LIBRARIES stopline_probe stopline_gdbmi stopline_trace_reader)
 target_compile_definitions(gdbmi_tests PRIVATE ${definitions})
 add_dependencies(gdbmi_tests ${programs})
 

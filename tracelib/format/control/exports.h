@@ -31,6 +31,5 @@
 namespace stopline::trace {
 
 inline constexpr const char* kExportPrefix = "stopline_";
-inline constexpr const char* kStopFunctionName = "stopline_stop_here";
 
 } // namespace stopline::trace

@@ -3,6 +3,7 @@
 
 #include "tests/unit/gdbmi/gdb/gdb_fixture.h"
 #include "tests/unit/gdbmi/gdb/scenes.h"
+#include "tests/unit/gdbmi/gdb/transcript_player.h"
 
 #include <QFile>
 #include <QRegularExpression>

@@ -163,10 +163,6 @@ TEST(Launcher, Kinds) {
     EXPECT_TRUE(installed == k4 || installed == k5);
     EXPECT_EQ(detectLauncher(QStringLiteral("/nonexistent/mpirun")), kAny);
     EXPECT_EQ(detectLauncher(QStringLiteral("srun")), kSlurm);
-    EXPECT_TRUE(isLauncherName(QStringLiteral("/opt/bin/mpiexec.hydra")));
-    EXPECT_TRUE(isLauncherName(QStringLiteral("mpirun")));
-    EXPECT_FALSE(isLauncherName(QStringLiteral("./mpirunner")));
-    EXPECT_FALSE(isLauncherName(QStringLiteral("./app")));
 }
 
 QStringList codes(const QVector<Obstacle>& obstacles) {

@@ -23,7 +23,6 @@
 
 namespace stopline::preload {
 
-inline constexpr const char* kDialect = "mpich";
 /// No MPICH has been seen that could start processes under the debugger.
 inline constexpr bool kSpawnsAgents = false;
 

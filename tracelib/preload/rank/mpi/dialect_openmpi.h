@@ -29,7 +29,6 @@ using MPI_Session = struct ompi_instance_t*;
 
 namespace stopline::preload {
 
-inline constexpr const char* kDialect = "openmpi";
 /// Processes that are spawned have the environment of the launcher, so that agents among them find the window.
 inline constexpr bool kSpawnsAgents = true;
 
