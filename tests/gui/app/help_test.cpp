@@ -97,7 +97,9 @@ class HelpTest : public WindowFixture {
         const QString text = guide->view()->toPlainText();
         QVERIFY(text.startsWith(QStringLiteral("Stopline\n")));
         auto* pages = guide->findChild<QListWidget*>();
-        QCOMPARE(pages->count(), QDir(QStringLiteral(":/resources/docs")).count() + 1);
+        QCOMPARE(pages->count(), QDir(QStringLiteral(":/resources/docs")).entryList(QDir::Files).size() + 1);
+        guide->view()->setSource(QUrl(QStringLiteral("qrc:/resources/docs/internals/preload.md")));
+        QVERIFY(guide->view()->toPlainText().startsWith(QStringLiteral("The preload library\n")));
         pages->setCurrentItem(pages->findItems(QStringLiteral("Tutorial"), Qt::MatchExactly).value(0));
         QVERIFY(guide->view()->toPlainText().contains(QStringLiteral("future frontier")));
         const QUrl picture(QStringLiteral("../screenshots/2-stopline.png"));
