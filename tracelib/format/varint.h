@@ -6,14 +6,16 @@
 namespace stopline::trace {
 
 /// Calls `put` with each byte.
-template <typename Put> [[gnu::always_inline]] inline void writeVarint(std::uint64_t value, Put put) {
+template <typename Put>
+[[gnu::always_inline]] inline void writeVarint(std::uint64_t value, Put put) {
     for (; value >= 0x80; value >>= 7U) {
         put(static_cast<std::uint8_t>(value | 0x80U));
     }
     put(static_cast<std::uint8_t>(value));
 }
 
-template <typename Bytes> void appendVarint(Bytes& out, std::uint64_t value) {
+template <typename Bytes>
+void appendVarint(Bytes& out, std::uint64_t value) {
     writeVarint(value, [&out](std::uint8_t byte) { out.push_back(typename Bytes::value_type(byte)); });
 }
 
