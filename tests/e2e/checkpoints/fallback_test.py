@@ -106,7 +106,9 @@ class Tests(Case):
         self.killed_in_the_past("stopline-agent")
 
     def test_killed_launcher(self) -> None:
-        self.killed_in_the_past("mpirun", noticed="wait exited within 60")
+        # `wait exited` gives up while all ranks still count as stopped.
+        noticed = "".join(f"expect not state {rank} stopped within 60; " for rank in (0, 1))
+        self.killed_in_the_past("mpirun", noticed=noticed + "wait exited within 60")
 
     def test_killed_debugger(self) -> None:
         def kill() -> None:
