@@ -130,6 +130,19 @@ class Client:
     def set_breakpoints(self, path, *breakpoints):
         return self.request("setBreakpoints", source={"path": str(path)}, breakpoints=breakpoints)["breakpoints"]
 
+    def own_processes(self):
+        """The adapter, and the idle helpers that it keeps for the whole session."""
+        found = [self.process.pid]
+        for pid in marked_processes(self.mark):
+            try:
+                parent = int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[1])
+                words = set(Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0"))
+            except OSError:
+                continue  # it has ended
+            if parent == self.process.pid and words & {b"signal-witness", b"stopline-keeper"}:
+                found.append(pid)
+        return found
+
     def wait_until_only(self, *pids):
         """Returns the other processes of this session, if they do not end in time. Reads no message."""
         deadline = time.monotonic() + PATIENCE

@@ -242,7 +242,7 @@ class Tests(unittest.TestCase):
                 elif end == "terminate":
                     client.request("terminate")
                     client.until(lambda: client.events("terminated"))
-                    self.assertEqual(marked_processes(client.mark), [client.process.pid])
+                    self.assertCountEqual(marked_processes(client.mark), client.own_processes())
                     client.request("disconnect")
                 elif end == "starting":
                     client.send("launch", program=str(PROGRAMS / "relay"), args=["idle"], launcher=LAUNCHER)
@@ -299,7 +299,7 @@ class Tests(unittest.TestCase):
         for count, answer in enumerate(("no", "yes"), 1):
             client.request("continue", threadId=1)
             client.until(lambda: len(client.events("stopline/question")) == count)
-            self.assertEqual(marked_processes(client.mark), [client.process.pid])
+            self.assertCountEqual(marked_processes(client.mark), client.own_processes())
             client.console(answer)
             client.wait_stopped(0 if answer == "no" else 1)
         client.until(lambda: client.stops.get(1, {}).get("reason") == "breakpoint")
@@ -369,7 +369,7 @@ class Tests(unittest.TestCase):
     def test_slow_client(self):
         client = self.start(args=["flood"], stopOnExit=False, ranks=1)
         # The job ends although nobody reads its 10 MB of output.
-        self.assertEqual(client.wait_until_only(client.process.pid), [])
+        self.assertEqual(client.wait_until_only(*client.own_processes()), [])
         client.until(lambda: client.events("terminated"))
         self.assertIn("Output is skipped here", client.output("console"))
         self.assertEqual(re.findall(r"\[0\] 0*(\d+)\n", client.output("stdout"))[:1000], list(map(str, range(1000))))
