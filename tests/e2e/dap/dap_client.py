@@ -143,10 +143,10 @@ class Client:
                 found.append(pid)
         return found
 
-    def wait_until_only(self, *pids):
+    def wait_until_only(self, allowed=list):
         """Returns the other processes of this session, if they do not end in time. Reads no message."""
         deadline = time.monotonic() + PATIENCE
-        while (left := set(marked_processes(self.mark)) - set(pids)) and time.monotonic() < deadline:
+        while (left := set(marked_processes(self.mark)) - set(allowed())) and time.monotonic() < deadline:
             time.sleep(0.05)
         return sorted(left)
 

@@ -369,7 +369,7 @@ class Tests(unittest.TestCase):
     def test_slow_client(self):
         client = self.start(args=["flood"], stopOnExit=False, ranks=1)
         # The job ends although nobody reads its 10 MB of output.
-        self.assertEqual(client.wait_until_only(*client.own_processes()), [])
+        self.assertEqual(client.wait_until_only(client.own_processes), [])
         client.until(lambda: client.events("terminated"))
         self.assertIn("Output is skipped here", client.output("console"))
         self.assertEqual(re.findall(r"\[0\] 0*(\d+)\n", client.output("stdout"))[:1000], list(map(str, range(1000))))
