@@ -125,6 +125,11 @@ enum class Resume { Continue, Next, Step, Finish, NextInstruction, StepInstructi
 /// State of the connection to one gdb. Failed and Dead are final.
 enum class GdbState { Starting, Ready, Running, Stopped, Dead };
 
+struct FrameFilter {
+    /// True for frames that are the debugger's or MPI's, not the user's. Used to find the user's frame.
+    std::function<bool(const Frame&)> isInternal;
+};
+
 /// One gdb process. All requests are asynchronous; the handler is called exactly once, also when gdb dies, from the
 /// event loop, never from inside the call; only deleting the session drops handlers uncalled. Requests are queued
 /// and sent one at a time (an interrupt overtakes): stack and variable refreshes that wait are dropped (Cancelled)
