@@ -149,10 +149,6 @@ bool LibraryList::symbolsLoaded(const QString& path) const {
     return library && library->symbolsLoaded;
 }
 
-bool LibraryList::knows(const QString& path) const {
-    return find(path) != nullptr;
-}
-
 bool LibraryList::isUsers(const QString& path) const {
     return !isRuntimeLibrary(path);
 }

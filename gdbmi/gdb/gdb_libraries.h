@@ -41,7 +41,6 @@ class LibraryList {
     [[nodiscard]] QVector<Library> all() const { return m_libraries; }
     /// False for unknown paths too.
     [[nodiscard]] bool symbolsLoaded(const QString& path) const;
-    [[nodiscard]] bool knows(const QString& path) const;
     /// Not the system's (/lib*, /usr/lib*, /usr/local/lib is the user's), MPI's or the debugger's own.
     [[nodiscard]] bool isUsers(const QString& path) const;
     /// Libraries of the user without symbols.

@@ -60,7 +60,7 @@ TEST(Libraries, KnowsWhatIsLoaded) {
     list.setSymbolsLoaded(QStringLiteral("/home/u/a.so"));
     EXPECT_TRUE(list.usersWithoutSymbols().isEmpty());
     list.unloaded(parseLine("=library-unloaded,id=\"x\",host-name=\"/home/u/a.so\""));
-    EXPECT_FALSE(list.knows(QStringLiteral("/home/u/a.so")));
+    EXPECT_EQ(list.all().size(), 2);
     list.loaded(loadedRecord("/home/u/a.so"));
     EXPECT_EQ(list.usersWithoutSymbols().size(), 1) << "loaded again at another place, without symbols";
     EXPECT_EQ(list.all().size(), 3);
