@@ -6,6 +6,7 @@
 #include "tracelib/format/control/fidelity.h"
 #include "tracelib/format/control/probe_control.h"
 #include "tracelib/format/logs/log_output.h"
+#include "tracelib/format/logs/thread_log.h"
 #include "tracelib/format/mapping.h"
 
 #include <atomic>
@@ -145,6 +146,7 @@ struct DataControl {
     LiveOutput output;
     CheckpointSlot slots[kSlots];
     StreamRing streams[kDataStreams];
+    ThreadRing threads[kThreadSlots];
 };
 
 } // namespace stopline::trace

@@ -15,7 +15,7 @@
 
 namespace stopline::trace {
 
-inline constexpr std::uint32_t kDataLogVersion = 2;
+inline constexpr std::uint32_t kDataLogVersion = 3;
 
 inline constexpr std::size_t kCallStream = 0;
 inline constexpr std::size_t kContentStream = 1;
@@ -39,7 +39,7 @@ struct CallRecord {
 };
 
 /// In place of a function: MPI calls the program back. The calls of the callback follow, and then the record
-/// of the interrupted call.
+/// of the interrupted call. With one Result effect, the call's key, other threads have made calls meanwhile.
 inline constexpr std::uint32_t kCallbackRecord = 0x100;
 
 enum class EffectKind : std::uint8_t {

@@ -17,6 +17,13 @@ struct ThreadState {
     bool inLibrary;          ///< see LibraryScope
     bool inInput;            ///< see InputCall
     enum class Role : std::uint8_t { Unknown, Main, Other } role; ///< see isMainThread()
+    std::uint16_t slot; ///< in the thread log, plus 1; 0: its steps are not logged
+    bool inCall;        ///< of the data log
+    bool hasTurn;       ///< see CallTurn, as the next two
+    bool suspends;
+    bool suspended;
+    bool inStep;        ///< see StepScope
+    bool signalPending; ///< a checkpoint waits for the end of its step or turn
 };
 extern __thread ThreadState thread asm("stoplineThread") __attribute__((tls_model("initial-exec")));
 

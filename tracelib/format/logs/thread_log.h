@@ -1,0 +1,66 @@
+// The steps of a rank's threads, since version 3 of the data log.
+//
+// Each thread has a slot, and each slot a stream of 64-bit words. The newest words lie in a ring in shared
+// memory. The older ones are in the call stream, as input records with the keys below.
+#pragma once
+
+#include "tracelib/format/logs/input_record.h"
+
+#include <atomic>
+
+namespace stopline::trace {
+
+inline constexpr std::size_t kThreadSlots = 256;
+
+/// CallRecord::arguments of these records.
+inline constexpr std::uint32_t kThreadInput = 1;
+/// An empty record near the start: the log has the steps of threads.
+inline constexpr std::uint64_t kThreadLogKey = 1;
+/// From the next call on, the thread in slot `result` makes the calls. At first that is slot 0.
+inline constexpr std::uint64_t kCallerKey = 2;
+/// Plus the slot. The data are the words of its stream from number `result` on.
+inline constexpr std::uint64_t kStepsKey = 0x100;
+
+[[nodiscard]] inline const InputRecord* asThreadInput(const CallRecord& record) {
+    return record.arguments == kThreadInput ? asInput(record) : nullptr;
+}
+
+struct ThreadStep {
+    enum class Kind : std::uint8_t {
+        None,
+        // A replay must repeat these at the same site.
+        Turn,     ///< the thread was number `number` at the objects of `group`
+        TimedOut, ///< the same, for a wait that has taken its mutex back after its deadline
+        Failed,   ///< it did not get the object, and `number` is the error
+        Spawned,  ///< it started the thread of slot `group`; that stream's length and the call stream's follow
+        // Loops that wait without locks repeat these any number of times.
+        Calls, ///< the rank had completed so many calls, whose number follows, before the next step
+        Slept,
+        Value, ///< of the kind `group`; the value and `number` bytes follow
+        Input, ///< the position of its record in the call stream follows
+    };
+    Kind kind = Kind::None;
+    std::uint8_t group = 0;
+    std::uint16_t site = 0; ///< the caller's offset in its page
+    std::uint32_t number = 0;
+
+    /// The words that follow.
+    [[nodiscard]] constexpr std::uint64_t operands() const {
+        return kind == Kind::Value                          ? 1 + paddedTo8(number) / 8
+               : kind == Kind::Spawned                      ? 2
+               : kind == Kind::Calls || kind == Kind::Input ? 1
+                                                            : 0;
+    }
+};
+static_assert(sizeof(ThreadStep) == sizeof(std::uint64_t));
+
+/// Written by the live thread alone. Word n of the stream is at n % kWords.
+struct ThreadRing {
+    static constexpr std::uint64_t kWords = 1022;
+
+    std::atomic<std::uint64_t> length;
+    std::atomic<std::uint32_t> turns; ///< steps of the kinds Turn and TimedOut
+    std::atomic<std::uint64_t> words[kWords];
+};
+
+} // namespace stopline::trace
