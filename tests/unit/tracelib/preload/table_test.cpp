@@ -21,9 +21,14 @@ using namespace stopline::trace;
 
 namespace {
 
+/// MPI 4.1 has made the list of MPI_Pready_list const.
+template <typename Declared, typename Listed>
+constexpr bool kAgrees = std::is_same_v<Declared, Listed> || (std::is_same_v<Declared, int(int, const int*, MPI_Request)> &&
+                                                              std::is_same_v<Listed, int(int, int*, MPI_Request)>);
+
 #define STOPLINE_FUNCTION(name, class_, ...)                                                                 \
-    static_assert(std::is_same_v<decltype(MPI_##name), int(__VA_ARGS__)>, #name);                            \
-    static_assert(std::is_same_v<decltype(PMPI_##name), int(__VA_ARGS__)>, #name);
+    static_assert(kAgrees<decltype(MPI_##name), int(__VA_ARGS__)>, #name);                                   \
+    static_assert(kAgrees<decltype(PMPI_##name), int(__VA_ARGS__)>, #name);
 #include "tracelib/format/functions.def"
 #ifdef STOPLINE_MPICH
 #define STOPLINE_PERSISTENT(name, class_)
