@@ -35,12 +35,12 @@ class Tests(Case):
         self.expect_true_past(output, "sums[8]")
 
     def test_unlogged_call(self) -> None:
-        output = self.script(f"{TO_END}; rollback; expect print step rank 0 = 19", *job(RING, 20, 10, "freed"))
-        self.assertIn("because rank 0 frees a receive request", output)
+        output = self.script(f"{TO_END}; rollback; expect print step rank 0 = 19", *job(RING, 20, 10, "unlogged"))
+        self.assertRegex(output, "because rank . uses .*a data representation")
 
     def test_refusal(self) -> None:
-        output = self.script(f"{TO_END}; -rollback; expect print step = 20", *NO_RERUN, *job(RING, 20, 10, "freed"))
-        self.assertIn("frees a receive request", output)
+        output = self.script(f"{TO_END}; -rollback; expect print step = 20", *NO_RERUN, *job(RING, 20, 10, "unlogged"))
+        self.assertIn("a data representation", output)
 
     def test_raw_system_call(self) -> None:
         self.script(f"{TO_END}; gdb 0 shell rm raw.txt; {go_to(8)}; {FINISH}", *NO_RERUN, *RARELY,

@@ -137,7 +137,7 @@ class Tests(Case):
     def test_question(self) -> None:
         ours, theirs = pty.openpty()
         self.addCleanup(os.close, ours)
-        process = subprocess.Popen([STOPLINE, "--cli", *map(str, job(RING, 20, 10, "freed"))], cwd=self.folder,
+        process = subprocess.Popen([STOPLINE, "--cli", *map(str, job(RING, 20, 10, "unlogged"))], cwd=self.folder,
                                    env=dict(self.environment, XDG_CONFIG_HOME=str(self.folder), TERM="dumb"),
                                    stdin=theirs, stdout=theirs, stderr=theirs)
         os.close(theirs)
@@ -151,7 +151,7 @@ class Tests(Case):
                 seen += os.read(ours, 4096).decode()
             return match[0]
 
-        question = r"because rank 0 frees a receive.*ends the live job and takes about \d+ s.*\(y or \[n\]\) "
+        question = r"because rank . uses .*a data representation.*ends the live job and takes about \d+ s.*\(y or \[n\]\) "
         type_in("", r"\(stopline all\) ")
         type_in(TO_END.replace("; ", "\n") + "\nprint step\n", "step = 20")
         live = {pid for pid, name in self.processes().items() if name == "ring"}

@@ -18,7 +18,7 @@ class OutsideCase(Case):
 
     def build(self, source, *options):
         self.source = PROGRAMS / source
-        compiler = {".f90": "mpifort", ".cpp": "mpicxx", ".c": "mpicc"}[self.source.suffix]
+        compiler = {".f90": "mpifort", ".F90": "mpifort", ".cpp": "mpicxx", ".c": "mpicc"}[self.source.suffix]
         subprocess.run([f"{compiler}.{MPI}", "-g", "-fopenmp", *options, self.source, "-o", "program"],
                        cwd=self.folder, env=self.environment, check=True, timeout=120)
         (self.folder / "in.txt").write_text("5\n")

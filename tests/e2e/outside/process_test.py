@@ -47,12 +47,6 @@ class Tests(OutsideCase):
         self.build("process.c")
         self.expect_same_alone(self.record("callbacks"))
 
-    def test_callbacks_in_fortran_are_marked(self):
-        self.build("keys.f90")
-        output = self.script(f"{self.to_end()}; expect print digest = 7; rollback; ranks", *NO_RERUN, *FROM_MIDDLE,
-                             *job("./program"))
-        self.assertIn("it omits the Fortran attribute callbacks that MPI_Comm_free may have run", output)
-
     def test_heap(self):
         self.build("process.c")
         output = self.expect_exact_past("heap", then="expect print second[0] rank 0 = 7; origin second[0] rank 0")

@@ -48,10 +48,11 @@ class FilterProgram {
         answer(allowIfSet ? SECCOMP_RET_ALLOW : SECCOMP_RET_TRAP);
         answer(allowIfSet ? SECCOMP_RET_TRAP : SECCOMP_RET_ALLOW);
     }
-    bool install() {
+    bool install(unsigned long flags = 0) {
         const sock_fprog program{m_count, m_instructions};
         return kernel(SYS_prctl, PR_SET_NO_NEW_PRIVS, 1) == 0 &&
-               kernel(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &program) == 0;
+               kernel(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW | flags,
+                      &program) == 0;
     }
 
   private:

@@ -42,7 +42,9 @@ bool forEachMapping(Call<const MappedRange&, std::string_view> visit) {
             const std::uint64_t begin = std::strtoull(line, &rest, 16);
             const std::uint64_t end = std::strtoull(rest + 1, &rest, 16);
             const char* path = std::strchr(rest, '/');
-            wanted = wanted && visit({{begin, end - begin}, rest[2] == 'w', rest[4] == 's'},
+            const int protection = (rest[1] == 'r' ? PROT_READ : 0) | (rest[2] == 'w' ? PROT_WRITE : 0) |
+                                   (rest[3] == 'x' ? PROT_EXEC : 0);
+            wanted = wanted && visit({{begin, end - begin}, rest[2] == 'w', rest[4] == 's', protection},
                                      path != nullptr ? path : "") >= 0;
         }
     }

@@ -29,6 +29,7 @@ struct MappedRange {
     AddressRange range;
     bool writable = false;
     bool shared = false;
+    int protection = 0; ///< as for mmap
 };
 /// Visits the mappings in ascending order, each with the start of its path, until a visit fails. False if
 /// the list cannot be read.

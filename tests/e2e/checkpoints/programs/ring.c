@@ -14,13 +14,14 @@ static long sum, sums[1000], *shared;
 static volatile long spins;
 static int rank, size, step;
 
+static int extent_in_file(MPI_Datatype type, MPI_Aint* extent, void* state) {
+    *extent = 8;
+    return type == MPI_DATATYPE_NULL && state != NULL;
+}
+
 static void oddity(const char* name) {
-    if (strcmp(name, "freed") == 0) {
-        static char byte;
-        MPI_Request request;
-        MPI_Irecv(&byte, 1, MPI_CHAR, 0, 0, MPI_COMM_SELF, &request);
-        MPI_Request_free(&request);
-        MPI_Send("x", 1, MPI_CHAR, 0, 0, MPI_COMM_SELF);
+    if (strcmp(name, "unlogged") == 0) {
+        MPI_Register_datarep("own", MPI_CONVERSION_FN_NULL, MPI_CONVERSION_FN_NULL, extent_in_file, NULL);
     } else if (strcmp(name, "raw") == 0) {
         close((int)syscall(SYS_openat, AT_FDCWD, "raw.txt", O_WRONLY | O_CREAT, 0600));
     } else if (strcmp(name, "shared") == 0) {
@@ -56,7 +57,8 @@ static void exchange(long* cells, int count, MPI_Datatype every_other) {
 
 int main(int argc, char** argv) {
     const int steps = atoi(argv[1]), count = atoi(argv[2]);
-    shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    /* The library does not see this mapping. */
+    shared = (long*)syscall(SYS_mmap, NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     MPI_Init(&argc, &argv);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     MPI_Comm_size(MPI_COMM_WORLD, &size);

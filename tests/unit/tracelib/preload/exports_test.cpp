@@ -111,7 +111,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
     allowed.insert({"__start_stopline_next", "__stop_stopline_next"}); // hidden, but GNU ld lists them
     allowed.insert({"getrusage", "times"});
     allowed.insert({"__cxa_finalize", "dlsym", "mprotect"});
-    allowed.insert({"madvise", "mpi_comm_get_attr_", "pmpi_comm_get_attr_", "mpi_win_get_attr_", "pmpi_win_get_attr_"});
+    allowed.insert({"madvise"});
     // File protection and timed waits.
     allowed.insert({
         "_ZNSt28__atomic_futex_unsigned_base19_M_futex_wait_untilEPjjbNSt6chrono8durationIlSt5ratioILl1ELl1EEEENS2_IlS3_ILl1ELl1000000000EEEE",
@@ -160,8 +160,14 @@ TEST(Exports, OnlyWhatIsDocumented) {
         "waitid", "waitpid"});
     allowed.insert({"__sysv_signal", "alarm", "get_current_dir_name", "getloadavg", "sched_getcpu", "sigsuspend",
                     "sysconf", "sysv_signal"});
-    allowed.insert({"mpi_keyval_create_", "mpi_comm_create_keyval_", "mpi_type_create_keyval_", "mpi_win_create_keyval_",
-                    "mpi_comm_create_keyval_f08_", "mpi_type_create_keyval_f08_", "mpi_win_create_keyval_f08_"});
+    // The Fortran functions that bypass the C layer.
+    for (const std::string name :
+         {"attr_get", "attr_put", "keyval_create", "errhandler_create", "type_match_size", "comm_get_attr",
+          "comm_set_attr", "comm_create_keyval", "type_get_attr", "type_set_attr", "type_create_keyval",
+          "win_get_attr", "win_set_attr", "win_create_keyval", "comm_create_errhandler",
+          "file_create_errhandler", "win_create_errhandler"}) {
+        allowed.insert({"mpi_" + name + "_", "pmpi_" + name + "_", "mpi_" + name + "_f08_"});
+    }
     allowed.insert(kOfThisMpi.begin(), kOfThisMpi.end());
     for (const std::string& name : kTracedNames) {
         allowed.insert(name);

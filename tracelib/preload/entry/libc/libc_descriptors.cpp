@@ -299,7 +299,7 @@ STOPLINE_ALIAS(mmap64, mmap);
 STOPLINE_EXPORT int munmap(void* address, size_t length) noexcept {
     endUnseenWrites(address);
     rank.readable.forget(address, length);
-    rank.mappedFiles.remove({reinterpret_cast<std::uint64_t>(address), length});
+    LoggedDescriptors::unmap({reinterpret_cast<std::uint64_t>(address), length});
     return nextMunmap != nullptr ? nextMunmap(address, length)
                                  : static_cast<int>(syscall(SYS_munmap, address, length));
 }

@@ -99,26 +99,4 @@ STOPLINE_EXPORT int execle(const char* path, const char* first, ...) noexcept {
     return result;
 }
 
-namespace {
-
-void* openRedirectedLibrary(const char* path, int flags) {
-    void* library = nullptr;
-    const auto open = [&](const char* used) {
-        library = STOPLINE_NEXT(dlopen)(used, flags);
-        return 0;
-    };
-    if (inspect({AT_FDCWD, path}, Follow::Yes, open) != 0) {
-        open(View::instance()->store().at("absent").descend(nameOf(path)).c_str()); // for dlerror
-    }
-    return library;
-}
-
-} // namespace
-
-/// Returns the function to which dlopen jumps.
-extern "C" __attribute__((used)) decltype(&openRedirectedLibrary) stoplineChooseDlopen(const char* path) {
-    const bool redirected = isRedirected(path, Search::Yes) && std::strchr(path, '$') == nullptr;
-    return redirected ? openRedirectedLibrary : STOPLINE_NEXT(dlopen);
-}
-
 } // namespace stopline::preload::files

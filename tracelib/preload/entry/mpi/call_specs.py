@@ -6,6 +6,7 @@ import sys
 import zlib
 
 import check_specs
+import fortran_specs
 
 Arguments = list[tuple[str, str]]  # type, name
 
@@ -25,7 +26,7 @@ ACCESSES = r"r?(put|get|(get_)?accumulate)|fetch_and_op|compare_and_swap"
 # The first pattern that matches a function's name, in lower case and without _c, decides.
 LIMITS = {
     r"comm_(spawn.*|accept|connect|join)": "Processes",
-    r"grequest_start|parrived|register_datarep|session_init|request_get_status_.*|(comm|session)_.*_buffer": "Function",
+    r"register_datarep|session_init|request_get_status_.*|(comm|session)_.*_buffer": "Function",
 }
 ACTIONS = {
     r"[ip]?[bsr]?send(recv)?(_replace|_init)?|[ip]?m?recv(_init)?": "Message",
@@ -54,12 +55,16 @@ ACTIONS = {
     r"keyval_create|.*_create_keyval": "CreateKey",
     r"buffer_attach": "AttachBuffer",
     r"buffer_detach": "DetachBuffer",
-    r".*_create_errhandler": "CreateErrorHandler",
+    r".*_create_errhandler(_f)?|errhandler_create_f": "CreateErrorHandler",
     r".*_call_errhandler": "CallErrorHandler",
     r"get_address": "GetAddress",
     r"alloc_mem": "Allocate",
     r"free_mem": "Deallocate",
     r"request_f2c": "RequestFromFortran",
+    r"cancel": "Cancel",
+    r"grequest_start": "StartGeneralized",
+    r"grequest_complete": "CompleteGeneralized",
+    r"parrived": "AskForPartition",
 }
 WINDOW_ACTIONS = {
     r"win_create": "Create",
@@ -147,7 +152,7 @@ def roles_of(name: str, arguments: Arguments) -> list[int]:
 
 def outputs_of(name: str, arguments: Arguments) -> list[str]:
     names = [argument for _, argument in arguments]
-    uses_requests = look_up(ACTIONS, name) in ("Start", "Complete", "FreeRequest") or name == "Cancel"
+    uses_requests = look_up(ACTIONS, name) in ("Start", "Complete", "FreeRequest", "Cancel")
     outputs = []
     for number, (kind, argument) in enumerate(arguments):
         target = kind.removesuffix("*")
@@ -242,33 +247,6 @@ def local_entry(result: str, name: str, arguments: Arguments) -> str:
     return "\n".join(lines + (END_LINES if logged else ["    return returned;"]) + ["}"])
 
 
-def fortran_attribute_entry(kind: str) -> str:
-    """The Fortran layers read attributes from MPI's objects, which a replay lacks. Log version 1 has no such calls."""
-    name, symbol = f"{kind}_get_attr_f", f"mpi_{kind.lower()}_get_attr_"
-    arguments = [("const MPI_Fint*", "object"), ("const MPI_Fint*", "key"), ("MPI_Aint*", "value"),
-                 ("MPI_Fint*", "found"), ("MPI_Fint*", "error")]
-    prototype = ", ".join(" ".join(argument) for argument in arguments)
-    names = ", ".join(argument for _, argument in arguments)
-    return f"""{spec(name, arguments, "None")}
-STOPLINE_EXPORT void {symbol}({prototype}) {{
-    const LibraryScope scope;
-    const bool logged = InputCall::enabled() && replayLayer.concerns(Events::None);
-    if (logged && replayLayer.begin(kSpec_{name}, __builtin_return_address(0), {names})) {{
-        return;
-    }}
-    static void* next;
-    if (next != nullptr || (next = nextLocalFunction("p{symbol}")) != nullptr) {{
-        reinterpret_cast<decltype(&{symbol})>(next)({names});
-    }} else {{
-        *error = MPI_ERR_UNSUPPORTED_OPERATION;
-    }}
-    if (logged) {{
-        replayLayer.end(MPI_SUCCESS);
-    }}
-}}
-STOPLINE_EXPORT void p{symbol}({prototype}) __attribute__((alias("{symbol}")));"""
-
-
 def name_table(names: list[str]) -> str:
     cases = "".join(f'    case {function_id(name)}U: return "MPI_{name}";\n' for name in names)
     return ("#include <cstdint>\nnamespace stopline::preload {\nconst char* loggedFunctionName(std::uint32_t id) {\n"
@@ -283,7 +261,7 @@ def write_local_entries(dialect: str, traced: list[str], path: str) -> None:
                ("base/interpose", "entry/stages/replay_layer", "features/checks/checks", "features/inputs/input_call")),
              "using namespace stopline::preload;",
              *(local_entry(*function) for function in functions),
-             *map(fortran_attribute_entry, ("Comm", "Win"))]
-    names = name_table(traced + [name for _, name, _ in functions])
+             *fortran_specs.entries(spec)]
+    names = name_table(traced + [name for _, name, _ in functions] + fortran_specs.logged_names())
     pathlib.Path(path.replace("_local.cpp", "_names.cpp")).write_text(names, encoding="utf-8")
     pathlib.Path(path).write_text("\n\n".join(parts), encoding="utf-8")

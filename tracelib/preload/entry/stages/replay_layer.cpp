@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/features/faults/library_fault.h"
 #include "tracelib/preload/features/inputs/input_call.h"
+#include "tracelib/preload/features/inputs/shared_mappings.h"
 #include "tracelib/preload/features/python/python_rank.h"
 #include "tracelib/preload/features/sent/sent.h"
 #include "tracelib/preload/features/watch/memory_watcher.h"
@@ -179,6 +180,12 @@ bool ReplayLayer::beginCall() {
     if (spec.limit != DataLimit::None) [[unlikely]] {
         endDataLog(spec.limit);
     }
+    if (m_call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
+        sharedMappings.beforeCall();
+    }
+    if (m_call.has(Role::Displacements)) [[unlikely]] {
+        dataLog.addresses.exchange(m_call);
+    }
     if (m_call.events != Events::None && m_control->interval != 0 && checkpointIsDue()) [[unlikely]] {
         m_gapCheckpoints = 0;
         checkpoint(CheckpointKind::BeforeCall);
@@ -190,6 +197,9 @@ bool ReplayLayer::beginCall() {
     if (replayed) {
         replayCallbacks();
         m_result = dataLog.replayer.perform(m_call);
+        if (m_call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
+            sharedMappings.afterCall();
+        }
         leaveCall();
     } else {
         if (spec.action == Action::Init) [[unlikely]] {
@@ -206,6 +216,9 @@ void ReplayLayer::end(Word result) {
                                                                               : LibraryWork::Reads::Anything);
     const int savedErrno = errno;
     const bool replayable = dataLog.logger.after(m_call, result);
+    if (m_call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
+        sharedMappings.afterCall();
+    }
     if (dataLog.logger.ended()) [[unlikely]] {
         rank.logMode = LogMode::Off;
         dataLog.logger.windows().close();
@@ -233,6 +246,22 @@ void ReplayLayer::wrapCallbacks(void*& copy, void*& remove, void*& state) {
         return kCopy(object, key, number, value, nullptr, nullptr);
     };
     dataLog.callbacks.wrap(copy, remove, state, kCopy, onDelete);
+}
+
+void ReplayLayer::wrapFortranCallbacks(void*& copy, void*& remove) {
+    static constexpr auto kCopy = [](const MPI_Fint* object, const MPI_Fint* key, void* state,
+                                     const void* value, void* result, int* flag, MPI_Fint* error) {
+        const Callback callback = dataLog.callbacks.describe(*object, *key, value, state);
+        Word copied = 0;
+        *error = dataLog.callbacks.knows(callback) ? replayLayer.callBack(callback, &copied, flag)
+                                                   : MPI_ERR_KEYVAL;
+        if (flag != nullptr && *error == MPI_SUCCESS && *flag != 0) {
+            std::memcpy(result, &copied, dataLog.callbacks.valueBytes(callback));
+        }
+    };
+    const auto onDelete = [](const MPI_Fint* object, const MPI_Fint* key, const void* value, void* state,
+                             MPI_Fint* error) { kCopy(object, key, state, value, nullptr, nullptr, error); };
+    AttributeCallbacks::wrap(copy, remove, kCopy, onDelete);
 }
 
 int ReplayLayer::callBack(Callback callback, void* copy, int* flag) {
@@ -377,6 +406,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
     }
     if (!rank.replays() && m_control->refusal.load() == DataLimit::None) {
         dataLog.logger.windows().noteCheckpoint();
+        sharedMappings.noteCheckpoint();
     }
     if (kind != CheckpointKind::AtStop) {
         m_schedule.taken(info, now(), kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin);

@@ -52,6 +52,7 @@ class ReplayLayer {
     void end(Word result);
     /// Puts wrappers that log each invocation in the place of the functions of a new attribute key.
     static void wrapCallbacks(void*& copy, void*& remove, void*& state);
+    static void wrapFortranCallbacks(void*& copy, void*& remove);
 
     /// The same for a clock reading or random bytes, of a trace::ValueKind.
     bool beginValue(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current = 0);

@@ -130,6 +130,9 @@ trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::Check
             return serve(control, *slot);
         }
         noteSharedDescriptors(child > 0 && info.replayed == 0 ? slot : nullptr);
+        if (rank.mappedFiles.hasLibraries()) {
+            awaitOwnDescriptors(); // by then the checkpoint has copied them
+        }
         m_windows.discard();
         rank.mappedFiles.discardCopies();
         refusal = child < 0 ? DataLimit::Fork : DataLimit::None;
@@ -173,7 +176,7 @@ trace::PastControl* Checkpointer::serve(trace::DataControl& control, CheckpointS
             dieWithAgent(agent);
             kernel(SYS_prctl, PR_SET_PTRACER, agent);
             kernel(SYS_prctl, PR_SET_NAME, m_name);
-            if (!dropSharedMemory(&control, past)) {
+            if (!rank.mappedFiles.restoreLibraries() || !dropSharedMemory(&control, past)) {
                 kernel(SYS_exit_group, 1);
             }
             return past;

@@ -8,6 +8,7 @@
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/rank/process/signals.h"
 
+#include <algorithm>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
@@ -16,6 +17,7 @@
 #include <string_view>
 #include <sys/ioctl.h>
 #include <tuple>
+#include <utility>
 
 namespace stopline::preload {
 
@@ -30,13 +32,71 @@ bool forEachSharedMapping(Call<std::uint64_t, std::uint64_t> visit) {
     return listed && done;
 }
 
+namespace {
+
+constinit Pool<AddressRange, 64> droppedMemory;
+constinit std::size_t droppedCount = 0;
+__thread LoaderInput* loaderInput __attribute__((tls_model("initial-exec")));
+
+/// The library reads its own logs through such mappings, and JIT compilers run their code in them.
+bool changesUnderReader(const MappedRange& mapping, std::string_view path) {
+    return isSharedMemory(path) && (mapping.protection & PROT_EXEC) == 0 && !liesAside(mapping.range.begin) &&
+           path.find("stopline") == std::string_view::npos;
+}
+
+} // namespace
+
 bool dropSharedMemory(const void* control, const void* past) {
-    return forEachSharedMapping([control, past](std::uint64_t begin, std::uint64_t end) {
-        return toWord(begin) == toWord(control) || toWord(begin) == toWord(past)
-                   ? 0
-                   : kernel(SYS_mmap, begin, end - begin, PROT_NONE,
-                            MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    bool done = true;
+    const bool listed = forEachMapping([&](const MappedRange& mapping, std::string_view path) {
+        const AddressRange range = mapping.range;
+        if (mapping.shared && (mapping.writable || changesUnderReader(mapping, path)) &&
+            toWord(range.begin) != toWord(control) && toWord(range.begin) != toWord(past)) {
+            done = done && kernel(SYS_mmap, range.begin, range.bytes, PROT_NONE,
+                                  MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0) >= 0;
+            if (droppedMemory.reserve(droppedCount + 1)) {
+                droppedMemory[droppedCount++] = range;
+            }
+        }
+        return 0;
     });
+    return listed && done;
+}
+
+LoaderInput::LoaderInput(const char* path, long descriptor)
+    : m_path(path), m_descriptor(descriptor), m_outer(std::exchange(loaderInput, this)) {
+    static constinit std::atomic<bool> trapsLoader{false}; // the first filter lets it open files
+    if (trapsLoader.exchange(true)) {
+        return;
+    }
+    FilterProgram filter;
+    filter.allowFrom(stoplineSystemCallReturn);
+    filter.load(offsetof(seccomp_data, nr));
+    filter.skipUnless(SYS_openat, 3);
+    filter.load(offsetof(seccomp_data, args) + 2 * sizeof(std::uint64_t));
+    filter.answerIf(O_RDONLY | O_CLOEXEC, SECCOMP_RET_TRAP);
+    filter.answer(SECCOMP_RET_ALLOW);
+    filter.install(SECCOMP_FILTER_FLAG_TSYNC);
+}
+
+LoaderInput::~LoaderInput() {
+    loaderInput = m_outer;
+    if (m_path != nullptr) {
+        kernel(SYS_close, m_descriptor);
+    }
+}
+
+std::optional<long> LoaderInput::take(const char* path) {
+    if (loaderInput == nullptr || loaderInput->m_path == nullptr ||
+        std::strcmp(loaderInput->m_path, path) != 0) {
+        return std::nullopt;
+    }
+    loaderInput->m_path = nullptr;
+    return loaderInput->m_descriptor;
+}
+
+bool LoaderInput::supplies(long descriptor) {
+    return loaderInput != nullptr && loaderInput->m_descriptor == descriptor;
 }
 
 namespace {
@@ -77,7 +137,8 @@ void checkUnchanged(int descriptor) {
     struct stat status {};
     kernel(SYS_fstat, descriptor, &status);
     const bool isFile = (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) && status.st_size != 0;
-    if (!isFile || thread.inLibrary || files::sys::nanoseconds(status.st_ctim) < unchangedBeforeNs) {
+    if (!isFile || thread.inLibrary || files::sys::nanoseconds(status.st_ctim) < unchangedBeforeNs ||
+        LoaderInput::supplies(descriptor)) {
         return;
     }
     const files::Path path = files::pathOfDescriptor(descriptor);
@@ -170,6 +231,10 @@ class TrappedCall {
         case SYS_open:
             return openWithoutEffect(AT_FDCWD, m_words[0], integer(1));
         case SYS_openat:
+            if (integer(2) == (O_RDONLY | O_CLOEXEC)) {
+                const std::optional<long> given = LoaderInput::take(fromWord<const char*>(m_words[1]));
+                return given ? *given : perform();
+            }
             return openWithoutEffect(integer(0), m_words[1], integer(2));
         case SYS_clone:
         case SYS_fork:
@@ -240,9 +305,13 @@ void onTrappedCall(int number, siginfo_t* info, void* context) {
 }
 
 void onMemoryFault(int, siginfo_t* info, void*) {
+    const auto address = static_cast<std::uint64_t>(toWord(info->si_addr));
+    const bool dropped = std::any_of(droppedMemory.data(), droppedMemory.data() + droppedCount,
+                                     [address](AddressRange one) { return address - one.begin < one.bytes; });
     dataLog.replayer.end(trace::PastEnd::Failed, "%s",
-                         info->si_code == SEGV_ACCERR
-                             ? "uses shared memory or protected pages, which a checkpoint does not keep"
+                         dropped ? "uses shared memory that a checkpoint does not keep"
+                         : info->si_code == SEGV_ACCERR
+                             ? "accesses a protected page, and a replay does not run its handler of SIGSEGV"
                              : "got SIGSEGV in the replay");
 }
 

@@ -6,6 +6,7 @@
 #include "tracelib/preload/base/function_ref.h"
 
 #include <cstdint>
+#include <optional>
 
 namespace stopline::preload {
 
@@ -14,7 +15,27 @@ bool forEachSharedMapping(Call<std::uint64_t, std::uint64_t> visit);
 /// Files last changed before the time of day `forkedNs` are still as the live rank saw them. False where
 /// seccomp filters are unavailable.
 bool confineProcess(std::int64_t forkedNs);
-/// Makes the writable shared mappings inaccessible, except the two control blocks.
+/// Makes the shared mappings inaccessible that the process could write or that others change, except the two
+/// control blocks.
 bool dropSharedMemory(const void* control, const void* past);
+
+/// While it exists in a past process, the loader of this thread gets a given descriptor when it opens a path.
+class LoaderInput {
+  public:
+    /// Takes the descriptor over. A negative one is the error of the opening.
+    LoaderInput(const char* path, long descriptor);
+    ~LoaderInput();
+    LoaderInput(const LoaderInput&) = delete;
+    LoaderInput& operator=(const LoaderInput&) = delete;
+
+    /// The result of a trapped opening, if it is the awaited one.
+    static std::optional<long> take(const char* path);
+    [[nodiscard]] static bool supplies(long descriptor);
+
+  private:
+    const char* m_path; ///< null once the loader has the descriptor
+    long m_descriptor;
+    LoaderInput* m_outer;
+};
 
 } // namespace stopline::preload

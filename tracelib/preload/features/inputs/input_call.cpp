@@ -17,6 +17,7 @@ using trace::PastEnd;
 namespace {
 
 constinit bool inputsEnabled = false;
+constinit std::int64_t versionOfInputs = 0; ///< of the log; version 2 has 0 here
 __thread std::uint64_t inputCursor __attribute__((tls_model("initial-exec")));
 
 void setInInput(bool inside) {
@@ -31,13 +32,21 @@ bool InputCall::enabled() {
     return inputsEnabled;
 }
 
+bool InputCall::isCurrentLog() {
+    return versionOfInputs >= 3;
+}
+
 void InputCall::enable() {
-    // A log that has inputs begins with an empty one.
+    // A log that has inputs begins with an empty one, whose result is the version.
+    InputRecord own{};
+    own.result = trace::kDataLogVersion;
     if (!rank.replays()) {
-        dataLog.logger.input({}, {});
+        dataLog.logger.input(own, {});
     }
-    inputsEnabled =
-        !rank.replays() || dataLog.replayer.findInput({.onlyFailure = true}, inputCursor) != nullptr;
+    const InputRecord* first =
+        rank.replays() ? dataLog.replayer.findInput({.onlyFailure = true}, inputCursor) : &own;
+    inputsEnabled = first != nullptr;
+    versionOfInputs = inputsEnabled ? first->result : 0;
     if (inputsEnabled) {
         loggedDescriptors.start();
     }

@@ -33,6 +33,8 @@ class InputCall {
     /// Starts logging or replaying inputs, unless the log is of version 1.
     static void enable();
     [[nodiscard]] static bool enabled();
+    /// False also for a log of version 2, which lacks some calls and some of their results.
+    [[nodiscard]] static bool isCurrentLog();
 
     /// False if run() just makes the call: there is no log, or the caller is not the program.
     [[nodiscard]] bool active() const { return m_active; }

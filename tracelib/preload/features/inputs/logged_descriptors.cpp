@@ -4,6 +4,7 @@
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
 #include "tracelib/preload/features/inputs/large_files.h"
+#include "tracelib/preload/features/inputs/shared_mappings.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
 #include <algorithm>
@@ -34,12 +35,23 @@ long openPlaceholder(Kind kind, files::At at) {
     return fd >= 0 ? fd : openDisconnected();
 }
 
-/// Other processes write to it, so a private copy would silently lack their changes.
-bool isSharedMemory(int fd) {
-    return files::pathOfDescriptor(fd).view().starts_with("/dev/shm/");
+/// A replay gets private memory, at the live address if that is free.
+long mapPrivately(long address, std::size_t length, int flags, int fd, off_t offset) {
+    address =
+        kernel(SYS_mmap, address, length, PROT_READ | PROT_WRITE,
+               (flags & MAP_FIXED) | MAP_PRIVATE | MAP_NORESERVE | (fd < 0 ? MAP_ANONYMOUS : 0), fd, offset);
+    if (address < 0) {
+        dataLog.replayer.end(trace::PastEnd::Failed, "has no memory for a file that it maps");
+    }
+    return address;
 }
 
 } // namespace
+
+bool isSharedMemory(std::string_view path) {
+    return path.starts_with("/dev/shm/") || path.starts_with("/dev/zero") || path.starts_with("/memfd:") ||
+           path.starts_with("/SYSV");
+}
 
 void LoggedDescriptors::start() {
     m_entries = static_cast<Entry*>(mapAside(-1, kEntries * sizeof(Entry), PROT_READ | PROT_WRITE));
@@ -219,42 +231,96 @@ long LoggedDescriptors::change(const char* function, int fd, Call<> call) {
     return input.run([&] { return discarded ? 0 : call(); });
 }
 
-/// A replay gets private memory with the contents that the file had when it was mapped.
+bool LoggedDescriptors::hasChangedInRun(const struct stat& file) const {
+    return files::sys::nanoseconds(file.st_ctim) >= m_startNs;
+}
+
+void LoggedDescriptors::unmap(AddressRange range) {
+    rank.mappedFiles.remove(range);
+    sharedMappings.remove(range);
+}
+
+/// Anonymous memory, which the rank shares with its children.
+long LoggedDescriptors::mapSharedMemory(std::size_t length, int protection, int flags, Call<> call) {
+    InputCall input("mmap of shared memory");
+    const long live = input.of(toWord(length)).run(call);
+    if (!input.active() || live == -1) {
+        return live;
+    }
+    const AddressRange range{
+        std::uint64_t(input.replayed() ? mapPrivately(live, length, flags, -1, 0) : live), length};
+    unmap(range);
+    if (input.replayed()) {
+        kernel(SYS_mprotect, range.begin, length, protection);
+    } else {
+        rank.mappedFiles.add(range);
+    }
+    sharedMappings.add({range, std::uint64_t(live), protection, true}, {});
+    return toWord(range.begin);
+}
+
+/// A replay starts with the contents that the file had when it was mapped.
 void* LoggedDescriptors::map(std::size_t length, int protection, int flags, int fd, off_t offset,
                              Call<> call) {
     constexpr std::size_t kPieceBytes = std::size_t{1} << 30;
+    constexpr std::size_t kMostFollowedFileBytes = std::size_t{1} << 20;
+    const bool shared = (flags & MAP_SHARED) != 0;
+    if (fd < 0 && shared) {
+        return fromWord<void*>(mapSharedMemory(length, protection, flags, call));
+    }
     InputCall input("mmap");
-    long address = concern(input, fd).of(offset).of(toWord(length)).needs(fd).run(call);
-    if (!input.active() || address == -1) {
-        return fromWord<void*>(address);
+    const long live = concern(input, fd).of(offset).of(toWord(length)).needs(fd).run(call);
+    if (!input.active() || live == -1) {
+        return fromWord<void*>(live);
     }
     struct stat status {};
     kernel(SYS_fstat, fd, &status);
     input.exchange(&status, sizeof status);
-    const bool large = kindOf(fd) == Kind::LargeFile;
-    if (input.replayed()) {
-        if (large) {
-            requireVersion(fd, status);
-        }
-        address = kernel(SYS_mmap, address, length, PROT_READ | PROT_WRITE,
-                         (flags & MAP_FIXED) | MAP_PRIVATE | MAP_NORESERVE | (large ? 0 : MAP_ANONYMOUS), fd,
-                         offset);
-        if (address < 0) {
-            dataLog.replayer.end(trace::PastEnd::Failed, "has no memory for a file that it maps");
-        }
+    enum class Peers : std::uint8_t { None, OfFile, OfMemory } peers = Peers::None; ///< that may change it
+    if (shared && S_ISREG(status.st_mode) && InputCall::isCurrentLog()) {
+        const bool mayChange = (protection & PROT_WRITE) != 0 || hasChangedInRun(status);
+        peers = isSharedMemory(files::pathOfDescriptor(fd).view()) ? Peers::OfMemory
+                : mayChange && length <= kMostFollowedFileBytes    ? Peers::OfFile
+                                                                   : Peers::None;
     }
+    input.exchange(&peers, shared && InputCall::isCurrentLog() ? sizeof peers : 0);
+    const bool large = kindOf(fd) == Kind::LargeFile;
+    if (input.replayed() && large) {
+        requireVersion(fd, status);
+    }
+    const long address = input.replayed() ? mapPrivately(live, length, flags, large ? fd : -1, offset) : live;
+    const AddressRange range{std::uint64_t(address), length};
+    unmap(range);
     // A large output that has just been created is all zeros.
-    const bool hasContents = !large && protection != PROT_NONE && status.st_size > offset &&
+    const bool hasContents = !large && (protection != PROT_NONE || InputCall::isCurrentLog()) &&
+                             status.st_size > offset &&
                              (status.st_blocks != 0 || status.st_size < kLargeFileBytes);
     const std::size_t bytes =
         hasContents ? std::min(length, static_cast<std::size_t>(status.st_size - offset)) : 0;
-    for (std::size_t done = 0; done < bytes; done += kPieceBytes) {
-        input.exchange(fromWord<char*>(address) + done, std::min(bytes - done, kPieceBytes));
+    if (!input.replayed() && (protection & PROT_READ) == 0) { // the program may make it readable later
+        kernel(SYS_mprotect, address, length, protection | PROT_READ);
     }
-    if (input.replayed()) {
+    // Memory that a peer writes must not change between its hash and its copy in the log.
+    void* const copy = peers != Peers::None && bytes > 0 && !input.replayed()
+                           ? mapAside(-1, bytes, PROT_READ | PROT_WRITE)
+                           : nullptr;
+    auto* const contents = static_cast<std::byte*>(
+        copy != nullptr ? std::memcpy(copy, fromWord<void*>(address), bytes) : fromWord<void*>(address));
+    for (std::size_t done = 0; done < bytes; done += kPieceBytes) {
+        input.exchange(contents + done, std::min(bytes - done, kPieceBytes));
+    }
+    if (peers != Peers::None) {
+        sharedMappings.add({range, std::uint64_t(live), protection, peers == Peers::OfMemory},
+                           {contents, bytes});
+    }
+    if (copy != nullptr) {
+        kernel(SYS_munmap, copy, bytes);
+    }
+    if (input.replayed() || (protection & PROT_READ) == 0) {
         kernel(SYS_mprotect, address, length, protection);
-    } else if (S_ISREG(status.st_mode) && !large && protection != PROT_NONE && !isSharedMemory(fd)) {
-        rank.mappedFiles.add({static_cast<std::uint64_t>(address), length}, protection);
+    }
+    if (!input.replayed() && S_ISREG(status.st_mode) && !large) {
+        rank.mappedFiles.add(range);
     }
     return fromWord<void*>(address);
 }

@@ -2,6 +2,7 @@
 // same numbers. Descriptors that libc, the loader or MPI open for themselves are not logged.
 #pragma once
 
+#include "tracelib/preload/base/pages.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/features/inputs/operations.h"
 
@@ -50,6 +51,8 @@ class LoggedDescriptors {
     /// For a change of the file that a replay must not make.
     long change(const char* function, int fd, Call<> call);
     void* map(std::size_t length, int protection, int flags, int fd, off_t offset, Call<> call);
+    static void unmap(AddressRange range);
+    [[nodiscard]] bool hasChangedInRun(const struct stat& file) const;
 
   private:
     static constexpr int kEntries = 1 << 16;
@@ -61,6 +64,7 @@ class LoggedDescriptors {
     };
 
     [[nodiscard]] Kind classify(int fd) const;
+    static long mapSharedMemory(std::size_t length, int protection, int flags, Call<> call);
     [[nodiscard]] int place(long placeholder, int number) const;
 
     Entry* m_entries = nullptr;
@@ -68,5 +72,8 @@ class LoggedDescriptors {
     std::int64_t m_startNs = 0;
 };
 extern LoggedDescriptors loggedDescriptors;
+
+/// True for the kernel's names of memory that has no file on a disk.
+[[nodiscard]] bool isSharedMemory(std::string_view path);
 
 } // namespace stopline::preload

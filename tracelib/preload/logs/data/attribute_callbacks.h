@@ -18,6 +18,14 @@ struct Callback {
     std::uint32_t copyBase = kDeletes; ///< the base that receives the copied value
 };
 
+/// The arguments of a Fortran call that creates a key.
+struct FortranKey {
+    void* copy;
+    void* remove;
+    void* state;
+    std::size_t valueBytes; ///< of the state and of the attributes
+};
+
 class AttributeCallbacks {
   public:
     // Communicators, datatypes and windows have the same representation.
@@ -34,21 +42,37 @@ class AttributeCallbacks {
     }
     /// Runs the program's function. A copy function stores its results in `copy` and `flag`.
     int invoke(const Callback& callback, void* copy, int* flag);
-    /// MPI's Fortran layers bypass the wrappers, so a replay does not run the callbacks of their keys.
-    void noteFortranKey() { m_hasFortranKeys = true; }
-    /// True if the MPI function with this name may have run such a callback in the live rank.
-    [[nodiscard]] bool mayRunFortranCallback(const char* function) const;
+
+    // Fortran passes everything by reference. MPI keeps the state as it is, so the key names the functions.
+    using FortranCopy = void (*)(const MPI_Fint* object, const MPI_Fint* key, void* state, const void* value,
+                                 void* copy, int* flag, MPI_Fint* error);
+    using FortranDelete = void (*)(const MPI_Fint* object, const MPI_Fint* key, const void* value,
+                                   void* state, MPI_Fint* error);
+    /// Call it after the key has been made.
+    void add(MPI_Fint key, const FortranKey& functions);
+    static void wrap(void*& copy, void*& remove, FortranCopy copyWrapper, FortranDelete deleteWrapper);
+    /// Describes an invocation by MPI. The next invoke() of this thread passes `state` on.
+    [[nodiscard]] Callback describe(MPI_Fint object, MPI_Fint key, const void* value, void* state);
+    [[nodiscard]] std::size_t valueBytes(const Callback& callback) {
+        return m_functions[callback.functions].fortranBytes;
+    }
 
   private:
     struct Functions {
         Word copy;
         Word remove;
         Word state;
+        // Of a Fortran key.
+        std::size_t fortranBytes = 0;
+        MPI_Fint key = 0;
         bool operator==(const Functions&) const = default;
     };
 
+    /// m_count + 1 if there is none.
+    std::uint32_t numberOfFortranKey(MPI_Fint key);
+    static int invokeFortran(Functions functions, const Callback& callback, void* copy, int* flag);
+
     Pool<Functions, 64> m_functions;
-    std::atomic<bool> m_hasFortranKeys{false};
     std::uint32_t m_count = 0;
     std::uint32_t m_last = 0; ///< 0: the last key needs no wrappers
 };

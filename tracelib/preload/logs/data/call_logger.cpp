@@ -44,6 +44,11 @@ std::optional<Word> unreadableBlockOf(const Effect& effect, Word start) {
     return rank.readable.has(first, effect.value) ? std::nullopt : std::optional(first);
 }
 
+/// MPI reuses the handle of a freed request.
+HandleKey keyOfFreed(std::uint32_t serial) {
+    return ~(HandleKey{1} << 62 | serial);
+}
+
 bool isPredefinedAttribute(Word key) {
     const Word keys[] = {MPI_TAG_UB, MPI_HOST,          MPI_IO,          MPI_WTIME_IS_GLOBAL,
                          MPI_APPNUM, MPI_UNIVERSE_SIZE, MPI_LASTUSEDCODE};
@@ -199,6 +204,9 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
         act(call);
         logOutputs(call);
     }
+    if (m_freedReceives != 0 && call.events != Events::None) [[unlikely]] {
+        deliverFreed(call);
+    }
     if (m_windows.concerns(call)) [[unlikely]] {
         logWindows(call, result == MPI_SUCCESS);
     }
@@ -206,7 +214,7 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
     if (call.events == Events::Poll && m_state->pollOpen) {
         m_record.add(EffectKind::PollFailed);
     } else if (call.events == Events::None && rank.recorder.lastEvent() != m_state->event) {
-        interrupt(EffectKind::Gap); // an error handler has communicated
+        interrupt(GapCause::Error); // an error handler has communicated
     }
     if (call.events == Events::Call && rank.handlers.runs() != m_handlerRuns) [[unlikely]] {
         logHandlerRuns();
@@ -223,15 +231,36 @@ void CallLogger::logHandlerRuns() {
     m_record.add(EffectKind::HandlersRan, 0, rank.handlers.lastSignal(), m_handlerRuns);
 }
 
-void CallLogger::interrupt(EffectKind kind) {
-    m_record.add(kind);
+void CallLogger::interrupt(GapCause cause) {
+    m_record.add(EffectKind::Gap, 0, 0, static_cast<std::uint64_t>(cause));
     m_replayable = false;
+}
+
+void CallLogger::interruptCompletion(const LoggedCall& call, GapCause cause) {
+    const std::uint32_t number = m_pending.add(keyOf(*call.get<const MPI_Request*>(Role::Request)));
+    if (number == 0) {
+        return end(DataLimit::Memory);
+    }
+    m_pending[number].persistent = m_pending[number].active = false;
+    m_pending[number].effects.add(EffectKind::Gap, 0, 0, static_cast<std::uint64_t>(cause));
+}
+
+bool CallLogger::interruptFor(HandleKey request) {
+    const std::uint32_t number = m_pending.find(request);
+    const std::span<std::byte> effects =
+        number != 0 ? m_pending[number].effects.bytes() : std::span<std::byte>();
+    const auto* first = reinterpret_cast<const Effect*>(effects.data());
+    if (effects.empty() || first->kind != EffectKind::Gap) {
+        return false;
+    }
+    interrupt(static_cast<GapCause>(first->value));
+    return true;
 }
 
 /// MPI does not define the state of buffers after an error, and an error handler is program code.
 void CallLogger::logError(const LoggedCall& call) {
     if (call.spec->action != Action::None || m_hasErrorHandlers) {
-        interrupt(EffectKind::Gap);
+        interrupt(GapCause::Error);
     }
     for (const Output& output : call.spec->outputs) {
         if (output.kind == Output::Kind::Handle && output.count < 0 &&
@@ -282,7 +311,17 @@ void CallLogger::act(const LoggedCall& call) {
         m_hasErrorHandlers = true;
         return;
     case Action::CallErrorHandler:
-        return interrupt(EffectKind::Gap);
+        return interrupt(GapCause::Error);
+    case Action::StartGeneralized: // another thread may need MPI's object to complete the request
+        interrupt(GapCause::GeneralizedRequest);
+        return interruptCompletion(call, GapCause::GeneralizedRequest);
+    case Action::Cancel:
+        interruptFor(keyOf(*call.get<const MPI_Request*>(Role::Request)));
+        return;
+    case Action::CompleteGeneralized: // it runs the free function of a freed request
+        return m_hasFreedGeneralized ? interrupt(GapCause::GeneralizedRequest) : void();
+    case Action::AskForPartition:
+        return saysNo(call) ? void() : interrupt(GapCause::Partition);
     default:
         if (movesData(call.spec->action)) {
             transfer(call);
@@ -442,8 +481,11 @@ void CallLogger::logPacked(const LoggedCall& call) {
 void CallLogger::transfer(const LoggedCall& call) {
     EffectList* const transfers = m_transfers.of(call);
     if (transfers == nullptr) {
-        end(DataLimit::Datatype);
-        return;
+        const Timing timing = call.spec->timing;
+        return timing == Timing::Now ? interrupt(GapCause::Datatype)
+               : timing == Timing::Request && !call.has(Role::Window)
+                   ? interruptCompletion(call, GapCause::Datatype)
+                   : end(DataLimit::Datatype);
     }
     if (call.spec->action == Action::NeighborGather || call.spec->action == Action::NeighborAlltoall) {
         annotateNeighbors(call, m_record);
@@ -533,6 +575,9 @@ void CallLogger::complete(const LoggedCall& call) {
 }
 
 void CallLogger::deliver(const LoggedCall& call, HandleKey handle, const MPI_Status& status) {
+    if (interruptFor(handle) && call.has(Role::RequestValue)) [[unlikely]] {
+        return; // the request stays
+    }
     for (std::uint32_t number = m_pending.find(handle); number != 0;) {
         const std::uint32_t next = m_pending.find(handle, number);
         PendingTransfers::Entry& entry = m_pending[number];
@@ -550,16 +595,52 @@ void CallLogger::deliver(const LoggedCall& call, HandleKey handle, const MPI_Sta
 }
 
 void CallLogger::freeRequest() {
-    const std::uint32_t number = m_pending.find(keyOf(m_requests[0]));
+    const HandleKey handle = keyOf(m_requests[0]);
+    const std::uint32_t number = m_pending.find(handle);
     if (number == 0) {
         return;
     }
-    trace::forEachEffect(m_pending[number].effects.bytes(), [&](const Effect& effect) {
-        if (m_pending[number].active && effect.kind != EffectKind::Sent) {
-            end(DataLimit::FreedReceive); // its data arrives at an unknown time
-        }
+    m_hasFreedGeneralized = interruptFor(handle) || m_hasFreedGeneralized;
+    PendingTransfers::Entry& entry = m_pending[number];
+    bool receives = false;
+    trace::forEachEffect(entry.effects.bytes(), [&](const Effect& effect) {
+        receives = receives || (entry.active && effect.kind != EffectKind::Sent);
     });
+    const RankLock lock;
+    if (const std::optional<std::uint32_t> serial = receives ? mpi.freed.watch(handle) : std::nullopt) {
+        m_pending.rename(number, keyOfFreed(*serial));
+        ++m_freedReceives;
+        return;
+    }
+    if (receives) {
+        end(DataLimit::FreedReceive); // its data arrives at an unknown time
+    }
     m_pending.remove(number);
+}
+
+/// The library keeps the request of a freed receive, and so learns in which call its data has arrived. That
+/// call does not receive a message of its own, so the data counts as produced.
+void CallLogger::deliverFreed(const LoggedCall& call) {
+    const RankLock lock;
+    if (rank.phase == Phase::Live) {
+        mpi.freed.poll();
+    }
+    for (const FreedRequests::Freed& arrived : mpi.freed.takeArrivals()) {
+        const std::uint32_t number = m_pending.find(keyOfFreed(arrived.serial));
+        if (number == 0) {
+            continue;
+        }
+        const bool hasMessage =
+            arrived.status.MPI_SOURCE != MPI_ANY_SOURCE && !statusCancelled(arrived.status);
+        trace::forEachEffect(m_pending[number].effects.bytes(), [&](const Effect& effect) {
+            auto& data = const_cast<Effect&>(effect);
+            data.kind = EffectKind::Produced;
+            data.value = hasMessage ? std::min(effect.value, statusBytes(arrived.status)) : 0;
+            logPayload(call, data, kWhole);
+        });
+        m_pending.remove(number);
+        --m_freedReceives;
+    }
 }
 
 void CallLogger::logWindows(const LoggedCall& call, bool succeeded) {

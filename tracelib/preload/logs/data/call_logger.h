@@ -10,6 +10,9 @@
 
 namespace stopline::preload {
 
+/// The value of a Gap effect.
+enum class GapCause : std::uint8_t { Error, GeneralizedRequest, Partition, Datatype };
+
 class CallLogger {
   public:
     void open(trace::DataControl& control, LogState& state);
@@ -66,7 +69,11 @@ class CallLogger {
     void store(const LoggedCall& call, std::uint32_t argument, std::size_t offset, std::size_t bytes);
     void storeHandle(const LoggedCall& call, std::uint32_t argument, std::size_t index, std::size_t bytes);
     void remember(const LoggedCall& call, std::uint32_t argument, std::uint32_t base);
-    void interrupt(EffectKind kind);
+    void interrupt(GapCause cause);
+    /// The call that completes the new request will be a gap.
+    void interruptCompletion(const LoggedCall& call, GapCause cause);
+    /// Makes the call a gap if the request's completion would be one.
+    bool interruptFor(HandleKey request);
 
     void transfer(const LoggedCall& call);
     void logPayload(const LoggedCall& call, const Effect& described, std::uint64_t receivedBytes);
@@ -78,6 +85,7 @@ class CallLogger {
     void complete(const LoggedCall& call);
     void deliver(const LoggedCall& call, HandleKey handle, const MPI_Status& status);
     void freeRequest();
+    void deliverFreed(const LoggedCall& call);
     void logWindows(const LoggedCall& call, bool succeeded);
 
     std::uint32_t keptBase(const LoggedCall& call, Word pointer);
@@ -94,6 +102,8 @@ class CallLogger {
     std::uint32_t m_nextKept = 0;
     InterruptedCall m_interrupted[kMostNestedCallbacks];
     bool m_hasErrorHandlers = false;
+    bool m_hasFreedGeneralized = false;
+    std::size_t m_freedReceives = 0; ///< whose data has not arrived
     bool m_lacksSentData = false;    ///< of a started send whose buffer seems to be invalid
     std::uint64_t m_handlerRuns = 0; ///< as last logged
 

@@ -22,6 +22,21 @@ namespace {
 
 constexpr const char* kValueFunction = "a clock or random number function";
 
+/// Completes "the call ...".
+const char* gapText(GapCause cause) {
+    switch (cause) {
+    case GapCause::GeneralizedRequest:
+        return "works on a generalized request";
+    case GapCause::Partition:
+        return "reports a partition whose data is logged only with the whole message";
+    case GapCause::Datatype:
+        return "moves data of a type whose layout cannot be determined";
+    case GapCause::Error:
+        break;
+    }
+    return "failed or ran an error handler";
+}
+
 void sleepInReplay(long nanoseconds) {
     const timespec time{0, nanoseconds};
     kernel(SYS_nanosleep, &time, 0);
@@ -360,9 +375,6 @@ Word CallReplayer::perform(const LoggedCall& call) {
     if (!logged) {
         end(PastEnd::Present, "calls %s", spec.name);
     }
-    if (dataLog.callbacks.mayRunFortranCallback(spec.name)) [[unlikely]] {
-        noteDifference("omits the Fortran attribute callbacks that %s may have run", spec.name);
-    }
     if (spec.action == Action::Allocate) {
         *fromWord<void**>(call.words[2]) = nullptr; // version 1 does not log the address
     }
@@ -413,7 +425,10 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
 }
 
 void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& result) {
-    auto* const target = fromWord<void*>(m_state->base(call, effect.base) + effect.offset);
+    auto* const target =
+        fromWord<void*>(effect.kind == EffectKind::Store
+                            ? dataLog.addresses.locate(m_state->base(call, effect.base), effect.offset)
+                            : m_state->base(call, effect.base) + effect.offset);
     const auto storeWord = [target](Word word) { std::memcpy(target, &word, sizeof word); };
     switch (effect.kind) {
     case EffectKind::Result:
@@ -445,8 +460,8 @@ void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& res
     case EffectKind::Callbacks:
         return; // the hashes of the sends still check the result
     case EffectKind::Gap:
-        end(PastEnd::Gap, "cannot replay %s at event %" PRIu64 ", which failed or ran an error handler",
-            call.spec->name, m_state->event);
+        end(PastEnd::Gap, "cannot replay %s at event %" PRIu64 ", which %s", call.spec->name, m_state->event,
+            gapText(static_cast<GapCause>(effect.value)));
     case EffectKind::Received:
     case EffectKind::Produced:
     case EffectKind::WindowWritten:
@@ -499,7 +514,7 @@ void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
     if (!trace::changesWindow(effect.kind)) {
         const Word start = m_state->base(call, effect.base);
         trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t size) {
-            std::memcpy(fromWord<void*>(start + offset), bytes, size);
+            std::memcpy(fromWord<void*>(dataLog.addresses.locate(start, offset)), bytes, size);
             bytes += size;
         });
     } else if (!WindowReplayer::store(effect, bytes)) {

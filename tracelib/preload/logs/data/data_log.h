@@ -1,5 +1,6 @@
 #pragma once
 
+#include "tracelib/preload/logs/data/absolute_addresses.h"
 #include "tracelib/preload/logs/data/call_logger.h"
 #include "tracelib/preload/logs/data/call_replayer.h"
 #include "tracelib/preload/logs/data/datatypes.h"
@@ -17,6 +18,7 @@ struct DataLog {
     CallLogger logger;
     CallReplayer replayer;
     AttributeCallbacks callbacks;
+    AbsoluteAddresses addresses;
     WindowTable windows;
     TypeLayouts layouts;
 

@@ -79,14 +79,14 @@ bool LogState::remember(std::uint64_t number, Word pointer) {
 
 const std::byte* LogState::packed(const Effect& effect, Word start) {
     if (effect.runs == 0) {
-        return fromWord<const std::byte*>(start + effect.offset);
+        return fromWord<const std::byte*>(dataLog.addresses.locate(start, effect.offset));
     }
     if (effect.value >= std::uint64_t{1} << machine::kAddressBits || !m_packed.reserve(effect.value)) {
         return nullptr;
     }
     std::byte* out = m_packed.data();
     trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t bytes) {
-        std::memcpy(out, fromWord<const void*>(start + offset), bytes);
+        std::memcpy(out, fromWord<const void*>(dataLog.addresses.locate(start, offset)), bytes);
         out += bytes;
     });
     return m_packed.data();

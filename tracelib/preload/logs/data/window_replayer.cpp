@@ -20,7 +20,8 @@ WindowRegion* regionOf(const Effect& effect) {
     return slot < all.size() && all[slot].window != 0 ? &all[slot] : nullptr;
 }
 
-/// A watchpoint must see neither the stores that the replay has made itself, nor half of a new value.
+} // namespace
+
 void storeDifferences(std::byte* to, const std::byte* from, std::size_t size) {
     for (std::size_t done = 0; done < size;) {
         const auto address = static_cast<std::size_t>(toWord(to + done));
@@ -37,8 +38,6 @@ void storeDifferences(std::byte* to, const std::byte* from, std::size_t size) {
         done = end;
     }
 }
-
-} // namespace
 
 std::span<const std::byte> lateWindowChanges(std::span<const std::byte> records, std::uint64_t event,
                                              std::uint64_t key) {

@@ -11,6 +11,9 @@ namespace stopline::preload {
 [[nodiscard]] std::span<const std::byte> lateWindowChanges(std::span<const std::byte> records,
                                                            std::uint64_t event, std::uint64_t key);
 
+/// A watchpoint must see neither the stores that the replay has made itself, nor half of a new value.
+void storeDifferences(std::byte* to, const std::byte* from, std::size_t size);
+
 /// The functions return false if the effect does not fit the windows, or memory is short.
 class WindowReplayer {
   public:

@@ -91,6 +91,10 @@ enum class Action : std::uint8_t {
     Allocate,
     Deallocate,
     RequestFromFortran,
+    Cancel,
+    StartGeneralized,
+    CompleteGeneralized,
+    AskForPartition,
 };
 
 /// What a function does to a one-sided window.

@@ -1,5 +1,6 @@
 #include "tracelib/preload/rank/mpi/mpi_state.h"
 #include "tracelib/preload/rank/mpi/real.h"
+#include "tracelib/preload/rank/process/rank.h"
 
 #include <algorithm>
 
@@ -10,6 +11,8 @@ bool FreedRequests::add(MPI_Request handle, std::uint32_t serial) {
         return false;
     }
     m_freed[m_count++] = {handle, serial, {}};
+    m_lastHandle = keyOf(handle);
+    m_lastSerial = serial;
     return true;
 }
 
@@ -47,6 +50,13 @@ void FreedRequests::poll() {
         } else if (flag != 0) {
             mpi.real.Request_free(&freed.handle);
             freed.handle = kNoRequest;
+        }
+        if (freed.handle == kNoRequest && rank.logMode == LogMode::Log) {
+            if (m_arrivals.reserve(m_arrivalCount + 1)) {
+                m_arrivals[m_arrivalCount++] = freed;
+            } else {
+                endDataLog(trace::DataLimit::Memory);
+            }
         }
     }
 }

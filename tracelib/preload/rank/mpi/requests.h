@@ -14,7 +14,9 @@
 #include "tracelib/format/codec.h"
 
 #include <atomic>
+#include <optional>
 #include <span>
+#include <utility>
 
 namespace stopline::preload {
 
@@ -114,7 +116,20 @@ class FreedRequests {
     /// until the next time.
     [[nodiscard]] std::span<const trace::Completion> takeComplete(std::uint32_t newest);
 
+    /// For the data log. The serial of the request that was added last, if it had this handle.
+    [[nodiscard]] std::optional<std::uint32_t> watch(HandleKey handle) {
+        return std::exchange(m_lastHandle, 0) == handle ? std::optional(m_lastSerial) : std::nullopt;
+    }
+    /// The receives that poll() has found complete since the last time, if the rank writes a data log.
+    [[nodiscard]] std::span<const Freed> takeArrivals() {
+        return {m_arrivals.data(), std::exchange(m_arrivalCount, 0)};
+    }
+
   private:
+    HandleKey m_lastHandle = 0;
+    std::uint32_t m_lastSerial = 0;
+    Pool<Freed, 16> m_arrivals;
+    std::size_t m_arrivalCount = 0;
     Pool<Freed, 16> m_freed;
     Pool<trace::Completion, 16> m_told;
     std::atomic<std::size_t> m_count = 0; ///< looked at without the lock, changed under it

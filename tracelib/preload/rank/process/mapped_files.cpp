@@ -1,20 +1,24 @@
 #include "tracelib/preload/rank/process/mapped_files.h"
 
+#include "tracelib/preload/base/guarded_access.h"
+
 #include <algorithm>
 #include <sys/mman.h>
 #include <sys/uio.h>
+#include <utility>
 
 namespace stopline::preload {
 
-void MappedFiles::add(AddressRange range, int protection) {
+void MappedFiles::add(AddressRange range, Kind kind) {
     range = range.wholePages();
     remove(range);
-    if (bytes() + range.bytes > kMostBytes) {
+    if (range.bytes == 0 || bytes() + range.bytes > kMostBytes) {
         return;
     }
     for (Mapping& mapping : m_mappings) {
         if (std::uint64_t unused = 0; mapping.begin.compare_exchange_strong(unused, range.begin)) {
-            mapping.protection = protection;
+            mapping.kind = kind;
+            m_hasLibraries = m_hasLibraries || kind == Kind::Library;
             m_bytes += range.bytes;
             mapping.bytes = range.bytes;
             return;
@@ -22,60 +26,103 @@ void MappedFiles::add(AddressRange range, int protection) {
     }
 }
 
+/// A hole in the middle stays, because only mappings of files are copied.
 void MappedFiles::remove(AddressRange range) {
     if (bytes() == 0) {
         return;
     }
+    range = range.wholePages();
     for (Mapping& mapping : m_mappings) {
         const AddressRange own{mapping.begin, mapping.bytes};
-        if (own.bytes != 0 && own.begin < range.end() && range.begin < own.end()) {
-            m_bytes -= mapping.bytes.exchange(0);
-            mapping.begin = 0;
+        if (own.bytes == 0 || range.end() <= own.begin || own.end() <= range.begin) {
+            continue;
         }
+        const std::uint64_t begin = range.begin <= own.begin ? std::min(range.end(), own.end()) : own.begin;
+        const std::uint64_t end =
+            range.begin > own.begin && range.end() >= own.end() ? range.begin : own.end();
+        m_bytes -= mapping.bytes.exchange(end - begin) - (end - begin);
+        mapping.begin = end > begin ? begin : 0;
     }
 }
 
-bool MappedFiles::copy() {
-    for (Mapping& mapping : m_mappings) {
-        const std::uint64_t size = mapping.bytes;
-        if (size == 0) {
-            continue;
+bool MappedFiles::copyAll(Kind kind) {
+    if (bytes() == 0 || (kind == Kind::Library && !hasLibraries())) {
+        return true;
+    }
+    bool done = true;
+    const auto copyOverlaps = [&](const MappedRange& found, std::string_view path) {
+        for (const Mapping& mapping : std::span(m_mappings, path.empty() ? 0 : std::size(m_mappings))) {
+            const AddressRange own{mapping.begin, mapping.bytes};
+            const std::uint64_t begin = std::max(own.begin, found.range.begin);
+            const std::uint64_t end = std::min(own.end(), found.range.end());
+            if (begin < end && mapping.kind == kind) {
+                done = done && copyPart({begin, end - begin}, found.protection);
+            }
         }
-        const iovec to{mapAside(-1, size, PROT_READ | PROT_WRITE), size};
-        if (to.iov_base == nullptr) {
-            return false;
-        }
-        // The kernel stops at the end of the file, where memcpy would raise SIGBUS.
-        const iovec from{fromWord<void*>(toWord(mapping.begin.load())), size};
-        const long copied = kernel(SYS_process_vm_readv, kernel(SYS_getpid), &to, 1, &from, 1, 0);
-        mapping.copy = {reinterpret_cast<std::uint64_t>(to.iov_base),
-                        static_cast<std::uint64_t>(std::max(copied, 0L))};
-        kernel(SYS_munmap, mapping.copy.end(), size - mapping.copy.bytes);
+        return done ? 0 : -1;
+    };
+    return forEachMapping(copyOverlaps) && done;
+}
+
+bool MappedFiles::copyPart(AddressRange range, int protection) {
+    const iovec to{m_copies.reserve(m_copyCount + 1) ? mapAside(-1, range.bytes, PROT_READ | PROT_WRITE)
+                                                     : nullptr,
+                   range.bytes};
+    if (to.iov_base == nullptr) {
+        return false;
+    }
+    // The kernel stops at the end of the file, where memcpy would raise SIGBUS.
+    const iovec from{fromWord<void*>(toWord(range.begin)), range.bytes};
+    const long copied = std::max(kernel(SYS_process_vm_readv, kernel(SYS_getpid), &to, 1, &from, 1, 0), 0L);
+    kernel(SYS_munmap, toWord(to.iov_base) + copied, toWord(range.bytes) - copied);
+    if (copied > 0) {
+        m_copies[m_copyCount++] = {
+            {range.begin, std::uint64_t(copied)}, std::uint64_t(toWord(to.iov_base)), protection};
     }
     return true;
 }
 
+bool MappedFiles::moveBack(Copy& copy) {
+    const std::uint64_t bytes = std::exchange(copy.original.bytes, 0);
+    return kernel(SYS_mprotect, copy.address, bytes, copy.protection) == 0 &&
+           kernel(SYS_mremap, copy.address, bytes, bytes, MREMAP_MAYMOVE | MREMAP_FIXED,
+                  copy.original.begin) > 0;
+}
+
 bool MappedFiles::install() {
-    bool done = true;
-    for (Mapping& mapping : m_mappings) {
-        if (const AddressRange copy = mapping.copy; copy.bytes != 0) {
-            done = done && kernel(SYS_mprotect, copy.begin, copy.bytes, mapping.protection) == 0 &&
-                   kernel(SYS_mremap, copy.begin, copy.bytes, copy.bytes, MREMAP_MAYMOVE | MREMAP_FIXED,
-                          mapping.begin.load()) > 0;
+    const bool done = std::ranges::all_of(copies(), moveBack);
+    m_copyCount = 0;
+    for (const Mapping& mapping : m_mappings) {
+        if (mapping.bytes != 0 && mapping.kind == Kind::Data) {
+            remove({mapping.begin, mapping.bytes});
         }
-        mapping.copy = {};
     }
-    remove({0, UINT64_MAX});
+    return done && copyAll(Kind::Library);
+}
+
+bool MappedFiles::restoreLibraries() {
+    const long self = kernel(SYS_getpid);
+    const auto isIntact = [self](const Copy& copy) {
+        char page[AddressRange::kPage];
+        for (std::uint64_t done = 0; done < copy.original.bytes; done += sizeof page) {
+            if (!peekMemory(self, toWord(copy.original.begin + done), page, sizeof page) ||
+                std::memcmp(page, fromWord<const void*>(toWord(copy.address + done)), sizeof page) != 0) {
+                return false;
+            }
+        }
+        return true;
+    };
+    const bool done =
+        std::ranges::all_of(copies(), [&](Copy& copy) { return isIntact(copy) || moveBack(copy); });
+    discardCopies();
     return done;
 }
 
 void MappedFiles::discardCopies() {
-    for (Mapping& mapping : m_mappings) {
-        if (mapping.copy.bytes != 0) {
-            kernel(SYS_munmap, mapping.copy.begin, mapping.copy.bytes);
-        }
-        mapping.copy = {};
+    for (const Copy& copy : copies()) {
+        kernel(SYS_munmap, copy.address, copy.original.bytes);
     }
+    m_copyCount = 0;
 }
 
 } // namespace stopline::preload

@@ -2,26 +2,39 @@
 #pragma once
 
 #include "tracelib/preload/base/pages.h"
+#include "tracelib/preload/base/pool.h"
 
 #include <atomic>
+#include <span>
 
 namespace stopline::preload {
 
-/// Of the live rank. The mappings that a replay makes are private already.
+/// The program may change the protection of a mapping or unmap a part, so the kernel is asked at each copy.
 class MappedFiles {
   public:
+    enum class Kind : std::uint8_t {
+        Data, ///< only of the live rank; the mappings that a replay makes are private already
+        /// Debuggers find a library by its mappings. Its copy is therefore used only if the file has been
+        /// overwritten, which changes even the pages that the process has written.
+        Library,
+    };
+
     /// Has no effect beyond kMostBytes in all. Any thread may call these two.
-    void add(AddressRange range, int protection);
+    void add(AddressRange range, Kind kind = Kind::Data);
     void remove(AddressRange range);
 
     /// The memory that the copies would take.
     [[nodiscard]] std::uint64_t bytes() const { return m_bytes.load(); }
+    [[nodiscard]] bool hasLibraries() const { return m_hasLibraries.load(); }
     /// Before the fork. False without memory.
-    bool copy();
-    /// In the child: moves the copies to the addresses of the mappings, and forgets them.
-    bool install();
+    bool copy() { return copyAll(Kind::Data); }
     /// In the parent.
     void discardCopies();
+    /// In the child: moves the copies to the addresses of the mappings, and forgets those. It copies the
+    /// libraries only now, when gdb has taken its breakpoints out.
+    bool install();
+    /// In a past process.
+    bool restoreLibraries();
 
   private:
     static constexpr std::uint64_t kMostBytes = std::uint64_t{64} << 20;
@@ -29,12 +42,24 @@ class MappedFiles {
     struct Mapping {
         std::atomic<std::uint64_t> begin; ///< 0: unused
         std::atomic<std::uint64_t> bytes;
+        Kind kind;
+    };
+    struct Copy {
+        AddressRange original;
+        std::uint64_t address;
         int protection;
-        AddressRange copy;
     };
 
-    Mapping m_mappings[64] = {};
+    [[nodiscard]] std::span<Copy> copies() { return {m_copies.data(), m_copyCount}; }
+    bool copyAll(Kind kind);
+    bool copyPart(AddressRange range, int protection);
+    static bool moveBack(Copy& copy);
+
+    Mapping m_mappings[256] = {};
     std::atomic<std::uint64_t> m_bytes{0};
+    std::atomic<bool> m_hasLibraries{false};
+    Pool<Copy, 64> m_copies;
+    std::size_t m_copyCount = 0;
 };
 
 } // namespace stopline::preload

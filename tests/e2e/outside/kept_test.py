@@ -1,0 +1,115 @@
+"""Libraries, mappings, requests and Fortran attributes: the past has the values of the live run."""
+import unittest
+
+from outside_case import FROM_MIDDLE, FROM_START, NO_RERUN, OutsideCase, job, values
+
+
+def go_before(event: int) -> str:
+    return f"point 0 {event} before; stopline past; go; expect checkpoints 0 contains in the past"
+
+
+class Tests(OutsideCase):
+    def exact_digest(self, kind: str, digest: int, **options: object) -> None:
+        self.assertEqual(values(self.expect_exact_past(kind, **options), "digest")[0], str(digest))
+
+    def test_deleted_library(self) -> None:
+        self.build("generated.c")
+        self.exact_digest("deleted", 409770)
+
+    def test_deleted_library_alone(self) -> None:
+        self.build("generated.c", "-O3")
+        self.expect_same_alone(self.record("deleted"))
+
+    def test_library_that_was_missing(self) -> None:
+        self.build("generated.c", "-O3")
+        self.exact_digest("cached", 440346)
+
+    def test_library_that_was_missing_alone(self) -> None:
+        self.build("generated.c")
+        self.expect_same_alone(self.record("cached"))
+
+    def test_overwritten_library(self) -> None:
+        self.build("generated.c")
+        self.exact_digest("overwritten", 409770)
+        self.expect_same_alone(self.record("overwritten"))
+
+    def test_library_overwritten_under_a_checkpoint(self) -> None:
+        self.build("generated.c")
+        output = self.script(f"{self.to_end()}; {go_before(9)}; expect print digest rank 0 = 700; ranks", *NO_RERUN,
+                             "--checkpoint-interval", "4events", *job("./program", "overwritten"))
+        self.assertNotIn("may differ", output)
+
+    def reads_table(self, kind: str, *options: str) -> None:
+        """Event 33 begins the second barrier of step 7."""
+        self.build("shared.c", *options)
+        for interval in (FROM_START, FROM_MIDDLE):
+            output = self.script(f"{self.to_end()}; {go_before(33)}; expect print step rank 0 = 7; "
+                                 "expect print seen rank 0 = 700; ranks", *NO_RERUN, *interval, *job("./program", kind))
+            self.assertNotIn("[0] may differ", output)
+            self.assertNotRegex(output, r"Rank 0 may differ")
+
+    def test_shared_memory(self) -> None:
+        self.reads_table("memory")
+
+    def test_shared_memory_alone(self) -> None:
+        self.build("shared.c", "-O3")
+        self.expect_same_alone(self.record("memory"))
+
+    def test_shared_file(self) -> None:
+        self.reads_table("file", "-O3")
+
+    def test_shared_memory_without_an_ordering_call(self) -> None:
+        self.build("shared.c")
+        self.script(f"{self.to_end()}; rollback; expect print seen rank 0 = 1200; "
+                    "expect ranks contains shared memory that another process has changed between two MPI calls",
+                    *NO_RERUN, *FROM_START, *job("./program", "child"))
+
+    def test_shared_memory_that_is_not_kept(self) -> None:
+        self.build("shared.c")
+        output = self.script(f"{self.to_end()}; point 0 33 before; -go alone; expect print step rank 0 = 13",
+                             *NO_RERUN, *FROM_MIDDLE, *job("./program", "sysv"))
+        self.assertIn("rank 0 uses shared memory that a checkpoint does not keep", output)
+
+    def test_mapping_with_changed_protection(self) -> None:
+        self.build("shared.c")
+        for interval in (FROM_START, FROM_MIDDLE):
+            self.expect_exact_past("private", options=interval)
+
+    def test_freed_receive(self) -> None:
+        self.build("requests.c", "-O3")
+        self.exact_digest("freed", 10093, then=f"{go_before(7)}; expect print digest rank 0 = 2000; present")
+        self.expect_same_alone(self.record("freed"))
+
+    def test_absolute_addresses(self) -> None:
+        self.build("requests.c", "-O3")
+        recorded = self.record("addresses")
+        self.assertIn("digest 10063\n", recorded)
+        self.expect_same_alone(recorded)
+
+    def test_generalized_request(self) -> None:
+        self.build("requests.c")
+        self.exact_digest("generalized", 10033, then=f"{go_before(7)}; expect print digest rank 0 = 2000; present")
+
+    def test_history_before_the_end_of_the_log(self) -> None:
+        self.build("requests.c")
+        output = self.script(f"""{self.to_end()}; -rollback; expect print step rank 0 = 10; {go_before(7)}
+            expect print digest rank 0 = 2000; present; expect print digest rank 0 = 10000
+            continue; wait exited; {go_before(9)}; expect print digest rank 1 = 3000""",
+                             *NO_RERUN, *FROM_START, *job("./program", "representation"))
+        self.assertRegex(output, "not every rank is at its place: rank 0 uses .*a data representation")
+
+    def fortran_attributes(self, *options: str) -> None:
+        self.build("attributes.F90", *options)
+        output = self.expect_exact_past(shown=("digest",))
+        self.assertEqual(values(output, "digest")[0], "9144")
+        self.expect_same_alone(self.record())
+
+    def test_fortran_attributes(self) -> None:
+        self.fortran_attributes()
+
+    def test_fortran_2008_attributes(self) -> None:
+        self.fortran_attributes("-DF08", "-O3")
+
+
+if __name__ == "__main__":
+    unittest.main()

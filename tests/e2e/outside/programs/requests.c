@@ -1,0 +1,91 @@
+/* Usage: requests KIND. Step 5 makes calls that the data log cannot describe by their arguments. */
+#include <mpi.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+static volatile long digest;
+static void* volatile block;
+static volatile int step;
+static int rank;
+
+/* A second message proves that the first has arrived. It is shorter than its buffer. */
+static void free_a_receive(void) {
+    int in[3] = {1, 2, 3}, out[2] = {40, 50};
+    MPI_Request request;
+    MPI_Irecv(in, 3, MPI_INT, 1 - rank, 0, MPI_COMM_WORLD, &request);
+    MPI_Request_free(&request);
+    MPI_Irecv(NULL, 0, MPI_INT, 1 - rank, 1, MPI_COMM_WORLD, &request);
+    MPI_Barrier(MPI_COMM_WORLD);
+    MPI_Send(out, 2, MPI_INT, 1 - rank, 0, MPI_COMM_WORLD);
+    MPI_Send(NULL, 0, MPI_INT, 1 - rank, 1, MPI_COMM_WORLD);
+    MPI_Wait(&request, MPI_STATUS_IGNORE);
+    digest += ((volatile int*)in)[0] + ((volatile int*)in)[1] + ((volatile int*)in)[2];
+}
+
+/* The parts lie on the heap, in a mapping and on the stack. */
+static void use_addresses(void) {
+    int on_stack = 30 + rank, lengths[3] = {1, 2, 1};
+    int *small = calloc(1, sizeof *small), *large = calloc(1 << 20, sizeof *large);
+    MPI_Aint addresses[3];
+    MPI_Datatype parts[3] = {MPI_INT, MPI_INT, MPI_INT}, type;
+    *small = 10 + rank;
+    large[8] = 20 + rank;
+    MPI_Get_address(small, &addresses[0]);
+    MPI_Get_address(large + 7, &addresses[1]);
+    MPI_Get_address(&on_stack, &addresses[2]);
+    MPI_Type_create_struct(3, lengths, addresses, parts, &type);
+    MPI_Type_commit(&type);
+    MPI_Bcast(MPI_BOTTOM, 1, type, 1, MPI_COMM_WORLD);
+    MPI_Bcast(MPI_BOTTOM, 1, type, 0, MPI_COMM_WORLD);
+    digest += *small + large[8] + *(volatile int*)&on_stack;
+}
+
+static int on_query(void* state, MPI_Status* status) {
+    digest += (long)state;
+    return MPI_Status_set_cancelled(status, 0) | MPI_Status_set_elements(status, MPI_BYTE, 0);
+}
+static int on_free(void* state) {
+    digest += 2 * (long)state;
+    return MPI_SUCCESS;
+}
+static int on_cancel(void* state, int complete) {
+    return state == NULL && complete;
+}
+
+static void use_generalized_request(void) {
+    MPI_Request request;
+    MPI_Grequest_start(on_query, on_free, on_cancel, (void*)11, &request);
+    MPI_Grequest_complete(request);
+    MPI_Wait(&request, MPI_STATUS_IGNORE);
+}
+
+static int extent_in_file(MPI_Datatype type, MPI_Aint* extent, void* state) {
+    *extent = 8;
+    return type == MPI_DATATYPE_NULL && state != NULL;
+}
+
+int main(int argc, char** argv) {
+    MPI_Init(&argc, &argv);
+    MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+    for (step = 0; step < 10; step++) {
+        MPI_Barrier(MPI_COMM_WORLD);
+        digest += 1000; /* STEP */
+        if (step != 5) {
+            continue;
+        }
+        if (strcmp(argv[1], "freed") == 0) {
+            free_a_receive();
+        } else if (strcmp(argv[1], "addresses") == 0) {
+            use_addresses();
+        } else if (strcmp(argv[1], "generalized") == 0) {
+            use_generalized_request();
+        } else if (strcmp(argv[1], "representation") == 0 && rank == 0) {
+            MPI_Register_datarep("own", MPI_CONVERSION_FN_NULL, MPI_CONVERSION_FN_NULL, extent_in_file, NULL);
+        }
+    }
+    block = malloc(40);
+    MPI_Barrier(MPI_COMM_WORLD);
+    printf("digest %ld\n", digest); /* LATE */
+    return MPI_Finalize();
+}
