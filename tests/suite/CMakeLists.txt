@@ -1,5 +1,5 @@
 # compare_runs.py compares all programs of a suite with and without the recording library, compare_replays.py recordings
-# of programs with their replays; here they are tested themselves.
+# of programs with their replays, and tour.py takes one job through the debugger; here they are tested themselves.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_executable(run_recorded run_recorded.cpp)
 target_link_libraries(run_recorded PRIVATE stopline_trace_reader stopline_warnings stopline_sanitizers)
@@ -34,3 +34,11 @@ add_test(NAME suite.compare_replays
     COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/compare_replays_test.py ${CMAKE_BINARY_DIR}/bin
             ${CMAKE_BINARY_DIR}/tests/programs ${folder}/later)
 set_tests_properties(suite.compare_replays PROPERTIES TIMEOUT 600 LABELS e2e)
+
+add_custom_command(OUTPUT ${folder}/toured
+    COMMAND ${MPI_C_COMPILER} -O2 -s -o ${folder}/toured ${CMAKE_CURRENT_SOURCE_DIR}/toured.c
+    DEPENDS toured.c VERBATIM)
+add_custom_target(suite_toured ALL DEPENDS ${folder}/toured)
+add_test(NAME suite.tour
+    COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/tour_test.py ${CMAKE_BINARY_DIR}/bin ${folder}/toured)
+set_tests_properties(suite.tour PROPERTIES TIMEOUT 600 LABELS e2e)

@@ -1,5 +1,4 @@
 """Each program goes back from checkpoints alone, before and after its end, and still gives a valid result."""
-import random
 import re
 import shutil
 import subprocess
@@ -9,6 +8,9 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parent.parent / "checkpoints"))
 from checkpoint_case import NO_RERUN, STOPLINE, Case, job  # noqa: E402
+
+sys.path.append(str(Path(__file__).resolve().parents[2] / "suite"))
+from tour_moves import DebuggingRun  # noqa: E402
 
 PROGRAMS = Path(__file__).resolve().parent / "programs"
 RANKS = 4
@@ -65,25 +67,13 @@ class Tests(Case):
 
     def tour(self, events, *command, exact=True):
         """Pauses after so many events of each rank, and returns the program's output."""
-        choice = random.Random(self.id())
-        verbs = ["run", *(f"wait events {rank} {events}" for rank in range(RANKS)), "pause",
-                 "rollback", "rollback", "ranks", "rollback", "undo", "ranks"]
-        for call in [2, *(choice.randrange(3, events // 2) for _ in range(8)), 10]:
-            rank = choice.randrange(RANKS)
-            verbs += [f"point {rank} {2 * call - 1} before", f"stopline {choice.choice(['past', 'future'])}", "go",
-                      f"expect place {rank} before {2 * call - 1}", f"expect checkpoints {rank} contains in the past"]
-        verbs += ["ranks", "continue", "wait exited", *(f"expect state {rank} exited" for rank in range(RANKS)),
-                  "output", "undo", "ranks"]
-        (self.folder / "script").write_text("\n".join(verbs) + "\n")
-        output = self.stopline("--wait", 300, "--batch", "script", *NO_RERUN, *job(*command, ranks=RANKS))
-        print(re.sub(r"(?s)> output\n.*?> undo", "> undo", output))
-        places = [re.findall(r"(?:before|after|inside) \d+", text.partition("\n> ")[0])
-                  for text in output.split("> ranks\n")[1:]]
-        self.assertEqual([len(listed) for listed in places], [RANKS] * 4)
-        self.assertEqual(places[1], places[0])
-        self.assertEqual(places[3], places[2])
-        self.assertNotRegex(output, "Re-executing|may differ" if exact else "Re-executing")
-        return output.partition("> output\n")[2]
+        run = DebuggingRun([events] * RANKS, random_stoplines=8, seed=self.id())
+        (self.folder / "script").write_text(run.script())
+        run.judge(self.stopline("--wait", 300, "--batch", "script", "--json", "--verbose", *NO_RERUN,
+                                *job(*command, ranks=RANKS)))
+        for stage in run.stages.values():
+            self.assertEqual(stage.failures + stage.re_executions + (stage.marks if exact else []), [], stage.name)
+        return run.output
 
     def expect_names(self, function, *command):
         """The program is stripped and works in a system library, which has this function."""

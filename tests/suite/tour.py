@@ -1,0 +1,263 @@
+#!/usr/bin/env python3
+"""Takes one MPI job through the main features of Stopline, with default settings.
+
+Every run starts in a fresh copy of the input directory. Its result must pass the check, and its files must equal
+those of the plain run. The parts are:
+
+  plain   the job without Stopline
+  record  `stopline record --data=all`
+  check   `stopline check`; findings are reported, and are no failure
+  debug   pause, stacks, three rollbacks, undo, stoplines, steps backwards, present, finish, undo
+  alone   `stopline replay --rank`
+
+Prints a line for each stage, and a summary. A rank that is marked as possibly differing is reported, and is no
+failure. Exit code: 0 the tour is complete without a re-execution, 1 it is not, 2 the job fails without Stopline.
+"""
+
+import argparse
+import contextlib
+import fnmatch
+import hashlib
+import os
+import re
+import shlex
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+from compare_replays import RANK
+from compare_runs import OPEN_MPI
+from tour_moves import EARLY_EVENT, DebuggingRun, Stage
+
+PARTS = ("check", "debug", "alone")
+
+
+class Job:
+    """Runs commands in the job's directory. That has one path in all runs, because programs write it into files."""
+
+    def __init__(self, options: argparse.Namespace, work: Path):
+        self.options, self.work, self.folder = options, work, work / "job"
+        self.launch = [*shlex.split(options.launcher), "-n", str(options.ranks), *options.command]
+        self.environment = {**OPEN_MPI, "QT_QPA_PLATFORM": "offscreen", **os.environ,
+                            "OMP_NUM_THREADS": str(options.threads), **dict(options.env)}
+
+    def reset(self) -> None:
+        shutil.rmtree(self.folder, ignore_errors=True)
+        if self.options.input:
+            shutil.copytree(self.options.input, self.folder, symlinks=True)
+        else:
+            self.folder.mkdir()
+
+    def run(self, name: str, *command: object) -> tuple[int | None, str]:
+        """The exit code is None after a timeout. The output also stays in NAME.log."""
+        log = self.work / f"{name}.log"
+        with log.open("wb") as output, open(self.folder / self.options.stdin, "rb") as source, subprocess.Popen(
+                list(map(str, command)), cwd=self.folder, env=self.environment, stdin=source,
+                stdout=output, stderr=subprocess.STDOUT, start_new_session=True) as process:
+            try:
+                code = process.wait(self.options.seconds)
+            except subprocess.TimeoutExpired:
+                code = None
+            finally:
+                self._end(process)
+        return code, log.read_text(errors="replace")
+
+    @staticmethod
+    def _end(process: subprocess.Popen) -> None:
+        for number in (signal.SIGTERM, signal.SIGKILL):  # a launcher ends its ranks only after the first
+            if process.poll() is None:
+                os.killpg(process.pid, number)
+                with contextlib.suppress(subprocess.TimeoutExpired):
+                    process.wait(10)
+
+    def files(self) -> dict[str, str]:
+        """The hash of each file. Of a varying file only the name counts."""
+        found = {}
+        for path in self.folder.rglob("*"):
+            name = str(path.relative_to(self.folder))
+            if path.is_file():
+                varies = any(fnmatch.fnmatch(name, pattern) for pattern in self.options.varying)
+                found[name] = "" if varies else hashlib.sha256(path.read_bytes()).hexdigest()
+        return found
+
+    def check_result(self, stage: Stage, output: str) -> None:
+        for pattern in self.options.expect:
+            stage.require(pattern.search(output), f"the output lacks `{pattern.pattern}`")
+        if self.options.check:
+            done = subprocess.run(self.options.check, shell=True, cwd=self.folder, env=self.environment, input=output,
+                                  text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                  timeout=self.options.seconds)
+            stage.require(done.returncode == 0, f"the result is invalid: {last_line(done.stdout)}")
+
+
+def last_line(text: str) -> str:
+    lines = text.strip().splitlines()
+    return ([line for line in lines if line.startswith("stopline: ")] or lines or ["no output"])[-1]
+
+
+class Tour:
+    def __init__(self, job: Job):
+        self.job, self.options = job, job.options
+        self.stopline = self.options.bin / "stopline"
+        self.recording = job.work / "tour.stopline"
+        self.stages: list[Stage] = []
+        self.plain_files: dict[str, str] | None = None
+        self.recorded_output = ""
+        self.events: list[int] = []
+
+    def report(self, stage: Stage) -> None:
+        self.stages.append(stage)
+        details = [*stage.failures, *stage.re_executions, *(f"marked: {mark}" for mark in stage.marks),
+                   *stage.verdicts, *stage.notes]
+        print(f"  {stage.name:<16} {'FAILED' if stage.failures else 'ok':<7}{'; '.join(dict.fromkeys(details))}".rstrip(),
+              flush=True)
+
+    @contextlib.contextmanager
+    def stage(self, name: str) -> Iterator[Stage]:
+        stage, begin = Stage(name), time.monotonic()
+        yield stage
+        stage.notes.append(f"{time.monotonic() - begin:.1f} s")
+        self.report(stage)
+
+    def run(self, stage: Stage, *command: object, codes: tuple[int, ...] = (0,)) -> str:
+        code, output = self.job.run(stage.name, *command)
+        ending = f"no end within {self.options.seconds} s" if code is None else f"exit code {code}"
+        stage.require(code in codes, f"{ending}: {last_line(output)}")
+        return output
+
+    def compare_result(self, stage: Stage, output: str) -> None:
+        files = self.job.files()
+        if self.plain_files is None:
+            self.plain_files = files
+        differing = sorted({name for name, _ in files.items() ^ self.plain_files.items()})
+        stage.require(not differing, f"files differ from the plain run: {' '.join(differing[:8])}")
+        self.job.check_result(stage, output)
+
+    def run_job(self, stage: Stage, *prefix: object, codes: tuple[int, ...] = (0,)) -> str:
+        self.job.reset()
+        output = self.run(stage, *prefix, *self.job.launch, codes=codes)
+        self.compare_result(stage, output)
+        return output
+
+    def plain(self) -> bool:
+        with self.stage("plain") as stage:
+            self.run_job(stage)
+        return not stage.failures
+
+    def record(self) -> bool:
+        with self.stage("record") as stage:
+            self.recorded_output = self.run_job(stage, self.stopline, "record", "--data=all", "-o", self.recording)
+            _, summary = self.job.run("info", self.stopline, "info", self.recording)
+            self.events = [int(found[2]) for found in map(RANK.match, summary.splitlines()) if found]
+            recorded = len(self.events) == self.options.ranks and min(self.events) > EARLY_EVENT
+            stage.require(recorded, f"the ranks were not recorded: {last_line(summary)}")
+            stage.notes.append(f"{sum(self.events)} events")
+        return recorded
+
+    def check(self) -> None:
+        with self.stage("check") as stage:
+            output = self.run_job(stage, self.stopline, "check", "-o", self.job.work / "check.stopline", codes=(0, 1))
+            stage.notes.append(last_line(output).removeprefix("stopline: ").partition(".")[0])
+
+    def debug(self) -> None:
+        """A script cannot react to the job, so a job that ends before the pause gets an earlier one."""
+        begin = time.monotonic()
+        for share in (0.5, 0.1, 0):
+            moves = DebuggingRun([max(EARLY_EVENT, int(events * share)) for events in self.events])
+            (self.job.work / "script").write_text(moves.script())
+            self.job.reset()
+            ending = Stage("debug")
+            moves.judge(self.run(ending, self.stopline, "--batch", self.job.work / "script", "--json", "--verbose",
+                                 "--wait", self.options.seconds // 3 + 1, "--input", self.options.stdin, *self.job.launch))
+            if not moves.ended_before_pause:
+                break
+        moves.stages["pause"].notes.append(f"after {share:.0%} of the events")
+        self.compare_result(moves.stages["finish"], moves.output)
+        ending.name = "quit"
+        ending.notes.append(f"{time.monotonic() - begin:.1f} s in the debugger")
+        for stage in (*moves.stages.values(), ending):
+            self.report(stage)
+
+    def alone(self) -> None:
+        for rank in self.options.alone or [0]:
+            with self.stage(f"alone-{rank}") as stage:
+                before = self.job.files()
+                output = self.run(stage, self.stopline, "replay", self.recording, "--rank", rank)
+                stage.require(self.job.files() == before, "it has changed files")
+                # The launcher may have mixed the lines of several ranks, so only words are compared.
+                strange = [word for word in output.split() if word not in self.recorded_output]
+                if strange and not stage.failures:
+                    stage.marks.append(f"rank {rank} prints `{strange[0]}`, which is not in the recorded output")
+
+    def summarise(self) -> bool:
+        def names(chosen: str) -> str:
+            return ", ".join(stage.name for stage in self.stages if getattr(stage, chosen))
+
+        failed, repeated, marked = names("failures"), names("re_executions"), names("marks")
+        print(f"{self.options.name}: " + "; ".join([
+            f"FAILED in {failed}" if failed else "complete",
+            f"RE-EXECUTED in {repeated}" if repeated else "no re-execution",
+            f"marked in {marked}" if marked else "not marked"]))
+        return not failed and not repeated
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--bin", required=True, type=lambda path: Path(path).resolve(), help="folder with stopline")
+    parser.add_argument("--name", help="of the job in the summary (default: the program's)")
+    parser.add_argument("-n", "--ranks", type=int, default=2, help="(default 2)")
+    parser.add_argument("--threads", type=int, default=1, help="value of OMP_NUM_THREADS (default 1)")
+    parser.add_argument("--launcher", default="mpirun", help="with its options")
+    parser.add_argument("--env", action="append", default=[], metavar="NAME=VALUE",
+                        type=lambda text: text.partition("=")[::2])
+    parser.add_argument("--input", type=Path, metavar="FOLDER", help="is copied to the job's working directory")
+    parser.add_argument("--stdin", default=os.devnull, metavar="FILE", help="in the job's working directory")
+    parser.add_argument("--expect", action="append", default=[], metavar="REGEX",
+                        type=lambda text: re.compile(text, re.MULTILINE), help="must occur in the job's output")
+    parser.add_argument("--check", metavar="COMMAND",
+                        help="shell command that must succeed in the job's directory; its input is the job's output")
+    parser.add_argument("--varying", action="append", default=[], metavar="GLOB",
+                        help="files whose contents differ between plain runs, such as logs with times")
+    parser.add_argument("--alone", action="append", type=int, metavar="RANK", help="rank to replay alone (default 0)")
+    parser.add_argument("--skip", action="append", default=[], choices=PARTS)
+    parser.add_argument("--plain-only", action="store_true", help="test these options by two runs without Stopline")
+    parser.add_argument("--seconds", type=int, default=600, help="that each run may take (default 600)")
+    parser.add_argument("--keep", type=Path, metavar="FOLDER", help="for the logs, the script and the recording")
+    parser.add_argument("command", nargs="+", help="the program and its arguments, after --")
+    options = parser.parse_args()
+    options.name = options.name or Path(options.command[0]).name
+    if not options.expect and not options.check:
+        parser.error("the result needs a check: give --expect or --check")
+    if options.input and not options.input.is_dir():
+        parser.error(f"--input: {options.input} is not a directory")
+    if not options.plain_only and not (options.bin / "stopline").is_file():
+        parser.error(f"--bin: {options.bin} does not contain stopline")
+    return options
+
+
+def main() -> int:
+    options = parse_options()
+    with tempfile.TemporaryDirectory(prefix="tour-") as temporary:
+        work = (options.keep or Path(temporary)).resolve()
+        work.mkdir(parents=True, exist_ok=True)
+        tour = Tour(Job(options, work))
+        if not tour.plain() or (options.plain_only and not tour.plain()):
+            print(f"{options.name}: fails without Stopline")
+            return 2
+        if options.plain_only:
+            print(f"{options.name}: works without Stopline")
+            return 0
+        if tour.record():
+            for part in PARTS:
+                if part not in options.skip:
+                    getattr(tour, part)()
+        return 0 if tour.summarise() else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

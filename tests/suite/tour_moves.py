@@ -1,0 +1,153 @@
+"""The debugging run of a tour: the script, and the judgement of its JSON replies."""
+import json
+import random
+import re
+from dataclasses import dataclass, field
+
+# The first call after MPI_Init.
+EARLY_EVENT = 3
+RE_EXECUTION = re.compile(r"Re-executing the job .*")
+NO_LINES = re.compile(r"has no line information")
+
+
+@dataclass
+class Stage:
+    name: str
+    failures: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    re_executions: list[str] = field(default_factory=list)
+    marks: list[str] = field(default_factory=list)
+    verdicts: list[str] = field(default_factory=list)
+
+    def require(self, condition: object, failure: str) -> None:
+        if not condition:
+            self.failures.append(failure)
+
+
+def places_of(states: list[dict]) -> list[tuple[int, str, int]]:
+    return [(state["rank"], state["side"], state["event"]) for state in states]
+
+
+class DebuggingRun:
+    """Pauses when each rank has made its number of events, and visits places before that."""
+
+    def __init__(self, pause_events: list[int], random_stoplines: int = 2, seed: object = 1):
+        self.ranks = len(pause_events)
+        self.stages: dict[str, Stage] = {}
+        self.output = ""
+        self.ended_before_pause = False
+        self.steps: list[tuple[Stage, str]] = []
+        self._present: list[tuple[int, str, int]] = []
+        self._remembered: list[tuple[int, str, int]] = []
+        self._stopline: list[tuple[int, str, int]] = []
+        self._states: list[dict] = []
+
+        choice = random.Random(str(seed))
+        self._add("pause", "run", *(f"wait events {rank} {events}" for rank, events in enumerate(pause_events)),
+                  "pause", "ranks")
+        self._add("stacks", "stacks", "threads")
+        self._add("rollback", "rollback", "rollback", "ranks", "rollback")
+        self._add("undo", "undo")
+        points = [(0, EARLY_EVENT, "past")]
+        for _ in range(random_stoplines):
+            rank = choice.randrange(self.ranks)
+            points.append((rank, choice.randint(EARLY_EVENT, pause_events[rank]), choice.choice(["past", "future"])))
+        points.append((0, max(EARLY_EVENT, pause_events[0] - 4), "past"))
+        for rank, event, frontier in points:
+            self._add("stoplines", f"point {rank} {event} before", f"stopline {frontier}", "go")
+        self._add("backwards", "focus 0", "reverse-step", "reverse-next", "reverse-finish", "focus all")
+        self._add("present", "present", "ranks")
+        self._add("finish", "continue", "wait exited", "output all")
+        self._add("undo-finish", "undo")
+
+    def _add(self, name: str, *verbs: str) -> None:
+        stage = self.stages.setdefault(name, Stage(name))
+        self.steps += [(stage, verb) for verb in verbs]
+
+    def script(self) -> str:
+        """Only a job that does not start ends the script, so that one failure hides no others."""
+        return "".join(f"{'' if verb == 'run' else '-'}{verb}\n" for _, verb in self.steps)
+
+    def judge(self, transcript: str) -> None:
+        """The transcript has both output streams of `stopline --batch --json --verbose`, in their order."""
+        pending = list(self.steps)
+        for text in transcript.splitlines():
+            if not pending:
+                break
+            stage, verb = pending[0]
+            if text.startswith('{"'):
+                reply = json.loads(text)
+                if "line" in reply:
+                    pending.pop(0)
+                self._judge_reply(stage, verb, reply)
+            elif found := RE_EXECUTION.search(text):
+                stage.re_executions.append(found[0])
+            elif text.startswith("departure: "):
+                stage.failures.append(text)
+        if pending:
+            pending[0][0].failures.append(f"`{pending[0][1]}` got no reply")
+        for stage, _ in pending:
+            stage.require(stage.failures, "not reached")
+
+    def _judge_reply(self, stage: Stage, verb: str, reply: dict) -> None:
+        data = reply.get("data", {})
+        states = [state for state in data.get("ranks", []) if "state" in state]
+        stage.marks += [f"rank {state['rank']} {state['difference']}" for state in states if "difference" in state]
+        moves = verb in ("rollback", "undo", "go") and reply["ok"]
+        if moves and not stage.re_executions and not any(state["past"] for state in states):
+            stage.re_executions.append(f"`{verb}` did not use a checkpoint")
+        if not reply["ok"]:
+            self._judge_refusal(stage, verb, reply["error"]["message"])
+        elif verb == "ranks":
+            self._judge_ranks(stage, states)
+        elif verb == "stacks":
+            stage.require(data["tree"], "`stacks` shows no frames")
+        elif verb.startswith("stopline "):
+            self._stopline = places_of(data["places"])
+        elif verb == "go":
+            self._require_places(stage, states, self._stopline)
+        elif verb == "undo" and stage.name == "undo":
+            self._require_places(stage, states, self._remembered)
+        elif verb == "undo":
+            self._judge_return_to_pause(stage, states)
+        elif verb == "wait exited":
+            codes = [state.get("exitCode") for state in states]
+            stage.require(codes == [0] * self.ranks, f"the exit codes are {codes}")
+        elif verb == "output all":
+            self.output = "".join(part["text"] for part in data["output"])
+        self._states = states or self._states
+
+    def _judge_refusal(self, stage: Stage, verb: str, message: str) -> None:
+        # Code without line information has no previous line, but `reverse-finish` needs none.
+        has_lines = any(state["rank"] == 0 and "line" in state.get("location", {}) for state in self._states)
+        if verb in ("reverse-step", "reverse-next") and not has_lines and NO_LINES.search(message):
+            stage.notes.append("no line information")
+        elif verb == "reverse-finish" and "is in its outermost" in message:
+            stage.notes.append("no caller")
+        else:
+            stage.failures.append(f"`{verb}`: {message}")
+
+    def _judge_ranks(self, stage: Stage, states: list[dict]) -> None:
+        if stage.name == "pause":
+            self.ended_before_pause = any(state.get("exitCode") == 0 for state in states)
+            stage.require(all(state["state"] == "stopped" for state in states),
+                          f"the ranks are {[state['state'] for state in states]}")
+            self._present = places_of(states)
+        elif stage.name == "present":
+            stage.require(not any(state["past"] for state in states), "a rank is still in the past")
+            self._require_places(stage, states, self._present)
+        else:
+            self._remembered = places_of(states)
+
+    def _judge_return_to_pause(self, stage: Stage, states: list[dict]) -> None:
+        """A rank that was paused inside a call returns to before it, and takes the ranks along that depend on it."""
+        if all(side != "inside" for _, side, _ in self._present):
+            self._require_places(stage, states, self._present)
+        else:
+            stage.require(all(state["state"] == "stopped" and state["event"] <= event + 1
+                              for state, (_, _, event) in zip(states, self._present, strict=True)),
+                          f"the ranks are at {places_of(states)}, and were paused at {self._present}")
+
+    @staticmethod
+    def _require_places(stage: Stage, states: list[dict], wanted: list[tuple[int, str, int]]) -> None:
+        stage.require(places_of(states) == wanted, f"the ranks are at {places_of(states)} instead of {wanted}")

@@ -1,0 +1,49 @@
+#!/usr/bin/env python3
+"""Whether tour.py tells a complete tour from an incomplete one.
+
+usage: tour_test.py BIN PROGRAM     PROGRAM: that of toured.c, stripped
+"""
+
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+BIN, PROGRAM = sys.argv[1:3]
+
+
+class Tests(unittest.TestCase):
+    def tour(self, *arguments, code):
+        """Returns the text after each stage's name, and the summary as that of `toured:`."""
+        done = subprocess.run([sys.executable, Path(__file__).with_name("tour.py"), "--bin", BIN, "--seconds", "120",
+                               *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=500)
+        self.assertEqual(done.returncode, code, done.stdout)
+        return dict(re.findall(r"^ *(\S+) +(.*)$", done.stdout, re.MULTILINE))
+
+    def test_complete(self):
+        stages = self.tour("--expect", "total 300", "--check", "grep -qx 300 total.txt", "--", PROGRAM, code=0)
+        self.assertEqual(list(stages), ["plain", "record", "check", "pause", "stacks", "rollback", "undo", "stoplines",
+                                        "backwards", "present", "finish", "undo-finish", "quit", "alone-0", "toured:"])
+        self.assertEqual(stages["toured:"], "complete; no re-execution; not marked")
+
+    def test_re_execution(self):
+        stages = self.tour("--expect", "total 300", "--env", "STOPLINE_REWIND=rerun", "--skip", "check", "--skip", "alone",
+                           "--", PROGRAM, code=1)
+        self.assertIn("`rollback` did not use a checkpoint", stages["rollback"])
+        self.assertIn("RE-EXECUTED in rollback", stages["toured:"])
+
+    def test_other_files(self):
+        options = ("--expect", "total 300", "--skip", "check", "--skip", "debug", "--skip", "alone")
+        stages = self.tour(*options, "--", PROGRAM, "pid", code=1)
+        self.assertRegex(stages["record"], "^FAILED files differ from the plain run: total.txt")
+        self.tour(*options, "--varying", "*.txt", "--", PROGRAM, "pid", code=0)
+
+    def test_invalid_job(self):
+        stages = self.tour("--expect", "total 7", "--check", "echo wrong; false", "--", PROGRAM, code=2)
+        self.assertRegex(stages["plain"], "^FAILED the output lacks `total 7`; the result is invalid: wrong")
+        self.assertEqual(stages["toured:"], "fails without Stopline")
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1] + sys.argv[3:])

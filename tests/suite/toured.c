@@ -1,0 +1,27 @@
+/* usage: toured [pid]. Two ranks sum up in 100 steps. With the argument, the file of results differs in each run. */
+#include <mpi.h>
+#include <stdio.h>
+#include <unistd.h>
+
+__attribute__((noinline)) static int step(int rank) {
+    int sum = rank + 1;
+    usleep(4000);
+    MPI_Allreduce(MPI_IN_PLACE, &sum, 1, MPI_INT, MPI_SUM, MPI_COMM_WORLD);
+    return sum;
+}
+
+int main(int argc, char** argv) {
+    int rank, total = 0;
+    MPI_Init(&argc, &argv);
+    MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+    for (int i = 0; i < 100; ++i) {
+        total += step(rank);
+    }
+    if (rank == 0) {
+        FILE* file = fopen("total.txt", "w");
+        fprintf(file, "%d\n", argc > 1 ? getpid() : total);
+        fclose(file);
+        printf("total %d\n", total);
+    }
+    return MPI_Finalize();
+}
