@@ -225,6 +225,7 @@ void Session::loop() {
         if (m_rewind) {
             waits.push_back(m_rewind->wait());
             waits.push_back(m_rewind->waitForSeeker());
+            waits.push_back(m_rewind->waitForVerifier());
         }
         const auto firstOutput = waits.size();
         for (const OutputPipe& output : m_outputs) {

@@ -99,6 +99,7 @@ void PastSession::update(const OutputCopy& liveOutput) {
         ended = trace::PastEnd::Failed;
     }
     const auto text = [](const auto& word) { return std::to_string(word.load()); };
+    const bool isUntouched = replay.verify.untouched.load() != 0 && replay.interactive.load() == 0;
     // It counts as alive until the debugger discards it: its end is not the end of the rank.
     std::string state = encodeFields({{"pid", text(header.pid)},
                                       {"state", text(header.state)},
@@ -114,6 +115,8 @@ void PastSession::update(const OutputCopy& liveOutput) {
                                       {"gdbloss", m_gdbLoss},
                                       {"way", std::to_string(static_cast<int>(m_way))},
                                       {"missing", text(replay.awaited)},
+                                      {"origin", text(replay.verify.origin)},
+                                      {"untouched", isUntouched ? "1" : "0"},
                                       {"ended", std::to_string(static_cast<int>(ended))},
                                       {"why", ended == trace::PastEnd::None ? "" : reasonOf(replay)}});
     if (const auto difference = m_process->difference()) {

@@ -97,7 +97,8 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
     : m_window(window), m_mapping(mapping), m_block(std::move(control)), m_control(**m_block),
       m_use(static_cast<DataUse>(unsignedField(config, "data", 0))), m_files(m_control),
       m_checkpoints(m_control), m_gdb(textField(config, "gdb"), signalMask),
-      m_seeker(m_control, m_block->descriptor(), textField(config, "gdb")),
+      m_seeker(m_control.seeker, m_block->descriptor(), textField(config, "gdb")),
+      m_verifier(m_control, m_block->descriptor()),
       m_localRanks(m_use == DataUse::Alone ? 1 : ranksOnThisHost()),
       m_budget(unsignedField(config, "memory", 0), m_localRanks),
       m_space(logDirectory(config), unsignedField(config, "disk", 0), m_localRanks) {
@@ -143,10 +144,12 @@ std::uint64_t RewindService::checkpointBytes(bool onlyHistory) const {
 }
 
 void RewindService::measure() {
+    std::vector<pid_t> checkpoints = m_checkpoints.pids();
+    std::ranges::copy(m_verifier.checkpoints(), std::back_inserter(checkpoints));
     m_budget.measure({m_mapping.guard().header().pid.load(),
-                      m_checkpoints.pids(),
+                      checkpoints,
                       m_checkpoints.all(),
-                      {m_seeker.pid(), m_gdb.pid()}});
+                      {m_seeker.pid(), m_gdb.pid(), m_verifier.pid()}});
 }
 
 /// The program's own files and memory come before the log.
@@ -188,6 +191,7 @@ void RewindService::enforceBudgets() {
     }
     if (m_control.limit.load() != trace::DataLimit::None) {
         m_checkpoints.clear();
+        m_verifier.limitCheckpoints(0);
     }
     discardLog();
 }
@@ -208,6 +212,7 @@ void RewindService::shareMemory() {
     m_control.processes = m_limits.processes = m_budget.backgroundProcesses();
     m_limits.sparesDestination = m_past || m_seeker.busy() || monotonicNs() < m_destinationUntil;
     m_checkpoints.update(m_limits);
+    left -= m_verifier.limitCheckpoints(left - std::min(left, checkpointBytes(true)));
     m_control.spareBytes = m_budget.hasAmpleProcesses() ? left - std::min(left, checkpointBytes()) : 0;
 }
 
@@ -217,6 +222,8 @@ void RewindService::endReplays(const std::string& reason) {
         m_past->process().fail("lost its past process, because " + reason);
     }
     m_follower.stop();
+    m_verifier.cancel();
+    m_verifier.limitCheckpoints(0);
     for (const pid_t replay : m_budget.replays()) {
         ::kill(replay, SIGKILL);
     }
@@ -280,7 +287,15 @@ std::string RewindService::shortageForPast(std::uint64_t event) {
     for (const pid_t replaced : {m_past ? m_past->process().pid() : 0, m_shadow ? m_shadow->pid() : 0}) {
         bytes -= std::min(bytes, ProcessUse::of(replaced).privateBytes);
     }
-    return m_budget.shortage(bytes, std::exchange(m_movers, 1));
+    return makeRoom(bytes, std::exchange(m_movers, 1));
+}
+
+/// A verification gives way to the user's moves and searches.
+std::string RewindService::makeRoom(std::uint64_t bytes, std::uint64_t ranks) {
+    if (!m_budget.shortage(bytes, ranks).empty() && m_verifier.cancel()) {
+        bytes -= std::min(bytes, m_budget.rankBytes());
+    }
+    return m_budget.shortage(bytes, ranks);
 }
 
 void RewindService::search(std::uint64_t number, std::string_view query, pid_t live) {
@@ -291,6 +306,12 @@ void RewindService::search(std::uint64_t number, std::string_view query, pid_t l
         sendData({DataHeader::Kind::Answer, number}, wire::encode(m_files.answer(asked)));
         return;
     }
+    if (kind == Kind::Verify) {
+        measure();
+        shareMemory();
+        m_verifier.ask({number, m_files.flush(), live}, asked, m_budget, m_control.spareBytes.load());
+        return;
+    }
     m_shadow.reset();
     measure();
     const std::uint64_t probes = kind == Kind::ToLive || kind == Kind::ToPast       ? 0
@@ -298,7 +319,7 @@ void RewindService::search(std::uint64_t number, std::string_view query, pid_t l
                                                                                     : 3;
     const std::uint64_t bytes = probes * m_budget.rankBytes();
     seek::Answer refusal;
-    refusal.error = m_budget.shortage(bytes, 1);
+    refusal.error = makeRoom(bytes, 1);
     if (!refusal.error.empty()) {
         sendData({DataHeader::Kind::Answer, number}, wire::encode(refusal));
         return;
@@ -340,12 +361,13 @@ void RewindService::report() {
 
 void RewindService::update() {
     // Read first, so that the debugger hears of a checkpoint before the answer that names it.
-    const std::vector<std::string> answers = m_seeker.receive();
+    std::vector<std::string> answers = m_seeker.receive();
     if (!answers.empty()) {
         m_destinationUntil = monotonicNs() + kDestinationNs;
     }
     m_files.spill();
     enforceBudgets();
+    std::ranges::move(m_verifier.receive(), std::back_inserter(answers));
     follow();
     m_liveProcessorTime = std::max(m_liveProcessorTime, processorTime(m_mapping.guard().header().pid.load()));
     for (ReplayProcess* replay : {m_past ? &m_past->process() : nullptr, m_shadow.get()}) {
@@ -371,6 +393,7 @@ void RewindService::update() {
 void RewindService::reaped(pid_t pid, int status) {
     m_checkpoints.reaped(pid);
     m_seeker.reaped(pid);
+    m_verifier.reaped(pid);
     m_follower.reaped(pid, status);
     if (m_gdb.reaped(pid) && m_past) {
         m_past->onGdbEnded(status);
@@ -404,6 +427,7 @@ void RewindService::handle(const Frame& frame, pid_t live) {
 void RewindService::obey(const Fields& command, pid_t live) {
     const std::string what = textField(command, "do");
     if (what == "stop" && live > 0) {
+        m_verifier.cancel();
         m_shadow.reset();
         const bool inCall = unsignedField(progress(), "incall", 0) != 0;
         m_checkpoints.markStop(unsignedField(command, "number", 0), live,

@@ -8,6 +8,7 @@
 #include "gdbmi/agent/rewind_budget.h"
 #include "gdbmi/agent/seeker_process.h"
 #include "gdbmi/agent/shadow_follower.h"
+#include "gdbmi/agent/verify_service.h"
 #include "gdbmi/host/agent_mapping.h"
 
 #include <list>
@@ -30,6 +31,7 @@ class RewindService {
     void reaped(pid_t pid, int status);
     [[nodiscard]] pollfd wait() const { return m_gdb.wait(); }
     [[nodiscard]] pollfd waitForSeeker() const { return m_seeker.wait(); }
+    [[nodiscard]] pollfd waitForVerifier() const { return m_verifier.wait(); }
     [[nodiscard]] OutputCopy& output() { return m_output; }
     /// State fields of the live rank.
     [[nodiscard]] Fields progress() const;
@@ -50,6 +52,7 @@ class RewindService {
     void follow();
     [[nodiscard]] std::uint64_t checkpointBytes(bool onlyHistory = false) const;
     [[nodiscard]] std::string shortageForPast(std::uint64_t event);
+    [[nodiscard]] std::string makeRoom(std::uint64_t bytes, std::uint64_t ranks);
     void search(std::uint64_t number, std::string_view query, pid_t live);
     void report();
     void obey(const Fields& command, pid_t live);
@@ -74,6 +77,7 @@ class RewindService {
     CheckpointSet m_checkpoints;
     PastGdb m_gdb;
     SeekerProcess m_seeker;
+    VerifyService m_verifier;
     OutputCopy m_output{m_control};
     std::unique_ptr<PastSession> m_past;
     std::unique_ptr<ReplayProcess> m_shadow;

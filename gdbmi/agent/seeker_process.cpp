@@ -41,7 +41,7 @@ void SeekerProcess::start() {
     m_startError = ::posix_spawn(&m_pid, program.c_str(), &actions, nullptr, arguments, environ);
     STOPLINE_LOG("seeker ", m_pid, " started, error ", m_startError);
     if (m_startError == 0) {
-        m_control.seeker = m_pid;
+        m_published = m_pid;
         m_socket = ends[0];
     } else {
         m_pid = 0;
@@ -102,6 +102,14 @@ void SeekerProcess::reaped(pid_t pid) {
         m_pid = 0;
         ::close(std::exchange(m_socket, -1));
         m_reader = FrameReader();
+    }
+}
+
+void SeekerProcess::abandon() {
+    if (m_pid > 0) {
+        ::kill(m_pid, SIGKILL);
+        m_published = 0;
+        reaped(m_pid);
     }
 }
 

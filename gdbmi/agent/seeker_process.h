@@ -13,8 +13,9 @@ namespace stopline::agent {
 
 class SeekerProcess {
   public:
-    SeekerProcess(trace::DataControl& control, int controlDescriptor, std::string gdb)
-        : m_control(control), m_controlDescriptor(controlDescriptor), m_gdb(std::move(gdb)) {}
+    /// `published` gets its pid, for the checkpoints.
+    SeekerProcess(std::int32_t& published, int controlDescriptor, std::string gdb)
+        : m_published(published), m_controlDescriptor(controlDescriptor), m_gdb(std::move(gdb)) {}
     ~SeekerProcess();
     SeekerProcess(const SeekerProcess&) = delete;
     SeekerProcess& operator=(const SeekerProcess&) = delete;
@@ -25,12 +26,14 @@ class SeekerProcess {
     /// Bodies for Channel::Data. Every query gets an answer, also if the seeker dies.
     [[nodiscard]] std::vector<std::string> receive();
     void reaped(pid_t pid);
+    /// Kills it without waiting. The agent reaps it later.
+    void abandon();
     [[nodiscard]] pollfd wait() const;
 
   private:
     void start();
 
-    trace::DataControl& m_control;
+    std::int32_t& m_published;
     int m_controlDescriptor;
     std::string m_gdb;
     pid_t m_pid = 0;

@@ -289,13 +289,23 @@ void DwarfVariables::indexStatics(Dwarf_Die parent, int depth) {
     });
 }
 
-std::vector<ProgramVariable> DwarfVariables::staticsAt(const trace::BufferPlace& place) {
+void DwarfVariables::index() {
     Dwarf_CU* unit = nullptr;
     Dwarf_Die root;
     while (!m_indexed && dwarf_get_units(m_dwarf, unit, &unit, nullptr, nullptr, &root, nullptr) == 0) {
         indexStatics(root, 0);
     }
     m_indexed = true;
+}
+
+std::optional<std::pair<Dwarf_Die, std::uint64_t>> DwarfVariables::staticAt(std::uint64_t address) {
+    index();
+    const auto found = std::ranges::find_if(m_statics, [address](const Static& one) { return address - one.address < one.bytes; });
+    return found != m_statics.end() ? std::optional(std::pair(found->die, found->address)) : std::nullopt;
+}
+
+std::vector<ProgramVariable> DwarfVariables::staticsAt(const trace::BufferPlace& place) {
+    index();
     std::vector<ProgramVariable> found;
     for (const Static& one : m_statics) {
         const std::uint64_t offset = place.address - one.address;

@@ -4,6 +4,7 @@
 
 #include <elfutils/libdw.h>
 
+#include <optional>
 #include <vector>
 
 namespace stopline::image {
@@ -16,6 +17,8 @@ class DwarfVariables {
 
     /// Several variables can share memory, through optimisation or EQUIVALENCE.
     [[nodiscard]] std::vector<ProgramVariable> staticsAt(const trace::BufferPlace& place);
+    /// The entry and the start of the variable that holds an address.
+    [[nodiscard]] std::optional<std::pair<Dwarf_Die, std::uint64_t>> staticAt(std::uint64_t address);
     [[nodiscard]] static std::vector<ProgramVariable> localsAt(Dwarf_Die function,
                                                                const trace::BufferPlace& place);
     /// The name of a variable that is in this register, by DWARF's numbers. Empty if there is none.
@@ -29,6 +32,7 @@ class DwarfVariables {
         bool inCommonBlock;
     };
 
+    void index();
     void indexStatics(Dwarf_Die parent, int depth);
 
     Dwarf* m_dwarf;

@@ -4,6 +4,7 @@
 #include "gdbmi/image/dwarf_variables.h"
 #include "gdbmi/image/process_maps.h"
 #include "gdbmi/processor/processor.h"
+#include "tracelib/machine/machine.h"
 
 #include <algorithm>
 #include <dwarf.h>
@@ -62,7 +63,8 @@ std::string modulePath(Dwfl_Module* module, void*** user = nullptr, Dwarf_Addr* 
     return withoutDeleted(dwfl_module_info(module, user, begin, nullptr, nullptr, nullptr, nullptr, nullptr));
 }
 
-std::vector<UnwoundFrame> framesOf(Dwfl* process, pid_t thread, std::size_t most) {
+std::vector<UnwoundFrame> framesOf(Dwfl* process, pid_t thread, std::size_t most,
+                                   const std::function<void(Dwfl_Frame*)>& visit = {}) {
     std::vector<UnwoundFrame> stack;
     auto add = [&](Dwfl_Frame* state) {
         UnwoundFrame frame;
@@ -75,6 +77,9 @@ std::vector<UnwoundFrame> framesOf(Dwfl* process, pid_t thread, std::size_t most
         }
         frame.code = frame.pc - (interrupted ? 0 : 1);
         stack.push_back(frame);
+        if (visit) {
+            visit(state);
+        }
         return DWARF_CB_OK;
     };
     dwfl_getthread_frames(
@@ -243,6 +248,35 @@ std::string ProcessImage::variableInRegister(std::uint64_t code, unsigned number
 std::vector<UnwoundFrame> ProcessImage::unwind(const ThreadState& thread, std::size_t most) {
     m_unwound = &thread;
     return framesOf(m_dwfl, 1, most);
+}
+
+std::optional<Dwarf_Die> ProcessImage::functionAt(std::uint64_t code) {
+    DwarfLines* lines = linesOf(code);
+    return lines != nullptr ? lines->functionOf(code) : std::nullopt;
+}
+
+std::vector<FrameState> ProcessImage::frameStates(const ThreadState& thread, std::size_t most) {
+    std::vector<FrameState> states;
+    const auto addRegisters = [&](Dwfl_Frame* frame) {
+        std::vector<std::uint64_t> registers = thread.registers;
+        if (!states.empty()) {
+            std::ranges::fill(registers, 0);
+            dwfl_frame_reg(frame, processor::kSp, &registers[processor::kSp]);
+            // libdw forgets some of those that a function leaves alone.
+            for (const unsigned number : machine::kSavedRegisters) {
+                if (dwfl_frame_reg(frame, number, &registers[number]) != 0) {
+                    registers[number] = states.back().registers[number];
+                }
+            }
+        }
+        states.push_back({{}, std::move(registers)});
+    };
+    m_unwound = &thread;
+    const std::vector<UnwoundFrame> frames = framesOf(m_dwfl, 1, most, addRegisters);
+    for (std::size_t i = 0; i < frames.size(); ++i) {
+        static_cast<UnwoundFrame&>(states[i]) = frames[i];
+    }
+    return states;
 }
 
 std::string ProcessImage::lastError() {

@@ -7,6 +7,8 @@
 #include "gdbmi/image/variables.h"
 #include "tracelib/format/types.h"
 
+#include <elfutils/libdw.h>
+
 #include <functional>
 #include <map>
 #include <memory>
@@ -29,6 +31,11 @@ struct UnwoundFrame {
     std::uint64_t pc = 0;           ///< of an outer frame: the return address
     std::uint64_t code = 0;         ///< inside the current instruction
     std::uint64_t cfa = UINT64_MAX; ///< the caller's stack pointer
+};
+
+/// An outer frame has only the registers that calls preserve. The others are 0.
+struct FrameState : UnwoundFrame {
+    std::vector<std::uint64_t> registers; ///< as in ThreadState
 };
 
 /// Unlike DebugFile it maps the files, so the many seekers of a host share their memory.
@@ -62,8 +69,10 @@ class ProcessImage {
     [[nodiscard]] std::vector<std::uint64_t> inlinedCalls(std::uint64_t code);
     [[nodiscard]] std::optional<ProgramVariable> localAt(trace::BufferPlace place);
     [[nodiscard]] std::string variableInRegister(std::uint64_t code, unsigned number);
+    [[nodiscard]] std::optional<Dwarf_Die> functionAt(std::uint64_t code);
     /// Innermost first. If it is empty, lastError() says why.
     [[nodiscard]] std::vector<UnwoundFrame> unwind(const ThreadState& thread, std::size_t most);
+    [[nodiscard]] std::vector<FrameState> frameStates(const ThreadState& thread, std::size_t most);
     [[nodiscard]] static std::string lastError();
 
   private:

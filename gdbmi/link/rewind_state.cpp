@@ -26,7 +26,9 @@ ReplayStatus ReplayStatus::from(const Fields& fields) {
             static_cast<trace::PastEnd>(unsignedField(fields, "ended", 0)),
             fieldText(fields, "why"),
             unsignedField(fields, "since", 0),
-            fieldText(fields, "differs")};
+            fieldText(fields, "differs"),
+            unsignedField(fields, "origin", 0),
+            unsignedField(fields, "untouched", 0) != 0};
 }
 
 QString ReplayStatus::endText(const QString& rank) const {

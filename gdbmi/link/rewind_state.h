@@ -35,6 +35,8 @@ struct ReplayStatus {
     QString why; ///< completes "rank N ..."
     quint64 differsSince = 0;
     QString difference = {}; ///< why it may differ from the live run since that event; completes "rank N ..."
+    quint64 origin = 0;      ///< see trace::VerifyControl, as the next one
+    bool untouched = false;
 
     static ReplayStatus from(const Fields& fields);
     /// A sentence about the end of a rank that replays a stored log.

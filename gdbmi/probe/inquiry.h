@@ -27,6 +27,7 @@ struct Inquiry {
     std::string gdb = {};                            ///< the program
     bool sawThreads = false;                         ///< in any probe so far
     std::function<void(const Answer&)> publish = {}; ///< sends a partial answer
+    trace::VerifyOrder order = {};                   ///< for the next probes
     // For the progress report.
     std::uint64_t event = 0;
     std::uint64_t passes = 0;

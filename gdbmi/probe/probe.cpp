@@ -26,7 +26,9 @@ Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint)
     replay().ignoresSends = inquiry.control.replay.ignoresSends;
     replay().probe.enabled = 1;
     replay().probe.afterCalls = UINT64_MAX;
-    const auto request = static_cast<std::uint32_t>(m_block->descriptor()) | CheckpointSlot::kFromSeeker;
+    replay().verify.order = inquiry.order;
+    const auto request = static_cast<std::uint32_t>(m_block->descriptor()) |
+                         (inquiry.order.verifier != 0 ? CheckpointSlot::kFromVerifier : CheckpointSlot::kFromSeeker);
     const int pid = agent::requestFork(checkpoint, request) ? header.pid.load() : 0;
     if (pid <= 0) {
         throw SearchError(
@@ -65,7 +67,8 @@ Probe::~Probe() {
 
 void Probe::awaitWhile(const std::function<bool()>& condition) const {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
-    while (condition() && std::chrono::steady_clock::now() < deadline) {
+    // A probe in the background can wait long for a processor.
+    while (condition() && (std::chrono::steady_clock::now() < deadline || m_inquiry.order.background)) {
         std::this_thread::sleep_for(std::chrono::microseconds(200));
     }
 }

@@ -130,9 +130,10 @@ bool Replays::trimSnapshots(std::uint64_t bytes) {
 }
 
 /// Without any snapshot a search would replay from a checkpoint dozens of times, so one may exceed the
-/// budget.
+/// budget. Those of the verifier would outlive it when it is killed.
 bool Replays::canAfford(Probe& probe) const {
-    return agent::ProcessUse::of(probe.tracee().pid()).privateBytes <=
+    return m_inquiry.order.verifier == 0 &&
+           agent::ProcessUse::of(probe.tracee().pid()).privateBytes <=
            std::max(m_inquiry.control.spareBytes.load(), m_inquiry.control.searchBytes.load());
 }
 

@@ -133,6 +133,30 @@ void Tracee::adoptThreads() {
     }
 }
 
+std::vector<int> Tracee::otherThreads() const {
+    std::vector<int> threads;
+    std::ranges::transform(m_threads, std::back_inserter(threads), [](const auto& one) { return one.first; });
+    return threads;
+}
+
+void Tracee::serveOtherThreads() {
+    int status = 0;
+    for (int thread = 0; (thread = ::waitpid(-m_pid, &status, __WALL | WNOHANG)) > 0;) {
+        m_threadStops.emplace_back(thread, status);
+    }
+    for (const auto& [thread, stop] : std::exchange(m_threadStops, {})) {
+        if (thread != m_followed) {
+            onThreadStop(thread, stop);
+        }
+    }
+}
+
+std::optional<Registers> Tracee::stopOther(int thread) {
+    interrupt(thread);
+    Registers own{};
+    return transfer(ptraceIfAlive, PTRACE_GETREGSET, thread, own) ? std::optional(own) : std::nullopt;
+}
+
 void Tracee::signalAllThreads(int signal) {
     for (const auto& ended : std::exchange(m_ended, {})) {
         m_threads[ended.first];

@@ -83,6 +83,13 @@ class Tracee {
     /// Traces the threads that exist by now. Later ones are traced automatically.
     void adoptThreads();
 
+    // These are for the time in which the followed thread is stopped.
+    [[nodiscard]] std::vector<int> otherThreads() const;
+    /// Lets the other threads go on from the stops that they have come to.
+    void serveOtherThreads();
+    /// The thread stays stopped until it is served. Nothing if it has ended.
+    std::optional<Registers> stopOther(int thread);
+
   private:
     void resume(const Resumption& how);
     void setHardware(const std::vector<Trigger>& triggers);

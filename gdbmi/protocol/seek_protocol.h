@@ -118,6 +118,7 @@ struct Query {
         ToLive,       ///< translates the address of `cell` from the past process to the live one
         ToPast,
         ReadLog, ///< the `range` of `stream`; the agent answers, with the first kept position as `address`
+        Verify,  ///< a second seeker answers; see verify_protocol.h
     };
     Kind kind = Kind::Step;
     std::vector<std::string> libraries = {}; ///< the program's own
@@ -230,7 +231,7 @@ struct Answer {
     std::vector<Address> stack; ///< return addresses, innermost first
     Computation computation;
     std::uint64_t nextSegment = 0; ///< where a search for NaNs can go on; 0: it has reached the end
-    std::string data;              ///< of ReadLog, Visits and Evaluate
+    std::string data;              ///< of ReadLog, Visits, Evaluate and Verify
     bool partial = false;          ///< further answers to this query follow
     auto fields() {
         return std::tie(error, doubts, spot, site, address, links, received, window, parts, stack, data,

@@ -147,6 +147,7 @@ void Seeker::perform(const Query& query, Answer& result) {
         findVisits(m_inquiry, m_search, query, result);
         break;
     case Kind::ReadLog: // the agent answers it
+    case Kind::Verify:
         break;
     case Kind::ToLive:
         result.address = translate(query.cell.address, context.past, context.live);

@@ -10,6 +10,7 @@ class Seeker {
     explicit Seeker(Inquiry& inquiry) : m_inquiry(inquiry) {}
 
     Answer answer(const Query& query);
+    [[nodiscard]] const HistorySearch& search() const { return m_search; }
     bool trimSnapshots(std::uint64_t bytes) { return m_replays.trimSnapshots(bytes); }
 
   private:

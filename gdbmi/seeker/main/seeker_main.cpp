@@ -7,6 +7,7 @@
 #include "gdbmi/protocol/rewind_protocol.h"
 #include "gdbmi/protocol/wire.h"
 #include "gdbmi/seeker/seeker.h"
+#include "gdbmi/verify/verifier.h"
 
 #include <csignal>
 #include <cstdio>
@@ -74,6 +75,9 @@ void prepareProcess() {
 }
 
 void reportProgress(const seek::Inquiry& inquiry) {
+    if (inquiry.order.verifier != 0) {
+        return; // the agent kills it to cancel
+    }
     if (inquiry.control.cancelledQuery.load() >= inquiry.context.number) {
         throw std::runtime_error("cancelled");
     }
@@ -122,7 +126,9 @@ void serve(trace::DataControl& control, const char* gdb) {
             }
             setProgressTimer(true);
             sendToAgent({DataHeader::Kind::Answer, inquiry.context.number},
-                        wire::encode(seeker.answer(*query)));
+                        wire::encode(query->kind == seek::Query::Kind::Verify
+                                         ? verify::Verifier(inquiry, seeker.search(), *query).answer()
+                                         : seeker.answer(*query)));
             setProgressTimer(false);
         }
     }

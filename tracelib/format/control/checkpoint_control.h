@@ -5,6 +5,7 @@
 #include "tracelib/format/control/checkpoint_info.h"
 #include "tracelib/format/control/fidelity.h"
 #include "tracelib/format/control/probe_control.h"
+#include "tracelib/format/control/verify_control.h"
 #include "tracelib/format/logs/log_output.h"
 #include "tracelib/format/logs/thread_log.h"
 #include "tracelib/format/mapping.h"
@@ -58,6 +59,7 @@ struct StreamRing {
 
 struct CheckpointSlot {
     static constexpr std::uint32_t kFromSeeker = 1U << 30; ///< in `request`: the descriptor is the seeker's
+    static constexpr std::uint32_t kFromVerifier = 1U << 29;
     enum class State : std::uint32_t { Free, Claimed, Ready };
     std::atomic<State> state; // L claims and fills a slot, A frees it
     std::atomic<std::int32_t> pid;
@@ -101,6 +103,7 @@ struct ReplayControl {
     std::uint64_t shownThread; // seeker: pointer of the worker at whose stop a checkpoint is taken
     OutputCursor output[LiveOutput::kStreams]; // L
     ProbeControl probe;
+    VerifyControl verify;
     CheckpointSlot ownSlot; // for a checkpoint that only the seeker knows
 };
 
@@ -130,6 +133,7 @@ struct DataControl {
     std::atomic<std::uint64_t> holdAtCall;     // A: the live rank holds on entry to this call; 0: none
     std::atomic<std::uint32_t> restored;       // A: futex word, counts regenerated messages
     std::int32_t seeker;                       // A: pid
+    std::int32_t verifier;                     // A: pid
     std::atomic<std::uint64_t> cancelledQuery; // A: the seeker gives up all queries up to this one
 
     std::atomic<std::uint32_t> claimed;      // L
@@ -143,8 +147,10 @@ struct DataControl {
     ReplayControl replay;                    // of a rank that runs alone
     std::atomic<std::uint32_t> unrepeatable; // L: 1: a replay has differed from the live run
     AssignmentTable assignments;
+    DigestControl digest;
     LiveOutput output;
     CheckpointSlot slots[kSlots];
+    CheckpointSlot ends[kEndCheckpoints];
     StreamRing streams[kDataStreams];
     ThreadRing threads[kThreadSlots];
 };

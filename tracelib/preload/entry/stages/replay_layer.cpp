@@ -1,6 +1,7 @@
 #include "tracelib/preload/entry/stages/replay_layer.h"
 
 #include "tracelib/preload/base/library_heap.h"
+#include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/features/faults/library_fault.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/features/inputs/shared_mappings.h"
@@ -53,6 +54,7 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
     if (m_control->alone != 0) {
         startReplay(m_control->replay);
         startWatching();
+        Verification::startAlone(m_control->replay.verify.order);
     } else {
         dataLog.logger.open(*m_control, dataLog.state);
         rank.logMode = LogMode::Log;
@@ -136,6 +138,8 @@ void ReplayLayer::leaveCall() {
     }
     if (rank.replays()) {
         checkAssignments(true);
+        m_replay->verify.untouched.store(0, std::memory_order_relaxed);
+        unsetFill.afterCall();
     }
     if (memoryWatcher != nullptr) [[unlikely]] {
         watchedCallEnds(m_call.words, dataLog.state.event);
@@ -190,6 +194,10 @@ bool ReplayLayer::beginCall() {
         m_gapCheckpoints = 0;
         checkpoint(CheckpointKind::BeforeCall);
     }
+    if (spec.action == Action::Finalize) [[unlikely]] {
+        checkpointEnd(trace::kAtFinalize);
+    }
+    m_verification.beforeCall(*m_control, m_call);
     if (spec.action == Action::CreateKey) [[unlikely]] {
         dataLog.callbacks.add(m_call);
     }
@@ -349,7 +357,17 @@ bool ReplayLayer::checkpointIsDue() {
     return (m_control->alone != 0 || m_replay->follows != 0) && !isProbe() && isDue();
 }
 
-void ReplayLayer::checkpoint(CheckpointKind kind) {
+void ReplayLayer::checkpointEnd(trace::EndCheckpoint which) {
+    if (rank.logMode == LogMode::Log && Verification::hasRoom(*m_control)) {
+        const DataLimit refusal = m_control->refusal.load();
+        checkpoint(CheckpointKind::BeforeCall, &m_control->ends[which]);
+        if (!rank.replays()) {
+            m_control->refusal.store(refusal);
+        }
+    }
+}
+
+void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     if (!ProgramSignals::hasHandler(trace::kCheckpointSignal, onSignal)) {
         m_control->interval = 0; // also when the program has taken the signal over
     }
@@ -399,8 +417,8 @@ void ReplayLayer::checkpoint(CheckpointKind kind) {
     info.time = now();
     const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     trace::CheckpointSlot* own =
-        isProbe() && m_replay->probe.privateCheckpoint != 0 ? &m_replay->ownSlot : nullptr;
-    if (trace::PastControl* past = m_checkpointer.take(*m_control, info, isProbe(), own)) {
+        isProbe() && m_replay->probe.privateCheckpoint != 0 ? &m_replay->ownSlot : end;
+    if (trace::PastControl* past = m_checkpointer.take(*m_control, info, isProbe() || end != nullptr, own)) {
         becomePast(*past, info);
         return;
     }
@@ -439,13 +457,14 @@ void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointIn
     // To show a stop exactly, the other threads must stay where they were until the user goes on.
     const bool staysHere = past.header.threshold.load() <= dataLog.state.event;
     const bool showsStop = staysHere && info.kind == CheckpointKind::AtStop;
+    m_verification.enterPast(past.replay.verify, info, info.kind == CheckpointKind::AtStop && !showsStop);
     if (const char* problem = m_checkpointer.resume(showsStop ? &past.replay.interactive : nullptr)) {
         dataLog.replayer.end(PastEnd::Failed, "%s", problem);
     }
     m_output.start(*m_control, past.replay);
     checkAssignments(info.kind == CheckpointKind::AtStop && !showsStop);
     if (isProbe()) {
-        startProbe(past.replay.probe);
+        startProbe(past.replay);
     }
     holdIfWanted(dataLog.state.event);
 }
@@ -475,6 +494,12 @@ void ReplayLayer::beforeExit() {
     // MPI's own exit handlers must not run in a past process: they would wait for threads that it lacks.
     if (rank.replays() && m_control->alone == 0 && dataLog.replayer.atEndOfLog()) {
         dataLog.replayer.end(PastEnd::Present, "exits");
+    }
+    if (rank.logMode == LogMode::Log && rank.owner && &thread == dataLog.owner && !dataLog.inCall && kernel(SYS_getpid) == rank.pid) {
+        const LibraryScope scope;
+        setInCall(true);
+        checkpointEnd(trace::kAtExit);
+        setInCall(false);
     }
 }
 

@@ -6,6 +6,7 @@
 #include "tracelib/preload/features/checkpoint/checkpointer.h"
 #include "tracelib/preload/features/checkpoint/output_check.h"
 #include "tracelib/preload/features/checkpoint/schedule.h"
+#include "tracelib/preload/features/checkpoint/verification.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
 #include <csignal>
@@ -79,7 +80,9 @@ class ReplayLayer {
     [[nodiscard]] TimeNs now() const;
     [[nodiscard]] bool checkpointIsDue();
     void awaitShadow() const;
-    void checkpoint(trace::CheckpointKind kind);
+    /// `end` is the slot of a checkpoint that only verifies replays.
+    void checkpoint(trace::CheckpointKind kind, trace::CheckpointSlot* end = nullptr);
+    void checkpointEnd(trace::EndCheckpoint which);
     void startReplay(trace::ReplayControl& control);
     void becomePast(trace::PastControl& past, const trace::CheckpointInfo& info);
     static void onSignal(int number, siginfo_t* info, void* context);
@@ -97,6 +100,7 @@ class ReplayLayer {
     CheckpointSchedule m_schedule;
     Assignments m_assignments;
     OutputCheck m_output;
+    Verification m_verification;
 };
 extern ReplayLayer replayLayer;
 

@@ -121,6 +121,7 @@ trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::Check
     } else if (!rank.programThreads.capture(control, info.kind == trace::CheckpointKind::AtStop)) {
         refusal = DataLimit::BusyThread;
     } else {
+        slot->state.store(CheckpointSlot::State::Claimed);
         slot->info = info;
         m_forkedNs = files::isPast() ? m_forkedNs : kernelTime(CLOCK_REALTIME_COARSE);
         noteDescriptorOffsets();
@@ -166,8 +167,10 @@ trace::PastControl* Checkpointer::serve(trace::DataControl& control, CheckpointS
         if (descriptor == 0) {
             continue;
         }
-        const long owner = (descriptor & CheckpointSlot::kFromSeeker) != 0 ? control.seeker : agent;
-        const long file = reopenDescriptor(owner, descriptor & ~CheckpointSlot::kFromSeeker, O_RDWR);
+        const long owner = (descriptor & CheckpointSlot::kFromSeeker) != 0     ? control.seeker
+                           : (descriptor & CheckpointSlot::kFromVerifier) != 0 ? control.verifier
+                                                                               : agent;
+        const long file = reopenDescriptor(owner, descriptor % CheckpointSlot::kFromVerifier, O_RDWR);
         auto* past = static_cast<trace::PastControl*>(
             file < 0 ? nullptr : mapAside(file, sizeof(trace::PastControl), PROT_READ | PROT_WRITE));
         kernel(SYS_close, file);

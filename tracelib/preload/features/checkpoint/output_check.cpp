@@ -46,8 +46,8 @@ void OutputCheck::beforeCheckpoint(trace::DataControl& data) {
 
 void OutputCheck::start(const trace::DataControl& data, trace::ReplayControl& replay) {
     m_live = &data.output;
-    m_cursors = replay.output;
-    for (std::size_t i = 0; i < LiveOutput::kStreams; ++i) {
+    m_cursors = replay.verify.order.verifier == 0 ? replay.output : nullptr; // it would change the buffering
+    for (std::size_t i = 0; m_cursors != nullptr && i < LiveOutput::kStreams; ++i) {
         if (m_connected[i] && m_copies[i] == nullptr) {
             const long copy = reopenDescriptor(data.agent, m_live->streams[i].descriptor, O_RDONLY);
             m_copies[i] = static_cast<const char*>(

@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/inputs/input_call.h"
 
+#include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
 #include "tracelib/preload/logs/data/data_log.h"
@@ -65,6 +66,9 @@ InputCall::InputCall(const char* function)
 
 InputCall::~InputCall() {
     setInInput(!m_outermost);
+    if (m_outermost && !thread.inLibrary) {
+        unsetFill.afterCall();
+    }
 }
 
 InputCall& InputCall::of(std::int64_t argument) {

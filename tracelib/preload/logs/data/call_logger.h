@@ -36,6 +36,7 @@ class CallLogger {
     void endCallback(std::size_t depth) { swapCall(m_interrupted[depth]); }
 
     [[nodiscard]] WindowLogger& windows() { return m_windows; }
+    [[nodiscard]] const PendingTransfers& pending() const { return m_pending; }
 
     /// Ends the log. Any thread may call this.
     void end(trace::DataLimit limit);

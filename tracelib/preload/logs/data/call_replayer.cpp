@@ -104,7 +104,7 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
     }
     if (how == PastEnd::Failed && m_control->nearAssignment.load() != 0) {
         how = PastEnd::Gap; // the assignment has led the live process elsewhere
-    } else if (how == PastEnd::Failed) {
+    } else if (how == PastEnd::Failed && m_control->verify.order.verifier == 0) {
         m_data->unrepeatable.store(1);
     }
     m_control->ended.store(how, std::memory_order_release);
@@ -131,7 +131,7 @@ void CallReplayer::noteDifference(const char* format, ...) {
     if (m_differs.exchange(true)) {
         return;
     }
-    if (m_control->nearAssignment.load() == 0) {
+    if (m_control->nearAssignment.load() == 0 && m_control->verify.order.verifier == 0) {
         m_data->unrepeatable.store(1);
     }
     m_difference.event = m_state->event;

@@ -69,14 +69,21 @@ void makeStdoutLineBuffered() {
     }
 }
 
-void startProbe(trace::ProbeControl& control) {
-    makeStdoutLineBuffered(); // each line is to reach the kernel from the statement that prints it
+void startProbe(trace::ReplayControl& replay) {
+    trace::ProbeControl& control = replay.probe;
+    const long verifier = replay.verify.order.verifier;
+    if (verifier == 0) {
+        makeStdoutLineBuffered(); // each line is to reach the kernel from the statement that prints it
+    }
     control.copyFunctions[0] = reinterpret_cast<std::uint64_t>(&std::memcpy);
     control.copyFunctions[1] = reinterpret_cast<std::uint64_t>(&std::memmove);
     kernel(SYS_setpgid, 0, 0); // the seeker waits for the threads of one probe by their group
     control.waiting.store(1);
     while (control.attached.load() == 0) {
         futexWait(control.attached, 0, 1'000'000'000);
+        if (verifier != 0 && kernel(SYS_kill, verifier, 0) == -ESRCH) {
+            kernel(SYS_exit_group, 0); // it has been cancelled
+        }
     }
     trapProbe(control, trace::ProbeTrap::Ready);
 }

@@ -1,4 +1,4 @@
-// The library's part in a probe. See tracelib/format/control/probe_control.h.
+// The library's part in a probe. See tracelib/format/control/checkpoint_control.h.
 #pragma once
 
 #include "tracelib/format/control/probe_control.h"
@@ -9,7 +9,7 @@ namespace stopline::preload {
 /// Stops for the seeker. It can return in a fork, which has another control block.
 void trapProbe(trace::ProbeControl& control, trace::ProbeTrap why);
 /// Waits until the seeker traces this process.
-void startProbe(trace::ProbeControl& control);
+void startProbe(trace::ReplayControl& replay);
 /// `mpiIsReady`: MPI was initialised in the checkpoint, so it can describe its predefined datatypes.
 trace::CallFacts describeForProbe(const LoggedCall& call, LogState& state, bool mpiIsReady);
 /// Takes no lock, because a checkpoint may have been made inside stdio.

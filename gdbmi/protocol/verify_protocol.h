@@ -1,0 +1,61 @@
+// The request and the answer of seek::Query::Kind::Verify, which travel in Query::text and Answer::data. A
+// query without a request only ends the one before it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace stopline::verify {
+
+/// So many ranks are verified at the same time.
+inline constexpr std::uint64_t kMostRanksAtOnce = 4;
+
+/// Asks for the verdict on the interval with a segment. Query::mark is the stop of the live rank.
+struct Request {
+    std::uint64_t segment = 0;
+    bool awaited = false;                      ///< the user waits, so it runs at normal priority
+    std::string noPresent = {};                ///< why the live rank is no truth; completes "rank N ..."
+    std::vector<std::uint64_t> registers = {}; ///< of its stopped thread, in DWARF's order
+    auto fields() { return std::tie(segment, awaited, noPresent, registers); }
+};
+
+/// A variable or an array that has other contents in the replay than in the live run.
+struct Variable {
+    std::string name;          ///< of its first differing element: "grid->u[17]"
+    std::string root = {};     ///< the variable with which the name begins
+    std::string function = {}; ///< that has `root` in its frame
+    std::string live = {};     ///< the element's values; empty if they are unknown
+    std::string replayed = {};
+    std::uint64_t begin = 0; ///< the replay's addresses of the array or heap block, as the next one
+    std::uint64_t end = 0;
+    auto fields() { return std::tie(name, root, function, live, replayed, begin, end); }
+};
+
+struct Verdict {
+    enum class State : std::uint8_t {
+        Exact, ///< nothing has been replayed, so the rank is a copy of the live one
+        Verified,
+        Pending,
+        Impossible,
+        Differs,
+    };
+    State state = State::Pending; ///< of several intervals, the greatest
+    std::string reason = {};      ///< completes "rank N ..."; of Impossible, and of Differs without variables
+    std::uint64_t firstSegment = 0;
+    std::uint64_t lastSegment = UINT64_MAX;
+    std::uint64_t firstEvent = 0;
+    std::uint64_t lastEvent = 0;
+    bool toPresent = false; ///< the truth was the stopped live rank
+    bool transient = false; ///< a later attempt may come to another result
+    std::uint64_t comparedBytes = 0;
+    std::vector<Variable> variables = {};
+    bool moreVariables = false;
+    auto fields() {
+        return std::tie(state, reason, firstSegment, lastSegment, firstEvent, lastEvent, toPresent, transient,
+                        comparedBytes, variables, moreVariables);
+    }
+};
+
+} // namespace stopline::verify

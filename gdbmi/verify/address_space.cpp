@@ -1,0 +1,188 @@
+#include "gdbmi/verify/address_space.h"
+
+#include "tracelib/machine/machine.h"
+
+#include <algorithm>
+#include <cstring>
+#include <fstream>
+#include <sstream>
+
+namespace stopline::verify {
+
+namespace {
+
+constexpr std::uint64_t kPage = machine::kPageBytes;
+// A chunk of malloc has two words before its block. The second one has its size and these flags.
+constexpr std::uint64_t kChunkHeader = 16;
+constexpr std::uint64_t kPreviousInUse = 1;
+constexpr std::uint64_t kMappedChunk = 2;
+constexpr std::uint64_t kChunkFlags = 7;
+constexpr std::uint64_t kArenaHeapBytes = std::uint64_t{64} << 20; ///< also their alignment
+
+Address startOfBreak(int pid) {
+    constexpr int kField = 47;
+    std::string text;
+    std::getline(std::ifstream("/proc/" + std::to_string(pid) + "/stat"), text, '\0');
+    std::istringstream fields(text.substr(text.rfind(')') + 1));
+    std::string field;
+    for (int number = 3; number <= kField; ++number) {
+        fields >> field;
+    }
+    return std::strtoull(field.c_str(), nullptr, 10);
+}
+
+/// MPI's heap and mappings, and those of the preloaded library.
+bool isLibraryRange(Address address) {
+    return address >= machine::kReplayHeapBegin && address < machine::kLiveHeapBegin + machine::kHeapBytes;
+}
+
+const Range* rangeAt(const std::vector<Range>& ranges, Address address) {
+    const auto found = std::ranges::upper_bound(ranges, address, {}, &Range::end);
+    return found != ranges.end() && found->holds(address) ? &*found : nullptr;
+}
+
+} // namespace
+
+AddressSpace::AddressSpace(int pid)
+    : m_memory(pid), m_mappings(image::mapsOf(pid)), m_break(startOfBreak(pid)) {
+    m_cacheKey = findCacheKey();
+}
+
+std::string AddressSpace::read(Address address, std::uint64_t size) {
+    constexpr std::size_t kMostPages = 4096;
+    if (address % kPage + size > kPage) {
+        return m_memory.read(address, size);
+    }
+    if (m_pages.size() > kMostPages) {
+        m_pages.clear();
+    }
+    const auto [page, isNew] = m_pages.try_emplace(address / kPage);
+    if (isNew) {
+        page->second = m_memory.read(address / kPage * kPage, kPage);
+    }
+    return page->second.empty() ? std::string() : page->second.substr(address % kPage, size);
+}
+
+std::uint64_t AddressSpace::word(Address address) {
+    std::uint64_t value = 0;
+    read(address, sizeof value).copy(reinterpret_cast<char*>(&value), sizeof value);
+    return value;
+}
+
+const image::Mapping* AddressSpace::mappingAt(Address address) const {
+    const auto found = std::ranges::upper_bound(m_mappings, address, {}, &image::Mapping::end);
+    return found != m_mappings.end() && found->begin <= address ? &*found : nullptr;
+}
+
+bool AddressSpace::looksLikePointer(std::uint64_t value) const {
+    constexpr std::uint64_t kNear = std::uint64_t{1} << 32;
+    if (value < 2 * kNear || value >> machine::kAddressBits != 0) {
+        return false;
+    }
+    const auto found = std::ranges::upper_bound(m_mappings, value - kNear, {}, &image::Mapping::end);
+    return found != m_mappings.end() && found->begin <= value + kNear;
+}
+
+/// The first block of the heap is the main thread's cache, which has counts and then the heads of its lists.
+std::uint64_t AddressSpace::findCacheKey() {
+    constexpr std::uint64_t kHeadBytes = 64 * sizeof(Address);
+    const Address chunk = (m_break + 15) / 16 * 16;
+    const std::uint64_t size = word(chunk + 8) & ~kChunkFlags;
+    if (size != kChunkHeader + 64 + kHeadBytes && size != kChunkHeader + 128 + kHeadBytes) {
+        return 0;
+    }
+    for (Address head = chunk + size - kHeadBytes; head < chunk + size; head += sizeof head) {
+        if (word(head) != 0) {
+            return word(word(head) + 8);
+        }
+    }
+    return 0;
+}
+
+void AddressSpace::walkChunks(Range chunks, Blocks& found) {
+    for (Address chunk = (chunks.begin + 15) / 16 * 16;;) {
+        const std::uint64_t size = word(chunk + 8) & ~kChunkFlags;
+        if (size < 2 * kChunkHeader || size % 16 != 0 || !chunks.holds(chunk + size + 8) ||
+            chunk + size < chunk) {
+            return; // the last one is the free rest
+        }
+        const bool cached = m_cacheKey != 0 && word(chunk + kChunkHeader + 8) == m_cacheKey;
+        if ((word(chunk + size + 8) & kPreviousInUse) != 0 && !cached) {
+            found.used.push_back({chunk + kChunkHeader, chunk + size + 8});
+        }
+        chunk += size;
+    }
+}
+
+/// A heap of a thread's arena starts with the arena's address, the heap before it, and its size. The arena
+/// itself follows in the first one.
+std::optional<Range> AddressSpace::arenaChunks(Address heap, Address end) {
+    constexpr std::uint64_t kArenaBytes = 2200;
+    const Address arena = heap % kArenaHeapBytes == 0 ? word(heap) : 0;
+    const std::uint64_t header = arena % kArenaHeapBytes;
+    if (header != 32 && header != 48) {
+        return std::nullopt;
+    }
+    const std::uint64_t size = word(heap + 16);
+    return size % kPage == 0 && size != 0 && size <= end - heap
+               ? std::optional(Range{heap + header + (arena == heap + header ? kArenaBytes : 0), heap + size})
+               : std::nullopt;
+}
+
+/// Such a stack follows its guard page. libc keeps it when the thread has ended.
+bool AddressSpace::isThreadStack(const image::Mapping& mapping) const {
+    constexpr std::uint64_t kLargestGuard = 64 << 10;
+    const image::Mapping* before = mappingAt(mapping.begin - 1);
+    return before != nullptr && before->path.empty() && !before->writable &&
+           before->end - before->begin <= kLargestGuard;
+}
+
+AddressSpace::Blocks AddressSpace::scan(const image::Mapping& mapping) {
+    Blocks found;
+    if (mapping.path == "[heap]") {
+        walkChunks({std::max(mapping.begin, m_break), mapping.end}, found);
+        return found;
+    }
+    for (Address page = mapping.begin; page < mapping.end;) {
+        const auto reserved = std::ranges::find_if(m_reserved, [page](Range one) { return one.holds(page); });
+        const std::uint64_t header = mapping.isFile() ? 0 : m_memory.word(page + 8);
+        if (reserved != m_reserved.end()) {
+            page = (reserved->end + kPage - 1) / kPage * kPage;
+        } else if (header % kPage == kMappedChunk && header > kPage &&
+                   header - kMappedChunk <= mapping.end - page && m_memory.word(page) == 0) {
+            found.used.push_back({page + kChunkHeader, page + header - kMappedChunk});
+            page += header - kMappedChunk;
+        } else if (const auto chunks = arenaChunks(page, mapping.end)) {
+            walkChunks(*chunks, found);
+            page = std::min(mapping.end, page + kArenaHeapBytes);
+        } else {
+            if (found.other.empty() || found.other.back().end != page) {
+                found.other.push_back({page, page});
+            }
+            found.other.back().end = page += kPage;
+        }
+    }
+    if (isThreadStack(mapping) && !found.other.empty()) {
+        found.other.erase(found.other.begin());
+    }
+    return found;
+}
+
+std::optional<Range> AddressSpace::blockAt(Address address) {
+    const image::Mapping* mapping = isLibraryRange(address) ? nullptr : mappingAt(address);
+    if (mapping == nullptr || !mapping->writable || mapping->shared || mapping->path == "[stack]" ||
+        mapping->path.starts_with("/dev/")) {
+        return std::nullopt;
+    }
+    auto blocks = m_blocks.find(mapping->begin);
+    if (blocks == m_blocks.end()) {
+        blocks = m_blocks.emplace(mapping->begin, scan(*mapping)).first;
+    }
+    if (const Range* block = rangeAt(blocks->second.used, address)) {
+        return *block;
+    }
+    const Range* other = address % kPage == 0 ? rangeAt(blocks->second.other, address) : nullptr;
+    return other != nullptr ? std::optional(Range{address, other->end}) : std::nullopt;
+}
+
+} // namespace stopline::verify

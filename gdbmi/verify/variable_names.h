@@ -1,0 +1,52 @@
+#pragma once
+
+#include "gdbmi/image/dwarf_variables.h"
+#include "gdbmi/protocol/verify_protocol.h"
+#include "gdbmi/verify/memory_differences.h"
+#include "gdbmi/verify/typed_path.h"
+
+namespace stopline::verify {
+
+/// With as many digits as tell it from its neighbours.
+[[nodiscard]] std::string numberText(std::string_view bytes, expression::NumberType type);
+
+/// Names differing bytes by the way on which the walk has come to them.
+class VariableNames {
+  public:
+    static constexpr std::size_t kMostVariables = 64;
+
+    VariableNames(ProcessView& live, image::ProcessImage& image) : m_live(live), m_image(image) {}
+
+    /// One for each array or member, and one more than kMostVariables at most. Padding and locks are left
+    /// out.
+    [[nodiscard]] std::vector<Variable> of(const MemoryDifferences& differences,
+                                           const std::function<void()>& tick);
+
+  private:
+    struct Named {
+        TypedPath path;
+        Variable variable;
+    };
+    /// The debug information of one file.
+    struct Index {
+        Dwfl_Module* module = nullptr;
+        Dwarf* dwarf = nullptr;
+        Address bias = 0;
+        std::optional<image::DwarfVariables> statics;
+        std::map<std::string, Dwarf_Die, std::less<>> classes;
+        bool hasClasses = false;
+    };
+    [[nodiscard]] Named name(const MemoryDifferences& differences, std::size_t object, Address target,
+                             std::uint8_t bits);
+    [[nodiscard]] Named nameInRoot(const Root& root, Address target, Surroundings& around);
+    [[nodiscard]] PathFinder finderFor(const Surroundings& around);
+    Index& indexOf(const std::string& path);
+    [[nodiscard]] std::optional<Dwarf_Die> findClass(const std::string& name);
+    [[nodiscard]] std::string classAt(Address object);
+
+    ProcessView& m_live;
+    image::ProcessImage& m_image;
+    std::map<std::string, Index> m_indexes;
+};
+
+} // namespace stopline::verify

@@ -1,0 +1,254 @@
+#include "gdbmi/verify/verifier.h"
+
+#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/probe/python_memory.h"
+#include "gdbmi/protocol/wire.h"
+#include "gdbmi/seeker/stop_resolver.h"
+#include "gdbmi/verify/python_objects.h"
+#include "gdbmi/verify/thread_rest.h"
+#include "gdbmi/verify/variable_names.h"
+
+#include <algorithm>
+#include <unistd.h>
+
+namespace stopline::verify {
+
+namespace {
+
+using seek::Mark;
+using seek::SearchError;
+using trace::CheckpointKind;
+using State = Verdict::State;
+
+/// The replay has taken another way than the live rank.
+struct Divergence : SearchError {
+    using SearchError::SearchError;
+};
+
+/// Those that lie between two segments, oldest first.
+std::vector<seek::Root> liveCheckpoints(trace::DataControl& control) {
+    // The last ones may still be starting.
+    const auto isStarting = [](const trace::CheckpointSlot& one) {
+        return one.state.load() == trace::CheckpointSlot::State::Claimed;
+    };
+    for (int waited = 0; waited < 5000 && std::ranges::any_of(control.ends, isStarting); ++waited) {
+        ::usleep(1000);
+    }
+    std::vector<seek::Root> all;
+    for (const std::span<trace::CheckpointSlot> slots :
+         {std::span<trace::CheckpointSlot>(control.slots), {control.ends}}) {
+        for (trace::CheckpointSlot& slot : slots) {
+            const trace::CheckpointInfo& info = slot.info;
+            if (slot.state.load() == trace::CheckpointSlot::State::Ready &&
+                info.kind != CheckpointKind::AtStop && info.replayed == 0) {
+                all.push_back(
+                    {&slot, info, info.position.calls + (info.kind == CheckpointKind::BeforeCall ? 1 : 0)});
+            }
+        }
+    }
+    std::ranges::stable_sort(
+        all, {}, [](const seek::Root& one) { return std::pair(one.firstSegment, one.info.position.calls); });
+    return all;
+}
+
+/// The roots of a comparison, and what only Python's objects can tell.
+struct Sides {
+    Sides(ProcessView& live, ProcessView& replayed, image::ProcessImage& image,
+          const std::function<void()>& tick)
+        : roots(findRoots(live, replayed, image)) {
+        if (seek::runsPython(live.space.memory())) {
+            python.emplace(live, replayed, tick);
+            roots.insert(roots.begin(), python->arrays().begin(), python->arrays().end());
+        }
+    }
+    std::vector<Root> roots;
+    std::optional<PythonComparison> python;
+};
+
+} // namespace
+
+Verifier::Verifier(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query)
+    : m_inquiry(inquiry), m_search(search), m_present(query.mark), m_libraries(query.libraries),
+      m_request(wire::decode<Request>(query.text).value_or(Request())) {}
+
+seek::Answer Verifier::answer() {
+    seek::Answer result;
+    try {
+        result.data = wire::encode(run());
+    } catch (const std::exception& error) {
+        result.error = std::string("could not be compared: ") + error.what();
+    }
+    return result;
+}
+
+Mark Verifier::findPresent() {
+    m_search.replays().refresh();
+    const int newest = m_search.replays().roots().back().slot->pid.load();
+    m_search.image().map(newest);
+    if (seek::runsPython(seek::ProcessMemory(m_inquiry.context.live))) {
+        m_search.image().readLines(newest, m_libraries, m_inquiry.tick);
+    }
+    return resolveStop(m_inquiry, m_search, m_present);
+}
+
+Verdict Verifier::run() {
+    constexpr std::ptrdiff_t kMostTruths = 4;
+    const std::vector<seek::Root> all = liveCheckpoints(m_inquiry.control);
+    const auto next = std::ranges::upper_bound(all, m_request.segment, {}, &seek::Root::firstSegment);
+    Verdict verdict{State::Impossible};
+    if (next == all.begin()) {
+        verdict.reason = "no longer has the checkpoint at which its replay began";
+        verdict.lastSegment = all.empty() ? UINT64_MAX : next->firstSegment - 1;
+        return verdict;
+    }
+    const seek::Root& start = *std::prev(next);
+    for (auto truth = next;; ++truth) {
+        const bool isLive = truth == all.end();
+        const bool isExit = !isLive && truth->slot == &m_inquiry.control.ends[trace::kAtExit];
+        verdict = {State::Impossible,
+                   {},
+                   start.firstSegment,
+                   isLive   ? m_present.calls
+                   : isExit ? UINT64_MAX
+                            : truth->firstSegment - 1,
+                   start.info.event,
+                   isLive ? 0 : truth->info.event,
+                   isLive};
+        try {
+            if (judge(start, isLive ? nullptr : &*truth, verdict) || isLive || isExit ||
+                truth - next + 1 == kMostTruths) {
+                return verdict;
+            }
+        } catch (const Divergence& error) {
+            verdict.state = State::Differs;
+            verdict.reason = error.what();
+            return verdict;
+        } catch (const SearchError& error) {
+            verdict.reason = error.what();
+            return verdict;
+        }
+    }
+}
+
+std::unique_ptr<seek::Probe> Verifier::fork(const seek::Root& checkpoint) {
+    auto probe = std::make_unique<seek::Probe>(m_inquiry, *checkpoint.slot);
+    if (checkpoint.slot->info.time != checkpoint.info.time) {
+        throw std::runtime_error("a checkpoint was replaced meanwhile");
+    }
+    return probe;
+}
+
+RestingProbe Verifier::replay(const seek::Root& start, const Mark& end) {
+    std::unique_ptr<seek::Probe> probe = fork(start);
+    trace::ReplayControl& control = probe->replay();
+    try {
+        control.probe.afterCalls = start.firstSegment;
+        if (probe->run({}).kind != seek::Trap::Kind::Library ||
+            control.probe.trap != trace::ProbeTrap::AfterCall) {
+            probe->fail();
+        }
+        seek::Walk(*probe, seek::Position::on({start.firstSegment}), end).next();
+        if (control.ended.load() > trace::PastEnd::Present) {
+            probe->fail();
+        }
+    } catch (const SearchError& error) {
+        const std::string_view why = error.what();
+        if (why.starts_with("diverged") || why.starts_with("takes another path")) {
+            throw Divergence(error.what());
+        }
+        throw;
+    }
+    return bringToRest(std::move(probe), m_inquiry);
+}
+
+bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& verdict) {
+    if (truth == nullptr && !m_request.noPresent.empty()) {
+        throw SearchError(m_request.noPresent);
+    }
+    if (start.info.assignments !=
+        (truth != nullptr ? truth->info.assignments : m_inquiry.control.assignments.count.load())) {
+        throw SearchError("got an assignment of yours in that interval, which a replay lacks");
+    }
+    trace::VerifyOrder& order = m_inquiry.order = {::getpid(), !m_request.awaited};
+    const Mark end = truth == nullptr ? findPresent()
+                     : truth->info.kind == CheckpointKind::BeforeCall
+                         ? Mark::endOf(truth->info.position.calls)
+                         : Mark{truth->firstSegment};
+    RestingProbe replayed = replay(start, end);
+    const trace::ReplayControl& control = replayed.probe->replay();
+    const std::string sign =
+        control.differs.load() == 0
+            ? std::string()
+            : std::string(control.difference.cause,
+                          ::strnlen(control.difference.cause, sizeof control.difference.cause));
+    verdict.lastEvent = truth != nullptr ? verdict.lastEvent : replayed.probe->event();
+
+    // A fork of the checkpoint has its threads, which come to the same rest as those of the replay.
+    const RestingProbe live =
+        truth != nullptr
+            ? bringToRest(fork(*truth), m_inquiry)
+            : RestingProbe{nullptr,
+                           std::make_unique<ProcessView>(m_inquiry.context.live,
+                                                         std::vector<RegisterSet>{withProgramCounter(
+                                                             m_inquiry.context.live, m_request.registers)})};
+    ProcessView& view = *live.view;
+    if (view.space.mappings().empty() || view.threads.front().size() <= processor::kGeneralCount) {
+        throw std::runtime_error("the live process cannot be read");
+    }
+    image::ProcessImage image;
+    image.map(view.pid);
+    const bool rests = replayed.rests && live.rests &&
+                       (truth != nullptr || !replayed.probe->tracee().hasThreads() ||
+                        (otherThreadsRest(view, m_inquiry.control) &&
+                         !isInParallelRegion(view, view.threads.front(), image)));
+
+    Sides sides(view, *replayed.view, image, m_inquiry.tick);
+    UnstableMemory unstable(view, control.verify.tables, start.firstSegment);
+    if (truth == nullptr && control.probe.trap == trace::ProbeTrap::BeforeCall) {
+        unstable.addOutputs(control.probe.call, *replayed.view, sides.roots);
+    }
+    MemoryDifferences differences(view, *replayed.view, std::move(sides.roots), unstable, m_inquiry.tick);
+    replayed = {};
+    STOPLINE_LOG("segments ", verdict.firstSegment, " to ", verdict.lastSegment, ": ",
+                 differences.comparedBytes(), " bytes in ", differences.objects().size(),
+                 " objects, of which ", differences.entries().size(), " differ");
+
+    // A program that relies on new heap blocks being zero survives only the second attempt.
+    for (const bool heap : {true, false}) {
+        if (differences.entries().empty() || (heap && !view.files.hasGlibcMalloc())) {
+            continue;
+        }
+        order.fill = differences.rarestByte();
+        order.fillsHeap = heap;
+        try {
+            const RestingProbe filled = replay(start, end);
+            differences.excuseUnset(*filled.view, Sides(view, *filled.view, image, m_inquiry.tick).roots,
+                                    order.fill);
+            break;
+        } catch (const SearchError& error) {
+            STOPLINE_LOG("with unset memory filled, the replay ", error.what());
+        }
+    }
+    verdict.comparedBytes = differences.comparedBytes() + (sides.python ? sides.python->comparedBytes() : 0);
+    verdict.variables = sides.python ? sides.python->variables() : std::vector<Variable>();
+    std::ranges::move(VariableNames(view, image).of(differences, m_inquiry.tick),
+                      std::back_inserter(verdict.variables));
+    verdict.moreVariables = verdict.variables.size() > VariableNames::kMostVariables;
+    verdict.variables.resize(std::min(verdict.variables.size(), VariableNames::kMostVariables));
+
+    if (!verdict.variables.empty() && !rests) {
+        verdict.reason = "has other threads that were still computing at the end of the interval";
+        verdict.variables.clear();
+        verdict.moreVariables = false;
+        return false;
+    }
+    verdict.reason = !verdict.variables.empty() ? std::string()
+                     : !sign.empty() ? "ends the interval with equal variables, but on the way it " + sign
+                                     : view.files.blindSpot();
+    verdict.state = !verdict.variables.empty() ? State::Differs
+                    : verdict.reason.empty()   ? State::Verified
+                                               : State::Impossible;
+    return true;
+}
+
+} // namespace stopline::verify

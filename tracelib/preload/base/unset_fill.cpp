@@ -1,0 +1,28 @@
+#include "tracelib/preload/base/unset_fill.h"
+
+#include "tracelib/machine/stack_fill.h"
+
+#include <cstring>
+
+// NOLINTNEXTLINE(bugprone-reserved-identifier): the linker defines them
+extern "C" __attribute__((visibility("hidden"))) const char __ehdr_start[], __etext[];
+
+namespace stopline::preload {
+
+constinit UnsetFill unsetFill{};
+
+void UnsetFill::divertReturn(std::size_t bytes) const {
+    machine::fillStackAfterReturn(__ehdr_start, __etext, bytes, m_value);
+}
+
+void* UnsetFill::block(void* memory, std::size_t from) const {
+    constexpr std::size_t kMapped = 2; // such a block is new memory, which filling would only commit
+    const std::size_t header = memory != nullptr ? static_cast<const std::size_t*>(memory)[-1] : kMapped;
+    if (const std::size_t usable = (header & ~std::size_t{7}) - sizeof header;
+        (header & kMapped) == 0 && usable > from) {
+        std::memset(static_cast<char*>(memory) + from, m_value, usable - from);
+    }
+    return memory;
+}
+
+} // namespace stopline::preload

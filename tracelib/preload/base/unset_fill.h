@@ -1,0 +1,37 @@
+// MPI leaves other bytes on the dead stack than a replay does, and they end up in unset variables and padding.
+// A second replay of the verifier fills such memory with one value, which tells it from a real difference.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace stopline::preload {
+
+class UnsetFill {
+  public:
+    static constexpr std::size_t kCallStackBytes = std::size_t{64} << 10;
+
+    /// A value of 0 fills nothing. `heap` needs glibc's malloc.
+    void start(std::uint8_t value, bool heap) {
+        m_value = value;
+        m_heap = heap && value != 0;
+    }
+    /// Fills the dead stack when this thread next returns from the library.
+    void afterCall(std::size_t bytes = kCallStackBytes) const {
+        if (m_value != 0) [[unlikely]] {
+            divertReturn(bytes);
+        }
+    }
+    [[nodiscard]] bool fillsHeap() const { return m_heap; }
+    /// Fills a block of malloc from an offset on, and returns it.
+    void* block(void* memory, std::size_t from = 0) const;
+
+  private:
+    void divertReturn(std::size_t bytes) const;
+
+    std::uint8_t m_value = 0;
+    bool m_heap = false;
+};
+extern UnsetFill unsetFill;
+
+} // namespace stopline::preload

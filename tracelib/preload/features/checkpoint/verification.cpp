@@ -1,0 +1,60 @@
+#include "tracelib/preload/features/checkpoint/verification.h"
+
+#include "tracelib/preload/base/unset_fill.h"
+#include "tracelib/preload/features/checkpoint/checkpointer.h"
+#include "tracelib/preload/logs/data/data_log.h"
+
+#include <csignal>
+#include <sched.h>
+
+namespace stopline::preload {
+
+bool Verification::hasRoom(const trace::DataControl& control) {
+    return control.interval != 0 && Checkpointer::privateBytes() <= control.spareBytes.load();
+}
+
+void Verification::startAlone(const trace::VerifyOrder& order) {
+    unsetFill.start(order.fill, order.fillsHeap);
+}
+
+trace::TransferTables Verification::tables() const {
+    trace::TransferTables found{};
+    found.attached = std::uint64_t(toWord(&m_attached));
+    return found;
+}
+
+void Verification::beforeRareCall(trace::DataControl& control, const LoggedCall& call) {
+    constexpr std::size_t kStartUpStackBytes = std::size_t{512} << 10;
+    const Action action = call.spec->action;
+    if (action == Action::AttachBuffer) {
+        m_attached = {std::uint64_t(call.words[0]), std::uint64_t(call.words[1]), UINT64_MAX};
+    } else if (action == Action::DetachBuffer) {
+        m_attached.lastCall = dataLog.state.position.calls;
+    } else if (action == Action::Init) {
+        unsetFill.afterCall(kStartUpStackBytes);
+    } else if (control.digest.wanted != 0) {
+        control.digest.tables = tables();
+        control.digest.waits.store(1);
+        while (control.digest.waits.load() != 0 && kernel(SYS_kill, control.agent, SIGCHLD) == 0) {
+            futexWait(control.digest.waits, 1, 1'000'000'000);
+        }
+    }
+}
+
+void Verification::enterPast(trace::VerifyControl& control, const trace::CheckpointInfo& info, bool runs) {
+    if (info.replayed == 0) {
+        m_origin = info.position.calls + (info.kind == trace::CheckpointKind::BeforeCall ? 1 : 0);
+    }
+    control.origin = m_origin;
+    control.untouched = info.replayed == 0 && !runs ? 1 : 0;
+    if (control.order.verifier == 0) {
+        return;
+    }
+    control.tables = tables();
+    unsetFill.start(control.order.fill, control.order.fillsHeap);
+    if (const sched_param none{}; control.order.background) {
+        kernel(SYS_sched_setscheduler, 0, SCHED_IDLE, &none);
+    }
+}
+
+} // namespace stopline::preload

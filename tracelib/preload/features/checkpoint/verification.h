@@ -1,0 +1,33 @@
+// The library's part in verifying replays. See resources/docs/internals/verification.md.
+#pragma once
+
+#include "tracelib/format/control/checkpoint_control.h"
+#include "tracelib/preload/rank/mpi/call.h"
+
+namespace stopline::preload {
+
+class Verification {
+  public:
+    /// The budget allows a checkpoint at the end of the live run.
+    [[nodiscard]] static bool hasRoom(const trace::DataControl& control);
+    static void startAlone(const trace::VerifyOrder& order);
+
+    void beforeCall(trace::DataControl& control, const LoggedCall& call) {
+        if (const Action action = call.spec->action; action == Action::Init || action == Action::Finalize ||
+                                                     action == Action::AttachBuffer ||
+                                                     action == Action::DetachBuffer) [[unlikely]] {
+            beforeRareCall(control, call);
+        }
+    }
+    /// In a new past process, before its threads start. `runs`: it returns to the program at once.
+    void enterPast(trace::VerifyControl& control, const trace::CheckpointInfo& info, bool runs);
+
+  private:
+    void beforeRareCall(trace::DataControl& control, const LoggedCall& call);
+    [[nodiscard]] trace::TransferTables tables() const;
+
+    trace::AttachedBuffer m_attached;
+    std::uint64_t m_origin = 0;
+};
+
+} // namespace stopline::preload
