@@ -135,7 +135,7 @@ CommandLine parseRecord(const QStringList& arguments) {
     const QCommandLineOption fixedAddresses(
         QStringLiteral("fixed-addresses"),
         QStringLiteral("Disable address randomisation, as a replay does. Use this if the program's behaviour depends on "
-                       "addresses."));
+                       "addresses. --data=all implies it."));
     parser.addOption(output);
     parser.addOptions({untilFail, hang, jitter, order, fixedAddresses, dataOption()});
     parser.addOptions(launch.all());
@@ -157,7 +157,8 @@ CommandLine parseRecord(const QStringList& arguments) {
     if (const QString wrong = readDataOption(parser, result); !wrong.isEmpty()) {
         return only(RunMode::Invalid, wrong);
     }
-    result.fixedAddresses = parser.isSet(fixedAddresses);
+    // A rank that runs alone must get the pointers that it has sent, hashed or sorted in the recorded run.
+    result.fixedAddresses = parser.isSet(fixedAddresses) || result.recordData;
     if (parser.isSet(untilFail)) {
         bool ok = false;
         result.untilFail = parser.value(untilFail).toInt(&ok);

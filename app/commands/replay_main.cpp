@@ -2,7 +2,6 @@
 
 #include "app/batch/exit_codes.h"
 #include "app/commands/record_main.h"
-#include "replay/files/journal_archive.h"
 #include "replay/files/store_setup.h"
 #include "replay/job/alone_run.h"
 #include "replay/job/recording_job.h"
@@ -49,7 +48,7 @@ int replayOneRank(const CommandLine& line) {
     }
     announceForeign(line.openFile, file, rank->launch());
     const auto lease = privateFiles(line.openFile, file, rank->launch().workingDirectory);
-    replay::AloneRun run(rank, layerSettings(lease.get()));
+    replay::AloneRun run(rank, replay::replayLayerSettings(lease.get()));
     QObject::connect(&run, &replay::AloneRun::said, &say);
     QObject::connect(&run, &replay::AloneRun::finished, &QCoreApplication::exit);
     error = run.start(QByteArray::fromStdString(file.input));
@@ -102,21 +101,12 @@ int addDataLog(CommandLine line) {
 
 std::unique_ptr<files::StoreLease> privateFiles(const QString& path, const replay::RecordingFile& file,
                                                 const QString& directory) {
-    replay::CreatedStore store = replay::createFileStore(directory);
+    replay::CreatedStore store =
+        replay::createReplayStore(directory, path, QByteArray::fromStdString(file.fileJournal));
     if (!store.problem.isEmpty()) {
         say(store.problem);
     }
-    if (store.lease && !file.fileJournal.empty()) {
-        replay::unpackJournal(QByteArray::fromStdString(file.fileJournal), path, store.lease->ofRun(0));
-    }
-    if (store.lease && !store.lease->beginRun(1)) {
-        say(u"The replay cannot write files: %1. Free some disk space."_s.arg(qt_error_string()));
-    }
     return std::move(store.lease);
-}
-
-QByteArray layerSettings(const files::StoreLease* lease) {
-    return lease != nullptr ? QByteArray(lease->ofRun(1).settings().encode().c_str()) : QByteArray();
 }
 
 RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, const OrderOfRank& order,
@@ -128,7 +118,7 @@ RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, cons
     }
     line.launch.inputFile = replay::descriptorPath(input);
     auto lease = privateFiles(loaded.path, loaded.file, line.launch.workingDirectory);
-    const auto configure = [&, layer = layerSettings(lease.get())](RankId rank, agent::RankConfig& config) {
+    const auto configure = [&, layer = replay::replayLayerSettings(lease.get())](RankId rank, agent::RankConfig& config) {
         config.files = layer;
         if (rank.value() < loaded.file.rankCount()) {
             config.order = QByteArrayView(order(rank)).toByteArray();

@@ -7,11 +7,9 @@
 
 namespace stopline::app {
 
-/// A replay reads the files as the recorded job found them, and writes to a layer that is thrown away.
+/// Calls replay::createReplayStore(), and prints its problem.
 [[nodiscard]] std::unique_ptr<files::StoreLease>
 privateFiles(const QString& path, const replay::RecordingFile& file, const QString& directory);
-/// The value of STOPLINE_FILES for that layer.
-[[nodiscard]] QByteArray layerSettings(const files::StoreLease* lease);
 
 /// Needs a QCoreApplication. Returns the exit code.
 int runReplay(const CommandLine& line);

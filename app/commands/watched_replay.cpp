@@ -2,6 +2,7 @@
 
 #include "app/commands/record_main.h"
 #include "app/commands/replay_main.h"
+#include "replay/files/store_setup.h"
 #include "replay/job/alone_run.h"
 
 #include <QDir>
@@ -63,7 +64,7 @@ void WatchedReplay::run(const QString& path, const RecordingFile& file, RankId r
         return;
     }
     const auto lease = privateFiles(path, file, stored->launch().workingDirectory);
-    AloneRun replay(stored, layerSettings(lease.get()));
+    AloneRun replay(stored, replayLayerSettings(lease.get()));
     // An OpenMP thread that spins would fault all the time.
     replay.setHidden({{QString::fromLatin1(trace::kWatchVariable), descriptorPath(m_file)},
                       {u"OMP_WAIT_POLICY"_s, u"passive"_s},

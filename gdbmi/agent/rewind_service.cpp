@@ -353,6 +353,11 @@ void RewindService::report() {
                   {"disk", std::to_string(m_space.share())},
                   {"ended", text(m_control.replay.ended)},
                   {"why", reasonOf(m_control.replay)}};
+    if (m_control.replay.differs.load() != 0) {
+        const trace::Difference& difference = m_control.replay.difference;
+        fields["since"] = std::to_string(difference.event);
+        fields["differs"].assign(difference.cause, ::strnlen(difference.cause, sizeof difference.cause));
+    }
     if (fields != m_lastReport) {
         m_window.send(Channel::Rewind, fields);
         m_lastReport = std::move(fields);

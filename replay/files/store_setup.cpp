@@ -1,6 +1,7 @@
 #include "replay/files/store_setup.h"
 
 #include "gdbmi/native/native_text.h"
+#include "replay/files/journal_archive.h"
 
 #include <QDateTime>
 #include <QDir>
@@ -63,6 +64,22 @@ CreatedStore createFileStore(const QString& workingDirectory, bool publishes, co
                "writable directory.")
                .arg(places.join(QStringLiteral(", ")));
     return {nullptr, problems.join(u' ')};
+}
+
+CreatedStore createReplayStore(const QString& workingDirectory, const QString& path, const QByteArray& journal) {
+    CreatedStore store = createFileStore(workingDirectory);
+    if (store.lease && !journal.isEmpty()) {
+        unpackJournal(journal, path, store.lease->ofRun(0));
+    }
+    if (store.lease && !store.lease->beginRun(1)) {
+        store.problem =
+            QStringLiteral("The replay cannot write files: %1. Free some disk space.").arg(qt_error_string());
+    }
+    return store;
+}
+
+QByteArray replayLayerSettings(const files::StoreLease* lease) {
+    return lease != nullptr ? QByteArray(lease->ofRun(1).settings().encode().c_str()) : QByteArray();
 }
 
 qint64 fileTimeNow() {

@@ -47,6 +47,11 @@ void AloneRun::kill() {
     m_agent.kill(); // the rank dies with its agent
 }
 
+void AloneRun::killAndWait() {
+    kill();
+    m_agent.waitForFinished();
+}
+
 void AloneRun::onAgent(agent::AgentLink* link) {
     link->setParent(this);
     connect(link, &agent::AgentLink::fault, this,
@@ -72,6 +77,11 @@ void AloneRun::onEnded(agent::AgentLink* link) {
     const int status = link->status().waitStatus;
     const int rank = m_rank->rank().value();
     m_exitCode = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+    m_replayedCalls = link->status().replay.calls;
+    // The reason of a failure includes an earlier difference.
+    if (!m_hidden && !replay.difference.isEmpty() && replay.ended != trace::PastEnd::Failed) {
+        emit said(StoredRank::differenceText(m_rank->rank(), replay));
+    }
     if (replay.ended != trace::PastEnd::None) {
         emit said(replay.endText(QString::number(rank)));
         if (replay.ended != trace::PastEnd::Present || !m_rank->warning().isEmpty()) {
@@ -81,7 +91,7 @@ void AloneRun::onEnded(agent::AgentLink* link) {
         RecordedRank ended;
         ended.waitStatus = status;
         emit said(tr("Rank %1 was %2.").arg(rank).arg(endText(ended)));
-    } else if (link->status().replay.calls < m_rank->calls() && link->status().pid > 0) {
+    } else if (m_replayedCalls < m_rank->calls() && link->status().pid > 0) {
         emit said(tr("Rank %1 exited before the end of its recording.").arg(rank));
         m_exitCode = std::max(*m_exitCode, 1);
     }

@@ -16,6 +16,9 @@ class AloneRun : public QObject {
     void setHidden(QVector<std::pair<QString, QString>> environment) { m_hidden = std::move(environment); }
     /// Ends the rank. finished() follows.
     void kill();
+    void killAndWait();
+    /// After finished(): the number of logged calls that the rank has completed.
+    [[nodiscard]] quint64 replayedCalls() const { return m_replayedCalls; }
     /// Returns an error message, or an empty string.
     [[nodiscard]] QString start(const QByteArray& input);
 
@@ -33,6 +36,7 @@ class AloneRun : public QObject {
     std::optional<QVector<std::pair<QString, QString>>> m_hidden;
     Installation m_installation = Installation::find();
     std::optional<int> m_exitCode;
+    quint64 m_replayedCalls = 0;
     agent::AgentServer m_server;
     QProcess m_agent;
 };

@@ -21,16 +21,21 @@ Result<agent::LauncherCommand> parseByName(const LaunchSpec& spec) {
                : agent::parseCommand(spec.command, agent::kindFromName(spec.command.first()));
 }
 
+QVector<std::pair<QString, QString>> variablesOfOptions(agent::LauncherCommand command) {
+    for (agent::AppContext& context : command.contexts) {
+        context.program.clear();
+    }
+    QVector<std::pair<QString, QString>> variables;
+    for (const QString& variable : agent::takeVariables(command)) {
+        variables.append({variable.section(u'=', 0, 0), variable.section(u'=', 1)});
+    }
+    return variables;
+}
+
 /// Of the old options, only the numbers of ranks and the environment variables have a meaning for all
 /// launchers.
 void changeLauncher(agent::LauncherCommand& command, const QString& launcher, LaunchSpec& spec) {
-    agent::LauncherCommand options = command;
-    for (agent::AppContext& context : options.contexts) {
-        context.program.clear();
-    }
-    for (const QString& variable : agent::takeVariables(options)) {
-        spec.environment.append({variable.section(u'=', 0, 0), variable.section(u'=', 1)});
-    }
+    spec.environment += variablesOfOptions(command);
     command.launcher = launcher;
     command.kind = agent::kindFromName(launcher);
     for (agent::AppContext& context : command.contexts) {
@@ -47,6 +52,13 @@ QStringList recordedCommand(const RecordingFile& file) {
         words << fromNative(word);
     }
     return words;
+}
+
+QVector<std::pair<QString, QString>> recordedVariables(const RecordingFile& file) {
+    LaunchSpec spec;
+    spec.command = recordedCommand(file);
+    const auto parsed = parseByName(spec);
+    return parsed ? variablesOfOptions(parsed.value()) : QVector<std::pair<QString, QString>>();
 }
 
 LaunchSpec recordedLaunch(const RecordingFile& file, const LauncherChoice& choice) {

@@ -14,6 +14,8 @@ struct LauncherChoice {
 };
 
 [[nodiscard]] QStringList recordedCommand(const RecordingFile& file);
+/// The environment variables that the options of the recording's launcher set.
+[[nodiscard]] QVector<std::pair<QString, QString>> recordedVariables(const RecordingFile& file);
 /// The recording's command, with an explicit number of ranks. Nothing is run to find it.
 [[nodiscard]] LaunchSpec recordedLaunch(const RecordingFile& file, const LauncherChoice& choice);
 /// The launcher writes past the file store, so a replay must not tell it to write files.

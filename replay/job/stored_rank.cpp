@@ -1,7 +1,11 @@
 #include "replay/job/stored_rank.h"
 
+#include "gdbmi/launcher/launcher.h"
 #include "gdbmi/native/native_text.h"
+#include "replay/job/replay_launch.h"
+#include "replay/job/second_replay.h"
 #include "replay/recording/file_bytes.h"
+#include "tracelib/format/control/second_replay.h"
 
 #include <QCoreApplication>
 #include <QDir>
@@ -9,6 +13,52 @@
 namespace stopline::replay {
 
 using namespace Qt::StringLiterals;
+
+namespace {
+
+/// Programs and wrapper scripts read their place from these. Under a tool or an interpreter, the agent also
+/// tells the MPI by them.
+QVector<std::pair<QString, QString>> launcherVariables(const RecordingFile& file, const RecordedRank& rank) {
+    const auto uses = [&rank](std::string_view name) {
+        return std::ranges::any_of(rank.modules,
+                                   [name](const CodeModule& one) { return one.path.ends_with(name); });
+    };
+    int localRank = 0;
+    int localSize = 0;
+    for (const RecordedRank& other : file.ranks) {
+        if (other.job == rank.job && other.host == rank.host) {
+            localRank += other.rank < rank.rank ? 1 : 0;
+            ++localSize;
+        }
+    }
+    QVector<std::pair<QString, QString>> variables;
+    const auto set = [&variables](const QString& name, int value) {
+        variables.append({name, QString::number(value)});
+    };
+    const bool mpich = uses("/libstopline-mpi-mpich.so");
+    if (mpich) {
+        set(u"PMI_RANK"_s, rank.rank);
+        set(u"PMI_SIZE"_s, rank.jobSize);
+    } else if (uses("/libstopline-mpi-openmpi5.so")) {
+        set(u"OMPI_VERSION"_s, 5);
+    }
+    if (agent::kindFromName(recordedCommand(file).value(0)) == agent::LauncherKind::Srun) {
+        set(u"SLURM_PROCID"_s, rank.rank);
+        set(u"SLURM_NTASKS"_s, rank.jobSize);
+        set(u"SLURM_LOCALID"_s, localRank);
+    } else if (mpich) {
+        set(u"MPI_LOCALRANKID"_s, localRank);
+        set(u"MPI_LOCALNRANKS"_s, localSize);
+    } else {
+        set(u"OMPI_COMM_WORLD_RANK"_s, rank.rank);
+        set(u"OMPI_COMM_WORLD_SIZE"_s, rank.jobSize);
+        set(u"OMPI_COMM_WORLD_LOCAL_RANK"_s, localRank);
+        set(u"OMPI_COMM_WORLD_LOCAL_SIZE"_s, localSize);
+    }
+    return variables;
+}
+
+} // namespace
 
 QString descriptorPath(const QTemporaryFile& file) {
     return u"/proc/%1/fd/%2"_s.arg(QCoreApplication::applicationPid()).arg(file.handle());
@@ -51,7 +101,26 @@ std::shared_ptr<const StoredRank> StoredRank::unpack(const QString& path, const 
     }
     error = error.isEmpty() ? stored->prepareLaunch(file, rank) : error;
     error = error.isEmpty() ? stored->unpackStreams(path, log) : error;
-    return error.isEmpty() ? stored : nullptr;
+    if (!error.isEmpty()) {
+        return nullptr;
+    }
+    if (!options.ignoreSends) {
+        stored->offerSecondReplay(path, file);
+    }
+    stored->m_launch.command = options.wrapper + stored->m_launch.command;
+    return stored;
+}
+
+void StoredRank::offerSecondReplay(const QString& path, const RecordingFile& file) {
+    const auto second = std::make_shared<StoredRank>(*this);
+    second->m_isSecond = true;
+    m_second = std::make_shared<SecondReplay>(second, path, file);
+}
+
+QString StoredRank::differenceText(RankId rank, const agent::ReplayStatus& status) {
+    return u"Rank %1 may differ from the recorded run since event %2: it %3."_s.arg(rank.value())
+        .arg(status.differsSince)
+        .arg(status.difference);
 }
 
 QString StoredRank::prepareLaunch(const RecordingFile& file, const RecordedRank& rank) {
@@ -64,22 +133,14 @@ QString StoredRank::prepareLaunch(const RecordingFile& file, const RecordedRank&
     if (!m_options.program.isEmpty()) {
         m_launch.command.first() = m_options.program;
     }
-    m_launch.command = m_options.wrapper + m_launch.command;
     const QString directory = fromNative(rank.directory);
     m_launch.workingDirectory = QDir(directory).exists() ? directory : QDir::currentPath();
     m_launch.alsoNoted = file.noted;
-    m_launch.environment = {{u"PMIX_RANK"_s, QString::number(m_options.rank)},
-                            {u"STOPLINE_SIZE"_s, QString::number(rank.jobSize)}};
+    m_launch.environment = recordedVariables(file) + launcherVariables(file, rank);
+    m_launch.environment.append({u"PMIX_RANK"_s, QString::number(m_options.rank)});
+    m_launch.environment.append({u"STOPLINE_SIZE"_s, QString::number(rank.jobSize)});
     if (!rank.threads.empty()) {
         m_launch.environment.append({u"OMP_NUM_THREADS"_s, QString::fromStdString(rank.threads)});
-    }
-    // Under a tool or an interpreter, the agent tells the MPI by the launcher's variables.
-    for (const CodeModule& module : rank.modules) {
-        if (module.path.ends_with("/libstopline-mpi-mpich.so")) {
-            m_launch.environment.append({u"PMI_RANK"_s, QString::number(m_options.rank)});
-        } else if (module.path.ends_with("/libstopline-mpi-openmpi5.so")) {
-            m_launch.environment.append({u"OMPI_VERSION"_s, u"5"_s});
-        }
     }
     if (m_options.rank != 0) {
         m_launch.inputFile = u"/dev/null"_s; // launchers give the input to rank 0
@@ -93,7 +154,7 @@ QString StoredRank::unpackStreams(const QString& path, const StoredDataLog& log)
         return u"%1: %2."_s.arg(path, QString::fromStdString(error));
     }
     for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
-        QTemporaryFile& out = m_streams.at(stream);
+        QTemporaryFile& out = m_streams->at(stream);
         bool written = out.open();
         for (const BlockPiece& piece : log.pieces.at(stream)) {
             std::string raw;
@@ -115,19 +176,23 @@ QString StoredRank::unpackStreams(const QString& path, const StoredDataLog& log)
 LaunchSpec StoredRank::launch() const {
     LaunchSpec spec = m_launch;
     spec.alone = shared_from_this();
+    if (m_second) {
+        spec.environment.append({QString::fromLatin1(trace::kSecondReplayVariable), m_second->address()});
+    }
     return spec;
 }
 
 void StoredRank::configure(agent::RankConfig& config) const {
     config.gate = config.record ? trace::Gate::None : trace::Gate::Constructor;
     config.order.clear();
+    config.randomizeAddresses = m_isSecond;
     config.values = m_values; // for an interpreter's start-up, before the data log begins
     config.alsoNoted = m_launch.alsoNoted;
     config.data.use = agent::DataUse::Alone;
     config.data.calls = m_calls;
     config.data.ignoreSends = m_options.ignoreSends;
     for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
-        config.data.streams[stream] = descriptorPath(m_streams.at(stream));
+        config.data.streams[stream] = descriptorPath(m_streams->at(stream));
     }
 }
 

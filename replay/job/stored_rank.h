@@ -10,12 +10,17 @@
 
 namespace stopline::replay {
 
+class SecondReplay;
+
 /// One rank of a recording with its data log unpacked, ready to run without launcher and peers.
 class StoredRank : public std::enable_shared_from_this<StoredRank> {
   public:
     /// Returns null and sets `error` if the recording has no usable log of the rank.
     static std::shared_ptr<const StoredRank> unpack(const QString& path, const RecordingFile& file,
                                                     const AloneOptions& options, QString& error);
+
+    /// A sentence about a rank that has gone on after a difference.
+    [[nodiscard]] static QString differenceText(RankId rank, const agent::ReplayStatus& status);
 
     [[nodiscard]] RankId rank() const { return RankId(m_options.rank); }
     [[nodiscard]] quint64 calls() const { return m_calls; }
@@ -27,10 +32,15 @@ class StoredRank : public std::enable_shared_from_this<StoredRank> {
   private:
     [[nodiscard]] QString unpackStreams(const QString& path, const StoredDataLog& log);
     [[nodiscard]] QString prepareLaunch(const RecordingFile& file, const RecordedRank& rank);
+    void offerSecondReplay(const QString& path, const RecordingFile& file);
+
+    using Streams = std::array<QTemporaryFile, trace::kDataStreams>;
 
     AloneOptions m_options;
     LaunchSpec m_launch;
-    std::array<QTemporaryFile, trace::kDataStreams> m_streams;
+    std::shared_ptr<Streams> m_streams = std::make_shared<Streams>();
+    std::shared_ptr<SecondReplay> m_second;
+    bool m_isSecond = false;
     quint64 m_calls = 0;
     QByteArray m_values;
     QString m_warning;

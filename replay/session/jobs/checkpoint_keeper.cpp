@@ -2,6 +2,7 @@
 
 #include "gdbmi/host/host_limits.h"
 #include "replay/describe/words.h"
+#include "replay/job/stored_rank.h"
 #include "replay/rewind/rewind_control.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/core/core.h"
@@ -99,6 +100,9 @@ void CheckpointKeeper::watch(RankProcess* live) {
                           tr("The shadow has stopped taking checkpoints: rank %1 %2.")
                               .arg(rankText(live->rank()), state.shadowFailure),
                           tr("Going back to a later place may need a re-execution."));
+        }
+        if (!state.alone.difference.isEmpty() && m_notices.firstTime(state.alone.difference)) {
+            m_notices.say(Severity::Warning, StoredRank::differenceText(live->rank(), state.alone));
         }
         if (state.alone.ended != trace::PastEnd::None && m_notices.firstTime(state.alone.why)) {
             m_notices.say(Severity::Warning, state.alone.endText(rankText(live->rank())));
