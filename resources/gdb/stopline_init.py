@@ -7,6 +7,7 @@ import gdb  # type: ignore
 
 sys.path.append(os.path.dirname(os.path.abspath(__file__)))
 __import__("stl_printers")
+__import__("stopline_detours")
 
 
 class StoplineCall(gdb.Command):  # type: ignore

@@ -40,11 +40,11 @@ class Tests(OutsideCase):
         self.assertNotIn("may differ", output)
 
     def reads_table(self, kind: str, *options: str) -> None:
-        """Event 33 begins the second barrier of step 7."""
+        """Event 37 begins the second barrier of step 8."""
         self.build("shared.c", *options)
         for interval in (FROM_START, FROM_MIDDLE):
-            output = self.script(f"{self.to_end()}; {go_before(33)}; expect print step rank 0 = 7; "
-                                 "expect print seen rank 0 = 700; ranks", *NO_RERUN, *interval, *job("./program", kind))
+            output = self.script(f"{self.to_end()}; {go_before(37)}; expect print step rank 0 = 8; "
+                                 "expect print seen rank 0 = 800; ranks", *NO_RERUN, *interval, *job("./program", kind))
             self.assertNotIn("[0] may differ", output)
             self.assertNotRegex(output, r"Rank 0 may differ")
 
@@ -66,7 +66,7 @@ class Tests(OutsideCase):
 
     def test_shared_memory_that_is_not_kept(self) -> None:
         self.build("shared.c")
-        output = self.script(f"{self.to_end()}; point 0 33 before; -go alone; expect print step rank 0 = 13",
+        output = self.script(f"{self.to_end()}; point 0 37 before; -go alone; expect print step rank 0 = 13",
                              *NO_RERUN, *FROM_MIDDLE, *job("./program", "sysv"))
         self.assertIn("rank 0 uses shared memory that a checkpoint does not keep", output)
 

@@ -3,7 +3,7 @@ find_package(MPI REQUIRED COMPONENTS C)
 find_program(STOPLINE_MPIFORT NAMES mpifort.openmpi mpifort REQUIRED)
 find_program(STOPLINE_MPIRUN NAMES mpirun.openmpi mpirun REQUIRED)
 
-stopline_unit_tests(tracelib_tests FOLDERS format reader ALONE format/log_output_test.cpp format/ring_test.cpp
+stopline_unit_tests(tracelib_tests FOLDERS format machine/${CMAKE_SYSTEM_PROCESSOR} reader ALONE format/log_output_test.cpp format/ring_test.cpp
     SOURCES preload/requests_test.cpp preload/write_board_test.cpp preload/input_finder_test.cpp
         ${PROJECT_SOURCE_DIR}/tracelib/preload/logs/data/input_finder.cpp
         ${PROJECT_SOURCE_DIR}/tracelib/preload/rank/mpi/requests.cpp LIBRARIES stopline_trace_reader)

@@ -3,11 +3,20 @@
 #include <mpi.h>
 #include <stdio.h>
 #include <string.h>
-#include <x86intrin.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
 
 volatile double x = 0.3;
 volatile long ghost_sum;
 volatile int step;
+
+/* The data log does not have a clock that is read without libc's functions. */
+static unsigned long long cycles(void) {
+    struct timespec time;
+    syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &time);
+    return (unsigned long long)time.tv_sec * 1000000000 + (unsigned long long)time.tv_nsec;
+}
 
 /* The rounding depends on the order of the threads. */
 static void sum_by_threads(void) {
@@ -23,7 +32,7 @@ static void sum_by_threads(void) {
 /* Cycle counts set the size of the next message. */
 static void balance_by_cycles(void) {
     static double cells[64];
-    long load = (long)__rdtsc(), worst = 0;
+    long load = (long)cycles(), worst = 0;
     MPI_Allreduce(&load, &worst, 1, MPI_LONG, MPI_MAX, MPI_COMM_WORLD);
     MPI_Bcast(cells, (int)(1 + worst % 61), MPI_DOUBLE, 0, MPI_COMM_WORLD);
     x = (double)(worst % 1000003);
@@ -31,7 +40,7 @@ static void balance_by_cycles(void) {
 
 /* The root decides by cycle counts how many calls all ranks make. */
 static void decide_by_cycles(void) {
-    long rounds = (long)(__rdtsc() / 64 % 3);
+    long rounds = (long)(cycles() / 64 % 3);
     MPI_Bcast(&rounds, 1, MPI_LONG, 0, MPI_COMM_WORLD);
     for (long i = 0; i < rounds; i++) {
         MPI_Barrier(MPI_COMM_WORLD);
@@ -41,7 +50,7 @@ static void decide_by_cycles(void) {
 
 /* A replay makes other calls. */
 static void tag_by_cycles(void) {
-    MPI_Send(NULL, 0, MPI_INT, MPI_PROC_NULL, (int)(__rdtsc() % 30011), MPI_COMM_WORLD);
+    MPI_Send(NULL, 0, MPI_INT, MPI_PROC_NULL, (int)(cycles() % 30011), MPI_COMM_WORLD);
 }
 
 /* The ghost cells hold what MPI has left on the stack. */
@@ -87,7 +96,7 @@ int main(int argc, char** argv) {
         ghost_sum = sum_with_unset_ghosts();
         printf("sum = %ld\n", ghost_sum);
     } else if (strcmp(kind, "stdout") == 0 || strcmp(kind, "stderr") == 0) {
-        fprintf(strcmp(kind, "stdout") == 0 ? stdout : stderr, "cycle %llu\n", __rdtsc()); /* CYCLE */
+        fprintf(strcmp(kind, "stdout") == 0 ? stdout : stderr, "cycle %llu\n", cycles()); /* CYCLE */
     }
     MPI_Barrier(MPI_COMM_WORLD); /* PRINTED */
     MPI_Finalize();              /* LATE */

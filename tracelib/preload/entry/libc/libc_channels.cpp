@@ -217,7 +217,7 @@ STOPLINE_EXPORT int shm_open(const char* name, int flags, mode_t mode) {
     const bool isMark = fd >= 0 && std::string_view(name).starts_with("/__KMP_REGISTERED_LIB_");
     if (isMark && !input.replayed()) {
         listSegment(name + 1);
-    } else if (!isMark && fd >= 0 && input.replayed()) {
+    } else if (!isMark && fd >= 0 && input.replayed() && !InputCall::isCurrentLog()) {
         dataLog.replayer.noteDifference("opens the shared memory %s, whose changes are not logged", name);
     }
     return fd;

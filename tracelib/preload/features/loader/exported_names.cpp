@@ -24,6 +24,9 @@ void finalizeModule(void* module) {
 
 auto resolveFinalize() {
     exportedNames.update();
+    if (exportedNames.afterLoad != nullptr) {
+        exportedNames.afterLoad();
+    }
     return &finalizeModule;
 }
 

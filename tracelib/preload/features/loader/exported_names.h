@@ -17,6 +17,9 @@ class ExportedNames {
     /// modules are bound.
     void update();
 
+    /// Called after each update(), when the new modules have not run yet.
+    void (*afterLoad)() = nullptr;
+
     [[nodiscard]] const DynamicModule& library() const { return m_library; }
     [[nodiscard]] bool isInLibc(Word address) const { return m_libc.segmentAt(address) != nullptr; }
     [[nodiscard]] static bool isExported(const Symbol* symbol) {

@@ -1,0 +1,45 @@
+// Logs the main thread's readings of the cycle counter, with which libraries choose algorithms and balance
+// their load. No function is called for them, so the instructions in the program's modules get detours.
+#pragma once
+
+#include "tracelib/machine/cycle_detour.h"
+#include "tracelib/preload/base/dynamic_module.h"
+#include "tracelib/preload/base/pool.h"
+
+namespace stopline::preload {
+
+class CycleCounter {
+  public:
+    /// Call it in the main thread, once inputs are logged or replayed.
+    void start();
+
+  private:
+    struct Pad {
+        Word address;
+        Word resume; ///< after its reading; 0 once it skips the handler
+    };
+
+    static void onReading(machine::CycleReading& reading, Word resume);
+    static bool hasRoom(Word address);
+    /// Examines the modules that have been loaded since. It runs under the loader's lock.
+    void update();
+    void examine(const LoadedModule& module);
+    void divert(machine::Code code);
+    bool mapPageOf(Word address);
+    /// False if the reading is one too many.
+    bool pay(std::uint64_t cycles);
+    void bypass(Word resume);
+
+    unsigned long long m_loads = 0; ///< of modules, as the loader counts them
+    std::uint64_t m_searchedBytes = 0;
+    Word m_highestPad = 0;
+    Pool<Word, 64> m_pages;
+    std::size_t m_pageCount = 0;
+    /// Fixed, because the main thread reads them while another may load a module.
+    Pad m_pads[8192] = {};
+    std::atomic<std::size_t> m_padCount{0};
+    std::uint64_t m_paidUntil = 0; ///< the count of cycles from which the readings are within their share
+};
+extern CycleCounter cycleCounter;
+
+} // namespace stopline::preload
