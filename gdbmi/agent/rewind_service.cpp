@@ -189,7 +189,7 @@ void RewindService::enforceBudgets() {
         }
         shareMemory();
     }
-    if (m_control.limit.load() != trace::DataLimit::None) {
+    if (!keepsHistory(m_control.limit.load())) {
         m_checkpoints.clear();
         m_verifier.limitCheckpoints(0);
     }
@@ -247,7 +247,7 @@ void RewindService::limitLog() {
 }
 
 void RewindService::discardLog() {
-    const bool ended = m_control.limit.load() != trace::DataLimit::None;
+    const bool ended = !keepsHistory(m_control.limit.load());
     // Below the budget nothing is discarded: a checkpoint that is being forked may still need it.
     if (m_use == DataUse::Alone || (!ended && m_limits.firstLogByte == 0) || m_past) {
         return;

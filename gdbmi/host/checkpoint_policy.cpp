@@ -101,6 +101,13 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
     return tooLarge ? std::optional(oldestOfWeight(checkpoints, counted, bytes)) : std::nullopt;
 }
 
+bool keepsHistory(trace::DataLimit limit) {
+    using trace::DataLimit;
+    // The disk and the memory are needed back. The debugger cannot take a spawned rank or an exec back.
+    return limit != DataLimit::Disk && limit != DataLimit::Memory && limit != DataLimit::Gpu &&
+           limit != DataLimit::Processes && limit != DataLimit::Exec;
+}
+
 std::uint64_t firstReachableEvent(const CheckpointInfo& checkpoint) {
     return checkpoint.event + (checkpoint.kind == trace::CheckpointKind::AtEvent ? 0 : 1);
 }

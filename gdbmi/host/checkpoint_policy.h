@@ -24,6 +24,9 @@ struct RetentionLimits {
 [[nodiscard]] std::optional<std::size_t> chooseVictim(std::span<const trace::CheckpointInfo> checkpoints,
                                                       const RetentionLimits& limits);
 
+/// True if the places before the end of a log stay reachable.
+[[nodiscard]] bool keepsHistory(trace::DataLimit limit);
+
 /// The latest checkpoint from which a replay can hold at `event`.
 [[nodiscard]] std::optional<std::size_t> nearestCheckpoint(std::span<const trace::CheckpointInfo> checkpoints,
                                                            std::uint64_t event);

@@ -62,9 +62,9 @@ QString RewindState::explain(trace::DataLimit reason) const {
     case DataLimit::Threads:
         return QStringLiteral("calls MPI outside its main thread");
     case DataLimit::FreedReceive:
-        return QStringLiteral("frees a receive request before it completes");
+        return QStringLiteral("frees the request of a file read or a combined receive before it completes");
     case DataLimit::Function:
-        return QStringLiteral("uses generalized requests, sessions, MPI_Parrived or a data representation");
+        return QStringLiteral("uses sessions, a data representation or a function of MPI 4.1");
     case DataLimit::Datatype:
         return QStringLiteral("uses a datatype whose layout cannot be determined");
     case DataLimit::Exec:

@@ -188,8 +188,15 @@ Found ReverseStepper::finish(const Mark& from) const {
     }
     const StackFrame* caller =
         frame != nullptr ? programFrame(stack, static_cast<std::size_t>(frame - stack.data()) + 1) : nullptr;
-    if (caller == nullptr || frame->function->symbol == "MAIN__") {
+    if (frame == nullptr) {
+        throw SearchError(
+            "is in code without line information; compile the program with -g, and do not strip it");
+    }
+    if (frame->function->symbol == "MAIN__" || (caller == nullptr && frame->function->symbol == "main")) {
         throw SearchError("is in its outermost function");
+    }
+    if (caller == nullptr) {
+        throw SearchError("is in its outermost function that has line information");
     }
     const Address size = processor::kLongestInstruction;
     const std::string code = probe->memory().read(caller->pc - size, size);

@@ -38,7 +38,8 @@ Relation relationOf(const Target& target, const RankProcess& live, const Target&
     if (kind == Kind::Signal || kind == Kind::Abort) {
         return stoppedByFailure(view) ? Relation::Present : Relation::Ahead;
     }
-    const bool atEvent = live.link()->status().replay.inCall && !stoppedByFailure(view) &&
+    const bool logs = live.link()->rewindState().limit == trace::DataLimit::None;
+    const bool atEvent = (live.link()->status().replay.inCall || !logs) && !stoppedByFailure(view) &&
                          (view.insideMpi || live.link()->status().inHold);
     return atEvent && (kind == Kind::Event || kind == Kind::Inside) ? Relation::Present : Relation::Behind;
 }
@@ -117,7 +118,7 @@ QString CheckpointRewinder::whyNot(const RewindRequest& request) const {
     if (!request.restartReason.isEmpty()) {
         return request.restartReason;
     }
-    QString unusable = m_pasts.whyUnusable();
+    QString unusable = m_pasts.whyNoHistory();
     if (!unusable.isEmpty() && !m_ranks.inPast()) {
         return unusable;
     }

@@ -50,7 +50,16 @@ RankProcess* PastProcesses::start(RankId rank, const Target& target, const RankA
 
 void PastProcesses::onStatus(RankProcess* past, const agent::ReplayStatus& before,
                              const agent::ReplayStatus& now) {
-    if (now.ended != before.ended) {
+    const RankProcess* live = m_ranks.live(past->rank());
+    const trace::DataLimit limit =
+        live != nullptr ? live->link()->rewindState().limit : trace::DataLimit::None;
+    if (now.ended != before.ended && now.ended == trace::PastEnd::Present &&
+        limit != trace::DataLimit::None) {
+        endLater(past, trace::PastEnd::Failed,
+                 tr("%1, so its data log ends at event %2")
+                     .arg(live->link()->rewindState().explain(limit))
+                     .arg(past->link()->status().event.value()));
+    } else if (now.ended != before.ended) {
         endLater(past, now.ended, now.why);
     } else if (now.missing != 0 && now.missing != before.missing) {
         emit contentsMissing(past->rank(), now.missing - 1);
@@ -110,7 +119,7 @@ void PastProcesses::setPresent(RankId rank, const RankArrival& present) {
     }
 }
 
-QString PastProcesses::whyUnusable() const {
+QString PastProcesses::obstacle(bool upToPresent) const {
     if (m_settings.mode == RewindMode::Rerun) {
         return tr("checkpoints are switched off");
     }
@@ -121,7 +130,7 @@ QString PastProcesses::whyUnusable() const {
     for (const RankProcess* live : all) {
         const agent::RewindState& state = live->link()->rewindState();
         const RankView& view = live->view();
-        if (state.limit != trace::DataLimit::None) {
+        if (upToPresent ? state.limit != trace::DataLimit::None : !agent::keepsHistory(state.limit)) {
             return tr("rank %1 %2").arg(rankText(live->rank()), state.explain(state.limit));
         }
         // The job could not go on from the present.

@@ -43,8 +43,11 @@ class PastProcesses : public QObject {
     /// Emits replayEnded() from the event loop, because a receiver may replace the job. `why` completes "rank
     /// N ...".
     void endLater(RankProcess* past, trace::PastEnd how, const QString& why);
-    /// Why no rank of this job can use checkpoints; empty if they can.
-    [[nodiscard]] QString whyUnusable() const;
+    /// Why the checkpoints do not cover the job up to its present; empty if they do.
+    [[nodiscard]] QString whyUnusable() const { return obstacle(true); }
+    /// Why no rank of this job can use checkpoints. A log that has ended early can still serve earlier
+    /// places.
+    [[nodiscard]] QString whyNoHistory() const { return obstacle(false); }
 
   signals:
     /// The replay of a current past process cannot go on. `why` is a sentence without a full stop.
@@ -58,6 +61,7 @@ class PastProcesses : public QObject {
         QPointer<RankProcess> process;
         RankArrival present;
     };
+    [[nodiscard]] QString obstacle(bool upToPresent) const;
     void onStatus(RankProcess* past, const agent::ReplayStatus& before, const agent::ReplayStatus& now);
 
     RankTable& m_ranks;

@@ -12,9 +12,7 @@
 namespace stopline::replay {
 
 QString ReExecution::whyNot(const RewindRequest& request) const {
-    return m_services.mayRestart() || canContinue(request)
-               ? QString()
-               : tr("--rewind checkpoint does not re-execute the job");
+    return m_services.mayRestart() || canContinue(request) ? QString() : m_services.whyNoRestart();
 }
 
 void ReExecution::start(const RewindRequest& request) {

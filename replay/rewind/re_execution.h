@@ -26,6 +26,7 @@ class ReExecution : public Rewinder {
         std::function<void(RankProcess* rank, std::function<void()> done)> clearBreakpoints;
         std::function<std::vector<Target>(std::vector<Target> targets)> close;
         std::function<bool()> mayRestart = [] { return true; };
+        std::function<QString()> whyNoRestart = [] { return QString(); };
         std::function<int()> job = [] { return 0; }; ///< as in Mark::job
     };
     ReExecution(const RankTable& ranks, Services services)

@@ -8,7 +8,8 @@ ControlSystem::ControlSystem(Core& core, RecordSystem& record, StopSystem& stops
     : rules(core, record, stops), m_restartGuard(core, record),
       operation(core, record, stops, jobs, m_restartGuard), travel(core, record, stops, rules, operation),
       undoCommands(core, record, stops, jobs, rules, operation, travel),
-      jobCommands(core, record, stops, jobs, rules, operation), m_pastRunner(core, record, stops, operation),
+      jobCommands(core, record, stops, jobs, rules, operation),
+      m_pastRunner(core, record, stops, operation, m_restartGuard),
       runControl(core, stops, rules, operation, m_pastRunner),
       controlApi(record.opener, rules, operation, jobCommands, runControl), travelApi(travel, undoCommands) {
     addRewinders(core, record, stops, jobs);
@@ -24,6 +25,7 @@ void ControlSystem::addRewinders(Core& core, RecordSystem& record, StopSystem& s
     };
     services.close = [&stops](std::vector<Target> to) { return stops.planner.closed(std::move(to)); };
     services.mayRestart = [this] { return m_restartGuard.allows(); };
+    services.whyNoRestart = [this] { return m_restartGuard.whyNot(); };
     services.job = [&core] { return core.job.serial(); };
     services.clearBreakpoints = [&stops](RankProcess* rank, std::function<void()> done) {
         stops.breakpoints.clearFrom(rank, std::move(done));

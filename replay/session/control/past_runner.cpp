@@ -2,6 +2,7 @@
 
 #include "replay/describe/words.h"
 #include "replay/rewind/rewind_control.h"
+#include "replay/session/control/restart_guard.h"
 #include "replay/session/control/rewind_operation.h"
 #include "replay/session/core/core.h"
 #include "replay/session/core/notices.h"
@@ -16,11 +17,12 @@
 
 namespace stopline::replay {
 
-PastRunner::PastRunner(Core& core, RecordSystem& record, StopSystem& stops, RewindOperation& operation)
+PastRunner::PastRunner(Core& core, RecordSystem& record, StopSystem& stops, RewindOperation& operation,
+                       const RestartGuard& guard)
     : m_ranks(core.ranks), m_rewind(core.rewind), m_pasts(core.pasts), m_notices(core.notices),
       m_breakpoints(stops.breakpoints), m_targets(stops.targets), m_history(record.history),
       m_planner(stops.planner), m_runToLine(stops.runToLine), m_stopHandler(stops.stopHandler),
-      m_operation(operation) {
+      m_operation(operation), m_guard(guard) {
     connect(&core.pasts, &PastProcesses::replayEnded, this, &PastRunner::onReplayEnded);
     stops.stopHandler.setInterceptor([this](RankProcess* rank) { return interceptStop(rank); });
 }
@@ -96,7 +98,7 @@ bool PastRunner::crossAssignment(RankProcess* past) {
 void PastRunner::catchUp(RankProcess* past) {
     RankProcess* live = m_ranks.live(past->rank());
     live->markStop(m_pasts.present(past->rank())->target);
-    if (live->link()->status().replay.inCall ||
+    if (live->link()->status().replay.inCall || live->link()->rewindState().limit != trace::DataLimit::None ||
         past->link()->status().replay.ended != trace::PastEnd::Present) {
         takeOver(past);
         return;
@@ -210,7 +212,7 @@ void PastRunner::fail(RankProcess* past, const QString& why) {
         return; // the rewind that follows replaces this process
     }
     if (past->stopped() || m_notices.canAsk() || m_pasts.settings().mode != RewindMode::Auto ||
-        m_history.done().empty() || !m_repeat) {
+        m_history.done().empty() || !m_repeat || !m_guard.expectedDeparture().isEmpty()) {
         m_notices.say(Severity::Warning, tr("The replay has ended, because %1.").arg(why),
                       tr("Rank %1 is back in the present.").arg(rankText(past->rank())));
         showPresent(past->rank());

@@ -11,6 +11,7 @@ class CutPlanner;
 class Notices;
 class RankTargets;
 class RecordSystem;
+class RestartGuard;
 class RewindControl;
 class RewindOperation;
 class RunToLine;
@@ -24,7 +25,8 @@ class StopSystem;
 /// seen that stretch already, and takes the command over.
 class PastRunner : public QObject {
   public:
-    PastRunner(Core& core, RecordSystem& record, StopSystem& stops, RewindOperation& operation);
+    PastRunner(Core& core, RecordSystem& record, StopSystem& stops, RewindOperation& operation,
+               const RestartGuard& guard);
 
     /// If the user has changed the past, re-executes the job to the present cut, calls `repeat` and returns
     /// true.
@@ -59,6 +61,7 @@ class PastRunner : public QObject {
     RunToLine& m_runToLine;
     StopHandler& m_stopHandler;
     RewindOperation& m_operation;
+    const RestartGuard& m_guard;
     std::map<RankId, Verb> m_verbs; ///< the last command of each rank
     std::function<void()> m_repeat;
     std::map<RankId, QPointer<RankProcess>> m_crossing; ///< started by crossAssignment(), not resumed yet

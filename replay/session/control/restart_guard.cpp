@@ -1,5 +1,6 @@
 #include "replay/session/control/restart_guard.h"
 
+#include "replay/describe/words.h"
 #include "replay/rewind/cuts.h"
 #include "replay/rewind/past_processes.h"
 #include "replay/session/core/core.h"
@@ -15,18 +16,56 @@ QString aboutSeconds(TimeNs time) {
     return QObject::tr("about %1 s").arg(time / 1'000'000'000 + 1);
 }
 
+/// True if a replay has made another MPI call, and has lacked no input that a re-execution would get. The
+/// texts are those of CallReplayer.
+bool showsOwnChance(const QString& endOfReplay) {
+    const QString earlier = endOfReplay.section(QLatin1String("; before that it "), 1);
+    return endOfReplay.contains(QLatin1String(", and the log has ")) &&
+           (earlier.isEmpty() || earlier.startsWith(QLatin1String("sends other data")));
+}
+
 } // namespace
 
 RestartGuard::RestartGuard(Core& core, RecordSystem& record)
     : m_ranks(core.ranks), m_pasts(core.pasts), m_notices(core.notices), m_recording(record.recording),
-      m_launchFiles(record.launchFiles) {}
+      m_launchFiles(record.launchFiles), m_job(core.job) {
+    QObject::connect(&core.pasts, &PastProcesses::replayEnded, &core.pasts,
+                     [this](RankId, trace::PastEnd how, const QString& why) {
+                         if (how == trace::PastEnd::Failed && showsOwnChance(why)) {
+                             m_job->divergence = why;
+                         }
+                     });
+}
+
+QString RestartGuard::expectedDeparture() const {
+    if (!m_ranks.jobLives() || m_pasts.settings().mode == RewindMode::Rerun) {
+        return {};
+    }
+    for (const RankProcess* live : m_ranks.liveProcesses()) {
+        if (m_recording.timeline().hasThreads(live->rank()) ||
+            live->link()->rewindState().limit == trace::DataLimit::Threads) {
+            return QObject::tr("threads of rank %1 call MPI in an order that it does not repeat")
+                .arg(rankText(live->rank()));
+        }
+    }
+    return m_job->divergence.isEmpty()
+               ? QString()
+               : QObject::tr("a replay has shown that the program does not repeat itself");
+}
+
+QString RestartGuard::whyNot() const {
+    return forbidden()                      ? QObject::tr("--rewind checkpoint does not re-execute the job")
+           : !expectedDeparture().isEmpty() ? QObject::tr("the live job is kept")
+           : m_launchFiles.programChanged() ? QObject::tr("the program has changed")
+                                            : QObject::tr("a re-execution needs your consent");
+}
 
 bool RestartGuard::forbidden() const {
     return m_pasts.settings().mode == RewindMode::Checkpoint && m_ranks.jobLives();
 }
 
 bool RestartGuard::hasCheckpoints() const {
-    return m_ranks.retired() || m_pasts.whyUnusable().isEmpty();
+    return m_ranks.retired() || m_pasts.whyNoHistory().isEmpty();
 }
 
 bool RestartGuard::asks() const {
@@ -35,11 +74,12 @@ bool RestartGuard::asks() const {
 }
 
 bool RestartGuard::allows() const {
-    return !m_agreed.isEmpty() || (!forbidden() && !asks() && !m_launchFiles.programChanged());
+    return !m_agreed.isEmpty() ||
+           (!forbidden() && expectedDeparture().isEmpty() && !asks() && !m_launchFiles.programChanged());
 }
 
 bool RestartGuard::negotiable() const {
-    return !allows() && !forbidden();
+    return !allows() && !forbidden() && expectedDeparture().isEmpty();
 }
 
 TimeNs RestartGuard::timeTo(const Cut& cut) const {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/job/rank_process.h"
+#include "replay/session/core/job_scope.h"
 
 namespace stopline::replay {
 
@@ -24,6 +25,11 @@ class RestartGuard {
     [[nodiscard]] bool hasCheckpoints() const;
     /// The mode lets no move end the job, and the job lives.
     [[nodiscard]] bool forbidden() const;
+    /// A clause that says why allows() is false.
+    [[nodiscard]] QString whyNot() const;
+    /// Why a re-execution would not repeat the live job, which no move may then end. It follows "because",
+    /// and is empty if there is no such reason.
+    [[nodiscard]] QString expectedDeparture() const;
     /// `reason` follows "because". A yes holds until endMove().
     void askForMove(const QString& reason, const std::vector<Target>& targets,
                     const std::function<void(bool)>& then);
@@ -51,6 +57,11 @@ class RestartGuard {
     const CurrentRecording& m_recording;
     const LaunchFiles& m_launchFiles;
     QString m_agreed;
+
+    struct JobState {
+        QString divergence; ///< of a replay that had all inputs of the live rank
+    };
+    PerJob<JobState> m_job;
 };
 
 } // namespace stopline::replay

@@ -238,9 +238,16 @@ void RewindOperation::finish(bool ok, const QString& text, Verb verb) {
         m_departures.sayCompared();
     }
     if (!ok && !m_departures.departure()) {
+        const QString departure = m_guard.forbidden() ? QString() : m_guard.expectedDeparture();
+        const QString kept = departure.isEmpty()
+                                 ? tr("The job has not been re-executed.")
+                                 : tr("The job has not been re-executed. A re-execution is expected to "
+                                      "depart, because %1. Choose "
+                                      "a place at a checkpoint, or kill the job first to try it.")
+                                       .arg(departure);
         m_notices.say(Severity::Warning,
                       QStringLiteral("%1: not every rank is at its place: %2").arg(verbName(verb), text),
-                      m_refused ? tr("The job has not been re-executed.") : QString());
+                      m_refused ? kept : QString());
     }
     emit m_events.operationFinished(ok, text);
     emit m_events.stopped();

@@ -211,7 +211,7 @@ std::optional<DominoShare> CheckpointKeeper::domino() const {
 
 QString CheckpointKeeper::summary(RankId rank) const {
     const RankProcess* live = m_ranks.live(rank);
-    if (const QString why = m_pasts.whyUnusable(); !why.isEmpty() || live == nullptr) {
+    if (const QString why = m_pasts.whyNoHistory(); !why.isEmpty() || live == nullptr) {
         return tr("no checkpoints: %1").arg(why.isEmpty() ? tr("the rank has no process") : why);
     }
     const agent::RewindState& state = live->link()->rewindState();
@@ -233,6 +233,9 @@ QString CheckpointKeeper::summary(RankId rank) const {
            (state.replayBytes == 0
                 ? QString()
                 : tr("; replays take %1 of that memory").arg(bytesText(state.replayBytes))) +
+           (state.limit == trace::DataLimit::None
+                ? QString()
+                : tr("; the log has ended, because the rank %1").arg(state.explain(state.limit))) +
            (state.forkHazard.isEmpty()
                 ? QString()
                 : tr("; checkpoints from a shadow, because the rank %1").arg(state.forkHazard));

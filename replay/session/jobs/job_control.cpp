@@ -185,7 +185,7 @@ void JobControl::listenTo(Job* started, bool replay) {
         }
     });
     started->setRetires([this, started] {
-        const bool retires = m_ranks.job() == started && m_pasts.whyUnusable().isEmpty() &&
+        const bool retires = m_ranks.job() == started && m_pasts.whyNoHistory().isEmpty() &&
                              std::ranges::all_of(m_ranks.liveProcesses(), [](const RankProcess* rank) {
                                  return rank->view().place.event.value() > 0 &&
                                         !rank->link()->rewindState().checkpoints.empty();
