@@ -98,6 +98,25 @@ class Tests(OutsideCase):
                              *NO_RERUN, *FROM_START, *job("./program", "representation"))
         self.assertRegex(output, "not every rank is at its place: rank 0 uses .*a data representation")
 
+    def test_stack_bounds_after_the_exit(self) -> None:
+        self.build("requests.c")
+        output = self.script(f"run; wait exited; {go_before(19)}; expect print digest rank 0 = 8001; ranks",
+                             *NO_RERUN, *FROM_START, *job("./program", "stack"))
+        self.assertNotIn("may differ", output)
+
+    def test_job_that_would_depart(self) -> None:
+        self.build("requests.c")
+        output = self.script(f"{self.to_end()}; -rollback; expect print step = 10; expect checkpoints 0 contains "
+                             "in the present; continue; wait exited", *FROM_START, *job("./program", "chance"))
+        self.assertRegex(output, "expected to depart, because a replay has shown .* kill the job first")
+        self.assertNotIn("Re-executing", output)
+
+    def test_finish_in_a_stripped_program(self) -> None:
+        self.build("requests.c", "-s")
+        output = self.script(f"run; wait exited; {go_before(7)}; reverse-finish", *NO_RERUN,
+                             *job("./program", "plain", ranks=1), code=1)
+        self.assertIn("rank 0 is in code without line information", output)
+
     def fortran_attributes(self, *options: str) -> None:
         self.build("attributes.F90", *options)
         output = self.expect_exact_past(shown=("digest",))

@@ -1,8 +1,13 @@
 /* Usage: requests KIND. Step 5 makes calls that the data log cannot describe by their arguments. */
+#define _GNU_SOURCE
 #include <mpi.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
 
 static volatile long digest;
 static void* volatile block;
@@ -80,6 +85,13 @@ int main(int argc, char** argv) {
             use_addresses();
         } else if (strcmp(argv[1], "generalized") == 0) {
             use_generalized_request();
+        } else if (strcmp(argv[1], "stack") == 0) { /* as garbage collectors do */
+            pthread_attr_t attributes;
+            digest += pthread_getattr_np(pthread_self(), &attributes) == 0;
+        } else if (strcmp(argv[1], "chance") == 0) { /* no log has this clock */
+            struct timespec time;
+            syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &time);
+            MPI_Send(NULL, 0, MPI_INT, MPI_PROC_NULL, (int)(time.tv_nsec % 30011), MPI_COMM_WORLD);
         } else if (strcmp(argv[1], "representation") == 0 && rank == 0) {
             MPI_Register_datarep("own", MPI_CONVERSION_FN_NULL, MPI_CONVERSION_FN_NULL, extent_in_file, NULL);
         }

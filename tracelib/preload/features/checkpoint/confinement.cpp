@@ -111,7 +111,7 @@ constexpr std::uint32_t kPrivateCalls[] = {
     SYS_readlink, SYS_readlinkat, SYS_statfs, SYS_fstatfs, SYS_brk, SYS_munmap, SYS_mremap, SYS_mprotect,
     SYS_madvise, SYS_msync, SYS_mincore, SYS_mlock, SYS_munlock, SYS_mbind, SYS_get_mempolicy,
     SYS_set_mempolicy, SYS_membarrier, SYS_rt_sigreturn,
-    SYS_rt_sigpending, SYS_sigaltstack, SYS_restart_syscall, SYS_sched_yield, SYS_sched_getaffinity,
+    SYS_rt_sigpending, SYS_sigaltstack, SYS_restart_syscall, SYS_sched_yield,
     SYS_sched_getparam, SYS_sched_getscheduler, SYS_sched_get_priority_min, SYS_sched_get_priority_max,
     SYS_getcpu, SYS_getpid, SYS_getppid, SYS_gettid, SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid,
     SYS_getpriority, SYS_getgroups, SYS_getresuid, SYS_getresgid, SYS_getpgid, SYS_getsid, SYS_getitimer,
@@ -193,6 +193,9 @@ class TrappedCall {
                        : omit(ENOTTY);
         case SYS_sched_setaffinity: // libomp visits each processor to learn the topology
             return integer(0) == 0 ? perform() : 0;
+        case SYS_sched_getaffinity: // libc names a thread by its live id, also in pthread_getattr_np
+            m_words[0] = rank.programThreads.currentId(integer(0));
+            return perform();
         case SYS_prlimit64:
             return integer(0) == 0 ? perform() : refuse();
         case SYS_select:
