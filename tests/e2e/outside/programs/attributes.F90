@@ -84,6 +84,6 @@ program attributes
 #endif
   call mpi_comm_free(second, error) ! 1600, and 7000
   call mpi_barrier(first, error)
-  print '(A,I0)', 'digest ', digest ! LATE
-  call mpi_finalize(error)
+  print '(A,I0)', 'digest ', digest
+  call mpi_finalize(error) ! LATE
 end program
