@@ -61,7 +61,8 @@ def allowed(source, header):
     if header.is_relative_to(PRELOAD):
         return allowed_in_preload(source, header)
     if header.is_relative_to("tracelib/machine"):
-        return Path("tracelib/machine/machine.h") in (source, header)
+        # The headers of the interface lie beside the ports, and only machine.h may include a port's.
+        return header.parent == Path("tracelib/machine") or source == Path("tracelib/machine/machine.h")
     if source.parts[0] == "app" and header.parts[:2] == ("replay", "session") and header.parts[2] != "api":
         return str(source) in SESSION_OWNERS and header.name == "session.h"
     # Outside replay/, a folder declares just its dependencies within its own top-level folder.
