@@ -11,6 +11,7 @@
 #include "app/commands/record_main.h"
 #include "app/commands/recording_mains.h"
 #include "app/commands/replay_main.h"
+#include "app/commands/verify_main.h"
 #include "app/dap_diagram/painting_application.h"
 #include "app/libc_border/libc_border.h"
 #include "app/batch/script_files.h"
@@ -115,6 +116,8 @@ int runWithoutWindow(const app::CommandLine& line, char** argv) {
         return app::runWithOwnName(line, app::runRecord);
     case app::RunMode::Replay:
         return app::runWithOwnName(line, app::runReplay);
+    case app::RunMode::Verify:
+        return app::runVerify(line);
     case app::RunMode::Info:
         return app::runInfo(line);
     case app::RunMode::Diff:
@@ -159,6 +162,7 @@ int main(int argc, char* argv[]) {
     case app::RunMode::Batch:
     case app::RunMode::Check:
     case app::RunMode::Replay:
+    case app::RunMode::Verify:
     case app::RunMode::Doctor:
     case app::RunMode::Record:
     case app::RunMode::Info:

@@ -21,6 +21,7 @@ enum class RunMode {
     Batch,   ///< --batch: no window, no display needed
     Record,  ///< record: run a job without a debugger, into `recordFile`
     Replay,  ///< replay: run one rank of `openFile` alone, or record it again with a data log
+    Verify,  ///< verify: compare the replay of each rank of `openFile` with its stored hashes
     Info,    ///< info: print what `openFile` holds
     Diff,    ///< diff: compare `openFile` with the reference of `comparison`
     Export,  ///< export: `openFile` in `exportFormat` to `exportTo`

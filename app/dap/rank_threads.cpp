@@ -1,5 +1,6 @@
 #include "app/dap/rank_threads.h"
 
+#include "replay/job/verdicts.h"
 #include "app/script/text.h"
 #include "app/verbs/rank_waits.h"
 
@@ -27,7 +28,9 @@ QString threadState(const RankView& view) {
         state += u", thread %1"_s.arg(view.thread);
     }
     if (view.past) {
-        state += view.difference.isEmpty() ? u" (past)"_s : u" (past, may differ)"_s;
+        state += view.verdict && view.verdict->state == Verdict::State::Differs ? u" (past, differs)"_s
+                 : mayDiffer(view)                                              ? u" (past, may differ)"_s
+                                                                                : u" (past)"_s;
     }
     return state;
 }

@@ -1,6 +1,8 @@
 #include "app/dap/status_events.h"
 
 #include "app/script/text.h"
+#include "app/verbs/json_values.h"
+#include "replay/job/verdicts.h"
 
 namespace stopline::app::dap {
 
@@ -20,6 +22,7 @@ StatusEvents::StatusEvents(Adapter& adapter)
          {&SessionEvents::focusChanged, &SessionEvents::ranksChanged, &SessionEvents::stopped}) {
         connect(events, signal, this, [this] { m_due.start(0); });
     }
+    connect(events, &SessionEvents::rankChanged, this, &StatusEvents::announceDifference);
     connect(&adapter.session.groups(), &RankGroups::changed, this, [this] { m_due.start(0); });
 }
 
@@ -35,6 +38,23 @@ void StatusEvents::sendOutput(int stream, const QString& lines) {
     }
 }
 
+/// A verdict comes while the rank stands, so the editor has to read its names and values again.
+void StatusEvents::announceDifference(RankId rank) {
+    const RankView view = m_adapter.session.ranks().rank(rank);
+    if (!view.verdict || view.phase != RankPhase::Stopped) {
+        return;
+    }
+    m_due.start(0);
+    const QString text = view.verdict->state == Verdict::State::Differs ? verdictText(*view.verdict) : QString();
+    if (std::exchange(m_differences[rank], text) == text || text.isEmpty()) {
+        return;
+    }
+    m_adapter.client.print(u"Rank %1 %2."_s.arg(rankText(rank), text));
+    if (m_adapter.client.supports(u"supportsInvalidatedEvent")) {
+        m_adapter.client.notify(u"invalidated"_s, {{u"areas"_s, QJsonArray{u"threads"_s, u"variables"_s}}});
+    }
+}
+
 void StatusEvents::sendStatus() {
     const UsesAll session = m_adapter.session;
     QVector<RankId> past = allRanks(session);
@@ -43,10 +63,19 @@ void StatusEvents::sendStatus() {
     for (const RankId rank : allRanks(session)) {
         ranks << rankText(rank);
     }
-    const QJsonObject status{{u"focus"_s, focusText(session.ranks().focus())},
+    QJsonObject status{{u"focus"_s, focusText(session.ranks().focus())},
                              {u"ranks"_s, ranks},
                              {u"past"_s, rankListText(past)},
                              {u"groups"_s, QJsonArray::fromStringList(session.groups().all().keys())}};
+    QJsonObject verdicts;
+    for (const RankId rank : std::as_const(past)) {
+        if (const auto verdict = session.ranks().rank(rank).verdict) {
+            verdicts.insert(rankText(rank), toJson(*verdict));
+        }
+    }
+    if (!verdicts.isEmpty()) {
+        status.insert(u"verification", verdicts);
+    }
     if (std::exchange(m_status, status) != status) {
         m_adapter.client.notify(u"stopline/status"_s, status);
     }

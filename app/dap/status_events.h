@@ -15,6 +15,7 @@ class StatusEvents : public QObject {
   private:
     void sendOutput(int stream, const QString& lines);
     void sendStatus();
+    void announceDifference(RankId rank);
     void sendFindings();
 
     Adapter& m_adapter;
@@ -23,6 +24,7 @@ class StatusEvents : public QObject {
     QTimer m_due;
     QJsonObject m_status;
     QJsonArray m_findings;
+    std::map<RankId, QString> m_differences; ///< as last announced
     bool m_skipping = false;
 };
 

@@ -1,5 +1,6 @@
 #include "app/dap/variables.h"
 
+#include "replay/job/verdicts.h"
 #include "replay/language/language.h"
 
 #include <QRegularExpression>
@@ -56,6 +57,16 @@ QString sliceOf(const VariableNode& whole, FrameId frame, int first, int count) 
 QJsonObject plainVariable(const QString& name, const QString& value, const QString& type) {
     return {
         {u"name"_s, name}, {u"value"_s, value}, {u"type"_s, shortType(type)}, {u"variablesReference"_s, 0}};
+}
+
+/// `key` names the value in a variable or in the body of an evaluation.
+void markDifference(QJsonObject& object, const QString& key, const Context& c, const RankFrame& frame) {
+    const QString value = object[key].toString();
+    const RankView view = c.session.ranks().rank(frame.rank);
+    if (differenceIn(view, object.value(u"evaluateName").toString(), frame.frame ? frame.frame->function : view.location.function,
+                     value) != nullptr) {
+        object[key] = value + u" ≠ (differs from the live run)"_s;
+    }
 }
 
 } // namespace
@@ -202,8 +213,11 @@ Task<> Variables::variables(Context& c, Request& request) {
     } else {
         co_await listScope(c, container);
     }
-    for (const QJsonValue item : std::as_const(list)) {
-        container->expressions[item[u"name"].toString()] = item[u"evaluateName"].toString();
+    for (QJsonValueRef item : list) {
+        QJsonObject variable = item.toObject();
+        container->expressions[variable.value(u"name").toString()] = variable.value(u"evaluateName").toString();
+        markDifference(variable, u"value"_s, c, container->frame);
+        item = variable;
     }
     co_return Unit{};
 }
@@ -308,6 +322,7 @@ Task<QJsonObject> Variables::evaluate(Context& c, Place place, Purpose purpose) 
         if (opened && !opened.value().value.isEmpty()) {
             QJsonObject body = co_await describe(c, place.frame, opened.value(), nullptr);
             body[u"result"] = body.take(u"value");
+            markDifference(body, u"result"_s, c, place.frame);
             co_return body;
         }
     }

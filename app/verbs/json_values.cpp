@@ -1,5 +1,6 @@
 #include "app/verbs/json_values.h"
 
+#include "replay/job/verdicts.h"
 #include "app/script/text.h"
 #include "replay/job/user_frames.h"
 
@@ -164,6 +165,24 @@ QJsonArray cutJson(const Timeline& timeline, const Cut& cut) {
     return list;
 }
 
+QJsonObject toJson(const verify::Verdict& verdict) {
+    QJsonArray variables;
+    for (const verify::Variable& variable : verdict.variables) {
+        QJsonObject entry;
+        for (const auto& [key, text] : {std::pair(u"name"_s, variable.name), std::pair(u"function"_s, variable.function),
+                                        std::pair(u"live"_s, variable.live), std::pair(u"replayed"_s, variable.replayed)}) {
+            if (!text.empty()) {
+                entry.insert(key, QString::fromStdString(text));
+            }
+        }
+        variables << entry;
+    }
+    return {{u"state"_s, verdictWord(verdict)},
+            {u"text"_s, verdictText(verdict)},
+            {u"comparedBytes"_s, qint64(verdict.comparedBytes)},
+            {u"variables"_s, variables}};
+}
+
 QJsonObject rankJson(const Timeline& timeline, const RankView& view) {
     QJsonObject object = view.untraced ? QJsonObject{{u"rank"_s, toJson(view.rank)}}
                                        : placeJson(timeline, view.rank, view.place);
@@ -179,6 +198,9 @@ QJsonObject rankJson(const Timeline& timeline, const RankView& view) {
         object.insert(u"signal", view.exitSignal);
     } else if (view.phase == RankPhase::Exited && view.exitCode >= 0) {
         object.insert(u"exitCode", view.exitCode);
+    }
+    if (view.verdict) {
+        object.insert(u"verification", toJson(*view.verdict));
     }
     if (view.pid > 0) {
         object.insert(u"pid", view.pid);

@@ -17,6 +17,7 @@ namespace stopline::app {
 [[nodiscard]] QJsonObject toJson(const mi::Frame& frame, bool internal);
 [[nodiscard]] QJsonArray toJson(const QVector<mi::Frame>& stack);
 [[nodiscard]] QJsonArray toJson(const QVector<replay::AnswerGroup>& groups);
+[[nodiscard]] QJsonObject toJson(const verify::Verdict& verdict);
 [[nodiscard]] QString whyName(replay::StopWhy why);
 /// Null if there is no call.
 [[nodiscard]] QJsonValue callJson(replay::Uses<replay::RecordingApi> session, replay::MaybeCall call);

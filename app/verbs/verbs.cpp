@@ -11,7 +11,8 @@ const Registry& standardCommands() {
               addThreadVerbs,     addGroupVerbs,      addSourceVerbs,   addConsoleVerbs,   addEventVerbs,
               addFindingVerbs,    addRaceVerbs,       addTimelineVerbs, addAnalysisVerbs,  addStoplineVerbs,
               addRefreshVerbs,    addTravelVerbs,     addReverseVerbs,  addPastValueVerbs, addDiffVerbs,
-              addCheckpointVerbs, addHistoryVerbs,    addWaitVerbs,     addExpectVerbs,    addScriptVerbs}) {
+              addCheckpointVerbs, addVerifyVerb,      addHistoryVerbs,  addWaitVerbs,      addExpectVerbs,
+              addScriptVerbs}) {
             add(registry);
         }
         return registry;

@@ -29,6 +29,7 @@ void addReverseVerbs(Registry& registry);
 void addPastValueVerbs(Registry& registry);
 void addDiffVerbs(Registry& registry);
 void addCheckpointVerbs(Registry& registry);
+void addVerifyVerb(Registry& registry);
 void addHistoryVerbs(Registry& registry);
 void addWaitVerbs(Registry& registry);
 void addExpectVerbs(Registry& registry);

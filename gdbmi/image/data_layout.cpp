@@ -77,4 +77,20 @@ DataLayout DataLayout::of(const ElfFile& file) {
     return layout;
 }
 
+std::vector<std::uint64_t> variableBoundsOf(const ElfFile& file) {
+    std::vector<std::uint64_t> bounds;
+    GElf_Shdr header;
+    GElf_Sym symbol;
+    for (Elf_Scn* section = nullptr;
+         (section = elf_nextscn(file.handle(), section)) != nullptr && gelf_getshdr(section, &header) != nullptr;) {
+        Elf_Data* table = header.sh_type == SHT_SYMTAB || header.sh_type == SHT_DYNSYM ? elf_getdata(section, nullptr) : nullptr;
+        for (int i = 0; gelf_getsym(table, i, &symbol) != nullptr; ++i) {
+            if (GELF_ST_TYPE(symbol.st_info) == STT_OBJECT) {
+                bounds.insert(bounds.end(), {symbol.st_value, symbol.st_value + symbol.st_size});
+            }
+        }
+    }
+    return bounds;
+}
+
 } // namespace stopline::image

@@ -20,4 +20,7 @@ struct DataLayout {
     [[nodiscard]] static DataLayout of(const ElfFile& file);
 };
 
+/// The first and the following address of each variable in the symbol table.
+[[nodiscard]] std::vector<std::uint64_t> variableBoundsOf(const ElfFile& file);
+
 } // namespace stopline::image

@@ -119,6 +119,7 @@ struct Query {
         ToPast,
         ReadLog, ///< the `range` of `stream`; the agent answers, with the first kept position as `address`
         Verify,  ///< a second seeker answers; see verify_protocol.h
+        Digest,  ///< of the agent; `text` and the answer's data are as in digest_protocol.h
     };
     Kind kind = Kind::Step;
     std::vector<std::string> libraries = {}; ///< the program's own

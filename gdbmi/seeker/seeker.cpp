@@ -148,6 +148,7 @@ void Seeker::perform(const Query& query, Answer& result) {
         break;
     case Kind::ReadLog: // the agent answers it
     case Kind::Verify:
+    case Kind::Digest:
         break;
     case Kind::ToLive:
         result.address = translate(query.cell.address, context.past, context.live);

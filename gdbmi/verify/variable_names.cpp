@@ -151,17 +151,17 @@ VariableNames::Named VariableNames::nameInRoot(const Root& root, Address target,
     return named;
 }
 
-VariableNames::Named VariableNames::name(const MemoryDifferences& differences, std::size_t object,
+VariableNames::Named VariableNames::name(std::size_t object,
                                          Address target, std::uint8_t bits) {
     constexpr std::size_t kLongestName = 160;
     constexpr std::uint8_t kAllBits = 0xff;
     std::vector<const Object*> way;
     for (std::size_t number = object; number != Object::kNone; number = way.back()->parent) {
-        way.push_back(&differences.objects()[number]);
+        way.push_back(&m_objects[number]);
     }
     const auto targetIn = [&](std::size_t level) { return level == 0 ? target : way[level - 1]->slot; };
     Surroundings around;
-    Named named = nameInRoot(differences.roots()[way.back()->root], targetIn(way.size() - 1), around);
+    Named named = nameInRoot(m_roots[way.back()->root], targetIn(way.size() - 1), around);
     const PathFinder finder = finderFor(around);
     TypedPath& path = named.path;
     bool reachedBlindly = false;
@@ -181,14 +181,14 @@ VariableNames::Named VariableNames::name(const MemoryDifferences& differences, s
     return named;
 }
 
-std::vector<Variable> VariableNames::of(const MemoryDifferences& differences,
+std::vector<Variable> VariableNames::of(const std::vector<const MemoryDifferences::Entry*>& entries,
                                         const std::function<void()>& tick) {
     constexpr int kMostNamesInObject = 256;
     std::vector<Variable> variables;
     std::set<std::string> keys;
-    for (const MemoryDifferences::Entry* entry : differences.entries()) {
-        const Object& object = differences.objects()[entry->object];
-        const Root& root = differences.roots()[object.root];
+    for (const MemoryDifferences::Entry* entry : entries) {
+        const Object& object = m_objects[entry->object];
+        const Root& root = m_roots[object.root];
         const bool isRoot = object.parent == Object::kNone;
         const auto liveBytes = [&](Address address, std::uint64_t size) {
             return isRoot && !root.liveBytes.empty() ? root.liveBytes.substr(address - object.live, size)
@@ -207,7 +207,7 @@ std::vector<Variable> VariableNames::of(const MemoryDifferences& differences,
                                          : std::string(reinterpret_cast<const char*>(&sample->second), 8);
             const Address target = object.live + at;
             auto [path, variable] =
-                name(differences, entry->object, target,
+                name(entry->object, target,
                      word.empty() ? 0xff : std::uint8_t(word[at % 8] ^ liveBytes(target, 1)[0]));
             const auto number = root.kind == Root::Kind::Array ? root.element : numberTypeAt(path);
             if (number && !word.empty() && path.address / 8 == target / 8 &&

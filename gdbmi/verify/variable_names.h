@@ -15,11 +15,12 @@ class VariableNames {
   public:
     static constexpr std::size_t kMostVariables = 64;
 
-    VariableNames(ProcessView& live, image::ProcessImage& image) : m_live(live), m_image(image) {}
+    VariableNames(ProcessView& live, image::ProcessImage& image, const std::vector<Root>& roots, const std::deque<Object>& objects)
+ : m_live(live), m_image(image), m_roots(roots), m_objects(objects) {}
 
     /// One for each array or member, and one more than kMostVariables at most. Padding and locks are left
     /// out.
-    [[nodiscard]] std::vector<Variable> of(const MemoryDifferences& differences,
+    [[nodiscard]] std::vector<Variable> of(const std::vector<const MemoryDifferences::Entry*>& entries,
                                            const std::function<void()>& tick);
 
   private:
@@ -36,7 +37,7 @@ class VariableNames {
         std::map<std::string, Dwarf_Die, std::less<>> classes;
         bool hasClasses = false;
     };
-    [[nodiscard]] Named name(const MemoryDifferences& differences, std::size_t object, Address target,
+    [[nodiscard]] Named name(std::size_t object, Address target,
                              std::uint8_t bits);
     [[nodiscard]] Named nameInRoot(const Root& root, Address target, Surroundings& around);
     [[nodiscard]] PathFinder finderFor(const Surroundings& around);
@@ -46,6 +47,8 @@ class VariableNames {
 
     ProcessView& m_live;
     image::ProcessImage& m_image;
+    const std::vector<Root>& m_roots;
+    const std::deque<Object>& m_objects;
     std::map<std::string, Index> m_indexes;
 };
 

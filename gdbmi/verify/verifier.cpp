@@ -231,7 +231,7 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     }
     verdict.comparedBytes = differences.comparedBytes() + (sides.python ? sides.python->comparedBytes() : 0);
     verdict.variables = sides.python ? sides.python->variables() : std::vector<Variable>();
-    std::ranges::move(VariableNames(view, image).of(differences, m_inquiry.tick),
+    std::ranges::move(VariableNames(view, image, differences.roots(), differences.objects()).of(differences.entries(), m_inquiry.tick),
                       std::back_inserter(verdict.variables));
     verdict.moreVariables = verdict.variables.size() > VariableNames::kMostVariables;
     verdict.variables.resize(std::min(verdict.variables.size(), VariableNames::kMostVariables));

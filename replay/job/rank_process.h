@@ -134,6 +134,10 @@ class RankProcess : public QObject {
     void awaitGdb(std::function<void()> then);
     /// A past process never waits in MPI. It holds at the begin of the call instead.
     void showInsideCall();
+    void setVerdict(std::shared_ptr<const verify::Verdict> verdict) {
+        m_view.verdict = std::move(verdict);
+        emit phaseChanged();
+    }
     /// Hides a stop that is not the end of the user's command.
     void showRunning() { setPhase(RankPhase::Running); }
     /// Completes the step that `other` began; both are in the same MPI call.

@@ -7,6 +7,12 @@
 #include <QString>
 #include <QVector>
 
+#include <memory>
+
+namespace stopline::verify {
+struct Verdict;
+}
+
 namespace stopline::replay {
 
 enum class RankPhase {
@@ -69,6 +75,7 @@ struct RankView {
     bool deadlocked = false;   ///< it runs, inside a call that cannot return
     QString difference{};      ///< why a past process may differ from the live run; completes "rank N ..."
     EventIndex differsSince{0};
+    std::shared_ptr<const verify::Verdict> verdict{}; ///< on what a past process has replayed; see verdicts.h
 };
 
 /// "stopped at breakpoint", "running", "waiting in MPI", "exited with code 1", … (conventions section 5.3)

@@ -270,6 +270,8 @@ void RecordingJob::keepData(Rank& rank, agent::DataHeader header, std::string_vi
             sayFault(tr("%1: %2. The job goes on, but its data log is cut short.")
                          .arg(m_file, crowds ? tr("It has taken half of the free space") : qt_error_string(m_writer.fault())));
         }
+    } else if (header.kind == Kind::Answer) {
+        add(ChunkType::DataDigest, rank.number, std::string(bytes));
     } else if (header.kind == Kind::End && bytes.size() == sizeof(trace::LogPosition)) {
         const trace::LogPosition end = agent::decodeEntries<trace::LogPosition>(bytes).front();
         add(ChunkType::DataEnd, rank.number,

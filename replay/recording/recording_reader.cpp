@@ -210,7 +210,7 @@ class Parser {
             takeJob(type, header, bytes);
             return;
         }
-        if (type >= ChunkType::DataCalls && type <= ChunkType::DataEnd) {
+        if (type >= ChunkType::DataCalls && type <= ChunkType::DataDigest) {
             takeData(header, bytes);
             return;
         }
@@ -300,6 +300,10 @@ class Parser {
                 log.pieces.at(stream).push_back(m_piece);
                 log.bytes.at(stream) += bytes.size();
             }
+            return;
+        }
+        if (header.type == static_cast<std::uint32_t>(ChunkType::DataDigest)) {
+            log.digest = bytes;
             return;
         }
         const FileFields fields = decodeFileFields(bytes);

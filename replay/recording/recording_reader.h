@@ -29,6 +29,7 @@ struct StoredDataLog {
     std::uint64_t calls = 0; ///< that the pieces cover
     trace::DataLimit limit = trace::DataLimit::None;
     bool damaged = false; ///< later pieces are missing
+    std::string digest;   ///< an encoded verify::Digest; empty: there is none
 };
 
 /// What a file says of one rank.

@@ -1,5 +1,6 @@
 #include "app/panels/frames/variables_dock.h"
 
+#include "replay/job/verdicts.h"
 #include "app/widgets/column_share.h"
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
@@ -110,6 +111,13 @@ VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
     connect(&m_patience, &QTimer::timeout, this, [this] { m_model->setNote(tr("reading…")); });
     connect(look, &Look::frameChanged, this, &VariablesDock::reload);
     connect(look, &Look::readingStarted, this, &VariablesDock::await);
+    m_model->setDifferenceFinder([this](const QString& expression, const QString& value) {
+        const auto* found = m_look->frame() < 0 ? nullptr
+                                                : replay::differenceIn(m_session.ranks().rank(m_look->rank()), expression,
+                                                                       m_look->frames().at(m_look->frame()).function, value);
+        return found != nullptr ? replay::variableText(*found) : QString();
+    });
+    connect(session.events(), &replay::SessionEvents::rankChanged, m_view->viewport(), qOverload<>(&QWidget::update));
 }
 
 void VariablesDock::setProgram(const QString& path) {

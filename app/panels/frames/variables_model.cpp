@@ -293,6 +293,14 @@ QVariant VariablesModel::data(const QModelIndex& index, int role) const {
     const Node& node = *nodeOf(index);
     const bool plain = node.kind == Kind::Add || node.kind == Kind::More || node.kind == Kind::Note;
     const bool changed = node.changed && index.column() == Value;
+    const bool marks = !plain && !m_stale && m_difference && index.column() != Type &&
+                       (role == Qt::DisplayRole || role == Qt::ToolTipRole || role == Qt::ForegroundRole);
+    if (const QString difference = marks ? m_difference(expressionOf(node), node.value) : QString(); !difference.isEmpty()) {
+        return role == Qt::ToolTipRole      ? QVariant(tr("Differs from the live run at the end of its interval: %1").arg(difference))
+               : role == Qt::ForegroundRole ? QVariant(accent(Accent::Red, isDark(QGuiApplication::palette())))
+               : index.column() == Name     ? QVariant(node.name + QStringLiteral(" ≠"))
+                                            : QVariant(withoutReference(node.value));
+    }
     switch (role) {
     case Qt::EditRole:
         return node.kind == Kind::Add ? QString() : index.column() == Name ? node.name : editableText(node.value);

@@ -8,6 +8,8 @@
 #include <QHash>
 #include <QStringList>
 
+#include <functional>
+
 namespace stopline::app {
 
 /// Top rows: watched expressions first, then arguments, then locals, then one empty row to type a new expression
@@ -27,6 +29,9 @@ class VariablesModel : public QAbstractItemModel {
     /// A last row that says why there is nothing to see, or not yet; empty: none. Variables take its place.
     void setNote(const QString& note);
     void setStale(bool stale);
+    /// Says how a row with this expression and value differs from the live run; empty if it is not known to.
+    using DifferenceFinder = std::function<QString(const QString& expression, const QString& value)>;
+    void setDifferenceFinder(DifferenceFinder finder) { m_difference = std::move(finder); }
     void setWatches(const QStringList& expressions);
     [[nodiscard]] QStringList watches() const;
     void setWatchValue(const QString& expression, const QString& value, bool error);
@@ -91,6 +96,7 @@ class VariablesModel : public QAbstractItemModel {
     QString m_scope;
     QHash<QString, QString> m_last; ///< values of m_scope by name, also while no rows are shown
     qint64 m_process = 0;
+    DifferenceFinder m_difference;
     bool m_stale = false;
     bool m_noted = false; ///< the row of setNote() is there, before the empty one
 };

@@ -3,6 +3,7 @@
 #include "app/widgets/actions.h"
 #include "app/widgets/command_launcher.h"
 #include "replay/describe/words.h"
+#include "replay/job/verdicts.h"
 #include "replay/session/api/uses.h"
 
 #include <QHBoxLayout>
@@ -11,6 +12,33 @@
 #include <QToolButton>
 
 namespace stopline::app {
+
+namespace {
+
+/// The verdict on the shown rank, or on the first one in the past, and the ranks with each other verdict.
+QString verdictsText(replay::Uses<replay::RankApi> session, QVector<RankId> past) {
+    past.removeIf([session](RankId rank) { return !session.ranks().rank(rank).verdict; });
+    if (past.isEmpty()) {
+        return {};
+    }
+    const RankId first = past.takeAt(std::max<qsizetype>(past.indexOf(session.ranks().shownRank()), 0));
+    const replay::Verdict verdict = *session.ranks().rank(first).verdict;
+    QString sentence = replay::verdictText(verdict).toHtmlEscaped();
+    if (verdict.state == replay::Verdict::State::Differs) {
+        sentence = QStringLiteral("<b>%1</b>").arg(sentence);
+    }
+    QString text = PastBanner::tr("<br><b>Rank %1</b> %2.").arg(rankText(first), sentence);
+    std::map<QString, QVector<RankId>> others;
+    for (const RankId rank : std::as_const(past)) {
+        others[replay::verdictWord(*session.ranks().rank(rank).verdict)] << rank;
+    }
+    for (const auto& [word, ranks] : others) {
+        text += QStringLiteral(" %1%2: %3.").arg(word.front().toUpper(), word.mid(1), replay::rankListText(ranks));
+    }
+    return text;
+}
+
+} // namespace
 
 PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
     : Banner(QColor::fromRgb(kPastTint), parent), m_session(session), m_text(new QLabel(this)),
@@ -46,24 +74,27 @@ PastBanner::PastBanner(Access session, Actions* actions, QWidget* parent)
 void PastBanner::refresh() {
     QVector<RankId> past;
     QVector<RankId> differing;
+    bool inexact = false;
     for (int i = 0; i < m_session.ranks().rankCount(); ++i) {
         const replay::RankView view = m_session.ranks().rank(RankId(i));
         if (view.past) {
             past << RankId(i);
         }
+        inexact = inexact || replay::mayDiffer(view);
         if (!view.difference.isEmpty()) {
             differing << RankId(i);
         }
     }
     const bool retired = m_session.ranks().retired();
     setVisible(!past.isEmpty() || retired);
-    m_exact->setVisible(!differing.isEmpty());
+    m_exact->setVisible(inexact);
     m_present->setVisible(!past.isEmpty());
     m_release->setVisible(past.isEmpty());
     QString text = past.isEmpty() ? tr("<b>The program has exited, and you can still go back.</b> ")
                                   : tr("<b>In the past: %1.</b> ").arg(replay::rankListText(past));
     text += retired ? tr("The checkpoints hold the job's allocation.")
                     : tr("The live job waits, and keeps its output and files.");
+    text += verdictsText(m_session, past);
     if (!differing.isEmpty()) {
         const RankId rank =
             differing.takeAt(std::max<qsizetype>(differing.indexOf(m_session.ranks().shownRank()), 0));

@@ -7,6 +7,7 @@
 #include "gdbmi/protocol/rewind_protocol.h"
 #include "gdbmi/protocol/wire.h"
 #include "gdbmi/seeker/seeker.h"
+#include "gdbmi/verify/memory_digest.h"
 #include "gdbmi/verify/verifier.h"
 
 #include <csignal>
@@ -100,6 +101,12 @@ void awaitQuery(seek::Seeker& seeker, const trace::DataControl& control) {
     }
 }
 
+seek::Answer answerQuery(seek::Inquiry& inquiry, seek::Seeker& seeker, const seek::Query& query) {
+    return query.kind == seek::Query::Kind::Verify   ? verify::Verifier(inquiry, seeker.search(), query).answer()
+           : query.kind == seek::Query::Kind::Digest ? verify::answerDigest(inquiry, query)
+                                                     : seeker.answer(query);
+}
+
 void serve(trace::DataControl& control, const char* gdb) {
     seek::Inquiry inquiry{control};
     inquiry.tick = [&inquiry] { reportProgress(inquiry); };
@@ -126,9 +133,7 @@ void serve(trace::DataControl& control, const char* gdb) {
             }
             setProgressTimer(true);
             sendToAgent({DataHeader::Kind::Answer, inquiry.context.number},
-                        wire::encode(query->kind == seek::Query::Kind::Verify
-                                         ? verify::Verifier(inquiry, seeker.search(), *query).answer()
-                                         : seeker.answer(*query)));
+                        wire::encode(answerQuery(inquiry, seeker, *query)));
             setProgressTimer(false);
         }
     }

@@ -29,6 +29,15 @@ class SearchApi : public Interface {
     /// Takes a rank to the statement that printed the line.
     virtual Status goToOutput(qint64 line) = 0;
 
+    /// Why no replay can be compared with the live run now; empty if one can.
+    [[nodiscard]] virtual QString whyNotVerify() const = 0;
+    /// Calls `done` with the verdicts on the intervals that the rank's past process has replayed, or on all of its
+    /// history. There are none for a rank in the present. It is no operation, so the ranks may move meanwhile.
+    virtual void verify(RankId rank, bool wholeHistory,
+                        const std::function<void(const std::vector<verify::Verdict>&)>& done) = 0;
+    /// Drops those calls. Verification goes on in the background.
+    virtual void stopVerifying() = 0;
+
     [[nodiscard]] virtual bool hasSeeker(RankId rank) const = 0;
     /// A query that moves no rank. The rank must have a seeker.
     virtual void askSeeker(RankId rank, const seek::Query& query,

@@ -1,5 +1,6 @@
 #include "replay/session/control/travel_commands.h"
 
+#include "replay/job/verdicts.h"
 #include "replay/rewind/cuts.h"
 #include "replay/rewind/past_processes.h"
 #include "replay/session/control/rewind_operation.h"
@@ -29,7 +30,7 @@ std::map<std::size_t, EventIndex> exactPlaces(const RankViews& views, const Past
     for (std::size_t i = 0, count = views.places().size(); i < count; ++i) {
         const RankId rank{int(i)};
         if (const auto event = pasts.nearestExactEvent(rank);
-            event && !views.view(rank).difference.isEmpty()) {
+            event && mayDiffer(views.view(rank))) {
             places.emplace(i, *event);
         }
     }

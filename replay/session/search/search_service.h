@@ -3,6 +3,7 @@
 #include "replay/job/rank_table.h"
 #include "replay/session/api/search_api.h"
 #include "replay/session/search/output_moments.h"
+#include "replay/session/search/replay_verifier.h"
 #include "replay/session/search/reverse_commands.h"
 #include "replay/session/search/search_operation.h"
 
@@ -11,8 +12,8 @@ namespace stopline::replay {
 class SearchService final : public SearchApi {
   public:
     SearchService(const RankTable& ranks, SearchOperation& search, ReverseCommands& reverse,
-                  OutputMoments& output)
-        : m_ranks(ranks), m_search(search), m_reverse(reverse), m_output(output) {}
+                  OutputMoments& output, ReplayVerifier& verifier)
+        : m_ranks(ranks), m_search(search), m_reverse(reverse), m_output(output), m_verifier(verifier) {}
 
     QString whyNotSearch() const override { return m_search.whyNot(); }
     bool searching() const override { return m_search.active(); }
@@ -26,6 +27,11 @@ class SearchService final : public SearchApi {
         return m_output.find(ranks, text);
     }
     Status goToOutput(qint64 line) override { return m_output.goTo(line); }
+    QString whyNotVerify() const override { return m_verifier.whyNot(); }
+    void verify(RankId rank, bool wholeHistory, const ReplayVerifier::Handler& done) override {
+        m_verifier.verify(rank, wholeHistory, done);
+    }
+    void stopVerifying() override { m_verifier.cancel(); }
     bool hasSeeker(RankId rank) const override { return m_ranks.live(rank) != nullptr; }
     void askSeeker(RankId rank, const seek::Query& query, const SeekClient::Handler& handler) override {
         SeekClient::of(*m_ranks.live(rank)).ask(query, handler);
@@ -36,6 +42,7 @@ class SearchService final : public SearchApi {
     SearchOperation& m_search;
     ReverseCommands& m_reverse;
     OutputMoments& m_output;
+    ReplayVerifier& m_verifier;
 };
 
 } // namespace stopline::replay

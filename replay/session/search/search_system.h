@@ -27,6 +27,7 @@ class SearchSystem {
     ReverseCommands m_reverse;
     OriginCommands m_origin;
     OutputMoments m_output;
+    ReplayVerifier m_verifier;
     SearchService m_service;
     ReferenceComparison m_comparison;
     PastValueSearch m_pastValues;

@@ -10,7 +10,9 @@
 namespace stopline::preload {
 
 bool Verification::hasRoom(const trace::DataControl& control) {
-    return control.interval != 0 && Checkpointer::privateBytes() <= control.spareBytes.load();
+    // Several exit handlers ask. A replay ends at the first one.
+    return control.interval != 0 && control.ends[trace::kAtExit].state.load() == trace::CheckpointSlot::State::Free &&
+           Checkpointer::privateBytes() <= control.spareBytes.load();
 }
 
 void Verification::startAlone(const trace::VerifyOrder& order) {

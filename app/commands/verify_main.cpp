@@ -1,0 +1,199 @@
+#include "app/commands/verify_main.h"
+
+#include "app/batch/exit_codes.h"
+#include "app/commands/record_main.h"
+#include "app/commands/replay_main.h"
+#include "gdbmi/protocol/digest_protocol.h"
+#include "gdbmi/protocol/wire.h"
+#include "replay/job/alone_run.h"
+#include "replay/job/recording_seal.h"
+#include "replay/job/replay_launch.h"
+#include "replay/job/verdicts.h"
+
+#include <QEventLoop>
+
+#include <unordered_map>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+using verify::Digest;
+using verify::Verdict;
+
+std::unordered_map<quint64, quint64> hashesOf(const Digest& digest) {
+    std::unordered_map<quint64, quint64> hashes;
+    for (const Digest::Piece& piece : digest.pieces) {
+        hashes[piece.key] = piece.hash;
+    }
+    return hashes;
+}
+
+/// Runs one rank alone, up to three times, and compares its hashes with the stored ones.
+class StoredRankVerifier {
+  public:
+    StoredRankVerifier(const QString& path, const replay::RecordingFile& file, replay::AloneOptions options)
+        : m_path(path), m_file(file), m_options(std::move(options)) {}
+
+    Verdict run() {
+        const std::string& stored = m_file.ranks[std::size_t(m_options.rank)].data.digest;
+        const std::optional<Digest> recorded = wire::decode<Digest>(stored);
+        if (!recorded || recorded->version != Digest::kVersion) {
+            return impossible(stored.empty()
+                                  ? "has no stored hashes: it did not reach MPI_Finalize, or an earlier "
+                                    "Stopline has recorded it (record it again with --data=all)"
+                                  : "has stored hashes that this Stopline cannot read");
+        }
+        if (recorded->pieces.empty()) {
+            return impossible(recorded->gap);
+        }
+        const std::optional<Digest> plain = replay({});
+        if (!plain) {
+            const bool diverged = m_problem.contains(u" diverged ");
+            return {diverged ? Verdict::State::Differs : Verdict::State::Impossible, m_problem.toStdString()};
+        }
+        return judge(*recorded, *plain);
+    }
+
+  private:
+    static Verdict impossible(const std::string& reason) { return {Verdict::State::Impossible, reason}; }
+
+    Verdict judge(const Digest& recorded, const Digest& plain) {
+        const auto replayed = hashesOf(plain);
+        std::vector<std::uint64_t> differing;
+        std::size_t compared = 0;
+        for (const Digest::Piece& piece : recorded.pieces) {
+            if (const auto found = replayed.find(piece.key); found != replayed.end()) {
+                ++compared;
+                if (found->second != piece.hash) {
+                    differing.push_back(piece.key);
+                }
+            }
+        }
+        Verdict verdict{Verdict::State::Verified};
+        if (!differing.empty()) {
+            std::ranges::sort(differing);
+            nameDifferences(replayed, differing, verdict);
+        }
+        if (verdict.state == Verdict::State::Verified && 2 * compared < recorded.pieces.size()) {
+            return impossible("has other variables in the replay; the program may have been rebuilt");
+        }
+        return verdict.state == Verdict::State::Verified && !recorded.gap.empty() ? impossible(recorded.gap)
+                                                                                  : verdict;
+    }
+
+    /// A piece has unset bytes if filling them changes it, and changes it in the same way twice.
+    void nameDifferences(const std::unordered_map<quint64, quint64>& plain,
+                         const std::vector<std::uint64_t>& differing, Verdict& verdict) {
+        constexpr std::uint8_t kFill = 0xa5;
+        verify::DigestOrder order{kFill, true, differing};
+        std::optional<Digest> first = replay(order);
+        for (; !first && order.fill != 0; first = replay(order)) { // the program relies on unset memory
+            order.fill = std::exchange(order.fillsHeap, false) ? kFill : 0;
+        }
+        const std::optional<Digest> second = first ? replay(order) : std::nullopt;
+        if (!second) {
+            verdict = {Verdict::State::Differs,
+                       "has other hashes, and a further replay " + m_problem.toStdString()};
+            return;
+        }
+        auto once = hashesOf(*first);
+        auto twice = hashesOf(*second);
+        for (const std::uint64_t key : differing) {
+            const auto name = std::ranges::find(second->names, key, &Digest::Name::key);
+            if (once[key] != plain.at(key) && once[key] == twice[key]) {
+                continue;
+            }
+            const Verdict piece{Verdict::State::Differs,
+                                "has other hashes",
+                                {},
+                                {},
+                                {},
+                                {},
+                                {},
+                                {},
+                                {},
+                                name != second->names.end() ? name->variables
+                                                            : std::vector<verify::Variable>()};
+            if (name == second->names.end() || !name->variables.empty()) {
+                verdict = replay::mergedVerdict(std::vector{verdict, piece});
+            }
+        }
+    }
+
+    /// Nothing if the rank does not reach MPI_Finalize.
+    std::optional<Digest> replay(const verify::DigestOrder& order) {
+        const auto stored = replay::StoredRank::unpack(m_path, m_file, m_options, m_problem);
+        QTemporaryFile exchange;
+        const std::string asked = wire::encode(order);
+        if (!stored || !exchange.open() || exchange.write(asked.data(), qint64(asked.size())) < 0 ||
+            !exchange.flush()) {
+            m_problem = u"cannot be replayed: "_s + (stored ? exchange.errorString() : m_problem);
+            return std::nullopt;
+        }
+        const auto lease = privateFiles(m_path, m_file, stored->launch().workingDirectory);
+        replay::AloneRun run(stored, layerSettings(lease.get()));
+        run.setHidden({{QString::fromLatin1(verify::kDigestVariable), replay::descriptorPath(exchange)}});
+        QEventLoop loop;
+        QStringList said;
+        QObject::connect(&run, &replay::AloneRun::said, &loop,
+                         [&said](const QString& text) { said << text; });
+        QObject::connect(&run, &replay::AloneRun::finished, &loop, &QEventLoop::quit);
+        if (const QString error = run.start(QByteArray::fromStdString(m_file.input)); !error.isEmpty()) {
+            said << error;
+        } else {
+            loop.exec();
+        }
+        QFile answer(replay::descriptorPath(exchange));
+        const std::string bytes = answer.open(QIODevice::ReadOnly) ? answer.readAll().toStdString() : asked;
+        const std::optional<Digest> digest = bytes != asked ? wire::decode<Digest>(bytes) : std::nullopt;
+        m_problem = digest ? QString::fromStdString(digest->gap)
+                           : u"does not reach MPI_Finalize in the replay. "_s + said.join(u' ');
+        m_problem.chop(m_problem.endsWith(u'.') ? 1 : 0);
+        return digest && !digest->pieces.empty() ? digest : std::nullopt;
+    }
+
+    const QString& m_path;
+    const replay::RecordingFile& m_file;
+    replay::AloneOptions m_options;
+    QString m_problem; ///< of the last replay; completes "rank N ..."
+};
+
+} // namespace
+
+int runVerify(const CommandLine& line) {
+    replay::RecordingFile file;
+    const std::string unreadable = replay::readRecordingFile(QFile::encodeName(line.openFile).toStdString(),
+                                                             file, replay::BlocksIn::File);
+    if (!unreadable.empty()) {
+        say(u"%1 cannot be opened: %2."_s.arg(line.openFile, QString::fromStdString(unreadable)));
+        return kScriptFailed;
+    }
+    replay::AloneOptions options = line.alone;
+    options.rank = std::max(line.alone.rank, 0);
+    options.ignoreSends = true; // padding in a message is no difference, and other data shows in the memory
+    QString error;
+    const auto first = replay::StoredRank::unpack(line.openFile, file, options, error);
+    if (!first) {
+        say(error);
+        return kScriptFailed;
+    }
+    if (!replay::isOwnRecording(line.openFile, file)) {
+        say(u"Running the command stored in %1: %2"_s.arg(line.openFile,
+                                                          replay::shellLineOf(first->launch())));
+    }
+    bool verified = true;
+    for (const int end = line.alone.rank < 0 ? file.rankCount() : options.rank + 1; options.rank < end;
+         ++options.rank) {
+        const Verdict verdict = StoredRankVerifier(line.openFile, file, options).run();
+        verified = verified && verdict.state == Verdict::State::Verified;
+        std::printf("[%d] %s\n", options.rank,
+                    replay::verdictText(verdict, u"at MPI_Finalize"_s).toUtf8().constData());
+        std::fflush(stdout);
+    }
+    return verified ? 0 : kScriptFailed;
+}
+
+} // namespace stopline::app

@@ -1,0 +1,10 @@
+#pragma once
+
+#include "app/cli/command_line.h"
+
+namespace stopline::app {
+
+/// `stopline verify`. Returns the exit code.
+int runVerify(const CommandLine& line);
+
+} // namespace stopline::app

@@ -1,0 +1,89 @@
+// Comparing replays with the live run.
+#include "app/verbs/json_values.h"
+#include "app/verbs/operations.h"
+#include "app/verbs/verbs.h"
+#include "replay/job/verdicts.h"
+
+#include <QScopeGuard>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace replay;
+
+namespace {
+
+using VerdictsByRank = std::map<RankId, std::vector<Verdict>>;
+
+/// Verified intervals that follow each other make one line.
+void printVerdicts(Context& c, RankId rank, std::span<const Verdict> intervals) {
+    if (intervals.empty()) {
+        c.print(rank, u"is in the present"_s);
+    }
+    for (auto first = intervals.begin(); first != intervals.end();) {
+        const auto isOther = [](const Verdict& one) { return one.state != Verdict::State::Verified; };
+        const auto end = isOther(*first) ? first + 1 : std::find_if(first, intervals.end(), isOther);
+        c.print(rank, verdictText(mergedVerdict({first, end})));
+        for (const verify::Variable& variable : first->variables) {
+            c.print(rank, u"  "_s + variableText(variable));
+        }
+        first = end;
+    }
+}
+
+Task<> verifyVerb(Context& c) {
+    const bool whole = c.line.words.value(0) == u"all";
+    const QVector<RankId> ranks = co_await readRanks(c.session, c.line.words.mid(whole ? 1 : 0).join(u' '));
+    const auto verdicts = std::make_shared<VerdictsByRank>();
+    const auto stop = qScopeGuard([&c] { c.session.searches().stopVerifying(); });
+    const Pending<> complete(c.waiter);
+    for (const RankId rank : ranks) {
+        c.session.searches().verify(rank, whole,
+                                    [=, count = ranks.size()](const std::vector<Verdict>& found) {
+                                        (*verdicts)[rank] = found;
+                                        if (std::ssize(*verdicts) == count) {
+                                            complete();
+                                        }
+                                    });
+    }
+    c.progress(u"verifying"_s);
+    co_await c.until([&] { return complete.ready(); });
+
+    QJsonArray& list = c.reply.list(u"ranks");
+    QVector<RankId> differing;
+    QVector<RankId> unknown;
+    for (const auto& [rank, intervals] : *verdicts) {
+        printVerdicts(c, rank, intervals);
+        const Verdict merged = mergedVerdict(intervals);
+        QJsonObject entry{{u"rank"_s, toJson(rank)}, {u"past"_s, c.session.ranks().rank(rank).past}};
+        if (!intervals.empty()) {
+            entry.insert(u"verification", toJson(merged));
+        }
+        list << entry;
+        if (merged.state == Verdict::State::Differs || merged.state == Verdict::State::Impossible) {
+            (merged.state == Verdict::State::Differs ? differing : unknown) << rank;
+        }
+    }
+    if (!differing.isEmpty()) {
+        co_return failure(u"the replay of %1 differs from the live run"_s.arg(rankListText(differing)));
+    }
+    if (!unknown.isEmpty()) {
+        co_return failure(u"the replay of %1 cannot be verified"_s.arg(rankListText(unknown)));
+    }
+    co_return Unit{};
+}
+
+} // namespace
+
+void addVerifyVerb(Registry& registry) {
+    registry.add(
+        {.usage = u"verify [all] [RANKS]",
+         .help = u"compare the replay of each rank in the past with the live run, or with `all` its whole "
+                 u"history; waits, and fails on a difference",
+         .arguments = {arg::optional(arg::Ranks), arg::optional(arg::Ranks)},
+         .waits = true,
+         .whyNot = [](const Context& c) { return c.session.searches().whyNotVerify(); },
+         .handler = verifyVerb});
+}
+
+} // namespace stopline::app

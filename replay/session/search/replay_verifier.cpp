@@ -1,0 +1,314 @@
+#include "replay/session/search/replay_verifier.h"
+
+#include "gdbmi/gdb/gdb_requests.h"
+#include "gdbmi/protocol/wire.h"
+#include "replay/reverse/seek_client.h"
+#include "replay/session/core/core.h"
+#include "replay/session/search/search_operation.h"
+#include "replay/session/stops/stop_system.h"
+
+#include <QJsonArray>
+
+namespace stopline::replay {
+
+namespace {
+
+constexpr int kVerifyAfterMs = 400; ///< the shadow for the next step back starts first
+
+Verdict impossibleVerdict(const std::string& reason, quint64 event) {
+    return {.state = Verdict::State::Impossible, .reason = reason, .firstEvent = event};
+}
+
+quint64 firstSegmentOf(const trace::CheckpointInfo& checkpoint) {
+    return checkpoint.position.calls + (checkpoint.kind == trace::CheckpointKind::BeforeCall ? 1 : 0);
+}
+
+} // namespace
+
+ReplayVerifier::ReplayVerifier(Core& core, StopSystem& stops, const SearchOperation& search)
+    : m_core(core), m_targets(stops.targets), m_search(search), m_ranks(core.job) {
+    m_idle.setSingleShot(true);
+    connect(&m_idle, &QTimer::timeout, this, &ReplayVerifier::advance);
+    connect(&core.events, &SessionEvents::rankChanged, this, &ReplayVerifier::refresh);
+    for (const auto signal :
+         {&SessionEvents::stopped, &SessionEvents::focusChanged, &SessionEvents::operationChanged}) {
+        connect(&core.events, signal, this, [this] { m_idle.start(kVerifyAfterMs); });
+    }
+}
+
+QString ReplayVerifier::whyNot() const {
+    if (const QString why = m_core.pasts.whyUnusable(); !why.isEmpty()) {
+        return tr("verifying needs checkpoints, but %1").arg(why);
+    }
+    return m_core.rewind.state() != RewindControl::State::Idle
+               ? tr("the ranks are still moving; wait or cancel")
+               : QString();
+}
+
+/// Null unless the live process is stopped.
+const Target* ReplayVerifier::presentOf(RankId rank) const {
+    const RankProcess* live = m_core.ranks.live(rank);
+    const RankArrival* present = m_core.pasts.present(rank);
+    const auto index = std::size_t(rank.value());
+    return live == nullptr || !live->stopped() ? nullptr
+           : present != nullptr                ? &present->target
+           : index < m_targets.all().size()    ? &m_targets.all()[index]
+                                               : nullptr;
+}
+
+std::optional<Verdict> ReplayVerifier::obviousVerdict(const RankProcess* past) const {
+    const quint64 event = past != nullptr ? past->view().place.event.value() : 0;
+    if (m_core.ranks.alone()) {
+        return impossibleVerdict("runs alone, so it has no live run to compare with (use `stopline verify`)",
+                                 event);
+    }
+    if (past != nullptr && m_core.pasts.mustRerun()) {
+        return impossibleVerdict("may have been changed by your assignment", event);
+    }
+    if (past != nullptr && past->link()->status().replay.untouched) {
+        return Verdict{Verdict::State::Exact};
+    }
+    if (m_core.pasts.settings().domino) {
+        return impossibleVerdict("lacks messages in its log (run without --data=domino)", event);
+    }
+    return std::nullopt;
+}
+
+ReplayVerifier::Segments ReplayVerifier::segmentsOf(const RankProcess& past) {
+    const agent::ReplayStatus& status = past.link()->status().replay;
+    return {std::min(status.origin, status.calls), status.calls};
+}
+
+ReplayVerifier::Coverage ReplayVerifier::coverage(const RankState& state, Segments segments) {
+    Coverage found;
+    for (quint64 segment = segments.first;; ++segment) {
+        const auto verdict =
+            std::find_if(state.kept.rbegin(), state.kept.rend(), [segment](const Verdict& one) {
+                return one.firstSegment <= segment && (segment <= one.lastSegment || one.toPresent);
+            });
+        if (verdict == state.kept.rend()) {
+            found.missing = segment;
+            return found;
+        }
+        found.verdicts.push_back(*verdict);
+        segment = verdict->lastSegment;
+        if (verdict->toPresent || segment >= segments.last) {
+            return found;
+        }
+    }
+}
+
+void ReplayVerifier::refresh(RankId rank) {
+    RankProcess* past = m_core.pasts.process(rank);
+    if (past == nullptr && !m_ranks->contains(rank)) {
+        return;
+    }
+    RankState& state = (*m_ranks)[rank];
+    const Target* present = presentOf(rank);
+    if (const quint64 stop = present != nullptr ? present->stop : 0;
+        std::exchange(state.presentStop, stop) != stop) {
+        // The live rank has gone on. It gets its processors back, and its last segment is longer now.
+        withdraw(rank);
+        std::erase_if(state.kept, [](const Verdict& one) {
+            return one.transient || (one.toPresent && (one.state == Verdict::State::Impossible ||
+                                                       one.lastSegment <= one.firstSegment));
+        });
+        for (Verdict& one : state.kept) {
+            one.lastSegment -= std::exchange(one.toPresent, false) ? 1 : 0;
+        }
+        m_idle.start(kVerifyAfterMs);
+    }
+    if (past == nullptr) {
+        return;
+    }
+    Coverage found = coverage(state, segmentsOf(*past));
+    if (found.missing) {
+        found.verdicts.emplace_back();
+    }
+    Verdict verdict =
+        past->stopped() ? obviousVerdict(past).value_or(mergedVerdict(found.verdicts)) : Verdict();
+    if (verdict.state == Verdict::State::Verified && !past->view().difference.isEmpty()) {
+        verdict.state = Verdict::State::Impossible;
+        verdict.reason = past->view().difference.toStdString(); // another replay than this one was equal
+    }
+    if (const auto shown = past->view().verdict; !shown || wire::encode(*shown) != wire::encode(verdict)) {
+        past->setVerdict(std::make_shared<const Verdict>(std::move(verdict)));
+    }
+}
+
+void ReplayVerifier::verify(RankId rank, bool wholeHistory, Handler done) {
+    const RankProcess* past = wholeHistory ? nullptr : m_core.pasts.process(rank);
+    const RankProcess* live = m_core.ranks.live(rank);
+    if (const auto obvious = obviousVerdict(past); obvious || live == nullptr) {
+        done({obvious.value_or(impossibleVerdict("has no process", 0))});
+        return;
+    }
+    if (!wholeHistory && past == nullptr) {
+        done({});
+        return;
+    }
+    Segments segments{UINT64_MAX, UINT64_MAX};
+    for (const trace::CheckpointInfo& one : live->link()->rewindState().checkpoints) {
+        if (one.replayed == 0 && one.kind != trace::CheckpointKind::AtStop) {
+            segments.first = std::min(segments.first, firstSegmentOf(one));
+        }
+    }
+    RankState& state = (*m_ranks)[rank];
+    std::erase_if(state.kept, [](const Verdict& one) { return one.transient; });
+    refresh(rank);
+    if (past != nullptr) {
+        // The sign of a difference that the past process itself has shown counts too.
+        done = [this, rank, done](const std::vector<Verdict>& verdicts) {
+            const RankProcess* now = m_core.pasts.process(rank);
+            const bool doubted = now != nullptr && !now->view().difference.isEmpty() &&
+                                 mergedVerdict(verdicts).state == Verdict::State::Verified;
+            done(doubted ? std::vector{*now->view().verdict} : verdicts);
+        };
+    }
+    state.wishes.push_back({past != nullptr ? segmentsOf(*past) : segments, std::move(done)});
+    advance();
+}
+
+void ReplayVerifier::cancel() {
+    for (auto& [rank, state] : *m_ranks) {
+        state.wishes.clear();
+        if (state.open && state.open->awaited) {
+            withdraw(rank);
+        }
+    }
+    m_idle.start(kVerifyAfterMs);
+}
+
+void ReplayVerifier::advance() {
+    std::vector<std::tuple<RankId, quint64, bool>> wanted; // the segment, and whether the user waits
+    std::vector<std::function<void()>> fulfilled;
+    for (auto& [rank, state] : *m_ranks) {
+        refresh(rank);
+        std::optional<quint64> missing;
+        state.wishes.remove_if([&, &kept = state](const Wish& wish) {
+            const Coverage found = coverage(kept, wish.segments);
+            missing = missing ? missing : found.missing;
+            if (!found.missing) {
+                fulfilled.emplace_back([done = wish.done, found] { done(found.verdicts); });
+            }
+            return !found.missing;
+        });
+        const RankProcess* past = m_core.pasts.process(rank);
+        const bool isShown =
+            m_core.ranks.count() <= PastProcesses::kMostRanksWithGdb || rank == m_core.focus.shown();
+        if (missing) {
+            wanted.emplace_back(rank, *missing, true);
+        } else if (past != nullptr && past->stopped() && isShown && !obviousVerdict(past) &&
+                   !m_idle.isActive() && m_core.rewind.state() == RewindControl::State::Idle) {
+            if (const auto segment = coverage(state, segmentsOf(*past)).missing) {
+                wanted.emplace_back(rank, *segment, false);
+            }
+        }
+    }
+    std::ranges::stable_sort(wanted, {}, [this](const auto& one) {
+        return std::tuple(!std::get<bool>(one), std::get<RankId>(one) != m_core.focus.shown());
+    });
+    for (std::size_t i = 0; i < wanted.size(); ++i) {
+        const auto [rank, segment, awaited] = wanted[i];
+        const std::optional<Question>& open = (*m_ranks)[rank].open;
+        if (i >= verify::kMostRanksAtOnce) {
+            withdraw(rank);
+        } else if (!open || open->segment != segment || (awaited && !open->awaited)) {
+            ask(rank, segment, awaited);
+        }
+    }
+    std::ranges::for_each(fulfilled, [](const auto& call) { call(); });
+}
+
+void ReplayVerifier::ask(RankId rank, quint64 segment, bool awaited) {
+    const quint64 serial = ++m_serial;
+    (*m_ranks)[rank].open = {serial, segment, awaited};
+    const auto sendWith = [this, rank, serial, segment,
+                           awaited](const Mark& mark, const std::string& noPresent,
+                                    const std::vector<std::uint64_t>& registers) {
+        seek::Query query{seek::Query::Kind::Verify, {}, mark};
+        query.text = wire::encode(verify::Request{segment, awaited, noPresent, registers});
+        send(rank, serial, query);
+    };
+    const auto without = [sendWith](const std::string& why) { sendWith(Mark{UINT64_MAX}, why, {}); };
+    const QPointer<RankProcess> live = m_core.ranks.live(rank);
+    const Target* present = presentOf(rank);
+    if (present == nullptr || present->mark.job != m_core.job.serial()) {
+        without(live == nullptr || live->ended()
+                    ? "has ended without a last checkpoint to compare with (it was killed, or needs more "
+                      "--checkpoint-memory)"
+                    : "has no stop of its live process to compare with (pause it, or step)");
+        return;
+    }
+    if (std::ranges::any_of(present->mark.stops,
+                            [](const seek::Stop& one) { return one.assignedStop != 0; })) {
+        without("got an assignment of yours in that interval, which a replay lacks");
+        return;
+    }
+    m_search.markOf(live, [live, sendWith, without](const Result<Mark>& mark) {
+        if (!mark || live.isNull()) {
+            without("has a live process that gdb cannot read");
+            return;
+        }
+        mi::callHelper(
+            *live->gdb(), {std::max(live->lastStop().threadId, 1), 0}, "reverse.state", {},
+            [mark, sendWith](const Result<QJsonValue>& state) {
+                std::vector<std::uint64_t> registers;
+                for (const QJsonValue word : state ? state.value()[u"registers"].toArray() : QJsonArray()) {
+                    registers.push_back(word.toString().toULongLong(nullptr, 16));
+                }
+                sendWith(mark.value(), state ? "" : "has a live process that gdb cannot read", registers);
+            });
+    });
+}
+
+void ReplayVerifier::send(RankId rank, quint64 serial, const seek::Query& query) {
+    const auto isOpen = [this, rank, serial] {
+        const auto state = m_ranks->find(rank);
+        return state != m_ranks->end() && state->second.open && state->second.open->serial == serial;
+    };
+    const auto take = [this, rank, isOpen](const seek::Answer& answer) {
+        if (isOpen()) {
+            takeAnswer(rank, answer);
+        }
+    };
+    if (RankProcess* live = m_core.ranks.live(rank); live != nullptr && isOpen()) {
+        SeekClient::of(*live).ask(query, take);
+    } else if (live == nullptr) {
+        seek::Answer answer;
+        answer.error = "lost its checkpoints when its job ended";
+        QTimer::singleShot(0, this, [take, answer] { take(answer); });
+    }
+}
+
+void ReplayVerifier::takeAnswer(RankId rank, const seek::Answer& answer) {
+    RankState& state = (*m_ranks)[rank];
+    const Question question = *std::exchange(state.open, {});
+    std::optional<Verdict> verdict = wire::decode<Verdict>(answer.data);
+    if (!verdict && answer.error == "cancelled") { // the agent needed its memory for a move
+        m_idle.start(kVerifyAfterMs);
+        return;
+    }
+    if (!verdict || verdict->firstSegment > question.segment ||
+        (verdict->lastSegment < question.segment && !verdict->toPresent)) {
+        const RankProcess* past = m_core.pasts.process(rank);
+        verdict = impossibleVerdict(answer.error.empty() ? "got an answer that cannot be read" : answer.error,
+                                    past != nullptr ? past->view().place.event.value() : 0);
+        verdict->firstSegment = question.segment;
+        verdict->transient = true;
+    }
+    // A refusal in the background is no answer for a user who has begun to wait meanwhile.
+    if (!verdict->transient || question.awaited || state.wishes.empty()) {
+        state.kept.push_back(*std::move(verdict));
+    }
+    advance();
+}
+
+void ReplayVerifier::withdraw(RankId rank) {
+    RankProcess* live = m_core.ranks.live(rank);
+    if (std::exchange((*m_ranks)[rank].open, {}) && live != nullptr) {
+        SeekClient::of(*live).ask({seek::Query::Kind::Verify}, [](const seek::Answer&) {});
+    }
+}
+
+} // namespace stopline::replay

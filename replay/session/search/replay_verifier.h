@@ -1,0 +1,81 @@
+#pragma once
+
+#include "replay/job/verdicts.h"
+#include "replay/session/core/job_scope.h"
+
+#include <QTimer>
+
+#include <list>
+
+namespace stopline::seek {
+struct Answer;
+struct Query;
+} // namespace stopline::seek
+
+namespace stopline::replay {
+
+struct Core;
+class RankTargets;
+class SearchOperation;
+class StopSystem;
+
+/// Has the agents verify the intervals that are on show, keeps the verdicts, and gives each past process its
+/// own.
+class ReplayVerifier : public QObject {
+  public:
+    using Handler = std::function<void(const std::vector<Verdict>&)>;
+
+    ReplayVerifier(Core& core, StopSystem& stops, const SearchOperation& search);
+
+    // See SearchApi.
+    [[nodiscard]] QString whyNot() const;
+    void verify(RankId rank, bool wholeHistory, Handler done);
+    void cancel();
+
+  private:
+    struct Segments {
+        quint64 first = 0;
+        quint64 last = 0;
+    };
+    struct Wish {
+        Segments segments;
+        Handler done;
+    };
+    struct Question {
+        quint64 serial = 0;
+        quint64 segment = 0;
+        bool awaited = false;
+    };
+    struct RankState {
+        std::vector<Verdict> kept; ///< latest last
+        quint64 presentStop = 0;   ///< of the live rank, to which the verdicts with `toPresent` belong
+        std::list<Wish> wishes;
+        std::optional<Question> open;
+    };
+    /// The kept verdicts on some segments, and the first segment without one.
+    struct Coverage {
+        std::vector<Verdict> verdicts;
+        std::optional<quint64> missing;
+    };
+
+    [[nodiscard]] const Target* presentOf(RankId rank) const;
+    /// The verdict on a past process that needs no comparison, or can have none.
+    [[nodiscard]] std::optional<Verdict> obviousVerdict(const RankProcess* past) const;
+    [[nodiscard]] static Coverage coverage(const RankState& state, Segments segments);
+    [[nodiscard]] static Segments segmentsOf(const RankProcess& past);
+    void refresh(RankId rank);
+    void advance();
+    void ask(RankId rank, quint64 segment, bool awaited);
+    void send(RankId rank, quint64 serial, const seek::Query& query);
+    void takeAnswer(RankId rank, const seek::Answer& answer);
+    void withdraw(RankId rank);
+
+    Core& m_core;
+    const RankTargets& m_targets;
+    const SearchOperation& m_search;
+    QTimer m_idle;
+    quint64 m_serial = 0;
+    PerJob<std::map<RankId, RankState>> m_ranks;
+};
+
+} // namespace stopline::replay

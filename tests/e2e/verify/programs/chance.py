@@ -1,0 +1,39 @@
+"""chance.py LIBRARY WHERE: stores a number that no replay repeats. WHERE is global, local, array, member or nowhere."""
+import ctypes
+import sys
+
+import numpy
+from mpi4py import MPI
+
+library = ctypes.CDLL(sys.argv[1])
+library.chance.restype = ctypes.c_long
+
+
+class Model:
+    def __init__(self):
+        self.rates = {"decay": [1.0, 2.0]}
+
+
+def number(place, step):
+    return library.chance() if sys.argv[2] == place and step == 5 else 1
+
+
+def solve(comm):
+    global total
+    local = 0
+    for step in range(10):
+        total += number("global", step)
+        local += number("local", step)
+        field[2, 3] += number("array", step)
+        model.rates["decay"][1] += number("member", step)
+        unset = numpy.empty(5000)
+        names.append(comm.allreduce([f"step {step}"]))
+    comm.Barrier()  # LAST
+    return local, unset
+
+
+total = 0
+names = []
+field = numpy.zeros((4, 6))
+model = Model()
+solve(MPI.COMM_WORLD)
