@@ -5,6 +5,7 @@
 #include "app/commands/replay_main.h"
 #include "gdbmi/protocol/digest_protocol.h"
 #include "gdbmi/protocol/wire.h"
+#include "replay/files/store_setup.h"
 #include "replay/job/alone_run.h"
 #include "replay/job/recording_seal.h"
 #include "replay/job/replay_launch.h"
@@ -134,7 +135,7 @@ class StoredRankVerifier {
             return std::nullopt;
         }
         const auto lease = privateFiles(m_path, m_file, stored->launch().workingDirectory);
-        replay::AloneRun run(stored, layerSettings(lease.get()));
+        replay::AloneRun run(stored, replay::replayLayerSettings(lease.get()));
         run.setHidden({{QString::fromLatin1(verify::kDigestVariable), replay::descriptorPath(exchange)}});
         QEventLoop loop;
         QStringList said;
