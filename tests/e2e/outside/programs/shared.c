@@ -35,6 +35,10 @@ static long* map_for_both(const char* kind) {
         MPI_Abort(MPI_COMM_WORLD, 2);
     }
     long* table = mmap(NULL, kBytes, protection, MAP_SHARED, fd, 0);
+    usleep(rank == 1 ? 20000 : 60000);
+    if (rank == 1) {
+        table[0] = 1; /* the reader has mapped the page, but not used it */
+    }
     MPI_Barrier(MPI_COMM_WORLD);
     if (!is_file) {
         shm_unlink(name);

@@ -232,7 +232,8 @@ void CycleCounter::bypass(Word resume) {
 
 void CycleCounter::onReading(machine::CycleReading& reading, Word resume) {
     const KeepErrno keep;
-    if (thread.inLibrary && thread.depth != 0 && rank.owner) { // a network library may poll with it
+    const bool byMpi = thread.inLibrary && thread.depth != 0; // a network library may poll with it
+    if (byMpi || rank.logMode == LogMode::Off || !rank.owner) {
         return cycleCounter.bypass(resume);
     }
     InputCall input("the cycle counter");

@@ -26,6 +26,10 @@ std::uint64_t hashOfPage(const std::byte* page) {
     return zeros ? 0 : trace::contentHash(page, kPageBytes) | 1;
 }
 
+long openPageMap() {
+    return kernel(SYS_openat, AT_FDCWD, "/proc/self/pagemap", O_RDONLY | O_CLOEXEC);
+}
+
 /// The kernel's entries for some pages of this process.
 class PageEntries {
   public:
@@ -101,6 +105,15 @@ void SharedMappings::add(const Mapping& mapping, std::span<const std::byte> cont
         for (std::uint64_t i = 0; i * kPageBytes < contents.size() && !rank.replays(); ++i) {
             entry.hashes[i] = hashOfPage(&contents[i * kPageBytes]);
         }
+        if (!rank.replays()) { // copying the contents was no access of the program
+            const long pageMap = openPageMap();
+            const std::uint64_t copied = AddressRange{0, contents.size()}.wholePages().bytes / kPageBytes;
+            for (std::uint64_t first = 0; first < copied; first += PageEntries::kMostPages) {
+                forgetAccesses(pageMap, mapping.range.begin + first * kPageBytes,
+                               std::min(copied - first, PageEntries::kMostPages));
+            }
+            kernel(SYS_close, pageMap);
+        }
         entry.firstPage = 0;
         entry.endPage = pages;
         ++m_count;
@@ -173,7 +186,7 @@ void SharedMappings::noteCheckpoint() {
 }
 
 void SharedMappings::scanAll(Moment moment) {
-    const long pageMap = kernel(SYS_openat, AT_FDCWD, "/proc/self/pagemap", O_RDONLY | O_CLOEXEC);
+    const long pageMap = openPageMap();
     for (Entry& entry : m_entries) {
         if (entry.state == State::Used) {
             scan(entry, moment, pageMap);
@@ -208,9 +221,16 @@ void SharedMappings::scan(Entry& entry, Moment moment, long pageMap) {
 }
 
 /// The kernel copies the page, because another thread may unmap it, and a file may end before it.
+bool SharedMappings::readPage(const Entry& entry, std::uint64_t page) {
+    const AddressRange range = entry.mapping.range;
+    const std::uint64_t bytes = std::min(range.bytes - page * kPageBytes, kPageBytes);
+    std::memset(m_record.contents + bytes, 0, kPageBytes - bytes);
+    return peekMemory(rank.replays() ? kernel(SYS_getpid) : rank.pid, toWord(range.begin + page * kPageBytes),
+                      m_record.contents, bytes);
+}
+
 void SharedMappings::examinePage(Entry& entry, std::uint64_t page, Moment moment) {
-    if (!peekMemory(rank.pid, toWord(entry.mapping.range.begin + page * kPageBytes), m_record.contents,
-                    kPageBytes)) {
+    if (!readPage(entry, page)) {
         return;
     }
     const std::uint64_t hash = hashOfPage(m_record.contents);
@@ -255,7 +275,7 @@ void SharedMappings::replay(Moment moment) {
             continue;
         }
         const std::uint64_t address = entry->mapping.range.begin + piece.page * kPageBytes;
-        if (!peekMemory(kernel(SYS_getpid), toWord(address), m_record.contents, kPageBytes)) {
+        if (!readPage(*entry, piece.page)) {
             replayer.noteDifference("has more shared memory than a checkpoint keeps");
         } else if (data.size() == sizeof m_record) {
             storePage(address, data.data() + sizeof piece, entry->mapping.protection);

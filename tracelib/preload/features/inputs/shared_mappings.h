@@ -53,6 +53,8 @@ class SharedMappings {
     void releaseUnmapped();
     void scanAll(Moment moment);
     void scan(Entry& entry, Moment moment, long pageMap);
+    /// Into m_record.
+    bool readPage(const Entry& entry, std::uint64_t page);
     void examinePage(Entry& entry, std::uint64_t page, Moment moment);
     void log(Moment moment, const Piece& piece);
     void replay(Moment moment);
