@@ -27,13 +27,16 @@ export function registerFocus(): vscode.ExtensionContext["subscriptions"] {
   const past = vscode.window.createStatusBarItem("past", vscode.StatusBarAlignment.Left, 1);
   past.name = "Stopline ranks in the past";
   past.command = "stopline.present";
-  past.tooltip = "Click to return to the present.";
   past.backgroundColor = new vscode.ThemeColor("statusBarItem.warningBackground");
 
   const update = () => {
     const status = current();
     focus.text = `$(target) Focus: ${status?.focus ?? ""}`;
-    past.text = `$(history) In the past: ${status?.past ?? ""}`;
+    const verdicts = Object.entries(status?.verification ?? {});
+    const differs = verdicts.some(([, verdict]) => verdict.state === "differs");
+    const lines = verdicts.map(([rank, verdict]) => `Rank ${rank} ${verdict.text}.`);
+    past.text = `$(history) In the past: ${status?.past ?? ""}${differs ? " (differs)" : ""}`;
+    past.tooltip = [...lines.slice(0, 8), "Click to return to the present."].join("\n");
     focus[status ? "show" : "hide"]();
     past[status?.past ? "show" : "hide"]();
   };

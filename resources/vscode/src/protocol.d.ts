@@ -6,6 +6,8 @@ export interface Status {
   groups: string[];
   /** The ranks that are in the past, as in "ranks 0-2". */
   past: string;
+  /** For each of them, whether its replay equals the live run. */
+  verification?: Record<string, { state: string; text: string }>;
 }
 
 export interface Place {
