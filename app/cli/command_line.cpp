@@ -131,6 +131,7 @@ CommandLine parseCommandLine(const QStringList& arguments) {
                        "  stopline record -n 4 ./app            record without gdb, into run.stopline\n"
                        "  stopline open run.stopline            view and replay a recording\n"
                        "  stopline replay run.stopline --rank 3 run one rank alone, from its data log\n"
+                       "  stopline verify run.stopline          check that its ranks replay exactly\n"
                        "  stopline info run.stopline            summarise a recording\n"
                        "  stopline diff good.stopline bad.stopline  find the first difference between two runs\n"
                        "  stopline export --help                convert a recording for other tools\n"

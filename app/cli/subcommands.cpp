@@ -61,6 +61,28 @@ QString readDataOption(const QCommandLineParser& parser, CommandLine& line) {
                                                : QStringLiteral("In a recording, --data is none or all, not `%1`.").arg(value);
 }
 
+CommandLine parseVerify(const QStringList& arguments) {
+    QCommandLineParser parser;
+    parser.setApplicationDescription(QStringLiteral(
+        "Runs each rank of a recording alone, and compares its memory at MPI_Finalize with the hashes that\n"
+        "`stopline record --data=all` has stored. Exits with 1 unless all ranks are verified."));
+    parser.addOptions(aloneOptions().first(2) + QList{debugLogOption()});
+    QCommandLineOption sends = aloneOptions().last(); // a verification always ignores them
+    sends.setFlags(QCommandLineOption::HiddenFromHelp);
+    parser.addOption(sends);
+    parser.addPositionalArgument(QStringLiteral("file"), QStringLiteral("File written by `stopline record --data=all`."));
+    if (const auto done = parse(parser, QStringLiteral("verify"), arguments)) {
+        return *done;
+    }
+    CommandLine result;
+    result.mode = RunMode::Verify;
+    result.debugLog = parser.value(debugLogOption());
+    result.openFile = parser.positionalArguments().value(0);
+    const QString wrong = parser.positionalArguments().size() != 1 ? QStringLiteral("verify needs one recording.")
+                                                                   : readAloneOptions(parser, result.alone);
+    return wrong.isEmpty() ? result : only(RunMode::Invalid, wrong);
+}
+
 CommandLine parseReplay(const QStringList& arguments) {
     const QCommandLineOption output({QStringLiteral("o"), QStringLiteral("output")},
                                     QStringLiteral("With --data=all, the new recording."), QStringLiteral("file"));
@@ -380,6 +402,9 @@ std::optional<CommandLine> parseSubcommand(const QStringList& arguments) {
     }
     if (name == QLatin1StringView("replay")) {
         return parseReplay(arguments);
+    }
+    if (name == QLatin1StringView("verify")) {
+        return parseVerify(arguments);
     }
     if (name == QLatin1StringView("check")) {
         return parseCheck(arguments);

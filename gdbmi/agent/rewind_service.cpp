@@ -98,7 +98,7 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
       m_use(static_cast<DataUse>(unsignedField(config, "data", 0))), m_files(m_control),
       m_checkpoints(m_control), m_gdb(textField(config, "gdb"), signalMask),
       m_seeker(m_control.seeker, m_block->descriptor(), textField(config, "gdb")),
-      m_verifier(m_control, m_block->descriptor()),
+      m_verifier(m_control, m_block->descriptor()), m_digest(m_control, m_block->descriptor(), m_use),
       m_localRanks(m_use == DataUse::Alone ? 1 : ranksOnThisHost()),
       m_budget(unsignedField(config, "memory", 0), m_localRanks),
       m_space(logDirectory(config), unsignedField(config, "disk", 0), m_localRanks) {
@@ -370,6 +370,7 @@ void RewindService::update() {
     if (!answers.empty()) {
         m_destinationUntil = monotonicNs() + kDestinationNs;
     }
+    m_digest.update(m_window, m_mapping.guard().header().pid.load());
     m_files.spill();
     enforceBudgets();
     std::ranges::move(m_verifier.receive(), std::back_inserter(answers));
@@ -399,6 +400,7 @@ void RewindService::reaped(pid_t pid, int status) {
     m_checkpoints.reaped(pid);
     m_seeker.reaped(pid);
     m_verifier.reaped(pid);
+    m_digest.reaped(pid);
     m_follower.reaped(pid, status);
     if (m_gdb.reaped(pid) && m_past) {
         m_past->onGdbEnded(status);

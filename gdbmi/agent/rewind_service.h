@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/agent/data_log_files.h"
+#include "gdbmi/agent/digest_taker.h"
 #include "gdbmi/agent/log_space.h"
 #include "gdbmi/agent/past_session.h"
 #include "gdbmi/agent/regenerator.h"
@@ -31,7 +32,9 @@ class RewindService {
     void reaped(pid_t pid, int status);
     [[nodiscard]] pollfd wait() const { return m_gdb.wait(); }
     [[nodiscard]] pollfd waitForSeeker() const { return m_seeker.wait(); }
-    [[nodiscard]] pollfd waitForVerifier() const { return m_verifier.wait(); }
+    [[nodiscard]] pollfd waitForVerifier() const {
+        return m_digest.busy() ? m_digest.wait() : m_verifier.wait();
+    }
     [[nodiscard]] OutputCopy& output() { return m_output; }
     /// State fields of the live rank.
     [[nodiscard]] Fields progress() const;
@@ -78,6 +81,7 @@ class RewindService {
     PastGdb m_gdb;
     SeekerProcess m_seeker;
     VerifyService m_verifier;
+    DigestTaker m_digest;
     OutputCopy m_output{m_control};
     std::unique_ptr<PastSession> m_past;
     std::unique_ptr<ReplayProcess> m_shadow;

@@ -77,20 +77,23 @@ DataLayout DataLayout::of(const ElfFile& file) {
     return layout;
 }
 
-std::vector<std::uint64_t> variableBoundsOf(const ElfFile& file) {
-    std::vector<std::uint64_t> bounds;
+std::vector<DataLayout::Part> variablesOf(const ElfFile& file) {
+    std::vector<DataLayout::Part> variables;
     GElf_Shdr header;
     GElf_Sym symbol;
-    for (Elf_Scn* section = nullptr;
-         (section = elf_nextscn(file.handle(), section)) != nullptr && gelf_getshdr(section, &header) != nullptr;) {
-        Elf_Data* table = header.sh_type == SHT_SYMTAB || header.sh_type == SHT_DYNSYM ? elf_getdata(section, nullptr) : nullptr;
+    for (Elf_Scn* section = nullptr; (section = elf_nextscn(file.handle(), section)) != nullptr &&
+                                     gelf_getshdr(section, &header) != nullptr;) {
+        Elf_Data* table = header.sh_type == SHT_SYMTAB || header.sh_type == SHT_DYNSYM
+                              ? elf_getdata(section, nullptr)
+                              : nullptr;
         for (int i = 0; gelf_getsym(table, i, &symbol) != nullptr; ++i) {
             if (GELF_ST_TYPE(symbol.st_info) == STT_OBJECT) {
-                bounds.insert(bounds.end(), {symbol.st_value, symbol.st_value + symbol.st_size});
+                variables.push_back({stringOf(file.handle(), header.sh_link, symbol.st_name), symbol.st_value,
+                                     symbol.st_size});
             }
         }
     }
-    return bounds;
+    return variables;
 }
 
 } // namespace stopline::image

@@ -20,7 +20,7 @@ struct DataLayout {
     [[nodiscard]] static DataLayout of(const ElfFile& file);
 };
 
-/// The first and the following address of each variable in the symbol table.
-[[nodiscard]] std::vector<std::uint64_t> variableBoundsOf(const ElfFile& file);
+/// Those in the symbol tables.
+[[nodiscard]] std::vector<DataLayout::Part> variablesOf(const ElfFile& file);
 
 } // namespace stopline::image

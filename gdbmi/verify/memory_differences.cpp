@@ -23,11 +23,13 @@ MemoryDifferences::MemoryDifferences(ProcessView& live, ProcessView& replayed, s
     : m_live(live), m_roots(std::move(roots)), m_tick(std::move(tick)) {
     constexpr std::size_t kMostSamples = 4096;
     Entry current;
+    RangeSet locks = usedLocksOf(replayed);
     const auto differs = [&](const Object& object, std::uint64_t offset, std::uint64_t one,
                              std::uint64_t other) {
         unsigned mask = 0;
         for (unsigned i = 0; i < 8; ++i) {
-            if (byteOf(one, i) != byteOf(other, i) && !unstable.holds(object.live + offset + i)) {
+            if (byteOf(one, i) != byteOf(other, i) && !unstable.holds(object.live + offset + i) &&
+                !locks.holds(object.replayed + offset + i)) {
                 mask |= 1U << i;
                 ++m_byteCounts[byteOf(other, i)];
             }

@@ -44,6 +44,7 @@ class DigestMaker {
     DigestMaker(ProcessView& process, const trace::TransferTables& tables, const DigestOrder& order)
         : m_process(process), m_unstable(process, tables, 0), m_order(order) {
         m_image.map(process.pid);
+        m_locks = usedLocksOf(process);
         m_roots = findRoots(process, process, m_image);
         const auto nothing = [](const auto&...) {};
         m_objects = PairedWalk(process, process, m_roots, {nothing, nothing, nothing}).run();
@@ -99,9 +100,10 @@ class DigestMaker {
         std::set<Address> cuts{section.begin, section.end};
         const image::ElfFile file(root.name);
         const Address bias = m_process.files.at(root.live)->extent.begin - image::DataLayout::of(file).begin;
-        for (const std::uint64_t linked : image::variableBoundsOf(file)) {
-            if (section.holds(linked + bias)) {
-                cuts.insert(linked + bias);
+        for (const image::DataLayout::Part& variable : image::variablesOf(file)) {
+            if (section.holds(variable.begin + bias)) {
+                cuts.insert(
+                    {variable.begin + bias, std::min(section.end, variable.begin + bias + variable.size)});
             }
         }
         for (auto cut = cuts.begin(); *cut != section.end; ++cut) {
@@ -158,7 +160,7 @@ class DigestMaker {
         const Address start = m_objects[object].live;
         entry.masks.resize((piece.end - start + 7) / 8);
         for (Address byte = piece.begin; byte < piece.end; ++byte) {
-            entry.masks[(byte - start) / 8] |= std::uint8_t(1U << byte % 8);
+            entry.masks[(byte - start) / 8] |= std::uint8_t(m_locks.holds(byte) ? 0 : 1U << byte % 8);
         }
         std::vector<Variable> variables = m_names.of({&entry}, [] {});
         for (Variable& variable : variables) { // any element of the piece may be the one that differs
@@ -173,6 +175,7 @@ class DigestMaker {
 
     ProcessView& m_process;
     UnstableMemory m_unstable;
+    RangeSet m_locks;
     const DigestOrder& m_order;
     image::ProcessImage m_image;
     std::vector<Root> m_roots;

@@ -6,18 +6,42 @@
 
 namespace stopline::verify {
 
+namespace {
+
+/// Such as the result of id(), or a handle of ctypes.
+bool isAddress(ProcessView& process, const std::string& number) {
+    const Address value = std::strtoull(number.c_str(), nullptr, 10);
+    return process.space.looksLikePointer(value) ||
+           (value != 0 && process.space.blockAt(value).value_or(Range()).begin == value);
+}
+
+} // namespace
+
 PythonComparison::PythonComparison(ProcessView& live, ProcessView& replayed,
-                                   const std::function<void()>& tick)
+                                   const std::vector<Address>& modules, const std::function<void()>& tick)
     : m_live(live), m_replayed(replayed), m_layout(seek::readControl<trace::PythonLayout>(
                                               live.space.memory(), offsetof(trace::PythonControl, layout))) {
-    addFrames();
+    addVariables(modules);
     for (; !m_pending.empty() && m_variables.size() <= VariableNames::kMostVariables; m_pending.pop_front()) {
         tick();
         compare(m_pending.front());
     }
 }
 
-void PythonComparison::addFrames() {
+std::vector<Address> PythonComparison::modulesOf(int pid) {
+    AddressSpace space(pid);
+    PythonReader reader(space, seek::readControl<trace::PythonLayout>(
+                                   space.memory(), offsetof(trace::PythonControl, layout)));
+    std::vector<Address> modules;
+    for (const seek::PythonFrame& frame : seek::pythonFramesOf(space.memory())) {
+        if (!reader.isFrozen(frame.address)) {
+            modules.push_back(reader.globalsOf(frame.address));
+        }
+    }
+    return modules;
+}
+
+void PythonComparison::addVariables(const std::vector<Address>& modules) {
     PythonReader live(m_live.space, m_layout);
     PythonReader replayed(m_replayed.space, m_layout);
     const auto add = [this](const std::vector<PythonObject::Part>& one,
@@ -28,6 +52,11 @@ void PythonComparison::addFrames() {
                 {variable.object, found != other.end() ? found->object : 0, variable.name, function});
         }
     };
+    for (const Address module : modules) {
+        if (m_seen.emplace(module, module).second) {
+            add(live.variablesIn(module), replayed.variablesIn(module), {});
+        }
+    }
     const std::vector<seek::PythonFrame> frames = seek::pythonFramesOf(m_live.space.memory());
     const std::vector<seek::PythonFrame> others = seek::pythonFramesOf(m_replayed.space.memory());
     for (std::size_t i = 0;
@@ -56,6 +85,10 @@ void PythonComparison::compare(const Pair& pair) {
     const PythonObject live = objectIn(m_live, pair.live);
     const PythonObject replayed = objectIn(m_replayed, pair.replayed);
     m_comparedBytes += sizeof(Address) * (1 + live.parts.size());
+    if (live.type == "int" && replayed.type == "int" && isAddress(m_live, live.text) &&
+        isAddress(m_replayed, replayed.text)) {
+        return;
+    }
     if (live.type != replayed.type || live.text != replayed.text) {
         report(pair, live.text.empty() ? live.type : live.text,
                replayed.text.empty() ? replayed.type : replayed.text);

@@ -13,7 +13,12 @@ namespace stopline::verify {
 /// interpreter's own memory has reference counts, caches and free lists that differ in every replay.
 class PythonComparison {
   public:
-    PythonComparison(ProcessView& live, ProcessView& replayed, const std::function<void()>& tick);
+    /// `modules` are further dictionaries of globals, which have the same address in both processes.
+    PythonComparison(ProcessView& live, ProcessView& replayed, const std::vector<Address>& modules,
+                     const std::function<void()>& tick);
+
+    /// The globals of the program's frames in a process.
+    [[nodiscard]] static std::vector<Address> modulesOf(int pid);
 
     /// Numbers, strings and containers that differ.
     [[nodiscard]] const std::vector<Variable>& variables() const { return m_variables; }
@@ -29,7 +34,7 @@ class PythonComparison {
         std::string name;
         std::string function;
     };
-    void addFrames();
+    void addVariables(const std::vector<Address>& modules);
     void compare(const Pair& pair);
     void report(const Pair& pair, std::string live, std::string replayed);
 

@@ -140,6 +140,7 @@ class FramePair {
         root.name = image::nameOf(variable);
         root.function = function;
         root.variable = variable;
+        root.frame = m_frame.cfa;
         root.around = m_around;
         if (root.size != 0) {
             roots.push_back(std::move(root));

@@ -23,6 +23,7 @@ struct Root {
     std::string name = {};     ///< of the file, the variable or the Python object
     std::string function = {}; ///< of the frame
     std::optional<Dwarf_Die> variable = {};
+    Address frame = 0; ///< the stack pointer of the caller of that variable's function
     Surroundings around = {};
     std::vector<Axis> axes = {}; ///< of an Array, as the next one
     std::optional<expression::NumberType> element = {};

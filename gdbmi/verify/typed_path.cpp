@@ -104,6 +104,7 @@ TypedPath PathFinder::member(const TypedPath& whole, Address target, std::uint8_
         const std::string name(isBase ? std::string_view() : nameOf(field));
         if (name.starts_with("_M_") || name.starts_with("__") || (m_around.fortran && name == "_data")) {
             part.internal = true;
+            part.owner = name == "_M_head_impl" || name == "_M_ptr";
         } else if (!name.empty() && !(whole.internal && name.starts_with('_'))) {
             const std::string joint = m_around.fortran ? "%" : whole.pointee ? "->" : ".";
             part.text = whole.text == "this" && whole.pointee ? name : whole.text + joint + name;
@@ -171,7 +172,8 @@ TypedPath PathFinder::follow(const TypedPath& pointer, Address value, Address ta
     if (size == 0) {
         return {pointer.text, {}, value, block};
     }
-    const bool single = isAggregate(*path.type) && block.size() < 2 * size && !pointer.internal;
+    const bool single =
+        isAggregate(*path.type) && block.size() < 2 * size && (!pointer.internal || pointer.owner);
     if (target - value < size && (single || m_around.fortran || tag != DW_TAG_pointer_type)) {
         path.pointee = tag == DW_TAG_pointer_type && !m_around.fortran;
         return path;

@@ -14,6 +14,7 @@ struct TypedPath {
     bool pointee = false;  ///< `text` is a pointer to the object, whose members therefore follow "->"
     bool internal = false; ///< a member of a library's class, which `text` leaves out
     bool ignored = false;  ///< padding, or the state of a lock or an MPI status
+    bool owner = false;    ///< that member is the pointer of a smart pointer
 };
 
 /// Extends paths by the debug information.

@@ -1,6 +1,8 @@
 #include "gdbmi/verify/unstable_memory.h"
 
+#include "gdbmi/image/data_layout.h"
 #include "gdbmi/probe/window_regions.h"
+#include "tracelib/format/control/used_locks.h"
 
 #include <algorithm>
 #include <cstring>
@@ -81,7 +83,27 @@ void UnstableMemory::addOutputs(const trace::CallFacts& call, ProcessView& repla
     }
 }
 
-void UnstableMemory::add(Range range) {
+RangeSet usedLocksOf(ProcessView& replayed) {
+    using trace::UsedLocks;
+    RangeSet locks;
+    for (const LoadedFile& file : replayed.files.all()) {
+        if (!fileNameOf(file.path).starts_with("libstopline-mpi-")) {
+            continue;
+        }
+        const auto variables = image::variablesOf(image::ElfFile(file.path));
+        const auto table =
+            std::ranges::find(variables, trace::kUsedLocksSymbol, &image::DataLayout::Part::name);
+        for (std::size_t i = 0; table != variables.end() && i < UsedLocks::kEntries; ++i) {
+            const std::uint64_t entry =
+                replayed.space.word(file.extent.begin + table->begin + i * sizeof entry);
+            const Address address = entry % (Address{1} << UsedLocks::kSizeShift);
+            locks.add({address, address + (entry >> UsedLocks::kSizeShift)});
+        }
+    }
+    return locks;
+}
+
+void RangeSet::add(Range range) {
     m_merged = false;
     if (!m_ranges.empty() && m_ranges.back().end == range.begin) {
         m_ranges.back().end = range.end;
@@ -90,7 +112,7 @@ void UnstableMemory::add(Range range) {
     }
 }
 
-bool UnstableMemory::holds(Address address) {
+bool RangeSet::holds(Address address) {
     if (!std::exchange(m_merged, true)) {
         std::ranges::sort(m_ranges, {}, &Range::begin);
         for (std::size_t i = 1; i < m_ranges.size(); ++i) {

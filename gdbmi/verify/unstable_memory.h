@@ -6,8 +6,21 @@
 
 namespace stopline::verify {
 
+class RangeSet {
+  public:
+    void add(Range range);
+    [[nodiscard]] bool holds(Address address);
+
+  private:
+    std::vector<Range> m_ranges;
+    bool m_merged = false;
+};
+
+/// The locks, condition variables and barriers that a replay has used.
+[[nodiscard]] RangeSet usedLocksOf(ProcessView& replayed);
+
 /// The program's memory that MPI may have written in the live rank, before the call at which a replay does.
-class UnstableMemory {
+class UnstableMemory : public RangeSet {
   public:
     /// Finds the buffers of pending receives, windows, and a buffer that was attached in `firstSegment` or
     /// later.
@@ -15,15 +28,11 @@ class UnstableMemory {
 
     /// The live rank is inside this call. `replayed` is about to make it.
     void addOutputs(const trace::CallFacts& call, ProcessView& replayed, const std::vector<Root>& roots);
-    [[nodiscard]] bool holds(Address address);
 
   private:
-    void add(Range range);
     void addTransfers(const trace::TransferTables& tables);
 
     ProcessView& m_live;
-    std::vector<Range> m_ranges;
-    bool m_merged = false;
 };
 
 } // namespace stopline::verify

@@ -151,8 +151,7 @@ VariableNames::Named VariableNames::nameInRoot(const Root& root, Address target,
     return named;
 }
 
-VariableNames::Named VariableNames::name(std::size_t object,
-                                         Address target, std::uint8_t bits) {
+VariableNames::Named VariableNames::name(std::size_t object, Address target, std::uint8_t bits) {
     constexpr std::size_t kLongestName = 160;
     constexpr std::uint8_t kAllBits = 0xff;
     std::vector<const Object*> way;

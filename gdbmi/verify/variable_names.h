@@ -15,8 +15,9 @@ class VariableNames {
   public:
     static constexpr std::size_t kMostVariables = 64;
 
-    VariableNames(ProcessView& live, image::ProcessImage& image, const std::vector<Root>& roots, const std::deque<Object>& objects)
- : m_live(live), m_image(image), m_roots(roots), m_objects(objects) {}
+    VariableNames(ProcessView& live, image::ProcessImage& image, const std::vector<Root>& roots,
+                  const std::deque<Object>& objects)
+        : m_live(live), m_image(image), m_roots(roots), m_objects(objects) {}
 
     /// One for each array or member, and one more than kMostVariables at most. Padding and locks are left
     /// out.
@@ -37,8 +38,7 @@ class VariableNames {
         std::map<std::string, Dwarf_Die, std::less<>> classes;
         bool hasClasses = false;
     };
-    [[nodiscard]] Named name(std::size_t object, Address target,
-                             std::uint8_t bits);
+    [[nodiscard]] Named name(std::size_t object, Address target, std::uint8_t bits);
     [[nodiscard]] Named nameInRoot(const Root& root, Address target, Surroundings& around);
     [[nodiscard]] PathFinder finderFor(const Surroundings& around);
     Index& indexOf(const std::string& path);

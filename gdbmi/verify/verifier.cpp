@@ -4,6 +4,7 @@
 #include "gdbmi/probe/python_memory.h"
 #include "gdbmi/protocol/wire.h"
 #include "gdbmi/seeker/stop_resolver.h"
+#include "gdbmi/verify/frame_filler.h"
 #include "gdbmi/verify/python_objects.h"
 #include "gdbmi/verify/thread_rest.h"
 #include "gdbmi/verify/variable_names.h"
@@ -46,6 +47,13 @@ std::vector<seek::Root> liveCheckpoints(trace::DataControl& control) {
             }
         }
     }
+    // A Python script ends before its MPI_Finalize.
+    if (const seek::Root last = all.empty() ? seek::Root() : all.back();
+        last.slot == &control.ends[trace::kAtExit]) {
+        std::erase_if(all, [&](const seek::Root& one) {
+            return one.slot != last.slot && one.firstSegment >= last.firstSegment;
+        });
+    }
     std::ranges::stable_sort(
         all, {}, [](const seek::Root& one) { return std::pair(one.firstSegment, one.info.position.calls); });
     return all;
@@ -54,10 +62,10 @@ std::vector<seek::Root> liveCheckpoints(trace::DataControl& control) {
 /// The roots of a comparison, and what only Python's objects can tell.
 struct Sides {
     Sides(ProcessView& live, ProcessView& replayed, image::ProcessImage& image,
-          const std::function<void()>& tick)
+          const std::vector<Address>& modules, const std::function<void()>& tick)
         : roots(findRoots(live, replayed, image)) {
         if (seek::runsPython(live.space.memory())) {
-            python.emplace(live, replayed, tick);
+            python.emplace(live, replayed, modules, tick);
             roots.insert(roots.begin(), python->arrays().begin(), python->arrays().end());
         }
     }
@@ -91,10 +99,35 @@ Mark Verifier::findPresent() {
     return resolveStop(m_inquiry, m_search, m_present);
 }
 
+Mark Verifier::momentOf(const seek::Root& truth) {
+    const std::uint64_t calls = truth.info.position.calls;
+    if (truth.info.kind != CheckpointKind::BeforeCall) {
+        return {calls};
+    }
+    if (truth.slot == &m_inquiry.control.ends[trace::kAtExit]) {
+        const int pid = truth.slot->pid.load();
+        const std::vector<image::Mapping> maps = image::mapsOf(pid);
+        const auto library = std::ranges::find_if(maps, [](const image::Mapping& one) {
+            return fileNameOf(one.path).starts_with("libstopline-mpi-");
+        });
+        if (library != maps.end() &&
+            std::ranges::count(maps, trace::kPythonControlAddress, &image::Mapping::begin) != 0) {
+            const std::vector<image::FunctionSymbol> functions = image::ElfFile(library->path).functions();
+            const auto end =
+                std::ranges::find(functions, "stopline_python_ends", &image::FunctionSymbol::name);
+            return end != functions.end() ? Mark{calls}.then(seek::Trigger::code(library->begin + end->begin))
+                                          : Mark::endOf(calls);
+        }
+    }
+    return Mark::endOf(calls);
+}
+
 Verdict Verifier::run() {
     constexpr std::ptrdiff_t kMostTruths = 4;
     const std::vector<seek::Root> all = liveCheckpoints(m_inquiry.control);
-    const auto next = std::ranges::upper_bound(all, m_request.segment, {}, &seek::Root::firstSegment);
+    const bool hasExit = !all.empty() && all.back().slot == &m_inquiry.control.ends[trace::kAtExit];
+    const auto next = std::ranges::upper_bound(all.begin(), all.end() - (hasExit ? 1 : 0), m_request.segment,
+                                               {}, &seek::Root::firstSegment);
     Verdict verdict{State::Impossible};
     if (next == all.begin()) {
         verdict.reason = "no longer has the checkpoint at which its replay began";
@@ -138,7 +171,7 @@ std::unique_ptr<seek::Probe> Verifier::fork(const seek::Root& checkpoint) {
     return probe;
 }
 
-RestingProbe Verifier::replay(const seek::Root& start, const Mark& end) {
+RestingProbe Verifier::replay(const seek::Root& start, const Mark& end, const FrameFiller& filler) {
     std::unique_ptr<seek::Probe> probe = fork(start);
     trace::ReplayControl& control = probe->replay();
     try {
@@ -147,7 +180,10 @@ RestingProbe Verifier::replay(const seek::Root& start, const Mark& end) {
             control.probe.trap != trace::ProbeTrap::AfterCall) {
             probe->fail();
         }
-        seek::Walk(*probe, seek::Position::on({start.firstSegment}), end).next();
+        if (seek::runsPython(probe->memory())) {
+            m_pythonModules = PythonComparison::modulesOf(probe->tracee().pid());
+        }
+        filler.run(*probe, start.firstSegment, end);
         if (control.ended.load() > trace::PastEnd::Present) {
             probe->fail();
         }
@@ -170,11 +206,8 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
         throw SearchError("got an assignment of yours in that interval, which a replay lacks");
     }
     trace::VerifyOrder& order = m_inquiry.order = {::getpid(), !m_request.awaited};
-    const Mark end = truth == nullptr ? findPresent()
-                     : truth->info.kind == CheckpointKind::BeforeCall
-                         ? Mark::endOf(truth->info.position.calls)
-                         : Mark{truth->firstSegment};
-    RestingProbe replayed = replay(start, end);
+    const Mark end = truth == nullptr ? findPresent() : momentOf(*truth);
+    RestingProbe replayed = replay(start, end, {});
     const trace::ReplayControl& control = replayed.probe->replay();
     const std::string sign =
         control.differs.load() == 0
@@ -202,7 +235,7 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
                         (otherThreadsRest(view, m_inquiry.control) &&
                          !isInParallelRegion(view, view.threads.front(), image)));
 
-    Sides sides(view, *replayed.view, image, m_inquiry.tick);
+    Sides sides(view, *replayed.view, image, m_pythonModules, m_inquiry.tick);
     UnstableMemory unstable(view, control.verify.tables, start.firstSegment);
     if (truth == nullptr && control.probe.trap == trace::ProbeTrap::BeforeCall) {
         unstable.addOutputs(control.probe.call, *replayed.view, sides.roots);
@@ -221,8 +254,9 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
         order.fill = differences.rarestByte();
         order.fillsHeap = heap;
         try {
-            const RestingProbe filled = replay(start, end);
-            differences.excuseUnset(*filled.view, Sides(view, *filled.view, image, m_inquiry.tick).roots,
+            const RestingProbe filled = replay(start, end, {differences, order.fill});
+            differences.excuseUnset(*filled.view,
+                                    Sides(view, *filled.view, image, m_pythonModules, m_inquiry.tick).roots,
                                     order.fill);
             break;
         } catch (const SearchError& error) {
@@ -231,11 +265,22 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     }
     verdict.comparedBytes = differences.comparedBytes() + (sides.python ? sides.python->comparedBytes() : 0);
     verdict.variables = sides.python ? sides.python->variables() : std::vector<Variable>();
-    std::ranges::move(VariableNames(view, image, differences.roots(), differences.objects()).of(differences.entries(), m_inquiry.tick),
+    std::ranges::move(VariableNames(view, image, differences.roots(), differences.objects())
+                          .of(differences.entries(), m_inquiry.tick),
                       std::back_inserter(verdict.variables));
     verdict.moreVariables = verdict.variables.size() > VariableNames::kMostVariables;
     verdict.variables.resize(std::min(verdict.variables.size(), VariableNames::kMostVariables));
 
+    const auto unsure = std::ranges::find_if(
+        m_inquiry.doubts, [](const std::string& one) { return one.starts_with("stood in a loop"); });
+    if (!verdict.variables.empty() && unsure != m_inquiry.doubts.end()) {
+        verdict.variables.clear();
+        throw SearchError(
+            "stands in a loop whose iterations look alike, so its replay may have stopped in another one");
+    }
+    if (sides.python && sides.python->comparedBytes() == 0 && verdict.variables.empty()) {
+        throw SearchError("has no Python variables left to compare");
+    }
     if (!verdict.variables.empty() && !rests) {
         verdict.reason = "has other threads that were still computing at the end of the interval";
         verdict.variables.clear();

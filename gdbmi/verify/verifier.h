@@ -7,6 +7,7 @@
 
 namespace stopline::verify {
 
+class FrameFiller;
 struct RestingProbe;
 
 class Verifier {
@@ -18,18 +19,21 @@ class Verifier {
   private:
     [[nodiscard]] Verdict run();
     [[nodiscard]] seek::Mark findPresent();
+    [[nodiscard]] seek::Mark momentOf(const seek::Root& truth);
     /// Compares the interval with the checkpoint, or with the live rank if that is null. False if the threads
     /// of the rank have kept it from a result.
     bool judge(const seek::Root& start, const seek::Root* truth, Verdict& verdict);
     [[nodiscard]] std::unique_ptr<seek::Probe> fork(const seek::Root& checkpoint);
     /// Throws a SearchError if the replay does not get there.
-    [[nodiscard]] RestingProbe replay(const seek::Root& start, const seek::Mark& end);
+    [[nodiscard]] RestingProbe replay(const seek::Root& start, const seek::Mark& end,
+                                      const FrameFiller& filler);
 
     seek::Inquiry& m_inquiry;
     const seek::HistorySearch& m_search;
     const seek::Mark& m_present;
     const std::vector<std::string>& m_libraries;
     Request m_request;
+    std::vector<seek::Address> m_pythonModules; ///< as at the start of the interval
 };
 
 } // namespace stopline::verify

@@ -3,6 +3,7 @@
 
 #include "tracelib/preload/rank/process/segments.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
+#include "tracelib/preload/features/python/script_end.h"
 #include "tracelib/preload/features/faults/crash_watch.h"
 
 #include <cerrno>
@@ -75,6 +76,9 @@ void becomeLive() {
     rank.header->worldRank.store(number, std::memory_order_release);
     const int savedErrno = errno;
     on_exit(onExit, nullptr);
+    if (rank.logMode == LogMode::Log && rank.dataControl->interval != 0) {
+        callAtScriptEnd([] { replayLayer.beforeExit(); });
+    }
     if (rank.header->gate.load(std::memory_order_relaxed) == 0) { // a debugger sees the faults itself
         CrashWatch::watchLibrary();
     }
