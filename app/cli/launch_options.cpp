@@ -1,5 +1,6 @@
 #include "app/cli/launch_options.h"
 
+#include "tracelib/format/logs/thread_log.h"
 #include "tracelib/format/mapping.h"
 #include "app/cli/command_line.h"
 
@@ -57,6 +58,9 @@ QString LaunchOptions::read(const QCommandLineParser& parser, replay::LaunchSpec
     }
     if (parser.isSet(checks)) {
         launch.alsoNoted |= trace::kNoteChecks;
+    }
+    if (parser.isSet(serialThreads)) {
+        launch.alsoNoted |= trace::kSerialThreads;
     }
     for (const QString& names : parser.values(values)) {
         for (const QString& name : names.split(u',')) {

@@ -54,9 +54,13 @@ struct LaunchOptions {
                                  QStringLiteral("Hash sent data, and stop a replay that sends different data.")};
     QCommandLineOption checks{QStringLiteral("checks"),
                               QStringLiteral("Check arguments, datatypes and buffers in each rank, as `stopline check` does.")};
+    QCommandLineOption serialThreads{QStringLiteral("serial-threads"),
+                                     QStringLiteral("Run each rank's OpenMP threads one at a time, in a fixed order, so "
+                                                    "that reductions and tasks repeat too.")};
 
     [[nodiscard]] QList<QCommandLineOption> all() const {
-        return {ranks, launcher, launcherArgs, directory, environment, listen, input, keep, values, checkData, checks};
+        return {ranks, launcher, launcherArgs, directory, environment, listen, input, keep, values, checkData, checks,
+                serialThreads};
     }
 
     /// Fills in what is to be launched, with the parser's positional arguments as the program or the

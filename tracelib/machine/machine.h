@@ -36,6 +36,8 @@ bool followsCycleCounter(std::string_view clockSource);
 /// The rounding mode and the exception flags of the thread.
 unsigned floatState();
 void setFloatState(unsigned state);
+/// Gives the calling thread the thread-local storage of another one.
+void setThreadPointer(void* storage);
 
 /// The stack pointer that the caller of the function with this frame address had.
 inline std::intptr_t callerStackPointer(const void* frame);

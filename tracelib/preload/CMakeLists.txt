@@ -6,8 +6,8 @@ set(preload_folders
     base
     rank/process rank/python rank/mpi*
     logs/values logs/data*
-    features/loader features/faults features/files features/watch features/inputs* features/checkpoint*
-        features/order* features/sent* features/trace* features/checks* features/python*
+    features/loader features/faults features/files features/watch features/threads* features/inputs*
+        features/checkpoint* features/order* features/sent* features/trace* features/checks* features/python*
     entry/stages* entry/wrappers* entry/mpi* entry/libc*)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)

@@ -14,6 +14,8 @@
 //                          libc and libstdc++: what the program is told of the world outside is noted, and told again
 //   the functions of preload/entry/libc/libc_*.cpp
 //                          libc: changes to files are journaled, or redirected in a replay
+//   the functions of preload/entry/libc/openmp_*
+//                          libgomp and libomp: the order of the threads is logged, or fixed
 //   timespec_get and the functions of preload/entry/libc/timed_waits.cpp
 //                          libc and libstdc++: deadlines follow the replayed clocks
 //   ompi_mpi_errors_are_fatal_{comm,win,file}_handler ompi_mpi_abort

@@ -12,12 +12,13 @@ namespace stopline::trace {
 
 inline constexpr std::size_t kThreadSlots = 256;
 
+/// A bit of MappingHeader::alsoNoted: the threads of OpenMP teams run one at a time.
+inline constexpr std::uint32_t kSerialThreads = 16;
+
 /// CallRecord::arguments of these records.
 inline constexpr std::uint32_t kThreadInput = 1;
-/// An empty record near the start: the log has the steps of threads.
-inline constexpr std::uint64_t kThreadLogKey = 1;
 /// From the next call on, the thread in slot `result` makes the calls. At first that is slot 0.
-inline constexpr std::uint64_t kCallerKey = 2;
+inline constexpr std::uint64_t kCallerKey = 1;
 /// Plus the slot. The data are the words of its stream from number `result` on.
 inline constexpr std::uint64_t kStepsKey = 0x100;
 

@@ -1,7 +1,9 @@
 #include "tracelib/machine/machine.h"
 
+#include <asm/prctl.h>
 #include <cpuid.h>
 #include <elf.h>
+#include <sys/syscall.h>
 #include <ucontext.h>
 
 // clang-format off
@@ -37,6 +39,9 @@ asm(".pushsection .text\n"
     ".popsection");
 // clang-format on
 
+/// Since glibc 2.35: the place in each thread's storage to which the kernel writes its processor.
+extern "C" __attribute__((weak, visibility("default"))) const std::ptrdiff_t rseqOffset asm("__rseq_offset");
+
 namespace stopline::machine {
 
 /// The six argument registers and the stack pointer, as stubs.inc notes them.
@@ -64,6 +69,18 @@ unsigned floatState() {
 
 void setFloatState(unsigned state) {
     __builtin_ia32_ldmxcsr(state);
+}
+
+void setThreadPointer(void* storage) {
+    constexpr long kRseqCall = 334;
+    constexpr long kRseqBytes = 32;
+    constexpr long kUnregister = 1;
+    constexpr long kRseqSignature = 0x53053053;
+    if (&rseqOffset != nullptr) {
+        stoplineSystemCall(kRseqCall, reinterpret_cast<long>(__builtin_thread_pointer()) + rseqOffset, kRseqBytes,
+                           kUnregister, kRseqSignature);
+    }
+    stoplineSystemCall(SYS_arch_prctl, ARCH_SET_FS, reinterpret_cast<long>(storage));
 }
 
 std::intptr_t notedArgument(unsigned number) {

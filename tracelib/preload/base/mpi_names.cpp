@@ -46,8 +46,7 @@ void* nextDefinition(const char* name) {
     return address != nullptr ? address : findInMpiModules(name);
 }
 
-/// What MPI and its helpers ask for by themselves is none of the program's.
-static bool isMpisOwn(const char* path) {
+bool isMpisOwn(const char* path) {
     const char* base = std::strrchr(path, '/');
     base = base == nullptr ? path : base + 1;
     for (const char* prefix :

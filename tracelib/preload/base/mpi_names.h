@@ -26,6 +26,8 @@ namespace stopline::preload {
 
 /// Address of the next definition of a symbol after ours; null if there is none.
 void* nextDefinition(const char* name);
+/// True for the libraries of MPI and of its helpers, and for this one.
+bool isMpisOwn(const char* path);
 /// False for code of MPI and of this library.
 bool isProgramCode(const void* address);
 

@@ -168,6 +168,16 @@ TEST(Exports, OnlyWhatIsDocumented) {
           "file_create_errhandler", "win_create_errhandler"}) {
         allowed.insert({"mpi_" + name + "_", "pmpi_" + name + "_", "mpi_" + name + "_f08_"});
     }
+    // The order of threads. The OpenMP runtimes own their prefixes.
+    allowed.insert({
+        "pthread_barrier_wait", "pthread_cond_signal", "pthread_cond_wait", "pthread_mutex_lock", "pthread_mutex_trylock",
+        "pthread_rwlock_rdlock", "pthread_rwlock_tryrdlock", "pthread_rwlock_trywrlock", "pthread_rwlock_wrlock",
+        "pthread_spin_lock", "pthread_spin_trylock", "sem_trywait", "sem_wait"});
+    for (const std::string& name : definedIn(STOPLINE_PRELOAD)) {
+        if (name.starts_with("GOMP_") || name.starts_with("__kmpc_") || name.starts_with("omp_")) {
+            allowed.insert(name);
+        }
+    }
     allowed.insert(kOfThisMpi.begin(), kOfThisMpi.end());
     for (const std::string& name : kTracedNames) {
         allowed.insert(name);

@@ -23,7 +23,7 @@ constexpr std::int64_t kNsPerSecond = 1'000'000'000;
 /// Reads a clock for the code at `caller`.
 template <typename Now>
 std::int64_t clockValue(ValueKind kind, const void* caller, Now now) {
-    if (valuesConcern(caller)) {
+    if (readingsConcern(caller) && !awaitsInterpreter(caller)) {
         return valueOf(kind, now);
     }
     // A thread that reads before the first replayed value keeps the system's clock, see toProgramClock().
@@ -36,7 +36,7 @@ double valueOfWtime(double (*now)()) {
         now = [] { return static_cast<double>(clockNow()) / kNsPerSecond; };
     }
     const auto bits = [now] { return std::bit_cast<std::int64_t>(now()); };
-    if (!valuesConcernHere()) {
+    if (!valuesConcernHere() && !threadValuesConcernHere()) {
         return thread.depth != 0 ? now() : std::bit_cast<double>(toProgramClock(ValueKind::Wtime, bits()));
     }
     return std::bit_cast<double>(valueOf(ValueKind::Wtime, bits));
@@ -80,8 +80,9 @@ STOPLINE_EXPORT int timespec_get(timespec* time, int base) noexcept {
         }
         return result;
     };
-    return isMainThread() ? static_cast<int>(InputCall("timespec_get").run(read, Filled::object(time)))
-                          : read();
+    return isMainThread() || threadLog.servesThread()
+               ? static_cast<int>(InputCall("timespec_get").run(read, Filled::object(time)))
+               : read();
 }
 
 STOPLINE_EXPORT time_t time(time_t* result) noexcept {

@@ -2,6 +2,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/mpi_names.h"
+#include "tracelib/preload/features/threads/thread_slots.h"
 #include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/process/rank.h"
 
@@ -46,12 +47,18 @@ STOPLINE_EXPORT int pthread_create(pthread_t* id, const pthread_attr_t* attribut
                                    void* argument) noexcept {
     const bool isMpis = thread.inLibrary &&
                         (rank.phase == Phase::Starting || !isProgramCode(reinterpret_cast<void*>(function)));
-    auto* start = isMpis ? static_cast<ThreadStart*>(malloc(sizeof(ThreadStart))) : nullptr;
+    const auto create = [=](ThreadSlots::Function used, void* given) {
+        return STOPLINE_NEXT(pthread_create)(id, attributes, used, given);
+    };
+    if (!isMpis) {
+        return threadSlots.start(__builtin_return_address(0), function, argument, create);
+    }
+    auto* start = static_cast<ThreadStart*>(malloc(sizeof(ThreadStart)));
     if (start == nullptr) {
-        return STOPLINE_NEXT(pthread_create)(id, attributes, function, argument);
+        return create(function, argument);
     }
     *start = {function, argument};
-    const int error = STOPLINE_NEXT(pthread_create)(id, attributes, startLibraryThread, start);
+    const int error = create(startLibraryThread, start);
     if (error != 0) {
         free(start);
     }

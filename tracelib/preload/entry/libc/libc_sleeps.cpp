@@ -1,6 +1,6 @@
 // libc functions in which helper threads sleep. See ProgramThreads::sleepIn().
 #include "tracelib/preload/base/interpose.h"
-#include "tracelib/preload/entry/stages/replay_layer.h"
+#include "tracelib/preload/features/threads/thread_inputs.h"
 
 #include <sys/epoll.h>
 #include <sys/socket.h>
@@ -19,17 +19,17 @@ auto asleep(Function function, Arguments... arguments) {
 } // namespace
 
 STOPLINE_EXPORT int nanosleep(const timespec* time, timespec* left) {
-    return asleep(STOPLINE_NEXT(nanosleep), time, left);
+    return pacedSleep(__builtin_return_address(0), [=] { return STOPLINE_NEXT(nanosleep)(time, left); });
 }
 
-#ifndef STOPLINE_DIALECT_OPENMPI // init_openmpi.cpp has one that calls nanosleep
+#ifndef STOPLINE_DIALECT_OPENMPI // init_openmpi.cpp has one of its own
 STOPLINE_EXPORT int usleep(useconds_t microseconds) {
-    return asleep(STOPLINE_NEXT(usleep), microseconds);
+    return pacedSleep(__builtin_return_address(0), [=] { return STOPLINE_NEXT(usleep)(microseconds); });
 }
 #endif
 
 STOPLINE_EXPORT unsigned sleep(unsigned seconds) {
-    return asleep(STOPLINE_NEXT(sleep), seconds);
+    return pacedSleep(__builtin_return_address(0), [=] { return STOPLINE_NEXT(sleep)(seconds); });
 }
 
 STOPLINE_EXPORT int pause() {

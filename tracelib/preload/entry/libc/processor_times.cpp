@@ -1,7 +1,7 @@
 // getrusage and times, which Fortran's cpu_time and many timers read. Only the data log records them.
 #include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/entry/stages/program_values.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
-#include "tracelib/preload/logs/values/values.h"
 
 #include <sys/resource.h>
 #include <sys/times.h>
@@ -12,16 +12,23 @@ namespace {
 template <typename Times, typename Ask>
 auto loggedTimes(const void* caller, Times* times, Ask ask) {
     constexpr auto kKind = static_cast<std::uint32_t>(trace::ValueKind::Processor);
-    if (!valuesConcern(caller) || !replayLayer.concerns(Events::None)) {
+    using Result = decltype(ask());
+    if (!readingsConcern(caller) || (isMainThread() && !replayLayer.concerns(Events::None))) {
         return ask();
     }
     const auto bytes = std::as_writable_bytes(std::span(times, times != nullptr ? 1 : 0));
-    if (replayLayer.beginValue(kKind, bytes)) {
-        return static_cast<decltype(ask())>(replayLayer.result());
+    const ValueRoute route = isMainThread() ? replayLayer.beginValue(kKind, bytes) : ValueRoute::Thread;
+    if (route == ValueRoute::Replayed) {
+        return static_cast<Result>(replayLayer.result());
     }
-    const auto result = ask();
-    replayLayer.endValue(kKind, result, bytes.first(result == -1 ? 0 : bytes.size()));
-    return result;
+    std::int64_t result = ask();
+    const std::size_t used = result == -1 ? 0 : bytes.size();
+    if (route == ValueRoute::Thread) {
+        exchangeThreadValue(kKind, result, bytes, used);
+    } else {
+        replayLayer.endValue(kKind, result, bytes.first(used));
+    }
+    return static_cast<Result>(result);
 }
 
 } // namespace

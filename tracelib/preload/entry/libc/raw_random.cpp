@@ -55,7 +55,7 @@ __attribute__((used)) long stoplineRawRandom(long number, void* buffer, std::siz
     const auto ask = [number, flags](void* to, std::size_t bytes) {
         return stoplineNextSystemCall(number, toWord(to), toWord(bytes), flags, 0, 0, 0);
     };
-    const bool noted = valuesConcern(__builtin_return_address(0)) && notesRawRandom();
+    const bool noted = readingsConcern(__builtin_return_address(0)) && (!isMainThread() || notesRawRandom());
     return noted ? randomBytes(buffer, length, ask) : ask(buffer, length);
 }
 }

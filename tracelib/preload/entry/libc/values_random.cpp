@@ -186,7 +186,7 @@ STOPLINE_EXPORT ssize_t getrandom(void* buffer, size_t length, unsigned flags) {
         return nextRandom.function != nullptr ? nextRandom.function(to, bytes, flags)
                                               : static_cast<ssize_t>(syscall(SYS_getrandom, to, bytes, flags));
     };
-    return valuesConcern(__builtin_return_address(0)) ? randomBytes(buffer, length, ask) : ask(buffer, length);
+    return readingsConcern(__builtin_return_address(0)) ? randomBytes(buffer, length, ask) : ask(buffer, length);
 }
 
 STOPLINE_EXPORT int getentropy(void* buffer, size_t length) {
@@ -197,7 +197,7 @@ STOPLINE_EXPORT int getentropy(void* buffer, size_t length) {
         }
         return nextEntropy.function(to, bytes) == 0 ? static_cast<ssize_t>(bytes) : -1;
     };
-    const bool noted = valuesConcern(__builtin_return_address(0));
+    const bool noted = readingsConcern(__builtin_return_address(0));
     return (noted ? randomBytes(buffer, length, ask) : ask(buffer, length)) < 0 ? -1 : 0;
 }
 
@@ -227,7 +227,7 @@ STOPLINE_EXPORT void arc4random_buf(void* buffer, size_t length) noexcept {
         }
         return static_cast<ssize_t>(bytes);
     };
-    if (valuesConcern(__builtin_return_address(0))) {
+    if (readingsConcern(__builtin_return_address(0))) {
         randomBytes(buffer, length, ask);
     } else {
         ask(buffer, length);
@@ -246,7 +246,7 @@ unsigned randomNumber(const void* caller, Ask ask) {
         return static_cast<ssize_t>(bytes);
     };
     unsigned value = 0;
-    if (valuesConcern(caller)) {
+    if (readingsConcern(caller)) {
         randomBytes(&value, sizeof value, bytesOf);
     } else {
         bytesOf(&value, sizeof value);

@@ -1,7 +1,8 @@
 // In MPI_Init of Open MPI each rank asks ten thousand times a second whether the last one has come. Under a debugger the last
 // one comes late, as its gdb looks at every library that MPI loads; and where ranks share a processor, those that ask take
 // from it what the gdbs need (64 ranks on 2 cores: half a minute).
-#include "tracelib/preload/rank/process/rank.h"
+#include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/features/threads/thread_inputs.h"
 
 #include <algorithm>
 #include <ctime>
@@ -22,5 +23,5 @@ extern "C" __attribute__((visibility("default"))) int usleep(useconds_t microsec
                        rank.header->gateOpen.load(std::memory_order_relaxed) != 0; // only where there is a debugger
     const useconds_t pause = waits ? std::max(microseconds, kPause) : microseconds;
     const timespec time{static_cast<time_t>(pause / 1'000'000), static_cast<long>(pause % 1'000'000) * 1000};
-    return nanosleep(&time, nullptr);
+    return pacedSleep(__builtin_return_address(0), [&time] { return STOPLINE_NEXT(nanosleep)(&time, nullptr); });
 }

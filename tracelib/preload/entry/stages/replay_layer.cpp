@@ -1,5 +1,6 @@
 #include "tracelib/preload/entry/stages/replay_layer.h"
 
+#include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/features/faults/library_fault.h"
@@ -7,6 +8,8 @@
 #include "tracelib/preload/features/inputs/shared_mappings.h"
 #include "tracelib/preload/features/python/python_rank.h"
 #include "tracelib/preload/features/sent/sent.h"
+#include "tracelib/preload/features/threads/local_calls.h"
+#include "tracelib/preload/features/threads/thread_slots.h"
 #include "tracelib/preload/features/watch/memory_watcher.h"
 #include "tracelib/preload/logs/data/probe.h"
 #include "tracelib/preload/logs/values/values.h"
@@ -24,6 +27,7 @@ using trace::DataLimit;
 using trace::PastEnd;
 
 constinit ReplayLayer replayLayer{};
+__thread ThreadCall threadCall __attribute__((tls_model("initial-exec")));
 
 namespace {
 
@@ -60,30 +64,39 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
         rank.logMode = LogMode::Log;
     }
     InputCall::enable();
+    if (InputCall::isCurrentLog()) {
+        threadLog.open(*m_control);
+    }
     rank.handlers.start();
     if (m_control->interval != 0) {
         rank.signals.reserve(trace::kCheckpointSignal, onSignal, true);
         setInCall(true);
+        callTurn.takeBetweenCalls();
         checkpoint(CheckpointKind::AtEvent);
         leaveCall();
     }
 }
 
 void ReplayLayer::setInCall(bool inCall) {
-    // The checkpoint signal can come between any two instructions, and dataLog.inCall keeps it from switching
+    // The checkpoint signal can come between any two instructions, and thread.inCall keeps it from switching
     // modes.
     std::atomic_signal_fence(std::memory_order_seq_cst);
-    dataLog.inCall.store(true, std::memory_order_relaxed);
+    thread.inCall = true;
     std::atomic_signal_fence(std::memory_order_seq_cst);
-    (rank.replays() ? m_replay->inCall : m_control->inCall).store(inCall ? 1 : 0, std::memory_order_relaxed);
+    if (rank.replays() || &thread == dataLog.owner) { // a stop of the main thread is not in another one's call
+        (rank.replays() ? m_replay->inCall : m_control->inCall).store(inCall ? 1 : 0, std::memory_order_relaxed);
+    }
+    if (!inCall && threadCall.callbacks == 0) {
+        callTurn.give();
+    }
     std::atomic_signal_fence(std::memory_order_seq_cst);
-    dataLog.inCall.store(inCall, std::memory_order_relaxed);
+    thread.inCall = inCall;
 }
 
-/// Local calls of other threads go to MPI, whose state a checkpoint has.
-void ReplayLayer::calledByOtherThread(Events events) {
+/// Its local calls go to MPI, whose state a checkpoint has.
+void ReplayLayer::calledByUnknownThread(Events events) {
     if (events != Events::None && rank.replays()) {
-        dataLog.replayer.end(PastEnd::Failed, "calls MPI from several threads");
+        dataLog.replayer.end(PastEnd::Failed, "calls MPI from a thread that its data log does not know");
     } else if (events != Events::None) {
         dataLog.logger.end(DataLimit::Threads);
     }
@@ -125,7 +138,7 @@ void ReplayLayer::checkAssignments(bool runs) {
 void ReplayLayer::leaveCall() {
     if (isLive() && m_assignments.publish(m_control->assignments, {dataLog.state.position.calls - 1, true}))
         [[unlikely]] {
-        checkpoint(dataLog.state.event != m_eventAtEntry && !dataLog.state.pollOpen
+        checkpoint(dataLog.state.event != threadCall.eventAtEntry && !dataLog.state.pollOpen
                        ? CheckpointKind::AtEvent
                        : CheckpointKind::AfterLocalCall);
     }
@@ -142,25 +155,44 @@ void ReplayLayer::leaveCall() {
         unsetFill.afterCall();
     }
     if (memoryWatcher != nullptr) [[unlikely]] {
-        watchedCallEnds(m_call.words, dataLog.state.event);
+        watchedCallEnds(threadCall.call.words, dataLog.state.event);
     }
 }
 
-void ReplayLayer::enterCall(const LoggedCall* call) {
+/// A callback keeps the turn of its call.
+CallTurn::Outcome ReplayLayer::takeTurn(const LoggedCall* call) {
+    thread.inCall = true;
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    const auto outcome = threadCall.callbacks == 0 ? callTurn.take(call) : CallTurn::Outcome::Taken;
+    thread.inCall = outcome != CallTurn::Outcome::Refused;
+    return outcome;
+}
+
+CallTurn::Outcome ReplayLayer::enterCall(const LoggedCall* call) {
     if (memoryWatcher != nullptr) [[unlikely]] {
         watchedCallBegins();
     }
-    if (isProbe() && m_replay->probe.beforeCall == dataLog.state.position.calls + 1) [[unlikely]] {
+    CallTurn::Outcome outcome = takeTurn(call);
+    if (outcome == CallTurn::Outcome::Taken && isProbe() &&
+        m_replay->probe.beforeCall == dataLog.state.position.calls + 1) [[unlikely]] {
         m_replay->probe.call =
             call != nullptr ? describeForProbe(*call, dataLog.state, m_mpiIsReady) : trace::CallFacts{};
+        setInCall(false);
         trapProbe(m_replay->probe, trace::ProbeTrap::BeforeCall);
+        outcome = takeTurn(call);
+    }
+    if (outcome != CallTurn::Outcome::Taken) [[unlikely]] {
+        if (memoryWatcher != nullptr) {
+            watchedCallEnds(threadCall.call.words, dataLog.state.event);
+        }
+        return outcome;
     }
     setInCall(true);
     if (!rank.replays() && dataLog.state.position.totalBytes() >
                                m_control->logCeiling.load(std::memory_order_relaxed)) [[unlikely]] {
         awaitShadow();
     }
-    m_eventAtEntry = dataLog.state.event;
+    threadCall.eventAtEntry = dataLog.state.event;
     if (isLive() && m_assignments.publish(m_control->assignments, {dataLog.state.position.calls, false}))
         [[unlikely]] {
         checkpoint(CheckpointKind::BeforeCall);
@@ -174,69 +206,125 @@ void ReplayLayer::enterCall(const LoggedCall* call) {
         rank.header->threshold.store(dataLog.state.event);
         holdIfWanted(dataLog.state.event);
     }
+    return outcome;
+}
+
+bool ReplayLayer::beginAside() {
+    const LoggedCall& call = threadCall.call;
+    threadCall.statuses = call.get<MPI_Status*>(call.has(Role::Statuses) ? Role::Statuses : Role::Status);
+    threadCall.isAside = !(rank.replays() && threadLog.servesThread() && replayQuery(call, threadCall.result));
+    thread.inCall = threadCall.isAside;
+    return !threadCall.isAside;
 }
 
 bool ReplayLayer::beginCall() {
     const LibraryWork work(trace::LibraryPart::DataLog, LibraryWork::Reads::Anything);
-    const int savedErrno = errno;
-    enterCall(&m_call);
-    const CallSpec& spec = *m_call.spec;
+    const KeepErrno keep;
+    const CallSpec& spec = *threadCall.call.spec;
+    threadCall.takesTurns = threadCall.takesTurns || &thread == dataLog.owner || !isPlainQuery(spec);
+    const auto outcome = threadCall.takesTurns ? enterCall(&threadCall.call) : CallTurn::Outcome::Refused;
+    if (outcome == CallTurn::Outcome::Refused) [[unlikely]] {
+        return beginAside();
+    }
+    if (outcome == CallTurn::Outcome::Extra) [[unlikely]] {
+        threadCall.result = dataLog.replayer.answerExtra(threadCall.call);
+        setInCall(false);
+        return true;
+    }
     if (spec.limit != DataLimit::None) [[unlikely]] {
         endDataLog(spec.limit);
     }
-    if (m_call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
+    if (threadCall.call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
         sharedMappings.beforeCall();
     }
-    if (m_call.has(Role::Displacements)) [[unlikely]] {
-        dataLog.addresses.exchange(m_call);
+    if (threadCall.call.has(Role::Displacements)) [[unlikely]] {
+        dataLog.addresses.exchange(threadCall.call);
     }
-    if (m_call.events != Events::None && m_control->interval != 0 && checkpointIsDue()) [[unlikely]] {
+    if (threadCall.call.events != Events::None && m_control->interval != 0 && checkpointIsDue()) [[unlikely]] {
         m_gapCheckpoints = 0;
         checkpoint(CheckpointKind::BeforeCall);
     }
     if (spec.action == Action::Finalize) [[unlikely]] {
         checkpointEnd(trace::kAtFinalize);
     }
-    m_verification.beforeCall(*m_control, m_call);
+    m_verification.beforeCall(*m_control, threadCall.call);
     if (spec.action == Action::CreateKey) [[unlikely]] {
-        dataLog.callbacks.add(m_call);
+        dataLog.callbacks.add(threadCall.call);
     }
-    const bool replayed = rank.replays();
-    if (replayed) {
-        replayCallbacks();
-        m_result = dataLog.replayer.perform(m_call);
-        if (m_call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
-            sharedMappings.afterCall();
-        }
-        leaveCall();
-    } else {
-        if (spec.action == Action::Init) [[unlikely]] {
-            rank.programThreads.beforeMpiInit();
-        }
-        dataLog.logger.before(m_call);
+    if (rank.replays()) {
+        replayCall();
+        return true;
     }
-    errno = savedErrno;
-    return replayed;
+    if (spec.action == Action::Init) [[unlikely]] {
+        rank.programThreads.beforeMpiInit();
+    }
+    CallTurn::Suspension* suspension = threadCall.callbacks == 0 ? callTurn.prepareSuspension(threadCall.call) : nullptr;
+    if (suspension != nullptr && suspension->entry.save(threadCall.frame)) [[unlikely]] {
+        threadCall.call.begun = threadCall.call.resumed = true;
+        enterCall(&threadCall.call);
+        replayCall();
+        return true;
+    }
+    dataLog.logger.before(threadCall.call, suspension != nullptr ? &suspension->statuses : nullptr);
+    threadCall.statuses = dataLog.logger.statuses();
+    return false;
+}
+
+void ReplayLayer::replayCall() {
+    while (true) {
+        if (const std::optional<Callback> callback = dataLog.replayer.nextCallback(threadCall.call)) {
+            void* copy = nullptr;
+            int flag = 0;
+            const std::uint32_t traced = threadCall.call.events != Events::None ? 1 : 0;
+            thread.depth += traced;
+            runCallback(*callback, static_cast<void*>(&copy),
+                        callback->copyBase != Callback::kDeletes ? &flag : nullptr);
+            thread.depth -= traced;
+        } else if (dataLog.state.isShared() && dataLog.replayer.passSuspension(threadCall.call)) {
+            threadCall.call.begun = true;
+            leaveCall();
+            enterCall(&threadCall.call);
+        } else {
+            break;
+        }
+    }
+    threadCall.result = dataLog.replayer.perform(threadCall.call);
+    if (threadCall.call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
+        sharedMappings.afterCall();
+    }
+    leaveCall();
 }
 
 void ReplayLayer::end(Word result) {
     const LibraryWork work(trace::LibraryPart::DataLog, result == MPI_SUCCESS ? LibraryWork::Reads::Accepted
                                                                               : LibraryWork::Reads::Anything);
     const int savedErrno = errno;
-    const bool replayable = dataLog.logger.after(m_call, result);
-    if (m_call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
+    const bool hadTurn = thread.hasTurn || thread.suspended;
+    callTurn.resume();
+    if (std::exchange(threadCall.isAside, false) || (hadTurn && !thread.hasTurn)) [[unlikely]] {
+        if (!threadCall.takesTurns && threadLog.servesThread()) {
+            logQuery(threadCall.call, result);
+        }
+        thread.inCall = false;
+        return;
+    }
+    if (thread.hasTurn && rank.recorder.lastEvent() != dataLog.state.event) {
+        threadLog.flush(); // a stored log, which lacks the rings, then has the steps before each event
+    }
+    const bool replayable = dataLog.logger.after(threadCall.call, result);
+    if (threadCall.call.events != Events::None && !sharedMappings.empty()) [[unlikely]] {
         sharedMappings.afterCall();
     }
     if (dataLog.logger.ended()) [[unlikely]] {
         rank.logMode = LogMode::Off;
         dataLog.logger.windows().close();
-    } else if (m_call.spec->action == Action::Init) [[unlikely]] {
-        rank.programThreads.afterMpiInit(*m_control);
+    } else if (threadCall.call.spec->action == Action::Init) [[unlikely]] {
+        rank.programThreads.afterMpiInit(*m_control, [](int tid) { return threadSlots.hasThread(tid); });
         m_mpiIsReady = true;
         rank.forkSafety.afterMpiInit();
         checkpoint(CheckpointKind::AtEvent);
     } else if (!replayable && m_gapCheckpoints++ < kMostGapCheckpoints) [[unlikely]] {
-        checkpoint(m_call.spec->events == Events::None ? CheckpointKind::AfterLocalCall
+        checkpoint(threadCall.call.spec->events == Events::None ? CheckpointKind::AfterLocalCall
                                                        : CheckpointKind::AtEvent);
     }
     leaveCall();
@@ -273,55 +361,51 @@ void ReplayLayer::wrapFortranCallbacks(void*& copy, void*& remove) {
 }
 
 int ReplayLayer::callBack(Callback callback, void* copy, int* flag) {
-    if (m_callbacks == CallLogger::kMostNestedCallbacks) {
+    if (threadCall.callbacks == CallLogger::kMostNestedCallbacks) {
         endDataLog(DataLimit::Function);
     }
-    if (rank.logMode != LogMode::Log || dataLog.logger.ended() || !rank.owner || &thread != dataLog.owner ||
-        !dataLog.inCall) {
+    const bool isLogged = rank.logMode == LogMode::Log && rank.owner && thread.inCall && !threadCall.isAside;
+    if (isLogged) {
+        callTurn.resume();
+    }
+    if (!isLogged || dataLog.logger.ended()) {
         return dataLog.callbacks.invoke(callback, copy, flag);
     }
-    dataLog.logger.beginCallback(m_call, callback, flag != nullptr, m_callbacks);
+    const bool suspends = std::exchange(thread.suspends, false);
+    dataLog.logger.beginCallback(threadCall.call, callback, flag != nullptr, threadCall.callbacks);
     const int result = runCallback(callback, copy, flag);
-    dataLog.logger.endCallback(m_callbacks);
+    dataLog.logger.endCallback(threadCall.callbacks);
+    thread.suspends = suspends;
+    callTurn.suspend();
     return result;
-}
-
-void ReplayLayer::replayCallbacks() {
-    while (const std::optional<Callback> callback = dataLog.replayer.nextCallback(m_call)) {
-        void* copy = nullptr;
-        int flag = 0;
-        const std::uint32_t traced = m_call.events != Events::None ? 1 : 0;
-        thread.depth += traced;
-        runCallback(*callback, static_cast<void*>(&copy),
-                    callback->copyBase != Callback::kDeletes ? &flag : nullptr);
-        thread.depth -= traced;
-    }
 }
 
 /// The parts of the interrupted call before and after the callback count as two calls.
 int ReplayLayer::runCallback(const Callback& callback, void* copy, int* flag) {
-    const LoggedCall interrupted = m_call;
-    ++m_callbacks;
+    const LoggedCall interrupted = threadCall.call;
+    ++threadCall.callbacks;
     leaveCall();
     const int result = dataLog.callbacks.invoke(callback, copy, flag);
     if (flag != nullptr && *flag != 0) {
         dataLog.state.remember(callback.copyBase, toWord(*static_cast<void**>(copy)));
     }
-    m_call = interrupted;
-    m_call.begun = true;
-    enterCall(&m_call);
-    --m_callbacks;
+    threadCall.call = interrupted;
+    threadCall.call.begun = true;
+    enterCall(&threadCall.call);
+    --threadCall.callbacks;
     return result;
 }
 
-bool ReplayLayer::beginValue(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current) {
-    enterCall(nullptr);
-    if (!rank.replays()) {
-        return false;
+ValueRoute ReplayLayer::beginValue(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current) {
+    if (enterCall(nullptr) == CallTurn::Outcome::Refused) {
+        return ValueRoute::Thread;
     }
-    m_result = dataLog.replayer.value(kind, buffer, current);
+    if (!rank.replays()) {
+        return ValueRoute::Call;
+    }
+    threadCall.result = dataLog.replayer.value(kind, buffer, current);
     leaveCall();
-    return true;
+    return ValueRoute::Replayed;
 }
 
 void ReplayLayer::endValue(std::uint32_t kind, std::int64_t value, std::span<const std::byte> bytes) {
@@ -372,7 +456,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
         m_control->interval = 0; // also when the program has taken the signal over
     }
     // A past process could not return from a callback into MPI.
-    if (m_control->interval == 0 || (!rank.replays() && (dataLog.logger.ended() || m_callbacks != 0))) {
+    if (m_control->interval == 0 || (!rank.replays() && (dataLog.logger.ended() || threadCall.callbacks != 0 || !callTurn.allowsCheckpoint()))) {
         return;
     }
     if (isLive() && rank.gpu.forbidsFork()) {
@@ -441,7 +525,9 @@ void ReplayLayer::startReplay(trace::ReplayControl& control) {
     valueLog.hashesSent = false;
     valueLog.following.on = false;
     rank.header->stagedFirst.store(0); // events are counted, but not staged
+    threadLog.startReplay(dataLog.state.position.bytes[trace::kCallStream]);
     dataLog.replayer.open(*m_control, control, dataLog.state);
+    threadOrder.callsHaveReached(dataLog.state.position.calls);
 }
 
 void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointInfo& info) {
@@ -477,13 +563,25 @@ void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
     const LibraryScope scope;
     const int savedErrno = errno;
     ReplayLayer& self = replayLayer;
-    if (&thread != dataLog.owner) {
+    const bool joins = &thread != dataLog.owner || rank.programThreads.isCapturing();
+    if ((thread.inStep && !rank.replays() && (joins || !thread.inCall)) || (joins && thread.hasTurn)) {
+        thread.signalPending = true;
+    } else if (joins) {
         rank.programThreads.park();
+        if (thread.suspended && rank.replays()) {
+            rank.signals.unblockReserved(maskAfterHandler(context));
+            kernel(SYS_rt_sigprocmask, SIG_SETMASK, &maskAfterHandler(context), 0, sizeof(SignalMask));
+            callTurn.leaveMpi();
+        }
     } else if (self.concerns(Events::None) && (!thread.inInput || rank.replays())) {
         const std::uint64_t shown = self.isProbe() ? self.m_replay->shownThread : 0;
-        self.setInCall(true);
-        self.checkpoint(CheckpointKind::AtStop);
-        self.setInCall(false);
+        thread.inCall = true;
+        if (thread.hasTurn || callTurn.takeBetweenCalls()) {
+            self.setInCall(true);
+            self.checkpoint(CheckpointKind::AtStop);
+            self.setInCall(false);
+        }
+        thread.inCall = false;
         rank.programThreads.yieldTo(fromWord<void*>(toWord(shown)));
     }
     rank.signals.unblockReserved(maskAfterHandler(context));
@@ -491,14 +589,19 @@ void ReplayLayer::onSignal(int number, siginfo_t* info, void* context) {
 }
 
 void ReplayLayer::beforeExit() {
+    if (const StepScope scope; !rank.replays() && rank.owner && threadLog.isActive()) {
+        threadLog.flush();
+    }
     // MPI's own exit handlers must not run in a past process: they would wait for threads that it lacks.
     if (rank.replays() && m_control->alone == 0 && dataLog.replayer.atEndOfLog()) {
         dataLog.replayer.end(PastEnd::Present, "exits");
     }
-    if (rank.logMode == LogMode::Log && rank.owner && &thread == dataLog.owner && !dataLog.inCall && kernel(SYS_getpid) == rank.pid) {
+    if (rank.logMode == LogMode::Log && rank.owner && &thread == dataLog.owner && !thread.inCall && kernel(SYS_getpid) == rank.pid) {
         const LibraryScope scope;
         setInCall(true);
-        checkpointEnd(trace::kAtExit);
+        if (callTurn.takeBetweenCalls()) {
+            checkpointEnd(trace::kAtExit);
+        }
         setInCall(false);
     }
 }

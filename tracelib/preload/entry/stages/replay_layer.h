@@ -7,13 +7,30 @@
 #include "tracelib/preload/features/checkpoint/output_check.h"
 #include "tracelib/preload/features/checkpoint/schedule.h"
 #include "tracelib/preload/features/checkpoint/verification.h"
+#include "tracelib/preload/features/threads/call_turn.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
 #include <csignal>
 
 namespace stopline::preload {
 
-/// One instance, in static memory. It serves the thread that claimed the mapping.
+/// The logged call that a thread is in.
+struct ThreadCall {
+    LoggedCall call;
+    Word result;
+    MPI_Status* statuses;
+    const void* frame;          ///< of the entry point
+    std::uint64_t eventAtEntry;
+    unsigned callbacks;         ///< in progress
+    bool isAside;               ///< it stays out of the call stream
+    bool takesTurns;            ///< the thread has made a call that needs the turn
+};
+extern __thread ThreadCall threadCall __attribute__((tls_model("initial-exec")));
+
+/// Where a value of the main thread goes, or where it has come from.
+enum class ValueRoute : std::uint8_t { None, Replayed, Call, Thread };
+
+/// One instance, in static memory. Its state belongs to the thread that has the CallTurn.
 class ReplayLayer {
   public:
     /// Starts as the agent asks. `openFile` opens a descriptor of the agent.
@@ -24,39 +41,41 @@ class ReplayLayer {
         if (rank.logMode == LogMode::Off || (thread.depth != 0 && !inCallback()) || !rank.owner) {
             return false;
         }
-        if (&thread != dataLog.owner) [[unlikely]] {
-            calledByOtherThread(events);
+        if (&thread != dataLog.owner && (thread.slot == 0 || !threadLog.isActive())) [[unlikely]] {
+            calledByUnknownThread(events);
             return false;
         }
-        return !dataLog.inCall;
+        return !thread.inCall;
     }
     /// The same for MPI_Abort, which any thread may call without ending the log.
     [[nodiscard]] bool concernsAbort();
     /// True in the program's code below a traced call.
     [[nodiscard]] bool inCallback() const {
-        return &thread == dataLog.owner && m_callbacks != 0 && !dataLog.inCall && thread.depth != 0;
+        return threadCall.callbacks != 0 && !thread.inCall && thread.depth != 0;
     }
     /// True: the call was replayed and has result(). False: the caller performs it and calls end().
     template <typename... Arguments>
-    bool begin(const CallSpec& spec, const void* site, Arguments... arguments) {
+    [[gnu::always_inline]] bool begin(const CallSpec& spec, const void* site, Arguments... arguments) {
         static_assert(sizeof...(arguments) <= trace::kArgumentBases);
-        m_call.spec = &spec;
-        m_call.events = thread.depth == 0 ? spec.events : Events::None;
-        m_call.begun = false;
-        m_call.site = toWord(site);
-        [[maybe_unused]] Word* word = m_call.words;
+        threadCall.call.spec = &spec;
+        threadCall.call.events = thread.depth == 0 ? spec.events : Events::None;
+        threadCall.call.begun = threadCall.call.resumed = false;
+        threadCall.frame = __builtin_frame_address(0);
+        threadCall.call.site = toWord(site);
+        [[maybe_unused]] Word* word = threadCall.call.words;
         ((*word++ = toWord(arguments)), ...);
         return beginCall();
     }
-    [[nodiscard]] Word result() const { return m_result; }
-    [[nodiscard]] MPI_Status* statuses() const { return dataLog.logger.statuses(); }
+    [[nodiscard]] Word result() const { return threadCall.result; }
+    [[nodiscard]] MPI_Status* statuses() const { return threadCall.statuses; }
     void end(Word result);
     /// Puts wrappers that log each invocation in the place of the functions of a new attribute key.
     static void wrapCallbacks(void*& copy, void*& remove, void*& state);
     static void wrapFortranCallbacks(void*& copy, void*& remove);
 
-    /// The same for a clock reading or random bytes, of a trace::ValueKind.
-    bool beginValue(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current = 0);
+    /// The same for a clock reading or random bytes, of a trace::ValueKind, in the main thread. endValue()
+    /// must follow ValueRoute::Call.
+    ValueRoute beginValue(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current = 0);
     void endValue(std::uint32_t kind, std::int64_t value, std::span<const std::byte> bytes);
 
     /// Called by the library's exit handlers.
@@ -68,15 +87,17 @@ class ReplayLayer {
     /// Marks or ends a past process that comes to an assignment which it lacks. It may be showing a stop.
     void checkAssignments(bool runs);
     /// `call` is null for a clock reading or random bytes.
-    void enterCall(const LoggedCall* call);
+    CallTurn::Outcome enterCall(const LoggedCall* call);
+    CallTurn::Outcome takeTurn(const LoggedCall* call);
     void leaveCall();
     bool beginCall();
+    bool beginAside();
+    void replayCall();
     /// Logs and runs a callback that MPI makes. `copy` and `flag` are null for a delete function.
     int callBack(Callback callback, void* copy, int* flag);
-    void replayCallbacks();
     int runCallback(const Callback& callback, void* copy, int* flag);
     void setInCall(bool inCall);
-    void calledByOtherThread(Events events);
+    void calledByUnknownThread(Events events);
     [[nodiscard]] TimeNs now() const;
     [[nodiscard]] bool checkpointIsDue();
     void awaitShadow() const;
@@ -89,13 +110,9 @@ class ReplayLayer {
 
     trace::DataControl* m_control = nullptr;
     trace::ReplayControl* m_replay = nullptr;
-    LoggedCall m_call{};
-    Word m_result = 0;
     TimeNs m_replayOrigin = 0;
-    std::uint64_t m_eventAtEntry = 0; ///< of the call in progress
     bool m_mpiIsReady = false;        ///< false in a replay that has started before MPI_Init
     unsigned m_gapCheckpoints = 0;
-    unsigned m_callbacks = 0; ///< in progress
     Checkpointer m_checkpointer;
     CheckpointSchedule m_schedule;
     Assignments m_assignments;

@@ -9,6 +9,7 @@
 #include "tracelib/preload/entry/stages/session.h"
 #include "tracelib/preload/features/sent/sent.h"
 #include "tracelib/preload/features/python/python_rank.h"
+#include "tracelib/preload/features/threads/serial_team.h"
 #include "tracelib/preload/logs/values/values.h"
 
 #include <cerrno>
@@ -266,6 +267,9 @@ static bool claimAt(bool inInit) {
     startPython();
     if ((header.alsoNoted.load(std::memory_order_relaxed) & trace::kNoteChecks) != 0) {
         startChecks();
+    }
+    if ((header.alsoNoted.load(std::memory_order_relaxed) & trace::kSerialThreads) != 0) {
+        SerialTeam::enable();
     }
     rank.jitter = header.jitter.load(std::memory_order_relaxed);
     setState(RankState::Running);

@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/features/threads/thread_inputs.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/values/values.h"
 
@@ -60,7 +61,7 @@ InputCall::InputCall(const char* function)
     if (m_active) {
         m_query.key = trace::contentHash(function, std::strlen(function));
         m_query.function = static_cast<std::uint32_t>(m_query.key);
-        m_query.mainThread = isMainThread();
+        m_query.mainThread = isMainThread() && !dataLog.state.isShared();
     }
 }
 
@@ -146,7 +147,14 @@ void InputCall::exchange(void* data, std::size_t bytes) {
 }
 
 const InputRecord* InputCall::find() const {
-    return dataLog.replayer.findInput(m_query, inputCursor);
+    const InputRecord* own =
+        !m_query.mainThread && !m_query.onlyFailure && threadLog.servesThread() ? replayThreadInput(m_query.key) : nullptr;
+    if (own == nullptr) {
+        return dataLog.replayer.findInput(m_query, inputCursor);
+    }
+    const auto position = reinterpret_cast<const std::byte*>(own) - dataLog.replayer.callStream().data();
+    inputCursor = std::max<std::uint64_t>(inputCursor, static_cast<std::uint64_t>(position) + own->header.bytes);
+    return own;
 }
 
 long InputCall::replay(const InputRecord& record, Filled filled) {
@@ -180,9 +188,12 @@ void InputCall::log(long result, Filled filled) const {
                               : filled.upToResult ? std::min(filled.bytes, static_cast<std::size_t>(result))
                                                   : filled.bytes;
     // A signal handler that logged a clock reading now would wait for this thread's lock on the log.
-    const bool wasBusy = m_query.mainThread && std::exchange(valueLog.busy, true);
-    dataLog.logger.input(record, {static_cast<const std::byte*>(filled.data), bytes});
-    if (m_query.mainThread) {
+    const bool wasBusy = isMainThread() && std::exchange(valueLog.busy, true);
+    const std::uint64_t position = dataLog.logger.input(record, {static_cast<const std::byte*>(filled.data), bytes});
+    if (!m_query.mainThread && threadLog.servesThread()) {
+        logThreadInput(position);
+    }
+    if (isMainThread()) {
         valueLog.busy = wasBusy;
     }
     errno = record.error;

@@ -7,6 +7,7 @@
 #include "tracelib/preload/features/sent/heap.h"
 #include "tracelib/preload/features/order/online.h"
 #include "tracelib/preload/features/sent/sent.h"
+#include "tracelib/preload/features/threads/call_turn.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
 #include "tracelib/preload/rank/process/rank.h"
 #include "tracelib/preload/rank/mpi/fortran.h"
@@ -138,6 +139,7 @@ class Frame {
         }
         holdIfWanted(number);
         enterMpi();
+        callTurn.suspend();
         attend(number);
     }
 
@@ -161,6 +163,7 @@ class Frame {
         m_event = number;
         holdIfWanted(number);
         enterMpi();
+        callTurn.suspend();
         attend(number);
     }
     /// The same for the end of a call that went well.
@@ -173,6 +176,7 @@ class Frame {
             });
             return;
         }
+        callTurn.resume();
         std::uint64_t number = 0;
         {
             const RankLock lock;
@@ -192,6 +196,7 @@ class Frame {
     /// Records the end and holds there if wanted. To be called after finished().
     template <typename Fill>
     void end(int code, Fill fill, trace::Gate gate = trace::Gate::None) {
+        callTurn.resume();
         std::uint64_t number = 0;
         {
             const RankLock lock;

@@ -133,7 +133,7 @@ void CallLogger::value(std::uint32_t kind, std::int64_t result, std::span<const 
     commit(kind, kind + 1);
 }
 
-void CallLogger::input(trace::InputRecord record, std::span<const std::byte> data) {
+std::uint64_t CallLogger::input(trace::InputRecord record, std::span<const std::byte> data) {
     constexpr std::byte kPadding[8] = {};
     const std::size_t padding = trace::paddedTo8(data.size()) - data.size();
     record.header.function = trace::kInputRecord;
@@ -141,6 +141,7 @@ void CallLogger::input(trace::InputRecord record, std::span<const std::byte> dat
     record.store = {EffectKind::Store, 0, 0, 0, trace::InputRecord::kStoredBytes + data.size()};
     record.hash = trace::contentHash(data.data(), data.size());
     const SpinGuard guard(m_writesCalls);
+    const std::uint64_t position = m_streams[trace::kCallStream].length();
     record.header.call = m_state->position.calls + 1;
     record.header.event = m_state->event;
     record.header.checksum = trace::recordChecksum(record.header);
@@ -154,10 +155,28 @@ void CallLogger::input(trace::InputRecord record, std::span<const std::byte> dat
         m_state->position.bytes[trace::kCallStream] = length;
         m_control->streams[trace::kCallStream].length.store(length, std::memory_order_release);
     }
+    return position;
 }
 
-void CallLogger::before(const LoggedCall& call) {
+void CallLogger::threadInput(std::uint64_t key, std::int64_t result, std::span<const std::byte> data) {
+    trace::InputRecord record{};
+    record.header.arguments = trace::kThreadInput;
+    record.key = key;
+    record.result = result;
+    input(record, data);
+}
+
+void CallLogger::setAside(std::uint64_t key, InterruptedCall& call) {
+    swapCall(call);
     beginRecord();
+    m_record.add(EffectKind::Result, 0, 0, key);
+    m_state->pollOpen = rank.header->pollOpen.load(std::memory_order_relaxed) != 0;
+    commit(trace::kCallbackRecord, m_state->position.calls); // a key that never repeats
+}
+
+void CallLogger::before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses) {
+    beginRecord();
+    m_callsBefore = m_state->position.calls;
     if (m_windows.concerns(call)) [[unlikely]] {
         ended() ? m_windows.close() : m_windows.before(call);
     }
@@ -169,12 +188,13 @@ void CallLogger::before(const LoggedCall& call) {
     if (action == Action::None) {
         return;
     }
-    if (!m_requests.reserve(count) || !m_ownStatuses.reserve(count)) {
+    statuses = statuses != nullptr ? statuses : &m_ownStatuses;
+    if (!m_requests.reserve(count) || !statuses->reserve(count)) {
         end(DataLimit::Memory);
         return;
     }
     if (isIgnored(m_statuses)) {
-        m_statuses = m_ownStatuses.data();
+        m_statuses = statuses->data();
     }
     if (action == Action::Start || action == Action::Complete || action == Action::FreeRequest) {
         m_requests[0] = call.get<MPI_Request>(Role::RequestValue);
@@ -211,7 +231,7 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
         logWindows(call, result == MPI_SUCCESS);
     }
     m_state->pollOpen = rank.header->pollOpen.load(std::memory_order_relaxed) != 0;
-    if (call.events == Events::Poll && m_state->pollOpen) {
+    if (call.events == Events::Poll && (rank.openPolls.load(std::memory_order_relaxed) >> pollSlot() & 1) != 0) {
         m_record.add(EffectKind::PollFailed);
     } else if (call.events == Events::None && rank.recorder.lastEvent() != m_state->event) {
         interrupt(GapCause::Error); // an error handler has communicated
@@ -241,6 +261,7 @@ void CallLogger::interruptCompletion(const LoggedCall& call, GapCause cause) {
     if (number == 0) {
         return end(DataLimit::Memory);
     }
+    m_pending[number].since = m_state->position.calls;
     m_pending[number].persistent = m_pending[number].active = false;
     m_pending[number].effects.add(EffectKind::Gap, 0, 0, static_cast<std::uint64_t>(cause));
 }
@@ -515,6 +536,7 @@ void CallLogger::transfer(const LoggedCall& call) {
             }
         }
         PendingTransfers::Entry& entry = m_pending[number];
+        entry.since = m_state->position.calls;
         entry.persistent = timing == Timing::Persistent;
         entry.active = !entry.persistent;
         const std::uint32_t base = trace::kArgumentBases + kKeptPointers + 2 * number + (isSent ? 1 : 0);
@@ -581,6 +603,10 @@ void CallLogger::deliver(const LoggedCall& call, HandleKey handle, const MPI_Sta
     for (std::uint32_t number = m_pending.find(handle); number != 0;) {
         const std::uint32_t next = m_pending.find(handle, number);
         PendingTransfers::Entry& entry = m_pending[number];
+        if (entry.since > m_callsBefore) [[unlikely]] { // another thread has got the handle since MPI freed it
+            number = next;
+            continue;
+        }
         trace::forEachEffect(entry.effects.bytes(), [&](const Effect& effect) {
             if (entry.active && effect.kind != EffectKind::Sent) {
                 logPayload(call, effect, statusCancelled(status) ? 0 : statusBytes(status));
@@ -687,6 +713,7 @@ void CallLogger::swapCall(InterruptedCall& other) {
     std::swap(m_requestCount, other.requestCount);
     std::swap(m_ownStatuses, other.ownStatuses);
     std::swap(m_statuses, other.statuses);
+    std::swap(m_callsBefore, other.callsBefore);
 }
 
 void CallLogger::beginCallback(const LoggedCall& call, Callback& callback, bool copies, std::size_t depth) {

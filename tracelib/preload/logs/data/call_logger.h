@@ -15,9 +15,19 @@ enum class GapCause : std::uint8_t { Error, GeneralizedRequest, Partition, Datat
 
 class CallLogger {
   public:
+    struct InterruptedCall {
+        EffectList record;
+        Pool<MPI_Request, 16> requests;
+        std::size_t requestCount = 0;
+        Pool<MPI_Status, 16> ownStatuses;
+        MPI_Status* statuses = nullptr;
+        std::uint64_t callsBefore = 0;
+    };
+
     void open(trace::DataControl& control, LogState& state);
 
-    void before(const LoggedCall& call);
+    /// `statuses` is room for those that the program ignores, if other calls can come between.
+    void before(const LoggedCall& call, Pool<MPI_Status, 16>* statuses = nullptr);
     /// The status or statuses to pass to MPI: the length of a message is needed even if the program ignores
     /// it.
     [[nodiscard]] MPI_Status* statuses() const { return m_statuses; }
@@ -26,8 +36,13 @@ class CallLogger {
     /// Logs a clock reading or random bytes.
     void value(std::uint32_t kind, std::int64_t result, std::span<const std::byte> bytes);
 
-    /// Completes the record and logs it. Any thread may call this.
-    void input(trace::InputRecord record, std::span<const std::byte> data);
+    /// Completes the record, logs it and returns its position. Any thread may call this.
+    std::uint64_t input(trace::InputRecord record, std::span<const std::byte> data);
+    /// The same for a record of thread_log.h.
+    void threadInput(std::uint64_t key, std::int64_t result, std::span<const std::byte> data = {});
+    /// Logs the begin of the call in progress, which has this key, because another thread's call comes between.
+    void setAside(std::uint64_t key, InterruptedCall& call);
+    void takeUp(InterruptedCall& call) { swapCall(call); }
 
     static constexpr std::size_t kMostNestedCallbacks = 8;
     /// Sets the call in progress aside, and logs the callback with the bases that it chooses. `depth` counts
@@ -48,14 +63,6 @@ class CallLogger {
     /// Pointers that MPI keeps and returns later: attribute values and the attached buffer.
     static constexpr std::uint32_t kKeptPointers = 240;
     static constexpr std::uint64_t kWhole = ~std::uint64_t{0};
-
-    struct InterruptedCall {
-        EffectList record;
-        Pool<MPI_Request, 16> requests;
-        std::size_t requestCount = 0;
-        Pool<MPI_Status, 16> ownStatuses;
-        MPI_Status* statuses = nullptr;
-    };
 
     void swapCall(InterruptedCall& other);
     void beginRecord();
@@ -114,6 +121,7 @@ class CallLogger {
     std::size_t m_requestCount = 0;
     Pool<MPI_Status, 16> m_ownStatuses;
     MPI_Status* m_statuses = nullptr;
+    std::uint64_t m_callsBefore = 0;
     Word m_before = 0; ///< the packing position
     bool m_replayable = false;
 };

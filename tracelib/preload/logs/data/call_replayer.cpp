@@ -37,6 +37,14 @@ const char* gapText(GapCause cause) {
     return "failed or ran an error handler";
 }
 
+/// The key of the call, if the record is the first part of a suspended one.
+std::optional<std::uint64_t> suspendedKeyOf(const trace::CallRecord& record) {
+    const std::span<const std::byte> effects = trace::effectsOf(record);
+    return record.function == trace::kCallbackRecord && effects.size() == sizeof(Effect)
+               ? std::optional(reinterpret_cast<const Effect*>(effects.data())->value)
+               : std::nullopt;
+}
+
 void sleepInReplay(long nanoseconds) {
     const timespec time{0, nanoseconds};
     kernel(SYS_nanosleep, &time, 0);
@@ -166,6 +174,10 @@ const trace::CallRecord* CallReplayer::nextRecord() {
         if (m_next->call > serial || trace::asInput(*m_next) == nullptr) {
             break;
         }
+        if (const auto* input = trace::asThreadInput(*m_next); input != nullptr && input->key == trace::kCallerKey) {
+            m_state->setCaller(static_cast<unsigned>(input->result));
+            rank.programThreads.expectOtherCallers();
+        }
         position += std::exchange(m_next, nullptr)->bytes;
     }
     return m_next != nullptr && m_next->call == serial ? m_next : nullptr;
@@ -181,7 +193,7 @@ std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint
         }
     } else if (m_next->function != function) {
         const char* other = loggedFunctionName(m_next->function);
-        recorded = other != nullptr ? other : kValueFunction;
+        recorded = other != nullptr ? other : m_next->function == trace::kCallbackRecord ? recorded : kValueFunction;
     } else if (m_next->arguments != static_cast<std::uint32_t>(key)) {
         recorded = "other arguments or another call site";
     } else {
@@ -207,7 +219,13 @@ const trace::InputRecord* CallReplayer::findInput(const InputQuery& query, std::
     return finder.find(query, m_state->event, cursor);
 }
 
-/// A timer in a parallel region is read by whichever thread gets the work, and only one thread is logged.
+const trace::InputRecord* CallReplayer::inputAt(std::uint64_t position) const {
+    const trace::CallRecord* record =
+        position < callStream().size() && position % 8 == 0 ? trace::validRecord(callStream().subspan(position)) : nullptr;
+    return record != nullptr ? trace::asInput(*record) : nullptr;
+}
+
+/// A timer in a task is read by whichever thread gets it.
 void CallReplayer::skipClockReadings() {
     while (m_data->alone == 0 && !atEndOfLog() && nextRecord() != nullptr &&
            m_next->function < trace::kCallbackRecord) {
@@ -246,14 +264,78 @@ void CallReplayer::finishCall() {
     m_control->calls.store(++m_state->position.calls, std::memory_order_release);
 }
 
-/// The function of the next call, or `otherwise` if it has no record. The inputs before it stay available.
-std::uint32_t CallReplayer::upcomingFunction(std::uint32_t otherwise) {
+/// As nextRecord(), but the inputs before it stay available.
+const trace::CallRecord* CallReplayer::upcomingRecord() {
     const std::uint64_t position = m_state->position.bytes[trace::kCallStream];
     const trace::CallRecord* record = nextRecord();
     if (std::exchange(m_state->position.bytes[trace::kCallStream], position) != position) {
         m_next = nullptr;
     }
+    return record;
+}
+
+std::uint32_t CallReplayer::upcomingFunction(std::uint32_t otherwise) {
+    const trace::CallRecord* record = upcomingRecord();
     return record != nullptr ? record->function : otherwise;
+}
+
+unsigned CallReplayer::nextCaller() {
+    upcomingRecord();
+    return m_state->caller;
+}
+
+bool CallReplayer::isNext(const LoggedCall& call, bool byCaller) {
+    const trace::CallRecord* record = upcomingRecord();
+    if (record == nullptr) {
+        return m_state->repeated.find(call.key()) != nullptr;
+    }
+    if (const std::optional<std::uint64_t> key = suspendedKeyOf(*record)) {
+        return *key == call.key();
+    }
+    // perform() has its own allowances for clock readings and for loops that poll a window.
+    return (record->function == call.spec->id && record->arguments == static_cast<std::uint32_t>(call.key())) ||
+           (byCaller && (record->function <= trace::kCallbackRecord || !dataLog.windows.slots().empty()));
+}
+
+bool CallReplayer::hasRepeated(const LoggedCall& call) const {
+    return call.events == Events::None && m_state->repeated.find(call.key()) != nullptr;
+}
+
+bool CallReplayer::passIdleCall() {
+    if (const trace::CallRecord* record = upcomingRecord()) {
+        bool isPlain = record->function > trace::kInputRecord;
+        bool polls = false;
+        trace::forEachEffect(trace::effectsOf(*record), [&](const Effect& effect) {
+            polls = polls || effect.kind == EffectKind::PollFailed;
+            isPlain = isPlain && (effect.kind <= EffectKind::StoreHandle || effect.kind == EffectKind::PollFailed);
+        });
+        if (!isPlain || (!polls && record->event != m_state->event)) {
+            return false;
+        }
+        nextRecord();
+        m_state->position.bytes[trace::kCallStream] += std::exchange(m_next, nullptr)->bytes;
+        while (m_state->event < record->event) {
+            m_state->pollOpen = true;
+            countEvent();
+        }
+    }
+    finishCall();
+    return true;
+}
+
+Word CallReplayer::answerExtra(const LoggedCall& call) {
+    Word result = MPI_SUCCESS;
+    if (const RepeatedCalls::Entry* entry = hasRepeated(call) ? m_state->repeated.find(call.key()) : nullptr) {
+        trace::forEachEffect({entry->effects, entry->size}, [&](const Effect& effect) { apply(call, effect, result); });
+        emulate(call);
+        return result;
+    }
+    for (const auto& [role, value] : {std::pair(Role::Flag, 0), {Role::OutCount, 0}, {Role::Index, MPI_UNDEFINED}}) {
+        if (call.has(role)) {
+            *call.get<int*>(role) = value;
+        }
+    }
+    return result;
 }
 
 std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current) {
@@ -291,8 +373,15 @@ std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer
     return result;
 }
 
-void CallReplayer::countBegin(const LoggedCall& call) {
+void CallReplayer::countBegin(const LoggedCall& call, std::optional<std::uint64_t> lastEvent) {
     if (call.begun || call.events == Events::None) {
+        return;
+    }
+    if (lastEvent && m_state->isShared()) { // each thread can have an open poll
+        while (m_state->event < *lastEvent) {
+            m_state->pollOpen = call.events == Events::Poll;
+            countEvent();
+        }
         return;
     }
     if (call.events == Events::Call && m_state->pollOpen) {
@@ -308,7 +397,7 @@ void CallReplayer::countBegin(const LoggedCall& call) {
 std::optional<Callback> CallReplayer::nextCallback(const LoggedCall& call) {
     skipClockReadings();
     const trace::CallRecord* record = atEndOfLog() ? nullptr : nextRecord();
-    if (record == nullptr || record->function != trace::kCallbackRecord) {
+    if (record == nullptr || record->function != trace::kCallbackRecord || suspendedKeyOf(*record)) {
         return std::nullopt;
     }
     enterCall();
@@ -323,9 +412,21 @@ std::optional<Callback> CallReplayer::nextCallback(const LoggedCall& call) {
     if (callback.valueBase != 0) {
         callback.value = m_state->base(call, callback.valueBase);
     }
-    countBegin(call);
+    countBegin(call, m_eventAfter);
     finishCall();
     return callback;
+}
+
+bool CallReplayer::passSuspension(const LoggedCall& call) {
+    const trace::CallRecord* record = atEndOfLog() ? nullptr : nextRecord();
+    if (record == nullptr || suspendedKeyOf(*record) != call.key()) {
+        return false;
+    }
+    enterCall();
+    nextEffects(call.spec->name, trace::kCallbackRecord, m_state->position.calls);
+    countBegin(call, m_eventAfter);
+    finishCall();
+    return true;
 }
 
 /// The live rank has left a polling loop because of a write that landed after its last call.
@@ -364,14 +465,14 @@ Word CallReplayer::perform(const LoggedCall& call) {
         logged ? nextEffects(spec.name, spec.id, call.key()) : std::span<const std::byte>();
     bool ends = call.events != Events::None;
     trace::forEachEffect(effects, [&](const Effect& effect) {
-        if (effect.kind == EffectKind::Sent) {
+        if (effect.kind == EffectKind::Sent && !call.resumed) {
             checkSent(call, effect);
         } else if (effect.kind == EffectKind::HandlersRan && rank.handlers.runs() < effect.value) {
             noteDifference("lacks signal %d, which the live run handled", static_cast<int>(effect.offset));
         }
         ends = ends && effect.kind != EffectKind::PollFailed;
     });
-    countBegin(call);
+    countBegin(call, logged ? std::optional(m_eventAfter - (ends ? 1 : 0)) : std::nullopt);
     if (!logged) {
         end(PastEnd::Present, "calls %s", spec.name);
     }

@@ -16,6 +16,8 @@ class CallReplayer {
 
     /// The callback that MPI made next in this call, if any. perform() follows the last one.
     std::optional<Callback> nextCallback(const LoggedCall& call);
+    /// Passes the first part of this call, if other threads have made calls before its end.
+    bool passSuspension(const LoggedCall& call);
     /// A replay that follows the live rank waits here until its next call is logged, and
     /// with it the inputs before that call.
     void awaitLog();
@@ -24,10 +26,27 @@ class CallReplayer {
     std::int64_t value(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current);
     /// See InputFinder. Any thread may call this.
     const trace::InputRecord* findInput(const InputQuery& query, std::uint64_t& cursor) const;
+    /// Null unless a valid input lies at this position. Any thread may call this and the next three.
+    [[nodiscard]] const trace::InputRecord* inputAt(std::uint64_t position) const;
+    [[nodiscard]] std::span<const std::byte> callStream() const { return m_streams[trace::kCallStream]; }
     [[nodiscard]] std::uint64_t calls() const { return m_control->calls.load(); }
+    [[nodiscard]] bool hasMadeAllCalls() const { return calls() >= m_control->end.calls; }
     /// The user lets the process run, so it must not skip its sleeps.
     [[nodiscard]] bool isInteractive() const { return m_control->interactive.load() != 0; }
     [[nodiscard]] bool atEndOfLog() const { return m_state->position.calls >= m_control->end.calls; }
+
+    // For CallTurn. A thread that polls for more than the log has makes more or fewer calls than it did live.
+    /// The slot of the thread that made the next call.
+    unsigned nextCaller();
+    /// `byCaller`: the calling thread is that one.
+    bool isNext(const LoggedCall& call, bool byCaller);
+    bool nextHasRecord() { return upcomingRecord() != nullptr; }
+    /// True for a local call whose effects are known from an earlier one.
+    [[nodiscard]] bool hasRepeated(const LoggedCall& call) const;
+    /// Leaves out the next call if it was a failed poll or a plain query.
+    bool passIdleCall();
+    /// For a poll, which fails, or for a call with hasRepeated(). It does not count as a call.
+    Word answerExtra(const LoggedCall& call);
 
     /// Publishes the end of the replay and waits to be killed. The text completes "rank N ...".
     [[noreturn]] __attribute__((format(printf, 3, 4))) void end(trace::PastEnd how, const char* format, ...);
@@ -42,9 +61,11 @@ class CallReplayer {
     void publishDifference();
     const trace::CallRecord* nextRecord();
     std::span<const std::byte> nextEffects(const char* name, std::uint32_t function, std::uint64_t key);
+    const trace::CallRecord* upcomingRecord();
     std::uint32_t upcomingFunction(std::uint32_t otherwise);
     void skipClockReadings();
-    void countBegin(const LoggedCall& call);
+    /// `lastEvent` is that of the begin, if the log has the call.
+    void countBegin(const LoggedCall& call, std::optional<std::uint64_t> lastEvent);
     void countEvent();
     void enterCall();
     void finishCall();

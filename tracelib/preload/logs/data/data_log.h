@@ -11,9 +11,7 @@ namespace stopline::preload {
 
 /// The data log of the process. rank.logMode says whether it is written or replayed.
 struct DataLog {
-    const ThreadState* owner =
-        nullptr;                     ///< the thread that claimed the mapping; only its MPI calls are logged
-    std::atomic<bool> inCall{false}; ///< it is in a logged call
+    const ThreadState* owner = nullptr; ///< the thread that claimed the mapping
     LogState state;
     CallLogger logger;
     CallReplayer replayer;
@@ -24,7 +22,7 @@ struct DataLog {
 
     /// True if the calling thread may write or read the log now.
     [[nodiscard]] bool isUsable() const {
-        return rank.logMode != LogMode::Off && rank.owner && (&thread != owner || !inCall);
+        return rank.logMode != LogMode::Off && rank.owner && !thread.inCall;
     }
 };
 extern DataLog dataLog;

@@ -87,6 +87,14 @@ class LogState {
     std::uint64_t event = 0;
     bool pollOpen = false;
     RepeatedCalls repeated;
+    unsigned caller = 0; ///< the slot of the thread that makes the calls
+
+    void setCaller(unsigned slot) {
+        caller = slot;
+        m_shared.store(true, std::memory_order_relaxed);
+    }
+    /// True once another thread than the main one has made a call.
+    [[nodiscard]] bool isShared() const { return m_shared.load(std::memory_order_relaxed); }
 
     [[nodiscard]] Word base(const LoggedCall& call, std::uint64_t number) {
         if (number < trace::kArgumentBases) {
@@ -101,6 +109,7 @@ class LogState {
     const std::byte* packed(const Effect& effect, Word start);
 
   private:
+    std::atomic<bool> m_shared{false};
     Pool<Word, 512> m_bases;
     Pool<std::byte, 64> m_packed;
 };

@@ -1,5 +1,7 @@
 #include "tracelib/preload/logs/data/input_finder.h"
 
+#include "tracelib/format/logs/thread_log.h"
+
 #include <algorithm>
 
 namespace stopline::preload {
@@ -13,7 +15,7 @@ template <typename Ends, typename Matches>
 const InputRecord* scan(std::span<const std::byte> stream, std::uint64_t from, Ends ends, Matches matches) {
     while (from < stream.size()) {
         const CallRecord* record = trace::validRecord(stream.subspan(from));
-        if (record == nullptr || ends(*record)) {
+        if (record == nullptr || (trace::asThreadInput(*record) == nullptr && ends(*record))) {
             break;
         }
         if (const InputRecord* input = trace::asInput(*record); input != nullptr && matches(*input)) {

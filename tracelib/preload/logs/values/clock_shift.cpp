@@ -22,8 +22,8 @@ constinit std::atomic<std::int64_t> shifts[kClockKinds] = {};
 /// By kind. No later reading may be smaller.
 std::int64_t lastReplayed[kClockKinds];
 
-/// The main thread's shift changes with every replayed value. Another thread keeps the shift of its first
-/// reading, so that its clock never jumps.
+/// A thread's shift changes with every value that is replayed to it. Without those, it keeps the main thread's
+/// shift at its first reading, so that its clock never jumps.
 struct ThreadShifts {
     std::int64_t ns[kClockKinds];
     bool known[kClockKinds];
@@ -73,16 +73,21 @@ bool clocksAreShifted() {
 }
 
 void noteReplayedClock(ValueKind kind, std::int64_t recorded, std::int64_t system) {
-    std::atomic<std::int64_t>& shift = shifts[sourceOf(kind)];
+    std::int64_t shift = shiftOf(kind);
     if (kind == ValueKind::Wtime) {
         const double seconds = std::bit_cast<double>(recorded) - std::bit_cast<double>(system);
-        shift.store(static_cast<std::int64_t>(seconds * 1e9), std::memory_order_relaxed);
+        shift = static_cast<std::int64_t>(seconds * 1e9);
     } else {
         // A coarse clock moves the shift only as far as it must.
         const std::int64_t least = recorded * unitNs(kind) - systemNs(kind, system);
-        shift.store(std::clamp(shift.load(), least, least + unitNs(kind) - 1), std::memory_order_relaxed);
+        shift = std::clamp(shift, least, least + unitNs(kind) - 1);
     }
-    lastReplayed[static_cast<std::size_t>(kind)] = recorded;
+    if (isMainThread()) {
+        shifts[sourceOf(kind)].store(shift, std::memory_order_relaxed);
+        lastReplayed[static_cast<std::size_t>(kind)] = recorded;
+    } else {
+        threadShifts.ns[sourceOf(kind)] = shift;
+    }
     shifted.store(true, std::memory_order_relaxed);
 }
 

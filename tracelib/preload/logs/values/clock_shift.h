@@ -19,7 +19,7 @@ constexpr trace::ValueKind kindOfClock(clockid_t clock) {
 
 /// True once a clock value has been replayed.
 bool clocksAreShifted();
-/// The main thread was given `recorded` when the system's clock read `system`.
+/// The calling thread was given `recorded` when the system's clock read `system`.
 void noteReplayedClock(trace::ValueKind kind, std::int64_t recorded, std::int64_t system);
 /// Converts a reading of the system's clock to the calling thread's clock.
 std::int64_t toProgramClock(trace::ValueKind kind, std::int64_t system);

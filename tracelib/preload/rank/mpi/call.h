@@ -159,7 +159,8 @@ class LoggedCall {
   public:
     const CallSpec* spec;
     Events events; ///< None also for a call that is made inside a traced one
-    bool begun;    ///< a callback has run, so the begin event lies behind
+    bool begun;    ///< a callback or another thread's call has come between, so the begin event lies behind
+    bool resumed;  ///< the checkpoint was taken inside it, so its buffers may have changed
     Word site;
     Word words[trace::kArgumentBases];
 

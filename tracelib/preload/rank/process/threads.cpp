@@ -58,6 +58,7 @@ bool allOtherThreads(const trace::DataControl& control, Test test) {
 void ProgramThreads::Parked::describeThisThread() {
     tid = kernel(SYS_gettid);
     storage = __builtin_thread_pointer();
+    isMain = isMainThread();
     kernel(SYS_prctl, PR_GET_TID_ADDRESS, &joinWord);
 }
 
@@ -70,11 +71,11 @@ void ProgramThreads::beforeMpiInit() {
     }
 }
 
-void ProgramThreads::afterMpiInit(trace::DataControl& control) const {
+void ProgramThreads::afterMpiInit(trace::DataControl& control, Call<int> isProgramThread) const {
     NumberedEntries tasks("/proc/self/task");
     std::size_t count = 0;
     for (int tid = tasks.next(); tid >= 0 && count < std::size(control.mpiThreads); tid = tasks.next()) {
-        if (std::ranges::count(m_beforeInit, tid) == 0) {
+        if (std::ranges::count(m_beforeInit, tid) == 0 && isProgramThread(tid) == 0) {
             control.mpiThreads[count++] = tid;
         }
     }
@@ -82,7 +83,7 @@ void ProgramThreads::afterMpiInit(trace::DataControl& control) const {
 
 std::optional<long> ProgramThreads::sleepIn(Call<> call) {
     using State = Sleeper::State;
-    if (isMainThread() || thread.inLibrary) {
+    if ((isMainThread() && !m_hasOtherCallers) || thread.inLibrary) {
         return call();
     }
     Sleeper* const volatile self = std::ranges::find_if(
@@ -98,7 +99,7 @@ std::optional<long> ProgramThreads::sleepIn(Call<> call) {
         machine::setFloatState(floatState); // a new thread has its creator's rounding and exception flags
         self->state = State::Free;
         pthread_setcanceltype(PTHREAD_CANCEL_DEFERRED, nullptr); // libc has changed it for the call
-        awaitGate();
+        onRestart();
         rank.signals.unblockReserved(mask);
         kernel(SYS_rt_sigprocmask, SIG_SETMASK, &mask, 0, sizeof mask);
         return std::nullopt;
@@ -182,6 +183,9 @@ bool ProgramThreads::isParked(int tid) const {
 
 bool ProgramThreads::capture(const trace::DataControl& control, bool signalled) {
     m_capturing = true;
+    if (!isMainThread()) {
+        m_taker.describeThisThread();
+    }
     const long pid = kernel(SYS_getpid);
     for (Sleeper& sleeper : m_sleepers) {
         if (sleeper.state == Sleeper::State::Asleep &&
@@ -238,7 +242,7 @@ void ProgramThreads::park() {
         m_inInput = true;
     }
     if (__builtin_setjmp(self.jump) != 0) {
-        awaitGate();
+        onRestart();
         return;
     }
     lock();
@@ -262,14 +266,28 @@ void ProgramThreads::park() {
     }
 }
 
-int ProgramThreads::resume(void* parked) {
+[[gnu::noinline]] int ProgramThreads::resume(void* parked) {
     __builtin_longjmp(static_cast<Parked*>(parked)->jump, 1);
 }
 
-bool ProgramThreads::recreate(std::atomic<std::uint32_t>* gate) {
+bool ProgramThreads::restart(Parked& parked) {
     // libc keeps the old thread ids, so locks that record their owner stay valid.
     constexpr int kFlags = CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD | CLONE_SYSVSEM |
                            CLONE_SETTLS | CLONE_CHILD_CLEARTID;
+    Renamed& renamed = m_renamed[m_restarted++ % kMostThreads];
+    renamed.known = parked.joinWord != nullptr ? *parked.joinWord : 0;
+    renamed.current = clone(resume, std::end(parked.stack), kFlags, &parked, nullptr, parked.storage, parked.joinWord);
+    return renamed.current >= 0;
+}
+
+void ProgramThreads::onRestart() {
+    if (isMainThread() && m_takerLeft.exchange(false) && !restart(m_taker)) {
+        kernel(SYS_exit_group, 1);
+    }
+    awaitGate();
+}
+
+bool ProgramThreads::recreate(std::atomic<std::uint32_t>* gate) {
     m_gate = gate;
     m_admitted = nullptr;
     m_locked = false;
@@ -279,16 +297,20 @@ bool ProgramThreads::recreate(std::atomic<std::uint32_t>* gate) {
             sleeper.context.next = std::exchange(m_parked, &sleeper.context);
         }
     }
-    std::size_t count = 0;
+    m_restarted = 0;
+    Parked* volatile main = nullptr;
     for (Parked* next = std::exchange(m_parked, nullptr); next != nullptr;) {
-        Parked* parked = std::exchange(next, next->next);
-        Renamed& renamed = m_renamed[count++ % kMostThreads];
-        renamed.known = parked->joinWord != nullptr ? *parked->joinWord : 0;
-        renamed.current = clone(resume, std::end(parked->stack), kFlags, parked, nullptr, parked->storage,
-                                parked->joinWord);
-        if (renamed.current < 0) {
+        if (Parked* parked = std::exchange(next, next->next); parked->isMain) {
+            main = parked;
+        } else if (!restart(*parked)) {
             return false;
         }
+    }
+    // gdb and the seeker take the process's first task for its main thread.
+    if (main != nullptr && __builtin_setjmp(m_taker.jump) == 0) {
+        m_takerLeft = true;
+        machine::setThreadPointer(main->storage);
+        resume(main);
     }
     return true;
 }

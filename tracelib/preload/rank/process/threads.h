@@ -13,9 +13,11 @@ namespace stopline::preload {
 
 class ProgramThreads {
   public:
-    /// Threads that appear between these two calls are MPI's.
+    /// Threads that appear between these two calls are MPI's, unless `isProgramThread` knows their id.
     void beforeMpiInit();
-    void afterMpiInit(trace::DataControl& control) const;
+    void afterMpiInit(trace::DataControl& control, Call<int> isProgramThread) const;
+    /// Other threads than the main one make MPI calls, and so take checkpoints.
+    void expectOtherCallers() { m_hasOtherCallers = true; }
 
     /// Makes a call that may sleep in the kernel and takes no lock. Returns nothing in a past process whose
     /// checkpoint was taken during the call: there, the call has not been made.
@@ -31,9 +33,11 @@ class ProgramThreads {
     /// after a failure.
     bool capture(const trace::DataControl& control, bool signalled);
     void release();
+    [[nodiscard]] bool isCapturing() const { return m_capturing; }
     /// Called by the signal handler of the other threads.
     void park();
-    /// Starts the captured threads in a past process. They wait until `gate`, if any, is not 0.
+    /// Starts the captured threads in a past process. They wait until `gate`, if any, is not 0. The main thread
+    /// leads the process, whichever thread has taken the checkpoint.
     bool recreate(std::atomic<std::uint32_t>* gate);
     /// Lets the thread with this pointer through the gate of recreate(), and waits there in its place.
     void yieldTo(void* storage);
@@ -43,6 +47,7 @@ class ProgramThreads {
         Parked* next;
         long tid;
         void* storage; ///< the thread pointer
+        bool isMain;
         int* joinWord; ///< holds libc's id of the thread; the kernel clears it when the thread exits
         void* jump[5];
         alignas(16) char stack[256]; ///< used until resume() has jumped
@@ -65,6 +70,9 @@ class ProgramThreads {
     bool holdSleeper(int tid);
     void awaitRelease();
     void awaitGate() const;
+    bool restart(Parked& parked);
+    /// Called by a thread that a past process has started again.
+    void onRestart();
     static int resume(void* parked);
     bool isParked(int tid) const;
     void lock();
@@ -79,6 +87,10 @@ class ProgramThreads {
     std::atomic<std::uint32_t> m_generation{0}; ///< futex word, grows at release()
     std::atomic<std::uint32_t> m_arrivals{0};   ///< futex word
     std::atomic<bool> m_capturing{false};
+    std::atomic<bool> m_hasOtherCallers{false};
+    Parked m_taker{};                  ///< the thread that takes the checkpoint
+    std::atomic<bool> m_takerLeft{false}; ///< it has handed its task to the main thread, which must start it again
+    std::size_t m_restarted = 0;
     std::atomic<std::uint32_t>* m_gate = nullptr;
     std::atomic<void*> m_admitted{nullptr}; ///< the thread that need not wait for the gate
 };

@@ -61,6 +61,8 @@ void PythonApi::find() {
     need(threadState, "PyGILState_GetThisThreadState");
     need(lock, "PyGILState_Ensure");
     need(unlock, "PyGILState_Release");
+    need(yieldLock, "PyEval_SaveThread");
+    need(retakeLock, "PyEval_RestoreThread");
     need(currentFrame, "PyEval_GetFrame");
     need(lineNumber, "PyFrame_GetLineNumber");
     need(codeOf, "PyFrame_GetCode");
@@ -87,6 +89,11 @@ void PythonApi::find() {
         if (segment.p_type == PT_LOAD && (segment.p_flags & PF_X) != 0) {
             codeBegin = interpreter.base + Word(segment.p_vaddr);
             codeEnd = codeBegin + Word(segment.p_memsz);
+        }
+    }
+    for (const char* name : {"PyThreadState_GetUnchecked", "_PyThreadState_UncheckedGet"}) { // since and before 3.13
+        if (runningThread == nullptr) {
+            SymbolFinder()(runningThread, name);
         }
     }
     layout = findLayout();

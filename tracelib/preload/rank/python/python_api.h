@@ -28,6 +28,10 @@ struct PythonApi {
         retain(object);
         return object;
     }
+    /// True if the calling thread has the interpreter's lock.
+    [[nodiscard]] bool isLockedByThread() const {
+        return present && runningThread != nullptr && runningThread() != nullptr && runningThread() == threadState();
+    }
 
     bool present;
     Word codeBegin; ///< of the interpreter
@@ -37,6 +41,9 @@ struct PythonApi {
     void* (*threadState)();
     int (*lock)();
     void (*unlock)(int);
+    void* (*runningThread)();
+    void* (*yieldLock)();
+    void (*retakeLock)(void* threadState);
     Object (*currentFrame)();
     int (*lineNumber)(Object);
     Object (*codeOf)(Object);

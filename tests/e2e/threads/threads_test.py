@@ -1,0 +1,92 @@
+"""The past of a rank with threads has the values of the live run, whatever their schedule was."""
+import os
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+from checkpoint_case import BUILD, FINISH, MPI, NO_RERUN, Case, job, values  # noqa: E402
+
+SOURCES = Path(__file__).resolve().parent / "programs"
+PROGRAMS = BUILD / "tests/e2e/threads" / MPI
+RARELY = ("--checkpoint-interval", "100s")
+OFTEN = ("--checkpoint-interval", "14events")
+
+
+def line(marker, source):
+    lines = (SOURCES / source).read_text().splitlines()
+    return f"{source}:{next(i for i, text in enumerate(lines, 1) if re.search(rf'[*!] {marker}', text))}"
+
+
+class Tests(Case):
+    def build(self, name, *options, compiler="gcc"):
+        subprocess.run([f"mpicc.{MPI}", "-g", "-O2", "-fopenmp", SOURCES / f"{name}.c", "-o", self.folder / name, *options],
+                       env=dict(os.environ, OMPI_CC=compiler, MPICH_CC=compiler), check=True, timeout=120)
+        return self.folder / name
+
+    def expect_history(self, stop, command, events, *options):
+        """At each event, `history` starts as it does at the end of the live run, and is longer than before."""
+        visits = "".join(f"point 0 {event} before; stopline past; go; print history rank 0; ranks; " for event in events)
+        output = self.script(f"break {stop}; run; wait; print history rank 0; {visits}present; {FINISH}",
+                             *NO_RERUN, *options, *job(*command))
+        live, *past = (re.findall(r"\b\d{4,}", text) for text in values(output, "history"))
+        self.assertEqual(len(past), len(events), output)
+        for numbers in past:
+            self.assertEqual(numbers, live[:len(numbers)], output)
+        self.assertEqual([len(numbers) for numbers in past], sorted({len(numbers) for numbers in past} - {0}), output)
+        self.assertFalse("may differ" in output, output)
+
+    def expect_same_alone(self, *command, options=()):
+        recorded = self.stopline("record", "--data=all", "-o", "run.stopline", *options, *job(*command))
+        alone = self.stopline("replay", "run.stopline", "--rank", 0)
+        self.assertIn(re.search(r"^(hash|order) .*\n", alone, re.M)[0], recorded)
+        self.assertNotIn("differ", alone)
+        return alone
+
+    def test_schedules(self):
+        self.expect_history(line("LATE", "schedules.c"), [PROGRAMS / "schedules"], [11, 27], *RARELY)
+        self.expect_same_alone(PROGRAMS / "schedules")
+
+    def test_schedules_optimised(self):
+        self.expect_history(line("LATE", "schedules.c"), [PROGRAMS / "schedules_O3"], [11, 27], *OFTEN)
+
+    def test_libomp(self):
+        program = self.build("schedules", compiler="clang")
+        self.expect_history(line("LATE", "schedules.c"), [program], [11, 27], *RARELY)
+        self.expect_same_alone(program)
+        self.expect_serial(self.build("reductions", compiler="clang"))
+
+    def test_fortran_timers(self):
+        self.expect_history(line("LATE", "timers.f90"), [PROGRAMS / "timers"], [11, 25], *RARELY)
+        self.expect_same_alone(PROGRAMS / "timers")
+
+    def test_pool(self):
+        self.expect_history(line("LATE", "pool.cpp"), [PROGRAMS / "pool"], [7, 15, 25], *OFTEN)
+        self.expect_same_alone(PROGRAMS / "pool")
+
+    def test_polling_thread(self):
+        for interval in RARELY, OFTEN:
+            self.expect_history(line("POLLED", "callers.c"), [PROGRAMS / "callers", "polling"], [31, 71], *interval)
+        self.expect_same_alone(PROGRAMS / "callers", "polling")
+
+    def test_concurrent_calls(self):
+        for interval in RARELY, ("--checkpoint-interval", "70events"):
+            self.expect_history(line("LATE", "callers.c"), [PROGRAMS / "callers", "concurrent"], [201, 502, 803], *interval)
+        self.expect_same_alone(PROGRAMS / "callers", "concurrent")
+
+    def test_calls_in_tasks(self):
+        for interval in RARELY, OFTEN:
+            self.expect_history(line("LATE", "callers.c"), [PROGRAMS / "callers", "tasks"], [31, 71], *interval)
+
+    def expect_serial(self, program):
+        alone = self.expect_same_alone(program, options=["--serial-threads"])
+        self.assertIn("order 12341234, sum 1, tasks 12345, copied 28\n", alone)
+
+    def test_serial_threads(self):
+        self.expect_serial(PROGRAMS / "reductions")
+
+
+if __name__ == "__main__":
+    unittest.main()

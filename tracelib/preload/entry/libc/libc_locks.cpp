@@ -1,0 +1,223 @@
+// Locks, semaphores and condition variables. See ThreadOrder.
+// The functions that take a clock are missing before glibc 2.30.
+#include "tracelib/preload/base/dynamic_module.h"
+#include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/entry/libc/deadline.h"
+#include "tracelib/preload/features/threads/ordered_code.h"
+#include "tracelib/preload/features/threads/thread_inputs.h"
+#include "tracelib/preload/rank/python/python_api.h"
+
+#include <pthread.h>
+#include <semaphore.h>
+
+using namespace stopline::preload;
+
+namespace {
+
+/// Allocators take mutexes while they start, and dlsym can allocate.
+template <const char* kName>
+int callNextMutexFunction(pthread_mutex_t* mutex) {
+    static constinit std::atomic<Word> next{0};
+    if (next.load(std::memory_order_relaxed) == 0) [[unlikely]] {
+        bool behindThisLibrary = false;
+        forEachModule([&](const LoadedModule& loaded) {
+            const DynamicModule module(loaded);
+            const Symbol* symbol = behindThisLibrary ? module.find({kName}) : nullptr;
+            behindThisLibrary = behindThisLibrary || loaded.segmentAt(toWord(&next)) != nullptr;
+            if (symbol != nullptr) {
+                next = module.addressOf(*symbol);
+            }
+            return symbol != nullptr ? -1 : 0;
+        });
+    }
+    return fromWord<int (*)(pthread_mutex_t*)>(next.load(std::memory_order_relaxed))(mutex);
+}
+constexpr char kLockName[] = "pthread_mutex_lock";
+constexpr char kTryName[] = "pthread_mutex_trylock";
+constexpr auto kLockMutex = callNextMutexFunction<kLockName>;
+
+template <typename Object, typename Attempt, typename Function>
+int takeLock(const void* caller, Object* object, Attempt attempt, Function wait, int (*release)(Object*)) {
+    return !isOrdered(caller) ? attempt()
+                              : threadOrder.acquire({const_cast<std::remove_volatile_t<Object>*>(object), caller,
+                                                     attempt, [&] { return wait(object); },
+                                                     [&] { return release(object); }});
+}
+
+template <typename Attempt>
+int takeMutex(const void* caller, pthread_mutex_t* mutex, Attempt attempt) {
+    return takeLock(caller, mutex, attempt, kLockMutex, pthread_mutex_unlock);
+}
+
+template <typename Attempt>
+int takeForReading(const void* caller, pthread_rwlock_t* lock, Attempt attempt) {
+    return takeLock(caller, lock, attempt, STOPLINE_NEXT(pthread_rwlock_rdlock), pthread_rwlock_unlock);
+}
+
+template <typename Attempt>
+int takeForWriting(const void* caller, pthread_rwlock_t* lock, Attempt attempt) {
+    return takeLock(caller, lock, attempt, STOPLINE_NEXT(pthread_rwlock_wrlock), pthread_rwlock_unlock);
+}
+
+/// Before Python 3.13, each lock of a script is a semaphore.
+int takeSemaphore(const void* caller, sem_t* semaphore, Call<> attempt) {
+    const CodeKind kind = threadLog.servesProgram() ? kindOfCode(caller) : CodeKind::Private;
+    if (kind != CodeKind::Program && (kind != CodeKind::Interpreter || python.layout.minor - 1 >= 12)) {
+        return static_cast<int>(attempt());
+    }
+    const int savedErrno = errno;
+    const auto errorOf = [](long result) { return result == 0 ? 0 : errno; };
+    const auto wait = [semaphore] {
+        for (std::atomic<std::uint32_t> never{0}; STOPLINE_NEXT(sem_trywait)(semaphore) != 0;) {
+            sleepWhile(never, 0, 50'000); // its post may need Python's lock
+        }
+        return 0;
+    };
+    const int error = threadOrder.acquire(
+        {semaphore, caller, [&] { return errorOf(attempt()); }, wait, [&] { return sem_post(semaphore); }});
+    errno = error != 0 ? error : savedErrno;
+    return error != 0 ? -1 : 0;
+}
+
+/// A thread that was started with all signals blocked, as jemalloc's is, takes part in checkpoints from its
+/// first wait on.
+template <typename Wait>
+int awaitCondition(const void* caller, pthread_mutex_t* mutex, Wait wait) {
+    static __thread bool takesSignal __attribute__((tls_model("initial-exec")));
+    constexpr int kNumber = stopline::trace::kCheckpointSignal;
+    const bool isUndecided = rank.mapPath[0] == '\0'; // the library's constructor has not run yet
+    if (!takesSignal && !thread.inLibrary && (isUndecided || rank.signals.isReserved(kNumber))) {
+        const SignalMask mask = SignalMask{1} << (kNumber - 1);
+        kernel(SYS_rt_sigprocmask, SIG_UNBLOCK, &mask, 0, sizeof mask);
+        takesSignal = true;
+    }
+    return isOrdered(caller) ? threadOrder.awaitCondition(mutex, caller, wait) : wait();
+}
+
+/// glibc has no function for this. Since version 2.25 it keeps the clock in this bit.
+clockid_t clockOf(const pthread_cond_t* condition) {
+    return (__atomic_load_n(&condition->__data.__wrefs, __ATOMIC_RELAXED) & 2U) != 0 ? CLOCK_MONOTONIC
+                                                                                     : CLOCK_REALTIME;
+}
+
+} // namespace
+
+#define STOPLINE_CALLER __builtin_return_address(0)
+
+STOPLINE_EXPORT int pthread_mutex_lock(pthread_mutex_t* mutex) noexcept {
+    return takeMutex(STOPLINE_CALLER, mutex, [=] { return kLockMutex(mutex); });
+}
+
+STOPLINE_EXPORT int pthread_mutex_trylock(pthread_mutex_t* mutex) noexcept {
+    return takeMutex(STOPLINE_CALLER, mutex, [=] { return callNextMutexFunction<kTryName>(mutex); });
+}
+
+STOPLINE_EXPORT int pthread_mutex_timedlock(pthread_mutex_t* mutex, const timespec* time) noexcept {
+    const Deadline deadline(CLOCK_REALTIME, time, STOPLINE_CALLER);
+    return takeMutex(STOPLINE_CALLER, mutex,
+                     [&] { return STOPLINE_NEXT(pthread_mutex_timedlock)(mutex, deadline.get()); });
+}
+
+STOPLINE_EXPORT int pthread_mutex_clocklock(pthread_mutex_t* mutex, clockid_t clock,
+                                            const timespec* time) noexcept {
+    const Deadline deadline(clock, time, STOPLINE_CALLER);
+    const auto next = STOPLINE_NEXT(pthread_mutex_clocklock);
+    return takeMutex(STOPLINE_CALLER, mutex,
+                     [&] { return next != nullptr ? next(mutex, clock, deadline.get()) : ENOSYS; });
+}
+
+// clang-format off
+#define STOPLINE_READ_WRITE_LOCK(kind, take)                                                                 \
+    STOPLINE_EXPORT int pthread_rwlock_##kind(pthread_rwlock_t* lock) noexcept {                             \
+        return take(STOPLINE_CALLER, lock, [=] { return STOPLINE_NEXT(pthread_rwlock_##kind)(lock); });      \
+    }                                                                                                        \
+    STOPLINE_EXPORT int pthread_rwlock_try##kind(pthread_rwlock_t* lock) noexcept {                          \
+        return take(STOPLINE_CALLER, lock, [=] { return STOPLINE_NEXT(pthread_rwlock_try##kind)(lock); });   \
+    }                                                                                                        \
+    STOPLINE_EXPORT int pthread_rwlock_timed##kind(pthread_rwlock_t* lock, const timespec* time) noexcept {  \
+        const Deadline deadline(CLOCK_REALTIME, time, STOPLINE_CALLER);                                      \
+        return take(STOPLINE_CALLER, lock,                                                                   \
+                    [&] { return STOPLINE_NEXT(pthread_rwlock_timed##kind)(lock, deadline.get()); });        \
+    }                                                                                                        \
+    STOPLINE_EXPORT int pthread_rwlock_clock##kind(pthread_rwlock_t* lock, clockid_t clock,                  \
+                                                   const timespec* time) noexcept {                          \
+        const Deadline deadline(clock, time, STOPLINE_CALLER);                                               \
+        const auto next = STOPLINE_NEXT(pthread_rwlock_clock##kind);                                         \
+        return take(STOPLINE_CALLER, lock,                                                                   \
+                    [&] { return next != nullptr ? next(lock, clock, deadline.get()) : ENOSYS; });           \
+    }
+STOPLINE_READ_WRITE_LOCK(rdlock, takeForReading)
+STOPLINE_READ_WRITE_LOCK(wrlock, takeForWriting)
+// clang-format on
+
+STOPLINE_EXPORT int pthread_spin_lock(pthread_spinlock_t* lock) noexcept {
+    const auto next = STOPLINE_NEXT(pthread_spin_lock);
+    return takeLock(STOPLINE_CALLER, lock, [=] { return next(lock); }, next, pthread_spin_unlock);
+}
+
+STOPLINE_EXPORT int pthread_spin_trylock(pthread_spinlock_t* lock) noexcept {
+    return takeLock(STOPLINE_CALLER, lock, [=] { return STOPLINE_NEXT(pthread_spin_trylock)(lock); },
+                    STOPLINE_NEXT(pthread_spin_lock), pthread_spin_unlock);
+}
+
+STOPLINE_EXPORT int sem_wait(sem_t* semaphore) {
+    return takeSemaphore(STOPLINE_CALLER, semaphore, [=] { return STOPLINE_NEXT(sem_wait)(semaphore); });
+}
+
+STOPLINE_EXPORT int sem_trywait(sem_t* semaphore) noexcept {
+    return takeSemaphore(STOPLINE_CALLER, semaphore, [=] { return STOPLINE_NEXT(sem_trywait)(semaphore); });
+}
+
+STOPLINE_EXPORT int sem_timedwait(sem_t* semaphore, const timespec* time) {
+    const Deadline deadline(CLOCK_REALTIME, time, STOPLINE_CALLER);
+    const auto wait = [&] { return STOPLINE_NEXT(sem_timedwait)(semaphore, deadline.get()); };
+    return takeSemaphore(STOPLINE_CALLER, semaphore, [&] { return ProgramThreads::waitThroughCheckpoints(wait); });
+}
+
+STOPLINE_EXPORT int sem_clockwait(sem_t* semaphore, clockid_t clock, const timespec* time) {
+    const Deadline deadline(clock, time, STOPLINE_CALLER);
+    const auto next = STOPLINE_NEXT(sem_clockwait);
+    if (next == nullptr) {
+        errno = ENOSYS;
+        return -1;
+    }
+    const auto wait = [&] { return next(semaphore, clock, deadline.get()); };
+    return takeSemaphore(STOPLINE_CALLER, semaphore, [&] { return ProgramThreads::waitThroughCheckpoints(wait); });
+}
+
+STOPLINE_EXPORT int pthread_cond_wait(pthread_cond_t* condition, pthread_mutex_t* mutex) {
+    return awaitCondition(STOPLINE_CALLER, mutex, [=] { return STOPLINE_NEXT(pthread_cond_wait)(condition, mutex); });
+}
+
+STOPLINE_EXPORT int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
+                                           const timespec* time) {
+    const Deadline deadline(clockOf(condition), time, STOPLINE_CALLER);
+    return awaitCondition(STOPLINE_CALLER, mutex, [&] {
+        return STOPLINE_NEXT(pthread_cond_timedwait)(condition, mutex, deadline.get());
+    });
+}
+
+STOPLINE_EXPORT int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock,
+                                           const timespec* time) {
+    const Deadline deadline(clock, time, STOPLINE_CALLER);
+    const auto next = STOPLINE_NEXT(pthread_cond_clockwait);
+    return awaitCondition(STOPLINE_CALLER, mutex, [&] {
+        return next != nullptr ? next(condition, mutex, clock, deadline.get()) : ENOSYS;
+    });
+}
+
+/// Of the threads that were waiting at its checkpoint, a replay must wake the one that the live rank woke.
+STOPLINE_EXPORT int pthread_cond_signal(pthread_cond_t* condition) noexcept {
+    return rank.replays() && threadLog.isActive() ? pthread_cond_broadcast(condition)
+                                                  : STOPLINE_NEXT(pthread_cond_signal)(condition);
+}
+
+/// One thread gets another result than the others.
+STOPLINE_EXPORT int pthread_barrier_wait(pthread_barrier_t* barrier) noexcept {
+    constexpr std::uint8_t kBarrierValue = 0xfe; // no trace::ValueKind
+    std::int64_t result = STOPLINE_NEXT(pthread_barrier_wait)(barrier);
+    if (isOrdered(STOPLINE_CALLER)) {
+        exchangeThreadValue(kBarrierValue, result);
+    }
+    return static_cast<int>(result);
+}

@@ -1,0 +1,209 @@
+#include "tracelib/preload/features/threads/call_turn.h"
+
+#include "tracelib/preload/logs/data/data_log.h"
+
+namespace stopline::preload {
+
+constinit CallTurn callTurn{};
+
+namespace {
+
+/// The holder makes no call that waits for a peer, so only a callback or a forced order keeps it for long.
+constexpr std::uint32_t kTurnPatienceMs = 20'000;
+
+bool mayBlock(const LoggedCall& call) {
+    const CallSpec& spec = *call.spec;
+    return call.events == Events::Call && spec.timing != Timing::Request && spec.action != Action::Start &&
+           spec.action != Action::FreeRequest;
+}
+
+/// False if the live rank has ended its log instead.
+bool lockCalls() {
+    while (!threadOrder.callLock.lock(kTurnPatienceMs)) {
+        if (!rank.replays()) {
+            endDataLog(trace::DataLimit::Threads);
+            return false;
+        }
+        kernel(SYS_sched_yield);
+    }
+    return true;
+}
+
+} // namespace
+
+void CallTurn::hold() {
+    thread.hasTurn = true;
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    if (!rank.replays()) {
+        splitSuspended();
+    }
+}
+
+void CallTurn::splitSuspended() {
+    if (Suspension* other = std::exchange(m_unsplit, nullptr)) {
+        other->isSplit = true;
+        dataLog.logger.setAside(other->key, other->logged);
+    }
+}
+
+void CallTurn::noteCaller() {
+    if (const unsigned slot = thread.slot - 1U; dataLog.state.caller != slot) {
+        dataLog.state.setCaller(slot);
+        rank.programThreads.expectOtherCallers();
+        dataLog.logger.threadInput(trace::kCallerKey, slot);
+    }
+}
+
+CallTurn::Outcome CallTurn::take(const LoggedCall* call) {
+    if (!threadLog.isActive()) [[likely]] {
+        return Outcome::Taken;
+    }
+    if ((call == nullptr && dataLog.state.isShared()) || !lockCalls()) {
+        return Outcome::Refused;
+    }
+    hold();
+    if (rank.replays()) {
+        return awaitLoggedTurn(call);
+    }
+    if (call == nullptr && dataLog.state.isShared()) {
+        give();
+        return Outcome::Refused;
+    }
+    noteCaller();
+    return Outcome::Taken;
+}
+
+bool CallTurn::takeBetweenCalls() {
+    constexpr std::uint32_t kBriefMs = 100;
+    if (!threadLog.isActive()) {
+        return true;
+    }
+    if (!threadOrder.callLock.lock(kBriefMs)) {
+        return false;
+    }
+    hold();
+    return true;
+}
+
+void CallTurn::give() {
+    if (!thread.hasTurn) [[likely]] {
+        return;
+    }
+    thread.suspends = thread.suspends && thread.suspended;
+    if (rank.replays()) {
+        threadOrder.callsHaveReached(dataLog.replayer.calls());
+    } else {
+        stepCursor.calls = dataLog.state.position.calls; // its next step need not wait for its own polls
+    }
+    threadOrder.callLock.unlock();
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    thread.hasTurn = false;
+    takePendingSignal();
+}
+
+CallTurn::Suspension* CallTurn::prepareSuspension(const LoggedCall& call) {
+    if (!thread.hasTurn || !mayBlock(call)) [[likely]] {
+        return nullptr;
+    }
+    Suspension*& own = m_suspensions[thread.slot - 1];
+    if (own == nullptr && (own = static_cast<Suspension*>(takePages(sizeof *own))) == nullptr) {
+        endDataLog(trace::DataLimit::Memory);
+        give();
+        return nullptr;
+    }
+    own->key = call.key();
+    thread.suspends = true;
+    return own;
+}
+
+void CallTurn::giveForNow() {
+    m_unsplit = m_suspensions[thread.slot - 1];
+    m_incomplete += m_unsplit->entry.isComplete() ? 0 : 1;
+    thread.suspended = true;
+    give();
+}
+
+void CallTurn::takeBack() {
+    Suspension& own = *m_suspensions[thread.slot - 1];
+    const bool locked = lockCalls();
+    thread.suspended = false;
+    if (!locked) {
+        thread.suspends = false;
+        return;
+    }
+    m_incomplete -= own.entry.isComplete() ? 0 : 1;
+    m_unsplit = m_unsplit == &own ? nullptr : m_unsplit;
+    hold();
+    noteCaller();
+    if (std::exchange(own.isSplit, false)) {
+        dataLog.logger.takeUp(own.logged);
+    }
+}
+
+void CallTurn::leaveMpi() {
+    thread.suspends = thread.suspended = thread.asking = false;
+    thread.depth = 0;
+    m_suspensions[thread.slot - 1]->entry.resume();
+}
+
+std::optional<CallTurn::Outcome> CallTurn::decide(const LoggedCall& call, bool stalled) {
+    CallReplayer& replayer = dataLog.replayer;
+    const bool byKey = threadOrder.isLost() || m_hasTasks.load(std::memory_order_relaxed);
+    while (true) {
+        const bool isOwn = replayer.nextCaller() == thread.slot - 1U;
+        if (replayer.atEndOfLog()) { // the call ends the replay, so other threads may finish their steps first
+            const bool now = isOwn && !call.begun && !(dataLog.state.isShared() && replayer.isInteractive());
+            return now || stalled ? std::optional(Outcome::Taken) : std::nullopt;
+        }
+        if ((isOwn || byKey) && replayer.isNext(call, isOwn)) {
+            return Outcome::Taken;
+        }
+        const bool isLoose = call.events == Events::Poll || replayer.hasRepeated(call);
+        const bool mayPass = stalled ? isOwn || threadOrder.isLost() : isOwn && !byKey;
+        if (mayPass && (stalled || !isLoose || !replayer.nextHasRecord()) && replayer.passIdleCall()) {
+            continue;
+        }
+        if (stalled && !isOwn && isLoose && !std::exchange(m_pollsFreely, true)) {
+            return Outcome::Extra;
+        }
+        if (stalled && !isOwn && !threadOrder.isLost()) {
+            threadOrder.lose("has threads that make their MPI calls in another order than they did live");
+            return std::nullopt;
+        }
+        if (stalled || (isOwn && !byKey && !isLoose)) {
+            return Outcome::Taken; // the replayer names the difference
+        }
+        return isLoose && (isOwn || m_pollsFreely) ? std::optional(Outcome::Extra) : std::nullopt;
+    }
+}
+
+CallTurn::Outcome CallTurn::awaitLoggedTurn(const LoggedCall* call) {
+    constexpr std::int64_t kExtraPollNs = 100'000;
+    if (call == nullptr) {
+        std::ignore = dataLog.replayer.nextCaller();
+        if (dataLog.state.isShared()) {
+            give();
+        }
+        return thread.hasTurn ? Outcome::Taken : Outcome::Refused;
+    }
+    for (bool stalled = false, paused = false;;) {
+        const std::optional<Outcome> outcome = decide(*call, stalled);
+        const bool polls = outcome == Outcome::Extra && call->events == Events::Poll;
+        if (outcome && (!polls || paused)) {
+            threadOrder.setWaiting(outcome == Outcome::Extra);
+            return *outcome;
+        }
+        const std::uint64_t calls = dataLog.replayer.calls();
+        give();
+        threadOrder.setWaiting(true);
+        if (polls) {
+            threadOrder.noteExtraPoll();
+        }
+        stalled = threadOrder.pauseForCall(calls, polls ? kExtraPollNs : StallWatch::kLookNs);
+        paused = polls;
+        lockCalls();
+        hold();
+    }
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <cstddef>
+
+namespace stopline::preload {
+
+/// A point in a thread to which it can return although the frames around it have been left or changed.
+class Continuation {
+  public:
+    /// Keeps the stack up to the frame with address `top`. Returns false, and true again after resume().
+    [[gnu::noinline]] bool save(const void* top);
+    /// False if the frames were too large.
+    [[nodiscard]] bool isComplete() const { return m_begin != nullptr; }
+    /// The frame at `top` must still exist, and the caller must run below the kept ones.
+    [[noreturn, gnu::noinline]] void resume();
+
+  private:
+    [[gnu::noinline]] void copyStack(const void* top);
+
+    void* m_jump[5];
+    unsigned m_floatState;
+    std::byte* m_begin;
+    std::size_t m_bytes;
+    std::byte m_stack[4096];
+};
+
+} // namespace stopline::preload

@@ -1,0 +1,91 @@
+#include "tracelib/preload/features/threads/thread_inputs.h"
+
+#include "tracelib/preload/features/threads/ordered_code.h"
+#include "tracelib/preload/logs/data/data_log.h"
+
+namespace stopline::preload {
+
+namespace {
+
+/// Finds the wanted step among those that the replay may have left out, and waits for its time. `cursor` is
+/// then at its operands.
+template <typename Wanted>
+std::optional<ThreadStep> takeLooseStep(StepCursor& cursor, ThreadStep::Kind lastPassed, Wanted isWanted) {
+    constexpr int kMostPassed = 10'000;
+    cursor = stepCursor;
+    for (int passed = 0; passed < kMostPassed && !threadOrder.isLost(); ++passed) {
+        const std::optional<ThreadStep> step = threadLog.next(cursor);
+        if (step && isWanted(*step, cursor)) {
+            return threadOrder.awaitCalls(cursor.calls, true) ? step : std::nullopt;
+        }
+        if (!step || step->kind < ThreadStep::Kind::Slept || step->kind > lastPassed) {
+            break;
+        }
+        cursor.word += step->operands();
+    }
+    return std::nullopt;
+}
+
+} // namespace
+
+bool logThreadValue(std::uint8_t kind, std::int64_t value, std::span<const std::byte> bytes) {
+    const StepScope scope;
+    if (rank.replays()) {
+        return false;
+    }
+    threadLog.put({ThreadStep::Kind::Value, kind, 0, static_cast<std::uint32_t>(bytes.size())});
+    threadLog.put(static_cast<std::uint64_t>(value));
+    threadLog.put(bytes);
+    return true;
+}
+
+bool replayThreadValue(std::uint8_t kind, std::int64_t& value, std::span<std::byte> bytes) {
+    StepCursor cursor{};
+    const auto step = takeLooseStep(cursor, ThreadStep::Kind::Slept, [&](ThreadStep one, const StepCursor&) {
+        return one.kind == ThreadStep::Kind::Value && one.group == kind && one.number <= bytes.size();
+    });
+    if (!step) {
+        return false;
+    }
+    value = static_cast<std::int64_t>(threadLog.read(cursor).value_or(0));
+    for (std::size_t at = 0; at < step->number; at += 8) {
+        const std::uint64_t word = threadLog.read(cursor).value_or(0);
+        std::memcpy(bytes.data() + at, &word, std::min<std::size_t>(8, step->number - at));
+    }
+    stepCursor = cursor;
+    return true;
+}
+
+void keepPace(const void* caller) {
+    const ThreadStep slept{ThreadStep::Kind::Slept, 0, siteOf(caller), 0};
+    if (kindOfCode(caller) > CodeKind::Interpreter || ThreadOrder::log(slept)) {
+        return;
+    }
+    if (StepCursor cursor{}; takeLooseStep(cursor, slept.kind, [&](ThreadStep one, const StepCursor&) {
+            return one.kind == slept.kind && one.site == slept.site;
+        })) {
+        stepCursor = cursor;
+    }
+}
+
+void logThreadInput(std::uint64_t position) {
+    ThreadOrder::log({ThreadStep::Kind::Input}, {&position, 1});
+}
+
+const trace::InputRecord* replayThreadInput(std::uint64_t key) {
+    StepCursor cursor{};
+    const trace::InputRecord* record = nullptr;
+    const auto step = takeLooseStep(cursor, ThreadStep::Kind::Input, [&](ThreadStep one, StepCursor at) {
+        record = one.kind == ThreadStep::Kind::Input ? dataLog.replayer.inputAt(threadLog.read(at).value_or(0))
+                                                     : nullptr;
+        return record != nullptr && record->key == key;
+    });
+    if (!step) {
+        return nullptr;
+    }
+    cursor.word += step->operands();
+    stepCursor = cursor;
+    return record;
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,38 @@
+// The clock readings, random bytes, sleeps and inputs of a thread. A loop that waits for another thread
+// without a lock makes any number of these steps, so a replay may have more or fewer of them than the log.
+#pragma once
+
+#include "tracelib/preload/features/threads/thread_order.h"
+
+namespace stopline::preload {
+
+// All of these need ThreadLog::servesThread().
+
+/// False if the process is a replay.
+bool logThreadValue(std::uint8_t kind, std::int64_t value, std::span<const std::byte> bytes);
+/// False if the log lacks the step. It may have fewer bytes.
+bool replayThreadValue(std::uint8_t kind, std::int64_t& value, std::span<std::byte> bytes);
+/// One or the other, after the system has answered. True if the answer was replaced.
+inline bool exchangeThreadValue(std::uint8_t kind, std::int64_t& value, std::span<std::byte> bytes = {},
+                         std::size_t usedBytes = 0) {
+    return !logThreadValue(kind, value, bytes.first(usedBytes)) && replayThreadValue(kind, value, bytes);
+}
+/// After a sleep. A replay waits until the rank has made the calls that it had made live.
+void keepPace(const void* caller);
+
+/// The thread has logged an input at this position of the call stream.
+void logThreadInput(std::uint64_t position);
+/// Null unless the thread's next input has this key.
+const trace::InputRecord* replayThreadInput(std::uint64_t key);
+
+/// Sleeps for the code at `caller`.
+template <typename Sleep>
+auto pacedSleep(const void* caller, Sleep sleep) {
+    const auto result = static_cast<decltype(sleep())>(rank.programThreads.repeatableSleep(sleep));
+    if (threadLog.servesProgram()) {
+        keepPace(caller);
+    }
+    return result;
+}
+
+} // namespace stopline::preload

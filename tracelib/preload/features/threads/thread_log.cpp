@@ -1,0 +1,163 @@
+#include "tracelib/preload/features/threads/thread_log.h"
+
+#include "tracelib/preload/base/spin_lock.h"
+#include "tracelib/preload/logs/data/data_log.h"
+
+#include <algorithm>
+#include <bit>
+
+namespace stopline::preload {
+
+using trace::InputRecord;
+using trace::ThreadRing;
+
+constinit ThreadLog threadLog{};
+__thread StepCursor stepCursor __attribute__((tls_model("initial-exec")));
+
+namespace {
+
+/// A reader may still copy the oldest word that the call stream lacks.
+constexpr std::uint64_t kMostUnflushedWords = ThreadRing::kWords - 2;
+
+std::span<const std::uint64_t> wordsOf(const InputRecord& block) {
+    return {reinterpret_cast<const std::uint64_t*>(block.data().data()), block.data().size() / 8};
+}
+
+bool hasWord(const InputRecord* block, std::uint64_t word) {
+    return block != nullptr && word - static_cast<std::uint64_t>(block->result) < wordsOf(*block).size();
+}
+
+} // namespace
+
+void ThreadLog::open(trace::DataControl& control) {
+    m_control = &control;
+    thread.slot = thread.slot != 0 ? thread.slot : 1;
+}
+
+void ThreadLog::put(ThreadStep step) {
+    if (const std::uint64_t calls = m_control->calls.load(std::memory_order_relaxed);
+        std::exchange(stepCursor.calls, calls) != calls) {
+        put(std::bit_cast<std::uint64_t>(ThreadStep{ThreadStep::Kind::Calls}));
+        put(calls);
+    }
+    if (step.kind == ThreadStep::Kind::Turn || step.kind == ThreadStep::Kind::TimedOut) {
+        std::atomic<std::uint32_t>& turns = m_control->threads[thread.slot - 1].turns;
+        turns.store(turns.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+    }
+    put(std::bit_cast<std::uint64_t>(step));
+}
+
+void ThreadLog::put(std::uint64_t word) {
+    const unsigned slot = thread.slot - 1U;
+    ThreadRing& ring = m_control->threads[slot];
+    if (stepCursor.word - m_flushed[slot].load(std::memory_order_acquire) >= kMostUnflushedWords) [[unlikely]] {
+        flush(slot);
+    }
+    ring.words[stepCursor.word % ThreadRing::kWords].store(word, std::memory_order_relaxed);
+    ring.length.store(++stepCursor.word);
+    if (const std::uint64_t bit = std::uint64_t{1} << slot % 64; (m_changed[slot / 64].load() & bit) == 0) {
+        m_changed[slot / 64] |= bit;
+    }
+}
+
+void ThreadLog::put(std::span<const std::byte> bytes) {
+    for (std::size_t at = 0; at < bytes.size(); at += 8) {
+        std::uint64_t word = 0;
+        std::memcpy(&word, bytes.data() + at, std::min<std::size_t>(8, bytes.size() - at));
+        put(word);
+    }
+}
+
+void ThreadLog::flush() {
+    for (unsigned part = 0; part < std::size(m_changed); ++part) {
+        for (std::uint64_t rest = m_changed[part].load() != 0 ? m_changed[part].exchange(0) : 0; rest != 0;
+             rest &= rest - 1) {
+            flush(64 * part + static_cast<unsigned>(std::countr_zero(rest)));
+        }
+    }
+}
+
+void ThreadLog::flush(unsigned slot) {
+    const ThreadRing& ring = m_control->threads[slot];
+    const SpinGuard guard(m_flushing);
+    for (std::uint64_t from = m_flushed[slot].load(), end = ring.length.load(); from < end;) {
+        const std::uint64_t count = std::min(end - from, ThreadRing::kWords - from % ThreadRing::kWords);
+        dataLog.logger.threadInput(trace::kStepsKey + slot, toWord(from),
+                                   std::as_bytes(std::span(ring.words + from % ThreadRing::kWords, count)));
+        m_flushed[slot].store(from += count, std::memory_order_release);
+    }
+}
+
+/// Passes over the other records without checking them.
+bool ThreadLog::findBlock(StepCursor& cursor) const {
+    const std::span<const std::byte> stream = dataLog.replayer.callStream();
+    cursor.scanned = std::max(cursor.scanned, m_start);
+    while (cursor.scanned + sizeof(InputRecord) <= stream.size()) {
+        const auto& record = *reinterpret_cast<const InputRecord*>(stream.data() + cursor.scanned);
+        if (record.header.bytes < sizeof record.header || record.header.bytes % 8 != 0) {
+            return false;
+        }
+        const bool isOwn =
+            trace::asThreadInput(record.header) != nullptr && record.key == trace::kStepsKey + thread.slot - 1;
+        const InputRecord* block = isOwn ? dataLog.replayer.inputAt(cursor.scanned) : nullptr;
+        cursor.scanned += record.header.bytes;
+        if (hasWord(block, cursor.word)) {
+            cursor.block = block;
+            return trace::contentHash(block->data().data(), block->data().size()) == block->hash;
+        }
+    }
+    return false;
+}
+
+std::optional<std::uint64_t> ThreadLog::read(StepCursor& cursor) const {
+    if (!hasWord(cursor.block, cursor.word) && m_control->alone == 0) {
+        const ThreadRing& ring = m_control->threads[thread.slot - 1];
+        if (cursor.word >= ring.length.load()) {
+            return std::nullopt;
+        }
+        const std::uint64_t word = ring.words[cursor.word % ThreadRing::kWords].load();
+        if (ring.length.load() - cursor.word < ThreadRing::kWords) { // the live thread may be running
+            ++cursor.word;
+            return word;
+        }
+    }
+    if (!hasWord(cursor.block, cursor.word) && !findBlock(cursor)) {
+        cursor.block = nullptr;
+        stepCursor.scanned = cursor.word == stepCursor.word ? cursor.scanned : stepCursor.scanned;
+        return std::nullopt;
+    }
+    return wordsOf(*cursor.block)[cursor.word++ - static_cast<std::uint64_t>(cursor.block->result)];
+}
+
+std::optional<ThreadStep> ThreadLog::next(StepCursor& cursor) const {
+    while (const std::optional<std::uint64_t> word = read(cursor)) {
+        const auto step = std::bit_cast<ThreadStep>(*word);
+        if (step.kind == ThreadStep::Kind::Calls) {
+            cursor.calls = read(cursor).value_or(cursor.calls);
+            continue;
+        }
+        StepCursor last = cursor;
+        last.word += step.operands() - 1;
+        return step.operands() == 0 || read(last) ? std::optional(step) : std::nullopt;
+    }
+    return std::nullopt;
+}
+
+bool ThreadLog::hasOtherThreads() const {
+    for (unsigned slot = 0; slot < trace::kThreadSlots; ++slot) {
+        if (slot + 1 != thread.slot && lengthOf(slot) != 0) {
+            return true;
+        }
+    }
+    return m_control->alone != 0;
+}
+
+std::optional<std::uint32_t> ThreadLog::turns() const {
+    std::uint32_t sum = 0;
+    for (const ThreadRing& ring : m_control->threads) {
+        sum += ring.turns.load();
+    }
+    return m_control->alone == 0 ? std::optional(sum) : std::nullopt;
+}
+
+} // namespace stopline::preload

@@ -1,0 +1,102 @@
+// The streams of format/logs/thread_log.h. The live rank writes them, and a replay reads them.
+#pragma once
+
+#include "tracelib/preload/rank/process/rank.h"
+
+#include <optional>
+
+namespace stopline::preload {
+
+using trace::ThreadStep;
+
+/// Sends the calling thread the checkpoint signal that it has put off, once it may take it.
+inline void takePendingSignal() {
+    if (thread.signalPending && !thread.inStep && !thread.hasTurn) [[unlikely]] {
+        thread.signalPending = false;
+        kernel(SYS_tgkill, kernel(SYS_getpid), kernel(SYS_gettid), trace::kCheckpointSignal);
+    }
+}
+
+/// While it exists in the live rank, no checkpoint is taken, so the process stays live. The thread's libc calls are
+/// no steps of their own.
+class StepScope {
+  public:
+    StepScope() { set(true); }
+    ~StepScope() {
+        set(m_before);
+        takePendingSignal();
+    }
+    StepScope(const StepScope&) = delete;
+    StepScope& operator=(const StepScope&) = delete;
+
+  private:
+    static void set(bool inside) {
+        std::atomic_signal_fence(std::memory_order_seq_cst);
+        thread.inStep = inside;
+        std::atomic_signal_fence(std::memory_order_seq_cst);
+    }
+
+    bool m_before = thread.inStep;
+};
+
+/// A place in the calling thread's stream. A copy can look ahead.
+struct StepCursor {
+    std::uint64_t word;
+    std::uint64_t calls; ///< of the last ThreadStep::Kind::Calls
+    std::uint64_t scanned; ///< the records that follow `block` lie after this position of the call stream
+    const trace::InputRecord* block;
+};
+extern __thread StepCursor stepCursor __attribute__((tls_model("initial-exec")));
+
+class ThreadLog {
+  public:
+    /// Not for a log before version 3.
+    void open(trace::DataControl& control);
+    /// The process begins to replay at this position of the call stream.
+    void startReplay(std::uint64_t position) { m_start = m_start != 0 ? m_start : position; }
+    /// The program has started a thread whose steps are to be logged.
+    void activate() { m_hasThreads.store(true, std::memory_order_relaxed); }
+
+    [[nodiscard]] bool isOpen() const { return m_control != nullptr; }
+    [[nodiscard]] bool isActive() const {
+        return m_hasThreads.load(std::memory_order_relaxed) && isOpen() && rank.logMode != LogMode::Off;
+    }
+    /// True if the calling thread has a stream, and may use it now.
+    [[nodiscard]] bool servesThread() const {
+        return isActive() && thread.slot != 0 && rank.owner && !thread.inStep;
+    }
+    /// The same, for a call that the program itself makes.
+    [[nodiscard]] bool servesProgram() const { return servesThread() && !thread.inLibrary && !thread.inInput; }
+
+    // For the live rank, inside a StepScope.
+    /// Its operands must follow.
+    void put(ThreadStep step);
+    void put(std::uint64_t word);
+    void put(std::span<const std::byte> bytes);
+    /// Copies the new words of all threads to the call stream.
+    void flush();
+    [[nodiscard]] std::uint64_t lengthOf(unsigned slot) const { return m_control->threads[slot].length.load(); }
+
+    // For a replay.
+    /// The next step that is complete, without those of the kind Calls. Its operands are read next.
+    std::optional<ThreadStep> next(StepCursor& cursor) const;
+    std::optional<std::uint64_t> read(StepCursor& cursor) const;
+    /// True if the log has a step of another thread than the calling one.
+    [[nodiscard]] bool hasOtherThreads() const;
+    /// Of all threads, modulo 2^32. Unknown for a stored log.
+    [[nodiscard]] std::optional<std::uint32_t> turns() const;
+
+  private:
+    void flush(unsigned slot);
+    bool findBlock(StepCursor& cursor) const;
+
+    trace::DataControl* m_control = nullptr;
+    std::atomic<bool> m_hasThreads{false};
+    std::uint64_t m_start = 0;
+    std::atomic<bool> m_flushing{false}; ///< the lock of the next member
+    std::atomic<std::uint64_t> m_flushed[trace::kThreadSlots] = {};
+    std::atomic<std::uint64_t> m_changed[trace::kThreadSlots / 64] = {}; ///< one bit for each slot
+};
+extern ThreadLog threadLog;
+
+} // namespace stopline::preload

@@ -1,0 +1,280 @@
+#include "tracelib/preload/features/threads/thread_order.h"
+
+#include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/logs/data/data_log.h"
+
+namespace stopline::preload {
+
+using Kind = ThreadStep::Kind;
+
+constinit ThreadOrder threadOrder{};
+
+namespace {
+
+/// Further failures of a loop that does nothing else are not logged.
+constexpr std::uint32_t kMostFailures = 1000;
+
+struct FailureRun {
+    std::uint64_t end; ///< of the thread's stream, after the last one
+    std::uint64_t calls;
+    std::uint32_t count;
+    std::uint16_t site;
+};
+__thread FailureRun failureRun __attribute__((tls_model("initial-exec")));
+
+/// Passes over the steps that a replay may leave out.
+std::optional<ThreadStep> nextStrictStep(StepCursor& cursor) {
+    std::optional<ThreadStep> step;
+    while ((step = threadLog.next(cursor)) && step->kind >= Kind::Slept) {
+        cursor.word += step->operands();
+    }
+    return step;
+}
+
+bool hasAcquired(long result) {
+    return result == 0 || result == EOWNERDEAD;
+}
+
+} // namespace
+
+std::uint8_t ThreadOrder::groupOf(const void* object) {
+    const std::uint64_t hash = reinterpret_cast<std::uintptr_t>(object) * 0x9e3779b97f4a7c15ULL >> 32U;
+    return static_cast<std::uint8_t>(kFirstHashed + hash % (256 - kFirstHashed));
+}
+
+bool ThreadOrder::log(ThreadStep step, std::span<const std::uint64_t> operands) {
+    const StepScope scope;
+    if (rank.replays()) {
+        return false;
+    }
+    threadLog.put(step);
+    threadLog.put(std::as_bytes(operands));
+    return true;
+}
+
+bool ThreadOrder::logTurn(Kind kind, std::uint8_t group, const void* caller) {
+    const StepScope scope;
+    if (rank.replays()) {
+        return false;
+    }
+    threadLog.put({kind, group, siteOf(caller), m_groups[group].turns++});
+    return true;
+}
+
+bool ThreadOrder::logFailure(int error, const void* caller) {
+    const bool repeats = failureRun.end == stepCursor.word && failureRun.site == siteOf(caller) &&
+                         failureRun.calls == rank.dataControl->calls.load(std::memory_order_relaxed);
+    if (repeats && failureRun.count == kMostFailures) {
+        return !rank.replays();
+    }
+    const bool logged = log({Kind::Failed, 0, siteOf(caller), static_cast<std::uint32_t>(error)});
+    failureRun = {stepCursor.word, stepCursor.calls, repeats ? failureRun.count + 1 : 1, siteOf(caller)};
+    return logged;
+}
+
+// A checkpoint can be taken while a thread makes its live attempt. In the past, it then gives the object back
+// and starts again.
+int ThreadOrder::acquire(const Acquisition& call) {
+    if (!rank.replays()) {
+        const auto result = static_cast<int>(call.attempt());
+        if (hasAcquired(result) ? logTurn(Kind::Turn, groupOf(call.object), call.caller)
+                                : logFailure(result, call.caller)) {
+            return result;
+        }
+        if (hasAcquired(result)) {
+            call.release();
+        }
+    }
+    const std::optional<ThreadStep> step = awaitTurn(call.caller);
+    if (!step || step->kind == Kind::Failed) {
+        return step ? static_cast<int>(step->number) : static_cast<int>(call.attempt());
+    }
+    const auto result = static_cast<int>(call.wait());
+    pass(step->group);
+    return result;
+}
+
+// A replay does not use the condition variable. It takes the mutex back at the logged turn.
+int ThreadOrder::awaitCondition(pthread_mutex_t* mutex, const void* caller, Call<> wait) {
+    const auto isOnItsOwn = [this] { return isLost() || isPastEnd(); };
+    if (!rank.replays() || isOnItsOwn()) {
+        const auto result = static_cast<int>(wait());
+        if (logTurn(result == ETIMEDOUT ? Kind::TimedOut : Kind::Turn, groupOf(mutex), caller) || isOnItsOwn()) {
+            return result;
+        }
+    }
+    const int unowned = pthread_mutex_unlock(mutex);
+    const std::optional<ThreadStep> step = awaitTurn(caller);
+    const int result = unowned != 0 ? unowned : STOPLINE_NEXT(pthread_mutex_lock)(mutex);
+    if (step && step->kind != Kind::Failed) {
+        pass(step->group);
+    }
+    return step && step->kind == Kind::TimedOut ? ETIMEDOUT : result;
+}
+
+long ThreadOrder::share(const void* caller, Call<> call) {
+    constexpr std::uint32_t kPatienceMs = 200;
+    if (!rank.replays()) {
+        const bool locked = m_sharing.lock(kPatienceMs);
+        const StepScope scope;
+        const bool live = !rank.replays();
+        const long result = live ? call() : 0;
+        const std::uint32_t turn = live ? m_groups[kSharing].turns++ : 0;
+        if (locked) {
+            m_sharing.unlock();
+        }
+        if (live) {
+            threadLog.put({Kind::Turn, kSharing, siteOf(caller), turn});
+            return result;
+        }
+    }
+    const std::optional<ThreadStep> step = awaitTurn(caller);
+    const StepScope scope;
+    const long result = call();
+    if (step && step->kind != Kind::Failed) {
+        pass(step->group);
+    }
+    return result;
+}
+
+// The first thread logs its turn before it lets the others go on. A barrier follows, so their turns precede
+// the next election.
+long ThreadOrder::elect(const void* caller, Call<> call) {
+    constexpr std::uint16_t kWon = machine::kPageBytes; // in ThreadStep::site
+    const bool wasLive = !rank.replays();
+    long result = wasLive ? call() : 0;
+    if (const StepScope scope; !rank.replays()) {
+        const auto site = static_cast<std::uint16_t>(siteOf(caller) | (result == 0 ? kWon : 0));
+        threadLog.put({Kind::Turn, kElection, site, m_groups[kElection].turns++});
+        return result;
+    }
+    const std::optional<ThreadStep> step = awaitTurn(caller);
+    const bool isFirst = step && (step->site & kWon) != 0;
+    if (step && !isFirst) {
+        pass(step->group);
+    }
+    result = wasLive ? result : call();
+    if (isFirst) {
+        pass(step->group);
+    }
+    return result;
+}
+
+std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller) {
+    std::optional<ThreadStep> step;
+    StepCursor cursor{};
+    const auto isDecided = [&] {
+        cursor = stepCursor;
+        step = nextStrictStep(cursor);
+        return step || isPastEnd(); // without a step, the live thread has not come back from this call
+    };
+    if (isLost() || !await(kCalls, isDecided, false) || !step) {
+        return std::nullopt;
+    }
+    if (step->site % machine::kPageBytes != siteOf(caller) || step->kind == Kind::None ||
+        (step->kind == Kind::Spawned) != (kind == Kind::Spawned)) {
+        lose("has a thread that takes other locks or work than it did live");
+        return std::nullopt;
+    }
+    if (!awaitCalls(cursor.calls, false)) {
+        return std::nullopt;
+    }
+    stepCursor = cursor;
+    return step;
+}
+
+std::optional<ThreadStep> ThreadOrder::awaitTurn(const void* caller) {
+    const std::optional<ThreadStep> step = expect(Kind::Turn, caller);
+    const auto hasTurn = [&] { return m_groups[step->group].turns.load() == step->number; };
+    return !step || step->kind == Kind::Failed || await(step->group, hasTurn, false) ? step : std::nullopt;
+}
+
+bool ThreadOrder::awaitCalls(std::uint64_t calls, bool soft) {
+    return await(kCalls, [calls] { return dataLog.replayer.calls() >= calls; }, soft);
+}
+
+void ThreadOrder::pass(std::uint8_t group) {
+    ++m_groups[group].turns;
+    if (m_groups[group].sleepers.load() != 0) {
+        futexWake(m_groups[group].turns);
+    }
+}
+
+void ThreadOrder::callsHaveReached(std::uint64_t calls) {
+    Group& group = m_groups[kCalls];
+    if (group.turns.exchange(static_cast<std::uint32_t>(calls)) != static_cast<std::uint32_t>(calls) &&
+        group.sleepers.load() != 0) {
+        futexWake(group.turns);
+    }
+}
+
+bool ThreadOrder::pause(std::uint8_t group, std::uint32_t seen, std::int64_t timeoutNs) {
+    ++m_groups[group].sleepers;
+    sleepWhile(m_groups[group].turns, seen, timeoutNs);
+    --m_groups[group].sleepers;
+    if (m_groups[group].turns.load() != seen) {
+        return false;
+    }
+    if (callLock.isTaken()) {
+        m_stalls.reset();
+    }
+    return m_stalls.isStalled(turns() + dataLog.replayer.calls(), group == kCalls && dataLog.replayer.hasMadeAllCalls() &&
+                                                           threadLog.turns().value_or(turns()) == turns());
+}
+
+bool ThreadOrder::await(std::uint8_t group, Call<> reached, bool soft) {
+    constexpr int kSpins = 100;
+    constexpr std::uint32_t kMostExtraPolls = 50;
+    for (int spin = 0; spin < kSpins; ++spin) {
+        if (reached() != 0) {
+            return true;
+        }
+    }
+    setWaiting(true);
+    bool done = false;
+    for (std::uint32_t polls = m_extraPolls; !isLost();) {
+        const std::uint32_t seen = m_groups[group].turns.load();
+        if ((done = reached() != 0)) {
+            break;
+        }
+        const bool stalled = pause(group, seen, StallWatch::kLookNs);
+        polls = m_groups[group].turns.load() != seen ? m_extraPolls.load() : polls;
+        if (soft && (stalled || m_extraPolls - polls > kMostExtraPolls)) {
+            break;
+        }
+        if (stalled && reached() == 0) {
+            lose("has threads that cannot follow their order of the live run");
+        }
+    }
+    setWaiting(false);
+    return done;
+}
+
+std::uint32_t ThreadOrder::turns() const {
+    std::uint32_t sum = 0;
+    for (const Group& group : std::span(m_groups).subspan(kCalls + 1)) {
+        sum += group.turns.load();
+    }
+    return sum;
+}
+
+bool ThreadOrder::isPastEnd() const {
+    StepCursor cursor = stepCursor;
+    return dataLog.replayer.hasMadeAllCalls() && !nextStrictStep(cursor) &&
+           threadLog.turns().value_or(turns()) == turns();
+}
+
+void ThreadOrder::lose(const char* cause) {
+    if (m_lost.exchange(true)) {
+        return;
+    }
+    if (threadLog.hasOtherThreads()) {
+        dataLog.replayer.noteDifference("%s", cause);
+    }
+    m_stalls.reset();
+    for (Group& group : m_groups) {
+        futexWake(group.turns);
+    }
+}
+
+} // namespace stopline::preload

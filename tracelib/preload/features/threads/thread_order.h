@@ -1,0 +1,93 @@
+// Logs the order in which threads get locks and work, and makes a replay repeat it. Objects are hashed into
+// groups, and each group numbers its turns. Threads at other objects therefore do not wait for each other.
+#pragma once
+
+#include "tracelib/preload/features/threads/patient_lock.h"
+#include "tracelib/preload/features/threads/thread_log.h"
+
+#include <pthread.h>
+
+namespace stopline::preload {
+
+/// One call that takes a lock or a semaphore. The functions return 0 or an errno.
+struct Acquisition {
+    const void* object;
+    const void* caller;
+    Call<> attempt; ///< the program's own call
+    Call<> wait;    ///< takes the object, however long that lasts
+    Call<> release;
+};
+
+class ThreadOrder {
+  public:
+    // These need ThreadLog::servesProgram().
+    int acquire(const Acquisition& call);
+    /// `wait` is the program's wait for a condition variable.
+    int awaitCondition(pthread_mutex_t* mutex, const void* caller, Call<> wait);
+    /// For a call of the OpenMP runtime that hands out work. Such calls are made one at a time.
+    long share(const void* caller, Call<> call);
+    /// For a call that returns 0 in the first thread, and makes the others wait for that thread.
+    long elect(const void* caller, Call<> call);
+
+    /// Live: logs a step. False if the process has become a replay.
+    static bool log(ThreadStep step, std::span<const std::uint64_t> operands = {});
+    /// In a replay: takes the step that must come next, and waits for the calls before it. Nothing if the
+    /// thread is on its own.
+    std::optional<ThreadStep> expect(ThreadStep::Kind kind, const void* caller);
+    /// Waits until the rank has completed so many calls. `soft`: it gives up, without losing the order, if
+    /// the rank needs this thread for that.
+    bool awaitCalls(std::uint64_t calls, bool soft);
+
+    // For CallTurn.
+    void callsHaveReached(std::uint64_t calls);
+    /// Sleeps until more calls than these are complete, or for `timeoutNs`. True if the replay is stalled.
+    bool pauseForCall(std::uint64_t calls, std::int64_t timeoutNs) {
+        return pause(kCalls, static_cast<std::uint32_t>(calls), timeoutNs);
+    }
+    void setWaiting(bool waits) { m_stalls.setWaiting(waits); }
+    /// A poll has failed that the log does not have.
+    void noteExtraPoll() { ++m_extraPolls; }
+
+    /// From now on, the threads of this replay run freely. The text completes "rank N ...".
+    void lose(const char* cause);
+    [[nodiscard]] bool isLost() const { return m_lost.load(std::memory_order_relaxed); }
+    /// The lock of CallTurn. While a replay has it, it holds or works in the library.
+    PatientLock callLock;
+
+  private:
+    static constexpr std::uint8_t kCalls = 0;
+    static constexpr std::uint8_t kSharing = 1;
+    static constexpr std::uint8_t kElection = 2;
+    static constexpr std::uint8_t kFirstHashed = 3;
+
+    struct alignas(64) Group {
+        std::atomic<std::uint32_t> turns;
+        std::atomic<std::uint32_t> sleepers;
+    };
+
+    static std::uint8_t groupOf(const void* object);
+    bool logTurn(ThreadStep::Kind kind, std::uint8_t group, const void* caller);
+    static bool logFailure(int error, const void* caller);
+    /// expect(), and the wait for a turn. pass() must follow one.
+    std::optional<ThreadStep> awaitTurn(const void* caller);
+    void pass(std::uint8_t group);
+    bool pause(std::uint8_t group, std::uint32_t seen, std::int64_t timeoutNs);
+    /// False if the order is lost first, or if a soft wait gives up.
+    bool await(std::uint8_t group, Call<> reached, bool soft);
+    [[nodiscard]] std::uint32_t turns() const;
+    /// The log has nothing more for this thread, and all threads have had their logged turns.
+    [[nodiscard]] bool isPastEnd() const;
+
+    Group m_groups[256] = {};
+    PatientLock m_sharing;
+    StallWatch m_stalls;
+    std::atomic<std::uint32_t> m_extraPolls{0};
+    std::atomic<bool> m_lost{false};
+};
+extern ThreadOrder threadOrder;
+
+inline std::uint16_t siteOf(const void* caller) {
+    return static_cast<std::uint16_t>(reinterpret_cast<std::uintptr_t>(caller) % machine::kPageBytes);
+}
+
+} // namespace stopline::preload

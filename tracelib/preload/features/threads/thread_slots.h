@@ -1,0 +1,35 @@
+// Gives each thread of the program a slot in the thread log, and a replay's threads the same slots.
+#pragma once
+
+#include "tracelib/preload/features/threads/thread_log.h"
+
+namespace stopline::preload {
+
+class ThreadSlots {
+  public:
+    using Function = void* (*)(void*);
+
+    /// `create` starts a thread with the function and the argument that it is given.
+    int start(const void* caller, Function function, void* argument, Call<Function, void*> create);
+    /// In the live rank.
+    [[nodiscard]] bool hasThread(int tid) const;
+
+  private:
+    static constexpr int kStarting = -1;
+    struct Slot {
+        std::atomic<int> tid; ///< 0: unused
+        Function function;
+        void* argument;
+        StepCursor cursor;
+    };
+
+    Slot* claim();
+    Slot* assign(const void* caller);
+    static void* run(void* slot);
+
+    Slot m_slots[trace::kThreadSlots] = {}; ///< the first one is the main thread's
+    std::atomic<unsigned> m_next{0};
+};
+extern ThreadSlots threadSlots;
+
+} // namespace stopline::preload
