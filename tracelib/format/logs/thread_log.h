@@ -33,7 +33,7 @@ struct ThreadStep {
         Turn,     ///< the thread was number `number` at the objects of `group`
         TimedOut, ///< the same, for a wait that has taken its mutex back after its deadline
         Failed,   ///< it did not get the object, and `number` is the error
-        Spawned,  ///< it started the thread of slot `group`; that stream's length and the call stream's follow
+        Spawned, ///< it started the thread of slot `group`; that stream's length and the call stream's follow
         // Loops that wait without locks repeat these any number of times.
         Calls, ///< the rank had completed so many calls, whose number follows, before the next step
         Slept,

@@ -77,8 +77,8 @@ void setThreadPointer(void* storage) {
     constexpr long kUnregister = 1;
     constexpr long kRseqSignature = 0x53053053;
     if (&rseqOffset != nullptr) {
-        stoplineSystemCall(kRseqCall, reinterpret_cast<long>(__builtin_thread_pointer()) + rseqOffset, kRseqBytes,
-                           kUnregister, kRseqSignature);
+        stoplineSystemCall(kRseqCall, reinterpret_cast<long>(__builtin_thread_pointer()) + rseqOffset,
+                           kRseqBytes, kUnregister, kRseqSignature);
     }
     stoplineSystemCall(SYS_arch_prctl, ARCH_SET_FS, reinterpret_cast<long>(storage));
 }

@@ -38,10 +38,10 @@ constexpr auto kLockMutex = callNextMutexFunction<kLockName>;
 
 template <typename Object, typename Attempt, typename Function>
 int takeLock(const void* caller, Object* object, Attempt attempt, Function wait, int (*release)(Object*)) {
-    return !isOrdered(caller) ? attempt()
-                              : threadOrder.acquire({const_cast<std::remove_volatile_t<Object>*>(object), caller,
-                                                     attempt, [&] { return wait(object); },
-                                                     [&] { return release(object); }});
+    return !isOrdered(caller)
+               ? attempt()
+               : threadOrder.acquire({const_cast<std::remove_volatile_t<Object>*>(object), caller, attempt,
+                                      [&] { return wait(object); }, [&] { return release(object); }});
 }
 
 template <typename Attempt>
@@ -152,12 +152,14 @@ STOPLINE_READ_WRITE_LOCK(wrlock, takeForWriting)
 
 STOPLINE_EXPORT int pthread_spin_lock(pthread_spinlock_t* lock) noexcept {
     const auto next = STOPLINE_NEXT(pthread_spin_lock);
-    return takeLock(STOPLINE_CALLER, lock, [=] { return next(lock); }, next, pthread_spin_unlock);
+    return takeLock(
+        STOPLINE_CALLER, lock, [=] { return next(lock); }, next, pthread_spin_unlock);
 }
 
 STOPLINE_EXPORT int pthread_spin_trylock(pthread_spinlock_t* lock) noexcept {
-    return takeLock(STOPLINE_CALLER, lock, [=] { return STOPLINE_NEXT(pthread_spin_trylock)(lock); },
-                    STOPLINE_NEXT(pthread_spin_lock), pthread_spin_unlock);
+    return takeLock(
+        STOPLINE_CALLER, lock, [=] { return STOPLINE_NEXT(pthread_spin_trylock)(lock); },
+        STOPLINE_NEXT(pthread_spin_lock), pthread_spin_unlock);
 }
 
 STOPLINE_EXPORT int sem_wait(sem_t* semaphore) {
@@ -171,7 +173,8 @@ STOPLINE_EXPORT int sem_trywait(sem_t* semaphore) noexcept {
 STOPLINE_EXPORT int sem_timedwait(sem_t* semaphore, const timespec* time) {
     const Deadline deadline(CLOCK_REALTIME, time, STOPLINE_CALLER);
     const auto wait = [&] { return STOPLINE_NEXT(sem_timedwait)(semaphore, deadline.get()); };
-    return takeSemaphore(STOPLINE_CALLER, semaphore, [&] { return ProgramThreads::waitThroughCheckpoints(wait); });
+    return takeSemaphore(STOPLINE_CALLER, semaphore,
+                         [&] { return ProgramThreads::waitThroughCheckpoints(wait); });
 }
 
 STOPLINE_EXPORT int sem_clockwait(sem_t* semaphore, clockid_t clock, const timespec* time) {
@@ -182,11 +185,13 @@ STOPLINE_EXPORT int sem_clockwait(sem_t* semaphore, clockid_t clock, const times
         return -1;
     }
     const auto wait = [&] { return next(semaphore, clock, deadline.get()); };
-    return takeSemaphore(STOPLINE_CALLER, semaphore, [&] { return ProgramThreads::waitThroughCheckpoints(wait); });
+    return takeSemaphore(STOPLINE_CALLER, semaphore,
+                         [&] { return ProgramThreads::waitThroughCheckpoints(wait); });
 }
 
 STOPLINE_EXPORT int pthread_cond_wait(pthread_cond_t* condition, pthread_mutex_t* mutex) {
-    return awaitCondition(STOPLINE_CALLER, mutex, [=] { return STOPLINE_NEXT(pthread_cond_wait)(condition, mutex); });
+    return awaitCondition(STOPLINE_CALLER, mutex,
+                          [=] { return STOPLINE_NEXT(pthread_cond_wait)(condition, mutex); });
 }
 
 STOPLINE_EXPORT int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,

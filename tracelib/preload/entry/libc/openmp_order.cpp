@@ -11,9 +11,11 @@ namespace {
 using LockFunction = Word (*)(Word, Word, Word, Word);
 
 /// `test` is null for a call that waits.
-Word takeOpenMpLock(const void* caller, Word object, const Word (&words)[4], LockFunction test, LockFunction set,
-                    LockFunction unset) {
-    const auto call = [&words](LockFunction function) { return function(words[0], words[1], words[2], words[3]); };
+Word takeOpenMpLock(const void* caller, Word object, const Word (&words)[4], LockFunction test,
+                    LockFunction set, LockFunction unset) {
+    const auto call = [&words](LockFunction function) {
+        return function(words[0], words[1], words[2], words[3]);
+    };
     if (!isOrdered(caller)) {
         return call(test != nullptr ? test : set);
     }
@@ -28,7 +30,8 @@ Word takeOpenMpLock(const void* caller, Word object, const Word (&words)[4], Loc
         }
         return 0;
     };
-    const bool failed = threadOrder.acquire({fromWord<void*>(object), caller, attempt, wait, [&] { return call(unset); }}) != 0;
+    const bool failed = threadOrder.acquire({fromWord<void*>(object), caller, attempt, wait,
+                                             [&] { return call(unset); }}) != 0;
     return failed ? 0 : result;
 }
 

@@ -72,21 +72,23 @@ struct ForkedRegion {
 };
 
 template <std::size_t... kNumbers>
-void callWithVariables(Word function, Word a, Word b, Word c, const Word* variables, std::index_sequence<kNumbers...>) {
+void callWithVariables(Word function, Word a, Word b, Word c, const Word* variables,
+                       std::index_sequence<kNumbers...>) {
     fromWord<void (*)(Word, Word, Word, ...)>(function)(a, b, c, variables[kNumbers]...);
 }
 
 void runForkedRegion(int* global, int* bound, ForkedRegion* region) {
     runMember(region->team, [=] {
-        callWithVariables(region->function, toWord(global), toWord(bound), region->variables[0], region->variables + 1,
-                          std::make_index_sequence<kMostSharedVariables - 1>());
+        callWithVariables(region->function, toWord(global), toWord(bound), region->variables[0],
+                          region->variables + 1, std::make_index_sequence<kMostSharedVariables - 1>());
         return 0;
     });
 }
 
 /// The region's function takes the shared variables as further arguments.
 template <unsigned kNumber>
-void forkRegion(Word place, int count, Word function, ...) { // NOLINT(cert-dcl50-cpp): the runtime's signature
+void forkRegion(Word place, int count, Word function,
+                ...) { // NOLINT(cert-dcl50-cpp): the runtime's signature
     ForkedRegion region{SerialTeam(fromWord<void*>(function)), function, {}};
     std::va_list variables;
     va_start(variables, function);
@@ -94,7 +96,8 @@ void forkRegion(Word place, int count, Word function, ...) { // NOLINT(cert-dcl5
         region.variables[i] = va_arg(variables, Word);
     }
     va_end(variables);
-    reinterpret_cast<void (*)(Word, int, ...)>(toWord(runtimeFunction(kNumber)))(place, 1, runForkedRegion, &region);
+    reinterpret_cast<void (*)(Word, int, ...)>(toWord(runtimeFunction(kNumber)))(place, 1, runForkedRegion,
+                                                                                 &region);
 }
 
 template <unsigned kNumber>
@@ -131,14 +134,16 @@ Word allocateTask(STOPLINE_WORDS) {
 
 } // namespace
 
-extern "C" __attribute__((used)) Word stoplineChooseTeamFunction(Word, Word second, const void*, unsigned number) {
+extern "C" __attribute__((used)) Word stoplineChooseTeamFunction(Word, Word second, const void*,
+                                                                 unsigned number) {
     constexpr unsigned kFork = 11;
     constexpr unsigned kFirstOfTasks = 100;
     if (number >= kFirstOfTasks) {
         callTurn.noteTasks();
     }
     const Word runtime = toWord(runtimeFunction(number));
-    if (!SerialTeam::isEnabled() || (number == kFork && static_cast<unsigned>(second) > kMostSharedVariables)) {
+    if (!SerialTeam::isEnabled() ||
+        (number == kFork && static_cast<unsigned>(second) > kMostSharedVariables)) {
         return runtime;
     }
     switch (number) {

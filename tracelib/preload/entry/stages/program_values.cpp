@@ -11,7 +11,8 @@ namespace stopline::preload {
 static constinit ValueRoute valueRoute = ValueRoute::None; ///< of the main thread's present value
 
 bool threadValuesConcernHere() {
-    return threadLog.servesThread() && !isMainThread() && thread.depth == 0 && !thread.inCall && !thread.inInput;
+    return threadLog.servesThread() && !isMainThread() && thread.depth == 0 && !thread.inCall &&
+           !thread.inInput;
 }
 
 bool readingsConcern(const void* caller) {
@@ -19,7 +20,8 @@ bool readingsConcern(const void* caller) {
         return valuesConcern(caller);
     }
     const CodeKind kind = thread.depth == 0 ? kindOfCode(caller) : CodeKind::Private;
-    return valuesConcern(caller) || (kind != CodeKind::Private && !thread.inLibrary && threadValuesConcernHere());
+    return valuesConcern(caller) ||
+           (kind != CodeKind::Private && !thread.inLibrary && threadValuesConcernHere());
 }
 
 bool awaitsInterpreter(const void* caller) {

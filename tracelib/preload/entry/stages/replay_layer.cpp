@@ -83,8 +83,10 @@ void ReplayLayer::setInCall(bool inCall) {
     std::atomic_signal_fence(std::memory_order_seq_cst);
     thread.inCall = true;
     std::atomic_signal_fence(std::memory_order_seq_cst);
-    if (rank.replays() || &thread == dataLog.owner) { // a stop of the main thread is not in another one's call
-        (rank.replays() ? m_replay->inCall : m_control->inCall).store(inCall ? 1 : 0, std::memory_order_relaxed);
+    if (rank.replays() ||
+        &thread == dataLog.owner) { // a stop of the main thread is not in another one's call
+        (rank.replays() ? m_replay->inCall : m_control->inCall)
+            .store(inCall ? 1 : 0, std::memory_order_relaxed);
     }
     if (!inCall && threadCall.callbacks == 0) {
         callTurn.give();
@@ -212,7 +214,8 @@ CallTurn::Outcome ReplayLayer::enterCall(const LoggedCall* call) {
 bool ReplayLayer::beginAside() {
     const LoggedCall& call = threadCall.call;
     threadCall.statuses = call.get<MPI_Status*>(call.has(Role::Statuses) ? Role::Statuses : Role::Status);
-    threadCall.isAside = !(rank.replays() && threadLog.servesThread() && replayQuery(call, threadCall.result));
+    threadCall.isAside =
+        !(rank.replays() && threadLog.servesThread() && replayQuery(call, threadCall.result));
     thread.inCall = threadCall.isAside;
     return !threadCall.isAside;
 }
@@ -240,7 +243,8 @@ bool ReplayLayer::beginCall() {
     if (threadCall.call.has(Role::Displacements)) [[unlikely]] {
         dataLog.addresses.exchange(threadCall.call);
     }
-    if (threadCall.call.events != Events::None && m_control->interval != 0 && checkpointIsDue()) [[unlikely]] {
+    if (threadCall.call.events != Events::None && m_control->interval != 0 && checkpointIsDue())
+        [[unlikely]] {
         m_gapCheckpoints = 0;
         checkpoint(CheckpointKind::BeforeCall);
     }
@@ -258,7 +262,8 @@ bool ReplayLayer::beginCall() {
     if (spec.action == Action::Init) [[unlikely]] {
         rank.programThreads.beforeMpiInit();
     }
-    CallTurn::Suspension* suspension = threadCall.callbacks == 0 ? callTurn.prepareSuspension(threadCall.call) : nullptr;
+    CallTurn::Suspension* suspension =
+        threadCall.callbacks == 0 ? callTurn.prepareSuspension(threadCall.call) : nullptr;
     if (suspension != nullptr && suspension->entry.save(threadCall.frame)) [[unlikely]] {
         threadCall.call.begun = threadCall.call.resumed = true;
         enterCall(&threadCall.call);
@@ -325,7 +330,7 @@ void ReplayLayer::end(Word result) {
         checkpoint(CheckpointKind::AtEvent);
     } else if (!replayable && m_gapCheckpoints++ < kMostGapCheckpoints) [[unlikely]] {
         checkpoint(threadCall.call.spec->events == Events::None ? CheckpointKind::AfterLocalCall
-                                                       : CheckpointKind::AtEvent);
+                                                                : CheckpointKind::AtEvent);
     }
     leaveCall();
     errno = savedErrno;
@@ -456,7 +461,9 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
         m_control->interval = 0; // also when the program has taken the signal over
     }
     // A past process could not return from a callback into MPI.
-    if (m_control->interval == 0 || (!rank.replays() && (dataLog.logger.ended() || threadCall.callbacks != 0 || !callTurn.allowsCheckpoint()))) {
+    if (m_control->interval == 0 ||
+        (!rank.replays() &&
+         (dataLog.logger.ended() || threadCall.callbacks != 0 || !callTurn.allowsCheckpoint()))) {
         return;
     }
     if (isLive() && rank.gpu.forbidsFork()) {
@@ -596,7 +603,8 @@ void ReplayLayer::beforeExit() {
     if (rank.replays() && m_control->alone == 0 && dataLog.replayer.atEndOfLog()) {
         dataLog.replayer.end(PastEnd::Present, "exits");
     }
-    if (rank.logMode == LogMode::Log && rank.owner && &thread == dataLog.owner && !thread.inCall && kernel(SYS_getpid) == rank.pid) {
+    if (rank.logMode == LogMode::Log && rank.owner && &thread == dataLog.owner && !thread.inCall &&
+        kernel(SYS_getpid) == rank.pid) {
         const LibraryScope scope;
         setInCall(true);
         if (callTurn.takeBetweenCalls()) {

@@ -19,11 +19,11 @@ struct ThreadCall {
     LoggedCall call;
     Word result;
     MPI_Status* statuses;
-    const void* frame;          ///< of the entry point
+    const void* frame; ///< of the entry point
     std::uint64_t eventAtEntry;
-    unsigned callbacks;         ///< in progress
-    bool isAside;               ///< it stays out of the call stream
-    bool takesTurns;            ///< the thread has made a call that needs the turn
+    unsigned callbacks; ///< in progress
+    bool isAside;       ///< it stays out of the call stream
+    bool takesTurns;    ///< the thread has made a call that needs the turn
 };
 extern __thread ThreadCall threadCall __attribute__((tls_model("initial-exec")));
 
@@ -111,7 +111,7 @@ class ReplayLayer {
     trace::DataControl* m_control = nullptr;
     trace::ReplayControl* m_replay = nullptr;
     TimeNs m_replayOrigin = 0;
-    bool m_mpiIsReady = false;        ///< false in a replay that has started before MPI_Init
+    bool m_mpiIsReady = false; ///< false in a replay that has started before MPI_Init
     unsigned m_gapCheckpoints = 0;
     Checkpointer m_checkpointer;
     CheckpointSchedule m_schedule;

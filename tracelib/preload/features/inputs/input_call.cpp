@@ -147,13 +147,15 @@ void InputCall::exchange(void* data, std::size_t bytes) {
 }
 
 const InputRecord* InputCall::find() const {
-    const InputRecord* own =
-        !m_query.mainThread && !m_query.onlyFailure && threadLog.servesThread() ? replayThreadInput(m_query.key) : nullptr;
+    const InputRecord* own = !m_query.mainThread && !m_query.onlyFailure && threadLog.servesThread()
+                                 ? replayThreadInput(m_query.key)
+                                 : nullptr;
     if (own == nullptr) {
         return dataLog.replayer.findInput(m_query, inputCursor);
     }
     const auto position = reinterpret_cast<const std::byte*>(own) - dataLog.replayer.callStream().data();
-    inputCursor = std::max<std::uint64_t>(inputCursor, static_cast<std::uint64_t>(position) + own->header.bytes);
+    inputCursor =
+        std::max<std::uint64_t>(inputCursor, static_cast<std::uint64_t>(position) + own->header.bytes);
     return own;
 }
 
@@ -189,7 +191,8 @@ void InputCall::log(long result, Filled filled) const {
                                                   : filled.bytes;
     // A signal handler that logged a clock reading now would wait for this thread's lock on the log.
     const bool wasBusy = isMainThread() && std::exchange(valueLog.busy, true);
-    const std::uint64_t position = dataLog.logger.input(record, {static_cast<const std::byte*>(filled.data), bytes});
+    const std::uint64_t position =
+        dataLog.logger.input(record, {static_cast<const std::byte*>(filled.data), bytes});
     if (!m_query.mainThread && threadLog.servesThread()) {
         logThreadInput(position);
     }

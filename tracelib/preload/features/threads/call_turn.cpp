@@ -151,7 +151,8 @@ std::optional<CallTurn::Outcome> CallTurn::decide(const LoggedCall& call, bool s
     const bool byKey = threadOrder.isLost() || m_hasTasks.load(std::memory_order_relaxed);
     while (true) {
         const bool isOwn = replayer.nextCaller() == thread.slot - 1U;
-        if (replayer.atEndOfLog()) { // the call ends the replay, so other threads may finish their steps first
+        if (replayer
+                .atEndOfLog()) { // the call ends the replay, so other threads may finish their steps first
             const bool now = isOwn && !call.begun && !(dataLog.state.isShared() && replayer.isInteractive());
             return now || stalled ? std::optional(Outcome::Taken) : std::nullopt;
         }

@@ -24,7 +24,8 @@ bool forEachOutput(const LoggedCall& call, Call<char*, std::size_t> visit) {
         return output.kind == Output::Kind::None || count <= 0 ||
                call.words[output.argument] < toWord(machine::kPageBytes) ||
                visit(fromWord<char*>(call.words[output.argument]),
-                     output.kind == Output::Kind::Text ? 0 : static_cast<std::size_t>(count) * output.bytes) >= 0;
+                     output.kind == Output::Kind::Text ? 0
+                                                       : static_cast<std::size_t>(count) * output.bytes) >= 0;
     });
 }
 

@@ -23,10 +23,11 @@ CodeKind findKindOfCode(Word address) {
     if (slash == nullptr) {
         return CodeKind::Program;
     }
-    constexpr const char* kPrivate[] = {"openblas", "libblis", "libmkl", "libtbb",   "malloc", "libgc.so",
+    constexpr const char* kPrivate[] = {"openblas", "libblis",  "libmkl",    "libtbb",  "malloc", "libgc.so",
                                         "libjvm",   "libgcc_s", "libunwind", "libasan", "libtsan"};
     if (isMpisOwn(module.path) || dynamic.find({"blas_memory_alloc"}) != nullptr ||
-        std::ranges::any_of(kPrivate, [slash](const char* name) { return std::strstr(slash, name) != nullptr; })) {
+        std::ranges::any_of(kPrivate,
+                            [slash](const char* name) { return std::strstr(slash, name) != nullptr; })) {
         return CodeKind::Private;
     }
     return dynamic.find({"__kmpc_fork_call"}) != nullptr ? CodeKind::OpenMp : CodeKind::Program;

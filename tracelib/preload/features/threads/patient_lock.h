@@ -16,8 +16,8 @@ class PatientLock {
         constexpr std::int64_t kMillisecond = 1'000'000;
         constexpr std::uint32_t kRoundMs = 10;
         for (int spin = 0; spin < kSpins; ++spin) {
-            if (std::uint32_t free = kFree;
-                m_state.load(std::memory_order_relaxed) == kFree && m_state.compare_exchange_strong(free, kTaken)) {
+            if (std::uint32_t free = kFree; m_state.load(std::memory_order_relaxed) == kFree &&
+                                            m_state.compare_exchange_strong(free, kTaken)) {
                 return true;
             }
         }

@@ -32,7 +32,9 @@ bool SerialTeam::isEnabled() {
 }
 
 SerialTeam::SerialTeam(const void* region)
-    : m_region(region), m_running(std::count(std::begin(parallelRegions), std::end(parallelRegions), region) != 0 ? kReleased : 0) {}
+    : m_region(region),
+      m_running(std::count(std::begin(parallelRegions), std::end(parallelRegions), region) != 0 ? kReleased
+                                                                                                : 0) {}
 
 void SerialTeam::run(std::uint32_t number, std::uint32_t size, Call<> work) {
     Member own{this, number, size};
@@ -45,7 +47,8 @@ void SerialTeam::run(std::uint32_t number, std::uint32_t size, Call<> work) {
 
 /// The first thread cannot leave a barrier before the last one has come.
 void SerialTeam::passTurn(const Member& own) {
-    if (std::uint32_t running = own.number; m_running.compare_exchange_strong(running, (own.number + 1) % own.size)) {
+    if (std::uint32_t running = own.number;
+        m_running.compare_exchange_strong(running, (own.number + 1) % own.size)) {
         futexWake(m_running);
     }
 }
@@ -73,8 +76,9 @@ void SerialTeam::releaseAll() {
     futexWake(m_running);
     const unsigned count = parallelRegionCount++;
     parallelRegions[count % std::size(parallelRegions)] = m_region;
-    constexpr char kText[] = "stopline: an OpenMP region runs in parallel in spite of --serial-threads, because one "
-                             "of its threads waits for another or has run for 10 seconds\n";
+    constexpr char kText[] =
+        "stopline: an OpenMP region runs in parallel in spite of --serial-threads, because one "
+        "of its threads waits for another or has run for 10 seconds\n";
     if (count == 0 && !rank.replays()) {
         kernel(SYS_write, STDERR_FILENO, kText, sizeof kText - 1);
     }

@@ -25,7 +25,9 @@ class SerialTeam {
     /// For a call in which all threads of the team meet.
     static long meet(Call<> barrier);
     /// The same for a call that the first thread passes at once.
-    static long meetUnlessFirst(Call<> barrier) { return member == nullptr || member->number == 0 ? barrier() : meet(barrier); }
+    static long meetUnlessFirst(Call<> barrier) {
+        return member == nullptr || member->number == 0 ? barrier() : meet(barrier);
+    }
     /// The thread is about to wait for others in a way that cannot be followed.
     static void release();
 

@@ -20,7 +20,8 @@ void sleepWhile(std::atomic<std::uint32_t>& word, std::uint32_t value, std::int6
 }
 
 void StallWatch::setWaiting(bool waits) {
-    if (std::atomic<int>& own = m_waiting[thread.slot - 1]; waits || own.load(std::memory_order_relaxed) != 0) {
+    if (std::atomic<int>& own = m_waiting[thread.slot - 1];
+        waits || own.load(std::memory_order_relaxed) != 0) {
         own = waits ? static_cast<int>(kernel(SYS_gettid)) : 0;
     }
 }
@@ -32,7 +33,9 @@ StallWatch::Activity StallWatch::activityOf(int tid) {
     readText(path, text, sizeof text);
     const char* name = std::strrchr(text, ')');
     if (const char state = name != nullptr ? name[2] : 'Z'; state != 'S') {
-        return state == 'Z' ? Activity::Blocked : state == 't' || state == 'T' ? Activity::Stopped : Activity::Running;
+        return state == 'Z'                   ? Activity::Blocked
+               : state == 't' || state == 'T' ? Activity::Stopped
+                                              : Activity::Running;
     }
     std::snprintf(path, sizeof path, "/proc/self/task/%d/syscall", tid);
     readText(path, text, sizeof text);
@@ -51,7 +54,8 @@ StallWatch::Activity StallWatch::busiestOther() const {
     NumberedEntries tasks("/proc/self/task");
     for (int tid = tasks.next(); tid >= 0; tid = tasks.next()) {
         const Activity activity = activityOf(tid);
-        if (activity == Activity::Stopped || std::count(std::begin(m_waiting), std::end(m_waiting), tid) == 0) {
+        if (activity == Activity::Stopped ||
+            std::count(std::begin(m_waiting), std::end(m_waiting), tid) == 0) {
             busiest = std::max(busiest, activity);
         }
     }
@@ -67,7 +71,8 @@ bool StallWatch::isStalled(std::uint64_t progress, bool impatient) {
     if (m_progress.exchange(progress) != progress) {
         m_idleness = 0;
         m_lookedAt = now;
-    } else if (std::int64_t last = m_lookedAt; now - last >= kLookNs && m_lookedAt.compare_exchange_strong(last, now)) {
+    } else if (std::int64_t last = m_lookedAt;
+               now - last >= kLookNs && m_lookedAt.compare_exchange_strong(last, now)) {
         const Activity activity = busiestOther();
         m_idleness = activity == Activity::Stopped    ? 0
                      : activity == Activity::Blocked  ? m_idleness + kWhenBlocked

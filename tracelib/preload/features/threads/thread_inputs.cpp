@@ -16,7 +16,10 @@ std::optional<ThreadStep> takeLooseStep(StepCursor& cursor, ThreadStep::Kind las
     for (int passed = 0; passed < kMostPassed && !threadOrder.isLost(); ++passed) {
         const std::optional<ThreadStep> step = threadLog.next(cursor);
         if (step && isWanted(*step, cursor)) {
-            return threadOrder.awaitCalls(cursor.calls, true) ? step : std::nullopt;
+            // A sleep that comes too early is a further one.
+            return threadOrder.followCalls(cursor.calls) || step->kind != ThreadStep::Kind::Slept
+                       ? step
+                       : std::nullopt;
         }
         if (!step || step->kind < ThreadStep::Kind::Slept || step->kind > lastPassed) {
             break;
@@ -65,6 +68,8 @@ void keepPace(const void* caller) {
             return one.kind == slept.kind && one.site == slept.site;
         })) {
         stepCursor = cursor;
+    } else {
+        threadOrder.noteExtraPoll();
     }
 }
 
@@ -76,8 +81,9 @@ const trace::InputRecord* replayThreadInput(std::uint64_t key) {
     StepCursor cursor{};
     const trace::InputRecord* record = nullptr;
     const auto step = takeLooseStep(cursor, ThreadStep::Kind::Input, [&](ThreadStep one, StepCursor at) {
-        record = one.kind == ThreadStep::Kind::Input ? dataLog.replayer.inputAt(threadLog.read(at).value_or(0))
-                                                     : nullptr;
+        record = one.kind == ThreadStep::Kind::Input
+                     ? dataLog.replayer.inputAt(threadLog.read(at).value_or(0))
+                     : nullptr;
         return record != nullptr && record->key == key;
     });
     if (!step) {

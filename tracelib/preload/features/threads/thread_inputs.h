@@ -14,7 +14,7 @@ bool logThreadValue(std::uint8_t kind, std::int64_t value, std::span<const std::
 bool replayThreadValue(std::uint8_t kind, std::int64_t& value, std::span<std::byte> bytes);
 /// One or the other, after the system has answered. True if the answer was replaced.
 inline bool exchangeThreadValue(std::uint8_t kind, std::int64_t& value, std::span<std::byte> bytes = {},
-                         std::size_t usedBytes = 0) {
+                                std::size_t usedBytes = 0) {
     return !logThreadValue(kind, value, bytes.first(usedBytes)) && replayThreadValue(kind, value, bytes);
 }
 /// After a sleep. A replay waits until the rank has made the calls that it had made live.

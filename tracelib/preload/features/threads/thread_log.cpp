@@ -50,7 +50,8 @@ void ThreadLog::put(ThreadStep step) {
 void ThreadLog::put(std::uint64_t word) {
     const unsigned slot = thread.slot - 1U;
     ThreadRing& ring = m_control->threads[slot];
-    if (stepCursor.word - m_flushed[slot].load(std::memory_order_acquire) >= kMostUnflushedWords) [[unlikely]] {
+    if (stepCursor.word - m_flushed[slot].load(std::memory_order_acquire) >= kMostUnflushedWords)
+        [[unlikely]] {
         flush(slot);
     }
     ring.words[stepCursor.word % ThreadRing::kWords].store(word, std::memory_order_relaxed);
@@ -97,8 +98,8 @@ bool ThreadLog::findBlock(StepCursor& cursor) const {
         if (record.header.bytes < sizeof record.header || record.header.bytes % 8 != 0) {
             return false;
         }
-        const bool isOwn =
-            trace::asThreadInput(record.header) != nullptr && record.key == trace::kStepsKey + thread.slot - 1;
+        const bool isOwn = trace::asThreadInput(record.header) != nullptr &&
+                           record.key == trace::kStepsKey + thread.slot - 1;
         const InputRecord* block = isOwn ? dataLog.replayer.inputAt(cursor.scanned) : nullptr;
         cursor.scanned += record.header.bytes;
         if (hasWord(block, cursor.word)) {

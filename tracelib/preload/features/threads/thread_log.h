@@ -17,8 +17,8 @@ inline void takePendingSignal() {
     }
 }
 
-/// While it exists in the live rank, no checkpoint is taken, so the process stays live. The thread's libc calls are
-/// no steps of their own.
+/// While it exists in the live rank, no checkpoint is taken, so the process stays live. The thread's libc
+/// calls are no steps of their own.
 class StepScope {
   public:
     StepScope() { set(true); }
@@ -42,7 +42,7 @@ class StepScope {
 /// A place in the calling thread's stream. A copy can look ahead.
 struct StepCursor {
     std::uint64_t word;
-    std::uint64_t calls; ///< of the last ThreadStep::Kind::Calls
+    std::uint64_t calls;   ///< of the last ThreadStep::Kind::Calls
     std::uint64_t scanned; ///< the records that follow `block` lie after this position of the call stream
     const trace::InputRecord* block;
 };
@@ -66,7 +66,9 @@ class ThreadLog {
         return isActive() && thread.slot != 0 && rank.owner && !thread.inStep;
     }
     /// The same, for a call that the program itself makes.
-    [[nodiscard]] bool servesProgram() const { return servesThread() && !thread.inLibrary && !thread.inInput; }
+    [[nodiscard]] bool servesProgram() const {
+        return servesThread() && !thread.inLibrary && !thread.inInput;
+    }
 
     // For the live rank, inside a StepScope.
     /// Its operands must follow.
@@ -75,7 +77,9 @@ class ThreadLog {
     void put(std::span<const std::byte> bytes);
     /// Copies the new words of all threads to the call stream.
     void flush();
-    [[nodiscard]] std::uint64_t lengthOf(unsigned slot) const { return m_control->threads[slot].length.load(); }
+    [[nodiscard]] std::uint64_t lengthOf(unsigned slot) const {
+        return m_control->threads[slot].length.load();
+    }
 
     // For a replay.
     /// The next step that is complete, without those of the kind Calls. Its operands are read next.

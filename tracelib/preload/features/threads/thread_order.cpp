@@ -99,7 +99,8 @@ int ThreadOrder::awaitCondition(pthread_mutex_t* mutex, const void* caller, Call
     const auto isOnItsOwn = [this] { return isLost() || isPastEnd(); };
     if (!rank.replays() || isOnItsOwn()) {
         const auto result = static_cast<int>(wait());
-        if (logTurn(result == ETIMEDOUT ? Kind::TimedOut : Kind::Turn, groupOf(mutex), caller) || isOnItsOwn()) {
+        if (logTurn(result == ETIMEDOUT ? Kind::TimedOut : Kind::Turn, groupOf(mutex), caller) ||
+            isOnItsOwn()) {
             return result;
         }
     }
@@ -168,7 +169,7 @@ std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller) {
         step = nextStrictStep(cursor);
         return step || isPastEnd(); // without a step, the live thread has not come back from this call
     };
-    if (isLost() || !await(kCalls, isDecided, false) || !step) {
+    if (isLost() || !await(kCalls, isDecided) || !step) {
         return std::nullopt;
     }
     if (step->site % machine::kPageBytes != siteOf(caller) || step->kind == Kind::None ||
@@ -176,7 +177,7 @@ std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller) {
         lose("has a thread that takes other locks or work than it did live");
         return std::nullopt;
     }
-    if (!awaitCalls(cursor.calls, false)) {
+    if (!await(kCalls, [&] { return dataLog.replayer.calls() >= cursor.calls; })) {
         return std::nullopt;
     }
     stepCursor = cursor;
@@ -186,11 +187,28 @@ std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller) {
 std::optional<ThreadStep> ThreadOrder::awaitTurn(const void* caller) {
     const std::optional<ThreadStep> step = expect(Kind::Turn, caller);
     const auto hasTurn = [&] { return m_groups[step->group].turns.load() == step->number; };
-    return !step || step->kind == Kind::Failed || await(step->group, hasTurn, false) ? step : std::nullopt;
+    return !step || step->kind == Kind::Failed || await(step->group, hasTurn) ? step : std::nullopt;
 }
 
-bool ThreadOrder::awaitCalls(std::uint64_t calls, bool soft) {
-    return await(kCalls, [calls] { return dataLog.replayer.calls() >= calls; }, soft);
+bool ThreadOrder::followCalls(std::uint64_t calls) {
+    constexpr std::int64_t kRoundNs = 2'000'000;
+    constexpr unsigned kMostRounds = 500;
+    constexpr std::uint32_t kMostExtraPolls = 50;
+    static __thread bool runsAhead
+        __attribute__((tls_model("initial-exec"))); // another thread may spin for it
+    unsigned rounds = 0;
+    std::uint32_t polls = m_extraPolls;
+    for (std::uint64_t seen = dataLog.replayer.calls(); seen < calls;) {
+        if (runsAhead || isLost() || m_extraPolls - polls > kMostExtraPolls) {
+            return false;
+        }
+        std::ignore = pause(kCalls, static_cast<std::uint32_t>(seen), kRoundNs);
+        const std::uint64_t before = std::exchange(seen, dataLog.replayer.calls());
+        polls = seen != before ? m_extraPolls.load() : polls;
+        rounds = seen != before || callLock.isTaken() ? 0 : rounds + 1;
+        runsAhead = rounds == kMostRounds;
+    }
+    return true;
 }
 
 void ThreadOrder::pass(std::uint8_t group) {
@@ -218,36 +236,27 @@ bool ThreadOrder::pause(std::uint8_t group, std::uint32_t seen, std::int64_t tim
     if (callLock.isTaken()) {
         m_stalls.reset();
     }
-    return m_stalls.isStalled(turns() + dataLog.replayer.calls(), group == kCalls && dataLog.replayer.hasMadeAllCalls() &&
-                                                           threadLog.turns().value_or(turns()) == turns());
+    return m_stalls.isStalled(turns() + dataLog.replayer.calls(),
+                              group == kCalls && dataLog.replayer.hasMadeAllCalls() &&
+                                  threadLog.turns().value_or(turns()) == turns());
 }
 
-bool ThreadOrder::await(std::uint8_t group, Call<> reached, bool soft) {
+bool ThreadOrder::await(std::uint8_t group, Call<> reached) {
     constexpr int kSpins = 100;
-    constexpr std::uint32_t kMostExtraPolls = 50;
     for (int spin = 0; spin < kSpins; ++spin) {
         if (reached() != 0) {
             return true;
         }
     }
     setWaiting(true);
-    bool done = false;
-    for (std::uint32_t polls = m_extraPolls; !isLost();) {
-        const std::uint32_t seen = m_groups[group].turns.load();
-        if ((done = reached() != 0)) {
-            break;
-        }
-        const bool stalled = pause(group, seen, StallWatch::kLookNs);
-        polls = m_groups[group].turns.load() != seen ? m_extraPolls.load() : polls;
-        if (soft && (stalled || m_extraPolls - polls > kMostExtraPolls)) {
-            break;
-        }
-        if (stalled && reached() == 0) {
+    for (std::uint32_t seen = m_groups[group].turns; !isLost() && reached() == 0;
+         seen = m_groups[group].turns) {
+        if (pause(group, seen, StallWatch::kLookNs) && reached() == 0) {
             lose("has threads that cannot follow their order of the live run");
         }
     }
     setWaiting(false);
-    return done;
+    return !isLost();
 }
 
 std::uint32_t ThreadOrder::turns() const {

@@ -34,9 +34,9 @@ class ThreadOrder {
     /// In a replay: takes the step that must come next, and waits for the calls before it. Nothing if the
     /// thread is on its own.
     std::optional<ThreadStep> expect(ThreadStep::Kind kind, const void* caller);
-    /// Waits until the rank has completed so many calls. `soft`: it gives up, without losing the order, if
-    /// the rank needs this thread for that.
-    bool awaitCalls(std::uint64_t calls, bool soft);
+    /// Waits until the rank has completed so many calls. It gives up, without losing the order, if the rank
+    /// seems to need this thread for that.
+    bool followCalls(std::uint64_t calls);
 
     // For CallTurn.
     void callsHaveReached(std::uint64_t calls);
@@ -45,7 +45,7 @@ class ThreadOrder {
         return pause(kCalls, static_cast<std::uint32_t>(calls), timeoutNs);
     }
     void setWaiting(bool waits) { m_stalls.setWaiting(waits); }
-    /// A poll has failed that the log does not have.
+    /// A thread has polled or slept more often than the log has.
     void noteExtraPoll() { ++m_extraPolls; }
 
     /// From now on, the threads of this replay run freely. The text completes "rank N ...".
@@ -72,8 +72,8 @@ class ThreadOrder {
     std::optional<ThreadStep> awaitTurn(const void* caller);
     void pass(std::uint8_t group);
     bool pause(std::uint8_t group, std::uint32_t seen, std::int64_t timeoutNs);
-    /// False if the order is lost first, or if a soft wait gives up.
-    bool await(std::uint8_t group, Call<> reached, bool soft);
+    /// False if the order is lost first.
+    bool await(std::uint8_t group, Call<> reached);
     [[nodiscard]] std::uint32_t turns() const;
     /// The log has nothing more for this thread, and all threads have had their logged turns.
     [[nodiscard]] bool isPastEnd() const;

@@ -231,7 +231,8 @@ bool CallLogger::after(const LoggedCall& call, Word result) {
         logWindows(call, result == MPI_SUCCESS);
     }
     m_state->pollOpen = rank.header->pollOpen.load(std::memory_order_relaxed) != 0;
-    if (call.events == Events::Poll && (rank.openPolls.load(std::memory_order_relaxed) >> pollSlot() & 1) != 0) {
+    if (call.events == Events::Poll &&
+        (rank.openPolls.load(std::memory_order_relaxed) >> pollSlot() & 1) != 0) {
         m_record.add(EffectKind::PollFailed);
     } else if (call.events == Events::None && rank.recorder.lastEvent() != m_state->event) {
         interrupt(GapCause::Error); // an error handler has communicated
@@ -603,7 +604,8 @@ void CallLogger::deliver(const LoggedCall& call, HandleKey handle, const MPI_Sta
     for (std::uint32_t number = m_pending.find(handle); number != 0;) {
         const std::uint32_t next = m_pending.find(handle, number);
         PendingTransfers::Entry& entry = m_pending[number];
-        if (entry.since > m_callsBefore) [[unlikely]] { // another thread has got the handle since MPI freed it
+        if (entry.since > m_callsBefore)
+            [[unlikely]] { // another thread has got the handle since MPI freed it
             number = next;
             continue;
         }

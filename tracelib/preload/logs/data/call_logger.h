@@ -40,7 +40,8 @@ class CallLogger {
     std::uint64_t input(trace::InputRecord record, std::span<const std::byte> data);
     /// The same for a record of thread_log.h.
     void threadInput(std::uint64_t key, std::int64_t result, std::span<const std::byte> data = {});
-    /// Logs the begin of the call in progress, which has this key, because another thread's call comes between.
+    /// Logs the begin of the call in progress, which has this key, because another thread's call comes
+    /// between.
     void setAside(std::uint64_t key, InterruptedCall& call);
     void takeUp(InterruptedCall& call) { swapCall(call); }
 

@@ -174,7 +174,8 @@ const trace::CallRecord* CallReplayer::nextRecord() {
         if (m_next->call > serial || trace::asInput(*m_next) == nullptr) {
             break;
         }
-        if (const auto* input = trace::asThreadInput(*m_next); input != nullptr && input->key == trace::kCallerKey) {
+        if (const auto* input = trace::asThreadInput(*m_next);
+            input != nullptr && input->key == trace::kCallerKey) {
             m_state->setCaller(static_cast<unsigned>(input->result));
             rank.programThreads.expectOtherCallers();
         }
@@ -193,7 +194,9 @@ std::span<const std::byte> CallReplayer::nextEffects(const char* name, std::uint
         }
     } else if (m_next->function != function) {
         const char* other = loggedFunctionName(m_next->function);
-        recorded = other != nullptr ? other : m_next->function == trace::kCallbackRecord ? recorded : kValueFunction;
+        recorded = other != nullptr                             ? other
+                   : m_next->function == trace::kCallbackRecord ? recorded
+                                                                : kValueFunction;
     } else if (m_next->arguments != static_cast<std::uint32_t>(key)) {
         recorded = "other arguments or another call site";
     } else {
@@ -220,8 +223,9 @@ const trace::InputRecord* CallReplayer::findInput(const InputQuery& query, std::
 }
 
 const trace::InputRecord* CallReplayer::inputAt(std::uint64_t position) const {
-    const trace::CallRecord* record =
-        position < callStream().size() && position % 8 == 0 ? trace::validRecord(callStream().subspan(position)) : nullptr;
+    const trace::CallRecord* record = position < callStream().size() && position % 8 == 0
+                                          ? trace::validRecord(callStream().subspan(position))
+                                          : nullptr;
     return record != nullptr ? trace::asInput(*record) : nullptr;
 }
 
@@ -293,7 +297,8 @@ bool CallReplayer::isNext(const LoggedCall& call, bool byCaller) {
         return *key == call.key();
     }
     // perform() has its own allowances for clock readings and for loops that poll a window.
-    return (record->function == call.spec->id && record->arguments == static_cast<std::uint32_t>(call.key())) ||
+    return (record->function == call.spec->id &&
+            record->arguments == static_cast<std::uint32_t>(call.key())) ||
            (byCaller && (record->function <= trace::kCallbackRecord || !dataLog.windows.slots().empty()));
 }
 
@@ -307,7 +312,8 @@ bool CallReplayer::passIdleCall() {
         bool polls = false;
         trace::forEachEffect(trace::effectsOf(*record), [&](const Effect& effect) {
             polls = polls || effect.kind == EffectKind::PollFailed;
-            isPlain = isPlain && (effect.kind <= EffectKind::StoreHandle || effect.kind == EffectKind::PollFailed);
+            isPlain =
+                isPlain && (effect.kind <= EffectKind::StoreHandle || effect.kind == EffectKind::PollFailed);
         });
         if (!isPlain || (!polls && record->event != m_state->event)) {
             return false;
@@ -325,12 +331,15 @@ bool CallReplayer::passIdleCall() {
 
 Word CallReplayer::answerExtra(const LoggedCall& call) {
     Word result = MPI_SUCCESS;
-    if (const RepeatedCalls::Entry* entry = hasRepeated(call) ? m_state->repeated.find(call.key()) : nullptr) {
-        trace::forEachEffect({entry->effects, entry->size}, [&](const Effect& effect) { apply(call, effect, result); });
+    if (const RepeatedCalls::Entry* entry =
+            hasRepeated(call) ? m_state->repeated.find(call.key()) : nullptr) {
+        trace::forEachEffect({entry->effects, entry->size},
+                             [&](const Effect& effect) { apply(call, effect, result); });
         emulate(call);
         return result;
     }
-    for (const auto& [role, value] : {std::pair(Role::Flag, 0), {Role::OutCount, 0}, {Role::Index, MPI_UNDEFINED}}) {
+    for (const auto& [role, value] :
+         {std::pair(Role::Flag, 0), {Role::OutCount, 0}, {Role::Index, MPI_UNDEFINED}}) {
         if (call.has(role)) {
             *call.get<int*>(role) = value;
         }

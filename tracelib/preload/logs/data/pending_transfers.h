@@ -13,7 +13,7 @@ class PendingTransfers {
   public:
     struct Entry {
         HandleKey handle = 0;
-        std::uint32_t next = 0; ///< in its bucket, or among the free entries
+        std::uint32_t next = 0;  ///< in its bucket, or among the free entries
         std::uint64_t since = 0; ///< the number of calls before the one that made it
         bool persistent = false;
         bool active = false;

@@ -22,8 +22,8 @@ constinit std::atomic<std::int64_t> shifts[kClockKinds] = {};
 /// By kind. No later reading may be smaller.
 std::int64_t lastReplayed[kClockKinds];
 
-/// A thread's shift changes with every value that is replayed to it. Without those, it keeps the main thread's
-/// shift at its first reading, so that its clock never jumps.
+/// A thread's shift changes with every value that is replayed to it. Without those, it keeps the main
+/// thread's shift at its first reading, so that its clock never jumps.
 struct ThreadShifts {
     std::int64_t ns[kClockKinds];
     bool known[kClockKinds];

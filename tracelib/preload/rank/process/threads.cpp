@@ -276,7 +276,8 @@ bool ProgramThreads::restart(Parked& parked) {
                            CLONE_SETTLS | CLONE_CHILD_CLEARTID;
     Renamed& renamed = m_renamed[m_restarted++ % kMostThreads];
     renamed.known = parked.joinWord != nullptr ? *parked.joinWord : 0;
-    renamed.current = clone(resume, std::end(parked.stack), kFlags, &parked, nullptr, parked.storage, parked.joinWord);
+    renamed.current =
+        clone(resume, std::end(parked.stack), kFlags, &parked, nullptr, parked.storage, parked.joinWord);
     return renamed.current >= 0;
 }
 

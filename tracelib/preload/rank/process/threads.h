@@ -36,8 +36,8 @@ class ProgramThreads {
     [[nodiscard]] bool isCapturing() const { return m_capturing; }
     /// Called by the signal handler of the other threads.
     void park();
-    /// Starts the captured threads in a past process. They wait until `gate`, if any, is not 0. The main thread
-    /// leads the process, whichever thread has taken the checkpoint.
+    /// Starts the captured threads in a past process. They wait until `gate`, if any, is not 0. The main
+    /// thread leads the process, whichever thread has taken the checkpoint.
     bool recreate(std::atomic<std::uint32_t>* gate);
     /// Lets the thread with this pointer through the gate of recreate(), and waits there in its place.
     void yieldTo(void* storage);
@@ -88,8 +88,9 @@ class ProgramThreads {
     std::atomic<std::uint32_t> m_arrivals{0};   ///< futex word
     std::atomic<bool> m_capturing{false};
     std::atomic<bool> m_hasOtherCallers{false};
-    Parked m_taker{};                  ///< the thread that takes the checkpoint
-    std::atomic<bool> m_takerLeft{false}; ///< it has handed its task to the main thread, which must start it again
+    Parked m_taker{}; ///< the thread that takes the checkpoint
+    std::atomic<bool> m_takerLeft{
+        false}; ///< it has handed its task to the main thread, which must start it again
     std::size_t m_restarted = 0;
     std::atomic<std::uint32_t>* m_gate = nullptr;
     std::atomic<void*> m_admitted{nullptr}; ///< the thread that need not wait for the gate

@@ -91,7 +91,8 @@ void PythonApi::find() {
             codeEnd = codeBegin + Word(segment.p_memsz);
         }
     }
-    for (const char* name : {"PyThreadState_GetUnchecked", "_PyThreadState_UncheckedGet"}) { // since and before 3.13
+    for (const char* name :
+         {"PyThreadState_GetUnchecked", "_PyThreadState_UncheckedGet"}) { // since and before 3.13
         if (runningThread == nullptr) {
             SymbolFinder()(runningThread, name);
         }

@@ -30,7 +30,8 @@ struct PythonApi {
     }
     /// True if the calling thread has the interpreter's lock.
     [[nodiscard]] bool isLockedByThread() const {
-        return present && runningThread != nullptr && runningThread() != nullptr && runningThread() == threadState();
+        return present && runningThread != nullptr && runningThread() != nullptr &&
+               runningThread() == threadState();
     }
 
     bool present;
