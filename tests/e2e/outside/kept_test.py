@@ -94,7 +94,7 @@ class Tests(OutsideCase):
         self.build("requests.c")
         output = self.script(f"""{self.to_end()}; -rollback; expect print step rank 0 = 10; {go_before(7)}
             expect print digest rank 0 = 2000; present; expect print digest rank 0 = 10000
-            continue; wait exited; {go_before(9)}; expect print digest rank 1 = 3000""",
+            continue; wait exited; {go_before(9)}; expect print digest rank 0 = 3000""",
                              *NO_RERUN, *FROM_START, *job("./program", "representation"))
         self.assertRegex(output, "not every rank is at its place: rank 0 uses .*a data representation")
 
