@@ -84,7 +84,7 @@ def thread_order():
 def thread_line():
     line = line_of("threads_share_collective.c", "MPI_Allreduce")
     out = batch(f"run; wait events 0 4; point 0 3 before; stopline past; go; expect where 0 {line}",
-                job(2, "threads_share_collective"))
+                rewinding("rerun") + job(2, "threads_share_collective"))
     expect(out, "^warning: Several threads call MPI on rank")
 
 

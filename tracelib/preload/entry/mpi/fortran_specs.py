@@ -40,7 +40,8 @@ ENTRY = """STOPLINE_EXPORT void {symbol}({prototype}) {{
     }}
 {after}}}"""
 BEFORE_KEY = "    const FortranKey functions{{copy, remove, state, sizeof({kind})}};\n"
-WRAP_KEY = "            if (logged) {\n                ReplayLayer::wrapFortranCallbacks(copy, remove);\n            }\n"
+WRAP_KEY = ("            if (logged) {\n"
+            "                ReplayLayer::wrapFortranCallbacks(copy, remove);\n            }\n")
 AFTER_KEY = ("    if (logged && (error == nullptr || *error == MPI_SUCCESS)) {\n"
              "        dataLog.callbacks.add(*key, functions);\n    }\n")
 

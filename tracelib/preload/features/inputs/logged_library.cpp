@@ -80,7 +80,10 @@ LoggedLibrary::LoggedLibrary(const char* name, const char* path) : m_name(name),
     input.named(name).changes().run(read, Filled::object(&m_file));
     m_active = input.active();
     m_replayed = input.replayed();
-    if (m_replayed && m_file.kept != 0 && (m_contents = takeBytes(m_file.bytes)).empty()) {
+    if (m_replayed && m_file.kept != 0) {
+        m_contents = takeBytes(m_file.bytes);
+    }
+    if (m_replayed && m_file.kept != 0 && m_contents.empty()) {
         dataLog.replayer.end(trace::PastEnd::Failed, "has no memory for the library %s", name);
     }
     input.exchange(m_contents.data(), m_file.kept != 0 ? m_contents.size() : 0);
