@@ -2,6 +2,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/mpi_names.h"
+#include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/features/threads/thread_slots.h"
 #include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/process/rank.h"
@@ -23,6 +24,15 @@ inline void* fromLibraryHeap(std::size_t bytes, std::size_t alignment = LibraryH
     return libraryHeap.serves() && std::has_single_bit(alignment)
                ? libraryHeap.allocate(bytes, alignment, zeroed)
                : nullptr;
+}
+
+/// Outside the verifier's replays, the call remains a jump.
+template <typename Function, typename... Arguments>
+inline void* fromNext(Function next, Arguments... arguments) {
+    if (unsetFill.fillsHeap()) [[unlikely]] {
+        return unsetFill.block(next(arguments...));
+    }
+    return next(arguments...);
 }
 
 /// The dlsym that finds the next allocator may call calloc and free, and copes if they do nothing.
@@ -67,7 +77,7 @@ STOPLINE_EXPORT int pthread_create(pthread_t* id, const pthread_attr_t* attribut
 
 STOPLINE_EXPORT void* malloc(std::size_t bytes) noexcept {
     void* memory = fromLibraryHeap(bytes);
-    return memory != nullptr ? memory : STOPLINE_NEXT(malloc)(bytes);
+    return memory != nullptr ? memory : fromNext(STOPLINE_NEXT(malloc), bytes);
 }
 
 STOPLINE_EXPORT void* calloc(std::size_t count, std::size_t size) noexcept {
@@ -99,6 +109,10 @@ STOPLINE_EXPORT void free(void* pointer) noexcept {
 STOPLINE_EXPORT void* realloc(void* pointer, std::size_t bytes) noexcept {
     if (!libraryHeap.owns(pointer)) {
         void* memory = pointer == nullptr ? fromLibraryHeap(bytes) : nullptr;
+        if (memory == nullptr && unsetFill.fillsHeap()) [[unlikely]] {
+            const std::size_t kept = malloc_usable_size(pointer);
+            return unsetFill.block(STOPLINE_NEXT(realloc)(pointer, bytes), kept);
+        }
         return memory != nullptr ? memory : STOPLINE_NEXT(realloc)(pointer, bytes);
     }
     const std::size_t usable = LibraryHeap::usableSize(pointer);
@@ -123,17 +137,22 @@ STOPLINE_EXPORT int posix_memalign(void** result, std::size_t alignment, std::si
         *result = memory;
         return 0;
     }
+    if (unsetFill.fillsHeap()) [[unlikely]] {
+        const int error = STOPLINE_NEXT(posix_memalign)(result, alignment, bytes);
+        unsetFill.block(error == 0 ? *result : nullptr);
+        return error;
+    }
     return STOPLINE_NEXT(posix_memalign)(result, alignment, bytes);
 }
 
 STOPLINE_EXPORT void* aligned_alloc(std::size_t alignment, std::size_t bytes) noexcept {
     void* memory = fromLibraryHeap(bytes, alignment);
-    return memory != nullptr ? memory : STOPLINE_NEXT(aligned_alloc)(alignment, bytes);
+    return memory != nullptr ? memory : fromNext(STOPLINE_NEXT(aligned_alloc), alignment, bytes);
 }
 
 STOPLINE_EXPORT void* memalign(std::size_t alignment, std::size_t bytes) noexcept {
     void* memory = fromLibraryHeap(bytes, alignment);
-    return memory != nullptr ? memory : STOPLINE_NEXT(memalign)(alignment, bytes);
+    return memory != nullptr ? memory : fromNext(STOPLINE_NEXT(memalign), alignment, bytes);
 }
 
 STOPLINE_EXPORT std::size_t malloc_usable_size(void* pointer) noexcept {

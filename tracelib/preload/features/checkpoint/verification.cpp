@@ -21,6 +21,8 @@ void Verification::startAlone(const trace::VerifyOrder& order) {
 
 trace::TransferTables Verification::tables() const {
     trace::TransferTables found{};
+    dataLog.logger.pending().describe(found);
+    found.bases = std::uint64_t(toWord(dataLog.state.basePool()));
     found.attached = std::uint64_t(toWord(&m_attached));
     return found;
 }

@@ -16,6 +16,8 @@ class EffectList {
     void clear() { m_size = 0; }
     /// `size` is an earlier size of bytes().
     void truncate(std::size_t size) { m_size = size; }
+    /// Of the size of bytes() in the object, which starts with its pool.
+    static std::size_t sizeOffset() { return offsetof(EffectList, m_size); }
     /// True once an allocation has failed.
     [[nodiscard]] bool failed() const { return m_failed; }
     [[nodiscard]] std::span<std::byte> bytes() {
@@ -103,6 +105,7 @@ class LogState {
         return number < m_bases.capacity() ? m_bases[number] : 0;
     }
     [[nodiscard]] const Word* bases() { return m_bases.data(); }
+    [[nodiscard]] const void* basePool() const { return &m_bases; }
     /// False without memory.
     bool remember(std::uint64_t number, Word pointer);
     /// The bytes of an effect with a payload, contiguous until the next call. Null without memory.

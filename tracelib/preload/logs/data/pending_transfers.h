@@ -1,6 +1,7 @@
 // Buffers of nonblocking and persistent operations, by request handle (Maruyama et al., section 3.3).
 #pragma once
 
+#include "tracelib/format/control/verify_control.h"
 #include "tracelib/preload/logs/data/effects.h"
 
 #include <utility>
@@ -42,6 +43,7 @@ class PendingTransfers {
     void remove(std::uint32_t number) {
         unlink(number);
         m_entries[number].window = 0;
+        m_entries[number].active = false;
         m_entries[number].next = m_free;
         m_free = number;
     }
@@ -58,6 +60,16 @@ class PendingTransfers {
         return number;
     }
     Entry& operator[](std::uint32_t number) { return m_entries[number]; }
+
+    /// For the verifier, which reads the entries of another process.
+    void describe(trace::TransferTables& tables) const {
+        tables.entries = reinterpret_cast<std::uint64_t>(&m_entries);
+        tables.count = reinterpret_cast<std::uint64_t>(&m_count);
+        tables.entryBytes = sizeof(Entry);
+        tables.activeOffset = offsetof(Entry, active);
+        tables.effectsOffset = offsetof(Entry, effects);
+        tables.effectBytesOffset = offsetof(Entry, effects) + EffectList::sizeOffset();
+    }
 
     /// Makes the entry a fetch, which the end of its epoch completes unless its request does so first.
     void awaitEpoch(std::uint32_t number, HandleKey window, int target) {
