@@ -85,8 +85,8 @@ template <typename Wait>
 int awaitCondition(const void* caller, pthread_mutex_t* mutex, Wait wait) {
     static __thread bool takesSignal __attribute__((tls_model("initial-exec")));
     constexpr int kNumber = stopline::trace::kCheckpointSignal;
-    const bool isUndecided = rank.mapPath[0] == '\0'; // the library's constructor has not run yet
-    if (!takesSignal && !thread.inLibrary && (isUndecided || rank.signals.isReserved(kNumber))) {
+    if (!takesSignal && !thread.inLibrary &&
+        (rank.signals.isReserved(kNumber) || kindOfCode(caller) == CodeKind::Private)) { // it can start before us
         const SignalMask mask = SignalMask{1} << (kNumber - 1);
         kernel(SYS_rt_sigprocmask, SIG_UNBLOCK, &mask, 0, sizeof mask);
         takesSignal = true;
