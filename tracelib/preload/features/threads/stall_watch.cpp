@@ -66,7 +66,8 @@ bool StallWatch::isStalled(std::uint64_t progress, bool impatient) {
     // One look adds this much. Looks are counted instead of time, which also passes while gdb has stopped us.
     constexpr unsigned kStalled = 500;
     constexpr unsigned kWhenBlocked = 32;
-    constexpr unsigned kWhenImpatient = 10;
+    constexpr unsigned kWhenImpatient = 10; // a thread that runs takes as much away otherwise
+    constexpr unsigned kWhenSleeping = 2;
     const std::int64_t now = kernelTime();
     if (m_progress.exchange(progress) != progress) {
         m_idleness = 0;
@@ -74,11 +75,12 @@ bool StallWatch::isStalled(std::uint64_t progress, bool impatient) {
     } else if (std::int64_t last = m_lookedAt;
                now - last >= kLookNs && m_lookedAt.compare_exchange_strong(last, now)) {
         const Activity activity = busiestOther();
+        const unsigned before = m_idleness;
         m_idleness = activity == Activity::Stopped    ? 0
-                     : activity == Activity::Blocked  ? m_idleness + kWhenBlocked
-                     : impatient                      ? m_idleness + kWhenImpatient
-                     : activity == Activity::Sleeping ? m_idleness + 1
-                                                      : 0;
+                     : activity == Activity::Blocked  ? before + kWhenBlocked
+                     : impatient                      ? before + kWhenImpatient
+                     : activity == Activity::Sleeping ? before + kWhenSleeping
+                                                      : before - std::min(before, kWhenImpatient);
     }
     return m_idleness >= kStalled;
 }
