@@ -95,7 +95,7 @@ class Tests(Case):
         """MPI has written to the live rank's buffers, and the log does not have that yet."""
         self.environment["OMP_NUM_THREADS"] = "2"
         self.script(f"break {line('PENDING', 'noisy.cpp')} if step == 2; run; wait; verify all; delete all; "
-                    f"break {line('SUM', 'noisy.cpp')} rank 1; continue; wait stopped 1; wait events 0 51; pause; "
+                    f"break {line('SUM', 'noisy.cpp')} rank 1; continue; wait stopped 1; wait events 0 43; pause; "
                     "verify all", *NEVER, *job(PROGRAMS / "noisy"))
 
     def python_job(self, where: str) -> tuple[object, ...]:
