@@ -7,11 +7,13 @@ those of the plain run. The parts are:
   plain   the job without Stopline
   record  `stopline record --data=all`
   check   `stopline check`; findings are reported, and are no failure
-  debug   pause, stacks, three rollbacks, undo, stoplines, steps backwards, present, finish, undo
+  debug   pause, stacks, three rollbacks, undo, stoplines, steps backwards, verify, present, finish, undo
   alone   `stopline replay --rank`
+  verify  `stopline verify`
 
-Prints a line for each stage, and a summary. A rank that is marked as possibly differing is reported, and is no
-failure. Exit code: 0 the tour is complete without a re-execution, 1 it is not, 2 the job fails without Stopline.
+Prints a line for each stage, and a summary. Marks and verdicts are reported, and are no failures, because a job
+need not be deterministic. Exit code: 0 the tour is complete without a re-execution, 1 it is not, 2 the job fails
+without Stopline.
 """
 
 import argparse
@@ -34,7 +36,7 @@ from compare_replays import RANK
 from compare_runs import OPEN_MPI
 from tour_moves import EARLY_EVENT, DebuggingRun, Stage
 
-PARTS = ("check", "debug", "alone")
+PARTS = ("check", "debug", "alone", "verify")
 
 
 class Job:
@@ -113,7 +115,7 @@ class Tour:
     def report(self, stage: Stage) -> None:
         self.stages.append(stage)
         details = [*stage.failures, *stage.re_executions, *(f"marked: {mark}" for mark in stage.marks),
-                   *stage.verdicts, *stage.notes]
+                   *stage.differences, *stage.unverified, *stage.notes]
         print(f"  {stage.name:<16} {'FAILED' if stage.failures else 'ok':<7}{'; '.join(dict.fromkeys(details))}".rstrip(),
               flush=True)
 
@@ -189,20 +191,35 @@ class Tour:
                 before = self.job.files()
                 output = self.run(stage, self.stopline, "replay", self.recording, "--rank", rank)
                 stage.require(self.job.files() == before, "it has changed files")
+                stage.marks += re.findall(r"^stopline: (Rank \d+ may differ .*)", output, re.MULTILINE)
                 # The launcher may have mixed the lines of several ranks, so only words are compared.
                 strange = [word for word in output.split() if word not in self.recorded_output]
-                if strange and not stage.failures:
+                if strange and not stage.failures and not stage.marks:
                     stage.marks.append(f"rank {rank} prints `{strange[0]}`, which is not in the recorded output")
+
+    def verify(self) -> None:
+        with self.stage("verify-recording") as stage:
+            output = self.run(stage, self.stopline, "verify", self.recording, codes=(0, 1))
+            verdicts = re.findall(r"^\[(\d+)\] (\S.*)", output, re.MULTILINE)
+            stage.require(len(verdicts) == self.options.ranks, f"not every rank has a verdict: {last_line(output)}")
+            for rank, text in verdicts:
+                listed = (stage.notes if text.startswith("is verified") else
+                          stage.differences if text.startswith("differs") else stage.unverified)
+                listed.append(f"rank {rank} {text}")
 
     def summarise(self) -> bool:
         def names(chosen: str) -> str:
             return ", ".join(stage.name for stage in self.stages if getattr(stage, chosen))
 
         failed, repeated, marked = names("failures"), names("re_executions"), names("marks")
+        differing, unverified = names("differences"), names("unverified")
+        verifies = any(stage.name.startswith("verify") and not stage.failures for stage in self.stages)
+        verdicts = [f"{word} in {stages}" for word, stages in (("DIFFERS", differing), ("not verified", unverified)) if stages]
         print(f"{self.options.name}: " + "; ".join([
             f"FAILED in {failed}" if failed else "complete",
             f"RE-EXECUTED in {repeated}" if repeated else "no re-execution",
-            f"marked in {marked}" if marked else "not marked"]))
+            f"marked in {marked}" if marked else "not marked",
+            *(verdicts or ["verified" if verifies else "no verdict"])]))
         return not failed and not repeated
 
 

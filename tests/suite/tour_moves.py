@@ -7,7 +7,8 @@ from dataclasses import dataclass, field
 # The first call after MPI_Init.
 EARLY_EVENT = 3
 RE_EXECUTION = re.compile(r"Re-executing the job .*")
-NO_LINES = re.compile(r"has no line information")
+RUNTIME = re.compile(r"/lib(stopline-|mpi|c[.-])")
+NO_LINES = re.compile(r"(has no|without) line information")
 
 
 @dataclass
@@ -17,7 +18,8 @@ class Stage:
     notes: list[str] = field(default_factory=list)
     re_executions: list[str] = field(default_factory=list)
     marks: list[str] = field(default_factory=list)
-    verdicts: list[str] = field(default_factory=list)
+    differences: list[str] = field(default_factory=list)
+    unverified: list[str] = field(default_factory=list)
 
     def require(self, condition: object, failure: str) -> None:
         if not condition:
@@ -41,6 +43,7 @@ class DebuggingRun:
         self._remembered: list[tuple[int, str, int]] = []
         self._stopline: list[tuple[int, str, int]] = []
         self._states: list[dict] = []
+        self._has_caller = False
 
         choice = random.Random(str(seed))
         self._add("pause", "run", *(f"wait events {rank} {events}" for rank, events in enumerate(pause_events)),
@@ -55,7 +58,8 @@ class DebuggingRun:
         points.append((0, max(EARLY_EVENT, pause_events[0] - 4), "past"))
         for rank, event, frontier in points:
             self._add("stoplines", f"point {rank} {event} before", f"stopline {frontier}", "go")
-        self._add("backwards", "focus 0", "reverse-step", "reverse-next", "reverse-finish", "focus all")
+        self._add("backwards", "focus 0", "reverse-step", "reverse-next", "stack 0", "reverse-finish", "focus all")
+        self._add("verify", "verify", "verify all")
         self._add("present", "present", "ranks")
         self._add("finish", "continue", "wait exited", "output all")
         self._add("undo-finish", "undo")
@@ -96,12 +100,18 @@ class DebuggingRun:
         moves = verb in ("rollback", "undo", "go") and reply["ok"]
         if moves and not stage.re_executions and not any(state["past"] for state in states):
             stage.re_executions.append(f"`{verb}` did not use a checkpoint")
-        if not reply["ok"]:
+        if verb.startswith("verify") and data.get("ranks"):
+            self._judge_verdicts(stage, data["ranks"])
+        elif not reply["ok"]:
             self._judge_refusal(stage, verb, reply["error"]["message"])
         elif verb == "ranks":
             self._judge_ranks(stage, states)
         elif verb == "stacks":
             stage.require(data["tree"], "`stacks` shows no frames")
+        elif verb == "stack 0":
+            # The main function may have another frame below it: `_start` in a stripped program, or Fortran's `main`.
+            modules = [frame["location"].get("module", "") for frame in data["ranks"][0]["frames"]]
+            self._has_caller = sum(not RUNTIME.search(module) for module in modules) > 2
         elif verb.startswith("stopline "):
             self._stopline = places_of(data["places"])
         elif verb == "go":
@@ -118,14 +128,21 @@ class DebuggingRun:
         self._states = states or self._states
 
     def _judge_refusal(self, stage: Stage, verb: str, message: str) -> None:
-        # Code without line information has no previous line, but `reverse-finish` needs none.
         has_lines = any(state["rank"] == 0 and "line" in state.get("location", {}) for state in self._states)
-        if verb in ("reverse-step", "reverse-next") and not has_lines and NO_LINES.search(message):
+        if verb.startswith("reverse-") and not has_lines and NO_LINES.search(message):
             stage.notes.append("no line information")
-        elif verb == "reverse-finish" and "is in its outermost" in message:
+        elif verb == "reverse-finish" and ("outermost Python frame" in message or
+                                           ("outermost function" in message and not self._has_caller)):
             stage.notes.append("no caller")
         else:
             stage.failures.append(f"`{verb}`: {message}")
+
+    @staticmethod
+    def _judge_verdicts(stage: Stage, ranks: list[dict]) -> None:
+        for entry in ranks:
+            verdict = entry.get("verification", {"state": "exact", "text": "is in the present"})
+            lists = {"differs": stage.differences, "exact": [], "verified": stage.notes}
+            lists.get(verdict["state"], stage.unverified).append(f"rank {entry['rank']} {verdict['text']}")
 
     def _judge_ranks(self, stage: Stage, states: list[dict]) -> None:
         if stage.name == "pause":

@@ -24,12 +24,13 @@ class Tests(unittest.TestCase):
     def test_complete(self):
         stages = self.tour("--expect", "total 300", "--check", "grep -qx 300 total.txt", "--", PROGRAM, code=0)
         self.assertEqual(list(stages), ["plain", "record", "check", "pause", "stacks", "rollback", "undo", "stoplines",
-                                        "backwards", "present", "finish", "undo-finish", "quit", "alone-0", "toured:"])
-        self.assertEqual(stages["toured:"], "complete; no re-execution; not marked")
+                                        "backwards", "verify", "present", "finish", "undo-finish", "quit", "alone-0",
+                                        "verify-recording", "toured:"])
+        self.assertEqual(stages["toured:"], "complete; no re-execution; not marked; verified")
 
     def test_re_execution(self):
         stages = self.tour("--expect", "total 300", "--env", "STOPLINE_REWIND=rerun", "--skip", "check", "--skip", "alone",
-                           "--", PROGRAM, code=1)
+                           "--skip", "verify", "--", PROGRAM, code=1)
         self.assertIn("`rollback` did not use a checkpoint", stages["rollback"])
         self.assertIn("RE-EXECUTED in rollback", stages["toured:"])
 
@@ -37,7 +38,8 @@ class Tests(unittest.TestCase):
         options = ("--expect", "total 300", "--skip", "check", "--skip", "debug", "--skip", "alone")
         stages = self.tour(*options, "--", PROGRAM, "pid", code=1)
         self.assertRegex(stages["record"], "^FAILED files differ from the plain run: total.txt")
-        self.tour(*options, "--varying", "*.txt", "--", PROGRAM, "pid", code=0)
+        stages = self.tour(*options, "--varying", "*.txt", "--", PROGRAM, "pid", code=0)
+        self.assertEqual(stages["toured:"], "complete; no re-execution; not marked; DIFFERS in verify-recording")
 
     def test_invalid_job(self):
         stages = self.tour("--expect", "total 7", "--check", "echo wrong; false", "--", PROGRAM, code=2)

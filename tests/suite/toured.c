@@ -1,7 +1,10 @@
-/* usage: toured [pid]. Two ranks sum up in 100 steps. With the argument, the file of results differs in each run. */
+/* usage: toured [pid]. Two ranks sum up in 100 steps. With the argument, a variable and the file of results differ
+   in each run. */
 #include <mpi.h>
 #include <stdio.h>
 #include <unistd.h>
+
+static volatile int written;
 
 __attribute__((noinline)) static int step(int rank) {
     int sum = rank + 1;
@@ -17,9 +20,10 @@ int main(int argc, char** argv) {
     for (int i = 0; i < 100; ++i) {
         total += step(rank);
     }
+    written = argc > 1 ? getpid() : total;
     if (rank == 0) {
         FILE* file = fopen("total.txt", "w");
-        fprintf(file, "%d\n", argc > 1 ? getpid() : total);
+        fprintf(file, "%d\n", written);
         fclose(file);
         printf("total %d\n", total);
     }

@@ -6,6 +6,8 @@ import unittest
 
 from checkpoint_case import MPI, PYTHON_RING, RING, Case, before_send, job, line
 
+SENDS = RING.with_name("alone_sends")
+
 
 class Tests(Case):
     def record(self, *command: object, data: str = "all") -> list[str]:
@@ -69,6 +71,36 @@ class Tests(Case):
         self.environment["RING_OTHER"] = "1"
         self.assertRegex(self.replay(1, code=1), "Rank 1 diverged at event 47: MPI_Send sends other data")
         self.assertIn("rank 1 sum", self.replay(1, "--ignore-sends"))
+
+    def test_unset_bytes(self) -> None:
+        recorded = self.record(SENDS, "record")
+        warning = r"Rank 1 may differ from the recorded run since event 4: it sends other data in MPI_Bcast.*unset bytes"
+        output = self.replay(1)
+        self.assertRegex(output, warning)
+        self.assertIn(recorded[1], output)
+        late = line("LATE", "alone_sends.c")
+        self.assertRegex(self.script(f"break {late}; replay; wait; expect print result rank 1 = 18; rollback; "
+                                     "expect checkpoints 1 contains in the past", "open", "run.stopline", "--rank", 1),
+                         warning)
+        self.environment["OPTION"] = "1"
+        self.assertRegex(self.replay(1, code=1), "Rank 1 diverged at event 15: MPI_Allreduce sends other data")
+        self.assertEqual([path.name for path in self.folder.glob(".*")], [])
+
+    def test_addresses(self) -> None:
+        self.assertEqual(self.record(SENDS, "address")[1], self.replay(1))
+
+    @unittest.skipUnless(MPI == "openmpi", "the variables are those of Open MPI")
+    def test_launcher_variables(self) -> None:
+        self.record("-x", "OPTION=7", SENDS, "launcher")
+        self.assertEqual(self.replay(2), "rank 2 sum 732\n")
+
+    def test_other_clock_readings(self) -> None:
+        self.environment["COLLECTIONS"] = "2"
+        recorded = self.record(SENDS, "clock")
+        for collections, often in (("0", "less"), ("3", "more")):
+            self.environment["COLLECTIONS"] = collections
+            self.assertEqual(self.replay(1), f"{recorded[1]}stopline: Rank 1 may differ from the recorded run since event 2: "
+                                             f"it reads a clock {often} often than it did live.\n")
 
     def test_damaged(self) -> None:
         self.stopline("record", "--data=all", *job(RING, 20, 10_000, ranks=1))

@@ -1,7 +1,8 @@
 """The functions that the preload library interposes behave as libc's do."""
+import subprocess
 import unittest
 
-from live_case import MODES, LiveCase
+from live_case import MODES, STOPLINE, LiveCase
 
 OFTEN = ("--checkpoint-interval", "6events")
 # The stack that one of our functions may add to libc's.
@@ -46,6 +47,16 @@ class Tests(LiveCase):
         self.build("libc_calls.c")
         for seed in range(10, 14):
             self.compare(seed, MODES, turns=250)
+
+    def test_random_calls_alone(self):
+        """Threads that were cancelled inside a call are cancelled there again."""
+        self.build("libc_calls.c")
+        for seed in (1, 5):
+            self.random_calls("data", seed, 60)
+            for rank in ("0", "1"):
+                done = subprocess.run([STOPLINE, "replay", self.folder / "run.stopline", "--rank", rank], timeout=120,
+                                      env=self.environment, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+                self.assertEqual((done.returncode, done.stderr), (0, ""), f"seed {seed}, rank {rank}")
 
     def test_record_locks(self):
         self.build("habits.c")

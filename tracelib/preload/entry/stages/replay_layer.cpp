@@ -12,6 +12,7 @@
 #include "tracelib/preload/features/threads/thread_slots.h"
 #include "tracelib/preload/features/watch/memory_watcher.h"
 #include "tracelib/preload/logs/data/probe.h"
+#include "tracelib/preload/logs/data/send_judge.h"
 #include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/process/library_work.h"
 #include "tracelib/preload/rank/process/signals.h"
@@ -59,6 +60,7 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
         startReplay(m_control->replay);
         startWatching();
         Verification::startAlone(m_control->replay.verify.order);
+        sendJudge.start();
     } else {
         dataLog.logger.open(*m_control, dataLog.state);
         rank.logMode = LogMode::Log;

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cinttypes>
+#include <pthread.h>
 #include <unistd.h>
 
 namespace stopline::preload {
@@ -17,6 +18,9 @@ using trace::InputRecord;
 using trace::PastEnd;
 
 namespace {
+
+/// The result of a call in which its thread was cancelled.
+constexpr long kCancelled = INT64_MIN;
 
 constinit bool inputsEnabled = false;
 constinit std::int64_t versionOfInputs = 0; ///< of the log; version 2 has 0 here
@@ -102,6 +106,24 @@ InputCall& InputCall::needs(int descriptor) {
 }
 
 long InputCall::run(Call<> call, Filled filled) {
+    return m_active && !isMainThread() ? runCancellable(call, filled) : perform(call, filled);
+}
+
+long InputCall::runCancellable(Call<> call, Filled filled) {
+    void (*const onCancel)(void*) = [](void* argument) {
+        if (!rank.replays()) {
+            static_cast<const InputCall*>(argument)->log(kCancelled, {});
+        }
+        setInInput(false); // the destructor does not run
+    };
+    long result = 0;
+    pthread_cleanup_push(onCancel, this);
+    result = perform(call, filled);
+    pthread_cleanup_pop(0);
+    return result;
+}
+
+long InputCall::perform(Call<> call, Filled filled) {
     while (true) {
         if (m_active && rank.replays()) {
             if (const InputRecord* record = find()) {
@@ -161,6 +183,9 @@ const InputRecord* InputCall::find() const {
 
 long InputCall::replay(const InputRecord& record, Filled filled) {
     CallReplayer& replayer = dataLog.replayer;
+    while (record.result == kCancelled) {
+        pause(); // until the replay cancels the thread too
+    }
     // A sleeping thread wakes no earlier than it did live.
     while (m_query.sleeps && !m_query.mainThread && replayer.calls() + 1 < record.header.call) {
         const timespec pause{0, 2'000'000};

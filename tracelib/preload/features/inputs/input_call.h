@@ -61,6 +61,8 @@ class InputCall {
     void exchange(void* data, std::size_t bytes);
 
   private:
+    long runCancellable(Call<> call, Filled filled);
+    long perform(Call<> call, Filled filled);
     [[nodiscard]] const trace::InputRecord* find() const;
     long replay(const trace::InputRecord& record, Filled filled);
     void log(long result, Filled filled) const;

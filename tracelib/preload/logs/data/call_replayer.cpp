@@ -4,6 +4,7 @@
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/probe.h"
+#include "tracelib/preload/logs/data/send_judge.h"
 
 #include <algorithm>
 #include <cinttypes>
@@ -43,6 +44,12 @@ std::optional<std::uint64_t> suspendedKeyOf(const trace::CallRecord& record) {
     return record.function == trace::kCallbackRecord && effects.size() == sizeof(Effect)
                ? std::optional(reinterpret_cast<const Effect*>(effects.data())->value)
                : std::nullopt;
+}
+
+bool isProcessorClock(std::uint32_t kind) {
+    constexpr auto kFirst = static_cast<std::uint32_t>(trace::ValueKind::Clock);
+    return kind == static_cast<std::uint32_t>(trace::ValueKind::Processor) ||
+           kind == kFirst + CLOCK_PROCESS_CPUTIME_ID || kind == kFirst + CLOCK_THREAD_CPUTIME_ID;
 }
 
 void sleepInReplay(long nanoseconds) {
@@ -231,8 +238,7 @@ const trace::InputRecord* CallReplayer::inputAt(std::uint64_t position) const {
 
 /// A timer in a task is read by whichever thread gets it.
 void CallReplayer::skipClockReadings() {
-    while (m_data->alone == 0 && !atEndOfLog() && nextRecord() != nullptr &&
-           m_next->function < trace::kCallbackRecord) {
+    while (!atEndOfLog() && nextRecord() != nullptr && m_next->function < trace::kCallbackRecord) {
         noteDifference("reads a clock less often than it did live");
         nextEffects(kValueFunction, m_next->function, m_next->function + 1);
         finishCall();
@@ -348,6 +354,13 @@ Word CallReplayer::answerExtra(const LoggedCall& call) {
 }
 
 std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer, std::int64_t current) {
+    // A garbage collector times itself with a processor clock, and runs at other times in a replay.
+    while (!isProcessorClock(kind) && !atEndOfLog() && isProcessorClock(upcomingFunction(kind))) {
+        noteDifference("reads a clock less often than it did live");
+        const std::uint32_t skipped = nextRecord()->function;
+        nextEffects(kValueFunction, skipped, skipped + 1);
+        finishCall();
+    }
     enterCall();
     if (atEndOfLog()) {
         end(PastEnd::Present, "calls %s", kValueFunction);
@@ -356,7 +369,7 @@ std::int64_t CallReplayer::value(std::uint32_t kind, std::span<std::byte> buffer
     constexpr std::uint64_t kMostExtraReadings = 1'000'000;
     const RepeatedCalls::Entry* last = m_state->repeated.find(kind + 1);
     const bool mayLackRecord = last != nullptr && !RepeatedCalls::alwaysHasRecord(kind);
-    const bool extra = m_data->alone == 0 && buffer.empty() &&
+    const bool extra = buffer.empty() &&
                        upcomingFunction(mayLackRecord ? kind : trace::kCallbackRecord) != kind &&
                        ++m_extraReadings < kMostExtraReadings;
     std::int64_t result = current;
@@ -510,7 +523,12 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
     }
     const std::byte* bytes = m_state->packed(effect, m_state->base(call, effect.base));
     const std::uint64_t hash = trace::payloadOf(effect).hash;
-    if (bytes == nullptr || trace::contentHash(bytes, effect.value) != hash) {
+    const trace::SecondSend send{m_state->position.calls, hash,
+                                 bytes != nullptr ? trace::contentHash(bytes, effect.value) : ~hash};
+    if (sendJudge.isSecondReplay()) {
+        return sendJudge.report(send);
+    }
+    if (send.hash != hash) {
         // Other ranks need the exact bytes of a regenerated message.
         const bool mustMatch =
             m_control->sendsDescriptor != 0 || (m_data->alone != 0 && m_control->probe.enabled == 0);
@@ -518,8 +536,20 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
             noteDifference("sends other data in %s than it did live", call.spec->name);
             return;
         }
-        end(PastEnd::Failed, "diverged at event %" PRIu64 ": %s sends other data than in the recorded run",
-            m_state->event + 1, call.spec->name);
+        const SendJudge::Verdict verdict = sendJudge.judge(send, call.site);
+        if (verdict == SendJudge::Verdict::Varies) {
+            noteDifference("sends other data in %s, which also varies between replays. That comes from unset "
+                           "bytes such as padding, addresses, process ids or the timing of threads",
+                           call.spec->name);
+            return;
+        }
+        end(PastEnd::Failed, "diverged at event %" PRIu64 ": %s sends other data than in the recorded run%s",
+            m_state->event + 1, call.spec->name,
+            verdict == SendJudge::Verdict::Departs ? ". Two replays agree on that data, so the environment, "
+                                                     "a library or another input that is not "
+                                                     "logged has changed"
+            : m_data->alone != 0 ? ". If only unset bytes or addresses differ, use --ignore-sends"
+                                 : "");
     }
     if (m_control->sendsDescriptor != 0) {
         const trace::SentMessage message{hash, effect.value};

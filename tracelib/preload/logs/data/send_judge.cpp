@@ -1,7 +1,11 @@
 #include "tracelib/preload/logs/data/send_judge.h"
 
+#include "tracelib/preload/base/thread_state.h"
+#include "tracelib/preload/base/unset_fill.h"
+
 #include <cstdlib>
 #include <ctime>
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <iterator>
 
@@ -9,13 +13,25 @@ namespace stopline::preload {
 
 constinit SendJudge sendJudge{};
 
+static bool allocatesWithGlibc() {
+    const LibraryScope scope;
+    Dl_info allocator{};
+    Dl_info libc{};
+    return dladdr(dlsym(RTLD_NEXT, "malloc"), &allocator) != 0 &&
+           dladdr(dlsym(RTLD_NEXT, "gnu_get_libc_version"), &libc) != 0 && allocator.dli_fbase == libc.dli_fbase;
+}
+
 void SendJudge::start() {
+    constexpr std::uint8_t kFill = 0xa5;
     if (char* text = std::getenv(trace::kSecondReplayVariable)) {
         for (long* number : {&m_debugger, &m_sends, &m_start}) {
             *number = std::strtol(text, &text, 10);
         }
     }
     m_beginNs = kernelTime();
+    if (isSecondReplay()) {
+        unsetFill.start(kFill, allocatesWithGlibc());
+    }
 }
 
 void SendJudge::report(const trace::SecondSend& send) {

@@ -15,7 +15,7 @@ class SendJudge {
         Unknown, ///< there is no second replay, or it has not come so far
     };
 
-    /// Reads the environment, before the program can change it.
+    /// Reads the environment, before the program can change it. A second replay starts to fill unset memory.
     void start();
     [[nodiscard]] bool isSecondReplay() const { return m_debugger != 0 && m_start < 0; }
     /// In the second replay, for each message.
