@@ -139,13 +139,21 @@ void GdbSession::useCore(const QString& program, const QString& core) {
 
 void GdbSession::Impl::openCore(GdbSession::Handler<Unit> handler) {
     request(Command{.text = "-file-exec-and-symbols " + quoted(coreProgram), .deadline = longDeadline()}, {});
-    request(Command{.text = consoleCommand("core-file " + coreFile.toUtf8()), .deadline = longDeadline()},
-            [this, then = std::move(handler)](const Status& status) {
-                if (status) {
-                    setState(GdbState::Stopped);
-                }
-                then(status);
-            });
+    const auto load = [this](const QByteArray& name, GdbSession::Handler<Unit> then) {
+        request(Command{.text = consoleCommand("core-file " + name), .deadline = longDeadline()},
+                [this, then = std::move(then)](const Status& status) {
+                    if (status) {
+                        setState(GdbState::Stopped);
+                    }
+                    then(status);
+                });
+    };
+    // gdb 13 takes the name as it is. gdb 16 needs quotes around special characters.
+    load(coreFile.toUtf8(), [this, load, then = std::move(handler)](const Status& status) {
+        const bool isPlain = std::ranges::none_of(coreFile, [](QChar c) { return c.isSpace() || QStringView(u"'\"\\").contains(c); });
+        QByteArray name = coreFile.toUtf8();
+        status || isPlain ? then(status) : load('"' + name.replace('\\', "\\\\").replace('"', "\\\"") + '"', then);
+    });
 }
 
 void GdbSession::attach(qint64 pid, Handler<Unit> handler) {

@@ -68,6 +68,9 @@ ValueTree GdbSession::Impl::toTree(const From& value) {
     tree.name = toText(value["exp"].text());
     tree.type = toText(value["type"].text());
     tree.value = toText(value["value"].text());
+    if (tree.value.isEmpty() && !tree.type.isEmpty()) { // gdb 16, for a structure in a container
+        tree.value = QStringLiteral("{...}");
+    }
     if (value["dynamic"].text() != "1") {
         tree.parts = std::max(0, value["numchild"].toInt());
         if (const int extent = lastExtent(tree.type); extent >= 0 && extent < tree.parts) {

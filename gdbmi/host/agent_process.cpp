@@ -146,7 +146,8 @@ void removeSessionDirectory(bool last) {
     const std::string leaf = directory.filename().string();
     struct stat info {};
     const bool shared = parent.starts_with("ompi.") || parent.starts_with("prte.");
-    const bool alone = leaf.starts_with("ompi.") && leaf.find_first_not_of("0123456789", 5) == std::string::npos; // Open MPI 5
+    const bool alone = leaf.starts_with("prterun.") || // Open MPI 5, with a separate PRRTE or its own
+                       (leaf.starts_with("ompi.") && leaf.find_first_not_of("0123456789", 5) == std::string::npos);
     if ((!shared && !alone) ||
         leaf.find('.') == std::string::npos || leaf.starts_with(".")) {
         return;

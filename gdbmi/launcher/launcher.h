@@ -32,10 +32,7 @@ struct LauncherCommand {
     [[nodiscard]] int ranks() const;
 };
 
-/// Words of a command line as a POSIX shell would split it: quotes and backslashes, nothing else (no
-/// variables, no wildcards). Error: a quote that is not closed.
-[[nodiscard]] Result<QStringList> splitWords(const QString& text);
-/// The inverse: words that a shell reads back the same.
+/// A command line from which a shell reads back the same words.
 [[nodiscard]] QString joinWords(const QStringList& words);
 
 /// What `mpirun --version` printed tells.

@@ -69,7 +69,7 @@ class Export {
         return QJsonDocument(QJsonObject{{QStringLiteral("command"), command.join(u' ')},
                                          {QStringLiteral("stopline"), QString::fromStdString(file.stopline)},
                                          {QStringLiteral("started"),
-                                          QDateTime::fromMSecsSinceEpoch(file.started / 1'000'000, Qt::UTC)
+                                          QDateTime::fromMSecsSinceEpoch(file.started / 1'000'000).toUTC()
                                               .toString(Qt::ISODate)}})
             .toJson(QJsonDocument::Compact);
     }

@@ -160,9 +160,11 @@ void removeLauncherDirectory(qint64 launcherPid) {
     if (session.exists()) {
         session.removeRecursively();
     }
-    const QFileInfo ofOpenMpi5(QStringLiteral("%1/ompi.%2").arg(QDir::tempPath()).arg(launcherPid));
-    if (ofOpenMpi5.isDir() && !ofOpenMpi5.isSymLink() && ofOpenMpi5.ownerId() == ::geteuid()) {
-        QDir(ofOpenMpi5.filePath()).removeRecursively();
+    const QString ofPrrte = QStringLiteral("prterun.%1.%2.%3").arg(QSysInfo::machineHostName()).arg(launcherPid).arg(::geteuid());
+    for (const QString& name : {QStringLiteral("ompi.%1").arg(launcherPid), ofPrrte}) { // Open MPI 5
+        if (const QFileInfo own(QDir::temp(), name); own.isDir() && !own.isSymLink() && own.ownerId() == ::geteuid()) {
+            QDir(own.filePath()).removeRecursively();
+        }
     }
 }
 

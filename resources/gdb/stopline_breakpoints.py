@@ -27,7 +27,7 @@ def _is_repetition(number: int) -> bool:
     key = (number, gdb.selected_thread().num)
     if key in _reached:
         return False
-    awaited = rf"high-priority step resume .*0x0*{gdb.newest_frame().pc():x}\b.* thread {key[1]}\b"
+    awaited = rf"high-priority step resume .*0x0*{gdb.newest_frame().pc():x}\b.*(\n\s.*)*? thread {key[1]}\b"
     if re.search(awaited, gdb.execute("maintenance info breakpoints", to_string=True)):
         return True
     _reached.add(key)

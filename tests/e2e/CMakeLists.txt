@@ -64,7 +64,7 @@ stopline_script_test(breakpoint breakpoint RANKS 4 PROGRAM ${programs}/barrier)
 stopline_script_test(live live RANKS 4 PROGRAM ${programs}/barrier)
 stopline_script_test(run_to run_to RANKS 4 PROGRAM ${programs}/barrier
     ERRORS "ranks 0-3 are in their outermost function main" "Run to barrier.c:999: there is no code .ranks 0-3."
-           "Run to barrier.c:22: there is no code; the next line that has some is 25" "rank.* ended before .* came there")
+           "Run to barrier.c:24: there is no code; the next line that has some is 25" "rank.* ended before .* came there")
 stopline_script_test(refused refused RANKS 4 PROGRAM ${programs}/barrier
     ERRORS "no breakpoint at -5: a place is FILE:LINE" "there is no rank 4. the job has 4 ranks"
            "held at its start, as breakpoint 1 could not be set: A syntax error" "no code at library_that_comes_later yet"
@@ -231,11 +231,11 @@ foreach(victim agent mpirun job)
 endforeach()
 foreach(victim window agent gdb mpirun rank)
     foreach(how running stopped)
-        set(flag $<$<STREQUAL:${how},stopped>:--stopped>)
+        set(flag --${how})
+        list(REMOVE_ITEM flag --running)
         add_test(NAME e2e.kill.${victim}.${how}
             COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/kill_test.py --stopline $<TARGET_FILE:stopline>
-                --program ${programs}/longrun --victim ${victim} ${flag}
-            COMMAND_EXPAND_LISTS)
+                --program ${programs}/longrun --victim ${victim} ${flag})
         set_tests_properties(e2e.kill.${victim}.${how} PROPERTIES RESOURCE_LOCK mpi TIMEOUT 200 LABELS e2e)
     endforeach()
 endforeach()
@@ -244,3 +244,11 @@ endforeach()
 get_directory_property(re_executing TESTS)
 list(FILTER re_executing INCLUDE REGEX "^e2e[.](mpich[.])?(cancel|choices|gives_up|cut|wildcard|data|freed|tasks|particles|search|table)([.]|$)")
 set_property(TEST ${re_executing} APPEND PROPERTY ENVIRONMENT STOPLINE_REWIND=rerun)
+
+# Debian 13's launcher (Open MPI 5.0.7) crashes by itself as soon as a job has several programs.
+execute_process(COMMAND ${MPIRUN} --allow-run-as-root --oversubscribe -n 1 true : -n 1 true
+    RESULT_VARIABLE several_programs OUTPUT_QUIET ERROR_QUIET TIMEOUT 30)
+if(several_programs MATCHES "Segmentation fault")
+    message(STATUS "${MPIRUN} crashes with several programs, so those tests are disabled")
+    set_tests_properties(e2e.mpmd e2e.record.mpmd e2e.spawns e2e.spawn_missing PROPERTIES DISABLED TRUE)
+endif()

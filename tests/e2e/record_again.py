@@ -161,9 +161,9 @@ def until_fail(case):
     """Runs that go well leave nothing; the one that fails is kept, and fails again when it is executed again."""
     code, out, err = case.record("--until-fail", "100", "--jitter", "7", "mpirun", "-n", "3",
                                  os.path.join(case.programs, "rare"))
-    case.equal("exit code", code, 3)
+    case.equal("exit code", code, 3)  # at an abort, the launcher of Open MPI 5 can print a null character
     case.holds("what is said", err, r"Run \d+ of 100 failed \(--jitter \d+\): rank 0 ")
-    case.holds("output", out, r"^round \d+: rank 2 came first$")
+    case.holds("output", out.replace("\0", ""), r"^round \d+: rank 2 came first$")
     case.equal("files", recordings(case), [FILE])
     case.batch("replay\nwait stopped\nexpect state 0 stopped before the job ends\nexpect where 0 rare.c:32\n"
                "expect print first rank 0 = 2\n")

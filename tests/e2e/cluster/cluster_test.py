@@ -47,7 +47,9 @@ class Tests(unittest.TestCase):
         os.environ.pop("TMPDIR", None)
         os.environ.update(OMPI_MCA_plm_rsh_agent=str(self.cluster.ssh), OMPI_MCA_plm_rsh_no_tree_spawn="1",
                           OMPI_MCA_btl_tcp_if_include="cluster", OMPI_MCA_oob_tcp_if_include="cluster",
-                          OMPI_MCA_routed="direct", OMPI_MCA_rtc="^hwloc", UCX_TLS="tcp,self")
+                          OMPI_MCA_routed="direct", OMPI_MCA_rtc="^hwloc", UCX_TLS="tcp,self",
+                          PRTE_MCA_plm_ssh_agent=str(self.cluster.ssh), PRTE_MCA_plm_ssh_no_tree_spawn="1",
+                          PRTE_MCA_prte_if_include="cluster", PRTE_MCA_rmaps_default_mapping_policy="slot")
         # The story needs a broadcast whose root returns alone. Version 5's han component first meets all members.
         os.environ["OMPI_MCA_coll"] = "^han"
 
@@ -126,7 +128,7 @@ class Tests(unittest.TestCase):
 
     def test_salloc(self):
         os.environ.update(self.cluster.start_slurm())
-        del os.environ["OMPI_MCA_plm_rsh_agent"]
+        del os.environ["OMPI_MCA_plm_rsh_agent"], os.environ["PRTE_MCA_plm_ssh_agent"]
         self.story("-n", 4, *ROWS, inside=["salloc", "-N", 2, "-n", 4])
 
     def test_sbatch_cancelled(self):

@@ -85,7 +85,8 @@ class Tests(LiveCase):
         self.expect_line(f"wrote {15 << 20}", "replaces-input", 15, modes=("record", "debugger"), large=12 << 20)
 
     def limit_file_size(self, mebibytes):
-        self.prefix = ["prlimit", f"--fsize={mebibytes << 20}"]
+        """The shared memory of Open MPI 5 would exceed the limit."""
+        self.prefix = ["env", "OMPI_MCA_btl=self,tcp", "PMIX_MCA_gds=hash", "prlimit", f"--fsize={mebibytes << 20}"]
 
     def test_file_size_limit(self):
         self.limit_file_size(12)

@@ -2,6 +2,7 @@
 import os
 import re
 import signal
+import subprocess
 import time
 import unittest
 from pathlib import Path
@@ -32,6 +33,9 @@ class Tests(ProcessCase):
         self.assertEqual(re.findall(re.escape(REPLACED) + r"(.*?)\.", self.finish()), list(outcomes))
 
     def test_stopped(self):
+        version = subprocess.check_output(["gdb", "-nx", "-batch", "-ex", "print $_gdb_major"], text=True)
+        if int(version.split()[-1]) >= 16:
+            self.skipTest("after an attach, gdb 16 does not step over a breakpoint at the rank's address")
         self.begin()
         self.type(f"break {STEP} if step % 2 == 0; run; wait; continue; wait")
         self.kill_gdb()
@@ -109,7 +113,7 @@ class Tests(ProcessCase):
         self.start(STOPLINE, "--cli", *job(2, "lost_array"))
         self.type(f"break {line_of('lost_array.f90', 'INNER')}; run; wait; delete all")
         self.assertIn(refusal, self.type("print q(4,9,1) rank 0"))
-        self.assertIn("[0] n(3) = 32", self.type("frame 1; print n(3) rank 0"))
+        self.assertRegex(self.type("frame 1; print n(3) rank 0"), r"\[0\] n\(3\) = (32|<optimized out>)")  # by GCC 14
         self.type("continue; wait exited; goto-output w rank 0; origin w(4,9,32) rank 0")
         self.assertIn(refusal, self.type("print q(4,9,1) rank 0"))
         self.assertIn(refusal, self.type("origin q(4,9,1) rank 0"))

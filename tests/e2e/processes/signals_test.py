@@ -77,7 +77,7 @@ class Tests(ProcessCase):
         for number in numbers:
             self.deliver(self.to_group, number)
         self.deliver(self.process.send_signal, signal.SIGURG)
-        self.assertEqual(self.finish_job().count("Forwarding signal"), 5)
+        self.assertIn(self.finish_job().count("Forwarding signal"), (5, 0))  # Open MPI 5 does not say so
         self.assertEqual([received(0), received(1)], [[*numbers, signal.SIGURG]] * 2)
         self.expect_whole_recording()
 

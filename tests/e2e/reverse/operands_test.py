@@ -106,9 +106,11 @@ class Tests(ReverseCase):
         self.assertIn("MPI_Wtime comes from outside the program", output)
 
     def test_accessors(self):
-        output = self.debug(f"""break {at('LAST', 'operands.cpp')}; run; wait; print field(1); print field(field(0))
-            expect print field.calls = 4; origin field.at(2); present; -origin half(3)""", "operands_cpp")
-        self.assertEqual(answers(output, "print"), ["[0] field(1) = 2\n", "[0] field(field(0)) = 2\n"])
+        output = self.debug(f"""break {at('LAST', 'operands.cpp')}; run; wait; print field.calls; print field(1)
+            print field(field(0)); print field.calls; origin field.at(2); present; -origin half(3)""", "operands_cpp")
+        before, *results, after = answers(output, "print")
+        self.assertEqual(results, ["[0] field(1) = 2\n", "[0] field(field(0)) = 2\n"])
+        self.assertEqual(int(after.split()[-1]) - int(before.split()[-1]), 3)
         self.assertRegex(answers(output, "origin")[0], r"nan  value of field.at\(2\)\n2\. .* nan  copied")
         self.assertIn("half(3) is not in memory", output)
 

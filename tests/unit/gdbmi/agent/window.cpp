@@ -199,6 +199,10 @@ QStringList Leftovers::now() const {
             left << QStringLiteral("directory %1").arg(name);
         }
     }
+    const QString ofPrrte = QStringLiteral("prterun.*%1.*").arg(m_session.mid(3));
+    for (const QString& name : m_session.isEmpty() ? QStringList() : temporary.entryList({ofPrrte}, QDir::Dirs)) {
+        left << QStringLiteral("directory %1").arg(name);
+    }
     return left;
 }
 

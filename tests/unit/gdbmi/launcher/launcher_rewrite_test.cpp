@@ -1,4 +1,5 @@
 #include "gdbmi/launcher/launcher_rewrite.h"
+#include "tests/unit/gdbmi/launcher/split_words.h"
 
 #include <gtest/gtest.h>
 

@@ -108,7 +108,14 @@ TEST(Table, EveryFunctionOfMpiHasItsClass) {
         declared.insert((*it)[1].str());
     }
     ASSERT_GT(declared.size(), 400U);
+    // Calls that are new in MPI 4.1 are not recorded. MPICH's conversions of handles change no value.
+    const std::regex unwrapped(
+        "MPI_(Buffer_i?flush|(Comm|Session)_(attach|detach|i?flush)_buffer(_c)?|Get_hw_resource_info|Remove_error_.*|"
+        "Request_get_status_.*|Status_[gs]et_(error|source|tag|elements_c)|Type_get_value_index|.*_(c2f|f2c))");
     for (const std::string& name : declared) {
+        if (kTracedNames.count(name) + kLocalNames.count(name) == 0 && std::regex_match(name, unwrapped)) {
+            continue;
+        }
         EXPECT_EQ(kTracedNames.count(name) + kLocalNames.count(name) + kOptionalNames.count(name), 1U)
             << name << " is in several tables or in none";
     }

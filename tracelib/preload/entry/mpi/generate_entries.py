@@ -240,8 +240,9 @@ def fortran_names(dialect, name):
 
 
 def write_trampolines(rows, dialect, path):
-    # Functions for large counts have no names of their own in Fortran.
-    names = [n for row in rows if not row.name.endswith("_c") for n in fortran_names(dialect, row.name)]
+    # Functions for large counts have names of their own only in mpi_f08, since MPICH 4.1.
+    names = [n for row in rows for n in fortran_names(dialect, row.name)
+             if not row.name.endswith("_c") or n.endswith(("_f08_", "_f08ts_"))]
     # Upper case of a name that is all capitals already would be the C name: no such function is traced.
     taken = {f"{p}{row.name}" for row in rows for p in ("MPI_", "PMPI_")}
     names = [n for n in names if n not in taken]
