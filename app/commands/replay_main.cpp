@@ -118,7 +118,8 @@ RunEnd recordAgain(CommandLine line, const replay::LoadedRecording& loaded, cons
     }
     line.launch.inputFile = replay::descriptorPath(input);
     auto lease = privateFiles(loaded.path, loaded.file, line.launch.workingDirectory);
-    const auto configure = [&, layer = replay::replayLayerSettings(lease.get())](RankId rank, agent::RankConfig& config) {
+    const auto configure = [&, layer = replay::replayLayerSettings(lease.get())](RankId rank,
+                                                                                 agent::RankConfig& config) {
         config.files = layer;
         if (rank.value() < loaded.file.rankCount()) {
             config.order = QByteArrayView(order(rank)).toByteArray();

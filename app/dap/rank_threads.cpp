@@ -1,8 +1,8 @@
 #include "app/dap/rank_threads.h"
 
-#include "replay/job/verdicts.h"
 #include "app/script/text.h"
 #include "app/verbs/rank_waits.h"
+#include "replay/job/verdicts.h"
 
 namespace stopline::app::dap {
 

@@ -45,7 +45,8 @@ void StatusEvents::announceDifference(RankId rank) {
         return;
     }
     m_due.start(0);
-    const QString text = view.verdict->state == Verdict::State::Differs ? verdictText(*view.verdict) : QString();
+    const QString text =
+        view.verdict->state == Verdict::State::Differs ? verdictText(*view.verdict) : QString();
     if (std::exchange(m_differences[rank], text) == text || text.isEmpty()) {
         return;
     }
@@ -64,9 +65,9 @@ void StatusEvents::sendStatus() {
         ranks << rankText(rank);
     }
     QJsonObject status{{u"focus"_s, focusText(session.ranks().focus())},
-                             {u"ranks"_s, ranks},
-                             {u"past"_s, rankListText(past)},
-                             {u"groups"_s, QJsonArray::fromStringList(session.groups().all().keys())}};
+                       {u"ranks"_s, ranks},
+                       {u"past"_s, rankListText(past)},
+                       {u"groups"_s, QJsonArray::fromStringList(session.groups().all().keys())}};
     QJsonObject verdicts;
     for (const RankId rank : std::as_const(past)) {
         if (const auto verdict = session.ranks().rank(rank).verdict) {

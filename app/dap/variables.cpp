@@ -63,8 +63,8 @@ QJsonObject plainVariable(const QString& name, const QString& value, const QStri
 void markDifference(QJsonObject& object, const QString& key, const Context& c, const RankFrame& frame) {
     const QString value = object[key].toString();
     const RankView view = c.session.ranks().rank(frame.rank);
-    if (differenceIn(view, object.value(u"evaluateName").toString(), frame.frame ? frame.frame->function : view.location.function,
-                     value) != nullptr) {
+    if (differenceIn(view, object.value(u"evaluateName").toString(),
+                     frame.frame ? frame.frame->function : view.location.function, value) != nullptr) {
         object[key] = value + u" ≠ (differs from the live run)"_s;
     }
 }
@@ -215,7 +215,8 @@ Task<> Variables::variables(Context& c, Request& request) {
     }
     for (QJsonValueRef item : list) {
         QJsonObject variable = item.toObject();
-        container->expressions[variable.value(u"name").toString()] = variable.value(u"evaluateName").toString();
+        container->expressions[variable.value(u"name").toString()] =
+            variable.value(u"evaluateName").toString();
         markDifference(variable, u"value"_s, c, container->frame);
         item = variable;
     }

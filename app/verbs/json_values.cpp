@@ -1,8 +1,8 @@
 #include "app/verbs/json_values.h"
 
-#include "replay/job/verdicts.h"
 #include "app/script/text.h"
 #include "replay/job/user_frames.h"
+#include "replay/job/verdicts.h"
 
 namespace stopline::app {
 
@@ -169,8 +169,9 @@ QJsonObject toJson(const verify::Verdict& verdict) {
     QJsonArray variables;
     for (const verify::Variable& variable : verdict.variables) {
         QJsonObject entry;
-        for (const auto& [key, text] : {std::pair(u"name"_s, variable.name), std::pair(u"function"_s, variable.function),
-                                        std::pair(u"live"_s, variable.live), std::pair(u"replayed"_s, variable.replayed)}) {
+        for (const auto& [key, text] :
+             {std::pair(u"name"_s, variable.name), std::pair(u"function"_s, variable.function),
+              std::pair(u"live"_s, variable.live), std::pair(u"replayed"_s, variable.replayed)}) {
             if (!text.empty()) {
                 entry.insert(key, QString::fromStdString(text));
             }

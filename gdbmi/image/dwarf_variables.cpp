@@ -300,7 +300,8 @@ void DwarfVariables::index() {
 
 std::optional<std::pair<Dwarf_Die, std::uint64_t>> DwarfVariables::staticAt(std::uint64_t address) {
     index();
-    const auto found = std::ranges::find_if(m_statics, [address](const Static& one) { return address - one.address < one.bytes; });
+    const auto found = std::ranges::find_if(
+        m_statics, [address](const Static& one) { return address - one.address < one.bytes; });
     return found != m_statics.end() ? std::optional(std::pair(found->die, found->address)) : std::nullopt;
 }
 

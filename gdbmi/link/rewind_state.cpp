@@ -60,7 +60,7 @@ QString RewindState::explain(trace::DataLimit reason) const {
     case DataLimit::Processes:
         return QStringLiteral("spawns or connects to other processes");
     case DataLimit::Threads:
-        return QStringLiteral("calls MPI outside its main thread");
+        return QStringLiteral("calls MPI from a thread whose calls cannot be logged");
     case DataLimit::FreedReceive:
         return QStringLiteral("frees the request of a file read or a combined receive before it completes");
     case DataLimit::Function:

@@ -15,8 +15,8 @@ struct SearchError : std::runtime_error {
     using std::runtime_error::runtime_error;
 };
 
-inline constexpr const char* kUnevenThreads = "; its threads may divide their work differently each time, so "
-                                              "use a watchpoint, a static schedule or one thread";
+inline constexpr const char* kUnevenThreads = "; its threads may share tasks or atomic counters, so "
+                                              "use a watchpoint, --serial-threads or one thread";
 
 struct Inquiry {
     trace::DataControl& control;

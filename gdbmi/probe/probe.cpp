@@ -27,8 +27,9 @@ Probe::Probe(Inquiry& inquiry, CheckpointSlot& checkpoint)
     replay().probe.enabled = 1;
     replay().probe.afterCalls = UINT64_MAX;
     replay().verify.order = inquiry.order;
-    const auto request = static_cast<std::uint32_t>(m_block->descriptor()) |
-                         (inquiry.order.verifier != 0 ? CheckpointSlot::kFromVerifier : CheckpointSlot::kFromSeeker);
+    const auto request =
+        static_cast<std::uint32_t>(m_block->descriptor()) |
+        (inquiry.order.verifier != 0 ? CheckpointSlot::kFromVerifier : CheckpointSlot::kFromSeeker);
     const int pid = agent::requestFork(checkpoint, request) ? header.pid.load() : 0;
     if (pid <= 0) {
         throw SearchError(

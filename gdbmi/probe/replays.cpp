@@ -134,7 +134,7 @@ bool Replays::trimSnapshots(std::uint64_t bytes) {
 bool Replays::canAfford(Probe& probe) const {
     return m_inquiry.order.verifier == 0 &&
            agent::ProcessUse::of(probe.tracee().pid()).privateBytes <=
-           std::max(m_inquiry.control.spareBytes.load(), m_inquiry.control.searchBytes.load());
+               std::max(m_inquiry.control.spareBytes.load(), m_inquiry.control.searchBytes.load());
 }
 
 bool Replays::keep(Probe& probe, const Mark& moment) {

@@ -13,7 +13,8 @@
 // Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has
 // the fields event, stop and defer (1: no gdb until the command gdb comes on its Channel::Rewind). Its State
 // has these further fields: way (PastWay), ended, why, missing, origin and untouched (see
-// trace::VerifyControl), and for a process that may differ from the live run since (an event) and differs (the cause).
+// trace::VerifyControl), and for a process that may differ from the live run since (an event) and differs
+// (the cause).
 #pragma once
 
 #include <cstdint>

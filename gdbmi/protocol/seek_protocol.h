@@ -12,7 +12,7 @@ namespace stopline::seek {
 inline constexpr std::uint64_t kMostPayloadBytes = std::uint64_t{32} << 20;
 
 /// The doubt about a rank with threads. It explains values that differ in a replay.
-inline constexpr const char* kSeveralThreads = "has several threads, whose order a replay does not repeat";
+inline constexpr const char* kSeveralThreads = "has several threads, whose races a replay does not repeat";
 
 /// The agent puts this before each query.
 struct QueryContext {

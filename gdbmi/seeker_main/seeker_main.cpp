@@ -102,7 +102,8 @@ void awaitQuery(seek::Seeker& seeker, const trace::DataControl& control) {
 }
 
 seek::Answer answerQuery(seek::Inquiry& inquiry, seek::Seeker& seeker, const seek::Query& query) {
-    return query.kind == seek::Query::Kind::Verify   ? verify::Verifier(inquiry, seeker.search(), query).answer()
+    return query.kind == seek::Query::Kind::Verify
+               ? verify::Verifier(inquiry, seeker.search(), query).answer()
            : query.kind == seek::Query::Kind::Digest ? verify::answerDigest(inquiry, query)
                                                      : seeker.answer(query);
 }

@@ -66,7 +66,8 @@ CreatedStore createFileStore(const QString& workingDirectory, bool publishes, co
     return {nullptr, problems.join(u' ')};
 }
 
-CreatedStore createReplayStore(const QString& workingDirectory, const QString& path, const QByteArray& journal) {
+CreatedStore createReplayStore(const QString& workingDirectory, const QString& path,
+                               const QByteArray& journal) {
     CreatedStore store = createFileStore(workingDirectory);
     if (store.lease && !journal.isEmpty()) {
         unpackJournal(journal, path, store.lease->ofRun(0));

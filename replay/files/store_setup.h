@@ -18,8 +18,8 @@ struct CreatedStore {
 [[nodiscard]] CreatedStore createFileStore(const QString& workingDirectory, bool publishes = false,
                                            const QString& agent = {});
 
-/// A replay of the recording at `path` reads the files as its `journal` has them, and writes to a layer that is
-/// thrown away.
+/// A replay of the recording at `path` reads the files as its `journal` has them, and writes to a layer that
+/// is thrown away.
 [[nodiscard]] CreatedStore createReplayStore(const QString& workingDirectory, const QString& path,
                                              const QByteArray& journal);
 /// The value of STOPLINE_FILES for that layer.

@@ -33,7 +33,8 @@ QString verdictsText(replay::Uses<replay::RankApi> session, QVector<RankId> past
         others[replay::verdictWord(*session.ranks().rank(rank).verdict)] << rank;
     }
     for (const auto& [word, ranks] : others) {
-        text += QStringLiteral(" %1%2: %3.").arg(word.front().toUpper(), word.mid(1), replay::rankListText(ranks));
+        text += QStringLiteral(" %1%2: %3.")
+                    .arg(word.front().toUpper(), word.mid(1), replay::rankListText(ranks));
     }
     return text;
 }

@@ -31,8 +31,9 @@ class SearchApi : public Interface {
 
     /// Why no replay can be compared with the live run now; empty if one can.
     [[nodiscard]] virtual QString whyNotVerify() const = 0;
-    /// Calls `done` with the verdicts on the intervals that the rank's past process has replayed, or on all of its
-    /// history. There are none for a rank in the present. It is no operation, so the ranks may move meanwhile.
+    /// Calls `done` with the verdicts on the intervals that the rank's past process has replayed, or on all
+    /// of its history. There are none for a rank in the present. It is no operation, so the ranks may move
+    /// meanwhile.
     virtual void verify(RankId rank, bool wholeHistory,
                         const std::function<void(const std::vector<verify::Verdict>&)>& done) = 0;
     /// Drops those calls. Verification goes on in the background.

@@ -29,8 +29,7 @@ std::map<std::size_t, EventIndex> exactPlaces(const RankViews& views, const Past
     std::map<std::size_t, EventIndex> places;
     for (std::size_t i = 0, count = views.places().size(); i < count; ++i) {
         const RankId rank{int(i)};
-        if (const auto event = pasts.nearestExactEvent(rank);
-            event && mayDiffer(views.view(rank))) {
+        if (const auto event = pasts.nearestExactEvent(rank); event && mayDiffer(views.view(rank))) {
             places.emplace(i, *event);
         }
     }

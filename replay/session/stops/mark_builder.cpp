@@ -25,9 +25,11 @@ Mark::Kind markKindOf(const RankProcess& rank) {
         why != StopWhy::Step && why != StopWhy::Start) {
         return Event;
     }
-    // The call in progress may be another thread's. Only the data log tells whether the main thread is in one.
+    // The call in progress may be another thread's. Only the data log tells whether the main thread is in
+    // one.
     const agent::ReplayStatus& status = rank.link()->status().replay;
-    const bool isOthers = why != StopWhy::Paused && rank.view().userFrame == 0 && status.calls != 0 && !status.inCall;
+    const bool isOthers =
+        why != StopWhy::Paused && rank.view().userFrame == 0 && status.calls != 0 && !status.inCall;
     // Without an address, gdb has just joined it and nothing of the program has run.
     return rank.view().insideMpi && !isOthers ? Inside : rank.stopAddress() != 0 ? Code : Event;
 }

@@ -18,8 +18,8 @@ struct AttachedBuffer {
 /// null, they lie kPoolHeaderBytes into the pool.
 struct TransferTables {
     static constexpr std::uint64_t kPoolHeaderBytes = 16;
-    std::uint64_t entries;      ///< the pool of pending transfers, which are numbered from 1
-    std::uint64_t count;        ///< the address of their 32-bit number
+    std::uint64_t entries; ///< the pool of pending transfers, which are numbered from 1
+    std::uint64_t count;   ///< the address of their 32-bit number
     std::uint64_t entryBytes;
     std::uint64_t activeOffset; ///< in an entry, as the next two
     std::uint64_t effectsOffset;
@@ -44,7 +44,8 @@ struct VerifyControl {
     std::atomic<std::uint32_t> untouched; // L: 1: no code of the program has run since then
 };
 
-/// A rank that is recorded with its data, or that runs alone, waits in MPI_Finalize while its memory is hashed.
+/// A rank that is recorded with its data, or that runs alone, waits in MPI_Finalize while its memory is
+/// hashed.
 struct DigestControl {
     std::uint32_t wanted;             // A
     std::atomic<std::uint32_t> waits; // L: futex word, which A resets

@@ -1,5 +1,6 @@
-// MPI leaves other bytes on the dead stack than a replay does, and they end up in unset variables and padding.
-// A second replay of the verifier fills such memory with one value, which tells it from a real difference.
+// MPI leaves other bytes on the dead stack than a replay does, and they end up in unset variables and
+// padding. A second replay of the verifier fills such memory with one value, which tells it from a real
+// difference.
 #pragma once
 
 #include <cstddef>

@@ -86,7 +86,8 @@ int awaitCondition(const void* caller, pthread_mutex_t* mutex, Wait wait) {
     static __thread bool takesSignal __attribute__((tls_model("initial-exec")));
     constexpr int kNumber = stopline::trace::kCheckpointSignal;
     if (!takesSignal && !thread.inLibrary &&
-        (rank.signals.isReserved(kNumber) || kindOfCode(caller) == CodeKind::Private)) { // it can start before us
+        (rank.signals.isReserved(kNumber) ||
+         kindOfCode(caller) == CodeKind::Private)) { // it can start before us
         const SignalMask mask = SignalMask{1} << (kNumber - 1);
         kernel(SYS_rt_sigprocmask, SIG_UNBLOCK, &mask, 0, sizeof mask);
         takesSignal = true;

@@ -11,7 +11,8 @@ namespace stopline::preload {
 
 bool Verification::hasRoom(const trace::DataControl& control) {
     // Several exit handlers ask. A replay ends at the first one.
-    return control.interval != 0 && control.ends[trace::kAtExit].state.load() == trace::CheckpointSlot::State::Free &&
+    return control.interval != 0 &&
+           control.ends[trace::kAtExit].state.load() == trace::CheckpointSlot::State::Free &&
            Checkpointer::privateBytes() <= control.spareBytes.load();
 }
 

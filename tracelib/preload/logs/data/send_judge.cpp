@@ -18,7 +18,8 @@ static bool allocatesWithGlibc() {
     Dl_info allocator{};
     Dl_info libc{};
     return dladdr(dlsym(RTLD_NEXT, "malloc"), &allocator) != 0 &&
-           dladdr(dlsym(RTLD_NEXT, "gnu_get_libc_version"), &libc) != 0 && allocator.dli_fbase == libc.dli_fbase;
+           dladdr(dlsym(RTLD_NEXT, "gnu_get_libc_version"), &libc) != 0 &&
+           allocator.dli_fbase == libc.dli_fbase;
 }
 
 void SendJudge::start() {
