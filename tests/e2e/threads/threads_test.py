@@ -80,6 +80,33 @@ class Tests(Case):
         for interval in RARELY, OFTEN:
             self.expect_history(line("LATE", "callers.c"), [PROGRAMS / "callers", "tasks"], [31, 71], *interval)
 
+    def test_undo_beside_a_blocked_call(self):
+        output = self.script(f"break {line('STEP', 'callers.c')} if step % 10 == 5; run; wait; print hash rank 0; "
+                             "continue; wait; expect print step rank 0 = 15; undo; expect print step rank 0 = 5; "
+                             f"print hash rank 0; {FINISH}", *NO_RERUN, *job(PROGRAMS / "callers", "concurrent"))
+        live, past = values(output, "hash")
+        self.assertEqual(past, live, output)
+
+    def test_futures(self):
+        command = (self.python(), SOURCES / "futures.py")
+        output = self.script("break futures.py:15; run; wait; print order rank 0; point 0 21 before; stopline past; go; "
+                             f"continue; wait; print order rank 0; {FINISH}", *NO_RERUN, *job(*command, ranks=3))
+        live, past = values(output, "order")
+        self.assertEqual(past, live, output)
+
+    def test_allocator_thread(self):
+        """jemalloc's thread starts before `main`, with all signals blocked."""
+        self.environment["MALLOC_CONF"] = "background_thread:true"
+        program = self.build("schedules", "-Wl,--no-as-needed", "-l:libjemalloc.so.2")
+        self.expect_history(line("LATE", "schedules.c"), [program], [11, 27], *OFTEN)
+
+    def test_steps_in_a_dynamic_loop(self):
+        """The last write of `owner[17]` is found in the thread that made it live."""
+        output = self.script(f"break {line('LATE', 'schedules.c')}; run; wait; focus 0; print owner[17]; origin owner[17]; "
+                             "expect print i = 17; print me + 1; reverse-next; expect print i = 17; print me + 1",
+                             *NO_RERUN, *job(PROGRAMS / "schedules"))
+        self.assertEqual(values(output, "me + 1"), 2 * values(output, "owner[17]"), output)
+
     def expect_serial(self, program):
         alone = self.expect_same_alone(program, options=["--serial-threads"])
         self.assertIn("order 12341234, sum 1, tasks 12345, copied 28\n", alone)
