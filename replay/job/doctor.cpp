@@ -3,6 +3,7 @@
 #include "gdbmi/host/agent_mapping.h"
 #include "gdbmi/host/preload_plan.h"
 #include "gdbmi/launcher/launcher_check.h"
+#include "gdbmi/launcher/launcher_start.h"
 #include "replay/describe/words.h"
 #include "replay/job/launch_plan.h"
 #include "tracelib/format/control/verbs_fork.h"
@@ -77,7 +78,7 @@ class Doctor {
         QProcess process;
         process.setProcessChannelMode(QProcess::MergedChannels);
         process.setStandardInputFile(input);
-        process.start(program, arguments);
+        agent::startLauncher(process, program, arguments);
         if (!process.waitForStarted()) {
             return {-1, process.errorString()};
         }

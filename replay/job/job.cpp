@@ -1,5 +1,6 @@
 #include "replay/job/job.h"
 
+#include "gdbmi/launcher/launcher_start.h"
 #include "replay/job/launch_plan.h"
 #include "replay/job/stored_rank.h"
 #include "replay/describe/words.h"
@@ -76,7 +77,7 @@ Job::Job(const LaunchSpec& spec, const Installation& installation, Incarnation i
         if (error == QProcess::FailedToStart) {
             m_failed = true;
             const QString folder = m_launcher.workingDirectory();
-            emit failed(tr("The launcher %1 could not be started: %2").arg(m_launcher.program(), m_launcher.errorString()),
+            emit failed(tr("The launcher %1 could not be started: %2").arg(agent::launcherOf(m_launcher), m_launcher.errorString()),
                         !folder.isEmpty() && !QFileInfo(folder).isDir()
                             ? tr("The job's working directory, %1, does not exist. Create it.").arg(folder)
                             : tr("Install an MPI (Debian: openmpi-bin) or name the launcher with --launcher."));
@@ -149,7 +150,7 @@ void Job::start() {
     // A window that is killed before any agent has started leaves nobody else to end the launcher.
     prepareLauncher(m_launcher, m_spec, m_server);
     connect(&m_launcher, &QProcess::started, this, [this] { m_launcherPid = m_launcher.processId(); });
-    m_launcher.start(plan.program, plan.arguments);
+    agent::startLauncher(m_launcher, plan.program, plan.arguments);
 }
 
 void Job::writeInput(const QByteArray& bytes) {

@@ -1,6 +1,7 @@
 #include "replay/job/recording_job.h"
 
 #include "gdbmi/host/background_processes.h"
+#include "gdbmi/launcher/launcher_start.h"
 #include "gdbmi/native/native_text.h"
 #include "replay/files/store_setup.h"
 #include "replay/job/launch_plan.h"
@@ -65,7 +66,7 @@ RecordingJob::RecordingJob(const LaunchSpec& spec, const Installation& installat
         if (error == QProcess::FailedToStart) {
             m_startFailed = true;
             emit said(QStringLiteral("the launcher %1 could not be started: %2")
-                          .arg(m_launcher.program(), m_launcher.errorString()));
+                          .arg(agent::launcherOf(m_launcher), m_launcher.errorString()));
             onLauncherFinished();
         }
     });
@@ -140,7 +141,7 @@ QString RecordingJob::start() {
     m_clock.start();
     writeJob();
     connect(&m_launcher, &QProcess::started, this, [this] { m_launcherPid = m_launcher.processId(); });
-    m_launcher.start(plan.program, plan.arguments);
+    agent::startLauncher(m_launcher, plan.program, plan.arguments);
     return {};
 }
 

@@ -57,7 +57,7 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} failures long
     wildcard:waitall wildcard:test other_than_probed inside_failed_call:rerun rejected_call crash_while_held thread_line
     wait_for_stopped_ranks)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} sharing ""
-    permissions stripped question launcher_log:--output-filename other_launcher missing_directory)
+    permissions stripped question launcher_log:--output-filename other_launcher missing_directory search_paths)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops ""
     peer_of_failed_rank:abort call_at_abort ignored_hits:auto condition_calls:auto condition_calls_in_threads
     condition_call_crashes watch_condition_fails)

@@ -131,6 +131,14 @@ def other_launcher():
     batch(REPLAY, [*OPEN, "--launcher", LAUNCHER, "--launcher-args", "--bind-to none"])
 
 
+def search_paths():
+    """A rank finds the same programs and libraries as without Stopline."""
+    launch = [Path(LAUNCHER).name, *job(1, "commands", 'echo "paths: $PATH and $LD_LIBRARY_PATH."')[1:]]
+    plain = re.search("paths: /.*", run(launch))[0]
+    assert plain in record(launch)
+    assert plain in batch("run; wait exited; output all", launch)
+
+
 def missing_directory():
     folder = Path("scratch").resolve()
     folder.mkdir()
