@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <cstring>
+#include <fcntl.h>
 #include <fstream>
 #include <sstream>
+#include <unistd.h>
 
 namespace stopline::verify {
 
@@ -44,7 +46,9 @@ const Range* rangeAt(const std::vector<Range>& ranges, Address address) {
 } // namespace
 
 AddressSpace::AddressSpace(int pid)
-    : m_memory(pid), m_mappings(image::mapsOf(pid)), m_break(startOfBreak(pid)) {
+    : m_memory(pid),
+      m_pagemap(::open(("/proc/" + std::to_string(pid) + "/pagemap").c_str(), O_RDONLY | O_CLOEXEC)),
+      m_mappings(image::mapsOf(pid)), m_break(startOfBreak(pid)) {
     m_cacheKey = findCacheKey();
 }
 
@@ -61,6 +65,21 @@ std::string AddressSpace::read(Address address, std::uint64_t size) {
         page->second = m_memory.read(address / kPage * kPage, kPage);
     }
     return page->second.empty() ? std::string() : page->second.substr(address % kPage, size);
+}
+
+bool AddressSpace::isUntouched(Range range) const {
+    constexpr std::uint64_t kPresentOrSwapped = 3ULL << 62;
+    const image::Mapping* mapping = mappingAt(range.begin);
+    if (range.size() <= kPage || mapping == nullptr || mapping->isFile() || mapping->shared ||
+        range.end > mapping->end) {
+        return false;
+    }
+    const std::uint64_t first = range.begin / kPage;
+    std::vector<std::uint64_t> entries((range.end - 1) / kPage - first + 1);
+    const std::size_t bytes = entries.size() * sizeof first;
+    return ::pread(m_pagemap.get(), entries.data(), bytes, off_t(first * sizeof first)) == ssize_t(bytes) &&
+           std::ranges::none_of(entries,
+                                [](std::uint64_t entry) { return (entry & kPresentOrSwapped) != 0; });
 }
 
 std::uint64_t AddressSpace::word(Address address) {
@@ -143,9 +162,11 @@ AddressSpace::Blocks AddressSpace::scan(const image::Mapping& mapping) {
         walkChunks({std::max(mapping.begin, m_break), mapping.end}, found);
         return found;
     }
+    constexpr std::uint64_t kStride = 64 * kPage;
     for (Address page = mapping.begin; page < mapping.end;) {
         const auto reserved = std::ranges::find_if(m_reserved, [page](Range one) { return one.holds(page); });
-        const std::uint64_t header = mapping.isFile() ? 0 : m_memory.word(page + 8);
+        const bool empty = page % kStride == 0 && isUntouched({page, page + kStride});
+        const std::uint64_t header = mapping.isFile() || empty ? 0 : m_memory.word(page + 8);
         if (reserved != m_reserved.end()) {
             page = (reserved->end + kPage - 1) / kPage * kPage;
         } else if (header % kPage == kMappedChunk && header > kPage &&
@@ -159,7 +180,7 @@ AddressSpace::Blocks AddressSpace::scan(const image::Mapping& mapping) {
             if (found.other.empty() || found.other.back().end != page) {
                 found.other.push_back({page, page});
             }
-            found.other.back().end = page += kPage;
+            found.other.back().end = page += empty ? kStride : kPage;
         }
     }
     if (isThreadStack(mapping) && !found.other.empty()) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/image/elf_file.h"
 #include "gdbmi/image/process_maps.h"
 #include "gdbmi/probe/process_memory.h"
 
@@ -28,6 +29,9 @@ class AddressSpace {
     [[nodiscard]] const seek::ProcessMemory& memory() const { return m_memory; }
     /// Shorter where the memory ends.
     [[nodiscard]] std::string read(Address address, std::uint64_t size);
+    /// The range is anonymous memory that has no pages yet, so it holds zeros. Libraries reserve gigabytes of
+    /// it.
+    [[nodiscard]] bool isUntouched(Range range) const;
     /// 0 if it cannot be read.
     [[nodiscard]] std::uint64_t word(Address address);
     [[nodiscard]] const std::vector<image::Mapping>& mappings() const { return m_mappings; }
@@ -52,6 +56,7 @@ class AddressSpace {
     [[nodiscard]] bool isThreadStack(const image::Mapping& mapping) const;
 
     seek::ProcessMemory m_memory;
+    image::FileDescriptor m_pagemap;
     std::vector<image::Mapping> m_mappings;
     Address m_break; ///< where the main heap starts
     std::vector<Range> m_reserved;

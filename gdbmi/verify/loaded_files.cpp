@@ -124,6 +124,12 @@ LoadedFiles::LoadedFiles(int pid, AddressSpace& space) {
         if (m_files[i].own) {
             findVariables(m_files, opened, i);
             m_unreadable = opened[i].elf->valid() ? m_unreadable : fileNameOf(m_files[i].path);
+        } else if (matchesAny(fileNameOf(m_files[i].path), {"libc[.-]*"})) {
+            for (const image::DataLayout::Part& section : opened[i].layout.sections) {
+                for (std::uint64_t at = 0; at < section.size; at += sizeof(Address)) {
+                    m_pointersOfLibc.insert(space.word(opened[i].bias + section.begin + at));
+                }
+            }
         }
     }
 }

@@ -10,7 +10,9 @@
 
 #include <bit>
 #include <cstring>
+#include <ctime>
 #include <elf.h>
+#include <fstream>
 #include <set>
 #include <sys/uio.h>
 #include <sys/wait.h>
@@ -38,16 +40,42 @@ std::uint64_t keyWith(std::uint64_t key, std::initializer_list<std::uint64_t> nu
     return trace::chainHash(key, numbers.begin(), numbers.size() * sizeof key);
 }
 
+/// A live rank waits for its hashes, so their processor time is limited by the rank's size.
+class TimeLimit {
+  public:
+    explicit TimeLimit(int pid) {
+        constexpr double kLeastSeconds = 5;
+        constexpr double kBytesPerSecond = 100e6;
+        std::uint64_t mapped = 0;
+        std::uint64_t resident = 0;
+        std::ifstream("/proc/" + std::to_string(pid) + "/statm") >> mapped >> resident;
+        const double seconds = kLeastSeconds + double(resident * machine::kPageBytes) / kBytesPerSecond;
+        m_end = std::clock() + std::clock_t(seconds * CLOCKS_PER_SEC);
+    }
+
+    void tick() {
+        constexpr unsigned kTicksPerLook = 256;
+        if (++m_ticks % kTicksPerLook == 0 && std::clock() > m_end) {
+            throw std::runtime_error("it would have delayed the job for too long");
+        }
+    }
+
+  private:
+    std::clock_t m_end = 0;
+    unsigned m_ticks = 0;
+};
+
 /// Stack variables only lead to blocks. Their unset bytes depend on how the process was started.
 class DigestMaker {
   public:
     DigestMaker(ProcessView& process, const trace::TransferTables& tables, const DigestOrder& order)
-        : m_process(process), m_unstable(process, tables, 0), m_order(order) {
+        : m_process(process), m_unstable(process, tables, 0), m_order(order), m_limit(process.pid) {
         m_image.map(process.pid);
         m_locks = usedLocksOf(process);
         m_roots = findRoots(process, process, m_image);
         const auto nothing = [](const auto&...) {};
-        m_objects = PairedWalk(process, process, m_roots, {nothing, nothing, nothing}).run();
+        m_objects =
+            PairedWalk(process, process, m_roots, {nothing, nothing, [this] { m_limit.tick(); }}).run();
     }
 
     Digest run() {
@@ -137,6 +165,10 @@ class DigestMaker {
         for (Address begin = piece.begin; begin < piece.end; begin += kChunk) {
             const std::uint64_t skew = begin % 8;
             const std::uint64_t size = std::min(kChunk, piece.end - begin);
+            m_limit.tick();
+            if (m_process.space.isUntouched({begin, begin + size})) {
+                continue;
+            }
             std::string bytes = m_process.space.read(begin - skew, trace::paddedTo8(skew + size));
             bytes.resize(trace::paddedTo8(skew + size));
             for (std::size_t at = 0; at < bytes.size(); at += 8) {
@@ -146,7 +178,9 @@ class DigestMaker {
                     std::memset(&bytes[at], 0, 8);
                 }
             }
-            hash = trace::chainHash(hash, bytes.data() + skew, size);
+            if (bytes.find_first_not_of('\0', skew) < skew + size) {
+                hash = trace::chainHash(keyWith(hash, {begin - piece.begin}), bytes.data() + skew, size);
+            }
         }
         return hash;
     }
@@ -177,6 +211,7 @@ class DigestMaker {
     UnstableMemory m_unstable;
     RangeSet m_locks;
     const DigestOrder& m_order;
+    TimeLimit m_limit;
     image::ProcessImage m_image;
     std::vector<Root> m_roots;
     std::deque<Object> m_objects;

@@ -56,6 +56,10 @@ void PairedWalk::visit(std::size_t number) {
     for (std::uint64_t start = 0; start < object.size; start += kPiece) {
         m_observer.tick();
         const std::uint64_t wanted = std::min(kPiece, object.size - start);
+        if (inMemory && m_live.space.isUntouched({object.live + start, object.live + start + wanted}) &&
+            m_replayed.space.isUntouched({object.replayed + start, object.replayed + start + wanted})) {
+            continue;
+        }
         std::string live = inMemory ? m_live.space.read(object.live + start, wanted) : root.liveBytes;
         std::string replayed =
             inMemory ? m_replayed.space.read(object.replayed + start, wanted) : root.replayedBytes;
@@ -97,8 +101,10 @@ bool PairedWalk::follow(std::size_t parent, Address slot, Address live, Address 
         if (auto* place =
                 std::ranges::find_if(tried, [&](Address one) { return one == 0 || one == other->begin; });
             place != tried.end() && std::exchange(*place, other->begin) == 0 && !belongsToRuntime(*block)) {
-            m_objects.push_back({block->begin, other->begin, std::min(block->size(), other->size()),
-                                 m_objects[parent].root, parent, slot, live});
+            if (const std::uint64_t size = claim(*block, *other); size != 0) {
+                m_objects.push_back(
+                    {block->begin, other->begin, size, m_objects[parent].root, parent, slot, live});
+            }
         }
         return true;
     }
@@ -117,11 +123,27 @@ bool PairedWalk::follow(std::size_t parent, Address slot, Address live, Address 
     return isPointer(live) && isPointer(replayed);
 }
 
+std::uint64_t PairedWalk::claim(Range live, Range replayed) {
+    std::uint64_t size = std::min(live.size(), replayed.size());
+    if (live.begin % machine::kPageBytes != 0) {
+        return size;
+    }
+    std::map<Address, Address>& claimed = m_claimed[replayed.begin - live.begin];
+    const auto next = claimed.upper_bound(live.begin);
+    if (next != claimed.begin() && std::prev(next)->second > live.begin) {
+        return 0;
+    }
+    size = next != claimed.end() ? std::min(size, next->first - live.begin) : size;
+    claimed[live.begin] = live.begin + size;
+    return size;
+}
+
 /// A FILE of glibc starts with a magic number.
 bool PairedWalk::belongsToRuntime(Range block) const {
     constexpr std::uint64_t kFileMagic = 0xfbad;
     constexpr Range kFileBytes{216, 1024};
-    return kFileBytes.holds(block.size()) && (m_live.space.word(block.begin) >> 16 & 0xffff) == kFileMagic;
+    return m_live.files.isHeldByLibc(block.begin) ||
+           (kFileBytes.holds(block.size()) && (m_live.space.word(block.begin) >> 16 & 0xffff) == kFileMagic);
 }
 
 } // namespace stopline::verify

@@ -49,6 +49,9 @@ class PairedWalk {
     void visit(std::size_t number);
     /// False if the values are no corresponding pointers.
     bool follow(std::size_t parent, Address slot, Address live, Address replayed);
+    /// The bytes at the start of a block that no object covers yet. The blocks in a mapping of the program
+    /// overlap.
+    std::uint64_t claim(Range live, Range replayed);
     [[nodiscard]] bool belongsToRuntime(Range block) const;
 
     ProcessView& m_live;
@@ -58,6 +61,9 @@ class PairedWalk {
     std::deque<Object> m_objects;
     std::size_t m_visited = 0;
     std::unordered_map<Address, Pairings> m_pairings; ///< by live block
+    /// The ends of the objects that start at a page: by the distance to their counterparts, and by their
+    /// starts.
+    std::map<Address, std::map<Address, Address>> m_claimed;
     std::uint64_t m_comparedBytes = 0;
 };
 

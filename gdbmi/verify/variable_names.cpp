@@ -1,5 +1,6 @@
 #include "gdbmi/verify/variable_names.h"
 
+#include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/image/dwarf_lines.h"
 #include "gdbmi/image/function_names.h"
 #include "gdbmi/processor/processor.h"
@@ -224,6 +225,9 @@ std::vector<Variable> VariableNames::of(const std::vector<const MemoryDifference
                 continue;
             }
             ++names;
+            STOPLINE_LOG(variable.name, " differs at byte ", target - object.live, " of ", object.size, ": ",
+                         m_live.space.word(target / 8 * 8), " live, ", word.empty() ? 0 : sample->second,
+                         " replayed");
             if (keys.insert(withoutSubscripts(variable)).second) {
                 variables.push_back(std::move(variable));
             }

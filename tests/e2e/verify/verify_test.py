@@ -98,6 +98,15 @@ class Tests(Case):
                     f"break {line('SUM', 'noisy.cpp')} rank 1; continue; wait stopped 1; wait events 0 43; pause; "
                     "verify all", *NEVER, *job(PROGRAMS / "noisy"))
 
+    def test_reserved_memory(self) -> None:
+        """8 GiB are mapped. With huge pages, 130 MiB of them are in use."""
+        launch = job(PROGRAMS / "reserved")
+        ranks = self.reply(f"{TO_EXIT}; verify all 0", *NEVER, *launch)["ranks"]
+        self.assertLess(ranks[0]["verification"]["comparedBytes"], 200 << 20)
+        self.expect_names({"buffers[40][8388608]"}, TO_EXIT, *NEVER, *launch, "chance")
+        self.verify_recording(PROGRAMS / "reserved", code=0)
+        self.verify_recording(PROGRAMS / "reserved", "chance", code=1)
+
     def python_job(self, where: str) -> tuple[object, ...]:
         return job(self.python(), SOURCES / "chance.py", PROGRAMS.parent / "random_bits.so", where)
 

@@ -4,6 +4,7 @@
 
 #include <condition_variable>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <fstream>
 #include <iostream>
@@ -72,6 +73,16 @@ __attribute__((noinline)) void exchange(int peer, int step) {
     dangling.push_back(inbox.data());
 }
 
+/// libc takes the freed block for its list of exit handlers, to which MPI_Init adds.
+void danglesIntoLibc() {
+    dangling.reserve(16);
+    dangling.push_back(new double[130]);
+    delete[] dangling.back();
+    for (int i = 0; i < 32; ++i) {
+        std::atexit([] {});
+    }
+}
+
 void answerTurns() {
     std::unique_lock held(lock);
     for (int step = 0; step < 6; ++step) {
@@ -84,6 +95,7 @@ void answerTurns() {
 int main(int argc, char** argv) {
     int provided = 0;
     int rank = 0;
+    danglesIntoLibc();
     MPI_Init_thread(&argc, &argv, MPI_THREAD_FUNNELED, &provided);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     MPI_Buffer_attach(attached, sizeof attached);
