@@ -4,6 +4,7 @@
 #include "app/commands/record_main.h"
 #include "app/commands/replay_main.h"
 #include "gdbmi/protocol/digest_protocol.h"
+#include "gdbmi/protocol/untyped_names.h"
 #include "gdbmi/protocol/wire.h"
 #include "replay/files/store_setup.h"
 #include "replay/job/alone_run.h"
@@ -76,7 +77,13 @@ class StoredRankVerifier {
         Verdict verdict{Verdict::State::Verified};
         if (!differing.empty()) {
             std::ranges::sort(differing);
-            nameDifferences(replayed, differing, verdict);
+            const std::size_t left = nameDifferences(replayed, differing, verdict);
+            if (isInconclusive(verdict, left, compared)) {
+                return impossible("has other hashes in " + std::to_string(left) + " of " +
+                                  std::to_string(compared) +
+                                  " pieces, which have no debug information and may depend on addresses: " +
+                                  verdict.variables.front().name);
+            }
         }
         if (verdict.state == Verdict::State::Verified && 2 * compared < recorded.pieces.size()) {
             return impossible("has other variables in the replay; the program may have been rebuilt");
@@ -85,9 +92,18 @@ class StoredRankVerifier {
                                                                                   : verdict;
     }
 
-    /// A piece has unset bytes if filling them changes it, and changes it in the same way twice.
-    void nameDifferences(const std::unordered_map<quint64, quint64>& plain,
-                         const std::vector<std::uint64_t>& differing, Verdict& verdict) {
+    /// A rank that runs alone has its blocks at other addresses, which changes the order in hash tables and
+    /// the rests of old pointers. Without types, a few such pieces cannot be told from a difference.
+    static bool isInconclusive(const Verdict& verdict, std::size_t differing, std::size_t compared) {
+        constexpr std::size_t kPiecesPerArtefact = 500;
+        return !verdict.variables.empty() && differing * kPiecesPerArtefact <= compared &&
+               std::ranges::all_of(verdict.variables, verify::isUntyped, &verify::Variable::name);
+    }
+
+    /// A piece has unset bytes if filling them changes it, and changes it in the same way twice. Returns the
+    /// number of the others.
+    std::size_t nameDifferences(const std::unordered_map<quint64, quint64>& plain,
+                                const std::vector<std::uint64_t>& differing, Verdict& verdict) {
         constexpr std::uint8_t kFill = 0xa5;
         verify::DigestOrder order{kFill, true, differing};
         std::optional<Digest> first = replay(order);
@@ -98,10 +114,11 @@ class StoredRankVerifier {
         if (!second) {
             verdict = {Verdict::State::Differs,
                        "has other hashes, and a further replay " + m_problem.toStdString()};
-            return;
+            return differing.size();
         }
         auto once = hashesOf(*first);
         auto twice = hashesOf(*second);
+        std::size_t left = 0;
         for (const std::uint64_t key : differing) {
             const auto name = std::ranges::find(second->names, key, &Digest::Name::key);
             if (once[key] != plain.at(key) && once[key] == twice[key]) {
@@ -120,8 +137,10 @@ class StoredRankVerifier {
                                                             : std::vector<verify::Variable>()};
             if (name == second->names.end() || !name->variables.empty()) {
                 verdict = replay::mergedVerdict(std::vector{verdict, piece});
+                ++left;
             }
         }
+        return left;
     }
 
     /// Nothing if the rank does not reach MPI_Finalize.

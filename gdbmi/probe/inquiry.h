@@ -28,6 +28,7 @@ struct Inquiry {
     bool sawThreads = false;                         ///< in any probe so far
     std::function<void(const Answer&)> publish = {}; ///< sends a partial answer
     trace::VerifyOrder order = {};                   ///< for the next probes
+    std::uint64_t mostVisits = UINT64_MAX; ///< of an instruction, in the search for a stop in a loop
     // For the progress report.
     std::uint64_t event = 0;
     std::uint64_t passes = 0;

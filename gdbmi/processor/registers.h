@@ -28,6 +28,9 @@ struct Registers {
     void setPc(Word pc);
 };
 
+/// Decrypts a register that setjmp has saved.
+[[nodiscard]] Word unguardedPointer(Word saved, Word guard);
+
 // For a thread that a dead gdb has left. The caller traces it, and writes its registers back.
 
 /// Ends its single step, and switches its debug registers off.

@@ -111,7 +111,13 @@ class StopResolver {
         };
         ClosestVisit visits(stateOf(stop.registers.data(), ProcessMemory(m_inquiry.shown())));
         std::optional<Mark> closest;
+        std::uint64_t count = 0;
         m_search.forEach(restOfSegment(from), {{{stop.pc}}}, [&](const Hit& hit, Probe& probe) {
+            if (++count > m_inquiry.mostVisits) {
+                throw SearchError(
+                    "stands in a loop with too many iterations to find its place in a replay; run on to a "
+                    "breakpoint or an MPI call first");
+            }
             if (probe.registers().sp() == sp &&
                 visits.add(stateOf(probe.registers().inDwarfOrder().data(), probe.memory()))) {
                 closest = hit.position.at;

@@ -124,14 +124,20 @@ LoadedFiles::LoadedFiles(int pid, AddressSpace& space) {
         if (m_files[i].own) {
             findVariables(m_files, opened, i);
             m_unreadable = opened[i].elf->valid() ? m_unreadable : fileNameOf(m_files[i].path);
-        } else if (matchesAny(fileNameOf(m_files[i].path), {"libc[.-]*"})) {
+        } else if (matchesAny(fileNameOf(m_files[i].path), {"lib@(c|stdc++|c++|gfortran|ifcore*)[.-]*"})) {
             for (const image::DataLayout::Part& section : opened[i].layout.sections) {
-                for (std::uint64_t at = 0; at < section.size; at += sizeof(Address)) {
-                    m_pointersOfLibc.insert(space.word(opened[i].bias + section.begin + at));
-                }
+                const Address begin = opened[i].bias + section.begin;
+                m_files[i].runtimeData.push_back({begin, begin + section.size});
             }
         }
     }
+}
+
+std::string LoadedFiles::collector() const {
+    const auto found = std::ranges::find_if(m_files, [](const LoadedFile& one) {
+        return matchesAny(fileNameOf(one.path), {"lib@(ruby|gc|jvm|julia|R)[.-]*"});
+    });
+    return found != m_files.end() ? fileNameOf(found->path) : std::string();
 }
 
 std::string LoadedFiles::blindSpot() const {

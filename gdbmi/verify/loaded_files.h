@@ -2,8 +2,6 @@
 
 #include "gdbmi/verify/address_space.h"
 
-#include <unordered_set>
-
 namespace stopline::verify {
 
 /// The program or a library in a process.
@@ -14,6 +12,8 @@ struct LoadedFile {
     bool own = false;
     std::vector<Range> variables =
         {}; ///< the writable sections of an own file, without what others own there
+    std::vector<Range> runtimeData =
+        {}; ///< the writable sections of libc or of a compiled language's runtime
 };
 
 class LoadedFiles {
@@ -28,15 +28,14 @@ class LoadedFiles {
     /// It lies in a library that makes idle threads spin.
     [[nodiscard]] bool isThreadRuntime(Address address) const;
     [[nodiscard]] bool isOpenMp(Address address) const;
-    /// libc's own data has this pointer, such as that to its list of exit handlers.
-    [[nodiscard]] bool isHeldByLibc(Address pointer) const { return m_pointersOfLibc.contains(pointer); }
     [[nodiscard]] bool hasGlibcMalloc() const { return m_otherAllocator.empty(); }
+    /// The library of an interpreter whose garbage collector reads unset memory. Otherwise it is empty.
+    [[nodiscard]] std::string collector() const;
     /// Why some of the program's memory cannot be found; completes "rank N ...". Otherwise it is empty.
     [[nodiscard]] std::string blindSpot() const;
 
   private:
     std::vector<LoadedFile> m_files; ///< ascending
-    std::unordered_set<Address> m_pointersOfLibc;
     std::string m_otherAllocator;
     std::string m_unreadable;
 };

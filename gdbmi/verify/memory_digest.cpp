@@ -40,6 +40,17 @@ std::uint64_t keyWith(std::uint64_t key, std::initializer_list<std::uint64_t> nu
     return trace::chainHash(key, numbers.begin(), numbers.size() * sizeof key);
 }
 
+/// libc takes it from the second half of the random bytes that the kernel gives a process.
+std::uint64_t pointerGuardOf(ProcessView& process) {
+    std::ifstream vector("/proc/" + std::to_string(process.pid) + "/auxv");
+    for (Elf64_auxv_t entry{}; vector.read(reinterpret_cast<char*>(&entry), sizeof entry);) {
+        if (entry.a_type == AT_RANDOM) {
+            return process.space.word(entry.a_un.a_val + sizeof(Address));
+        }
+    }
+    return 0;
+}
+
 /// A live rank waits for its hashes, so their processor time is limited by the rank's size.
 class TimeLimit {
   public:
@@ -159,6 +170,12 @@ class DigestMaker {
                (value >= kLowestMapping || m_process.space.mappingAt(value) != nullptr);
     }
 
+    /// setjmp stores its pointers encrypted with a key that is new in each process.
+    [[nodiscard]] bool isGuarded(std::uint64_t value) const {
+        const Address pointer = processor::unguardedPointer(value, m_pointerGuard);
+        return pointer >> machine::kAddressBits == 0 && m_process.space.mappingAt(pointer) != nullptr;
+    }
+
     std::uint64_t hashOf(Range piece) {
         constexpr std::uint64_t kChunk = 256 << 10;
         std::uint64_t hash = 0;
@@ -174,7 +191,8 @@ class DigestMaker {
             for (std::size_t at = 0; at < bytes.size(); at += 8) {
                 std::uint64_t word = 0;
                 std::memcpy(&word, &bytes[at], 8);
-                if (word != 0 && (mayBePointer(word) || m_unstable.holds(begin - skew + at))) {
+                if (word != 0 &&
+                    (mayBePointer(word) || isGuarded(word) || m_unstable.holds(begin - skew + at))) {
                     std::memset(&bytes[at], 0, 8);
                 }
             }
@@ -212,6 +230,7 @@ class DigestMaker {
     RangeSet m_locks;
     const DigestOrder& m_order;
     TimeLimit m_limit;
+    std::uint64_t m_pointerGuard = pointerGuardOf(m_process);
     image::ProcessImage m_image;
     std::vector<Root> m_roots;
     std::deque<Object> m_objects;
@@ -228,6 +247,8 @@ seek::Answer answerDigest(const seek::Inquiry& inquiry, const seek::Query& query
         ProcessView process(pid, {registersOfWaiting(pid)});
         if (seek::runsPython(process.space.memory())) {
             digest.gap = "runs Python, whose variables get no hashes";
+        } else if (const std::string collector = process.files.collector(); !collector.empty()) {
+            digest.gap = "runs the interpreter of " + collector + ", whose variables get no hashes";
         } else {
             const DigestOrder order = wire::decode<DigestOrder>(query.text).value_or(DigestOrder());
             digest = DigestMaker(process, inquiry.control.digest.tables, order).run();

@@ -100,7 +100,8 @@ bool PairedWalk::follow(std::size_t parent, Address slot, Address live, Address 
         auto& tried = m_pairings[block->begin].replayed;
         if (auto* place =
                 std::ranges::find_if(tried, [&](Address one) { return one == 0 || one == other->begin; });
-            place != tried.end() && std::exchange(*place, other->begin) == 0 && !belongsToRuntime(*block)) {
+            place != tried.end() && std::exchange(*place, other->begin) == 0 &&
+            !belongsToRuntime(*block, m_roots[m_objects[parent].root])) {
             if (const std::uint64_t size = claim(*block, *other); size != 0) {
                 m_objects.push_back(
                     {block->begin, other->begin, size, m_objects[parent].root, parent, slot, live});
@@ -138,12 +139,8 @@ std::uint64_t PairedWalk::claim(Range live, Range replayed) {
     return size;
 }
 
-/// A FILE of glibc starts with a magic number.
-bool PairedWalk::belongsToRuntime(Range block) const {
-    constexpr std::uint64_t kFileMagic = 0xfbad;
-    constexpr Range kFileBytes{216, 1024};
-    return m_live.files.isHeldByLibc(block.begin) ||
-           (kFileBytes.holds(block.size()) && (m_live.space.word(block.begin) >> 16 & 0xffff) == kFileMagic);
+bool PairedWalk::belongsToRuntime(Range block, const Root& root) const {
+    return m_runtime.isCertain(block) || (root.kind == Root::Kind::Frame && m_runtime.isLikely(block));
 }
 
 } // namespace stopline::verify

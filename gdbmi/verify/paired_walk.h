@@ -1,6 +1,7 @@
 #pragma once
 
 #include "gdbmi/verify/roots.h"
+#include "gdbmi/verify/runtime_blocks.h"
 
 #include <deque>
 #include <functional>
@@ -52,12 +53,13 @@ class PairedWalk {
     /// The bytes at the start of a block that no object covers yet. The blocks in a mapping of the program
     /// overlap.
     std::uint64_t claim(Range live, Range replayed);
-    [[nodiscard]] bool belongsToRuntime(Range block) const;
+    [[nodiscard]] bool belongsToRuntime(Range block, const Root& root) const;
 
     ProcessView& m_live;
     ProcessView& m_replayed;
     const std::vector<Root>& m_roots;
     Observer m_observer;
+    RuntimeBlocks m_runtime{m_live};
     std::deque<Object> m_objects;
     std::size_t m_visited = 0;
     std::unordered_map<Address, Pairings> m_pairings; ///< by live block

@@ -4,6 +4,7 @@
 #include "gdbmi/image/dwarf_lines.h"
 #include "gdbmi/image/function_names.h"
 #include "gdbmi/processor/processor.h"
+#include "gdbmi/protocol/untyped_names.h"
 
 #include <charconv>
 #include <dwarf.h>
@@ -145,7 +146,7 @@ VariableNames::Named VariableNames::nameInRoot(const Root& root, Address target,
                                                                           &symbol, nullptr, nullptr, nullptr)
                                                    : nullptr;
         const bool known = text != nullptr && offset < symbol.st_size;
-        named.path.text = known ? image::readableFunctionName(text) : "the data of " + fileNameOf(root.name);
+        named.path.text = known ? image::readableFunctionName(text) : kDataPrefix + fileNameOf(root.name);
         named.path.array = known ? Range{target - offset, target - offset + symbol.st_size} : Range();
         named.variable.root = known ? named.path.text : std::string();
     }
@@ -175,7 +176,7 @@ VariableNames::Named VariableNames::name(std::size_t object, Address target, std
         path = finder.follow(path, next.entry, targetIn(level - 1), {next.live, next.live + next.size});
         reachedBlindly = !path.type;
     }
-    named.variable.name = reachedBlindly ? "memory reached from " + path.text
+    named.variable.name = reachedBlindly ? kReachedPrefix + path.text
                           : path.pointee ? "*" + path.text
                                          : path.text;
     return named;

@@ -96,6 +96,8 @@ Mark Verifier::findPresent() {
     if (seek::runsPython(seek::ProcessMemory(m_inquiry.context.live))) {
         m_search.image().readLines(newest, m_libraries, m_inquiry.tick);
     }
+    constexpr std::uint64_t kMostVisits = 100'000; // a few seconds
+    m_inquiry.mostVisits = kMostVisits;
     return resolveStop(m_inquiry, m_search, m_present);
 }
 
@@ -280,6 +282,13 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     }
     if (sides.python && sides.python->comparedBytes() == 0 && verdict.variables.empty()) {
         throw SearchError("has no Python variables left to compare");
+    }
+    if (const std::string collector = view.files.collector();
+        !collector.empty() && !verdict.variables.empty() &&
+        std::ranges::all_of(verdict.variables, &std::string::empty, &Variable::live)) {
+        const std::string first = std::exchange(verdict.variables, {}).front().name;
+        verdict.moreVariables = false;
+        throw SearchError("has other bytes in " + first + ", which may be the private state of " + collector);
     }
     if (!verdict.variables.empty() && !rests) {
         verdict.reason = "has other threads that were still computing at the end of the interval";

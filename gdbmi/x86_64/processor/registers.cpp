@@ -2,6 +2,7 @@
 
 #include "gdbmi/diagnostics/assertion.h"
 
+#include <bit>
 #include <cerrno>
 #include <csignal>
 #include <sys/ptrace.h>
@@ -49,6 +50,11 @@ void Registers::passHardwareBreakpoint() {
 
 void Registers::setPc(Word pc) {
     words[RIP] = pc;
+}
+
+Word unguardedPointer(Word saved, Word guard) {
+    constexpr int kRotation = 17;
+    return std::rotr(saved, kRotation) ^ guard;
 }
 
 void endDebugging(int thread, Registers& registers) {

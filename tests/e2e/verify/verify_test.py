@@ -91,6 +91,16 @@ class Tests(Case):
         self.expect_names(set(), TO_EXIT, *options, *job(PROGRAMS / "noisy"))
         self.expect_names({"forces[1]->stiffness[5]"}, TO_EXIT, *NEVER, *job(PROGRAMS / "noisy", "chance"))
 
+    def test_noise_without_types(self) -> None:
+        self.environment["OMP_NUM_THREADS"] = "2"
+        options = (*NO_RERUN, "--checkpoint-interval", "22events")
+        self.expect_names(set(), TO_EXIT, *options, *job(PROGRAMS / "noisy_stripped"))
+        self.verify_recording(PROGRAMS / "noisy_stripped", code=0)
+
+    def test_pause_in_a_long_loop(self) -> None:
+        output = self.script("run; wait events 0 4; sleep 1; pause; verify all 0", *NEVER, *job(PROGRAMS / "counting"), code=1)
+        self.assertIn("[0] cannot be verified after event 2: it stands in a loop with too many iterations", output)
+
     def test_noise_at_stops(self) -> None:
         """MPI has written to the live rank's buffers, and the log does not have that yet."""
         self.environment["OMP_NUM_THREADS"] = "2"

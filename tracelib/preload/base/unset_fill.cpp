@@ -11,8 +11,8 @@ namespace stopline::preload {
 
 constinit UnsetFill unsetFill{};
 
-void UnsetFill::divertReturn(std::size_t bytes) const {
-    machine::fillStackAfterReturn(__ehdr_start, __etext, bytes, m_value);
+void UnsetFill::divertReturn() {
+    machine::fillStackAfterReturn(__ehdr_start, __etext, m_nextBytes.exchange(kCallStackBytes), m_value);
 }
 
 void* UnsetFill::block(void* memory, std::size_t from) const {

@@ -3,6 +3,7 @@
 // difference.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 
@@ -17,19 +18,21 @@ class UnsetFill {
         m_value = value;
         m_heap = heap && value != 0;
     }
-    /// Fills the dead stack when this thread next returns from the library.
-    void afterCall(std::size_t bytes = kCallStackBytes) const {
+    /// Fills the dead stack when this thread next returns from the library. Until then, it cannot be unwound.
+    void afterCall() {
         if (m_value != 0) [[unlikely]] {
-            divertReturn(bytes);
+            divertReturn();
         }
     }
+    void deepenNext(std::size_t bytes) { m_nextBytes = bytes; }
     [[nodiscard]] bool fillsHeap() const { return m_heap; }
     /// Fills a block of malloc from an offset on, and returns it.
     void* block(void* memory, std::size_t from = 0) const;
 
   private:
-    void divertReturn(std::size_t bytes) const;
+    void divertReturn();
 
+    std::atomic<std::size_t> m_nextBytes = kCallStackBytes;
     std::uint8_t m_value = 0;
     bool m_heap = false;
 };

@@ -47,12 +47,15 @@ program main
     implicit none
     character(16) :: where
     real(8) :: result
-    integer :: error
+    integer :: error, unset(400)
     call MPI_Init(error)
+    call MPI_Comm_rank(MPI_COMM_WORLD, unset(1), error)
     call get_command_argument(1, where)
     allocate (chunk%density(-1:10, 0:12))
     chunk%density = 1
     call solve(trim(where), result)
     if (result < 0) print *, 'unlikely'
+    open (10, status='scratch') ! the stack keeps a pointer to the unit, which has the file's inode number
+    write (10, *) 'done'
     call MPI_Finalize(error)
 end program

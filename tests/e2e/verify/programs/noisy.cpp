@@ -3,9 +3,11 @@
 #include <mpi.h>
 
 #include <condition_variable>
+#include <csetjmp>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <dlfcn.h>
 #include <fstream>
 #include <iostream>
 #include <map>
@@ -40,6 +42,8 @@ std::mutex lock;
 std::condition_variable changed;
 int turn = 0;
 char attached[4096];
+std::jmp_buf recovery;
+void* library;
 
 /// Its unset bytes are those that the last MPI call has left on the stack.
 __attribute__((noinline)) void keepPadded(int step) {
@@ -96,6 +100,10 @@ int main(int argc, char** argv) {
     int provided = 0;
     int rank = 0;
     danglesIntoLibc();
+    library = dlopen("libz.so.1", RTLD_NOW);
+    if (setjmp(recovery) != 0) {
+        return 1;
+    }
     MPI_Init_thread(&argc, &argv, MPI_THREAD_FUNNELED, &provided);
     MPI_Comm_rank(MPI_COMM_WORLD, &rank);
     MPI_Buffer_attach(attached, sizeof attached);

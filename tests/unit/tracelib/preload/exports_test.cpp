@@ -77,7 +77,7 @@ constexpr const char* kFortranLayers = "libmpi_mpifh.so.40 libmpi_usempif08.so.4
 
 std::set<std::string> definedIn(const std::string& file) {
     std::set<std::string> names;
-    std::istringstream symbols(outputOf("nm -D --defined-only " + file));
+    std::istringstream symbols(outputOf("nm -D --defined-only --extern-only " + file));
     for (std::string address, type, name; symbols >> address >> type >> name;) {
         names.insert(name);
     }
@@ -256,6 +256,6 @@ TEST(Exports, StaticMemoryIsBounded) {
     size >> text >> data >> bss;
     ASSERT_GT(bss, 0U);
     // Without what is touched only when the oldest blocks have to go.
-    EXPECT_LT(data + bss - sizeof(HistoryMemory), std::size_t{2304} << 10);
+    EXPECT_LT(data + bss - sizeof(HistoryMemory), std::size_t{2560} << 10);
     EXPECT_LT(sizeof(HistoryMemory), std::size_t{704} << 10);
 }

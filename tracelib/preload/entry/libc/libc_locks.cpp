@@ -1,5 +1,6 @@
 // Locks, semaphores and condition variables. See ThreadOrder.
 // The functions that take a clock are missing before glibc 2.30.
+#include "tracelib/format/control/used_locks.h"
 #include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/entry/libc/deadline.h"
@@ -12,7 +13,17 @@
 
 using namespace stopline::preload;
 
+// NOLINTNEXTLINE(readability-identifier-naming): kUsedLocksSymbol
+__attribute__((used)) stopline::trace::UsedLocks stopline_used_locks;
+
 namespace {
+
+template <typename Object>
+void noteInReplay(const Object* object) {
+    if (rank.replays()) [[unlikely]] {
+        stopline_used_locks.add(object, sizeof *object);
+    }
+}
 
 /// Allocators take mutexes while they start, and dlsym can allocate.
 template <const char* kName>
@@ -38,6 +49,7 @@ constexpr auto kLockMutex = callNextMutexFunction<kLockName>;
 
 template <typename Object, typename Attempt, typename Function>
 int takeLock(const void* caller, Object* object, Attempt attempt, Function wait, int (*release)(Object*)) {
+    noteInReplay(object);
     return !isOrdered(caller)
                ? attempt()
                : threadOrder.acquire({const_cast<std::remove_volatile_t<Object>*>(object), caller, attempt,
@@ -61,6 +73,7 @@ int takeForWriting(const void* caller, pthread_rwlock_t* lock, Attempt attempt) 
 
 /// Before Python 3.13, each lock of a script is a semaphore.
 int takeSemaphore(const void* caller, sem_t* semaphore, Call<> attempt) {
+    noteInReplay(semaphore);
     const CodeKind kind = threadLog.servesProgram() ? kindOfCode(caller) : CodeKind::Private;
     if (kind != CodeKind::Program && (kind != CodeKind::Interpreter || python.layout.minor - 1 >= 12)) {
         return static_cast<int>(attempt());
@@ -82,7 +95,7 @@ int takeSemaphore(const void* caller, sem_t* semaphore, Call<> attempt) {
 /// A thread that was started with all signals blocked, as jemalloc's is, takes part in checkpoints from its
 /// first wait on.
 template <typename Wait>
-int awaitCondition(const void* caller, pthread_mutex_t* mutex, Wait wait) {
+int awaitCondition(const void* caller, pthread_cond_t* condition, pthread_mutex_t* mutex, Wait wait) {
     static __thread bool takesSignal __attribute__((tls_model("initial-exec")));
     constexpr int kNumber = stopline::trace::kCheckpointSignal;
     if (!takesSignal && !thread.inLibrary &&
@@ -91,6 +104,10 @@ int awaitCondition(const void* caller, pthread_mutex_t* mutex, Wait wait) {
         const SignalMask mask = SignalMask{1} << (kNumber - 1);
         kernel(SYS_rt_sigprocmask, SIG_UNBLOCK, &mask, 0, sizeof mask);
         takesSignal = true;
+    }
+    if (!thread.inLibrary) { // also in the live rank, because the wait can last into a replay
+        stopline_used_locks.add(condition, sizeof *condition);
+        stopline_used_locks.add(mutex, sizeof *mutex);
     }
     return isOrdered(caller) ? threadOrder.awaitCondition(mutex, caller, wait) : wait();
 }
@@ -191,14 +208,14 @@ STOPLINE_EXPORT int sem_clockwait(sem_t* semaphore, clockid_t clock, const times
 }
 
 STOPLINE_EXPORT int pthread_cond_wait(pthread_cond_t* condition, pthread_mutex_t* mutex) {
-    return awaitCondition(STOPLINE_CALLER, mutex,
+    return awaitCondition(STOPLINE_CALLER, condition, mutex,
                           [=] { return STOPLINE_NEXT(pthread_cond_wait)(condition, mutex); });
 }
 
 STOPLINE_EXPORT int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex,
                                            const timespec* time) {
     const Deadline deadline(clockOf(condition), time, STOPLINE_CALLER);
-    return awaitCondition(STOPLINE_CALLER, mutex, [&] {
+    return awaitCondition(STOPLINE_CALLER, condition, mutex, [&] {
         return STOPLINE_NEXT(pthread_cond_timedwait)(condition, mutex, deadline.get());
     });
 }
@@ -207,7 +224,7 @@ STOPLINE_EXPORT int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mu
                                            const timespec* time) {
     const Deadline deadline(clock, time, STOPLINE_CALLER);
     const auto next = STOPLINE_NEXT(pthread_cond_clockwait);
-    return awaitCondition(STOPLINE_CALLER, mutex, [&] {
+    return awaitCondition(STOPLINE_CALLER, condition, mutex, [&] {
         return next != nullptr ? next(condition, mutex, clock, deadline.get()) : ENOSYS;
     });
 }
@@ -221,6 +238,7 @@ STOPLINE_EXPORT int pthread_cond_signal(pthread_cond_t* condition) noexcept {
 /// One thread gets another result than the others.
 STOPLINE_EXPORT int pthread_barrier_wait(pthread_barrier_t* barrier) noexcept {
     constexpr std::uint8_t kBarrierValue = 0xfe; // no trace::ValueKind
+    noteInReplay(barrier);
     std::int64_t result = STOPLINE_NEXT(pthread_barrier_wait)(barrier);
     if (isOrdered(STOPLINE_CALLER)) {
         exchangeThreadValue(kBarrierValue, result);

@@ -29,14 +29,14 @@ trace::TransferTables Verification::tables() const {
 }
 
 void Verification::beforeRareCall(trace::DataControl& control, const LoggedCall& call) {
-    constexpr std::size_t kStartUpStackBytes = std::size_t{512} << 10;
     const Action action = call.spec->action;
     if (action == Action::AttachBuffer) {
         m_attached = {std::uint64_t(call.words[0]), std::uint64_t(call.words[1]), UINT64_MAX};
     } else if (action == Action::DetachBuffer) {
         m_attached.lastCall = dataLog.state.position.calls;
     } else if (action == Action::Init) {
-        unsetFill.afterCall(kStartUpStackBytes);
+        constexpr std::size_t kStartUpStackBytes = std::size_t{512} << 10;
+        unsetFill.deepenNext(kStartUpStackBytes);
     } else if (control.digest.wanted != 0) {
         control.digest.tables = tables();
         control.digest.waits.store(1);

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "gdbmi/verify/process_view.h"
+
+#include <unordered_set>
+
+namespace stopline::verify {
+
+/// The heap blocks of libc and of the languages' runtimes, such as exit handlers and Fortran's units. Their
+/// contents differ in a replay, and the program's stack is full of old pointers to them.
+class RuntimeBlocks {
+  public:
+    explicit RuntimeBlocks(ProcessView& process);
+
+    /// It is a FILE or the handle of a library, or libc's data points to it.
+    [[nodiscard]] bool isCertain(Range block) const;
+    /// It is small, and a runtime's data leads to it through small blocks. An old pointer may be on that way.
+    [[nodiscard]] bool isLikely(Range block) const { return m_reached.contains(block.begin); }
+
+  private:
+    AddressSpace& m_space;
+    const LoadedFiles& m_files;
+    std::unordered_set<Address> m_ofLibc;
+    std::unordered_set<Address> m_reached;
+};
+
+} // namespace stopline::verify
