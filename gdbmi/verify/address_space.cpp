@@ -55,7 +55,7 @@ AddressSpace::AddressSpace(int pid)
 std::string AddressSpace::read(Address address, std::uint64_t size) {
     constexpr std::size_t kMostPages = 4096;
     if (address % kPage + size > kPage) {
-        return m_memory.read(address, size);
+        return readTouched({address, address + size});
     }
     if (m_pages.size() > kMostPages) {
         m_pages.clear();
@@ -67,19 +67,45 @@ std::string AddressSpace::read(Address address, std::uint64_t size) {
     return page->second.empty() ? std::string() : page->second.substr(address % kPage, size);
 }
 
-bool AddressSpace::isUntouched(Range range) const {
+std::vector<Range> AddressSpace::touchedParts(Range range) const {
     constexpr std::uint64_t kPresentOrSwapped = 3ULL << 62;
     const image::Mapping* mapping = mappingAt(range.begin);
     if (range.size() <= kPage || mapping == nullptr || mapping->isFile() || mapping->shared ||
         range.end > mapping->end) {
-        return false;
+        return {range};
     }
     const std::uint64_t first = range.begin / kPage;
     std::vector<std::uint64_t> entries((range.end - 1) / kPage - first + 1);
     const std::size_t bytes = entries.size() * sizeof first;
-    return ::pread(m_pagemap.get(), entries.data(), bytes, off_t(first * sizeof first)) == ssize_t(bytes) &&
-           std::ranges::none_of(entries,
-                                [](std::uint64_t entry) { return (entry & kPresentOrSwapped) != 0; });
+    if (::pread(m_pagemap.get(), entries.data(), bytes, off_t(first * sizeof first)) != ssize_t(bytes)) {
+        return {range};
+    }
+    std::vector<Range> parts;
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+        const Range page{std::max(range.begin, (first + i) * kPage),
+                         std::min(range.end, (first + i + 1) * kPage)};
+        if ((entries[i] & kPresentOrSwapped) == 0) {
+            continue;
+        }
+        if (parts.empty() || parts.back().end != page.begin) {
+            parts.push_back(page);
+        }
+        parts.back().end = page.end;
+    }
+    return parts;
+}
+
+/// Reading an untouched page would make it present.
+std::string AddressSpace::readTouched(Range range) const {
+    const std::vector<Range> parts = touchedParts(range);
+    if (parts.size() == 1 && parts.front() == range) {
+        return m_memory.read(range.begin, range.size());
+    }
+    std::string bytes(range.size(), '\0');
+    for (const Range part : parts) {
+        m_memory.read(part.begin, part.size()).copy(&bytes[part.begin - range.begin], part.size());
+    }
+    return bytes;
 }
 
 std::uint64_t AddressSpace::word(Address address) {

@@ -31,7 +31,7 @@ class AddressSpace {
     [[nodiscard]] std::string read(Address address, std::uint64_t size);
     /// The range is anonymous memory that has no pages yet, so it holds zeros. Libraries reserve gigabytes of
     /// it.
-    [[nodiscard]] bool isUntouched(Range range) const;
+    [[nodiscard]] bool isUntouched(Range range) const { return touchedParts(range).empty(); }
     /// 0 if it cannot be read.
     [[nodiscard]] std::uint64_t word(Address address);
     [[nodiscard]] const std::vector<image::Mapping>& mappings() const { return m_mappings; }
@@ -49,6 +49,8 @@ class AddressSpace {
         std::vector<Range> used;  ///< ascending
         std::vector<Range> other; ///< what malloc does not manage
     };
+    [[nodiscard]] std::vector<Range> touchedParts(Range range) const;
+    [[nodiscard]] std::string readTouched(Range range) const;
     [[nodiscard]] Blocks scan(const image::Mapping& mapping);
     void walkChunks(Range chunks, Blocks& found);
     [[nodiscard]] std::optional<Range> arenaChunks(Address heap, Address end);

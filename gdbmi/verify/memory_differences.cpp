@@ -105,6 +105,21 @@ void MemoryDifferences::excuseUnset(ProcessView& filled, const std::vector<Root>
     });
 }
 
+bool MemoryDifferences::areCounters() const {
+    constexpr std::uint64_t kHighBytes = 0xff00'0000'ff00'0000; // of each half; most real numbers use them
+    for (const auto& [key, entry] : m_entries) {
+        for (std::size_t word = 0; word < entry.masks.size(); ++word) {
+            const auto sample = entry.masks[word] != 0 ? entry.samples.find(word) : entry.samples.end();
+            if (entry.masks[word] != 0 &&
+                (sample == entry.samples.end() ||
+                 ((sample->second | m_live.space.word(key.first + 8 * word)) & kHighBytes) != 0)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 std::vector<const MemoryDifferences::Entry*> MemoryDifferences::entries() const {
     std::vector<const Entry*> all;
     for (const auto& [key, entry] : m_entries) {

@@ -23,6 +23,8 @@ class MemoryDifferences {
     /// Forgets the bytes that are unset in another replay, which has filled such memory with `fill`.
     void excuseUnset(ProcessView& filled, const std::vector<Root>& roots, std::uint8_t fill);
 
+    /// All differing words hold small whole numbers on both sides.
+    [[nodiscard]] bool areCounters() const;
     /// In the order of the walk.
     [[nodiscard]] std::vector<const Entry*> entries() const;
     [[nodiscard]] const std::deque<Object>& objects() const { return m_objects; }

@@ -173,7 +173,9 @@ class DigestMaker {
     /// setjmp stores its pointers encrypted with a key that is new in each process.
     [[nodiscard]] bool isGuarded(std::uint64_t value) const {
         const Address pointer = processor::unguardedPointer(value, m_pointerGuard);
-        return pointer >> machine::kAddressBits == 0 && m_process.space.mappingAt(pointer) != nullptr;
+        constexpr Address kLargestNumber = 1 << 24; // optimised code keeps those in its frame pointer
+        return pointer <= kLargestNumber ||
+               (pointer >> machine::kAddressBits == 0 && m_process.space.mappingAt(pointer) != nullptr);
     }
 
     std::uint64_t hashOf(Range piece) {

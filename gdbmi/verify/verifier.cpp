@@ -2,6 +2,7 @@
 
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/probe/python_memory.h"
+#include "gdbmi/protocol/untyped_names.h"
 #include "gdbmi/protocol/wire.h"
 #include "gdbmi/seeker/stop_resolver.h"
 #include "gdbmi/verify/frame_filler.h"
@@ -72,6 +73,21 @@ struct Sides {
     std::vector<Root> roots;
     std::optional<PythonComparison> python;
 };
+
+/// What the differences may be, if they need not be the program's data. Otherwise it is empty.
+std::string privateStateOf(const std::vector<Variable>& variables, const MemoryDifferences& differences,
+                           const LoadedFiles& files) {
+    if (variables.empty()) {
+        return {};
+    }
+    if (const std::string collector = files.collector();
+        !collector.empty() && std::ranges::all_of(variables, &std::string::empty, &Variable::live)) {
+        return "the private state of " + collector;
+    }
+    return std::ranges::all_of(variables, isUntyped, &Variable::name) && differences.areCounters()
+               ? "counters of a library; no debug information tells"
+               : "";
+}
 
 } // namespace
 
@@ -191,7 +207,10 @@ RestingProbe Verifier::replay(const seek::Root& start, const Mark& end, const Fr
         }
     } catch (const SearchError& error) {
         const std::string_view why = error.what();
-        if (why.starts_with("diverged") || why.starts_with("takes another path")) {
+        // A place in a thread's loop is found by counting, and threads may share the loop's work in another
+        // way.
+        if (why.starts_with("diverged") ||
+            (why.starts_with("takes another path") && !why.ends_with(seek::kUnevenThreads))) {
             throw Divergence(error.what());
         }
         throw;
@@ -283,12 +302,11 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     if (sides.python && sides.python->comparedBytes() == 0 && verdict.variables.empty()) {
         throw SearchError("has no Python variables left to compare");
     }
-    if (const std::string collector = view.files.collector();
-        !collector.empty() && !verdict.variables.empty() &&
-        std::ranges::all_of(verdict.variables, &std::string::empty, &Variable::live)) {
+    if (const std::string owner = privateStateOf(verdict.variables, differences, view.files);
+        !owner.empty()) {
         const std::string first = std::exchange(verdict.variables, {}).front().name;
         verdict.moreVariables = false;
-        throw SearchError("has other bytes in " + first + ", which may be the private state of " + collector);
+        throw SearchError("has other bytes in " + first + ", which may be " + owner);
     }
     if (!verdict.variables.empty() && !rests) {
         verdict.reason = "has other threads that were still computing at the end of the interval";

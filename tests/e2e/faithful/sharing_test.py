@@ -1,5 +1,6 @@
 """Recordings that go to other people or other machines."""
 import os
+import re
 import stat
 import struct
 import subprocess

@@ -65,7 +65,7 @@ class Tests(Case):
         manual = (ROOT / "resources/docs/install.md").read_text().replace("\\\n", "")
         apt, dnf = (set(re.search(f"sudo {tool} install (.*)", manual)[1].split()) for tool in ("apt-get", "dnf"))
         self.assertEqual(set(re.search("sudo dnf install (.*)", printed)[1].split()), dnf - {"cmake"})
-        self.assertEqual(apt, set(re.findall(r"(?m)^[^#\n]+", "".join(path.read_text() for path in lists))))
+        self.assertEqual(apt, set(re.findall(r"(?m)^[^#?\n]+$", "".join(path.read_text() for path in lists))))
         self.assertLessEqual(apt, set(re.findall(r"(?m)^\S+", (ROOT / "app/dnf-names.txt").read_text())))
 
     def test_doctor(self):

@@ -72,6 +72,12 @@ class Tests(Case):
                            heap="memory reached from the stack frame of chance_stripped",
                            **{"global": "the data of chance_stripped"})
 
+    def test_counter(self) -> None:
+        self.expect_places(CHANCE, TO_EXIT, NEVER, counter="pages[601]")
+        output = self.script(f"{TO_EXIT}; verify all 0", *NEVER, *job(PROGRAMS / "chance_stripped", "counter"), code=1)
+        self.assertRegex(output, "cannot be verified .*: it has other bytes in memory reached from the data of "
+                                 "chance_stripped, which may be counters")
+
     def fortran(self, level: str) -> None:
         self.expect_places(PROGRAMS / f"chance_f_{level}", TO_EXIT, OFTEN, nowhere="", heap="chunk%density(4,7)",
                            **{"global": "energy"})
@@ -109,7 +115,7 @@ class Tests(Case):
                     "verify all", *NEVER, *job(PROGRAMS / "noisy"))
 
     def test_reserved_memory(self) -> None:
-        """8 GiB are mapped. With huge pages, 130 MiB of them are in use."""
+        """9 GiB are mapped. With huge pages, 130 MiB of them are in use."""
         launch = job(PROGRAMS / "reserved")
         ranks = self.reply(f"{TO_EXIT}; verify all 0", *NEVER, *launch)["ranks"]
         self.assertLess(ranks[0]["verification"]["comparedBytes"], 200 << 20)

@@ -1,5 +1,5 @@
 /* chance WHERE [STEP]: in that step (default 5), stores a number that no replay repeats. WHERE is global, heap, list,
-   stack, array, mapped, overwritten, sent, late or nowhere. */
+   stack, array, mapped, counter, overwritten, sent, late or nowhere. */
 #include <mpi.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -34,6 +34,7 @@ __attribute__((noinline)) static long solve(struct grid* grid, const char* where
             local += strcmp(where, "stack") == 0 ? chance() : 1;
             history[when % 8] += strcmp(where, "array") == 0 ? chance() : 1;
             pages[600] += strcmp(where, "mapped") == 0 ? chance() : 1;
+            pages[601] += strcmp(where, "counter") == 0 ? chance() & 0x7fffff : 1;
             sent += strcmp(where, "sent") == 0 ? chance() : 1;
         }
         MPI_Allreduce(MPI_IN_PLACE, &sent, 1, MPI_LONG, MPI_MAX, MPI_COMM_WORLD); /* STEP */
