@@ -121,7 +121,13 @@ bool PairedWalk::follow(std::size_t parent, Address slot, Address live, Address 
     const auto isPointer = [this](Address value) {
         return m_live.space.looksLikePointer(value) || m_replayed.space.looksLikePointer(value);
     };
-    return isPointer(live) && isPointer(replayed);
+    // A program that is not position-independent has its heap among the small numbers.
+    const auto isInHeap = [](const AddressSpace& space, Address value) {
+        const image::Mapping* mapping = space.mappingAt(value);
+        return value % kWord == 0 && mapping != nullptr && mapping->path == "[heap]";
+    };
+    return (isPointer(live) && isPointer(replayed)) ||
+           (isInHeap(m_live.space, live) && isInHeap(m_replayed.space, replayed));
 }
 
 std::uint64_t PairedWalk::claim(Range live, Range replayed) {
