@@ -40,6 +40,8 @@ class StoplineHit(gdb.Function):  # type: ignore
 
 StoplineCall()
 StoplineHit()
+for _event in (gdb.events.breakpoint_created, gdb.events.breakpoint_modified):
+    _event.connect(lambda point: __import__("stopline_locations").on_change(point))
 _VERSION = int(gdb.VERSION.split(".")[0])
 if _VERSION < 15:
     gdb.execute("maintenance set target-non-stop off")

@@ -60,7 +60,7 @@ faithful_tests(openmpi ${MPIRUN_OPENMPI} sharing ""
     permissions stripped question launcher_log:--output-filename other_launcher missing_directory search_paths)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops ""
     peer_of_failed_rank:abort call_at_abort ignored_hits:auto condition_calls:auto condition_calls_in_threads
-    condition_call_crashes watch_condition_fails)
+    condition_call_crashes watch_condition_fails names_of_the_library)
 faithful_tests(openmpi ${MPIRUN_OPENMPI} stops long
     peer_of_failed_rank:crash peer_of_failed_rank:exit peer_of_failed_rank:error ignored_hits:rerun condition_calls:rerun)
 

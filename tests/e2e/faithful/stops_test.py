@@ -16,6 +16,12 @@ def call_at_abort():
     expect(batch("run; wait; across field.at(1)", job(4, "all_abort")), r"^\[0-3\] 2$")
 
 
+def names_of_the_library():
+    """The preloaded library has member functions with these names."""
+    batch("break start; break update; break run; break MPI_Finalize; run; wait; expect stack 0 contains commands.c:15; "
+          "continue; wait exited", job(1, "commands"))
+
+
 def ignored_hits(mode):
     line = line_of("restart_file.c", "state++")
     out = batch(f'break {line} if step == 1; run; wait; delete all; break {line} ignore 2; log {line} "at {{step}}"; '

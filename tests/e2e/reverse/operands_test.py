@@ -1,5 +1,6 @@
 """The operands of a statement, which come from its machine code."""
 import re
+import subprocess
 import unittest
 from pathlib import Path
 
@@ -110,7 +111,9 @@ class Tests(ReverseCase):
             print field(field(0)); print field.calls; origin field.at(2); present; -origin half(3)""", "operands_cpp")
         before, *results, after = answers(output, "print")
         self.assertEqual(results, ["[0] field(1) = 2\n", "[0] field(field(0)) = 2\n"])
-        self.assertEqual(int(after.split()[-1]) - int(before.split()[-1]), 3)
+        # gdb 13 cannot call an object, so a copy of the rank does. gdb 16 makes the calls in the rank.
+        version = int(re.search(r" (\d+)\.\S*$", subprocess.getoutput("gdb --version").splitlines()[0])[1])
+        self.assertEqual(int(after.split()[-1]) - int(before.split()[-1]), 3 if version >= 16 else 0)
         self.assertRegex(answers(output, "origin")[0], r"nan  value of field.at\(2\)\n2\. .* nan  copied")
         self.assertIn("half(3) is not in memory", output)
 

@@ -1,0 +1,23 @@
+"""gdb matches `break update` in every scope, and so also finds the C++ functions of the preloaded library."""
+import os
+from typing import Any, Dict
+
+import gdb  # type: ignore
+
+_counts: Dict[int, int] = {}
+
+
+def _is_internal(address: int) -> bool:
+    library = os.path.basename(gdb.solib_name(address) or "")
+    return library.startswith("libstopline-") and "::" in gdb.format_address(address)
+
+
+def on_change(point: Any) -> None:
+    """Disables those locations. Every hit is a change too."""
+    locations = point.locations
+    if _counts.get(point.number) == len(locations) or (point.location or "*").startswith(("*", "stopline")):
+        return
+    _counts[point.number] = len(locations)
+    for location in locations:
+        if _is_internal(location.address):
+            location.enabled = False
