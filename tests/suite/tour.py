@@ -116,8 +116,8 @@ class Tour:
         self.stages.append(stage)
         details = [*stage.failures, *stage.re_executions, *(f"marked: {mark}" for mark in stage.marks),
                    *stage.differences, *stage.unverified, *stage.notes]
-        print(f"  {stage.name:<16} {'FAILED' if stage.failures else 'ok':<7}{'; '.join(dict.fromkeys(details))}".rstrip(),
-              flush=True)
+        result = "FAILED" if stage.failures else "ok"
+        print(f"  {stage.name:<16} {result:<7}{'; '.join(dict.fromkeys(details))}".rstrip(), flush=True)
 
     @contextlib.contextmanager
     def stage(self, name: str) -> Iterator[Stage]:
@@ -175,7 +175,8 @@ class Tour:
             self.job.reset()
             ending = Stage("debug")
             moves.judge(self.run(ending, self.stopline, "--batch", self.job.work / "script", "--json", "--verbose",
-                                 "--wait", self.options.seconds // 3 + 1, "--input", self.options.stdin, *self.job.launch))
+                                 "--wait", self.options.seconds // 3 + 1, "--input", self.options.stdin,
+                                 *self.job.launch))
             if not moves.ended_before_pause:
                 break
         moves.stages["pause"].notes.append(f"after {share:.0%} of the events")
@@ -214,7 +215,8 @@ class Tour:
         failed, repeated, marked = names("failures"), names("re_executions"), names("marks")
         differing, unverified = names("differences"), names("unverified")
         verifies = any(stage.name.startswith("verify") and not stage.failures for stage in self.stages)
-        verdicts = [f"{word} in {stages}" for word, stages in (("DIFFERS", differing), ("not verified", unverified)) if stages]
+        verdicts = [f"{word} in {stages}" for word, stages in (("DIFFERS", differing), ("not verified", unverified))
+                    if stages]
         print(f"{self.options.name}: " + "; ".join([
             f"FAILED in {failed}" if failed else "complete",
             f"RE-EXECUTED in {repeated}" if repeated else "no re-execution",

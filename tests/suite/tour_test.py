@@ -29,7 +29,8 @@ class Tests(unittest.TestCase):
         self.assertEqual(stages["toured:"], "complete; no re-execution; not marked; verified")
 
     def test_re_execution(self):
-        stages = self.tour("--expect", "total 300", "--env", "STOPLINE_REWIND=rerun", "--skip", "check", "--skip", "alone",
+        stages = self.tour("--expect", "total 300", "--env", "STOPLINE_REWIND=rerun", "--skip", "check", "--skip",
+                           "alone",
                            "--skip", "verify", "--", PROGRAM, code=1)
         self.assertIn("`rollback` did not use a checkpoint", stages["rollback"])
         self.assertIn("RE-EXECUTED in rollback", stages["toured:"])

@@ -74,7 +74,7 @@ class Tests(Case):
 
     def test_unset_bytes(self) -> None:
         recorded = self.record(SENDS, "record")
-        warning = r"Rank 1 may differ from the recorded run since event 4: it sends other data in MPI_Bcast.*unset bytes"
+        warning = r"Rank 1 may differ from the recorded run since event 4: it sends other data in MPI_Bcast.*unset"
         output = self.replay(1)
         self.assertRegex(output, warning)
         self.assertIn(recorded[1], output)
@@ -99,8 +99,8 @@ class Tests(Case):
         recorded = self.record(SENDS, "clock")
         for collections, often in (("0", "less"), ("3", "more")):
             self.environment["COLLECTIONS"] = collections
-            self.assertEqual(self.replay(1), f"{recorded[1]}stopline: Rank 1 may differ from the recorded run since event 2: "
-                                             f"it reads a clock {often} often than it did live.\n")
+            self.assertEqual(self.replay(1), f"{recorded[1]}stopline: Rank 1 may differ from the recorded run since "
+                                             f"event 2: it reads a clock {often} often than it did live.\n")
 
     def test_damaged(self) -> None:
         self.stopline("record", "--data=all", *job(RING, 20, 10_000, ranks=1))

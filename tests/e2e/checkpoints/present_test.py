@@ -151,7 +151,8 @@ class Tests(Case):
                 seen += os.read(ours, 4096).decode()
             return match[0]
 
-        question = r"because rank . uses .*a data representation.*ends the live job and takes about \d+ s.*\(y or \[n\]\) "
+        question = (r"because rank . uses .*a data representation.*ends the live job and takes about \d+ s.*"
+                    r"\(y or \[n\]\) ")
         type_in("", r"\(stopline all\) ")
         type_in(TO_END.replace("; ", "\n") + "\nprint step\n", "step = 20")
         live = {pid for pid, name in self.processes().items() if name == "ring"}

@@ -22,13 +22,15 @@ def line(marker, source):
 
 class Tests(Case):
     def build(self, name, *options, compiler="gcc"):
-        subprocess.run([f"mpicc.{MPI}", "-g", "-O2", "-fopenmp", SOURCES / f"{name}.c", "-o", self.folder / name, *options],
+        subprocess.run([f"mpicc.{MPI}", "-g", "-O2", "-fopenmp", SOURCES / f"{name}.c", "-o", self.folder / name,
+                        *options],
                        env=dict(os.environ, OMPI_CC=compiler, MPICH_CC=compiler), check=True, timeout=120)
         return self.folder / name
 
     def expect_history(self, stop, command, events, *options):
         """At each event, `history` starts as it does at the end of the live run, and is longer than before."""
-        visits = "".join(f"point 0 {event} before; stopline past; go; print history rank 0; ranks; " for event in events)
+        visits = "".join(f"point 0 {event} before; stopline past; go; print history rank 0; ranks; "
+                         for event in events)
         output = self.script(f"break {stop}; run; wait; print history rank 0; {visits}present; {FINISH}",
                              *NO_RERUN, *options, *job(*command))
         live, *past = (re.findall(r"\b\d{4,}", text) for text in values(output, "history"))
@@ -73,7 +75,8 @@ class Tests(Case):
 
     def test_concurrent_calls(self):
         for interval in RARELY, ("--checkpoint-interval", "70events"):
-            self.expect_history(line("LATE", "callers.c"), [PROGRAMS / "callers", "concurrent"], [201, 502, 803], *interval)
+            self.expect_history(line("LATE", "callers.c"), [PROGRAMS / "callers", "concurrent"], [201, 502, 803],
+                                *interval)
         self.expect_same_alone(PROGRAMS / "callers", "concurrent")
 
     def test_calls_in_tasks(self):
@@ -89,8 +92,8 @@ class Tests(Case):
 
     def test_futures(self):
         command = (self.python(), SOURCES / "futures.py")
-        output = self.script("break futures.py:15; run; wait; print order rank 0; point 0 21 before; stopline past; go; "
-                             f"continue; wait; print order rank 0; {FINISH}", *NO_RERUN, *job(*command, ranks=3))
+        output = self.script("break futures.py:15; run; wait; print order rank 0; point 0 21 before; stopline past; "
+                             f"go; continue; wait; print order rank 0; {FINISH}", *NO_RERUN, *job(*command, ranks=3))
         live, past = values(output, "order")
         self.assertEqual(past, live, output)
 
@@ -102,8 +105,9 @@ class Tests(Case):
 
     def test_steps_in_a_dynamic_loop(self):
         """The last write of `owner[17]` is found in the thread that made it live."""
-        output = self.script(f"break {line('LATE', 'schedules.c')}; run; wait; focus 0; print owner[17]; origin owner[17]; "
-                             "expect print i = 17; print me + 1; reverse-next; expect print i = 17; print me + 1",
+        output = self.script(f"break {line('LATE', 'schedules.c')}; run; wait; focus 0; print owner[17]; "
+                             "origin owner[17]; expect print i = 17; print me + 1; reverse-next; "
+                             "expect print i = 17; print me + 1",
                              *NO_RERUN, *job(PROGRAMS / "schedules"))
         self.assertEqual(values(output, "me + 1"), 2 * values(output, "owner[17]"), output)
 

@@ -104,7 +104,8 @@ class Tests(Case):
         self.verify_recording(PROGRAMS / "noisy_stripped", code=0)
 
     def test_pause_in_a_long_loop(self) -> None:
-        output = self.script("run; wait events 0 4; sleep 1; pause; verify all 0", *NEVER, *job(PROGRAMS / "counting"), code=1)
+        output = self.script("run; wait events 0 4; sleep 1; pause; verify all 0", *NEVER, *job(PROGRAMS / "counting"),
+                             code=1)
         self.assertIn("[0] cannot be verified after event 2: it stands in a loop with too many iterations", output)
 
     def test_noise_at_stops(self) -> None:
@@ -217,7 +218,8 @@ class Tests(Case):
         self.stopline("record", "-o", "plain.stopline", *job(CHANCE, "nowhere"))
         self.assertIn("has no data log of rank 0", self.stopline("verify", "plain.stopline", code=1))
         old = SOURCES.parents[2] / "recordings/format1-data2/reader.stopline"
-        self.assertIn("[0] cannot be verified at MPI_Finalize: it has no stored hashes", self.stopline("verify", old, code=1))
+        self.assertIn("[0] cannot be verified at MPI_Finalize: it has no stored hashes",
+                      self.stopline("verify", old, code=1))
 
 
 if __name__ == "__main__":

@@ -4,7 +4,8 @@
 
 static inline unsigned chance(void) {
     static __thread unsigned state;
-    unsigned own = ++state * 2654435761U ^ (unsigned)syscall(SYS_getpid) * 40503U ^ (unsigned)syscall(SYS_gettid) * 9176U;
+    unsigned own = ++state * 2654435761U ^ (unsigned)syscall(SYS_getpid) * 40503U ^
+                   (unsigned)syscall(SYS_gettid) * 9176U;
     own *= 2246822519U;
     return own ^ own >> 15;
 }

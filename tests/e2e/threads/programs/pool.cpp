@@ -40,7 +40,8 @@ void work(unsigned me) {
         std::unique_lock lock(queueMutex);
         while (jobs == 0 && !ends) {
             if (me == 0) {
-                own += changed.wait_for(lock, std::chrono::milliseconds(1)) == std::cv_status::timeout ? 1 : 0;
+                own +=
+                    changed.wait_for(lock, std::chrono::milliseconds(1)) == std::cv_status::timeout ? 1 : 0;
             } else {
                 changed.wait(lock);
             }

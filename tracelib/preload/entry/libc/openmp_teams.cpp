@@ -147,9 +147,11 @@ extern "C" __attribute__((used)) Word stoplineChooseTeamFunction(Word, Word seco
         return runtime;
     }
     switch (number) {
+// NOLINTBEGIN(bugprone-macro-parentheses): a template's name
 #define STOPLINE_TEAM_FUNCTION(number, name, serial)                                                         \
     case number:                                                                                             \
         return toWord(&serial<number>);
+// NOLINTEND(bugprone-macro-parentheses)
 #include "tracelib/preload/entry/libc/openmp_teams.def"
 #undef STOPLINE_TEAM_FUNCTION
     default:

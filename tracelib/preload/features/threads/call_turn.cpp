@@ -2,6 +2,8 @@
 
 #include "tracelib/preload/logs/data/data_log.h"
 
+#include <tuple>
+
 namespace stopline::preload {
 
 constinit CallTurn callTurn{};
@@ -106,7 +108,10 @@ CallTurn::Suspension* CallTurn::prepareSuspension(const LoggedCall& call) {
         return nullptr;
     }
     Suspension*& own = m_suspensions[thread.slot - 1];
-    if (own == nullptr && (own = static_cast<Suspension*>(takePages(sizeof *own))) == nullptr) {
+    if (own == nullptr) {
+        own = static_cast<Suspension*>(takePages(sizeof *own));
+    }
+    if (own == nullptr) {
         endDataLog(trace::DataLimit::Memory);
         give();
         return nullptr;

@@ -3,6 +3,8 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
+#include <tuple>
+
 namespace stopline::preload {
 
 using Kind = ThreadStep::Kind;
