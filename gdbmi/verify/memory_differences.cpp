@@ -122,6 +122,7 @@ bool MemoryDifferences::areCounters() const {
 
 std::vector<const MemoryDifferences::Entry*> MemoryDifferences::entries() const {
     std::vector<const Entry*> all;
+    all.reserve(m_entries.size());
     for (const auto& [key, entry] : m_entries) {
         all.push_back(&entry);
     }

@@ -99,7 +99,8 @@ class FramePair {
             if (tag == DW_TAG_variable || tag == DW_TAG_formal_parameter) {
                 try {
                     addVariable(child, function, roots);
-                } catch (const std::runtime_error&) { // it has no location here
+                } catch (const std::runtime_error&) {
+                    continue; // it has no location here
                 }
             } else if ((tag == DW_TAG_lexical_block || tag == DW_TAG_inlined_subroutine) &&
                        dwarf_haspc(&child, m_frame.code - m_around.point.bias) > 0) {
@@ -161,7 +162,10 @@ std::vector<Root> findRoots(ProcessView& live, ProcessView& replayed, image::Pro
     std::vector<Root> roots;
     for (const LoadedFile& file : live.files.all()) {
         const LoadedFile* other = replayed.files.named(file.path);
-        for (const Range& range : other != nullptr ? file.variables : std::vector<Range>()) {
+        if (other == nullptr) {
+            continue;
+        }
+        for (const Range& range : file.variables) {
             roots.push_back({Root::Kind::Data, range.begin,
                              range.begin - file.extent.begin + other->extent.begin, range.size()});
             roots.back().name = file.path;

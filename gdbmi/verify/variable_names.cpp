@@ -67,9 +67,12 @@ std::string numberText(std::string_view bytes, expression::NumberType type) {
 VariableNames::Index& VariableNames::indexOf(const std::string& path) {
     const auto [found, isNew] = m_indexes.try_emplace(path);
     Index& index = found->second;
-    if (isNew && (index.module = m_image.withDebugInformation(path)) != nullptr &&
-        (index.dwarf = dwfl_module_getdwarf(index.module, &index.bias)) != nullptr) {
-        index.statics.emplace(index.dwarf);
+    if (isNew) {
+        index.module = m_image.withDebugInformation(path);
+        index.dwarf = index.module != nullptr ? dwfl_module_getdwarf(index.module, &index.bias) : nullptr;
+        if (index.dwarf != nullptr) {
+            index.statics.emplace(index.dwarf);
+        }
     }
     return index;
 }
