@@ -60,6 +60,12 @@ class Tests(Case):
         self.expect_same_alone(program)
         self.expect_serial(self.build("reductions", compiler="clang"))
 
+    def test_other_locks_keep_the_order(self):
+        recorded = self.stopline("record", "--data=all", "-o", "run.stopline", *job(self.build("maximum")))
+        alone = self.stopline("replay", "run.stopline", "--rank", 0)
+        self.assertIn(re.search(r"^hash .*\n", alone, re.M)[0], recorded)
+        self.assertIn("it has a thread that takes other locks or work than it did live", alone)
+
     def test_fortran_timers(self):
         self.expect_history(line("LATE", "timers.f90"), [PROGRAMS / "timers"], [11, 25], *RARELY)
         self.expect_same_alone(PROGRAMS / "timers")

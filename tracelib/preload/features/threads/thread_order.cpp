@@ -33,6 +33,13 @@ std::optional<ThreadStep> nextStrictStep(StepCursor& cursor) {
     return step;
 }
 
+constexpr const char* kOtherLocks = "has a thread that takes other locks or work than it did live";
+
+bool isStepOf(const ThreadStep& step, Kind kind, const void* caller) {
+    return step.site % machine::kPageBytes == siteOf(caller) && step.kind != Kind::None &&
+           (step.kind == Kind::Spawned) == (kind == Kind::Spawned);
+}
+
 bool hasAcquired(long result) {
     return result == 0 || result == EOWNERDEAD;
 }
@@ -87,7 +94,7 @@ int ThreadOrder::acquire(const Acquisition& call) {
             call.release();
         }
     }
-    const std::optional<ThreadStep> step = awaitTurn(call.caller);
+    const std::optional<ThreadStep> step = awaitTurn(call.caller, true);
     if (!step || step->kind == Kind::Failed) {
         return step ? static_cast<int>(step->number) : static_cast<int>(call.attempt());
     }
@@ -163,33 +170,68 @@ long ThreadOrder::elect(const void* caller, Call<> call) {
     return result;
 }
 
-std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller) {
-    std::optional<ThreadStep> step;
-    StepCursor cursor{};
-    const auto isDecided = [&] {
-        cursor = stepCursor;
-        step = nextStrictStep(cursor);
-        return step || isPastEnd(); // without a step, the live thread has not come back from this call
-    };
-    if (isLost() || !await(kCalls, isDecided) || !step) {
-        return std::nullopt;
+std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller, bool mayBeExtra) {
+    for (;;) {
+        std::optional<ThreadStep> step;
+        StepCursor cursor{};
+        const auto isDecided = [&] {
+            cursor = stepCursor;
+            step = nextStrictStep(cursor);
+            return step || isPastEnd(); // without a step, the live thread has not come back from this call
+        };
+        if (isLost() || !await(kCalls, isDecided) || !step) {
+            return std::nullopt;
+        }
+        const bool fits = isStepOf(*step, kind, caller);
+        const bool isLeftOut = !fits && followsAfterLocks(kind, caller);
+        if (!fits && !((isLeftOut || mayBeExtra) && tolerateOtherLock())) {
+            lose(kOtherLocks);
+        }
+        if (isLost() || (!fits && !isLeftOut) ||
+            !await(kCalls, [&] { return dataLog.replayer.calls() >= cursor.calls; })) {
+            return std::nullopt;
+        }
+        stepCursor = cursor;
+        if (fits) {
+            return step;
+        }
+        if (awaitNumber(*step)) {
+            pass(step->group);
+        }
     }
-    if (step->site % machine::kPageBytes != siteOf(caller) || step->kind == Kind::None ||
-        (step->kind == Kind::Spawned) != (kind == Kind::Spawned)) {
-        lose("has a thread that takes other locks or work than it did live");
-        return std::nullopt;
-    }
-    if (!await(kCalls, [&] { return dataLog.replayer.calls() >= cursor.calls; })) {
-        return std::nullopt;
-    }
-    stepCursor = cursor;
-    return step;
 }
 
-std::optional<ThreadStep> ThreadOrder::awaitTurn(const void* caller) {
-    const std::optional<ThreadStep> step = expect(Kind::Turn, caller);
-    const auto hasTurn = [&] { return m_groups[step->group].turns.load() == step->number; };
-    return !step || step->kind == Kind::Failed || await(step->group, hasTurn) ? step : std::nullopt;
+bool ThreadOrder::followsAfterLocks(Kind kind, const void* caller) {
+    constexpr int kMostLocks = 256;
+    StepCursor cursor = stepCursor;
+    for (int locks = 0; locks <= kMostLocks; ++locks) {
+        const std::optional<ThreadStep> step = nextStrictStep(cursor);
+        if (!step || isStepOf(*step, kind, caller)) {
+            return step.has_value();
+        }
+        if (step->kind != Kind::Turn || step->group < kFirstHashed) {
+            break;
+        }
+    }
+    return false;
+}
+
+bool ThreadOrder::tolerateOtherLock() {
+    constexpr std::uint32_t kMost = 10'000; // a loop that has gone astray must not keep the others waiting
+    const std::uint32_t count = m_otherLocks++;
+    if (count == 0 && threadLog.hasOtherThreads()) {
+        dataLog.replayer.noteDifference("%s", kOtherLocks);
+    }
+    return count < kMost;
+}
+
+bool ThreadOrder::awaitNumber(const ThreadStep& step) {
+    return await(step.group, [&] { return m_groups[step.group].turns.load() == step.number; });
+}
+
+std::optional<ThreadStep> ThreadOrder::awaitTurn(const void* caller, bool mayBeExtra) {
+    const std::optional<ThreadStep> step = expect(Kind::Turn, caller, mayBeExtra);
+    return !step || step->kind == Kind::Failed || awaitNumber(*step) ? step : std::nullopt;
 }
 
 bool ThreadOrder::followCalls(std::uint64_t calls) {

@@ -32,8 +32,9 @@ class ThreadOrder {
     /// Live: logs a step. False if the process has become a replay.
     static bool log(ThreadStep step, std::span<const std::uint64_t> operands = {});
     /// In a replay: takes the step that must come next, and waits for the calls before it. Nothing if the
-    /// thread is on its own.
-    std::optional<ThreadStep> expect(ThreadStep::Kind kind, const void* caller);
+    /// thread is on its own. Programs often test a value before they take its lock, so the replay may leave
+    /// out logged locks, and a call with `mayBeExtra` may lack in the log.
+    std::optional<ThreadStep> expect(ThreadStep::Kind kind, const void* caller, bool mayBeExtra = false);
     /// Waits until the rank has completed so many calls. It gives up, without losing the order, if the rank
     /// seems to need this thread for that.
     bool followCalls(std::uint64_t calls);
@@ -69,7 +70,12 @@ class ThreadOrder {
     bool logTurn(ThreadStep::Kind kind, std::uint8_t group, const void* caller);
     static bool logFailure(int error, const void* caller);
     /// expect(), and the wait for a turn. pass() must follow one.
-    std::optional<ThreadStep> awaitTurn(const void* caller);
+    std::optional<ThreadStep> awaitTurn(const void* caller, bool mayBeExtra = false);
+    bool awaitNumber(const ThreadStep& step);
+    /// The thread's log has this call after a few locks.
+    static bool followsAfterLocks(ThreadStep::Kind kind, const void* caller);
+    /// Marks the rank. False if that has happened too often.
+    bool tolerateOtherLock();
     void pass(std::uint8_t group);
     bool pause(std::uint8_t group, std::uint32_t seen, std::int64_t timeoutNs);
     /// False if the order is lost first.
@@ -82,6 +88,7 @@ class ThreadOrder {
     PatientLock m_sharing;
     StallWatch m_stalls;
     std::atomic<std::uint32_t> m_extraPolls{0};
+    std::atomic<std::uint32_t> m_otherLocks{0};
     std::atomic<bool> m_lost{false};
 };
 extern ThreadOrder threadOrder;
