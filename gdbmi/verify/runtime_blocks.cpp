@@ -1,10 +1,13 @@
 #include "gdbmi/verify/runtime_blocks.h"
 
+#include "gdbmi/probe/python_memory.h"
+
 #include <link.h>
 
 namespace stopline::verify {
 
-RuntimeBlocks::RuntimeBlocks(ProcessView& process) : m_space(process.space), m_files(process.files) {
+RuntimeBlocks::RuntimeBlocks(ProcessView& process)
+    : m_space(process.space), m_files(process.files), m_runsPython(seek::runsPython(process.space.memory())) {
     constexpr std::uint64_t kLargestSmallBlock = 1024;
     std::vector<Range> pending;
     const auto follow = [&](Range from, bool isLibc) {
@@ -34,6 +37,21 @@ RuntimeBlocks::RuntimeBlocks(ProcessView& process) : m_space(process.space), m_f
     }
 }
 
+/// The second word of an object is its type. The type of a type, or of its metaclass, is its own type.
+bool RuntimeBlocks::isPythonObject(Range block) const {
+    constexpr std::uint64_t kHeaderBytes = 16; // of the collector, and of a managed dictionary
+    const auto typeOf = [this](Address object) { return m_space.word(object + sizeof object); };
+    for (std::uint64_t offset = 0; offset <= 2 * kHeaderBytes && offset + kHeaderBytes <= block.size();
+         offset += kHeaderBytes) {
+        const Address type = typeOf(block.begin + offset);
+        const Address root = m_space.mappingAt(type) != nullptr ? typeOf(typeOf(type)) : 0;
+        if (root != 0 && typeOf(root) == root && m_files.at(root) != nullptr && !m_files.isOwn(root)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool RuntimeBlocks::isCertain(Range block) const {
     constexpr std::uint64_t kFileMagic = 0xfbad;
     constexpr Range kFileBytes{216, 1024};
@@ -41,7 +59,7 @@ bool RuntimeBlocks::isCertain(Range block) const {
     const bool isLinkMap = block.size() > kFileBytes.end &&
                            m_space.word(block.begin + kRealMapOffset) == block.begin &&
                            m_files.at(m_space.word(block.begin + offsetof(link_map, l_ld))) != nullptr;
-    return isLinkMap || m_ofLibc.contains(block.begin) ||
+    return isLinkMap || (m_runsPython && isPythonObject(block)) || m_ofLibc.contains(block.begin) ||
            (kFileBytes.holds(block.size()) && (m_space.word(block.begin) >> 16 & 0xffff) == kFileMagic);
 }
 

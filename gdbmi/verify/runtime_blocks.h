@@ -12,14 +12,17 @@ class RuntimeBlocks {
   public:
     explicit RuntimeBlocks(ProcessView& process);
 
-    /// It is a FILE or the handle of a library, or libc's data points to it.
+    /// It is a FILE, the handle of a library or a Python object, or libc's data points to it.
     [[nodiscard]] bool isCertain(Range block) const;
     /// It is small, and a runtime's data leads to it through small blocks. An old pointer may be on that way.
     [[nodiscard]] bool isLikely(Range block) const { return m_reached.contains(block.begin); }
 
   private:
+    [[nodiscard]] bool isPythonObject(Range block) const;
+
     AddressSpace& m_space;
     const LoadedFiles& m_files;
+    bool m_runsPython;
     std::unordered_set<Address> m_ofLibc;
     std::unordered_set<Address> m_reached;
 };
