@@ -76,7 +76,7 @@ struct Sides {
 
 /// What the differences may be, if they need not be the program's data. Otherwise it is empty.
 std::string privateStateOf(const std::vector<Variable>& variables, const MemoryDifferences& differences,
-                           const LoadedFiles& files) {
+                           const LoadedFiles& files, bool isPython) {
     if (variables.empty()) {
         return {};
     }
@@ -84,9 +84,10 @@ std::string privateStateOf(const std::vector<Variable>& variables, const MemoryD
         !collector.empty() && std::ranges::all_of(variables, &std::string::empty, &Variable::live)) {
         return "the private state of " + collector;
     }
-    return std::ranges::all_of(variables, isUntyped, &Variable::name) && differences.areCounters()
-               ? "counters of a library; no debug information tells"
-               : "";
+    return !std::ranges::all_of(variables, isUntyped, &Variable::name) ? ""
+           : isPython                                                  ? "the private state of Python"
+           : differences.areCounters() ? "counters of a library without debug information"
+                                       : "";
 }
 
 } // namespace
@@ -302,7 +303,8 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     if (sides.python && sides.python->comparedBytes() == 0 && verdict.variables.empty()) {
         throw SearchError("has no Python variables left to compare");
     }
-    if (const std::string owner = privateStateOf(verdict.variables, differences, view.files);
+    if (const std::string owner =
+            privateStateOf(verdict.variables, differences, view.files, sides.python.has_value());
         !owner.empty()) {
         const std::string first = std::exchange(verdict.variables, {}).front().name;
         verdict.moreVariables = false;

@@ -12,6 +12,7 @@ namespace stopline::preload {
 class UnsetFill {
   public:
     static constexpr std::size_t kCallStackBytes = std::size_t{64} << 10;
+    static constexpr std::size_t kInitStackBytes = std::size_t{512} << 10;
 
     /// A value of 0 fills nothing. `heap` needs glibc's malloc.
     void start(std::uint8_t value, bool heap) {
@@ -20,11 +21,15 @@ class UnsetFill {
     }
     /// Fills the dead stack when this thread next returns from the library. Until then, it cannot be unwound.
     void afterCall() {
-        if (m_value != 0) [[unlikely]] {
+        if (m_value != 0 && m_nextBytes != 0) [[unlikely]] {
             divertReturn();
         }
     }
-    void deepenNext(std::size_t bytes) { m_nextBytes = bytes; }
+    /// A rank that starts inside MPI_Init has its first checkpoint there, and that call needs its return
+    /// address.
+    void pauseUntilInit() { m_nextBytes = 0; }
+    /// MPI_Init leaves its bytes deeper in the stack than other calls.
+    void enterInit() { m_nextBytes = m_value != 0 ? kInitStackBytes : kCallStackBytes; }
     [[nodiscard]] bool fillsHeap() const { return m_heap; }
     /// Fills a block of malloc from an offset on, and returns it.
     void* block(void* memory, std::size_t from = 0) const;

@@ -58,7 +58,7 @@ void work(unsigned me) {
             own ^= hash;
         }
         const std::lock_guard writing(resultMutex);
-        hash = hash * 1000003 + own + job * 8 + me;
+        hash = hash * 1000003 + own + job * 8UL + me;
         sem_post(&finished);
     }
 }

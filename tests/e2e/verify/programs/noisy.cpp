@@ -126,7 +126,7 @@ int main(int argc, char** argv) {
         changed.wait(held, [] { return turn % 2 == 0; });
         stream << step << ' ' << MPI_Wtime() << '\n';
         std::fprintf(file, "%d\n", step);
-        std::cout << "step " << step << std::endl;
+        std::cout << "step " << step << '\n' << std::flush;
     }
     helper.join();
     if (argc > 1) {

@@ -1,4 +1,5 @@
 // From the constructor to the claim: which process is the rank, and in which order its parts start.
+#include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
 #include "tracelib/files/system.h"
@@ -273,6 +274,9 @@ static bool claimAt(bool inInit) {
     }
     rank.jitter = header.jitter.load(std::memory_order_relaxed);
     setState(RankState::Running);
+    if (inInit) {
+        unsetFill.pauseUntilInit();
+    }
     replayLayer.open(openOfAgent);
     if (rank.header == &header && rank.replays()) {
         // A rank that runs alone writes neither. valgrind's leak check would take minutes over the parts beyond the files' ends.

@@ -35,8 +35,7 @@ void Verification::beforeRareCall(trace::DataControl& control, const LoggedCall&
     } else if (action == Action::DetachBuffer) {
         m_attached.lastCall = dataLog.state.position.calls;
     } else if (action == Action::Init) {
-        constexpr std::size_t kStartUpStackBytes = std::size_t{512} << 10;
-        unsetFill.deepenNext(kStartUpStackBytes);
+        unsetFill.enterInit();
     } else if (control.digest.wanted != 0) {
         control.digest.tables = tables();
         control.digest.waits.store(1);

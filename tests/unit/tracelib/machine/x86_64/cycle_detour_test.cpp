@@ -37,7 +37,7 @@ TEST(InstructionLength, OfEachForm) {
 }
 
 TEST(InstructionLength, OfRandomBytesDependsOnlyOnItsOwn) {
-    std::mt19937 random(1);
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): repeatable
     for (int round = 0; round < 200'000; ++round) {
         CodeBytes code(random() % 20);
         std::ranges::generate(code, [&] { return static_cast<std::uint8_t>(random()); });
@@ -75,7 +75,7 @@ TEST(CycleDetour, HasAPadWhereverBreakpointsAre) {
     const CodeBytes followers[] = {{0x90}, {0x89, 0xc0}, {0x48, 0x89, 0xc1}, {0x48, 0xc1, 0xe2, 0x20}};
     bool (*const rooms[])(std::intptr_t) = {[](std::intptr_t) { return true; },
                                             [](std::intptr_t address) { return address <= UINT32_MAX; }};
-    std::mt19937 random(2);
+    std::mt19937 random(2); // NOLINT(bugprone-random-generator-seed): repeatable
     int planned = 0;
     for (int round = 0; round < 2000; ++round) {
         CodeBytes code = round % 2 == 0 ? CodeBytes{0x0f, 0x31} : CodeBytes{0x0f, 0x01, 0xf9};
