@@ -163,11 +163,17 @@ class DigestMaker {
         }
     }
 
-    /// Other processes have other addresses, so all that may be one counts as 0.
+    /// Other processes have other addresses, so all that may be one counts as 0. Two 32-bit numbers can look
+    /// alike, so the ranges are narrow. A rank that runs alone lacks MPI's heap and libraries, but has
+    /// pointers to them.
     [[nodiscard]] bool mayBePointer(std::uint64_t value) const {
-        constexpr std::uint64_t kLowestMapping = std::uint64_t{1} << 44;
-        return value >> machine::kAddressBits == 0 &&
-               (value >= kLowestMapping || m_process.space.mappingAt(value) != nullptr);
+        constexpr std::uint64_t kUsedBytes = std::uint64_t{1} << 36;
+        constexpr Address kTop = Address{1} << machine::kAddressBits;
+        if (value >= machine::kReplayHeapBegin && value < machine::kLiveHeapBegin + machine::kHeapBytes) {
+            return value % machine::kHeapBytes < kUsedBytes;
+        }
+        return value < kTop && (value >= kTop - kUsedBytes || m_process.space.mappingAt(value) != nullptr ||
+                                m_process.space.looksLikePointer(value));
     }
 
     /// setjmp stores its pointers encrypted with a key that is new in each process.

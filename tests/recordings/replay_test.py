@@ -31,6 +31,8 @@ with tempfile.TemporaryDirectory() as folder:
         sys.exit(SKIPPED)
     alone = (sample, "--rank", "1", "--executable", f"{folder}/program")
     assert run(stopline, "replay", *alone) == printed
+    if source.stem == "threaded":  # the first sample with hashes
+        assert run(stopline, "verify", *alone) == "[1] is verified at MPI_Finalize\n"
     output = run(stopline, "--batch", "-", "open", *alone,
                  script=f"break {source.name}:{line}\nreplay\nwait stopped 1\ndelete all\nfocus 1\nrollback\n"
                         f"expect print {earlier}\nexpect checkpoints 1 contains in the past\n")

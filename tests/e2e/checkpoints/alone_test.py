@@ -86,6 +86,7 @@ class Tests(Case):
         self.assertRegex(self.replay(1, code=1), "Rank 1 diverged at event 15: MPI_Allreduce sends other data")
         self.assertEqual([path.name for path in self.folder.glob(".*")], [])
 
+    @unittest.skipUnless(MPI == "openmpi", "MPICH leaves the heap in another state when it starts alone")
     def test_addresses(self) -> None:
         self.assertEqual(self.record(SENDS, "address")[1], self.replay(1))
 

@@ -211,6 +211,7 @@ class Tests(Case):
         self.environment["OMP_NUM_THREADS"] = "2"
         self.verify_recording(PROGRAMS / "noisy", code=0)
         self.verify_recording(PROGRAMS / "chance_stripped", "nowhere", code=0)
+        self.assertIn(": pair\n", self.verify_recording(CHANCE, "pair", code=1))  # as large as an address
         self.verify_recording(PROGRAMS / "chance_f_O3", "nowhere", code=0)
         self.assertIn(": energy\n", self.verify_recording(PROGRAMS / "chance_f_O3", "global", code=1))
 

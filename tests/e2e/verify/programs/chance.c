@@ -1,5 +1,5 @@
 /* chance WHERE [STEP]: in that step (default 5), stores a number that no replay repeats. WHERE is global, heap, list,
-   stack, array, mapped, counter, overwritten, sent, late or nowhere. */
+   stack, array, mapped, counter, pair, overwritten, sent, late or nowhere. */
 #include <mpi.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +19,7 @@ struct grid {
 
 long total;
 long* pages;
+int pair[2] __attribute__((aligned(8)));
 
 long chance(void);
 
@@ -35,6 +36,7 @@ __attribute__((noinline)) static long solve(struct grid* grid, const char* where
             history[when % 8] += strcmp(where, "array") == 0 ? chance() : 1;
             pages[600] += strcmp(where, "mapped") == 0 ? chance() : 1;
             pages[601] += strcmp(where, "counter") == 0 ? chance() & 0x7fffff : 1;
+            pair[1] = strcmp(where, "pair") == 0 ? 12000 + (int)(chance() & 0x1fff) : 0;
             sent += strcmp(where, "sent") == 0 ? chance() : 1;
         }
         MPI_Allreduce(MPI_IN_PLACE, &sent, 1, MPI_LONG, MPI_MAX, MPI_COMM_WORLD); /* STEP */

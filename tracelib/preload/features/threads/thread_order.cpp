@@ -70,13 +70,13 @@ bool ThreadOrder::logTurn(Kind kind, std::uint8_t group, const void* caller) {
     return true;
 }
 
-bool ThreadOrder::logFailure(int error, const void* caller) {
+bool ThreadOrder::logFailure(int error, std::uint8_t group, const void* caller) {
     const bool repeats = failureRun.end == stepCursor.word && failureRun.site == siteOf(caller) &&
                          failureRun.calls == rank.dataControl->calls.load(std::memory_order_relaxed);
     if (repeats && failureRun.count == kMostFailures) {
         return !rank.replays();
     }
-    const bool logged = log({Kind::Failed, 0, siteOf(caller), static_cast<std::uint32_t>(error)});
+    const bool logged = log({Kind::Failed, group, siteOf(caller), static_cast<std::uint32_t>(error)});
     failureRun = {stepCursor.word, stepCursor.calls, repeats ? failureRun.count + 1 : 1, siteOf(caller)};
     return logged;
 }
@@ -87,14 +87,14 @@ int ThreadOrder::acquire(const Acquisition& call) {
     if (!rank.replays()) {
         const auto result = static_cast<int>(call.attempt());
         if (hasAcquired(result) ? logTurn(Kind::Turn, groupOf(call.object), call.caller)
-                                : logFailure(result, call.caller)) {
+                                : logFailure(result, groupOf(call.object), call.caller)) {
             return result;
         }
         if (hasAcquired(result)) {
             call.release();
         }
     }
-    const std::optional<ThreadStep> step = awaitTurn(call.caller, true);
+    const std::optional<ThreadStep> step = awaitTurn(call.caller, groupOf(call.object), true);
     if (!step || step->kind == Kind::Failed) {
         return step ? static_cast<int>(step->number) : static_cast<int>(call.attempt());
     }
@@ -114,7 +114,7 @@ int ThreadOrder::awaitCondition(pthread_mutex_t* mutex, const void* caller, Call
         }
     }
     const int unowned = pthread_mutex_unlock(mutex);
-    const std::optional<ThreadStep> step = awaitTurn(caller);
+    const std::optional<ThreadStep> step = awaitTurn(caller, groupOf(mutex));
     const int result = unowned != 0 ? unowned : STOPLINE_NEXT(pthread_mutex_lock)(mutex);
     if (step && step->kind != Kind::Failed) {
         pass(step->group);
@@ -138,7 +138,7 @@ long ThreadOrder::share(const void* caller, Call<> call) {
             return result;
         }
     }
-    const std::optional<ThreadStep> step = awaitTurn(caller);
+    const std::optional<ThreadStep> step = awaitTurn(caller, kSharing);
     const StepScope scope;
     const long result = call();
     if (step && step->kind != Kind::Failed) {
@@ -158,7 +158,7 @@ long ThreadOrder::elect(const void* caller, Call<> call) {
         threadLog.put({Kind::Turn, kElection, site, m_groups[kElection].turns++});
         return result;
     }
-    const std::optional<ThreadStep> step = awaitTurn(caller);
+    const std::optional<ThreadStep> step = awaitTurn(caller, kElection);
     const bool isFirst = step && (step->site & kWon) != 0;
     if (step && !isFirst) {
         pass(step->group);
@@ -170,7 +170,8 @@ long ThreadOrder::elect(const void* caller, Call<> call) {
     return result;
 }
 
-std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller, bool mayBeExtra) {
+std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller, std::uint8_t group,
+                                              bool mayBeExtra) {
     for (;;) {
         std::optional<ThreadStep> step;
         StepCursor cursor{};
@@ -182,7 +183,9 @@ std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller, boo
         if (isLost() || !await(kCalls, isDecided) || !step) {
             return std::nullopt;
         }
-        const bool fits = isStepOf(*step, kind, caller);
+        // Optimised code has copies of a call, and a race may decide between them.
+        const bool fits = isStepOf(*step, kind, caller) ||
+                          (group != kCalls && step->kind != Kind::Spawned && step->group == group);
         const bool isLeftOut = !fits && followsAfterLocks(kind, caller);
         if (!fits && !((isLeftOut || mayBeExtra) && tolerateOtherLock())) {
             lose(kOtherLocks);
@@ -229,8 +232,8 @@ bool ThreadOrder::awaitNumber(const ThreadStep& step) {
     return await(step.group, [&] { return m_groups[step.group].turns.load() == step.number; });
 }
 
-std::optional<ThreadStep> ThreadOrder::awaitTurn(const void* caller, bool mayBeExtra) {
-    const std::optional<ThreadStep> step = expect(Kind::Turn, caller, mayBeExtra);
+std::optional<ThreadStep> ThreadOrder::awaitTurn(const void* caller, std::uint8_t group, bool mayBeExtra) {
+    const std::optional<ThreadStep> step = expect(Kind::Turn, caller, group, mayBeExtra);
     return !step || step->kind == Kind::Failed || awaitNumber(*step) ? step : std::nullopt;
 }
 

@@ -33,8 +33,10 @@ class ThreadOrder {
     static bool log(ThreadStep step, std::span<const std::uint64_t> operands = {});
     /// In a replay: takes the step that must come next, and waits for the calls before it. Nothing if the
     /// thread is on its own. Programs often test a value before they take its lock, so the replay may leave
-    /// out logged locks, and a call with `mayBeExtra` may lack in the log.
-    std::optional<ThreadStep> expect(ThreadStep::Kind kind, const void* caller, bool mayBeExtra = false);
+    /// out logged locks, and a call with `mayBeExtra` may lack in the log. A step fits by its site or its
+    /// group.
+    std::optional<ThreadStep> expect(ThreadStep::Kind kind, const void* caller, std::uint8_t group = kCalls,
+                                     bool mayBeExtra = false);
     /// Waits until the rank has completed so many calls. It gives up, without losing the order, if the rank
     /// seems to need this thread for that.
     bool followCalls(std::uint64_t calls);
@@ -68,9 +70,9 @@ class ThreadOrder {
 
     static std::uint8_t groupOf(const void* object);
     bool logTurn(ThreadStep::Kind kind, std::uint8_t group, const void* caller);
-    static bool logFailure(int error, const void* caller);
+    static bool logFailure(int error, std::uint8_t group, const void* caller);
     /// expect(), and the wait for a turn. pass() must follow one.
-    std::optional<ThreadStep> awaitTurn(const void* caller, bool mayBeExtra = false);
+    std::optional<ThreadStep> awaitTurn(const void* caller, std::uint8_t group, bool mayBeExtra = false);
     bool awaitNumber(const ThreadStep& step);
     /// The thread's log has this call after a few locks.
     static bool followsAfterLocks(ThreadStep::Kind kind, const void* caller);
