@@ -80,11 +80,10 @@ int takeSemaphore(const void* caller, sem_t* semaphore, Call<> attempt) {
     }
     const int savedErrno = errno;
     const auto errorOf = [](long result) { return result == 0 ? 0 : errno; };
-    const auto wait = [semaphore] {
-        for (std::atomic<std::uint32_t> never{0}; STOPLINE_NEXT(sem_trywait)(semaphore) != 0;) {
-            sleepWhile(never, 0, 50'000); // its post may need Python's lock
-        }
-        return 0;
+    const auto wait = [&] { // its post may need Python's lock, which poll() frees
+        return threadOrder.poll([semaphore] { return STOPLINE_NEXT(sem_trywait)(semaphore) == 0; })
+                   ? 0
+                   : errorOf(attempt());
     };
     const int error = threadOrder.acquire(
         {semaphore, caller, [&] { return errorOf(attempt()); }, wait, [&] { return sem_post(semaphore); }});

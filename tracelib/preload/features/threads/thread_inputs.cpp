@@ -7,6 +7,8 @@ namespace stopline::preload {
 
 namespace {
 
+__thread bool lastSleepWasExtra __attribute__((tls_model("initial-exec")));
+
 /// Finds the wanted step among those that the replay may have left out, and waits for its time. `cursor` is
 /// then at its operands.
 template <typename Wanted>
@@ -59,7 +61,14 @@ bool replayThreadValue(std::uint8_t kind, std::int64_t& value, std::span<std::by
     return true;
 }
 
+void beginReplayedSleep() {
+    threadOrder.setWaiting(lastSleepWasExtra);
+}
+
 void keepPace(const void* caller) {
+    if (std::exchange(lastSleepWasExtra, false)) {
+        threadOrder.setWaiting(false);
+    }
     const ThreadStep slept{ThreadStep::Kind::Slept, 0, siteOf(caller), 0};
     if (kindOfCode(caller) > CodeKind::Interpreter || ThreadOrder::log(slept)) {
         return;
@@ -70,6 +79,7 @@ void keepPace(const void* caller) {
         stepCursor = cursor;
     } else {
         threadOrder.noteExtraPoll();
+        lastSleepWasExtra = true;
     }
 }
 

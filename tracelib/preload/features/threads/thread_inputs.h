@@ -19,6 +19,8 @@ inline bool exchangeThreadValue(std::uint8_t kind, std::int64_t& value, std::spa
 }
 /// After a sleep. A replay waits until the rank has made the calls that it had made live.
 void keepPace(const void* caller);
+/// A thread that sleeps more often than it did live gives a stalled replay no hope.
+void beginReplayedSleep();
 
 /// The thread has logged an input at this position of the call stream.
 void logThreadInput(std::uint64_t position);
@@ -28,6 +30,9 @@ const trace::InputRecord* replayThreadInput(std::uint64_t key);
 /// Sleeps for the code at `caller`.
 template <typename Sleep>
 auto pacedSleep(const void* caller, Sleep sleep) {
+    if (rank.replays() && threadLog.servesProgram()) {
+        beginReplayedSleep();
+    }
     const auto result = static_cast<decltype(sleep())>(rank.programThreads.repeatableSleep(sleep));
     if (threadLog.servesProgram()) {
         keepPace(caller);

@@ -33,6 +33,7 @@ std::optional<ThreadStep> nextStrictStep(StepCursor& cursor) {
     return step;
 }
 
+constexpr const char* kCannotFollow = "has threads that cannot follow their order of the live run";
 constexpr const char* kOtherLocks = "has a thread that takes other locks or work than it did live";
 
 bool isStepOf(const ThreadStep& step, Kind kind, const void* caller) {
@@ -288,6 +289,19 @@ bool ThreadOrder::pause(std::uint8_t group, std::uint32_t seen, std::int64_t tim
                                   threadLog.turns().value_or(turns()) == turns());
 }
 
+bool ThreadOrder::poll(Call<> succeeds) {
+    constexpr std::int64_t kRoundNs = 50'000;
+    bool done = succeeds() != 0;
+    setWaiting(!done);
+    for (; !done && !isLost(); done = succeeds() != 0) {
+        if (pause(kCalls, m_groups[kCalls].turns, kRoundNs)) {
+            lose(kCannotFollow);
+        }
+    }
+    setWaiting(false);
+    return done;
+}
+
 bool ThreadOrder::await(std::uint8_t group, Call<> reached) {
     constexpr int kSpins = 100;
     for (int spin = 0; spin < kSpins; ++spin) {
@@ -299,7 +313,7 @@ bool ThreadOrder::await(std::uint8_t group, Call<> reached) {
     for (std::uint32_t seen = m_groups[group].turns; !isLost() && reached() == 0;
          seen = m_groups[group].turns) {
         if (pause(group, seen, StallWatch::kLookNs) && reached() == 0) {
-            lose("has threads that cannot follow their order of the live run");
+            lose(kCannotFollow);
         }
     }
     setWaiting(false);

@@ -29,6 +29,9 @@ class ThreadOrder {
     /// For a call that returns 0 in the first thread, and makes the others wait for that thread.
     long elect(const void* caller, Call<> call);
 
+    /// In a replay: repeats an attempt that the live thread has won. False if the order is lost first.
+    bool poll(Call<> succeeds);
+
     /// Live: logs a step. False if the process has become a replay.
     static bool log(ThreadStep step, std::span<const std::uint64_t> operands = {});
     /// In a replay: takes the step that must come next, and waits for the calls before it. Nothing if the
