@@ -102,7 +102,7 @@ bool ThreadLog::findBlock(StepCursor& cursor) const {
                            record.key == trace::kStepsKey + thread.slot - 1;
         const InputRecord* block = isOwn ? dataLog.replayer.inputAt(cursor.scanned) : nullptr;
         cursor.scanned += record.header.bytes;
-        if (hasWord(block, cursor.word)) {
+        if (block != nullptr && hasWord(block, cursor.word)) {
             cursor.block = block;
             return trace::contentHash(block->data().data(), block->data().size()) == block->hash;
         }
