@@ -2,54 +2,21 @@
 
 #include "gdbmi/launcher/launcher.h"
 
+#include <wordexp.h>
+
 namespace stopline::agent {
 
-/// The words of a command line as a POSIX shell splits it, by quotes and backslashes.
+/// The words of a command line as a POSIX shell splits it. No command is run.
 inline Result<QStringList> splitWords(const QString& text) {
-    enum class Quote { None, Single, Double };
+    wordexp_t found{};
+    if (::wordexp(text.toUtf8().constData(), &found, WRDE_NOCMD) != 0) {
+        return Error{ErrorCode::BadAnswer, QStringLiteral("A shell rejects: %1").arg(text)};
+    }
     QStringList words;
-    QString word;
-    bool inWord = false;
-    Quote quote = Quote::None;
-    for (qsizetype i = 0; i < text.size(); ++i) {
-        const QChar c = text.at(i);
-        if (quote == Quote::Single) {
-            if (c == u'\'') {
-                quote = Quote::None;
-            } else {
-                word += c;
-            }
-        } else if (c == u'\\' && i + 1 < text.size()) {
-            const QChar next = text.at(++i);
-            // Between double quotes a backslash protects only what would mean something there.
-            if (quote == Quote::Double && next != u'"' && next != u'\\' && next != u'$' && next != u'`') {
-                word += c;
-            }
-            word += next;
-            inWord = true;
-        } else if (c == u'"') {
-            quote = quote == Quote::Double ? Quote::None : Quote::Double;
-            inWord = true;
-        } else if (c == u'\'' && quote == Quote::None) {
-            quote = Quote::Single;
-            inWord = true;
-        } else if (c.isSpace() && quote == Quote::None) {
-            if (inWord) {
-                words << word;
-                word.clear();
-                inWord = false;
-            }
-        } else {
-            word += c;
-            inWord = true;
-        }
+    for (std::size_t i = 0; i < found.we_wordc; ++i) {
+        words << QString::fromUtf8(found.we_wordv[i]);
     }
-    if (quote != Quote::None) {
-        return Error{ErrorCode::BadAnswer, QStringLiteral("A quotation mark is not closed in: %1").arg(text)};
-    }
-    if (inWord) {
-        words << word;
-    }
+    ::wordfree(&found);
     return words;
 }
 
