@@ -23,17 +23,17 @@ bool hasRankEnvironment(const std::filesystem::path& process) {
     return false;
 }
 
-/// A new checkpoint does so, and has not always left the agent's process group yet. `fields` follow the name
-/// in /proc/PID/stat.
-bool blocksAllSignals(const std::string& fields) {
+/// A new checkpoint has not always left the agent's process group yet. It blocks all signals but SIGSYS,
+/// whereas a shell that starts a command blocks that one too. `fields` follow the name in /proc/PID/stat.
+bool hasCheckpointMask(const std::string& fields) {
     constexpr int kBlockedField = 32;
-    constexpr unsigned long kAllButKillAndStop = 0x7ffb'feff;
+    constexpr unsigned long kAllButKillStopAndSys = 0x3ffb'feff;
     std::istringstream stream(fields);
     std::string field;
     for (int number = 3; number <= kBlockedField; ++number) {
         stream >> field;
     }
-    return (std::strtoul(field.c_str(), nullptr, 10) & kAllButKillAndStop) == kAllButKillAndStop;
+    return std::strtoul(field.c_str(), nullptr, 10) == kAllButKillStopAndSys;
 }
 
 /// Whether the process has the agent's standard output open under a number above 2.
@@ -71,7 +71,7 @@ std::vector<BackgroundProcess> programChildren() {
         char state = 0;
         pid_t parent = 0;
         if (close != std::string::npos && std::istringstream(stat.substr(close + 1)) >> state >> parent &&
-            parent == ::getpid() && (inOwnSession || !blocksAllSignals(stat.substr(close + 1))) &&
+            parent == ::getpid() && (inOwnSession || !hasCheckpointMask(stat.substr(close + 1))) &&
             hasRankEnvironment(it->path())) {
             found.push_back({pid, stat.substr(open + 1, close - open - 1), inOwnSession});
         }

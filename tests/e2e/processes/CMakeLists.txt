@@ -16,7 +16,7 @@ endforeach()
 process_program(openmpi ${STOPLINE_MPIFORT} lost_array.f90 OPTIONS -O3)
 stopline_case_tests(processes signals openmpi ${MPIRUN_OPENMPI} "" "record|group|agent|script")
 stopline_case_tests(processes gdb_loss openmpi ${MPIRUN_OPENMPI} "" "stopped|running|optimised_out_array")
-stopline_case_tests(processes background openmpi ${MPIRUN_OPENMPI} "" "end_of_script|kill")
+stopline_case_tests(processes background openmpi ${MPIRUN_OPENMPI} "" "end_of_script|blocked_signals|kill")
 stopline_case_tests(processes wrappers openmpi ${MPIRUN_OPENMPI} "" "checkpoints|record|nothing_recorded")
 
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)

@@ -29,6 +29,15 @@ class Tests(ProcessCase):
             self.start_script("run; wait exited", "--rewind", mode, *job(1, "runs_command", IN_BACKGROUND))
             self.expect_wait()
 
+    def test_blocked_signals(self):
+        """A shell blocks all signals while it starts a command."""
+        command = "env --block-signal sleep 100 &"
+        self.start_script("run; wait exited", *job(1, "runs_command", command))
+        self.wait_until(lambda: "still run" in text_of("printed"), "no notice")
+        self.assertIn(WAITS.replace("(sh)", "(sleep)"), text_of("printed"))
+        self.process.terminate()
+        self.assertIn(ENDED.replace("(sh)", "(sleep)"), self.finish(None))
+
     def test_quit_at_prompt(self):
         self.start(STOPLINE, "--cli", *job(1, "runs_command", IN_BACKGROUND))
         self.process.stdin.write("run\nwait exited\nquit\n")
