@@ -120,6 +120,9 @@ struct Query {
         ReadLog, ///< the `range` of `stream`; the agent answers, with the first kept position as `address`
         Verify,  ///< a second seeker answers; see verify_protocol.h
         Digest,  ///< of the agent; `text` and the answer's data are as in digest_protocol.h
+        Memory,  ///< see memory_protocol.h, as for the next one
+        MemoryPlace,
+        Block, ///< the heap block that holds the address of `cell` at `mark`
     };
     Kind kind = Kind::Step;
     std::vector<std::string> libraries = {}; ///< the program's own
@@ -166,13 +169,14 @@ struct Link {
         Copied,
         // These end a search.
         Assigned,
-        Passed,   ///< as an argument of `by`
-        Produced, ///< by the library or MPI function `by`
-        Computed, ///< in a register; `by` is the operation, if it has made a NaN or an infinity
-        Unset,    ///< since its function was entered
-        Initial,  ///< never written
-        Thread,   ///< another thread wrote it
-        Unknown,  ///< `by` says why
+        Passed,    ///< as an argument of `by`
+        Produced,  ///< by the library or MPI function `by`
+        Computed,  ///< in a register; `by` is the operation, if it has made a NaN or an infinity
+        Unset,     ///< since its function was entered
+        Allocated, ///< by the function `by`, and never set since
+        Initial,   ///< never written
+        Thread,    ///< another thread wrote it
+        Unknown,   ///< `by` says why
     };
     Kind kind = Kind::Unknown;
     Spot spot = {};

@@ -149,6 +149,9 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::ReadLog: // the agent answers it
     case Kind::Verify:
     case Kind::Digest:
+    case Kind::Memory:
+    case Kind::MemoryPlace:
+    case Kind::Block:
         break;
     case Kind::ToLive:
         result.address = translate(query.cell.address, context.past, context.live);

@@ -31,6 +31,8 @@ QString linkText(RankId rank, const seek::Link& link) {
         return by.isEmpty() ? u"computed"_s : by;
     case Kind::Unset:
         return u"uninitialised since %1 was entered"_s.arg(QString::fromStdString(link.spot.function));
+    case Kind::Allocated:
+        return u"allocated by %1, and never set"_s.arg(by);
     case Kind::Initial:
         return u"never written: it is an initial value or fresh memory"_s;
     case Kind::Thread:

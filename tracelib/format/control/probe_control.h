@@ -45,7 +45,7 @@ struct CallFacts {
 };
 
 /// Why the library has executed a breakpoint instruction.
-enum class ProbeTrap : std::uint32_t { None, Ready, BeforeCall, AfterCall, Ended };
+enum class ProbeTrap : std::uint32_t { None, Ready, BeforeCall, AfterCall, Ended, Memory };
 
 struct ProbeControl {
     std::uint32_t enabled;               // S
@@ -57,6 +57,7 @@ struct ProbeControl {
     std::atomic<std::uint32_t> waiting;  // L: 1: it can be traced now
     ProbeTrap trap;                      // L
     std::uint64_t copyFunctions[2];      // L: memcpy and memmove
+    std::uint64_t memoryCheck;           // L: the address of its MemoryControl
     CallFacts call;                      // L: at ProbeTrap::BeforeCall
 };
 
