@@ -38,6 +38,17 @@ QStringList indentedStack(const CallStack& stack, bool paths) {
 std::span<const FindingRule> findingRules() {
     using enum FindingLevel;
     static constexpr FindingRule kRules[] = {
+        {u"heap-overrun", Error, u"The program reads or writes outside a heap block.",
+         u"Go to the access, and compare its index with the size at the allocation."},
+        {u"use-after-free", Error, u"The program reads or writes a block that it has freed.",
+         u"Look for a pointer, reference or iterator that outlives the release or a resize."},
+        {u"double-free", Error, u"A block is freed twice.",
+         u"Give the block one owner. In C++, look for a class that copies a pointer."},
+        {u"invalid-free", Error, u"The program frees an address that no allocation has returned.",
+         u"See where the pointer comes from, and whether it was advanced."},
+        {u"uninitialised-value", Error,
+         u"A value that was never set changes a message, the output, a file or the MPI calls.",
+         u"Set the variable on every path before its first use."},
         {u"invalid-argument", Error, u"An argument of an MPI call is invalid.",
          u"Go to the call and see where the value comes from."},
         {u"call-outside-mpi", Error, u"MPI is called before MPI_Init or after MPI_Finalize.",
@@ -104,6 +115,8 @@ std::span<const FindingRule> findingRules() {
         {u"window-leak", Note, u"A window was not freed.", u"Call MPI_Win_free."},
         {u"handle-leak", Note, u"A group, operation, info object, error handler or file was not freed.",
          u"Call the matching free function, or MPI_File_close."},
+        {u"memory-growth", Warning, u"The memory of one allocation keeps growing during the run.",
+         u"Free these blocks in each iteration, or reuse them."},
         {u"mpi-error", Error, u"MPI ended the job with an error that no other finding explains.",
          u"See MPI's message in the program's output."},
         {u"stopline-fault", Error, u"A rank crashed inside Stopline's library, and not in the program.",

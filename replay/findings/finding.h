@@ -14,6 +14,11 @@ enum class FindingLevel { Error, Warning, Note };
 
 /// In the order of presentation: causes before their likely consequences.
 enum class FindingKind {
+    HeapOverrun,
+    UseAfterFree,
+    DoubleFree,
+    InvalidFree,
+    UninitialisedValue,
     InvalidArgument,
     OutsideMpi,
     BufferTooSmall,
@@ -47,6 +52,7 @@ enum class FindingKind {
     DatatypeLeak,
     WindowLeak,
     HandleLeak,
+    MemoryGrowth,
     MpiError,
     StoplineFault,
     Crash,
@@ -79,6 +85,7 @@ struct FindingSide {
     QString library;      ///< the system library that has made the call, if one has
     QString site;         ///< equal for the same place in the user's sources on all ranks
     QString action;       ///< "MPI_Send to 1 tag 3 4 B"
+    std::string sighting; ///< of a memory error: it lets the first rank's seeker find the access again
 };
 
 struct Finding {
