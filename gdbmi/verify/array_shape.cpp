@@ -18,6 +18,19 @@ std::optional<std::int64_t> boundOf(Dwarf_Die range, unsigned attribute, std::ui
     }
 }
 
+/// In optimised code gfortran drops the bounds of a local descriptor, but keeps its second word. For one
+/// dimension that is minus the lower bound.
+std::int64_t lostLowerBound(Dwarf_Die type, std::uint64_t address, const Surroundings& around) {
+    std::int64_t offset = around.fortran ? -1 : 0;
+    if (isDescriptor(type) && image::childrenOf(type).size() == 1 && around.thread.read) {
+        if (const std::string word = around.thread.read(address + sizeof offset, sizeof offset);
+            word.size() == sizeof offset) {
+            word.copy(reinterpret_cast<char*>(&offset), sizeof offset);
+        }
+    }
+    return -offset;
+}
+
 } // namespace
 
 bool isDescriptor(Dwarf_Die type) {
@@ -31,7 +44,12 @@ std::vector<Axis> axesOf(Dwarf_Die type, std::uint64_t address, const Surroundin
             return {};
         }
         const auto bound = [&](unsigned attribute) { return boundOf(range, attribute, address, around); };
-        const std::int64_t first = bound(DW_AT_lower_bound).value_or(around.fortran ? 1 : 0);
+        const std::optional<std::int64_t> lower = bound(DW_AT_lower_bound);
+        const std::int64_t first = lower ? *lower
+                                   : image::attributeOf(range, DW_AT_lower_bound)
+                                       ? lostLowerBound(type, address, around)
+                                   : around.fortran ? 1
+                                                    : 0;
         const std::int64_t length =
             bound(DW_AT_count).value_or(bound(DW_AT_upper_bound).value_or(first - 1) - first + 1);
         axes.push_back({first, std::max<std::int64_t>(length, 0), bound(DW_AT_byte_stride).value_or(0)});

@@ -42,7 +42,21 @@ expression::ThreadView viewOf(ProcessView& process, const FrameState& frame) {
             [&process](Address address, std::uint64_t size) { return process.space.read(address, size); }};
 }
 
-/// One frame that both processes have.
+/// Lets DWARF's expressions read a variable outside memory at `key`. The bounds of a Fortran array need that.
+void placeAt(Address key, const expression::Place& place, expression::ThreadView& thread) {
+    thread.read = [key, bytes = place.bytes, read = thread.read](Address address, std::uint64_t size) {
+        if (address < key) {
+            return read(address, size);
+        }
+        std::string known;
+        for (Address at = address - key; known.size() < size && at < bytes.size() && bytes[at]; ++at) {
+            known += *bytes[at];
+        }
+        return known;
+    };
+}
+
+/// One frame that both processes have. They may be the same process.
 class FramePair {
   public:
     FramePair(ProcessView& live, const FrameState& liveFrame, ProcessView& replayed,
@@ -119,6 +133,7 @@ class FramePair {
         const expression::Locator locate = expression::locatorOf(variable, m_around.point);
         const expression::Place live = locate(m_around.thread);
         const expression::Place replayed = locate(m_replayedThread);
+        const bool isAlone = &m_frame == &m_replayedFrame;
         Root root{Root::Kind::Variable};
         root.size = bytesOf(*type, live.address.value_or(0), m_around);
         if (live.address && replayed.address) {
@@ -126,8 +141,8 @@ class FramePair {
             const Range frame{stackPointer() - processor::kRedZone,
                               m_frame.cfa + (m_around.fortran ? 0 : kArgumentBytes)};
             root.live = root.replayed = *live.address;
-            if (live.address != replayed.address || !frame.holds(root.live) ||
-                root.size > frame.end - root.live) {
+            root.elsewhere = !frame.holds(root.live) || root.size > frame.end - root.live;
+            if (live.address != replayed.address || (root.elsewhere && !isAlone)) {
                 return;
             }
         } else {
@@ -143,7 +158,10 @@ class FramePair {
         root.variable = variable;
         root.frame = m_frame.cfa;
         root.around = m_around;
-        if (root.size != 0) {
+        if (!live.address) {
+            placeAt(root.live, live, root.around.thread);
+        }
+        if (root.size != 0 || root.elsewhere) {
             roots.push_back(std::move(root));
         }
     }
@@ -156,10 +174,7 @@ class FramePair {
     std::string m_function;
 };
 
-} // namespace
-
-std::vector<Root> findRoots(ProcessView& live, ProcessView& replayed, image::ProcessImage& image) {
-    std::vector<Root> roots;
+void addData(const ProcessView& live, const ProcessView& replayed, std::vector<Root>& roots) {
     for (const LoadedFile& file : live.files.all()) {
         const LoadedFile* other = replayed.files.named(file.path);
         if (other == nullptr) {
@@ -171,6 +186,13 @@ std::vector<Root> findRoots(ProcessView& live, ProcessView& replayed, image::Pro
             roots.back().name = file.path;
         }
     }
+}
+
+} // namespace
+
+std::vector<Root> findRoots(ProcessView& live, ProcessView& replayed, image::ProcessImage& image) {
+    std::vector<Root> roots;
+    addData(live, replayed, roots);
     const auto liveFrames = ownFrames(live, image);
     const auto replayedFrames = ownFrames(replayed, image);
     std::vector<FramePair> pairs;
@@ -183,6 +205,18 @@ std::vector<Root> findRoots(ProcessView& live, ProcessView& replayed, image::Pro
     for (const FramePair& pair : pairs) {
         pair.addWords(roots);
     }
+    return roots;
+}
+
+std::vector<Root> findRoots(ProcessView& process, image::ProcessImage& image) {
+    std::vector<Root> roots;
+    for (const auto& [cfa, frame] : ownFrames(process, image)) {
+        FramePair pair(process, frame, process, frame);
+        pair.addVariables(image, roots);
+        pair.addWords(roots);
+    }
+    std::ranges::reverse(roots);
+    addData(process, process, roots);
     return roots;
 }
 

@@ -27,12 +27,16 @@ struct Root {
     Surroundings around = {};
     std::vector<Axis> axes = {}; ///< of an Array, as the next one
     std::optional<expression::NumberType> element = {};
+    bool elsewhere = false; ///< that variable lies outside its frame, as a dummy argument of Fortran does
 };
 
 /// Globals come first, then the variables of the frames from the outside in, and then the frames themselves.
 /// `image` has the files of `live`.
 [[nodiscard]] std::vector<Root> findRoots(ProcessView& live, ProcessView& replayed,
                                           image::ProcessImage& image);
+/// The roots of a single process: the frames from the inside out, each with all its variables, and then the
+/// globals.
+[[nodiscard]] std::vector<Root> findRoots(ProcessView& process, image::ProcessImage& image);
 /// The thread runs inside a parallel region of OpenMP.
 [[nodiscard]] bool isInParallelRegion(ProcessView& process, const RegisterSet& thread,
                                       image::ProcessImage& image);

@@ -24,11 +24,14 @@ class VariableNames {
     [[nodiscard]] std::vector<Variable> of(const std::vector<const MemoryDifferences::Entry*>& entries,
                                            const std::function<void()>& tick);
 
-  private:
     struct Named {
         TypedPath path;
         Variable variable;
     };
+    /// The number or pointer at `target` in an object. `bits` of that byte are of interest.
+    [[nodiscard]] Named name(std::size_t object, Address target, std::uint8_t bits = 0xff);
+
+  private:
     /// The debug information of one file.
     struct Index {
         Dwfl_Module* module = nullptr;
@@ -38,7 +41,6 @@ class VariableNames {
         std::map<std::string, Dwarf_Die, std::less<>> classes;
         bool hasClasses = false;
     };
-    [[nodiscard]] Named name(std::size_t object, Address target, std::uint8_t bits);
     [[nodiscard]] Named nameInRoot(const Root& root, Address target, Surroundings& around);
     [[nodiscard]] PathFinder finderFor(const Surroundings& around);
     Index& indexOf(const std::string& path);

@@ -44,6 +44,26 @@ target_compile_definitions(seeker_tests PRIVATE FAKE_RANK="$<TARGET_FILE:fake_ra
     FAKE_RANK_SOURCE="${CMAKE_CURRENT_SOURCE_DIR}/seeker/fake_rank.cpp")
 add_dependencies(seeker_tests fake_rank stopline-agent)
 
+set(owners)
+foreach(language cpp f90)
+    if(language STREQUAL f90 AND NOT CMAKE_Fortran_COMPILER)
+        continue()
+    endif()
+    foreach(level O0 O3)
+        set(name owners_${language}_${level})
+        add_executable(${name} verify/programs/owners.${language} verify/programs/ask.c)
+        target_compile_options(${name} PRIVATE -${level} -g $<$<COMPILE_LANGUAGE:C>:-fno-builtin>)
+        set_target_properties(${name} PROPERTIES
+            RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/programs
+            Fortran_MODULE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/${level})
+        list(APPEND owners ${name})
+    endforeach()
+endforeach()
+stopline_unit_tests(verify_tests FOLDERS verify LIBRARIES stopline_verify)
+target_compile_definitions(verify_tests PRIVATE PROGRAM_DIRECTORY="${CMAKE_CURRENT_BINARY_DIR}/programs"
+    $<$<TARGET_EXISTS:owners_f90_O0>:HAVE_FORTRAN>)
+add_dependencies(verify_tests ${owners})
+
 add_executable(record_transcripts EXCLUDE_FROM_ALL gdb/gdb_fixture.h gdb/record_transcripts.cpp gdb/scenes.cpp gdb/scenes.h)
 target_compile_definitions(record_transcripts PRIVATE ${definitions})
 target_link_libraries(record_transcripts PRIVATE stopline_gdbmi stopline_warnings stopline_sanitizers GTest::gtest)
