@@ -4,6 +4,7 @@
 #include "tracelib/format/logs/check_log.h"
 
 #include <string>
+#include <vector>
 
 namespace stopline::image {
 
@@ -18,6 +19,9 @@ struct ProgramVariable {
     bool fortran = false;
     bool inCommonBlock = false;
     bool parameter = false;
+    /// Of a struct, or of the elements of an array of structs: the numbers and arrays of numbers in it, at
+    /// any depth. Each has its offset as its address, and a name such as ".position.x".
+    std::vector<ProgramVariable> members;
 };
 
 /// A call as the source has it.

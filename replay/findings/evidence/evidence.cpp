@@ -68,6 +68,10 @@ const UserStack& Evidence::stackOf(RankId rank, CodeAddress site, std::uint32_t 
     return entry->second;
 }
 
+const UserStack& Evidence::stackOf(CallRef call) const {
+    return stackOf(call.rank, arguments(call).site, stackNumber(call));
+}
+
 FindingSide Evidence::side(RankId rank, EventIndex event, const UserStack& stack) const {
     FindingSide found;
     found.ranks = {rank};
@@ -87,7 +91,7 @@ FindingSide Evidence::side(RankId rank, EventIndex event, CodeAddress site, std:
 }
 
 CodeAddress Evidence::siteOf(CallRef call) const {
-    const FindingSource& place = stackOf(call.rank, arguments(call).site, stackNumber(call)).place;
+    const FindingSource& place = stackOf(call).place;
     return CodeAddress(
         qHashMulti(0, arguments(call).site.value(), place.address.value(), place.file, place.line));
 }

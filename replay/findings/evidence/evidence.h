@@ -58,6 +58,7 @@ struct Evidence {
     [[nodiscard]] FindingSide lastSide(RankId rank) const;
     /// A stack of the rank's check records. Without its number, only the site is known.
     [[nodiscard]] const UserStack& stackOf(RankId rank, CodeAddress site, std::uint32_t number) const;
+    [[nodiscard]] const UserStack& stackOf(CallRef call) const;
     /// The frames have an address, or are those of a script.
     [[nodiscard]] UserStack resolve(RankId rank, const CallStack& frames) const;
     [[nodiscard]] CallFacts factsOf(CallRef call) const;

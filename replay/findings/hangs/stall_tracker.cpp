@@ -18,16 +18,21 @@ void StallTracker::observe(RankId rank, EventIndex event, bool waits) {
 }
 
 bool StallTracker::stillPolls(RankId rank, std::uint64_t failures) {
-    constexpr qint64 kLongestPauseMs = 1500;
+    constexpr qint64 kSlackMs = 1500;
     Polls& polls = m_polls[rank];
-    if (std::exchange(polls.failures, failures) != failures) {
-        polls.recent.setRemainingTime(failures != 0 ? kLongestPauseMs : 0);
+    if (const std::uint64_t before = std::exchange(polls.failures, failures); before != failures) {
+        // A loop that has slept is expected to sleep as long again.
+        const qint64 now = m_clock.elapsed();
+        const qint64 pause = now - std::exchange(polls.grewAt, now);
+        polls.recent.setRemainingTime(failures == 0                      ? 0
+                                      : before != 0 && failures > before ? kSlackMs + pause
+                                                                         : kSlackMs);
     }
     return !polls.recent.hasExpired();
 }
 
 bool StallTracker::anyPolls() const {
-    return std::ranges::any_of(m_polls, [](const auto& entry) { return !entry.second.recent.hasExpired(); });
+    return std::ranges::any_of(m_polls, [](const auto& entry) { return entry.second.failures != 0; });
 }
 
 qint64 StallTracker::waitedMs(RankId rank, EventIndex event) const {

@@ -18,6 +18,7 @@ class StallTracker {
     void observe(RankId rank, EventIndex event, bool waits);
     /// Notes how often the rank's open poll has failed. True if that number has grown lately.
     [[nodiscard]] bool stillPolls(RankId rank, std::uint64_t failures);
+    /// Some rank has a poll open, however long ago it last failed.
     [[nodiscard]] bool anyPolls() const;
     /// How long the rank has been seen to wait at this event.
     [[nodiscard]] qint64 waitedMs(RankId rank, EventIndex event) const;
@@ -34,6 +35,7 @@ class StallTracker {
     struct Polls {
         std::uint64_t failures = 0;
         QDeadlineTimer recent{0};
+        qint64 grewAt = 0;
     };
     QElapsedTimer m_clock;
     std::map<RankId, Polls> m_polls;

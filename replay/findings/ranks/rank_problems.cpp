@@ -72,13 +72,17 @@ void reportProblems(const CheckResults& rank, std::vector<SentNan>& nans, Findin
     using enum FindingKind;
     constexpr FindingKind kKinds[] = {InvalidArgument, OutsideMpi,     BufferOverlap, BufferModified,
                                       BufferFreed,     BufferTooSmall, DatatypeLeak,  ThreadLevel,
-                                      NotANumber,      BufferType,     HandleLeak,    Exception};
+                                      NotANumber,      BufferType,     HandleLeak,    Exception,
+                                      InvalidArgument, RequestLeak};
     static_assert(std::size(kKinds) == std::size_t(RankProblem::Count));
     // MPI ends the rank at such a call. One that makes more of them uses sessions.
     const bool usesSessions =
         std::ranges::count(rank.problems(), RankProblem::OutsideMpi, &trace::CheckRecord::problem) > 1;
     std::map<std::pair<FindingKind, std::uint64_t>, std::uint32_t> repeats;
     for (const trace::CheckRecord& record : rank.problems()) {
+        if (record.problem == RankProblem::RequestOverwritten) {
+            continue; // it only explains a leak
+        }
         const FindingKind kind = kKinds[std::size_t(record.problem)];
         QString text = QString::fromUtf8(record.text);
         std::vector<FindingSide> sides{rank.side(record.call)};
@@ -86,7 +90,9 @@ void reportProblems(const CheckResults& rank, std::vector<SentNan>& nans, Findin
             sides.push_back(rank.side(record.other));
             sides.back().action += record.other.traced   ? QString()
                                    : kind == BufferFreed ? u"the memory is freed here"_s
-                                                         : u"the handle is freed here"_s;
+                                   : record.problem == RankProblem::SecondBuffer
+                                       ? u"the first buffer is attached here"_s
+                                       : u"the handle is freed here"_s;
         }
         if (kind == DatatypeLeak || kind == HandleLeak) {
             text = leakText(text, record.count);

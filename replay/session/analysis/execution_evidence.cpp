@@ -85,6 +85,7 @@ void ExecutionEvidence::forget() {
     m_atEnd.clear();
     m_crashes.clear();
     m_forFacts.reset();
+    m_communicators.clear();
 }
 
 std::uint64_t ExecutionEvidence::events() const {
@@ -200,6 +201,32 @@ CallFacts ExecutionEvidence::factsOf(CallRef call) {
     return m_forFacts->factsOf(call);
 }
 
+QByteArray ExecutionEvidence::valuesOf(RankId rank) const {
+    if (const LoadedRecording* opened = m_opener.opened()) {
+        const auto index = std::size_t(rank.value());
+        return index < opened->file.ranks.size() ? QByteArray::fromStdString(opened->file.ranks[index].values)
+                                                 : QByteArray();
+    }
+    const RankProcess* live = m_ranks.live(rank);
+    const bool beyond =
+        live != nullptr && m_recording.get().executed(rank) > m_recording.get().recordedBefore(rank);
+    return beyond ? live->link()->values() : m_values.of(rank);
+}
+
+const CommunicatorLog& ExecutionEvidence::communicators(RankId rank) {
+    const RankProcess* live = m_ranks.live(rank);
+    const QByteArray names = valuesOf(rank);
+    const QByteArray handles = live != nullptr ? live->link()->values() : names;
+    const std::array<qint64, 3> state{names.size(), handles.size(),
+                                      live != nullptr ? qint64(live->link()->status().pid) : 0};
+    auto known = m_communicators.find(rank);
+    if (known == m_communicators.end() || known->second.first != state) {
+        known =
+            m_communicators.insert_or_assign(rank, std::pair(state, CommunicatorLog(names, handles))).first;
+    }
+    return known->second.second;
+}
+
 Evidence ExecutionEvidence::collect() {
     Evidence evidence(m_recording.timeline());
     evidence.races = &m_recording.get().races();
@@ -231,9 +258,7 @@ Evidence ExecutionEvidence::collect() {
             state.stackAtSignal = crash->second.stack.value_or(CallStack());
         }
         if (opened == nullptr) {
-            const bool beyond =
-                live != nullptr && m_recording.get().executed(rank) > m_recording.get().recordedBefore(rank);
-            state.values = beyond ? live->link()->values() : m_values.of(rank);
+            state.values = valuesOf(rank);
         }
     }
     return evidence;

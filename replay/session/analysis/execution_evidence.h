@@ -1,5 +1,6 @@
 #pragma once
 
+#include "replay/findings/evidence/communicator_log.h"
 #include "replay/findings/hangs/stall_tracker.h"
 
 namespace stopline::replay {
@@ -25,6 +26,7 @@ class ExecutionEvidence {
     /// `done` is called with each.
     [[nodiscard]] bool readsCrashes(const std::function<void()>& done);
     [[nodiscard]] CallFacts factsOf(CallRef call);
+    [[nodiscard]] const CommunicatorLog& communicators(RankId rank);
     [[nodiscard]] CallStack stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const;
     void forget();
     /// Of all ranks together.
@@ -36,6 +38,7 @@ class ExecutionEvidence {
 
   private:
     [[nodiscard]] Evidence::Activity activityOf(RankId rank);
+    [[nodiscard]] QByteArray valuesOf(RankId rank) const;
     /// They serve where the evidence knows no module yet.
     void addLinesOfJob(Evidence& evidence) const;
 
@@ -60,6 +63,8 @@ class ExecutionEvidence {
     std::map<RankId, Crash> m_crashes;
     std::optional<Evidence> m_forFacts;
     std::map<RankId, EventIndex> m_factEvents; ///< the last ones when it was collected
+    /// Each with the sizes of its two logs and the process of the second.
+    std::map<RankId, std::pair<std::array<qint64, 3>, CommunicatorLog>> m_communicators;
 };
 
 } // namespace stopline::replay

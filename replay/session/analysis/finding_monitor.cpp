@@ -155,6 +155,10 @@ CallFacts FindingMonitor::factsOf(CallRef call) const {
     return m_evidence.factsOf(call);
 }
 
+const CommunicatorLog& FindingMonitor::communicators(RankId rank) const {
+    return m_evidence.communicators(rank);
+}
+
 CallStack FindingMonitor::stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const {
     return m_evidence.stackAt(rank, addresses);
 }

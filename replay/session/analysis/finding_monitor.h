@@ -34,6 +34,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     [[nodiscard]] const std::vector<Finding>& findings() const override { return m_findings; }
     [[nodiscard]] std::size_t suppressed() const override { return m_all.size() - m_findings.size(); }
     [[nodiscard]] CallFacts factsOf(CallRef call) const override;
+    [[nodiscard]] const CommunicatorLog& communicators(RankId rank) const override;
     [[nodiscard]] CallStack stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const override;
     [[nodiscard]] const Finding* deadlock() const override;
     [[nodiscard]] QString suppress(const QString& rule, bool keep) override;

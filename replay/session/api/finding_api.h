@@ -5,6 +5,8 @@
 
 namespace stopline::replay {
 
+class CommunicatorLog;
+
 /// The findings of the recording on show. SessionEvents::findingsChanged() announces new results.
 class FindingApi : public Interface {
   public:
@@ -25,6 +27,8 @@ class FindingApi : public Interface {
     [[nodiscard]] virtual std::size_t suppressed() const = 0;
     /// What the check records say about a call.
     [[nodiscard]] virtual CallFacts factsOf(CallRef call) const = 0;
+    /// The reference is valid until the next call.
+    [[nodiscard]] virtual const CommunicatorLog& communicators(RankId rank) const = 0;
     /// The frames of these return addresses in a process of the job, without those of MPI and libc.
     [[nodiscard]] virtual CallStack stackAt(RankId rank,
                                             const std::vector<std::uint64_t>& addresses) const = 0;

@@ -38,6 +38,9 @@ enum class RankProblem : std::uint8_t {
     BufferType,
     HandleLeak,
     Exception,
+    SecondBuffer,       ///< for MPI_Buffer_attach; `other` has attached the first
+    RequestOverwritten, ///< `other` has stored its request over the open one of `call`, which is no defect
+                        ///< yet
     Count
 };
 /// A rank reports a problem this many times per call site.
@@ -55,6 +58,8 @@ enum class PlaceUse : std::uint8_t {
     Handle,       ///< the name of an invalid handle
     ArgumentList, ///< of the Fortran call at `code`; `bytes` arguments precede ierror, and `count` is a
                   ///< nameHash()
+    Request,      ///< the name of the variable in which the call's request was overwritten
+    Members,      ///< the types of the members of a struct, for the call's Members record
     Count
 };
 
@@ -110,7 +115,7 @@ struct CheckRecord {
         Stack,      ///< `call.stack` holds for later calls of that thread from that site too
         End,        ///< where the rank fails: any signal in `count`, a sanitizer's verdict in `text`
         Place,      ///< as Buffer, with all members of `buffer`
-        Polling,    ///< the rank does nothing but poll if `count` is 1, and has other work again if it is 0
+        Polling,    ///< a PollState in `count`
         Summands,   ///< of an integer sum, see kSummandShare
         FileName,   ///< of the file that the call opens, in `text`
         FileAccess, ///< the offset in the view in `count`, and in `text` the numbers of FileAccessField
@@ -120,6 +125,13 @@ struct CheckRecord {
         Hidden,   ///< a callback has communicated, which the trace does not show
         Access,   ///< a record of access_log.h in `text`; only with checks
         Site,     ///< defines the Python site `call.site`: its line in `count`, and `text` as in Frame
+        /// The call that has just ended has made the handle `count`, with its Fortran number in `text`.
+        /// Without a text it has freed it.
+        Communicator,
+        CommunicatorName, ///< of the one with the index `count`, in `text`
+        // These need the checks again.
+        Unfreed, ///< the call's request still exists after MPI_Finalize
+        Members, ///< of the call's datatype for sending, or with `count` 1 for receiving; see MemberField
         Count
     };
     Kind kind = Kind::Started;
@@ -134,6 +146,15 @@ struct CheckRecord {
     std::string_view text;
 };
 
+/// A rank writes at most this many Communicator records, and as many names.
+inline constexpr std::size_t kMostCommunicatorRecords = 1 << 16;
+
+enum class PollState : std::uint8_t {
+    Works, ///< the rank has other work again
+    Hangs, ///< it has done nothing but poll for so long that its loop is unlikely to end by itself
+    Idles, ///< it has done nothing but poll for a shorter time
+};
+
 // Some records hold a list of signed varints in their text.
 
 /// A list of pieces has 1 for MPI_IN_PLACE or 0, and then these numbers for each piece that is not empty. The
@@ -146,6 +167,10 @@ enum PieceField : std::uint8_t {
     kPieceTypeBytes,
     kPieceFields
 };
+
+/// A Members record has these numbers for each block of a struct datatype. The offset counts from the address
+/// in the call's Place records, or from the target of their pointers.
+enum MemberField : std::uint8_t { kMemberOffset, kMemberType, kMemberTypeBytes, kMemberCount, kMemberFields };
 
 /// A Summands record lists the index and the value of the first kMostSummands elements that exceed the type's
 /// maximum divided by kSummandShare times the number of ranks. `count` is 0 for a rank's contribution, and 1
