@@ -14,6 +14,8 @@ void CheckOptions::declare(QCommandLineParser& parser) {
         {u"explore"_s, u"Rerun the job with up to this many other outcomes of its races."_s, u"runs"_s},
         {u"deep"_s,
          u"Replay each rank to find loads and stores in buffers and window memory that MPI is using."_s},
+        {u"memory"_s,
+         u"Replay each rank to find overruns, uses after free, uninitialised values and growing memory."_s},
         {u"html"_s, u"Write a self-contained report."_s, u"file"_s},
         {u"sarif"_s, u"Write the findings as SARIF 2.1."_s, u"file"_s},
         {u"suppress"_s,
@@ -52,6 +54,13 @@ QString CheckOptions::read(const QCommandLineParser& parser) {
     suppressionFiles = parser.values(u"suppressions"_s);
     strict = parser.isSet(u"strict"_s);
     deep = parser.isSet(u"deep"_s);
+    memory = parser.isSet(u"memory"_s);
+    for (const QString& option : {u"output"_s, u"explore"_s, u"deep"_s}) {
+        if (memory && parser.isSet(option)) {
+            return u"--%1 needs a recording file, which --memory does not make. Use them in separate runs."_s
+                .arg(option);
+        }
+    }
     list = parser.isSet(u"list"_s);
     return {};
 }

@@ -16,6 +16,7 @@ struct CheckOptions {
     QStringList suppressionFiles;
     bool strict = false;
     bool deep = false;
+    bool memory = false;
     bool list = false;
 
     static void declare(QCommandLineParser& parser);

@@ -10,16 +10,21 @@ namespace stopline::app {
 using namespace Qt::StringLiterals;
 
 QList<QCommandLineOption> rewindOptions() {
+    return QList<QCommandLineOption>{
+               {u"rewind"_s,
+                u"How to go back: from checkpoints where possible (auto, the default), from checkpoints only, or by re-executing the job."_s,
+                u"auto|checkpoint|rerun"_s},
+               {u"data"_s,
+                u"Messages kept in the data log: all (default), or only those that cannot be regenerated cheaply."_s,
+                u"all|domino"_s, u"all"_s},
+               {u"checkpoint-interval"_s,
+                u"Shortest period of checkpoints (default 100ms), or their distance in events: 2s, 500events."_s,
+                u"interval"_s}} +
+           budgetOptions();
+}
+
+QList<QCommandLineOption> budgetOptions() {
     return {
-        {u"rewind"_s,
-         u"How to go back: from checkpoints where possible (auto, the default), from checkpoints only, or by re-executing the job."_s,
-         u"auto|checkpoint|rerun"_s},
-        {u"data"_s,
-         u"Messages kept in the data log: all (default), or only those that cannot be regenerated cheaply."_s,
-         u"all|domino"_s, u"all"_s},
-        {u"checkpoint-interval"_s,
-         u"Shortest period of checkpoints (default 100ms), or their distance in events: 2s, 500events."_s,
-         u"interval"_s},
         {u"checkpoint-memory"_s,
          u"Memory for checkpoints per host (default: a quarter of the host's or the cgroup's)."_s, u"size"_s},
         {u"log-size"_s,
@@ -61,6 +66,10 @@ QString readRewindOptions(const QCommandLineParser& parser, replay::RewindSettin
             settings.interval = std::chrono::milliseconds(count) * (parts.captured(2) == u"s" ? 1000 : 1);
         }
     }
+    return readBudgetOptions(parser, settings);
+}
+
+QString readBudgetOptions(const QCommandLineParser& parser, replay::RewindSettings& settings) {
     for (const auto& [option, bytes] : {std::pair(u"checkpoint-memory"_s, &settings.memoryBytes),
                                         std::pair(u"log-size"_s, &settings.logBytes)}) {
         *bytes = bytesOf(parser.value(option)).value_or(0);

@@ -12,6 +12,10 @@ namespace stopline::app {
 /// Returns an error message, or an empty string.
 [[nodiscard]] QString readRewindOptions(const QCommandLineParser& parser, replay::RewindSettings& settings);
 
+/// The part of those that limits memory and disk space.
+[[nodiscard]] QList<QCommandLineOption> budgetOptions();
+[[nodiscard]] QString readBudgetOptions(const QCommandLineParser& parser, replay::RewindSettings& settings);
+
 /// Options for one rank of a recording.
 [[nodiscard]] QList<QCommandLineOption> aloneOptions();
 [[nodiscard]] QString readAloneOptions(const QCommandLineParser& parser, replay::AloneOptions& options);

@@ -232,6 +232,7 @@ CommandLine parseCheck(const QStringList& arguments) {
         "The exit code is 0 for a clean run, 1 for errors or warnings, and 2 if the check could not run."));
     acceptJobCommand(parser);
     CheckOptions::declare(parser);
+    parser.addOptions(budgetOptions());
     parser.addOptions(launch.all());
     parser.addPositionalArgument(QStringLiteral("command"), QStringLiteral("Program or launcher, with its arguments."),
                                  QStringLiteral("command…"));
@@ -244,9 +245,15 @@ CommandLine parseCheck(const QStringList& arguments) {
     result.debugLog = parser.value(debugLogOption());
     result.recordFile = parser.value(QStringLiteral("output"));
     result.launch.alsoNoted = trace::kNoteChecks;
-    for (const QString& wrong : {launch.read(parser, result.launch), result.check.read(parser)}) {
+    for (const QString& wrong : {launch.read(parser, result.launch), result.check.read(parser), readBudgetOptions(parser, result.rewind)}) {
         if (!wrong.isEmpty()) {
             return only(RunMode::Invalid, wrong);
+        }
+    }
+    result.rewind.mode = replay::RewindMode::Checkpoint;
+    for (const QCommandLineOption& option : budgetOptions()) {
+        if (parser.isSet(option) && !result.check.memory) {
+            return only(RunMode::Invalid, QStringLiteral("--%1 needs --memory.").arg(option.names().first()));
         }
     }
     return result.hasProgram() || result.check.list

@@ -2,9 +2,13 @@
 
 #include "app/batch/exit_codes.h"
 #include "app/commands/deep_check.h"
+#include "app/commands/memory_check_run.h"
 #include "app/commands/race_trials.h"
+#include "gdbmi/native/native_text.h"
+#include "replay/job/launch_plan.h"
 #include "replay/job/private_contents.h"
 #include "replay/report/report.h"
+#include "replay/session/api/memory_api.h"
 
 #include <QCoreApplication>
 #include <QFile>
@@ -19,6 +23,9 @@ using namespace replay;
 
 namespace {
 
+constexpr QStringView kNothingChecked =
+    u"No rank called MPI_Init, so nothing was checked. `stopline doctor` examines the program and its MPI.";
+
 /// Finds what would spoil the run only after it had ended.
 QString prepareCheck(const CommandLine& line, Suppressions& suppressions) {
     QStringList problems{suppressions.loadDefault(line.launch.workingDirectory)};
@@ -28,7 +35,8 @@ QString prepareCheck(const CommandLine& line, Suppressions& suppressions) {
     for (const QString& rule : line.check.suppressions) {
         problems << suppressions.add(rule);
     }
-    for (const QString& path : {line.check.html, line.check.sarif, line.recordFile}) {
+    for (const QString& path :
+         {line.check.html, line.check.sarif, line.check.memory ? QString() : line.recordFile}) {
         if (QSaveFile file(path); !path.isEmpty() && !file.open(QIODevice::WriteOnly)) {
             problems << u"%1 cannot be written: %2. Name another file."_s.arg(path, file.errorString());
         }
@@ -64,9 +72,30 @@ void selectFindings(const CommandLine& line, std::vector<Finding> findings, cons
     report.findings = std::move(findings);
 }
 
+bool hasFailed(const CheckReport& report) {
+    return hasLevel(report.findings, FindingLevel::Error) || hasLevel(report.findings, FindingLevel::Warning);
+}
+
+/// `remark` goes before the totals, and `advice` after them.
+int presentReport(const CommandLine& line, const CheckReport& report, bool interrupted, const QString& remark,
+                  const QString& advice) {
+    for (const QString& text : findingLines(report.findings, true)) {
+        std::fprintf(stderr, "%s\n", text.toUtf8().constData());
+    }
+    if (!report.unchecked.isEmpty()) {
+        say(u"not checked: %1."_s.arg(report.unchecked.join(u"; ")));
+    }
+    if (!remark.isEmpty()) {
+        say(remark);
+    }
+    say((interrupted ? u"interrupted; so far "_s : QString()) +
+        findingTotals(report.findings, report.suppressed) + (advice.isEmpty() ? u"."_s : u". "_s + advice));
+    const bool html = writeReport(line.check.html, htmlReport, report);
+    const bool sarif = writeReport(line.check.sarif, sarifReport, report);
+    return !html || !sarif || interrupted ? kScriptWrong : hasFailed(report) ? kScriptFailed : kScriptOk;
+}
+
 int presentFindings(const CommandLine& line, CheckRun& run, CheckReport report, bool interrupted) {
-    const bool failed =
-        hasLevel(report.findings, FindingLevel::Error) || hasLevel(report.findings, FindingLevel::Warning);
     report.command = replay::publicCommand(run.loaded().file);
     report.timeline = &run.loaded().recording->timeline();
     report.output = run.output();
@@ -75,19 +104,21 @@ int presentFindings(const CommandLine& line, CheckRun& run, CheckReport report, 
     report.unchecked.removeIf(
         [&line](const QString& one) { return line.check.deep && one.endsWith(u"(see --deep)"); });
     report.program = QString::fromStdString(run.loaded().file.ranks.front().program);
-    report.recording = failed || interrupted ? run.keep(line.recordFile) : QString();
-    for (const QString& text : findingLines(report.findings, true)) {
-        std::fprintf(stderr, "%s\n", text.toUtf8().constData());
+    report.recording = hasFailed(report) || interrupted ? run.keep(line.recordFile) : QString();
+    return presentReport(
+        line, report, interrupted,
+        unexplainedCrash(report.findings) != nullptr
+            ? u"an earlier memory error may be the cause of the crash. `stopline check --memory` searches for it."_s
+            : QString(),
+        report.recording.isEmpty() ? QString() : u"To debug this run: stopline open "_s + report.recording);
+}
+
+QStringList publicCommandOf(const LaunchSpec& launch) {
+    RecordingFile file;
+    for (const QString& word : launchWords(launch)) {
+        file.command.push_back(toNative(word));
     }
-    if (!report.unchecked.isEmpty()) {
-        say(u"not checked: %1."_s.arg(report.unchecked.join(u"; ")));
-    }
-    say((interrupted ? u"interrupted; so far "_s : QString()) +
-        findingTotals(report.findings, report.suppressed) +
-        (report.recording.isEmpty() ? u"."_s : u". To debug this run: stopline open "_s + report.recording));
-    const bool html = writeReport(line.check.html, htmlReport, report);
-    const bool sarif = writeReport(line.check.sarif, sarifReport, report);
-    return !html || !sarif || interrupted ? kScriptWrong : failed ? kScriptFailed : kScriptOk;
+    return replay::publicCommand(file);
 }
 
 std::vector<Finding> findingsOfBoth(const RaceTrials& trials, const CheckRun& first) {
@@ -144,8 +175,7 @@ int runCheck(const CommandLine& line) {
     QString wrong = run.analyse(end);
     if (wrong.isEmpty() && !end.recorded &&
         std::ranges::count(run.findings(), FindingKind::OutsideMpi, &Finding::kind) == 0) {
-        wrong =
-            u"No rank called MPI_Init, so nothing was checked. `stopline doctor` examines the program and its MPI."_s;
+        wrong = kNothingChecked.toString();
     }
     if (!wrong.isEmpty()) {
         say(wrong);
@@ -163,6 +193,42 @@ int runCheck(const CommandLine& line) {
     }
     return presentFindings(line, trials.failed ? *trials.failed : run, std::move(report),
                            end.interrupted || trials.interrupted);
+}
+
+int runMemoryCheck(UsesAll session, const CommandLine& line) {
+    Suppressions suppressions;
+    if (const QString wrong = prepareCheck(line, suppressions); !wrong.isEmpty()) {
+        say(wrong);
+        return kScriptWrong;
+    }
+    MemoryCheckRun run(session, line);
+    if (!run.runJob()) {
+        return kScriptWrong; // the session has said why
+    }
+    if (!session.recording().hasEvents() && session.findings().findings().empty()) {
+        say(kNothingChecked.toString());
+        return kScriptWrong;
+    }
+    const QString refusal = run.interrupted() ? u"the run was interrupted"_s : run.searchMemory();
+    CheckReport report;
+    selectFindings(line, session.findings().findings(), suppressions, report);
+    report.suppressed += session.findings().suppressed();
+    report.command = publicCommandOf(line.launch);
+    report.timeline = &session.recording().timeline();
+    report.output = run.output();
+    report.unchecked = session.findings().unchecked();
+    if (!refusal.isEmpty()) {
+        report.unchecked << u"memory (%1)"_s.arg(refusal);
+    }
+    report.program = line.launch.program.isEmpty() ? report.command.first() : line.launch.program;
+    const std::vector<RankMemory>& ranks = session.memory().ranks();
+    const int code = presentReport(
+        line, report, run.interrupted(), refusal.isEmpty() ? memoryCoverageText(ranks) + u'.' : QString(),
+        hasFailed(report) ? u"To debug it, run the job in Stopline and use `check-memory`."_s : QString());
+    const bool searched = refusal.isEmpty() && std::ranges::all_of(ranks, [](const RankMemory& one) {
+                              return one.summary.has_value();
+                          });
+    return code == kScriptOk && !searched ? kScriptWrong : code;
 }
 
 } // namespace stopline::app

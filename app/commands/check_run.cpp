@@ -110,21 +110,10 @@ void CheckRun::endJob(RecordingJob& job, std::string_view why) {
 }
 
 void CheckRun::onOutput(int stream, const QByteArray& bytes) {
-    constexpr qsizetype kKeptBytes = 256 << 10;
-    if (std::FILE* to = stream == 1 ? stdout : stderr; m_outputMode == Output::Copied) {
-        std::fwrite(bytes.constData(), 1, std::size_t(bytes.size()), to);
-        std::fflush(to);
+    if (m_outputMode == Output::Copied) {
+        passOutput(stream, bytes);
     }
-    m_output += bytes;
-    if (const qsizetype excess = m_output.size() - kKeptBytes; excess > 0) {
-        m_output.remove(0, excess);
-        m_omittedBytes += excess;
-    }
-}
-
-QString CheckRun::output() const {
-    return (m_omittedBytes > 0 ? u"[%1 earlier bytes are omitted]\n"_s.arg(m_omittedBytes) : QString()) +
-           QString::fromUtf8(m_output);
+    m_output.add(bytes);
 }
 
 QString CheckRun::analyse(const RunEnd& end) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "app/commands/output_tail.h"
 #include "app/commands/record_main.h"
 #include "replay/findings/hangs/stall_tracker.h"
 #include "replay/recording/loaded_recording.h"
@@ -30,7 +31,7 @@ class CheckRun {
     [[nodiscard]] const replay::LoadedRecording& loaded() const { return m_loaded; }
     [[nodiscard]] const std::vector<replay::Finding>& findings() const { return m_findings; }
     [[nodiscard]] const QStringList& unchecked() const { return m_unchecked; }
-    [[nodiscard]] QString output() const;
+    [[nodiscard]] QString output() const { return m_output.text(); }
     /// See CheckReport::stacks.
     [[nodiscard]] std::vector<std::vector<replay::FindingSource>> stacks() const;
 
@@ -47,8 +48,7 @@ class CheckRun {
     QDeadlineTimer m_repeatSearch{QDeadlineTimer::Forever};
     bool m_ending = false;
     bool m_kept = false;
-    QByteArray m_output;
-    qint64 m_omittedBytes = 0;
+    OutputTail m_output;
     std::map<RankId, std::vector<CodeAddress>> m_stacks; ///< of the local ranks that were outside MPI
     replay::LoadedRecording m_loaded;
     std::vector<replay::Finding> m_findings;

@@ -2,6 +2,7 @@
 
 #include "app/script/text.h"
 #include "replay/inspect/rank_values.h"
+#include "replay/session/api/memory_api.h"
 
 namespace stopline::app {
 
@@ -37,7 +38,9 @@ JobReporter::JobReporter(Access session) : m_session(session), m_output(session)
     findings.setWatching(true);
     connect(session.events(), &SessionEvents::findingsChanged, this,
             [this, &findings, last = QString()]() mutable {
-                const QString now = findings.deadlock() != nullptr ? findings.deadlock()->text : QString();
+                const QString now = m_session.memory().offer() != nullptr ? kMemoryOffer.toString()
+                                    : findings.deadlock() != nullptr      ? findings.deadlock()->text
+                                                                          : QString();
                 if (std::exchange(last, now) != now && !now.isEmpty()) {
                     emit text(now);
                 }

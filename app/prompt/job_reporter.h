@@ -11,7 +11,7 @@ namespace stopline::app {
 class JobReporter : public QObject {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::FindingApi>;
+    using Access = replay::Uses<replay::RankApi, replay::ControlApi, replay::FindingApi, replay::MemoryApi>;
 
     explicit JobReporter(Access session);
     /// Reports everything that has happened, including output without a line end.

@@ -3,8 +3,10 @@
 #include "app/script/finding_stopline.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
+#include "app/verbs/rank_report.h"
 #include "app/verbs/verbs.h"
 #include "replay/inspect/call_stack_reader.h"
+#include "replay/session/api/memory_api.h"
 
 #include <QScopeGuard>
 
@@ -39,12 +41,25 @@ QJsonObject findingJson(Uses<RecordingApi> session, const Finding& finding, std:
             {u"places"_s, places}};
 }
 
+/// The job stays like this until the user acts. `failed` asks for a crash or a fatal error as the reason.
+bool standsStill(const Context& c, bool failed) {
+    const QVector<RankId> ranks = allRanks(c.session);
+    const auto resumes = [&c](RankId rank) { return c.tracker().resuming(rank); };
+    const auto hasFailed = [&c](RankId rank) { return stoppedByFailure(c.session.ranks().rank(rank)); };
+    return c.session.ranks().allStopped() && !c.tracker().launching() &&
+           c.session.control().operation().isEmpty() && std::ranges::none_of(ranks, resumes) &&
+           (!failed || std::ranges::any_of(ranks, hasFailed));
+}
+
 Task<> awaitDeadlockOrEnd(Context& c, FindingApi& monitor) {
     const auto restore =
         qScopeGuard([&monitor, watched = monitor.watching()] { monitor.setWatching(watched); });
     monitor.setWatching(true);
-    co_await c.until([&] { return monitor.deadlock() != nullptr || !c.session.ranks().jobExists(); },
-                     failure(u"the job has neither deadlocked nor ended"_s));
+    co_await c.until(
+        [&] {
+            return monitor.deadlock() != nullptr || !c.session.ranks().jobExists() || standsStill(c, true);
+        },
+        failure(u"the job has neither deadlocked nor ended"_s));
     co_return Unit{};
 }
 
@@ -72,11 +87,43 @@ Status placeStoplineAtFinding(Context& c, const std::vector<Finding>& findings, 
 
 /// It does not analyse again, so that the number is that of the list which the user has seen.
 Task<> goToFindingVerb(Context& c) {
-    co_await placeStoplineAtFinding(c, c.session.findings().findings(), c.line.words.first().toUInt());
+    const std::vector<Finding> findings = c.session.findings().findings();
+    const std::size_t number = c.line.words.first().toUInt();
+    if (number >= 1 && number <= findings.size() && !findings[number - 1].sides.empty() &&
+        !findings[number - 1].sides.front().sighting.empty()) {
+        const FindingSide& access = findings[number - 1].sides.front();
+        const Status begun = c.session.memory().goTo(access);
+        co_await awaitSearch(c, begun);
+        c.print(access.ranks.first(),
+                u"is just before the %1 at %2"_s.arg(access.action, access.source.shortText()));
+        listRanks(c, allRanks(c.session));
+        co_return Unit{};
+    }
+    co_await placeStoplineAtFinding(c, findings, number);
     const ScriptLine go = c.dispatcher.line(u"go"_s);
     co_await failureIfAny(c.dispatcher.whyNot(go));
     co_await performMove(c, [&c] { c.session.travel().go(); });
     co_return Unit{};
+}
+
+void listFindings(Context& c) {
+    const FindingApi& monitor = c.session.findings();
+    const std::vector<Finding>& findings = monitor.findings();
+    QJsonArray& list = c.reply.list(u"findings");
+    for (std::size_t i = 0; i < findings.size(); ++i) {
+        QString prefix = u"%1  "_s.arg(i + 1);
+        for (const QString& line : findingLines({findings[i]}, false)) {
+            c.print(prefix + line);
+            prefix.fill(u' ');
+        }
+        list << findingJson(c.session, findings[i], i + 1);
+    }
+    if (c.session.memory().offer() != nullptr) {
+        c.print(kMemoryOffer.toString());
+    }
+    c.print(findingTotals(findings, monitor.suppressed()));
+    c.reply.set(u"suppressed", qint64(monitor.suppressed()));
+    c.showPanel(u"findings"_s);
 }
 
 Task<> findingsVerb(Context& c) {
@@ -90,25 +137,68 @@ Task<> findingsVerb(Context& c) {
     }
     co_await updateFindings(c, monitor);
     const std::vector<Finding> findings = monitor.findings();
-    QJsonArray& list = c.reply.list(u"findings");
     if (const std::size_t number = word.toUInt(); number > 0) {
         co_await placeStoplineAtFinding(c, findings, number);
         c.print(u"the stopline is just before finding %1 (%2); `go` takes the ranks there"_s.arg(number).arg(
             findings[number - 1].rule().id));
-        list << findingJson(c.session, findings[number - 1], number);
+        c.reply.list(u"findings") << findingJson(c.session, findings[number - 1], number);
         co_return Unit{};
     }
-    for (std::size_t i = 0; i < findings.size(); ++i) {
-        QString prefix = u"%1  "_s.arg(i + 1);
-        for (const QString& line : findingLines({findings[i]}, false)) {
-            c.print(prefix + line);
-            prefix.fill(u' ');
-        }
-        list << findingJson(c.session, findings[i], i + 1);
+    listFindings(c);
+    co_return Unit{};
+}
+
+/// A recording has no checkpoints until it is replayed, and neither has a job that was killed.
+bool needsReplayForSearch(const Context& c) {
+    const RankApi& ranks = c.session.ranks();
+    return !ranks.jobExists() && !ranks.retired() && c.session.control().whyNot(Verb::Replay).isEmpty();
+}
+
+Task<> replayToEnd(Context& c, FindingApi& monitor) {
+    const auto restore =
+        qScopeGuard([&monitor, watched = monitor.watching()] { monitor.setWatching(watched); });
+    monitor.setWatching(true);
+    c.progress(u"Checking memory: replaying the job"_s);
+    c.onCancel([&c] { interruptJob(c.session); });
+    c.session.job().setStopAtStart(false);
+    c.tracker().expectLaunch();
+    c.session.control().replay();
+    co_await c.until([&] {
+        return !c.tracker().launching() &&
+               (monitor.deadlock() != nullptr || !c.session.ranks().jobExists() || standsStill(c, false));
+    });
+    c.progress({});
+    co_return Unit{};
+}
+
+QJsonObject searchedRankJson(const RankMemory& rank) {
+    QJsonObject entry{{u"rank"_s, toJson(rank.rank)},
+                      {u"complete"_s, rank.summary && rank.summary->complete}};
+    QJsonArray gaps;
+    if (rank.summary) {
+        entry.insert(u"firstEvent", qint64(rank.summary->firstEvent));
+        entry.insert(u"lastEvent", qint64(rank.summary->lastEvent));
+        std::ranges::transform(rank.summary->gaps, std::back_inserter(gaps), &QString::fromStdString);
+    } else {
+        gaps << rank.error;
     }
-    c.print(findingTotals(findings, monitor.suppressed()));
-    c.reply.set(u"suppressed", qint64(monitor.suppressed()));
-    c.showPanel(u"findings"_s);
+    entry.insert(u"gaps", gaps);
+    return entry;
+}
+
+Task<> checkMemoryVerb(Context& c) {
+    FindingApi& monitor = c.session.findings();
+    c.waiter.wakeOn(c.session.events(), &SessionEvents::findingsChanged);
+    if (needsReplayForSearch(c)) {
+        co_await replayToEnd(c, monitor);
+    }
+    const Status begun = c.session.memory().start();
+    co_await awaitSearch(c, begun);
+    co_await updateFindings(c, monitor);
+    const std::vector<RankMemory>& ranks = c.session.memory().ranks();
+    c.print(memoryCoverageText(ranks));
+    std::ranges::transform(ranks, std::back_inserter(c.reply.list(u"searched")), searchedRankJson);
+    listFindings(c);
     co_return Unit{};
 }
 
@@ -140,6 +230,14 @@ void addFindingVerbs(Registry& registry) {
                   .arguments = {arg::optional(arg::Word, u"wait")},
                   .waits = true,
                   .handler = findingsVerb});
+    registry.add({.usage = u"check-memory",
+                  .help = u"search the history of all ranks for memory errors, and list the findings; waits",
+                  .waits = true,
+                  .whyNot =
+                      [](const Context& c) {
+                          return needsReplayForSearch(c) ? QString() : c.session.searches().whyNotSearch();
+                      },
+                  .handler = checkMemoryVerb});
     registry.add({.usage = u"goto-finding NUMBER",
                   .help = u"bring the ranks to just before a finding of the last list; waits",
                   .arguments = {arg::required(arg::Integer)},

@@ -5,6 +5,7 @@
 #include "app/widgets/note_view.h"
 #include "app/widgets/wrapping_delegate.h"
 #include "replay/findings/suppressions.h"
+#include "replay/session/api/memory_api.h"
 
 #include <QHeaderView>
 #include <QSplitter>
@@ -33,13 +34,19 @@ QStandardItem* sideItem(const FindingSide& side, const QPalette& palette) {
     return item;
 }
 
+bool canGoBefore(const Finding& finding) {
+    return !finding.sides.empty() && (finding.sides.front().call || !finding.sides.front().sighting.empty());
+}
+
 } // namespace
 
 void goBeforeFinding(Look* look, const Finding& finding, std::size_t index) {
-    if (!finding.sides.empty() && finding.sides.front().call) {
-        const CallRef call = *finding.sides.front().call;
-        look->showRank(call.rank);
-        look->selectCall(call, true);
+    if (canGoBefore(finding)) {
+        const FindingSide side = finding.sides.front();
+        look->showRank(side.call ? side.call->rank : side.ranks.first());
+        if (side.sighting.empty()) {
+            look->selectCall(side.call, true);
+        }
         emit look->commandWanted(u"goto-finding"_s, {QString::number(index + 1)});
     }
 }
@@ -64,7 +71,7 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     auto* bar = new QToolBar(this);
     bar->addActions({m_go, m_firstNan, m_suppress});
     bar->addSeparator();
-    bar->addAction(m_update);
+    bar->addActions({m_memory, m_update});
     bar->addWidget(m_checks);
     auto* splitter = new QSplitter(Qt::Vertical, this);
     splitter->addWidget(m_view);
@@ -76,6 +83,10 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     layout->setSpacing(0);
     layout->addWidget(bar);
     layout->addWidget(splitter, 1);
+    layout->addWidget(m_coverage);
+    m_coverage->setObjectName(u"memoryCoverage"_s);
+    m_coverage->setWordWrap(true);
+    m_coverage->setMargin(4);
     buildActions();
 
     m_session.findings().setWatching(true);
@@ -114,6 +125,10 @@ void FindingsDock::buildActions() {
             [this] { goBeforeFinding(m_look, *current(), std::size_t(current() - m_findings.data())); });
     m_firstNan->setObjectName(u"firstNanOfFinding"_s);
     connect(m_firstNan, &QAction::triggered, this, [this] { emit m_look->commandWanted(u"first-nan"_s); });
+    m_memory->setObjectName(u"checkMemoryOfFindings"_s);
+    m_memory->setToolTip(
+        tr("Replay all ranks to find overruns, uses after free, uninitialised values and growth."));
+    connect(m_memory, &QAction::triggered, this, [this] { emit m_look->commandWanted(u"check-memory"_s); });
     connect(m_suppress, &QAction::triggered, this, &FindingsDock::suppress);
     connect(m_update, &QAction::triggered, this, [this] {
         m_session.findings().busy() ? m_session.findings().cancel() : m_session.findings().update();
@@ -169,8 +184,13 @@ void FindingsDock::updateControls() {
     const Finding* finding = current();
     const bool opened = !m_session.recording().openedRecording().isEmpty();
     const bool checked = m_session.recording().hasChecks();
-    m_go->setEnabled(finding != nullptr && !finding->sides.empty() && finding->sides.front().call &&
+    m_go->setEnabled(finding != nullptr && canGoBefore(*finding) &&
                      m_session.control().operation().isEmpty());
+    m_memory->setEnabled(m_session.recording().hasEvents() && m_session.control().operation().isEmpty());
+    const QString coverage =
+        m_session.memory().searching() ? QString() : memoryCoverageText(m_session.memory().ranks());
+    m_coverage->setText(coverage.left(1).toUpper() + coverage.mid(1) + u'.');
+    m_coverage->setVisible(!coverage.isEmpty());
     m_firstNan->setVisible(finding != nullptr && finding->kind == FindingKind::NotANumber);
     m_suppress->setEnabled(finding != nullptr);
     m_update->setText(monitor.busy() ? tr("Cancel (%1%)").arg(monitor.percent()) : tr("Update"));

@@ -5,6 +5,7 @@
 
 #include <QCheckBox>
 #include <QDockWidget>
+#include <QLabel>
 #include <QStandardItemModel>
 
 namespace stopline::app {
@@ -18,7 +19,7 @@ class FindingsDock : public QDockWidget {
     Q_OBJECT
   public:
     using Access = replay::Uses<replay::NoticeApi, replay::JobApi, replay::ControlApi, replay::RecordingApi,
-                                replay::FindingApi>;
+                                replay::FindingApi, replay::MemoryApi>;
 
     FindingsDock(Access session, Look* look, QWidget* parent);
 
@@ -41,8 +42,10 @@ class FindingsDock : public QDockWidget {
     QAction* m_go;
     QAction* m_suppress;
     QAction* m_firstNan = new QAction(tr("Go to where the first NaN was made"), this);
+    QAction* m_memory = new QAction(tr("Check memory"), this);
     QAction* m_update;
     QCheckBox* m_checks;
+    QLabel* m_coverage = new QLabel(this); ///< of the memory search
 };
 
 /// Takes the ranks to the moment before a finding, which has this index in the session's list.

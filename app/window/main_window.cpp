@@ -1,6 +1,7 @@
 #include "app/window/main_window.h"
 
 #include "app/views/deadlock_banner.h"
+#include "app/views/memory_banner.h"
 #include "app/widgets/actions.h"
 #include "app/panels/breakpoints/breakpoints_dock.h"
 #include "app/panels/messages/call_dock.h"
@@ -106,6 +107,7 @@ void MainWindow::buildCentre() {
     m_splitter->setStretchFactor(1, 1);
     layout->addWidget(m_bar);
     layout->addWidget(new DeadlockBanner(m_session, m_look, centre));
+    layout->addWidget(new MemoryBanner(m_session, m_look, centre));
     layout->addWidget(new PastBanner(m_session, m_actions, centre));
     layout->addWidget(m_splitter, 1);
     setCentralWidget(centre);

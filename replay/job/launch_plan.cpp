@@ -57,6 +57,14 @@ rlimit raiseDescriptorLimit() {
 
 } // namespace
 
+QStringList launchWords(const LaunchSpec& spec) {
+    if (!spec.command.isEmpty()) {
+        return spec.command;
+    }
+    return QStringList{spec.launcher, QStringLiteral("-n"), QString::number(spec.ranks)} +
+           spec.launcherArguments + QStringList(spec.program) + spec.arguments;
+}
+
 LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation) {
     const QString launcher = spec.command.isEmpty() ? spec.launcher : spec.command.first();
     const agent::LauncherKind kind = kindOf(launcher);

@@ -26,6 +26,8 @@ struct LaunchCheck {
     QVector<agent::Obstacle> obstacles;
 };
 
+/// The command as the user would type it.
+[[nodiscard]] QStringList launchWords(const LaunchSpec& spec);
 /// The launcher's command line, and the problems that can be found without starting the job.
 [[nodiscard]] LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation);
 [[nodiscard]] LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation);

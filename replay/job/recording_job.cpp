@@ -35,14 +35,6 @@ std::string bytesOf(const QString& text) {
     return toNative(text);
 }
 
-QStringList words(const LaunchSpec& spec) {
-    if (!spec.command.isEmpty()) {
-        return spec.command;
-    }
-    return QStringList{spec.launcher, QStringLiteral("-n"), QString::number(spec.ranks)} +
-           spec.launcherArguments + QStringList(spec.program) + spec.arguments;
-}
-
 /// By us or by the launcher, not by a fault of its own. Launchers kill agents soon after they told them to end, so it
 /// may not be known.
 bool toldToEnd(int waitStatus) {
@@ -150,7 +142,7 @@ void RecordingJob::writeJob() {
         m_spec.workingDirectory.isEmpty() ? QDir::currentPath() : m_spec.workingDirectory;
     add(ChunkType::Job, -1,
         encodeFileFields({{"stopline", STOPLINE_VERSION},
-                          {"command", bytesOf(words(m_spec).join(u'\n'))},
+                          {"command", bytesOf(launchWords(m_spec).join(u'\n'))},
                           {"directory", bytesOf(QDir(directory).absolutePath())},
                           {"started", std::to_string(m_started)},
                           {"noted", std::to_string(m_spec.alsoNoted)},

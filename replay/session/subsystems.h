@@ -31,7 +31,7 @@ struct Subsystems {
     JobSystem jobs{core, record, stops};
     ControlSystem control{core, record, stops, jobs};
     SearchSystem search{core, record, stops, control, &Subsystems::createOther};
-    AnalysisSystem analysis{core, record, stops, jobs, control};
+    AnalysisSystem analysis{core, record, stops, jobs, control, search};
 
     Implementations api{.events = core.events,
                         .notices = core.notices,
@@ -54,7 +54,8 @@ struct Subsystems {
                         .races = analysis.raceApi(),
                         .findings = analysis.findingApi(),
                         .comparison = search.comparisonApi(),
-                        .pastValues = search.pastValuesApi()};
+                        .pastValues = search.pastValuesApi(),
+                        .memory = analysis.memoryApi()};
 };
 
 } // namespace stopline::replay

@@ -3,9 +3,10 @@
 namespace stopline::replay {
 
 AnalysisSystem::AnalysisSystem(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs,
-                               ControlSystem& control)
+                               ControlSystem& control, SearchSystem& search)
     : m_messages(core, record, stops, jobs), m_raceFinder(core, record), m_evidence(core, record),
       m_findings(core, record, m_evidence, m_raceFinder),
+      m_memory(core, record, search.operation(), m_evidence, m_findings),
       m_raceExplorer(core, record, stops, control, m_raceFinder),
       m_raceChooser(core, record, stops, jobs, control),
       m_raceService(m_raceFinder, m_raceExplorer, m_raceChooser) {

@@ -2,12 +2,13 @@
 
 #include "replay/session/analysis/execution_evidence.h"
 #include "replay/session/analysis/finding_monitor.h"
+#include "replay/session/analysis/memory_search.h"
 #include "replay/session/analysis/pending_messages.h"
 #include "replay/session/analysis/race_chooser.h"
 #include "replay/session/analysis/race_explorer.h"
 #include "replay/session/analysis/race_finder.h"
 #include "replay/session/analysis/race_service.h"
-#include "replay/session/control/control_system.h"
+#include "replay/session/search/search_system.h"
 
 namespace stopline::replay {
 
@@ -15,17 +16,19 @@ namespace stopline::replay {
 class AnalysisSystem {
   public:
     AnalysisSystem(Core& core, RecordSystem& record, StopSystem& stops, JobSystem& jobs,
-                   ControlSystem& control);
+                   ControlSystem& control, SearchSystem& search);
 
     [[nodiscard]] MessageApi& messageApi() { return m_messages; }
     [[nodiscard]] FindingApi& findingApi() { return m_findings; }
     [[nodiscard]] RaceApi& raceApi() { return m_raceService; }
+    [[nodiscard]] MemoryApi& memoryApi() { return m_memory; }
 
   private:
     PendingMessages m_messages;
     RaceFinder m_raceFinder;
     ExecutionEvidence m_evidence;
     FindingMonitor m_findings;
+    MemorySearch m_memory;
     RaceExplorer m_raceExplorer;
     RaceChooser m_raceChooser;
     RaceService m_raceService;

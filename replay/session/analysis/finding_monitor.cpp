@@ -13,7 +13,8 @@ namespace stopline::replay {
 
 FindingMonitor::FindingMonitor(Core& core, RecordSystem& record, ExecutionEvidence& evidence,
                                RaceFinder& races)
-    : m_evidence(evidence), m_follower(record.follower), m_races(races), m_order(record.order) {
+    : m_ranks(core.ranks), m_evidence(evidence), m_follower(record.follower), m_races(races),
+      m_order(record.order) {
     m_watch.setInterval(100);
     m_rest.setInterval(150); // the stop itself is shown first
     m_rest.setSingleShot(true);
@@ -27,7 +28,9 @@ FindingMonitor::FindingMonitor(Core& core, RecordSystem& record, ExecutionEviden
         m_analysis.reset();
         m_evidence.forget();
         m_analysed = 0;
+        m_timedOut = false;
         m_all.clear();
+        m_memory.clear();
         publish();
         m_rest.start();
     });
@@ -60,7 +63,8 @@ void FindingMonitor::searchDeadlock() {
         return;
     }
     FindingList list;
-    findDeadlock(m_evidence.collect(), list);
+    const Deadlock hang = findDeadlock(m_evidence.collect(), list);
+    m_certain = !hang.probable && !hang.threadMayHelp;
     const std::vector<Finding> found = list.sorted();
     const auto known = std::ranges::find(m_all, FindingKind::Deadlock, &Finding::kind);
     if ((found.empty() ? QString() : found.front().text) !=
@@ -84,8 +88,11 @@ void FindingMonitor::onRest() {
         return;
     }
     searchDeadlock();
+    const bool crashed = std::ranges::any_of(m_ranks.liveProcesses(), [](const RankProcess* rank) {
+        return rank->stopped() && rank->view().why == StopWhy::Signal;
+    });
     // How a rank ended can change without a new event.
-    if (m_wanted || m_evidence.events() <= kShortRecording || (m_shown && !upToDate())) {
+    if (m_wanted || m_evidence.events() <= kShortRecording || ((m_shown || crashed) && !upToDate())) {
         request();
     }
 }
@@ -114,7 +121,9 @@ void FindingMonitor::cancel() {
 void FindingMonitor::start() {
     if (m_wanted && !m_reading && !m_analysis && !m_evidence.readsCrashes([this] { start(); })) {
         m_analysing = m_evidence.events();
-        m_analysis = std::make_unique<FindingAnalysis>(m_evidence.collect());
+        Evidence evidence = m_evidence.collect();
+        evidence.timedOut = evidence.timedOut || m_timedOut;
+        m_analysis = std::make_unique<FindingAnalysis>(std::move(evidence));
         m_follower.setPaused(true);
         m_slice.start(0);
     }
@@ -130,6 +139,7 @@ void FindingMonitor::work() {
     m_follower.setPaused(false);
     if (valid) {
         m_all = m_analysis->findings();
+        m_unchecked = m_analysis->unchecked();
         m_analysed = m_analysing;
         cancel();
         publish();
@@ -139,13 +149,33 @@ void FindingMonitor::work() {
     }
 }
 
+void FindingMonitor::setMemoryFindings(std::vector<Finding> findings) {
+    m_memory = std::move(findings);
+    publish();
+}
+
+void FindingMonitor::dropSightings() {
+    for (Finding& finding : m_memory) {
+        for (FindingSide& side : finding.sides) {
+            side.sighting.clear();
+        }
+    }
+    if (!m_memory.empty()) {
+        publish();
+    }
+}
+
 void FindingMonitor::publish() {
+    m_findings = m_memory; // causes first
+    m_findings.insert(m_findings.end(), m_all.begin(), m_all.end());
+    if (!m_memory.empty()) {
+        std::ranges::stable_sort(m_findings, {}, &Finding::level);
+    }
     Suppressions rules = m_suppressions;
-    const QString wrong = m_all.empty() ? m_lastProblem : rules.loadDefault(m_evidence.directory());
+    const QString wrong = m_findings.empty() ? m_lastProblem : rules.loadDefault(m_evidence.directory());
     if (std::exchange(m_lastProblem, wrong) != wrong && !wrong.isEmpty()) {
         emit problem(wrong);
     }
-    m_findings = m_all;
     rules.apply(m_findings);
     m_inDeadlock = deadlock() != nullptr;
     emit changed();

@@ -12,6 +12,7 @@ namespace stopline::replay {
 struct Core;
 class ExecutionEvidence;
 class RaceFinder;
+class RankTable;
 class RecordSystem;
 class ReplayOrder;
 class TraceFollower;
@@ -32,12 +33,21 @@ class FindingMonitor final : public QObject, public FindingApi {
     [[nodiscard]] bool upToDate() const override;
 
     [[nodiscard]] const std::vector<Finding>& findings() const override { return m_findings; }
-    [[nodiscard]] std::size_t suppressed() const override { return m_all.size() - m_findings.size(); }
+    [[nodiscard]] std::size_t suppressed() const override {
+        return m_all.size() + m_memory.size() - m_findings.size();
+    }
     [[nodiscard]] CallFacts factsOf(CallRef call) const override;
     [[nodiscard]] const CommunicatorLog& communicators(RankId rank) const override;
     [[nodiscard]] CallStack stackAt(RankId rank, const std::vector<std::uint64_t>& addresses) const override;
     [[nodiscard]] const Finding* deadlock() const override;
+    [[nodiscard]] bool deadlockIsCertain() const override { return m_certain; }
+    void noteTimeout() override { m_timedOut = true; }
+    [[nodiscard]] QStringList unchecked() const override { return m_unchecked; }
     [[nodiscard]] QString suppress(const QString& rule, bool keep) override;
+
+    /// They stay until the recording is replaced.
+    void setMemoryFindings(std::vector<Finding> findings);
+    void dropSightings();
 
   signals:
     void changed();
@@ -53,6 +63,7 @@ class FindingMonitor final : public QObject, public FindingApi {
     void work();
     void publish();
 
+    const RankTable& m_ranks;
     ExecutionEvidence& m_evidence;
     TraceFollower& m_follower;
     RaceFinder& m_races;
@@ -68,7 +79,11 @@ class FindingMonitor final : public QObject, public FindingApi {
     bool m_reading = false;
     bool m_shown = false;
     bool m_inDeadlock = false;
+    bool m_certain = false;
+    bool m_timedOut = false;
+    QStringList m_unchecked;
     std::vector<Finding> m_all;
+    std::vector<Finding> m_memory;
     std::vector<Finding> m_findings;
     Suppressions m_suppressions; ///< of this session, without those of the file
     QString m_lastProblem;

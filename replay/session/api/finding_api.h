@@ -34,6 +34,12 @@ class FindingApi : public Interface {
                                             const std::vector<std::uint64_t>& addresses) const = 0;
     /// The deadlock that the ranks are in now, or null.
     [[nodiscard]] virtual const Finding* deadlock() const = 0;
+    /// False if a rank of that deadlock polls, or has another thread that may yet call MPI.
+    [[nodiscard]] virtual bool deadlockIsCertain() const = 0;
+    /// The job has had its time. The next analysis reports where the ranks are.
+    virtual void noteTimeout() = 0;
+    /// What the program has used and the last analysis has not covered.
+    [[nodiscard]] virtual QStringList unchecked() const = 0;
     /// Returns what is wrong. With `keep`, the rule also goes into the working directory's file.
     [[nodiscard]] virtual QString suppress(const QString& rule, bool keep) = 0;
 };

@@ -25,8 +25,9 @@
 
 namespace stopline::replay {
 
-// Few files need these two, so those include the headers themselves.
+// Few files need these three, so those include the headers themselves.
 class ComparisonApi;
+class MemoryApi;
 class PastValuesApi;
 
 /// One implementation of each interface. A session has one, and so has a test that plays a session.
@@ -53,6 +54,7 @@ struct Implementations {
     FindingApi& findings;
     ComparisonApi& comparison;
     PastValuesApi& pastValues;
+    MemoryApi& memory;
 };
 
 /// Access to the named interfaces of a session, and to its events. It converts to any subset, so a class can
@@ -90,6 +92,7 @@ class Uses {
     [[nodiscard]] FindingApi& findings() const { return granted(m_all->findings); }
     [[nodiscard]] ComparisonApi& comparison() const { return granted(m_all->comparison); }
     [[nodiscard]] PastValuesApi& pastValues() const { return granted(m_all->pastValues); }
+    [[nodiscard]] MemoryApi& memory() const { return granted(m_all->memory); }
 
   private:
     template <typename...>
@@ -105,8 +108,9 @@ class Uses {
 };
 
 /// For the classes that assemble a front end.
-using UsesAll = Uses<NoticeApi, RankApi, RankGroups, JobApi, ControlApi, TravelApi, HistoryApi, BreakpointApi,
-                     InspectorApi, ThreadApi, RecordingApi, StoplineApi, MessageApi, ExecutionApi,
-                     CheckpointApi, SearchApi, OriginApi, RaceApi, FindingApi, ComparisonApi, PastValuesApi>;
+using UsesAll =
+    Uses<NoticeApi, RankApi, RankGroups, JobApi, ControlApi, TravelApi, HistoryApi, BreakpointApi,
+         InspectorApi, ThreadApi, RecordingApi, StoplineApi, MessageApi, ExecutionApi, CheckpointApi,
+         SearchApi, OriginApi, RaceApi, FindingApi, ComparisonApi, PastValuesApi, MemoryApi>;
 
 } // namespace stopline::replay

@@ -59,6 +59,7 @@ Status SearchOperation::begin(Verb verb, const std::function<void()>& work, std:
         return Error{ErrorCode::Unavailable, why};
     }
     m_verb = verb;
+    m_title = verbName(verb);
     m_inHistory = false;
     m_cancelled = false;
     m_stage = Stage::Surveying;
@@ -152,7 +153,13 @@ void SearchOperation::search(const std::function<void()>& work) {
 
 void SearchOperation::showProgress(const QString& text) {
     if (m_stage == Stage::Searching) {
-        m_operation.setSearchProgress(tr("%1: %2").arg(verbName(m_verb), text));
+        m_operation.setSearchProgress(tr("%1: %2").arg(m_title, text));
+    }
+}
+
+void SearchOperation::setTitle(const QString& title) {
+    if (std::exchange(m_title, title) != title) {
+        showProgress(tr("searching"));
     }
 }
 

@@ -60,6 +60,8 @@ class SearchOperation : public QObject {
     void moveTo(const std::map<RankId, Target>& targets);
     /// Without a move. An empty `problem` means success.
     void end(const QString& problem);
+    /// During a search: replaces the verb's name in the progress.
+    void setTitle(const QString& title);
     /// While the text is not empty, the searches and the pauses between them count as one operation.
     void setSeriesProgress(const QString& text);
     /// Reports a series as cancelled between two of its searches.
@@ -97,6 +99,7 @@ class SearchOperation : public QObject {
     bool m_cancelled = false;
     Stage m_stage = Stage::Idle;
     Verb m_verb = Verb::ReverseStep;
+    QString m_title;
     quint64 m_serial = 0;
     std::function<void()> m_survey; ///< keeps other commands out
     Status m_result = Unit{};

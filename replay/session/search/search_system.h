@@ -21,6 +21,7 @@ class SearchSystem {
     [[nodiscard]] OriginApi& originApi() { return m_origin; }
     [[nodiscard]] ComparisonApi& comparisonApi() { return m_comparison; }
     [[nodiscard]] PastValuesApi& pastValuesApi() { return m_pastValues; }
+    [[nodiscard]] SearchOperation& operation() { return m_search; }
 
   private:
     SearchOperation m_search;

@@ -1,0 +1,175 @@
+#include "app/commands/memory_check_run.h"
+
+#include "app/commands/record_main.h"
+#include "replay/describe/signals.h"
+#include "replay/session/api/memory_api.h"
+
+#include <QEventLoop>
+#include <QSocketNotifier>
+#include <QTimer>
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+using namespace std::chrono_literals;
+using namespace replay;
+
+namespace {
+
+/// The launcher can then read it by itself, up to its end.
+bool canReopenInput() {
+    struct stat input {};
+    return ::fstat(STDIN_FILENO, &input) == 0 && !S_ISSOCK(input.st_mode) && ::isatty(STDIN_FILENO) == 0 &&
+           ::access("/dev/stdin", R_OK) == 0;
+}
+
+bool stoppedByHarmlessSignal(const RankView& view) {
+    return view.phase == RankPhase::Stopped && view.why == StopWhy::Signal &&
+           !isOwnFault(signalOfName(view.detail.section(u',', 0, 0)));
+}
+
+bool takesJobDown(const RankView& view) {
+    return view.phase == RankPhase::Failed || view.phase == RankPhase::Lost ||
+           (view.phase == RankPhase::Exited && view.exitSignal != 0) ||
+           (stoppedByFailure(view) && !stoppedByHarmlessSignal(view));
+}
+
+} // namespace
+
+MemoryCheckRun::MemoryCheckRun(UsesAll session, const CommandLine& line) : m_session(session), m_line(line) {
+    connect(session.events(), &SessionEvents::outputAdded, this,
+            [this](RankId, int stream, const QByteArray& bytes) {
+                if (!m_quiet) {
+                    passOutput(stream, bytes);
+                    m_output.add(bytes);
+                }
+            });
+    connect(session.events(), &SessionEvents::message, this,
+            [this](Severity severity, const QString& text, const QString& remedy) {
+                if (severity != Severity::Info && !m_quiet && !m_said.contains(text)) {
+                    m_said << text;
+                    say(remedy.isEmpty() ? text : text + u' ' + remedy);
+                }
+            });
+    connect(session.events(), &SessionEvents::jobEnded, this, [this] { m_ended = true; });
+    onInterrupt(this, [this](int) { m_interrupted = true; });
+}
+
+MemoryCheckRun::~MemoryCheckRun() {
+    m_quiet = true;
+    if (m_session.control().whyNot(Verb::Kill).isEmpty()) {
+        m_session.control().kill();
+    }
+    const RankApi& ranks = m_session.ranks();
+    waitUntil([&ranks] { return !ranks.jobExists() && !ranks.hasLauncher(); }, QDeadlineTimer(20s));
+}
+
+bool MemoryCheckRun::waitUntil(const std::function<bool()>& condition, QDeadlineTimer deadline) {
+    QEventLoop loop;
+    QTimer look;
+    look.callOnTimeout([&] {
+        if (const bool holds = condition(); holds || deadline.hasExpired()) {
+            look.stop();
+            loop.exit(holds ? 0 : 1);
+        }
+    });
+    look.start(20ms);
+    return loop.exec() == 0;
+}
+
+/// From a terminal or a socket.
+void MemoryCheckRun::passInput() {
+    auto* notifier = new QSocketNotifier(STDIN_FILENO, QSocketNotifier::Read, this);
+    connect(notifier, &QSocketNotifier::activated, this, [this, notifier] {
+        QByteArray bytes(1 << 16, Qt::Uninitialized);
+        const bool inBackground = ::isatty(STDIN_FILENO) != 0 && ::tcgetpgrp(STDIN_FILENO) != ::getpgrp();
+        const ssize_t count =
+            inBackground ? 0 : ::read(STDIN_FILENO, bytes.data(), std::size_t(bytes.size()));
+        count > 0 ? m_session.job().writeInput(bytes.left(count)) : notifier->setEnabled(false);
+    });
+}
+
+bool MemoryCheckRun::jobIsOver() {
+    constexpr auto kPatience = 10s;
+    const RankApi& ranks = m_session.ranks();
+    bool signalled = false;
+    for (std::int32_t i = 0; i < ranks.rankCount(); ++i) {
+        const RankView view = ranks.rank(RankId(i));
+        if (takesJobDown(view)) {
+            return true;
+        }
+        signalled = signalled || stoppedByHarmlessSignal(view);
+    }
+    if (signalled && ranks.allStopped()) {
+        m_session.control().continueRun();
+    }
+    const FindingApi& findings = m_session.findings();
+    if (findings.deadlock() == nullptr) {
+        m_deadlock.reset();
+    } else if (!m_deadlock) {
+        m_deadlock.emplace(findings.deadlockIsCertain() ? 0s : kPatience);
+    }
+    return m_ended || m_interrupted || !ranks.jobExists() || (m_deadlock && m_deadlock->hasExpired());
+}
+
+bool MemoryCheckRun::runJob() {
+    LaunchSpec launch = m_line.launch;
+    if (launch.inputFile.isEmpty() && canReopenInput()) {
+        launch.inputFile = u"/dev/stdin"_s;
+    }
+    const RankApi& ranks = m_session.ranks();
+    FindingApi& findings = m_session.findings();
+    m_session.job().setLaunch(launch);
+    m_session.job().setRewindSettings(m_line.rewind);
+    findings.setWatching(true);
+    const QDeadlineTimer limit =
+        m_line.check.timeout.count() > 0 ? QDeadlineTimer(m_line.check.timeout) : QDeadlineTimer::Forever;
+    m_session.control().run();
+    waitUntil([&] { return ranks.rankCount() > 0 || m_interrupted || !ranks.jobExists(); }, limit);
+    if (launch.inputFile.isEmpty()) {
+        passInput();
+    }
+    if (!waitUntil([this] { return jobIsOver(); }, limit)) {
+        findings.noteTimeout();
+    }
+    if (!m_deadlock && m_session.control().whyNot(Verb::Pause).isEmpty()) {
+        m_session.control().pause();
+        waitUntil([&ranks] { return ranks.allStopped() || !ranks.jobExists(); }, QDeadlineTimer(20s));
+    }
+    findings.update();
+    waitUntil([&findings] { return !findings.busy(); });
+    findings.setWatching(false);
+    return ranks.rankCount() > 0;
+}
+
+QString MemoryCheckRun::searchMemory() {
+    const Status begun = m_session.memory().start();
+    if (!begun) {
+        return begun.error().text;
+    }
+    // A terminal shows the progress in one line, which is erased afterwards.
+    const auto show = [](const QString& text) {
+        if (::isatty(STDERR_FILENO) != 0) {
+            constexpr qsizetype kWidth = 79;
+            std::fprintf(stderr, "\r\033[K%s", text.left(kWidth).toUtf8().constData());
+        }
+    };
+    QString shown;
+    waitUntil([&] {
+        if (m_interrupted) {
+            m_session.control().cancel();
+        }
+        if (const QString now = m_session.control().operation(); std::exchange(shown, now) != now) {
+            show(now);
+        }
+        return !m_session.searches().searching();
+    });
+    show({});
+    const Status& result = m_session.searches().searchResult();
+    return result || !m_session.memory().ranks().empty() ? QString() : result.error().text;
+}
+
+} // namespace stopline::app

@@ -1,0 +1,45 @@
+#pragma once
+
+#include "app/cli/command_line.h"
+#include "app/commands/output_tail.h"
+
+#include <QDeadlineTimer>
+
+namespace stopline::app {
+
+/// One run under `stopline check --memory`. It is a debugging run without a user, because the search needs
+/// checkpoints, and ranks that are held when they crash. The findings are the session's.
+class MemoryCheckRun : public QObject {
+  public:
+    MemoryCheckRun(replay::UsesAll session, const CommandLine& line);
+    /// Ends the job.
+    ~MemoryCheckRun() override;
+
+    /// Runs the job until it ends, fails, deadlocks or times out, and makes the ordinary findings. False if
+    /// no rank has started.
+    bool runJob();
+    /// Returns the reason if the search could not begin.
+    QString searchMemory();
+
+    [[nodiscard]] bool interrupted() const { return m_interrupted; }
+    [[nodiscard]] QString output() const { return m_output.text(); }
+
+  private:
+    void passInput();
+    /// Looks at the ranks, and lets them go on from a signal that is no crash.
+    bool jobIsOver();
+    /// Runs the event loop. False if the time is over first.
+    static bool waitUntil(const std::function<bool()>& condition,
+                          QDeadlineTimer deadline = QDeadlineTimer::Forever);
+
+    replay::UsesAll m_session;
+    const CommandLine& m_line;
+    OutputTail m_output;
+    bool m_ended = false;
+    bool m_interrupted = false;
+    bool m_quiet = false; ///< the launcher's words about its killed job are of no interest
+    std::optional<QDeadlineTimer> m_deadlock;
+    QStringList m_said;
+};
+
+} // namespace stopline::app

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <QString>
+
+#include <cstdio>
+
+namespace stopline::app {
+
+/// Writes a job's output to the same stream of ours.
+inline void passOutput(int stream, const QByteArray& bytes) {
+    std::FILE* to = stream == 1 ? stdout : stderr;
+    std::fwrite(bytes.constData(), 1, std::size_t(bytes.size()), to);
+    std::fflush(to);
+}
+
+/// The end of a job's output, for a report.
+class OutputTail {
+  public:
+    void add(const QByteArray& bytes) {
+        constexpr qsizetype kKeptBytes = 256 << 10;
+        m_bytes += bytes;
+        if (const qsizetype excess = m_bytes.size() - kKeptBytes; excess > 0) {
+            m_bytes.remove(0, excess);
+            m_omitted += excess;
+        }
+    }
+    [[nodiscard]] QString text() const {
+        return (m_omitted > 0 ? QStringLiteral("[%1 earlier bytes are omitted]\n").arg(m_omitted)
+                              : QString()) +
+               QString::fromUtf8(m_bytes);
+    }
+
+  private:
+    QByteArray m_bytes;
+    qint64 m_omitted = 0;
+};
+
+} // namespace stopline::app

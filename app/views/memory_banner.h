@@ -1,0 +1,18 @@
+#pragma once
+
+#include "app/widgets/banner.h"
+#include "replay/session/api/uses.h"
+
+namespace stopline::app {
+
+class Look;
+
+/// Offers the search for memory errors after a crash that such an error can cause.
+class MemoryBanner : public Banner {
+  public:
+    using Access = replay::Uses<replay::MemoryApi>;
+
+    MemoryBanner(Access session, Look* look, QWidget* parent);
+};
+
+} // namespace stopline::app
