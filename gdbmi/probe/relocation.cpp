@@ -201,4 +201,9 @@ std::optional<Address> relocate(const ProcessMemory& from, const ProcessMemory& 
     return PointerWalk(from, to, address, equalBytes).run(sp);
 }
 
+std::uint64_t usableSizeOf(const ProcessMemory& memory, Address pointer) {
+    const HeapView heap(memory);
+    return heap.regionEnd(pointer) != 0 ? heap.blockSize(pointer) : 0;
+}
+
 } // namespace stopline::seek

@@ -14,5 +14,7 @@ namespace stopline::seek {
 /// dead.
 [[nodiscard]] std::optional<Address> relocate(const ProcessMemory& from, const ProcessMemory& to,
                                               Address address, std::uint64_t equalBytes, Address sp);
+/// The usable size of an allocated block of glibc's malloc; 0 if `pointer` is not the start of one.
+[[nodiscard]] std::uint64_t usableSizeOf(const ProcessMemory& memory, Address pointer);
 
 } // namespace stopline::seek

@@ -16,6 +16,9 @@ namespace stopline::seek {
 
 namespace {
 
+constexpr const char* kNoInstruction =
+    "has no instruction that wrote it; a system call such as read did, or it is uninitialised";
+
 /// Python's pickles hold a float with its bytes in the opposite order.
 bool isReversed(const std::string& bytes, const std::string& value) {
     return value.size() == sizeof(double) && std::ranges::equal(bytes, std::views::reverse(value));
@@ -158,7 +161,7 @@ void OriginSearch::follow() {
     }
 }
 
-std::optional<Found> OriginSearch::lastWrite() {
+std::optional<Found> OriginSearch::lastWrite(std::optional<Allocation>& allocation) {
     if (m_value.empty()) {
         throw SearchError("cannot read that memory in a replay");
     }
@@ -172,14 +175,23 @@ std::optional<Found> OriginSearch::lastWrite() {
         }
         wanted.observed.others = {m_search.watch(*probe, m_address, m_value.size()).front()};
     }
+    AllocationSearch allocations(m_inquiry, m_search);
     for (const Window& window : m_search.windowsBefore(m_moment)) {
         if (!m_search.carryInto(window, wanted.observed.others)) {
             throw SearchError(
                 "has not written it since event " + std::to_string(m_search.at(window.to).event) +
                 ", where its heap block is not found; it is probably unset since its allocation");
         }
-        m_address = wanted.observed.others.front().address;
-        if (auto found = ThreadSearch(m_inquiry, m_search).lastIn(window, wanted)) {
+        const Trigger& watched = wanted.observed.others.front();
+        m_address = watched.address;
+        auto found = ThreadSearch(m_inquiry, m_search).lastIn(window, wanted);
+        if (watched.lineage != 0 && wanted.observed.code.empty()) {
+            allocation = allocations.lastIn(window, watched, found);
+        }
+        if (allocation && allocations.sawChange()) {
+            throw SearchError(kNoInstruction);
+        }
+        if (found || allocation) {
             return found;
         }
     }
@@ -196,15 +208,18 @@ std::optional<Found> OriginSearch::lastWrite() {
     std::string initial = first->memory().read(m_address, m_value.size());
     initial.resize(m_value.size()); // fresh pages are zero
     if (initial != m_value) {
-        throw SearchError(
-            "has no instruction that wrote it; a system call such as read did, or it is uninitialised");
+        throw SearchError(kNoInstruction);
     }
     add(Link::Kind::Initial, {});
     return std::nullopt;
 }
 
 bool OriginSearch::followOnce() {
-    std::optional<Found> write = lastWrite();
+    std::optional<Allocation> allocation;
+    std::optional<Found> write = lastWrite(allocation);
+    if (allocation) {
+        return explainAllocation(*allocation);
+    }
     if (!write) {
         return false;
     }
@@ -254,6 +269,30 @@ bool OriginSearch::followOnce() {
         return explainLibrary(*write, *frame);
     }
     explainAssignment(*write);
+    return false;
+}
+
+bool OriginSearch::explainAllocation(const Allocation& allocation) {
+    const Found& call = allocation.found;
+    const trace::BlockWatch::Record& block = allocation.block;
+    const auto spot = [&] {
+        return call.moment().endsWith(Trigger::Kind::Store) ? authorsSpot(m_search.image(), call)
+                                                            : spotOfInstruction(call.moment());
+    };
+    if (block.old != 0) {
+        const Mark start = AllocationSearch(m_inquiry, m_search).startOfRealloc(allocation);
+        const auto old = AllocationSearch(m_inquiry, m_search).lastBefore(start, block.old);
+        if (!old || allocation.offset() < old->block.bytes) {
+            if (block.old != block.begin) {
+                add(Link::Kind::Copied, spot(), allocation.by);
+            }
+            m_moment = start;
+            m_address = block.old + allocation.offset();
+            return true;
+        }
+    }
+    add(block.allocator == trace::Allocator::Calloc ? Link::Kind::Produced : Link::Kind::Allocated, spot(),
+        allocation.by);
     return false;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "gdbmi/seeker/allocation_search.h"
 #include "gdbmi/seeker/operand_search.h"
 #include "gdbmi/seeker/python_search.h"
 #include "gdbmi/seeker/replayed_call.h"
@@ -31,6 +32,7 @@ class OriginSearch {
     bool explainCall(const Found& write);
     bool explainLibrary(const Found& write, const StackFrame& caller);
     bool explainPython(const Found& write);
+    bool explainAllocation(const Allocation& allocation);
     bool followOnlyCopy();
 
     /// The source of a write by memcpy to `cell`; nothing for other writes.
@@ -41,8 +43,8 @@ class OriginSearch {
     void addPythonOperands(const Found& write, const Operand& result, const trace::PythonVisit& line,
                            int& budget);
 
-    /// Adds the last link if there is no write.
-    std::optional<Found> lastWrite();
+    /// Adds the last link if there is no write. An allocation after the last write takes its place.
+    std::optional<Found> lastWrite(std::optional<Allocation>& allocation);
     void explainAssignment(Found write);
     void explainRegister();
     /// Sets the answer's computation. If an earlier write has made the value NaN, the search moves there.

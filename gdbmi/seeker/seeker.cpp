@@ -2,6 +2,7 @@
 
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/probe/relocation.h"
+#include "gdbmi/seeker/block_search.h"
 #include "gdbmi/seeker/breakpoint_search.h"
 #include "gdbmi/seeker/gdb_helper.h"
 #include "gdbmi/seeker/nan_search.h"
@@ -76,7 +77,8 @@ void Seeker::perform(const Query& query, Answer& result) {
     // A checkpoint has no breakpoints in its code, and outlives the rank.
     const int newest = m_replays.roots().back().slot->pid.load();
     m_image.map(newest);
-    if (query.kind < Kind::Checkpoint && query.kind != Kind::Payload && query.kind != Kind::Stack) {
+    if ((query.kind < Kind::Checkpoint && query.kind != Kind::Payload && query.kind != Kind::Stack) ||
+        query.kind == Kind::Block) {
         m_image.readLines(newest, query.libraries, m_inquiry.tick);
     }
     const auto stop = [&] { return resolveStop(m_inquiry, m_search, query.mark); };
@@ -146,12 +148,14 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::Visits:
         findVisits(m_inquiry, m_search, query, result);
         break;
+    case Kind::Block:
+        findBlock(m_inquiry, m_search, stop(), query, result);
+        break;
     case Kind::ReadLog: // the agent answers it
     case Kind::Verify:
     case Kind::Digest:
     case Kind::Memory:
     case Kind::MemoryPlace:
-    case Kind::Block:
         break;
     case Kind::ToLive:
         result.address = translate(query.cell.address, context.past, context.live);

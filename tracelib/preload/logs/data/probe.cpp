@@ -1,5 +1,6 @@
 #include "tracelib/preload/logs/data/probe.h"
 
+#include "tracelib/preload/base/allocator_watch.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/datatypes.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
@@ -74,6 +75,7 @@ void startProbe(trace::ReplayControl& replay) {
     const long verifier = replay.verify.order.verifier;
     if (verifier == 0) {
         makeStdoutLineBuffered(); // each line is to reach the kernel from the statement that prints it
+        watchAllocator();
     }
     control.copyFunctions[0] = reinterpret_cast<std::uint64_t>(&std::memcpy);
     control.copyFunctions[1] = reinterpret_cast<std::uint64_t>(&std::memmove);

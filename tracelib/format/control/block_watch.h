@@ -1,0 +1,42 @@
+// The calls of the allocator in a probe. The library (L) exports one BlockWatch, and the seeker (S) reads and
+// writes it through /proc. See resources/docs/internals/seeker.md.
+#pragma once
+
+#include <cstdint>
+
+namespace stopline::trace {
+
+inline constexpr const char* kBlockWatchSymbol = "stopline_block_watch";
+
+enum class Allocator : std::uint64_t { Malloc, Calloc, Realloc, PosixMemalign, AlignedAlloc, Memalign };
+inline constexpr const char* kAllocatorNames[] = {"malloc",         "calloc",        "realloc",
+                                                  "posix_memalign", "aligned_alloc", "memalign"};
+
+struct BlockWatch {
+    static constexpr std::uint64_t kReleased = UINT64_MAX; ///< in place of a size
+    static constexpr unsigned kSlotBits = 16;
+
+    /// The last allocation that has covered an address.
+    struct Record {
+        std::uint64_t address; // S: 0: nothing is recorded
+        std::uint64_t count;   // L: of such allocations. L also writes the rest.
+        std::uint64_t begin;
+        std::uint64_t bytes;
+        std::uint64_t old; ///< the argument of realloc
+        Allocator allocator;
+        std::uint64_t nearestRelease; ///< the highest pointer up to `address` that was released since then
+    };
+
+    [[nodiscard]] static constexpr std::uint64_t keyOf(std::uint64_t begin, std::uint64_t bytes) {
+        constexpr std::uint64_t kMixer = 0x9e37'79b9'7f4a'7c15;
+        return (begin * kMixer + bytes) * kMixer;
+    }
+    [[nodiscard]] static constexpr std::uint64_t slotOf(std::uint64_t key) { return key >> (64 - kSlotBits); }
+
+    Record record;
+    /// L stores a key after each allocation and before each release. A watchpoint on its slot leads to that
+    /// call in every probe, and stops at few others.
+    std::uint64_t keys[1U << kSlotBits];
+};
+
+} // namespace stopline::trace
