@@ -32,6 +32,7 @@ struct Inquiry {
     // For the progress report.
     std::uint64_t event = 0;
     std::uint64_t passes = 0;
+    std::string activity = {}; ///< in place of the passes
 
     /// The process that the user sees.
     [[nodiscard]] int shown() const { return context.past != 0 ? context.past : context.live; }

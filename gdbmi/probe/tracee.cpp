@@ -286,7 +286,7 @@ Trap Tracee::run(const Resumption& how) {
     constexpr int kSilentTicks = 5;
     for (int silent = 0;;) {
         m_tick();
-        if (!m_ended.empty() && (silent >= kSilentTicks ||
+        if (!m_ended.empty() && (silent >= kSilentTicks || how.anyThread ||
                                  (how.awaitsEnd && (!followsWorker() || m_ended.back().first == m_pid)))) {
             return followEnded();
         }
@@ -305,6 +305,9 @@ Trap Tracee::run(const Resumption& how) {
         if (thread < 0 || (thread == m_followed && !WIFSTOPPED(status))) {
             m_gone = true;
             throw SearchError("lost a replay process; the host may be out of memory");
+        }
+        if (how.anyThread && thread == m_followed && followsWorker() && status >> 16 == PTRACE_EVENT_EXIT) {
+            m_threads.erase(m_followed = m_pid);
         }
         if (auto trap = thread == m_followed ? onFollowedStop(status) : onThreadStop(thread, status)) {
             if (thread == m_followed) {
@@ -338,9 +341,18 @@ Trap Tracee::followEnded() {
 }
 
 void Tracee::jumpTo(Address pc) {
-    STOPLINE_ASSERT(!m_running, "only a stopped thread can jump");
     m_registers.setPc(pc);
+    setRegisters(m_registers);
+}
+
+void Tracee::setRegisters(const Registers& registers) {
+    STOPLINE_ASSERT(!m_running, "only the registers of a stopped thread can change");
+    m_registers = registers;
     transfer(checkedPtrace, PTRACE_SETREGSET, m_followed, m_registers);
+}
+
+void Tracee::setOtherRegisters(int thread, Registers registers) {
+    std::ignore = transfer(ptraceIfAlive, PTRACE_SETREGSET, thread, registers);
 }
 
 void Tracee::endResumption(Trap& trap) {

@@ -37,6 +37,7 @@ struct Resumption {
     Address othersCode = 0; ///< a breakpoint for the other threads, which also get the watchpoints
     Address follow = 0;     ///< the pointer of the thread to follow, as soon as it exists
     bool awaitsEnd = false; ///< the crash or library trap of any thread is the destination
+    bool anyThread = false; ///< each thread that traps or crashes is followed at once, until it exits
     bool oneInstruction = false;
     std::uint32_t exceptions = 0;       ///< floating-point ones that stop the followed thread
     std::uint32_t othersExceptions = 0; ///< they are reported as Trap::Kind::OtherThread, without triggers
@@ -57,6 +58,7 @@ class Tracee {
     /// After Trap::Kind::OtherThread.
     void followOther() { follow(m_threadStops.back().first); }
     void jumpTo(Address pc);
+    void setRegisters(const Registers& registers);
     /// Those that have crashed or trapped run the handler too.
     void signalAllThreads(int signal);
     /// Leaves the process stopped, for gdb.
@@ -89,6 +91,8 @@ class Tracee {
     void serveOtherThreads();
     /// The thread stays stopped until it is served. Nothing if it has ended.
     std::optional<Registers> stopOther(int thread);
+    /// After stopOther().
+    static void setOtherRegisters(int thread, Registers registers);
 
   private:
     void resume(const Resumption& how);

@@ -3,6 +3,7 @@
 // process of its own, because the agent would collect the ptrace stops of its children.
 #include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/memory/memory_search.h"
 #include "gdbmi/protocol/agent_frames.h"
 #include "gdbmi/protocol/rewind_protocol.h"
 #include "gdbmi/protocol/wire.h"
@@ -85,8 +86,9 @@ void reportProgress(const seek::Inquiry& inquiry) {
     if (progressIsDue != 0) {
         progressIsDue = 0;
         sendToAgent({DataHeader::Kind::QueryProgress, inquiry.context.number},
-                    "at event " + std::to_string(inquiry.event) + ", " + std::to_string(inquiry.passes) +
-                        " hits so far");
+                    "at event " + std::to_string(inquiry.event) + ", " +
+                        (inquiry.activity.empty() ? std::to_string(inquiry.passes) + " hits so far"
+                                                  : inquiry.activity));
     }
 }
 
@@ -102,6 +104,9 @@ void awaitQuery(seek::Seeker& seeker, const trace::DataControl& control) {
 }
 
 seek::Answer answerQuery(seek::Inquiry& inquiry, seek::Seeker& seeker, const seek::Query& query) {
+    if (query.kind == seek::Query::Kind::Memory || query.kind == seek::Query::Kind::MemoryPlace) {
+        return memory::answerMemoryQuery(inquiry, seeker.search(), query);
+    }
     return query.kind == seek::Query::Kind::Verify
                ? verify::Verifier(inquiry, seeker.search(), query).answer()
            : query.kind == seek::Query::Kind::Digest ? verify::answerDigest(inquiry, query)

@@ -232,4 +232,15 @@ std::optional<Range> AddressSpace::blockAt(Address address) {
     return other != nullptr ? std::optional(Range{address, other->end}) : std::nullopt;
 }
 
+std::vector<Range> AddressSpace::blocks() {
+    std::vector<Range> all;
+    for (const image::Mapping& mapping : m_mappings) {
+        std::ignore = blockAt(mapping.begin); // it scans the mapping if that can be a heap
+        if (const auto found = m_blocks.find(mapping.begin); found != m_blocks.end()) {
+            all.insert(all.end(), found->second.used.begin(), found->second.used.end());
+        }
+    }
+    return all;
+}
+
 } // namespace stopline::verify

@@ -41,6 +41,8 @@ class AddressSpace {
     /// The block in use that holds the address. Memory that the program has mapped itself counts as a block
     /// if the address is the start of a page in it.
     [[nodiscard]] std::optional<Range> blockAt(Address address);
+    /// All of malloc's blocks in use, ascending.
+    [[nodiscard]] std::vector<Range> blocks();
     /// For the data of a library, which the kernel can merge with other anonymous mappings.
     void reserve(Range range) { m_reserved.push_back(range); }
 

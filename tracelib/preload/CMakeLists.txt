@@ -4,7 +4,7 @@
 # checks that. Those with a star need mpi.h and are compiled for each module. The others are compiled once.
 set(preload_folders
     base
-    rank/process rank/python rank/mpi*
+    rank/process rank/python rank/memory rank/mpi*
     logs/values logs/data*
     features/loader features/faults features/files features/watch features/threads* features/inputs*
         features/checkpoint* features/order* features/sent* features/trace* features/checks* features/python*

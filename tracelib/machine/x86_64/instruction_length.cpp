@@ -1,4 +1,4 @@
-#include "tracelib/machine/cycle_detour.h"
+#include "tracelib/machine/x86_64/instruction_length.h"
 
 #include <string_view>
 
@@ -58,6 +58,8 @@ class LengthDecoder {
         return takeOperands(formOf(opcode)) && m_used <= m_code.size() && m_used <= kLongest ? m_used : 0;
     }
 
+    [[nodiscard]] std::size_t modRmOffset() const { return m_modRmOffset; }
+
   private:
     [[nodiscard]] std::uint8_t peek() const { return m_used < m_code.size() ? m_code[m_used] : 0; }
     std::uint8_t take() {
@@ -97,6 +99,7 @@ class LengthDecoder {
 
     /// Returns the field that extends the opcode.
     int takeModRm() {
+        m_modRmOffset = m_used;
         const std::uint8_t modRm = take();
         const int mode = modRm >> 6;
         const int base = mode != 3 && (modRm & 7) == 4 ? take() & 7 : modRm & 7;
@@ -144,6 +147,7 @@ class LengthDecoder {
 
     Code m_code;
     std::size_t m_used = 0;
+    std::size_t m_modRmOffset = 0;
     bool m_shortOperand = false;
     bool m_shortAddress = false;
     bool m_wideOperand = false;
@@ -153,6 +157,12 @@ class LengthDecoder {
 
 std::size_t instructionLength(Code code) {
     return LengthDecoder(code).run();
+}
+
+InstructionShape instructionShape(Code code) {
+    LengthDecoder decoder(code);
+    const std::size_t length = decoder.run();
+    return {length, decoder.modRmOffset()};
 }
 
 } // namespace stopline::machine

@@ -7,6 +7,7 @@
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/features/files/view.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/rank/memory/memory_check.h"
 #include "tracelib/preload/rank/process/rank.h"
 
 #include <aio.h>
@@ -43,6 +44,9 @@ off_t advanced(off_t offset, size_t done) {
 
 /// `call(parts, count, offset)` is writev or a relative. After a partial write it gets one part at a time.
 ssize_t writeParts(int fd, const iovec* parts, int count, off_t offset, Call<const iovec*, int, off_t> call) {
+    for (int i = 0; memoryCheck.isOn() && parts != nullptr && i < count; ++i) {
+        memoryCheck.noteWrite(fd, parts[i].iov_base, parts[i].iov_len);
+    }
     return writeData(fd, offset, totalLength(parts, count), [&](size_t done) {
         if (done == 0) {
             return call(parts, count, offset);
@@ -105,12 +109,14 @@ void stopline::preload::findNextMmap() {
 }
 
 STOPLINE_EXPORT ssize_t write(int fd, const void* buffer, size_t length) {
+    memoryCheck.noteWrite(fd, buffer, length);
     return writeData(fd, kCurrentOffset, length, [&](size_t done) {
         return STOPLINE_NEXT(write)(fd, static_cast<const char*>(buffer) + done, length - done);
     });
 }
 
 STOPLINE_EXPORT ssize_t pwrite(int fd, const void* buffer, size_t length, off_t offset) {
+    memoryCheck.noteWrite(fd, buffer, length);
     return writeData(fd, offset, length, [&](size_t done) {
         return STOPLINE_NEXT(pwrite)(fd, static_cast<const char*>(buffer) + done, length - done,
                                      advanced(offset, done));

@@ -5,6 +5,7 @@
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/features/threads/thread_slots.h"
 #include "tracelib/preload/logs/values/values.h"
+#include "tracelib/preload/rank/memory/memory_check.h"
 #include "tracelib/preload/rank/process/rank.h"
 
 #include <algorithm>
@@ -33,6 +34,19 @@ inline void* fromNext(Function next, Arguments... arguments) {
         return unsetFill.block(next(arguments...));
     }
     return next(arguments...);
+}
+
+inline bool isCheckedBlock(const void* pointer) {
+    return memoryCheck.isOn() && CheckedHeap::owns(pointer);
+}
+
+/// Null if the next allocator has to serve the request. It must be inlined, to pass on its caller's frame.
+[[gnu::always_inline]] inline void*
+fromOwnHeaps(std::size_t bytes, std::size_t alignment = LibraryHeap::kAlignment, bool zeroed = false) {
+    if (memoryCheck.isOn() && !thread.inLibrary && std::has_single_bit(alignment)) [[unlikely]] {
+        return memoryCheck.heap().allocate(bytes, alignment, zeroed, __builtin_frame_address(0));
+    }
+    return fromLibraryHeap(bytes, alignment, zeroed);
 }
 
 /// The dlsym that finds the next allocator may call calloc and free, and copes if they do nothing.
@@ -76,7 +90,7 @@ STOPLINE_EXPORT int pthread_create(pthread_t* id, const pthread_attr_t* attribut
 }
 
 STOPLINE_EXPORT void* malloc(std::size_t bytes) noexcept {
-    void* memory = fromLibraryHeap(bytes);
+    void* memory = fromOwnHeaps(bytes);
     return memory != nullptr ? memory : fromNext(STOPLINE_NEXT(malloc), bytes);
 }
 
@@ -84,7 +98,7 @@ STOPLINE_EXPORT void* calloc(std::size_t count, std::size_t size) noexcept {
     std::size_t bytes = 0;
     void* memory = __builtin_mul_overflow(count, size, &bytes)
                        ? nullptr
-                       : fromLibraryHeap(bytes, LibraryHeap::kAlignment, true);
+                       : fromOwnHeaps(bytes, LibraryHeap::kAlignment, true);
     if (memory != nullptr || findsAllocator) {
         return memory;
     }
@@ -97,6 +111,8 @@ STOPLINE_EXPORT void* calloc(std::size_t count, std::size_t size) noexcept {
 STOPLINE_EXPORT void free(void* pointer) noexcept {
     if (libraryHeap.owns(pointer)) {
         libraryHeap.release(pointer);
+    } else if (memoryCheck.isOn()) [[unlikely]] {
+        memoryCheck.heap().release(pointer, __builtin_frame_address(0));
     } else if (!findsAllocator) {
         findsAllocator = true;
         const auto next = STOPLINE_NEXT(free);
@@ -107,8 +123,11 @@ STOPLINE_EXPORT void free(void* pointer) noexcept {
 
 /// A block stays in its heap.
 STOPLINE_EXPORT void* realloc(void* pointer, std::size_t bytes) noexcept {
+    if (memoryCheck.isOn() && pointer != nullptr && !libraryHeap.owns(pointer)) [[unlikely]] {
+        return memoryCheck.heap().resize(pointer, bytes, __builtin_frame_address(0));
+    }
     if (!libraryHeap.owns(pointer)) {
-        void* memory = pointer == nullptr ? fromLibraryHeap(bytes) : nullptr;
+        void* memory = pointer == nullptr ? fromOwnHeaps(bytes) : nullptr;
         if (memory == nullptr && unsetFill.fillsHeap()) [[unlikely]] {
             const std::size_t kept = malloc_usable_size(pointer);
             return unsetFill.block(STOPLINE_NEXT(realloc)(pointer, bytes), kept);
@@ -133,7 +152,7 @@ STOPLINE_EXPORT void* realloc(void* pointer, std::size_t bytes) noexcept {
 }
 
 STOPLINE_EXPORT int posix_memalign(void** result, std::size_t alignment, std::size_t bytes) noexcept {
-    if (void* memory = alignment >= sizeof(void*) ? fromLibraryHeap(bytes, alignment) : nullptr) {
+    if (void* memory = alignment >= sizeof(void*) ? fromOwnHeaps(bytes, alignment) : nullptr) {
         *result = memory;
         return 0;
     }
@@ -146,16 +165,17 @@ STOPLINE_EXPORT int posix_memalign(void** result, std::size_t alignment, std::si
 }
 
 STOPLINE_EXPORT void* aligned_alloc(std::size_t alignment, std::size_t bytes) noexcept {
-    void* memory = fromLibraryHeap(bytes, alignment);
+    void* memory = fromOwnHeaps(bytes, alignment);
     return memory != nullptr ? memory : fromNext(STOPLINE_NEXT(aligned_alloc), alignment, bytes);
 }
 
 STOPLINE_EXPORT void* memalign(std::size_t alignment, std::size_t bytes) noexcept {
-    void* memory = fromLibraryHeap(bytes, alignment);
+    void* memory = fromOwnHeaps(bytes, alignment);
     return memory != nullptr ? memory : fromNext(STOPLINE_NEXT(memalign), alignment, bytes);
 }
 
 STOPLINE_EXPORT std::size_t malloc_usable_size(void* pointer) noexcept {
     return libraryHeap.owns(pointer) ? LibraryHeap::usableSize(pointer)
+           : isCheckedBlock(pointer) ? CheckedHeap::sizeOf(pointer)
                                      : STOPLINE_NEXT(malloc_usable_size)(pointer);
 }

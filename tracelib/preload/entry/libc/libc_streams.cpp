@@ -7,6 +7,7 @@
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/features/files/stdio_hook.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/rank/memory/memory_check.h"
 
 using namespace stopline::preload;
 using namespace stopline::preload::files;
@@ -31,6 +32,7 @@ ssize_t readStreamBuffer(FILE* stream, void* data, ssize_t length) {
 /// Every buffer of stdio passes through here, also at exit. libc returns a short count for a failure.
 ssize_t writeStreamBuffer(FILE* stream, const void* data, ssize_t length) {
     const auto bytes = static_cast<size_t>(length);
+    memoryCheck.noteWrite(stream->_fileno, data, bytes);
     const int earlierError = stream->_flags & _IO_ERR_SEEN;
     int error = errno;
     const auto writeFrom = [&](size_t done) {

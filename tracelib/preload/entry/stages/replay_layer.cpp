@@ -14,6 +14,7 @@
 #include "tracelib/preload/logs/data/probe.h"
 #include "tracelib/preload/logs/data/send_judge.h"
 #include "tracelib/preload/logs/values/values.h"
+#include "tracelib/preload/rank/memory/memory_check.h"
 #include "tracelib/preload/rank/process/library_work.h"
 #include "tracelib/preload/rank/process/signals.h"
 
@@ -559,7 +560,9 @@ void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointIn
     m_output.start(*m_control, past.replay);
     checkAssignments(info.kind == CheckpointKind::AtStop && !showsStop);
     if (isProbe()) {
+        past.replay.probe.memoryCheck = memoryCheck.controlAddress();
         startProbe(past.replay);
+        memoryCheck.startIfWanted(past.replay.probe);
     }
     holdIfWanted(dataLog.state.event);
 }
@@ -603,6 +606,7 @@ void ReplayLayer::beforeExit() {
     }
     // MPI's own exit handlers must not run in a past process: they would wait for threads that it lacks.
     if (rank.replays() && m_control->alone == 0 && dataLog.replayer.atEndOfLog()) {
+        memoryCheck.flushFiles();
         dataLog.replayer.end(PastEnd::Present, "exits");
     }
     if (rank.logMode == LogMode::Log && rank.owner && &thread == dataLog.owner && !thread.inCall &&

@@ -13,8 +13,6 @@ namespace stopline::preload {
 
 namespace {
 
-constexpr Word kOutermost = -1;
-
 std::uint64_t withScriptFrame(std::uint64_t hash, const ScriptFrame& frame) {
     hash = trace::chainHash(mixKey(hash, frame.line), frame.file, std::strlen(frame.file));
     return trace::chainHash(hash, frame.function, std::strlen(frame.function));
@@ -22,49 +20,9 @@ std::uint64_t withScriptFrame(std::uint64_t hash, const ScriptFrame& frame) {
 
 } // namespace
 
-Word& CallStacks::callerStackPointer(Word stackPointer, Word returnAddress) {
-    return m_callerStackPointers[mixKey(mixKey(0, stackPointer), returnAddress)];
-}
-
-bool CallStacks::followKnownFrames(Word stackPointer, Word returnAddress) {
-    for (m_count = 0; m_count < kMostFrames;) {
-        m_frames[m_count++] = returnAddress;
-        stackPointer = callerStackPointer(stackPointer, returnAddress);
-        if (stackPointer == 0 || stackPointer == kOutermost) {
-            return stackPointer == kOutermost;
-        }
-        returnAddress = machine::returnAddressBelow(stackPointer);
-    }
-    return true;
-}
-
-void CallStacks::unwindFrom(Word stackPointer) {
-    m_count = 0;
-    Word previous = 0;
-    forEachFrame([&](const NativeFrame& frame) {
-        if (m_count == 0 && frame.stackPointer != stackPointer) {
-            return true;
-        }
-        if (m_count > 0) {
-            const bool plain =
-                !frame.interrupted && machine::returnAddressBelow(frame.stackPointer) == frame.returnAddress;
-            callerStackPointer(previous, m_frames[m_count - 1]) = plain ? frame.stackPointer : 0;
-        }
-        previous = frame.stackPointer;
-        m_frames[m_count++] = frame.returnAddress;
-        return m_count < kMostFrames;
-    });
-    if (m_count > 0 && m_count < kMostFrames) {
-        callerStackPointer(previous, m_frames[m_count - 1]) = kOutermost;
-    }
-}
-
 void CallStacks::addToCall(CallMark& mark, const void* frame, const ScriptStack& script) {
-    const Word stackPointer = machine::callerStackPointer(frame);
-    const Word caller = machine::returnAddressBelow(stackPointer);
-    if (!followKnownFrames(stackPointer, caller)) {
-        unwindFrom(stackPointer);
-    }
+    const Word caller = machine::returnAddressBelow(machine::callerStackPointer(frame));
+    m_count = m_walker.walk(frame, m_frames);
     if (trace::isPythonSite(mark.site)) { // a stack starts with the site of its call
         mark.stack = frameNumber(numberOf({m_frames, m_count}, script), Word(mark.site), nullptr);
         return;

@@ -1,12 +1,12 @@
 #pragma once
 
+#include "tracelib/preload/base/stack_walker.h"
 #include "tracelib/preload/features/checks/reporter.h"
 #include "tracelib/preload/rank/python/python_stack.h"
 
 namespace stopline::preload {
 
-/// Numbers the call stacks of a rank, and logs each frame once. Unwinding takes microseconds, so it remembers
-/// where each frame keeps its return address; a known stack then costs one table look-up per frame.
+/// Numbers the call stacks of a rank, and logs each frame once.
 class CallStacks {
   public:
     explicit CallStacks(Reporter& reporter) : m_reporter(reporter) {}
@@ -24,9 +24,6 @@ class CallStacks {
   private:
     static constexpr std::size_t kMostFrames = 64;
 
-    bool followKnownFrames(Word stackPointer, Word returnAddress);
-    void unwindFrom(Word stackPointer);
-    [[nodiscard]] Word& callerStackPointer(Word stackPointer, Word returnAddress);
     [[nodiscard]] std::uint32_t numberOf(std::span<const Word> native, const ScriptStack& script);
     [[nodiscard]] std::uint32_t frameNumber(std::uint32_t caller, Word address, const ScriptFrame* script);
 
@@ -34,7 +31,7 @@ class CallStacks {
     Word m_frames[kMostFrames] = {}; ///< return addresses, innermost first
     std::size_t m_count = 0;
     std::uint32_t m_lastNumber = 0;
-    RecentValues<Word, 8192> m_callerStackPointers;
+    StackWalker m_walker;
     RecentValues<std::uint32_t, 16384> m_frameNumbers;
     RecentValues<std::uint32_t, 8192> m_stackNumbers;
     RecentValues<std::uint32_t, 2048> m_lastUses; ///< by site and thread

@@ -5,6 +5,7 @@
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/probe.h"
 #include "tracelib/preload/logs/data/send_judge.h"
+#include "tracelib/preload/rank/memory/memory_check.h"
 
 #include <algorithm>
 #include <cinttypes>
@@ -50,6 +51,11 @@ bool isProcessorClock(std::uint32_t kind) {
     constexpr auto kFirst = static_cast<std::uint32_t>(trace::ValueKind::Clock);
     return kind == static_cast<std::uint32_t>(trace::ValueKind::Processor) ||
            kind == kFirst + CLOCK_PROCESS_CPUTIME_ID || kind == kFirst + CLOCK_THREAD_CPUTIME_ID;
+}
+
+bool reducesNow(const LoggedCall& call) {
+    return (call.spec->action == Action::Reduce || call.spec->action == Action::Allreduce) &&
+           call.spec->timing == Timing::Now;
 }
 
 void sleepInReplay(long nanoseconds) {
@@ -119,7 +125,7 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
     }
     if (how == PastEnd::Failed && m_control->nearAssignment.load() != 0) {
         how = PastEnd::Gap; // the assignment has led the live process elsewhere
-    } else if (how == PastEnd::Failed && m_control->verify.order.verifier == 0) {
+    } else if (how == PastEnd::Failed && m_control->verify.order.verifier == 0 && !memoryCheck.isOn()) {
         m_data->unrepeatable.store(1);
     }
     m_control->ended.store(how, std::memory_order_release);
@@ -146,7 +152,8 @@ void CallReplayer::noteDifference(const char* format, ...) {
     if (m_differs.exchange(true)) {
         return;
     }
-    if (m_control->nearAssignment.load() == 0 && m_control->verify.order.verifier == 0) {
+    if (m_control->nearAssignment.load() == 0 && m_control->verify.order.verifier == 0 &&
+        !memoryCheck.isOn()) {
         m_data->unrepeatable.store(1);
     }
     m_difference.event = m_state->event;
@@ -518,10 +525,14 @@ Word CallReplayer::perform(const LoggedCall& call) {
 }
 
 void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
-    if (m_control->ignoresSends != 0) {
+    if (m_control->ignoresSends != 0 && !memoryCheck.isOn()) {
         return;
     }
     const std::byte* bytes = m_state->packed(effect, m_state->base(call, effect.base));
+    if (memoryCheck.isOn()) {
+        return memoryCheck.observer().noteMessage({bytes, bytes != nullptr ? effect.value : 0},
+                                                  reducesNow(call) ? m_state->position.calls + 1 : 0);
+    }
     const std::uint64_t hash = trace::payloadOf(effect).hash;
     const trace::SecondSend send{m_state->position.calls, hash,
                                  bytes != nullptr ? trace::contentHash(bytes, effect.value) : ~hash};
@@ -653,10 +664,21 @@ void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
     m_control->awaited.store(0, std::memory_order_relaxed);
     if (!trace::changesWindow(effect.kind)) {
         const Word start = m_state->base(call, effect.base);
+        std::span<std::byte> checked;
+        if (memoryCheck.isOn() && effect.runs == 0 && reducesNow(call)) [[unlikely]] {
+            checked = {fromWord<std::byte*>(dataLog.addresses.locate(start, effect.offset)), effect.value};
+            if (isInPlace(
+                    call.get<const void*>(Role::SendBuffer))) { // the log has at most a part of that input
+                memoryCheck.observer().noteMessage(checked, m_state->position.calls + 1);
+            }
+        }
         trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t size) {
             std::memcpy(fromWord<void*>(dataLog.addresses.locate(start, offset)), bytes, size);
             bytes += size;
         });
+        if (!checked.empty()) {
+            memoryCheck.observer().spoilResult(checked, m_state->position.calls + 1);
+        }
     } else if (!WindowReplayer::store(effect, bytes)) {
         damaged();
     }

@@ -1,0 +1,34 @@
+#pragma once
+
+#include "gdbmi/memory/problem_report.h"
+
+namespace stopline::memory {
+
+/// The replay that checks each access. It also samples the heap, and serves as the baseline for unset values.
+class AccessSearch {
+  public:
+    AccessSearch(Stretch& stretch, Publish publish, Summary& summary)
+        : m_replay(stretch, {{translation::Checks::Bounds}}), m_publish(std::move(publish)),
+          m_summary(summary) {}
+
+    Baseline run();
+
+  private:
+    void onAlarm(const Pause& pause);
+    void report(Problem problem, Address address, const std::optional<HeapBlock>& block);
+    void sampleHeap();
+    void reportGrowth();
+
+    CheckedReplay m_replay;
+    Publish m_publish;
+    Summary& m_summary;
+    std::set<std::pair<Problem::Kind, Address>> m_reported; ///< by the author's instruction
+    std::uint64_t m_sampleCount = 0;
+    std::vector<std::uint64_t> m_sampleEvents;
+    std::map<std::uint32_t, std::vector<Sample>> m_samples; ///< by site; they start with its first block
+};
+
+/// True if the bytes rise through the whole series, and not only in one part of it.
+[[nodiscard]] bool keepsGrowing(std::span<const Sample> samples);
+
+} // namespace stopline::memory

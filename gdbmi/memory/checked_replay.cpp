@@ -1,0 +1,354 @@
+#include "gdbmi/memory/checked_replay.h"
+
+#include "gdbmi/diagnostics/assertion.h"
+#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/flow/instruction.h"
+
+#include <algorithm>
+#include <cstring>
+#include <ctime>
+#include <sys/syscall.h>
+#include <utility>
+
+namespace stopline::memory {
+
+using namespace std::chrono_literals;
+using seek::SearchError;
+using trace::MemoryArea;
+using trace::MemoryEvent;
+using translation::CodeKind;
+
+namespace {
+
+struct TimeIsUp : std::exception {};
+
+constexpr Address areaField(std::size_t offset) {
+    return machine::kMemoryAreaBegin + offset;
+}
+
+std::string_view rawBytes(const auto* values, std::size_t count = 1) {
+    return {reinterpret_cast<const char*>(values), count * sizeof *values};
+}
+
+/// The memory operand of the instruction at which the thread stands; 0 if it has none.
+Address accessedAddress(const seek::ProcessMemory& memory, const seek::Registers& registers) {
+    const auto instruction =
+        flow::Decoder().decode(memory.read(registers.pc(), processor::kLongestInstruction), registers.pc());
+    const auto valueAt = [all = registers.inDwarfOrder()](flow::Location at) {
+        const std::uint64_t number = (at - flow::generalRegister(0)) / flow::kRegisterBytes;
+        return flow::isGeneral(at) && number < all.size() ? all[number] : 0;
+    };
+    for (const flow::Argument& one : instruction ? instruction->arguments : std::vector<flow::Argument>()) {
+        if (one.kind == flow::Argument::Kind::Memory) {
+            return valueAt(one.base) + valueAt(one.index) * one.scale + one.constant;
+        }
+    }
+    return 0;
+}
+
+} // namespace
+
+std::chrono::nanoseconds processorTimeOf(int pid) {
+    clockid_t clock{};
+    timespec time{};
+    return pid > 0 && ::clock_getcpuclockid(pid, &clock) == 0 && ::clock_gettime(clock, &time) == 0
+               ? std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec)
+               : 0ns;
+}
+
+bool Ending::isLike(const Ending& other) const {
+    return kind == other.kind &&
+           (kind == Kind::Hang || std::tie(calls, observations, pc, address) ==
+                                      std::tie(other.calls, other.observations, other.pc, other.address));
+}
+
+CheckedReplay::CheckedReplay(Stretch& stretch, Setup setup)
+    : m_stretch(stretch), m_setup(std::move(setup)), m_inquiry(stretch.inquiry),
+      m_probe(m_inquiry, *stretch.root.slot) {
+    if (calls() != stretch.root.info.position.calls) {
+        throw SearchError("has replaced a checkpoint during the search; pause the job first");
+    }
+    std::ranges::sort(m_setup.selection.sources);
+    start();
+    m_inquiry.tick = [this] {
+        m_stretch.inquiry.event = m_inquiry.event;
+        m_stretch.inquiry.tick();
+        checkTime();
+    };
+}
+
+void CheckedReplay::start() {
+    const std::uint32_t wanted = 1;
+    const Address address = m_probe.replay().probe.memoryCheck;
+    if (!m_probe.memory().write(address + offsetof(trace::MemoryControl, wanted), rawBytes(&wanted)) ||
+        m_probe.run({}).kind != seek::Trap::Kind::Library ||
+        m_probe.replay().probe.trap != trace::ProbeTrap::Memory) {
+        m_probe.fail();
+    }
+    m_probe.replay().probe.trap = trace::ProbeTrap::None;
+    const trace::MemoryControl facts = control();
+    if (facts.error != 0) {
+        throw SearchError(std::string("cannot reserve the address space for a memory search (") +
+                          std::strerror(facts.error) +
+                          "); it needs ulimit -v unlimited, and vm.overcommit_memory other than 2");
+    }
+    m_threadOffset = facts.threadOffset;
+    m_stretch.layout.start(m_probe.tracee().pid());
+    auto& cache = m_stretch.caches[{m_setup.plan.checks, m_setup.plan.counted}];
+    if (!cache) {
+        cache = std::make_unique<translation::CodeCache>(facts, m_setup.plan);
+    }
+    m_cache = cache.get();
+    enterCache();
+    const bool hasOldBlocks =
+        m_stretch.root.firstSegment != 0 && m_setup.plan.checks == translation::Checks::Bounds;
+    if (hasOldBlocks) {
+        m_heap.guardOldBlocks(m_probe.tracee().pid());
+    }
+    sendOrder(hasOldBlocks);
+    if (m_setup.until != nullptr) {
+        pauseAfterCalls(m_setup.until->calls + 2);
+    }
+}
+
+void CheckedReplay::enterCache() {
+    m_cache->install(
+        {&m_probe.memory(), [this](Address address) { return m_stretch.layout.factsAt(address); },
+         [this](Address function) {
+             return std::ranges::binary_search(m_setup.selection.sources, Source{true, function});
+         }});
+    seek::Tracee& tracee = m_probe.tracee();
+    tracee.awaitRestoredThreads();
+    for (const int thread : tracee.otherThreads()) {
+        if (std::optional<seek::Registers> other = tracee.stopOther(thread)) {
+            m_cache->enter(*other);
+            seek::Tracee::setOtherRegisters(thread, *other);
+        }
+    }
+    seek::Registers own = tracee.registers();
+    m_cache->enter(own);
+    tracee.setRegisters(own);
+}
+
+void CheckedReplay::sendOrder(bool hasOldBlocks) {
+    constexpr std::uint64_t kLeastQuarantine = std::uint64_t{8} << 20;
+    constexpr std::uint64_t kMostQuarantine = std::uint64_t{32} << 20;
+    const Selection& selection = m_setup.selection;
+    std::vector<std::uint64_t> keys;
+    for (const Source& source : selection.sources) {
+        if (!source.isFrame) {
+            keys.push_back(source.key);
+        }
+    }
+    const std::string_view digests =
+        m_setup.expected != nullptr ? m_setup.expected->digests : std::string_view();
+    const bool hangs = m_setup.expected != nullptr && m_setup.expected->ending.kind == Ending::Kind::Hang;
+    const trace::MemoryOrder order{
+        std::clamp(m_stretch.root.info.bytes, kLeastQuarantine, kMostQuarantine),
+        hasOldBlocks ? 1U : 0U,
+        std::uint32_t(keys.size()),
+        selection.from,
+        selection.to,
+        m_setup.coarse ? 1U : 0U,
+        m_setup.expected != nullptr ? 1U : 0U,
+        digests.size() / sizeof(std::uint32_t),
+        std::min(m_setup.until != nullptr ? m_setup.until->observations + 1 : UINT64_MAX,
+                 hangs ? m_setup.expected->ending.observations : UINT64_MAX)};
+    const std::uint64_t from = std::min(selection.from, MemoryArea::kFrameBytes);
+    const std::uint64_t to =
+        keys.size() == selection.sources.size() ? from : std::min(selection.to, MemoryArea::kFrameBytes);
+    const seek::ProcessMemory& memory = m_probe.memory();
+    if (!memory.write(m_probe.replay().probe.memoryCheck + offsetof(trace::MemoryControl, order),
+                      rawBytes(&order)) ||
+        !memory.write(areaField(offsetof(MemoryArea, selection)), rawBytes(keys.data(), keys.size())) ||
+        !memory.write(areaField(offsetof(MemoryArea, digests)), digests) ||
+        !memory.write(areaField(offsetof(MemoryArea, selectedFrame)) + from,
+                      std::string(to - from, char(trace::kUnsetByte)))) {
+        throw SearchError("has no memory for the replay of a memory search");
+    }
+}
+
+trace::MemoryControl CheckedReplay::control() const {
+    return readValue<trace::MemoryControl>(m_probe.memory(), m_probe.replay().probe.memoryCheck);
+}
+
+Address CheckedReplay::threadField(const seek::Registers& thread, std::size_t offset) const {
+    return thread.threadPointer() + Address(m_threadOffset) + offset;
+}
+
+trace::MemoryThread CheckedReplay::thread() const {
+    return readValue<trace::MemoryThread>(m_probe.memory(), threadField(m_probe.registers(), 0));
+}
+
+seek::Stack CheckedReplay::stack() {
+    return m_stretch.layout.unwind(m_probe.tracee(), registers());
+}
+
+/// Processor time does not depend on the load of the host.
+void CheckedReplay::checkTime() {
+    constexpr int kMostIdleLooks = 200;
+    const auto now = std::chrono::steady_clock::now();
+    if (now - m_lastLook < 100ms) {
+        return;
+    }
+    m_lastLook = now;
+    const auto before = std::exchange(m_time, processorTimeOf(m_probe.tracee().pid()));
+    m_idleLooks = m_time == before ? m_idleLooks + 1 : 0;
+    if (m_time > (m_setup.limit != 0ns ? m_setup.limit : m_stretch.limit) || m_idleLooks > kMostIdleLooks) {
+        throw TimeIsUp();
+    }
+}
+
+Pause CheckedReplay::next() {
+    STOPLINE_ASSERT(!m_ended, "a replay ends once");
+    seek::Resumption how;
+    how.anyThread = true;
+    try {
+        while (true) {
+            if (m_probe.run(how).kind == seek::Trap::Kind::Failure) {
+                return end(m_probe.registers().systemCall() == SYS_exit_group ? Ending::Kind::Present
+                                                                              : Ending::Kind::Crash);
+            }
+            if (const std::optional<Pause> pause = onTrap()) {
+                return *pause;
+            }
+        }
+    } catch (const TimeIsUp&) {
+        return end(Ending::Kind::Hang);
+    }
+}
+
+const Ending& CheckedReplay::finish() {
+    while (!m_ended) {
+        if (const Pause pause = next(); pause.kind == Pause::Kind::Alarm) {
+            m_cache->silence(pause.alarm);
+        }
+    }
+    return m_ending;
+}
+
+std::optional<Pause> CheckedReplay::onTrap() {
+    using Served = translation::Served;
+    seek::Registers changed = m_probe.registers();
+    const Served served = m_cache->serve(changed);
+    switch (served.kind) {
+    case Served::Kind::Foreign:
+        return onLibraryTrap();
+    case Served::Kind::Untranslatable:
+        return end(Ending::Kind::Failed, "executes an instruction that cannot be translated");
+    case Served::Kind::Alarm:
+        if (const std::optional<Address> address = judge(served.alarm)) {
+            return Pause{Pause::Kind::Alarm, served.alarm, *address};
+        }
+        dismiss(served.alarm);
+        break;
+    case Served::Kind::Done:
+        m_probe.tracee().setRegisters(changed);
+        break;
+    }
+    return std::nullopt;
+}
+
+std::optional<Address> CheckedReplay::judge(const translation::Alarm& alarm) {
+    if (m_setup.plan.checks == translation::Checks::UnsetReads) {
+        const std::size_t size = alarm.bytes < sizeof trace::kUnsetWord ? 1 : sizeof trace::kUnsetWord;
+        const std::size_t at = m_probe.memory()
+                                   .read(alarm.address, alarm.bytes)
+                                   .find(std::string(size, char(trace::kUnsetByte)));
+        return at != std::string::npos ? std::optional(alarm.address + at) : std::nullopt;
+    }
+    const std::optional<Address> bad = m_heap.firstBadByte(alarm.address, alarm.bytes);
+    if (bad && alarm.code == CodeKind::Libc && !alarm.isArgument &&
+        m_heap.shadowAt(*bad) == trace::Shadow::ChunkHeader) {
+        m_cache->silence(alarm); // the allocator itself
+        return std::nullopt;
+    }
+    const bool overreads =
+        bad && alarm.mayOverread && alarm.address % alarm.bytes == 0 && *bad != alarm.address;
+    return overreads ? std::nullopt : bad;
+}
+
+void CheckedReplay::dismiss(const translation::Alarm& alarm) {
+    constexpr int kMostAlarms = 2000;
+    if (++m_alarms[alarm.site] >= (alarm.code == CodeKind::Libc ? kMostAlarms : kMostAlarms / 100)) {
+        m_cache->silence(alarm);
+    }
+}
+
+std::optional<Pause> CheckedReplay::onLibraryTrap() {
+    const trace::MemoryThread state = thread();
+    const MemoryEvent none = MemoryEvent::None;
+    std::ignore = m_probe.memory().write(
+        threadField(m_probe.registers(), offsetof(trace::MemoryThread, event)), rawBytes(&none));
+    switch (state.event) {
+    case MemoryEvent::DoubleFree:
+        return Pause{Pause::Kind::DoubleFree, {}, state.block};
+    case MemoryEvent::DamagedHeader:
+        return end(Ending::Kind::Failed, "has damaged its heap");
+    case MemoryEvent::OtherMessage:
+        return end(Ending::Kind::OtherMessage);
+    case MemoryEvent::OtherOutput:
+        return end(Ending::Kind::OtherOutput);
+    case MemoryEvent::OtherFile:
+        return end(Ending::Kind::OtherFile);
+    case MemoryEvent::EnoughSeen:
+        return end(Ending::Kind::Enough);
+    case MemoryEvent::None:
+        break;
+    }
+    trace::ReplayControl& replay = m_probe.replay();
+    const trace::PastEnd ended = replay.ended.load();
+    if (ended == trace::PastEnd::None) {
+        return std::exchange(replay.probe.trap, trace::ProbeTrap::None) != trace::ProbeTrap::AfterCall
+                   ? end(Ending::Kind::Crash)
+               : m_setup.until != nullptr ? end(Ending::Kind::Enough)
+                                          : Pause{Pause::Kind::AfterCalls};
+    }
+    const std::string reason(replay.reason, ::strnlen(replay.reason, sizeof replay.reason));
+    if (ended != trace::PastEnd::Present) {
+        return end(Ending::Kind::Failed, reason);
+    }
+    return translation::CodeCache::holds(m_probe.registers().pc())
+               ? end(Ending::Kind::Present)
+               : end(Ending::Kind::Failed,
+                     "has left the checked code, probably by a jump out of a signal handler");
+}
+
+Pause CheckedReplay::end(Ending::Kind kind, std::string reason) {
+    m_ended = true;
+    m_time = processorTimeOf(m_probe.tracee().pid());
+    m_stretch.hasThreads = m_stretch.hasThreads || m_probe.tracee().hasThreads();
+    m_ending = {kind, calls(), m_probe.event(), control().observations, 0, 0, std::move(reason)};
+    if (kind == Ending::Kind::Crash) {
+        m_ending.pc = registers().pc();
+        m_ending.address =
+            m_probe.registers().systemCall() < 0 ? accessedAddress(m_probe.memory(), registers()) : 0;
+    }
+    STOPLINE_LOG("checked replay with ", m_setup.selection.sources.size(), " sources and checks ",
+                 m_setup.plan.checks, " ends as ", kind, " in segment ", m_ending.calls, " after ",
+                 m_ending.observations, " observations, ", m_inquiry.passes, " traps and ", m_time / 1ms,
+                 " ms, at ", m_ending.pc, ": ", m_ending.reason);
+    return {};
+}
+
+Baseline CheckedReplay::baseline() const {
+    STOPLINE_ASSERT(m_ended && m_setup.expected == nullptr,
+                    "only a whole replay that stores digests is a baseline");
+    const std::uint64_t count = std::min<std::uint64_t>(m_ending.observations, MemoryArea::kMostDigests);
+    Baseline result{
+        m_probe.memory().read(areaField(offsetof(MemoryArea, digests)), count * sizeof(std::uint32_t)),
+        m_ending,
+        {},
+        m_time};
+    for (const trace::HeapSite& site : m_heap.sites(control().sites)) {
+        if (site.largest != 0 && site.key != 0) {
+            result.sources.push_back({false, site.key});
+        }
+    }
+    for (const Address function : m_cache->filledFunctions()) {
+        result.sources.push_back({true, function});
+    }
+    return result;
+}
+
+} // namespace stopline::memory

@@ -1,0 +1,20 @@
+// What the parts of the memory search share in the library.
+#pragma once
+
+#include "tracelib/format/control/memory_control.h"
+#include "tracelib/preload/base/kernel.h"
+
+namespace stopline::preload {
+
+extern __thread trace::MemoryThread memoryThread __attribute__((tls_model("initial-exec")));
+
+inline trace::MemoryArea& memoryArea() {
+    return *fromWord<trace::MemoryArea*>(machine::kMemoryAreaBegin);
+}
+
+/// Stops this thread for the seeker.
+void reportMemoryEvent(trace::MemoryEvent event, const void* block = nullptr);
+/// Does nothing itself. The translated code checks the range at its entry.
+void readsRange(const void* bytes, std::size_t size);
+
+} // namespace stopline::preload
