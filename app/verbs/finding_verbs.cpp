@@ -44,7 +44,9 @@ QJsonObject findingJson(Uses<RecordingApi> session, const Finding& finding, std:
 /// The job stays like this until the user acts. `failed` asks for a crash or a fatal error as the reason.
 bool standsStill(const Context& c, bool failed) {
     const QVector<RankId> ranks = allRanks(c.session);
-    const auto resumes = [&c](RankId rank) { return c.tracker().resuming(rank); };
+    const auto resumes = [&c](RankId rank) {
+        return c.tracker().resuming(rank) || c.session.ranks().rank(rank).phase == RankPhase::Starting;
+    };
     const auto hasFailed = [&c](RankId rank) { return stoppedByFailure(c.session.ranks().rank(rank)); };
     return c.session.ranks().allStopped() && !c.tracker().launching() &&
            c.session.control().operation().isEmpty() && std::ranges::none_of(ranks, resumes) &&

@@ -142,7 +142,12 @@ void FindingsDock::buildActions() {
 void FindingsDock::fill() {
     const std::vector<Finding>& findings = m_session.findings().findings();
     const auto summary = [](const Finding& one) { return QString(one.text + one.extentText()); };
-    const QString selected = current() != nullptr ? Suppressions::ruleFor(*current()) : QString();
+    // The results of a memory search come first, and replace the selection.
+    const bool hasNewCause = !findings.empty() && !m_findings.empty() &&
+                             findings.front().kind != m_findings.front().kind &&
+                             findings.front().kind <= FindingKind::UninitialisedValue;
+    const QString selected =
+        current() != nullptr && !hasNewCause ? Suppressions::ruleFor(*current()) : QString();
     const bool same = std::ranges::equal(findings, m_findings, {}, summary, summary);
     if (!same) {
         m_view->selectionModel()->clear();
