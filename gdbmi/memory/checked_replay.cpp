@@ -3,6 +3,7 @@
 #include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/flow/instruction.h"
+#include "gdbmi/host/process_census.h"
 
 #include <algorithm>
 #include <cstring>
@@ -20,7 +21,10 @@ using translation::CodeKind;
 
 namespace {
 
-struct TimeIsUp : std::exception {};
+struct LimitReached : std::exception {
+    explicit LimitReached(Ending::Kind how) : kind(how) {}
+    Ending::Kind kind;
+};
 
 constexpr Address areaField(std::size_t offset) {
     return machine::kMemoryAreaBegin + offset;
@@ -57,9 +61,9 @@ std::chrono::nanoseconds processorTimeOf(int pid) {
 }
 
 bool Ending::isLike(const Ending& other) const {
-    return kind == other.kind &&
-           (kind == Kind::Hang || std::tie(calls, observations, pc, address) ==
-                                      std::tie(other.calls, other.observations, other.pc, other.address));
+    return kind == other.kind && (isCutOff() || std::tie(calls, observations, lastCall, pc, address) ==
+                                                    std::tie(other.calls, other.observations, other.lastCall,
+                                                             other.pc, other.address));
 }
 
 CheckedReplay::CheckedReplay(Stretch& stretch, Setup setup)
@@ -73,7 +77,7 @@ CheckedReplay::CheckedReplay(Stretch& stretch, Setup setup)
     m_inquiry.tick = [this] {
         m_stretch.inquiry.event = m_inquiry.event;
         m_stretch.inquiry.tick();
-        checkTime();
+        checkUse();
     };
 }
 
@@ -142,7 +146,7 @@ void CheckedReplay::sendOrder(bool hasOldBlocks) {
     }
     const std::string_view digests =
         m_setup.expected != nullptr ? m_setup.expected->digests : std::string_view();
-    const bool hangs = m_setup.expected != nullptr && m_setup.expected->ending.kind == Ending::Kind::Hang;
+    const bool hangs = m_setup.expected != nullptr && m_setup.expected->ending.isCutOff();
     const trace::MemoryOrder order{
         std::clamp(m_stretch.root.info.bytes, kLeastQuarantine, kMostQuarantine),
         hasOldBlocks ? 1U : 0U,
@@ -185,17 +189,23 @@ seek::Stack CheckedReplay::stack() {
 }
 
 /// Processor time does not depend on the load of the host.
-void CheckedReplay::checkTime() {
+void CheckedReplay::checkUse() {
     constexpr int kMostIdleLooks = 200;
     const auto now = std::chrono::steady_clock::now();
     if (now - m_lastLook < 100ms) {
         return;
     }
     m_lastLook = now;
-    const auto before = std::exchange(m_time, processorTimeOf(m_probe.tracee().pid()));
-    m_idleLooks = m_time == before ? m_idleLooks + 1 : 0;
-    if (m_time > (m_setup.limit != 0ns ? m_setup.limit : m_stretch.limit) || m_idleLooks > kMostIdleLooks) {
-        throw TimeIsUp();
+    const int pid = m_probe.tracee().pid();
+    const auto before = std::exchange(m_use.time, processorTimeOf(pid));
+    m_use.bytes = std::max(m_use.bytes, agent::ProcessUse::of(pid).privateBytes);
+    m_idleLooks = m_use.time == before ? m_idleLooks + 1 : 0;
+    const Use limit = m_setup.limit.value_or(m_stretch.limit);
+    if (m_use.bytes > limit.bytes) {
+        throw LimitReached(Ending::Kind::Swollen);
+    }
+    if (m_use.time > limit.time || m_idleLooks > kMostIdleLooks) {
+        throw LimitReached(Ending::Kind::Hang);
     }
 }
 
@@ -213,8 +223,8 @@ Pause CheckedReplay::next() {
                 return *pause;
             }
         }
-    } catch (const TimeIsUp&) {
-        return end(Ending::Kind::Hang);
+    } catch (const LimitReached& limit) {
+        return end(limit.kind);
     }
 }
 
@@ -316,9 +326,11 @@ std::optional<Pause> CheckedReplay::onLibraryTrap() {
 
 Pause CheckedReplay::end(Ending::Kind kind, std::string reason) {
     m_ended = true;
-    m_time = processorTimeOf(m_probe.tracee().pid());
+    m_use = {processorTimeOf(m_probe.tracee().pid()),
+             std::max(m_use.bytes, agent::ProcessUse::of(m_probe.tracee().pid()).privateBytes)};
     m_stretch.hasThreads = m_stretch.hasThreads || m_probe.tracee().hasThreads();
-    m_ending = {kind, calls(), m_probe.event(), control().observations, 0, 0, std::move(reason)};
+    m_ending = {kind, calls(), m_probe.event(),  control().observations, control().lastCall,
+                0,    0,       std::move(reason)};
     if (kind == Ending::Kind::Crash) {
         m_ending.pc = registers().pc();
         m_ending.address =
@@ -326,7 +338,7 @@ Pause CheckedReplay::end(Ending::Kind kind, std::string reason) {
     }
     STOPLINE_LOG("checked replay with ", m_setup.selection.sources.size(), " sources and checks ",
                  m_setup.plan.checks, " ends as ", kind, " in segment ", m_ending.calls, " after ",
-                 m_ending.observations, " observations, ", m_inquiry.passes, " traps and ", m_time / 1ms,
+                 m_ending.observations, " observations, ", m_inquiry.passes, " traps and ", m_use.time / 1ms,
                  " ms, at ", m_ending.pc, ": ", m_ending.reason);
     return {};
 }
@@ -339,7 +351,7 @@ Baseline CheckedReplay::baseline() const {
         m_probe.memory().read(areaField(offsetof(MemoryArea, digests)), count * sizeof(std::uint32_t)),
         m_ending,
         {},
-        m_time};
+        m_use};
     for (const trace::HeapSite& site : m_heap.sites(control().sites)) {
         if (site.largest != 0 && site.key != 0) {
             result.sources.push_back({false, site.key});

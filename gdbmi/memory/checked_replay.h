@@ -33,6 +33,7 @@ struct Ending {
         Failed,  ///< `reason` says why
         Crash,
         Hang,
+        Swollen,      ///< it has exceeded its memory
         OtherMessage, ///< than the baseline's, as the next two
         OtherOutput,
         OtherFile,
@@ -41,11 +42,19 @@ struct Ending {
     std::uint64_t calls = 0;
     std::uint64_t event = 0;
     std::uint64_t observations = 0;
-    Address pc = 0; ///< of a crash, as the next one
+    std::uint64_t lastCall = 0; ///< see MemoryControl
+    Address pc = 0;             ///< of a crash, as the next one
     Address address = 0;
     std::string reason = {};
 
+    /// The probe still runs, so it has no stack.
+    [[nodiscard]] bool isCutOff() const { return kind == Kind::Hang || kind == Kind::Swollen; }
     [[nodiscard]] bool isLike(const Ending& other) const;
+};
+
+struct Use {
+    std::chrono::nanoseconds time{}; ///< of the processors
+    std::uint64_t bytes = 0;         ///< at most
 };
 
 /// What a replay without a selection has done.
@@ -53,16 +62,16 @@ struct Baseline {
     std::string digests;
     Ending ending;
     std::vector<Source> sources;
-    std::chrono::nanoseconds time{}; ///< of the processors
+    Use use;
 };
 
 struct Setup {
     translation::Plan plan = {};
     Selection selection = {};
-    bool coarse = false;                 ///< see MemoryOrder
-    const Baseline* expected = nullptr;  ///< it ends at the first other digest
-    const Ending* until = nullptr;       ///< it ends soon after this point
-    std::chrono::nanoseconds limit = {}; ///< of processor time; 0: the rank's own
+    bool coarse = false;                ///< see MemoryOrder
+    const Baseline* expected = nullptr; ///< it ends at the first other digest
+    const Ending* until = nullptr;      ///< it ends soon after this point
+    std::optional<Use> limit = {};      ///< in place of the stretch's
 };
 
 /// The part of a rank's history that begins at one checkpoint, and what its replays share.
@@ -70,9 +79,11 @@ struct Stretch {
     seek::Inquiry& inquiry;
     CodeLayout& layout;
     seek::Root root;
-    std::chrono::nanoseconds limit;
+    Use limit;
     std::map<std::pair<translation::Checks, Address>, std::unique_ptr<translation::CodeCache>> caches = {};
     bool hasThreads = false;
+    /// For replays that need no checks. If they are short, a second translation takes longer than the checks.
+    translation::Checks cheapest = translation::Checks::None;
 };
 
 struct Pause {
@@ -117,7 +128,7 @@ class CheckedReplay {
     void start();
     void sendOrder(bool hasOldBlocks);
     void enterCache();
-    void checkTime();
+    void checkUse();
     [[nodiscard]] std::optional<Pause> onTrap();
     [[nodiscard]] std::optional<Pause> onLibraryTrap();
     [[nodiscard]] std::optional<Address> judge(const translation::Alarm& alarm);
@@ -135,7 +146,7 @@ class CheckedReplay {
     bool m_ended = false;
     std::chrono::steady_clock::time_point m_lastLook;
     int m_idleLooks = 0;
-    std::chrono::nanoseconds m_time{};
+    Use m_use;
 };
 
 /// 0 if the process has ended.

@@ -1,10 +1,12 @@
 #include "gdbmi/memory/memory_search.h"
 
+#include "gdbmi/host/process_census.h"
 #include "gdbmi/memory/access_search.h"
 #include "gdbmi/memory/unset_search.h"
 #include "gdbmi/protocol/wire.h"
 
 #include <algorithm>
+#include <unistd.h>
 
 namespace stopline::memory {
 
@@ -14,7 +16,7 @@ using seek::SearchError;
 namespace {
 
 /// The processor time after which a replay counts as hanging.
-std::chrono::nanoseconds limitFor(const seek::Inquiry& inquiry, bool endsByItself) {
+std::chrono::nanoseconds timeLimitFor(const seek::Inquiry& inquiry, bool endsByItself) {
     const std::chrono::nanoseconds live = processorTimeOf(inquiry.context.live);
     const trace::CheckpointSlot& exit = inquiry.control.ends[trace::kAtExit];
     const bool hasExit = exit.state.load() == trace::CheckpointSlot::State::Ready;
@@ -23,6 +25,16 @@ std::chrono::nanoseconds limitFor(const seek::Inquiry& inquiry, bool endsByItsel
            : live != 0ns ? 60 * live + 10s
            : hasExit     ? 200 * std::chrono::nanoseconds(exit.info.time) + 10s
                          : 24h;
+}
+
+/// The agent has admitted the query for three copies of the rank.
+Use limitFor(const seek::Inquiry& inquiry, const std::vector<seek::Root>& roots, bool endsByItself) {
+    constexpr std::uint64_t kOwnBytes = std::uint64_t{256} << 20; // the quarantine and the translated code
+    const std::uint64_t rank =
+        std::max(std::ranges::max(roots, {}, [](const seek::Root& one) { return one.info.bytes; }).info.bytes,
+                 agent::ProcessUse::of(inquiry.context.live).privateBytes);
+    return {timeLimitFor(inquiry, endsByItself),
+            std::max(3 * rank, inquiry.control.searchBytes.load()) + kOwnBytes};
 }
 
 /// Empty if the replay has come to the end of the history.
@@ -36,6 +48,8 @@ std::string shortfallOf(const Ending& ending, const seek::Inquiry& inquiry, bool
         return inLastSegment ? "" : "crashes in the checked replay" + where;
     case Ending::Kind::Hang:
         return inLastSegment && !endsByItself ? "" : "does not get on in the checked replay" + where;
+    case Ending::Kind::Swollen:
+        return "needs more memory for the checked replay" + where + " (raise --checkpoint-memory)";
     case Ending::Kind::Failed:
         return ending.reason + (ending.reason.find("event") == std::string::npos ? where : "");
     default:
@@ -60,15 +74,19 @@ Summary searchHistory(seek::Inquiry& inquiry, CodeLayout& layout, const std::vec
     auto root = roots.begin();
     for (int count = 0; root != roots.end() && count < kMostStretches && !summary.complete && !hasDamage;
          ++count) {
-        Stretch stretch{inquiry, layout, *root, limitFor(inquiry, request.endsByItself)};
+        Stretch stretch{inquiry, layout, *root, limitFor(inquiry, roots, request.endsByItself)};
         if (root->firstSegment != 0) {
             summary.gaps.push_back("was searched from event " + std::to_string(root->info.event) +
                                    ", and older blocks only for overruns into their neighbours");
         }
         inquiry.activity = "checking accesses";
         const Publish ignore = [](const Problem&) {};
+        const std::chrono::nanoseconds before = processorTimeOf(::getpid());
         Baseline baseline = AccessSearch(stretch, request.accesses ? publish : ignore, summary).run();
         const Ending ending = baseline.ending;
+        if (baseline.use.time < 2 * (processorTimeOf(::getpid()) - before)) {
+            stretch.cheapest = translation::Checks::Bounds;
+        }
         if (request.unset && !hasDamage) {
             UnsetSearch(stretch, std::move(baseline), publish, summary).run();
         } else if (request.unset) {
@@ -96,7 +114,7 @@ seek::Spot findPlace(seek::Inquiry& inquiry, const seek::HistorySearch& search, 
         throw SearchError("no longer has the checkpoint from which that access was found; search again");
     }
     inquiry.activity = "looking for the access";
-    Stretch stretch{inquiry, layout, *root, limitFor(inquiry, true)};
+    Stretch stretch{inquiry, layout, *root, limitFor(inquiry, roots, true)};
     return seek::authorsSpot(search.image(), search.at(findMoment(stretch, sighting, search.replays())));
 }
 

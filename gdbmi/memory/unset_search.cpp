@@ -27,25 +27,29 @@ Address entryOf(CodeLayout& layout, const seek::StackFrame& frame) {
 Effect::Kind effectOf(const Ending& filled, const Ending& baseline) {
     using enum Ending::Kind;
     const auto either = [&](Ending::Kind kind) { return filled.kind == kind || baseline.kind == kind; };
-    return filled.kind == OtherMessage  ? Effect::Kind::Message
-           : filled.kind == OtherOutput ? Effect::Kind::Output
-           : filled.kind == OtherFile   ? Effect::Kind::File
-           : either(Hang)               ? Effect::Kind::Hang
-           : either(Crash)              ? Effect::Kind::Crash
-           : either(Failed)             ? Effect::Kind::Calls
-                                        : Effect::Kind::Output; // some of it is missing
+    return filled.kind == OtherMessage        ? Effect::Kind::Message
+           : filled.kind == OtherOutput       ? Effect::Kind::Output
+           : filled.kind == OtherFile         ? Effect::Kind::File
+           : either(Hang)                     ? Effect::Kind::Hang
+           : either(Crash) || either(Swollen) ? Effect::Kind::Crash
+           : either(Failed) || filled.calls != baseline.calls || filled.lastCall != baseline.lastCall
+               ? Effect::Kind::Calls
+               : Effect::Kind::Output; // some of it is missing
 }
 
 } // namespace
 
-Setup UnsetSearch::setupFor(Selection selection, Checks checks) const {
-    const bool hangs = m_baseline.ending.kind == Ending::Kind::Hang;
-    return {{checks},
+/// An unset value can be the size of a block or the bound of a loop.
+Setup UnsetSearch::setupFor(Selection selection, bool listsReads) const {
+    constexpr std::uint64_t kSpareBytes = std::uint64_t{512} << 20;
+    const Use& usual = m_baseline.use;
+    const Use limit{5 * usual.time + 1s, 2 * usual.bytes + kSpareBytes};
+    return {{listsReads ? Checks::UnsetReads : m_stretch.cheapest},
             std::move(selection),
             m_coarse,
             &m_baseline,
             m_effect ? &*m_effect : nullptr,
-            hangs ? m_baseline.time : 5 * m_baseline.time + 1s};
+            m_baseline.ending.isCutOff() ? m_stretch.limit : limit};
 }
 
 bool UnsetSearch::departs(const Ending& ending) const {
@@ -80,8 +84,8 @@ bool UnsetSearch::steadyBaseline() {
     if (m_coarse) {
         return false;
     }
-    m_coarse = std::exchange(m_isRecordedPlainly, true);
-    CheckedReplay replay(m_stretch, {{}, {}, m_coarse});
+    m_coarse = std::exchange(m_isRecordedPlainly, true) || m_stretch.cheapest == Checks::Bounds;
+    CheckedReplay replay(m_stretch, {{m_stretch.cheapest}, {}, m_coarse});
     replay.finish();
     m_baseline = replay.baseline();
     return true;
@@ -153,7 +157,7 @@ std::optional<UnsetSearch::Read> UnsetSearch::classify(CheckedReplay& replay, co
 
 std::vector<UnsetSearch::Read> UnsetSearch::listReads(const std::vector<Source>& sources) {
     constexpr std::size_t kMostReads = 500;
-    CheckedReplay replay(m_stretch, setupFor({sources}, Checks::UnsetReads));
+    CheckedReplay replay(m_stretch, setupFor({sources}, true));
     std::vector<Read> reads;
     std::set<Address> seen;
     for (Pause pause = replay.next(); pause.kind != Pause::Kind::End && seen.size() < kMostReads;
@@ -236,7 +240,7 @@ void UnsetSearch::report(const Selection& culprit) {
     const Source source = culprit.sources.front();
     Problem problem{source.isFrame ? Problem::Kind::UnsetStack : Problem::Kind::UnsetHeap};
     problem.function = source.isFrame ? m_stretch.layout.functionName(source.key) : "";
-    CheckedReplay replay(m_stretch, setupFor(culprit, Checks::UnsetReads));
+    CheckedReplay replay(m_stretch, setupFor(culprit, true));
     bool isExact = false;
     for (Pause pause = replay.next(); pause.kind != Pause::Kind::End; pause = replay.next()) {
         if (pause.kind != Pause::Kind::Alarm) {
@@ -261,7 +265,7 @@ void UnsetSearch::report(const Selection& culprit) {
     }
     const Ending& ending = replay.ending();
     problem.effect = {effectOf(ending, m_baseline.ending), ending.event};
-    if (ending.kind != Ending::Kind::Hang) {
+    if (!ending.isCutOff()) {
         problem.effect.stack = m_stretch.layout.liveStack(replay.stack());
         if (problem.access.empty()) {
             problem.event = ending.event;

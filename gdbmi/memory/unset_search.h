@@ -20,8 +20,7 @@ class UnsetSearch {
         std::uint64_t offset = 0;
         std::uint64_t bytes = 0;
     };
-    [[nodiscard]] Setup setupFor(Selection selection,
-                                 translation::Checks checks = translation::Checks::None) const;
+    [[nodiscard]] Setup setupFor(Selection selection, bool listsReads = false) const;
     [[nodiscard]] bool departs(const Ending& ending) const;
     [[nodiscard]] bool differs(Selection selection);
     /// False if equal replays differ in any case.

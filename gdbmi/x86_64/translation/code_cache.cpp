@@ -158,7 +158,7 @@ class CodeCache::State {
     /// Also translates some of the code that follows, since each trap of the probe costs as much as many
     /// instructions.
     void translateFrom(Wanted first) {
-        constexpr std::size_t kMostInstructions = 200;
+        constexpr std::size_t kMostInstructions = 100;
         Assembler& code = translation.code;
         std::vector<Exit> exits;
         std::deque<Wanted> wanted{first};

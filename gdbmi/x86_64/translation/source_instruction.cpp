@@ -171,6 +171,9 @@ SourceInstruction::Flags flagsOf(std::string_view name) {
 
 /// Capstone gives some scalar instructions the size of their register. `name` is without its "v".
 std::uint64_t mostBytesOf(std::string_view name) {
+    if (name == "fnstsw") {
+        return 2;
+    }
     const bool packed = name.starts_with('p') || name.starts_with("cvt");
     return startsWithAny(name, {"cvtsd2", "cvttsd2"}) || (name.ends_with("sd") && !packed)   ? 8
            : startsWithAny(name, {"cvtss2", "cvttss2"}) || (name.ends_with("ss") && !packed) ? 4

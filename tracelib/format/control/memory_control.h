@@ -111,6 +111,7 @@ struct MemoryControl {
     MemoryOrder order;          // S: at that trap
     std::uint64_t sites;        // L
     std::uint64_t observations; // L
+    std::uint64_t lastCall;     // L: a hash of the latest MPI call and its arguments
     std::uint64_t lastSelected; // L: the latest block that has got kUnsetByte
 };
 

@@ -488,6 +488,9 @@ Word CallReplayer::perform(const LoggedCall& call) {
         return MPI_SUCCESS;
     }
     enterCall();
+    if (memoryCheck.isOn()) [[unlikely]] {
+        memoryCheck.noteCall(call.key());
+    }
     // The live rank may be inside this call. Then its begin can be reached, but not its end.
     const bool logged = !atEndOfLog();
     const std::span<const std::byte> effects =

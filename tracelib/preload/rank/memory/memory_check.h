@@ -19,6 +19,7 @@ class MemoryCheck {
     CheckedHeap& heap() { return m_heap; }
     EffectObserver& observer() { return m_observer; }
 
+    void noteCall(std::uint64_t key) { m_control.lastCall = key; }
     void noteWrite(int descriptor, const void* bytes, std::size_t size) {
         if (isOn()) [[unlikely]] {
             m_observer.noteWrite(descriptor, {static_cast<const std::byte*>(bytes), size});
