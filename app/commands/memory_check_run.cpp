@@ -26,6 +26,11 @@ bool canReopenInput() {
            ::access("/dev/stdin", R_OK) == 0;
 }
 
+/// A time of 0 is no limit.
+QDeadlineTimer deadlineAfter(std::chrono::milliseconds time) {
+    return time.count() > 0 ? QDeadlineTimer(time) : QDeadlineTimer::Forever;
+}
+
 bool stoppedByHarmlessSignal(const RankView& view) {
     return view.phase == RankPhase::Stopped && view.why == StopWhy::Signal &&
            !isOwnFault(signalOfName(view.detail.section(u',', 0, 0)));
@@ -125,8 +130,7 @@ bool MemoryCheckRun::runJob() {
     m_session.job().setLaunch(launch);
     m_session.job().setRewindSettings(m_line.rewind);
     findings.setWatching(true);
-    const QDeadlineTimer limit =
-        m_line.check.timeout.count() > 0 ? QDeadlineTimer(m_line.check.timeout) : QDeadlineTimer::Forever;
+    const QDeadlineTimer limit = deadlineAfter(m_line.check.timeout);
     m_session.control().run();
     waitUntil([&] { return ranks.rankCount() > 0 || m_interrupted || !ranks.jobExists(); }, limit);
     if (launch.inputFile.isEmpty()) {
@@ -157,9 +161,11 @@ QString MemoryCheckRun::searchMemory() {
             std::fprintf(stderr, "\r\033[K%s", text.left(kWidth).toUtf8().constData());
         }
     };
+    constexpr int kSearchTimesLimit = 30; // a rank may be in an endless loop
+    const QDeadlineTimer limit = deadlineAfter(kSearchTimesLimit * m_line.check.timeout);
     QString shown;
     waitUntil([&] {
-        if (m_interrupted) {
+        if (m_interrupted || limit.hasExpired()) {
             m_session.control().cancel();
         }
         if (const QString now = m_session.control().operation(); std::exchange(shown, now) != now) {

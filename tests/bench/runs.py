@@ -31,13 +31,13 @@ class Run:
         return float(found[1] or found[2]) if found else self.wall
 
 
-def run(*command: object) -> Run:
+def run(*command: object, codes: tuple[int, ...] = (0,)) -> Run:
     begin, used = time.monotonic(), sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
     with subprocess.Popen([str(word) for word in command], text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           stderr=subprocess.STDOUT) as process:
         lines = [(time.monotonic(), text) for text in process.stdout or ()]
     result = Run(time.monotonic() - begin, sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - used, lines)
-    if process.returncode != 0:
+    if process.returncode not in codes:
         sys.exit(f"{command} failed:\n{result.text()}")
     return result
 

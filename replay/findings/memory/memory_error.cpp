@@ -163,9 +163,14 @@ std::vector<FindingSide> MemoryError::sides() const {
         sides.front().sighting = m_problem.sighting;
     }
     add(m_release, kind() == FindingKind::DoubleFree ? u"first release"_s : u"release"_s);
+    // The search names the block by a pointer at the access, which is often a parameter.
+    const QString owner = m_problem.block.variable.empty() ? QString() : blockVariable({}, m_allocation);
+    const QString named = owner.isEmpty() || owner.toStdString() == m_problem.block.variable
+                              ? QString()
+                              : u" for `%1`"_s.arg(owner);
     add(m_allocation, m_problem.kind == ProblemKind::UnsetStack
                           ? u"declaration"_s
-                          : u"allocation of "_s + byteCountText(m_problem.block.bytes));
+                          : u"allocation of "_s + byteCountText(m_problem.block.bytes) + named);
     add(m_effect, u"the value "_s + effectText());
     return sides;
 }

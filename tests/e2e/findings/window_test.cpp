@@ -30,12 +30,13 @@ class FindingsWindowTest : public QObject {
     std::unique_ptr<MainWindow> m_window;
     FindingsDock* m_dock = nullptr;
 
-    void open(const QString& program) {
+    void open(const QString& program, const QStringList& arguments = {}) {
         m_session = std::make_unique<Session>();
         m_window = std::make_unique<MainWindow>(UsesAll(m_session->api()), MainWindow::Memory::None);
         m_dock = m_window->findChild<FindingsDock*>();
         LaunchSpec launch;
         launch.program = QStringLiteral(PROGRAMS "/") + program;
+        launch.arguments = arguments;
         launch.ranks = 2;
         launch.workingDirectory = m_folder.path();
         m_window->setLaunch(launch);
@@ -95,6 +96,22 @@ class FindingsWindowTest : public QObject {
         SOON(banner->isVisible());
         m_session->kill();
         SOON(!banner->isVisible());
+    }
+
+    void crashOffersTheMemorySearch() {
+        open(u"../memory_check/O0/c_errors"_s, {u"crash"_s});
+        auto* banner = m_window->findChild<QFrame*>(u"memoryBanner"_s);
+        m_session->run();
+        SOON(banner->isVisible() && m_session->allStopped());
+        click(banner, u"Check memory"_s);
+        SOON(m_dock->windowTitle() == u"Findings (3)" && m_session->operation().isEmpty());
+        QVERIFY(!banner->isVisible());
+        QCOMPARE(m_dock->findChild<QLabel*>(u"memoryCoverage"_s)->text(),
+                 u"The memory search has covered the whole history of ranks 0,1.");
+        QCOMPARE(m_dock->findChild<QTreeView*>()->currentIndex().data().toString(), u"heap-overrun");
+        click(m_dock, u"Go to just before this"_s);
+        SOON(m_session->rank(RankId(1)).past && m_session->operation().isEmpty() && m_session->allStopped());
+        QCOMPARE(m_session->rank(RankId(1)).location.function, u"fill");
     }
 
     void anExitedRankHasNoLine() {

@@ -1,0 +1,21 @@
+file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} programs/*)
+set(built)
+foreach(source IN LISTS sources)
+    cmake_path(GET source STEM name)
+    set(compiler ${STOPLINE_MPICC})
+    if(source MATCHES "f90$")
+        set(compiler ${STOPLINE_MPIFORT})
+    elseif(source MATCHES "cpp$")
+        set(compiler ${STOPLINE_MPICXX})
+    endif()
+    foreach(level O0 O3)
+        # These programs make mistakes that the compiler can see.
+        stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${level}/${name} COMPILER ${compiler} SOURCES ${source}
+            OPTIONS -${level} -fopenmp -w)
+        list(APPEND built ${CMAKE_CURRENT_BINARY_DIR}/${level}/${name})
+    endforeach()
+endforeach()
+add_custom_target(stopline_memory_check_programs ALL DEPENDS ${built})
+
+stopline_python_tests(memory_check TIMEOUT 180)
+stopline_python_tests(memory_kinds TIMEOUT 600)
