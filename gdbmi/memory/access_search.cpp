@@ -78,7 +78,8 @@ void AccessSearch::report(Problem problem, Address address, const std::optional<
         return;
     }
     const seek::Stack stack = m_replay.stack();
-    if (!m_reported.emplace(problem.kind, authorsInstruction(m_replay, stack)).second) {
+    if (!m_reported.emplace(problem.kind, authorsInstruction(m_replay, stack), block ? block->allocation : 0)
+             .second) {
         return;
     }
     describeAccess(m_replay, stack, problem);

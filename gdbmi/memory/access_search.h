@@ -22,7 +22,8 @@ class AccessSearch {
     CheckedReplay m_replay;
     Publish m_publish;
     Summary& m_summary;
-    std::set<std::pair<Problem::Kind, Address>> m_reported; ///< by the author's instruction
+    /// By the author's instruction and the block's allocation.
+    std::set<std::tuple<Problem::Kind, Address, std::uint32_t>> m_reported;
     std::uint64_t m_sampleCount = 0;
     std::vector<std::uint64_t> m_sampleEvents;
     std::map<std::uint32_t, std::vector<Sample>> m_samples; ///< by site; they start with its first block

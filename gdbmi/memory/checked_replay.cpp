@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstring>
 #include <ctime>
+#include <ranges>
 #include <sys/syscall.h>
 #include <utility>
 
@@ -116,11 +117,12 @@ void CheckedReplay::start() {
 }
 
 void CheckedReplay::enterCache() {
-    m_cache->install(
-        {&m_probe.memory(), [this](Address address) { return m_stretch.layout.factsAt(address); },
-         [this](Address function) {
-             return std::ranges::binary_search(m_setup.selection.sources, Source{true, function});
-         }});
+    m_cache->install({&m_probe.memory(),
+                      [this](Address address) { return m_stretch.layout.factsAt(address); },
+                      [this](Address function) {
+                          return std::ranges::binary_search(m_setup.selection.sources,
+                                                            Source{Source::Kind::Frame, function});
+                      }});
     seek::Tracee& tracee = m_probe.tracee();
     tracee.awaitRestoredThreads();
     for (const int thread : tracee.otherThreads()) {
@@ -134,21 +136,35 @@ void CheckedReplay::enterCache() {
     tracee.setRegisters(own);
 }
 
+std::vector<trace::UnsetRuns> CheckedReplay::receivedRuns() const {
+    std::vector<trace::UnsetRuns> all;
+    for (const Carried& one : m_stretch.received | std::views::take(MemoryArea::kMostMessages)) {
+        const bool selected =
+            std::ranges::binary_search(m_setup.selection.sources, Source{Source::Kind::Message, all.size()});
+        const std::size_t used = std::min(one.bounds.size() / 2, trace::UnsetRuns::kMost) * 2;
+        all.push_back({one.event, one.hash, one.bytes, 0, 0, selected ? 1U : 0U, used, {}});
+        std::copy_n(one.bounds.begin(), used, all.back().bounds);
+    }
+    return all;
+}
+
 void CheckedReplay::sendOrder(bool hasOldBlocks) {
     constexpr std::uint64_t kLeastQuarantine = std::uint64_t{8} << 20;
     constexpr std::uint64_t kMostQuarantine = std::uint64_t{32} << 20;
     const Selection& selection = m_setup.selection;
     std::vector<std::uint64_t> keys;
     for (const Source& source : selection.sources) {
-        if (!source.isFrame) {
+        if (source.kind == Source::Kind::Heap) {
             keys.push_back(source.key);
         }
     }
     const std::string_view digests =
         m_setup.expected != nullptr ? m_setup.expected->digests : std::string_view();
+    const std::vector<trace::UnsetRuns> received = receivedRuns();
     const bool hangs = m_setup.expected != nullptr && m_setup.expected->ending.isCutOff();
     const trace::MemoryOrder order{
         std::clamp(m_stretch.root.info.bytes, kLeastQuarantine, kMostQuarantine),
+        received.size(),
         hasOldBlocks ? 1U : 0U,
         std::uint32_t(keys.size()),
         selection.from,
@@ -159,13 +175,16 @@ void CheckedReplay::sendOrder(bool hasOldBlocks) {
         std::min(m_setup.until != nullptr ? m_setup.until->observations + 1 : UINT64_MAX,
                  hangs ? m_setup.expected->ending.observations : UINT64_MAX)};
     const std::uint64_t from = std::min(selection.from, MemoryArea::kFrameBytes);
-    const std::uint64_t to =
-        keys.size() == selection.sources.size() ? from : std::min(selection.to, MemoryArea::kFrameBytes);
+    const std::uint64_t to = std::ranges::none_of(selection.sources, &Source::isFrame)
+                                 ? from
+                                 : std::min(selection.to, MemoryArea::kFrameBytes);
     const seek::ProcessMemory& memory = m_probe.memory();
     if (!memory.write(m_probe.replay().probe.memoryCheck + offsetof(trace::MemoryControl, order),
                       rawBytes(&order)) ||
         !memory.write(areaField(offsetof(MemoryArea, selection)), rawBytes(keys.data(), keys.size())) ||
         !memory.write(areaField(offsetof(MemoryArea, digests)), digests) ||
+        !memory.write(areaField(offsetof(MemoryArea, received)),
+                      rawBytes(received.data(), received.size())) ||
         !memory.write(areaField(offsetof(MemoryArea, selectedFrame)) + from,
                       std::string(to - from, char(trace::kUnsetByte)))) {
         throw SearchError("has no memory for the replay of a memory search");
@@ -280,7 +299,7 @@ std::optional<Address> CheckedReplay::judge(const translation::Alarm& alarm) {
 
 void CheckedReplay::dismiss(const translation::Alarm& alarm) {
     constexpr int kMostAlarms = 2000;
-    if (++m_alarms[alarm.site] >= (alarm.code == CodeKind::Libc ? kMostAlarms : kMostAlarms / 100)) {
+    if (++m_alarms[alarm.site] >= (alarm.code == CodeKind::Libc ? kMostAlarms : kMostAlarms / 10)) {
         m_cache->silence(alarm);
     }
 }
@@ -352,15 +371,39 @@ Baseline CheckedReplay::baseline() const {
         m_ending,
         {},
         m_use};
+    for (std::uint64_t i = 0; i < control().order.receivedCount; ++i) {
+        // Where one call delivers equal messages, it is not known which of them had the unset bytes.
+        if (readValue<trace::UnsetRuns>(m_probe.memory(), areaField(offsetof(MemoryArea, received)) +
+                                                              i * sizeof(trace::UnsetRuns))
+                .count == 1) {
+            result.sources.push_back({Source::Kind::Message, i});
+        }
+    }
+    if (!m_stretch.received.empty()) {
+        return result;
+    }
     for (const trace::HeapSite& site : m_heap.sites(control().sites)) {
         if (site.largest != 0 && site.key != 0) {
-            result.sources.push_back({false, site.key});
+            result.sources.push_back({Source::Kind::Heap, site.key});
         }
     }
     for (const Address function : m_cache->filledFunctions()) {
-        result.sources.push_back({true, function});
+        result.sources.push_back({Source::Kind::Frame, function});
     }
     return result;
+}
+
+std::vector<Carried> CheckedReplay::carried() const {
+    std::vector<Carried> all(std::min<std::uint64_t>(control().sentCount, MemoryArea::kMostMessages));
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        const auto runs = readValue<trace::UnsetRuns>(
+            m_probe.memory(), areaField(offsetof(MemoryArea, sent)) + i * sizeof(trace::UnsetRuns));
+        all[i] = {runs.event,
+                  runs.hash,
+                  runs.bytes,
+                  {runs.bounds, runs.bounds + std::min(runs.used, std::size(runs.bounds))}};
+    }
+    return all;
 }
 
 } // namespace stopline::memory

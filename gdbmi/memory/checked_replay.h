@@ -9,19 +9,21 @@
 
 namespace stopline::memory {
 
-/// Where unset memory comes from: the blocks of an allocation stack, or the frames of a function.
+/// Where unset memory comes from.
 struct Source {
-    bool isFrame = false;
-    std::uint64_t key = 0; ///< HeapSite::key, or the function's entry
+    enum class Kind : std::uint8_t { Heap, Frame, Message };
+    Kind kind = Kind::Heap;
+    std::uint64_t key = 0; ///< HeapSite::key, the function's entry, or an index into Stretch::received
 
+    [[nodiscard]] bool isFrame() const { return kind == Kind::Frame; }
     friend auto operator<=>(const Source&, const Source&) = default;
-    auto fields() { return std::tie(isFrame, key); }
+    auto fields() { return std::tie(kind, key); }
 };
 
 /// The memory that gets trace::kUnsetByte. All other unset memory gets 0.
 struct Selection {
     std::vector<Source> sources = {};
-    std::uint64_t from = 0; ///< offsets in a block, or in MemoryArea::selectedFrame
+    std::uint64_t from = 0; ///< offsets in a block, in a message, or in MemoryArea::selectedFrame
     std::uint64_t to = UINT64_MAX;
     auto fields() { return std::tie(sources, from, to); }
 };
@@ -80,6 +82,7 @@ struct Stretch {
     CodeLayout& layout;
     seek::Root root;
     Use limit;
+    std::vector<Carried> received; ///< see Request
     std::map<std::pair<translation::Checks, Address>, std::unique_ptr<translation::CodeCache>> caches = {};
     bool hasThreads = false;
     /// For replays that need no checks. If they are short, a second translation takes longer than the checks.
@@ -123,10 +126,12 @@ class CheckedReplay {
     // These are for the end.
     [[nodiscard]] const Ending& ending() const { return m_ending; }
     [[nodiscard]] Baseline baseline() const;
+    [[nodiscard]] std::vector<Carried> carried() const;
 
   private:
     void start();
     void sendOrder(bool hasOldBlocks);
+    [[nodiscard]] std::vector<trace::UnsetRuns> receivedRuns() const;
     void enterCache();
     void checkUse();
     [[nodiscard]] std::optional<Pause> onTrap();

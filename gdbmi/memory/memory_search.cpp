@@ -57,6 +57,23 @@ std::string shortfallOf(const Ending& ending, const seek::Inquiry& inquiry, bool
     }
 }
 
+Baseline searchAccesses(Stretch& stretch, const Publish& publish, Summary& summary) {
+    stretch.inquiry.activity = "checking accesses";
+    const std::chrono::nanoseconds before = processorTimeOf(::getpid());
+    Baseline baseline = AccessSearch(stretch, publish, summary).run();
+    if (baseline.use.time < 2 * (processorTimeOf(::getpid()) - before)) {
+        stretch.cheapest = translation::Checks::Bounds;
+    }
+    return baseline;
+}
+
+Baseline recordBaseline(Stretch& stretch) {
+    stretch.inquiry.activity = "following unset bytes in messages";
+    CheckedReplay replay(stretch, {});
+    replay.finish();
+    return replay.baseline();
+}
+
 /// Where a replay ends early, the search goes on from the next checkpoint.
 Summary searchHistory(seek::Inquiry& inquiry, CodeLayout& layout, const std::vector<seek::Root>& roots,
                       const Request& request) {
@@ -74,23 +91,19 @@ Summary searchHistory(seek::Inquiry& inquiry, CodeLayout& layout, const std::vec
     auto root = roots.begin();
     for (int count = 0; root != roots.end() && count < kMostStretches && !summary.complete && !hasDamage;
          ++count) {
-        Stretch stretch{inquiry, layout, *root, limitFor(inquiry, roots, request.endsByItself)};
+        Stretch stretch{inquiry, layout, *root, limitFor(inquiry, roots, request.endsByItself),
+                        request.received};
         if (root->firstSegment != 0) {
             summary.gaps.push_back("was searched from event " + std::to_string(root->info.event) +
                                    ", and older blocks only for overruns into their neighbours");
         }
-        inquiry.activity = "checking accesses";
-        const Publish ignore = [](const Problem&) {};
-        const std::chrono::nanoseconds before = processorTimeOf(::getpid());
-        Baseline baseline = AccessSearch(stretch, request.accesses ? publish : ignore, summary).run();
+        Baseline baseline =
+            request.received.empty() ? searchAccesses(stretch, publish, summary) : recordBaseline(stretch);
         const Ending ending = baseline.ending;
-        if (baseline.use.time < 2 * (processorTimeOf(::getpid()) - before)) {
-            stretch.cheapest = translation::Checks::Bounds;
-        }
-        if (request.unset && !hasDamage) {
-            UnsetSearch(stretch, std::move(baseline), publish, summary).run();
-        } else if (request.unset) {
+        if (hasDamage) {
             summary.gaps.emplace_back("was not searched for unset values, because it damages its heap");
+        } else {
+            UnsetSearch(stretch, std::move(baseline), publish, summary).run();
         }
         const std::string shortfall = shortfallOf(ending, inquiry, request.endsByItself);
         summary.lastEvent = ending.event;
@@ -114,7 +127,7 @@ seek::Spot findPlace(seek::Inquiry& inquiry, const seek::HistorySearch& search, 
         throw SearchError("no longer has the checkpoint from which that access was found; search again");
     }
     inquiry.activity = "looking for the access";
-    Stretch stretch{inquiry, layout, *root, limitFor(inquiry, roots, true)};
+    Stretch stretch{inquiry, layout, *root, limitFor(inquiry, roots, true), sighting.received};
     return seek::authorsSpot(search.image(), search.at(findMoment(stretch, sighting, search.replays())));
 }
 

@@ -56,9 +56,9 @@ void describeAccess(CheckedReplay& replay, const seek::Stack& stack, Problem& pr
     problem.event = replay.probe().event();
     problem.inWorker = replay.probe().tracee().followsWorker();
     if (seek::programFrame(stack) != nullptr) {
-        problem.sighting = wire::encode(
-            Sighting{replay.stretch().root.firstSegment, replay.setup().plan.checks, replay.setup().selection,
-                     replay.calls(), stack.front().pc, authorsInstruction(replay, stack)});
+        problem.sighting = wire::encode(Sighting{
+            replay.stretch().root.firstSegment, replay.setup().plan.checks, replay.setup().selection,
+            replay.stretch().received, replay.calls(), stack.front().pc, authorsInstruction(replay, stack)});
     }
 }
 

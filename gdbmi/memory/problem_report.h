@@ -21,10 +21,11 @@ struct Sighting {
     std::uint64_t firstSegment = 0;
     translation::Checks checks = translation::Checks::None;
     Selection selection;
+    std::vector<Carried> received;
     std::uint64_t calls = 0;
     Address pc = 0;
     Address instruction = 0; ///< as by authorsInstruction()
-    auto fields() { return std::tie(firstSegment, checks, selection, calls, pc, instruction); }
+    auto fields() { return std::tie(firstSegment, checks, selection, received, calls, pc, instruction); }
 };
 /// Counts the visits of the instruction, which names the moment in ordinary replays too.
 [[nodiscard]] seek::Mark findMoment(Stretch& stretch, const Sighting& sighting, seek::Replays& replays);

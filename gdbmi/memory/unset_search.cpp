@@ -60,10 +60,13 @@ bool UnsetSearch::differs(Selection selection) {
     m_stretch.inquiry.activity = m_effect
                                      ? "narrowing down an unset value, replay " + std::to_string(++m_replays)
                                      : "looking for unset values";
+    const bool isFilled = !selection.sources.empty();
     CheckedReplay replay(m_stretch, setupFor(std::move(selection)));
     const bool result = departs(replay.finish());
     if (result && !m_effect) {
         m_effect = replay.ending();
+    } else if (!m_effect && isFilled) {
+        m_carried = replay.carried();
     }
     return result;
 }
@@ -116,6 +119,7 @@ void UnsetSearch::run() {
             return;
         }
     }
+    std::ranges::move(m_carried, std::back_inserter(m_summary.sent));
     if (found.size() == kMostFound) {
         m_summary.gaps.push_back("may have more unset values than the first " + std::to_string(kMostFound));
     }
@@ -145,11 +149,12 @@ std::optional<UnsetSearch::Read> UnsetSearch::classify(CheckedReplay& replay, co
     const std::uint64_t bytes = pause.alarm.address + pause.alarm.bytes - pause.address;
     const seek::StackFrame* frame = seek::frameHolding(stack, replay.registers().sp(), pause.address);
     if (frame != nullptr && frame->cfa != UINT64_MAX) {
-        return Read{
-            {true, entryOf(replay.stretch().layout, *frame)}, pause.address - frameOrigin(*frame), bytes};
+        return Read{{Source::Kind::Frame, entryOf(replay.stretch().layout, *frame)},
+                    pause.address - frameOrigin(*frame),
+                    bytes};
     }
     const std::optional<HeapBlock> block = replay.heap().blockHolding(pause.address);
-    return block ? std::optional(Read{{false, replay.heap().site(block->allocation).key},
+    return block ? std::optional(Read{{Source::Kind::Heap, replay.heap().site(block->allocation).key},
                                       pause.address - block->range.begin,
                                       bytes})
                  : std::nullopt;
@@ -200,7 +205,7 @@ Selection UnsetSearch::narrowBytes(Source source, const std::vector<Read>& reads
             guesses.push_back(range);
         }
     }
-    if (source.isFrame) {
+    if (source.isFrame()) {
         guesses.emplace_back(0, kUnit); // variable-length arrays
     }
     for (const auto& [from, to] : guesses) {
@@ -208,24 +213,37 @@ Selection UnsetSearch::narrowBytes(Source source, const std::vector<Read>& reads
             return {{source}, from, to};
         }
     }
-    // The shortest start of the memory that has an effect, in units.
-    std::uint64_t tooShort = 0;
-    std::uint64_t enough = ((source.isFrame ? kFrameBytes : m_largestBlock) + kUnit - 1) / kUnit;
-    while (enough - tooShort > 1) {
-        // In a block, an early element is likely.
-        const std::uint64_t half = (tooShort + enough) / 2;
-        const std::uint64_t middle = source.isFrame ? half : std::min(half, 4 * tooShort + 4);
-        (differs({{source}, 0, middle * kUnit}) ? enough : tooShort) = middle;
-    }
-    const Selection last{{source}, tooShort * kUnit, enough * kUnit};
-    return tooShort == 0 || differs(last) ? last : Selection{{source}, 0, last.to};
+    // In units: the shortest start of the memory that has an effect, and then the shortest end of that.
+    const std::uint64_t bytes = source.isFrame()                    ? kFrameBytes
+                                : source.kind == Source::Kind::Heap ? m_largestBlock
+                                                                    : m_stretch.received.at(source.key).bytes;
+    const auto shortest = [](std::uint64_t enough, bool isLikelyShort,
+                             const std::function<bool(std::uint64_t)>& suffices) {
+        for (std::uint64_t tooShort = 0; enough - tooShort > 1;) {
+            const std::uint64_t half = (tooShort + enough) / 2;
+            const std::uint64_t middle = isLikelyShort ? std::min(half, 4 * tooShort + 1) : half;
+            (suffices(middle) ? enough : tooShort) = middle;
+        }
+        return enough;
+    };
+    const std::uint64_t to =
+        kUnit * shortest((bytes + kUnit - 1) / kUnit, !source.isFrame(), [&](std::uint64_t units) {
+            return differs({{source}, 0, units * kUnit});
+        });
+    const std::uint64_t length = kUnit * shortest(to / kUnit, true, [&](std::uint64_t units) {
+                                     return differs({{source}, to - units * kUnit, to});
+                                 });
+    return {{source}, to - length, to};
 }
 
 /// For a value that the checked code has not read where it lies, because libc or MPI has.
 void UnsetSearch::describeSource(CheckedReplay& replay, const Selection& culprit, Problem& problem) {
     const Source source = culprit.sources.front();
-    const std::uint64_t offset = culprit.from != 0 ? culprit.from : culprit.to - kUnit;
-    if (!source.isFrame) {
+    const std::uint64_t offset = culprit.from;
+    if (source.kind == Source::Kind::Message) {
+        return;
+    }
+    if (!source.isFrame()) {
         const Address block = replay.control().lastSelected;
         return describeMemory(replay, block + offset, replay.heap().blockStartingAt(block), problem);
     }
@@ -238,8 +256,11 @@ void UnsetSearch::describeSource(CheckedReplay& replay, const Selection& culprit
 
 void UnsetSearch::report(const Selection& culprit) {
     const Source source = culprit.sources.front();
-    Problem problem{source.isFrame ? Problem::Kind::UnsetStack : Problem::Kind::UnsetHeap};
-    problem.function = source.isFrame ? m_stretch.layout.functionName(source.key) : "";
+    const bool isReceived = source.kind == Source::Kind::Message;
+    Problem problem{isReceived         ? Problem::Kind::UnsetMessage
+                    : source.isFrame() ? Problem::Kind::UnsetStack
+                                       : Problem::Kind::UnsetHeap};
+    problem.function = source.isFrame() ? m_stretch.layout.functionName(source.key) : "";
     CheckedReplay replay(m_stretch, setupFor(culprit, true));
     bool isExact = false;
     for (Pause pause = replay.next(); pause.kind != Pause::Kind::End; pause = replay.next()) {
@@ -247,14 +268,16 @@ void UnsetSearch::report(const Selection& culprit) {
             continue;
         }
         const std::optional<Read> read = isExact ? std::nullopt : classify(replay, pause);
-        const bool isDynamic = source.isFrame && culprit.from == 0;
-        if (read && read->source == source &&
-            (isDynamic || read->offset - culprit.from < culprit.to - culprit.from)) {
+        const bool isDynamic = source.isFrame() && culprit.from == 0;
+        if (isReceived ? !isExact && pause.alarm.bytes >= kUnit
+                       : read && read->source == source &&
+                             (isDynamic || read->offset - culprit.from < culprit.to - culprit.from)) {
             isExact = true;
             problem.bytes = pause.alarm.bytes;
             describeAccess(replay, replay.stack(), problem);
             describeMemory(replay, pause.address,
-                           source.isFrame ? std::nullopt : replay.heap().blockHolding(pause.address),
+                           read && !read->source.isFrame() ? replay.heap().blockHolding(pause.address)
+                                                           : std::nullopt,
                            problem);
         } else if (problem.access.empty() &&
                    pause.alarm.bytes >= kUnit) { // a copy, since one byte can be chance
@@ -263,9 +286,10 @@ void UnsetSearch::report(const Selection& culprit) {
         }
         replay.dismiss(pause.alarm);
     }
-    const Ending& ending = replay.ending();
+    const bool recurs = departs(replay.ending()); // racing threads can prevent that
+    const Ending ending = recurs ? replay.ending() : m_effect.value_or(replay.ending());
     problem.effect = {effectOf(ending, m_baseline.ending), ending.event};
-    if (!ending.isCutOff()) {
+    if (recurs && !ending.isCutOff()) {
         problem.effect.stack = m_stretch.layout.liveStack(replay.stack());
         if (problem.access.empty()) {
             problem.event = ending.event;
@@ -273,9 +297,15 @@ void UnsetSearch::report(const Selection& culprit) {
         }
     }
     for (const trace::HeapSite& site : replay.heap().sites(replay.control().sites)) {
-        if (!source.isFrame && site.key == source.key) {
+        if (source.kind == Source::Kind::Heap && site.key == source.key) {
             problem.block.allocation = m_stretch.layout.liveStack(site.stack);
         }
+    }
+    if (isReceived) {
+        problem.received = source.key;
+        // Only the upper half of a double may have had an effect.
+        problem.offset =
+            std::int64_t(problem.bytes >= 2 * kUnit ? culprit.from / (2 * kUnit) * 2 * kUnit : culprit.from);
     }
     m_publish(std::move(problem));
 }

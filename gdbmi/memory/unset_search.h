@@ -43,6 +43,7 @@ class UnsetSearch {
     bool m_isRecordedPlainly = false;
     bool m_coarse = false;
     std::optional<Ending> m_effect; ///< the difference that is being narrowed
+    std::vector<Carried> m_carried; ///< of the last replay in which the fill had no effect
     std::uint64_t m_largestBlock = 0;
     int m_replays = 0;
 };

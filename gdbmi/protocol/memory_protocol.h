@@ -12,12 +12,21 @@ using seek::Address;
 /// Return addresses, innermost first. The first one of an access is its instruction's address plus 1.
 using Stack = std::vector<Address>;
 
+/// Unset bytes that a rank has only copied into a message. They matter if its receiver uses them.
+struct Carried {
+    std::uint64_t event = 0; ///< the end of the sending call; in a request, that of the receiving one
+    std::uint64_t hash = 0;  ///< of the message in the live run; 0: any data of that call
+    std::uint64_t bytes = 0;
+    std::vector<std::uint64_t> bounds = {}; ///< the begin and the end of each run of them
+    auto fields() { return std::tie(event, hash, bytes, bounds); }
+};
+
 struct Request {
-    bool accesses = true; ///< overruns, use after free, wrong calls of free, and growth
-    bool unset = true;
     /// The rank has exited or crashed, or waits in a call. Otherwise it may be in an endless loop.
     bool endsByItself = true;
-    auto fields() { return std::tie(accesses, unset, endsByItself); }
+    /// Ascending by event. If there are any, only their uses are searched.
+    std::vector<Carried> received = {};
+    auto fields() { return std::tie(endsByItself, received); }
 };
 
 struct Block {
@@ -53,7 +62,8 @@ struct Problem {
         InvalidFree, ///< of an address inside `block`, or outside the heap if that has no bytes
         UnsetHeap,
         UnsetStack,
-        Growth, ///< of the blocks of `block.allocation`
+        UnsetMessage, ///< `offset` lies in the message
+        Growth,       ///< of the blocks of `block.allocation`
     };
     Kind kind = Kind::Overrun;
     Stack access = {};       ///< or the call of free, or the first read of an unset value; empty: not found
@@ -70,9 +80,10 @@ struct Problem {
     Effect effect = {};
     std::vector<Sample> samples = {}; ///< of growth, evenly spread over the searched calls
     std::string sighting = {};        ///< empty: there is no place to go to
+    std::uint64_t received = 0;       ///< the index of that message in the request
     auto fields() {
         return std::tie(kind, access, event, inWorker, writes, bytes, offset, block, element, file, line,
-                        function, effect, samples, sighting);
+                        function, effect, samples, sighting, received);
     }
 };
 
@@ -81,7 +92,8 @@ struct Summary {
     std::uint64_t lastEvent = 0;
     bool complete = false;         ///< it has reached the end of the rank's history
     std::vector<std::string> gaps; ///< what it has not covered, and why; they complete "rank N ..."
-    auto fields() { return std::tie(firstEvent, lastEvent, complete, gaps); }
+    std::vector<Carried> sent = {};
+    auto fields() { return std::tie(firstEvent, lastEvent, complete, gaps, sent); }
 };
 
 } // namespace stopline::memory

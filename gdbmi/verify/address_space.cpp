@@ -1,5 +1,6 @@
 #include "gdbmi/verify/address_space.h"
 
+#include "tracelib/machine/checked_code.h"
 #include "tracelib/machine/machine.h"
 
 #include <algorithm>
@@ -35,7 +36,9 @@ Address startOfBreak(int pid) {
 
 /// MPI's heap and mappings, and those of the preloaded library.
 bool isLibraryRange(Address address) {
-    return address >= machine::kReplayHeapBegin && address < machine::kLiveHeapBegin + machine::kHeapBytes;
+    return (address >= machine::kReplayHeapBegin &&
+            address < machine::kLiveHeapBegin + machine::kHeapBytes) ||
+           (address >= machine::kMemoryAreaBegin && address < machine::kShadowBegin + machine::kShadowBytes);
 }
 
 const Range* rangeAt(const std::vector<Range>& ranges, Address address) {

@@ -164,6 +164,9 @@ class MemoryNamer {
         if (flaws < m_flaws) {
             m_flaws = flaws;
             m_best = std::move(name);
+            if (start != m_block.begin || isPart) { // offsets in the block would seem to count from there
+                m_best.block.clear();
+            }
         }
     }
 

@@ -55,7 +55,8 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
         m_translation.origins.push_back({m_code.here(), one.address, m_scratch});
         instrumentEntry();
         if (isChecked()) {
-            checks == Checks::Bounds ? checkAccess() : checkUnsetRead();
+            checks == Checks::Bounds ? checkAccess()
+                                     : checkUnsetRead(one.memory.value(), one.accessBytes, one.accessBytes);
         } else if (checks == Checks::Bounds && m_facts.kind >= CodeKind::Library) {
             checkString();
             m_translation.unchecked += one.undecoded && m_facts.kind == CodeKind::Own ? 1 : 0;
@@ -131,7 +132,13 @@ void TraceWriter::instrumentEntry() {
         trap(address == control.loadLibrary ? TrapSite::Kind::Load : TrapSite::Kind::Unload);
     }
     const auto* function = std::ranges::find(control.functions, address, &trace::CheckedFunction::address);
-    if (function == std::end(control.functions) || m_translation.plan.checks != Checks::Bounds) {
+    if (function == std::end(control.functions) || m_translation.plan.checks == Checks::None) {
+        return;
+    }
+    if (m_translation.plan.checks == Checks::UnsetReads) {
+        if (function->size >= trace::CheckedFunction::kOneByte) {
+            checkUnsetRead({kArguments[function->reads[0]]}, 1, sizeof trace::kUnsetWord);
+        }
         return;
     }
     for (const std::uint8_t& argument : {function->reads[0], function->reads[1], function->writes}) {
@@ -318,15 +325,14 @@ void TraceWriter::checkString() {
     }
 }
 
-void TraceWriter::checkUnsetRead() {
+void TraceWriter::checkUnsetRead(const MemoryOperand& memory, std::uint64_t compared, std::uint64_t bytes) {
     constexpr std::uint64_t kMostCompared = 32;
-    const SourceInstruction& one = current();
-    const bool isShort = one.accessBytes < 4;
+    const bool isShort = compared < 4;
     acquireScratch();
-    m_code.address(m_scratch, one.memory.value());
+    m_code.address(m_scratch, memory);
     m_code.store(m_translation.spill(Spill::First), Rcx);
     std::vector<Address> hits;
-    for (std::uint64_t offset = 0; offset < std::min(one.accessBytes, kMostCompared); offset += 4) {
+    for (std::uint64_t offset = 0; offset < std::min(compared, kMostCompared); offset += 4) {
         const MemoryOperand part{m_scratch, std::int64_t(offset)};
         isShort ? m_code.withMemory(false, {0x0f, 0xb6}, Rcx, part)
                 : m_code.withMemory(false, {0x8b}, Rcx, part);
@@ -337,7 +343,7 @@ void TraceWriter::checkUnsetRead() {
     const Address passed = m_code.shortJump(kShortJump);
     std::ranges::for_each(hits, [this](Address hit) { m_code.aimShort(hit); });
     m_code.load(Rcx, m_translation.spill(Spill::First));
-    m_translation.traps[m_code.here()] = alarmFor(one, m_scratch);
+    (m_translation.traps[m_code.here()] = alarmFor(current(), m_scratch)).alarm.bytes = bytes;
     m_code.emit({Assembler::kTrap});
     m_code.aimShort(passed);
     m_code.load(Rcx, m_translation.spill(Spill::First));

@@ -96,7 +96,7 @@ class TraceWriter {
     [[nodiscard]] bool isChecked() const;
     void checkAccess();
     void checkString();
-    void checkUnsetRead();
+    void checkUnsetRead(const MemoryOperand& memory, std::uint64_t compared, std::uint64_t bytes);
     [[nodiscard]] TrapSite alarmFor(const SourceInstruction& instruction, Register scratch) const;
     void checkRange(const TrapSite& site, bool keepsFlags);
     void writeStub(const Stub& stub);

@@ -19,11 +19,16 @@ QString byteCountText(std::uint64_t bytes) {
 
 } // namespace
 
-MemoryError::MemoryError(const Evidence& evidence, RankId rank, const memory::Problem& problem)
+MemoryError::MemoryError(const Evidence& evidence, RankId rank, const memory::Problem& problem,
+                         MaybeCall send)
     : m_rank(rank), m_problem(problem), m_access(evidence, rank, problem.access, problem.event),
       m_release(evidence, rank, problem.block.release),
       m_allocation(evidence, rank, problem.block.allocation),
       m_effect(evidence, rank, problem.effect.stack, problem.effect.event) {
+    if (send) {
+        m_send = evidence.side(*send);
+        m_allocation.known = false; // of the receiver's buffer
+    }
     if (problem.kind == ProblemKind::UnsetStack && problem.line > 0) {
         m_allocation.known = true;
         m_allocation.side.source = {fromNative(problem.file), problem.line,
@@ -53,9 +58,12 @@ QString MemoryError::key() const {
     const bool unplaced = !m_access.known && !m_allocation.known;
     const bool onStack = m_problem.kind == ProblemKind::UnsetStack;
     static const QRegularExpression index(uR"([[(].*)"_s);
-    return QStringList{QString::number(int(kind())), m_access.side.site, m_allocation.side.site,
+    return QStringList{QString::number(int(kind())),
+                       m_access.side.site,
+                       m_allocation.side.site,
                        onStack ? QString::fromStdString(m_problem.element).remove(index) : QString(),
-                       unplaced ? m_effect.side.site : QString()}
+                       unplaced ? m_effect.side.site : QString(),
+                       m_send ? m_send->site : QString()}
         .join(u'\n');
 }
 
@@ -106,6 +114,9 @@ QString MemoryError::unsetText() const {
     if (!m_problem.element.empty()) {
         return u"`%1`"_s.arg(QString::fromStdString(m_problem.element));
     }
+    if (m_send) {
+        return u"the value at offset %1 of a message"_s.arg(m_problem.offset);
+    }
     if (m_problem.kind == ProblemKind::UnsetHeap) {
         return m_problem.block.bytes == 0
                    ? u"a value on the heap"_s
@@ -135,7 +146,11 @@ QString MemoryError::text() const {
                    ? u"%1 frees an address outside the heap."_s.arg(who)
                    : u"%1 frees the address at offset %2 of %3."_s.arg(who, offset, blockText());
     default:
-        return u"%1 uses %2, which was never set, and that %3."_s.arg(who, unsetText(), effectText());
+        return u"%1 uses %2, which %3, and that %4."_s.arg(
+            who, unsetText(),
+            m_send ? u"rank %1 sent without setting it"_s.arg(rankText(m_send->ranks.first()))
+                   : u"was never set"_s,
+            effectText());
     }
 }
 
@@ -161,6 +176,9 @@ std::vector<FindingSide> MemoryError::sides() const {
     add(m_access, accessAction());
     if (m_access.known) {
         sides.front().sighting = m_problem.sighting;
+    }
+    if (m_send) {
+        sides.emplace_back(*m_send).action += u", unset at offset %1"_s.arg(m_problem.offset);
     }
     add(m_release, kind() == FindingKind::DoubleFree ? u"first release"_s : u"release"_s);
     // The search names the block by a pointer at the access, which is often a parameter.

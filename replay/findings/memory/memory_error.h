@@ -7,8 +7,8 @@ namespace stopline::replay {
 /// The words and the sides for one problem of one rank, other than growth.
 class MemoryError {
   public:
-    /// The problem must outlive it.
-    MemoryError(const Evidence& evidence, RankId rank, const memory::Problem& problem);
+    /// The problem must outlive it. `send` has brought the unset value.
+    MemoryError(const Evidence& evidence, RankId rank, const memory::Problem& problem, MaybeCall send = {});
 
     /// Equal for the same defect on all ranks, and for all instructions of a line.
     [[nodiscard]] QString key() const;
@@ -30,6 +30,7 @@ class MemoryError {
     MemoryPlace m_release;
     MemoryPlace m_allocation; ///< or the declaration of a stack variable
     MemoryPlace m_effect;
+    std::optional<FindingSide> m_send;
 };
 
 } // namespace stopline::replay

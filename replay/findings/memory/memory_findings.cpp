@@ -24,7 +24,11 @@ std::vector<Finding> memoryErrorFindings(const Evidence& evidence, std::span<con
             if (problem.kind == memory::Problem::Kind::Growth) {
                 continue;
             }
-            const MemoryError error(evidence, rank.rank, problem);
+            const bool isReceived = problem.kind == memory::Problem::Kind::UnsetMessage &&
+                                    problem.received < rank.received.size();
+            const MemoryError error(evidence, rank.rank, problem,
+                                    isReceived ? MaybeCall(rank.received[problem.received].send)
+                                               : MaybeCall());
             const auto [entry, isNew] =
                 known.try_emplace(error.key(), Entry{findings.size(), problem.writes});
             Finding& finding = isNew ? findings.emplace_back(error.finding()) : findings[entry->second.index];

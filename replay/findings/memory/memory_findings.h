@@ -1,8 +1,8 @@
 // Turns the results of the search for memory errors into findings.
 #pragma once
 
-#include "gdbmi/protocol/memory_protocol.h"
 #include "replay/findings/evidence/evidence.h"
+#include "replay/findings/memory/carried_messages.h"
 
 namespace stopline::replay {
 
@@ -20,6 +20,7 @@ struct RankMemory {
     std::optional<memory::Summary> summary = {}; ///< nothing: the search has not ended, or has failed
     QString error = {};                          ///< the reason for that; completes "rank N ..."
     std::optional<MainLoop> loop = {};
+    std::vector<CarriedMessage> received = {}; ///< with bytes that their senders had left unset
 };
 
 /// Merges the ranks. Each part of a history that was not searched gives an `incomplete` note.

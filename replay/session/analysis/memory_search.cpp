@@ -54,18 +54,50 @@ Status MemorySearch::start() {
 void MemorySearch::searchAll() {
     m_searching = true;
     m_results.clear();
+    m_asksReceivers = false;
+    std::vector<RankId> all;
+    for (std::int32_t i = 0; i < m_ranks.count(); ++i) {
+        m_results.push_back({all.emplace_back(i)});
+    }
+    m_findings.setMemoryFindings({});
+    askRanks(all);
+}
+
+/// Unset bytes in a message matter only if its receiver uses them.
+void MemorySearch::askReceivers() {
+    std::vector<RankId> receivers;
+    if (!std::exchange(m_asksReceivers, true)) {
+        for (const RankMemory& sender : m_results) {
+            for (const memory::Carried& sent :
+                 sender.summary ? sender.summary->sent : std::vector<memory::Carried>()) {
+                for (CarriedMessage& message : receiptsOf(m_recording.timeline(), sender.rank, sent)) {
+                    m_results.at(std::size_t(message.receiver.value()))
+                        .received.push_back(std::move(message));
+                }
+            }
+        }
+        for (RankMemory& result : m_results) {
+            std::ranges::stable_sort(result.received, {},
+                                     [](const CarriedMessage& one) { return one.bytes.event; });
+            const bool damagesHeap = std::ranges::any_of(result.problems, &memory::Problem::writes);
+            if (result.summary && !result.received.empty() && !damagesHeap) {
+                receivers.push_back(result.rank);
+            }
+        }
+    }
+    receivers.empty() ? m_slice.start(0) : askRanks(receivers);
+}
+
+void MemorySearch::askRanks(const std::vector<RankId>& ranks) {
     m_hosts.clear();
     m_answered = 0;
-    for (std::int32_t i = 0; i < m_ranks.count(); ++i) {
-        m_results.push_back({RankId(i)});
-    }
+    m_asked = ranks.size();
     const auto viewOf = [this](RankId rank) {
         return m_ranks.live(rank) != nullptr ? m_ranks.live(rank)->view() : RankView();
     };
-    for (auto result = m_results.rbegin(); result != m_results.rend(); ++result) {
-        m_hosts[viewOf(result->rank).host].waiting.push_back(result->rank);
+    for (auto rank = ranks.rbegin(); rank != ranks.rend(); ++rank) {
+        m_hosts[viewOf(*rank).host].waiting.push_back(*rank);
     }
-    m_findings.setMemoryFindings({});
     showProgress();
     for (auto& [name, host] : m_hosts) {
         // A failed rank goes first, so that a cancelled search has the most likely cause.
@@ -111,6 +143,8 @@ void MemorySearch::askWaitingRanks(const QString& host) {
         memory::Request request;
         request.endsByItself = live == nullptr || live->ended() || stoppedByFailure(live->view()) ||
                                live->link()->status().insideCall;
+        std::ranges::transform(m_results.at(std::size_t(rank.value())).received,
+                               std::back_inserter(request.received), &CarriedMessage::bytes);
         seek::Query query{seek::Query::Kind::Memory};
         query.text = wire::encode(request);
         m_search.ask(rank, query, [this, rank, host](const seek::Answer& answer) {
@@ -120,8 +154,8 @@ void MemorySearch::askWaitingRanks(const QString& host) {
             onAnswer(m_results.at(std::size_t(rank.value())), answer);
             if (!answer.partial) {
                 ++m_hosts.at(host).places;
-                const bool last = ++m_answered == m_results.size();
-                last ? m_follower.refresh(m_search.whileSearching([this] { m_slice.start(0); }))
+                const bool last = ++m_answered == m_asked;
+                last ? m_follower.refresh(m_search.whileSearching([this] { askReceivers(); }))
                      : askWaitingRanks(host);
             }
             showProgress();
@@ -136,6 +170,17 @@ void MemorySearch::onAnswer(RankMemory& result, const seek::Answer& answer) cons
             result.problems.push_back(*std::move(problem));
         } else {
             result.error = QString::fromStdString(unreadable);
+        }
+        return;
+    }
+    if (m_asksReceivers && result.summary) {
+        std::vector<std::string>& gaps = result.summary->gaps;
+        const auto second = wire::decode<memory::Summary>(answer.data);
+        for (const std::string& gap :
+             second ? second->gaps : std::vector{answer.error.empty() ? unreadable : answer.error}) {
+            if (std::ranges::count(gaps, gap) == 0) {
+                gaps.push_back(gap);
+            }
         }
         return;
     }
@@ -158,9 +203,10 @@ void MemorySearch::onAnswer(RankMemory& result, const seek::Answer& answer) cons
 void MemorySearch::showProgress() {
     const bool hasErrors = std::ranges::any_of(
         m_results, [](const RankMemory& rank) { return !std::ranges::all_of(rank.problems, isGrowth); });
-    m_search.setTitle(tr("Checking memory, %1 of %2 ranks done%3")
+    m_search.setTitle((m_asksReceivers ? tr("Checking memory in messages, %1 of %2 ranks done%3")
+                                       : tr("Checking memory, %1 of %2 ranks done%3"))
                           .arg(m_answered)
-                          .arg(m_results.size())
+                          .arg(m_asked)
                           .arg(hasErrors ? tr(", errors found") : QString()));
 }
 

@@ -40,6 +40,8 @@ class MemorySearch final : public QObject, public MemoryApi {
     };
 
     void searchAll();
+    void askRanks(const std::vector<RankId>& ranks);
+    void askReceivers();
     [[nodiscard]] std::size_t ranksAtOnce(const std::vector<RankId>& ranks) const;
     void askWaitingRanks(const QString& host);
     void onAnswer(RankMemory& result, const seek::Answer& answer) const;
@@ -58,7 +60,9 @@ class MemorySearch final : public QObject, public MemoryApi {
     std::vector<RankMemory> m_results;
     bool m_searching = false;
     std::map<QString, Host> m_hosts;
-    std::size_t m_answered = 0;
+    std::size_t m_answered = 0; ///< in this round, as the next one
+    std::size_t m_asked = 0;
+    bool m_asksReceivers = false; ///< the second round
     QTimer m_slice;
     std::size_t m_loopRank = 0; ///< whose main loop is looked for
     std::optional<LoopFinder> m_loops;

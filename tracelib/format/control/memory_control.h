@@ -85,8 +85,22 @@ struct CheckedFunction {
     std::uint8_t size;
 };
 
+/// The runs of kUnsetWord in a message.
+struct UnsetRuns {
+    static constexpr std::size_t kMost = 32;
+    std::uint64_t event; ///< the end of the call
+    std::uint64_t hash;  ///< as in the data log; 0: any data of that call
+    std::uint64_t bytes;
+    std::uint64_t key;      ///< of a sent one: its call and arguments
+    std::uint32_t count;    ///< L: how often that call has sent such data, or how many messages have matched
+    std::uint32_t selected; ///< of a received one: 1: the runs get kUnsetByte; 0: they get 0
+    std::uint64_t used;
+    std::uint64_t bounds[2 * kMost];
+};
+
 struct MemoryOrder {
     std::uint64_t quarantineBytes;
+    std::uint64_t receivedCount; ///< of MemoryArea::received
     std::uint32_t hasOldBlocks;  ///< 1: the shadow has marks of Shadow::ChunkHeader
     std::uint32_t selectionSize; ///< the sites in MemoryArea::selection get kUnsetByte
     std::uint64_t from;          ///< the offsets in their blocks that get it; all others get 0
@@ -111,6 +125,7 @@ struct MemoryControl {
     MemoryOrder order;          // S: at that trap
     std::uint64_t sites;        // L
     std::uint64_t observations; // L
+    std::uint64_t sentCount;    // L: of MemoryArea::sent
     std::uint64_t lastCall;     // L: a hash of the latest MPI call and its arguments
     std::uint64_t lastSelected; // L: the latest block that has got kUnsetByte
 };
@@ -119,12 +134,15 @@ struct MemoryControl {
 struct MemoryArea {
     static constexpr std::size_t kMostSites = std::size_t{1} << 18;
     static constexpr std::size_t kMostDigests = std::size_t{1} << 25;
+    static constexpr std::size_t kMostMessages = 512;
     static constexpr std::size_t kFrameBytes = std::size_t{1} << 20;
 
     HeapSite sites[kMostSites]; ///< the first one stands for all that do not fit
     std::uint32_t siteIndex[2 * kMostSites];
     std::uint64_t selection[kMostSites]; ///< keys, ascending
     std::uint32_t digests[kMostDigests];
+    UnsetRuns sent[kMostMessages];
+    UnsetRuns received[kMostMessages]; ///< ascending by event
     /// A new stack frame is a copy of the end of one of these. The first byte fills variable-length arrays.
     std::byte plainFrame[kFrameBytes];
     std::byte selectedFrame[kFrameBytes];

@@ -5,6 +5,7 @@
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/probe.h"
 #include "tracelib/preload/logs/data/send_judge.h"
+#include "tracelib/preload/logs/data/transfer_walk.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
 
 #include <algorithm>
@@ -56,6 +57,20 @@ bool isProcessorClock(std::uint32_t kind) {
 bool reducesNow(const LoggedCall& call) {
     return (call.spec->action == Action::Reduce || call.spec->action == Action::Allreduce) &&
            call.spec->timing == Timing::Now;
+}
+
+/// The live rank may have crashed in this call, so the log does not describe its data.
+void checkLastBuffers(const LoggedCall& call) {
+    if (!memoryCheck.isOn() || !exchangesData(call.spec->action)) {
+        return;
+    }
+    if (call.get(Role::SendCount) > 0 && (!call.has(Role::Dest) || call.get(Role::Dest) != MPI_PROC_NULL)) {
+        MemoryCheck::checkNotFreed(call.get<const void*>(Role::SendBuffer));
+    }
+    if (call.get(Role::RecvCount) > 0 &&
+        (!call.has(Role::Source) || call.get(Role::Source) != MPI_PROC_NULL)) {
+        MemoryCheck::checkNotFreed(call.get<const void*>(Role::RecvBuffer));
+    }
 }
 
 void sleepInReplay(long nanoseconds) {
@@ -506,6 +521,7 @@ Word CallReplayer::perform(const LoggedCall& call) {
     });
     countBegin(call, logged ? std::optional(m_eventAfter - (ends ? 1 : 0)) : std::nullopt);
     if (!logged) {
+        checkLastBuffers(call);
         end(PastEnd::Present, "calls %s", spec.name);
     }
     if (spec.action == Action::Allocate) {
@@ -534,7 +550,7 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
     const std::byte* bytes = m_state->packed(effect, m_state->base(call, effect.base));
     if (memoryCheck.isOn()) {
         return memoryCheck.observer().noteMessage({bytes, bytes != nullptr ? effect.value : 0},
-                                                  reducesNow(call) ? m_state->position.calls + 1 : 0);
+                                                  {m_eventAfter, trace::payloadOf(effect).hash, call.key()});
     }
     const std::uint64_t hash = trace::payloadOf(effect).hash;
     const trace::SecondSend send{m_state->position.calls, hash,
@@ -592,6 +608,10 @@ void CallReplayer::apply(const LoggedCall& call, const Effect& effect, Word& res
         result = handle(call, effect.value);
         return;
     case EffectKind::Store:
+        if (call.spec->action == Action::Bcast && effect.base == call.argument(Role::SendBuffer) &&
+            memoryCheck.isOn()) {
+            return; // the root keeps its unset bytes
+        }
         // MPI does not write the buffer of a root, so a watchpoint must not see a store of equal bytes.
         if (call.spec->action != Action::Bcast || std::memcmp(target, &effect + 1, effect.value) != 0) {
             std::memcpy(target, &effect + 1, effect.value);
@@ -665,27 +685,38 @@ void CallReplayer::deliver(const LoggedCall& call, const Effect& effect) {
         futexWait(m_data->restored, restored, 100'000'000);
     }
     m_control->awaited.store(0, std::memory_order_relaxed);
-    if (!trace::changesWindow(effect.kind)) {
+    if (!trace::changesWindow(effect.kind) && memoryCheck.isOn()) [[unlikely]] {
+        deliverChecked(call, effect, bytes);
+    } else if (!trace::changesWindow(effect.kind)) {
         const Word start = m_state->base(call, effect.base);
-        std::span<std::byte> checked;
-        if (memoryCheck.isOn() && effect.runs == 0 && reducesNow(call)) [[unlikely]] {
-            checked = {fromWord<std::byte*>(dataLog.addresses.locate(start, effect.offset)), effect.value};
-            if (isInPlace(
-                    call.get<const void*>(Role::SendBuffer))) { // the log has at most a part of that input
-                memoryCheck.observer().noteMessage(checked, m_state->position.calls + 1);
-            }
-        }
         trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t size) {
             std::memcpy(fromWord<void*>(dataLog.addresses.locate(start, offset)), bytes, size);
             bytes += size;
         });
-        if (!checked.empty()) {
-            memoryCheck.observer().spoilResult(checked, m_state->position.calls + 1);
-        }
     } else if (!WindowReplayer::store(effect, bytes)) {
         damaged();
     }
     m_state->position.bytes[trace::kContentStream] = payload.position + effect.value;
+}
+
+void CallReplayer::deliverChecked(const LoggedCall& call, const Effect& effect, const std::byte* bytes) {
+    EffectObserver& observer = memoryCheck.observer();
+    const Word start = m_state->base(call, effect.base);
+    const bool isResult = effect.runs == 0 && reducesNow(call);
+    std::uint64_t done = 0;
+    trace::forEachBlock(effect, [&](std::int64_t offset, std::uint64_t size) {
+        const std::span piece(fromWord<std::byte*>(dataLog.addresses.locate(start, offset)), size);
+        if (isResult &&
+            isInPlace(call.get<const void*>(Role::SendBuffer))) { // the log has at most a part of that input
+            observer.noteMessage(piece, {m_eventAfter, 0, call.key()});
+        }
+        std::memcpy(piece.data(), bytes + done, size);
+        observer.spoilMessage(piece, done, {m_eventAfter, trace::payloadOf(effect).hash});
+        if (isResult) {
+            observer.spoilResult(piece, m_eventAfter);
+        }
+        done += size;
+    });
 }
 
 /// Handles keep their recorded values, but no object stands behind a new one. Open MPI's Fortran layer reads

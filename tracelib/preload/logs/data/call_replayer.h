@@ -72,6 +72,8 @@ class CallReplayer {
     void checkSent(const LoggedCall& call, const Effect& effect);
     void apply(const LoggedCall& call, const Effect& effect, Word& result);
     void deliver(const LoggedCall& call, const Effect& effect);
+    /// In a replay of the memory search.
+    void deliverChecked(const LoggedCall& call, const Effect& effect, const std::byte* bytes);
     Word handle(const LoggedCall& call, std::uint64_t encoded);
     bool pollsOnceMore(const LoggedCall& call);
     void emulate(const LoggedCall& call);

@@ -16,11 +16,6 @@ namespace {
 
 constexpr std::uint64_t kEachByte = 0x0101'0101'0101'0101;
 
-void checkRead(std::span<const std::byte> data) {
-    void (*const volatile call)(const void*, std::size_t) = readsRange; // the compiler must not inline it
-    call(data.data(), data.size());
-}
-
 /// Turns each byte that is kUnsetByte into 0, which is its value in the replay without that fill.
 constexpr std::uint64_t withoutUnset(std::uint64_t word) {
     const std::uint64_t other = word ^ trace::kUnsetByte * kEachByte;
@@ -86,37 +81,79 @@ void EffectObserver::observe(std::uint64_t digest, MemoryEvent ifOther) {
 }
 
 void EffectObserver::findUnsetRuns(std::span<const std::byte> data) {
-    m_runCount = 0;
+    std::uint64_t& used = m_latest.used = 0;
     std::uint32_t word = 0;
     for (std::size_t at = 0; at + sizeof word <= data.size(); at += sizeof word) {
         std::memcpy(&word, &data[at], sizeof word);
         if (word != trace::kUnsetWord) {
             continue;
         }
-        if (m_runCount != 0 && m_runs[m_runCount - 1].end == at) {
-            m_runs[m_runCount - 1].end += sizeof word;
-        } else if (m_runCount < std::size(m_runs)) {
-            m_runs[m_runCount++] = {at, at + sizeof word};
+        if (used != 0 && m_latest.bounds[used - 1] == at) {
+            m_latest.bounds[used - 1] += sizeof word;
+        } else if (used < std::size(m_latest.bounds)) {
+            m_latest.bounds[used++] = at;
+            m_latest.bounds[used++] = at + sizeof word;
         }
     }
 }
 
-void EffectObserver::noteMessage(std::span<const std::byte> data, std::uint64_t reduction) {
+/// A few messages of each call stand for the others.
+void EffectObserver::keepLatest() {
+    trace::UnsetRuns* const sent = memoryArea().sent;
+    trace::UnsetRuns* const first =
+        std::ranges::find(sent, sent + m_control.sentCount, m_latest.key, &trace::UnsetRuns::key);
+    const std::uint32_t count = first != sent + m_control.sentCount ? ++first->count : 1;
+    if ((count <= 2 || count == 8) && m_control.sentCount < trace::MemoryArea::kMostMessages) {
+        m_latest.count = count;
+        sent[m_control.sentCount++] = m_latest;
+    }
+}
+
+void EffectObserver::noteMessage(std::span<const std::byte> data, const Message& message) {
     checkRead(data);
-    if (reduction != 0) {
-        m_reduction = reduction;
-        m_reducedBytes = data.size();
-        findUnsetRuns(data);
+    m_latest.event = message.event;
+    m_latest.hash = message.hash;
+    m_latest.key = message.key;
+    m_latest.bytes = data.size();
+    findUnsetRuns(data);
+    if (m_latest.used != 0) {
+        keepLatest();
     }
     observe(binaryDigest(data, m_control.order.coarse != 0), MemoryEvent::OtherMessage);
 }
 
-void EffectObserver::spoilResult(std::span<std::byte> result, std::uint64_t call) const {
-    if (call != m_reduction || result.size() != m_reducedBytes) {
-        return;
+void EffectObserver::spoilResult(std::span<std::byte> result, std::uint64_t event) const {
+    for (std::size_t i = 0; event == m_latest.event && result.size() == m_latest.bytes && i < m_latest.used;
+         i += 2) {
+        std::memset(&result[m_latest.bounds[i]], trace::kUnsetByte,
+                    m_latest.bounds[i + 1] - m_latest.bounds[i]);
     }
-    for (const Run& run : std::span(m_runs, m_runCount)) {
-        std::memset(&result[run.begin], trace::kUnsetByte, run.end - run.begin);
+}
+
+void EffectObserver::spoilMessage(std::span<std::byte> piece, std::uint64_t offset,
+                                  const Message& message) const {
+    const trace::MemoryOrder& order = m_control.order;
+    const auto fill = [&](std::uint64_t begin, std::uint64_t end, std::uint8_t value) {
+        begin = std::max(begin, offset);
+        end = std::min(end, offset + piece.size());
+        if (begin < end) {
+            std::memset(&piece[begin - offset], value, end - begin);
+        }
+    };
+    const std::span all(memoryArea().received, order.receivedCount);
+    for (trace::UnsetRuns& runs :
+         std::ranges::equal_range(all, message.event, {}, &trace::UnsetRuns::event)) {
+        if (runs.hash != 0 && runs.hash != message.hash) {
+            continue;
+        }
+        runs.count += offset == 0 ? 1 : 0;
+        for (std::size_t i = 0; i < runs.used; i += 2) {
+            fill(runs.bounds[i], runs.bounds[i + 1], 0);
+            if (runs.selected != 0) {
+                fill(std::max(runs.bounds[i], order.from), std::min(runs.bounds[i + 1], order.to),
+                     trace::kUnsetByte);
+            }
+        }
     }
 }
 

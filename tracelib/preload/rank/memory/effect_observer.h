@@ -12,26 +12,25 @@ class EffectObserver {
   public:
     explicit constexpr EffectObserver(trace::MemoryControl& control) : m_control(control) {}
 
-    /// `reduction` is the number of the call if MPI computes with the data, and otherwise 0.
-    void noteMessage(std::span<const std::byte> data, std::uint64_t reduction);
+    struct Message {
+        std::uint64_t event; ///< as in trace::UnsetRuns, as the next two
+        std::uint64_t hash;
+        std::uint64_t key = 0;
+    };
+    void noteMessage(std::span<const std::byte> data, const Message& message);
     /// The logged result of a reduction gets kUnsetWord wherever this rank has contributed it.
-    void spoilResult(std::span<std::byte> result, std::uint64_t call) const;
+    void spoilResult(std::span<std::byte> result, std::uint64_t event) const;
+    /// Refills the bytes that the sender had left unset. `piece` lies at `offset` in the message.
+    void spoilMessage(std::span<std::byte> piece, std::uint64_t offset, const Message& message) const;
     void noteWrite(int descriptor, std::span<const std::byte> data);
 
   private:
-    struct Run {
-        std::size_t begin;
-        std::size_t end;
-    };
     void observe(std::uint64_t digest, trace::MemoryEvent ifOther);
     void findUnsetRuns(std::span<const std::byte> data);
+    void keepLatest();
 
     trace::MemoryControl& m_control;
-    // Of the latest reduction. Threads take turns at MPI calls.
-    std::uint64_t m_reduction = 0;
-    std::size_t m_reducedBytes = 0;
-    Run m_runs[64] = {};
-    std::size_t m_runCount = 0;
+    trace::UnsetRuns m_latest{}; ///< threads take turns at MPI calls
 };
 
 } // namespace stopline::preload

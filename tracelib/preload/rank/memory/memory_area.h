@@ -4,6 +4,8 @@
 #include "tracelib/format/control/memory_control.h"
 #include "tracelib/preload/base/kernel.h"
 
+#include <span>
+
 namespace stopline::preload {
 
 extern __thread trace::MemoryThread memoryThread __attribute__((tls_model("initial-exec")));
@@ -16,5 +18,10 @@ inline trace::MemoryArea& memoryArea() {
 void reportMemoryEvent(trace::MemoryEvent event, const void* block = nullptr);
 /// Does nothing itself. The translated code checks the range at its entry.
 void readsRange(const void* bytes, std::size_t size);
+
+inline void checkRead(std::span<const std::byte> data) {
+    void (*const volatile call)(const void*, std::size_t) = readsRange; // the compiler must not inline it
+    call(data.data(), data.size());
+}
 
 } // namespace stopline::preload

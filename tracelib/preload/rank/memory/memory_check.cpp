@@ -71,6 +71,14 @@ void MemoryCheck::startIfWanted(trace::ProbeControl& probe) {
     m_on.store(true, std::memory_order_release);
 }
 
+void MemoryCheck::checkNotFreed(const void* buffer) {
+    const std::uint64_t address = addressOf(buffer);
+    if (address >> machine::kAddressBits == 0 &&
+        *fromWord<const trace::Shadow*>(toWord(trace::shadowOf(address))) == trace::Shadow::Freed) {
+        checkRead({static_cast<const std::byte*>(buffer), 1});
+    }
+}
+
 void MemoryCheck::flushFiles() const {
     if (!isOn()) {
         return;

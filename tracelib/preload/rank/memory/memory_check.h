@@ -25,6 +25,7 @@ class MemoryCheck {
             m_observer.noteWrite(descriptor, {static_cast<const std::byte*>(bytes), size});
         }
     }
+    static void checkNotFreed(const void* buffer);
     /// A replay ends before the runtimes write what they have buffered.
     void flushFiles() const;
 
