@@ -12,7 +12,7 @@ set(STOPLINE_REPETITIONS
     "^Ranks/Kill[.].*/Stopped$"
     "^RacesOracle.(SynchronousSendsToReceivesThatAreFreed|MoreMessagesOfFourRanks)$" "^e2e.python.env$"
     # Further kinds of findings, and programs that need Debian's libraries.
-    "^e2e.memory_kinds[.]"
+    "^e2e.memory_(kinds|replay)[.]"
     "^e2e.libraries[.]" "^e2e.stacks.(other_crashes|own_handler|exit|heap_damage|sarif_without_lines|cplusplus)$"
     "^e2e.hangs.(spin_in_the_debugger|probes|work_between_polls|unstarted_receive|persistent_tag|same_counts)$"
     "^e2e.data.(statuses|fortran_stale_handle|callbacks_without_checks)$"

@@ -1,6 +1,7 @@
 #include "gdbmi/memory/access_search.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace stopline::memory {
 
@@ -60,8 +61,21 @@ Baseline AccessSearch::run() {
     return m_replay.baseline();
 }
 
+/// A loop that has left one block reaches the near side of its neighbour, which is no further error.
+bool AccessSearch::hasRunOn(const Pause& pause, const std::optional<HeapBlock>& block) {
+    constexpr std::uint64_t kNear = 64;
+    const auto [last, isFirst] = m_lastAlarms.try_emplace(pause.alarm.site, pause.address, 0);
+    const auto [address, begin] =
+        std::exchange(last->second, {pause.address, block ? block->range.begin : 0});
+    const std::uint64_t distance = std::max(address, pause.address) - std::min(address, pause.address);
+    return !isFirst && distance <= kNear && begin != last->second.second;
+}
+
 void AccessSearch::onAlarm(const Pause& pause) {
     const std::optional<HeapBlock> block = m_replay.heap().blockNear(pause.address);
+    if (hasRunOn(pause, block)) {
+        return m_replay.silence(pause.alarm);
+    }
     const bool isFreed = m_replay.heap().shadowAt(pause.address) == trace::Shadow::Freed;
     Problem problem{isFreed ? Problem::Kind::UseAfterFree : Problem::Kind::Overrun};
     problem.writes = pause.alarm.writes;

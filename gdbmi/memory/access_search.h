@@ -14,6 +14,7 @@ class AccessSearch {
     Baseline run();
 
   private:
+    [[nodiscard]] bool hasRunOn(const Pause& pause, const std::optional<HeapBlock>& block);
     void onAlarm(const Pause& pause);
     void report(Problem problem, Address address, const std::optional<HeapBlock>& block);
     void sampleHeap();
@@ -24,6 +25,7 @@ class AccessSearch {
     Summary& m_summary;
     /// By the author's instruction and the block's allocation.
     std::set<std::tuple<Problem::Kind, Address, std::uint32_t>> m_reported;
+    std::map<Address, std::pair<Address, Address>> m_lastAlarms; ///< the bad byte and its block, by check
     std::uint64_t m_sampleCount = 0;
     std::vector<std::uint64_t> m_sampleEvents;
     std::map<std::uint32_t, std::vector<Sample>> m_samples; ///< by site; they start with its first block

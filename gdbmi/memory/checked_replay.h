@@ -107,6 +107,7 @@ class CheckedReplay {
     void pauseAfterCalls(std::uint64_t calls) const { m_probe.replay().probe.afterCalls = calls; }
     /// The check stays for the other callers of a library, unless it raises too many alarms.
     void dismiss(const translation::Alarm& alarm);
+    void silence(const translation::Alarm& alarm) { m_cache->silence(alarm); }
 
     [[nodiscard]] const Setup& setup() const { return m_setup; }
     [[nodiscard]] Stretch& stretch() const { return m_stretch; }
