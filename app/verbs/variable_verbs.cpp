@@ -2,11 +2,14 @@
 #include "app/dispatch/context.h"
 #include "app/script/variable_node.h"
 #include "app/verbs/json_values.h"
+#include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
 #include "replay/describe/words.h"
 #include "replay/job/user_frames.h"
+#include "replay/reverse/pointer_target.h"
 
 #include <QFileInfo>
+#include <QRegularExpression>
 #include <QScopeGuard>
 
 namespace stopline::app {
@@ -32,9 +35,72 @@ Error rankFailure(QJsonArray& list, RankId rank, const Error& error) {
     return failure(u"rank %1: %2"_s.arg(rankText(rank), error.text));
 }
 
+QJsonObject printBlockCall(Context& c, RankId rank, const QString& heading, quint64 event,
+                           const std::vector<std::uint64_t>& addresses) {
+    const CallStack stack = c.session.findings().stackAt(rank, addresses);
+    c.print(rank, heading);
+    for (const QString& line : stackLines(stack, c.options().verbose)) {
+        c.print(rank, u"  "_s + line);
+    }
+    QJsonArray frames;
+    for (const FindingSource& frame : stack) {
+        frames << toJson(SourceLocation{frame.file, frame.line, frame.function, {}});
+    }
+    return {{u"event"_s, qint64(event)}, {u"frames"_s, frames}};
+}
+
+QJsonObject printPointerTarget(Context& c, const PointerTarget& target) {
+    using Kind = seek::BlockFacts::Kind;
+    const seek::BlockFacts& facts = target.facts;
+    c.print(target.rank, target.summary());
+    QJsonObject json{{u"rank"_s, toJson(target.rank)},
+                     {u"address"_s, u"0x%1"_s.arg(target.address, 0, 16)},
+                     {u"memory"_s, facts.kind == Kind::Frame    ? u"stack"_s
+                                   : facts.kind == Kind::Static ? u"static"_s
+                                                                : u"heap"_s}};
+    if (facts.kind == Kind::Heap || facts.kind == Kind::OldHeap) {
+        json[u"bytes"] = qint64(facts.bytes);
+        json[u"offset"] = qint64(facts.offset);
+    }
+    if (!facts.function.empty()) {
+        json[u"function"] = QString::fromStdString(facts.function);
+    }
+    if (!target.allocation.empty()) {
+        json[u"allocation"] =
+            printBlockCall(c, target.rank, target.allocationText(), target.event, target.allocation);
+    }
+    if (!facts.release.empty()) {
+        json[u"release"] =
+            printBlockCall(c, target.rank, target.releaseText(), facts.releaseEvent, facts.release);
+    }
+    for (const QString& note : target.notes) {
+        c.print(target.rank, u"note: "_s + note);
+    }
+    return json;
+}
+
+Task<> printBlocks(Context& c, QString expression, QVector<RankId> ranks) {
+    c.reply.set(u"expression", expression);
+    QJsonArray& list = c.reply.list(u"blocks");
+    for (const RankId rank : ranks) {
+        const auto target = std::make_shared<PointerTarget>();
+        const OriginApi::TargetHandler keep = [target](const PointerTarget& found) { *target = found; };
+        const Status begun = c.session.origin().findTarget(rank, expression, keep);
+        co_await awaitSearch(c, begun);
+        list << printPointerTarget(c, *target);
+    }
+    co_return Unit{};
+}
+
 Task<> printVerb(Context& c) {
     QString expression = c.line.rest;
     const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(expression));
+    // "--block" and "--block + 1" still decrement a variable of that name.
+    static const QRegularExpression option(uR"(^--block +(?=[\w&*(:]))"_s);
+    if (expression.contains(option)) {
+        co_await printBlocks(c, expression.remove(option), ranks);
+        co_return Unit{};
+    }
     std::vector<Pending<QString>> answers;
     for (const RankId rank : ranks) {
         const ResultHandler<QString> done = answers.emplace_back(c.waiter);
@@ -168,8 +234,9 @@ Task<> stackVerb(Context& c) {
 } // namespace
 
 void addVariableVerbs(Registry& registry) {
-    registry.add({.usage = u"print EXPRESSION [rank RANKS]",
-                  .help = u"evaluate an expression in the program's innermost frame",
+    registry.add({.usage = u"print [--block] EXPRESSION [rank RANKS]",
+                  .help = u"evaluate an expression in the program's innermost frame; --block: the heap "
+                          u"block of a pointer, with its size and allocation",
                   .aliases = {{u"p"}},
                   .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,

@@ -2,6 +2,7 @@
 
 #include "app/views/across_dock.h"
 #include "app/views/array_dock.h"
+#include "app/views/block_dialog.h"
 #include "app/views/comparison_dock.h"
 #include "app/views/console_dock.h"
 #include "app/views/findings_dock.h"
@@ -32,8 +33,10 @@ InspectionPanels::InspectionPanels(replay::UsesAll session, Look* look, QMainWin
         layout->addTab(dock, PanelLayout::Tab::Hidden);
     }
     connect(m_stacks, &StacksDock::groupWanted, m_groups, &GroupsMenu::createGroup);
-    connect(look, &Look::viewWanted, this,
-            [this](const QString& name, const QString& text) { open(name, text); });
+    auto* block = new BlockDialog(session, look, window);
+    connect(look, &Look::viewWanted, this, [this, block](const QString& name, const QString& text) {
+        name == block->objectName() ? block->search(text) : open(name, text);
+    });
 }
 
 void InspectionPanels::open(const QString& name, const QString& text, const QVector<RankId>& ranks) {

@@ -4,6 +4,7 @@
 
 #include <elfutils/libdwfl.h>
 #include <ranges>
+#include <utility>
 
 namespace stopline::seek {
 
@@ -61,7 +62,11 @@ Wanted AllocationSearch::callOf(const Window& window, Address begin, std::uint64
 
 Found AllocationSearch::lastCall(const Window& window, Address begin, std::uint64_t bytes) const {
     const Wanted wanted = callOf(window, begin, bytes);
-    const auto found = ThreadSearch(m_inquiry, m_search).lastIn(window, wanted);
+    const ThreadSearch threads(m_inquiry, m_search);
+    auto found = threads.lastIn(window, wanted);
+    if (found && found->hit.threadPc != 0 && !std::exchange(m_inquiry.sawThreads, true)) {
+        found = threads.lastIn(window, wanted); // that thread has ended before any probe did
+    }
     // The search among several threads does not ask whether a hit is acceptable.
     if (!found || found->hit.threadPc != 0 ||
         (found->moment().endsWith(Trigger::Kind::Store) &&

@@ -1,4 +1,5 @@
 """The memory of an expression, and the names of a statement's operands."""
+import re
 from typing import Any, Dict, List, Optional
 
 import gdb  # type: ignore
@@ -14,6 +15,7 @@ Cell = Dict[str, Any]
 _KINDS = {gdb.TYPE_CODE_FLT: "real", gdb.TYPE_CODE_COMPLEX: "complex", gdb.TYPE_CODE_PTR: "pointer",
           gdb.TYPE_CODE_INT: "signed", gdb.TYPE_CODE_CHAR: "signed", gdb.TYPE_CODE_BOOL: "signed",
           gdb.TYPE_CODE_ENUM: "signed"}
+_OWNERS = re.compile(r"std::(__cxx11::)?(vector|valarray|basic_string|unique_ptr|shared_ptr|weak_ptr)<")
 
 
 def _cell(text: str, address: int, size: int, kind: str) -> Cell:
@@ -67,6 +69,48 @@ def locate(text: str) -> Cell:
         kind = "real" if plain[2] in ("float", "double") else "unsigned" if plain[1] else "signed"
         return _cell(text, int(plain[3], 16), C_SIZES[plain[2]], kind)
     return cell_of(text, read(text))
+
+
+def _owned_pointer(value: Any) -> Any:
+    """The pointer inside a string, vector or smart pointer of libstdc++, or None."""
+    for field in value.type.strip_typedefs().fields():
+        if not hasattr(field, "bitpos"):  # a static member
+            continue
+        part = value[field]
+        code = part.type.strip_typedefs().code
+        if code == gdb.TYPE_CODE_PTR and field.name in ("_M_start", "_M_p", "_M_ptr", "_M_head_impl", "_M_data"):
+            return part
+        found = _owned_pointer(part) if code == gdb.TYPE_CODE_STRUCT else None
+        if found is not None:
+            return found
+    return None
+
+
+def pointer(text: str) -> Dict[str, int]:
+    """The address to which a pointer or a container leads, and where that pointer is kept. Any other value stands
+    for its own memory."""
+    value = read(text)
+    if value.type.strip_typedefs().code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF):
+        value = value.referenced_value()
+    kind = value.type.strip_typedefs()
+    if _OWNERS.match(kind.unqualified().tag or ""):
+        inner = _owned_pointer(value)
+        value = value if inner is None else inner
+    if value.type.strip_typedefs().code == gdb.TYPE_CODE_PTR:
+        if value.is_optimized_out:
+            raise ValueError(f"{text} is optimised out. Select another frame, or compile with -O0.")
+        address, slot = int(value), int(value.address or 0)
+    elif "not allocated" in str(kind) or "not associated" in str(kind):
+        address = slot = 0
+    elif value.address is None:
+        raise ValueError(f"{text} is neither a pointer nor in memory.")
+    else:
+        address, slot = int(value.address), 0
+    if address == 0:
+        raise ValueError(f"{text} is {'not allocated' if in_fortran() else 'null or empty'}.")
+    if not 0 < address < 1 << 53:
+        raise ValueError(f"{text} is {address % (1 << 64):#x}, which is no valid address. It may be uninitialised.")
+    return {"address": address, "slot": slot}
 
 
 def _statement(path: str, line: int) -> str:

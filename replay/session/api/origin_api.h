@@ -6,10 +6,14 @@
 
 namespace stopline::replay {
 
+struct PointerTarget;
+
 /// Follows a value from rank to rank to the statement that computed it. The commands begin a search, as those
 /// of SearchApi do. SessionEvents::originChanged() announces changes of the chain.
 class OriginApi : public Interface {
   public:
+    using TargetHandler = std::function<void(const PointerTarget&)>;
+
     /// Evaluates in the rank's selected frame. It extends the chain if the rank stands at its last link.
     virtual Status start(RankId rank, const QString& expression) = 0;
     /// Starts a chain at an element of a message. Several senders are listed as contributions.
@@ -25,6 +29,9 @@ class OriginApi : public Interface {
     virtual Status showTerm(quint64 term) = 0;
     virtual Status visit(qsizetype link) = 0;
     virtual void clear() = 0;
+    /// Finds the block to which a pointer, an array or a container leads. It moves no rank and keeps the
+    /// chain. The handler is called before a search that succeeds ends.
+    virtual Status findTarget(RankId rank, const QString& expression, const TargetHandler& handler) = 0;
 
     [[nodiscard]] virtual const OriginChain& chain() const = 0;
     [[nodiscard]] virtual const NanList& nans() const = 0;

@@ -8,6 +8,7 @@
 #include "replay/session/core/core.h"
 #include "replay/session/record/record_system.h"
 #include "replay/session/record/trace_follower.h"
+#include "replay/session/search/pointer_search.h"
 #include "replay/session/stops/rank_targets.h"
 #include "replay/session/stops/stop_system.h"
 #include "replay/session/stops/variable_inspector.h"
@@ -35,6 +36,10 @@ void OriginCommands::clear() {
     m_goodChain.close();
     setRepeats(false);
     emit changed();
+}
+
+Status OriginCommands::findTarget(RankId rank, const QString& expression, const TargetHandler& handler) {
+    return findPointerTarget(m_ranks, m_search, m_inspector, rank, expression, handler);
 }
 
 Status OriginCommands::start(RankId rank, const QString& expression) {

@@ -35,6 +35,7 @@ class OriginCommands final : public QObject, public OriginApi {
     Status showTerm(quint64 term) override;
     Status visit(qsizetype link) override;
     void clear() override;
+    Status findTarget(RankId rank, const QString& expression, const TargetHandler& handler) override;
 
     [[nodiscard]] const OriginChain& chain() const override { return m_chain; }
     [[nodiscard]] const NanList& nans() const override { return m_nans.list(); }

@@ -5,6 +5,7 @@
 #include "replay/session/session.h"
 #include "viewer/widget/diagram_widget.h"
 
+#include <QDialog>
 #include <QDockWidget>
 #include <QLabel>
 #include <QMenu>
@@ -98,6 +99,19 @@ class ReverseWindowTest : public QObject {
         SOON(standsAt(kCopyLine));
         emit m_window->findChild<viewer::DiagramWidget*>()->chainLinkActivated(0);
         SOON(standsAt(kPrintLine));
+    }
+
+    void menuShowsTheBlockOfAPointer() {
+        QMenu menu;
+        addValueActions(menu, m_window->session(), *m_window->look(), u"&u[1]"_s);
+        const QList<QAction*> actions = menu.actions();
+        (*std::ranges::find(actions, u"Show its block and allocation"_s, &QAction::text))->trigger();
+        auto* dialog = m_window->findChild<QDialog*>(u"block"_s);
+        SOON(dialog->isVisible() && standsAt(kPrintLine));
+        QVERIFY(dialog->findChild<QLabel*>()->text().contains(u") is in the stack frame of main."));
+        dialog->close();
+        m_window->activateWindow();
+        QVERIFY(QTest::qWaitForWindowActive(m_window.get()));
     }
 
     void arrayCellLeadsToTheSender() {

@@ -1,5 +1,5 @@
 // The calls of the allocator in a probe. The library (L) exports one BlockWatch, and the seeker (S) reads and
-// writes it through /proc. See resources/docs/internals/seeker.md.
+// writes it through /proc. See resources/docs/internals/searches.md.
 #pragma once
 
 #include <cstdint>
