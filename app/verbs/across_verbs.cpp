@@ -1,6 +1,7 @@
 // Views across ranks, arrays and Fortran modules.
 #include "app/script/selected_frame.h"
 #include "app/script/variable_node.h"
+#include "app/verbs/communicators.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/rank_questions.h"
 #include "app/verbs/verbs.h"
@@ -42,6 +43,30 @@ Task<> stacksVerb(Context& c) {
     co_return Unit{};
 }
 
+/// Handles differ between the members of a communicator, so the ranks are grouped anew.
+Task<> listCommunicators(Context& c, QString expression, QVector<AnswerGroup> groups) {
+    QVector<RankAnswer> answers;
+    std::map<RankId, QJsonObject> objects;
+    for (const AnswerGroup& group : groups) {
+        for (qsizetype i = 0; !group.failed && i < group.ranks.size(); ++i) {
+            const ShownCommunicator shown =
+                co_await communicatorIn(c, group.ranks[i], expression, group.text);
+            if (!shown.text.isEmpty()) {
+                answers.append({group.ranks[i], shown.text});
+                objects[group.ranks[i]] = shown.json;
+            }
+        }
+    }
+    std::ranges::sort(answers, {}, &RankAnswer::rank);
+    for (const AnswerGroup& group : groupAnswers(answers)) {
+        c.print(u"[%1] %2"_s.arg(ranksText(group.ranks), group.text));
+        QJsonObject object = objects[group.ranks.first()];
+        object.insert(u"ranks", toJson(group.ranks));
+        c.reply.list(u"communicators") << object;
+    }
+    co_return Unit{};
+}
+
 Task<> acrossVerb(Context& c) {
     QString expression = c.line.rest;
     const QVector<RankId> ranks = co_await readJobRanks(c.session, takeRankSuffix(expression, u"all"_s));
@@ -57,6 +82,7 @@ Task<> acrossVerb(Context& c) {
     if (const QString extremes = extremesText(groups); !extremes.isEmpty()) {
         c.print(extremes);
     }
+    co_await listCommunicators(c, expression, groups);
     c.showPanel(u"across"_s, expression);
     co_return Unit{};
 }

@@ -1,6 +1,7 @@
 // The recorded events and messages.
 #include "app/dispatch/context.h"
 #include "app/script/text.h"
+#include "app/verbs/communicators.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/verbs.h"
 #include "replay/describe/call_words.h"
@@ -125,12 +126,30 @@ Task<> eventsVerb(Context& c) {
     names.maker = [&makers](EventIndex at, trace::RequestRef request) { return makers.maker(at, request); };
     c.reply.set(u"rank", toJson(rank));
     QJsonArray& list = c.reply.list(u"events");
+    const CommunicatorLog& log = c.session.findings().communicators(rank);
     for (quint64 number = from; number <= to; ++number) {
         const EventIndex event{number};
         const auto call = timeline.callAt(rank, event);
         c.print(rank, call ? eventText(c, *call, event, names) : QString::number(number));
-        if (call && c.options().longLists) {
-            list << eventJson(c.session, *call, event);
+        if (!call) {
+            continue;
+        }
+        const bool begin = timeline.isBegin(rank, event);
+        const DetailsPtr details = timeline.sharedDetails(rank, timeline.eventDetails(rank, event));
+        const CommIndex comm = begin ? details->comm : details->newComm;
+        const ShownCommunicator shown =
+            showCommunicator(timeline, log, rank, comm == kCommWorld ? kNoComm : comm, event);
+        // Scripts compare the whole list, so they get further lines only for what the program has named.
+        if (!shown.text.isEmpty() &&
+            (c.options().interactive || c.options().verbose || !log.nameOf(comm, event).isEmpty())) {
+            c.print(rank, (begin ? u"    on "_s : u"    made "_s) + shown.text);
+        }
+        if (c.options().longLists) {
+            QJsonObject object = eventJson(c.session, *call, event);
+            if (!shown.text.isEmpty()) {
+                object.insert(u"communicator", shown.json);
+            }
+            list << object;
         }
     }
     co_return Unit{};

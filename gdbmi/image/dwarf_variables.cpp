@@ -1,6 +1,7 @@
 #include "gdbmi/image/dwarf_variables.h"
 
 #include "gdbmi/image/dwarf_lines.h"
+#include "gdbmi/image/struct_members.h"
 #include "gdbmi/processor/processor.h"
 
 #include <dwarf.h>
@@ -33,37 +34,6 @@ bool moveToType(Dwarf_Die& die) {
     Dwarf_Attribute attribute;
     return dwarf_formref_die(dwarf_attr_integrate(&die, DW_AT_type, &attribute), &die) != nullptr &&
            dwarf_peel_type(&die, &die) == 0;
-}
-
-trace::ValueClass valueClassOf(Dwarf_Die type) {
-    Dwarf_Attribute attribute;
-    Dwarf_Word encoding = 0;
-    dwarf_formudata(dwarf_attr(&type, DW_AT_encoding, &attribute), &encoding);
-    switch (encoding) {
-    case DW_ATE_signed:
-        return trace::ValueClass::Signed;
-    case DW_ATE_unsigned:
-        return trace::ValueClass::Unsigned;
-    case DW_ATE_boolean:
-        return trace::ValueClass::Logical;
-    case DW_ATE_float:
-        return trace::ValueClass::Real;
-    case DW_ATE_complex_float:
-        return trace::ValueClass::Complex;
-    default:
-        return trace::ValueClass::Raw; // arrays of characters serve as storage for anything
-    }
-}
-
-void describeElements(Dwarf_Die type, ProgramVariable& variable) {
-    for (int depth = 0; depth < kDeepestScope && dwarf_tag(&type) == DW_TAG_array_type; ++depth) {
-        moveToType(type);
-    }
-    dwarf_aggregate_size(&type, &variable.elementBytes);
-    if (dwarf_tag(&type) == DW_TAG_base_type) {
-        variable.elementType = dieName(type);
-        variable.values = valueClassOf(type);
-    }
 }
 
 /// A Fortran allocatable or array pointer. Its first word is the address of the data.

@@ -3,6 +3,7 @@
 #include "replay/findings/hangs/deadlocks.h"
 #include "replay/findings/hangs/unbuffered_run.h"
 #include "replay/findings/messages/collective_check.h"
+#include "replay/findings/messages/collective_stacks.h"
 #include "replay/findings/messages/harmful_races.h"
 #include "replay/findings/messages/mismatches.h"
 #include "replay/findings/messages/overflows.h"
@@ -51,8 +52,9 @@ class FindingAnalysis::Passes {
     /// Each pass does a little work, and returns true when it has finished.
     void step() {
         constexpr std::array<bool (Passes::*)(), kPassCount> kPasses{
-            &Passes::scanRanks, &Passes::prepare,      &Passes::compareMessages, &Passes::compareCollectives,
-            &Passes::simulate,  &Passes::examineRaces, &Passes::examineWindows,  &Passes::conclude};
+            &Passes::scanRanks,          &Passes::prepare,        &Passes::compareMessages,
+            &Passes::compareCollectives, &Passes::compareStacks,  &Passes::simulate,
+            &Passes::examineRaces,       &Passes::examineWindows, &Passes::conclude};
         if ((this->*kPasses.at(m_pass))()) {
             ++m_pass;
             m_next = 0;
@@ -60,7 +62,7 @@ class FindingAnalysis::Passes {
     }
 
   private:
-    static constexpr std::size_t kPassCount = 8;
+    static constexpr std::size_t kPassCount = 9;
 
     template <typename List, typename Visit>
     bool visitSome(const List& list, Visit visit) {
@@ -118,6 +120,18 @@ class FindingAnalysis::Passes {
                });
     }
 
+    bool compareStacks() {
+        if (m_hung.isEmpty()) {
+            return true;
+        }
+        const bool done =
+            visitSome(m_timeline.collectives(), [this](const Collective& one) { m_stacks.add(one); });
+        if (done) {
+            m_stacks.report(m_hung, m_findings);
+        }
+        return done;
+    }
+
     bool simulate() { return !m_outOfStep.empty() || m_unbuffered->advance(m_findings); }
 
     bool examineRaces() {
@@ -154,6 +168,7 @@ class FindingAnalysis::Passes {
     std::vector<Race> m_races;
     AgreedLists m_agreedLists;
     std::set<std::uint64_t> m_outOfStep;
+    CollectiveStacks m_stacks{m_evidence};
     std::unique_ptr<VariableCheck> m_variables;
     std::unique_ptr<UnbufferedRun> m_unbuffered;
     std::unique_ptr<OneSidedCheck> m_oneSided;

@@ -92,17 +92,18 @@ bool mayGetHelpFromThread(const Evidence& evidence, RankId rank) {
     return threads || !checked;
 }
 
-bool onlyPolls(const Evidence& evidence, RankId rank) {
+trace::PollState pollStateOf(const Evidence& evidence, RankId rank) {
     const MaybeCall last = evidence.lastCall(rank);
-    bool idle = false;
+    auto state = trace::PollState::Works;
     if (last && trace::isPoll(evidence.classOf(*last)) && !evidence.finished(*last)) {
         forEachCheckRecord(evidence.valuesOf(rank), [&](const trace::CheckRecord& record) {
             if (record.kind == trace::CheckRecord::Kind::Polling) {
-                idle = record.count == 1 && record.call.event == evidence.timeline.lastEvent(rank).value();
+                const bool current = record.call.event == evidence.timeline.lastEvent(rank).value();
+                state = current ? trace::PollState(record.count) : trace::PollState::Works;
             }
         });
     }
-    return idle;
+    return state;
 }
 
 QString basicTypeName(const trace::TypeSignature::Run& run) {

@@ -77,8 +77,8 @@ class CheckResults {
 
 /// True if the rank may have a thread that has not called MPI yet and is allowed to.
 [[nodiscard]] bool mayGetHelpFromThread(const Evidence& evidence, RankId rank);
-/// The rank's checks say that it has done nothing but poll since its last event.
-[[nodiscard]] bool onlyPolls(const Evidence& evidence, RankId rank);
+/// What the rank's checks say of the polls since its last event.
+[[nodiscard]] trace::PollState pollStateOf(const Evidence& evidence, RankId rank);
 [[nodiscard]] QString basicTypeName(const trace::TypeSignature::Run& run);
 
 } // namespace stopline::replay

@@ -17,6 +17,18 @@ RankScan::RankScan(const Evidence& evidence, RankId rank, const CheckResults& re
     for (const CheckResults::Note& released : results.notes(trace::CheckRecord::Kind::Released)) {
         m_freedInCallbacks.insert(CommIndex(std::uint32_t(released.count)));
     }
+    for (const CheckResults::Note& unfreed : results.notes(trace::CheckRecord::Kind::Unfreed)) {
+        if (const MaybeCall call = results.callOf(unfreed.call)) {
+            m_unfreed.insert(*call);
+        }
+    }
+    for (const trace::CheckRecord& record : results.problems()) {
+        const bool overwrites = record.problem == trace::RankProblem::RequestOverwritten;
+        const MaybeCall victim = overwrites ? results.callOf(record.call) : MaybeCall();
+        if (const MaybeCall by = victim ? results.callOf(record.other) : MaybeCall()) {
+            m_overwrites.push_back({*victim, *by, record.count});
+        }
+    }
     if (m_hiddenCalls) {
         m_unchecked.add(UncheckedFeatures::Callbacks);
     }
@@ -110,6 +122,17 @@ void RankScan::onEnd(EventIndex event, const trace::EventDetails& end) {
     }
 }
 
+void RankScan::explainLeak(CallRef made, Finding& finding) const {
+    const auto overwrite =
+        std::ranges::find(m_overwrites, m_evidence.siteOf(made),
+                          [this](const Overwrite& one) { return m_evidence.siteOf(one.victim); });
+    if (overwrite != m_overwrites.end() && finding.sides.size() == 1) {
+        finding.sides.push_back(m_evidence.side(overwrite->by));
+        finding.sides.back().action =
+            m_evidence.nameOf(overwrite->by) + u" overwrites the handle of that request"_s;
+    }
+}
+
 void RankScan::reportLeaks(FindingList& findings) const {
     struct Leak {
         CallRef first;
@@ -126,6 +149,24 @@ void RankScan::reportLeaks(FindingList& findings) const {
                   request.cancelled ? u"cancelled request"_s : u"request"_s);
         }
     }
+    // MPI gives one handle to all sends that complete at once, so the trace may have the wrong ones open.
+    std::uint64_t open = 0;
+    std::uint64_t overwritten = 0;
+    std::map<std::pair<FindingKind, CodeAddress>, Leak> lost;
+    for (const auto& [key, leak] : leaks) {
+        open += leak.count;
+    }
+    for (const Overwrite& one : m_overwrites) {
+        if (m_evidence.classOf(one.victim) == CallClass::Isend) {
+            overwritten += one.count;
+            lost.try_emplace({FindingKind::RequestLeak, m_evidence.siteOf(one.victim)},
+                             Leak{one.victim, 0, u"request"_s})
+                .first->second.count += one.count;
+        }
+    }
+    if (overwritten == open) {
+        leaks = std::move(lost);
+    }
     for (const auto& [handle, call] : m_handles) {
         const bool window = m_evidence.classOf(call) == CallClass::WinCreate;
         count(window ? FindingKind::WindowLeak : FindingKind::CommunicatorLeak, call,
@@ -137,24 +178,31 @@ void RankScan::reportLeaks(FindingList& findings) const {
         const QString text = key.first == FindingKind::RequestLeak
                                  ? u"Rank %1 reaches MPI_Finalize with %2 of this %3 still open."_s
                                  : u"Rank %1 never frees %2 made by this %3."_s;
-        findings.add(key.first, text.arg(rankText(m_rank), what, m_evidence.nameOf(leak.first)),
-                     {m_evidence.side(leak.first)}, leak.count);
+        explainLeak(leak.first,
+                    findings.add(key.first, text.arg(rankText(m_rank), what, m_evidence.nameOf(leak.first)),
+                                 {m_evidence.side(leak.first)}, leak.count));
     }
     reportIdleRequests(findings);
 }
 
-/// They hold no message, so they count as other handles do. A call is blamed only for those it has made
-/// beyond all that the rank has freed.
+/// They hold no message, so they count as other handles do. Unless the checks tell which ones were freed, a
+/// call is blamed only for those it has made beyond all that the rank has freed.
 void RankScan::reportIdleRequests(FindingList& findings) const {
     std::map<CodeAddress, std::vector<CallRef>> bySite;
-    for (const CallRef call : m_listsCut || m_hiddenCalls ? std::vector<CallRef>() : idleRequests()) {
-        bySite[m_evidence.siteOf(call)].push_back(call);
+    const std::vector<CallRef> idle = m_listsCut || m_hiddenCalls ? std::vector<CallRef>() : idleRequests();
+    const auto isUnfreed = [this](CallRef call) { return m_unfreed.contains(call); };
+    const bool exact = std::size_t(std::ranges::count_if(idle, isUnfreed)) + m_idleFreed == idle.size();
+    const std::size_t freed = exact ? 0 : m_idleFreed;
+    for (const CallRef call : idle) {
+        if (!exact || isUnfreed(call)) {
+            bySite[m_evidence.siteOf(call)].push_back(call);
+        }
     }
     for (const auto& [site, calls] : bySite) {
-        if (calls.size() <= m_idleFreed) {
+        if (calls.size() <= freed) {
             continue;
         }
-        const std::size_t left = calls.size() - m_idleFreed;
+        const std::size_t left = calls.size() - freed;
         const FindingSide side = m_evidence.side(calls.front());
         const QString what = left == 1 ? u"a persistent request"_s : u"%1 persistent requests"_s.arg(left);
         const bool isNew = findings.find(FindingKind::RequestLeak, side) == nullptr;
@@ -165,6 +213,7 @@ void RankScan::reportIdleRequests(FindingList& findings) const {
         finding.level = left >= kManyHandles ? FindingLevel::Warning
                         : isNew              ? FindingLevel::Note
                                              : finding.level;
+        explainLeak(calls.front(), finding);
     }
 }
 

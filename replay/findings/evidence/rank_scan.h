@@ -35,6 +35,8 @@ class RankScan {
     void onEnd(EventIndex event, const trace::EventDetails& end);
     void reportLeaks(FindingList& findings) const;
     void reportIdleRequests(FindingList& findings) const;
+    /// Adds the call that has overwritten the handle of a leaked request, if one has.
+    void explainLeak(CallRef made, Finding& finding) const;
     [[nodiscard]] CallRef callAt(EventIndex event) const;
 
     const Evidence& m_evidence;
@@ -46,6 +48,13 @@ class RankScan {
     std::set<CommIndex> m_freedInCallbacks;
     std::vector<CallRef> m_failedFileCalls;
     UncheckedFeatures m_unchecked;
+    struct Overwrite {
+        CallRef victim;
+        CallRef by;
+        std::uint64_t count;
+    };
+    std::vector<Overwrite> m_overwrites;
+    std::set<CallRef> m_unfreed; ///< their requests outlast MPI_Finalize, as far as the checks know
     RequestTracker m_requests;
     std::vector<bool> m_leavesRequests;              ///< by call
     std::set<EventIndex> m_failed;                   ///< calls that made no request after all

@@ -75,8 +75,25 @@ QString polledText(const Evidence& evidence, CallRef call) {
     return tag != kNoTag ? u"a message with "_s + tagText(tag) : QString();
 }
 
-Deadlock reportDeadlock(const Evidence& evidence, const DeadlockSearch& search, FindingList& findings) {
+bool awaitsAnySource(const Evidence& evidence, CallRef call) {
+    return evidence.arguments(call).recvPeer == kAnySource ||
+           std::ranges::any_of(evidence.timeline.awaited(call), [&](const Timeline::Awaited& one) {
+               return one.message && !one.done &&
+                      evidence.timeline.messages()[one.message->value()].wildcardSource;
+           });
+}
+
+QString anySourceSentence(const QVector<RankId>& ranks) {
+    return ranks.isEmpty() ? QString()
+                           : u" R%1 %2 from any source (-1 in Open MPI, -2 in MPICH)."_s.arg(
+                                 ranksPhrase(ranks).mid(1), ranks.size() == 1 ? u"receives"_s : u"receive"_s);
+}
+
+/// `cutShort`: the time limit has ended polling loops that might have ended by themselves.
+Deadlock reportDeadlock(const Evidence& evidence, const DeadlockSearch& search, FindingList& findings,
+                        bool cutShort = false) {
     Deadlock found;
+    QVector<RankId> anySource;
     WaitGraph graph;
     for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
         const RankId rank(i);
@@ -98,6 +115,8 @@ Deadlock reportDeadlock(const Evidence& evidence, const DeadlockSearch& search, 
                   polls ? polledText(evidence, call) : blockedCallDetail(evidence, call));
         if (polls) {
             graph.markPolling();
+        } else if (awaitsAnySource(evidence, call) && !usesWildcards(evidence.timeline, rank)) {
+            anySource << rank;
         }
     }
     // Waiting in MPI_Finalize for a rank that skips it is no second defect.
@@ -111,10 +130,15 @@ Deadlock reportDeadlock(const Evidence& evidence, const DeadlockSearch& search, 
             graph.add(side, {});
         }
     }
-    graph.report(FindingKind::Deadlock,
-                 (found.probable ? u"Probable deadlock"_s : u"Deadlock"_s) +
-                     (found.threadMayHelp ? u", unless another thread calls MPI: %1."_s : u": %1."_s),
-                 {u"waits"_s, u"wait"_s}, findings);
+    const QString verdict = cutShort         ? u"Possible deadlock at the time limit"_s
+                            : found.probable ? u"Probable deadlock"_s
+                                             : u"Deadlock"_s;
+    Finding& finding = graph.report(
+        FindingKind::Deadlock,
+        verdict + (found.threadMayHelp ? u", unless another thread calls MPI: %1."_s : u": %1."_s) +
+            anySourceSentence(anySource),
+        {u"waits"_s, u"wait"_s}, findings);
+    finding.level = cutShort ? FindingLevel::Warning : finding.level;
     return found;
 }
 
@@ -124,11 +148,31 @@ Deadlock findDeadlock(const Evidence& evidence, FindingList& findings) {
     Deadlock certain = reportDeadlock(evidence, searchDeadlock(evidence, {}), findings);
     std::vector<RankId> polling;
     for (std::int32_t i = 0; certain.ranks.isEmpty() && i < evidence.timeline.rankCount(); ++i) {
-        if (evidence.activity(RankId(i)) == Evidence::Activity::Stuck && onlyPolls(evidence, RankId(i))) {
+        const bool stuck = evidence.activity(RankId(i)) == Evidence::Activity::Stuck;
+        const auto state =
+            stuck || evidence.timedOut ? pollStateOf(evidence, RankId(i)) : trace::PollState::Works;
+        if (state == trace::PollState::Hangs || (evidence.timedOut && state == trace::PollState::Idles)) {
             polling.emplace_back(i);
         }
     }
-    return polling.empty() ? certain : reportDeadlock(evidence, searchDeadlock(evidence, polling), findings);
+    return polling.empty()
+               ? certain
+               : reportDeadlock(evidence, searchDeadlock(evidence, polling), findings, evidence.timedOut);
+}
+
+bool usesWildcards(const Timeline& timeline, RankId rank) {
+    constexpr std::uint32_t kRecentCalls = 256;
+    const std::uint32_t count = timeline.callCount(rank);
+    for (std::uint32_t i = count; i > count - std::min(count, kRecentCalls); --i) {
+        for (const MessageIndex index : timeline.messagesOf({rank, CallIndex(i - 1)})) {
+            if (const Message message = timeline.messages()[index.value()];
+                message.receiver == rank && message.wildcardSource &&
+                message.state == MessageState::Matched) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 } // namespace stopline::replay

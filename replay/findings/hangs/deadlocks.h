@@ -13,5 +13,8 @@ struct Deadlock {
 /// Reports the ranks whose calls cannot return, whatever the free ranks do. It looks only at the end of the
 /// timeline, so it is quick.
 Deadlock findDeadlock(const Evidence& evidence, FindingList& findings);
+/// A receive from any source has lately got a message, so the rank means to use that wildcard. Otherwise it
+/// may have computed a source of -1.
+[[nodiscard]] bool usesWildcards(const Timeline& timeline, RankId rank);
 
 } // namespace stopline::replay

@@ -2,6 +2,7 @@
 
 #include "replay/describe/argument_words.h"
 #include "replay/describe/words.h"
+#include "replay/findings/hangs/deadlocks.h"
 
 namespace stopline::replay {
 
@@ -16,10 +17,12 @@ class UnmatchedSearch {
   public:
     UnmatchedSearch(const Evidence& evidence, const std::vector<RankScan>& scans, const QVector<RankId>& hung,
                     FindingList& findings)
-        : m_evidence(evidence), m_timeline(evidence.timeline), m_scans(scans), m_findings(findings) {
+        : m_evidence(evidence), m_timeline(evidence.timeline), m_scans(scans), m_hung(hung),
+          m_findings(findings) {
         const auto isOver = [&](RankId rank) {
             return std::ranges::binary_search(hung, rank) || evidence.finalizes(rank);
         };
+        std::vector<Message> wildcards;
         for (const MessageIndex index : m_timeline.openMessages()) {
             const Message message = m_timeline.messages()[index.value()];
             if (message.state == MessageState::Unreceived && message.send && isOver(message.receiver) &&
@@ -27,9 +30,14 @@ class UnmatchedSearch {
                 m_sent.push_back(message);
             } else if (message.state == MessageState::Unsent && message.post && isOver(message.receiver) &&
                        (message.wildcardSource || isOver(message.sender))) {
-                m_receives.push_back(originOf(*message.post, message, false));
+                if (!hung.isEmpty() && (message.wildcardSource || message.wildcardTag)) {
+                    wildcards.push_back(message);
+                } else {
+                    m_receives.push_back(originOf(*message.post, message, false));
+                }
             }
         }
+        addWildcards(wildcards);
         for (const RankId rank : hung) {
             const MaybeCall call = evidence.lastCall(rank);
             if (call && !evidence.finished(*call) && std::ranges::count(m_receives, *call) == 0 &&
@@ -98,6 +106,50 @@ class UnmatchedSearch {
         return origin ? *origin : call;
     }
 
+    /// The timeline matches a wildcard receive only when it completes. One that has a message to take does
+    /// not wait in vain, and neither does that message.
+    void addWildcards(const std::vector<Message>& receives) {
+        constexpr std::size_t kMostWildcards = 256;
+        for (const Message& receive : std::span(receives).first(std::min(receives.size(), kMostWildcards))) {
+            const auto taken = std::ranges::find_if(m_sent, [&receive](const Message& sent) {
+                return sent.receiver == receive.receiver && sent.commId == receive.commId &&
+                       (receive.wildcardSource || sent.sender == receive.sender) &&
+                       (receive.wildcardTag || sent.tag == receive.tag);
+            });
+            if (taken != m_sent.end()) {
+                m_sent.erase(taken);
+            } else {
+                m_receives.push_back(originOf(*receive.post, receive, false));
+            }
+        }
+    }
+
+    /// The sender waits for other ranks than the receiver, also indirectly. So its message may only be late.
+    [[nodiscard]] bool isHeldUp(RankId sender, RankId receiver) const {
+        std::set<RankId> seen{sender};
+        for (std::vector<RankId> open{sender}; !open.empty();) {
+            const RankId rank = open.back();
+            open.pop_back();
+            const MaybeCall call = m_hung.contains(rank) ? m_evidence.lastCall(rank) : MaybeCall();
+            const auto clauses = call && !trace::isPoll(m_evidence.classOf(*call))
+                                     ? m_timeline.waits(*call)
+                                     : std::vector<WaitClause>();
+            if (rank == receiver || clauses.empty()) {
+                return false;
+            }
+            for (const WaitClause& clause : clauses) {
+                // Of a choice of ranks further on, it is not known which one was meant.
+                if (rank == sender && std::ranges::count(clause.ranks, receiver.value()) > 0) {
+                    return false;
+                }
+                if (clause.ranks.size() == 1 && seen.emplace(clause.ranks.front()).second) {
+                    open.emplace_back(clause.ranks.front());
+                }
+            }
+        }
+        return true;
+    }
+
     /// A persistent send or receive of the rank that would match if it were started.
     [[nodiscard]] MaybeCall idleRequest(RankId rank, bool sending, const Envelope& wanted) const {
         for (const CallRef call :
@@ -130,7 +182,15 @@ class UnmatchedSearch {
                 return;
             }
         }
+        const bool anySource = asked.recvPeer == kAnySource;
+        const bool meansAnySource = anySource && usesWildcards(m_timeline, receive.rank);
         const auto difference = [&](const Message& message) {
+            // Any message of the job would fit a wildcard, so it must be one that its receiver never takes.
+            if (anySource && message.receiver != receive.rank &&
+                (!meansAnySource || message.sender == receive.rank ||
+                 !m_evidence.finalizes(message.receiver))) {
+                return NearDifference::Several;
+            }
             const std::array differs{asked.recvTag != kAnyTag && asked.recvTag != message.tag,
                                      comm != message.commId, receive.rank != message.receiver,
                                      asked.recvPeer != kAnySource && source != message.sender};
@@ -145,6 +205,9 @@ class UnmatchedSearch {
                        u"Rank %1 sent to MPI_PROC_NULL, while rank %2 waits for a message from it."_s.arg(
                            rankText(source), who));
             }
+            return;
+        }
+        if (isHeldUp(anySource ? best->sender : source, receive.rank)) {
             return;
         }
         const QString sender = rankText(best->sender);
@@ -193,6 +256,7 @@ class UnmatchedSearch {
     const Evidence& m_evidence;
     const Timeline& m_timeline;
     const std::vector<RankScan>& m_scans;
+    const QVector<RankId>& m_hung;
     FindingList& m_findings;
     std::vector<Message> m_sent;
     std::vector<CallRef> m_receives;
@@ -206,6 +270,15 @@ void findOtherCommunicators(const Evidence& evidence, const QVector<RankId>& hun
         const CallRef call = *evidence.lastCall(rank);
         if (const auto index = timeline.collectiveOf(call); index && !evidence.finalizes(rank)) {
             entered.try_emplace(*index, call);
+        }
+        for (const Timeline::Awaited& one : timeline.awaited(call)) {
+            const Collective started =
+                one.collective && !one.done ? timeline.collectives()[one.collective->value()] : Collective();
+            for (const MaybeCall member : started.arrived) {
+                if (member && member->rank == rank && evidence.arguments(*member).comm != kNoComm) {
+                    entered.try_emplace(*one.collective, *member);
+                }
+            }
         }
     }
     const auto lacks = [](const Collective& collective, RankId rank) {

@@ -1,6 +1,7 @@
 #include "replay/findings/ranks/variable_check.h"
 
 #include "gdbmi/image/debug_file.h"
+#include "replay/findings/ranks/member_types.h"
 #include "replay/timeline/background.h"
 
 #include <QThreadPool>
@@ -74,7 +75,8 @@ class ArgumentComparison {
   private:
     static bool isSameBuffer(const trace::CheckRecord& one, const trace::CheckRecord& other) {
         return other.buffer.use == PlaceUse::Pointer && one.call.event == other.call.event &&
-               one.call.thread == other.call.thread && one.buffer.output == other.buffer.output;
+               one.call.thread == other.call.thread && one.buffer.output == other.buffer.output &&
+               one.sent == other.sent;
     }
 
     /// `text` follows the function's name. Only a sample of the calls is examined, so repeats are not
@@ -96,6 +98,10 @@ class ArgumentComparison {
         const bool fits = place.bytes <= room(largest);
         if (place.use == PlaceUse::Handle) {
             nameHandle(record, largest);
+            return;
+        }
+        if (place.use == PlaceUse::Request) {
+            nameRequest(record, largest);
             return;
         }
         // Programs pass several members of a COMMON block as one buffer. MPI_STATUSES_IGNORE is a variable.
@@ -127,25 +133,46 @@ class ArgumentComparison {
         const auto fits = [&record](const ProgramVariable& one) {
             return trace::canHold(one.values, one.elementBytes, record.sent);
         };
-        if (!variables.empty() && std::ranges::none_of(variables, fits)) {
+        const auto reportType = [&](const trace::TypeSignature::Run& run, const ProgramVariable& variable) {
             report(FindingKind::BufferType, record,
-                   u"uses %1 for `%2`, which holds %3."_s.arg(
-                       basicTypeName(record.sent.runs[0]), QString::fromStdString(variables.front().name),
-                       QString::fromStdString(variables.front().elementType)));
+                   u"uses %1 for `%2`, which holds %3."_s.arg(basicTypeName(run),
+                                                              QString::fromStdString(variable.name),
+                                                              QString::fromStdString(variable.elementType)));
+        };
+        if (!variables.empty() && std::ranges::none_of(variables, fits)) {
+            reportType(record.sent.runs[0], variables.front());
+        } else if (const auto mismatch = findMemberMismatch(m_rank, record, variables)) {
+            reportType(mismatch->run, mismatch->member);
         }
     }
 
-    void nameHandle(const trace::CheckRecord& record, const ProgramVariable& variable) {
-        Finding* finding = m_findings.find(FindingKind::InvalidArgument, m_rank.side(record.call));
-        if (finding == nullptr || finding->text.contains(u'`') || variable.elementBytes == 0 ||
-            variable.elementBytes > sizeof(std::uint64_t)) {
-            return;
+    /// "`requests[2]`". Empty unless the variable is a handle or an array of them.
+    static QString handleName(const trace::CheckRecord& record, const ProgramVariable& variable) {
+        if (variable.elementBytes == 0 || variable.elementBytes > sizeof(std::uint64_t)) {
+            return {};
         }
         const std::uint64_t index = (record.buffer.address - variable.address) / variable.elementBytes;
         const QString element = variable.bytes == variable.elementBytes ? QString()
                                 : variable.fortran                      ? u"(%1)"_s.arg(index + 1)
                                                                         : u"[%1]"_s.arg(index);
-        finding->text += u" It is `%1%2`."_s.arg(QString::fromStdString(variable.name), element);
+        return u"`%1%2`"_s.arg(QString::fromStdString(variable.name), element);
+    }
+
+    void nameRequest(const trace::CheckRecord& record, const ProgramVariable& variable) {
+        Finding* finding = m_findings.find(FindingKind::RequestLeak, m_rank.side(record.call));
+        const QString name = handleName(record, variable);
+        if (finding != nullptr && finding->sides.size() == 2 && !name.isEmpty() &&
+            !finding->sides.back().action.contains(u'`')) {
+            finding->sides.back().action += u" in "_s + name;
+        }
+    }
+
+    void nameHandle(const trace::CheckRecord& record, const ProgramVariable& variable) {
+        Finding* finding = m_findings.find(FindingKind::InvalidArgument, m_rank.side(record.call));
+        const QString name = handleName(record, variable);
+        if (finding != nullptr && !finding->text.contains(u'`') && !name.isEmpty()) {
+            finding->text += u" It is %1."_s.arg(name);
+        }
     }
 
     void compareArgumentList(const trace::CheckRecord& record, const image::WrittenCall& call) {

@@ -11,6 +11,8 @@ file(MAKE_DIRECTORY ${folder}/modules)
 # These programs make mistakes that the compiler can see.
 set(bindings_options -w -J${folder}/modules)
 set(data_options -w)
+set(causes_options -O3)
+set(fortran_causes_options -O3 -w)
 foreach(source IN LISTS sources shared ITEMS ../../../resources/demo/nan_through_halo.c)
     cmake_path(GET source STEM name)
     set(compiler ${STOPLINE_MPICC})
@@ -24,12 +26,12 @@ foreach(source IN LISTS sources shared ITEMS ../../../resources/demo/nan_through
 endforeach()
 
 stopline_python_tests(cases TIMEOUT 120)
-foreach(topic check stacks hangs data)
+foreach(topic check stacks hangs data causes)
     stopline_python_tests(${topic} TIMEOUT 120)
 endforeach()
 stopline_python_tests(libraries TIMEOUT 600)
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
-    foreach(name misuse lawful lookalikes data hangs places)
+    foreach(name misuse lawful lookalikes data hangs places causes named)
         stopline_mpi_program(${folder}/mpich/${name} COMPILER ${STOPLINE_MPICC_MPICH} SOURCES programs/${name}.c
             OPTIONS -fopenmp -Wno-stringop-overflow ${${name}_options})
         list(APPEND built ${folder}/mpich/${name})
@@ -41,7 +43,8 @@ if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
     stopline_mpi_program(${folder}/mpich/bindings COMPILER ${STOPLINE_MPIFORT_MPICH} SOURCES programs/bindings.f90
         OPTIONS -w -J${folder}/mpich)
     list(APPEND built ${folder}/mpich/bindings)
-    foreach(selection data "hangs;-k;unstarted;-k;test_probes;-k;communicators"
+    foreach(selection data "causes;-k;any_source;-k;members;-k;arguments;-k;lawful;-k;test_communicators"
+            "hangs;-k;unstarted;-k;test_probes;-k;communicators"
             "stacks;-k;test_crash;-k;helper;-k;optimised;-k;local_call;-k;own_handler")
         list(POP_FRONT selection topic)
         add_test(NAME e2e.mpich.${topic} COMMAND Python3::Interpreter ${CMAKE_CURRENT_SOURCE_DIR}/${topic}_test.py ${selection})

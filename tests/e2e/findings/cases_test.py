@@ -61,7 +61,8 @@ class Tests(CheckCase):
     def test_send_requests_leak(self):
         leak = ("15: warning: Rank 0 reaches MPI_Finalize with 3000 requests of this MPI_Isend still open. "
                 "(ranks 0,1, 6000 times) [request-leak]")
-        self.assertEqual(self.check("send_requests_leak", 2), [leak])
+        self.assertEqual(self.check("send_requests_leak", 2), [
+            leak, "15: note: rank 0: MPI_Isend overwrites the handle of that request in `request`"])
         info = self.call(self.stopline, "info", "check.stopline")
         self.assertIn(f"Findings\n  send_requests_leak.c:{leak}\n", info)
         self.assertIn("rank 1: 2990 more from send_requests_leak.c:15", info)

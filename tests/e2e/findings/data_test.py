@@ -36,6 +36,7 @@ class Tests(MarkedCase):
             "read: note: rank 0: MPI_File_read_all",
             "persistent: warning: Rank 0 never frees 100 persistent requests made by this MPI_Send_init. "
             "[request-leak]",
+            "persistent: note: rank 0: MPI_Send_init overwrites the handle of that request in `request`",
             "uncommitted: warning: 100 datatypes made here are never freed. [datatype-leak]",
             "group: warning: 100 groups made here are never freed. [handle-leak]",
             "operation: warning: 100 operations made here are never freed. [handle-leak]",

@@ -15,6 +15,19 @@ LENIENT_ARGUMENTS = {"bridge_comm", "sendtype", "recvtype", "sendtypes", "recvty
 LENDERS = r"Comm_get_parent|Type_(get_contents.*|match_size|create_f90_.*)|File_get_view"
 RELEASERS = r".*_free|Comm_disconnect|File_close"
 READS_BY_POINTER = r"Type_commit|Start|Cancel|Wait|Test"
+# The LocalRule of checks.h for the arguments of a local function.
+LOCAL_RULES = {
+    r"Group_(in|ex)cl": "GroupRanks",
+    r"Group_range_(in|ex)cl": "GroupRanges",
+    r"Group_translate_ranks": "TranslatedRanks",
+    r"Type_contiguous": "TypeCount",
+    r"Type_(create_)?(h?vector|h?indexed_block)": "TypeBlock",
+    r"Type_(create_)?(h?indexed|struct)": "TypeBlocks",
+    r"Type_create_subarray": "Subarray",
+    r"Dims_create": "Dimensions",
+    r"Buffer_attach(_c)?": "AttachedBuffer",
+}
+FREES_COMMUNICATOR = r"Comm_(free|disconnect)"
 # In a callback, these leave the trace with a wrong picture of the open requests and messages.
 COMMUNICATING = {"Send", "Recv", "Sendrecv", "Isend", "Irecv", "Isendrecv", "Start", "Wait", "Test", "Mrecv", "Imrecv",
                  "RequestFree", "Collective", "Icollective"}
@@ -74,6 +87,17 @@ def before_traced(function: str, arguments: Arguments) -> list[str]:
     lines = if_checking(f"checkBefore({call_of(function, arguments)}, site, programStatus)")
     if ("MPI_Offset", "offset") in arguments and "seek" not in function:
         lines[-1] = "    } else { noteFileOffset(offset); }"
+    if re.fullmatch(FREES_COMMUNICATOR, function):
+        lines.insert(0, "    const HandleKey freed = comm != nullptr ? keyOf(*comm) : 0;")
+    return lines
+
+
+def after_traced(function: str, arguments: Arguments) -> list[str]:
+    lines = if_checking("checkAfter(returned)")
+    if ("MPI_Comm*", "newcomm") in arguments:
+        lines.insert(0, "    if (returned == MPI_SUCCESS) { noteNewCommunicator(*newcomm); }")
+    elif re.fullmatch(FREES_COMMUNICATOR, function):
+        lines.insert(0, "    if (returned == MPI_SUCCESS) { noteFreedCommunicator(freed); }")
     return lines
 
 
@@ -103,10 +127,22 @@ def before_local(function: str, arguments: Arguments) -> list[str]:
         # A Fortran call converts its handles first, and fails there.
         shown = "An MPI function" if function.endswith("_f2c") else f"MPI_{function}"
         lines = if_checking(f'checkInitialised("{shown}", __builtin_frame_address(0))')
-    return lines + (before_untraced(function, arguments) if handles_of(function, arguments) else [])
+    if handles_of(function, arguments):
+        lines += before_untraced(function, arguments)
+    checks = [f"checkLocal(LocalRule::{rule}, {call_of(function, arguments)})"
+              for pattern, rule in LOCAL_RULES.items() if re.fullmatch(pattern, function)]
+    if re.fullmatch(r"Buffer_(at|de)tach(_c)?", function):
+        checks.append(f"checkAttachedBuffer({'size' if 'attach' in function else 0}, __builtin_frame_address(0))")
+    elif re.fullmatch(r".*_free_keyval|Keyval_free", function):
+        checks.append(f"noteKey({arguments[0][1]}, false, nullptr)")
+    return lines + if_checking(*checks)
 
 
 def after_local(function: str, arguments: Arguments) -> list[str]:
+    if re.fullmatch(r".*_create_keyval|Keyval_create", function):
+        return if_checking(f"if (returned == MPI_SUCCESS) noteKey({arguments[2][1]}, true, __builtin_frame_address(0))")
+    if function == "Comm_set_name":
+        return AFTER_UNTRACED + ["    if (returned == MPI_SUCCESS) { noteCommunicatorName(comm, comm_name); }"]
     conversion = re.fullmatch(r"(Comm|Type|Group|Op|Win)_(c2f|f2c)", function)
     if not conversion:
         return AFTER_UNTRACED if handles_of(function, arguments) else []

@@ -43,7 +43,9 @@ BEFORE_KEY = "    const FortranKey functions{{copy, remove, state, sizeof({kind}
 WRAP_KEY = ("            if (logged) {\n"
             "                ReplayLayer::wrapFortranCallbacks(copy, remove);\n            }\n")
 AFTER_KEY = ("    if (logged && (error == nullptr || *error == MPI_SUCCESS)) {\n"
-             "        dataLog.callbacks.add(*key, functions);\n    }\n")
+             "        dataLog.callbacks.add(*key, functions);\n    }\n"
+             "    if (rankChecker != nullptr && (error == nullptr || *error == MPI_SUCCESS)) {\n"
+             "        noteKey(key, true, __builtin_frame_address(0));\n    }\n")
 
 
 def logged_names() -> list[str]:

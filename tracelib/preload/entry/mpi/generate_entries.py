@@ -200,7 +200,7 @@ def entry(row, class_roles):
         "log_begin": call_specs.begin_lines(row.name, row.arguments),
         "check_before": check_specs.before_traced(row.name, row.arguments),
         "roles": [f"    a.{member} = {roles.get(member, '{}')};" for member in sorted(class_roles)],
-        "check_after": check_specs.if_checking("checkAfter(returned)"),
+        "check_after": check_specs.after_traced(row.name, row.arguments),
         "log_end": call_specs.END_LINES}
     return ENTRY.format(
         name=row.name, prototype=row.prototype(), call_class=row.call_class, status=status or "nullptr",
@@ -246,7 +246,8 @@ def write_trampolines(rows, dialect, path):
     # Upper case of a name that is all capitals already would be the C name: no such function is traced.
     taken = {f"{p}{row.name}" for row in rows for p in ("MPI_", "PMPI_")}
     names = [n for n in names if n not in taken]
-    noting = {n for row in rows if any(name in ("status", "statuses", "requests") for _, name in row.arguments)
+    noting = {n for row in rows
+              if any(name in ("status", "statuses", "request", "requests") for _, name in row.arguments)
               for n in fortran_names(dialect, row.name)}
     with open(path, "w", encoding="utf-8") as out:
         out.write("// Made by generate_entries.py from functions.def and the files beside it.\n")

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <sys/auxv.h>
 
 namespace stopline::preload {
 
@@ -45,6 +46,7 @@ class ArgumentCheck {
         if (action == Action::Complete || action == Action::Start) {
             requestList();
         }
+        windowMemory();
         // MPI_Abort and the constructors of intercommunicators accept or ignore a null communicator.
         const bool communicates = exchangesData(action) || m_call.has(Role::Source);
         if (communicates && m_call.has(Role::Comm) && !envelope()) {
@@ -93,6 +95,30 @@ class ArgumentCheck {
             reject("count", count, ", which is negative");
         } else if (count > 0) {
             pointer(Role::Requests, "array_of_requests");
+        }
+    }
+
+    void windowMemory() {
+        const WindowAction action = m_call.spec->window;
+        if (action < WindowAction::Create || action > WindowAction::Attach ||
+            !m_call.has(Role::WindowBytes)) {
+            return;
+        }
+        const Word bytes = m_call.get(Role::WindowBytes);
+        const bool allocates = action == WindowAction::Allocate || action == WindowAction::AllocateShared;
+        // A window that begins at MPI_BOTTOM has to reach the program's memory.
+        const bool fromBottom = bytes > Word(getauxval(AT_PHDR));
+        if (bytes < 0) {
+            reject("size", bytes, ", which is negative");
+        } else if (allocates) {
+            pointer(Role::WindowBase, "baseptr");
+        } else if (m_call.get(Role::WindowBase) == 0 && bytes > 0 && !fromBottom) {
+            char rule[48];
+            std::snprintf(rule, sizeof rule, ", but its size is %ld bytes", bytes);
+            reject("base", "a null pointer", rule);
+        }
+        if (m_call.has(Role::WindowUnit) && m_call.get(Role::WindowUnit) <= 0) {
+            reject("disp_unit", m_call.get(Role::WindowUnit), ", but must be positive");
         }
     }
 

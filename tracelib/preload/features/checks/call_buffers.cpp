@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/checks/call_buffers.h"
 
+#include "tracelib/format/control/python_control.h"
 #include "tracelib/preload/base/memo.h"
 #include "tracelib/preload/features/checks/arguments.h"
 #include "tracelib/preload/features/checks/python_arrays.h"
@@ -151,6 +152,10 @@ void CallBuffers::extend(Extent& extent, const CheckedCall& call, const Transfer
     mpi.real.Type_get_true_extent(transfer.type, &start, &span);
     const Region all =
         Region{originOf(call, transfer, *layout) + start, span, transfer.count, layout->extent}.ascending();
+    if (extent.end == 0 && facts.byteOffsets) {
+        extent.type = transfer.type;
+        extent.origin = originOf(call, transfer, *layout);
+    }
     extent.begin = extent.end == 0 ? all.begin : std::min(extent.begin, all.begin);
     extent.end = std::max(extent.end, all.end());
     extent.oneObject = !facts.byteOffsets || (transfer.count > 1 && span <= layout->extent);
@@ -276,6 +281,9 @@ void CallBuffers::logTypes(const CheckedCall& call, LoggedTypes types) {
 }
 
 bool CallBuffers::checkSize(const CheckedCall& call, const Extent& extent, bool output) {
+    if (extent.type != MPI_Datatype{} && !trace::isPythonSite(call.mark.site)) {
+        m_places.logMembers(call, extent.origin, extent.type, extent.signature, output);
+    }
     if (extent.end == 0 || !extent.oneObject) {
         return true;
     }

@@ -55,6 +55,9 @@ class CallBuffers {
         Word end = 0;
         bool oneObject = true;
         trace::TypeSignature signature;
+        // Of its first piece, if the datatype has displacements in bytes.
+        MPI_Datatype type{};
+        Word origin = 0;
     };
     struct LoggedTypes {
         trace::TypeSignature sent;

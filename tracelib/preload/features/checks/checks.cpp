@@ -8,8 +8,10 @@
 #include "tracelib/preload/features/checks/call_stacks.h"
 #include "tracelib/preload/features/checks/file_accesses.h"
 #include "tracelib/preload/features/checks/integer_sums.h"
+#include "tracelib/preload/features/checks/local_arguments.h"
 #include "tracelib/preload/features/checks/poll_watch.h"
 #include "tracelib/preload/features/checks/python_arrays.h"
+#include "tracelib/preload/features/checks/request_variables.h"
 #include "tracelib/preload/features/checks/window_checks.h"
 #include "tracelib/preload/features/faults/crash_watch.h"
 #include "tracelib/preload/features/faults/library_fault.h"
@@ -34,6 +36,7 @@ struct CallInProgress {
     Pool<MPI_Request, 8> requests; ///< as they were before MPI reset them
     std::size_t requestCount;
     HandleKey freed; ///< the handle that the call frees
+    Word variable;   ///< the address of the program's own, if the call makes a request
     PollWatch polls;
 };
 constinit thread_local CallInProgress current __attribute__((tls_model("initial-exec"))){};
@@ -103,6 +106,9 @@ class RankChecker {
     void before(const CheckedCall& call, bool continuesPoll) {
         current.requestCount = 0;
         checkThreadLevel(call);
+        current.variable = RequestVariables::makesRequest(call) && call.get(Role::Request) != 0
+                               ? m_requests.before(call)
+                               : 0;
         if (const auto known = m_buffers.recall(call); !known.empty() && rank.phase == Phase::Live) {
             current.valid = true;
             current.freed = 0;
@@ -134,6 +140,7 @@ class RankChecker {
             rememberRequests(call);
         } else if (action == Action::FreeRequest) {
             m_open.forget(requestsOf(call).front());
+            m_requests.onGone(call, 0, requestsOf(call).front());
         } else if (std::string_view(call.spec->name).starts_with("MPI_File_")) {
             logFileCall(call, m_types, m_memory, m_reporter);
         }
@@ -145,6 +152,9 @@ class RankChecker {
         if (succeeded) {
             countHandles(call, call.handles, current.valid ? current.freed : 0, call.mark);
         }
+        if (current.variable != 0 && succeeded) {
+            m_requests.after(call, current.variable);
+        }
         if (current.valid && succeeded) {
             m_windows.after(call);
         }
@@ -154,6 +164,7 @@ class RankChecker {
             logThreads();
         } else if (action == Action::Finalize) {
             m_handles.reportLeaks(); // attribute callbacks may have freed some just now
+            m_requests.report();
         } else if (action == Action::Complete) {
             completeRequests(call, succeeded);
         } else if (action == Action::Start && current.valid && succeeded) {
@@ -226,6 +237,16 @@ class RankChecker {
     void onThread() {
         if (!std::exchange(m_hasThreads, true)) {
             logThreads();
+        }
+    }
+
+    /// A mark without a site stands for a detached buffer.
+    void onBuffer(const CallMark& mark) {
+        if (mark.site != 0 && m_attached.site != 0) {
+            m_reporter.report(RankProblem::SecondBuffer, mark, m_attached,
+                              "MPI_Buffer_attach is called while a buffer is attached. MPI allows only one.");
+        } else {
+            m_attached = mark;
         }
     }
 
@@ -314,6 +335,7 @@ class RankChecker {
             if (!call.has(Role::RequestValue) &&
                 requestsOf(call)[std::size_t(index)] == mpi.predefined.requestNull) {
                 m_handles.onFreed(HandleKind::Request, keyOf(request), call.mark);
+                m_requests.onGone(call, index, request);
             }
         };
         if (current.requestCount == 0 ||
@@ -337,6 +359,7 @@ class RankChecker {
     CallStacks m_stacks{m_reporter};
     HandleTable m_handles;
     PlaceLog m_places{m_reporter, m_memory};
+    RequestVariables m_requests{m_places};
     TypeCatalog m_types;
     CallBuffers m_buffers{m_reporter, m_memory, m_types, m_places};
     OpenBuffers m_open{m_reporter, m_memory};
@@ -345,6 +368,7 @@ class RankChecker {
     int m_threadsInMpi = 0;
     bool m_hasThreads; ///< the program has started a thread, or that is not known
     CallMark m_lastCall;
+    CallMark m_attached; ///< the buffer for MPI_Bsend
 };
 
 constinit RankChecker* rankChecker = nullptr;
@@ -360,6 +384,16 @@ void withMarkOf(const void* frame, Use use) {
     const CheckScope scope;
     rankChecker->stacks().addToCall(mark, frame, script);
     use(mark);
+}
+
+/// The local function with this frame was called by the program, and not by MPI or in a callback.
+bool isProgramsOwnCall(const void* frame) {
+    const void* caller = callerOfFrame(frame);
+    return thread.depth == 0 && !thread.asking && (isProgramCode(caller) || isFortranLayerCode(caller));
+}
+
+bool checksLocalCalls() {
+    return rank.owner && !current.checking && rank.phase == Phase::Live;
 }
 
 void logEnd(int signal, const char* verdict) {
@@ -479,6 +513,50 @@ void checkInitialised(const char* function, const void* frame) {
     }
 }
 
+void checkLocal(LocalRule rule, const EntryCall& entry) {
+    if (!checksLocalCalls() || !isProgramsOwnCall(entry.frame)) {
+        return;
+    }
+    LoggedCall call{};
+    call.spec = &entry.spec;
+    std::ranges::copy(entry.arguments, call.words);
+    const LocalFault fault = [&] {
+        const CheckScope scope;
+        return rankChecker->findBadHandle(call, entry.handles) ? LocalFault{} : findLocalFault(rule, call);
+    }();
+    if (fault.text[0] != '\0') {
+        withMarkOf(entry.frame, [&fault](const CallMark& mark) {
+            rankChecker->reporter().report(RankProblem::InvalidArgument, mark, {}, "%s", fault.text);
+        });
+    }
+}
+
+void checkAttachedBuffer(Word bytes, const void* frame) {
+    if (checksLocalCalls() && bytes == 0) {
+        const CheckScope scope;
+        rankChecker->onBuffer({});
+    } else if (checksLocalCalls() && isProgramsOwnCall(frame)) {
+        withMarkOf(frame, [](const CallMark& mark) { rankChecker->onBuffer(mark); });
+    }
+}
+
+void noteKey(const int* key, bool made, const void* frame) {
+    if (key == nullptr || !rank.owner || current.checking || rank.phase == Phase::Finalized) {
+        return;
+    }
+    const HandleKey handle = HandleKey{1} << 32U | std::uint32_t(*key); // 0 may be a key
+    {
+        // Also for a new one, which a Fortran layer may have got from the C function.
+        const CheckScope scope;
+        rankChecker->handles().onFreed(HandleKind::Key, handle, {});
+    }
+    if (made && isProgramsOwnCall(frame)) {
+        withMarkOf(frame, [handle](const CallMark& mark) {
+            rankChecker->handles().onMade(HandleKind::Key, handle, mark);
+        });
+    }
+}
+
 void noteFortranHandle(HandleKind kind, HandleKey handle, int number) {
     if (rank.owner && thread.depth == 0) {
         const CheckScope scope;
@@ -534,8 +612,7 @@ void UntracedCall::end(int result) {
     if (m_handles.empty() || result != MPI_SUCCESS) {
         return;
     }
-    const void* caller = callerOfFrame(m_frame);
-    if (thread.depth == 0 && !thread.asking && (isProgramCode(caller) || isFortranLayerCode(caller))) {
+    if (isProgramsOwnCall(m_frame)) {
         withMarkOf(m_frame, count);
     } else {
         const CheckScope scope;

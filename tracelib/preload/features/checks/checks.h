@@ -9,7 +9,8 @@
 
 namespace stopline::preload {
 
-enum class HandleKind : std::uint8_t { Comm, Datatype, Errhandler, File, Group, Info, Op, Request, Win };
+/// A Key is that of an attribute. It is only counted, and never a HandleArgument.
+enum class HandleKind : std::uint8_t { Comm, Datatype, Errhandler, File, Group, Info, Op, Request, Win, Key };
 enum class HandleUse : std::uint8_t {
     Value, ///< the others are passed by pointer
     Read,
@@ -27,6 +28,19 @@ struct HandleArgument {
     const char* name;
 };
 
+/// What the arguments of a local function must satisfy. check_specs.py assigns these.
+enum class LocalRule : std::uint8_t {
+    GroupRanks,
+    GroupRanges,
+    TranslatedRanks,
+    TypeCount,
+    TypeBlock,
+    TypeBlocks,
+    Subarray,
+    Dimensions,
+    AttachedBuffer,
+};
+
 struct EntryCall {
     const CallSpec& spec;
     std::span<const HandleArgument> handles;
@@ -34,11 +48,14 @@ struct EntryCall {
     std::initializer_list<Word> arguments;
 };
 
-// These three keep the findings of any recording right, so they work without the checks.
+// These serve any recording, so they work without the checks.
 
 void noteNestedFree(HandleKey handle);
 void noteNestedCall(const void* caller);
 void noteFileOffset(std::int64_t offset);
+void noteNewCommunicator(MPI_Comm comm);
+void noteFreedCommunicator(HandleKey handle);
+void noteCommunicatorName(MPI_Comm comm, const char* name);
 
 class RankChecker;
 /// Null unless checks are on. The functions below, except the first, need them to be.
@@ -49,6 +66,11 @@ void checkBefore(const EntryCall& entry, CodeAddress site, const MPI_Status* pro
 void checkAfter(int result);
 /// For a function that is not being traced and needs MPI to be initialised.
 void checkInitialised(const char* function, const void* frame);
+void checkLocal(LocalRule rule, const EntryCall& entry);
+/// Before MPI_Buffer_attach, or with 0 bytes before MPI_Buffer_detach.
+void checkAttachedBuffer(Word bytes, const void* frame);
+/// After the call that has made an attribute key, or before the one that frees it.
+void noteKey(const int* key, bool made, const void* frame);
 /// A conversion to Fortran, or a conversion from Fortran that has given no handle.
 void noteFortranHandle(HandleKind kind, HandleKey handle, int number);
 /// Logs the stack of a thread that is about to end the rank.

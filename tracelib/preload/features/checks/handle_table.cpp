@@ -13,8 +13,9 @@ namespace stopline::preload {
 namespace {
 
 const char* nounOf(HandleKind kind) {
-    constexpr const char* kNouns[] = {"communicator", "datatype",  "error handler", "file",  "group",
-                                      "info object",  "operation", "request",       "window"};
+    constexpr const char* kNouns[] = {"communicator", "datatype",     "error handler", "file",
+                                      "group",        "info object",  "operation",     "request",
+                                      "window",       "attribute key"};
     return kNouns[std::size_t(kind)];
 }
 
@@ -87,7 +88,8 @@ HandleTable::Entry* HandleTable::entryOf(HandleKind kind, HandleKey handle) {
         return nullptr;
     }
     ++m_used;
-    return &(slotOf(kind, handle) = {handle, kind, isPredefinedHandle(kind, handle), false, 0, 0, 0, {}});
+    const bool predefined = kind != HandleKind::Key && isPredefinedHandle(kind, handle);
+    return &(slotOf(kind, handle) = {handle, kind, predefined, false, 0, 0, 0, {}});
 }
 
 void HandleTable::onMade(HandleKind kind, HandleKey handle, const CallMark& mark) {
@@ -164,6 +166,13 @@ std::optional<HandleFault> HandleTable::faultOf(HandleKind kind, HandleKey handl
 }
 
 void HandleTable::reportLeaks() {
+    constexpr int kMostRequests = 4096;
+    int requests = 0;
+    for (const Entry& entry : entries()) {
+        if (entry.owed > 0 && entry.kind == HandleKind::Request && requests++ < kMostRequests) {
+            Reporter::write(CheckRecord::Kind::Unfreed, entry.mark, 0);
+        }
+    }
     const auto leaks = [](const Entry& entry) {
         return entry.owed > 0 && entry.kind != HandleKind::Comm && entry.kind != HandleKind::Win &&
                entry.kind != HandleKind::Request;
@@ -183,10 +192,14 @@ void HandleTable::reportLeaks() {
         record.call = first->mark;
         record.text = first->committed ? "" : nounOf(first->kind);
         record.count = 0;
+        // Programs and libraries keep a key for their attribute until the end.
+        const std::uint64_t harmless = first->kind == HandleKind::Key ? 1 : 0;
         for (const auto same = origin(*first); first != leaked.end() && origin(*first) == same; ++first) {
             record.count += std::uint64_t(first->owed);
         }
-        Reporter::write(record);
+        if (record.count > harmless) {
+            Reporter::write(record);
+        }
     }
     std::ranges::fill(entries(), Entry{});
 }

@@ -32,7 +32,7 @@ class HandleTable {
     void onFortran(HandleKind kind, HandleKey handle, int number);
 
     [[nodiscard]] std::optional<HandleFault> faultOf(HandleKind kind, HandleKey handle);
-    /// Leaves out the kinds that the trace shows.
+    /// Leaves out the kinds that the trace shows, and only lists the requests.
     void reportLeaks();
 
   private:

@@ -27,6 +27,7 @@ void noteNestedFree(HandleKey handle) {
     }();
     if (index != kNoComm) {
         Reporter::write(CheckRecord::Kind::Released, {rank.recorder.lastEvent(), 0, 0, false}, index.value());
+        noteFreedCommunicator(handle);
     }
 }
 

@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/memo.h"
 #include "tracelib/preload/base/unwinding.h"
 #include "tracelib/preload/features/checks/pointer_search.h"
+#include "tracelib/preload/features/checks/type_members.h"
 
 #include <cstring>
 #include <fcntl.h>
@@ -122,6 +123,46 @@ void PlaceLog::checkArray(const CheckedCall& call, PlaceUse use, Word begin, Wor
 void PlaceLog::logHandle(const CheckedCall& call, Word address) {
     if (isNew({Word(call.mark.site), Word(PlaceUse::Handle)})) {
         CheckRecord record = placeRecord(call.mark, PlaceUse::Handle, address, 1);
+        logVariable(record);
+    }
+}
+
+void PlaceLog::logRequest(const CallMark& call, Word address) {
+    CheckRecord record = placeRecord(call, PlaceUse::Request, address, 1);
+    logVariable(record);
+}
+
+void PlaceLog::logMembers(const CheckedCall& call, Word origin, MPI_Datatype type,
+                          const trace::TypeSignature& signature, bool output) {
+    constexpr std::uint32_t kMostStructs = 512;
+    if (m_structs == kMostStructs ||
+        !isNew({Word(call.mark.site), call.mark.stack, Word(PlaceUse::Members), output ? 1 : 0,
+                signature.length, signature.runs[0].type, Word(keyOf(type))})) {
+        return;
+    }
+    ++m_structs;
+    const TypeMembers members(type);
+    if (members.blocks().empty()) {
+        return;
+    }
+    const Word first = origin + members.blocks().front().offset;
+    const HeapBlock block = m_memory.blockAt(first);
+    if (block.begin != 0 && (origin < block.begin || origin > first)) {
+        return;
+    }
+    const Word anchor = block.begin != 0 ? origin : first;
+    NumberList& list = m_reporter.numbers();
+    for (const TypeMembers::Block& one : members.blocks()) {
+        list.add({origin + one.offset - anchor, one.run.type, one.run.bytes, one.run.count});
+    }
+    m_reporter.writeBulk(CheckRecord::Kind::Members, call.mark, output ? 1 : 0, list.text());
+    CheckRecord record = block.begin != 0 ? placeRecord(call.mark, PlaceUse::Pointer, 0, sizeof(Word))
+                                          : placeRecord(call.mark, PlaceUse::Members, anchor, 1);
+    record.buffer.output = output;
+    if (block.begin != 0) {
+        // A pointer to the start of the allocation says nothing about a struct further on.
+        logPointersTo(origin, {origin, block.end}, record, call.stackPointer, m_memory);
+    } else {
         logVariable(record);
     }
 }

@@ -19,6 +19,11 @@ class PlaceLog {
     /// Reports an array on the heap that is too short, and logs any other.
     void checkArray(const CheckedCall& call, trace::PlaceUse use, Word begin, Word bytes);
     void logHandle(const CheckedCall& call, Word address);
+    /// The variable in which the call has stored its request.
+    void logRequest(const CallMark& call, Word address);
+    /// For a buffer whose datatype may describe a struct. Its displacements count from `origin`.
+    void logMembers(const CheckedCall& call, Word origin, MPI_Datatype type,
+                    const trace::TypeSignature& signature, bool output);
     void logArgumentList(const CallMark& call, std::size_t arguments, const char* function);
 
   private:
@@ -38,6 +43,7 @@ class PlaceLog {
     RecentValues<bool, 8192> m_seen;
     std::uint32_t m_pointerSearches = 0;
     std::uint32_t m_arrays = 0;
+    std::uint32_t m_structs = 0;
 };
 
 /// Writes a Buffer or Place record. It makes the address of the frame's code, or else that of the variable,

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <sys/resource.h>
 
 namespace stopline::preload {
 
@@ -14,14 +15,23 @@ namespace {
 
 constexpr std::int64_t kNsPerMs = 1'000'000;
 constexpr std::int64_t kSamplePeriodNs = 5 * kNsPerMs;
-/// A longer gap between samples means that a debugger has held the rank.
+/// A single longer gap between samples means that a debugger has held the rank.
 constexpr std::int64_t kLongestGapNs = 1500 * kNsPerMs;
 /// A loop that sleeps, counts or reads a clock often ends by itself, so it gets more time.
 constexpr std::int64_t kSpinPatienceNs = 3000 * kNsPerMs;
 constexpr std::int64_t kSleepPatienceNs = 15'000 * kNsPerMs;
+constexpr std::int64_t kIdleNs = 1000 * kNsPerMs;
 /// Processor time between two polls that counts as work. Sleeping takes some too.
 constexpr std::int64_t kSpinWorkNs = 5'000;
+constexpr std::int64_t kNapWorkNs = 50'000;
 constexpr std::int64_t kSleepWorkNs = 200'000;
+
+/// How often the thread has given up the processor by itself.
+long countSleeps() {
+    rusage usage{};
+    kernel(SYS_getrusage, RUSAGE_THREAD, &usage);
+    return usage.ru_nvcsw;
+}
 
 std::uint64_t loggedBytes() {
     return rank.header->valueLength.load(std::memory_order_relaxed);
@@ -40,6 +50,7 @@ std::uint64_t hashOfVariables(const void* frame) {
 
 void PollWatch::after() {
     if (m_polls == m_nextSample && m_polls > 0) {
+        m_sleeps = countSleeps();
         m_sampledAt = clockNow();
         m_logBytes = loggedBytes();
         m_processorTime = kernelTime(CLOCK_THREAD_CPUTIME_ID);
@@ -57,26 +68,37 @@ void PollWatch::examine(const CallMark& poll, const void* frame) {
     }
     const std::int64_t used = kernelTime(CLOCK_THREAD_CPUTIME_ID) - m_processorTime;
     const std::int64_t now = clockNow();
-    const std::int64_t period = m_lastSample == 0 ? 0 : std::min(now - m_lastSample, kLongestGapNs);
+    const std::int64_t gap = now - m_sampledAt;
+    const std::int64_t elapsed = m_lastSample == 0 ? gap : now - m_lastSample;
+    const std::int64_t period = std::min(elapsed, std::max(kLongestGapNs, m_lastPeriod));
     m_lastSample = now;
-    m_stride = period < kSamplePeriodNs ? 2 * m_stride : std::max<std::uint64_t>(1, m_stride / 2);
+    m_lastPeriod = elapsed;
+    m_stride = period < kSamplePeriodNs ? 2 * m_stride
+               : gap < kSamplePeriodNs  ? std::max<std::uint64_t>(1, m_stride / 2)
+                                        : 1;
     m_nextSample += m_stride;
 
     // Moving averages, because an interrupt or a context switch distorts single samples.
     constexpr int kWeight = 16;
-    const bool slept = now - m_sampledAt > 4 * used + 10 * kSpinWorkNs;
-    m_sleepShare += ((slept ? 1000 : 0) - m_sleepShare) / kWeight;
-    const std::int64_t limit = slept ? kSleepWorkNs : kSpinWorkNs;
+    const bool slept = gap > 4 * used + 10 * kSpinWorkNs;
+    const bool napped = countSleeps() != m_sleeps; // however briefly
+    m_sleepShare += ((slept || napped ? 1000 : 0) - m_sleepShare) / kWeight;
+    const std::int64_t limit = slept ? kSleepWorkNs : napped ? kNapWorkNs : kSpinWorkNs;
     m_workShare += ((used > limit ? 1000 : 0) - m_workShare) / kWeight;
     const std::uint64_t variables = hashOfVariables(frame);
     m_changeShare +=
         ((std::exchange(m_variables, variables) != variables ? 1000 : 0) - m_changeShare) / kWeight;
-    m_mayEnd = m_mayEnd || m_sleepShare > 500 || m_changeShare > 900 || loggedBytes() != m_logBytes;
-    m_idleNs = m_workShare > 500 ? 0 : m_idleNs + period;
-    const bool idle = m_idleNs >= (m_mayEnd ? kSleepPatienceNs : kSpinPatienceNs);
-    if (std::exchange(m_reported, idle) != idle) {
+    // A slow loop has too few samples for the averages.
+    m_mayEnd = m_mayEnd || (napped && gap > kSamplePeriodNs) || m_sleepShare > 500 || m_changeShare > 900 ||
+               loggedBytes() != m_logBytes;
+    m_idleNs = m_workShare > 500 || used > 4 * kSamplePeriodNs ? 0 : m_idleNs + period;
+    using enum trace::PollState;
+    const auto state = m_idleNs >= (m_mayEnd ? kSleepPatienceNs : kSpinPatienceNs) ? Hangs
+                       : m_idleNs >= kIdleNs                                       ? Idles
+                                                                                   : Works;
+    if (std::exchange(m_reported, state) != state) {
         Reporter::write(CheckRecord::Kind::Polling, {rank.recorder.lastEvent(), poll.thread, 0, false},
-                        idle ? 1 : 0);
+                        std::uint64_t(state));
     }
 }
 

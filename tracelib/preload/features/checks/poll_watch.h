@@ -26,7 +26,9 @@ class PollWatch {
     std::uint64_t m_nextSample = 0; ///< number of a poll
     std::uint64_t m_stride = 0;
     std::int64_t m_lastSample = 0; ///< its time
+    std::int64_t m_lastPeriod = 0;
     // At the end of the sampled poll.
+    long m_sleeps = 0;
     std::int64_t m_sampledAt = 0;
     std::int64_t m_processorTime = 0;
     std::uint64_t m_logBytes = 0;
@@ -37,7 +39,7 @@ class PollWatch {
     int m_changeShare = 0;
     std::int64_t m_idleNs = 0; ///< since the thread last had other work
     bool m_mayEnd = false;     ///< the loop sleeps, counts or reads a clock
-    bool m_reported = false;
+    trace::PollState m_reported = trace::PollState::Works;
 };
 
 } // namespace stopline::preload

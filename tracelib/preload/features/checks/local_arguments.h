@@ -1,0 +1,15 @@
+// Checks of the arguments of local functions, of which MPI reports only an error class.
+#pragma once
+
+#include "tracelib/preload/features/checks/checks.h"
+
+namespace stopline::preload {
+
+struct LocalFault {
+    char text[200]; ///< a sentence; empty if the arguments are valid
+};
+
+/// The handles of the call must be valid.
+[[nodiscard]] LocalFault findLocalFault(LocalRule rule, const LoggedCall& call);
+
+} // namespace stopline::preload
