@@ -1,6 +1,7 @@
 // The values and the stack of each rank.
 #include "app/dispatch/context.h"
 #include "app/script/variable_node.h"
+#include "app/verbs/communicators.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
@@ -118,7 +119,13 @@ Task<> printVerb(Context& c) {
     for (qsizetype i = 0; i < ranks.size(); ++i) {
         if (const Result<QString>& answer = answers[std::size_t(i)].result()) {
             c.print(ranks[i], expression + u" = "_s + c.tidy(answer.value()));
-            list << QJsonObject{{u"rank"_s, toJson(ranks[i])}, {u"value"_s, answer.value()}};
+            QJsonObject object{{u"rank"_s, toJson(ranks[i])}, {u"value"_s, answer.value()}};
+            const ShownCommunicator comm = co_await communicatorIn(c, ranks[i], expression, answer.value());
+            if (!comm.text.isEmpty()) {
+                c.print(ranks[i], u"    "_s + comm.text);
+                object.insert(u"communicator", comm.json);
+            }
+            list << object;
         } else {
             list << QJsonObject{{u"rank"_s, toJson(ranks[i])}, {u"error"_s, answer.error().text}};
             status = failure(u"rank %1: %2"_s.arg(ranks[i].value()).arg(answer.error().text));
