@@ -71,7 +71,7 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     auto* bar = new QToolBar(this);
     bar->addActions({m_go, m_firstNan, m_suppress});
     bar->addSeparator();
-    bar->addActions({m_memory, m_update});
+    bar->addAction(m_update);
     bar->addWidget(m_checks);
     auto* splitter = new QSplitter(Qt::Vertical, this);
     splitter->addWidget(m_view);
@@ -83,7 +83,10 @@ FindingsDock::FindingsDock(Access session, Look* look, QWidget* parent)
     layout->setSpacing(0);
     layout->addWidget(bar);
     layout->addWidget(splitter, 1);
-    layout->addWidget(m_coverage);
+    auto* memoryRow = new QHBoxLayout;
+    memoryRow->addWidget(m_coverage, 1);
+    memoryRow->addWidget(m_memory);
+    layout->addLayout(memoryRow);
     m_coverage->setObjectName(u"memoryCoverage"_s);
     m_coverage->setWordWrap(true);
     m_coverage->setMargin(4);
@@ -128,7 +131,7 @@ void FindingsDock::buildActions() {
     m_memory->setObjectName(u"checkMemoryOfFindings"_s);
     m_memory->setToolTip(
         tr("Replay all ranks to find overruns, uses after free, uninitialised values and growth."));
-    connect(m_memory, &QAction::triggered, this, [this] { emit m_look->commandWanted(u"check-memory"_s); });
+    connect(m_memory, &QPushButton::clicked, this, [this] { emit m_look->commandWanted(u"check-memory"_s); });
     connect(m_suppress, &QAction::triggered, this, &FindingsDock::suppress);
     connect(m_update, &QAction::triggered, this, [this] {
         m_session.findings().busy() ? m_session.findings().cancel() : m_session.findings().update();
@@ -194,8 +197,7 @@ void FindingsDock::updateControls() {
     m_memory->setEnabled(m_session.recording().hasEvents() && m_session.control().operation().isEmpty());
     const QString coverage =
         m_session.memory().searching() ? QString() : memoryCoverageText(m_session.memory().ranks());
-    m_coverage->setText(coverage.left(1).toUpper() + coverage.mid(1) + u'.');
-    m_coverage->setVisible(!coverage.isEmpty());
+    m_coverage->setText(coverage.isEmpty() ? QString() : coverage.left(1).toUpper() + coverage.mid(1) + u'.');
     m_firstNan->setVisible(finding != nullptr && finding->kind == FindingKind::NotANumber);
     m_suppress->setEnabled(finding != nullptr);
     m_update->setText(monitor.busy() ? tr("Cancel (%1%)").arg(monitor.percent()) : tr("Update"));

@@ -6,6 +6,7 @@
 #include <QCheckBox>
 #include <QDockWidget>
 #include <QLabel>
+#include <QPushButton>
 #include <QStandardItemModel>
 
 namespace stopline::app {
@@ -42,7 +43,7 @@ class FindingsDock : public QDockWidget {
     QAction* m_go;
     QAction* m_suppress;
     QAction* m_firstNan = new QAction(tr("Go to where the first NaN was made"), this);
-    QAction* m_memory = new QAction(tr("Check memory"), this);
+    QPushButton* m_memory = new QPushButton(tr("Check memory"), this);
     QAction* m_update;
     QCheckBox* m_checks;
     QLabel* m_coverage = new QLabel(this); ///< of the memory search

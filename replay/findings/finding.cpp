@@ -128,7 +128,8 @@ std::span<const FindingRule> findingRules() {
          u"Ranks that compute between their polls, or have several MPI threads, never count as deadlocked."},
         {u"nan", Note, u"The first message that carried a NaN.",
          u"Run the program in the debugger, where `first-nan` goes to the operation that made it."},
-        {u"incomplete", Note, u"Part of the run could not be checked.", u"Check a shorter run."},
+        {u"incomplete", Note, u"Part of the run could not be checked.",
+         u"Remove the reason that the text names, or check a shorter run."},
     };
     static_assert(std::size(kRules) == std::size_t(FindingKind::Incomplete) + 1);
     return kRules;
