@@ -69,8 +69,8 @@ class Tests(MemoryCase):
 
     def test_cxx(self):
         self.assert_finds("cxx_errors.cpp", expected=[
-            "use: error: Rank 0 reads at offset 16 of `value` (80 bytes) after it was freed. [use-after-free]",
-            "resize: note: rank 0: release", "cells: note: rank 0: allocation of 80 bytes for `cells`"])
+            "use: error: Rank 0 reads at offset 16 of `cells` (80 bytes) after it was freed. [use-after-free]",
+            "resize: note: rank 0: release", "cells: note: rank 0: allocation of 80 bytes"])
 
     def test_member_unset_on_one_path(self):
         self.assert_finds("member_unset_on_one_path.cpp", expected=[
