@@ -4,6 +4,7 @@
 #include "replay/describe/argument_words.h"
 #include "replay/describe/words.h"
 #include "replay/findings/evidence/communicator_log.h"
+#include "replay/language/language.h"
 
 #include <QRegularExpression>
 

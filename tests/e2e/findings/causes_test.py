@@ -55,7 +55,8 @@ class Tests(MarkedCase):
             "local: warning: MPI_Bcast uses MPI_FLOAT for `one.id`, which holds long int. [buffer-type]",
             "heap: warning: MPI_Bcast uses MPI_FLOAT for `cloud.id`, which holds long int. [buffer-type]",
             "member: warning: MPI_Bcast uses MPI_FLOAT for `one.id`, which holds long int. [buffer-type]",
-            "first: warning: Rank 0 reaches MPI_Finalize with 200 requests of this MPI_Isend still open. [request-leak]",
+            "first: warning: Rank 0 reaches MPI_Finalize with 200 requests of this MPI_Isend still open. "
+            "[request-leak]",
             "second: note: rank 0: MPI_Isend overwrites the handle of that request in `request`",
             "key: warning: 200 attribute keys made here are never freed. [handle-leak]",
             "persistent: note: Rank 0 never frees a persistent request made by this MPI_Send_init. [request-leak]"])
