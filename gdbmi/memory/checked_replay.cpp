@@ -158,8 +158,9 @@ void CheckedReplay::sendOrder(bool hasOldBlocks) {
             keys.push_back(source.key);
         }
     }
-    const std::string_view digests =
-        m_setup.expected != nullptr ? m_setup.expected->digests : std::string_view();
+    const std::string_view digests = m_setup.expected != nullptr ? rawBytes(m_setup.expected->digests.data(),
+                                                                            m_setup.expected->digests.size())
+                                                                 : "";
     const std::vector<trace::UnsetRuns> received = receivedRuns();
     const bool hangs = m_setup.expected != nullptr && m_setup.expected->ending.isCutOff();
     const trace::MemoryOrder order{
@@ -366,11 +367,11 @@ Baseline CheckedReplay::baseline() const {
     STOPLINE_ASSERT(m_ended && m_setup.expected == nullptr,
                     "only a whole replay that stores digests is a baseline");
     const std::uint64_t count = std::min<std::uint64_t>(m_ending.observations, MemoryArea::kMostDigests);
-    Baseline result{
-        m_probe.memory().read(areaField(offsetof(MemoryArea, digests)), count * sizeof(std::uint32_t)),
-        m_ending,
-        {},
-        m_use};
+    Baseline result{std::vector<std::uint32_t>(count), m_ending, {}, m_use};
+    const std::size_t bytes = count * sizeof(std::uint32_t);
+    m_probe.memory()
+        .read(areaField(offsetof(MemoryArea, digests)), bytes)
+        .copy(reinterpret_cast<char*>(result.digests.data()), bytes);
     for (std::uint64_t i = 0; i < control().order.receivedCount; ++i) {
         // Where one call delivers equal messages, it is not known which of them had the unset bytes.
         if (readValue<trace::UnsetRuns>(m_probe.memory(), areaField(offsetof(MemoryArea, received)) +

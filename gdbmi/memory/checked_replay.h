@@ -61,7 +61,7 @@ struct Use {
 
 /// What a replay without a selection has done.
 struct Baseline {
-    std::string digests;
+    std::vector<std::uint32_t> digests;
     Ending ending;
     std::vector<Source> sources;
     Use use;

@@ -58,20 +58,12 @@ std::string shortfallOf(const Ending& ending, const seek::Inquiry& inquiry, bool
 }
 
 Baseline searchAccesses(Stretch& stretch, const Publish& publish, Summary& summary) {
-    stretch.inquiry.activity = "checking accesses";
     const std::chrono::nanoseconds before = processorTimeOf(::getpid());
     Baseline baseline = AccessSearch(stretch, publish, summary).run();
     if (baseline.use.time < 2 * (processorTimeOf(::getpid()) - before)) {
         stretch.cheapest = translation::Checks::Bounds;
     }
     return baseline;
-}
-
-Baseline recordBaseline(Stretch& stretch) {
-    stretch.inquiry.activity = "following unset bytes in messages";
-    CheckedReplay replay(stretch, {});
-    replay.finish();
-    return replay.baseline();
 }
 
 /// Where a replay ends early, the search goes on from the next checkpoint.
@@ -97,8 +89,10 @@ Summary searchHistory(seek::Inquiry& inquiry, CodeLayout& layout, const std::vec
             summary.gaps.push_back("was searched from event " + std::to_string(root->info.event) +
                                    ", and older blocks only for overruns into their neighbours");
         }
-        Baseline baseline =
-            request.received.empty() ? searchAccesses(stretch, publish, summary) : recordBaseline(stretch);
+        inquiry.activity =
+            request.received.empty() ? "checking accesses" : "following unset bytes in messages";
+        Baseline baseline = request.received.empty() ? searchAccesses(stretch, publish, summary)
+                                                     : recordBaseline(stretch, false);
         const Ending ending = baseline.ending;
         if (hasDamage) {
             summary.gaps.emplace_back("was not searched for unset values, because it damages its heap");

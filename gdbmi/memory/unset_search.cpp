@@ -39,6 +39,12 @@ Effect::Kind effectOf(const Ending& filled, const Ending& baseline) {
 
 } // namespace
 
+Baseline recordBaseline(Stretch& stretch, bool coarse) {
+    CheckedReplay replay(stretch, {{stretch.cheapest}, {}, coarse});
+    replay.finish();
+    return replay.baseline();
+}
+
 /// An unset value can be the size of a block or the bound of a loop.
 Setup UnsetSearch::setupFor(Selection selection, bool listsReads) const {
     constexpr std::uint64_t kSpareBytes = std::uint64_t{512} << 20;
@@ -81,16 +87,23 @@ bool UnsetSearch::isSteady() {
     return true;
 }
 
-/// The checks of accesses leave other bytes on the dead stack, and racing threads round their sums in other
-/// ways.
+/// A few observations can vary, by a process id for instance, and are then left out. If many do, racing
+/// threads round their sums in other ways.
 bool UnsetSearch::steadyBaseline() {
+    constexpr int kMostRepeats = 3;
+    constexpr std::size_t kRare = 20;
     if (m_coarse) {
         return false;
     }
-    m_coarse = std::exchange(m_isRecordedPlainly, true) || m_stretch.cheapest == Checks::Bounds;
-    CheckedReplay replay(m_stretch, {{m_stretch.cheapest}, {}, m_coarse});
-    replay.finish();
-    m_baseline = replay.baseline();
+    Baseline again = recordBaseline(m_stretch, false);
+    const bool isAlike =
+        again.ending.isLike(m_baseline.ending) && again.digests.size() == m_baseline.digests.size();
+    for (std::size_t i = 0; isAlike && i < again.digests.size(); ++i) {
+        again.digests[i] = again.digests[i] == m_baseline.digests[i] ? again.digests[i] : 0;
+    }
+    m_coarse = ++m_repeats > kMostRepeats || (!isAlike && m_repeats > 1) ||
+               std::size_t(std::ranges::count(again.digests, 0U)) > 1 + again.digests.size() / kRare;
+    m_baseline = m_coarse ? recordBaseline(m_stretch, true) : std::move(again);
     return true;
 }
 
@@ -122,6 +135,11 @@ void UnsetSearch::run() {
     std::ranges::move(m_carried, std::back_inserter(m_summary.sent));
     if (found.size() == kMostFound) {
         m_summary.gaps.push_back("may have more unset values than the first " + std::to_string(kMostFound));
+    }
+    if (const auto varying = std::ranges::count(m_baseline.digests, 0U); varying != 0) {
+        m_summary.gaps.push_back(
+            "has messages or writes that vary between equal replays, so unset values were not searched in " +
+            std::to_string(varying) + " of " + std::to_string(m_baseline.digests.size()));
     }
     if (m_coarse) {
         m_summary.gaps.emplace_back(

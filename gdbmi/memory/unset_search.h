@@ -4,6 +4,8 @@
 
 namespace stopline::memory {
 
+[[nodiscard]] Baseline recordBaseline(Stretch& stretch, bool coarse);
+
 /// Finds the unset memory whose contents change what a rank sends, writes or calls. It fills less and less of
 /// that memory with trace::kUnsetByte, for as long as the replay still differs from the baseline.
 class UnsetSearch {
@@ -40,7 +42,7 @@ class UnsetSearch {
     Baseline m_baseline;
     Publish m_publish;
     Summary& m_summary;
-    bool m_isRecordedPlainly = false;
+    int m_repeats = 0; ///< of the baseline
     bool m_coarse = false;
     std::optional<Ending> m_effect; ///< the difference that is being narrowed
     std::vector<Carried> m_carried; ///< of the last replay in which the fill had no effect

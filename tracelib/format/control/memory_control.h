@@ -140,7 +140,7 @@ struct MemoryArea {
     HeapSite sites[kMostSites]; ///< the first one stands for all that do not fit
     std::uint32_t siteIndex[2 * kMostSites];
     std::uint64_t selection[kMostSites]; ///< keys, ascending
-    std::uint32_t digests[kMostDigests];
+    std::uint32_t digests[kMostDigests]; ///< 0 matches any
     UnsetRuns sent[kMostMessages];
     UnsetRuns received[kMostMessages]; ///< ascending by event
     /// A new stack frame is a copy of the end of one of these. The first byte fills variable-length arrays.

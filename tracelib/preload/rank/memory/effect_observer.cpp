@@ -69,13 +69,17 @@ std::uint64_t coarseTextDigest(std::span<const std::byte> text) {
 void EffectObserver::observe(std::uint64_t digest, MemoryEvent ifOther) {
     const trace::MemoryOrder& order = m_control.order;
     const std::uint64_t index = std::atomic_ref(m_control.observations)++;
+    const std::uint32_t found = static_cast<std::uint32_t>(digest) | 1U;
     if (index >= order.enough) {
-        reportMemoryEvent(MemoryEvent::EnoughSeen);
-    } else if (index >= trace::MemoryArea::kMostDigests) {
+        return reportMemoryEvent(MemoryEvent::EnoughSeen);
+    }
+    if (index >= trace::MemoryArea::kMostDigests) {
         return;
-    } else if (order.compares == 0) {
-        memoryArea().digests[index] = static_cast<std::uint32_t>(digest);
-    } else if (index >= order.expected || memoryArea().digests[index] != static_cast<std::uint32_t>(digest)) {
+    }
+    std::uint32_t& stored = memoryArea().digests[index];
+    if (order.compares == 0) {
+        stored = found;
+    } else if (index >= order.expected || (stored != found && stored != 0)) {
         reportMemoryEvent(ifOther);
     }
 }
