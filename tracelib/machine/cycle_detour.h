@@ -14,6 +14,11 @@ using Code = std::span<const std::uint8_t>;
 
 /// 0 if `code` does not begin with a whole, known instruction.
 [[nodiscard]] std::size_t instructionLength(Code code);
+struct InstructionShape {
+    std::size_t length = 0;
+    std::size_t modRmOffset = 0; ///< of the byte that describes its operands; 0: it has none
+};
+[[nodiscard]] InstructionShape instructionShape(Code code);
 /// The offset of the first bytes that look like a reading, or the size. They may lie in another instruction.
 [[nodiscard]] std::size_t findCycleReading(Code code);
 

@@ -1,7 +1,7 @@
 #include "gdbmi/x86_64/translation/source_instruction.h"
 
 #include "gdbmi/diagnostics/assertion.h"
-#include "tracelib/machine/x86_64/instruction_length.h"
+#include "tracelib/machine/cycle_detour.h"
 
 #include <algorithm>
 #include <bit>

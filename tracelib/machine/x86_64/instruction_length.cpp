@@ -1,4 +1,4 @@
-#include "tracelib/machine/x86_64/instruction_length.h"
+#include "tracelib/machine/cycle_detour.h"
 
 #include <string_view>
 

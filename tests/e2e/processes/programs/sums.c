@@ -15,7 +15,11 @@ static long stepOf(int step, int rounds) {
 }
 
 static void awaitGo(void) {
-    fclose(fopen("waiting", "w"));
+    int rank = 0;
+    MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+    if (rank == 0) { /* the tests kill its gdb once it has come here */
+        fclose(fopen("waiting", "w"));
+    }
     while (access("go", F_OK) != 0) {
         usleep(10000);
     }

@@ -138,6 +138,13 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
         std::snprintf(m_control->reason + used, sizeof m_control->reason - used, "; before that it %s",
                       m_difference.cause);
     }
+    if (NumberedEntries tasks("/proc/self/task"); how == PastEnd::Failed && m_data->alone == 0 &&
+                                                  std::string_view(format).starts_with("diverged after") &&
+                                                  tasks.next() >= 0 && tasks.next() >= 0) {
+        const std::size_t used = std::strlen(m_control->reason);
+        std::snprintf(m_control->reason + used, sizeof m_control->reason - used,
+                      "; if its OpenMP threads race or share atomic counters, use --serial-threads");
+    }
     if (how == PastEnd::Failed && m_control->nearAssignment.load() != 0) {
         how = PastEnd::Gap; // the assignment has led the live process elsewhere
     } else if (how == PastEnd::Failed && m_control->verify.order.verifier == 0 && !memoryCheck.isOn()) {
