@@ -16,7 +16,7 @@ struct BlockFacts {
     enum class Kind : std::uint8_t {
         Heap,
         OldHeap, ///< allocated before the history; `bytes` is rounded up
-        Frame, ///< on a stack
+        Frame,   ///< on a stack
         Static,
     };
     Kind kind = Kind::Heap;

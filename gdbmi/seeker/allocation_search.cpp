@@ -79,8 +79,8 @@ Found AllocationSearch::lastCall(const Window& window, Address begin, std::uint6
 
 std::string AllocationSearch::nameOf(const Found& found, trace::Allocator allocator) const {
     const ProgramImage& image = m_search.image();
-    const StackFrame* author = authorFrame(found.stack);
-    const Address called = author != nullptr && author != &found.stack.front() ? std::prev(author)->code : 0;
+    const StackFrame* caller = programFrame(found.stack);
+    const Address called = caller != nullptr && caller != &found.stack.front() ? std::prev(caller)->code : 0;
     return called != 0 && (found.hit.inCall || image.moduleAt(called) != Module::Stopline)
                ? image.nameAt(called)
                : trace::kAllocatorNames[std::size_t(allocator)];

@@ -52,7 +52,7 @@ class Tests(ReverseCase):
     def test_operand_and_input(self) -> None:
         output = self.debug(f"{TO_END}; origin loaded[0]; undo; origin sum; operand 2", "blocks_cpp", exact=False)
         self.assertEqual(ends(answers(output, "origin")[0]), [(line("READ"), "written by read")])
-        self.assertRegex(answers(output, "operand")[0], rf"{line('NEW')}  500  allocated by operator new, and never set")
+        self.assertIn(f"{line('NEW')}  500  allocated by operator new, and never set", answers(output, "operand")[0])
 
     def test_pointers(self) -> None:
         pointers = "plain", "&plain[3]", "end", "cells", "owner", "grown", "dangling", "ofMain", "ofFile"
@@ -70,6 +70,7 @@ class Tests(ReverseCase):
                           "dangling is at the start of a freed block of 888 bytes",
                           "ofMain is in the stack frame of main",
                           "ofFile is in the static data of the program or a library"])
+        self.assertEqual(found["cells"][1], "allocated by operator new")
         self.assertIn(f"allocate at {line('RESIZE')}", "".join(found["cells"]))
         self.assertEqual([found["dangling"][i] for i in (2, 4, 5)],
                          [f"  #0 allocate at {line('DANGLING')}", "freed", f"  #0 change at {line('FREE')}"])

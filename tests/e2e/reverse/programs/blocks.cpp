@@ -19,7 +19,8 @@ struct Diffusion {
 };
 
 Diffusion* diffusion;
-double *plain, *zeroed, *grown, *fresh, *aligned, *loaded, *dangling, *end, *ofWorker, *freedByWorker, *nothing;
+double *plain, *zeroed, *grown, *fresh, *aligned, *loaded, *dangling, *end, *ofWorker, *freedByWorker,
+    *nothing;
 double sum, *ofMain, *ofFile = &sum;
 std::vector<int> cells;
 std::unique_ptr<long> owner;
@@ -42,12 +43,12 @@ __attribute__((noinline)) void allocate() {
     soil(300);
     zeroed = static_cast<double*>(std::calloc(300, 8)); /* CALLOC */
     soil(4);
-    grown = static_cast<double*>(std::malloc(32)); /* SMALL */
-    fresh = static_cast<double*>(std::malloc(1 << 20)); /* FRESH */
+    grown = static_cast<double*>(std::malloc(32));               /* SMALL */
+    fresh = static_cast<double*>(std::malloc(1 << 20));          /* FRESH */
     aligned = static_cast<double*>(std::aligned_alloc(64, 640)); /* ALIGNED */
     loaded = static_cast<double*>(std::malloc(160));
     dangling = static_cast<double*>(std::malloc(888)); /* DANGLING */
-    cells.resize(7); /* RESIZE */
+    cells.resize(7);                                   /* RESIZE */
     owner = std::make_unique<long>(1);
 }
 
