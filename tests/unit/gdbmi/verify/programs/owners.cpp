@@ -35,7 +35,7 @@ __attribute__((noinline)) void inspect(Grid* grid) {
     ask(grid->material.get(), &grid->material->conductivity);
     ask(grid->rows[2], grid->rows[2] + 1);
     ask(g_coarse->cells, g_coarse->cells + 3);
-    ask(nullptr, &g_coarse);
+    ask(nullptr, static_cast<const void*>(&g_coarse));
     grid->count = 1;
 }
 
