@@ -1,6 +1,7 @@
 #include "replay/findings/memory/memory_place.h"
 
 #include <QFile>
+#include <QFileInfo>
 #include <QRegularExpression>
 
 namespace stopline::replay {
