@@ -56,7 +56,8 @@ __attribute__((noinline)) void change(const char* program) {
     grown[2] = 7.5; /* KEPT */
     MPI_Barrier(MPI_COMM_WORLD);
     soil(500);
-    grown = static_cast<double*>(std::realloc(grown, 4000)); /* REALLOC */
+    void* larger = std::realloc(grown, 4000); /* REALLOC */
+    grown = static_cast<double*>(larger);
     const int file = open(program, O_RDONLY);
     if (read(file, loaded, 160) != 160) { /* READ */
         std::abort();
