@@ -101,7 +101,8 @@ bool UnsetSearch::steadyBaseline() {
     for (std::size_t i = 0; isAlike && i < again.digests.size(); ++i) {
         again.digests[i] = again.digests[i] == m_baseline.digests[i] ? again.digests[i] : 0;
     }
-    m_coarse = ++m_repeats > kMostRepeats || (!isAlike && m_repeats > 1) ||
+    ++m_repeats;
+    m_coarse = m_repeats > kMostRepeats || (!isAlike && m_repeats > 1) ||
                std::size_t(std::ranges::count(again.digests, 0U)) > 1 + again.digests.size() / kRare;
     m_baseline = m_coarse ? recordBaseline(m_stretch, true) : std::move(again);
     return true;

@@ -1,7 +1,7 @@
 #include "tracelib/preload/base/allocator_watch.h"
 
 #include "tracelib/format/control/block_watch.h"
-#include "tracelib/preload/base/interpose.h"
+#include "tracelib/preload/base/next_functions.h"
 
 #include <cstdlib>
 #include <malloc.h>
@@ -11,9 +11,6 @@ __attribute__((visibility("default"))) constinit stopline::trace::BlockWatch sto
 }
 
 namespace stopline::preload {
-
-extern NextFunction firstNextFunction[] asm("__start_stopline_next");
-extern NextFunction endOfNextFunctions[] asm("__stop_stopline_next");
 
 namespace {
 

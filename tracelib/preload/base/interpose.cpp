@@ -1,11 +1,10 @@
 #include "tracelib/preload/base/interpose.h"
 
+#include "tracelib/preload/base/next_functions.h"
+
 asm(".hidden __start_stopline_next\n.hidden __stop_stopline_next");
 
 namespace stopline::preload {
-
-extern NextFunction firstNextFunction[] asm("__start_stopline_next");
-extern NextFunction endOfNextFunctions[] asm("__stop_stopline_next");
 
 void resolveNextFunctions() {
     for (NextFunction* entry = firstNextFunction; entry != endOfNextFunctions; ++entry) {

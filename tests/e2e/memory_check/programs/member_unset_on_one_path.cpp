@@ -24,7 +24,8 @@ __attribute__((noinline)) double domainLength(int cells) {
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     double dx = domainLength(argc) / 1000;
-    Diffusion* diffusion = new Diffusion(argc > 1);                           /* new */
+    Diffusion* diffusion = new Diffusion(argc > 1); /* new */
+    // NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult): the error to be found
     double dt = dx * dx / (diffusion->viscosity + diffusion->conductivity);   /* use */
     MPI_Allreduce(MPI_IN_PLACE, &dt, 1, MPI_DOUBLE, MPI_MIN, MPI_COMM_WORLD); /* reduce */
     std::printf("dt %g\n", dt);

@@ -1,5 +1,5 @@
-// Leaves the usual flow of control in many ways, and then reads past a block. That is found only if the replay has
-// stayed in the checked code. With an argument, a call that cannot be replayed comes first.
+// Leaves the usual flow of control in many ways, and then reads past a block. That is found only if the
+// replay has stayed in the checked code. With an argument, a call that cannot be replayed comes first.
 #include <mpi.h>
 
 #include <csetjmp>
@@ -25,7 +25,7 @@ int recurse(int depth, bool throws) {
 }
 
 int leaveFunctions() {
-    if (setjmp(back) == 0) { // NOLINT: the jump is the subject
+    if (setjmp(back) == 0) {   // NOLINT: the jump is the subject
         std::longjmp(back, 1); // NOLINT
     }
     try {
@@ -60,13 +60,15 @@ int succeed(void* /*state*/, MPI_Status* /*status*/) {
 
 void waitForGeneralizedRequest() {
     MPI_Request request = MPI_REQUEST_NULL;
-    MPI_Grequest_start(succeed, [](void*) { return 0; }, [](void*, int) { return 0; }, nullptr, &request);
+    MPI_Grequest_start(
+        succeed, [](void*) { return 0; }, [](void*, int) { return 0; }, nullptr, &request);
     MPI_Grequest_complete(request);
     MPI_Wait(&request, MPI_STATUS_IGNORE);
 }
 
 } // namespace
 
+// NOLINTNEXTLINE(bugprone-exception-escape): it is caught
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     const volatile int count = 5;
@@ -78,6 +80,7 @@ int main(int argc, char** argv) {
     std::raise(SIGUSR1);
     std::printf("%d %d %d %d\n", leaveFunctions(), useThreads(), useLibraries(), int{signals});
     MPI_Barrier(MPI_COMM_WORLD);
+    // NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): the error to be found
     const volatile double beyond = cells[count]; /* beyond */
     static_cast<void>(beyond);
     std::free(cells);

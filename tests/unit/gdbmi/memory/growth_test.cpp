@@ -10,9 +10,9 @@ namespace stopline::memory {
 namespace {
 
 bool grows(const std::function<std::uint64_t(std::uint64_t)>& bytesAt) {
-    std::vector<Sample> samples;
-    for (std::uint64_t i = 0; i < 32; ++i) {
-        samples.push_back({i, bytesAt(i), 1});
+    std::vector<Sample> samples(32);
+    for (std::uint64_t i = 0; i < samples.size(); ++i) {
+        samples[i] = {i, bytesAt(i), 1};
     }
     return keepsGrowing(samples);
 }

@@ -78,8 +78,7 @@ TEST(FrameBytes, CoverLocalsAndTheRedZone) {
 
 /// The translator also meets the data and padding behind calls that do not return.
 TEST(TraceWriter, SurvivesRandomBytes) {
-    std::mt19937_64 random(
-        48); // NOLINT(cert-msc32-c,cert-msc51-cpp,bugprone-random-generator-seed): it must repeat
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): repeatable
     const seek::ProcessMemory memory(::getpid());
     const Host host{&memory, {}, {}};
     const CodeFacts facts{CodeKind::Own};

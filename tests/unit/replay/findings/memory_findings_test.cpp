@@ -180,7 +180,7 @@ TEST(AllocatedVariable, OnlyPlainOnes) {
 }
 
 TEST(AllocatedVariable, DamagedLinesGiveOnlyTheirOwnText) {
-    std::mt19937 random(1);
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): repeatable
     for (int round = 0; round < 5000; ++round) {
         std::string line = kAllocatingLines[random() % std::size(kAllocatingLines)].first;
         for (auto edits = random() % 4; edits > 0; --edits) {

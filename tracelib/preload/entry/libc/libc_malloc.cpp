@@ -126,7 +126,7 @@ STOPLINE_EXPORT void* realloc(void* pointer, std::size_t bytes) noexcept {
     if (memoryCheck.isOn() && pointer != nullptr && !libraryHeap.owns(pointer)) [[unlikely]] {
         return memoryCheck.heap().resize(pointer, bytes, __builtin_frame_address(0));
     }
-    if (!libraryHeap.owns(pointer)) {
+    if (pointer == nullptr || !libraryHeap.owns(pointer)) {
         void* memory = pointer == nullptr ? fromOwnHeaps(bytes) : nullptr;
         if (memory == nullptr && unsetFill.fillsHeap()) [[unlikely]] {
             const std::size_t kept = malloc_usable_size(pointer);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "tracelib/format/control/memory_control.h"
+#include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/base/kernel.h"
 
 #include <span>
@@ -11,7 +12,8 @@ namespace stopline::preload {
 extern __thread trace::MemoryThread memoryThread __attribute__((tls_model("initial-exec")));
 
 inline trace::MemoryArea& memoryArea() {
-    return *fromWord<trace::MemoryArea*>(machine::kMemoryAreaBegin);
+    return *mayBeNull(
+        fromWord<trace::MemoryArea*>(machine::kMemoryAreaBegin)); // the analyzer rejects a fixed address;
 }
 
 /// Stops this thread for the seeker.
