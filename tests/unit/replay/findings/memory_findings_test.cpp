@@ -1,5 +1,6 @@
 #include "replay/findings/memory/memory_findings.h"
 #include "replay/findings/memory/memory_place.h"
+#include "tests/unit/replay/support/script.h"
 #include "tests/unit/replay/support/simulator.h"
 
 #include <gtest/gtest.h>
