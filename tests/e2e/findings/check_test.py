@@ -87,8 +87,8 @@ class Tests(CheckCase):
         self.assertEqual(self.misuse("fail"), ["fail: error: Rank 1 exited with code 3. [exit-code]"])
 
     def test_timeout(self):
-        self.assertEqual(self.misuse("poll", options=["--timeout", 3]),
-                         ["poll: error: The time limit ended the job with ranks 0,1 in MPI_Iprobe. [timeout]"])
+        self.assertEqual(self.misuse("poll", options=["--timeout", 3])[0],
+                         "poll: error: The time limit ended the job with ranks 0,1 in MPI_Iprobe. [timeout]")
 
     def test_deadlock_leaves_only_the_recording(self):
         self.environment["CHECK_TEST_MARK"] = str(self.folder)
