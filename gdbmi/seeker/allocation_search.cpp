@@ -55,7 +55,7 @@ AllocationSearch::Scan AllocationSearch::scan(const Window& window, const Trigge
 
 Wanted AllocationSearch::callOf(const Window& window, Address begin, std::uint64_t bytes) const {
     const std::uint64_t key = BlockWatch::keyOf(begin, bytes);
-    const Address slot = m_watch + offsetof(BlockWatch, keys) + BlockWatch::slotOf(key) * sizeof key;
+    const Address slot = BlockWatch::slotOf(key);
     return {{{}, {{Trigger::Kind::Write, slot, sizeof key, lineageOf(window)}}},
             [slot, key](const Hit&, Probe& probe) { return probe.memory().word(slot) == key; }};
 }

@@ -2,7 +2,7 @@
 // writes it through /proc. See resources/docs/internals/searches.md.
 #pragma once
 
-#include <cstdint>
+#include "tracelib/machine/checked_code.h"
 
 namespace stopline::trace {
 
@@ -15,6 +15,9 @@ inline constexpr const char* kAllocatorNames[] = {"malloc",         "calloc",   
 struct BlockWatch {
     static constexpr std::uint64_t kReleased = UINT64_MAX; ///< in place of a size
     static constexpr unsigned kSlotBits = 16;
+    /// L stores a key in one of these words after each allocation and before each release. A watchpoint on
+    /// its slot leads to that call in every probe, and stops at few others. Only probes map them.
+    static constexpr std::uint64_t kSlots = machine::kMemoryAreaBegin + (std::uint64_t{1} << 31);
 
     /// The last allocation that has covered an address.
     struct Record {
@@ -31,12 +34,11 @@ struct BlockWatch {
         constexpr std::uint64_t kMixer = 0x9e37'79b9'7f4a'7c15;
         return (begin * kMixer + bytes) * kMixer;
     }
-    [[nodiscard]] static constexpr std::uint64_t slotOf(std::uint64_t key) { return key >> (64 - kSlotBits); }
+    [[nodiscard]] static constexpr std::uint64_t slotOf(std::uint64_t key) {
+        return kSlots + sizeof key * (key >> (64 - kSlotBits));
+    }
 
     Record record;
-    /// L stores a key after each allocation and before each release. A watchpoint on its slot leads to that
-    /// call in every probe, and stops at few others.
-    std::uint64_t keys[1U << kSlotBits];
 };
 
 } // namespace stopline::trace

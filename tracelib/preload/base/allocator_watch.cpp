@@ -2,6 +2,7 @@
 
 #include "tracelib/format/control/block_watch.h"
 #include "tracelib/preload/base/next_functions.h"
+#include "tracelib/preload/base/pages.h"
 
 #include <cstdlib>
 #include <malloc.h>
@@ -29,7 +30,7 @@ struct {
 
 [[gnu::always_inline]] inline void storeBlockKey(std::uint64_t begin, std::uint64_t bytes) {
     const std::uint64_t key = BlockWatch::keyOf(begin, bytes);
-    __atomic_store_n(&stopline_block_watch.keys[BlockWatch::slotOf(key)], key, __ATOMIC_RELEASE);
+    __atomic_store_n(fromWord<std::uint64_t*>(toWord(BlockWatch::slotOf(key))), key, __ATOMIC_RELEASE);
 }
 
 [[gnu::always_inline]] inline void* noteAllocation(void* memory, std::size_t bytes, Allocator allocator,
@@ -105,6 +106,10 @@ void redirectNext(const char* name, Function& original, Watched watched) {
 void watchAllocator() {
     if (unwatched.free != nullptr) {
         return; // it descends from another probe
+    }
+    if (mapPagesNear(BlockWatch::kSlots, sizeof(std::uint64_t) << BlockWatch::kSlotBits) !=
+        toWord(BlockWatch::kSlots)) {
+        return; // a search then finds no allocations
     }
     redirectNext("malloc", unwatched.malloc, watchedMalloc);
     redirectNext("calloc", unwatched.calloc, watchedCalloc);

@@ -139,7 +139,7 @@ void CallReplayer::end(PastEnd how, const char* format, ...) {
                       m_difference.cause);
     }
     if (NumberedEntries tasks("/proc/self/task"); how == PastEnd::Failed && m_data->alone == 0 &&
-                                                  std::string_view(format).starts_with("diverged after") &&
+                                                  std::strstr(format, "diverged after") == format &&
                                                   tasks.next() >= 0 && tasks.next() >= 0) {
         const std::size_t used = std::strlen(m_control->reason);
         std::snprintf(m_control->reason + used, sizeof m_control->reason - used,
