@@ -15,6 +15,8 @@ foreach(program counts_signals runs_command sums versioned)
 endforeach()
 process_program(openmpi ${STOPLINE_MPIFORT} lost_array.f90 OPTIONS -O3)
 stopline_case_tests(processes signals openmpi ${MPIRUN_OPENMPI} "" "record|group|agent|script")
+# Some of these signals kill the launcher. Another test would take its shared memory files for its own leftovers.
+set_tests_properties(e2e.signals.openmpi.each_signal PROPERTIES RUN_SERIAL ON)
 stopline_case_tests(processes gdb_loss openmpi ${MPIRUN_OPENMPI} "" "stopped|running|optimised_out_array")
 stopline_case_tests(processes background openmpi ${MPIRUN_OPENMPI} "" "end_of_script|blocked_signals|kill")
 stopline_case_tests(processes wrappers openmpi ${MPIRUN_OPENMPI} "" "checkpoints|record|nothing_recorded")
