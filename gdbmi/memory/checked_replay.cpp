@@ -293,6 +293,14 @@ std::optional<Address> CheckedReplay::judge(const translation::Alarm& alarm) {
         m_cache->silence(alarm); // the allocator itself
         return std::nullopt;
     }
+    if (bad && alarm.isArgument && m_heap.shadowAt(*bad) == trace::Shadow::ChunkHeader) {
+        // calloc clears chunks that were free at the start, although they looked as if they were in use. It
+        // can jump to memset, whose caller is then the preloaded library.
+        const seek::Stack frames = stack();
+        if (frames.size() > 1 && m_stretch.layout.factsAt(frames[1].code).kind <= CodeKind::Libc) {
+            return std::nullopt;
+        }
+    }
     const bool overreads =
         bad && alarm.mayOverread && alarm.address % alarm.bytes == 0 && *bad != alarm.address;
     return overreads ? std::nullopt : bad;

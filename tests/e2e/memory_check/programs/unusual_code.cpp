@@ -58,6 +58,13 @@ int succeed(void* /*state*/, MPI_Status* /*status*/) {
     return MPI_SUCCESS;
 }
 
+/// glibc keeps these small chunks marked as used, until it joins them for a larger block.
+void freeSmallBlocks() {
+    std::vector<std::vector<char>> blocks(1000, std::vector<char>(24));
+    blocks.clear();
+    static const auto kKept = std::move(blocks); // freeing a large block would join them now
+}
+
 void waitForGeneralizedRequest() {
     MPI_Request request = MPI_REQUEST_NULL;
     MPI_Grequest_start(
@@ -74,7 +81,9 @@ int main(int argc, char** argv) {
     const volatile int count = 5;
     auto* cells = static_cast<double*>(std::calloc(count, sizeof(double))); /* cells */
     if (argc > 1) {
+        freeSmallBlocks();
         waitForGeneralizedRequest();
+        const std::vector<char> larger(4000);
     }
     std::signal(SIGUSR1, [](int) { signals = signals + 1; });
     std::raise(SIGUSR1);
