@@ -34,3 +34,14 @@ function(stopline_mpi_program output)
         COMMENT "Building MPI program ${name}"
         VERBATIM)
 endfunction()
+
+# stopline_mpi_compiler(<variable> <source>): the compiler wrapper for the source's language.
+function(stopline_mpi_compiler variable source)
+    if(source MATCHES "f90$")
+        set(${variable} ${STOPLINE_MPIFORT} PARENT_SCOPE)
+    elseif(source MATCHES "cpp$")
+        set(${variable} ${STOPLINE_MPICXX} PARENT_SCOPE)
+    else()
+        set(${variable} ${STOPLINE_MPICC} PARENT_SCOPE)
+    endif()
+endfunction()

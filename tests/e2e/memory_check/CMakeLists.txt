@@ -2,12 +2,7 @@ file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} program
 set(built)
 foreach(source IN LISTS sources)
     cmake_path(GET source STEM name)
-    set(compiler ${STOPLINE_MPICC})
-    if(source MATCHES "f90$")
-        set(compiler ${STOPLINE_MPIFORT})
-    elseif(source MATCHES "cpp$")
-        set(compiler ${STOPLINE_MPICXX})
-    endif()
+    stopline_mpi_compiler(compiler ${source})
     foreach(level O0 O3)
         # These programs make mistakes that the compiler can see.
         stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${level}/${name} COMPILER ${compiler} SOURCES ${source}
