@@ -114,8 +114,13 @@ struct Query {
         Output,       ///< the line `text` of `stream`
         LastLine,     ///< of a rank that has exited
         Visits,       ///< `text` is an encoded VisitRequest; see visit_protocol.h
-        Checkpoint,   ///< takes one at `mark`, for the stop number `stop`
-        ToLive,       ///< translates the address of `cell` from the past process to the live one
+        LastValues,   ///< of variables that are optimised out at `mark`
+        /// A link with the inputs of the instruction at `mark`: the condition of a branch, the arguments of a
+        /// call, or the address of an access. With an event in `sent`, those of that call.
+        Instruction,
+        Path,       ///< see path_protocol.h
+        Checkpoint, ///< takes one at `mark`, for the stop number `stop`
+        ToLive,     ///< translates the address of `cell` from the past process to the live one
         ToPast,
         ReadLog, ///< the `range` of `stream`; the agent answers, with the first kept position as `address`
         Verify,  ///< a second seeker answers; see verify_protocol.h
@@ -139,9 +144,11 @@ struct Query {
     NanRange nans = {};
     std::uint64_t term = 0; ///< whose operands to list if the value is a sum, from 1; 0: those of the largest
     LogRange range = {};
+    /// The operands are for a comparison with another run, so they must not depend on the values.
+    bool compares = false;
     auto fields() {
         return std::tie(kind, libraries, mark, sites, cell, sent, stop, text, stream, occurrence, nearEvent,
-                        window, range, nans, term);
+                        window, range, nans, term, compares);
     }
 };
 
@@ -171,6 +178,9 @@ struct Link {
         Assigned,
         Passed,    ///< as an argument of `by`
         Produced,  ///< by the library or MPI function `by`
+        Decided,   ///< a branch; the value is the text of its outcome
+        Accessed,  ///< the operands have chosen the memory that the statement reads or writes
+        Called,    ///< the operands are the arguments of `by`
         Computed,  ///< in a register; `by` is the operation, if it has made a NaN or an infinity
         Unset,     ///< since its function was entered
         Allocated, ///< by the function `by`, and never set since
@@ -210,7 +220,9 @@ struct Computation {
     std::string summary = {};     ///< "a sum of 1000 terms; the largest are listed"
     std::string gap = {};         ///< why operands may be missing
     std::string partialSums = {}; ///< of a single sum: its value after each term, as doubles
-    auto fields() { return std::tie(operands, summary, gap, partialSums); }
+    /// With Query::compares: the last instruction of each source line that has taken part, the latest first.
+    std::vector<Spot> statements = {};
+    auto fields() { return std::tie(operands, summary, gap, partialSums, statements); }
 };
 
 /// Packed data of a call.

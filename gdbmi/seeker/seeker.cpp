@@ -152,6 +152,9 @@ void Seeker::perform(const Query& query, Answer& result) {
         findBlock(m_inquiry, m_search, stop(), query, result);
         break;
     case Kind::ReadLog: // the agent answers it
+    case Kind::LastValues:
+    case Kind::Instruction:
+    case Kind::Path:
     case Kind::Verify:
     case Kind::Digest:
     case Kind::Memory:

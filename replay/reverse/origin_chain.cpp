@@ -27,6 +27,12 @@ QString linkText(RankId rank, const seek::Link& link) {
         return u"passed to "_s + by;
     case Kind::Produced:
         return u"written by "_s + by;
+    case Kind::Decided:
+        return u"decided"_s;
+    case Kind::Accessed:
+        return u"accessed"_s;
+    case Kind::Called:
+        return u"called "_s + by;
     case Kind::Computed:
         return by.isEmpty() ? u"computed"_s : by;
     case Kind::Unset:
@@ -57,6 +63,9 @@ Scalar Scalar::fromJson(const QJsonValue& json) {
 }
 
 QString Scalar::format(const std::string& bytes) const {
+    if (kind == u"text") {
+        return bytes.empty() ? u"-"_s : QString::fromStdString(bytes);
+    }
     const bool complex = kind == u"complex";
     const std::size_t size = bytes.size() / (complex ? 2 : 1);
     const ValueType type = !complex && kind != u"real" ? trace::integerType(qint64(size), kind == u"signed")

@@ -11,7 +11,7 @@ namespace stopline::replay {
 /// A number or pointer in memory.
 struct Scalar {
     QString expression;
-    QString kind; ///< real, complex, signed, unsigned or pointer
+    QString kind; ///< real, complex, signed, unsigned, pointer, or text for the outcome of a branch
     seek::Cell cell;
 
     /// From the helpers of stopline_origin.py.
@@ -47,7 +47,8 @@ struct OriginChoice {
     /// The same operand in the chain of a good run.
     struct Good {
         qsizetype choice = 0;
-        QString value; ///< empty if it is equal
+        QString value;                         ///< empty if it is equal
+        std::optional<seek::Query> query = {}; ///< in place of `choice`
     };
     std::optional<Good> good = {};
     std::optional<Sender> goodSender = {}; ///< of a contribution
@@ -62,6 +63,25 @@ struct GoodRun {
     std::vector<Sender> senders = {}; ///< one for each sender of the bad run
     bool allDiffer = false;           ///< every one of them is known to have sent other data
     std::function<bool(double good, double bad)> differs = {};
+    bool compares = false; ///< the chain is one of two that are compared
+    bool sameCalls = true; ///< both runs make the same calls from their start; false for a restart
+};
+
+/// The first statement or branch that behaves differently on equal inputs.
+struct Verdict {
+    struct Source {
+        SourceLocation location; ///< unknown if that run has no such statement
+        QString text;
+    };
+    QString function;
+    QString reason;
+    Source bad;
+    Source good;
+    bool certain = true; ///< false: it is only the changed statement nearest to the end of the chain
+
+    [[nodiscard]] QString headline() const;
+    /// One for each run.
+    [[nodiscard]] QStringList sourceLines() const;
 };
 
 struct OriginChain {
@@ -75,6 +95,9 @@ struct OriginChain {
     std::optional<qsizetype> differing; ///< the choice that differs most from the good run
     QStringList notes;                  ///< why the chain may be inexact, or why it has no choices
     qsizetype newest = 0;               ///< the first link of the latest search
+    bool compares = false;              ///< see GoodRun
+    std::optional<Verdict> verdict;
+    seek::Answer answer; ///< that has given the last links
 
     /// After a comparison, the differing one. Of a NaN or an infinity, the first choice that is one too. Of
     /// another value, the only choice that is no index, or the only one with the same value.

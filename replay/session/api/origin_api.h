@@ -19,6 +19,10 @@ class OriginApi : public Interface {
     /// Starts a chain at an element of a message. Several senders are listed as contributions.
     virtual Status startAtSent(const std::vector<Sender>& senders, const Scalar& scalar,
                                const GoodRun& good) = 0;
+    /// Starts a chain at a call that differs from that of a good run.
+    virtual Status startAtCall(const Sender& call, const GoodRun& good) = 0;
+    /// Starts a chain with any query.
+    virtual Status startWith(const OriginChoice& choice) = 0;
     /// Starts a chain at an operation that has made a NaN or an infinity.
     virtual Status findNan(NanList::Request request) = 0;
     /// The same for an entry of nans().

@@ -136,6 +136,22 @@ Status OriginCommands::startAtSent(const std::vector<Sender>& senders, const Sca
     });
 }
 
+Status OriginCommands::startAtCall(const Sender& call, const GoodRun& good) {
+    OriginChoice choice{call.rank, {{}, QStringLiteral("text"), {}}, {seek::Query::Kind::Instruction}};
+    choice.query.sent = call.element;
+    m_goodRun = good;
+    return startWith(choice);
+}
+
+Status OriginCommands::startWith(const OriginChoice& choice) {
+    return m_search.begin(Verb::Origin, [this, choice] {
+        setRepeats(false);
+        OriginChain chain;
+        chain.compares = choice.query.compares;
+        extend(chain, choice);
+    });
+}
+
 Status OriginCommands::findNan(NanList::Request request) {
     const auto scan = [this, request] {
         m_nans.run(request, [this](const Result<qsizetype>& next) {

@@ -29,6 +29,8 @@ class OriginCommands final : public QObject, public OriginApi {
     Status start(RankId rank, const QString& expression) override;
     Status startAtSent(const std::vector<Sender>& senders, const Scalar& scalar,
                        const GoodRun& good) override;
+    Status startAtCall(const Sender& call, const GoodRun& good) override;
+    Status startWith(const OriginChoice& choice) override;
     Status findNan(NanList::Request request) override;
     Status visitNan(qsizetype operation) override;
     Status follow(std::optional<qsizetype> choice, bool repeats = false) override;
