@@ -68,7 +68,7 @@ struct GoodRun {
 };
 
 /// The first statement or branch that behaves differently on equal inputs.
-struct Verdict {
+struct FaultVerdict {
     struct Source {
         SourceLocation location; ///< unknown if that run has no such statement
         QString text;
@@ -96,7 +96,7 @@ struct OriginChain {
     QStringList notes;                  ///< why the chain may be inexact, or why it has no choices
     qsizetype newest = 0;               ///< the first link of the latest search
     bool compares = false;              ///< see GoodRun
-    std::optional<Verdict> verdict;
+    std::optional<FaultVerdict> verdict;
     seek::Answer answer; ///< that has given the last links
 
     /// After a comparison, the differing one. Of a NaN or an infinity, the first choice that is one too. Of
