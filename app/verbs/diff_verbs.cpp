@@ -103,6 +103,11 @@ Task<> diffOriginVerb(Context& c) {
         const RankId rank = c.session.ranks().shownRank();
         c.print(rank, u"stands before that call"_s);
         listRanks(c, {rank});
+        if (const OriginChain& chain = c.session.origin().chain();
+            chain.compares && chain.links.size() == 1) {
+            printOriginChain(c, 0);
+            c.showPanel(u"origin"_s);
+        }
     }
     co_return Unit{};
 }

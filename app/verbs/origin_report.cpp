@@ -34,6 +34,18 @@ void printOriginChain(Context& c, qsizetype first) {
                                 {u"suggested"_s, i == chain.likelyChoice()}};
     }
     c.reply.set(u"summary", chain.summary);
+    if (const auto& verdict = chain.verdict) {
+        const auto sourceJson = [](const FaultVerdict::Source& one) {
+            return one.location.known()
+                       ? QJsonObject{{u"location"_s, toJson(one.location)}, {u"text"_s, one.text}}
+                       : QJsonValue();
+        };
+        c.reply.set(u"verdict", QJsonObject{{u"function"_s, verdict->function},
+                                            {u"reason"_s, verdict->reason},
+                                            {u"certain"_s, verdict->certain},
+                                            {u"bad"_s, sourceJson(verdict->bad)},
+                                            {u"good"_s, sourceJson(verdict->good)}});
+    }
     c.reply.set(u"notes", QJsonArray::fromStringList(chain.notes));
 }
 

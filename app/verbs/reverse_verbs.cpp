@@ -51,6 +51,10 @@ Task<> operandVerb(Context& c) {
     if (!repeats && !c.line.rest.isEmpty()) {
         choice = qsizetype(c.line.rest.toInt()) - 1;
     }
+    if (repeats && origin.chain().verdict) {
+        printOriginChain(c, origin.chain().links.size() - 1);
+        co_return Unit{};
+    }
     // The links that were found are also printed after a failure, a timeout or a cancel.
     const auto print = qScopeGuard([&c, &origin, first = origin.chain().links.size()] {
         if (origin.chain().links.size() > first) {

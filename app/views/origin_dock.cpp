@@ -31,6 +31,10 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     m_term->setToolTip(tr("List the operands of another term of this sum"));
     m_notes->setTextFormat(Qt::PlainText);
     m_notes->setWordWrap(true);
+    m_verdict->setObjectName(u"originVerdict"_s);
+    m_verdict->setTextFormat(Qt::RichText);
+    m_verdict->setTextInteractionFlags(Qt::TextSelectableByMouse);
+    m_verdict->setWordWrap(true);
     auto* clear = new QPushButton(tr("Clear"), this);
     auto* lists = new QSplitter(Qt::Vertical, this);
     for (QTreeWidget* list : {m_nans, m_links, m_operands}) {
@@ -53,6 +57,7 @@ OriginDock::OriginDock(Access session, Look* look, QWidget* parent)
     column->setSpacing(2);
     column->addLayout(row);
     column->addWidget(lists, 1);
+    column->addWidget(m_verdict);
     column->addWidget(m_notes);
     setFocusProxy(m_entry);
 
@@ -144,6 +149,12 @@ void OriginDock::reload() {
     QStringList notes = chain.notes + origin.nans().notes;
     if (!chain.summary.isEmpty()) {
         notes.prepend(tr("Link %1: %2").arg(chain.links.size()).arg(chain.summary));
+    }
+    m_verdict->setVisible(chain.verdict.has_value());
+    if (chain.verdict) {
+        m_verdict->setText(u"<b>%1</b><pre style='margin: 0; white-space: pre-wrap'>%2</pre>"_s.arg(
+            tr("Verdict: %1").arg(chain.verdict->headline()).toHtmlEscaped(),
+            chain.verdict->sourceLines().join(u'\n').toHtmlEscaped()));
     }
     m_notes->setText(notes.mid(0, 4).join(u'\n'));
     m_notes->setVisible(!notes.isEmpty());

@@ -37,6 +37,7 @@ class OriginDock : public QDockWidget {
     QTreeWidget* m_nans = new QTreeWidget(this);
     QTreeWidget* m_links = new QTreeWidget(this);
     QTreeWidget* m_operands = new QTreeWidget(this);
+    QLabel* m_verdict = new QLabel(this);
     QLabel* m_notes = new QLabel(this);
 };
 

@@ -3,6 +3,8 @@
 #include "gdbmi/flow/instruction.h"
 
 #include <algorithm>
+#include <climits>
+#include <deque>
 #include <set>
 #include <utility>
 
@@ -132,6 +134,63 @@ void FlowGraph::findLoops(const std::vector<std::size_t>& order) {
             ++m_nodes[node].depth;
         }
     }
+}
+
+std::vector<bool> FlowGraph::avoiding(std::size_t node) const {
+    std::vector<bool> avoids(m_nodes.size());
+    std::vector<std::size_t> due;
+    for (std::size_t i = 0; i < m_nodes.size(); ++i) {
+        if (m_nodes[i].successors.empty()) {
+            due.push_back(i);
+        }
+    }
+    while (!due.empty()) {
+        const std::size_t next = due.back();
+        due.pop_back();
+        if (next != node && !avoids[next]) {
+            avoids[next] = true;
+            std::ranges::copy(m_nodes[next].predecessors, std::back_inserter(due));
+        }
+    }
+    return avoids;
+}
+
+std::map<std::uint64_t, std::array<int, 2>>
+FlowGraph::branchesDeciding(const std::vector<std::uint64_t>& addresses) const {
+    std::deque<std::pair<std::size_t, int>> due;
+    std::set<std::size_t> seen;
+    for (const std::uint64_t address : addresses) {
+        if (const auto found = m_nodeAt.find(address);
+            found != m_nodeAt.end() && seen.insert(found->second).second) {
+            due.emplace_back(found->second, 0);
+        }
+    }
+    std::vector<std::pair<std::uint64_t, std::size_t>> forks;
+    std::ranges::copy_if(m_nodeAt, std::back_inserter(forks), [this](const auto& one) {
+        return m_nodes[one.second].successors.size() > 1 && m_nodes[one.second].order != SIZE_MAX;
+    });
+    std::map<std::uint64_t, std::array<int, 2>> branches;
+    for (; !due.empty(); due.pop_front()) {
+        const auto [node, distance] = due.front();
+        const std::vector<bool> avoids = avoiding(node);
+        for (const auto& [address, fork] : forks) {
+            const std::vector<std::size_t>& ways = m_nodes[fork].successors;
+            const auto sure = std::ranges::find_if(ways, [&avoids](std::size_t way) { return !avoids[way]; });
+            if (sure == ways.end() ||
+                std::ranges::none_of(ways, [&avoids](std::size_t way) { return avoids[way]; })) {
+                continue;
+            }
+            if (ways.size() == 2) {
+                int& known = branches.try_emplace(address, std::array{INT_MAX, INT_MAX})
+                                 .first->second[std::size_t(sure - ways.begin())];
+                known = std::min(known, distance);
+            }
+            if (seen.insert(fork).second) {
+                due.emplace_back(fork, distance + 1);
+            }
+        }
+    }
+    return branches;
 }
 
 bool FlowGraph::hasInnerLoopNear(std::uint64_t address) const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -20,6 +21,11 @@ class FlowGraph {
     /// Code of a more deeply nested loop shares a cache line with the address. A hardware breakpoint there
     /// would slow that loop down, ninefold on one processor.
     [[nodiscard]] bool hasInnerLoopNear(std::uint64_t address) const;
+    /// The conditional jumps on which it depends whether these instructions run, directly or through other
+    /// jumps. For the taken way and the other one, each has the number of further decisions on the way to
+    /// the instructions; INT_MAX if none depends on that way.
+    [[nodiscard]] std::map<std::uint64_t, std::array<int, 2>>
+    branchesDeciding(const std::vector<std::uint64_t>& addresses) const;
 
   private:
     struct Node {
@@ -34,6 +40,8 @@ class FlowGraph {
     [[nodiscard]] std::vector<std::size_t> reversePostorder() const;
     void findDominators(const std::vector<std::size_t>& order);
     void findLoops(const std::vector<std::size_t>& order);
+    /// The nodes from which control can leave the function without passing this one.
+    [[nodiscard]] std::vector<bool> avoiding(std::size_t node) const;
     [[nodiscard]] bool dominates(std::size_t one, std::size_t other) const;
 
     std::map<std::uint64_t, std::size_t> m_nodeAt; ///< one node for each instruction

@@ -45,6 +45,7 @@ struct Flow {
     bool real = false; ///< the sources are floating-point numbers
     bool negatesProduct = false;
     bool negatesAddend = false;
+    Part condition = {}; ///< of a copy: it has chosen the source
 };
 
 /// All flows happen at once. Their number and order do not depend on the machine's state.
@@ -55,5 +56,9 @@ struct Flow {
 [[nodiscard]] std::vector<Part> registersWrittenBy(const Instruction& instruction);
 /// The registers in which a function returns its result.
 [[nodiscard]] std::vector<Part> resultRegisters();
+/// The register that conditional instructions test.
+[[nodiscard]] Part conditionRegister();
+/// Where an integer or pointer argument is before the call instruction. `number` counts from 0.
+[[nodiscard]] Location argumentBeforeCall(unsigned number, const Machine& machine);
 
 } // namespace stopline::flow

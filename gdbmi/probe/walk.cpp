@@ -137,7 +137,9 @@ void Walk::advance() {
         m_streak.count = 0;
     }
     if (trap.kind == Trap::Kind::Library) {
-        onLibraryTrap();
+        if (!m_observed.servesTrap || !m_observed.servesTrap()) {
+            onLibraryTrap();
+        }
     } else if (trap.kind == Trap::Kind::Failure) {
         onSegmentEnd();
     } else if (trap.kind == Trap::Kind::Followed) {

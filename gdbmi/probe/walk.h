@@ -33,6 +33,8 @@ struct Observed {
     Address othersCode = 0;        ///< observed in all threads but the followed one
     bool everyInstruction = false; ///< of the followed thread
     bool onlyPatches = false;      ///< `code` gets no debug registers
+    /// For a thread that runs translated code. True if a breakpoint instruction was none of the library's.
+    std::function<bool()> servesTrap = {};
 };
 
 /// Runs a probe to a moment, and reports the observed triggers on the way. Code counts at the start but not

@@ -19,11 +19,12 @@ bool isFiniteReal(const std::string& bytes) {
 /// Collects the last accumulation of a window, and joins it to that of the later windows.
 class TermCollector {
   public:
-    explicit TermCollector(bool seeksNan) : m_seeksNan(seeksNan) {}
+    TermCollector(bool seeksNan, bool startsAtZero) : m_seeksNan(seeksNan), m_startsAtZero(startsAtZero) {}
 
     void add(Term term) {
         const std::string& old = term.carried.value;
-        const bool starts = m_seeksNan ? isFiniteReal(old) : old.find_first_not_of('\0') == std::string::npos;
+        const bool starts = m_seeksNan ? isFiniteReal(old)
+                                       : m_startsAtZero && old.find_first_not_of('\0') == std::string::npos;
         if (starts || (m_window.count != 0 && !continues(old))) {
             restart();
         }
@@ -67,6 +68,7 @@ class TermCollector {
     }
 
     bool m_seeksNan;
+    bool m_startsAtZero;
     Accumulation m_window;
     Accumulation m_all;
     std::string m_latest;
@@ -169,7 +171,7 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle) const {
     Wanted wanted;
     std::ranges::transform(inputs, std::back_inserter(wanted.observed.code),
                            [](const auto& one) { return one.first; });
-    TermCollector terms(!isFiniteReal(flow::resultOf(head.flow)));
+    TermCollector terms(!isFiniteReal(flow::resultOf(head.flow)), true);
     for (const Window& window : growingWindows(head.before.then(Trigger::code(head.next)))) {
         m_search.forEach(window, wanted, [&](const Hit& hit, Probe& probe) {
             const Input& input = inputs.at(hit.trigger.address);
@@ -180,7 +182,7 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle) const {
             }
             const flow::Part& carried = update.from.at(input.source);
             update.to.value = flow::resultOf(update);
-            if (chooses && flow::chosenSource(update) != input.source) {
+            if (chooses && !m_compares && flow::chosenSource(update) != input.source) {
                 terms.restart();
             }
             Term term{hit.position.at.then(Trigger::code(instruction.next)),
@@ -213,7 +215,7 @@ Accumulation AccumulationSearch::inMemory(const Mark& write, const Cell& cell, b
     if (seeksNan) { // otherwise each time step would be a link
         std::ranges::copy(m_search.windowsBefore({write.calls}), std::back_inserter(windows));
     }
-    TermCollector terms(seeksNan);
+    TermCollector terms(seeksNan, !m_compares);
     for (const Window& window : windows) {
         if (!m_search.carryInto(window, watched)) {
             break;

@@ -27,7 +27,9 @@ struct Accumulation {
 
 class AccumulationSearch {
   public:
-    AccumulationSearch(const HistorySearch& search, CodeMap& code) : m_search(search), m_code(code) {}
+    /// `compares`: the terms are for a comparison with another run, so their values end no accumulation.
+    AccumulationSearch(const HistorySearch& search, CodeMap& code, bool compares)
+        : m_search(search), m_code(code), m_compares(compares) {}
 
     /// The loop adds, multiplies, or takes a minimum or maximum, and does nothing else with the value.
     [[nodiscard]] static bool accumulates(const Cycle& cycle);
@@ -44,6 +46,7 @@ class AccumulationSearch {
 
     const HistorySearch& m_search;
     CodeMap& m_code;
+    bool m_compares;
 };
 
 } // namespace stopline::seek

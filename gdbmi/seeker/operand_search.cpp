@@ -108,7 +108,8 @@ std::optional<Mark> OperandSearch::lastSpill(const Slice::Open& open) const {
 Slice OperandSearch::sliceBefore(const Mark& end, const flow::Part& value, bool real, std::set<Input> ends) {
     constexpr int kMostTraces = 24;
     auto probe = m_search.replays().reach(end);
-    Slice slice(m_search.image(), probe->memory(), m_search.image().unwind(probe->tracee()), std::move(ends));
+    Slice slice(m_search.image(), probe->memory(), m_search.image().unwind(probe->tracee()), std::move(ends),
+                m_compares);
     probe.reset();
     InstructionTrace trace = m_tracer.before(end);
     const Slice::Want whole = wholeValue(value, real, end);
@@ -148,7 +149,7 @@ std::optional<Slice> OperandSearch::sliceRepeatedStatement(const Mark& store, co
             return std::nullopt;
         }
         const ProcessMemory memory(m_search.replays().roots().back().slot->pid.load());
-        Slice slice(m_search.image(), memory, trace->stack, {});
+        Slice slice(m_search.image(), memory, trace->stack, {}, m_compares);
         const auto open = slice.follow(
             *trace, {storedPart(*trace, wholeValue({cell.address, cell.bytes.size()}, false, store))});
         return open.size() == 1 && open.front().wants.empty() ? std::optional(std::move(slice))
@@ -162,9 +163,11 @@ void OperandSearch::addTerm(const Term& term, bool real, const std::string& rema
                             Computation& computation) {
     const Slice slice = sliceBefore(term.after, term.result, real, {term.input});
     computation.gap = computation.gap.empty() ? slice.gap() : computation.gap;
+    computation.statements.insert(computation.statements.begin(), slice.statements().begin(),
+                                  slice.statements().end());
     for (auto leaf = slice.leaves().rbegin(); leaf != slice.leaves().rend(); ++leaf) {
         Operand operand = leaf->operand;
-        if (isValue(operand) &&
+        if ((isValue(operand) || m_compares) &&
             (operand.cell.address != term.carried.at || operand.cell.bytes != term.carried.value)) {
             operand.copied = false;
             operand.remark = remark;
@@ -173,45 +176,58 @@ void OperandSearch::addTerm(const Term& term, bool real, const std::string& rema
     }
 }
 
-void OperandSearch::addFiniteTerms(const Accumulation& sum, bool real, bool multiplies,
+void OperandSearch::addFiniteTerms(const Accumulation& sum, bool real, bool multiplies, bool isLast,
                                    Computation& computation) {
-    const bool chosen = m_term != 0 && m_term <= sum.terms.size();
-    const std::vector<std::size_t> listed = chosen ? std::vector{std::size_t(m_term - 1)} : sum.largest();
+    // The terms of several sums are numbered in a row. The other run can have more of them.
+    const std::uint64_t earlier = computation.partialSums.size() / sizeof(double);
+    const std::uint64_t term = m_term <= earlier ? 0
+                               : m_compares && isLast
+                                   ? std::min<std::uint64_t>(m_term - earlier, sum.terms.size())
+                                   : m_term - earlier;
+    const bool chosen = term != 0 && term <= sum.terms.size();
+    const std::vector<std::size_t> listed = chosen                      ? std::vector{std::size_t(term - 1)}
+                                            : m_compares && m_term != 0 ? std::vector<std::size_t>()
+                                                                        : sum.largest();
     for (const std::size_t i : listed) {
-        addTerm(sum.terms[i], real, "in term " + std::to_string(i + 1), computation);
+        addTerm(sum.terms[i], real, "in term " + std::to_string((m_compares ? earlier : 0) + i + 1),
+                computation);
     }
     computation.summary = (multiplies ? "a product of " : "a sum of ") +
                           std::string(sum.isWhole ? "" : "at least ") + std::to_string(sum.count) + " terms" +
-                          (chosen                      ? "; term " + std::to_string(m_term) + " is listed"
+                          (chosen ? "; term " + std::to_string(earlier + term) + " is listed"
                            : sum.count > listed.size() ? "; the largest are listed"
                                                        : "");
-    for (const Term& term : sum.terms) {
-        const double value = real ? flow::realOf(term.result.value) : flow::integerOf(term.result.value);
+    for (const Term& one : sum.terms) {
+        const double value = real ? flow::realOf(one.result.value) : flow::integerOf(one.result.value);
         computation.partialSums.append(reinterpret_cast<const char*>(&value), sizeof value);
     }
 }
 
-void OperandSearch::addSum(const Cycle& cycle, bool isOnly, Computation& computation) {
-    const Accumulation sum = AccumulationSearch(m_search, m_code).inRegisters(cycle);
+void OperandSearch::addSum(const Cycle& cycle, bool isOnly, bool isLast, Computation& computation) {
+    const Accumulation sum = accumulations().inRegisters(cycle);
     if (sum.count == 0) {
         throw SearchError("takes another path in each replay of that loop");
     }
     const flow::Operation operation = cycle.passages.front()->flow.operation;
     const Term& first = sum.terms.front();
     const double start = flow::realOf(first.carried.value);
-    std::string nameOfStart = start != 0 ? "the value before the loop" : "";
-    if (operation == flow::Operation::Minimum || operation == flow::Operation::Maximum) {
+    const bool chooses = operation == flow::Operation::Minimum || operation == flow::Operation::Maximum;
+    std::string nameOfStart = start != 0 || m_compares ? "the value before the loop" : "";
+    if (chooses && (!m_compares || endsBad(cycle))) {
         computation.summary = "the minimum or maximum of a loop; the deciding term is listed";
         nameOfStart = first.carried.value == first.result.value ? "the value before the loop" : "";
         if (nameOfStart.empty()) {
             addTerm(first, true, {}, computation);
         }
     } else if (!endsBad(cycle)) {
-        addFiniteTerms(sum, true, operation == flow::Operation::Multiply, computation);
-        if (!isOnly) {
-            computation.summary = "several sums; their largest terms are listed";
-            computation.partialSums.clear();
+        addFiniteTerms(sum, true, operation == flow::Operation::Multiply, isLast, computation);
+        if (chooses) {
+            computation.summary = "the minimum or maximum of a loop";
+        } else if (!isOnly) {
+            computation.summary =
+                m_compares ? "several sums" : "several sums; their largest terms are listed";
         }
+        computation.partialSums.resize(isOnly || m_compares ? computation.partialSums.size() : 0);
     } else if (std::isfinite(start)) {
         computation.summary = "an accumulation; the term that made it NaN or infinite is listed";
         nameOfStart = start != 0 ? "the earlier terms" : "";
@@ -233,6 +249,7 @@ OperandSearch::Result OperandSearch::explainSlice(const Slice& slice, const Mark
     Result result{{{}, slice.exception().empty() ? "" : "computed from " + slice.exception(), slice.gap()},
                   slice.source()};
     Computation& computation = result.computation;
+    computation.statements = slice.statements();
     // Vectorised loops have a sum in each lane. If one is NaN, the others do not matter.
     std::vector<Cycle> sums;
     std::ranges::copy_if(slice.cycles(), std::back_inserter(sums), AccumulationSearch::accumulates);
@@ -251,7 +268,7 @@ OperandSearch::Result OperandSearch::explainSlice(const Slice& slice, const Mark
         }
     }
     for (const Cycle& cycle : sums) {
-        addSum(cycle, sums.size() == 1, computation);
+        addSum(cycle, sums.size() == 1, &cycle == &sums.back(), computation);
     }
     markForeignAddresses(computation, end);
     return result;
@@ -284,15 +301,15 @@ OperandSearch::Result OperandSearch::explainWrite(const Mark& write, const Cell&
     const bool isBad = real && !std::isfinite(flow::realOf(cell.bytes));
     const auto values = std::ranges::count_if(
         slice.leaves(), [](const Leaf& leaf) { return leaf.operand.role == Operand::Role::Value; });
-    const bool adds = !isBad && isOnlyAdded(*old) && values > 1;
+    // A comparison skips all updates of a counter or a recurrence up to the first one that differs.
+    const bool adds = !isBad && (m_compares || (isOnlyAdded(*old) && values > 1));
     const auto updates = [this, real](const Term& term) {
         const Slice other = sliceBefore(term.after, term.result, real);
         const Leaf* replaced = previousValue(other, term.result.at);
-        return replaced != nullptr && isOnlyAdded(*replaced);
+        return replaced != nullptr && (m_compares || isOnlyAdded(*replaced));
     };
-    const Accumulation sum = adds || (wasBad && isBad)
-                                 ? AccumulationSearch(m_search, m_code).inMemory(end, cell, real, updates)
-                                 : Accumulation();
+    const Accumulation sum =
+        adds || (wasBad && isBad) ? accumulations().inMemory(end, cell, real, updates) : Accumulation();
     if (sum.count < 2) {
         return explainSlice(slice, end);
     }
@@ -303,8 +320,12 @@ OperandSearch::Result OperandSearch::explainWrite(const Mark& write, const Cell&
         return result;
     }
     Result result;
-    addFiniteTerms(sum, real, false, result.computation);
-    if (first.carried.value.find_first_not_of('\0') != std::string::npos) {
+    result.computation.statements = slice.statements();
+    addFiniteTerms(sum, real, false, true, result.computation);
+    if (std::string& summary = result.computation.summary; !isOnlyAdded(*old) || values <= 1) {
+        summary.replace(0, std::string_view("a sum").size(), "a series");
+    }
+    if (m_compares || first.carried.value.find_first_not_of('\0') != std::string::npos) {
         addOperand(result.computation, {Operand::Role::Value,
                                         {cell.address, first.carried.value},
                                         first.before,
@@ -332,6 +353,37 @@ OperandSearch::Result OperandSearch::ofRegister(const Mark& moment, const Cell& 
     } catch (const SearchError& error) {
         return {{{}, {}, std::string("the rank ") + error.what()}};
     }
+}
+
+OperandSearch::Result OperandSearch::ofBranch(const Mark& moment) {
+    return ofRegister(
+        moment, {flow::conditionRegister().at, std::string(flow::conditionRegister().size, '\0')}, false);
+}
+
+OperandSearch::Result OperandSearch::ofAccess(const Mark& moment, const flow::Instruction& instruction,
+                                              const std::vector<flow::Flow>& flows) {
+    Result result;
+    const auto add = [&result](const Computation& more) {
+        std::ranges::for_each(more.operands,
+                              [&result](const Operand& one) { addOperand(result.computation, one); });
+        std::ranges::copy(more.statements, std::back_inserter(result.computation.statements));
+        result.computation.gap = result.computation.gap.empty() ? more.gap : result.computation.gap;
+    };
+    for (const flow::Argument& argument : instruction.arguments) {
+        for (const flow::Location at : {argument.base, argument.index}) {
+            if (argument.kind == flow::Argument::Kind::Memory && flow::isGeneral(at) &&
+                at != flow::generalRegister(processor::kSp)) {
+                add(ofRegister(moment, {at, std::string(sizeof(Address), '\0')}, false).computation);
+            }
+        }
+    }
+    if (!flows.empty()) {
+        const flow::Part& to = flows.front().to;
+        add(ofRegister(moment.then(Trigger::code(instruction.next)), {to.at, std::string(to.size, '\0')},
+                       flows.front().real)
+                .computation);
+    }
+    return result;
 }
 
 } // namespace stopline::seek

@@ -15,14 +15,19 @@ class OperandSearch {
         std::optional<Term> earlierWrite = {};
     };
 
-    /// `term` as in Query.
-    OperandSearch(Inquiry& inquiry, const HistorySearch& search, std::uint64_t term)
-        : m_inquiry(inquiry), m_search(search), m_term(term) {}
+    /// `term` and `compares` as in Query.
+    OperandSearch(Inquiry& inquiry, const HistorySearch& search, std::uint64_t term, bool compares = false)
+        : m_inquiry(inquiry), m_search(search), m_term(term), m_compares(compares) {}
 
     /// `write` is the moment of a store to `cell`. A failure becomes the gap of the computation.
     [[nodiscard]] Result ofWrite(const Mark& write, const Cell& cell);
     /// The same for the value that a register has at a moment.
     [[nodiscard]] Result ofRegister(const Mark& moment, const Cell& cell, bool real);
+    /// The same for the condition of the jump at which the moment stands.
+    [[nodiscard]] Result ofBranch(const Mark& moment);
+    /// The same for the result and the address of the instruction at the moment.
+    [[nodiscard]] Result ofAccess(const Mark& moment, const flow::Instruction& instruction,
+                                  const std::vector<flow::Flow>& flows);
     [[nodiscard]] CodeMap& code() { return m_code; }
 
   private:
@@ -34,15 +39,18 @@ class OperandSearch {
     [[nodiscard]] Result explainWrite(const Mark& write, const Cell& cell);
     /// The leaves of a slice, with the terms of its accumulations in place of their last ones.
     [[nodiscard]] Result explainSlice(const Slice& slice, const Mark& end);
-    void addSum(const Cycle& cycle, bool isOnly, Computation& computation);
+    void addSum(const Cycle& cycle, bool isOnly, bool isLast, Computation& computation);
+    [[nodiscard]] AccumulationSearch accumulations() { return {m_search, m_code, m_compares}; }
     /// Lists the largest terms, or the one that was asked for.
-    void addFiniteTerms(const Accumulation& sum, bool real, bool multiplies, Computation& computation);
+    void addFiniteTerms(const Accumulation& sum, bool real, bool multiplies, bool isLast,
+                        Computation& computation);
     void addTerm(const Term& term, bool real, const std::string& remark, Computation& computation);
     void markForeignAddresses(Computation& computation, const Mark& end) const;
 
     Inquiry& m_inquiry;
     const HistorySearch& m_search;
     std::uint64_t m_term;
+    bool m_compares;
     CodeMap m_code;
     InstructionTracer m_tracer{m_search, m_code};
 };

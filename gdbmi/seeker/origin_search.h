@@ -10,9 +10,10 @@ namespace stopline::seek {
 /// Follows a value back through one rank, until it was computed or received. It appends links to the answer.
 class OriginSearch {
   public:
-    OriginSearch(Inquiry& inquiry, const HistorySearch& search, Answer& answer, std::uint64_t term = 0)
+    OriginSearch(Inquiry& inquiry, const HistorySearch& search, Answer& answer, std::uint64_t term = 0,
+                 bool compares = false)
         : m_inquiry(inquiry), m_search(search), m_log(inquiry, search.replays()), m_answer(answer),
-          m_operands(inquiry, search, term) {}
+          m_operands(inquiry, search, term, compares) {}
 
     /// Starts at memory of the process that the user sees.
     void startAt(const Mark& moment, const Cell& cell);

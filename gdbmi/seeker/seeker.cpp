@@ -5,6 +5,7 @@
 #include "gdbmi/seeker/block_search.h"
 #include "gdbmi/seeker/breakpoint_search.h"
 #include "gdbmi/seeker/gdb_helper.h"
+#include "gdbmi/seeker/instruction_inputs.h"
 #include "gdbmi/seeker/nan_search.h"
 #include "gdbmi/seeker/origin_search.h"
 #include "gdbmi/seeker/output_search.h"
@@ -94,7 +95,7 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::Origin:
     case Kind::SentOrigin:
     case Kind::SentValue: {
-        OriginSearch origin(m_inquiry, m_search, result, query.term);
+        OriginSearch origin(m_inquiry, m_search, result, query.term, query.compares);
         query.kind == Kind::Origin ? origin.startAt(stop(), query.cell)
                                    : origin.startAt(query.sent, query.cell.bytes);
         if (query.kind != Kind::SentValue) {
@@ -103,10 +104,12 @@ void Seeker::perform(const Query& query, Answer& result) {
         break;
     }
     case Kind::WindowOrigin:
-        OriginSearch(m_inquiry, m_search, result, query.term).followInWindow(query.window, query.cell.bytes);
+        OriginSearch(m_inquiry, m_search, result, query.term, query.compares)
+            .followInWindow(query.window, query.cell.bytes);
         break;
     case Kind::Operand:
-        OriginSearch(m_inquiry, m_search, result, query.term).followOperand(query.mark, query.cell);
+        OriginSearch(m_inquiry, m_search, result, query.term, query.compares)
+            .followOperand(query.mark, query.cell);
         break;
     case Kind::Nans:
         NanSearch(m_inquiry, m_search, query.nans, result).run([&] {
@@ -148,13 +151,17 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::Visits:
         findVisits(m_inquiry, m_search, query, result);
         break;
+    case Kind::Instruction:
+        explainInstruction(m_inquiry, m_search, query, result);
+        break;
+    case Kind::Path:
+        m_answerPath(m_inquiry, m_search, query, result);
+        break;
     case Kind::Block:
         findBlock(m_inquiry, m_search, stop(), query, result);
         break;
     case Kind::ReadLog: // the agent answers it
     case Kind::LastValues:
-    case Kind::Instruction:
-    case Kind::Path:
     case Kind::Verify:
     case Kind::Digest:
     case Kind::Memory:

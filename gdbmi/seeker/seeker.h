@@ -7,7 +7,10 @@ namespace stopline::seek {
 /// Answers the queries about one rank. It keeps line tables and snapshots from one to the next.
 class Seeker {
   public:
-    explicit Seeker(Inquiry& inquiry) : m_inquiry(inquiry) {}
+    using Extension = void (*)(Inquiry&, const HistorySearch&, const Query&, Answer&);
+
+    /// Paths need translated code, which lies in a higher layer.
+    Seeker(Inquiry& inquiry, Extension answerPath) : m_inquiry(inquiry), m_answerPath(answerPath) {}
 
     Answer answer(const Query& query);
     [[nodiscard]] const HistorySearch& search() const { return m_search; }
@@ -18,6 +21,7 @@ class Seeker {
     [[nodiscard]] Address translate(Address address, int from, int to);
 
     Inquiry& m_inquiry;
+    Extension m_answerPath;
     Replays m_replays{m_inquiry};
     ProgramImage m_image;
     HistorySearch m_search{m_replays, m_image};

@@ -54,8 +54,10 @@ std::string hexText(Address address) {
 
 } // namespace
 
-Slice::Slice(ProgramImage& image, const ProcessMemory& memory, Stack frames, std::set<Input> ends)
-    : m_image(image), m_writable(memory.regions()), m_frames(std::move(frames)), m_ends(std::move(ends)) {}
+Slice::Slice(ProgramImage& image, const ProcessMemory& memory, Stack frames, std::set<Input> ends,
+             bool compares)
+    : m_image(image), m_writable(memory.regions()), m_frames(std::move(frames)), m_ends(std::move(ends)),
+      m_compares(compares) {}
 
 std::vector<Slice::Open> Slice::follow(const InstructionTrace& trace, std::vector<Want> wants) {
     m_wants = std::move(wants);
@@ -90,13 +92,25 @@ void Slice::giveUp(const Want& want) {
     }
     const bool isIntermediate = flow::isRegister(at) || want.isSpill;
     leaf.operand.atLink = leaf.operand.atLink && !isIntermediate;
-    if (!isIndex(want) || !isIntermediate) {
+    if ((!isIndex(want) || !isIntermediate) && at != flow::conditionRegister().at) {
         m_leaves.push_back(std::move(leaf));
     }
 }
 
 void Slice::noteGap(const std::string& gap) {
     m_gap = m_gap.empty() ? gap : m_gap;
+}
+
+void Slice::noteStatement(const Step& step) {
+    const Address code = step.frame.code;
+    const Function* function = m_compares && m_noted.insert(code).second ? m_image.functionAt(code) : nullptr;
+    const auto line =
+        function != nullptr && function->isAuthors() ? m_image.files().lineAt(code) : std::nullopt;
+    if (line && std::ranges::none_of(m_statements, [&line](const Spot& one) {
+            return one.line == line->line && one.file == line->file;
+        })) {
+        m_statements.push_back({step.moment, 0, code, line->file, line->line, line->function});
+    }
 }
 
 void Slice::passCall(const Step& step, std::vector<Open>& open) {
@@ -154,6 +168,11 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
         }
         return;
     }
+    noteStatement(step);
+    if (m_compares && one.condition.size != 0 && !isIndex(want) &&
+        m_conditions.insert(step.frame.code).second) {
+        push({one.condition, {{Operand::Role::Value, {one.condition.at, {}}, step.moment}}, step.frame.code});
+    }
     const bool bytewise = one.operation <= Operation::Bitwise;
     const bool chooses = one.operation == Operation::Minimum || one.operation == Operation::Maximum;
     if (!m_source && (!bytewise || one.from.empty() || !flow::isRegister(one.from.front().at))) {
@@ -167,7 +186,8 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
     }
     for (std::size_t i = one.from.size(); i-- > 0;) {
         const Input input{step.frame.code, number, i};
-        if ((chooses && i != flow::chosenSource(one)) || (!bytewise && closesCycle(want, input))) {
+        if ((chooses && !m_compares && i != flow::chosenSource(one)) ||
+            (!bytewise && closesCycle(want, input))) {
             continue;
         }
         Want next{bytewise ? one.from[i].piece(want.part.at - one.to.at, want.part.size) : one.from[i],

@@ -50,7 +50,9 @@ class Slice {
     };
 
     /// `frames` are those in which the value is asked for. The slice ends at the inputs in `ends`.
-    Slice(ProgramImage& image, const ProcessMemory& memory, Stack frames, std::set<Input> ends);
+    /// `compares`: it also follows conditions, and the values that a minimum or maximum has not chosen.
+    Slice(ProgramImage& image, const ProcessMemory& memory, Stack frames, std::set<Input> ends,
+          bool compares);
 
     /// The last group is that of the registers at the start of the trace; it can be empty.
     [[nodiscard]] std::vector<Open> follow(const InstructionTrace& trace, std::vector<Want> wants);
@@ -67,6 +69,8 @@ class Slice {
     [[nodiscard]] const std::string& exception() const { return m_exception; }
     /// Of the latest instruction that has computed or loaded the value.
     [[nodiscard]] const std::optional<Mark>& source() const { return m_source; }
+    /// As in Computation.
+    [[nodiscard]] const std::vector<Spot>& statements() const { return m_statements; }
 
   private:
     void passCall(const Step& step, std::vector<Open>& open);
@@ -80,11 +84,16 @@ class Slice {
     /// True if the want's path passes this input for the second time.
     bool closesCycle(const Want& want, const Input& input);
     void noteGap(const std::string& gap);
+    void noteStatement(const Step& step);
 
     ProgramImage& m_image;
     std::vector<ProcessMemory::Region> m_writable;
     Stack m_frames;
     std::set<Input> m_ends;
+    bool m_compares;
+    std::vector<Spot> m_statements;
+    std::set<Address> m_noted;
+    std::set<Address> m_conditions; ///< the instructions whose condition has been followed
     std::vector<Want> m_wants;
     std::vector<Leaf> m_leaves;
     std::vector<Cycle> m_cycles;

@@ -4,6 +4,7 @@
 #include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/memory/memory_search.h"
+#include "gdbmi/path/path_search.h"
 #include "gdbmi/protocol/agent_frames.h"
 #include "gdbmi/protocol/rewind_protocol.h"
 #include "gdbmi/protocol/wire.h"
@@ -120,7 +121,7 @@ void serve(trace::DataControl& control, const char* gdb) {
     inquiry.publish = [&inquiry](const seek::Answer& part) {
         sendToAgent({DataHeader::Kind::PartialAnswer, inquiry.context.number}, wire::encode(part));
     };
-    seek::Seeker seeker(inquiry);
+    seek::Seeker seeker(inquiry, path::answerPathQuery);
     agent::FrameReader reader;
     while (true) {
         awaitQuery(seeker, control);

@@ -6,7 +6,9 @@
 #include "gdbmi/processor/registers.h"
 #include "tracelib/format/control/memory_control.h"
 
+#include <map>
 #include <memory>
+#include <set>
 
 namespace stopline::translation {
 
@@ -35,9 +37,23 @@ struct CodeFacts {
     bool hasFramePointer = false;
 };
 
+/// A thread notes the number when it comes to an instruction, or leaves a conditional branch.
+struct Record {
+    enum class When : std::uint8_t { Before, Taken, NotTaken };
+    When when = When::Before;
+    std::uint16_t number = 0;
+};
+/// The word at kFreeRecords counts down to the index of the latest number. At 0 the thread raises an alarm.
+inline constexpr Address kFreeRecords = machine::kMemoryAreaBegin;
+inline constexpr Address kRecords = kFreeRecords + 8;
+inline constexpr std::uint64_t kMostRecords = std::uint64_t{1} << 25;
+
 struct Plan {
     Checks checks = Checks::None;
     Address counted = 0; ///< the instruction whose visits each thread counts
+    /// With these, only one thread may run in the cache. The threads that it creates leave it.
+    std::multimap<Address, Record> records = {};
+    std::set<Address> entries = {}; ///< they get only one translation, so a breakpoint can count their visits
 };
 
 /// One probe, as the cache needs it.
@@ -83,6 +99,8 @@ class CodeCache {
 
     /// Copies the code so far into a new probe.
     void install(Host host);
+    /// The translation of one of Plan::entries. It reaches the probe with the next enter().
+    [[nodiscard]] Address entryOf(Address source);
     /// Moves a stopped thread into the cache.
     void enter(Registers& registers);
     /// For a thread that has executed a breakpoint instruction.

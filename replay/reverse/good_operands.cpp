@@ -10,15 +10,25 @@ namespace {
 
 /// The address in the name of nameless memory differs between runs.
 QString keyOf(const OriginChoice& choice) {
+    const bool inTerm = choice.remark.startsWith(u"in term") || choice.remark.endsWith(u"previous value") ||
+                        choice.remark == u"before the first term";
     return (choice.scalar.expression.startsWith(u"*(") ? QString() : choice.scalar.expression) + u' ' +
-           choice.remark;
+           (inTerm ? QString() : choice.remark);
+}
+
+/// Without debug information for it, a pointer is taken for an integer.
+bool isLikeAddress(const Scalar& scalar) {
+    constexpr qlonglong kLowest = 0x1000'0000'0000;
+    constexpr qlonglong kHighest = 0x8000'0000'0000;
+    const qlonglong value = scalar.text().toLongLong();
+    return scalar.kind == u"signed" && value >= kLowest && value < kHighest;
 }
 
 /// Relative; 0 if the values count as equal.
 double distanceOf(const Scalar& good, const Scalar& bad, const std::function<bool(double, double)>& differs) {
     const double a = good.text().toDouble();
     const double b = bad.text().toDouble();
-    if (good.text() == bad.text() || bad.kind == u"pointer") {
+    if (good.text() == bad.text() || bad.kind == u"pointer" || (isLikeAddress(good) && isLikeAddress(bad))) {
         return 0;
     }
     if (!good.isFinite() || !bad.isFinite() || (a == b && bad.kind != u"real")) {
@@ -29,18 +39,23 @@ double distanceOf(const Scalar& good, const Scalar& bad, const std::function<boo
                : 0;
 }
 
-QString verdictOf(const OriginChain& chain, const OriginChain& good, const QStringList& unmatched) {
+QString verdictOf(const OriginChain& chain, const OriginChain& good, const QStringList& unmatched,
+                  bool sameStatement) {
     const OriginLink& own = chain.links.last();
     const OriginLink& theirs = good.links.last();
     const bool allMatched =
         std::ranges::all_of(chain.choices, [](const OriginChoice& one) { return one.isIndex || one.good; });
+    const seek::Link::Kind kind = chain.answer.links.back().kind;
+    if (kind >= seek::Link::Kind::Decided && kind <= seek::Link::Kind::Called) {
+        return allMatched && unmatched.isEmpty()
+                   ? u"the good run has equal operands here"_s
+                   : u"the good run has other operands here: "_s + unmatched.mid(0, 6).join(u", ");
+    }
     if (own.value == theirs.value) {
         return u"the good run has the same value here"_s;
     }
     const QString there = u"the good run has %1 from %2"_s.arg(theirs.value, theirs.placeText());
-    // Lines can have moved, and the statement can have been edited.
-    if (own.location.function != theirs.location.function ||
-        (own.location.line != theirs.location.line && own.what != theirs.what)) {
+    if (!sameStatement) {
         return there + u", which is another statement, so a condition may have differed before"_s;
     }
     if (!allMatched || !unmatched.isEmpty()) {
@@ -58,12 +73,21 @@ quint64 firstDifferingTerm(const OriginChain& chain, const OriginChain& good,
                            const std::function<bool(double, double)>& differs) {
     const auto [theirs, own] =
         std::ranges::mismatch(good.partialSums, chain.partialSums, std::not_fn(differs));
-    return theirs != good.partialSums.end() && own != chain.partialSums.end()
+    return theirs != good.partialSums.end() || own != chain.partialSums.end()
                ? quint64(own - chain.partialSums.begin()) + 1
                : 0;
 }
 
-void compareOperands(OriginChain& chain, const OriginChain& good,
+void forgetGoodOperands(OriginChain& chain) {
+    for (qsizetype i = 0; i < chain.choices.size(); ++i) {
+        if (std::optional<OriginChoice::Good>& good = chain.choices[i].good; good && !good->query) {
+            good.reset();
+            chain.differing = chain.differing == i ? std::nullopt : chain.differing;
+        }
+    }
+}
+
+void compareOperands(OriginChain& chain, const OriginChain& good, bool sameStatement,
                      const std::function<bool(double, double)>& differs) {
     QVector<bool> matched(good.choices.size());
     std::pair<bool, double> furthest(false, 0); // a value goes before an index
@@ -90,7 +114,7 @@ void compareOperands(OriginChain& chain, const OriginChain& good,
         }
     }
     if (!chain.differing) {
-        const QString verdict = verdictOf(chain, good, unmatched);
+        const QString verdict = verdictOf(chain, good, unmatched, sameStatement);
         chain.summary = chain.summary.isEmpty() ? verdict : u"%1; %2"_s.arg(chain.summary, verdict);
     }
 }

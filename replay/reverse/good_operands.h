@@ -6,10 +6,14 @@ namespace stopline::replay {
 
 /// Gives the choices of a chain their values in the chain of a good run, which has followed the same way.
 /// `differs` judges two finite numbers.
-void compareOperands(OriginChain& chain, const OriginChain& good,
+void compareOperands(OriginChain& chain, const OriginChain& good, bool sameStatement,
                      const std::function<bool(double good, double bad)>& differs);
 
-/// The first term after which a sum differs from that of the good run, from 1; 0 if there is none.
+/// For a link that does not correspond to that of the good run. Branches and addresses stay.
+void forgetGoodOperands(OriginChain& chain);
+
+/// The first term after which a sum differs from that of the good run, from 1; 0 if there is none. One of the
+/// runs can lack that term.
 [[nodiscard]] quint64 firstDifferingTerm(const OriginChain& chain, const OriginChain& good,
                                          const std::function<bool(double good, double bad)>& differs);
 

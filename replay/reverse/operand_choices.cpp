@@ -25,7 +25,7 @@ QString namelessText(const seek::Operand& operand, const QString& kind) {
 
 std::optional<OriginChoice> choiceOf(RankId rank, const seek::Operand& operand, const QJsonValue& named,
                                      const QString& linkKind) {
-    const bool asLink = operand.copied && linkKind != u"complex";
+    const bool asLink = operand.copied && linkKind != u"complex" && linkKind != u"text";
     const bool real = operand.real || (operand.copied && linkKind == u"complex");
     const QString kind = named[u"kind"].toString(asLink ? linkKind : real ? u"real"_s : u"signed"_s);
     const QString name = named[u"text"].toString(operand.name.empty() ? named[u"guess"].toString()

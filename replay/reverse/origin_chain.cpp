@@ -106,6 +106,19 @@ OriginLink OriginLink::from(RankId rank, const seek::Link& link, const Scalar& s
             linkText(rank, link)};
 }
 
+QString FaultVerdict::headline() const {
+    const QString where = function.isEmpty() ? QString() : u"in %1, "_s.arg(function);
+    return (certain ? QString() : u"probably "_s) + where + reason;
+}
+
+QStringList FaultVerdict::sourceLines() const {
+    const auto describe = [](const Source& one) {
+        return one.location.known() ? u"%1  %2"_s.arg(lineText(one.location), one.text).trimmed()
+                                    : u"no such statement"_s;
+    };
+    return {u"bad run:  "_s + describe(bad), u"good run: "_s + describe(good)};
+}
+
 std::optional<qsizetype> OriginChain::likelyChoice() const {
     const auto select = [this](const auto& test) {
         QVector<qsizetype> found;
@@ -166,6 +179,12 @@ QStringList OriginChain::lines(qsizetype first) const {
         text << u"  %1 operand %2: %3 = %4"_s.arg(i == likely ? u"*"_s : u" "_s, QString::number(i + 1),
                                                   choices[i].scalar.expression, choices[i].scalar.text()) +
                     (choices[i].comment().isEmpty() ? QString() : u"  (%1)"_s.arg(choices[i].comment()));
+    }
+    if (verdict) {
+        text << u"verdict: "_s + verdict->headline();
+        for (const QString& line : verdict->sourceLines()) {
+            text << u"  "_s + line;
+        }
     }
     for (const QString& note : notes) {
         text << u"note: "_s + note;

@@ -48,4 +48,14 @@ std::vector<Part> resultRegisters() {
     return {{kRax, 8}, {kRdx, 8}, {vectorRegister(0), kRegisterBytes}, {vectorRegister(1), 16}};
 }
 
+Part conditionRegister() {
+    return {kFlags, 8};
+}
+
+Location argumentBeforeCall(unsigned number, const Machine& machine) {
+    constexpr unsigned kInRegisters[] = {5, 4, 1, 2, 8, 9};
+    return number < std::size(kInRegisters) ? generalRegister(kInRegisters[number])
+                                            : machine.number(kRsp) + 8 * (number - std::size(kInRegisters));
+}
+
 } // namespace stopline::flow

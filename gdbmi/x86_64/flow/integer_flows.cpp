@@ -66,7 +66,9 @@ bool addScalarMoves(FlowBuilder& b) {
             b.setConstant(wide.piece(narrow.size, (wide.size == 2 ? 2 : 8) - narrow.size));
         }
     } else if (b.startsWith({"cmov"})) {
-        b.copy(to, holds(b.name().substr(4), b.machine().number(kFlags)) ? from : to);
+        b.add({.to = to,
+               .from = {holds(b.name().substr(4), b.machine().number(kFlags)) ? from : to},
+               .condition = conditionRegister()});
     } else if (b.is({"xchg"})) {
         b.copy(to, from);
         b.copy(from, to);

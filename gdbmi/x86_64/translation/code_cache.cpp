@@ -31,7 +31,7 @@ std::string missingFeature() {
 /// code that they can reach changes only by single bytes.
 class CodeCache::State {
   public:
-    State(const trace::MemoryControl& control, Plan plan) : translation{control, plan} {
+    State(const trace::MemoryControl& control, Plan plan) : translation{control, std::move(plan)} {
         translation.code.emit(std::string(kSlots - kBuckets, char(Assembler::kTrap)));
         for (const Address routine : control.checkRange) {
             translation.code.number(routine, 8);
@@ -133,7 +133,8 @@ class CodeCache::State {
             trace.push_back(
                 SourceInstruction::decode(m_decoder, std::string_view(code).substr(at - source), at));
             if (!trace.back().fallsThrough() || trace.back().next() >= end ||
-                m_entries.contains(trace.back().next())) {
+                m_entries.contains(trace.back().next()) ||
+                translation.plan.entries.contains(trace.back().next())) {
                 break;
             }
         }
@@ -235,13 +236,17 @@ class CodeCache::State {
 };
 
 CodeCache::CodeCache(const trace::MemoryControl& control, Plan plan)
-    : m_state(std::make_unique<State>(control, plan)) {}
+    : m_state(std::make_unique<State>(control, std::move(plan))) {}
 
 CodeCache::~CodeCache() = default;
 
 void CodeCache::install(Host host) {
     m_state->host = std::move(host);
     m_state->install();
+}
+
+Address CodeCache::entryOf(Address source) {
+    return m_state->entryOf(source);
 }
 
 void CodeCache::enter(Registers& registers) {

@@ -16,6 +16,7 @@ using Spill = Translation::Spill;
 
 constexpr int kJumpIfRcxZero = 0xe3;
 constexpr int kShortJump = 0xeb;
+constexpr std::int64_t kClone3 = 435; // older headers lack it
 constexpr Register kArguments[] = {NoRegister, Rdi, Rsi, Rdx};
 
 MemoryOperand shadowIn(Register granule, std::int64_t offset) {
@@ -67,8 +68,8 @@ std::vector<Exit> TraceWriter::write(std::span<const SourceInstruction> trace) {
             releaseScratch();
             branch();
         }
-        m_returnsFromSignal = (one.opcode == 0xb8 || (one.opcode == 0xc7 && one.direct == Rax)) &&
-                              one.bytes.size() > 4 && one.immediate(4) == SYS_rt_sigreturn;
+        const bool setsRax = one.opcode == 0xb8 || (one.opcode == 0xc7 && one.direct == Rax);
+        m_systemCall = setsRax && one.bytes.size() > 4 ? one.immediate(4) : -1;
     }
     if (trace.back().fallsThrough()) {
         releaseScratch();
@@ -116,7 +117,34 @@ void TraceWriter::trap(TrapSite::Kind kind) {
     m_code.emit({Assembler::kTrap});
 }
 
+void TraceWriter::record(Record::When when) {
+    const auto [first, last] = m_translation.plan.records.equal_range(current().address);
+    for (auto one = first; one != last; ++one) {
+        if (one->second.when != when) {
+            continue;
+        }
+        m_code.store(m_translation.spill(Spill::First), Rcx);
+        m_code.store(m_translation.spill(Spill::Second), Rax);
+        m_code.set(Rax, kFreeRecords);
+        m_code.load(Rcx, {Rax});
+        const Address full = m_code.shortJump(kJumpIfRcxZero);
+        const Address hasRoom = m_code.shortJump(kShortJump);
+        m_code.aimShort(full);
+        m_translation.traps[m_code.here()] = {TrapSite::Kind::Alarm, current().address, m_scratch, {}, Rax};
+        m_code.emit({Assembler::kTrap});
+        m_code.aimShort(hasRoom);
+        m_code.address(Rcx, {Rcx, -1});
+        m_code.store({Rax}, Rcx);
+        m_code.emit({0x66}); // mov word [rax + 2 * rcx + 8], number
+        m_code.withMemory(false, {0xc7}, 0, {Rax, kRecords - kFreeRecords, Rcx, 1});
+        m_code.number(one->second.number, 2);
+        m_code.load(Rax, m_translation.spill(Spill::Second));
+        m_code.load(Rcx, m_translation.spill(Spill::First));
+    }
+}
+
 void TraceWriter::instrumentEntry() {
+    record(Record::When::Before);
     const trace::MemoryControl& control = m_translation.control;
     const Address address = current().address;
     if (address == m_translation.plan.counted) {
@@ -378,6 +406,14 @@ void TraceWriter::branch() {
     const SourceInstruction& one = current();
     switch (one.flow) {
     case Transfer::Branch:
+        if (m_translation.plan.records.contains(one.address)) {
+            const Address notTaken = m_code.jump({0x0f, 0x80 | ((one.opcode & 15) ^ 1)});
+            record(Record::When::Taken);
+            m_exits.push_back({m_code.jump(), one.target});
+            m_code.aim(notTaken, m_code.here());
+            record(Record::When::NotTaken);
+            break;
+        }
         m_exits.push_back({m_code.jump({0x0f, 0x80 | (one.opcode & 15)}), one.target});
         break;
     case Transfer::CountBranch:
@@ -423,11 +459,20 @@ void TraceWriter::placeReturnAddress(Address pushEnd) {
 
 void TraceWriter::systemCall() {
     const SourceInstruction& one = current();
-    if (m_returnsFromSignal) {
+    if (m_systemCall == SYS_rt_sigreturn) {
         trap(TrapSite::Kind::SignalReturn);
     }
     if (std::ranges::count(m_translation.control.exemptCalls, one.next()) == 0) {
         m_code.emit(one.bytes);
+        if (!m_translation.plan.records.empty() && (m_systemCall == SYS_clone || m_systemCall == kClone3)) {
+            m_code.move(Rcx, Rax);
+            const Address inChild = m_code.shortJump(kJumpIfRcxZero);
+            const Address inParent = m_code.shortJump(kShortJump);
+            m_code.aimShort(inChild);
+            m_code.set(Rcx, one.next());
+            m_code.emit({0xff, 0xe1}); // jmp rcx
+            m_code.aimShort(inParent);
+        }
         return;
     }
     // A seccomp filter knows this one by its address. A return follows it there.

@@ -90,6 +90,7 @@ class TraceWriter {
     void trap(TrapSite::Kind kind);
 
     void instrumentEntry();
+    void record(Record::When when);
     [[nodiscard]] Address frameSlot();
     void fillFrame();
     void fillDynamicFrame();
@@ -114,7 +115,7 @@ class TraceWriter {
     const Host& m_host;
     const CodeFacts& m_facts;
     std::span<const SourceInstruction> m_rest; ///< from the current instruction on
-    bool m_returnsFromSignal = false;          ///< the instruction before has chosen that system call
+    std::int64_t m_systemCall = -1;            ///< that the instruction before has chosen
     Register m_scratch = NoRegister;
     std::vector<Stub> m_stubs;
     std::vector<Exit> m_exits;

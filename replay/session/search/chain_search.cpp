@@ -31,12 +31,14 @@ OriginChoice ChainSearch::choiceOf(const Sender& sender, const Scalar& scalar) {
 }
 
 void ChainSearch::extend(const OriginChain& chain, const OriginChoice& choice) {
+    m_startsAtResult = chain.compares && chain.newest == 0;
     m_draft = chain;
     search(choice);
 }
 
 void ChainSearch::repeatLast(const OriginChain& chain, quint64 term) {
     m_draft = chain;
+    m_startsAtResult = true; // it has been compared before
     m_draft->links.resize(m_lastSearch.second);
     OriginChoice again = m_lastSearch.first;
     again.query.term = term;
@@ -57,7 +59,8 @@ std::optional<ChainSearch::Outcome> ChainSearch::take() {
     return draft ? std::optional(Outcome{*draft, destination, m_lastAnswer, m_scalar.kind}) : std::nullopt;
 }
 
-void ChainSearch::search(const OriginChoice& choice) {
+void ChainSearch::search(OriginChoice choice) {
+    choice.query.compares = m_draft->compares;
     m_scalar = choice.scalar;
     m_lastSearch = {choice, m_draft->links.size()};
     m_draft->term = choice.query.term;
@@ -67,6 +70,7 @@ void ChainSearch::search(const OriginChoice& choice) {
     m_draft->listsAll = true;
     m_draft->compared = false;
     m_draft->differing.reset();
+    m_draft->verdict.reset();
     // A sender that still runs may be ahead of the timeline.
     m_follower.refresh(m_search.whileSearching([this, choice] {
         m_search.ask(choice.rank, choice.query, std::bind_front(&ChainSearch::onAnswer, this, choice.rank));
@@ -91,6 +95,9 @@ void ChainSearch::addDoubts(RankId rank, const seek::Answer& answer) {
 void ChainSearch::onAnswer(RankId rank, const seek::Answer& answer) {
     m_lastAnswer = answer;
     std::vector<seek::Link>& links = m_lastAnswer.links;
+    if (links.empty() && m_draft->compares && answer.error == SearchOperation::kNoProcess) {
+        m_draft->choices = {m_lastSearch.first};
+    }
     if (links.empty()) {
         links.push_back({LinkKind::Unknown, {}, m_scalar.cell.bytes, answer.error});
     }
@@ -99,7 +106,8 @@ void ChainSearch::onAnswer(RankId rank, const seek::Answer& answer) {
         addNote(
             tr("link %1 is one update of the window; its earlier contents and other updates are not followed")
                 .arg(m_draft->links.size() + 1));
-    } else if (links.front().kind == LinkKind::Sent && links.front().value != m_scalar.cell.bytes) {
+    } else if (links.front().kind == LinkKind::Sent && links.front().value != m_scalar.cell.bytes &&
+               !std::exchange(m_startsAtResult, false)) {
         m_draft->addMismatch(
             tr("link %1 has another value in the replay than was received; it may be uninitialised, or "
                "changed during a nonblocking send")
@@ -207,6 +215,8 @@ void ChainSearch::listContributions(const std::vector<Sender>& senders, const Go
 }
 
 void ChainSearch::conclude() {
+    m_draft->answer = m_lastAnswer;
+    m_startsAtResult = false;
     // The first link is where the rank stands already, unless it is all that there is.
     const qsizetype first = m_draft->links.size() == 1 ? 0 : std::max<qsizetype>(m_draft->newest, 1);
     for (qsizetype i = m_draft->links.size() - 1; i >= first; --i) {

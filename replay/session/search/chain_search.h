@@ -37,7 +37,7 @@ class ChainSearch {
     [[nodiscard]] std::optional<Outcome> take();
 
   private:
-    void search(const OriginChoice& choice);
+    void search(OriginChoice choice);
     void onAnswer(RankId rank, const seek::Answer& answer);
     void followWindow(RankId rank, const seek::Link& link, const seek::WindowElement& element);
     void trySources(QVector<OriginChoice> sources);
@@ -52,6 +52,8 @@ class ChainSearch {
     std::optional<OriginChain> m_draft;
     std::optional<qsizetype> m_destination;
     Scalar m_scalar;
+    bool m_startsAtResult =
+        false; ///< the value can be that of a reduction, which its contribution need not have
     std::pair<OriginChoice, qsizetype> m_lastSearch; ///< the last query, and the number of links before it
     seek::Answer m_lastAnswer;
 };

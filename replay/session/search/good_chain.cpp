@@ -7,17 +7,39 @@ GoodChain::GoodChain(SessionFactory factory) : m_factory(std::move(factory)) {
     connect(&m_advance, &QTimer::timeout, this, &GoodChain::advance);
 }
 
-void GoodChain::start(const QString& recording, const Sender& sender, const Scalar& scalar) {
+void GoodChain::start(const QString& recording, OriginChoice choice) {
     stop();
-    m_request = [this, sender, scalar] { return m_session->origin.startAtSent({sender}, scalar, {}); };
-    if (m_session && recording == m_recording && sender.rank == m_rank) {
+    choice.query.compares = true;
+    choice.good.reset();
+    choice.goodSender.reset();
+    m_request = [this, choice] { return m_session->origin.startWith(choice); };
+    open(recording, choice.rank);
+}
+
+void GoodChain::ask(RankId rank, const seek::Query& query,
+                    const std::function<void(const seek::Answer&)>& handler) {
+    m_request = {};
+    open(m_recording, rank);
+    whenReady([this, rank, query, handler](const Result<OriginChain>& ready) {
+        if (ready && m_session->searches.hasSeeker(rank)) {
+            m_session->searches.askSeeker(rank, query, handler);
+        } else {
+            seek::Answer answer;
+            answer.error = "cannot be replayed" + (ready ? "" : ": " + ready.error().text.toStdString());
+            handler(answer);
+        }
+    });
+}
+
+void GoodChain::open(const QString& recording, RankId rank) {
+    if (m_session && recording == m_recording && rank == m_rank) {
         m_stage = Stage::Waiting;
         m_advance.start();
         return;
     }
     m_session = m_factory();
     m_recording = recording;
-    m_rank = sender.rank;
+    m_rank = rank;
     m_stage = Stage::Opening;
     SessionEvents* events = &m_session->events;
     connect(events, &SessionEvents::originChanged, &m_advance, qOverload<>(&QTimer::start));
@@ -31,7 +53,7 @@ void GoodChain::start(const QString& recording, const Sender& sender, const Scal
         m_advance.start();
     });
     AloneOptions alone;
-    alone.rank = sender.rank.value();
+    alone.rank = rank.value();
     alone.ignoreSends = true; // timings and padding differ
     m_session->job.setReplayOptions(alone, {});
     m_session->job.openRecording(recording);
@@ -73,7 +95,19 @@ void GoodChain::advance() {
         return;
     }
     if (m_stage == Stage::Searching) {
+        const OriginChain& chain = m_session->origin.chain();
+        // The value has come from a rank that this session does not replay.
+        if (m_session->searches.searchResult() && chain.choices.size() == 1 &&
+            chain.choices.first().rank != m_rank) {
+            const auto handler = std::exchange(m_handler, {});
+            m_stage = Stage::Ready;
+            start(m_recording, chain.choices.first());
+            m_handler = handler;
+            return;
+        }
         finish(m_session->searches.searchResult());
+    } else if (m_stage == Stage::Waiting && !m_request) {
+        finish(Unit{});
     } else if (m_stage == Stage::Waiting) {
         m_stage = Stage::Searching;
         if (const Status begun = m_request(); !begun) {
@@ -95,10 +129,8 @@ void GoodChain::whenReady(const ResultHandler<OriginChain>& handler) {
         m_handler = handler;
     } else if (!m_status) {
         handler(m_status.error());
-    } else if (const OriginChain& chain = m_session->origin.chain(); !chain.links.last().target) {
-        handler(Error{ErrorCode::Unavailable, chain.links.last().what});
     } else {
-        handler(chain);
+        handler(m_session->origin.chain());
     }
 }
 

@@ -14,11 +14,13 @@ class GoodChain : public QObject {
 
     explicit GoodChain(SessionFactory factory);
 
-    /// Starts at an element that the good run has sent.
-    void start(const QString& recording, const Sender& sender, const Scalar& scalar);
+    /// Starts a chain with a choice whose query holds in the good run.
+    void start(const QString& recording, OriginChoice choice);
     /// Follows a choice of its own chain.
     void follow(qsizetype choice);
     void showTerm(quint64 term);
+    /// A query between two searches. Another rank than the last one replaces its replay.
+    void ask(RankId rank, const seek::Query& query, const std::function<void(const seek::Answer&)>& handler);
     /// Ends the search under way. The session stays for the next start().
     void stop();
     /// Ends the replay.
@@ -31,6 +33,7 @@ class GoodChain : public QObject {
 
   private:
     enum class Stage : std::uint8_t { Stopped, Opening, Waiting, Searching, Ready };
+    void open(const QString& recording, RankId rank);
     void request(std::function<Status()> search);
     void advance();
     void finish(const Status& status);
@@ -41,7 +44,7 @@ class GoodChain : public QObject {
     RankId m_rank{0};
     Stage m_stage = Stage::Stopped;
     Status m_status = Unit{};
-    std::function<Status()> m_request; ///< begins the search, once the session is free
+    std::function<Status()> m_request; ///< begins the search once the session is free; empty: there is none
     ResultHandler<OriginChain> m_handler;
     QTimer m_advance;
 };

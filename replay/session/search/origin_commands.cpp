@@ -33,6 +33,7 @@ void OriginCommands::clear() {
     m_nans.clear();
     m_current.reset();
     m_reading.reset();
+    m_comparison.cancel();
     m_goodChain.close();
     setRepeats(false);
     emit changed();
@@ -115,10 +116,11 @@ Status OriginCommands::startAtSent(const std::vector<Sender>& senders, const Sca
     }
     return m_search.begin(Verb::Origin, [this, senders, scalar, good] {
         setRepeats(false);
-        m_goodRun = good;
+        adoptGoodRun(good);
         const Sender& first = senders.front();
         const EventIndex call(first.element.event);
         OriginChain chain;
+        chain.compares = !good.senders.empty();
         chain.links.append({first.rank,
                             call,
                             {},
@@ -139,8 +141,15 @@ Status OriginCommands::startAtSent(const std::vector<Sender>& senders, const Sca
 Status OriginCommands::startAtCall(const Sender& call, const GoodRun& good) {
     OriginChoice choice{call.rank, {{}, QStringLiteral("text"), {}}, {seek::Query::Kind::Instruction}};
     choice.query.sent = call.element;
-    m_goodRun = good;
+    choice.query.compares = true;
+    choice.goodSender = good.senders.at(0);
+    adoptGoodRun(good);
     return startWith(choice);
+}
+
+void OriginCommands::adoptGoodRun(const GoodRun& good) {
+    m_goodRun = good;
+    m_comparison.begin(good, m_findSource);
 }
 
 Status OriginCommands::startWith(const OriginChoice& choice) {
@@ -216,7 +225,10 @@ Status OriginCommands::follow(std::optional<qsizetype> choice, bool repeats) {
 
 Status OriginCommands::showTerm(quint64 term) {
     const std::size_t terms = m_chain.partialSums.size();
-    const QString why = terms == 0                 ? tr("the last link is no sum")
+    // In a comparison, only the other run may have that term.
+    const bool mayLack = m_chain.compares && term <= terms + 1 && (reading() || !m_goodChain.active());
+    const QString why = mayLack && term > 0        ? m_search.whyNot()
+                        : terms == 0               ? tr("the last link is no sum")
                         : term < 1 || term > terms ? tr("choose a term from 1 to %1").arg(terms)
                                                    : m_search.whyNot();
     if (!why.isEmpty()) {
@@ -224,6 +236,7 @@ Status OriginCommands::showTerm(quint64 term) {
     }
     return m_search.begin(Verb::Origin, [this, term] {
         m_reading.reset();
+        m_comparison.cancel();
         if (m_goodChain.active()) {
             m_goodChain.showTerm(term);
         }
@@ -248,8 +261,14 @@ Status OriginCommands::visit(qsizetype link) {
 
 void OriginCommands::extend(const OriginChain& chain, const OriginChoice& choice) {
     m_reading.reset();
-    if (choice.goodSender) {
-        m_goodChain.start(m_goodRun.recording, *choice.goodSender, choice.scalar);
+    m_comparison.cancel();
+    if (OriginChoice theirs = choice; choice.goodSender) {
+        theirs.rank = choice.goodSender->rank;
+        theirs.query.sent = choice.goodSender->element;
+        m_goodChain.start(m_goodRun.recording, theirs);
+    } else if (choice.good && choice.good->query && m_goodChain.active()) {
+        theirs.query = *choice.good->query;
+        m_goodChain.start(m_goodRun.recording, theirs);
     } else if (choice.good && m_goodChain.active()) {
         m_goodChain.follow(choice.good->choice);
     } else {
@@ -277,8 +296,12 @@ void OriginCommands::onFinished(bool ok) {
         m_chain = outcome->chain;
         m_reading.reset();
         const seek::Link last = outcome->answer.links.empty() ? seek::Link() : outcome->answer.links.back();
-        last.kind >= Kind::Assigned&& last.kind <= Kind::Computed&& last.spot.pc != 0 ? nameOperands(*outcome)
-                                                                                      : showChoices();
+        if (last.kind >= Kind::Assigned && last.kind <= Kind::Computed && last.spot.pc != 0) {
+            nameOperands(*outcome);
+        } else {
+            last.kind == Kind::Called ? addOperands(m_chain, outcome->answer, {}, outcome->kind) : void();
+            m_goodChain.active() ? compareWithGoodRun() : showChoices();
+        }
     }
     emit changed();
 }
@@ -288,7 +311,10 @@ void OriginCommands::onCancelling() {
     const bool betweenSearches = (m_repeats || compares) && !m_search.active();
     setRepeats(false);
     if (compares) {
+        m_comparison.cancel();
         m_goodChain.stop();
+        m_reading.reset();
+        emit changed();
     }
     if (betweenSearches) {
         m_search.endCancelled();
@@ -353,7 +379,8 @@ void OriginCommands::showTermSoon(quint64 term) {
     const auto token = std::make_shared<bool>();
     m_reading = token;
     QTimer::singleShot(0, this, [this, token, term] {
-        if (std::exchange(m_reading, {}).lock() == token && (!m_goodChain.active() || !showTerm(term))) {
+        if (m_reading.lock() == token && (!m_goodChain.active() || !showTerm(term))) {
+            m_reading.reset();
             showChoices();
         }
     });
@@ -376,13 +403,20 @@ void OriginCommands::compareWithGoodRun() {
             return;
         }
         if (good) {
-            compareOperands(m_chain, good.value(), m_goodRun.differs);
-        } else {
-            m_chain.notes << tr("the operands of link %1 are not compared with the good run: %2")
-                                 .arg(m_chain.links.size())
-                                 .arg(good.error().text);
-            m_repeats = false;
+            m_reading = token;
+            m_comparison.compare(m_chain, good.value(), [this, token](const OriginChain& compared) {
+                if (m_reading.lock() == token) {
+                    m_reading.reset();
+                    m_chain = compared;
+                    showChoices();
+                }
+            });
+            return;
         }
+        m_chain.notes << tr("the operands of link %1 are not compared with the good run: %2")
+                             .arg(m_chain.links.size())
+                             .arg(good.error().text);
+        m_repeats = false;
         showChoices();
     });
 }

@@ -4,8 +4,8 @@
 #include "replay/reverse/origin_chain.h"
 #include "replay/session/api/origin_api.h"
 #include "replay/session/search/call_evaluator.h"
+#include "replay/session/search/chain_comparison.h"
 #include "replay/session/search/chain_search.h"
-#include "replay/session/search/good_chain.h"
 #include "replay/session/search/nan_scan.h"
 #include "replay/session/search/search_operation.h"
 #endif
@@ -65,6 +65,7 @@ class OriginCommands final : public QObject, public OriginApi {
     void nameOperands(const ChainSearch::Outcome& outcome);
     void compareWithGoodRun();
     void showTermSoon(quint64 term);
+    void adoptGoodRun(const GoodRun& good);
 
     const RankTable& m_ranks;
     const RankTargets& m_targets;
@@ -75,6 +76,7 @@ class OriginCommands final : public QObject, public OriginApi {
     CallEvaluator m_calls;
     NanScan m_nans;
     GoodChain m_goodChain;
+    ChainComparison m_comparison{m_ranks, m_goodChain};
     GoodRun m_goodRun;
     std::function<QString(const QString&)> m_findSource;
     OriginChain m_chain;

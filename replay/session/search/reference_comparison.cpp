@@ -137,6 +137,10 @@ Status ReferenceComparison::follow(const compare::Difference& difference, const 
                                        : u"unsigned"_s,
                         {0, value.bad}};
     m_followedValue = true;
+    return m_origin.startAtSent(difference.senders, scalar, goodRunFor(difference));
+}
+
+GoodRun ReferenceComparison::goodRunFor(const compare::Difference& difference) const {
     GoodRun good{m_options.reference,
                  {},
                  !difference.contributors.isEmpty(),
@@ -150,7 +154,7 @@ Status ReferenceComparison::follow(const compare::Difference& difference, const 
         good.senders.back().element.event =
             (i < difference.goodEvents.size() ? difference.goodEvents[i] : difference.good.event).value();
     }
-    return m_origin.startAtSent(difference.senders, scalar, good);
+    return good;
 }
 
 Status ReferenceComparison::goTo(std::size_t index) {
@@ -181,6 +185,13 @@ Status ReferenceComparison::goTo(std::size_t index) {
                 m_search.end({});
             });
         });
+    }
+    if (difference.kind != compare::Difference::Kind::End && difference.good.known() && m_report->sameRanks) {
+        m_afterSearch = [this, difference] {
+            GoodRun good = goodRunFor(difference);
+            good.senders = {{difference.good.rank, {difference.good.event.value()}}};
+            std::ignore = m_origin.startAtCall({difference.call.rank, {difference.call.event.value()}}, good);
+        };
     }
     return goToCall(difference.call);
 }

@@ -35,6 +35,7 @@ class ReferenceComparison final : public QObject, public ComparisonApi {
     void finish(std::optional<compare::Report> report, const QString& error);
     [[nodiscard]] std::uint64_t eventCount() const;
     Status goToCall(const compare::CallSpot& call);
+    [[nodiscard]] GoodRun goodRunFor(const compare::Difference& difference) const;
     Status follow(const compare::Difference& difference, const compare::ValuePair& value);
 
     SessionEvents& m_signals;

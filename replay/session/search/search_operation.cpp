@@ -195,7 +195,7 @@ void SearchOperation::ask(RankId rank, const seek::Query& query, const SeekClien
         SeekClient::of(*live).ask(query, whileSearching(handler));
     } else {
         seek::Answer answer;
-        answer.error = "has no process; replay the whole job to search it";
+        answer.error = kNoProcess;
         handler(answer);
     }
 }

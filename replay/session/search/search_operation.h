@@ -27,6 +27,9 @@ class VerbRules;
 class SearchOperation : public QObject {
     Q_OBJECT
   public:
+    /// The error of a query to a rank that is not replayed.
+    static constexpr const char* kNoProcess = "has no process; replay the whole job to search it";
+
     SearchOperation(Core& core, RecordSystem& record, StopSystem& stops, ControlSystem& control);
 
     /// Why the past cannot be searched now; empty if it can.

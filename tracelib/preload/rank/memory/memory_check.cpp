@@ -68,7 +68,7 @@ void MemoryCheck::startIfWanted(trace::ProbeControl& probe) {
     m_control.sites = 1;
     probe.trap = trace::ProbeTrap::Memory;
     machine::trap();
-    m_on.store(true, std::memory_order_release);
+    m_on.store(*static_cast<volatile std::uint32_t*>(&m_control.wanted) != 0, std::memory_order_release);
 }
 
 void MemoryCheck::checkNotFreed(const void* buffer) {

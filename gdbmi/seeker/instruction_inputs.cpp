@@ -1,0 +1,90 @@
+#include "gdbmi/seeker/instruction_inputs.h"
+
+#include "gdbmi/seeker/operand_search.h"
+#include "gdbmi/seeker/replayed_call.h"
+
+#include <algorithm>
+
+namespace stopline::seek {
+
+namespace {
+
+/// The arguments that can be counts, ranks or indices. Their number is not known, so the last ones can be
+/// left over from other code.
+std::vector<Operand> integerArguments(Probe& probe, const Mark& moment, bool byReference) {
+    constexpr unsigned kMostArguments = 12;
+    const ThreadMachine machine = probe.tracee().machine();
+    std::vector<Operand> operands;
+    for (unsigned i = 0; i < kMostArguments; ++i) {
+        flow::Location at = flow::argumentBeforeCall(i, machine);
+        const std::uint64_t word = machine.number(at);
+        const bool isPointer = !probe.memory().read(word, 1).empty();
+        if (isPointer == byReference) {
+            at = byReference ? word : at;
+            operands.push_back({Operand::Role::Value,
+                                {at, machine.read(at, sizeof(int))},
+                                moment,
+                                false,
+                                false,
+                                false,
+                                "argument " + std::to_string(i + 1)});
+        }
+    }
+    return operands;
+}
+
+bool isFortranFile(const std::string& file) {
+    const std::size_t dot = file.rfind('.');
+    return dot != std::string::npos && file.find_first_of("fF", dot) == dot + 1;
+}
+
+} // namespace
+
+Mark callInstructionOf(const HistorySearch& search, const CallLog& log, std::uint64_t event) {
+    const ReplayedCall call = ReplayedCall::atEvent(search.replays(), log, event);
+    const Stack stack = search.image().unwind(call.probe().tracee());
+    const StackFrame* frame = authorFrame(stack);
+    const Address address = frame != nullptr ? CodeMap().callBefore(call.probe().memory(), frame->pc) : 0;
+    const auto found =
+        address != 0 ? search.last(call.entry(), search.inFrame(*frame, {address})) : std::nullopt;
+    if (!found) {
+        throw SearchError("makes that call from code without source lines; compile with -g");
+    }
+    return found->moment();
+}
+
+void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const Query& query, Answer& answer) {
+    const CallLog log(inquiry, search.replays());
+    const std::uint64_t event = query.sent.event;
+    const Mark moment = event != 0 ? callInstructionOf(search, log, event) : query.mark;
+    const auto probe = search.replays().reach(moment);
+    OperandSearch operands(inquiry, search, 0, true);
+    const flow::Instruction* instruction = operands.code().at(probe->memory(), probe->registers().pc());
+    if (instruction == nullptr) {
+        throw SearchError("has an instruction there that cannot be decoded");
+    }
+    const Spot spot = authorsSpot(search.image(), search.describe({{}, Position::on(moment)}, *probe));
+    Link link{Link::Kind::Accessed, spot, query.text};
+    if (instruction->branch == flow::Instruction::Branch::Call) {
+        link.kind = Link::Kind::Called;
+        link.by =
+            event != 0 ? ReplayedCall::atEvent(search.replays(), log, event).facts().name : "a function";
+        answer.computation.operands = integerArguments(*probe, moment, isFortranFile(spot.file));
+    } else if (instruction->branch == flow::Instruction::Branch::Jump) {
+        link.kind = Link::Kind::Decided;
+        answer.computation = operands.ofBranch(moment).computation;
+    } else {
+        answer.computation =
+            operands.ofAccess(moment, *instruction, flow::flowsOf(*instruction, probe->tracee().machine()))
+                .computation;
+    }
+    std::vector<Spot>& statements = answer.computation.statements;
+    statements.insert(statements.begin(), spot);
+    if (event != 0) { // the rank goes to the call, as for a message
+        link.spot.event = event;
+        link.spot.pc = 0;
+    }
+    answer.links.push_back(std::move(link));
+}
+
+} // namespace stopline::seek

@@ -1,0 +1,440 @@
+#include "replay/parting/link_comparison.h"
+
+#include "replay/reverse/good_operands.h"
+
+#include <QFileInfo>
+
+#include <algorithm>
+#include <filesystem>
+
+namespace stopline::parting {
+
+using namespace Qt::StringLiterals;
+using replay::OriginChain;
+using replay::OriginChoice;
+using LinkKind = seek::Link::Kind;
+using Outcome = PathOutcome::Kind;
+
+namespace {
+
+seek::SourceFrame frameOf(const seek::Spot& spot) {
+    return {std::filesystem::path(spot.file).lexically_normal(), spot.line, spot.function};
+}
+
+QString placeText(const seek::SourceFrame& frame) {
+    return u"%1:%2"_s.arg(QFileInfo(QString::fromStdString(frame.file)).fileName()).arg(frame.line);
+}
+
+QString runText(Run run) {
+    return run == Run::Bad ? u"the bad run"_s : u"the good run"_s;
+}
+
+bool isNameless(const OriginChoice& choice) {
+    return choice.scalar.expression.startsWith(u"*(") ||
+           choice.scalar.expression.startsWith(u"an intermediate");
+}
+
+} // namespace
+
+OriginChain LinkComparison::compare(const OriginChain& bad, const OriginChain& good) {
+    m_chains = {bad, good};
+    m_summary = bad.summary;
+    OriginChain& chain = m_chains.bad;
+    if (bad.answer.links.empty() || good.answer.links.empty()) {
+        return chain;
+    }
+    m_suspects.beginLink();
+    try {
+        if (lastLink(Run::Bad).kind == LinkKind::Received && lastLink(Run::Good).kind == LinkKind::Received) {
+            compareContributions();
+            return chain;
+        }
+        // Lines can have moved, and the statement can have been edited.
+        const replay::OriginLink& own = bad.links.last();
+        const replay::OriginLink& theirs = good.links.last();
+        compareOperands(chain, good,
+                        own.location.function == theirs.location.function &&
+                            (own.location.line == theirs.location.line ||
+                             own.what.section(u": "_s, 0, 0) == theirs.what.section(u": "_s, 0, 0)),
+                        m_differs);
+        compareLinks();
+    } catch (const compare::CompareError& error) {
+        const QString note =
+            u"the branches of the runs are not compared: "_s + QString::fromUtf8(error.what());
+        if (!chain.notes.contains(note)) {
+            chain.notes << note;
+        }
+    }
+    return chain;
+}
+
+void LinkComparison::compareContributions() {
+    OriginChain& chain = m_chains.bad;
+    chain.compared = true;
+    for (qsizetype i = 0; i < chain.choices.size() && !chain.differing; ++i) {
+        OriginChoice& choice = chain.choices[i];
+        const auto theirs = std::ranges::find(m_chains.good.choices, choice.rank, &OriginChoice::rank);
+        if (theirs == m_chains.good.choices.end()) {
+            continue;
+        }
+        seek::Query query = theirs->query;
+        query.kind = seek::Query::Kind::SentValue;
+        const QString value =
+            choice.scalar.format(m_runs.ask(Run::Good, choice.rank, query).links.at(0).value);
+        choice.goodSender = {choice.rank, query.sent};
+        if (value != choice.scalar.text()) {
+            choice.good = {i, value};
+            chain.differing = i;
+        }
+    }
+}
+
+void LinkComparison::compareLinks() {
+    OriginChain& chain = m_chains.bad;
+    const Both<const seek::Link*> first{&chain.answer.links.front(), &m_chains.good.answer.links.front()};
+    const LinkKind kind = lastLink(Run::Bad).kind;
+    const bool isCall = kind == LinkKind::Called && lastLink(Run::Bad).spot.pc == 0;
+    if (chain.links.last().rank != m_chains.good.links.last().rank) {
+        throw compare::CompareError("the value comes from another rank in the good run");
+    }
+    if ((first.bad->kind == LinkKind::Sent && first.good->kind == LinkKind::Sent) || isCall) {
+        const auto other =
+            m_runs.pairCalls(chain.links.last().rank, {first.bad->spot.event, first.good->spot.event});
+        if (other && explainCalls(*other)) {
+            return;
+        }
+    }
+    const Places places = placesOfLinks();
+    for (const Run run : kRuns) {
+        seek::SourceStack statements;
+        std::ranges::transform(statementsOf(run), std::back_inserter(statements), frameOf);
+        const seek::SourceStack stack = places[run] ? places[run]->stack : seek::SourceStack();
+        statements.insert(statements.begin(), stack.end() - (stack.empty() ? 0 : 1), stack.end());
+        m_suspects.pass(run, statements, stack);
+    }
+    const bool isPaired = kind >= LinkKind::Decided && kind <= LinkKind::Called && correspond(places);
+    if (!isPaired && (explainRestart(places) || explainControl(places))) {
+        return;
+    }
+    if (kind == LinkKind::Called) { // only the first arguments are sure to be any
+        const auto differing = std::ranges::find_if(
+            chain.choices, [](const OriginChoice& one) { return one.good && !one.good->value.isEmpty(); });
+        if (differing != chain.choices.end()) {
+            chain.differing = differing - chain.choices.begin();
+            chain.choices.resize(*chain.differing + 1);
+        }
+    }
+    if (chain.differing) {
+        // Nameless memory is matched by its position, which a changed statement can have shifted.
+        const OriginChoice choice = chain.choices[*chain.differing];
+        if (!isNameless(choice) || !blameChangedStatement()) {
+            m_reads = {choice.query.mark, m_chains.good.choices[choice.good.value().choice].query.mark};
+        }
+        return;
+    }
+    if (blameChangedStatement() || explainOtherStatements() || explainOtherOperands()) {
+        return;
+    }
+    const bool isInnocent =
+        kind == LinkKind::Accessed || chain.links.last().value == m_chains.good.links.last().value;
+    if (const auto reads = std::exchange(m_reads, std::nullopt);
+        !isInnocent || !reads || !offerInstruction(*reads, u"the address of the operand before"_s)) {
+        conclude(correspond(places) && (!isInnocent || kind == LinkKind::Called));
+    }
+}
+
+std::optional<seek::ExecutedPlace> LinkComparison::placeOf(Run run, std::size_t link) {
+    const std::vector<seek::Link>& links = m_chains[run].answer.links;
+    const seek::Link& one = links[link];
+    const bool hasStatements =
+        link + 1 == links.size() && !statementsOf(run).empty() && one.kind != LinkKind::Produced;
+    const seek::Spot& spot = hasStatements ? statementsOf(run).front() : one.spot;
+    if (one.kind >= LinkKind::Unset || (spot.pc == 0 && spot.event == 0)) {
+        return std::nullopt;
+    }
+    // The event of a receive is its end.
+    const std::uint64_t call = spot.pc != 0 ? 0 : spot.event - (one.kind == LinkKind::Received ? 1 : 0);
+    auto place = m_runs.get<seek::ExecutedPlace>(run, {seek::PathRequest::Kind::Place}, spot.moment, call);
+    return place.stack.empty() ? std::nullopt : std::optional(std::move(place));
+}
+
+LinkComparison::Places LinkComparison::placesOfLinks() {
+    const std::vector<seek::Link>& bad = m_chains.bad.answer.links;
+    const std::vector<seek::Link>& good = m_chains.good.answer.links;
+    std::size_t link = 0;
+    while (link + 1 < std::min(bad.size(), good.size()) &&
+           (bad[link].kind == LinkKind::Sent ||
+            m_runs.sources().correspond(frameOf(bad[link].spot), frameOf(good[link].spot)))) {
+        ++link;
+    }
+    return {placeOf(Run::Bad, link), placeOf(Run::Good, link)};
+}
+
+bool LinkComparison::correspond(const Places& places) {
+    return places.bad && places.good && m_runs.sources().correspond(places.bad->stack, places.good->stack);
+}
+
+bool LinkComparison::explainCalls(Both<std::uint64_t> events) {
+    for (const Run run : {Run::Good, Run::Bad}) {
+        const auto place =
+            m_runs.get<seek::ExecutedPlace>(run, {seek::PathRequest::Kind::Place}, {}, events[run]);
+        m_suspects.pass(run, place.stack, {});
+        const PathOutcome outcome = comparePaths(m_runs, run, place, nullptr);
+        const QString summary = u"%1 makes a call at %2, event %3, that %4 does not make"_s.arg(
+            runText(run), placeText(place.stack.back()), QString::number(events[run]),
+            runText(otherThan(run)));
+        if (outcome.kind == Outcome::Missing || (outcome.kind == Outcome::Parted && offer(outcome))) {
+            if (outcome.kind == Outcome::Missing) {
+                m_chains.bad.differing.reset();
+                blameMissing(outcome, u"makes this MPI call"_s);
+            }
+            m_chains.bad.summary = summary;
+            replay::forgetGoodOperands(m_chains.bad);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool LinkComparison::explainRestart(const Places& places) {
+    const auto isBefore = [&](Run run) {
+        return !places[run] || !m_runs.eventLike(run, places[run]->stretch.event);
+    };
+    if (!m_runs.isRestart() || !isBefore(Run::Bad) || !isBefore(Run::Good) ||
+        (correspond(places) && m_chains.bad.differing)) {
+        return false;
+    }
+    const auto sourceOf = [&](Run run) {
+        const replay::SourceLocation& location = m_chains[run].links.last().location;
+        return replay::FaultVerdict::Source{
+            location, m_runs.sources().at(run, location.file.toStdString(), location.line).text[run]};
+    };
+    const auto nameOf = [](const OriginChain& chain) {
+        const QString& what = chain.links.last().what;
+        const auto prefix = u"assigned to "_s;
+        return what.startsWith(prefix) ? what.mid(prefix.size()).section(u": "_s, 0, 0) : QString();
+    };
+    const QString name = nameOf(m_chains.good).isEmpty() ? nameOf(m_chains.bad) : nameOf(m_chains.good);
+    describeOtherStore(correspond(places));
+    m_chains.bad.verdict = {m_chains.good.links.last().location.function,
+                            u"the restart has not restored %1; these statements gave it its values"_s.arg(
+                                name.isEmpty() ? u"this variable"_s : name),
+                            sourceOf(Run::Bad), sourceOf(Run::Good)};
+    return true;
+}
+
+/// Only the later of two stores tells why the runs differ. Of a sum, it is the earlier of two terms.
+std::vector<Run> LinkComparison::runsToExamine(const Places& places) const {
+    if (!places.bad || !places.good) {
+        return places.bad ? std::vector{Run::Bad} : places.good ? std::vector{Run::Good} : std::vector<Run>();
+    }
+    const std::uint64_t event = m_runs.eventLike(Run::Bad, places.bad->stretch.event).value_or(0);
+    if (event != places.good->stretch.event) {
+        return {event > places.good->stretch.event ? Run::Bad : Run::Good};
+    }
+    for (const Run run : kRuns) {
+        if (const quint64 term = m_chains.bad.term; term > 1 && term > m_chains[run].partialSums.size()) {
+            return {otherThan(run)};
+        }
+    }
+    return {Run::Bad, Run::Good};
+}
+
+bool LinkComparison::explainControl(const Places& places) {
+    const bool sameStatement = correspond(places);
+    const bool hasLead = m_chains.bad.differing.has_value();
+    // Threads can share their work in another way.
+    if (sameStatement && hasLead &&
+        std::ranges::count(m_chains.bad.answer.doubts, seek::kSeveralThreads) != 0) {
+        return false;
+    }
+    const std::vector<Run> runs = runsToExamine(places);
+    std::vector<PathOutcome> missing;
+    std::optional<PathOutcome> counterpart;
+    for (const Run run : runs) {
+        const std::optional<seek::ExecutedPlace>& partner = places[otherThan(run)];
+        PathOutcome outcome = comparePaths(m_runs, run, places[run].value(), partner ? &*partner : nullptr);
+        if (outcome.kind == Outcome::Aligned ||
+            (outcome.kind != Outcome::Missing && sameStatement && hasLead && !outcome.sameCode)) {
+            return false;
+        }
+        if (outcome.kind == Outcome::Parted && offer(outcome)) {
+            describeOtherStore(sameStatement);
+            return true;
+        }
+        if (outcome.kind == Outcome::Missing) {
+            missing.push_back(std::move(outcome));
+        } else if (outcome.kind == Outcome::Counterpart &&
+                   (runs.size() == 1 || outcome.followsPartner == (m_chains.bad.term == 0))) {
+            counterpart = std::move(outcome);
+        }
+    }
+    // The statement may only have been moved or rewritten.
+    if (!missing.empty() && (missing.size() == 1 || !hasLead)) {
+        describeOtherStore(sameStatement);
+        blameMissing(missing.back(), u"executes this statement"_s);
+        return true;
+    }
+    if (counterpart && offer(*counterpart)) {
+        describeOtherStore(sameStatement);
+        return true;
+    }
+    return false;
+}
+
+void LinkComparison::describeOtherStore(bool sameStatement) {
+    OriginChain& chain = m_chains.bad;
+    const replay::OriginLink& theirs = m_chains.good.links.last();
+    replay::forgetGoodOperands(chain);
+    const QString store = !theirs.location.known()
+                              ? u"in the good run it is "_s + theirs.what
+                              : u"the good run has %1 from %2, which is another %3 in %4: %5"_s.arg(
+                                    theirs.value, theirs.placeText(),
+                                    sameStatement ? u"execution of this statement"_s : u"statement"_s,
+                                    theirs.location.function, theirs.what);
+    chain.summary = m_summary.isEmpty() ? store : u"%1; %2"_s.arg(m_summary, store);
+}
+
+void LinkComparison::blameMissing(const PathOutcome& outcome, const QString& deed) {
+    const seek::SourceFrame& frame = outcome.stack.at(outcome.level);
+    const QString what =
+        outcome.level + 1 == outcome.stack.size()
+            ? deed
+            : u"calls %1 from %2"_s.arg(QString::fromStdString(outcome.stack[outcome.level + 1].function),
+                                        QString::fromStdString(frame.function));
+    m_chains.bad.verdict = verdictOn(
+        m_runs.sources().at(outcome.run, frame.file, frame.line), frame.function,
+        u"%1 %2, and %3 does not"_s.arg(runText(outcome.run), what, runText(otherThan(outcome.run))));
+}
+
+bool LinkComparison::offer(const PathOutcome& outcome) {
+    const auto moments = outcome.moments();
+    if (!moments || outcome.kind != Outcome::Parted) {
+        return moments && offerInstruction(*moments, u"the address at "_s + placeText(outcome.stack.back()));
+    }
+    const auto wayOf = [](const seek::Decision& one) { return u"to line %1"_s.arg(one.nextLine); };
+    return offerInstruction(*moments, u"the branch at "_s + placeText(outcome.decisions.bad.branch),
+                            {wayOf(outcome.decisions.bad), wayOf(outcome.decisions.good)});
+}
+
+bool LinkComparison::offerInstruction(const Both<seek::Mark>& moments, const QString& name,
+                                      const Both<QString>& outcomes) {
+    OriginChain& chain = m_chains.bad;
+    if (!m_offered.insert(wire::encode(moments.bad)).second) {
+        return false;
+    }
+    const auto queryOf = [&](Run run) {
+        seek::Query query{seek::Query::Kind::Instruction, {}, moments[run]};
+        query.text = outcomes[run].toStdString();
+        query.compares = true;
+        return query;
+    };
+    OriginChoice choice{
+        chain.links.last().rank, {name, u"text"_s, {0, outcomes.bad.toStdString()}}, queryOf(Run::Bad)};
+    choice.good = {0, outcomes.good, queryOf(Run::Good)};
+    chain.differing = chain.choices.size();
+    chain.choices << choice;
+    return true;
+}
+
+bool LinkComparison::blameChangedStatement() {
+    std::map<std::pair<std::string, int>, replay::FaultVerdict> verdicts;
+    const replay::FaultVerdict* latest = nullptr;
+    const LinkKind kind = lastLink(Run::Bad).kind;
+    for (const Run run : kRuns) {
+        for (const seek::Spot& spot : statementsOf(run)) {
+            const Statement statement = m_runs.sources().at(run, frameOf(spot).file, spot.line);
+            if (!statement.isChanged()) {
+                continue;
+            }
+            const bool isAlone = statement.state == Statement::State::Alone;
+            const bool isOwn = &spot == &statementsOf(run).front();
+            const QString reason =
+                isAlone ? u"%1 executes this statement, and %2 does not"_s.arg(runText(run),
+                                                                               runText(otherThan(run)))
+                : isOwn && kind == LinkKind::Decided ? u"this branch goes another way on equal inputs"_s
+                : isOwn && kind == LinkKind::Accessed
+                    ? u"this statement uses other memory on equal inputs"_s
+                    : u"this statement has another result on equal inputs"_s;
+            const seek::LineRange& lines = isAlone ? statement.own() : statement.lines.bad;
+            const auto added =
+                verdicts.try_emplace({lines.file, lines.first}, verdictOn(statement, spot.function, reason));
+            latest = latest != nullptr ? latest : &added.first->second;
+        }
+    }
+    if (latest != nullptr) {
+        m_chains.bad.differing.reset();
+        m_chains.bad.verdict = *latest;
+        m_chains.bad.verdict->certain = verdicts.size() == 1;
+    }
+    return latest != nullptr;
+}
+
+/// In optimised code, a branch can choose between values in registers.
+bool LinkComparison::explainOtherStatements() {
+    constexpr int kMostTries = 3;
+    for (const Run run : kRuns) {
+        int tries = 0;
+        for (const seek::Spot& spot : statementsOf(run)) {
+            const seek::LineRange lines = m_runs.sources().at(run, frameOf(spot).file, spot.line).other();
+            const bool isShared =
+                std::ranges::any_of(statementsOf(otherThan(run)), [&lines](const seek::Spot& one) {
+                    return lines.holds(frameOf(one).file, one.line);
+                });
+            if (isShared || ++tries > kMostTries) {
+                continue;
+            }
+            const auto place =
+                m_runs.get<seek::ExecutedPlace>(run, {seek::PathRequest::Kind::Place}, spot.moment);
+            const PathOutcome outcome = comparePaths(m_runs, run, place, nullptr);
+            if (outcome.kind == Outcome::Missing) {
+                blameMissing(outcome, u"executes this statement"_s);
+                return true;
+            }
+            if (outcome.kind == Outcome::Parted && offer(outcome)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/// The same instruction has read another element.
+bool LinkComparison::explainOtherOperands() {
+    const auto& choices = m_chains.bad.choices;
+    const auto alone = std::ranges::find_if(
+        choices, [](const OriginChoice& one) { return !one.good && !one.isIndex && !one.isFinal; });
+    if (alone == choices.end()) {
+        return false;
+    }
+    const auto place =
+        m_runs.get<seek::ExecutedPlace>(Run::Bad, {seek::PathRequest::Kind::Place}, alone->query.mark);
+    const PathOutcome outcome = comparePaths(m_runs, Run::Bad, place, nullptr);
+    return (outcome.kind == Outcome::Parted || outcome.kind == Outcome::Counterpart) && offer(outcome);
+}
+
+void LinkComparison::conclude(bool aligned) {
+    OriginChain& chain = m_chains.bad;
+    const bool isComplete =
+        aligned && chain.listsAll && m_chains.good.listsAll &&
+        std::ranges::all_of(chain.choices, [](const OriginChoice& one) { return one.isIndex || one.good; });
+    chain.verdict = m_suspects.nearest(!isComplete);
+    if (!chain.verdict && aligned) {
+        const replay::SourceLocation& location = chain.links.last().location;
+        const seek::Spot& spot =
+            statementsOf(Run::Bad).empty() ? lastLink(Run::Bad).spot : statementsOf(Run::Bad).front();
+        const Statement statement = m_runs.sources().at(Run::Bad, frameOf(spot).file, spot.line);
+        const QString deed = lastLink(Run::Bad).kind == LinkKind::Decided
+                                 ? u"this branch goes another way"_s
+                                 : u"this statement has another result"_s;
+        chain.verdict = verdictOn(
+            statement, spot.function.empty() ? location.function.toStdString() : spot.function,
+            deed +
+                (statement.state == Statement::State::Same
+                     ? u" on equal inputs; its text has not changed, so look at its constants, macros and libraries"_s
+                     : u" on equal inputs"_s),
+            isComplete);
+    }
+}
+
+} // namespace stopline::parting

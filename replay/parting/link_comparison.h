@@ -1,0 +1,62 @@
+#pragma once
+
+#include "replay/parting/path_comparison.h"
+#include "replay/parting/suspects.h"
+
+#include <set>
+
+namespace stopline::parting {
+
+/// Compares the last link of a chain with that of the good run, and chooses what both follow next: an
+/// operand, a branch or an address. If nothing is left, it gives the verdict. One object serves all links of
+/// a chain. It blocks, so it belongs on a worker thread. See resources/docs/internals/comparing.md.
+class LinkComparison {
+  public:
+    LinkComparison(RunPair::Ask ask, RunPair::Reader reader, const replay::GoodRun& good)
+        : m_runs(std::move(ask), std::move(reader), good.sameCalls), m_differs(good.differs) {}
+
+    [[nodiscard]] replay::OriginChain compare(const replay::OriginChain& bad,
+                                              const replay::OriginChain& good);
+
+  private:
+    using Places = Both<std::optional<seek::ExecutedPlace>>;
+
+    void compareLinks();
+    void compareContributions();
+    /// The instructions to compare: those of the last links, or of the first copies that do not correspond.
+    [[nodiscard]] Places placesOfLinks();
+    [[nodiscard]] std::optional<seek::ExecutedPlace> placeOf(Run run, std::size_t link);
+    [[nodiscard]] std::vector<Run> runsToExamine(const Places& places) const;
+    [[nodiscard]] bool correspond(const Places& places);
+
+    // These return true if they have made a choice or given the verdict.
+    bool explainCalls(Both<std::uint64_t> events);
+    bool explainRestart(const Places& places);
+    bool explainControl(const Places& places);
+    bool blameChangedStatement();
+    bool explainOtherStatements();
+    bool explainOtherOperands();
+    bool offer(const PathOutcome& outcome);
+    bool offerInstruction(const Both<seek::Mark>& moments, const QString& name,
+                          const Both<QString>& outcomes = {});
+
+    void blameMissing(const PathOutcome& outcome, const QString& deed);
+    void conclude(bool aligned);
+    /// The operands of two stores that do not correspond must not be shown side by side.
+    void describeOtherStore(bool sameStatement);
+    [[nodiscard]] const seek::Link& lastLink(Run run) const { return m_chains[run].answer.links.back(); }
+    [[nodiscard]] const std::vector<seek::Spot>& statementsOf(Run run) const {
+        return m_chains[run].answer.computation.statements;
+    }
+
+    RunPair m_runs;
+    Suspects m_suspects{m_runs};
+    std::function<bool(double, double)> m_differs;
+    Both<replay::OriginChain> m_chains;
+    QString m_summary; ///< of the link, before the comparison
+    std::set<std::string> m_offered;
+    /// The reads of the operand that was suggested last. They may have read different memory.
+    std::optional<Both<seek::Mark>> m_reads;
+};
+
+} // namespace stopline::parting

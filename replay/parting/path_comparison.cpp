@@ -1,0 +1,147 @@
+#include "replay/parting/path_comparison.h"
+
+#include <QtEndian>
+
+#include <algorithm>
+
+namespace stopline::parting {
+
+namespace {
+
+using Kind = PathOutcome::Kind;
+
+/// The decisions of a path, with numbers that are equal in both runs.
+class Decisions {
+  public:
+    using Key = std::tuple<std::string, int, int>;
+
+    Decisions(Run run, const seek::Path& path, SourceVersions& sources, std::map<Key, int>& numbers)
+        : m_path(path) {
+        const auto bytes = qToBigEndian(quint32(path.length * sizeof(quint16)));
+        if (path.length != 0) {
+            m_sequence = qUncompress(QByteArray(reinterpret_cast<const char*>(&bytes), sizeof bytes) +
+                                     QByteArray::fromStdString(path.sequence));
+        }
+        if (std::uint64_t(m_sequence.size()) != path.length * sizeof(quint16) ||
+            path.position > path.length) {
+            throw compare::CompareError("a seeker's answer cannot be read");
+        }
+        for (const seek::Decision& one : path.decisions) {
+            const Statement statement = sources.at(run, one.branch.file, one.branch.line);
+            const seek::LineRange& lines =
+                statement.state == Statement::State::Alone ? statement.own() : statement.lines.bad;
+            m_numbers.push_back(
+                numbers.try_emplace({lines.file, lines.first, one.way}, numbers.size()).first->second);
+            if (one.branch.line != 0) {
+                m_all.push_back(m_numbers.back());
+            }
+        }
+        std::ranges::sort(m_all);
+    }
+
+    [[nodiscard]] int numberAt(std::uint64_t index) const { return m_numbers.at(siteAt(index)); }
+    [[nodiscard]] const seek::Decision& at(std::uint64_t index) const {
+        return m_path.decisions.at(siteAt(index));
+    }
+    /// Of all branches in the code, ascending.
+    [[nodiscard]] const std::vector<int>& all() const { return m_all; }
+
+  private:
+    [[nodiscard]] quint16 siteAt(std::uint64_t index) const {
+        return qFromUnaligned<quint16>(m_sequence.constData() + index * sizeof(quint16));
+    }
+
+    const seek::Path& m_path;
+    QByteArray m_sequence;
+    std::vector<int> m_numbers;
+    std::vector<int> m_all;
+};
+
+} // namespace
+
+PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& place,
+                         const seek::ExecutedPlace* partner) {
+    using Request = seek::PathRequest;
+    const Run other = otherThan(run);
+    SourceVersions& sources = runs.sources();
+    PathOutcome outcome{Kind::Unclear, run, place.stack};
+    Both<Request> requests;
+    requests.bad = requests.good = {Request::Kind::Path, {}, place.stretch, place.instruction, true};
+    std::vector<Statement> statements;
+    for (const seek::SourceFrame& frame : place.stack) {
+        const Statement& statement = statements.emplace_back(sources.at(run, frame.file, frame.line));
+        if (statement.state == Statement::State::Alone) {
+            return {Kind::Missing, run, place.stack, statements.size() - 1};
+        }
+        requests.bad.lines.push_back(statement.lines.bad);
+        requests.good.lines.push_back(statement.lines.good);
+    }
+    const auto event = runs.eventLike(run, place.stretch.event);
+    if (!event || statements.empty()) {
+        return outcome;
+    }
+    requests[other].stretch.event = *event;
+    requests[other].hasMark = partner != nullptr && partner->stretch == requests[other].stretch;
+    Both<seek::Mark> marks;
+    marks[run] = place.moment;
+    marks[other] = requests[other].hasMark ? partner->moment : seek::Mark();
+    Both<seek::Path> paths;
+    const seek::Path& own = paths[run] = runs.get<seek::Path>(run, requests[run], marks[run]);
+    requests[other].index = own.position;
+    const seek::Path& theirs = paths[other] = runs.get<seek::Path>(other, requests[other], marks[other]);
+    if (own.levelsWithCode < statements.size()) {
+        return outcome;
+    }
+    if (theirs.levelsWithCode < statements.size()) {
+        outcome.level = theirs.levelsWithCode;
+        outcome.kind = statements[outcome.level].isChanged() ? Kind::Missing : Kind::Unclear;
+        return outcome;
+    }
+    if (!sources.correspond(paths.bad.start, paths.good.start)) {
+        return outcome;
+    }
+    std::map<Decisions::Key, int> numbers;
+    const Decisions bad(Run::Bad, paths.bad, sources, numbers);
+    const Decisions good(Run::Good, paths.good, sources, numbers);
+    outcome.sameCode = bad.all() == good.all();
+    const std::uint64_t shared = std::min(own.position, theirs.length);
+    std::uint64_t index = 0;
+    while (index < shared && bad.numberAt(index) == good.numberAt(index)) {
+        ++index;
+    }
+    const auto momentOf = [&runs, requests, marks, index, ordinal = own.ordinal](Run which,
+                                                                                 Request::Kind kind) {
+        Request request = requests[which];
+        std::tie(request.kind, request.index, request.ordinal) = std::tie(kind, index, ordinal);
+        const seek::Spot spot = runs.ask(which, request, marks[which]).spot;
+        return spot.pc != 0 ? std::optional(spot.moment) : std::nullopt;
+    };
+    if (index < shared) {
+        outcome.decisions = {bad.at(index), good.at(index)};
+        outcome.kind =
+            sources.correspond(bad.at(index).branch, good.at(index).branch) ? Kind::Parted : Kind::Unclear;
+        outcome.moments = [momentOf] {
+            const auto inBad = momentOf(Run::Bad, Request::Kind::Branch);
+            const auto inGood = momentOf(Run::Good, Request::Kind::Branch);
+            return inBad && inGood ? std::optional(Both<seek::Mark>{*inBad, *inGood}) : std::nullopt;
+        };
+    } else if (index == own.position) {
+        const bool hasPartner = requests[other].hasMark;
+        const bool isPartner =
+            hasPartner && theirs.position == index &&
+            (run == Run::Bad ? sources.correspond(place.stack, partner->stack)
+                             : sources.correspond(partner->stack, place.stack)) &&
+            (theirs.ordinal == own.ordinal || partner->instruction != place.instruction || !outcome.sameCode);
+        outcome.kind = isPartner ? Kind::Aligned : Kind::Counterpart;
+        outcome.followsPartner =
+            !hasPartner || std::pair(theirs.position, theirs.ordinal) <= std::pair(index, own.ordinal);
+        outcome.moments = [momentOf, other, marks]() mutable {
+            const auto found = momentOf(other, Request::Kind::Counterpart);
+            marks[other] = found.value_or(seek::Mark());
+            return found ? std::optional(marks) : std::nullopt;
+        };
+    }
+    return outcome;
+}
+
+} // namespace stopline::parting

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "replay/parting/run_pair.h"
+
+namespace stopline::parting {
+
+/// What the other run has done in place of an instruction of one run.
+struct PathOutcome {
+    enum class Kind : std::uint8_t {
+        Unclear,
+        Aligned,     ///< it has executed the instruction that was suggested as the partner
+        Counterpart, ///< it has executed the same instruction elsewhere
+        Parted,      ///< a branch has led it another way
+        Missing,     ///< its program lacks the statement, or one of the calls that lead to it
+    };
+    Kind kind = Kind::Unclear;
+    Run run = Run::Bad;
+    seek::SourceStack stack = {}; ///< of that instruction
+    std::size_t level = 0;        ///< of the missing statement
+    Both<seek::Decision> decisions = {};
+    bool sameCode = false;       ///< both builds have the same branches on the way
+    bool followsPartner = false; ///< the counterpart lies after the partner
+    /// Finds the branches, or the instruction and its counterpart.
+    std::function<std::optional<Both<seek::Mark>>()> moments = {};
+};
+
+/// Compares the branches that lead to an instruction with those of the other run. `partner` can be null.
+[[nodiscard]] PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& place,
+                                       const seek::ExecutedPlace* partner);
+
+} // namespace stopline::parting

@@ -1,0 +1,89 @@
+#include "replay/session/search/chain_comparison.h"
+
+#include "replay/job/rank_table.h"
+#include "replay/parting/link_comparison.h"
+#include "replay/reverse/seek_client.h"
+#include "replay/session/search/live_run.h"
+
+#include <QDateTime>
+#include <QFileInfo>
+
+namespace stopline::replay {
+
+namespace {
+
+/// A file that is newer than the program has been edited since.
+std::optional<QString> textAsBuilt(const QString& path, std::int64_t builtAt) {
+    constexpr qint64 kMostBytes = 16 << 20;
+    const QFileInfo info(path);
+    QFile file(path);
+    if (!info.isFile() || info.size() > kMostBytes || info.lastModified().toSecsSinceEpoch() > builtAt ||
+        !file.open(QIODevice::ReadOnly)) {
+        return std::nullopt;
+    }
+    return QString::fromUtf8(file.readAll());
+}
+
+} // namespace
+
+ChainComparison::ChainComparison(const RankTable& ranks, GoodChain& good) : m_ranks(ranks), m_good(good) {}
+
+ChainComparison::~ChainComparison() {
+    cancel();
+}
+
+void ChainComparison::cancel() {
+    if (m_worker.joinable()) {
+        m_calls->cancel();
+        m_worker.join();
+        m_calls.reset();
+    }
+}
+
+void ChainComparison::begin(const GoodRun& good, const SourceFinder& findSource) {
+    cancel();
+    const auto ask = [this](parting::Run run, RankId rank, const seek::Query& query) {
+        const auto answer = std::make_shared<seek::Answer>();
+        m_calls->call([=, this](const std::function<void()>& done) {
+            const auto keep = [answer, done](const seek::Answer& one) {
+                *answer = one;
+                done();
+            };
+            if (run == parting::Run::Good) {
+                m_good.ask(rank, query, keep);
+            } else if (RankProcess* live = m_ranks.live(rank)) {
+                SeekClient::of(*live).ask(query, keep);
+            } else {
+                answer->error = "has no process";
+                done();
+            }
+        });
+        return *answer;
+    };
+    const auto read = [this, findSource](parting::Run run, const std::string& file, std::int64_t builtAt) {
+        m_calls->throwIfCancelled();
+        const auto path = std::make_shared<QString>(QFile::decodeName(file.c_str()));
+        if (run == parting::Run::Bad && findSource && !QFileInfo::exists(*path)) {
+            m_calls->call([path, findSource](const std::function<void()>& done) {
+                *path = findSource(*path);
+                done();
+            });
+        }
+        return textAsBuilt(*path, builtAt);
+    };
+    m_links = std::make_unique<parting::LinkComparison>(ask, read, good);
+}
+
+void ChainComparison::compare(const OriginChain& bad, const OriginChain& good,
+                              const std::function<void(const OriginChain&)>& handler) {
+    cancel();
+    m_calls = std::make_shared<MainThreadCalls>(*this);
+    m_worker = std::thread([this, bad, good, handler, calls = m_calls] {
+        const OriginChain compared = m_links->compare(bad, good);
+        QMetaObject::invokeMethod(
+            this, [this, calls, compared, handler] { calls == m_calls ? handler(compared) : void(); },
+            Qt::QueuedConnection);
+    });
+}
+
+} // namespace stopline::replay

@@ -1,0 +1,39 @@
+#pragma once
+
+#include "replay/session/search/good_chain.h"
+
+#include <thread>
+
+namespace stopline::parting {
+class LinkComparison;
+}
+
+namespace stopline::replay {
+
+class MainThreadCalls;
+class RankTable;
+
+/// Compares the links of a chain with those of the good run on a worker thread, and lets it ask both runs.
+class ChainComparison : public QObject {
+  public:
+    using SourceFinder = std::function<QString(const QString&)>;
+
+    ChainComparison(const RankTable& ranks, GoodChain& good);
+    ~ChainComparison() override;
+
+    /// For a new chain.
+    void begin(const GoodRun& good, const SourceFinder& findSource);
+    void compare(const OriginChain& bad, const OriginChain& good,
+                 const std::function<void(const OriginChain&)>& handler);
+    /// The handler is not called.
+    void cancel();
+
+  private:
+    const RankTable& m_ranks;
+    GoodChain& m_good;
+    std::unique_ptr<parting::LinkComparison> m_links;
+    std::shared_ptr<MainThreadCalls> m_calls; ///< of the worker
+    std::thread m_worker;
+};
+
+} // namespace stopline::replay
