@@ -115,7 +115,8 @@ Task<> diffOriginVerb(Context& c) {
 } // namespace
 
 void addDiffVerbs(Registry& registry) {
-    registry.add({.usage = u"diff [reference FILE] [rtol X] [atol X] [ignore SITE|none]… [noise FILE|none]",
+    registry.add({.usage = u"diff [reference FILE] [rtol X] [atol X] [ignore SITE|none]… [noise FILE|none] "
+                           u"[restart ALIGNMENT]",
                   .help = u"compare the run so far with a recording of a good run; the options last; waits",
                   .arguments = {arg::anyWords(arg::File)},
                   .waits = true,

@@ -23,6 +23,12 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
         addEntry(options, tolerance, tolerance, false)->setMaximumWidth(4 * fontMetrics().height());
     }
     addEntry(options, u"ignore"_s, tr("Ignore"), false)->setPlaceholderText(tr("FILE:LINE, function, …"));
+    QLineEdit* restart = addEntry(runs, u"restart"_s, tr("Restart"), false);
+    restart->setPlaceholderText(u"auto"_s);
+    restart->setMaximumWidth(7 * fontMetrics().height());
+    restart->setToolTip(
+        tr("How a restarted run lies against the good one: auto, none, end, or FILE:LINE=N if "
+           "its first MPI call at that line is iteration N of the good run"));
     options->addWidget(m_compare);
     m_compare->setObjectName(u"comparisonStart"_s);
     m_go->setObjectName(u"comparisonGo"_s);
@@ -193,6 +199,7 @@ void ComparisonDock::reload() {
         };
         m_entries[u"reference"_s]->setText(options.reference);
         m_entries[u"noise"_s]->setText(options.noise);
+        m_entries[u"restart"_s]->setText(options.restart);
         m_entries[u"rtol"_s]->setText(number(options.tolerance.relative));
         m_entries[u"atol"_s]->setText(number(options.tolerance.absolute));
         m_entries[u"ignore"_s]->setText(options.ignored.join(u", "));
@@ -213,7 +220,8 @@ void ComparisonDock::reload() {
                                  QString::number(one.call.iteration), one.callText, one.summary()});
         }
         m_list->setCurrentItem(m_list->topLevelItem(0));
-        status = {report->totalsText()};
+        status = {report->restart ? report->restart->text() + u' ' + report->totalsText()
+                                  : report->totalsText()};
         if (!report->warnings.isEmpty()) {
             status << tr("Warning: %1.").arg(report->warnings.last());
         }

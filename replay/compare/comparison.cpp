@@ -3,6 +3,7 @@
 #include "replay/compare/collective_comparer.h"
 #include "replay/compare/message_comparer.h"
 #include "replay/compare/recorded_run.h"
+#include "replay/compare/restart_alignment.h"
 #include "replay/compare/site_results.h"
 #include "replay/describe/words.h"
 
@@ -20,7 +21,7 @@ namespace {
 class Comparison {
   public:
     Comparison(RunSource& good, RunSource& bad, const Options& options, Noise& noise, bool learns,
-               Progress progress)
+               Progress progress, const std::vector<RankAlignment>& alignment = {})
         : m_good(good), m_bad(bad), m_options(options), m_progress(std::move(progress)),
           m_judge(options, noise, learns, bad, [this] { m_progress(m_percent); }) {
         if (good.rankCount() != bad.rankCount()) {
@@ -28,9 +29,11 @@ class Comparison {
         }
         for (int number = 0; number < bad.rankCount(); ++number) {
             const RankId id(number);
-            m_ranks.push_back(std::unique_ptr<Rank>(new Rank{id, {bad, id, options.ignored}}));
+            const RankAlignment own = alignment.empty() ? RankAlignment() : alignment[std::size_t(number)];
+            m_ranks.push_back(
+                std::unique_ptr<Rank>(new Rank{id, {bad, id, options.ignored, own.skippedBad}}));
             if (!m_bySite) {
-                m_ranks.back()->reference.emplace(good, id, options.ignored);
+                m_ranks.back()->reference.emplace(good, id, options.ignored, own);
             }
         }
     }
@@ -146,7 +149,7 @@ class Comparison {
         StartedPair pair{
             rank.id, std::move(operation), {}, rank.time + 1, !m_judge.hasReceivedDifference(rank.id)};
         rank.time += key.kind == Kind::Receive ? 0 : 1;
-        if (ReferenceRank* reference = rank.comparedWith()) {
+        if (ReferenceRank* reference = pair.bad.skipped ? nullptr : rank.comparedWith()) {
             pair.good = reference->takeStarted(pair.bad, rank.reader.dependsOnTiming());
             if (!pair.good && !pair.bad.ignored()) {
                 depart(rank, pair);
@@ -254,7 +257,8 @@ class Comparison {
     }
 
     void compareInput(Rank& rank, Operation input) {
-        auto good = rank.comparedWith() != nullptr ? rank.reference->takeData(input.key) : std::nullopt;
+        auto good = rank.comparedWith() != nullptr && !input.skipped ? rank.reference->takeData(input.key)
+                                                                     : std::nullopt;
         const StartedPair pair{rank.id, std::move(input), std::move(good), ++rank.time,
                                !m_judge.hasReceivedDifference(rank.id)};
         if (!pair.sendsOtherData() || pair.ignored()) {
@@ -341,18 +345,63 @@ class Comparison {
     std::set<QString> m_skippedSites;
 };
 
+/// Ghost cells that no one reads are sent with other contents just after a restart.
+bool hasOnlyPassingDifferences(const Report& report, const RestartAlignment& alignment) {
+    const auto isInMessage = [](const Difference& one) {
+        const trace::CallClass type = trace::functionClass(one.call.function);
+        return one.kind == Difference::Kind::Value && !one.reduction &&
+               (type == trace::CallClass::Send || type == trace::CallClass::Isend ||
+                type == trace::CallClass::Sendrecv || type == trace::CallClass::Start);
+    };
+    const auto endsEarly = [](const RankSpread& spread, const RankAlignment& rank) {
+        return spread.lastSent.value() == 0 || spread.lastSent.value() < rank.middleEvent;
+    };
+    return !report.differences.empty() && alignment.restart.basis != RestartBasis::Stated &&
+           std::ranges::all_of(report.differences, isInMessage) &&
+           std::ranges::equal(report.ranks, alignment.ranks, endsEarly);
+}
+
+Report compareAligned(RunSource& good, RunSource& bad, const Options& options, Noise& noise,
+                      const Progress& progress) {
+    const std::function<void()> tick = [&progress, steps = 0U]() mutable {
+        ++steps % 4096 == 0 ? progress(0) : void();
+    };
+    const auto alignment =
+        alignRestart(good, bad, RestartRule::parse(options.restart).value_or(RestartRule()), tick);
+    if (!alignment) {
+        return Comparison(good, bad, options, noise, false, progress).run();
+    }
+    Report report = Comparison(good, bad, options, noise, false, progress, alignment->ranks).run();
+    report.restart = alignment->restart;
+    report.notes = alignment->notes + report.notes;
+    if (const AlignedCalls& start = alignment->restart.start();
+        hasOnlyPassingDifferences(report, *alignment)) {
+        report.notes.prepend(
+            u"some messages differ just after the restart, as unused ghost cells do, but no later data does. "
+            u"The first is from %1. `restart %2:%3=%4` lists them"_s.arg(
+                report.differences.front().headline(), siteText(start.bad.site),
+                QString::number(start.bad.iteration), QString::number(start.good.iteration)));
+        report.differences.clear();
+        std::ranges::fill(report.ranks, RankSpread());
+    }
+    for (Difference& difference : report.differences) {
+        difference.restarted = true;
+    }
+    return report;
+}
+
 } // namespace
 
 Report compareRuns(RunSource& good, RunSource* second, RunSource& bad, const Options& options,
                    const Progress& progress) {
     Noise noise;
     if (second == nullptr) {
-        return Comparison(good, bad, options, noise, false, progress).run();
+        return compareAligned(good, bad, options, noise, progress);
     }
     const Report learned =
         Comparison(good, *second, options, noise, true, [&](int percent) { progress(percent / 2); }).run();
     Report report =
-        Comparison(good, bad, options, noise, false, [&](int percent) { progress(50 + percent / 2); }).run();
+        compareAligned(good, bad, options, noise, [&](int percent) { progress(50 + percent / 2); });
     if (!learned.differences.empty()) {
         report.notes << u"the two good runs make different calls (%1), so later noise is unknown"_s.arg(
             learned.differences.front().headline());

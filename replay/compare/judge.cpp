@@ -114,6 +114,8 @@ void Judge::add(const Difference& difference) {
     EventIndex& firstSent = m_report.ranks.at(std::size_t(difference.call.rank.value())).firstSent;
     const EventIndex event = std::max(difference.call.event, EventIndex(1));
     firstSent = firstSent.value() == 0 ? event : std::min(firstSent, event);
+    EventIndex& lastSent = m_report.ranks[std::size_t(difference.call.rank.value())].lastSent;
+    lastSent = std::max(lastSent, event);
     const replay::SiteText& site = difference.call.site;
     const auto [entry, added] =
         m_firstAt.try_emplace({site.file, site.line, site.function, difference.kind}, difference);

@@ -17,6 +17,24 @@ bool LogCursor::fill(std::uint64_t size) {
     return m_position + size <= m_bufferStart + m_buffer.size();
 }
 
+void LogCursor::noteRead(const CallRecord& header) {
+    using trace::InputRecord;
+    constexpr std::uint64_t kLookedAt = 512;
+    const auto isOf = [&header](std::string_view function) {
+        return header.arguments == std::uint32_t(trace::contentHash(function.data(), function.size()));
+    };
+    const std::uint64_t size = std::min<std::uint64_t>(header.bytes, sizeof(InputRecord) + kLookedAt);
+    if (size <= sizeof(InputRecord) || !(isOf("read") || isOf("mmap")) || !fill(size)) {
+        return;
+    }
+    const auto& record =
+        *reinterpret_cast<const InputRecord*>(m_buffer.data() + (m_position - m_bufferStart));
+    const std::uint64_t bytes = record.data().size();
+    const auto start = record.data().first(std::min(bytes, size - sizeof record));
+    m_reads->push_back({record.hash, bytes,
+                        std::ranges::any_of(start, [](std::byte one) { return one < std::byte{'\t'}; })});
+}
+
 const CallRecord* LogCursor::current() {
     if (!std::exchange(m_started, true)) {
         m_position = m_bufferStart = m_source.firstRecord();
@@ -29,7 +47,10 @@ const CallRecord* LogCursor::current() {
         if (header.bytes < sizeof header || header.bytes % 8 != 0) {
             break;
         }
-        if (header.function == trace::kInputRecord) { // can be large, and is not needed
+        if (header.function == trace::kInputRecord) { // can be large, so it is not read whole
+            if (m_reads != nullptr) {
+                noteRead(header);
+            }
             m_position += header.bytes;
         } else if (const CallRecord* record = fill(header.bytes) ? trace::validRecord(rest()) : nullptr) {
             return record;

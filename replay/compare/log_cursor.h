@@ -18,10 +18,19 @@ struct CallData {
     trace::TypeSignature inPlaceType;
 };
 
+/// Data that a rank has read from a file, a pipe or a mapping.
+struct FileRead {
+    std::uint64_t hash = 0;
+    std::uint64_t bytes = 0;
+    bool binary = false;
+};
+
 /// Reads the call stream of a data log once, from the start.
 class LogCursor {
   public:
-    explicit LogCursor(RankSource& source) : m_source(source) {}
+    /// The reads of libc that it passes are added to `reads`, unless that is null.
+    explicit LogCursor(RankSource& source, std::vector<FileRead>* reads = nullptr)
+        : m_source(source), m_reads(reads) {}
 
     /// Of the call that ends with this event; empty if the log lacks it. Events must ascend.
     [[nodiscard]] CallData dataOf(std::uint64_t endEvent);
@@ -31,8 +40,11 @@ class LogCursor {
     [[nodiscard]] const trace::CallRecord* current();
     /// Makes the buffer hold `size` bytes from the current position on, if the log has them.
     bool fill(std::uint64_t size);
+    /// Of the input record at the current position.
+    void noteRead(const trace::CallRecord& header);
 
     RankSource& m_source;
+    std::vector<FileRead>* m_reads;
     bool m_started = false;
     bool m_ended = false;
     bool m_contentsEnded = false;

@@ -45,7 +45,7 @@ std::uint64_t MessageComparer::deliver(RankId receiver, const Operation& deliver
     if (queue.empty()) {
         m_inFlight.erase(channel);
     }
-    if (!send.good) {
+    if (!send.good || delivery.skipped) {
         return send.time;
     }
     const auto good = reference != nullptr ? reference->takeData(delivery.key, hashOfWholeMessage(*send.good))

@@ -70,7 +70,9 @@ struct Operation {
     int edge = 0;                        ///< as in seek::SentElement
     std::uint64_t ordinal = 0;           ///< among the collectives of its communicator
     trace::Movement movement = trace::Movement::None;
-    bool blocksAll = false; ///< a blocking collective: no operation is matched across it
+    bool blocksAll = false;   ///< a blocking collective: no operation is matched across it
+    std::uint64_t serial = 0; ///< among the rank's started operations, from 0; data has that of its start
+    bool skipped = false;     ///< see RankAlignment
 
     [[nodiscard]] bool isStarted() const { return key.kind <= Kind::Other; }
     [[nodiscard]] bool ignored() const { return call.site->ignored; }

@@ -82,8 +82,8 @@ std::vector<CallData::Piece> takePieces(std::multimap<std::uint32_t, CallData::P
 
 } // namespace
 
-OperationReader::OperationReader(RunSource& run, RankId rank, QStringList ignored)
-    : m_source(run.open(rank)), m_ignored(std::move(ignored)) {}
+OperationReader::OperationReader(RunSource& run, RankId rank, QStringList ignored, std::vector<bool> skipped)
+    : m_source(run.open(rank)), m_ignored(std::move(ignored)), m_skipped(std::move(skipped)) {}
 
 const Operation* OperationReader::peek() {
     while (m_ready.empty() && !m_ended) {
@@ -196,6 +196,8 @@ void OperationReader::start(Request& request, const Begun& begun, CallData& data
             operation.ordinal = ++m_collectives[operation.key.comm];
         }
         operation.call = begun.call;
+        operation.serial = m_started++;
+        operation.skipped = isSkipped(operation.serial);
         Operation& started = m_ready.emplace_back(operation);
         started.event = begun.call.event;
         started.time = begun.time;
@@ -287,6 +289,7 @@ void OperationReader::finish(const Begun& begun, const SourceEvent* end) {
                            nullptr,
                            piece.block.bytes,
                            {piece.block}});
+        m_ready.back().skipped = isSkipped(m_started == 0 ? 0 : m_started - 1);
     }
 }
 

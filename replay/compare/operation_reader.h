@@ -15,8 +15,8 @@ namespace stopline::compare {
 /// Operations point into their reader.
 class OperationReader {
   public:
-    /// `ignored` is Options::ignored.
-    OperationReader(RunSource& run, RankId rank, QStringList ignored);
+    /// `ignored` is Options::ignored, and `skipped` is that of a RankAlignment.
+    OperationReader(RunSource& run, RankId rank, QStringList ignored, std::vector<bool> skipped = {});
 
     /// Null at the end.
     [[nodiscard]] const Operation* peek();
@@ -56,12 +56,17 @@ class OperationReader {
     void start(Request& request, const Begun& begun, CallData& data, int& edge);
     void complete(const Request& request, const trace::Status& status, const SourceEvent& end,
                   CallData& data);
+    [[nodiscard]] bool isSkipped(std::uint64_t serial) const {
+        return serial < m_skipped.size() && m_skipped[serial];
+    }
     [[nodiscard]] CallSite& siteOf(CodeAddress address);
     [[nodiscard]] const trace::CommInfo& commOf(CommIndex index);
 
     std::unique_ptr<RankSource> m_source;
     LogCursor m_log{*m_source};
     QStringList m_ignored;
+    std::vector<bool> m_skipped;
+    std::uint64_t m_started = 0; ///< operations so far
     std::deque<Operation> m_ready;
     std::vector<Begun> m_begun;                            ///< calls can nest through callbacks
     std::unordered_map<std::uint64_t, Request> m_requests; ///< by serial

@@ -1,5 +1,7 @@
 #include "replay/compare/options.h"
 
+#include "replay/compare/restart.h"
+
 #include <cmath>
 
 namespace stopline::compare {
@@ -14,8 +16,13 @@ QString Options::set(const QString& name, const QString& value) {
             return u"%1 needs a number of 0 or more, such as 1e-9, not `%2`"_s.arg(name, value);
         }
         (name == u"rtol" ? tolerance.relative : tolerance.absolute) = number;
+    } else if (name == u"restart") {
+        if (!RestartRule::parse(value)) {
+            return u"restart needs auto, none, end, FILE:LINE=N or FILE:LINE:M=N, not `%1`"_s.arg(value);
+        }
+        restart = value;
     } else if (name != u"ignore" && name != u"noise" && name != u"reference") {
-        return u"`%1` is none of reference, rtol, atol, ignore and noise"_s.arg(name);
+        return u"`%1` is none of reference, rtol, atol, ignore, noise and restart"_s.arg(name);
     } else if (value.isEmpty()) {
         return name +
                (name == u"ignore" ? u" needs a FILE:LINE, a FILE or a function"_s : u" needs a recording"_s);

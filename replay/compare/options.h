@@ -20,8 +20,10 @@ struct Options {
     QString noise;     ///< that of a second good run; may be empty
     Tolerance tolerance;
     QStringList ignored; ///< each a FILE:LINE, a FILE or a function
+    QString restart;     ///< the text of a RestartRule
 
-    /// Sets `rtol`, `atol`, `ignore`, `noise` or `reference`. Returns what is wrong, or an empty string.
+    /// Sets `rtol`, `atol`, `ignore`, `noise`, `restart` or `reference`. Returns what is wrong, or an empty
+    /// string.
     [[nodiscard]] QString set(const QString& name, const QString& value);
     friend bool operator==(const Options&, const Options&) = default;
 };

@@ -2,11 +2,21 @@
 
 namespace stopline::compare {
 
+Operation::Key ReferenceRank::goodKey(Operation::Key key) const {
+    if (const auto other = m_comms.find(key.comm); other != m_comms.end()) {
+        key.comm = other->second;
+    }
+    return key;
+}
+
 bool ReferenceRank::readAhead() {
     if (m_read >= m_position + kWindow || m_reader.peek() == nullptr) {
         return false;
     }
     Operation operation = m_reader.take();
+    if (operation.skipped) {
+        return true;
+    }
     m_index.emplace(operation.key, ++m_read);
     if (operation.isStarted() && operation.blocksAll && !operation.ignored()) {
         m_barriers.insert(m_read);
@@ -48,24 +58,25 @@ const Operation* ReferenceRank::nextStarted() {
 }
 
 std::optional<Operation> ReferenceRank::takeStarted(const Operation& operation, bool anyOrder) {
+    const Operation::Key key = goodKey(operation.key);
     const Operation* first = firstStarted();
-    for (; first != nullptr && first->key != operation.key && first->ignored() && !operation.ignored();
+    for (; first != nullptr && first->key != key && first->ignored() && !operation.ignored();
          first = firstStarted()) {
         remove(m_started, m_started.begin()->first);
     }
     if (first == nullptr) {
         return std::nullopt;
     }
-    if (first->key == operation.key) {
+    if (first->key == key) {
         return remove(m_started, m_started.begin()->first);
     }
     const bool overdue = m_started.begin()->first + kWindow < m_position;
     if (!(anyOrder || m_reader.dependsOnTiming()) || operation.blocksAll || overdue) {
         return std::nullopt;
     }
-    while (!firstWith(operation.key) && m_barriers.empty() && readAhead()) {
+    while (!firstWith(key) && m_barriers.empty() && readAhead()) {
     }
-    const auto serial = firstWith(operation.key);
+    const auto serial = firstWith(key);
     if (!serial || (!m_barriers.empty() && *m_barriers.begin() < *serial)) {
         return std::nullopt;
     }
@@ -80,10 +91,11 @@ bool ReferenceRank::mayBeCutOff(const Operation& operation, bool anyOrder) {
                                         m_barriers.empty() && m_reader.peek() == nullptr);
 }
 
-std::optional<Operation> ReferenceRank::takeData(const Operation::Key& key,
+std::optional<Operation> ReferenceRank::takeData(const Operation::Key& badKey,
                                                  std::optional<std::uint64_t> hash) {
     // The hashes differ if the sender has changed its buffer during the send, so the search must be short.
     constexpr int kMostCandidates = 1024;
+    const Operation::Key key = goodKey(badKey);
     std::uint64_t from = 0;
     for (int candidates = 0; candidates < kMostCandidates;) {
         if (const auto serial = firstWith(key, from)) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/compare/operation_reader.h"
+#include "replay/compare/restart.h"
 
 #include <set>
 
@@ -12,8 +13,9 @@ class ReferenceRank {
   public:
     static constexpr std::uint64_t kWindow = 1 << 16;
 
-    ReferenceRank(RunSource& run, RankId rank, const QStringList& ignored)
-        : m_reader(run, rank, ignored), m_cutOff(run.ending(rank) == RankEnding::CutOff) {}
+    ReferenceRank(RunSource& run, RankId rank, const QStringList& ignored, const RankAlignment& alignment)
+        : m_reader(run, rank, ignored, alignment.skippedGood), m_comms(alignment.goodComms),
+          m_cutOff(run.ending(rank) == RankEnding::CutOff) {}
 
     /// The counterpart of an operation that the program starts. It must be the next one, unless `anyOrder` is
     /// set. Ignored operations without a counterpart are passed over.
@@ -24,7 +26,7 @@ class ReferenceRank {
     [[nodiscard]] const Operation* nextStarted();
     /// The first delivery, result or input with this key. One whose data has the hash is preferred, because
     /// receives need not complete in the order in which they matched.
-    [[nodiscard]] std::optional<Operation> takeData(const Operation::Key& key,
+    [[nodiscard]] std::optional<Operation> takeData(const Operation::Key& badKey,
                                                     std::optional<std::uint64_t> hash = {});
 
     [[nodiscard]] const OperationReader& reader() const { return m_reader; }
@@ -32,6 +34,7 @@ class ReferenceRank {
   private:
     using Queue = std::map<std::uint64_t, Operation>; ///< by serial number
 
+    [[nodiscard]] Operation::Key goodKey(Operation::Key key) const;
     /// False at the end of the rank or of the window.
     bool readAhead();
     [[nodiscard]] const Operation* firstStarted();
@@ -40,6 +43,7 @@ class ReferenceRank {
     Operation remove(Queue& queue, std::uint64_t serial);
 
     OperationReader m_reader;
+    std::map<std::uint64_t, std::uint64_t> m_comms; ///< RankAlignment::goodComms
     bool m_cutOff;
     Queue m_started;
     Queue m_data;

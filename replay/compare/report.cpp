@@ -1,5 +1,6 @@
 #include "replay/compare/report.h"
 
+#include "gdbmi/diagnostics/assertion.h"
 #include "replay/describe/words.h"
 
 #include <QJsonArray>
@@ -129,6 +130,34 @@ CallSpot CallSpot::of(RankId rank, const SiteCall& call) {
             call.site != nullptr ? call.site->text : replay::SiteText(), call.iteration};
 }
 
+QString AlignedCalls::text() const {
+    return u"iteration %1 of %2 on rank %3 is iteration %4 of the good run"_s.arg(
+        QString::number(bad.iteration), siteText(bad.site), QString::number(bad.rank.value()),
+        QString::number(good.iteration));
+}
+
+const AlignedCalls& Restart::start() const {
+    const auto first = std::ranges::find_if(starts, [](const AlignedCalls& one) { return one.bad.known(); });
+    STOPLINE_ASSERT(first != starts.end(), "a restart has an aligned rank");
+    return *first;
+}
+
+QString Restart::text() const {
+    static const QStringList bases{u"found by equal data"_s, u"found by similar data"_s,
+                                   u"if both runs end at the same step"_s, u"as stated"_s};
+    return u"Restart: %1 (%2%3)."_s.arg(
+        start().text(), bases[int(basis)],
+        ambiguous ? u"; other iterations fit too, and the option `restart` can choose one"_s : QString());
+}
+
+QJsonObject Restart::toJson() const {
+    static const QStringList bases{u"equal data"_s, u"similar data"_s, u"ends"_s, u"stated"_s};
+    return {{u"call"_s, spotJson(start().bad)},
+            {u"goodCall"_s, spotJson(start().good)},
+            {u"basis"_s, bases[int(basis)]},
+            {u"ambiguous"_s, ambiguous}};
+}
+
 QString Difference::positionText(const ValuePair& value) const {
     const std::uint64_t size = elementBytes(fields);
     if (size == 1) {
@@ -187,6 +216,9 @@ QStringList Difference::details() const {
     if (kind != Kind::Call && kind != Kind::End && good.known() &&
         siteText(good.site) != siteText(call.site)) {
         lines << u"in the good run this call is at %1"_s.arg(siteText(good.site));
+    }
+    if (restarted && good.known()) {
+        lines << u"in the good run this is iteration %1"_s.arg(good.iteration);
     }
     if (dependsOnTiming) {
         lines << u"this rank uses wildcards or polls, so its calls may differ between correct runs"_s;
@@ -250,6 +282,9 @@ QStringList Report::lines() const {
     for (const QString& warning : warnings) {
         text << u"Warning: %1."_s.arg(warning);
     }
+    if (restart) {
+        text << restart->text();
+    }
     for (std::size_t i = 0; i < std::min(differences.size(), kMostListed); ++i) {
         const Difference& one = differences[i];
         if (i == 1) {
@@ -293,6 +328,9 @@ QJsonObject Report::toJson() const {
                      {u"messages"_s, qint64(messages)},
                      {u"collectives"_s, qint64(collectives)},
                      {u"notes"_s, QJsonArray::fromStringList(notes)}};
+    if (restart) {
+        json[u"restart"] = restart->toJson();
+    }
     if (!warnings.isEmpty()) {
         json[u"warnings"] = QJsonArray::fromStringList(warnings);
     }

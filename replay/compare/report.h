@@ -1,6 +1,7 @@
 // The result of a comparison, and its text.
 #pragma once
 
+#include "replay/compare/restart.h"
 #include "replay/compare/value_compare.h"
 #include "replay/reverse/message_route.h"
 
@@ -17,6 +18,29 @@ struct CallSpot {
 
     [[nodiscard]] static CallSpot of(RankId rank, const SiteCall& call);
     [[nodiscard]] bool known() const { return event.value() != 0; }
+};
+
+/// A call of a restarted run, and its counterpart in the continuous one.
+struct AlignedCalls {
+    CallSpot bad;
+    CallSpot good;
+
+    /// "iteration 1 of heat.c:40 on rank 0 is iteration 51 of the good run"
+    [[nodiscard]] QString text() const;
+};
+
+/// The bad run continues from a checkpoint of the program.
+struct Restart {
+    std::vector<AlignedCalls>
+        starts; ///< by rank: the first calls that are compared; unknown if there are none
+    RestartBasis basis = RestartBasis::EqualData;
+    bool ambiguous = false;
+
+    /// That of the lowest rank which has one.
+    [[nodiscard]] const AlignedCalls& start() const;
+    /// The alignment and its basis, as one sentence.
+    [[nodiscard]] QString text() const;
+    [[nodiscard]] QJsonObject toJson() const;
 };
 
 /// The values that differ in one message or result.
@@ -55,6 +79,7 @@ struct Difference {
     std::vector<EventIndex> goodEvents = {}; ///< of a reduction: the call of each sender in the good run
     bool independent = false;                ///< the rank had received no differing data
     bool dependsOnTiming = false;            ///< of a Call; see OperationReader
+    bool restarted = false;                  ///< the iterations of the runs are shifted
     std::uint64_t repeats = 1;               ///< differences of this kind at this source line
 
     /// "element 7", "element 7, value 2" or "byte 56"
@@ -70,6 +95,7 @@ struct Difference {
 /// How the differences reach a rank.
 struct RankSpread {
     EventIndex firstSent{0}; ///< its first call that differs or sends differing data; 0: none
+    EventIndex lastSent{0};
     std::optional<Difference> firstReceived = {};
 
     /// 0 if the rank is not affected.
@@ -83,8 +109,9 @@ struct Report {
     std::uint64_t messages = 0; ///< that were compared, as the next one
     std::uint64_t collectives = 0;
     bool sameRanks = true; ///< both runs have as many
-    QStringList notes;     ///< what was ignored or could not be compared
-    QStringList warnings;  ///< what is missing from the recordings
+    std::optional<Restart> restart;
+    QStringList notes;    ///< what was ignored or could not be compared
+    QStringList warnings; ///< what is missing from the recordings
 
     [[nodiscard]] bool comparedAnything() const { return messages + collectives > 0 || !differences.empty(); }
     [[nodiscard]] QString totalsText() const;

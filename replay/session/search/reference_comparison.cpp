@@ -148,6 +148,7 @@ GoodRun ReferenceComparison::goodRunFor(const compare::Difference& difference) c
                      return std::abs(right - wrong) >
                             tolerance.absolute + tolerance.relative * std::abs(right);
                  }};
+    good.sameCalls = !difference.restarted;
     // With another number of ranks, a rank of the good run has other data.
     for (std::size_t i = 0; i < difference.senders.size() && m_report && m_report->sameRanks; ++i) {
         good.senders.push_back(difference.senders[i]);
