@@ -127,6 +127,15 @@ struct FunctionCopy {
 
 } // namespace
 
+std::runtime_error missingSplitFile(Dwarf_Die unit) {
+    const std::string_view name = textOf(unit, DW_AT_dwo_name);
+    const std::filesystem::path path = std::filesystem::path(textOf(unit, DW_AT_comp_dir)) /
+                                       (name.empty() ? textOf(unit, DW_AT_GNU_dwo_name) : name);
+    return std::runtime_error("its debug information is in " + path.string() +
+                              ", which is missing or from another build. A .dwp package is not enough. "
+                              "Restore that file, or compile without -gsplit-dwarf");
+}
+
 std::optional<LineCode> findLine(const ProgramCode& program, const std::string& file, int line,
                                  const std::string& expression) {
     std::vector<StatementRow> rows = rowsOf(program, std::filesystem::path(file).lexically_normal(), line);
@@ -135,7 +144,11 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
     }
     std::map<const void*, FunctionCopy> copies;
     for (const StatementRow& row : rows) {
-        if (const auto scope = Scope::at(row.point, row.unit, row.file, row.line)) {
+        const auto unit = image::contentOf(row.unit);
+        if (!unit) {
+            throw missingSplitFile(row.unit);
+        }
+        if (const auto scope = Scope::at(row.point, *unit, row.file, row.line)) {
             FunctionCopy& copy = copies[scope->blocks.back().addr];
             copy.scopes.emplace(row.point.address, *scope);
             copy.byColumn[row.column].push_back(row.point.address);

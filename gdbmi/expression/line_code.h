@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/expression/compiler.h"
+#include "gdbmi/image/dies.h"
 
 #include <map>
 #include <optional>
@@ -30,6 +31,9 @@ struct ProgramCode {
     /// for an address outside the program's functions.
     std::function<std::uint64_t(std::uint64_t address)> skipPrologue;
 };
+
+/// The error for a unit that has no image::contentOf().
+[[nodiscard]] std::runtime_error missingSplitFile(Dwarf_Die unit);
 
 /// Finds a line, or else the next one with code, and compiles the expression for it. `file` is the end of a
 /// path.

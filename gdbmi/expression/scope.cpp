@@ -73,7 +73,8 @@ bool hasFixedPlace(Dwarf_Die variable) {
     Dwarf_Op* operations = nullptr;
     std::size_t count = 0;
     return location ? dwarf_getlocation(&*location, &operations, &count) == 0 && count == 1 &&
-                          operations->atom == DW_OP_addr
+                          (operations->atom == DW_OP_addr || operations->atom == DW_OP_addrx ||
+                           operations->atom == DW_OP_GNU_addr_index)
                     : isDefinition(variable);
 }
 
@@ -102,9 +103,9 @@ std::optional<Scope> Scope::at(const CodePoint& point, Dwarf_Die unit, const std
     auto own = owner;
     int ownLine = 0;
     for (auto function = path.begin(); function <= owner; ++function) {
-        const char* declared = isFunction(*function) ? dwarf_decl_file(&*function) : nullptr;
+        const std::string_view declared = isFunction(*function) ? image::declaredFileOf(*function) : "";
         const auto first = static_cast<int>(constantOf(*function, DW_AT_decl_line).value_or(0));
-        if (declared != nullptr && first <= line && first > ownLine &&
+        if (!declared.empty() && first <= line && first > ownLine &&
             std::filesystem::path(declared).filename() == std::filesystem::path(file).filename()) {
             own = function;
             ownLine = first;
@@ -144,9 +145,8 @@ std::optional<Dwarf_Die> Scope::findGlobal(std::string_view name) const {
     collectGlobals(unit, name, found, 0);
     if (found.empty()) {
         Dwarf_Addr bias = 0;
-        for (Dwarf_Die* other = nullptr;
-             (other = dwfl_module_nextcu(point.module, other, &bias)) != nullptr;) {
-            collectGlobals(*other, name, found, 0);
+        for (const Dwarf_Die other : image::unitsOf(dwfl_module_getdwarf(point.module, &bias))) {
+            collectGlobals(other, name, found, 0);
         }
     }
     if (found.size() > 1) {

@@ -14,7 +14,7 @@ std::optional<ViewList> ViewList::of(Dwarf_Die variable) {
         dwarf_cu_info(variable.cu, &version, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr) != 0) {
         return std::nullopt;
     }
-    const std::string_view wanted = version >= 5 ? ".debug_loclists" : ".debug_loc";
+    const std::string wanted = version >= 5 ? ".debug_loclists" : ".debug_loc";
     Elf* file = dwarf_getelf(dwarf_cu_getdwarf(variable.cu));
     std::size_t names = 0;
     elf_getshdrstrndx(file, &names);
@@ -22,7 +22,9 @@ std::optional<ViewList> ViewList::of(Dwarf_Die variable) {
         GElf_Shdr header;
         const char* name =
             gelf_getshdr(section, &header) != nullptr ? elf_strptr(file, names, header.sh_name) : nullptr;
-        const Elf_Data* data = name != nullptr && name == wanted ? elf_getdata(section, nullptr) : nullptr;
+        const Elf_Data* data = name != nullptr && (name == wanted || name == wanted + ".dwo")
+                                   ? elf_getdata(section, nullptr)
+                                   : nullptr;
         if (data != nullptr && data->d_buf != nullptr && offset < data->d_size) {
             return ViewList(
                 std::span(static_cast<const unsigned char*>(data->d_buf), data->d_size).subspan(offset));

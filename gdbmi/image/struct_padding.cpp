@@ -81,10 +81,9 @@ class PaddingSearch {
             visitTypeOf(*type, depth + 1);
             return;
         }
-        const char* file = dwarf_decl_file(&*type);
-        const bool own = file != nullptr &&
-                         std::string_view(file).find("/include/c++/") == std::string_view::npos &&
-                         !std::string_view(file).starts_with("/usr/");
+        const std::string_view file = declaredFileOf(*type);
+        const bool own = !file.empty() && file.find("/include/c++/") == std::string_view::npos &&
+                         !file.starts_with("/usr/");
         if (const std::uint64_t size = sizeOf(*type).value_or(0); own && size <= kLargest) {
             const std::string_view name =
                 nameOf(*type).empty() ? nameOf(*referenceOf(user, DW_AT_type)) : nameOf(*type);
@@ -113,9 +112,7 @@ std::vector<StructPadding> paddedStructsOf(const std::string& program, const std
     PaddingSearch search(name);
     const int file = ::open(program.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     Dwarf* dwarf = file >= 0 && !name.empty() ? dwarf_begin(file, DWARF_C_READ) : nullptr;
-    Dwarf_Die root;
-    for (Dwarf_CU* unit = nullptr;
-         dwarf != nullptr && dwarf_get_units(dwarf, unit, &unit, nullptr, nullptr, &root, nullptr) == 0;) {
+    for (const Dwarf_Die root : unitsOf(dwarf)) {
         search.visitScope(root, false, 0);
     }
     dwarf_end(dwarf);

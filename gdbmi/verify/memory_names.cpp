@@ -12,8 +12,7 @@ namespace stopline::verify {
 namespace {
 
 std::string declaringFileOf(Dwarf_Die variable) {
-    const char* file = dwarf_decl_file(&variable);
-    return file != nullptr ? file : "";
+    return std::string(image::declaredFileOf(variable));
 }
 
 /// It is no variable of an inlined library function, and no temporary of the compiler.

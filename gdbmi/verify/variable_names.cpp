@@ -83,10 +83,7 @@ std::optional<Dwarf_Die> VariableNames::findClass(const std::string& name) {
             continue;
         }
         Index& index = indexOf(file.path);
-        Dwarf_Die root;
-        for (Dwarf_CU* unit = nullptr;
-             !index.hasClasses && index.dwarf != nullptr &&
-             dwarf_get_units(index.dwarf, unit, &unit, nullptr, nullptr, &root, nullptr) == 0;) {
+        for (const Dwarf_Die root : image::unitsOf(index.hasClasses ? nullptr : index.dwarf)) {
             indexClasses(root, index.classes);
         }
         index.hasClasses = true;
