@@ -1,5 +1,6 @@
 #include "app/dap/variables.h"
 
+#include "app/verbs/last_value_report.h"
 #include "replay/job/verdicts.h"
 #include "replay/language/language.h"
 
@@ -199,6 +200,15 @@ Task<> Variables::scopes(Context& c, Request& request) {
             {u"variablesReference"_s, add({.kind = Container::Kind::Modules, .frame = frame})},
             {u"expensive"_s, true}};
     }
+    const Pending<QVector<mi::Variable>> locals(c.waiter);
+    m_inspector.variables(frame.rank, frame.id, locals);
+    co_await c.until([&] { return locals.ready(); }, noAnswerFromGdb());
+    if (locals.result() && hasOptimisedOut(locals.result().value())) {
+        list << QJsonObject{
+            {u"name"_s, u"Last values (optimised out)"_s},
+            {u"variablesReference"_s, add({.kind = Container::Kind::LastValues, .frame = frame})},
+            {u"expensive"_s, true}};
+    }
     co_return Unit{};
 }
 
@@ -210,6 +220,8 @@ Task<> Variables::variables(Context& c, Request& request) {
     }
     if (container->kind == Container::Kind::Value) {
         co_await listParts(c, container, request[u"start"].toInt(), request[u"count"].toInt());
+    } else if (container->kind == Container::Kind::LastValues) {
+        co_await listLastValues(c, container->frame);
     } else {
         co_await listScope(c, container);
     }
@@ -258,6 +270,23 @@ Task<> Variables::listScope(Context& c, Shared scope) {
             }
         }
         list << object;
+    }
+    co_return Unit{};
+}
+
+Task<> Variables::listLastValues(Context& c, RankFrame frame) {
+    const OptimisedVariables found = co_await askAboutFrame(c, frame.rank, frame.id);
+    QJsonArray& list = c.reply.list(u"variables");
+    const auto addRow = [&list](const QString& name, const QString& text) {
+        QJsonObject row = plainVariable(name, text, {});
+        row[u"presentationHint"] = QJsonObject{{u"attributes"_s, QJsonArray{u"readOnly"_s}}};
+        list << row;
+    };
+    for (const LastValue& one : found.last) {
+        addRow(one.hiddenBy == 0 ? one.name : u"%1 (outer %2)"_s.arg(one.name).arg(one.hiddenBy), one.text());
+    }
+    for (const MergedVariable& one : found.merged) {
+        addRow(one.name, one.text());
     }
     co_return Unit{};
 }

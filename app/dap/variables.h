@@ -26,7 +26,7 @@ class Variables : public QObject {
   private:
     /// What a variablesReference stands for.
     struct Container {
-        enum class Kind { Locals, Modules, Value };
+        enum class Kind { Locals, Modules, LastValues, Value };
 
         Kind kind = Kind::Value;
         RankFrame frame;
@@ -47,6 +47,7 @@ class Variables : public QObject {
     Task<> setExpression(Context& c, Request& request);
 
     Task<> listScope(Context& c, Shared scope);
+    Task<> listLastValues(Context& c, RankFrame frame);
     Task<> listParts(Context& c, Shared whole, int start, int wanted);
     Task<QVector<mi::ValueTree>> readParts(Context& c, Shared whole, int first, int count);
     Task<> assign(Context& c, Place place, QString value);

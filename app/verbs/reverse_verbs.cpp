@@ -33,7 +33,7 @@ Task<> reverseVerb(Context& c) {
 
 Task<> originVerb(Context& c) {
     OriginApi& origin = c.session.origin();
-    QString expression = c.line.rest;
+    QString expression = u' ' + c.line.rest;
     RankId rank = c.session.ranks().shownRank();
     if (const QString suffix = takeRankSuffix(expression); !suffix.isEmpty()) {
         rank = co_await readRank(c.session, suffix);
@@ -208,9 +208,10 @@ void addReverseVerbs(Registry& registry) {
                   .repeatable = alwaysRepeatable,
                   .whyNot = whyNotReverse<Verb::ReverseContinue>,
                   .handler = reverseVerb<Verb::ReverseContinue>});
-    registry.add({.usage = u"origin EXPRESSION [rank RANK]",
-                  .help = u"follow a value through messages and copies to the line that assigned it; waits",
-                  .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
+    registry.add({.usage = u"origin [EXPRESSION] [rank RANK]",
+                  .help = u"follow a value through messages and copies to the line that assigned it; by "
+                          u"default the bad pointer or index of a crash; waits",
+                  .arguments = {arg::anyWords(arg::Expression), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,
                   .handler = originVerb});
     registry.add(

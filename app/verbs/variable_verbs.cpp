@@ -3,6 +3,7 @@
 #include "app/script/variable_node.h"
 #include "app/verbs/communicators.h"
 #include "app/verbs/json_values.h"
+#include "app/verbs/last_value_report.h"
 #include "app/verbs/operations.h"
 #include "app/verbs/verbs.h"
 #include "replay/describe/words.h"
@@ -113,6 +114,13 @@ Task<> printVerb(Context& c) {
     }
     co_await c.until([&] { return std::ranges::all_of(answers, &Pending<QString>::ready); },
                      noAnswerFromGdb());
+    QVector<RankId> answered;
+    for (qsizetype i = 0; i < ranks.size(); ++i) {
+        if (answers[std::size_t(i)].result()) {
+            answered << ranks[i];
+        }
+    }
+    const OptimisedByRank optimised = co_await askAboutPrinted(c, answered, expression);
     c.reply.set(u"expression", expression);
     QJsonArray& list = c.reply.list(u"values");
     Status status = Unit{};
@@ -124,6 +132,9 @@ Task<> printVerb(Context& c) {
             if (!comm.text.isEmpty()) {
                 c.print(ranks[i], u"    "_s + comm.text);
                 object.insert(u"communicator", comm.json);
+            }
+            if (const auto found = optimised.find(ranks[i]); found != optimised.end()) {
+                reportOptimised(c, ranks[i], found->second, {}, 0, object);
             }
             list << object;
         } else {
@@ -177,7 +188,13 @@ Task<> partsVerb(Context& c) {
 }
 
 Task<> localsVerb(Context& c) {
-    const QVector<RankId> ranks = co_await readRanks(c.session, c.line.rest);
+    const bool last = c.line.words.value(0) == u"--last";
+    const QString named = last ? c.line.rest.section(u' ', 1).trimmed() : c.line.rest;
+    const QVector<RankId> ranks = co_await readRanks(c.session, named);
+    OptimisedByRank optimised;
+    if (last) {
+        optimised = co_await askAboutLocals(c, ranks);
+    }
     QJsonArray& list = c.reply.list(u"ranks");
     Status status = Unit{};
     for (const RankId rank : ranks) {
@@ -192,10 +209,16 @@ Task<> localsVerb(Context& c) {
         for (const mi::Variable& variable : answer.result().value()) {
             c.print(rank, u"%1%2 = %3"_s.arg(variable.argument ? u"argument "_s : QString(), variable.name,
                                              c.tidy(variable.value)));
-            variables << QJsonObject{{u"name"_s, variable.name},
-                                     {u"type"_s, shortType(variable.type)},
-                                     {u"value"_s, variable.value},
-                                     {u"argument"_s, variable.argument}};
+            QJsonObject object{{u"name"_s, variable.name},
+                               {u"type"_s, shortType(variable.type)},
+                               {u"value"_s, variable.value},
+                               {u"argument"_s, variable.argument}};
+            reportOptimised(c, rank, optimised[rank], variable.name,
+                            hiddenByOf(answer.result().value(), variables.size()), object);
+            variables << object;
+        }
+        for (const QString& note : std::as_const(optimised[rank].notes)) {
+            c.print(rank, u"note: "_s + note);
         }
         list << QJsonObject{{u"rank"_s, toJson(rank)}, {u"variables"_s, variables}};
     }
@@ -253,9 +276,10 @@ void addVariableVerbs(Registry& registry) {
                   .arguments = {arg::words(arg::Expression), arg::clause(u"rank", arg::Ranks)},
                   .waits = true,
                   .handler = partsVerb});
-    registry.add({.usage = u"locals [RANKS]",
-                  .help = u"arguments and local variables",
-                  .arguments = {arg::optional(arg::Ranks)},
+    registry.add({.usage = u"locals [--last] [RANKS]",
+                  .help = u"arguments and local variables; --last: also the last values of those that are "
+                          u"optimised out",
+                  .arguments = {arg::optional(arg::Ranks, u"--last"), arg::optional(arg::Ranks)},
                   .waits = true,
                   .handler = localsVerb});
     registry.add({.usage = u"stack [RANKS]",

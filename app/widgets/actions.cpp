@@ -70,6 +70,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     addReverse(Verb::ReverseStep, "reverse-step", "Ctrl+Shift+F11", tr("Go back to the previous line, also into a called function"));
     addReverse(Verb::ReverseFinish, "reverse-finish", "Ctrl+Shift+F12", tr("Go back to the call of this function"));
     firstNan = add(tr("Go to the first &NaN"), {}, {}, tr("Go back to the operation that made the job's first NaN or infinity"));
+    crashOrigin = add(tr("Go to the ori&gin of the crash"), {}, {}, tr("Follow the bad pointer or index of the shown rank's crash to where it came from"));
     checkMemory = add(tr("Check &memory"), {}, {}, tr("Replay all ranks to find overruns, uses after free, uninitialised values and growth"));
     goAlone = add(tr("Go to point a&lone"), {}, {}, tr("Move only the rank of the point to the point. The other ranks stay"));
     pointBefore =
@@ -209,6 +210,7 @@ Actions::Actions(replay::UsesAll session, QWidget* window)
     bind(goAlone, "go alone", Verb::Go);
     bind(present, "present", Verb::Present);
     bind(firstNan, "first-nan", Verb::FirstNan);
+    bind(crashOrigin, "origin", Verb::Origin);
     bind(checkMemory, "check-memory", Verb::Values);
     bind(nextRace, "nextrace", Verb::Go);
 
@@ -248,6 +250,7 @@ void Actions::nameAll() {
     const std::initializer_list<std::pair<QAction*, const char*>> names{
         {launch, "launch"},
         {firstNan, "firstNan"},
+        {crashOrigin, "crashOrigin"},
         {checkMemory, "checkMemory"},
         {openRecording, "openRecording"},
         {openSource, "openSource"},

@@ -51,6 +51,7 @@ class Actions : public QObject {
     QAction* present;
     QList<QAction*> reverse; ///< continue, next, step and finish
     QAction* firstNan;
+    QAction* crashOrigin;
     QAction* checkMemory;
     QAction* goAlone;
     QAction* pointBefore; ///< owner: diagram

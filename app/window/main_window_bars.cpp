@@ -111,7 +111,7 @@ void MainWindow::buildMenus() {
     fill(tr("&Session"),
          {a.launch, a.openRecording, a.openSource, a.quickOpen, nullptr, a.stopAtStart, a.restart, a.replay, a.kill, nullptr, a.quit});
     fill(tr("&Run"), {a.runOrContinue, a.pause, nullptr, a.stepOver, a.stepInto, a.stepOut, a.runToCursor,
-                      nullptr, a.toggleBreakpoint, nullptr})->addActions(a.reverse + QList{a.firstNan, a.checkMemory});
+                      nullptr, a.toggleBreakpoint, nullptr})->addActions(a.reverse + QList{a.firstNan, a.crashOrigin, a.checkMemory});
     connect(a.checkMemory, &QAction::triggered, this, [this] { emit m_look->viewWanted(QStringLiteral("findings"), {}); });
     fill(tr("Re&play"), {a.undo, a.redo, nullptr, a.rollback, a.forward, a.present, nullptr, a.pointBefore, a.pointAfter,
                          a.pastFrontier, a.futureFrontier, nullptr, a.stoplineHere, a.go, a.goAlone, nullptr, a.nextRace, a.takeInstead, nullptr, a.cancel});

@@ -1,5 +1,6 @@
 #include "gdbmi/expression/flow_graph.h"
 
+#include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/flow/instruction.h"
 
 #include <algorithm>
@@ -10,8 +11,9 @@
 
 namespace stopline::expression {
 
-FlowGraph::FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint64_t entry) {
-    decode(code);
+FlowGraph::FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint64_t entry,
+                     const std::set<std::uint64_t>& starts) {
+    decode(code, starts);
     if (!m_nodeAt.contains(entry)) {
         return;
     }
@@ -27,7 +29,8 @@ FlowGraph::FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint
     findLoops(order);
 }
 
-void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code) {
+void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code,
+                       const std::set<std::uint64_t>& starts) {
     using Branch = flow::Instruction::Branch;
     const flow::Decoder decoder;
     std::vector<std::pair<std::size_t, std::uint64_t>> edges;
@@ -36,13 +39,21 @@ void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code) {
     std::vector<std::uint64_t> afterJumps;
     for (const auto& [begin, bytes] : code) {
         bool fallsIn = false;
-        for (auto one = decoder.decode(bytes, begin); one;
-             one = decoder.decode(std::string_view(bytes).substr(one->next - begin), one->next)) {
+        const auto decodeAt = [&, begin = begin, text = std::string_view(bytes)](std::uint64_t address) {
+            auto found = decoder.decode(text.substr(address - begin), address);
+            if (const auto next = starts.upper_bound(address);
+                !found && next != starts.end() && *next - begin < text.size()) {
+                found.emplace().address = address;
+                found->next = *next;
+            }
+            return found;
+        };
+        for (auto one = decodeAt(begin); one; one = decodeAt(one->next)) {
             if (!fallsIn && one->name == "nop") {
                 continue;
             }
             const std::size_t node = m_nodeAt[one->address] = m_nodes.size();
-            m_nodes.emplace_back();
+            m_nodes.push_back({one->address});
             if (!fallsIn) {
                 afterJumps.push_back(one->address);
             }
@@ -87,22 +98,23 @@ std::vector<std::size_t> FlowGraph::reversePostorder() const {
     return order;
 }
 
+std::size_t FlowGraph::commonNode(std::size_t one, std::size_t other) const {
+    while (one != other) {
+        std::size_t& later = m_nodes[one].order > m_nodes[other].order ? one : other;
+        later = m_nodes[later].dominator;
+    }
+    return one;
+}
+
 /// The iterative algorithm of Cooper, Harvey and Kennedy.
 void FlowGraph::findDominators(const std::vector<std::size_t>& order) {
-    const auto common = [this](std::size_t one, std::size_t other) {
-        while (one != other) {
-            std::size_t& later = m_nodes[one].order > m_nodes[other].order ? one : other;
-            later = m_nodes[later].dominator;
-        }
-        return one;
-    };
     m_nodes[m_entry].dominator = m_entry;
     for (bool changed = true; std::exchange(changed, false);) {
         for (std::size_t i = 1; i < order.size(); ++i) {
             std::size_t found = SIZE_MAX;
             for (const std::size_t predecessor : m_nodes[order[i]].predecessors) {
                 if (m_nodes[predecessor].dominator != SIZE_MAX) {
-                    found = found == SIZE_MAX ? predecessor : common(found, predecessor);
+                    found = found == SIZE_MAX ? predecessor : commonNode(found, predecessor);
                 }
             }
             changed = std::exchange(m_nodes[order[i]].dominator, found) != found || changed;
@@ -130,8 +142,17 @@ void FlowGraph::findLoops(const std::vector<std::size_t>& order) {
                 std::ranges::copy(m_nodes[node].predecessors, std::back_inserter(due));
             }
         }
+        Loop loop{m_nodes[header].address};
         for (const std::size_t node : body) {
             ++m_nodes[node].depth;
+            loop.body.insert(m_nodes[node].address);
+            if (!std::ranges::all_of(m_nodes[node].successors,
+                                     [&body](std::size_t next) { return body.contains(next); })) {
+                loop.exits.push_back(m_nodes[node].address);
+            }
+        }
+        if (!body.empty()) {
+            m_loops.push_back(std::move(loop));
         }
     }
 }
@@ -191,6 +212,44 @@ FlowGraph::branchesDeciding(const std::vector<std::uint64_t>& addresses) const {
         }
     }
     return branches;
+}
+
+std::uint64_t FlowGraph::instructionAt(std::uint64_t address) const {
+    const auto later = m_nodeAt.upper_bound(address);
+    return later != m_nodeAt.begin() ? std::prev(later)->first : address;
+}
+
+bool FlowGraph::isReachable(std::uint64_t instruction) const {
+    const auto found = m_nodeAt.find(instruction);
+    return found != m_nodeAt.end() && m_nodes[found->second].order != SIZE_MAX;
+}
+
+bool FlowGraph::isJoin(std::uint64_t instruction) const {
+    const auto found = m_nodeAt.find(instruction);
+    return found == m_nodeAt.end() ||
+           m_nodes[found->second].predecessors.size() != (found->second == m_entry ? 0 : 1);
+}
+
+std::uint64_t FlowGraph::dominatorOf(std::uint64_t instruction) const {
+    return m_nodes.at(m_nodes[m_nodeAt.at(instruction)].dominator).address;
+}
+
+std::uint64_t FlowGraph::commonDominator(std::uint64_t one, std::uint64_t other) const {
+    STOPLINE_ASSERT(isReachable(one) && isReachable(other), "only reachable code has dominators");
+    return m_nodes[commonNode(m_nodeAt.at(one), m_nodeAt.at(other))].address;
+}
+
+std::set<std::uint64_t> FlowGraph::leadingTo(std::uint64_t instruction,
+                                             const std::set<std::uint64_t>& barriers) const {
+    std::set<std::uint64_t> found;
+    for (std::vector<std::size_t> due{m_nodeAt.at(instruction)}; !due.empty();) {
+        const Node& node = m_nodes[due.back()];
+        due.pop_back();
+        if (found.insert(node.address).second && !barriers.contains(node.address)) {
+            std::ranges::copy(node.predecessors, std::back_inserter(due));
+        }
+    }
+    return found;
 }
 
 bool FlowGraph::hasInnerLoopNear(std::uint64_t address) const {

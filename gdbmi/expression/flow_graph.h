@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,8 +12,32 @@ namespace stopline::expression {
 /// The branches and loops of a function's machine code.
 class FlowGraph {
   public:
-    /// `code` has the function's parts by their addresses.
-    FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint64_t entry);
+    struct Loop {
+        std::uint64_t header = 0;
+        std::set<std::uint64_t> body = {};
+        std::vector<std::uint64_t> exits = {}; ///< the jumps that can leave it
+    };
+
+    /// `code` has the function's parts by their addresses. After an unknown instruction, decoding goes on at
+    /// the next of the `starts`.
+    FlowGraph(const std::map<std::uint64_t, std::string>& code, std::uint64_t entry,
+              const std::set<std::uint64_t>& starts = {});
+
+    /// Each comes before those inside it.
+    [[nodiscard]] const std::vector<Loop>& loops() const { return m_loops; }
+    /// The start of the instruction that has the address. The next functions take such starts.
+    [[nodiscard]] std::uint64_t instructionAt(std::uint64_t address) const;
+    /// A known path leads to it from the entry. None leads to the handler of an exception.
+    [[nodiscard]] bool isReachable(std::uint64_t instruction) const;
+    /// Control comes to it from several places.
+    [[nodiscard]] bool isJoin(std::uint64_t instruction) const;
+    /// The last other instruction that all paths to it pass, or else the entry.
+    [[nodiscard]] std::uint64_t dominatorOf(std::uint64_t instruction) const;
+    /// The last instruction that all paths to both pass, which can be one of them.
+    [[nodiscard]] std::uint64_t commonDominator(std::uint64_t one, std::uint64_t other) const;
+    /// The instruction and those that lead to it. Paths end at the `barriers`.
+    [[nodiscard]] std::set<std::uint64_t> leadingTo(std::uint64_t instruction,
+                                                    const std::set<std::uint64_t>& barriers) const;
 
     /// An optimiser spreads a statement over many addresses, and moves parts of it out of its loop. This
     /// picks the addresses of which each execution of the statement passes one: those in the innermost loop
@@ -29,23 +54,26 @@ class FlowGraph {
 
   private:
     struct Node {
-        std::vector<std::size_t> successors;
-        std::vector<std::size_t> predecessors;
+        std::uint64_t address = 0;
+        std::vector<std::size_t> successors = {};
+        std::vector<std::size_t> predecessors = {};
         std::size_t order = SIZE_MAX; ///< in reverse postorder; SIZE_MAX: unreachable
         std::size_t dominator = SIZE_MAX;
         int depth = 0; ///< of loops
     };
 
-    void decode(const std::map<std::uint64_t, std::string>& code);
+    void decode(const std::map<std::uint64_t, std::string>& code, const std::set<std::uint64_t>& starts);
     [[nodiscard]] std::vector<std::size_t> reversePostorder() const;
     void findDominators(const std::vector<std::size_t>& order);
     void findLoops(const std::vector<std::size_t>& order);
     /// The nodes from which control can leave the function without passing this one.
     [[nodiscard]] std::vector<bool> avoiding(std::size_t node) const;
     [[nodiscard]] bool dominates(std::size_t one, std::size_t other) const;
+    [[nodiscard]] std::size_t commonNode(std::size_t one, std::size_t other) const;
 
     std::map<std::uint64_t, std::size_t> m_nodeAt; ///< one node for each instruction
     std::vector<Node> m_nodes;
+    std::vector<Loop> m_loops;
     std::size_t m_entry = SIZE_MAX;
 };
 

@@ -86,6 +86,39 @@ std::uint64_t wordOf(const Program& program, const ThreadView& thread, std::uint
     return result.address ? *result.address : static_cast<std::uint64_t>(result.load(thread, {}).integer);
 }
 
+/// Calls `visit` for each entry of a location list, until it returns false. Addresses are the linker's.
+void forEachLocation(
+    Dwarf_Attribute& attribute, std::optional<ViewList> views,
+    const std::function<bool(LocationRange::Point, LocationRange::Point, std::span<Dwarf_Op>)>& visit) {
+    Dwarf_Addr base = 0;
+    Dwarf_Addr begin = 0;
+    Dwarf_Addr end = 0;
+    Dwarf_Op* operations = nullptr;
+    std::size_t count = 0;
+    for (std::ptrdiff_t next = 0;
+         (next = dwarf_getlocations(&attribute, next, &base, &begin, &end, &operations, &count)) != 0;) {
+        if (next < 0) {
+            throw Unsupported("a location cannot be read");
+        }
+        const LocationRange::Point from(begin, views ? views->next() : 0);
+        if (!visit(from, {end, views ? views->next() : 0}, {operations, count})) {
+            return;
+        }
+    }
+}
+
+/// The register that an operation names or reads.
+std::optional<unsigned> registerOf(const Dwarf_Op& operation) {
+    const unsigned atom = operation.atom;
+    if (atom >= DW_OP_reg0 && atom <= DW_OP_breg31) {
+        return atom - (atom <= DW_OP_reg31 ? DW_OP_reg0 : DW_OP_breg0);
+    }
+    return atom == DW_OP_regx || atom == DW_OP_bregx || atom == DW_OP_regval_type ||
+                   atom == DW_OP_GNU_regval_type
+               ? std::optional(static_cast<unsigned>(operation.number))
+               : std::nullopt;
+}
+
 class Translator {
   public:
     explicit Translator(const CodePoint& point) : m_point(point) {}
@@ -104,22 +137,13 @@ class Translator {
 
     Program programInView(Dwarf_Attribute attribute, ViewList views) {
         const std::pair here(m_point.address - m_point.bias, m_point.view);
-        Dwarf_Addr base = 0;
-        Dwarf_Addr begin = 0;
-        Dwarf_Addr end = 0;
-        Dwarf_Op* operations = nullptr;
-        std::size_t count = 0;
-        for (std::ptrdiff_t next = 0;
-             (next = dwarf_getlocations(&attribute, next, &base, &begin, &end, &operations, &count)) != 0;) {
-            if (next < 0) {
-                throw Unsupported("a location cannot be read");
-            }
-            const std::pair from(begin, views.next());
-            if (const std::pair to(end, views.next()); from <= here && here < to) {
-                return translate({operations, count}, &attribute);
-            }
-        }
-        return {};
+        Program program;
+        forEachLocation(attribute, views, [&](auto from, auto to, std::span<Dwarf_Op> operations) {
+            const bool covers = from <= here && here < to;
+            program = covers ? translate(operations, &attribute) : Program();
+            return !covers;
+        });
+        return program;
     }
 
     Locator locatorOf(Dwarf_Die variable) {
@@ -335,6 +359,35 @@ class Translator {
         }
     }
 
+    Instruction entryValue(Dwarf_Op& operation, Dwarf_Attribute* attribute) {
+        Dwarf_Attribute inner;
+        Dwarf_Op* operations = nullptr;
+        std::size_t count = 0;
+        if (!m_point.knowsEntry || dwarf_getlocation_attr(attribute, &operation, &inner) != 0 ||
+            dwarf_getlocation(&inner, &operations, &count) != 0 || count != 1 || !registerOf(*operations)) {
+            throw Unsupported("a location needs a value at the function's entry");
+        }
+        return [program = translate({operations, count}, &inner)](StackMachine& m) {
+            if (m.thread.entry == nullptr) {
+                throwOptimisedOut();
+            }
+            StackMachine atEntry{*m.thread.entry, 0};
+            program.front()(atEntry);
+            m.stack.push_back(atEntry.value ? atEntry.value->load(atEntry.thread, {}) : atEntry.pop());
+        };
+    }
+
+    /// Split DWARF keeps addresses in a table of the program.
+    Instruction indexedAddress(Dwarf_Op& operation, Dwarf_Attribute* attribute) const {
+        Dwarf_Attribute entry;
+        Dwarf_Addr address = 0;
+        if (dwarf_getlocation_attr(attribute, &operation, &entry) != 0 ||
+            dwarf_formaddr(&entry, &address) != 0) {
+            throw Unsupported("a location cannot be read");
+        }
+        return constant(address + m_point.bias);
+    }
+
     Instruction instructionOf(Dwarf_Op& operation, Dwarf_Attribute* attribute) {
         constexpr std::uint64_t kLargestPiece = 1 << 16;
         const unsigned atom = operation.atom;
@@ -348,6 +401,10 @@ class Translator {
         Dwarf_Block block;
         if (atom == DW_OP_addr) {
             return constant(number + m_point.bias);
+        } else if (atom == DW_OP_addrx || atom == DW_OP_GNU_addr_index) {
+            return indexedAddress(operation, attribute);
+        } else if (atom == DW_OP_entry_value || atom == DW_OP_GNU_entry_value) {
+            return entryValue(operation, attribute);
         } else if (atom == DW_OP_plus_uconst) {
             return [number](StackMachine& m) {
                 Number& top = m.fromTop(0);
@@ -419,6 +476,34 @@ Number Place::load(const ThreadView& thread, NumberType type) const {
 
 Locator locatorOf(Dwarf_Die variable, const CodePoint& point) {
     return Translator(point).locatorOf(variable);
+}
+
+std::vector<LocationRange> rangesOf(Dwarf_Die variable, std::uint64_t bias) {
+    auto location = attributeOf(variable, DW_AT_location);
+    std::vector<LocationRange> ranges;
+    if (!location) {
+        ranges.resize(attributeOf(variable, DW_AT_const_value) ? 1 : 0, {{0, 0}, {UINT64_MAX, 0}});
+        return ranges;
+    }
+    forEachLocation(*location, ViewList::of(variable), [&](auto from, auto to, std::span<Dwarf_Op> all) {
+        LocationRange range{{from.first + bias, from.second},
+                            {to.first == UINT64_MAX ? to.first : to.first + bias, to.second}};
+        for (const Dwarf_Op& operation : all) {
+            if (const auto number = registerOf(operation);
+                number && *number != processor::kSp && std::ranges::count(range.registers, *number) == 0) {
+                range.registers.push_back(*number);
+            }
+            range.needsEntry = range.needsEntry || operation.atom == DW_OP_entry_value ||
+                               operation.atom == DW_OP_GNU_entry_value;
+        }
+        range.isRegister = all.size() == 1 && (all[0].atom == DW_OP_regx ||
+                                               (all[0].atom >= DW_OP_reg0 && all[0].atom <= DW_OP_reg31));
+        if (!all.empty() && from < to) {
+            ranges.push_back(std::move(range));
+        }
+        return true;
+    });
+    return ranges;
 }
 
 Property propertyOf(Dwarf_Die die, unsigned attribute, const CodePoint& point) {

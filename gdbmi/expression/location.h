@@ -27,6 +27,17 @@ struct CodePoint {
     /// their own share an address, and GCC tells their variables' locations apart by it.
     std::uint64_t view = 0;
     Dwarf_Die function = {}; ///< that owns the stack frame
+    bool knowsEntry = false; ///< threads can have a ThreadView::entry
+};
+
+/// Code in which a variable has one location.
+struct LocationRange {
+    using Point = std::pair<std::uint64_t, std::uint64_t>; ///< an address in the process, and a view
+    Point begin;
+    Point end;
+    std::vector<unsigned> registers = {}; ///< that the location reads, by DWARF's numbers
+    bool isRegister = false;              ///< the variable is the only one of them
+    bool needsEntry = false;              ///< it reads ThreadView::entry
 };
 
 /// These may throw NoValue, and may run on any thread.
@@ -36,6 +47,7 @@ using Property = std::function<std::int64_t(const ThreadView&, std::uint64_t obj
 
 /// These throw Unsupported.
 [[nodiscard]] Locator locatorOf(Dwarf_Die variable, const CodePoint& point);
+[[nodiscard]] std::vector<LocationRange> rangesOf(Dwarf_Die variable, std::uint64_t bias);
 /// Empty if the entry lacks the attribute.
 [[nodiscard]] Property propertyOf(Dwarf_Die die, unsigned attribute, const CodePoint& point);
 

@@ -19,6 +19,7 @@ struct ThreadView {
     std::function<std::string(unsigned number)> vectorRegister;
     /// Shorter where the memory ends.
     std::function<std::string(std::uint64_t address, std::uint64_t size)> read;
+    const ThreadView* entry = nullptr; ///< the registers when its function was entered, if they are known
 };
 
 } // namespace stopline::expression

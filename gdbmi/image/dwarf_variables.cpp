@@ -1,5 +1,6 @@
 #include "gdbmi/image/dwarf_variables.h"
 
+#include "gdbmi/image/dies.h"
 #include "gdbmi/image/dwarf_lines.h"
 #include "gdbmi/image/struct_members.h"
 #include "gdbmi/processor/processor.h"
@@ -207,25 +208,27 @@ void collectLocals(Dwarf_Die scope, const trace::BufferPlace& place, std::uint64
     });
 }
 
-std::string nameInRegister(Dwarf_Die scope, std::uint64_t code, unsigned number, int depth) {
-    std::string name;
+/// Adds the variables of one function. Those of an inlined call count only if its caller has none there.
+void collectInRegister(Dwarf_Die scope, std::uint64_t code, unsigned number, int depth,
+                       std::vector<std::string>& names) {
+    std::vector<Dwarf_Die> inner;
     forEachChild(scope, [&](Dwarf_Die child) {
         const int tag = dwarf_tag(&child);
-        if (!name.empty()) {
-            return;
-        }
         if (tag == DW_TAG_lexical_block || tag == DW_TAG_inlined_subroutine) {
-            if (depth < kDeepestScope && dwarf_haspc(&child, code) > 0) {
-                name = nameInRegister(child, code, number, depth + 1);
-            }
+            inner.resize(inner.size() + (depth < kDeepestScope && dwarf_haspc(&child, code) > 0 ? 1 : 0),
+                         child);
         } else if (const Dwarf_Op* at = simpleLocation(child, code);
                    at != nullptr &&
                    (at->atom == DW_OP_regx ? at->number == number
                                            : number < 32 && at->atom == DW_OP_reg0 + number)) {
-            name = dieName(child);
+            names.push_back(dieName(child));
         }
     });
-    return name;
+    for (const Dwarf_Die child : inner) {
+        if (names.empty() || tagOf(child) == DW_TAG_lexical_block) {
+            collectInRegister(child, code, number, depth + 1, names);
+        }
+    }
 }
 
 std::uint64_t staticAddressOf(Dwarf_Die variable) {
@@ -233,7 +236,7 @@ std::uint64_t staticAddressOf(Dwarf_Die variable) {
     Dwarf_Attribute location;
     Dwarf_Attribute indexed;
     Dwarf_Addr address = at != nullptr && at->atom == DW_OP_addr ? at->number : 0;
-    if (at != nullptr && at->atom == DW_OP_addrx &&
+    if (at != nullptr && (at->atom == DW_OP_addrx || at->atom == DW_OP_GNU_addr_index) &&
         dwarf_getlocation_attr(dwarf_attr(&variable, DW_AT_location, &location), at, &indexed) == 0) {
         dwarf_formaddr(&indexed, &address);
     }
@@ -260,9 +263,7 @@ void DwarfVariables::indexStatics(Dwarf_Die parent, int depth) {
 }
 
 void DwarfVariables::index() {
-    Dwarf_CU* unit = nullptr;
-    Dwarf_Die root;
-    while (!m_indexed && dwarf_get_units(m_dwarf, unit, &unit, nullptr, nullptr, &root, nullptr) == 0) {
+    for (const Dwarf_Die root : unitsOf(m_indexed ? nullptr : m_dwarf)) {
         indexStatics(root, 0);
     }
     m_indexed = true;
@@ -297,7 +298,19 @@ std::vector<ProgramVariable> DwarfVariables::localsAt(Dwarf_Die function, const 
 }
 
 std::string DwarfVariables::inRegister(Dwarf_Die function, std::uint64_t code, unsigned number) {
-    return nameInRegister(function, code, number, 0);
+    std::vector<std::string> names;
+    collectInRegister(function, code, number, 0, names);
+    return mergedName(names);
+}
+
+std::string DwarfVariables::mergedName(const std::vector<std::string>& names) {
+    std::string others;
+    for (const std::string& name : names) {
+        if (name != names.front() && !name.empty() && !name.starts_with("__")) {
+            others += (others.empty() ? " (merged with " : ", ") + name;
+        }
+    }
+    return names.empty() ? "" : others.empty() ? names.front() : names.front() + others + ")";
 }
 
 } // namespace stopline::image

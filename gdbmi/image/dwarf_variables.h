@@ -23,6 +23,8 @@ class DwarfVariables {
                                                                const trace::BufferPlace& place);
     /// The name of a variable that is in this register, by DWARF's numbers. Empty if there is none.
     [[nodiscard]] static std::string inRegister(Dwarf_Die function, std::uint64_t code, unsigned number);
+    /// For variables that share a location: "a (merged with b)".
+    [[nodiscard]] static std::string mergedName(const std::vector<std::string>& names);
 
   private:
     struct Static {

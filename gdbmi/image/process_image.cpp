@@ -236,7 +236,16 @@ std::optional<ProgramVariable> ProcessImage::localAt(trace::BufferPlace place) {
     DwarfLines* lines = linesOf(place.code);
     const auto function = lines != nullptr ? lines->functionOf(place.code) : std::nullopt;
     const auto found = function ? DwarfVariables::localsAt(*function, place) : std::vector<ProgramVariable>();
-    return found.empty() ? std::nullopt : std::optional(found.front());
+    if (found.empty()) {
+        return std::nullopt;
+    }
+    ProgramVariable first = found.front();
+    std::vector<std::string> names{first.name};
+    for (const ProgramVariable& other : found) { // a parameter of an inlined call is only another name
+        names.push_back(other.parameter ? first.name : other.name);
+    }
+    first.name = DwarfVariables::mergedName(names);
+    return first;
 }
 
 std::string ProcessImage::variableInRegister(std::uint64_t code, unsigned number) {

@@ -76,6 +76,7 @@ void OriginSearch::explainRegister() {
     OperandSearch::Result result =
         m_operands.ofRegister(m_moment, {m_address, m_value}, flow::isVector(m_address));
     m_answer.computation = std::move(result.computation);
+    m_source = result.source;
     add(Link::Kind::Computed, spotOfInstruction(result.source.value_or(m_moment)));
 }
 
@@ -110,6 +111,7 @@ void OriginSearch::findOperands(Found& write) {
     OperandSearch::Result result =
         m_operands.ofWrite(m_search.throughNeighbour(write), {m_address, m_value.substr(0, kWatchedBytes)});
     m_answer.computation = std::move(result.computation);
+    m_source = result.source;
     if (const auto& term = result.earlierWrite) {
         write = m_search.at(term->after);
         write.hit.trigger = term->after.hops.back().trigger;

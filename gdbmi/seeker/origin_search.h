@@ -26,6 +26,8 @@ class OriginSearch {
     void explainException(const Mark& moment);
     /// Follows a value that another rank has found in a window. Adds no link if it is not from this rank.
     void followInWindow(const WindowElement& element, const std::string& value);
+    /// Of the instruction that has computed or loaded the value of the last link with operands.
+    [[nodiscard]] const std::optional<Mark>& source() const { return m_source; }
 
   private:
     // These return true if the value came from other memory of this rank, at which the search now stands.
@@ -65,6 +67,7 @@ class OriginSearch {
     Mark m_moment;
     Address m_address = 0;
     std::string m_value;
+    std::optional<Mark> m_source;
 };
 
 } // namespace stopline::seek

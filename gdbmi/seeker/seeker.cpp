@@ -10,6 +10,7 @@
 #include "gdbmi/seeker/origin_search.h"
 #include "gdbmi/seeker/output_search.h"
 #include "gdbmi/seeker/python_search.h"
+#include "gdbmi/seeker/register_search.h"
 #include "gdbmi/seeker/reverse_stepper.h"
 #include "gdbmi/seeker/stop_resolver.h"
 #include "gdbmi/seeker/thread_search.h"
@@ -120,6 +121,9 @@ void Seeker::perform(const Query& query, Answer& result) {
     case Kind::Operation:
         OriginSearch(m_inquiry, m_search, result).explainException(query.mark);
         break;
+    case Kind::LastValues:
+        answerAboutRegisters(m_inquiry, m_search, query, result);
+        break;
     case Kind::Evaluate:
         result.spot.moment = stop();
         result.data =
@@ -161,7 +165,6 @@ void Seeker::perform(const Query& query, Answer& result) {
         findBlock(m_inquiry, m_search, stop(), query, result);
         break;
     case Kind::ReadLog: // the agent answers it
-    case Kind::LastValues:
     case Kind::Verify:
     case Kind::Digest:
     case Kind::Memory:

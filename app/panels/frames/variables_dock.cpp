@@ -4,6 +4,7 @@
 #include "app/widgets/column_share.h"
 #include "app/widgets/look.h"
 #include "app/widgets/note_view.h"
+#include "app/panels/frames/last_values_button.h"
 #include "app/panels/frames/variables_model.h"
 #include "app/panels/frames/watch_memory.h"
 #include "replay/describe/words.h"
@@ -11,6 +12,7 @@
 #include "replay/language/language.h"
 
 #include <QAction>
+#include <QBoxLayout>
 #include <QItemSelectionModel>
 #include <QPointer>
 
@@ -48,9 +50,15 @@ void readVariableRows(replay::Uses<replay::InspectorApi> session, RankId rank, c
 
 VariablesDock::VariablesDock(Access session, Look* look, QWidget* parent)
     : QDockWidget(tr("Variables"), parent), m_session(session), m_look(look), m_model(new VariablesModel(this)),
-      m_view(new NoteView(this)) {
+      m_view(new NoteView(this)), m_lastValues(new LastValuesButton(session, m_model, this)) {
     setObjectName(QStringLiteral("variables"));
-    setWidget(m_view);
+    setWidget(new QWidget(this));
+    widget()->setFocusProxy(m_view);
+    auto* column = new QVBoxLayout(widget());
+    column->setContentsMargins({});
+    column->setSpacing(0);
+    column->addWidget(m_view, 1);
+    column->addWidget(m_lastValues);
     m_view->setModel(m_model);
     m_view->setRootIsDecorated(true);
     m_view->setIndentation(m_view->fontMetrics().height());
@@ -197,6 +205,7 @@ void VariablesDock::answered(const QString& note) {
 
 void VariablesDock::reload() {
     const quint64 request = ++m_request;
+    m_lastValues->withdraw();
     const int level = m_look->frame();
     if (!m_look->reading() && (level < 0 || m_look->stale())) {
         answered();
@@ -224,7 +233,7 @@ void VariablesDock::reload() {
     await();
     readVariableRows(
         m_session, rank, frame,
-        [self = QPointer(this), request, rank, function, scope](Result<QVector<mi::Variable>> answer) {
+        [self = QPointer(this), request, rank, frame, function, scope](Result<QVector<mi::Variable>> answer) {
             if (!self || self->m_request != request) {
                 return;
             }
@@ -239,6 +248,7 @@ void VariablesDock::reload() {
                 // The opened values end with their process, and with their gdb.
                 const replay::RankView view = self->m_session.ranks().rank(rank);
                 self->m_model->setVariables(scope, answer.value(), view.gdbPid << 32 | view.pid);
+                self->m_lastValues->offer(rank, frame, answer.value());
                 self->update(rank);
             } else {
                 self->clearValues();

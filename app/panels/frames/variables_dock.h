@@ -16,6 +16,7 @@ class QTreeView;
 
 namespace stopline::app {
 
+class LastValuesButton;
 class Look;
 class NoteView;
 class VariablesModel;
@@ -25,7 +26,7 @@ class VariablesModel;
 class VariablesDock : public QDockWidget {
     Q_OBJECT
   public:
-    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::BreakpointApi, replay::InspectorApi>;
+    using Access = replay::Uses<replay::NoticeApi, replay::RankApi, replay::BreakpointApi, replay::InspectorApi, replay::PastValuesApi>;
 
     VariablesDock(Access session, Look* look, QWidget* parent = nullptr);
     /// The file that is run, whose watched expressions are shown from now on; empty: none is, and none are kept.
@@ -50,6 +51,7 @@ class VariablesDock : public QDockWidget {
     Look* m_look;
     VariablesModel* m_model;
     NoteView* m_view;
+    LastValuesButton* m_lastValues;
     QString m_program;
     QTimer m_patience;                         ///< runs while values are awaited; then the panel says so
     QString m_scope;                           ///< rank and frame whose values are on show; empty: none are

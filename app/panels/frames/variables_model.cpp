@@ -1,6 +1,7 @@
 #include "app/panels/frames/variables_model.h"
 
 #include "app/widgets/theme.h"
+#include "replay/session/api/last_value_api.h"
 
 #include <QRegularExpression>
 #include <QFont>
@@ -39,6 +40,7 @@ void VariablesModel::setVariables(const QString& scope, const QVector<mi::Variab
     QVector<mi::Variable> sorted = variables;
     std::stable_partition(sorted.begin(), sorted.end(), [](const mi::Variable& v) { return v.argument; });
     setNote({});
+    m_optimised.reset();
     const bool sameScope = scope == m_scope;
     const bool sameProcess = process == m_process;
     m_scope = scope;
@@ -136,6 +138,44 @@ void VariablesModel::setStale(bool stale) {
         m_stale = stale;
         emit dataChanged(index(0, 0), index(rowCount() - 1, ColumnCount - 1));
     }
+}
+
+void VariablesModel::setLastValues(const replay::OptimisedVariables& found) {
+    m_optimised = std::make_shared<replay::OptimisedVariables>(found);
+    emit dataChanged(index(0, 0), index(rowCount() - 1, ColumnCount - 1));
+}
+
+/// Invalid where the value is shown as usual.
+QVariant VariablesModel::lastValueData(const Node& node, int role) const {
+    const Node* top = &node;
+    while (top->parent != m_root.get()) {
+        top = top->parent;
+    }
+    const auto hides = [top](const auto& other) {
+        return other->kind == Kind::Variable && other->name == top->name && !other->argument &&
+               (top->argument || other->row() < top->row());
+    };
+    const int hiddenBy = top->kind == Kind::Variable ? int(std::ranges::count_if(m_root->children, hides)) : 0;
+    const QString name = expressionOf(node);
+    const QStringList lines = name.isEmpty() ? QStringList() : m_optimised->linesAbout(name, hiddenBy);
+    if (lines.isEmpty() || role == Qt::ToolTipRole) {
+        return lines.isEmpty() ? QVariant() : QVariant(node.value + u'\n' + lines.join(u'\n'));
+    }
+    if (const replay::MergedVariable* merged = m_optimised->mergedOf(name, hiddenBy)) {
+        return role == Qt::DisplayRole ? tr("%1 (merged with %2)").arg(withoutReference(node.value), merged->others.join(u", "))
+                                       : QVariant();
+    }
+    const replay::LastValue last = m_optimised->lastOf(name, hiddenBy).first();
+    if (last.name != name || last.value.isEmpty()) {
+        return {};
+    }
+    QFont font = fixedFont();
+    font.setItalic(true);
+    return role == Qt::FontRole         ? QVariant(font)
+           : role == Qt::ForegroundRole ? QVariant(accent(Accent::Blue, isDark(QGuiApplication::palette())))
+           : role != Qt::DisplayRole    ? QVariant()
+           : last.earlierIteration      ? tr("was %1 at line %2, in an earlier iteration").arg(last.value, QString::number(last.line))
+                                        : tr("was %1 at line %2").arg(last.value, QString::number(last.line));
 }
 
 void VariablesModel::setWatches(const QStringList& expressions) {
@@ -300,6 +340,9 @@ QVariant VariablesModel::data(const QModelIndex& index, int role) const {
                : role == Qt::ForegroundRole ? QVariant(accent(Accent::Red, isDark(QGuiApplication::palette())))
                : index.column() == Name     ? QVariant(node.name + QStringLiteral(" ≠"))
                                             : QVariant(withoutReference(node.value));
+    }
+    if (QVariant last = m_optimised && !plain && !m_stale && index.column() == Value ? lastValueData(node, role) : QVariant(); last.isValid()) {
+        return last;
     }
     switch (role) {
     case Qt::EditRole:

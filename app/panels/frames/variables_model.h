@@ -9,6 +9,11 @@
 #include <QStringList>
 
 #include <functional>
+#include <memory>
+
+namespace stopline::replay {
+struct OptimisedVariables;
+}
 
 namespace stopline::app {
 
@@ -32,6 +37,8 @@ class VariablesModel : public QAbstractItemModel {
     /// Says how a row with this expression and value differs from the live run; empty if it is not known to.
     using DifferenceFinder = std::function<QString(const QString& expression, const QString& value)>;
     void setDifferenceFinder(DifferenceFinder finder) { m_difference = std::move(finder); }
+    /// They are shown until the next variables come.
+    void setLastValues(const replay::OptimisedVariables& found);
     void setWatches(const QStringList& expressions);
     [[nodiscard]] QStringList watches() const;
     void setWatchValue(const QString& expression, const QString& value, bool error);
@@ -82,6 +89,7 @@ class VariablesModel : public QAbstractItemModel {
     void insertTop(int row, std::unique_ptr<Node> node);
     void removeTop(int row);
     void reset(const QVector<mi::Variable>& variables);
+    [[nodiscard]] QVariant lastValueData(const Node& node, int role) const;
     void matchRows(const QVector<mi::Variable>& variables);
     void setValue(Node& node, const QString& value);
     void changedRow(Node* node);
@@ -97,6 +105,7 @@ class VariablesModel : public QAbstractItemModel {
     QHash<QString, QString> m_last; ///< values of m_scope by name, also while no rows are shown
     qint64 m_process = 0;
     DifferenceFinder m_difference;
+    std::shared_ptr<const replay::OptimisedVariables> m_optimised;
     bool m_stale = false;
     bool m_noted = false; ///< the row of setNote() is there, before the empty one
 };

@@ -6,6 +6,8 @@
 
 namespace stopline::replay {
 
+class LastValueApi;
+
 struct VisitQuery {
     QString expression;
     QString file;
@@ -42,6 +44,8 @@ class PastValuesApi : public Interface {
     [[nodiscard]] virtual const PastValues& values() const = 0;
     /// Further values may come.
     [[nodiscard]] virtual bool searching() const = 0;
+    /// For variables that are optimised out.
+    [[nodiscard]] virtual LastValueApi& lastValues() = 0;
 };
 
 } // namespace stopline::replay

@@ -22,8 +22,8 @@ OriginCommands::OriginCommands(Core& core, RecordSystem& record, StopSystem& sto
                                GoodChain::SessionFactory sessions)
     : m_ranks(core.ranks), m_targets(stops.targets), m_follower(record.follower),
       m_inspector(stops.inspector), m_search(search), m_extension(record, search),
-      m_calls(core.ranks, search, stops.inspector), m_nans(core.ranks, record.recording, search),
-      m_goodChain(std::move(sessions)) {
+      m_calls(core.ranks, search, stops.inspector), m_registers(core.ranks, search, stops.inspector),
+      m_nans(core.ranks, record.recording, search), m_goodChain(std::move(sessions)) {
     connect(&search, &SearchOperation::finished, this, &OriginCommands::onFinished);
     connect(&search, &SearchOperation::cancelling, this, &OriginCommands::onCancelling);
 }
@@ -55,6 +55,13 @@ Status OriginCommands::start(RankId rank, const QString& expression) {
 }
 
 void OriginCommands::locate(RankId rank, const QString& expression) {
+    const auto inRegister = [this](const RegisterStart::Start& start) {
+        startAtValue(start.choice, start.what, start.notes);
+    };
+    if (expression.isEmpty()) {
+        m_registers.atCrash(rank, inRegister);
+        return;
+    }
     const auto inCopy = m_search.whileSearching([this, rank](const Result<CallEvaluator::Value>& value) {
         if (!value || !value.value().scalar) {
             m_search.end((value ? value.value().scalar.error() : value.error()).text);
@@ -63,9 +70,10 @@ void OriginCommands::locate(RankId rank, const QString& expression) {
         const Scalar& scalar = value.value().scalar.value();
         startAtValue({rank, scalar, {seek::Query::Kind::Operand, {}, value.value().moment, {}, scalar.cell}});
     });
-    const auto inRank = [this, rank, expression, inCopy](const Result<QJsonValue>& found) {
+    const auto inRank = [this, rank, expression, inCopy, inRegister](const Result<QJsonValue>& found) {
         if (!found) {
-            m_calls.evaluate(rank, expression, found.error(), inCopy);
+            m_registers.atVariable(rank, expression, inRegister,
+                                   [=, this] { m_calls.evaluate(rank, expression, found.error(), inCopy); });
             return;
         }
         const Scalar scalar = Scalar::fromJson(found.value());
@@ -94,7 +102,7 @@ void OriginCommands::locate(RankId rank, const QString& expression) {
     m_inspector.callHelper(rank, {}, "origin.locate", {expression}, m_search.whileSearching(inRank));
 }
 
-void OriginCommands::startAtValue(const OriginChoice& value) {
+void OriginCommands::startAtValue(const OriginChoice& value, const QString& what, const QStringList& notes) {
     const RankView view = m_ranks.current(value.rank)->view();
     const Target& here = m_targets.all().at(std::size_t(value.rank.value()));
     const bool extends = here.stop != 0 && !m_chain.links.isEmpty() &&
@@ -104,8 +112,9 @@ void OriginCommands::startAtValue(const OriginChoice& value) {
     chain.newest = chain.links.size();
     if (!extends) {
         chain.links.append({value.rank, view.place.event, view.location, value.scalar.text(),
-                            tr("value of %1").arg(value.scalar.expression), here});
+                            what.isEmpty() ? tr("value of %1").arg(value.scalar.expression) : what, here});
     }
+    chain.notes += notes;
     extend(chain, value);
 }
 

@@ -7,6 +7,7 @@
 #include "replay/session/search/chain_comparison.h"
 #include "replay/session/search/chain_search.h"
 #include "replay/session/search/nan_scan.h"
+#include "replay/session/search/register_start.h"
 #include "replay/session/search/search_operation.h"
 #endif
 
@@ -54,7 +55,7 @@ class OriginCommands final : public QObject, public OriginApi {
 
   private:
     void locate(RankId rank, const QString& expression);
-    void startAtValue(const OriginChoice& value);
+    void startAtValue(const OriginChoice& value, const QString& what = {}, const QStringList& notes = {});
     void startAtNan(qsizetype operation);
     /// Takes the chain of the good run the same way, if there is one.
     void extend(const OriginChain& chain, const OriginChoice& choice);
@@ -74,6 +75,7 @@ class OriginCommands final : public QObject, public OriginApi {
     SearchOperation& m_search;
     ChainSearch m_extension;
     CallEvaluator m_calls;
+    RegisterStart m_registers;
     NanScan m_nans;
     GoodChain m_goodChain;
     ChainComparison m_comparison{m_ranks, m_goodChain};

@@ -5,11 +5,13 @@
 #include "replay/describe/words.h"
 #include "replay/job/countdown.h"
 #include "replay/session/record/record_system.h"
+#include "replay/session/stops/stop_system.h"
 
 namespace stopline::replay {
 
-PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, SearchOperation& search)
-    : m_signals(core.events), m_ranks(core.ranks), m_recording(record.recording), m_search(search) {
+PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search)
+    : m_signals(core.events), m_ranks(core.ranks), m_recording(record.recording), m_search(search),
+      m_lastValues(core.ranks, search, stops.inspector) {
     connect(&core.job, &JobScope::renewed, this, [this] {
         m_values = {};
         emit m_signals.pastValuesChanged();

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replay/session/api/past_values_api.h"
+#include "replay/session/search/last_value_finder.h"
 #include "replay/session/search/search_operation.h"
 
 namespace stopline::replay {
@@ -8,12 +9,13 @@ namespace stopline::replay {
 /// Asks the seekers of several ranks for the values at the visits of a line, and keeps the answers.
 class PastValueSearch final : public QObject, public PastValuesApi {
   public:
-    PastValueSearch(Core& core, RecordSystem& record, SearchOperation& search);
+    PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search);
 
     Status start(const VisitQuery& query) override;
     Status goTo(RankId rank, std::size_t index) override;
     [[nodiscard]] const PastValues& values() const override { return m_values; }
     [[nodiscard]] bool searching() const override { return m_searching; }
+    [[nodiscard]] LastValueApi& lastValues() override { return m_lastValues; }
 
   private:
     void searchAll(const VisitQuery& query);
@@ -27,6 +29,7 @@ class PastValueSearch final : public QObject, public PastValuesApi {
     const RankTable& m_ranks;
     const CurrentRecording& m_recording;
     SearchOperation& m_search;
+    LastValueFinder m_lastValues;
     PastValues m_values;
     bool m_searching = false;
     std::map<std::string, QVector<int>> m_doubts;

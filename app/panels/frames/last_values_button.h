@@ -1,0 +1,36 @@
+#pragma once
+
+#include "replay/session/api/uses.h"
+
+#include <QPushButton>
+
+namespace stopline::app {
+
+class VariablesModel;
+
+/// Appears below variables that are optimised out, and puts their last values into the model. During the
+/// search it shows the progress, and cancels.
+class LastValuesButton : public QPushButton {
+  public:
+    using Access = replay::Uses<replay::NoticeApi, replay::PastValuesApi>;
+
+    LastValuesButton(Access session, VariablesModel* model, QWidget* parent);
+
+    /// The model has got the variables of this frame.
+    void offer(RankId rank, replay::FrameId frame, const QVector<mi::Variable>& variables);
+    /// They are no longer current. It ends a search.
+    void withdraw();
+
+  private:
+    void search();
+    void reset();
+
+    Access m_session;
+    VariablesModel* m_model;
+    RankId m_rank{0};
+    replay::FrameId m_frame;
+    bool m_searching = false;
+    quint64 m_request = 0; ///< answers to an earlier one are dropped
+};
+
+} // namespace stopline::app
