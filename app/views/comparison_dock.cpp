@@ -1,5 +1,8 @@
 #include "app/views/comparison_dock.h"
 
+#include "app/views/section_view.h"
+#include "replay/session/api/section_api.h"
+
 #include <QBoxLayout>
 #include <QFileDialog>
 #include <QHeaderView>
@@ -29,7 +32,6 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
     restart->setToolTip(
         tr("How a restarted run lies against the good one: auto, none, end, or FILE:LINE=N if "
            "its first MPI call at that line is iteration N of the good run"));
-    options->addWidget(m_compare);
     m_compare->setObjectName(u"comparisonStart"_s);
     m_go->setObjectName(u"comparisonGo"_s);
     m_ignore->setObjectName(u"comparisonIgnore"_s);
@@ -53,6 +55,7 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
     middle->addWidget(scroller);
     middle->setSizes({550, 450});
     auto* actions = new QHBoxLayout;
+    actions->addWidget(m_compare);
     actions->addStretch();
     actions->addWidget(m_ignore);
     actions->addWidget(m_go);
@@ -62,9 +65,25 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
     column->setSpacing(2);
     column->addLayout(runs);
     column->addLayout(options);
-    column->addWidget(middle, 1);
-    column->addWidget(m_status);
-    column->addLayout(actions);
+    column->addWidget(m_pages, 1);
+    auto* calls = new QVBoxLayout(new QWidget(this));
+    calls->setContentsMargins(0, 2, 0, 0);
+    calls->setSpacing(2);
+    calls->addWidget(middle, 1);
+    calls->addWidget(m_status);
+    calls->addLayout(actions);
+    auto* sections = new SectionView(
+        session, look, [this] { return applyOptions(); }, this);
+    m_pages->setDocumentMode(true);
+    m_pages->addTab(calls->parentWidget(), tr("MPI calls"));
+    m_pages->addTab(sections, tr("Array section"));
+    connect(m_session.events(), &SessionEvents::comparisonChanged, this,
+            [this, sections, was = false]() mutable {
+                if (const bool is = m_session.comparison().sections().comparing();
+                    !std::exchange(was, is) && is) {
+                    m_pages->setCurrentWidget(sections);
+                }
+            });
 
     m_due.setSingleShot(true);
     m_due.setInterval(200);
@@ -118,7 +137,7 @@ QLineEdit* ComparisonDock::addEntry(QLayout* row, const QString& option, const Q
     return entry;
 }
 
-bool ComparisonDock::applyOptions() {
+QString ComparisonDock::applyOptions() {
     compare::Options options;
     for (auto entry = m_entries.cbegin(); entry != m_entries.cend(); ++entry) {
         const QString text = entry.value()->text();
@@ -126,20 +145,18 @@ bool ComparisonDock::applyOptions() {
             if (const QString wrong =
                     value.trimmed().isEmpty() ? QString() : options.set(entry.key(), value.trimmed());
                 !wrong.isEmpty()) {
-                m_status->setText(wrong + u'.');
-                return false;
+                return wrong;
             }
         }
     }
     m_session.comparison().setOptions(options);
-    return true;
+    return {};
 }
 
 void ComparisonDock::compare() {
-    if (!applyOptions()) {
-        return;
-    }
-    if (const Status begun = m_session.comparison().start(); !begun) {
+    if (const QString wrong = applyOptions(); !wrong.isEmpty()) {
+        m_status->setText(wrong + u'.');
+    } else if (const Status begun = m_session.comparison().start(); !begun) {
         m_status->setText(tr("Not compared: %1.").arg(begun.error().text));
     }
 }

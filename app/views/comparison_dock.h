@@ -7,6 +7,7 @@
 #include <QLabel>
 #include <QLineEdit>
 #include <QPushButton>
+#include <QTabWidget>
 #include <QTimer>
 #include <QTreeWidget>
 
@@ -16,15 +17,16 @@ namespace stopline::app {
 /// screen and has found no difference yet.
 class ComparisonDock : public QDockWidget {
   public:
-    using Access = replay::Uses<replay::ComparisonApi, replay::SearchApi, replay::RecordingApi>;
+    using Access =
+        replay::Uses<replay::ComparisonApi, replay::SearchApi, replay::RecordingApi, replay::ControlApi>;
 
     ComparisonDock(Access session, Look* look, QWidget* parent);
 
   private:
     /// An entry for an option of compare::Options::set(). `browses` adds a button that chooses a file.
     QLineEdit* addEntry(QLayout* row, const QString& option, const QString& label, bool browses);
-    /// Takes the options from the entries. False if one is wrong.
-    bool applyOptions();
+    /// Takes the options from the entries. Gives what is wrong with them, or an empty string.
+    QString applyOptions();
     void compare();
     void compareIfDue();
     void goToSelected();
@@ -43,6 +45,7 @@ class ComparisonDock : public QDockWidget {
     QTreeWidget* m_list = new QTreeWidget(this);
     QLabel* m_details = new QLabel(this);
     QLabel* m_status = new QLabel(this);
+    QTabWidget* m_pages = new QTabWidget(this);
     QTimer m_due;
 };
 

@@ -43,6 +43,9 @@ class Compiler {
                                                       : Number::ofInteger(syntax.integer, type)](
                        const ThreadView&) { return value; };
         }
+        if (syntax.kind == Kind::Name && m_scope.given.contains(syntax.text)) {
+            return m_scope.given.at(syntax.text);
+        }
         if (syntax.kind == Kind::Binary) {
             return binary(syntax.text, syntax.operands[0], syntax.operands[1]);
         }
@@ -61,6 +64,16 @@ class Compiler {
             throw Unsupported("arithmetic on a pointer");
         }
         return found.value();
+    }
+
+    /// Nothing for a computed value.
+    [[nodiscard]] std::optional<Object> objectIfAny(const Syntax& syntax) const {
+        using Kind = Syntax::Kind;
+        const bool names = (syntax.kind == Kind::Name && !m_scope.given.contains(syntax.text)) ||
+                           syntax.kind == Kind::Member || syntax.kind == Kind::Index ||
+                           (syntax.kind == Kind::Unary && syntax.text == "*") ||
+                           (syntax.kind == Kind::Call && !function(syntax));
+        return names ? std::optional(object(syntax)) : std::nullopt;
     }
 
   private:
@@ -83,7 +96,16 @@ class Compiler {
         const Syntax& callee = call.operands[0];
         if (!m_scope.fortran && callee.kind == Syntax::Kind::Member && callee.text == "size" &&
             call.operands.size() == 1) {
-            return owner(callee).size();
+            const Object whole = object(callee.operands[0]);
+            return (whole.isPointer() && whole.target().dimensions() > 0 ? whole.target() : whole)
+                .length(m_scope.point);
+        }
+        if (m_scope.fortran && callee.kind == Syntax::Kind::Name && call.operands.size() == 3 &&
+            (callee.text == "lbound" || callee.text == "ubound") &&
+            call.operands[2].kind == Syntax::Kind::Integer && !variable(callee.text)) {
+            return object(call.operands[1])
+                .fortranBound(std::size_t(call.operands[2].integer - 1), callee.text == "ubound",
+                              m_scope.point);
         }
         const bool isModulo = m_scope.fortran && callee.text == "mod" && call.operands.size() == 3;
         const auto intrinsic =
@@ -126,7 +148,9 @@ class Compiler {
     [[nodiscard]] Object object(const Syntax& syntax) const {
         const std::optional<Object> found = plainObject(syntax);
         if (!found) {
-            throw Unsupported("`" + syntax.text + "` is unknown");
+            throw Unsupported(syntax.kind == Syntax::Kind::Call
+                                  ? "it calls a function; name the member instead"
+                                  : "`" + syntax.text + "` is unknown");
         }
         const int tag = tagOf(found->type);
         return tag == DW_TAG_reference_type || tag == DW_TAG_rvalue_reference_type ||
@@ -171,6 +195,10 @@ class Compiler {
 
 Evaluator compile(const std::string& text, const Scope& scope) {
     return Compiler(scope).number(parse(text, scope.fortran), true);
+}
+
+std::optional<Object> compileObject(const std::string& text, const Scope& scope) {
+    return Compiler(scope).objectIfAny(parse(text, scope.fortran));
 }
 
 } // namespace stopline::expression

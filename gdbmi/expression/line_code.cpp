@@ -167,6 +167,7 @@ std::optional<LineCode> findLine(const ProgramCode& program, const std::string& 
             const Scope& scope = copy.scopes.at(address);
             result.function = nameOf(scope.blocks.back());
             result.optimised = result.optimised || isOptimised(scope);
+            result.scopes.insert_or_assign(address, scope);
             Evaluator& evaluator = result.evaluators[address];
             try {
                 evaluator = compile(expression, scope);

@@ -1,7 +1,7 @@
 // From a source line to the addresses at which its executions begin.
 #pragma once
 
-#include "gdbmi/expression/compiler.h"
+#include "gdbmi/expression/scope.h"
 #include "gdbmi/image/dies.h"
 
 #include <map>
@@ -21,6 +21,7 @@ struct LineCode {
     /// By address. All are empty if gdb has to evaluate the expression; `whyGdb` then says why.
     std::map<std::uint64_t, Evaluator> evaluators;
     std::string whyGdb;
+    std::map<std::uint64_t, Scope> scopes; ///< by the same addresses
 };
 
 /// The code of a process.

@@ -196,4 +196,43 @@ Evaluator Object::size() const {
     };
 }
 
+std::size_t Object::dimensions() const {
+    if (tagOf(type) == DW_TAG_array_type) {
+        return childrenOf(type).size() - usedDimensions;
+    }
+    return nameOf(type).starts_with("vector<") || nameOf(type).starts_with("array<") ? 1 : 0;
+}
+
+Evaluator Object::length(const CodePoint& point) const {
+    if (const auto elements = nameOf(type).starts_with("array<") ? member("_M_elems") : std::nullopt) {
+        return elements->length(point);
+    }
+    if (isPointer()) {
+        throw Unsupported("a pointer has no length; give a range, as in p[0:n]");
+    }
+    if (tagOf(type) != DW_TAG_array_type) {
+        return size();
+    }
+    return [dimension = dimensionsOf(type, point, 0).at(usedDimensions)](const ThreadView& thread) {
+        return Number::ofInteger(dimension.extent(thread, 0));
+    };
+}
+
+Evaluator Object::fortranBound(std::size_t dimension, bool upper, const CodePoint& point) const {
+    const std::vector<Dimension> all = dimensionsOf(type, point, 1);
+    if (dimension >= all.size()) {
+        throw Unsupported("an array has another rank");
+    }
+    const Property allocated = propertyOf(type, DW_AT_allocated, point);
+    return [upper, own = all[dimension], descriptor = locate,
+            exists =
+                allocated ? allocated : propertyOf(type, DW_AT_associated, point)](const ThreadView& thread) {
+        const std::uint64_t array = descriptor(thread).address.value_or(0);
+        if (exists && exists(thread, array) == 0) {
+            throw NoValue("not allocated");
+        }
+        return Number::ofInteger(own.first(thread, array) + (upper ? own.extent(thread, array) - 1 : 0));
+    };
+}
+
 } // namespace stopline::expression

@@ -23,6 +23,15 @@ struct Object {
     [[nodiscard]] Object fortranElement(const std::vector<Evaluator>& indices, const CodePoint& point) const;
     /// Of a std::vector.
     [[nodiscard]] Evaluator size() const;
+    /// The number of subscripts that it takes; 0 for a pointer.
+    [[nodiscard]] std::size_t dimensions() const;
+    /// Of a C array, a std::vector or a std::array.
+    [[nodiscard]] Evaluator length(const CodePoint& point) const;
+    /// `dimension` counts from 0.
+    [[nodiscard]] Evaluator fortranBound(std::size_t dimension, bool upper, const CodePoint& point) const;
 };
+
+/// Nothing if the expression computes a value. Throws Unsupported.
+[[nodiscard]] std::optional<Object> compileObject(const std::string& text, const Scope& scope);
 
 } // namespace stopline::expression

@@ -1,6 +1,9 @@
 #pragma once
 
+#include "gdbmi/expression/compiler.h"
 #include "gdbmi/expression/location.h"
+
+#include <map>
 
 namespace stopline::expression {
 
@@ -12,6 +15,7 @@ struct Scope {
     std::vector<Dwarf_Die> blocks = {};
     std::vector<Dwarf_Die> hosts = {}; ///< the functions and blocks that contain a nested function
     bool fortran = false;
+    std::map<std::string, Evaluator> given = {}; ///< names that hide those of the program
 
     /// Nothing if no function has the address. `file` and `line` choose among the inlined functions there.
     [[nodiscard]] static std::optional<Scope> at(const CodePoint& point, Dwarf_Die unit,

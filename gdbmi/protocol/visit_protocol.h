@@ -2,7 +2,7 @@
 // VisitRequest. Partial answers carry lists of Visit in the order of the run, and the answer a VisitSummary.
 #pragma once
 
-#include "gdbmi/protocol/mark.h"
+#include "gdbmi/protocol/section_protocol.h"
 
 namespace stopline::seek {
 
@@ -14,7 +14,10 @@ struct VisitRequest {
     bool exited = false;    ///< the past ends with the rank's log, not at the query's mark
     int ranksOnHost = 1;    ///< that are searched at the same time
     std::uint64_t mostVisits = 0;
-    auto fields() { return std::tie(expression, file, line, untilTrue, exited, ranksOnHost, mostVisits); }
+    SectionRequest section = {}; ///< unless its form is None, the expression is an array section
+    auto fields() {
+        return std::tie(expression, file, line, untilTrue, exited, ranksOnHost, mostVisits, section);
+    }
 };
 
 struct VisitValue {
@@ -33,7 +36,7 @@ struct VisitValue {
 };
 
 struct Visit {
-    std::uint64_t number = 0; ///< from 1
+    std::uint64_t number = 0; ///< from 1; further entries with this number continue a long text
     std::uint64_t event = 0;  ///< the rank's last one before the visit
     Address pc = 0;
     int thread = 0; ///< 0 is the main thread, and the others count up as they first visit the line
@@ -49,7 +52,11 @@ struct VisitSummary {
     std::uint64_t visits = 0;
     std::uint64_t missing = 0; ///< visits at which the expression had no value
     std::string whyMissing;    ///< at the first of them
-    auto fields() { return std::tie(file, line, function, visits, missing, whyMissing); }
+    bool truncated = false;    ///< there are more than VisitRequest::mostVisits
+    bool startsLate = false;   ///< the history lacks the rank's start
+    auto fields() {
+        return std::tie(file, line, function, visits, missing, whyMissing, truncated, startsLate);
+    }
 };
 
 } // namespace stopline::seek

@@ -15,16 +15,18 @@ namespace stopline::seek {
 namespace {
 
 /// `other` says that the visitor is not the followed thread.
-VisitValue evaluateAt(const expression::Evaluator& evaluator, const Tracee& tracee, bool other) {
+expression::ThreadView viewOfVisitor(const Tracee& tracee, bool other) {
+    return {(other ? tracee.otherRegisters() : tracee.registers()).inDwarfOrder(),
+            [&tracee, other](unsigned number) {
+                constexpr std::uint64_t kBytes = 16;
+                return (other ? tracee.otherMachine() : tracee.machine())
+                    .read(flow::vectorRegister(number), kBytes);
+            },
+            [&tracee](Address address, std::uint64_t size) { return tracee.memory().read(address, size); }};
+}
+
+VisitValue evaluateAt(const expression::Evaluator& evaluator, const expression::ThreadView& view) {
     using Kind = VisitValue::Kind;
-    const expression::ThreadView view{
-        (other ? tracee.otherRegisters() : tracee.registers()).inDwarfOrder(),
-        [&tracee, other](unsigned number) {
-            constexpr std::uint64_t kBytes = 16;
-            return (other ? tracee.otherMachine() : tracee.machine())
-                .read(flow::vectorRegister(number), kBytes);
-        },
-        [&tracee](Address address, std::uint64_t size) { return tracee.memory().read(address, size); }};
     try {
         const expression::Number number = evaluator(view);
         if (number.type.isReal()) {
@@ -101,8 +103,14 @@ bool VisitReplay::observe(const Window& window, const std::vector<Address>& addr
         found.visit.moment =
             other ? (found.thread == 0 ? Mark{segment} : inThread(segment, pointer)).then(hit->trigger, count)
                   : hit->position.at;
-        if (const expression::Evaluator& evaluator = m_code.evaluators.at(hit->trigger.address)) {
-            found.visit.value = evaluateAt(evaluator, tracee, other);
+        if (m_section != nullptr && !m_section->wants(found.visit.moment)) {
+            continue;
+        }
+        if (m_section != nullptr) {
+            found.visit.value =
+                m_section->valueAt(found.visit.pc, viewOfVisitor(tracee, other), m_inquiry.tick);
+        } else if (const expression::Evaluator& evaluator = m_code.evaluators.at(hit->trigger.address)) {
+            found.visit.value = evaluateAt(evaluator, viewOfVisitor(tracee, other));
         }
         if (!visitor(std::move(found))) {
             return true;

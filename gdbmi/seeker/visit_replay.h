@@ -3,6 +3,7 @@
 #include "gdbmi/expression/line_code.h"
 #include "gdbmi/protocol/visit_protocol.h"
 #include "gdbmi/seeker/history_search.h"
+#include "gdbmi/seeker/section_visits.h"
 
 namespace stopline::seek {
 
@@ -17,9 +18,10 @@ class VisitReplay {
     /// Returns false to end the replay.
     using Visitor = std::function<bool(ThreadVisit)>;
 
+    /// `section` is null unless the request has one.
     VisitReplay(Inquiry& inquiry, Replays& replays, const expression::LineCode& code,
-                const VisitRequest& request)
-        : m_inquiry(inquiry), m_replays(replays), m_code(code), m_request(request) {}
+                const VisitRequest& request, const SectionVisits* section)
+        : m_inquiry(inquiry), m_replays(replays), m_code(code), m_request(request), m_section(section) {}
 
     void run(const Window& window, const Visitor& visitor);
 
@@ -38,6 +40,7 @@ class VisitReplay {
     Replays& m_replays;
     const expression::LineCode& m_code;
     const VisitRequest& m_request;
+    const SectionVisits* m_section;
 };
 
 } // namespace stopline::seek

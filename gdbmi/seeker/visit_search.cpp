@@ -45,10 +45,16 @@ class ParallelVisits {
   public:
     ParallelVisits(Inquiry& inquiry, const Replays& replays, const expression::LineCode& code,
                    const VisitRequest& request, const std::vector<Window>& windows)
-        : m_inquiry(inquiry), m_replays(replays), m_code(code), m_request(request), m_limit(windows.size()) {
-        for (const Window& window : windows) {
-            m_intervals.push_back({window});
+        : m_inquiry(inquiry), m_replays(replays), m_code(code), m_request(request) {
+        if (request.section.form != SectionRequest::Form::None) {
+            m_section.emplace(code, request);
         }
+        for (const Window& window : windows) {
+            if (!m_section || m_section->wantsSegments(window.from.at.calls, window.to.calls)) {
+                m_intervals.push_back({window});
+            }
+        }
+        m_limit = m_intervals.size();
     }
     ~ParallelVisits() { stopWorkers(); }
     ParallelVisits(const ParallelVisits&) = delete;
@@ -130,8 +136,11 @@ class ParallelVisits {
     /// False once there are enough visits.
     bool publish(const Interval& part, VisitSummary& summary) {
         constexpr std::size_t kAtOnce = 20'000;
+        constexpr std::size_t kBytesAtOnce = 8 << 20;
         std::vector<Visit> batch;
+        std::size_t bytes = 0;
         const auto send = [&] {
+            bytes = 0;
             Answer partial;
             partial.partial = true;
             partial.data = wire::encode(std::exchange(batch, {}));
@@ -142,16 +151,26 @@ class ParallelVisits {
             const std::uint64_t number =
                 m_request.untilTrue ? summary.visits + part.tally.visits : ++m_published;
             if (wanted = m_published <= m_request.mostVisits; !wanted) {
+                summary.truncated = true;
                 m_inquiry.doubts.insert("has more visits than the " + std::to_string(m_request.mostVisits) +
                                         " that are listed");
                 break;
             }
-            batch.push_back(one.visit);
-            batch.back().number = number;
-            batch.back().thread = m_threads.try_emplace(one.thread, m_threads.size()).first->second;
-            m_inquiry.event = one.visit.event;
-            if (batch.size() == kAtOnce) {
-                send();
+            const Visit& visit = one.visit;
+            const int thread = m_threads.try_emplace(one.thread, m_threads.size()).first->second;
+            m_inquiry.event = visit.event;
+            for (std::size_t at = 0; at == 0 || at < visit.value.text.size(); at += kBytesAtOnce) {
+                batch.push_back(
+                    {number,
+                     visit.event,
+                     visit.pc,
+                     thread,
+                     visit.moment,
+                     {visit.value.kind, visit.value.bits, visit.value.text.substr(at, kBytesAtOnce)}});
+                bytes += batch.back().value.text.size();
+                if (batch.size() == kAtOnce || bytes >= kBytesAtOnce) {
+                    send();
+                }
             }
         }
         if (!batch.empty()) {
@@ -195,7 +214,7 @@ class ParallelVisits {
             try {
                 Replays replays(own, m_replays);
                 std::uint64_t kept = 0;
-                VisitReplay(own, replays, m_code, m_request)
+                VisitReplay(own, replays, m_code, m_request, m_section ? &*m_section : nullptr)
                     .run(m_intervals[index].window,
                          [&](ThreadVisit found) { return add(index, kept, std::move(found)); });
             } catch (const Superseded&) {
@@ -220,11 +239,12 @@ class ParallelVisits {
     const Replays& m_replays;
     const expression::LineCode& m_code;
     const VisitRequest& m_request;
+    std::optional<SectionVisits> m_section;
     std::vector<std::thread> m_workers;
     std::uint64_t m_published = 0;
     std::map<Address, int> m_threads{{0, 0}}; ///< numbers by pointer
     std::atomic<std::size_t> m_next = 0;
-    std::atomic<std::size_t> m_limit; ///< intervals from here on are not needed
+    std::atomic<std::size_t> m_limit = 0; ///< intervals from here on are not needed
     std::atomic<int> m_working = 0;
     std::mutex m_lock; ///< for the rest
     std::condition_variable m_changed;
@@ -245,7 +265,9 @@ void findVisits(Inquiry& inquiry, const HistorySearch& search, const Query& quer
             const Function* function = search.image().functionAt(at);
             return function == nullptr ? 0 : at == function->begin ? function->body : at;
         }};
-    const auto code = expression::findLine(program, request.file, request.line, request.expression);
+    const bool ofSection = request.section.form != SectionRequest::Form::None; // which is compiled later
+    const auto code =
+        expression::findLine(program, request.file, request.line, ofSection ? "0" : request.expression);
     if (!code) {
         throw SearchError("has no code at or after " + request.file + ":" + std::to_string(request.line) +
                           "; check the name, and compile with -g");
@@ -260,6 +282,7 @@ void findVisits(Inquiry& inquiry, const HistorySearch& search, const Query& quer
     ParallelVisits(inquiry, search.replays(), *code, request, intervalsBefore(search, end)).run(summary);
     constexpr std::uint64_t kEndOfInit = 2;
     if (roots.front().info.event > kEndOfInit) {
+        summary.startsLate = true;
         inquiry.doubts.insert("has no history before event " + std::to_string(roots.front().info.event) +
                               " (raise --log-size or --checkpoint-memory)");
     }

@@ -384,6 +384,13 @@ Report compareAligned(RunSource& good, RunSource& bad, const Options& options, N
         report.differences.clear();
         std::ranges::fill(report.ranks, RankSpread());
     }
+    const auto agreesInLoop = [](const RankSpread& spread, const RankAlignment& rank) {
+        return spread.firstSent.value() == 0 || spread.firstSent.value() > rank.loopEnd;
+    };
+    if (!report.differences.empty() && std::ranges::equal(report.ranks, alignment->ranks, agreesInLoop)) {
+        report.notes.prepend(u"all iterations agree. The differences come after them, where programs report "
+                             u"timings and totals of their own run; `ignore` skips such calls"_s);
+    }
     for (Difference& difference : report.differences) {
         difference.restarted = true;
     }

@@ -31,6 +31,7 @@ struct RankAlignment {
     std::vector<bool> skippedBad;
     std::map<std::uint64_t, std::uint64_t> goodComms = {}; ///< by those of the bad run
     std::uint64_t middleEvent = 0;                         ///< of the bad run's calls that have a counterpart
+    std::uint64_t loopEnd = 0; ///< the event of the last one that has another iteration in the good run
 };
 
 } // namespace stopline::compare

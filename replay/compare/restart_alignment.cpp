@@ -83,6 +83,7 @@ class RestartAligner {
             rank.skippedBad[pair.bad] = false;
             rank.skippedGood.resize(std::max(rank.skippedGood.size(), pair.good + 1));
             rank.skippedGood[pair.good] = false;
+            rank.loopEnd = bad.call.iteration != good.call.iteration ? bad.call.event : rank.loopEnd;
             if (bad.comm->id != good.comm->id) {
                 rank.goodComms[bad.comm->id] = good.comm->id;
             }

@@ -6,6 +6,8 @@
 
 namespace stopline::replay {
 
+class SectionApi;
+
 /// Compares the execution on show with the recording of a good run. SessionEvents::comparisonChanged()
 /// announces all changes.
 class ComparisonApi : public Interface {
@@ -33,6 +35,8 @@ class ComparisonApi : public Interface {
     virtual Status goTo(std::size_t difference) = 0;
     /// The last goTo() has started a chain of OriginApi.
     [[nodiscard]] virtual bool followedValue() const = 0;
+
+    [[nodiscard]] virtual SectionApi& sections() = 0;
 };
 
 } // namespace stopline::replay

@@ -14,6 +14,7 @@ struct VisitQuery {
     int line = 0;
     QVector<RankId> ranks;
     bool untilTrue = false; ///< go to the first visit at which the expression is not 0
+    std::map<RankId, seek::SectionRequest> sections = {}; ///< for each rank, if the expression is a section
 
     friend bool operator==(const VisitQuery&, const VisitQuery&) = default;
 };
@@ -23,6 +24,7 @@ struct RankVisits {
     std::vector<seek::Visit> visits = {};           ///< so far; with VisitQuery::untilTrue at most one
     std::optional<seek::VisitSummary> summary = {}; ///< once the rank's search is complete
     QString error = {};
+    std::vector<std::string> doubts = {}; ///< as in seek::Answer
 };
 
 struct PastValues {

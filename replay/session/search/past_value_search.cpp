@@ -1,17 +1,14 @@
 #include "replay/session/search/past_value_search.h"
 
-#include "gdbmi/native/native_text.h"
-#include "gdbmi/protocol/wire.h"
 #include "replay/describe/words.h"
-#include "replay/job/countdown.h"
 #include "replay/session/record/record_system.h"
 #include "replay/session/stops/stop_system.h"
 
 namespace stopline::replay {
 
 PastValueSearch::PastValueSearch(Core& core, RecordSystem& record, StopSystem& stops, SearchOperation& search)
-    : m_signals(core.events), m_ranks(core.ranks), m_recording(record.recording), m_search(search),
-      m_lastValues(core.ranks, search, stops.inspector) {
+    : m_signals(core.events), m_recording(record.recording), m_search(search),
+      m_lastValues(core.ranks, search, stops.inspector), m_collector(core.ranks, search) {
     connect(&core.job, &JobScope::renewed, this, [this] {
         m_values = {};
         emit m_signals.pastValuesChanged();
@@ -31,72 +28,8 @@ Status PastValueSearch::start(const VisitQuery& query) {
 
 void PastValueSearch::searchAll(const VisitQuery& query) {
     m_searching = true;
-    m_values = {query};
-    m_doubts.clear();
-    for (const RankId rank : query.ranks) {
-        m_values.ranks.push_back({rank});
-    }
-    emit m_signals.pastValuesChanged();
-    const Countdown answered(m_search.whileSearching([this] { conclude(); }));
-    for (std::size_t index = 0; index < m_values.ranks.size(); ++index) {
-        answered.begin();
-        RankProcess* live = m_ranks.live(m_values.ranks[index].rank);
-        if (live == nullptr || live->ended()) {
-            ask(index, {}, answered);
-            continue;
-        }
-        m_search.markOf(live,
-                        m_search.whileSearching([this, index, answered](const Result<seek::Mark>& mark) {
-                            if (mark) {
-                                ask(index, mark.value(), answered);
-                            } else {
-                                m_values.ranks[index].error = mark.error().text;
-                                answered();
-                            }
-                        }));
-    }
-    answered();
-}
-
-void PastValueSearch::ask(std::size_t index, const seek::Mark& mark, const std::function<void()>& done) {
-    constexpr quint64 kMostVisits = 1'000'000;
-    constexpr quint64 kLeastVisitsOfRank = 20'000;
-    const VisitQuery& query = m_values.query;
-    const RankId rank = m_values.ranks[index].rank;
-    const RankProcess* live = m_ranks.live(rank);
-    const auto sharesHost = [&](RankId other) {
-        return live != nullptr && m_ranks.live(other) != nullptr &&
-               m_ranks.live(other)->view().host == live->view().host;
-    };
-    seek::Query question{seek::Query::Kind::Visits, {}, mark};
-    question.text = wire::encode(seek::VisitRequest{
-        query.expression.toStdString(), toNative(query.file), query.line, query.untilTrue,
-        live != nullptr && live->ended(), int(std::ranges::count_if(query.ranks, sharesHost)),
-        std::max(kMostVisits / quint64(query.ranks.size()), kLeastVisitsOfRank)});
-    m_search.ask(rank, question, [this, index, done](const seek::Answer& answer) {
-        onAnswer(m_values.ranks[index], answer);
-        emit m_signals.pastValuesChanged();
-        if (!answer.partial) {
-            done();
-        }
-    });
-}
-
-void PastValueSearch::onAnswer(RankVisits& rank, const seek::Answer& answer) {
-    if (answer.partial) {
-        auto visits =
-            wire::decode<std::vector<seek::Visit>>(answer.data).value_or(std::vector<seek::Visit>());
-        std::ranges::move(visits, std::back_inserter(rank.visits));
-        return;
-    }
-    if (!answer.error.empty()) {
-        rank.error = rankSentence(rank.rank, answer.error);
-        return;
-    }
-    rank.summary = wire::decode<seek::VisitSummary>(answer.data);
-    for (const std::string& doubt : answer.doubts) {
-        m_doubts[doubt] << rank.rank.value();
-    }
+    m_collector.collect(
+        query, [this] { emit m_signals.pastValuesChanged(); }, [this] { conclude(); });
 }
 
 void PastValueSearch::conclude() {
@@ -104,7 +37,13 @@ void PastValueSearch::conclude() {
         std::ranges::find_if(m_values.ranks, [](const RankVisits& one) { return !one.summary; });
     const bool hasResults = std::ranges::any_of(
         m_values.ranks, [](const RankVisits& one) { return one.summary || !one.visits.empty(); });
-    for (const auto& [doubt, ranks] : m_doubts) {
+    std::map<std::string, QVector<int>> doubts;
+    for (const RankVisits& rank : m_values.ranks) {
+        for (const std::string& doubt : rank.doubts) {
+            doubts[doubt] << rank.rank.value();
+        }
+    }
+    for (const auto& [doubt, ranks] : doubts) {
         m_values.notes
             << (ranks.size() == 1
                     ? rankSentence(RankId(ranks.first()), doubt)

@@ -2,7 +2,7 @@
 
 #include "replay/session/api/past_values_api.h"
 #include "replay/session/search/last_value_finder.h"
-#include "replay/session/search/search_operation.h"
+#include "replay/session/search/visit_collector.h"
 
 namespace stopline::replay {
 
@@ -19,20 +19,17 @@ class PastValueSearch final : public QObject, public PastValuesApi {
 
   private:
     void searchAll(const VisitQuery& query);
-    void ask(std::size_t index, const seek::Mark& mark, const std::function<void()>& done);
-    void onAnswer(RankVisits& rank, const seek::Answer& answer);
     void conclude();
     [[nodiscard]] const RankVisits* causallyFirst() const;
     void moveTo(RankId rank, std::size_t index);
 
     SessionEvents& m_signals;
-    const RankTable& m_ranks;
     const CurrentRecording& m_recording;
     SearchOperation& m_search;
     LastValueFinder m_lastValues;
-    PastValues m_values;
+    VisitCollector m_collector;
+    PastValues& m_values = m_collector.values();
     bool m_searching = false;
-    std::map<std::string, QVector<int>> m_doubts;
     std::optional<std::pair<RankId, std::size_t>> m_destination;
 };
 

@@ -3,9 +3,8 @@
 #include "replay/compare/comparison.h"
 #include "replay/compare/recorded_run.h"
 #include "replay/rewind/cuts.h"
-#include "replay/session/api/origin_api.h"
 #include "replay/session/record/record_system.h"
-#include "replay/session/search/live_run.h"
+#include "replay/session/search/origin_commands.h"
 
 #include <QFile>
 
@@ -15,8 +14,9 @@ using namespace Qt::StringLiterals;
 using trace::ValueType;
 
 ReferenceComparison::ReferenceComparison(Core& core, RecordSystem& record, SearchOperation& search,
-                                         OriginApi& origin)
-    : m_signals(core.events), m_ranks(core.ranks), m_record(record), m_search(search), m_origin(origin) {
+                                         OriginCommands& origin, GoodChain::SessionFactory sessions)
+    : m_signals(core.events), m_ranks(core.ranks), m_record(record), m_search(search), m_origin(origin),
+      m_sections(core, record, search, origin, m_options, std::move(sessions)) {
     connect(&core.events, &SessionEvents::timelineReplaced, this,
             [this] { finish({}, m_percent ? tr("the run has been replaced") : QString()); });
     connect(&search, &SearchOperation::finished, this, [this](bool ok) {
@@ -24,15 +24,6 @@ ReferenceComparison::ReferenceComparison(Core& core, RecordSystem& record, Searc
             next();
         }
     });
-}
-
-ReferenceComparison::~ReferenceComparison() {
-    if (m_calls) {
-        m_calls->cancel();
-    }
-    for (auto& worker : m_workers) {
-        worker.first.join();
-    }
 }
 
 void ReferenceComparison::setOptions(const compare::Options& options) {
@@ -60,35 +51,24 @@ Status ReferenceComparison::start() {
     if (const QString why = whyNot(); !why.isEmpty()) {
         return Error{ErrorCode::Unavailable, why};
     }
-    if (m_calls) {
-        m_calls->cancel();
-    }
-    m_calls = std::make_shared<MainThreadCalls>(*this);
+    m_worker.renew();
     m_percent = 0;
     m_error.clear();
     emit m_signals.comparisonChanged();
-    m_record.follower.refresh([this, calls = m_calls] { calls == m_calls ? launch() : void(); });
+    m_record.follower.refresh(
+        [this, calls = m_worker.calls()] { calls == m_worker.calls() ? launch() : void(); });
     return Unit{};
 }
 
 void ReferenceComparison::launch() {
-    std::erase_if(m_workers, [](auto& worker) {
-        const bool ended = *worker.second;
-        ended ? worker.first.join() : void();
-        return ended;
-    });
     const std::uint64_t events = eventCount();
     const std::string path = QFile::encodeName(m_record.opener.openedPath()).toStdString();
     std::shared_ptr<compare::RunSource> live;
     if (path.empty()) {
-        live = std::make_shared<LiveRun>(m_calls, m_record.recording, m_record.sources, m_ranks);
+        live = std::make_shared<LiveRun>(m_worker.calls(), m_record.recording, m_record.sources, m_ranks);
     }
-    const auto post = [this, calls = m_calls](const std::function<void()>& action) {
-        QMetaObject::invokeMethod(
-            this, [this, calls, action] { calls == m_calls ? action() : void(); }, Qt::QueuedConnection);
-    };
-    const auto ended = std::make_shared<std::atomic<bool>>(false);
-    const auto work = [this, post, live, path, events, ended, calls = m_calls, options = m_options] {
+    const auto work = [this, live, path, events, calls = m_worker.calls(),
+                       options = m_options](const ComparisonWorker::Post& post) {
         int shown = 0;
         const auto progress = [&](int percent) {
             calls->throwIfCancelled();
@@ -99,18 +79,13 @@ void ReferenceComparison::launch() {
                 });
             }
         };
-        try {
-            const auto bad = live ? live : std::make_shared<compare::RecordedRun>(path);
-            post([this, events, report = compare::compareWithReference(*bad, options, progress)] {
-                m_events = events;
-                finish(report, {});
-            });
-        } catch (const std::exception& error) {
-            post([this, text = QString::fromUtf8(error.what())] { finish({}, text); });
-        }
-        *ended = true;
+        const auto bad = live ? live : std::make_shared<compare::RecordedRun>(path);
+        post([this, events, report = compare::compareWithReference(*bad, options, progress)] {
+            m_events = events;
+            finish(report, {});
+        });
     };
-    m_workers.emplace_back(std::thread(work), ended);
+    m_worker.run(work, [this](const QString& text) { finish({}, text); });
 }
 
 void ReferenceComparison::cancel() {
@@ -120,9 +95,7 @@ void ReferenceComparison::cancel() {
 }
 
 void ReferenceComparison::finish(std::optional<compare::Report> report, const QString& error) {
-    if (const auto calls = std::exchange(m_calls, nullptr)) {
-        calls->cancel();
-    }
+    m_worker.cancel();
     m_percent.reset();
     m_report = std::move(report);
     m_error = error;

@@ -1,21 +1,18 @@
 #pragma once
 
 #include "replay/session/api/comparison_api.h"
-#include "replay/session/search/search_operation.h"
-
-#include <thread>
+#include "replay/session/search/section_search.h"
 
 namespace stopline::replay {
 
-class MainThreadCalls;
 class OriginApi;
 class SessionEvents;
 
 /// Runs comparisons on a worker thread, keeps the last report, and leads to its differences.
 class ReferenceComparison final : public QObject, public ComparisonApi {
   public:
-    ReferenceComparison(Core& core, RecordSystem& record, SearchOperation& search, OriginApi& origin);
-    ~ReferenceComparison() override;
+    ReferenceComparison(Core& core, RecordSystem& record, SearchOperation& search, OriginCommands& origin,
+                        GoodChain::SessionFactory sessions);
 
     [[nodiscard]] const compare::Options& options() const override { return m_options; }
     void setOptions(const compare::Options& options) override;
@@ -28,6 +25,7 @@ class ReferenceComparison final : public QObject, public ComparisonApi {
     [[nodiscard]] bool outdated() const override { return m_report && m_events != eventCount(); }
     Status goTo(std::size_t index) override;
     [[nodiscard]] bool followedValue() const override { return m_followedValue; }
+    [[nodiscard]] SectionApi& sections() override { return m_sections; }
 
   private:
     void launch();
@@ -49,10 +47,10 @@ class ReferenceComparison final : public QObject, public ComparisonApi {
     QString m_error;
     bool m_followedValue = false;
     std::function<void()> m_afterSearch;
+    SectionSearch m_sections;
     // Of the comparison under way.
     std::optional<int> m_percent;
-    std::shared_ptr<MainThreadCalls> m_calls;
-    std::vector<std::pair<std::thread, std::shared_ptr<std::atomic<bool>>>> m_workers; ///< with "has ended"
+    ComparisonWorker m_worker{*this};
 };
 
 } // namespace stopline::replay

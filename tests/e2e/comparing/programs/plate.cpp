@@ -1,0 +1,82 @@
+// Diffusion on a plate whose rows are shared among the ranks. The argument names a fault:
+//   halo       from step 3 on, rank 2 sends its second row upwards
+//   remainder  ranks with an extra row do not update it
+//   rounding   the ranks round in different ways
+//   threads    with several threads, the last one's weight is wrong from step 2 on
+#include <mpi.h>
+#include <omp.h>
+
+#include <cstring>
+#include <string>
+#include <vector>
+
+constexpr int kWidth = 6;
+constexpr int kHeight = 10;
+
+struct Probe {
+    int row;
+    float heat;
+};
+
+struct Plate {
+    int rows = 0;
+    int first = 0;
+    std::vector<double> u;
+    std::vector<double> next;
+    std::vector<Probe> probes;
+    std::vector<std::vector<long>> ages;
+};
+
+Plate plate;
+int rank;
+int size;
+
+__attribute__((noinline)) void exchange(int upwards) {
+    const int below = rank > 0 ? rank - 1 : MPI_PROC_NULL;
+    const int above = rank + 1 < size ? rank + 1 : MPI_PROC_NULL;
+    double* u = plate.u.data();
+    MPI_Sendrecv(u + upwards * kWidth, kWidth, MPI_DOUBLE, below, 0, u + (plate.rows + 1) * kWidth, kWidth,
+                 MPI_DOUBLE, above, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
+    MPI_Sendrecv(u + plate.rows * kWidth, kWidth, MPI_DOUBLE, above, 1, u, kWidth, MPI_DOUBLE, below, 1,
+                 MPI_COMM_WORLD, MPI_STATUS_IGNORE);
+}
+
+__attribute__((noinline)) void relaxRow(int j, double weight) {
+    const double* u = plate.u.data();
+    for (int at = j * kWidth; at < (j + 1) * kWidth; ++at) {
+        plate.next[at] = 0.5 * u[at] + weight * (u[at - kWidth] + u[at + kWidth]); /* RELAX */
+    }
+    plate.probes[j - 1].heat = float(plate.next[j * kWidth]); /* ROW */
+}
+
+int main(int argc, char** argv) {
+    MPI_Init(&argc, &argv);
+    MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+    MPI_Comm_size(MPI_COMM_WORLD, &size);
+    const std::string fault = argc > 1 ? argv[1] : "";
+    plate.rows = kHeight / size + (rank < kHeight % size ? 1 : 0);
+    plate.first = rank * (kHeight / size) + std::min(rank, kHeight % size);
+    plate.u.resize((plate.rows + 2) * kWidth);
+    plate.next = plate.u;
+    for (int j = 1; j <= plate.rows; ++j) {
+        const int row = plate.first + j;
+        for (int i = 0; i < kWidth; ++i) {
+            plate.u[j * kWidth + i] = 64 * row * row * row + i;
+        }
+        plate.probes.push_back({row, 0});
+        plate.ages.emplace_back(row % 3, row);
+    }
+    const int updated = fault == "remainder" ? kHeight / size : plate.rows;
+    for (int step = 1; step <= 4; ++step) {
+        exchange(fault == "halo" && rank == 2 && step >= 3 ? 2 : 1);
+#pragma omp parallel for
+        for (int j = 1; j <= updated; ++j) {
+            const bool wrong = fault == "threads" && omp_get_thread_num() > 0 && step >= 2;
+            relaxRow(j, wrong ? 0.125 : fault == "rounding" ? 0.25 + 1e-14 * rank : 0.25);
+        }
+        std::memcpy(&plate.u[kWidth], &plate.next[kWidth], plate.rows * kWidth * sizeof(double));
+        MPI_Barrier(MPI_COMM_WORLD); /* STEPPED */
+    }
+    MPI_Finalize();
+    return 0;
+}
