@@ -199,6 +199,13 @@ std::optional<WrittenCall> DebugFile::writtenCallAt(std::uint64_t address) {
     return place.line > 0 && !place.approximate ? m_contents->fortran->writtenCall(address, place) : std::nullopt;
 }
 
+Statements DebugFile::statementsAt(std::uint64_t fileOffset) {
+    const std::lock_guard opening(m_openLock);
+    open();
+    const auto address = m_contents->file.addressOf(fileOffset);
+    return address && m_contents->lines ? m_contents->lines->statementsAt(*address) : Statements();
+}
+
 CodeLine DebugFile::at(std::uint64_t fileOffset) {
     {
         const std::shared_lock reading(m_cacheLock);

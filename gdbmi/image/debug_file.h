@@ -2,8 +2,8 @@
 // that run it.
 #pragma once
 
-#include "gdbmi/image/code_line.h"
 #include "gdbmi/image/elf_file.h"
+#include "gdbmi/image/statements.h"
 #include "gdbmi/image/variables.h"
 
 #include <cstdint>
@@ -33,6 +33,7 @@ class DebugFile {
     [[nodiscard]] std::string name() const;
     /// What is known about the code at an offset in the file. The first call for an offset may take long.
     [[nodiscard]] CodeLine at(std::uint64_t fileOffset);
+    [[nodiscard]] Statements statementsAt(std::uint64_t fileOffset);
     /// The variables of fixed size that hold the first byte of a buffer. For a pointer, what it points to.
     [[nodiscard]] std::vector<ProgramVariable> variablesAt(const trace::BufferPlace& place);
     /// The Fortran call of MPI that ends at this address of the linker.

@@ -1,5 +1,6 @@
 #include "gdbmi/image/dwarf_lines.h"
 
+#include "gdbmi/image/dies.h"
 #include "gdbmi/image/function_names.h"
 
 #include <dwarf.h>
@@ -20,11 +21,6 @@ constexpr int kDeepest =
 
 constexpr int kFortran18 = 0x2d; // DW_LANG_Fortran18, which older versions of dwarf.h lack
 
-bool isSystemFile(const std::string& file) {
-    return file.starts_with("/usr/include/") ||
-           file.starts_with("/usr/lib/");
-}
-
 bool isC(Dwarf_Die* unit) {
     switch (dwarf_srclang(unit)) {
     case DW_LANG_C89:
@@ -40,20 +36,6 @@ bool isC(Dwarf_Die* unit) {
 const char* stringOf(Dwarf_Die* die, unsigned attribute) {
     Dwarf_Attribute found;
     return dwarf_formstring(dwarf_attr_integrate(die, attribute, &found));
-}
-
-/// A relative name starts from the directory in which the unit was compiled.
-std::string pathFrom(Dwarf_Die* unit, const char* text) {
-    if (text == nullptr) {
-        return {};
-    }
-    const std::filesystem::path directory(stringOf(unit, DW_AT_comp_dir) != nullptr ? stringOf(unit, DW_AT_comp_dir) : "");
-    const std::filesystem::path path = directory.is_absolute() ? directory / text : text;
-    const std::filesystem::path normal = path.lexically_normal();
-    // ".." leads elsewhere after a symbolic link.
-    std::error_code error;
-    const bool linked = normal != path && !exists(normal, error) && exists(path, error);
-    return (linked ? weakly_canonical(path, error) : normal).string();
 }
 
 /// What has to stand before the name of a function that is declared at `die`: "outer::(anonymous
@@ -103,19 +85,61 @@ CodeLine lineAt(Dwarf_Die* unit, std::uint64_t address) {
         for (const LineRow& row : lineRowsOf(unit)) {
             if (row.address <= address && (row.endsSequence || row.line > 0)) {
                 result.line = row.endsSequence ? 0 : row.line;
-                result.file = pathFrom(unit, row.file);
+                result.file = sourcePath(unit, row.file);
             }
         }
         if (result.line > 0) {
             return result;
         }
     }
-    result.file = pathFrom(unit, dwarf_linesrc(line, nullptr, nullptr));
+    result.file = sourcePath(unit, dwarf_linesrc(line, nullptr, nullptr));
     result.line = number;
     return result;
 }
 
+LineRow rowOfTable(Dwarf_Lines* lines, std::size_t number) {
+    Dwarf_Line* line = dwarf_onesrcline(lines, number);
+    LineRow row;
+    dwarf_lineendsequence(line, &row.endsSequence);
+    dwarf_lineaddr(line, &row.address);
+    dwarf_lineno(line, &row.line);
+    dwarf_linebeginstatement(line, &row.statement);
+    dwarf_linediscriminator(line, &row.discriminator);
+    row.file = dwarf_linesrc(line, nullptr, nullptr);
+    return row;
+}
+
+/// Visits the rows up to an address, the last one first, until `visit` returns false.
+template <typename Visit>
+void forEachRowBack(Dwarf_Die* unit, std::uint64_t address, Visit visit) {
+    Dwarf_Lines* lines = nullptr;
+    std::size_t count = 0;
+    count = dwarf_getsrclines(unit, &lines, &count) == 0 ? count : 0;
+    std::size_t end = 0;
+    while (end < count) {
+        const std::size_t middle = (end + count) / 2;
+        rowOfTable(lines, middle).address <= address ? end = middle + 1 : count = middle;
+    }
+    while (end > 0 && !rowOfTable(lines, end - 1).endsSequence && visit(rowOfTable(lines, end - 1))) {
+        --end;
+    }
+}
+
 } // namespace
+
+std::string sourcePath(Dwarf_Die* unit, const char* text) {
+    if (text == nullptr) {
+        return {};
+    }
+    const std::filesystem::path directory(
+        stringOf(unit, DW_AT_comp_dir) != nullptr ? stringOf(unit, DW_AT_comp_dir) : "");
+    const std::filesystem::path path = directory.is_absolute() ? directory / text : text;
+    const std::filesystem::path normal = path.lexically_normal();
+    // ".." leads elsewhere after a symbolic link.
+    std::error_code error;
+    const bool linked = normal != path && !exists(normal, error) && exists(path, error);
+    return (linked ? weakly_canonical(path, error) : normal).string();
+}
 
 bool isFortranUnit(Dwarf_Die* unit) {
     const int language = dwarf_srclang(unit);
@@ -128,14 +152,7 @@ std::vector<LineRow> lineRowsOf(Dwarf_Die* unit) {
     std::size_t count = 0;
     std::vector<LineRow> rows(dwarf_getsrclines(unit, &lines, &count) == 0 ? count : 0);
     for (std::size_t i = 0; i < rows.size(); ++i) {
-        Dwarf_Line* line = dwarf_onesrcline(lines, i);
-        LineRow& row = rows[i];
-        dwarf_lineendsequence(line, &row.endsSequence);
-        dwarf_lineaddr(line, &row.address);
-        dwarf_lineno(line, &row.line);
-        dwarf_linebeginstatement(line, &row.statement);
-        dwarf_linediscriminator(line, &row.discriminator);
-        row.file = dwarf_linesrc(line, nullptr, nullptr);
+        rows[i] = rowOfTable(lines, i);
     }
     return rows;
 }
@@ -195,27 +212,76 @@ std::optional<Dwarf_Die> DwarfLines::functionOf(std::uint64_t address) {
     return function != nullptr ? std::optional(function->die) : std::nullopt;
 }
 
+std::optional<Dwarf_Die> DwarfLines::unitOf(std::uint64_t address) {
+    const auto unit = unitAt(address);
+    return unit ? std::optional(m_units[*unit].root) : std::nullopt;
+}
+
+const PassedLines& DwarfLines::passedLines(std::size_t unit) {
+    std::optional<PassedLines>& passed = m_units[unit].passed;
+    return passed ? *passed : passed.emplace(m_units[unit].root, m_sources);
+}
+
+std::optional<DwarfLines::Scope> DwarfLines::dropPassed(std::vector<Scope>& scopes, std::size_t unit) {
+    std::optional<Scope> dropped;
+    for (; scopes.size() > 1 && scopes.back().callLine > 0; scopes.pop_back()) {
+        const Dwarf_Die function = scopes.back().die;
+        if (!passedLines(unit).contains(
+                definingFile(function, &m_units[unit].root),
+                static_cast<int>(constantOf(function, DW_AT_decl_line).value_or(0)))) {
+            break;
+        }
+        dropped = scopes.back();
+    }
+    return dropped;
+}
+
 std::optional<CodeLine> DwarfLines::at(std::uint64_t address) {
+    return unitAt(address) ? std::optional(statementsAt(address).own) : std::nullopt;
+}
+
+Statements DwarfLines::statementsAt(std::uint64_t address) {
     const auto unit = unitAt(address);
     if (!unit) {
-        return std::nullopt;
+        return {};
     }
-    const std::size_t number = *unit;
-    CodeLine found = lineAt(&m_units[number].root, address);
-    const Function* function = functionAt(address, number);
+    Dwarf_Die* root = &m_units[*unit].root;
+    Statements found{lineAt(root, address)};
+    const Function* function = functionAt(address, *unit);
     if (function == nullptr) {
         return found;
     }
-    std::vector<Scope> scopes = scopesAt(*function, &m_units[number].root, address);
-    // From the innermost outwards; the function itself, the first of them, is taken whatever its file is.
-    while (scopes.size() > 1 && isSystemFile(found.file) && scopes.back().callLine > 0) {
-        found.file = scopes.back().callFile;
-        found.line = scopes.back().callLine;
-        scopes.pop_back();
+    std::vector<Scope> scopes = scopesAt(*function, root, address);
+    const std::size_t depth = scopes.size();
+    const auto call = dropPassed(scopes, *unit);
+    // A function that is passed over elsewhere has its own lines in a copy that is not inlined.
+    const std::string ownFile = definingFile(function->die, root);
+    const auto ownLine = static_cast<int>(constantOf(function->die, DW_AT_decl_line).value_or(0));
+    const auto isPassed = [&](const std::string& file, int line) {
+        return line == 0 || (passedLines(*unit).contains(file, line) &&
+                             (file != ownFile || !passedLines(*unit).contains(ownFile, ownLine)));
+    };
+    CodeLine& own = found.own;
+    if (call) {
+        own = {call->callFile, call->callLine, {}};
     }
-    found.function = nameOf(&scopes.back().die);
+    bool foreign = !call && own.line != 0 && isPassed(own.file, own.line);
+    forEachRowBack(root, address, [&](const LineRow& row) {
+        if (row.address < function->begin || (row.address != address && !foreign)) {
+            return false;
+        }
+        if (const CodeLine line{sourcePath(root, row.file), row.line, {}}; !isPassed(line.file, line.line)) {
+            own = std::exchange(foreign, false) ? line : own;
+            if (row.address == address && row.statement) {
+                found.starts.insert(found.starts.begin(), line);
+            }
+        }
+        return true;
+    });
+    found.passedFrames = static_cast<int>(depth - scopes.size());
+    own.function = nameOf(&scopes.back().die);
     for (std::size_t i = scopes.size() - 1; i > 0; --i) {
-        found.callers.push_back({scopes[i].callFile, scopes[i].callLine, nameOf(&scopes[i - 1].die)});
+        own.callers.push_back({scopes[i].callFile, scopes[i].callLine, nameOf(&scopes[i - 1].die)});
     }
     return found;
 }
@@ -241,16 +307,28 @@ DwarfLines::LineRun DwarfLines::runAt(std::uint64_t address) {
     return run;
 }
 
-std::vector<std::uint64_t> DwarfLines::inlinedCalls(std::uint64_t address) {
+std::vector<Dwarf_Die> DwarfLines::functionsAt(std::uint64_t address) {
     const auto unit = unitAt(address);
     const Function* function = unit ? functionAt(address, *unit) : nullptr;
-    std::vector<Scope> scopes = function != nullptr ? scopesAt(*function, &m_units[*unit].root, address) : std::vector<Scope>();
+    if (function == nullptr) {
+        return {};
+    }
+    std::vector<Scope> scopes = scopesAt(*function, &m_units[*unit].root, address);
+    dropPassed(scopes, *unit);
+    std::vector<Dwarf_Die> functions;
+    std::ranges::transform(scopes, std::back_inserter(functions), &Scope::die);
+    return functions;
+}
+
+std::vector<std::uint64_t> DwarfLines::inlinedCalls(std::uint64_t address) {
+    std::vector<Dwarf_Die> scopes = functionsAt(address);
     std::vector<std::uint64_t> entries;
     for (std::size_t i = 1; i < scopes.size(); ++i) {
         Dwarf_Addr base = 0;
         Dwarf_Addr begin = 0;
         Dwarf_Addr end = 0;
-        for (std::ptrdiff_t offset = 0; begin == end && (offset = dwarf_ranges(&scopes[i].die, offset, &base, &begin, &end)) > 0;) {
+        for (std::ptrdiff_t offset = 0;
+             begin == end && (offset = dwarf_ranges(&scopes[i], offset, &base, &begin, &end)) > 0;) {
         }
         entries.push_back(begin);
     }
@@ -337,7 +415,7 @@ std::vector<DwarfLines::Scope> DwarfLines::scopesAt(const Function& function, Dw
                 if (files != nullptr &&
                     dwarf_formudata(dwarf_attr(&child, DW_AT_call_file, &attribute), &file) == 0 &&
                     dwarf_formudata(dwarf_attr(&child, DW_AT_call_line, &attribute), &line) == 0) {
-                    scope.callFile = pathFrom(root, dwarf_filesrc(files, file, nullptr, nullptr));
+                    scope.callFile = sourcePath(root, dwarf_filesrc(files, file, nullptr, nullptr));
                     scope.callLine = static_cast<int>(line);
                 }
                 scopes.push_back(scope);

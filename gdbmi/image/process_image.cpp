@@ -161,10 +161,19 @@ std::vector<FunctionSymbol> ProcessImage::functionsOf(const std::string& file) {
 void ProcessImage::forEachUnit(const std::string& file, const UnitVisitor& visit) {
     Dwfl_Module* module = withDebugInformation(file);
     Dwarf_Addr bias = 0;
+    FunctionSources sources;
     for (Dwarf_Die* unit = nullptr; (unit = dwfl_module_nextcu(module, unit, &bias)) != nullptr;) {
         std::vector<LineRow> rows = lineRowsOf(unit);
+        const PassedLines passed(*unit, sources);
+        std::map<const char*, std::string> paths;
         for (LineRow& row : rows) {
             row.address += bias;
+            std::string& path = paths[row.file];
+            if (path.empty()) {
+                path = sourcePath(unit, row.file);
+            }
+            // A step does not stop in code that is passed over.
+            row.statement = row.statement && !passed.contains(path, row.line);
         }
         Dwarf_Attribute attribute;
         const char* directory = dwarf_formstring(dwarf_attr(unit, DW_AT_comp_dir, &attribute));

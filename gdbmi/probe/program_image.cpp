@@ -2,6 +2,7 @@
 
 #include "gdbmi/image/function_names.h"
 #include "gdbmi/image/process_maps.h"
+#include "gdbmi/image/statements.h"
 #include "gdbmi/probe/inquiry.h"
 
 #include <algorithm>
@@ -68,8 +69,7 @@ std::string Function::name() const {
 }
 
 bool Function::isAuthors() const {
-    return std::ranges::any_of(
-        rows, [](const Row& row) { return row.file->find("/include/c++/") == std::string::npos; });
+    return std::ranges::any_of(rows, [](const Row& row) { return !image::isLibrarySource(*row.file); });
 }
 
 std::vector<Address> Function::addresses(const std::function<bool(const Row&)>& wanted) const {
@@ -128,7 +128,7 @@ void ProgramImage::readModule(const std::string& path, const ProcessMemory& memo
             }
             if (function->rows.empty() || function->rows.back().address != row.address) {
                 function->rows.push_back(row);
-            } else if (row.statement && !row.continues) {
+            } else if ((row.statement && !row.continues) || !function->rows.back().statement) {
                 function->rows.back() = row;
             }
         }
@@ -137,7 +137,9 @@ void ProgramImage::readModule(const std::string& path, const ProcessMemory& memo
     for (auto& [begin, function] : functions) {
         function.rows.front().statement = true;
         function.body = bodyOf(function, memory);
-        std::ranges::copy(function.addresses(&Row::statement), std::back_inserter(m_statements));
+        if (function.isAuthors()) {
+            std::ranges::copy(function.addresses(&Row::statement), std::back_inserter(m_statements));
+        }
     }
     m_functions.merge(functions);
     std::ranges::sort(m_statements);

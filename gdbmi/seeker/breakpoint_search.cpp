@@ -66,8 +66,9 @@ class BreakpointSearch {
             if (found) {
                 answer.site = entryOf(found->hit).site->id;
                 answer.spot = found->hit.trigger.kind == Trigger::Kind::Code ? spotOf(*found)
-                              : m_python.covers(found->stack)                ? m_python.next(found->moment())
-                                                                             : spotOf(beforeChange(*found));
+                              : m_python.covers(found->stack)
+                                  ? m_python.next(found->moment())
+                                  : authorsSpot(m_search.image(), beforeChange(*found));
                 return;
             }
         }

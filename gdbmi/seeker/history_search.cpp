@@ -280,10 +280,10 @@ Spot authorsSpot(ProgramImage& image, const Found& found) {
     }
     const Row& row = frame->function->rowAt(frame->code);
     const auto line = image.files().lineAt(frame->code);
-    const bool inHeader = line && line->line != 0 && row.file->starts_with("/usr/");
-    spot.file = inHeader ? line->file : *row.file;
-    spot.line = inHeader ? line->line : row.line;
-    spot.function = frame->function->name();
+    const bool known = line && line->line != 0;
+    spot.file = known ? line->file : *row.file;
+    spot.line = known ? line->line : row.line;
+    spot.function = known && !line->callers.empty() ? line->function : frame->function->name();
     return spot;
 }
 

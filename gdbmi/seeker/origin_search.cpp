@@ -239,7 +239,7 @@ bool OriginSearch::followOnce() {
     }
     if (const Address pc = write->hit.threadPc; pc != 0) {
         const Stack stack{{0, pc - 1, 0, m_search.image().functionAt(pc - 1)}};
-        add(Link::Kind::Thread, spotOf({Hit(), stack, write->event}));
+        add(Link::Kind::Thread, authorsSpot(m_search.image(), {Hit(), stack, write->event}));
         return false;
     }
     if (write->hit.inCall) {
@@ -303,7 +303,8 @@ void OriginSearch::explainAssignment(Found write) {
     const StackFrame& frame = write.stack.front();
     const StackFrame* caller = programFrame(write.stack, 1);
     if (frame.pc <= frame.function->body && caller != nullptr) { // the prologue stores the arguments
-        add(Link::Kind::Passed, spotOf(m_search.lastRow(write.moment(), *caller)), frame.function->name());
+        add(Link::Kind::Passed, authorsSpot(m_search.image(), m_search.lastRow(write.moment(), *caller)),
+            frame.function->name());
     } else {
         add(Link::Kind::Assigned, authorsSpot(m_search.image(), m_search.rowOfWrite(write, frame)));
     }
@@ -453,7 +454,7 @@ bool OriginSearch::explainCall(const Found& write) {
     const ReplayedCall call(m_search.replays(), m_log, serial);
     const StackFrame* caller = authorFrame(write.stack);
     const auto callingLine = [&] {
-        return caller != nullptr ? spotOf(m_search.lastRow(call.entry(), *caller))
+        return caller != nullptr ? authorsSpot(m_search.image(), m_search.lastRow(call.entry(), *caller))
                                  : spotOfCall(call, call.endEvent());
     };
     m_moment = call.entry();

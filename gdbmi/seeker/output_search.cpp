@@ -137,7 +137,7 @@ Spot findOutput(Inquiry& inquiry, const HistorySearch& search, const Query& quer
     if (frame == nullptr) {
         throw search.nothingFound("source line in its main thread that prints this text");
     }
-    return spotOf(search.lastRow(found->moment(), *frame));
+    return authorsSpot(search.image(), search.lastRow(found->moment(), *frame));
 }
 
 } // namespace stopline::seek

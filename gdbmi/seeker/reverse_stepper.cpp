@@ -1,6 +1,7 @@
 #include "gdbmi/seeker/reverse_stepper.h"
 
 #include <algorithm>
+#include <span>
 
 namespace stopline::seek {
 
@@ -8,6 +9,15 @@ namespace {
 
 const Row& rowOf(const Found& found) {
     return found.stack.front().function->rowAt(found.stack.front().pc);
+}
+
+/// The first frame from `level` outwards whose function is no library's; null if there is none.
+const StackFrame* steppedFrame(const Stack& stack, std::size_t level = 0) {
+    const StackFrame* frame = programFrame(stack, level);
+    while (frame != nullptr && !frame->function->isAuthors()) {
+        frame = programFrame(stack, static_cast<std::size_t>(frame - stack.data()) + 1);
+    }
+    return frame;
 }
 
 /// A statement in the body of the same function and on the same line.
@@ -44,7 +54,7 @@ Found ReverseStepper::lastOrFail(const Mark& before, const Wanted& wanted) const
 /// In a large program it pays to get close with the current function's lines first.
 Found ReverseStepper::lastAnywhere(const Found& before, const Wanted& wanted) const {
     constexpr std::size_t kManyStatements = 5000;
-    const StackFrame* frame = programFrame(before.stack);
+    const StackFrame* frame = steppedFrame(before.stack);
     Mark moment = before.moment();
     if (wanted.observed.code.size() > kManyStatements && frame != nullptr && !moment.hops.empty()) {
         const auto isWanted = [&](const Row& row) {
@@ -115,13 +125,13 @@ Found ReverseStepper::step(const Mark& from) const {
 
 Found ReverseStepper::next(const Mark& from) const {
     Found here = m_search.at(from);
-    if (programFrame(here.stack) == nullptr) {
+    if (steppedFrame(here.stack) == nullptr) {
         return step(from);
     }
     while (true) {
         const StackFrame& top = here.stack.front();
         const StackFrame* frame =
-            programFrame(here.stack, top.function != nullptr && top.pc == top.function->begin ? 1 : 0);
+            steppedFrame(here.stack, top.function != nullptr && top.pc == top.function->begin ? 1 : 0);
         if (frame == nullptr) {
             throw m_search.nothingFound("earlier line");
         }
@@ -143,6 +153,59 @@ Found ReverseStepper::next(const Mark& from) const {
     }
 }
 
+Address ReverseStepper::codeOfStatement(const Function& function, Address code) const {
+    constexpr std::ptrdiff_t kMostRows = 24;
+    image::ProcessImage& files = m_search.image().files();
+    const Row& start = function.rowAt(code);
+    const std::ptrdiff_t left = function.rows.data() + function.rows.size() - &start;
+    for (const Row& row :
+         std::span(&start, start.statement && start.address == code ? std::min(left, kMostRows) : 0)) {
+        if (const auto own = row.sameLine(start) ? files.lineAt(row.address) : std::nullopt;
+            own && own->line == start.line) {
+            return row.address;
+        }
+    }
+    return code;
+}
+
+Spot ReverseStepper::nextOverInlined(const Mark& from) const {
+    image::ProcessImage& files = m_search.image().files();
+    const Found found = next(from);
+    const StackFrame& frame = found.stack.front();
+    const auto callsAt = [&](Address code) {
+        return files.inlinedCalls(codeOfStatement(*frame.function, code));
+    };
+    const std::vector<Address> calls = callsAt(frame.pc);
+    const Stack stack = calls.empty() ? Stack() : m_search.at(from).stack;
+    const auto own = std::ranges::find(stack, frame.cfa, &StackFrame::cfa);
+    const auto entered =
+        own != stack.end() ? std::ranges::mismatch(calls, callsAt(own->code)).in1 : calls.end();
+    const auto line = files.lineAt(codeOfStatement(*frame.function, frame.pc));
+    if (entered == calls.end() || !line || line->callers.size() != calls.size()) {
+        return spotOf(found);
+    }
+    const auto statements = [&](bool inside) {
+        return m_search.inFrame(frame, frame.function->addresses([&](const Row& row) {
+            return row.statement && inside == (row.address != frame.function->begin &&
+                                               std::ranges::count(callsAt(row.address), *entered) != 0);
+        }));
+    };
+    const image::CodeLine& call = line->callers[static_cast<std::size_t>(calls.end() - entered - 1)];
+    Found first = frame.pc != frame.function->begin ? lastOrFail(found.moment(), statements(false)) : found;
+    // The calling line has no row of its own if it begins with the called function's code.
+    if (frame.pc != frame.function->begin && rowOf(first).line != call.line) {
+        const Window window{{first.moment(), Mark{first.moment().calls}}, Mark::endOf(found.moment().calls)};
+        m_search.forEach(window, statements(true), [&](const Hit& hit, Probe& probe) {
+            first = m_search.describe(hit, probe);
+            return false;
+        });
+    }
+    Spot spot = spotOf(first);
+    spot.file = call.file;
+    spot.line = call.line;
+    return spot;
+}
+
 Found ReverseStepper::lastLine(std::uint64_t segment) const {
     const Mark end = Mark::endOf(segment);
     const Stack earlier = m_search.at({segment}).stack;
@@ -151,7 +214,7 @@ Found ReverseStepper::lastLine(std::uint64_t segment) const {
                (frame.function->symbol == "MAIN__" || frame.function->symbol == "main");
     });
     // Static destructors run later, but the user's variables are out of their scope.
-    if (main != earlier.end() && programFrame(m_search.at(end).stack) == nullptr) {
+    if (main != earlier.end() && steppedFrame(m_search.at(end).stack) == nullptr) {
         return lastOrFail(end, m_search.inFrame(*main, main->function->addresses(&Row::statement)));
     }
     return next(end);
@@ -162,7 +225,7 @@ Found ReverseStepper::lastLine(std::uint64_t segment) const {
 std::optional<Found> ReverseStepper::inlinedCall(const Mark& from, const StackFrame& frame) const {
     image::ProcessImage& files = m_search.image().files();
     const Function& function = *frame.function;
-    std::vector<Address> outer = files.inlinedCalls(frame.code);
+    std::vector<Address> outer = files.inlinedCalls(codeOfStatement(function, frame.code));
     if (outer.empty() || frame.pc == function.begin) {
         return std::nullopt;
     }
@@ -182,12 +245,12 @@ std::optional<Found> ReverseStepper::inlinedCall(const Mark& from, const StackFr
 Found ReverseStepper::finish(const Mark& from) const {
     const auto probe = m_search.replays().reach(from);
     const Stack stack = m_search.image().unwind(probe->tracee());
-    const StackFrame* frame = programFrame(stack);
+    const StackFrame* frame = steppedFrame(stack);
     if (const auto call = frame != nullptr ? inlinedCall(from, *frame) : std::nullopt) {
         return *call;
     }
     const StackFrame* caller =
-        frame != nullptr ? programFrame(stack, static_cast<std::size_t>(frame - stack.data()) + 1) : nullptr;
+        frame != nullptr ? steppedFrame(stack, static_cast<std::size_t>(frame - stack.data()) + 1) : nullptr;
     if (frame == nullptr) {
         throw SearchError(
             "is in code without line information; compile the program with -g, and do not strip it");

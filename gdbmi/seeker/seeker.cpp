@@ -27,9 +27,9 @@ Spot stepBack(Inquiry& inquiry, const HistorySearch& search, Query::Kind kind, c
     }
     const ReverseStepper stepper(search);
     const Mark from = ThreadSearch(inquiry, search).inOwnThread(stop);
-    return spotOf(kind == Step   ? stepper.step(from)
-                  : kind == Next ? stepper.next(from)
-                                 : stepper.finish(from));
+    return kind == Finish ? authorsSpot(search.image(), stepper.finish(from))
+           : kind == Step ? spotOf(stepper.step(from))
+                          : stepper.nextOverInlined(from);
 }
 
 } // namespace

@@ -178,6 +178,10 @@ void Slice::passFlow(const Step& step, std::size_t number, const Want& want) {
     if (!m_source && (!bytewise || one.from.empty() || !flow::isRegister(one.from.front().at))) {
         m_source = step.moment;
     }
+    if (!m_arguments && (!bytewise || (want.pc == 0 && !flow::isRegister(one.to.at)))) {
+        m_arguments.emplace(m_image.files(), step.frame.code);
+        m_argumentFrame = step.frame.cfa;
+    }
     if (!isIndex(want) && flow::exceptionOf(one) != 0) {
         const Function* function = m_image.functionAt(step.frame.code);
         m_exception =
@@ -234,11 +238,23 @@ bool Slice::closesCycle(const Want& want, const Input& input) {
     return false;
 }
 
+bool Slice::isArgument(const Step& step, const Want& want) const {
+    const flow::Location at = want.part.at;
+    const Function* function = m_image.functionAt(step.frame.code);
+    const auto number = unsigned((at - (flow::isVector(at) ? flow::vectorRegister(0) : flow::kRegisters)) /
+                                 flow::kRegisterBytes);
+    return m_arguments && step.frame.cfa == m_argumentFrame && !isIndex(want) &&
+           at % flow::kRegisterBytes == 0 && (flow::isGeneral(at) || flow::isVector(at)) &&
+           function != nullptr && function->isAuthors() &&
+           m_arguments->occupy(flow::isVector(at) ? processor::kFirstVector + number : number,
+                               step.frame.code);
+}
+
 void Slice::request(const Step& step, Want want) {
     const Part part = want.part;
     if (flow::isRegister(part.at)) {
         if (part.at != flow::generalRegister(processor::kSp)) {
-            push(std::move(want));
+            isArgument(step, want) ? giveUp(want) : push(std::move(want));
         }
         return;
     }

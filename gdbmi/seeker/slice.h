@@ -1,6 +1,7 @@
 // Follows bytes backwards through recorded instructions, to the variables and memory that flowed into them.
 #pragma once
 
+#include "gdbmi/image/statement_arguments.h"
 #include "gdbmi/seeker/instruction_trace.h"
 
 namespace stopline::seek {
@@ -78,6 +79,8 @@ class Slice {
     void passFlow(const Step& step, std::size_t number, const Want& want);
     void request(const Step& step, Want want);
     void requestMemory(const Step& step, Want want);
+    /// The register holds an argument of the statement's function, which is an operand under its own name.
+    [[nodiscard]] bool isArgument(const Step& step, const Want& want) const;
     /// True if it lies in the stack.
     bool requestLocal(const Step& step, Want& want);
     void push(Want want);
@@ -101,6 +104,9 @@ class Slice {
     std::string m_exception;
     std::optional<Mark> m_source;
     std::uint64_t m_executions = 0;
+    /// Of the instruction that has stored or computed the value, with its frame.
+    std::optional<image::StatementArguments> m_arguments;
+    Address m_argumentFrame = 0;
 };
 
 } // namespace stopline::seek

@@ -1,6 +1,7 @@
 #include "replay/job/python_frames.h"
 
 #include "gdbmi/gdb/gdb_requests.h"
+#include "replay/job/statement_frames.h"
 #include "replay/job/user_frames.h"
 #include "replay/symbols/code_owner.h"
 
@@ -60,7 +61,10 @@ QVector<mi::Frame> withPythonFrames(QVector<mi::Frame> frames, const QJsonArray&
 void readSourceStack(RankProcess* process, int thread, int limit,
                      const mi::GdbSession::Handler<QVector<mi::Frame>>& handler) {
     process->gdb()->stack(
-        thread, limit, [process, thread, handler](const Result<QVector<mi::Frame>>& native) {
+        thread, limit, [process, thread, handler](Result<QVector<mi::Frame>> native) {
+            if (native) {
+                StatementFrames::of(*process).adjust(native.value());
+            }
             if (!native || !runsPython(*process->gdb())) {
                 handler(native);
                 return;

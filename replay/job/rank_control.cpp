@@ -1,10 +1,11 @@
 // What a rank is told to do: run, step, pause, end.
-#include "replay/job/rank_process.h"
-#include "replay/job/user_frames.h"
 #include "replay/describe/words.h"
 #include "replay/job/deferred_gdb.h"
 #include "replay/job/python_frames.h"
 #include "replay/job/python_lines.h"
+#include "replay/job/rank_process.h"
+#include "replay/job/statement_frames.h"
+#include "replay/job/user_frames.h"
 
 #include <QTimer>
 
@@ -144,9 +145,20 @@ void RankProcess::finishToUser(Plan then) {
         if (m_link->status().atGate) {
             m_link->openGate();
         }
-        if (user > 0) {
+        // gdb finishes an inlined call by single steps, which end at the first instruction without a line.
+        int called = user - 1;
+        const auto isInlined = [&](int level) {
+            return level >= 0 && isPassedFrame(frames.value()[level]) &&
+                   frames.value()[level].address == frame->address;
+        };
+        while (isInlined(called)) {
+            --called;
+        }
+        called =
+            called < 0 && user > 0 && StatementFrames::of(*this).finishesInlined(*frame) ? user - 1 : called;
+        if (called >= 0) {
             m_plan = then;
-            resume(mi::Resume::Finish, user - 1);
+            resume(mi::Resume::Finish, called);
         } else {
             resume(then == Plan::FinishThenNext ? mi::Resume::Next : mi::Resume::Step);
         }
@@ -158,6 +170,10 @@ void RankProcess::step(Verb how) {
         return;
     }
     m_waiting = false;
+    StatementFrames::of(*this).beginStep(how == Verb::StepOver   ? std::optional(mi::Resume::Next)
+                                         : how == Verb::StepInto ? std::optional(mi::Resume::Step)
+                                                                 : std::nullopt,
+                                         m_view.location.line);
     setPhase(RankPhase::Running);
     if (how == Verb::StepOver || how == Verb::StepInto) {
         // A stop in the library or in MPI: bring the call to its end first, then step in the user's code.
@@ -180,6 +196,10 @@ void RankProcess::step(Verb how) {
 }
 
 void RankProcess::finishStepOf(const RankProcess& other, Verb how) {
+    StatementFrames::of(*this).beginStep(
+        how == Verb::StepOut ? std::nullopt
+                             : std::optional(how == Verb::StepOver ? mi::Resume::Next : mi::Resume::Step),
+        other.m_callLine);
     if (other.m_stepDepth.interpreted() && other.m_stepDepth.level > 0) {
         stepInPython(*this, how, other.m_stepDepth.level, m_stepDepth);
         return;

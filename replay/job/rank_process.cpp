@@ -1,17 +1,18 @@
 #include "replay/job/rank_process.h"
 
+#include "gdbmi/gdb/gdb_commands.h"
+#include "gdbmi/gdb/gdb_requests.h"
+#include "gdbmi/gdb/resume_gate.h"
 #include "gdbmi/host/agent_guard.h"
+#include "gdbmi/host/background_processes.h"
 #include "gdbmi/launcher/launcher_check.h"
 #include "gdbmi/protocol/link_timeout.h"
 #include "replay/describe/signals.h"
 #include "replay/describe/words.h"
-#include "replay/job/python_lines.h"
-#include "replay/job/user_frames.h"
-#include "gdbmi/gdb/resume_gate.h"
 #include "replay/job/deferred_gdb.h"
-#include "gdbmi/gdb/gdb_commands.h"
-#include "gdbmi/gdb/gdb_requests.h"
-#include "gdbmi/host/background_processes.h"
+#include "replay/job/python_lines.h"
+#include "replay/job/statement_frames.h"
+#include "replay/job/user_frames.h"
 
 #include <QLoggingCategory>
 #include <QTimer>
@@ -115,6 +116,7 @@ RankProcess::~RankProcess() {
 void RankProcess::startGdb(const QString& name) {
     m_gdb = new mi::GdbSession(m_link->gdb(), this);
     m_gdb->setObjectName(name);
+    StatementFrames::of(*this).follow(*m_gdb);
     if (m_link->hello().remote) {
         m_gdb->setDeadline(agent::linkTimeout() + std::chrono::seconds(20)); // a request outlasts an outage
     }

@@ -3,8 +3,9 @@
 
 #include "gdbmi/host/agent_guard.h"
 #include "gdbmi/processor/processor.h"
-#include "tracelib/format/errors.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/job/statement_frames.h"
+#include "tracelib/format/errors.h"
 
 #include <QPointer>
 
@@ -74,8 +75,8 @@ void RankProcess::onStopped(const mi::StopEvent& event) {
         }
         m_lastStop = event;
         m_stopAddress = event.frame.address;
-        // In optimised code an address can have several lines, and gdb's choice counts.
-        if (m_view.userFrame == 0 && event.frame.line > 0 && event.frame.line != m_view.location.line) {
+        if (m_view.userFrame == 0 && event.frame.line > 0 && event.frame.line != m_view.location.line &&
+            StatementFrames::of(*this).isPlain(event.frame)) {
             m_view.location = {event.frame.fullName, event.frame.line, event.frame.function, m_view.location.module};
             emit phaseChanged();
         }
@@ -220,6 +221,17 @@ void RankProcess::afterStop() {
         }
     }
     const mi::StopEvent& event = m_lastStop;
+    if (event.cause == mi::StopCause::EndSteppingRange && !m_pauseWanted) {
+        using enum StatementFrames::Onward;
+        StatementFrames& statements = StatementFrames::of(*this);
+        if (const auto onward = statements.afterStep(event.frame); onward != Stop) {
+            const mi::Resume how = statements.step().value_or(mi::Resume::Next);
+            onward == Repeat
+                ? resume(how)
+                : finishToUser(how == mi::Resume::Next ? Plan::FinishThenNext : Plan::FinishThenStep);
+            return;
+        }
+    }
     if (event.cause == mi::StopCause::SignalReceived && event.signalName == u"SIGSTOP" && m_pauseWanted &&
         m_link->status().state == trace::RankState::Arrived) {
         // It has come to hold just before: its stop function is a better place than the middle of its waiting.

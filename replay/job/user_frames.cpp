@@ -1,6 +1,7 @@
 #include "replay/job/user_frames.h"
 
 #include "gdbmi/gdb/gdb_libraries.h"
+#include "replay/job/statement_frames.h"
 #include "replay/symbols/code_owner.h"
 
 #include <QString>
@@ -13,7 +14,7 @@ bool isLibraryFrame(const mi::Frame& frame) {
     if (frame.interpreted) {
         return !frame.from.isEmpty();
     }
-    if (frame.function.startsWith(u"stopline_") || frame.function == u"??") {
+    if (isPassedFrame(frame) || frame.function.startsWith(u"stopline_") || frame.function == u"??") {
         return true;
     }
     // Frames of libraries without debug information have no file; those of system libraries are never the

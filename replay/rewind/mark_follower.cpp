@@ -2,6 +2,7 @@
 
 #include "gdbmi/diagnostics/assertion.h"
 #include "replay/job/python_lines.h"
+#include "replay/job/statement_frames.h"
 #include "replay/rewind/arrival_check.h"
 
 #include <algorithm>
@@ -19,6 +20,7 @@ MarkFollower::MarkFollower(RankProcess& rank, const Target& target, Done done)
         m_wanted.values.clear();
         m_wanted.anyThread = m_restored;
     }
+    StatementFrames::of(rank).expect(m_wanted.pc, m_wanted.line);
     m_searching.start();
     rank.link()->setThreshold(EventIndex(target.place.event.value() + 1));
     insertBreakpoint();

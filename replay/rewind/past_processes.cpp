@@ -3,6 +3,7 @@
 #include "gdbmi/host/checkpoint_policy.h"
 #include "replay/describe/signals.h"
 #include "replay/describe/words.h"
+#include "replay/job/statement_frames.h"
 
 #include <QTimer>
 
@@ -33,6 +34,9 @@ RankProcess* PastProcesses::start(RankId rank, const Target& target, const RankA
     auto* past =
         new RankProcess(rank, live->openPast(target.place.event, target.stop, deferGdb), config, this);
     past->becomePast(target.place);
+    if (target.mark.kind == Mark::Kind::Code) {
+        StatementFrames::of(*past).expect(target.mark.stops.back().pc, target.mark.stops.back().line);
+    }
     if (deferGdb) {
         past->deferGdb(m_ranks.live(rank)->libraries());
     }

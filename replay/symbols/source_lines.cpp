@@ -127,6 +127,12 @@ SourceLine SourceLines::ofReturnAddress(CodeAddress address) const {
     return found;
 }
 
+image::Statements SourceLines::statementsAt(std::uint64_t address) const {
+    const Module module = m_impl->moduleOfCall(CodeAddress(address + 1));
+    return module.file != nullptr ? module.file->statementsAt(address - module.begin + module.fileOffset)
+                                  : image::Statements();
+}
+
 QString SourceLines::moduleAt(CodeAddress address) const {
     const Module module = m_impl->moduleOfCall(address);
     return module.file != nullptr ? sharedText(module.file->path()) : QString();

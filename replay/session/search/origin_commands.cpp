@@ -360,7 +360,7 @@ void OriginCommands::nameOperands(const ChainSearch::Outcome& outcome) {
     m_reading = token;
     const bool inPython = m_ranks.current(link.rank)->observedStop().python.present;
     m_inspector.callHelper(
-        link.rank, {0, inPython ? LanguageId::Python : LanguageId::Unknown}, "origin.explain", arguments,
+        link.rank, inPython ? FrameId(0, LanguageId::Python) : FrameId(), "origin.explain", arguments,
         [this, token, outcome](const Result<QJsonValue>& found) {
             if (m_reading.lock() != token) {
                 return;

@@ -4,6 +4,7 @@
 #include "gdbmi/gdb/gdb_requests.h"
 #include "replay/describe/signals.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/job/user_frames.h"
 #include "replay/reverse/origin_chain.h"
 #include "replay/rewind/arrival_check.h"
 #include "replay/session/core/core.h"
@@ -28,8 +29,9 @@ Mark::Kind markKindOf(const RankProcess& rank) {
     // The call in progress may be another thread's. Only the data log tells whether the main thread is in
     // one.
     const agent::ReplayStatus& status = rank.link()->status().replay;
-    const bool isOthers =
-        why != StopWhy::Paused && rank.view().userFrame == 0 && status.calls != 0 && !status.inCall;
+    const mi::Frame& top = rank.lastStop().frame;
+    const bool inProgram = rank.view().userFrame == 0 || (top.line > 0 && !isLibraryFrame(top));
+    const bool isOthers = why != StopWhy::Paused && inProgram && status.calls != 0 && !status.inCall;
     // Without an address, gdb has just joined it and nothing of the program has run.
     return rank.view().insideMpi && !isOthers ? Inside : rank.stopAddress() != 0 ? Code : Event;
 }
@@ -75,7 +77,7 @@ void MarkBuilder::adopt(const RankProcess& rank, Mark& mark) const {
         mark.stops.emplace_back(seen).inCall = true;
     }
     seek::Stop& stop = mark.stops.back();
-    if (!awaitsGdb && !(holds && stop.line != 0)) {
+    if (!awaitsGdb && !(holds && stop.line != 0 && !mark.isSought())) {
         stop.thread = seen.thread;
         stop.line = seen.line;
         stop.python = stop.python.present ? stop.python : seen.python;

@@ -8,6 +8,7 @@
 #include "replay/job/python_frames.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
+#include "replay/job/statement_frames.h"
 #include "replay/job/user_frames.h"
 #include "replay/session/api/session_types.h"
 #include "replay/session/core/core.h"
@@ -107,22 +108,27 @@ void StopLocator::forget(RankId rank) {
 
 void StopLocator::findLine(RankProcess* rank, std::function<void()> done) {
     const RankView& view = rank->view();
+    StatementFrames& statements = StatementFrames::of(*rank);
+    statements.setLookup([&sources = m_sources, id = rank->rank()](quint64 address) {
+        const SourceLines* lines = sources.linesOf(id);
+        return lines != nullptr ? lines->statementsAt(address) : image::Statements();
+    });
     // Where gdb gave a frame with a line the stop is in the user's code; else the trace knows the call's
     // line.
     const mi::Frame& frame = rank->lastStop().frame;
     const bool python = runsPython(*rank->gdb());
     if (!python && view.why != StopWhy::Stopline && !view.insideMpi && frame.line > 0 &&
-        !isLibraryFrame(frame)) {
+        !isLibraryFrame(frame) && statements.isPlain(frame)) {
         rank->setLocation(locationOf(frame), frame);
         done();
         return;
     }
     if (const DeferredGdb* deferred = DeferredGdb::of(*rank->gdb());
         !python && deferred != nullptr && deferred->stopAddress() != 0) {
-        // A site is a return address, which lies behind its instruction.
-        const SourceLocation line = m_sources.siteOf(rank->rank(), CodeAddress(deferred->stopAddress() + 1));
-        if (line.known()) {
-            rank->setLocation(line, {0, LanguageId::Unknown});
+        const image::Statements code = statements.awaited(deferred->stopAddress());
+        if (code.own.line != 0) {
+            rank->setLocation({fromNative(code.own.file), code.own.line, fromNative(code.own.function), {}},
+                              code.passedFrames == 0 ? FrameId(0, LanguageId::Unknown) : FrameId());
             done();
             return;
         }
