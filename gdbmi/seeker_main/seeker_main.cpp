@@ -1,8 +1,11 @@
 // stopline-seeker DESCRIPTOR GDB [log]: searches the past of one rank for its agent, which is its parent.
 // DESCRIPTOR is the agent's trace::DataControl, and standard input is a socket to the agent. This is a
 // process of its own, because the agent would collect the ptrace stops of its children.
+// stopline-seeker --describe FILE BUILD-ID TEXT ADDRESS [NAME OWNER]: prints debug information for gdb's
+// helpers.
 #include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/image/code_description.h"
 #include "gdbmi/memory/memory_search.h"
 #include "gdbmi/path/path_search.h"
 #include "gdbmi/protocol/agent_frames.h"
@@ -146,9 +149,21 @@ void serve(trace::DataControl& control, const char* gdb) {
     }
 }
 
+int describe(std::span<char*> words) {
+    const image::LoadedCode code{words[0], words[1], std::strtoull(words[2], nullptr, 10),
+                                 std::strtoull(words[3], nullptr, 10)};
+    std::puts(
+        (words.size() == 4 ? image::describeFrame(code) : image::describeFunctions(code, words[4], words[5]))
+            .c_str());
+    return 0;
+}
+
 } // namespace
 
 int main(int argc, char** argv) {
+    if ((argc == 6 || argc == 8) && std::string_view(argv[1]) == "--describe") {
+        return describe({argv + 2, argv + argc});
+    }
     const int file =
         argc == 3 || argc == 4
             ? ::open(("/proc/" + std::to_string(::getppid()) + "/fd/" + argv[1]).c_str(), O_RDWR | O_CLOEXEC)

@@ -3,9 +3,32 @@
 
 namespace stopline::replay {
 
+using namespace Qt::StringLiterals;
+
+namespace {
+
+class CLanguage final : public Language {
+  public:
+    explicit CLanguage(const Traits& traits) : Language(traits) {}
+
+    /// Replaces accessors by their code, because the compiler may have inlined them, and finds the
+    /// objects that gdb loses in an OpenMP region.
+    void qualify(FrameContext in, const QString& expression, const Handler<QString>& handler) const override {
+        static const QRegularExpression path(uR"([\w)\]]\s*(?:[(\[]|->|\.[A-Za-z_]))"_s);
+        if (!expression.contains(path)) {
+            handler(expression);
+            return;
+        }
+        mi::callHelper(
+            in.gdb, in.scope, "fortran.qualify", {expression},
+            [=](const Result<QJsonValue>& found) { handler(found ? found.value().toString() : expression); });
+    }
+};
+
+} // namespace
+
 const Language& cLanguage() {
-    using namespace Qt::StringLiterals;
-    static const Language language(
+    static const CLanguage language(
         {.skipped =
              uR"( "(?:\\.|[^"\\])*+" | '(?:\\.|[^'\\])*+' | [=!<>]= | \b(?:sizeof|alignof|_*typeof_*|decltype)\b
                       | \boperator\s*+ [-+*/%&|^<>=!]++ (?!\s*\()

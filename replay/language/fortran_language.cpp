@@ -32,6 +32,15 @@ QString moduleName(const QString& handle) {
     return handle.section(u' ', 1);
 }
 
+Result<QVector<mi::Variable>> variableRows(const QJsonValue& rows) {
+    QVector<mi::Variable> variables;
+    for (const QJsonValue row : rows.toArray()) {
+        variables.append({row[u"name"].toString(), row[u"type"].toString(), row[u"value"].toString(),
+                          row[u"argument"].toBool(), row[u"composite"].toBool()});
+    }
+    return variables;
+}
+
 class FortranLanguage final : public Language {
   public:
     /// gdb has no keyword arguments: size(a, dim=1) assigns to a variable dim. Parentheses count as
@@ -45,7 +54,28 @@ class FortranLanguage final : public Language {
                     .handlePrefix = u"module "_s,
                     .hasModules = true}) {}
 
-    /// Adds "module::" to the names that the frame cannot see.
+    /// gdb lists them unless the code is optimised or parallel, or one of them spoils its list.
+    void variables(FrameContext in, const Handler<QVector<mi::Variable>>& handler) const override {
+        mi::callHelper(in.gdb, in.scope, "fortran.variables", {false},
+                       [=, this](const Result<QJsonValue>& found) {
+                           if (found && found.value().isArray()) {
+                               handler(variableRows(found.value()));
+                               return;
+                           }
+                           Language::variables(in, [=](const Result<QVector<mi::Variable>>& listed) {
+                               if (listed || listed.error().code != ErrorCode::GdbError) {
+                                   handler(listed);
+                                   return;
+                               }
+                               mi::callHelper(in.gdb, in.scope, "fortran.variables", {true},
+                                              [=](const Result<QJsonValue>& rows) {
+                                                  handler(rows ? variableRows(rows.value()) : listed);
+                                              });
+                           });
+                       });
+    }
+
+    /// Adds "module::" to the names that the frame cannot see, and replaces those that gdb cannot evaluate.
     void qualify(FrameContext in, const QString& expression, const Handler<QString>& handler) const override {
         if (ownsHandle(expression)) {
             handler(expression);

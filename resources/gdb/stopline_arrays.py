@@ -5,7 +5,7 @@ from typing import Any, Dict, List, NamedTuple, Optional, Tuple
 
 import gdb  # type: ignore
 
-from stopline_fortran import evaluate, in_fortran, refuse_assignment
+from stopline_fortran import evaluate, frame_locals, in_fortran, refuse_assignment
 from stopline_statements import masked
 
 _MAX_ROWS = 100000
@@ -63,8 +63,20 @@ def _address(value: Any) -> int:
     return int(value.address)
 
 
+def _local_shape(array: Any, group: Optional[str]) -> Shape:
+    subscripts = [":"] * len(array.dimensions) if group is None else _split(group, ",")
+    if len(subscripts) != len(array.dimensions):
+        raise ValueError(f"{array.name} has {len(array.dimensions)} dimensions.")
+    axes = [_select(subscript, *dimension, True) for subscript, dimension in zip(subscripts, array.dimensions)]
+    offsets = ((axis.first - dimension.lower) * dimension.stride for axis, dimension in zip(axes, array.dimensions))
+    return [array.address + sum(offsets)], axes, array.kind
+
+
 def fortran_shape(text: str) -> Shape:
     base, group = _last_group(text, "()")
+    own = frame_locals().replaced_array(base.lower())
+    if own is not None:
+        return _local_shape(own.shape(), group)
     value = evaluate(base)
     if value.type.code == gdb.TYPE_CODE_PTR:
         value = value.dereference()

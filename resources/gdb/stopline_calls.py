@@ -7,6 +7,7 @@ from typing import Any, Dict, List
 import gdb  # type: ignore
 
 import stopline_fortran
+from stopline_accessors import refusal
 from stopline_origin import cell_of, try_read
 from stopline_statements import references
 
@@ -49,7 +50,7 @@ def _with_call_operators(text: str) -> str:
 
 
 def _evaluate(text: str) -> Dict[str, Any]:
-    value = stopline_fortran.evaluate(_with_call_operators(text))
+    value = stopline_fortran.evaluate(_with_call_operators(stopline_fortran.qualify(text)))
     try:
         return {"value": str(value), **cell_of(text, value)}
     except ValueError as error:
@@ -82,6 +83,7 @@ def evaluate(text: str, frame: List[Any]) -> Dict[str, Any]:
     except gdb.error as error:
         inlined = re.search("inlined|Couldn't find method|no member or method|No symbol \"operator", str(error))
         hint = " If the compiler has inlined the function, name the member that it returns." if inlined else ""
+        hint += f" {refusal(text)}".rstrip() if inlined else ""
         return {"error": str(error).splitlines()[0].rstrip(".") + "." + hint}
     finally:
         gdb.execute("kill", to_string=True)

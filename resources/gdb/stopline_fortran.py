@@ -1,16 +1,19 @@
-"""Variables of Fortran modules, and expressions that name them without their module."""
+"""Fortran's modules and local variables, and the evaluation of the user's expressions."""
+import contextlib
 import functools
 import re
-from typing import Any, Dict, List
+from typing import Any, Dict, Iterator, List, Optional
 
 import gdb  # type: ignore
 
-from stopline_statements import assigns
+from stopline_statements import assigns, closing, masked, tokens
 
 _LIBRARY_MODULE = re.compile(r"(p?mpi(_f08\w*|_constants|_base)?|omp_lib\w*|iso_\w+|ieee_\w+)$")
 # Strings and dotted operators, or a name that is neither a component nor qualified.
 _TOKEN = re.compile(r"""'[^']*'|"[^"]*"|\.[A-Za-z]+\.|(?<![\w%$])(?<!::)([A-Za-z]\w*)\b(?!::)""")
 _SUBSCRIPTED = re.compile(r"""'[^']*'|"[^"]*"|(?<![\w$])([A-Za-z][\w%]*)\s*\(""")
+_unwinders: List[bool] = []  # empty until they have been loaded
+_remembered: List[List[Any]] = []
 
 
 def in_fortran() -> bool:
@@ -68,10 +71,103 @@ def _check_subscripted(match: Any) -> str:
     return ""
 
 
+def load_unwinders() -> None:
+    """The variables of an OpenMP region are found through libgomp's frames. A condition must not load symbols."""
+    if not _unwinders and gdb.selected_thread() is not None and not gdb.selected_thread().is_running():
+        _unwinders.append(True)
+        libraries = gdb.execute("info sharedlibrary", to_string=True)
+        if "libgomp" in libraries:
+            selected = gdb.selected_frame()
+            gdb.execute(r"sharedlibrary /lib\(gomp\|c\|m\|pthread\)[-.]", to_string=True)
+            with contextlib.suppress(gdb.error):
+                selected.select()
+
+
+def frame_locals() -> Any:
+    """The selected frame's stopline_locals.Locals."""
+    from stopline_locals import Locals
+
+    frame = gdb.selected_frame()
+    known = next((found for other, found in _remembered[-1] if other == frame), None) if _remembered else None
+    if known is None:
+        known = Locals()
+        if _remembered:
+            _remembered[-1].append((frame, known))
+    return known
+
+
+@contextlib.contextmanager
+def remembering() -> Iterator[None]:
+    """The process stays where it is meanwhile."""
+    _remembered.append(_remembered[-1] if _remembered else [])
+    try:
+        yield
+    finally:
+        _remembered.pop()
+
+
+def _recovered(text: str, own: Any) -> str:
+    """Replaces the names that need `own` by $_stopline_local(). $pc binds a variable object of gdb to its frame."""
+    for match in _TOKEN.finditer(text):
+        name, rest = (match[1] or "").lower(), text[match.end():].lstrip()
+        start = f"{text[:match.start()]}$_stopline_local('{name}', $pc"
+        subscripts = masked(rest[1:closing(rest, 0)]).replace("::", "") if rest.startswith("(") else ""
+        is_array = bool(name) and own.replaced_array(name) is not None
+        if is_array and subscripts and ":" not in subscripts:
+            return f"{start}, {_recovered(rest[1:], own)}"
+        if is_array or (name and own.scalar(name) is not None):
+            return f"{start}{', .true.' if is_array and subscripts else ''}){_recovered(rest, own)}"
+    return text
+
+
+def in_region() -> bool:
+    return gdb.selected_thread() is not None and "._omp_fn." in (gdb.selected_frame().name() or "")
+
+
+def _recovered_in_c(text: str) -> str:
+    """Outside OpenMP regions, gdb finds all that can be found."""
+    words = tokens(text) if in_region() else []
+    own = frame_locals() if words else None
+    for position, word in enumerate(words):
+        if own is not None and word.isidentifier() and words[position - 1:position] not in (["."], ["->"]):
+            name = "this" if gdb.lookup_symbol(word)[1] else word
+            if own.scalar(name) is not None:
+                words[position] = f'$_stopline_local("{name}", $pc)' + (f"->{word}" if name != word else "")
+    return " ".join(words) if any(word.startswith("$_stopline_local(") for word in words) else text
+
+
+def _followed(value: Any) -> Any:
+    is_reference = value.type.strip_typedefs().code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF)
+    return value.referenced_value() if is_reference else value
+
+
+def local(name: Any, _frame: Any, *subscripts: Any) -> Any:
+    """$_stopline_local(NAME, $pc, SUBSCRIPTS). The subscript .true. announces a section."""
+    own, text = frame_locals(), str(name).strip("'\"")
+    for_section = len(subscripts) == 1 and subscripts[0].type.code == gdb.TYPE_CODE_BOOL
+    if not subscripts or for_section:
+        return own.value(text, for_section)
+    array = own.array(text)
+    if array is None:
+        raise ValueError(f"There is no array {text} here.")
+    return array.shape().element([int(_followed(one)) for one in subscripts])
+
+
+def variables(always: bool) -> Optional[List[Dict[str, Any]]]:
+    """The rows of the selected frame, arguments first. None if gdb can list them."""
+    with remembering():
+        own = frame_locals()
+        return [own.row(*one) for one in own.names()] if own.replaces_gdb or always else None
+
+
 def qualify(expression: str) -> str:
+    """The expression as gdb can evaluate it in the selected frame, in any language."""
     if not in_fortran():
-        return expression
+        from stopline_accessors import expand
+
+        return _recovered_in_c(expand(expression))
     qualified = _TOKEN.sub(_qualified, expression)
+    qualified = _recovered(qualified, frame_locals()) if gdb.selected_thread() is not None else qualified
     _SUBSCRIPTED.sub(_check_subscripted, qualified)
     return qualified
 
@@ -83,6 +179,5 @@ def refuse_assignment(text: str) -> None:
 
 def evaluate(expression: str) -> Any:
     """The value in the selected frame, in any language. References are followed."""
-    value = gdb.parse_and_eval(qualify(expression))
-    is_reference = value.type.strip_typedefs().code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF)
-    return value.referenced_value() if is_reference else value
+    with remembering():
+        return _followed(gdb.parse_and_eval(qualify(expression)))

@@ -22,6 +22,7 @@ class StoplineCall(gdb.Command):  # type: ignore
         name, arguments = text.split()
         module, function = name.split(".")
         try:
+            __import__("stopline_fortran").load_unwinders()
             result = getattr(__import__("stopline_" + module), function)(*json.loads(bytes.fromhex(arguments)))
         except Exception as error:
             raise gdb.GdbError(str(error)) from error
@@ -38,8 +39,24 @@ class StoplineHit(gdb.Function):  # type: ignore
         return int(__import__("stopline_breakpoints").hit(*map(int, numbers)))
 
 
+class StoplineFunction(gdb.Function):  # type: ignore
+    """A function of a helper, for expressions that Stopline has rewritten."""
+
+    def __init__(self, name: str, module: str, function: str) -> None:
+        super().__init__(name)
+        self.module, self.function = module, function
+
+    def invoke(self, *arguments: Any) -> Any:
+        try:
+            return getattr(__import__(self.module), self.function)(*arguments)
+        except (gdb.error, ValueError) as error:
+            raise gdb.GdbError(str(error)) from error
+
+
 StoplineCall()
 StoplineHit()
+StoplineFunction("_stopline_local", "stopline_fortran", "local")
+StoplineFunction("_stopline_condition", "stopline_rewriting", "holds")
 for _event in (gdb.events.breakpoint_created, gdb.events.breakpoint_modified):
     _event.connect(lambda point: __import__("stopline_locations").on_change(point))
 _VERSION = int(gdb.VERSION.split(".")[0])

@@ -5,6 +5,7 @@ from typing import Any, Dict
 import gdb  # type: ignore
 
 _counts: Dict[int, int] = {}
+_checked: Dict[int, Any] = {}
 
 
 def _is_internal(address: int) -> bool:
@@ -13,8 +14,12 @@ def _is_internal(address: int) -> bool:
 
 
 def on_change(point: Any) -> None:
-    """Disables those locations. Every hit is a change too."""
+    """Disables those locations, and adapts a new condition. Every hit is a change too."""
     locations = point.locations
+    if _checked.get(point.number) != (point.condition, len(locations)):
+        _checked[point.number] = point.condition, len(locations)
+        if point.condition and "$" not in point.condition and point.location:
+            __import__("stopline_rewriting").rewrite(point)
     if _counts.get(point.number) == len(locations) or (point.location or "*").startswith(("*", "stopline")):
         return
     _counts[point.number] = len(locations)

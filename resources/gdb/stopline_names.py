@@ -9,7 +9,7 @@ from typing import Any, Deque, Iterator, List, NamedTuple, Optional, Set, Tuple
 import gdb  # type: ignore
 
 import stopline_arrays
-from stopline_fortran import evaluate, in_fortran, modules
+from stopline_fortran import evaluate, frame_locals, in_fortran, in_region, modules, remembering
 
 _MOST_FRAMES = 16
 _MOST_VALUES = 2000  # for each frame
@@ -37,6 +37,9 @@ class _Sequence(NamedTuple):
     kind: Any
     length: Optional[int]
     axes: List[stopline_arrays.Axis]  # of a Fortran array
+
+    def has_subscripts(self) -> bool:
+        return bool(self.axes) or not in_fortran()
 
     def element(self, address: int) -> Optional[_Element]:
         offset, indices = address - self.start, [0] * len(self.axes)
@@ -83,6 +86,17 @@ def _innermost(kind: Any) -> Any:
     while kind.code == gdb.TYPE_CODE_ARRAY:
         kind = kind.target().strip_typedefs()
     return kind
+
+
+def _local_array(variable: Any, name: str) -> _Sequence:
+    """One whose last upper bound is unknown is as long as a pointer's memory."""
+    try:
+        array = variable.shape()
+    except ValueError:
+        return _Sequence(name, variable.address(), variable.kind, None, [])
+    axes = [stopline_arrays.Axis(lower, 1 << 40 if upper is None else upper - lower + 1, 1, stride, False)
+            for lower, upper, stride in array.dimensions]
+    return _Sequence(name, array.address, array.kind, 1 if array.dimensions[-1].upper is not None else None, axes)
 
 
 def _sequence(element: _Element) -> Optional[_Sequence]:
@@ -182,6 +196,9 @@ class _Survey:
             with contextlib.suppress(*_UNREADABLE):
                 guessed = not self._queue
                 element = (self._queue or self._guesses).popleft()
+                if isinstance(element.value, _Sequence):
+                    self._add(element.value)
+                    continue
                 address = None if element.value.address is None else int(element.value.address)
                 if not guessed or address not in visited:
                     visited.add(address)
@@ -199,7 +216,11 @@ class _Survey:
         if sequence is None:
             if kind.code in _AGGREGATES and not _is_opaque(kind):
                 self._queue.extend(_members(element))
-        elif sequence.start != 0 and (sequence.start, str(sequence.kind)) not in self._seen:
+        else:
+            self._add(sequence)
+
+    def _add(self, sequence: _Sequence) -> None:
+        if sequence.start != 0 and (sequence.start, str(sequence.kind)) not in self._seen:
             self._seen.add((sequence.start, str(sequence.kind)))
             self.sequences.append(sequence)
             if _innermost(sequence.kind).code in (*_AGGREGATES, gdb.TYPE_CODE_PTR):
@@ -228,7 +249,7 @@ class _Survey:
             with contextlib.suppress(*_UNREADABLE):
                 bounded = sequence.length is not None or sequence.start <= address < (_block_end(sequence.start) or 0)
                 inner = self._row_in(sequence, address).element(address) if bounded else None
-                if inner:
+                if inner and sequence.has_subscripts():
                     return _scalar_in(inner, address, size)
         return None
 
@@ -245,7 +266,9 @@ class _Survey:
         """A name by the nearest pointer into the middle of a block."""
         pointers = [one for one in self.sequences
                     if one.length is None and _innermost(one.kind).sizeof == size and (address - one.start) % size == 0
-                    and address - one.start >= -_MOST_ELEMENTS * size and _block_end(one.start) is None
+                    and address - one.start >= -_MOST_ELEMENTS * size
+                    and (_block_end(one.start) is None
+                         or (not one.has_subscripts() and address < (_block_end(one.start) or 0)))
                     and _mapping_of(one.start) == _mapping_of(address)]
         nearest = min(pointers, key=lambda one: (address < one.start, abs(address - one.start)), default=None)
         element = nearest.element(address) if nearest else None
@@ -258,6 +281,19 @@ def _values(symbols: Iterator[Any], frame: Any) -> Iterator[_Element]:
         with contextlib.suppress(*_UNREADABLE):
             if not symbol.name.startswith("_"):
                 yield _Element(symbol.name, symbol.value(frame))
+
+
+def _locals(frame: Any, statement: str) -> Iterator[_Element]:
+    """Of the selected frame. Several can lead to the same memory, so those of the statement come first."""
+    words = set(re.findall(r"\w+", statement.lower()))
+    if not in_fortran() and not in_region():
+        yield from sorted(_values(frame_variables(frame), frame), key=lambda one: one.text.lower() not in words)
+        return
+    own = frame_locals()
+    for name, _ in sorted(own.names(), key=lambda one: one[0].lower() not in words):
+        with contextlib.suppress(*_UNREADABLE):
+            array = own.array(name) if in_fortran() else None
+            yield _Element(name, own.value(name) if array is None else _local_array(array, name))
 
 
 def _module_variable(module: str, name: str) -> str:
@@ -293,14 +329,14 @@ def _statics(frame: Any, addresses: List[int]) -> Iterator[_Element]:
                 yield _Element(_module_variable(module, name), evaluate(f"{module}::{name}"))
 
 
-def _scopes(addresses: List[int]) -> Iterator[Tuple[str, Iterator[_Element]]]:
+def _scopes(addresses: List[int], statement: str) -> Iterator[Tuple[str, Iterator[_Element]]]:
     """What to append to their names, and variables. It selects the frame in which they are evaluated."""
     frame, first = gdb.selected_frame(), True
     for _ in range(_MOST_FRAMES):
-        symtab = frame.find_sal().symtab
-        if symtab is not None and not symtab.filename.startswith("/usr/"):
+        function = frame.function()  # the frame's line can be that of a function that was inlined into it
+        if function is not None and not function.symtab.filename.startswith("/usr/"):
             frame.select()
-            yield "" if first else f" in {frame.name()}", _values(frame_variables(frame), frame)
+            yield "" if first else f" in {frame.name()}", _locals(frame, statement if first else "")
             if first:
                 yield "", _statics(frame, addresses)
             first = False
@@ -314,10 +350,11 @@ def _better(guess: Optional[Name], outer: _Survey, name: Name) -> Name:
     start = outer.inside(guess.pointer, 1) if guess else None
     variable = re.compile(r"(?:part of )?([^[(]*)")
     same = start and variable.findall(start.text)[0] == variable.findall(name.text)[0]
-    return guess._replace(pointer=0) if guess and same else name
+    return guess._replace(pointer=0) if guess and same and "(element " not in guess.text else name
 
 
-def names_of(cells: List[Tuple[int, int]], needed: int) -> List[Optional[Name]]:
+@remembering()
+def names_of(cells: List[Tuple[int, int]], needed: int, statement: str = "") -> List[Optional[Name]]:
     """The names of addresses with sizes. Only the first `needed` ones are worth a guess or a look into callers."""
     _mappings.cache_clear()
     _block_end.cache_clear()
@@ -326,7 +363,7 @@ def names_of(cells: List[Tuple[int, int]], needed: int) -> List[Optional[Name]]:
     addresses = [address for address, _ in cells]
     selected = gdb.selected_frame()
     try:
-        for number, (suffix, roots) in enumerate(_scopes(addresses)):
+        for number, (suffix, roots) in enumerate(_scopes(addresses, statement)):
             if number > 1 and all(names[:needed]):
                 break
             if number == 1 and all(names[:needed]):  # constants and indices can be static too

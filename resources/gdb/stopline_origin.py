@@ -125,10 +125,11 @@ def explain(path: str, line: int, cells: List[Optional[List[int]]]) -> Dict[str,
     """The statement at which the rank stands, and names for memory. A cell is an address, a size, and whether its
     name is needed."""
     known = sorted(((cell, number) for number, cell in enumerate(cells) if cell), key=lambda one: not one[0][2])
-    found = names_of([(cell[0], cell[1]) for cell, _ in known], sum(cell[2] for cell, _ in known))
+    statement = _statement(path, line)
+    found = names_of([(cell[0], cell[1]) for cell, _ in known], sum(cell[2] for cell, _ in known), statement)
     names: List[Dict[str, str]] = [{} for _ in cells]
     for (_, number), name in zip(known, found):
         if name:
             kind = "" if name.kind is None else _kind(name.kind)
             names[number] = {"guess" if name.pointer else "text": name.text, **({"kind": kind} if kind else {})}
-    return {"statement": _statement(path, line), "names": names}
+    return {"statement": statement, "names": names}

@@ -6,7 +6,7 @@ from typing import Any, Dict, Iterator, List
 import gdb  # type: ignore
 
 import stopline_breakpoints
-from stopline_fortran import in_fortran
+from stopline_fortran import in_fortran, qualify
 from stopline_names import frame_variables
 from stopline_origin import Cell, cell_of, is_scalar, try_read
 from stopline_processor import DWARF_REGISTERS, is_plain_store, register, thread_pointer
@@ -35,6 +35,7 @@ def state() -> Dict[str, Any]:
 
 def condition_cells(condition: str) -> List[Cell]:
     """The memory that decides a condition. It fails if anything else has a say."""
+    condition = condition if in_fortran() else qualify(condition)
     if "$" in condition or re.search(r"(?:^|[^\w\s)\]])\s*\*\s*[(*]|\)\s*(?:->|\[)", condition):
         raise ValueError("The condition depends on more than its variables.")
     cells = []

@@ -4,12 +4,15 @@ from typing import Iterator, List, NamedTuple
 
 _MOST_LINES = 30
 _C_NOISE = re.compile(r'"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\'|//.*|/\*(?s:.*?)\*/|^[ \t]*#.*', re.MULTILINE)
-_FORTRAN_NOISE = re.compile(r"""'[^'\n]*'|"[^"\n]*"|!.*""")
+FORTRAN_NOISE = re.compile(r"""'[^'\n]*'|"[^"\n]*"|!.*""")
 # As in replay/language. Only the group is an assignment; the other alternatives skip tokens.
 _C_ASSIGNS = re.compile(r"[=!<>]=|\boperator\s*[-+*/%&|^<>=!]+(?![-+*/%&|^<>=!]|\s*\()|(?<=\w)<\w[\w\s:,*<]*>+|"
                         r"(\+\+|--|<<=|>>=|=)")
 _FORTRAN_ASSIGNS = re.compile(r"[=/<>]=|=>|(=)")
 _NAME = re.compile(r"(?<![\w.$])[A-Za-z_]\w*(?:::\w+)*")
+_C_TOKEN = re.compile(r""""(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\.?\d(?:[eEpP][-+]|[\w.])*|"""
+                      r"(?:::\s*)?[A-Za-z_$][\w$]*(?:\s*::\s*\w+)*|"
+                      r"->\*?|\+\+|--|&&|\|\||<<=?|>>=?|[-+*/%&|^<>=!]=|::|\S")
 
 
 class Reference(NamedTuple):
@@ -21,7 +24,7 @@ class Reference(NamedTuple):
 
 def statement_at(text: str, line: int, fortran: bool, fixed_form: bool = False) -> str:
     """The statement that includes a line, without comments and strings."""
-    noise = _FORTRAN_NOISE if fortran else _C_NOISE
+    noise = FORTRAN_NOISE if fortran else _C_NOISE
     lines = noise.sub(lambda match: "\n" * match[0].count("\n"), text).split("\n")
     if not 1 <= line <= len(lines):
         return ""
@@ -51,7 +54,21 @@ def masked(text: str) -> str:
     return "".join(result)
 
 
-def _closing(text: str, opening: int) -> int:
+def tokens(text: str) -> List[str]:
+    """Of C or C++. A name includes its scopes."""
+    return [token if token[0] in "'\"" else "".join(token.split()) for token in _C_TOKEN.findall(text)]
+
+
+def closing_token(words: List[str], opening: int) -> int:
+    """Raises IndexError if the bracket is not closed."""
+    depth, position = 1, opening
+    while depth:
+        position += 1
+        depth += (words[position] in ("(", "[")) - (words[position] in (")", "]"))
+    return position
+
+
+def closing(text: str, opening: int) -> int:
     match = re.search(r"[)\]]", masked(text[opening:]))
     return opening + match.start() if match else len(text)
 
@@ -68,7 +85,7 @@ def references(expression: str, fortran: bool) -> Iterator[Reference]:
             prefixes.append(text[name.start():end])
             end = more.end()
             if more[1]:
-                end = _closing(text, end - 1) + 1
+                end = closing(text, end - 1) + 1
                 inner.append(text[more.end():end - 1])
             more = suffix.match(text, end)
         whole = text[name.start():end]
@@ -80,5 +97,5 @@ def references(expression: str, fortran: bool) -> Iterator[Reference]:
 
 
 def assigns(expression: str, fortran: bool) -> bool:
-    noise, tokens = (_FORTRAN_NOISE, _FORTRAN_ASSIGNS) if fortran else (_C_NOISE, _C_ASSIGNS)
+    noise, tokens = (FORTRAN_NOISE, _FORTRAN_ASSIGNS) if fortran else (_C_NOISE, _C_ASSIGNS)
     return any(tokens.findall(noise.sub(" ", expression)))

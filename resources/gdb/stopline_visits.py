@@ -5,6 +5,7 @@ from typing import List, Tuple
 
 import gdb  # type: ignore
 
+import stopline_fortran
 from stopline_processor import thread_pointer
 
 # The numbers of seek::VisitValue::Kind.
@@ -26,9 +27,7 @@ def _text(text: str) -> bytes:
 
 
 def _evaluate(expression: str) -> Tuple[int, int, str]:
-    value = gdb.parse_and_eval(expression)
-    if value.type.strip_typedefs().code in (gdb.TYPE_CODE_REF, gdb.TYPE_CODE_RVALUE_REF):
-        value = value.referenced_value()
+    value = stopline_fortran.evaluate(expression)
     kind = value.type.strip_typedefs()
     if value.is_optimized_out:
         return _MISSING, 0, "optimised out"
@@ -50,7 +49,7 @@ class _Visits:
         place = _word(thread_pointer()) + _word(gdb.newest_frame().pc())
         try:
             kind, bits, text = _evaluate(self.expression)
-        except gdb.error as error:
+        except (gdb.error, ValueError) as error:
             kind, bits, text = _MISSING, 0, str(error).split("\n", 1)[0].rstrip(".").replace("optimized", "optimised")
             self.error = text if _FATAL.search(text) else ""
         if self.until_true and kind == _TEXT:

@@ -12,6 +12,7 @@ VECTOR_SET, RESULT = 0x202, 10
 _ORIG_RAX, _RIP, _FLAGS, _RSP = 15, 16, 18, 19
 _TRAP_AND_DIRECTION_FLAGS = 0x500
 _ARGUMENTS = ("rdi", "rsi", "rdx", "rcx", "r8", "r9")
+DWARF_ARGUMENTS = [DWARF_REGISTERS.index(name) for name in _ARGUMENTS]
 
 
 def register(name: str) -> int:

@@ -108,15 +108,17 @@ class Tests(ProcessCase):
         self.expect_result("is still stopped at the same place")
 
     def test_optimised_out_array(self):
-        """gdb 13 aborts at this expression."""
-        refusal = "The array q is optimised out here"
+        """gdb 13 aborts at q(4,9,1). The descriptor of q has no bounds, because the procedure reads none."""
         self.start(STOPLINE, "--cli", *job(2, "lost_array"))
         self.type(f"break {line_of('lost_array.f90', 'INNER')}; run; wait; delete all")
-        self.assertIn(refusal, self.type("print q(4,9,1) rank 0"))
-        self.assertRegex(self.type("frame 1; print n(3) rank 0"), r"\[0\] n\(3\) = (32|<optimized out>)")  # by GCC 14
-        self.type("continue; wait exited; goto-output w rank 0; origin w(4,9,32) rank 0")
-        self.assertIn(refusal, self.type("print q(4,9,1) rank 0"))
-        self.assertIn(refusal, self.type("origin q(4,9,1) rank 0"))
+        value = re.search(r"\] q\(4,9,1\) = (0\.\d+)", self.type("print q(4,9,1) rank 0"))[1]
+        self.assertIn("[0] ubound(q,3) = 33", self.type("print ubound(q,3) rank 0"))
+        self.assertIn(f"pressure(4,9,1) = {value}", self.type("frame 1; print pressure(4,9,1) rank 0"))
+        chain = self.type("continue; wait exited; goto-output w rank 0; origin w(4,9,32) rank 0")
+        self.assertEqual(sorted(re.findall(r"operand \d+: (\S+) = ", chain)),
+                         ["c(4,9,32)", "q(4,9,32)", "q(4,9,33)", "scale(32)"])
+        self.assertIn(f"q(4,9,1) = {value}", self.type("print q(4,9,1) rank 0"))
+        self.assertIn("call random_number(pressure)", self.type("origin q(4,9,1) rank 0"))
         self.assertNotIn("gdb", self.finish())
 
 

@@ -5,7 +5,31 @@ import unittest
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[3] / "resources/gdb"))
-from stopline_statements import assigns, references, statement_at  # noqa: E402
+from stopline_declarations import Procedure, actual_argument  # noqa: E402
+from stopline_statements import assigns, references, statement_at, tokens  # noqa: E402
+
+PROCEDURE = """subroutine sweep(n, low, u, &
+                 v, w)
+  interface
+    subroutine other(u)
+      real :: u(7)
+    end subroutine
+  end interface
+  REAL(KIND=8), DIMENSION(low-2:n(1), & ! u(9)
+     & 0:*) :: u, v(max(n(1), 2))
+  real w(low:, :)
+  real, allocatable :: work(:), grown(:)
+  allocate(work(-1:n(2)), grown(4), stat=error)
+  grown = [grown, 1.0]
+  if (n(1) > 0) low = 1
+  call other(v(2:), &
+             scale=u(1, 0))
+contains
+  subroutine inner
+    real :: v(3)
+  end subroutine
+end subroutine
+"""
 
 
 class Tests(unittest.TestCase):
@@ -27,6 +51,36 @@ class Tests(unittest.TestCase):
         self.assertGreater(len(rows), 50)
         for language, effects, text in rows:
             self.assertEqual(assigns(text, language == "fortran"), "assigns" in effects, text)
+
+    def test_declared_bounds(self) -> None:
+        sweep = Procedure(PROCEDURE, 1, False)
+        self.assertEqual([sweep.bounds(name, False) for name in ("u", "v", "w", "n")],
+                         [[None, ("0", "*")], [("1", "max(n(1),2)")], [None, ("1", "")], []])
+        self.assertEqual([sweep.bounds(name, True) for name in ("work", "grown")], [[("-1", "n(2)")], []])
+        fixed = Procedure("      subroutine f(a)\nc     real a(2)\n      double precision b, a(0:n,\n     >  5)",
+                          1, True)
+        self.assertEqual(fixed.bounds("a", False), [("0", "n"), ("1", "5")])
+
+    def test_actual_arguments(self) -> None:
+        sweep = Procedure(PROCEDURE, 1, False)
+        self.assertEqual(sweep.dummies("sweep"), ["n", "low", "u", "v", "w"])
+        (lines, arguments), = sweep.calls("other")
+        self.assertEqual(list(lines), [15, 16])
+        self.assertEqual([actual_argument(["x", "y", "scale"], arguments, name) for name in ("x", "y", "scale")],
+                         ["v(2:)", None, "u(1,0)"])
+
+    def test_mutated_procedures(self) -> None:
+        chance = random.Random(2)
+        for _ in range(300):
+            text = list(PROCEDURE)
+            for _ in range(chance.randrange(8)):
+                text[chance.randrange(len(text))] = chance.choice("(),:;=*&!'\"\n\0é ")
+            procedure = Procedure("".join(text), chance.randrange(3), chance.random() < 0.2)
+            plain = "".join("".join(text).lower().split())
+            for bounds in filter(None, procedure.bounds("v", False) + procedure.bounds("work", True)):
+                self.assertLessEqual(set("".join(bounds)), set(plain + "1"))
+            self.assertLessEqual(len(procedure.calls("other")), 2)
+            self.assertEqual("".join("".join(tokens("".join(text))).lower().split()), plain)
 
     def test_mutations(self) -> None:
         chance = random.Random(1)
