@@ -34,6 +34,45 @@ struct Dimension {
     }
 };
 
+/// A bound is a hidden variable that has no value at this point. gdb's helpers know other ways to it.
+bool lacksBound(Dwarf_Die range, unsigned name, const CodePoint& point) {
+    const auto variable = referenceOf(range, name);
+    if (!variable || attributeOf(*variable, DW_AT_const_value)) {
+        return false;
+    }
+    auto location = attributeOf(*variable, DW_AT_location);
+    Dwarf_Op* operations = nullptr;
+    std::size_t count = 0;
+    // That of an array in an OpenMP region lies in the frame of the procedure around it.
+    return !location || nameOf(point.function).find("._omp_fn.") != std::string_view::npos ||
+           dwarf_getlocation_addr(&*location, point.address - point.bias, &operations, &count, 1) != 1;
+}
+
+/// gfortran omits the stores to those fields of a descriptor that no code reads, such as these two.
+Property ifDescriptorIsComplete(Property property, Dwarf_Die type) {
+    constexpr std::uint64_t kElementBytes = 16;
+    constexpr std::uint64_t kRank = 28;
+    Dwarf_Die unit;
+    auto producer = dwarf_diecu(&type, &unit, nullptr, nullptr) != nullptr ? attributeOf(unit, DW_AT_producer)
+                                                                           : std::nullopt;
+    const char* text = producer ? dwarf_formstring(&*producer) : nullptr;
+    if (!property || !attributeOf(type, DW_AT_data_location) || text == nullptr ||
+        !std::string_view(text).starts_with("GNU") ||
+        std::string_view(text).find(" -O") == std::string_view::npos) {
+        return property;
+    }
+    return [property, bytes = sizeOfType(typeOf(type)),
+            rank = childrenOf(type).size()](const ThreadView& thread, std::uint64_t array) {
+        const auto field = [&](std::uint64_t offset, unsigned size) {
+            return static_cast<std::uint64_t>(
+                Place{array + offset}.load(thread, {NumberType::Kind::Unsigned, size}).integer);
+        };
+        return array != 0 && field(kElementBytes, 8) == bytes && field(kRank, 1) == rank
+                   ? property(thread, array)
+                   : throw NoValue("array bounds optimised out");
+    };
+}
+
 std::vector<Dimension> dimensionsOf(Dwarf_Die type, const CodePoint& point, std::int64_t defaultLower) {
     std::vector<Dimension> dimensions;
     for (const Dwarf_Die range :
@@ -41,10 +80,16 @@ std::vector<Dimension> dimensionsOf(Dwarf_Die type, const CodePoint& point, std:
         if (tagOf(range) != DW_TAG_subrange_type) {
             throw Unsupported("an array has no fixed rank");
         }
+        if (lacksBound(range, DW_AT_lower_bound, point) ||
+            (defaultLower == 1 && dimensions.size() + 1 < childrenOf(type).size() &&
+             lacksBound(range, DW_AT_upper_bound, point))) {
+            throw Unsupported("the bounds of an array are optimised out at this line");
+        }
         dimensions.push_back({propertyOf(range, DW_AT_lower_bound, point),
-                              propertyOf(range, DW_AT_upper_bound, point),
+                              ifDescriptorIsComplete(propertyOf(range, DW_AT_upper_bound, point), type),
                               propertyOf(range, DW_AT_count, point),
-                              propertyOf(range, DW_AT_byte_stride, point), defaultLower});
+                              ifDescriptorIsComplete(propertyOf(range, DW_AT_byte_stride, point), type),
+                              defaultLower});
     }
     return dimensions;
 }

@@ -75,11 +75,10 @@ def load_unwinders() -> None:
     """The variables of an OpenMP region are found through libgomp's frames. A condition must not load symbols."""
     if not _unwinders and gdb.selected_thread() is not None and not gdb.selected_thread().is_running():
         _unwinders.append(True)
-        libraries = gdb.execute("info sharedlibrary", to_string=True)
-        if "libgomp" in libraries:
-            selected = gdb.selected_frame()
-            gdb.execute(r"sharedlibrary /lib\(gomp\|c\|m\|pthread\)[-.]", to_string=True)
-            with contextlib.suppress(gdb.error):
+        with contextlib.suppress(gdb.error):
+            if "libgomp" in gdb.execute("info sharedlibrary", to_string=True):
+                selected = gdb.selected_frame()
+                gdb.execute(r"sharedlibrary /lib\(gomp\|c\|m\|pthread\)[-.]", to_string=True)
                 selected.select()
 
 

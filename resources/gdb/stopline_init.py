@@ -22,7 +22,8 @@ class StoplineCall(gdb.Command):  # type: ignore
         name, arguments = text.split()
         module, function = name.split(".")
         try:
-            __import__("stopline_fortran").load_unwinders()
+            if module != "takeover" and not module.startswith("python"):
+                __import__("stopline_fortran").load_unwinders()
             result = getattr(__import__("stopline_" + module), function)(*json.loads(bytes.fromhex(arguments)))
         except Exception as error:
             raise gdb.GdbError(str(error)) from error

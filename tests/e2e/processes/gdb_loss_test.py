@@ -118,6 +118,8 @@ class Tests(ProcessCase):
         self.assertEqual(sorted(re.findall(r"operand \d+: (\S+) = ", chain)),
                          ["c(4,9,32)", "q(4,9,32)", "q(4,9,33)", "scale(32)"])
         self.assertIn(f"q(4,9,1) = {value}", self.type("print q(4,9,1) rank 0"))
+        self.assertNotRegex(self.type(f"values c(4,9,1) at {line_of('lost_array.f90', 'INNER')} rank 0"),
+                            r"visit \d+: (?!3\n)[-\d]")
         self.assertIn("call random_number(pressure)", self.type("origin q(4,9,1) rank 0"))
         self.assertNotIn("gdb", self.finish())
 

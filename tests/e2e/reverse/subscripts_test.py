@@ -44,6 +44,12 @@ class Tests(ReverseCase):
     def test_names_without_optimisation(self) -> None:
         self.origins("subscripts_f90", {**LINKS, "e(1)": LOCALS})
 
+    def test_past_values_in_a_region(self) -> None:
+        """The bounds are variables of the procedure around it."""
+        output = self.debug(f"break {line('LAST')}; run; wait; values from(3,5) at {line('EXPLICIT')}",
+                            "subscripts_O2", exact=False)
+        self.assertEqual(re.findall(r"visit \d+.*: (.*)", output), ["507"] * 36)
+
     def test_worker(self) -> None:
         """The second half of the iterations is that of the second thread."""
         output = self.debug(f"""break {line('EXPLICIT')} if from(i-1,j+1) == 407; run; wait; print high
