@@ -138,7 +138,7 @@ class Activation:
     def _runs(self, region: "Activation") -> bool:
         call = self.description["call"]
         if call is None:  # without optimisation, calls are not described
-            return self.description["symbol"] == region.description["symbol"].split("._omp_fn.")[0]
+            return bool(self.description["symbol"] == region.description["symbol"].split("._omp_fn.")[0])
         with contextlib.suppress(Lost):
             return bool((call["symbol"] or "").startswith("GOMP_parallel")
                         and self._argument(DWARF_ARGUMENTS[0]) == region.description["entry"])

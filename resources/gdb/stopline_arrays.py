@@ -67,7 +67,8 @@ def _local_shape(array: Any, group: Optional[str]) -> Shape:
     subscripts = [":"] * len(array.dimensions) if group is None else _split(group, ",")
     if len(subscripts) != len(array.dimensions):
         raise ValueError(f"{array.name} has {len(array.dimensions)} dimensions.")
-    axes = [_select(subscript, *dimension, True) for subscript, dimension in zip(subscripts, array.dimensions)]
+    axes = [_select(subscript, lower, upper, stride, True)
+            for subscript, (lower, upper, stride) in zip(subscripts, array.dimensions)]
     offsets = ((axis.first - dimension.lower) * dimension.stride for axis, dimension in zip(axes, array.dimensions))
     return [array.address + sum(offsets)], axes, array.kind
 

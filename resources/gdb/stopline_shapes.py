@@ -2,6 +2,7 @@
 import contextlib
 import itertools
 import math
+import operator
 from typing import Any, List, NamedTuple, Optional, Set, Tuple
 
 import gdb  # type: ignore
@@ -209,5 +210,5 @@ class ArrayVariable:
 
 
 def _is_packed(axes: List[Any], kind: Any) -> bool:
-    strides = itertools.accumulate([kind.sizeof, *(axis.length for axis in axes)], lambda size, length: size * length)
+    strides = itertools.accumulate([kind.sizeof, *(axis.length for axis in axes)], operator.mul)
     return all(axis.stride == stride or axis.length < 2 for axis, stride in zip(axes, strides))
