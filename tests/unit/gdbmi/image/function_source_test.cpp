@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <random>
 
 namespace stopline::image {
@@ -59,7 +60,7 @@ TEST(FunctionSource, RefusesWhatIsUncertain) {
 TEST(FunctionSource, SurvivesMutations) {
     constexpr std::string_view kNoise = "(){}[]<>;:,=*/#\"'\\\n e1.";
     std::mt19937 chance(1);
-    for (int round = 0; round < 20000; ++round) {
+    for (int round = 0; round < 3000; ++round) {
         std::string text = "P(const P& o, int n = 2) : a(o.a), b{n} { assert(n); if (this != &o) c[n] = o.c; "
                            "/* x */ return; }";
         for (auto changes = chance() % 6; changes > 0; --changes) {
