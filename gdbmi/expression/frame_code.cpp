@@ -86,6 +86,12 @@ FrameCode::FrameCode(const ProgramCode& program, const CodePoint& point, int inl
     m_stop.second = begun != statements.end() ? begun->view : lastViewAt(m_stop.first);
 }
 
+StatementStart FrameCode::declarationOf(Dwarf_Die die) const {
+    return m_marksStatements
+               ? StatementStart{0, numberOf(die, DW_AT_decl_line), numberOf(die, DW_AT_decl_column)}
+               : StatementStart();
+}
+
 void FrameCode::findBlocks(int inlineDepth) {
     std::vector<Dwarf_Die> path{m_point.function};
     addBlocksAt(path, m_point.address - m_point.bias);
@@ -140,7 +146,7 @@ std::set<std::uint64_t> FrameCode::readRows() {
             first = start.line;
         }
         addresses.insert(address);
-        m_lastViews[address] = view;
+        m_lastRows[address] = {view, baseNameOf(name) == file ? start.line : 0};
         if (statement && baseNameOf(name) == file) {
             m_statements[address].push_back(start);
         }
@@ -160,8 +166,13 @@ bool FrameCode::contains(std::uint64_t address) const {
 }
 
 std::uint64_t FrameCode::lastViewAt(std::uint64_t address) const {
-    const auto found = m_lastViews.find(address);
-    return found != m_lastViews.end() ? found->second : 0;
+    const auto found = m_lastRows.find(address);
+    return found != m_lastRows.end() ? found->second.view : 0;
+}
+
+int FrameCode::lineAt(std::uint64_t address) const {
+    const auto later = m_lastRows.upper_bound(address);
+    return later != m_lastRows.begin() ? std::prev(later)->second.line : 0;
 }
 
 std::span<const StatementStart> FrameCode::statementsAt(std::uint64_t address) const {
@@ -184,10 +195,7 @@ FrameVariable FrameCode::variable(const std::string& name, int line) const {
                 continue;
             }
             FrameVariable found{die, rangesOf(die, m_point.bias), parameter};
-            if (const Dwarf_Die declared = parameter ? m_blocks.front() : die; m_marksStatements) {
-                found.declaration = {0, numberOf(declared, DW_AT_decl_line),
-                                     numberOf(declared, DW_AT_decl_column)};
-            }
+            found.declaration = parameter ? StatementStart() : declarationOf(die);
             findVisibility(found, block);
             return found;
         }

@@ -14,6 +14,11 @@ struct StatementStart {
     std::uint64_t view = 0;
     int line = 0;
     int column = 0;
+
+    /// It begins the declaration whose name stands at `name`.
+    [[nodiscard]] bool declares(const StatementStart& name) const {
+        return line == name.line && column <= name.column;
+    }
 };
 
 struct FrameVariable {
@@ -25,11 +30,8 @@ struct FrameVariable {
     /// The instructions at which it has a location, and from which it can live until the stop.
     std::set<std::uint64_t> visible = {};
     bool visibleAtStop = false;
-    StatementStart declaration = {}; ///< of a parameter: that of the function; line 0: no row marks it
+    StatementStart declaration = {}; ///< line 0: no row marks it
 
-    [[nodiscard]] bool isDeclaredBy(const StatementStart& statement) const {
-        return statement.line == declaration.line && statement.column <= declaration.column;
-    }
     [[nodiscard]] bool isVisibleIn(const FlowGraph::Loop& loop) const;
     /// Null where it has no location.
     [[nodiscard]] const LocationRange* rangeAt(LocationRange::Point point) const;
@@ -51,6 +53,10 @@ class FrameCode {
     [[nodiscard]] std::span<const StatementStart> statementsAt(std::uint64_t address) const;
     /// There is one start for each statement, in the order of the source. Otherwise they are scattered.
     [[nodiscard]] bool marksStatements() const { return m_marksStatements; }
+    /// As FrameVariable::declaration. Each call begins there.
+    [[nodiscard]] StatementStart declaration() const { return declarationOf(m_blocks.front()); }
+    /// Of an instruction; 0 if it is in another file than the frame's function.
+    [[nodiscard]] int lineAt(std::uint64_t address) const;
     /// That of the statement with the next lower address.
     [[nodiscard]] int lineBefore(std::uint64_t address) const;
 
@@ -62,6 +68,7 @@ class FrameCode {
     [[nodiscard]] std::uint64_t anchorOf(std::span<const FrameVariable> variables) const;
 
   private:
+    [[nodiscard]] StatementStart declarationOf(Dwarf_Die die) const;
     void findBlocks(int inlineDepth);
     /// Returns the addresses of all rows.
     std::set<std::uint64_t> readRows();
@@ -72,7 +79,7 @@ class FrameCode {
     std::map<std::uint64_t, std::string> m_code;
     std::uint64_t m_entry = 0;
     std::optional<FlowGraph> m_graph;
-    std::map<std::uint64_t, std::uint64_t> m_lastViews;
+    std::map<std::uint64_t, StatementStart> m_lastRows; ///< at each address; without columns
     std::map<std::uint64_t, std::vector<StatementStart>> m_statements;
     LocationRange::Point m_stop;
     bool m_marksStatements = false;

@@ -493,6 +493,8 @@ std::vector<LocationRange> rangesOf(Dwarf_Die variable, std::uint64_t bias) {
                 number && *number != processor::kSp && std::ranges::count(range.registers, *number) == 0) {
                 range.registers.push_back(*number);
             }
+            range.computed = range.computed || operation.atom == DW_OP_stack_value ||
+                             operation.atom == DW_OP_implicit_value;
             range.needsEntry = range.needsEntry || operation.atom == DW_OP_entry_value ||
                                operation.atom == DW_OP_GNU_entry_value;
         }

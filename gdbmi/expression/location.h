@@ -37,6 +37,7 @@ struct LocationRange {
     Point end;
     std::vector<unsigned> registers = {}; ///< that the location reads, by DWARF's numbers
     bool isRegister = false;              ///< the variable is the only one of them
+    bool computed = false;                ///< the location is an expression for the value itself
     bool needsEntry = false;              ///< it reads ThreadView::entry
 };
 

@@ -9,10 +9,16 @@ std::optional<ViewList> ViewList::of(Dwarf_Die variable) {
     Dwarf_Attribute attribute;
     Dwarf_Word offset = 0;
     Dwarf_Half version = 0;
+    std::uint8_t type = 0;
+    std::uint8_t offsetBytes = 0;
     if (dwarf_attr(&variable, DW_AT_GNU_locviews, &attribute) == nullptr ||
         dwarf_formudata(&attribute, &offset) != 0 ||
-        dwarf_cu_info(variable.cu, &version, nullptr, nullptr, nullptr, nullptr, nullptr, nullptr) != 0) {
+        dwarf_cu_info(variable.cu, &version, &type, nullptr, nullptr, nullptr, nullptr, &offsetBytes) != 0) {
         return std::nullopt;
+    }
+    if (version >= 5 &&
+        type == DW_UT_split_compile) { // there GCC counts from the end of the section's header
+        offset += offsetBytes == 8 ? 20 : 12;
     }
     const std::string wanted = version >= 5 ? ".debug_loclists" : ".debug_loc";
     Elf* file = dwarf_getelf(dwarf_cu_getdwarf(variable.cu));

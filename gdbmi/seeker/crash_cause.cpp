@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <sstream>
-#include <utility>
 
 namespace stopline::seek {
 
@@ -35,6 +34,9 @@ class CrashSearch {
         if (instruction == nullptr) {
             throw SearchError("has crashed at an instruction that cannot be decoded");
         }
+        if (instruction->branch == flow::Instruction::Branch::Return) {
+            return ofReturn(m_probe->registers().sp());
+        }
         const Argument& access = badAccess(*instruction);
         const Address address = addressOf(access, m_probe->tracee().machine());
         const Stack stack = m_search.image().unwind(m_probe->tracee());
@@ -62,7 +64,7 @@ class CrashSearch {
         if (!flow::isGeneral(culprit)) { // the compiler has proved that the pointer is null on this path
             return {"the pointer" + what, true, {before, std::string(sizeof(Address), '\0')}};
         }
-        return {(byIndex ? "the index" : "the pointer") + what, !byIndex, heldIn(culprit, before, !byIndex)};
+        return {(byIndex ? "the index" : "the pointer") + what, !byIndex, heldIn(culprit, before)};
     }
 
   private:
@@ -104,7 +106,7 @@ class CrashSearch {
         }
         return found != nullptr ? *found
                                 : throw SearchError("has crashed at the instruction " + instruction.name +
-                                                    ", which names no memory; its stack may be overwritten");
+                                                    ", which names no memory");
     }
 
     [[nodiscard]] Mark lastVisit(Address pc, const std::optional<StackFrame>& frame) const {
@@ -112,24 +114,28 @@ class CrashSearch {
         return found ? found->moment() : throw m_search.nothingFound("instruction before its crash");
     }
 
-    /// A small integer is taken for an `int`, so that its widening does not count as its origin.
-    [[nodiscard]] HeldValue heldIn(flow::Location at, const Mark& moment, bool pointer) const {
-        const auto probe = m_search.replays().reach(moment);
-        const ThreadMachine machine = probe->tracee().machine();
-        const bool narrow = !pointer && std::in_range<std::int32_t>(std::int64_t(machine.number(at)));
-        const std::string bytes = machine.read(at, narrow ? sizeof(std::int32_t) : sizeof(Address));
+    [[nodiscard]] HeldValue heldIn(flow::Location at, const Mark& moment) const {
+        const std::string bytes =
+            m_search.replays().reach(moment)->tracee().machine().read(at, sizeof(Address));
         return {moment, bytes, {{at, bytes}}};
     }
 
-    /// The program has called a bad address.
+    [[nodiscard]] CrashCause ofReturn(Address slot) const {
+        return {"a return address, which has been overwritten", true, heldIn(slot, m_crash)};
+    }
+
+    /// The program has called a bad address, or returned to one.
     CrashCause ofJump(Address target) {
         const Address returnAddress = m_probe->memory().word(m_probe->registers().sp());
         const Address call =
             isMapped(returnAddress) ? m_code.callBefore(m_probe->memory(), returnAddress) : 0;
         const flow::Instruction* instruction = call != 0 ? m_code.at(m_probe->memory(), call) : nullptr;
         if (instruction == nullptr || instruction->target() != 0 || instruction->arguments.empty()) {
-            throw SearchError("has jumped to " + addressText(target) +
-                              " by a return or a tail call; its stack may be overwritten");
+            const Address popped = m_probe->registers().sp() - sizeof(Address);
+            return m_probe->memory().word(popped) == target
+                       ? ofReturn(popped)
+                       : throw SearchError("has jumped to " + addressText(target) +
+                                           " by a tail call, which is not followed");
         }
         const Mark before = lastVisit(call, {});
         const Argument& argument = instruction->arguments.front();
@@ -137,7 +143,7 @@ class CrashSearch {
             argument.kind == Argument::Kind::Memory
                 ? addressOf(argument, m_search.replays().reach(before)->tracee().machine())
                 : argument.base;
-        return {"the address of a called function", true, heldIn(at, before, true)};
+        return {"the address of a called function", true, heldIn(at, before)};
     }
 
     /// The functions for strings and memory change their registers on the way, but their arguments tell all:
@@ -154,7 +160,7 @@ class CrashSearch {
         const auto cause = [&](unsigned number, const std::string& role) {
             const flow::Location at = flow::argumentBeforeCall(number, atCall->tracee().machine());
             return CrashCause{role + " of a call of the C library, which accessed " + addressText(address),
-                              number < 2, heldIn(at, before, number < 2)};
+                              number < 2, heldIn(at, before)};
         };
         for (const unsigned number : {0, 1}) {
             const Address pointer = registers.argument(number);

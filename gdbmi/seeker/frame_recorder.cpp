@@ -140,14 +140,26 @@ void FrameRecorder::addStep(const Probe& probe, const ThreadMachine& machine, co
         !atStop && instruction != nullptr && instruction->branch == flow::Instruction::Branch::None;
     for (std::size_t part = 0; part < m_parts.size(); ++part) {
         const expression::FrameVariable& variable = m_variables[part];
+        for (const LocationRange& range : variable.ranges) {
+            if (range.begin.first == pc && m_check.precedesComputation(range, probe.memory())) {
+                m_falseValues.insert(
+                    {part, read(part, range.begin, probe, machine).value_or(HeldValue()).bytes});
+            }
+        }
         for (std::uint64_t view = lastView + 1; view-- > (seesAllViews ? 0 : lastView);) {
             const LocationRange* range = variable.rangeAt({pc, view});
             if (range != nullptr && goesOn && LocationRange::Point(instruction->next, 0) < range->end) {
                 break; // it is read later
             }
-            if (auto held = range != nullptr ? read(part, {pc, view}, probe, machine) : std::nullopt) {
+            if (auto held = range != nullptr ? read(part, {pc, view}, probe, machine) : std::nullopt;
+                held && !m_falseValues.contains({part, held->bytes})) {
                 held->moment = moment;
-                path.sightings[part] = {path.steps.size(), view, *std::move(held)};
+                m_lastBytes[part] = held->bytes;
+                std::optional<FramePath::Sighting>& last = path.sightings[part];
+                const auto other = !last                             ? std::nullopt
+                                   : last->held.bytes == held->bytes ? last->otherValueAt
+                                                                     : last->step;
+                last = {path.steps.size(), view, *std::move(held), other};
                 break;
             }
         }
@@ -156,7 +168,7 @@ void FrameRecorder::addStep(const Probe& probe, const ThreadMachine& machine, co
 }
 
 std::optional<HeldValue> FrameRecorder::read(std::size_t part, LocationRange::Point point, const Probe& probe,
-                                             const ThreadMachine& machine) const {
+                                             const ThreadMachine& machine) {
     const LocalPart& wanted = m_parts[part];
     HeldValue held;
     const expression::ThreadView thread{
@@ -190,7 +202,11 @@ std::optional<HeldValue> FrameRecorder::read(std::size_t part, LocationRange::Po
             addRegisters(*m_variables[part].rangeAt(point), wanted, machine, held);
         }
     }
-    return held.bytes.size() == wanted.size ? std::optional(std::move(held)) : std::nullopt;
+    const bool trusted =
+        held.bytes == m_lastBytes[part] || std::ranges::none_of(held.cells, [&](const Cell& cell) {
+            return m_check.precedesStore(*m_variables[part].rangeAt(point), cell, probe.memory(), machine);
+        });
+    return trusted && held.bytes.size() == wanted.size ? std::optional(std::move(held)) : std::nullopt;
 }
 
 } // namespace stopline::seek

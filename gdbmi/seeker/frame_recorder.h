@@ -5,6 +5,7 @@
 #include "gdbmi/protocol/register_protocol.h"
 #include "gdbmi/seeker/code_map.h"
 #include "gdbmi/seeker/history_search.h"
+#include "gdbmi/seeker/location_check.h"
 
 namespace stopline::seek {
 
@@ -14,6 +15,7 @@ struct FramePath {
         std::size_t step = 0;
         std::uint64_t view = 0;
         HeldValue held;
+        std::optional<std::size_t> otherValueAt = {}; ///< the last step at which it was seen with another one
     };
     std::vector<Address> steps = {};
     std::vector<std::optional<Sighting>> sightings = {}; ///< the last one of each part
@@ -44,7 +46,7 @@ class FrameRecorder {
     [[nodiscard]] bool isStuckAt(Address pc, const FramePath& path, int visits) const;
     void addStep(const Probe& probe, const ThreadMachine& machine, const Mark& moment, FramePath& path);
     [[nodiscard]] std::optional<HeldValue> read(std::size_t part, expression::LocationRange::Point point,
-                                                const Probe& probe, const ThreadMachine& machine) const;
+                                                const Probe& probe, const ThreadMachine& machine);
 
     const HistorySearch& m_search;
     const expression::FrameCode& m_code;
@@ -53,6 +55,10 @@ class FrameRecorder {
     std::span<const LocalPart> m_parts;
     bool m_usesEntry;
     CodeMap m_instructions;
+    LocationCheck m_check{m_code, m_instructions};
+    /// By part. A false value stays false when it moves to other locations.
+    std::set<std::pair<std::size_t, std::string>> m_falseValues;
+    std::map<std::size_t, std::string> m_lastBytes; ///< by part; a location that repeats them is trusted
     std::optional<expression::ThreadView> m_entry;
 };
 

@@ -88,7 +88,8 @@ class Trail {
   private:
     void passStatement(const StatementStart& statement, bool seenHere) {
         // A parameter has its value at the start of its function, and another variable after its declaration.
-        if (m_variable.isDeclaredBy(statement) && !(seenHere && m_variable.parameter)) {
+        if (statement.declares(m_variable.declaration) ||
+            (statement.declares(m_function) && !(seenHere && m_variable.parameter))) {
             end(notYet());
         }
         // The statement at the stop has not assigned its result yet.
@@ -115,12 +116,12 @@ class Trail {
         LastValue value{{}, sighting.held, sighting.held.bytes, m_code.lineBefore(pc)};
         value.earlierIteration =
             std::ranges::any_of(m_repeated, [pc](const Loop* loop) { return loop->body.contains(pc); });
-        if (const auto [address, statement] = statementOf(path, sighting); statement != nullptr) {
+        if (const auto [step, statement] = statementOf(path, sighting); statement != nullptr) {
             value.line = statement->line;
-            // If it had no location when its statement began, this value is the statement's result.
-            const bool begins = address == pc && statement->view == sighting.view;
-            if (!begins && m_variable.rangeAt({address, statement->view}) != nullptr &&
-                (statement->line != m_currentLine || m_marks)) {
+            const bool begins = step == sighting.step && statement->view == sighting.view;
+            const bool isResult = m_variable.rangeAt({path.steps[step], statement->view}) == nullptr ||
+                                  sighting.otherValueAt >= step;
+            if (!begins && !isResult && (statement->line != m_currentLine || m_marks)) {
                 m_since.insert({statement->line, statement->column});
             }
         }
@@ -128,12 +129,12 @@ class Trail {
         m_result = std::move(value);
     }
 
-    [[nodiscard]] std::pair<Address, const StatementStart*>
+    [[nodiscard]] std::pair<std::size_t, const StatementStart*>
     statementOf(const FramePath& path, const FramePath::Sighting& sighting) const {
         for (std::size_t step = sighting.step + 1; step-- > 0;) {
             for (const StatementStart& one : std::views::reverse(m_code.statementsAt(path.steps[step]))) {
                 if (step < sighting.step || one.view <= sighting.view) {
-                    return {path.steps[step], &one};
+                    return {step, &one};
                 }
             }
         }
@@ -142,6 +143,7 @@ class Trail {
 
     const FrameCode& m_code;
     const expression::FrameVariable& m_variable;
+    StatementStart m_function = m_code.declaration();
     int m_currentLine;    ///< of the stop; 0: an earlier statement has been passed
     bool m_marks = false; ///< any statement has been passed
     std::set<SourcePoint> m_since;

@@ -8,6 +8,7 @@
 #include "gdbmi/seeker/thread_search.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace stopline::seek {
 
@@ -24,17 +25,17 @@ class HeldValueSearch {
     void run(const HeldValue& value, bool throughCopies) {
         constexpr std::size_t kMostLinks = 100;
         if (value.cells.empty()) {
-            addLink(value, "a constant that the compiler has propagated");
+            addLink(value, "a constant that the compiler has propagated to");
             addDecisions(value.moment);
             return;
         }
         if (value.derived) {
-            addLink(value, "derived from these operands; the compiler does not keep it");
+            addLink(value, "not stored; derived from these operands at");
             std::ranges::transform(value.cells, std::back_inserter(m_answer.computation.operands),
                                    [&](const Cell& cell) { return operandOf(cell, value.moment); });
             return;
         }
-        m_origin.followOperand(value.moment, value.cells.front());
+        m_origin.followOperand(value.moment, throughCopies ? beforeWidening(value) : value.cells.front());
         for (auto next = onlyCopied(); next && m_answer.links.size() < kMostLinks; next = onlyCopied()) {
             Link& last = m_answer.links.back();
             if (last.kind == Link::Kind::Computed) {
@@ -95,16 +96,34 @@ class HeldValueSearch {
         return operand;
     }
 
+    [[nodiscard]] std::vector<flow::Flow> flowsAt(const Mark& moment) {
+        const auto probe = m_search.replays().reach(moment);
+        const flow::Instruction* instruction = m_operands.code().at(probe->memory(), probe->registers().pc());
+        return instruction != nullptr ? flow::flowsOf(*instruction, probe->tracee().machine())
+                                      : std::vector<flow::Flow>();
+    }
+
+    /// An address needs a whole register, but the index of the source is mostly an `int`.
+    [[nodiscard]] Cell beforeWidening(const HeldValue& value) {
+        Cell cell = value.cells.front();
+        std::int64_t number = 0;
+        cell.bytes.copy(reinterpret_cast<char*>(&number), sizeof number);
+        const auto source =
+            flow::isRegister(cell.address) && number != 0 && std::in_range<std::int32_t>(number)
+                ? m_operands.ofRegister(value.moment, cell, false).source
+                : std::nullopt;
+        if (const auto flows = source ? flowsAt(*source) : std::vector<flow::Flow>();
+            !flows.empty() && flows.front().to.size == sizeof(std::int32_t)) {
+            cell.bytes.resize(sizeof(std::int32_t));
+        }
+        return cell;
+    }
+
     /// The instruction that has loaded the constant, before any that have only widened or scaled it.
     [[nodiscard]] Mark loadOfConstant(Mark moment) {
         constexpr int kMostOperations = 8;
         for (int i = 0; i < kMostOperations; ++i) {
-            auto probe = m_search.replays().reach(moment);
-            const flow::Instruction* instruction =
-                m_operands.code().at(probe->memory(), probe->registers().pc());
-            const auto flows = instruction != nullptr ? flow::flowsOf(*instruction, probe->tracee().machine())
-                                                      : std::vector<flow::Flow>();
-            probe.reset();
+            const std::vector<flow::Flow> flows = flowsAt(moment);
             if (flows.empty() || flows.front().from.size() != 1 ||
                 !flow::isRegister(flows.front().from[0].at)) {
                 break;
