@@ -19,17 +19,29 @@ MemoryBanner::MemoryBanner(Access session, Look* look, QWidget* parent)
     text->setTextFormat(Qt::PlainText);
     text->setWordWrap(true);
     auto* search = new QPushButton(tr("Check memory"), this);
+    auto* origin = new QPushButton(tr("Where did the address come from?"), this);
     auto* row = new QHBoxLayout(this);
     row->setContentsMargins(12, 3, 4, 3);
     row->addWidget(text, 1);
+    row->addWidget(origin);
     row->addWidget(search);
     hide();
 
-    connect(session.events(), &SessionEvents::findingsChanged, this, [this, session, text] {
+    connect(session.events(), &SessionEvents::findingsChanged, this, [this, session, text, origin] {
         const Finding* crash = session.memory().offer();
         text->setText(crash != nullptr ? tr("%1 An earlier memory error may be the cause.").arg(crash->text)
                                        : QString());
+        origin->setVisible(crash != nullptr &&
+                           (crash->text.contains(u"SIGSEGV") || crash->text.contains(u"SIGBUS")));
         setVisible(crash != nullptr);
+    });
+    connect(origin, &QPushButton::clicked, look, [session, look] {
+        const Finding* crash = session.memory().offer();
+        const RankId rank = crash == nullptr || crash->ranks.contains(look->rank())
+                                ? look->rank()
+                                : crash->ranks.value(0, look->rank());
+        emit look->viewWanted(u"origin"_s, {});
+        emit look->commandWanted(u"origin"_s, {u"rank"_s, QString::number(rank.value())});
     });
     connect(search, &QPushButton::clicked, look, [look] {
         emit look->viewWanted(u"findings"_s, {});

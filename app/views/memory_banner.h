@@ -7,7 +7,8 @@ namespace stopline::app {
 
 class Look;
 
-/// Offers the search for memory errors after a crash that such an error can cause.
+/// Offers the search for memory errors after a crash that such an error can cause, and the origin of a bad
+/// address.
 class MemoryBanner : public Banner {
   public:
     using Access = replay::Uses<replay::MemoryApi>;

@@ -215,15 +215,7 @@ void MainWindow::connectSession() {
             statusBar()->showMessage(tr("Rank %1: %2").arg(rankText(view.rank), view.detail));
         }
     });
-    connect(m_look, &Look::stackChanged, this, [this] {
-        const QString text = tr("The shown rank has crashed at a bad address.");
-        const RankView view = m_look->frames().isEmpty() || m_look->stale() ? RankView() : m_session.ranks().rank(m_look->rank());
-        if (view.why != StopWhy::Signal || !(view.detail.startsWith(u"SIGSEGV") || view.detail.startsWith(u"SIGBUS"))) {
-            m_bar->withdraw(text);
-        } else if (!view.untraced && m_bar->isHidden()) {
-            m_bar->offer(text, tr("Where did the address come from?"), [this] { m_actions->crashOrigin->trigger(); });
-        }
-    });
+    connect(m_actions->crashOrigin, &QAction::triggered, this, [this] { emit m_look->viewWanted(QStringLiteral("origin"), {}); });
     connect(m_look, &Look::otherRankStopped, this, [this](RankId rank) {
         const RankView view = m_session.ranks().rank(rank);
         m_bar->offer(
