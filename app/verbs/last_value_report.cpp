@@ -86,7 +86,11 @@ Task<OptimisedVariables> askAboutFrame(Context& c, RankId rank, FrameId frame) {
 void reportOptimised(Context& c, RankId rank, const OptimisedVariables& found, const QString& name,
                      int hiddenBy, QJsonObject& object) {
     QJsonArray list;
-    for (const LastValue& last : name.isEmpty() ? found.last : found.lastOf(name, hiddenBy)) {
+    // Some values that gdb has lost are found in the caller's frame.
+    const bool isLost = object[u"value"].toString().contains(u"<optimized out>");
+    for (const LastValue& last : !isLost          ? QVector<LastValue>()
+                                 : name.isEmpty() ? found.last
+                                                  : found.lastOf(name, hiddenBy)) {
         const bool isWhole = name.isEmpty()
                                  ? object[u"value"] == u"<optimized out>"_s && found.last.size() == 1
                                  : last.name == name;

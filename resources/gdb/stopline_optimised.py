@@ -63,6 +63,12 @@ def _named(expression: str) -> List[Any]:
     return [one for one in _symbols() if one.name == name][:1] if name else _symbols()
 
 
+def _value(symbol: Any) -> Any:
+    if in_fortran() and symbol.type.strip_typedefs().code in (gdb.TYPE_CODE_ARRAY, gdb.TYPE_CODE_STRING):
+        raise RuntimeError("gdb can abort at bounds that are optimised out.")
+    return symbol.value(gdb.selected_frame())
+
+
 def _parts(expression: str, follows: bool) -> List[Part]:
     """Those that are optimised out. With `follows`, the expression itself if it is not in memory."""
     text, found = _normal(expression), []
@@ -70,8 +76,8 @@ def _parts(expression: str, follows: bool) -> List[Part]:
     for index, symbol in enumerate(symbols):
         hidden_by = sum(inner.name == symbol.name for inner in symbols[:index])
         with contextlib.suppress(gdb.error, RuntimeError):
-            value = symbol.value(gdb.selected_frame())
-            if value.address is None or value.is_optimized_out:
+            value = _value(symbol)
+            if value.address is None:
                 found += [part for part in _parts_in(Part(symbol.name, symbol, hidden_by, 0, value))
                           if (part.text == text if follows else part.value.is_optimized_out and
                               (not text or re.match(re.escape(text) + r"(?!\w)", part.text)))][:_MOST_PARTS]
@@ -89,8 +95,8 @@ def _machine_frame() -> Tuple[Any, int]:
 def _place(symbol: Any) -> Optional[Tuple[str, int, int]]:
     """A register, or a range of memory."""
     frame = gdb.selected_frame()
-    value = symbol.value(frame)
-    if value.type.strip_typedefs().code in _REFERENCES or value.is_optimized_out:
+    value = _value(symbol)
+    if value.type.strip_typedefs().code in _REFERENCES or (value.address is None and value.is_optimized_out):
         return None
     if value.address is not None:
         by_reference = symbol.is_argument and in_fortran()

@@ -166,7 +166,7 @@ QVariant VariablesModel::lastValueData(const Node& node, int role) const {
                                        : QVariant();
     }
     const replay::LastValue last = m_optimised->lastOf(name, hiddenBy).first();
-    if (last.name != name || last.value.isEmpty()) {
+    if (last.name != name || last.value.isEmpty() || node.value != u"<optimized out>") {
         return {};
     }
     QFont font = fixedFont();
