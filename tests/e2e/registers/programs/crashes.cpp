@@ -36,9 +36,9 @@ __attribute__((noinline)) void lookUp(Block* first, int last) {
 }
 
 __attribute__((noinline)) void configure(int argc) {
-    settings.buffer = nullptr;       /* BUFFER */
-    settings.length = 16 - argc * 9; /* LENGTH */
-    settings.report = nullptr;       /* REPORT */
+    settings.buffer = nullptr;          /* BUFFER */
+    settings.length = argc * 40000000L; /* LENGTH */
+    settings.report = nullptr;          /* REPORT */
 }
 
 __attribute__((noinline)) void copy(char* to, const char* from, const long* length) {
@@ -50,6 +50,14 @@ __attribute__((noinline)) void gather(const double* values, const int* slots) {
 #pragma omp parallel for num_threads(2) schedule(static)
     for (int i = 0; i < 4; ++i) {
         seen = values[slots[i]]; /* GATHER */
+    }
+}
+
+__attribute__((noinline)) void smash(int count) {
+    long local[2];
+    volatile long* volatile cells = local;
+    for (static int i = 0; i < count; ++i) {
+        cells[i + 2] = 0x4141414141414141; /* SMASH */
     }
 }
 
@@ -78,7 +86,8 @@ int main(int argc, char** argv) {
     } else if (what == "destination") {
         copy(settings.buffer, text, &length);
     } else if (what == "length") {
-        copy(text + 32, text, &settings.length);
+        static char* large = new char[100000000];
+        copy(large, text, &settings.length);
     } else if (what == "call") {
         settings.report(); /* CALL */
     } else if (what == "index") {
@@ -90,6 +99,8 @@ int main(int argc, char** argv) {
             gather(values, slots);
         }
         MPI_Barrier(MPI_COMM_WORLD);
+    } else if (what == "return") {
+        smash(argc);
     } else if (what == "stack") {
         seen = descend(argc);
     }

@@ -41,7 +41,7 @@ OPAQUE void iterations(int count) {
     double carried = 0;
     for (int i = 0; i < count; ++i) {
         double early = pass(10 * i);
-        pass(early + 1);
+        pass(early + 1); /* EARLY */
         if (passInt(i) == count - 2) {
             stop(); /* ITERATION */
         }
@@ -51,14 +51,13 @@ OPAQUE void iterations(int count) {
     }
 }
 
-OPAQUE double counter(const double* values, int count) {
-    double sum = 0;
-    int i = 0;
-    for (; i < count; i += 1) { /* COUNTED */
-        sum += values[i];
-    }
-    stop(); /* COUNTER */
-    return sum;
+OPAQUE void changed(double start) {
+    double root = pass(start);
+    pass(root + 1);
+    root = __builtin_cbrt(seen); /* UNKEPT */
+    stop();                      /* CHANGED */
+    seen = 3;
+    (void)root;
 }
 
 static inline __attribute__((always_inline)) void inlined(int number) {
@@ -121,7 +120,7 @@ int main(int argc, char** argv) {
     straight(0.5, 3);
     straight(1.5, 4 + rank);
     iterations(atoi(argv[1]) + 2);
-    counter(weights, 4);
+    changed(26);
     instances(6);
     recursive(3);
     merged(rank);

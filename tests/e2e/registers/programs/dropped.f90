@@ -17,7 +17,7 @@ contains
     real(8) :: factor, term
     integer :: i, slot
     factor = scale * n
-    seen = erf_of(factor)
+    seen = erf_of(factor) ! FACTOR
     do i = 1, n
       term = seen * 0 + 2 * i
       seen = erf_of(term) ! TERM
