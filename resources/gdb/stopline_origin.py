@@ -36,7 +36,7 @@ def cell_of(text: str, value: Any) -> Cell:
     if not is_scalar(value):
         raise ValueError(f"{text} is not a number or a pointer. Name one element or member.")
     if value.address is None:
-        raise ValueError(f"{text} is not in memory. Name a variable, or compile with -O0.")
+        raise ValueError(f"{text} is not in memory. Name a variable, an element or a member.")
     kind = value.type.strip_typedefs()
     return _cell(text, int(value.address), kind.sizeof, _kind(kind))
 
