@@ -1,4 +1,5 @@
 """Finds array bounds and calls in the source of a Fortran procedure. It needs no gdb."""
+import functools
 import re
 from typing import Iterator, List, Optional, Tuple
 
@@ -86,16 +87,18 @@ class Procedure:
             self._statements.append((last, statement))
             self._own += [statement] * (depth == 0)
 
+    @functools.lru_cache(maxsize=1024)
     def bounds(self, name: str, allocatable: bool) -> List[Optional[Bounds]]:
         """The list is empty unless the array has one declaration or allocation. A dimension is None if the procedure
         assigns to a variable in its bounds."""
         body = [statement for _, statement in self._statements]
-        declared = filter(None, (_shape_in(one, name) for one in self._own))
+        declared = filter(None, (_shape_in(one, name) for one in self._own if name in one))
         shapes = list(set(_allocations(body, name) if allocatable else declared))
         result: List[Optional[Bounds]] = []
         for dimension in _split(shapes[0], ",") if len(shapes) == 1 and shapes[0] else ():
             parts = ["1", *_split(dimension, ":")]
-            changed = any(_changes(one, word) for word in re.findall(r"[a-z]\w*", dimension) for one in body)
+            words = re.findall(r"[a-z]\w*", dimension)
+            changed = any(_changes(one, word) for word in words for one in body if word in one)
             result.append(None if changed else (parts[-2] or "1", parts[-1]))
         return result
 
@@ -104,6 +107,7 @@ class Procedure:
         found = re.search(rf"(?:subroutine|function){name}\(([\w,*]*)\)", "".join(self._own[:1]))
         return found[1].split(",") if found else []
 
+    @functools.lru_cache(maxsize=1024)
     def calls(self, name: str) -> List[Tuple[range, List[str]]]:
         """The lines and the actual arguments of each reference to a procedure."""
         found = []

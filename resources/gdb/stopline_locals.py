@@ -149,6 +149,6 @@ class Locals:
             text = str(value)
         except Lost:
             text = "<optimized out>"
-        except (gdb.error, ValueError, AttributeError) as error:
-            text = f"<{str(error).splitlines()[0].split('. ')[0].rstrip('.')}>"
+        except (RuntimeError, ValueError, OverflowError, AttributeError) as error:  # gdb.error is a RuntimeError
+            text = "<" + re.split(r"\.\s|\.$|\n", str(error))[0] + ">"
         return {"name": name, "type": kind, "value": text, "argument": argument, "composite": composite}
