@@ -37,6 +37,7 @@ void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code,
     std::vector<std::size_t> switches;
     // The first instructions that nothing falls into, apart from padding.
     std::vector<std::uint64_t> afterJumps;
+    std::set<std::uint64_t> skipped;
     for (const auto& [begin, bytes] : code) {
         bool fallsIn = false;
         const auto decodeAt = [&, begin = begin, text = std::string_view(bytes)](std::uint64_t address) {
@@ -50,6 +51,7 @@ void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code,
         };
         for (auto one = decodeAt(begin); one; one = decodeAt(one->next)) {
             if (!fallsIn && one->name == "nop") {
+                skipped.insert(one->address);
                 continue;
             }
             const std::size_t node = m_nodeAt[one->address] = m_nodes.size();
@@ -68,9 +70,11 @@ void FlowGraph::decode(const std::map<std::uint64_t, std::string>& code,
     }
     std::set<std::uint64_t> targets{code.empty() ? 0 : code.begin()->first};
     for (const auto& [node, target] : edges) {
-        if (const auto found = m_nodeAt.find(target); found != m_nodeAt.end()) {
+        // The target can be a nop, which was taken for padding.
+        const auto found = m_nodeAt.lower_bound(target);
+        if (found != m_nodeAt.end() && (found->first == target || skipped.contains(target))) {
             m_nodes[node].successors.push_back(found->second);
-            targets.insert(target);
+            targets.insert(found->first);
         }
     }
     for (const std::uint64_t address : afterJumps) { // jump tables are not read

@@ -7,6 +7,10 @@
 
 namespace stopline::seek {
 
+/// Link::by of an access.
+inline constexpr const char* kStores = "a store";
+inline constexpr const char* kLoads = "a load";
+
 struct SourceFrame {
     std::string file;
     int line = 0;

@@ -171,7 +171,7 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle) const {
     Wanted wanted;
     std::ranges::transform(inputs, std::back_inserter(wanted.observed.code),
                            [](const auto& one) { return one.first; });
-    TermCollector terms(!isFiniteReal(flow::resultOf(head.flow)), true);
+    TermCollector terms(!isFiniteReal(flow::resultOf(head.flow)), !m_compares);
     for (const Window& window : growingWindows(head.before.then(Trigger::code(head.next)))) {
         m_search.forEach(window, wanted, [&](const Hit& hit, Probe& probe) {
             const Input& input = inputs.at(hit.trigger.address);

@@ -1,5 +1,6 @@
 #include "gdbmi/seeker/instruction_inputs.h"
 
+#include "gdbmi/protocol/path_protocol.h"
 #include "gdbmi/seeker/operand_search.h"
 #include "gdbmi/seeker/replayed_call.h"
 
@@ -74,9 +75,11 @@ void explainInstruction(Inquiry& inquiry, const HistorySearch& search, const Que
         link.kind = Link::Kind::Decided;
         answer.computation = operands.ofBranch(moment).computation;
     } else {
-        answer.computation =
-            operands.ofAccess(moment, *instruction, flow::flowsOf(*instruction, probe->tracee().machine()))
-                .computation;
+        answer.computation = operands.ofAddress(moment, *instruction).computation;
+        const bool stores =
+            std::ranges::any_of(flow::flowsOf(*instruction, probe->tracee().machine()),
+                                [](const flow::Flow& one) { return !flow::isRegister(one.to.at); });
+        link.by = stores ? kStores : kLoads;
     }
     std::vector<Spot>& statements = answer.computation.statements;
     statements.insert(statements.begin(), spot);

@@ -120,7 +120,8 @@ std::optional<InstructionTrace> InstructionTracer::repeatStatement(const Mark& s
 }
 
 Mark InstructionTracer::afterLastWriter(const InstructionTrace& later,
-                                        const std::vector<flow::Part>& registers) const {
+                                        const std::vector<flow::Part>& registers,
+                                        const std::set<Address>& ignored) const {
     const bool inCall = m_search.image().moduleAt(later.stack.front().pc) == Module::Stopline;
     const StackFrame* frame = inCall ? programFrame(later.stack) : &later.stack.front();
     if (frame == nullptr || frame->function == nullptr || frame->pc == frame->function->begin) {
@@ -128,6 +129,7 @@ Mark InstructionTracer::afterLastWriter(const InstructionTrace& later,
     }
     const ProcessMemory memory(m_search.replays().roots().back().slot->pid.load());
     std::vector<Address> code = m_code.writersOf(memory, *frame->function, registers);
+    std::erase_if(code, [&ignored](Address one) { return ignored.contains(one); });
     const std::vector<Address> writers = code;
     code.push_back(frame->function->begin);
     const auto found = m_search.last(later.begin, m_search.inFrame(*frame, ascending(code)));

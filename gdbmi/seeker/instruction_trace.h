@@ -53,7 +53,8 @@ class InstructionTracer {
     /// The moment before the start of a trace at which the last of these registers has got its value, or else
     /// an earlier moment from which to go on.
     [[nodiscard]] Mark afterLastWriter(const InstructionTrace& later,
-                                       const std::vector<flow::Part>& registers) const;
+                                       const std::vector<flow::Part>& registers,
+                                       const std::set<Address>& ignored) const;
 
   private:
     [[nodiscard]] Position anchorBefore(const Mark& end, const Probe& atEnd, const Stack& stack,

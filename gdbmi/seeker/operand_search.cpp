@@ -106,7 +106,7 @@ std::optional<Mark> OperandSearch::lastSpill(const Slice::Open& open) const {
 }
 
 Slice OperandSearch::sliceBefore(const Mark& end, const flow::Part& value, bool real, std::set<Input> ends) {
-    constexpr int kMostTraces = 24;
+    const int mostTraces = m_compares ? 40 : 24;
     auto probe = m_search.replays().reach(end);
     Slice slice(m_search.image(), probe->memory(), m_search.image().unwind(probe->tracee()), std::move(ends),
                 m_compares);
@@ -126,11 +126,12 @@ Slice OperandSearch::sliceBefore(const Mark& end, const flow::Part& value, bool 
             const auto& [open, later] = pending.front();
             std::vector<flow::Part> parts;
             std::ranges::transform(open.wants, std::back_inserter(parts), &Slice::Want::part);
-            const auto next = traces >= kMostTraces ? std::nullopt
-                              : open.inside != 0    ? std::optional(open.moment)
-                              : flow::isRegister(parts.front().at)
-                                  ? std::optional(m_tracer.afterLastWriter(later, parts))
-                                  : lastSpill(open);
+            const auto next =
+                traces >= mostTraces ? std::nullopt
+                : open.inside != 0   ? std::optional(open.moment)
+                : flow::isRegister(parts.front().at)
+                    ? std::optional(m_tracer.afterLastWriter(later, parts, slice.countingSteps()))
+                    : lastSpill(open);
             trace = next ? m_tracer.before(*next, open.inside) : InstructionTrace();
             if (trace.steps.empty()) {
                 std::ranges::for_each(open.wants, [&slice](const Slice::Want& one) { slice.giveUp(one); });
@@ -360,8 +361,7 @@ OperandSearch::Result OperandSearch::ofBranch(const Mark& moment) {
         moment, {flow::conditionRegister().at, std::string(flow::conditionRegister().size, '\0')}, false);
 }
 
-OperandSearch::Result OperandSearch::ofAccess(const Mark& moment, const flow::Instruction& instruction,
-                                              const std::vector<flow::Flow>& flows) {
+OperandSearch::Result OperandSearch::ofAddress(const Mark& moment, const flow::Instruction& instruction) {
     Result result;
     const auto add = [&result](const Computation& more) {
         std::ranges::for_each(more.operands,
@@ -376,12 +376,6 @@ OperandSearch::Result OperandSearch::ofAccess(const Mark& moment, const flow::In
                 add(ofRegister(moment, {at, std::string(sizeof(Address), '\0')}, false).computation);
             }
         }
-    }
-    if (!flows.empty()) {
-        const flow::Part& to = flows.front().to;
-        add(ofRegister(moment.then(Trigger::code(instruction.next)), {to.at, std::string(to.size, '\0')},
-                       flows.front().real)
-                .computation);
     }
     return result;
 }

@@ -25,9 +25,8 @@ class OperandSearch {
     [[nodiscard]] Result ofRegister(const Mark& moment, const Cell& cell, bool real);
     /// The same for the condition of the jump at which the moment stands.
     [[nodiscard]] Result ofBranch(const Mark& moment);
-    /// The same for the result and the address of the instruction at the moment.
-    [[nodiscard]] Result ofAccess(const Mark& moment, const flow::Instruction& instruction,
-                                  const std::vector<flow::Flow>& flows);
+    /// The same for the address that the instruction at the moment accesses.
+    [[nodiscard]] Result ofAddress(const Mark& moment, const flow::Instruction& instruction);
     [[nodiscard]] CodeMap& code() { return m_code; }
 
   private:

@@ -146,6 +146,9 @@ void Slice::passInstruction(const Step& step) {
         noteGap("the instruction at " + hexText(step.frame.code) + " cannot be decoded");
         std::ranges::for_each(std::exchange(m_wants, {}), [this](const Want& one) { giveUp(one); });
     }
+    if (m_countingSteps.contains(step.frame.code)) {
+        return;
+    }
     // All flows of an instruction read before any of them writes.
     std::vector<std::vector<Want>> taken;
     taken.reserve(step.flows.size());
@@ -232,6 +235,12 @@ bool Slice::closesCycle(const Want& want, const Input& input) {
                 Operand::Role::Value, {carried.at, carried.value}, reader->before, reader->flow.real};
             operand.remark = reader == one ? "from the previous iteration" : "";
             giveUp({carried, {operand, reader}, reader->input.pc, true});
+            const Part& counter = one->flow.to;
+            if (m_compares && m_cycles.back().passages.size() == 1 && flow::isGeneral(counter.at) &&
+                one->flow.from[one->input.source].at == counter.at) {
+                m_countingSteps.insert(input.pc);
+                push({counter, {{Operand::Role::Value, {counter.at, carried.value}, one->before}}, input.pc});
+            }
         }
         return true;
     }

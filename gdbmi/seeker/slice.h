@@ -70,6 +70,8 @@ class Slice {
     [[nodiscard]] const std::string& exception() const { return m_exception; }
     /// Of the latest instruction that has computed or loaded the value.
     [[nodiscard]] const std::optional<Mark>& source() const { return m_source; }
+    /// In a comparison, the slice goes on before the loop of a counter. These instructions have advanced one.
+    [[nodiscard]] const std::set<Address>& countingSteps() const { return m_countingSteps; }
     /// As in Computation.
     [[nodiscard]] const std::vector<Spot>& statements() const { return m_statements; }
 
@@ -96,6 +98,7 @@ class Slice {
     bool m_compares;
     std::vector<Spot> m_statements;
     std::set<Address> m_noted;
+    std::set<Address> m_countingSteps;
     std::set<Address> m_conditions; ///< the instructions whose condition has been followed
     std::vector<Want> m_wants;
     std::vector<Leaf> m_leaves;

@@ -3,6 +3,7 @@
 #include "replay/reverse/good_operands.h"
 
 #include <QFileInfo>
+#include <QRegularExpression>
 
 #include <algorithm>
 #include <filesystem>
@@ -29,9 +30,16 @@ QString runText(Run run) {
     return run == Run::Bad ? u"the bad run"_s : u"the good run"_s;
 }
 
-bool isNameless(const OriginChoice& choice) {
-    return choice.scalar.expression.startsWith(u"*(") ||
+bool isWeakLead(const OriginChoice& choice) {
+    return choice.remark == u"from the previous iteration" || choice.scalar.expression.startsWith(u"*(") ||
            choice.scalar.expression.startsWith(u"an intermediate");
+}
+
+/// Both texts assign to the same expression.
+bool haveOneTarget(const Both<QString>& texts) {
+    static const QRegularExpression kTarget(uR"(^.*[^=!<>/]=(?!=))"_s);
+    const QString target = kTarget.match(texts.bad).captured();
+    return !target.isEmpty() && target == kTarget.match(texts.good).captured();
 }
 
 } // namespace
@@ -105,15 +113,16 @@ void LinkComparison::compareLinks() {
         }
     }
     const Places places = placesOfLinks();
-    for (const Run run : kRuns) {
-        seek::SourceStack statements;
-        std::ranges::transform(statementsOf(run), std::back_inserter(statements), frameOf);
-        const seek::SourceStack stack = places[run] ? places[run]->stack : seek::SourceStack();
-        statements.insert(statements.begin(), stack.end() - (stack.empty() ? 0 : 1), stack.end());
-        m_suspects.pass(run, statements, stack);
-    }
+    noteStatements(places);
     const bool isPaired = kind >= LinkKind::Decided && kind <= LinkKind::Called && correspond(places);
     if (!isPaired && (explainRestart(places) || explainControl(places))) {
+        return;
+    }
+    if (kind == LinkKind::Called && !isPaired) {
+        chain.choices.clear();
+        chain.differing.reset();
+        chain.summary = u"the good run makes another call here"_s;
+        conclude(false);
         return;
     }
     if (kind == LinkKind::Called) { // only the first arguments are sure to be any
@@ -125,9 +134,11 @@ void LinkComparison::compareLinks() {
         }
     }
     if (chain.differing) {
-        // Nameless memory is matched by its position, which a changed statement can have shifted.
+        // Nameless memory is matched by its position, which a changed statement can have shifted. A counter
+        // would only lead to the iteration before.
         const OriginChoice choice = chain.choices[*chain.differing];
-        if (!isNameless(choice) || !blameChangedStatement()) {
+        m_retries = false;
+        if (!isWeakLead(choice) || !blameChangedStatement()) {
             m_reads = {choice.query.mark, m_chains.good.choices[choice.good.value().choice].query.mark};
         }
         return;
@@ -137,9 +148,33 @@ void LinkComparison::compareLinks() {
     }
     const bool isInnocent =
         kind == LinkKind::Accessed || chain.links.last().value == m_chains.good.links.last().value;
-    if (const auto reads = std::exchange(m_reads, std::nullopt);
-        !isInnocent || !reads || !offerInstruction(*reads, u"the address of the operand before"_s)) {
+    const auto reads = std::exchange(m_reads, std::nullopt);
+    m_retries = isInnocent && reads && offerInstruction(*reads, u"the address of the last operand"_s);
+    if (!m_retries) {
         conclude(correspond(places) && (!isInnocent || kind == LinkKind::Called));
+    }
+}
+
+void LinkComparison::noteStatements(const Places& places) {
+    const Both<seek::SourceStack> loops = std::exchange(m_loops, {});
+    for (const Run run : kRuns) {
+        seek::SourceStack& statements = m_statements[run] = {};
+        std::ranges::transform(statementsOf(run), std::back_inserter(statements), frameOf);
+        const seek::SourceStack stack = places[run] ? places[run]->stack : seek::SourceStack();
+        if (lastLink(run).kind == LinkKind::Accessed) {
+            // An optimiser gives the start of a counter any line.
+            std::ranges::copy(loops[run], std::back_inserter(statements));
+            const seek::SourceFrame own = statements.front();
+            if (lastLink(run).by == seek::kStores &&
+                haveOneTarget(m_runs.sources().at(run, own.file, own.line).text)) {
+                std::erase(statements, own);
+                statements.push_back({{}, own.line, own.function});
+            }
+        } else if (statements.empty() && !stack.empty()) {
+            statements = {stack.back()};
+        }
+        m_suspects.pass(run, m_retries ? seek::SourceStack() : statements,
+                        {stack.begin(), stack.end() - (stack.empty() ? 0 : 1)});
     }
 }
 
@@ -309,6 +344,7 @@ void LinkComparison::blameMissing(const PathOutcome& outcome, const QString& dee
 
 bool LinkComparison::offer(const PathOutcome& outcome) {
     const auto moments = outcome.moments();
+    m_loops = outcome.branches;
     if (!moments || outcome.kind != Outcome::Parted) {
         return moments && offerInstruction(*moments, u"the address at "_s + placeText(outcome.stack.back()));
     }
@@ -342,20 +378,20 @@ bool LinkComparison::blameChangedStatement() {
     const replay::FaultVerdict* latest = nullptr;
     const LinkKind kind = lastLink(Run::Bad).kind;
     for (const Run run : kRuns) {
-        for (const seek::Spot& spot : statementsOf(run)) {
-            const Statement statement = m_runs.sources().at(run, frameOf(spot).file, spot.line);
+        for (const seek::SourceFrame& spot : m_statements[run]) {
+            const Statement statement = m_runs.sources().at(run, spot.file, spot.line);
             if (!statement.isChanged()) {
                 continue;
             }
             const bool isAlone = statement.state == Statement::State::Alone;
-            const bool isOwn = &spot == &statementsOf(run).front();
+            const bool isOwn = !statementsOf(run).empty() && spot == frameOf(statementsOf(run).front());
             const QString reason =
                 isAlone ? u"%1 executes this statement, and %2 does not"_s.arg(runText(run),
                                                                                runText(otherThan(run)))
-                : isOwn && kind == LinkKind::Decided ? u"this branch goes another way on equal inputs"_s
-                : isOwn && kind == LinkKind::Accessed
-                    ? u"this statement uses other memory on equal inputs"_s
-                    : u"this statement has another result on equal inputs"_s;
+                : isOwn && kind == LinkKind::Decided  ? u"this branch goes another way on equal inputs"_s
+                : isOwn && kind == LinkKind::Accessed ? u"this statement uses other memory on equal inputs"_s
+                : kind == LinkKind::Accessed ? u"this statement leads to another index on equal inputs"_s
+                                             : u"this statement has another result on equal inputs"_s;
             const seek::LineRange& lines = isAlone ? statement.own() : statement.lines.bad;
             const auto added =
                 verdicts.try_emplace({lines.file, lines.first}, verdictOn(statement, spot.function, reason));

@@ -23,6 +23,7 @@ class LinkComparison {
 
     void compareLinks();
     void compareContributions();
+    void noteStatements(const Places& places);
     /// The instructions to compare: those of the last links, or of the first copies that do not correspond.
     [[nodiscard]] Places placesOfLinks();
     [[nodiscard]] std::optional<seek::ExecutedPlace> placeOf(Run run, std::size_t link);
@@ -53,10 +54,13 @@ class LinkComparison {
     Suspects m_suspects{m_runs};
     std::function<bool(double, double)> m_differs;
     Both<replay::OriginChain> m_chains;
-    QString m_summary; ///< of the link, before the comparison
+    QString m_summary;                    ///< of the link, before the comparison
+    Both<seek::SourceStack> m_statements; ///< that have led to the link's value, the latest first
+    Both<seek::SourceStack> m_loops;      ///< and other branches around the instruction that was offered last
     std::set<std::string> m_offered;
     /// The reads of the operand that was suggested last. They may have read different memory.
     std::optional<Both<seek::Mark>> m_reads;
+    bool m_retries = false; ///< the link is that of those reads, since their value has led nowhere
 };
 
 } // namespace stopline::parting

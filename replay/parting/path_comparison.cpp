@@ -1,5 +1,7 @@
 #include "replay/parting/path_comparison.h"
 
+#include "gdbmi/diagnostics/debug_log.h"
+
 #include <QtEndian>
 
 #include <algorithm>
@@ -89,6 +91,9 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
     const seek::Path& own = paths[run] = runs.get<seek::Path>(run, requests[run], marks[run]);
     requests[other].index = own.position;
     const seek::Path& theirs = paths[other] = runs.get<seek::Path>(other, requests[other], marks[other]);
+    STOPLINE_LOG("paths to line ", place.stack.back().line, " of run ", run, ": ", statements.size(),
+                 " levels, ", own.levelsWithCode, " and ", theirs.levelsWithCode, " with code, marks at ",
+                 own.position, " and ", theirs.position, " of ", theirs.length, " decisions");
     if (own.levelsWithCode < statements.size()) {
         return outcome;
     }
@@ -100,6 +105,13 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
     if (!sources.correspond(paths.bad.start, paths.good.start)) {
         return outcome;
     }
+    for (const Run which : kRuns) {
+        for (const seek::Decision& one : paths[which].decisions) {
+            if (one.branch.function == place.stack.back().function) {
+                outcome.branches[which].push_back(one.branch);
+            }
+        }
+    }
     std::map<Decisions::Key, int> numbers;
     const Decisions bad(Run::Bad, paths.bad, sources, numbers);
     const Decisions good(Run::Good, paths.good, sources, numbers);
@@ -109,6 +121,8 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
     while (index < shared && bad.numberAt(index) == good.numberAt(index)) {
         ++index;
     }
+    STOPLINE_LOG("the paths share ", index, " decisions; the code is ",
+                 outcome.sameCode ? "equal" : "different");
     const auto momentOf = [&runs, requests, marks, index, ordinal = own.ordinal](Run which,
                                                                                  Request::Kind kind) {
         Request request = requests[which];

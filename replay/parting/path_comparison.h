@@ -18,8 +18,9 @@ struct PathOutcome {
     seek::SourceStack stack = {}; ///< of that instruction
     std::size_t level = 0;        ///< of the missing statement
     Both<seek::Decision> decisions = {};
-    bool sameCode = false;       ///< both builds have the same branches on the way
-    bool followsPartner = false; ///< the counterpart lies after the partner
+    Both<seek::SourceStack> branches = {}; ///< all on which it depends in its own function
+    bool sameCode = false;                 ///< both builds have the same branches on the way
+    bool followsPartner = false;           ///< the counterpart lies after the partner
     /// Finds the branches, or the instruction and its counterpart.
     std::function<std::optional<Both<seek::Mark>>()> moments = {};
 };

@@ -90,7 +90,7 @@ void forgetGoodOperands(OriginChain& chain) {
 void compareOperands(OriginChain& chain, const OriginChain& good, bool sameStatement,
                      const std::function<bool(double, double)>& differs) {
     QVector<bool> matched(good.choices.size());
-    std::pair<bool, double> furthest(false, 0); // a value goes before an index
+    std::pair<int, double> furthest(0, 0); // a value goes before an index, and a loop's counter comes last
     for (qsizetype own = 0; own < chain.choices.size(); ++own) {
         OriginChoice& choice = chain.choices[own];
         for (qsizetype i = 0; i < good.choices.size() && !choice.good; ++i) {
@@ -100,7 +100,11 @@ void compareOperands(OriginChain& chain, const OriginChain& good, bool sameState
             matched[i] = true;
             const double distance = distanceOf(good.choices[i].scalar, choice.scalar, differs);
             choice.good = {i, distance > 0 ? good.choices[i].scalar.text() : QString()};
-            if (const std::pair rank(!choice.isIndex, distance); distance > 0 && rank > furthest) {
+            if (const std::pair rank(choice.remark == u"from the previous iteration" ? 0
+                                     : choice.isIndex                                ? 1
+                                                                                     : 2,
+                                     distance);
+                distance > 0 && rank > furthest) {
                 furthest = rank;
                 chain.differing = own;
             }

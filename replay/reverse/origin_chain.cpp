@@ -30,7 +30,7 @@ QString linkText(RankId rank, const seek::Link& link) {
     case Kind::Decided:
         return u"decided"_s;
     case Kind::Accessed:
-        return u"accessed"_s;
+        return u"the address of "_s + by;
     case Kind::Called:
         return u"called "_s + by;
     case Kind::Computed:
