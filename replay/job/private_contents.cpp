@@ -74,6 +74,9 @@ QStringList privateContents(const RecordingFile& file) {
             lines << u"data log: contents of "_s + printable(path);
         }
     }
+    if (!file.sources.empty()) {
+        lines << u"source files of the program (%1)"_s.arg(file.sources.size());
+    }
     lines.removeDuplicates();
     return lines;
 }

@@ -97,7 +97,7 @@ class RecordingJob : public QObject {
     void writeJob();
     bool writeFileJournal();
     void noteFailure(const Rank& rank);
-    [[nodiscard]] std::string sites() const;
+    [[nodiscard]] SiteTable sites() const;
     [[nodiscard]] Rank* rankOf(std::int32_t number) const;
 
     LaunchSpec m_spec;

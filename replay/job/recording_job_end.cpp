@@ -10,6 +10,7 @@
 #include "replay/job/replay_launch.h"
 #include "replay/recording/check_records.h"
 #include "replay/recording/recording_sites.h"
+#include "replay/recording/stored_sources.h"
 #include "replay/symbols/code_owner.h"
 #include "replay/describe/words.h"
 
@@ -69,7 +70,7 @@ bool RecordingJob::writeFileJournal() {
     return m_writer.addInPieces(ChunkType::Files, archive.toStdString());
 }
 
-std::string RecordingJob::sites() const {
+SiteTable RecordingJob::sites() const {
     std::set<SiteKey> keys;
     for (const auto& rank : m_ranks) {
         if (rank == nullptr || rank->link.isNull()) {
@@ -92,7 +93,7 @@ std::string RecordingJob::sites() const {
             }
         }
     }
-    return encodeSites(resolveSites(keys, m_started));
+    return resolveSites(keys, m_started);
 }
 
 void RecordingJob::writeFile() {
@@ -142,8 +143,10 @@ void RecordingJob::writeFile() {
         }
     }
     const int fault = m_writer.fault();
-    whole = m_writer.add(ChunkType::Sites, -1, sites()) && whole;
+    const SiteTable calls = sites();
+    whole = m_writer.add(ChunkType::Sites, -1, encodeSites(calls)) && whole;
     whole = writeFileJournal() && whole;
+    whole = whole && (!m_storeData || storeSources(m_writer, calls));
     const std::string lost = whole ? std::string() : std::strerror(fault != 0 ? fault : m_writer.fault());
     RecordingFile written;
     if (readRecordingFile(m_writer.partName(), written, BlocksIn::Skipped).empty() && !m_storeData &&

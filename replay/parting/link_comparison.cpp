@@ -1,6 +1,7 @@
 #include "replay/parting/link_comparison.h"
 
 #include "replay/reverse/good_operands.h"
+#include "replay/reverse/payload.h"
 
 #include <QFileInfo>
 #include <QRegularExpression>
@@ -123,6 +124,9 @@ void LinkComparison::compareLinks() {
         chain.differing.reset();
         chain.summary = u"the good run makes another call here"_s;
         conclude(false);
+        return;
+    }
+    if (isCall && offerSentElement()) {
         return;
     }
     if (kind == LinkKind::Called) { // only the first arguments are sure to be any
@@ -285,6 +289,7 @@ bool LinkComparison::explainControl(const Places& places) {
     }
     const std::vector<Run> runs = runsToExamine(places);
     std::vector<PathOutcome> missing;
+    std::vector<PathOutcome> recompiled;
     std::optional<PathOutcome> counterpart;
     for (const Run run : runs) {
         const std::optional<seek::ExecutedPlace>& partner = places[otherThan(run)];
@@ -296,6 +301,9 @@ bool LinkComparison::explainControl(const Places& places) {
         if (outcome.kind == Outcome::Parted && offer(outcome)) {
             describeOtherStore(sameStatement);
             return true;
+        }
+        if (!outcome.sameCode) {
+            recompiled.push_back(outcome);
         }
         if (outcome.kind == Outcome::Missing) {
             missing.push_back(std::move(outcome));
@@ -310,23 +318,37 @@ bool LinkComparison::explainControl(const Places& places) {
         blameMissing(missing.back(), u"executes this statement"_s);
         return true;
     }
-    if (counterpart && offer(*counterpart)) {
+    if ((counterpart && offer(*counterpart)) ||
+        (!sameStatement && missing.empty() && blameOtherCode(recompiled))) {
         describeOtherStore(sameStatement);
         return true;
     }
     return false;
 }
 
+bool LinkComparison::blameOtherCode(const std::vector<PathOutcome>& outcomes) {
+    m_suspects.beginLink();
+    for (const PathOutcome& outcome : outcomes) {
+        for (const Run run : kRuns) {
+            m_suspects.pass(run, outcome.branches[run], {});
+        }
+        m_suspects.pass(outcome.run, {outcome.stack.back()}, {});
+    }
+    m_chains.bad.verdict = m_suspects.nearest(false);
+    return m_chains.bad.verdict.has_value();
+}
+
 void LinkComparison::describeOtherStore(bool sameStatement) {
     OriginChain& chain = m_chains.bad;
     const replay::OriginLink& theirs = m_chains.good.links.last();
     replay::forgetGoodOperands(chain);
-    const QString store = !theirs.location.known()
-                              ? u"in the good run it is "_s + theirs.what
-                              : u"the good run has %1 from %2, which is another %3 in %4: %5"_s.arg(
-                                    theirs.value, theirs.placeText(),
-                                    sameStatement ? u"execution of this statement"_s : u"statement"_s,
-                                    theirs.location.function, theirs.what);
+    const QString deed = theirs.what.section(u": "_s, 0, 0);
+    chain.links.last().what +=
+        theirs.location.known()
+            ? u" (the good run has %1 at %2 in %3)"_s.arg(deed, theirs.placeText(), theirs.location.function)
+            : u" (good run: %1)"_s.arg(deed);
+    const QString store = u"the good run has %1 from %2, which is another %3"_s.arg(
+        theirs.value, theirs.placeText(), sameStatement ? u"execution of this statement"_s : u"statement"_s);
     chain.summary = m_summary.isEmpty() ? store : u"%1; %2"_s.arg(m_summary, store);
 }
 
@@ -370,6 +392,42 @@ bool LinkComparison::offerInstruction(const Both<seek::Mark>& moments, const QSt
     choice.good = {0, outcomes.good, queryOf(Run::Good)};
     chain.differing = chain.choices.size();
     chain.choices << choice;
+    return true;
+}
+
+bool LinkComparison::offerSentElement() {
+    OriginChain& chain = m_chains.bad;
+    const RankId rank = chain.links.last().rank;
+    Both<seek::Query> queries;
+    Both<seek::PayloadPart> sent;
+    for (const Run run : kRuns) {
+        queries[run] = {.kind = seek::Query::Kind::Payload, .sent = m_goodSenders.at(0).element};
+        queries[run].sent.event = lastLink(run).spot.event;
+        const std::vector<seek::PayloadPart> parts = m_runs.ask(run, rank, queries[run]).parts;
+        const auto part = std::ranges::find(parts, true, &seek::PayloadPart::sent);
+        sent[run] = part != parts.end() ? *part : seek::PayloadPart();
+    }
+    const std::vector<replay::ValueField> fields = replay::valueFieldsOf(sent.bad.signature);
+    const auto differing = std::ranges::mismatch(sent.bad.bytes, sent.good.bytes).in1;
+    if (sent.bad.size != sent.good.size || fields.size() != 1 || differing == sent.bad.bytes.end()) {
+        return false;
+    }
+    const trace::ValueType type = fields.front().type;
+    const std::size_t size = trace::sizeOf(type);
+    const std::size_t index = std::size_t(differing - sent.bad.bytes.begin()) / size;
+    const bool isReal = type == trace::ValueType::Float || type == trace::ValueType::Double;
+    const replay::Scalar scalar{u"element %1"_s.arg(index),
+                                isReal ? u"real"_s : u"signed"_s,
+                                {0, sent.bad.bytes.substr(index * size, size)}};
+    for (const Run run : kRuns) {
+        queries[run].kind = seek::Query::Kind::SentOrigin;
+        queries[run].sent.offset = index * size;
+        queries[run].cell = {0, sent[run].bytes.substr(index * size, size)};
+    }
+    chain.choices = {{rank, scalar, queries.bad}};
+    chain.choices.first().good = {0, scalar.format(queries.good.cell.bytes), queries.good};
+    chain.differing = 0;
+    chain.summary.clear();
     return true;
 }
 

@@ -13,7 +13,8 @@ namespace stopline::parting {
 class LinkComparison {
   public:
     LinkComparison(RunPair::Ask ask, RunPair::Reader reader, const replay::GoodRun& good)
-        : m_runs(std::move(ask), std::move(reader), good.sameCalls), m_differs(good.differs) {}
+        : m_runs(std::move(ask), std::move(reader), good.sameCalls), m_differs(good.differs),
+          m_goodSenders(good.senders) {}
 
     [[nodiscard]] replay::OriginChain compare(const replay::OriginChain& bad,
                                               const replay::OriginChain& good);
@@ -34,7 +35,11 @@ class LinkComparison {
     bool explainCalls(Both<std::uint64_t> events);
     bool explainRestart(const Places& places);
     bool explainControl(const Places& places);
+    /// The log has only the hash of some data, so the replays tell which element differs.
+    bool offerSentElement();
     bool blameChangedStatement();
+    /// For stores whose paths cannot be compared, since the builds have other branches around them.
+    bool blameOtherCode(const std::vector<PathOutcome>& outcomes);
     bool explainOtherStatements();
     bool explainOtherOperands();
     bool offer(const PathOutcome& outcome);
@@ -53,6 +58,7 @@ class LinkComparison {
     RunPair m_runs;
     Suspects m_suspects{m_runs};
     std::function<bool(double, double)> m_differs;
+    std::vector<replay::Sender> m_goodSenders;
     Both<replay::OriginChain> m_chains;
     QString m_summary;                    ///< of the link, before the comparison
     Both<seek::SourceStack> m_statements; ///< that have led to the link's value, the latest first

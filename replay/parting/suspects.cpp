@@ -1,5 +1,7 @@
 #include "replay/parting/suspects.h"
 
+#include <QRegularExpression>
+
 #include <algorithm>
 
 namespace stopline::parting {
@@ -9,7 +11,12 @@ using replay::FaultVerdict;
 
 FaultVerdict verdictOn(const Statement& statement, const std::string& function, const QString& reason,
                        bool certain) {
-    const QString name = QString::fromStdString(function);
+    static const QRegularExpression kFortran(uR"(\.[fF]\w*$)"_s);
+    QString name = QString::fromStdString(function);
+    if (name.endsWith(u'_') && !name.endsWith(u"__") &&
+        QString::fromStdString(statement.own().file).contains(kFortran)) {
+        name.chop(1); // the linker's name of an external procedure
+    }
     const auto sourceOf = [&](Run run) {
         const seek::LineRange& lines = statement.lines[run];
         return FaultVerdict::Source{{QString::fromStdString(lines.file), lines.first, name, {}},

@@ -343,6 +343,10 @@ class Parser {
             m_file.fileJournal += bytes;
             return;
         }
+        if (const std::size_t end = bytes.find('\0'); type == ChunkType::Source && end != std::string_view::npos) {
+            m_file.sources[std::string(bytes.substr(0, end))] = bytes.substr(end + 1);
+            return;
+        }
         if (type == ChunkType::Input && !bytes.empty()) {
             m_file.inputKnown = true;
             m_file.inputEnded = bytes.front() == 'e';

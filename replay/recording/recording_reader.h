@@ -86,6 +86,7 @@ struct RecordingFile {
     std::uint64_t chunks = 0; ///< sound ones
     std::vector<RecordedRank> ranks;
     SiteTable sites;
+    std::map<std::string, std::string> sources; ///< the texts by their paths
     std::vector<FileProblem> problems;
 
     [[nodiscard]] std::int32_t rankCount() const { return static_cast<std::int32_t>(ranks.size()); }

@@ -2,6 +2,7 @@
 
 #include "replay/job/rank_table.h"
 #include "replay/parting/link_comparison.h"
+#include "replay/recording/recording_reader.h"
 #include "replay/reverse/seek_client.h"
 #include "replay/session/search/live_run.h"
 
@@ -60,8 +61,17 @@ void ChainComparison::begin(const GoodRun& good, const SourceFinder& findSource)
         });
         return *answer;
     };
-    const auto read = [this, findSource](parting::Run run, const std::string& file, std::int64_t builtAt) {
+    const auto stored = std::make_shared<std::optional<RecordingFile>>();
+    const auto read = [this, findSource, stored, recording = good.recording](
+                          parting::Run run, const std::string& file, std::int64_t builtAt) {
         m_calls->throwIfCancelled();
+        if (!*stored) { // a recording that cannot be read has no sources
+            std::ignore = readRecordingFile(QFile::encodeName(recording).toStdString(), stored->emplace(),
+                                            BlocksIn::Skipped);
+        }
+        if (const auto& texts = (*stored)->sources; run == parting::Run::Good && texts.contains(file)) {
+            return std::optional(QString::fromStdString(texts.at(file)));
+        }
         const auto path = std::make_shared<QString>(QFile::decodeName(file.c_str()));
         if (run == parting::Run::Bad && findSource && !QFileInfo::exists(*path)) {
             m_calls->call([path, findSource](const std::function<void()>& done) {

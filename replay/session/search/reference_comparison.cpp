@@ -163,7 +163,10 @@ Status ReferenceComparison::goTo(std::size_t index) {
     if (difference.kind != compare::Difference::Kind::End && difference.good.known() && m_report->sameRanks) {
         m_afterSearch = [this, difference] {
             GoodRun good = goodRunFor(difference);
-            good.senders = {{difference.good.rank, {difference.good.event.value()}}};
+            good.senders = {{difference.good.rank, difference.senders.empty()
+                                                       ? seek::SentElement()
+                                                       : difference.senders.front().element}};
+            good.senders.front().element.event = difference.good.event.value();
             std::ignore = m_origin.startAtCall({difference.call.rank, {difference.call.event.value()}}, good);
         };
     }
