@@ -39,9 +39,9 @@ bool onlyWaits(std::string_view function) {
 class PathSearch {
   public:
     PathSearch(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
-               PathRequest request)
+               PathRequest request, SourcePlaces& places)
         : m_inquiry(inquiry), m_search(search), m_query(query), m_request(std::move(request)),
-          m_log(inquiry, search.replays()), m_places(search.image()),
+          m_log(inquiry, search.replays()), m_places(places),
           m_unpatched(search.replays().roots().back().slot->pid.load()) {}
 
     void answer(seek::Answer& answer) {
@@ -248,15 +248,15 @@ class PathSearch {
     const seek::Query& m_query;
     PathRequest m_request;
     seek::CallLog m_log;
-    SourcePlaces m_places;
+    SourcePlaces& m_places;
     seek::ProcessMemory m_unpatched;
     std::optional<std::int64_t> m_slotOffset;
 };
 
 } // namespace
 
-void answerPathQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
-                     seek::Answer& answer) {
+void PathQueries::operator()(seek::Inquiry& inquiry, const seek::HistorySearch& search,
+                             const seek::Query& query, seek::Answer& answer) {
     const auto request = wire::decode<PathRequest>(query.text);
     if (!request) {
         throw SearchError("got a request that it cannot read");
@@ -265,7 +265,10 @@ void answerPathQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, 
         !missing.empty() && request->kind >= PathRequest::Kind::Path) {
         throw SearchError("runs on a processor without " + missing);
     }
-    PathSearch(inquiry, search, query, *request).answer(answer);
+    if (!m_places) {
+        m_places.emplace(search.image());
+    }
+    PathSearch(inquiry, search, query, *request, *m_places).answer(answer);
 }
 
 } // namespace stopline::path

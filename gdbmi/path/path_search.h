@@ -1,11 +1,19 @@
 #pragma once
 
+#include "gdbmi/path/source_places.h"
 #include "gdbmi/seeker/history_search.h"
 
 namespace stopline::path {
 
-/// For the queries of path_protocol.h. The image must have the program's lines.
-void answerPathQuery(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
-                     seek::Answer& answer);
+/// Answers the queries of path_protocol.h. It keeps the source lines of addresses from one to the next.
+class PathQueries {
+  public:
+    /// The image must have the program's lines.
+    void operator()(seek::Inquiry& inquiry, const seek::HistorySearch& search, const seek::Query& query,
+                    seek::Answer& answer);
+
+  private:
+    std::optional<SourcePlaces> m_places;
+};
 
 } // namespace stopline::path

@@ -7,10 +7,11 @@ namespace stopline::seek {
 /// Answers the queries about one rank. It keeps line tables and snapshots from one to the next.
 class Seeker {
   public:
-    using Extension = void (*)(Inquiry&, const HistorySearch&, const Query&, Answer&);
+    using Extension = std::function<void(Inquiry&, const HistorySearch&, const Query&, Answer&)>;
 
     /// Paths need translated code, which lies in a higher layer.
-    Seeker(Inquiry& inquiry, Extension answerPath) : m_inquiry(inquiry), m_answerPath(answerPath) {}
+    Seeker(Inquiry& inquiry, Extension answerPath)
+        : m_inquiry(inquiry), m_answerPath(std::move(answerPath)) {}
 
     Answer answer(const Query& query);
     [[nodiscard]] const HistorySearch& search() const { return m_search; }

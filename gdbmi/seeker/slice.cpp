@@ -111,6 +111,11 @@ void Slice::noteStatement(const Step& step) {
         })) {
         m_statements.push_back({step.moment, 0, code, line->file, line->line, line->function});
     }
+    // The line of an accessor in a header is passed over, but it can be the one that has changed.
+    if (const Row* row = line ? &function->rowAt(code) : nullptr;
+        row != nullptr && *row->file != line->file && !row->file->starts_with("/usr/")) {
+        m_statements.push_back({step.moment, 0, code, *row->file, row->line});
+    }
 }
 
 void Slice::passCall(const Step& step, std::vector<Open>& open) {

@@ -124,7 +124,7 @@ void serve(trace::DataControl& control, const char* gdb) {
     inquiry.publish = [&inquiry](const seek::Answer& part) {
         sendToAgent({DataHeader::Kind::PartialAnswer, inquiry.context.number}, wire::encode(part));
     };
-    seek::Seeker seeker(inquiry, path::answerPathQuery);
+    seek::Seeker seeker(inquiry, path::PathQueries());
     agent::FrameReader reader;
     while (true) {
         awaitQuery(seeker, control);

@@ -143,7 +143,7 @@ void LinkComparison::compareLinks() {
         const OriginChoice choice = chain.choices[*chain.differing];
         m_retries = false;
         if (!isWeakLead(choice) || !blameChangedStatement()) {
-            m_reads = {choice.query.mark, m_chains.good.choices[choice.good.value().choice].query.mark};
+            noteReads();
         }
         return;
     }
@@ -157,6 +157,11 @@ void LinkComparison::compareLinks() {
     if (!m_retries) {
         conclude(correspond(places) && (!isInnocent || kind == LinkKind::Called));
     }
+}
+
+void LinkComparison::noteReads() {
+    const OriginChoice& choice = m_chains.bad.choices[m_chains.bad.differing.value()];
+    m_reads = {choice.query.mark, m_chains.good.choices[choice.good.value().choice].query.mark};
 }
 
 void LinkComparison::noteStatements(const Places& places) {
@@ -495,6 +500,11 @@ bool LinkComparison::explainOtherStatements() {
 
 /// The same instruction has read another element.
 bool LinkComparison::explainOtherOperands() {
+    if (OriginChain& chain = m_chains.bad; replay::pairByPosition(chain, m_chains.good, m_differs)) {
+        chain.summary = m_summary;
+        noteReads();
+        return true;
+    }
     const auto& choices = m_chains.bad.choices;
     const auto alone = std::ranges::find_if(
         choices, [](const OriginChoice& one) { return !one.good && !one.isIndex && !one.isFinal; });

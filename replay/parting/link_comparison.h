@@ -24,6 +24,7 @@ class LinkComparison {
 
     void compareLinks();
     void compareContributions();
+    void noteReads();
     void noteStatements(const Places& places);
     /// The instructions to compare: those of the last links, or of the first copies that do not correspond.
     [[nodiscard]] Places placesOfLinks();

@@ -99,7 +99,10 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
     }
     if (theirs.levelsWithCode < statements.size()) {
         outcome.level = theirs.levelsWithCode;
-        outcome.kind = statements[outcome.level].isChanged() ? Kind::Missing : Kind::Unclear;
+        // An edited statement can also have lost a call to the optimiser.
+        const Statement& statement = statements[outcome.level];
+        outcome.kind =
+            statement.isChanged() && statement.text[other].startsWith(u';') ? Kind::Missing : Kind::Unclear;
         return outcome;
     }
     if (!sources.correspond(paths.bad.start, paths.good.start)) {

@@ -12,7 +12,8 @@ using replay::FaultVerdict;
 FaultVerdict verdictOn(const Statement& statement, const std::string& function, const QString& reason,
                        bool certain) {
     static const QRegularExpression kFortran(uR"(\.[fF]\w*$)"_s);
-    QString name = QString::fromStdString(function);
+    static const QRegularExpression kParallelRegion(uR"((::__\w+_MOD_\w+)?\._omp_fn\.\d+$)"_s);
+    QString name = QString::fromStdString(function).remove(kParallelRegion);
     if (name.endsWith(u'_') && !name.endsWith(u"__") &&
         QString::fromStdString(statement.own().file).contains(kFortran)) {
         name.chop(1); // the linker's name of an external procedure

@@ -1,5 +1,7 @@
 #include "replay/reverse/good_operands.h"
 
+#include <QRegularExpression>
+
 #include <cmath>
 
 namespace stopline::replay {
@@ -76,6 +78,30 @@ quint64 firstDifferingTerm(const OriginChain& chain, const OriginChain& good,
     return theirs != good.partialSums.end() || own != chain.partialSums.end()
                ? quint64(own - chain.partialSums.begin()) + 1
                : 0;
+}
+
+bool pairByPosition(OriginChain& chain, const OriginChain& good,
+                    const std::function<bool(double, double)>& differs) {
+    static const QRegularExpression kSubscripts(uR"([\[(][^\])]*[\])])"_s);
+    const auto arrayOf = [](const OriginChoice& one) {
+        return QString(one.scalar.expression).remove(kSubscripts);
+    };
+    const auto values = [](const OriginChain& one) {
+        return std::ranges::count(one.choices, false, &OriginChoice::isIndex);
+    };
+    double furthest = 0;
+    for (qsizetype i = 0; i < values(chain) && values(chain) == values(good); ++i) {
+        OriginChoice& choice = chain.choices[i];
+        const Scalar& theirs = good.choices[i].scalar;
+        if (!choice.good && arrayOf(choice) != arrayOf(good.choices[i]) &&
+            choice.scalar.kind == theirs.kind) {
+            const double distance = distanceOf(theirs, choice.scalar, differs);
+            choice.good = {i, distance > 0 ? theirs.text() : QString()};
+            chain.differing = distance > furthest ? i : chain.differing;
+            furthest = std::max(furthest, distance);
+        }
+    }
+    return furthest > 0;
 }
 
 void forgetGoodOperands(OriginChain& chain) {

@@ -9,6 +9,11 @@ namespace stopline::replay {
 void compareOperands(OriginChain& chain, const OriginChain& good, bool sameStatement,
                      const std::function<bool(double good, double bad)>& differs);
 
+/// For one execution of the same code, where memory has got other names in the good run. Elements of one
+/// array are not paired. True if an operand then differs.
+bool pairByPosition(OriginChain& chain, const OriginChain& good,
+                    const std::function<bool(double good, double bad)>& differs);
+
 /// For a link that does not correspond to that of the good run. Branches and addresses stay.
 void forgetGoodOperands(OriginChain& chain);
 
