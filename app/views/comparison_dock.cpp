@@ -35,6 +35,7 @@ ComparisonDock::ComparisonDock(Access session, Look* look, QWidget* parent)
     m_compare->setObjectName(u"comparisonStart"_s);
     m_go->setObjectName(u"comparisonGo"_s);
     m_ignore->setObjectName(u"comparisonIgnore"_s);
+    m_list->setObjectName(u"comparisonList"_s);
     m_list->setHeaderLabels(
         {tr("No."), tr("Rank"), tr("Line"), tr("Iteration"), tr("Call"), tr("Difference")});
     m_list->setRootIsDecorated(false);

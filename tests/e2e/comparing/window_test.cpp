@@ -38,7 +38,7 @@ class ComparingWindowTest : public QObject {
     Widget* named(const QString& name) {
         return m_window->findChild<Widget*>(name);
     }
-    QTreeWidget* differences() { return named<QDockWidget>(u"comparison"_s)->findChild<QTreeWidget*>(); }
+    QTreeWidget* differences() { return named<QTreeWidget>(u"comparisonList"_s); }
     bool standsAt(int rank, int line) {
         return !m_session->api().searches.searching() && !m_session->api().origin.reading() &&
                m_session->rank(RankId(rank)).location.line == line;

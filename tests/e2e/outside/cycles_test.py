@@ -43,7 +43,8 @@ class Tests(OutsideCase):
         self.script(f"""break {first}; run; wait; delete all; next; wait; expect where 0 contains {between}
             next; wait; next; wait; next; wait; expect where 0 contains {first}; expect print i = 1
             break {between}; reverse-continue; delete all; expect where 0 contains {between}; expect print i = 0
-            present; gdb 0 tbreak *($pc + 2); continue; wait; expect where 0 contains __rdtsc
+            present; gdb 0 tbreak *($pc + 2); continue; wait; expect where 0 contains {first}
+            expect gdb 0 bt contains __rdtsc
             continue; wait exited; expect state 0 exited""",
                     *NO_RERUN, *job("./program", "plain", ranks=1))
 
