@@ -15,13 +15,25 @@ class CLanguage final : public Language {
     /// objects that gdb loses in an OpenMP region.
     void qualify(FrameContext in, const QString& expression, const Handler<QString>& handler) const override {
         static const QRegularExpression path(uR"([\w)\]]\s*(?:[(\[]|->|\.[A-Za-z_]))"_s);
-        if (!expression.contains(path)) {
+        // A plain expression must not overtake one that is still being qualified.
+        if (!expression.contains(path) && addPending(in.gdb, 0) == 0) {
             handler(expression);
             return;
         }
-        mi::callHelper(
-            in.gdb, in.scope, "fortran.qualify", {expression},
-            [=](const Result<QJsonValue>& found) { handler(found ? found.value().toString() : expression); });
+        addPending(in.gdb, 1);
+        mi::callHelper(in.gdb, in.scope, "fortran.qualify", {expression},
+                       [=](const Result<QJsonValue>& found) {
+                           addPending(in.gdb, -1);
+                           handler(found ? found.value().toString() : expression);
+                       });
+    }
+
+  private:
+    /// Changes and returns the number of expressions that this gdb is qualifying.
+    static int addPending(mi::GdbSession& gdb, int change) {
+        const int pending = gdb.property("qualifying").toInt() + change;
+        gdb.setProperty("qualifying", pending);
+        return pending;
     }
 };
 
