@@ -4,6 +4,8 @@
 
 #include <QStringList>
 
+#include <cmath>
+
 namespace stopline::compare {
 
 /// Two floating-point numbers are equal if |good - bad| <= absolute + relative * |good|.
@@ -12,6 +14,9 @@ struct Tolerance {
     double absolute = 0;
 
     [[nodiscard]] bool exact() const { return relative == 0 && absolute == 0; }
+    [[nodiscard]] bool isExceeded(double good, double bad) const {
+        return std::abs(good - bad) > absolute + relative * std::abs(good);
+    }
     friend bool operator==(const Tolerance&, const Tolerance&) = default;
 };
 

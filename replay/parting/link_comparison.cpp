@@ -1,5 +1,6 @@
 #include "replay/parting/link_comparison.h"
 
+#include "replay/parting/counterpart_comparison.h"
 #include "replay/reverse/good_operands.h"
 #include "replay/reverse/payload.h"
 
@@ -54,6 +55,9 @@ OriginChain LinkComparison::compare(const OriginChain& bad, const OriginChain& g
     }
     m_suspects.beginLink();
     try {
+        if (!m_sameLayout) {
+            return compareCounterparts(m_runs, m_chains, m_differs);
+        }
         if (lastLink(Run::Bad).kind == LinkKind::Received && lastLink(Run::Good).kind == LinkKind::Received) {
             compareContributions();
             return chain;

@@ -14,7 +14,7 @@ class LinkComparison {
   public:
     LinkComparison(RunPair::Ask ask, RunPair::Reader reader, const replay::GoodRun& good)
         : m_runs(std::move(ask), std::move(reader), good.sameCalls), m_differs(good.differs),
-          m_goodSenders(good.senders) {}
+          m_goodSenders(good.senders), m_sameLayout(good.sameLayout) {}
 
     [[nodiscard]] replay::OriginChain compare(const replay::OriginChain& bad,
                                               const replay::OriginChain& good);
@@ -60,6 +60,7 @@ class LinkComparison {
     Suspects m_suspects{m_runs};
     std::function<bool(double, double)> m_differs;
     std::vector<replay::Sender> m_goodSenders;
+    bool m_sameLayout;
     Both<replay::OriginChain> m_chains;
     QString m_summary;                    ///< of the link, before the comparison
     Both<seek::SourceStack> m_statements; ///< that have led to the link's value, the latest first

@@ -22,7 +22,7 @@ seek::Answer RunPair::ask(Run run, const seek::PathRequest& request, const seek:
     seek::Query query{seek::Query::Kind::Path, {}, mark};
     query.sent.event = event;
     query.text = wire::encode(request);
-    return ask(run, m_rank, query);
+    return ask(run, m_ranks[run], query);
 }
 
 SourceVersions& RunPair::sources() {
@@ -48,7 +48,7 @@ bool RunPair::isOtherCall(const seek::SourceStack& bad, const seek::SourceStack&
 }
 
 std::optional<Both<std::uint64_t>> RunPair::pairCalls(RankId rank, Both<std::uint64_t> events) {
-    m_rank = rank;
+    chooseRanks({rank, rank});
     m_calls = {events};
     Both<seek::CallList> lists;
     for (const Run run : kRuns) {

@@ -17,6 +17,8 @@ class RunPair {
     RunPair(Ask ask, Reader reader, bool sameCalls)
         : m_ask(std::move(ask)), m_reader(std::move(reader)), m_sameCalls(sameCalls) {}
 
+    /// Whose seekers answer from now on.
+    void chooseRanks(Both<RankId> ranks) { m_ranks = ranks; }
     /// Pairs the rank's calls up to two that correspond. Returns the first pair that has come from different
     /// statements, if a call is missing or extra.
     std::optional<Both<std::uint64_t>> pairCalls(RankId rank, Both<std::uint64_t> events);
@@ -42,7 +44,7 @@ class RunPair {
     Ask m_ask;
     Reader m_reader;
     bool m_sameCalls;
-    RankId m_rank{0};
+    Both<RankId> m_ranks{RankId(0), RankId(0)};
     std::optional<SourceVersions> m_sources;
     std::vector<Both<std::uint64_t>> m_calls; ///< ascending
 };

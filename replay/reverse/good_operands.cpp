@@ -18,6 +18,11 @@ QString keyOf(const OriginChoice& choice) {
            (inTerm ? QString() : choice.remark);
 }
 
+QString arrayOf(const OriginChoice& choice) {
+    static const QRegularExpression kSubscripts(uR"(^\*\(.*|[\[(][^\])]*[\])])"_s);
+    return QString(choice.scalar.expression).remove(kSubscripts);
+}
+
 /// Without debug information for it, a pointer is taken for an integer.
 bool isLikeAddress(const Scalar& scalar) {
     constexpr qlonglong kLowest = 0x1000'0000'0000;
@@ -82,10 +87,6 @@ quint64 firstDifferingTerm(const OriginChain& chain, const OriginChain& good,
 
 bool pairByPosition(OriginChain& chain, const OriginChain& good,
                     const std::function<bool(double, double)>& differs) {
-    static const QRegularExpression kSubscripts(uR"([\[(][^\])]*[\])])"_s);
-    const auto arrayOf = [](const OriginChoice& one) {
-        return QString(one.scalar.expression).remove(kSubscripts);
-    };
     const auto values = [](const OriginChain& one) {
         return std::ranges::count(one.choices, false, &OriginChoice::isIndex);
     };
@@ -102,6 +103,34 @@ bool pairByPosition(OriginChain& chain, const OriginChain& good,
         }
     }
     return furthest > 0;
+}
+
+void pairByArray(OriginChain& chain, const OriginChain& good,
+                 const std::function<bool(double, double)>& differs) {
+    const bool followsInteger = chain.kind == u"signed" || chain.kind == u"unsigned";
+    QVector<bool> matched(good.choices.size());
+    double furthest = 0;
+    // The equal values first, then the rest in their order. The last pass is for memory with other names.
+    for (const auto& [mustBeEqual, byName] :
+         {std::pair(true, true), {false, true}, {true, false}, {false, false}}) {
+        for (qsizetype own = 0; own < chain.choices.size(); ++own) {
+            OriginChoice& choice = chain.choices[own];
+            for (qsizetype i = 0; i < good.choices.size() && !choice.good && !choice.isIndex; ++i) {
+                const OriginChoice& theirs = good.choices[i];
+                const double distance = distanceOf(theirs.scalar, choice.scalar, differs);
+                if (matched[i] || theirs.isIndex || theirs.scalar.kind != choice.scalar.kind ||
+                    (byName && arrayOf(theirs) != arrayOf(choice)) || (mustBeEqual && distance > 0)) {
+                    continue;
+                }
+                matched[i] = true;
+                choice.good = {i, distance > 0 ? theirs.scalar.text() : QString()};
+                if (distance > furthest && (followsInteger || choice.scalar.kind == u"real")) {
+                    furthest = distance;
+                    chain.differing = own;
+                }
+            }
+        }
+    }
 }
 
 void forgetGoodOperands(OriginChain& chain) {

@@ -14,6 +14,11 @@ void compareOperands(OriginChain& chain, const OriginChain& good, bool sameState
 bool pairByPosition(OriginChain& chain, const OriginChain& good,
                     const std::function<bool(double good, double bad)>& differs);
 
+/// For the same element in a run of another layout, where subscripts say nothing. Equal values of one array
+/// are paired first. An integer does not count as the differing operand of a real number.
+void pairByArray(OriginChain& chain, const OriginChain& good,
+                 const std::function<bool(double good, double bad)>& differs);
+
 /// For a link that does not correspond to that of the good run. Branches and addresses stay.
 void forgetGoodOperands(OriginChain& chain);
 

@@ -63,8 +63,9 @@ struct GoodRun {
     std::vector<Sender> senders = {}; ///< one for each sender of the bad run
     bool allDiffer = false;           ///< every one of them is known to have sent other data
     std::function<bool(double good, double bad)> differs = {};
-    bool compares = false; ///< the chain is one of two that are compared
-    bool sameCalls = true; ///< both runs make the same calls from their start; false for a restart
+    bool compares = false;  ///< the chain is one of two that are compared
+    bool sameCalls = true;  ///< both runs make the same calls from their start; false for a restart
+    bool sameLayout = true; ///< an element has the same rank and subscripts in both runs
 };
 
 /// The first statement or branch that behaves differently on equal inputs.
@@ -98,6 +99,7 @@ struct OriginChain {
     bool compares = false;              ///< see GoodRun
     std::optional<FaultVerdict> verdict;
     seek::Answer answer; ///< that has given the last links
+    QString kind;        ///< of their value, as in Scalar
 
     /// After a comparison, the differing one. Of a NaN or an infinity, the first choice that is one too. Of
     /// another value, the only choice that is no index, or the only one with the same value.

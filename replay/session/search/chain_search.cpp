@@ -56,7 +56,7 @@ void ChainSearch::offer(const OriginChain& chain, const Scalar& scalar, const st
 std::optional<ChainSearch::Outcome> ChainSearch::take() {
     const auto draft = std::exchange(m_draft, std::nullopt);
     const auto destination = std::exchange(m_destination, std::nullopt);
-    return draft ? std::optional(Outcome{*draft, destination, m_lastAnswer, m_scalar.kind}) : std::nullopt;
+    return draft ? std::optional(Outcome{*draft, destination, m_lastAnswer}) : std::nullopt;
 }
 
 void ChainSearch::search(OriginChoice choice) {
@@ -216,6 +216,7 @@ void ChainSearch::listContributions(const std::vector<Sender>& senders, const Go
 
 void ChainSearch::conclude() {
     m_draft->answer = m_lastAnswer;
+    m_draft->kind = m_scalar.kind;
     m_startsAtResult = false;
     // The first link is where the rank stands already, unless it is all that there is.
     const qsizetype first = m_draft->links.size() == 1 ? 0 : std::max<qsizetype>(m_draft->newest, 1);

@@ -21,7 +21,6 @@ class ChainSearch {
         OriginChain chain;
         std::optional<qsizetype> destination; ///< the link that a rank has gone to
         seek::Answer answer;                  ///< the last one, whose operands have no names yet
-        QString kind;                         ///< of the value
     };
 
     ChainSearch(RecordSystem& record, SearchOperation& search);

@@ -170,6 +170,19 @@ Status OriginCommands::startWith(const OriginChoice& choice) {
     });
 }
 
+Status OriginCommands::startWithCounterpart(const OriginChoice& choice, const OriginChoice& theirs,
+                                            const GoodRun& good) {
+    return m_search.begin(Verb::Origin, [=, this] {
+        setRepeats(false);
+        m_reading.reset();
+        adoptGoodRun(good);
+        m_goodChain.start(good.recording, theirs);
+        OriginChain chain;
+        chain.compares = true;
+        m_extension.extend(chain, choice);
+    });
+}
+
 Status OriginCommands::findNan(NanList::Request request) {
     const auto scan = [this, request] {
         m_nans.run(request, [this](const Result<qsizetype>& next) {
@@ -308,7 +321,7 @@ void OriginCommands::onFinished(bool ok) {
         if (last.kind >= Kind::Assigned && last.kind <= Kind::Computed && last.spot.pc != 0) {
             nameOperands(*outcome);
         } else {
-            last.kind == Kind::Called ? addOperands(m_chain, outcome->answer, {}, outcome->kind) : void();
+            last.kind == Kind::Called ? addOperands(m_chain, outcome->answer, {}, m_chain.kind) : void();
             m_goodChain.active() ? compareWithGoodRun() : showChoices();
         }
     }
@@ -337,7 +350,7 @@ void OriginCommands::setRepeats(bool repeats) {
 }
 
 void OriginCommands::showChoices() {
-    setRepeats(m_repeats && m_chain.likelyChoice());
+    setRepeats(m_repeats && m_chain.likelyChoice() && !m_chain.verdict);
     emit changed();
     if (m_repeats) {
         const auto token = std::make_shared<bool>();
@@ -379,7 +392,7 @@ void OriginCommands::nameOperands(const ChainSearch::Outcome& outcome) {
             if (const QString statement = reply[u"statement"].toString(); !statement.isEmpty()) {
                 end.what += QStringLiteral(": ") + statement;
             }
-            addOperands(m_chain, outcome.answer, reply[u"names"].toArray(), outcome.kind);
+            addOperands(m_chain, outcome.answer, reply[u"names"].toArray(), m_chain.kind);
             m_goodChain.active() ? compareWithGoodRun() : showChoices();
         });
 }

@@ -32,6 +32,8 @@ class OriginCommands final : public QObject, public OriginApi {
                        const GoodRun& good) override;
     Status startAtCall(const Sender& call, const GoodRun& good) override;
     Status startWith(const OriginChoice& choice) override;
+    /// Follows a value together with its counterpart in a run of another layout.
+    Status startWithCounterpart(const OriginChoice& choice, const OriginChoice& theirs, const GoodRun& good);
     Status findNan(NanList::Request request) override;
     Status visitNan(qsizetype operation) override;
     Status follow(std::optional<qsizetype> choice, bool repeats = false) override;

@@ -117,10 +117,7 @@ GoodRun ReferenceComparison::goodRunFor(const compare::Difference& difference) c
     GoodRun good{m_options.reference,
                  {},
                  !difference.contributors.isEmpty(),
-                 [tolerance = m_options.tolerance](double right, double wrong) {
-                     return std::abs(right - wrong) >
-                            tolerance.absolute + tolerance.relative * std::abs(right);
-                 }};
+                 std::bind_front(&compare::Tolerance::isExceeded, m_options.tolerance)};
     good.sameCalls = !difference.restarted;
     // With another number of ranks, a rank of the good run has other data.
     for (std::size_t i = 0; i < difference.senders.size() && m_report && m_report->sameRanks; ++i) {

@@ -22,6 +22,12 @@ void answerVisitJobs(std::vector<compare::VisitJob>& jobs, std::vector<RankVisit
     }
 }
 
+OriginChoice choiceOf(const compare::SectionElement& element) {
+    return {element.rank,
+            element.scalar,
+            {seek::Query::Kind::Operand, {}, element.visit.moment, {}, element.scalar.cell}};
+}
+
 } // namespace
 
 SectionSearch::SectionSearch(Core& core, RecordSystem& record, SearchOperation& search,
@@ -173,14 +179,16 @@ Status SectionSearch::follow(std::size_t element) {
         return Error{ErrorCode::Unavailable, tr("there is no element %1").arg(element + 1)};
     }
     const compare::SectionElement& chosen = m_report->elements()[element].element;
+    const std::optional<compare::SectionElement>& partner = m_report->elements()[element].partner;
     if (chosen.scalar.cell.address == 0) {
         return Error{ErrorCode::Unavailable,
                      tr("%1 is not in memory, so it has no origin").arg(chosen.scalar.expression)};
     }
-    const Status begun =
-        m_origin.startWith({chosen.rank,
-                            chosen.scalar,
-                            {seek::Query::Kind::Operand, {}, chosen.visit.moment, {}, chosen.scalar.cell}});
+    const GoodRun good{.recording = m_options.reference,
+                       .differs = std::bind_front(&compare::Tolerance::isExceeded, m_options.tolerance),
+                       .sameLayout = false};
+    const Status begun = partner ? m_origin.startWithCounterpart(choiceOf(chosen), choiceOf(*partner), good)
+                                 : m_origin.startWith(choiceOf(chosen));
     m_followedValue = begun.ok();
     emit m_signals.comparisonChanged();
     return begun;
