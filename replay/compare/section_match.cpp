@@ -1,6 +1,7 @@
 #include "replay/compare/section_match.h"
 
 #include "replay/compare/run_source.h"
+#include "replay/compare/section_grid.h"
 
 #include <cmath>
 
@@ -63,8 +64,16 @@ class SectionMatcher {
         classify(m_good);
         classify(m_bad);
         SectionMismatch mismatch{summarise(m_good), summarise(m_bad), roundingBound()};
-        listWithPartners(mismatch.bad);
-        listRest(m_bad, mismatch.bad);
+        for (const ElementPair pair :
+             differencesOnGrids(m_good.pool, m_bad.pool, m_bad.leftOver.size(), kMostListedValues,
+                                std::bind_front(&SectionMatcher::equal, this), m_tick)) {
+            mismatch.bad.listed.push_back(listed(m_bad, pair.bad));
+            mismatch.bad.listed.back().partner = m_good.pool.element(pair.good);
+        }
+        if (mismatch.bad.listed.empty()) {
+            listWithPartners(mismatch.bad);
+            listRest(m_bad, mismatch.bad);
+        }
         listRest(m_good, mismatch.good);
         return mismatch;
     }

@@ -14,7 +14,7 @@ struct UnmatchedValues {
         /// of several that may be wrong.
         std::size_t occurs = 1;
         std::size_t occursThere = 0;
-        /// The unmatched element of the other run that has the same neighbours.
+        /// The element of the other run at the same point of a grid, or else with the same neighbours.
         std::optional<SectionElement> partner = {};
     };
     /// Those of one rank whose value the other run lacks altogether.

@@ -4,6 +4,7 @@
 #include "replay/compare/run_source.h"
 
 #include <cstring>
+#include <set>
 
 namespace stopline::compare {
 
@@ -161,6 +162,28 @@ std::map<RankId, std::size_t> SectionPool::sizes() const {
         sizes[m_parts[i].rank] += end - m_rows[m_parts[i].firstRow].first;
     }
     return sizes;
+}
+
+std::vector<SectionPool::Box> SectionPool::boxes() const {
+    std::vector<Box> boxes;
+    for (const Part& part : m_parts) {
+        const std::vector<seek::SectionRow>& rows = part.values.rows;
+        Box& box = boxes.emplace_back(m_rows[part.firstRow].first);
+        std::size_t product = 1;
+        for (std::size_t axis = 0; axis + 1 < part.values.counters.size(); ++axis) {
+            std::set<std::int64_t> seen;
+            for (const seek::SectionRow& row : rows) {
+                seen.insert(row.counters[axis]);
+            }
+            product *= box.extents.emplace_back(seen.size());
+        }
+        box.extents.insert(box.extents.end(), {rows.front().count, part.values.parts});
+        if (product != rows.size() || box.extents.size() != boxes.front().extents.size() ||
+            std::ranges::count(rows, rows.front().count, &seek::SectionRow::count) != std::ssize(rows)) {
+            return {};
+        }
+    }
+    return boxes;
 }
 
 } // namespace stopline::compare

@@ -25,6 +25,12 @@ class SectionPool {
         friend bool operator==(const Position&, const Position&) = default;
     };
 
+    /// The values of one part, which follow each other with the last extent running fastest.
+    struct Box {
+        std::size_t first = 0;
+        std::vector<std::size_t> extents; ///< for each counter, and for the halves of a complex number
+    };
+
     /// The visit's value is an encoded seek::SectionValues. Throws CompareError if it is damaged.
     void add(RankId rank, seek::Visit visit);
 
@@ -42,6 +48,8 @@ class SectionPool {
     [[nodiscard]] QString nameOf(std::size_t part, const Counters& lowest, const Counters& highest) const;
     /// The number of values of each rank that has some.
     [[nodiscard]] std::map<RankId, std::size_t> sizes() const;
+    /// One for each part. Empty if some part is ragged.
+    [[nodiscard]] std::vector<Box> boxes() const;
 
   private:
     struct Part {

@@ -59,15 +59,13 @@ QJsonObject unmatchedJson(const UnmatchedValues& values) {
 } // namespace
 
 QString remarkOn(const UnmatchedValues::Listed& listed) {
-    QStringList remarks;
     if (listed.partner) {
-        remarks << u"probably %1 in the good run"_s.arg(listed.partner->scalar.text());
+        return u"probably %1 in the good run"_s.arg(listed.partner->scalar.text());
     }
-    if (listed.occursThere > 0) {
-        remarks << u"one of %1 with this value, of which the good run has %2"_s.arg(listed.occurs)
-                       .arg(listed.occursThere);
-    }
-    return remarks.join(u"; ");
+    return listed.occursThere == 0
+               ? QString()
+               : u"one of %1 with this value, of which the good run has %2"_s.arg(listed.occurs)
+                     .arg(listed.occursThere);
 }
 
 std::span<const UnmatchedValues::Listed> SectionReport::elements() const {

@@ -248,9 +248,13 @@ bool LinkComparison::explainRestart(const Places& places) {
     const auto isBefore = [&](Run run) {
         return !places[run] || !m_runs.eventLike(run, places[run]->stretch.event);
     };
-    if (!m_runs.isRestart() || !isBefore(Run::Bad) || !isBefore(Run::Good) ||
-        (correspond(places) && m_chains.bad.differing)) {
+    if (!m_runs.isRestart() || !isBefore(Run::Bad) || !isBefore(Run::Good)) {
         return false;
+    }
+    // A restart derives some variables from others with the routines of the main loop.
+    if (m_chains.bad.differing &&
+        m_runs.sources().correspond(frameOf(lastLink(Run::Bad).spot), frameOf(lastLink(Run::Good).spot))) {
+        return true;
     }
     const auto sourceOf = [&](Run run) {
         const replay::SourceLocation& location = m_chains[run].links.last().location;

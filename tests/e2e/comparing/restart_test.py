@@ -89,6 +89,7 @@ class Tests(Case):
         self.assertIn(f"First difference: rank 0, {at('SUM')}, iteration 2: MPI_Allreduce", output)
         self.assertIn("in the good run this is iteration 6", output)
         self.assertRegex(output, rf"{at('DAMPING')}  0.5  assigned to now.damping")
+        self.assertIn("verdict: in main, the restart has not restored now.damping;", output)
 
     def test_forgotten_array_in_optimised_code(self) -> None:
         self.assertRegex(self.forgotten("restarts_O2", 2), r"0.125  assigned to now.v\[\d\]")

@@ -21,6 +21,7 @@ static struct State now;
 static MPI_Comm ring;
 static int rank, size;
 static double scratch;
+static double loss; /* derived from the state */
 
 static int option(char** argv, const char* name, int otherwise) {
     for (; *argv != NULL; ++argv) {
@@ -35,6 +36,10 @@ static double sum(double own) {
     double all;
     MPI_Allreduce(&own, &all, 1, MPI_DOUBLE, MPI_SUM, ring); /* SUM */
     return all;
+}
+
+static void derive(void) {
+    loss = 1 - now.damping;
 }
 
 static void exchange(void) {
@@ -108,12 +113,13 @@ int main(int argc, char** argv) {
         restore(argv);
     }
     MPI_Comm_dup(MPI_COMM_WORLD, &ring);
+    derive();
     const double first = sum(now.u[1]);
     while (now.step < until) {
         exchange();
         double energy = 0;
         for (int i = 1; i <= CELLS; ++i) {
-            now.v[i] = now.damping * now.v[i] + 0.25 * (now.u[i - 1] - 2 * now.u[i] + now.u[i + 1]);
+            now.v[i] = (1 - loss) * now.v[i] + 0.25 * (now.u[i - 1] - 2 * now.u[i] + now.u[i + 1]);
         }
         for (int i = 1; i <= CELLS; ++i) {
             now.u[i] += now.v[i];
@@ -121,6 +127,7 @@ int main(int argc, char** argv) {
         }
         scratch = option(argv, "stale", 0) * energy; /* STEPPED */
         now.damping = 0.9 - sum(energy);
+        derive();
         if (++now.step, every != 0 && now.step % every == 0) {
             save();
         }

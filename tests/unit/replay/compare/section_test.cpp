@@ -83,14 +83,53 @@ TEST(SectionMatch, IgnoresTheLayout) {
 }
 
 TEST(SectionMatch, FindsThePartnerByItsNeighbours) {
-    const auto mismatch = mismatchOf({{1, 2, 3, 4, 5, 6}}, {{1, 2, 5.5}, {4, 5, 2.5}});
+    const auto mismatch = mismatchOf({{1, 2, 3, 4, 5, 6}}, {{4, 5, 2.5}, {1, 2, 5.5}});
     ASSERT_TRUE(mismatch);
     ASSERT_EQ(mismatch->bad.listed.size(), 2U);
-    const UnmatchedValues::Listed& first = mismatch->bad.listed[0];
+    const UnmatchedValues::Listed& first = mismatch->bad.listed[1];
     EXPECT_EQ(first.element.scalar.text(), u"5.5"_s);
     EXPECT_EQ(first.element.scalar.cell.address, 0x1010U);
     EXPECT_EQ(first.partner->scalar.text(), u"3"_s);
-    EXPECT_EQ(mismatch->bad.listed[1].partner->scalar.text(), u"6"_s);
+    EXPECT_EQ(mismatch->bad.listed[0].partner->scalar.text(), u"6"_s);
+}
+
+/// A plate of 7 by 9 values, cut into `down` by `across` boxes.
+SectionPool plateOf(int down, int across, bool acrossFirst, const std::function<double(int, int)>& valueAt) {
+    SectionPool pool;
+    for (int rank = 0; rank < down * across; ++rank) {
+        const int y = acrossFirst ? rank / across : rank % down;
+        const int x = acrossFirst ? rank % across : rank / down;
+        seek::SectionValues values;
+        values.element = "u[J][I]";
+        values.counters = {"J", "I"};
+        for (int j = 7 * y / down; j < 7 * (y + 1) / down; ++j) {
+            Values row;
+            for (int i = 9 * x / across; i < 9 * (x + 1) / across; ++i) {
+                row.push_back(valueAt(j, i));
+            }
+            values.rows.push_back({{j, 9 * x / across}, 1, row.size(), {0x1000}, sizeof(double)});
+            values.words.append(reinterpret_cast<const char*>(row.data()), row.size() * sizeof(double));
+        }
+        seek::Visit visit;
+        visit.value.text = wire::encode(values);
+        pool.add(RankId(rank), visit);
+    }
+    return pool;
+}
+
+TEST(SectionMatch, PlacesRepeatedValuesOnGrids) {
+    const auto front = [](int j, int i) { return j < 3 && i < 6 ? 2.0 : j == 3 && i < 6 ? 1.5 : 1.0; };
+    const auto early = [&front](int j, int i) { return j == 4 && i == 5 ? 1.5 : front(j, i); };
+    for (const auto& [down, across] : {std::pair(1, 4), {2, 2}, {3, 2}, {2, 3}, {5, 1}}) {
+        for (const bool acrossFirst : {false, true}) {
+            const auto mismatch = matchSections(plateOf(2, 1, true, front),
+                                                plateOf(down, across, acrossFirst, early), {}, [] {});
+            ASSERT_EQ(mismatch.value().bad.listed.size(), 1U) << down << across << acrossFirst;
+            const UnmatchedValues::Listed& wrong = mismatch.value().bad.listed[0];
+            EXPECT_EQ(wrong.element.scalar.expression, u"u[4][5]"_s);
+            EXPECT_EQ(wrong.partner.value().scalar.expression, u"u[4][5]"_s);
+        }
+    }
 }
 
 TEST(SectionMatch, TellsAWrongZeroFromRightOnes) {
