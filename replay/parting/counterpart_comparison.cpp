@@ -20,8 +20,14 @@ class CounterpartLinks {
             m_result.notes << u"contributions to a reduction are not compared between these runs"_s;
             return m_result;
         }
-        m_runs.chooseRanks({m_chains.bad.links.last().rank, m_chains.good.links.last().rank});
         m_result.compared = true;
+        m_result.differing = m_result.copiedChoice();
+        if (m_result.differing) {
+            m_result.links.last().kind = Kind::Copied;
+            m_result.choices[*m_result.differing].good = {.value = {}, .stays = true};
+            return m_result;
+        }
+        m_runs.chooseRanks({m_chains.bad.links.last().rank, m_chains.good.links.last().rank});
         const bool sameStatement = isOneStatement();
         if (sameStatement) {
             replay::pairByArray(m_result, m_chains.good, differs);
@@ -33,8 +39,14 @@ class CounterpartLinks {
         }
         addSummary(u"the good run has %1 from %2 on rank %3"_s.arg(theirs.value, theirs.placeText(),
                                                                    QString::number(theirs.rank.value())));
-        if (hasTravelled(Run::Bad) && !hasTravelled(Run::Good)) {
-            blameMessage();
+        if (const replay::OriginLink* packed = packingOfValue();
+            packed != nullptr && !goodValueHasTravelled()) {
+            // The sender's value may also have been wrong before, so the chain can go on.
+            blame(
+                *packed,
+                u"this value goes through a message only in the bad run; check which element is sent, when, "
+                u"and where it is stored"_s,
+                false);
         } else if (!sameStatement) {
             blame(last(Run::Bad), u"the runs have stored this value from different statements"_s, false);
         } else if (!m_result.differing) {
@@ -46,12 +58,10 @@ class CounterpartLinks {
   private:
     using Kind = seek::Link::Kind;
 
-    [[nodiscard]] const seek::Link& last(Run run) const { return m_chains[run].answer.links.back(); }
-    [[nodiscard]] bool hasTravelled(Run run) const {
-        return m_chains[run].answer.links.front().kind == Kind::Sent;
-    }
-    [[nodiscard]] static seek::SourceFrame frameOf(const seek::Link& link) {
-        return {std::filesystem::path(link.spot.file).lexically_normal(), link.spot.line, link.spot.function};
+    [[nodiscard]] const replay::OriginLink& last(Run run) const { return m_chains[run].links.last(); }
+    [[nodiscard]] static seek::SourceFrame frameOf(const replay::OriginLink& link) {
+        return {std::filesystem::path(link.location.file.toStdString()).lexically_normal(),
+                link.location.line, link.location.function.toStdString()};
     }
     [[nodiscard]] bool isOneStatement() const {
         return last(Run::Bad).kind == last(Run::Good).kind &&
@@ -62,14 +72,24 @@ class CounterpartLinks {
         m_result.summary += (m_result.summary.isEmpty() ? QString() : u"; "_s) + text;
     }
 
-    /// The sender's value may also have been wrong before, so the chain can go on.
-    void blameMessage() {
-        const std::vector<seek::Link>& links = m_result.answer.links;
-        const bool isPacked = links.size() > 2 && links[1].kind == Kind::Copied;
-        blame(links[isPacked ? 1 : 0],
-              u"this value goes through a message only in the bad run; check which element is sent, when, "
-              u"and where it is stored"_s,
-              false);
+    /// The copy into the send buffer, or else the send. Null if the bad run's value has not been sent.
+    [[nodiscard]] const replay::OriginLink* packingOfValue() const {
+        const QVector<replay::OriginLink>& links = m_chains.bad.links;
+        for (qsizetype i = links.size() - 2; i >= 0 && links[i].kind <= Kind::Copied; --i) {
+            if (links[i].kind == Kind::Sent) {
+                return &links[links[i + 1].kind == Kind::Copied ? i + 1 : i];
+            }
+        }
+        return nullptr;
+    }
+
+    [[nodiscard]] bool goodValueHasTravelled() const {
+        const auto hasValue = [this](const replay::OriginLink& one) {
+            return one.value == last(Run::Good).value;
+        };
+        const QVector<replay::OriginLink>& links = m_chains.good.links;
+        return std::any_of(links.rbegin(), std::find_if_not(links.rbegin(), links.rend(), hasValue),
+                           [](const replay::OriginLink& one) { return one.kind == Kind::Sent; });
     }
 
     /// An integer such as a local size differs in any case, so its own origin would lead away from the fault.
@@ -89,17 +109,15 @@ class CounterpartLinks {
               isComplete && integers.isEmpty());
     }
 
-    void blame(const seek::Link& link, const QString& reason, bool certain) {
-        const auto sourceOf = [this](Run run, const seek::Link& one) {
+    void blame(const replay::OriginLink& link, const QString& reason, bool certain) {
+        const auto sourceOf = [this](Run run, const replay::OriginLink& one) {
             const seek::SourceFrame frame = frameOf(one);
-            return replay::FaultVerdict::Source{
-                {QString::fromStdString(frame.file), frame.line, QString::fromStdString(frame.function), {}},
-                m_runs.sources().at(run, frame.file, frame.line).text[run]};
+            return replay::FaultVerdict::Source{one.location,
+                                                m_runs.sources().at(run, frame.file, frame.line).text[run]};
         };
         // A value that was never set has no function of its own.
-        const std::string& function = (link.spot.line != 0 ? link : last(Run::Good)).spot.function;
-        m_result.verdict = {QString::fromStdString(function), reason, sourceOf(Run::Bad, link),
-                            sourceOf(Run::Good, last(Run::Good)), certain};
+        m_result.verdict = {(link.location.known() ? link : last(Run::Good)).location.function, reason,
+                            sourceOf(Run::Bad, link), sourceOf(Run::Good, last(Run::Good)), certain};
     }
 
     RunPair& m_runs;

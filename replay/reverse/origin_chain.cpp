@@ -103,7 +103,9 @@ OriginLink OriginLink::from(RankId rank, const seek::Link& link, const Scalar& s
             EventIndex(spot.event),
             {QString::fromStdString(spot.file), spot.line, QString::fromStdString(spot.function), {}},
             scalar.format(link.value),
-            linkText(rank, link)};
+            linkText(rank, link),
+            {},
+            link.kind};
 }
 
 QString FaultVerdict::headline() const {
@@ -142,6 +144,13 @@ std::optional<qsizetype> OriginChain::likelyChoice() const {
         likely.resize(likely.size() == 1 && choices[likely.first()].remark.isEmpty() ? 1 : 0);
     }
     return likely.isEmpty() || choices[likely.first()].isFinal ? std::nullopt : std::optional(likely.first());
+}
+
+std::optional<qsizetype> OriginChain::copiedChoice() const {
+    const bool isCopy = listsAll && std::ranges::count(choices, false, &OriginChoice::isIndex) == 1 &&
+                        links.last().kind >= seek::Link::Kind::Assigned && !choices.first().isFinal &&
+                        choices.first().scalar.text() == links.last().value;
+    return isCopy ? std::optional<qsizetype>(0) : std::nullopt;
 }
 
 void OriginChain::addDoubt(RankId rank, const std::string& doubt) {

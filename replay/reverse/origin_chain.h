@@ -29,6 +29,7 @@ struct OriginLink {
     QString value;
     QString what;                      ///< "sent by MPI_Send"
     std::optional<Target> target = {}; ///< nothing if the exact place is unknown
+    seek::Link::Kind kind = seek::Link::Kind::Unknown;
 
     [[nodiscard]] static OriginLink from(RankId rank, const seek::Link& link, const Scalar& scalar);
     /// "halo.c:20", or else the function, or "-".
@@ -49,6 +50,7 @@ struct OriginChoice {
         qsizetype choice = 0;
         QString value;                         ///< empty if it is equal
         std::optional<seek::Query> query = {}; ///< in place of `choice`
+        bool stays = false;                    ///< the good run's chain does not follow
     };
     std::optional<Good> good = {};
     std::optional<Sender> goodSender = {}; ///< of a contribution
@@ -104,6 +106,8 @@ struct OriginChain {
     /// After a comparison, the differing one. Of a NaN or an infinity, the first choice that is one too. Of
     /// another value, the only choice that is no index, or the only one with the same value.
     [[nodiscard]] std::optional<qsizetype> likelyChoice() const;
+    /// The only operand, if the last link is a statement that has copied it.
+    [[nodiscard]] std::optional<qsizetype> copiedChoice() const;
     /// Adds a note on a doubt of a seeker, unless one has the same cause.
     void addDoubt(RankId rank, const std::string& doubt);
     /// Adds a note that a value differs in a replay, unless a known cause explains that.

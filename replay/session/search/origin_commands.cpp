@@ -292,7 +292,7 @@ void OriginCommands::extend(const OriginChain& chain, const OriginChoice& choice
         theirs.query = *choice.good->query;
         m_goodChain.start(m_goodRun.recording, theirs);
     } else if (choice.good && m_goodChain.active()) {
-        m_goodChain.follow(choice.good->choice);
+        choice.good->stays ? void() : m_goodChain.follow(choice.good->choice);
     } else {
         m_goodChain.stop();
     }
@@ -417,9 +417,18 @@ void OriginCommands::compareWithGoodRun() {
             return;
         }
         m_reading.reset();
+        // Runs of different layouts copy a value at different places.
+        if (const auto copied = good && !m_goodRun.sameLayout ? good.value().copiedChoice() : std::nullopt) {
+            m_goodChain.follow(*copied);
+            compareWithGoodRun();
+            return;
+        }
         // The largest terms of two runs need not be the same ones.
-        if (const quint64 term =
-                good && m_chain.term == 0 ? firstDifferingTerm(m_chain, good.value(), m_goodRun.differs) : 0;
+        const bool hasTerms = m_goodRun.sameLayout ||
+                              (good && !m_chain.partialSums.empty() && !good.value().partialSums.empty());
+        if (const quint64 term = good && hasTerms && m_chain.term == 0
+                                     ? firstDifferingTerm(m_chain, good.value(), m_goodRun.differs)
+                                     : 0;
             term != 0) {
             showTermSoon(term);
             return;

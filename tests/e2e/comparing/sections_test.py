@@ -49,6 +49,25 @@ class Tests(Case):
             self.assertEqual(element["partner"]["expression"], element["expression"].replace("j = 3", "j = 2"))
             self.assertEqual(f"plate.cpp:{links[-1]['location']['line']}", at("RELAX"))
 
+    def verdict(self, ranks: int, fault: str) -> tuple[str, str, str]:
+        self.record("plate", 1, fault)
+        verbs = f"diff-values {INTERIOR} at {at('STEPPED')}; -operand auto"
+        verdict = [one["data"]["verdict"] for one in self.debug(verbs, "plate", ranks, fault) if one["ok"]][-1]
+        return verdict["reason"], *(f"plate.cpp:{verdict[run]['location']['line']}" for run in ("bad", "good"))
+
+    def test_verdict_on_a_message(self) -> None:
+        reason, *places = self.verdict(3, "halo")
+        self.assertRegex(reason, "^this value goes through a message only in the bad run")
+        self.assertEqual(places, [at("UPWARDS"), at("RELAX")])
+
+    def test_verdict_on_a_missing_store(self) -> None:
+        self.assertEqual(self.verdict(3, "remainder")[::2],
+                         ("the runs have stored this value from different statements", at("RELAX")))
+
+    def test_verdict_on_a_local_size(self) -> None:
+        self.assertEqual(self.verdict(2, "size"),
+                         ("this statement depends on the layout through plate.rows", at("SCALE"), at("SCALE")))
+
     def test_remainder(self) -> None:
         self.record("plate", 1)
         short, rows, members, ragged = self.debug(

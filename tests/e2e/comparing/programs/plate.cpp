@@ -2,6 +2,7 @@
 //   halo       from step 3 on, rank 2 sends its second row upwards
 //   remainder  ranks with an extra row do not update it
 //   rounding   the ranks round in different ways
+//   size       the values are scaled by the rank's own number of rows
 //   threads    with several threads, the last one's weight is wrong from step 2 on
 #include <mpi.h>
 #include <omp.h>
@@ -35,8 +36,12 @@ __attribute__((noinline)) void exchange(int upwards) {
     const int below = rank > 0 ? rank - 1 : MPI_PROC_NULL;
     const int above = rank + 1 < size ? rank + 1 : MPI_PROC_NULL;
     double* u = plate.u.data();
-    MPI_Sendrecv(u + upwards * kWidth, kWidth, MPI_DOUBLE, below, 0, u + (plate.rows + 1) * kWidth, kWidth,
-                 MPI_DOUBLE, above, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
+    double packed[kWidth];
+    for (int i = 0; i < kWidth; ++i) {
+        packed[i] = u[upwards * kWidth + i]; /* UPWARDS */
+    }
+    MPI_Sendrecv(packed, kWidth, MPI_DOUBLE, below, 0, u + (plate.rows + 1) * kWidth, kWidth, MPI_DOUBLE,
+                 above, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
     MPI_Sendrecv(u + plate.rows * kWidth, kWidth, MPI_DOUBLE, above, 1, u, kWidth, MPI_DOUBLE, below, 1,
                  MPI_COMM_WORLD, MPI_STATUS_IGNORE);
 }
@@ -65,6 +70,9 @@ int main(int argc, char** argv) {
         }
         plate.probes.push_back({row, 0});
         plate.ages.emplace_back(row % 3, row);
+    }
+    for (int at = 0; fault == "size" && at < int(plate.u.size()); ++at) {
+        plate.u[at] = plate.u[at] * 10 / plate.rows; /* SCALE */
     }
     const int updated = fault == "remainder" ? kHeight / size : plate.rows;
     for (int step = 1; step <= 4; ++step) {
