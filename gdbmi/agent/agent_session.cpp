@@ -216,6 +216,7 @@ void Session::loop() {
         const auto window = add(m_window.fd(), static_cast<short>(POLLIN | out));
         const auto signals = add(m_setup.signalFd, POLLIN);
         const auto state = add(m_stateEvent, POLLIN);
+        const auto request = add(m_descriptors.firstRequest(), POLLIN);
         const short gdbIn = m_window.queued() < kGdbQueueLimit ? POLLIN : 0;
         const short gdbOut = m_gdbQueue.empty() ? 0 : POLLOUT;
         const auto gdb = add(m_gdb.mi, static_cast<short>(gdbIn | gdbOut));
@@ -234,6 +235,12 @@ void Session::loop() {
         const int ready = ::poll(waits.data(), waits.size(), turnOwed ? kOwedTurnMs : timeoutMs());
         if (ready < 0 && errno != EINTR) {
             return;
+        }
+        if (waits[request].revents != 0) {
+            m_descriptors.start();
+        }
+        if (const auto notice = m_descriptors.takeNotice()) {
+            fault(*notice);
         }
         if (waits[signals].revents != 0) {
             readSignals();

@@ -7,6 +7,7 @@
 #include "gdbmi/agent/agent_modules.h"
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/agent/agent_spawn.h"
+#include "gdbmi/host/descriptor_service.h"
 #include "gdbmi/host/mpi_segments.h"
 #include "gdbmi/host/signal_witness.h"
 #include "gdbmi/agent/rewind_service.h"
@@ -110,6 +111,7 @@ class Session {
     SessionSetup m_setup;
     Fields m_config;
     MpiSegments m_segments;
+    DescriptorService m_descriptors;
     Mapping m_mapping;
     HoldClock m_hold{m_mapping};
     std::unique_ptr<RewindService> m_rewind; ///< null without a data log

@@ -67,8 +67,9 @@ QString StopHandler::whyMpiWasNotCalled(RankProcess* rank) const {
     if (failed) {
         return QStringLiteral("It failed before MPI was loaded. Its last output: %1").arg(last);
     }
-    return QStringLiteral("The program is not linked with MPI, or statically: Stopline records calls of a "
-                          "shared MPI library only.");
+    return QStringLiteral(
+        "The program is not linked with MPI, or statically: Stopline records calls of a "
+        "shared MPI library only. A wrapper or a container must pass LD_PRELOAD on: see `stopline doctor`.");
 }
 
 void StopHandler::onEnded(RankProcess* rank) {

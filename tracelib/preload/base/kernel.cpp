@@ -4,7 +4,6 @@
 
 #include <cerrno>
 #include <climits>
-#include <cstdio>
 #include <cstdlib>
 #include <ctime>
 #include <dirent.h>
@@ -14,12 +13,6 @@
 #include <unistd.h>
 
 namespace stopline::preload {
-
-long reopenDescriptor(long pid, long descriptor, long flags) {
-    char path[64];
-    std::snprintf(path, sizeof path, "/proc/%ld/fd/%ld", pid, descriptor);
-    return kernel(SYS_openat, AT_FDCWD, path, flags);
-}
 
 void* mapAside(long descriptor, std::size_t bytes, int protection) {
     const int flags = descriptor < 0 ? MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE : MAP_SHARED;

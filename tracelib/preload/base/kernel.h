@@ -37,8 +37,6 @@ long kernel(long number, Arguments... arguments) {
     return stoplineSystemCall(number, toWord(arguments)...);
 }
 
-/// Opens a descriptor of a process again, with an offset of its own.
-long reopenDescriptor(long pid, long descriptor, long flags);
 /// Maps a file far from the program's memory, so that the program's own mappings keep their addresses.
 void* mapAside(long descriptor, std::size_t bytes, int protection);
 /// Returns 0 or an errno.

@@ -1,4 +1,5 @@
 // From the constructor to the claim: which process is the rank, and in which order its parts start.
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/entry/stages/replay_layer.h"
@@ -85,17 +86,32 @@ bool notePath() {
         return false;
     }
     std::strcpy(rank.mapPath, path);
+    noteAgent(path);
+    admitDebugger(); // before the program's code, which may choose a tracer itself
     mpi.comms.setSpawned(std::getenv(trace::kSpawnedVariable));
     return true;
+}
+
+/// As open() does: -1 and errno on failure.
+int openFileOfAgent(const char* path, int flags) {
+    const long file = openAgentFile(path, flags | O_CLOEXEC);
+    if (file < 0) {
+        errno = static_cast<int>(-file);
+    }
+    return file < 0 ? -1 : static_cast<int>(file);
 }
 
 MappingHeader* openMapping() {
     if (rank.mapPath[0] == '\0') {
         return nullptr;
     }
-    const int fd = open(rank.mapPath, O_RDWR | O_CLOEXEC);
+    const int fd = openFileOfAgent(rank.mapPath, O_RDWR);
     if (fd < 0) {
-        // The agent is gone: a program that outlived its session must run on undisturbed.
+        if (errno == EACCES) {
+            complain("the agent cannot be reached from another user ID, PID namespace or network namespace", 0);
+        } else {
+            knockAtAgent(); // if it is gone, the program has outlived its session and runs on undisturbed
+        }
         return nullptr;
     }
     void* base = MAP_FAILED;
@@ -126,12 +142,12 @@ int openOfAgent(std::int32_t number, int flags) {
     const int length = last == nullptr ? -1
                                        : std::snprintf(path, sizeof path, "%.*s/%d", static_cast<int>(last - rank.mapPath),
                                                        rank.mapPath, number);
-    return length > 0 && static_cast<std::size_t>(length) < sizeof path ? open(path, flags | O_CLOEXEC) : -1;
+    return length > 0 && static_cast<std::size_t>(length) < sizeof path ? openFileOfAgent(path, flags) : -1;
 }
 
 /// Prints nothing and leaves the mapping alone: most such processes never load MPI.
 void noteEarlyValues() {
-    const int fd = open(rank.mapPath, O_RDONLY | O_CLOEXEC);
+    const int fd = openFileOfAgent(rank.mapPath, O_RDONLY);
     if (fd < 0) {
         return;
     }
@@ -211,7 +227,7 @@ bool takeMapping(MappingHeader& header, bool inInit) {
 /// Makes the mapping's file larger (GrowFunction).
 static int growFile(void*, std::uint64_t bytes) {
     const int savedErrno = errno;
-    const int fd = open(rank.mapPath, O_RDWR | O_CLOEXEC);
+    const int fd = openFileOfAgent(rank.mapPath, O_RDWR);
     int error = fd < 0 ? errno : 0;
     if (fd >= 0) {
         error = stopline::files::sys::fitsSizeLimit(bytes) ? posix_fallocate(fd, 0, static_cast<off_t>(bytes)) : EFBIG;
@@ -242,6 +258,7 @@ static bool claimAt(bool inInit) {
         rank.header = nullptr;
         return false;
     }
+    admitDebugger(); // this may be a fork of the process that loaded the library
     rank.owner = true;
     rank.hooks = kHooks;
     pthread_atfork(nullptr, nullptr, forget);

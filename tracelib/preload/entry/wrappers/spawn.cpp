@@ -1,5 +1,6 @@
 #include "tracelib/preload/entry/wrappers/spawn.h"
 
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/entry/stages/program_values.h"
 #include "tracelib/preload/entry/wrappers/wrappers.h"
 

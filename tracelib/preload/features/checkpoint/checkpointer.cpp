@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/checkpoint/checkpointer.h"
 
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/checkpoint/confinement.h"
 #include "tracelib/preload/features/files/past.h"

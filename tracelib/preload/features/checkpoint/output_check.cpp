@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/checkpoint/output_check.h"
 
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/logs/data/probe.h"
 

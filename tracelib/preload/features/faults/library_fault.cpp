@@ -1,4 +1,5 @@
 #include "tracelib/preload/features/faults/library_fault.h"
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/aside.h"
 
 #include "tracelib/preload/base/guarded_access.h"
@@ -55,7 +56,7 @@ bool reportLibraryFault(int signal, const siginfo_t& info, const void* context) 
         using trace::LibraryNotices;
         const std::uint32_t notice = LibraryNotices::kRaised + std::uint32_t(part);
         // Through the file, because the fault may be that the rank has lost its mapping.
-        const long file = kernel(SYS_openat, AT_FDCWD, &rank.mapPath, O_WRONLY | O_CLOEXEC);
+        const long file = openAgentFile(rank.mapPath, O_WRONLY | O_CLOEXEC);
         writeFully(file, &notice, sizeof notice, LibraryNotices::kOffset + offsetof(LibraryNotices, fault));
         kernel(SYS_close, file);
     }

@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/inputs/descriptors.h"
 
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
 

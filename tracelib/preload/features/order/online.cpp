@@ -1,6 +1,7 @@
 #include "tracelib/preload/features/order/online.h"
 
 #include "tracelib/files/system.h"
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
 #include "tracelib/preload/rank/mpi/real.h"
 #include "tracelib/preload/logs/values/values.h"
@@ -54,9 +55,7 @@ RaceLimit Online::share(std::int32_t number, std::int32_t ranks) {
         return RaceLimit::Failed;
     }
     if (number != 0 && place.pid != 0) {
-        char path[64];
-        std::snprintf(path, sizeof path, "/proc/%d/fd/%d", place.pid, place.file);
-        const int file = open(path, O_RDWR | O_CLOEXEC);
+        const int file = static_cast<int>(reopenDescriptor(place.pid, place.file, O_RDWR | O_CLOEXEC));
         if (file >= 0 && lseek(file, 0, SEEK_END) == static_cast<off_t>(bytes)) {
             base = mapFile(file, bytes);
         }

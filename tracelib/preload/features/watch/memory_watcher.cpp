@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/watch/memory_watcher.h"
 
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/pool.h"
 #include "tracelib/preload/features/watch/hit_log.h"
 #include "tracelib/preload/features/watch/protected_pages.h"
@@ -313,7 +314,7 @@ void reserveOnOwnStack(int number, ProgramSignals::Handler handler) {
 }
 
 WatchHeader* mapWatchFile(const char* path) {
-    const long file = kernel(SYS_openat, AT_FDCWD, path, O_RDWR | O_CLOEXEC);
+    const long file = openAgentFile(path, O_RDWR | O_CLOEXEC);
     const long bytes = kernel(SYS_lseek, file, 0, SEEK_END);
     auto* header =
         bytes < long{sizeof(WatchHeader)}

@@ -1,6 +1,7 @@
 #include "tracelib/preload/logs/data/call_replayer.h"
 
 #include "tracelib/format/logs/log_file.h"
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/probe.h"

@@ -1,5 +1,6 @@
 #include "tracelib/preload/logs/data/host_meeting.h"
 
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/kernel.h"
 
 #include <cerrno>
@@ -33,17 +34,30 @@ long listenerAt(long socket, const sockaddr_un& address) {
     return peer.uid == kernel(SYS_geteuid) ? peer.pid : 0;
 }
 
+enum class Link : std::uint8_t { Wanted, Other, Forbidden };
+
+Link readLink(long directory, const char* path, const char* wanted) {
+    char target[128] = {};
+    if (kernel(SYS_readlinkat, directory, path, target, sizeof target - 1) == -EACCES) {
+        return Link::Forbidden;
+    }
+    return std::strstr(target, wanted) != nullptr ? Link::Wanted : Link::Other;
+}
+
 long openMemoryFileOf(long pid, const char* name) {
     char path[64];
     std::snprintf(path, sizeof path, "/proc/%ld/fd", pid);
     NumberedEntries list(path);
     for (int number = list.next(); number >= 0; number = list.next()) {
-        char target[128] = {};
         std::snprintf(path, sizeof path, "%d", number);
-        kernel(SYS_readlinkat, list.descriptor(), path, target, sizeof target - 1);
-        if (std::strstr(target, name) != nullptr) {
-            return reopenDescriptor(pid, number, O_RDWR | O_CLOEXEC);
+        const Link link = readLink(list.descriptor(), path, name);
+        // From another user namespace the link cannot be read, and the agent opens only Stopline's own files.
+        const long file = link != Link::Other ? reopenDescriptor(pid, number, O_RDWR | O_CLOEXEC) : -1;
+        std::snprintf(path, sizeof path, "/proc/self/fd/%ld", file);
+        if (file >= 0 && readLink(AT_FDCWD, path, name) == Link::Wanted) {
+            return file;
         }
+        kernel(SYS_close, file);
     }
     return -1;
 }

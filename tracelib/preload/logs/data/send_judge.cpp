@@ -1,5 +1,6 @@
 #include "tracelib/preload/logs/data/send_judge.h"
 
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/thread_state.h"
 #include "tracelib/preload/base/unset_fill.h"
 

@@ -1,6 +1,7 @@
 #include "tracelib/preload/logs/data/stream_writer.h"
 
 #include "tracelib/format/logs/log_file.h"
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/kernel.h"
 
 #include <algorithm>

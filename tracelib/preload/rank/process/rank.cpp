@@ -52,26 +52,6 @@ void endDataLog(trace::DataLimit limit) {
     }
 }
 
-bool findAgent(char* path, std::size_t bytes) {
-    constexpr const char* kProc = "/proc/";
-    if (std::strncmp(rank.mapPath, kProc, std::strlen(kProc)) != 0) {
-        return false;
-    }
-    const char* number = rank.mapPath + std::strlen(kProc);
-    number += std::strspn(number, "/"); // there may be some that mean nothing
-    char link[64];
-    std::snprintf(link, sizeof link, "%s%ld/exe", kProc, std::strtol(number, nullptr, 10));
-    const int savedErrno = errno;
-    const ssize_t length = readlink(link, path, bytes);
-    errno = savedErrno;
-    if (length <= 0 || static_cast<std::size_t>(length) >= bytes) {
-        return false;
-    }
-    path[length] = '\0';
-    const char* name = std::strrchr(path, '/');
-    return name != nullptr && std::strcmp(name + 1, trace::kAgentName) == 0;
-}
-
 void complain(const char* what, int error) {
     static const char* last = nullptr;
     if (last == what) {

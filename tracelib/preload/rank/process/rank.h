@@ -129,8 +129,6 @@ void setState(trace::RankState state);
 bool isDisplaced();
 /// Ends the data log, if the rank writes one. Any thread may call this.
 void endDataLog(trace::DataLimit limit);
-/// Path of the agent that has started this rank; false: it cannot be told, or the mapping is not an agent's.
-bool findAgent(char* path, std::size_t bytes);
 /// Says something to the user, once for each process and text.
 void complain(const char* what, int error);
 

@@ -1,4 +1,5 @@
 #include "tracelib/preload/rank/process/segments.h"
+#include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/pages.h"
 
 #include <cstdio>
@@ -14,7 +15,7 @@ static void appendSegment(char mark, const char* directory, std::string_view nam
         std::snprintf(entry, sizeof entry, "%c%s%.*s\n", mark, directory, int(name.size()), name.data());
     const char* listPath = std::getenv(trace::kSegmentListVariable);
     if (listPath != nullptr && length < int(sizeof entry)) {
-        const long list = kernel(SYS_openat, AT_FDCWD, listPath, O_WRONLY | O_APPEND | O_CLOEXEC);
+        const long list = openAgentFile(listPath, O_WRONLY | O_APPEND | O_CLOEXEC);
         kernel(SYS_write, list, &entry, length);
         kernel(SYS_close, list);
     }
