@@ -1,5 +1,6 @@
 #include "gdbmi/agent/agent_spawn.h"
 
+#include "gdbmi/environment/gdb_environment.h"
 #include "tracelib/format/mapping.h"
 #include "gdbmi/host/host_limits.h"
 #include "gdbmi/host/agent_process.h"
@@ -278,19 +279,6 @@ std::optional<FaultText> startRank(const RankStart& start, StartedRank& rank) {
     return std::nullopt;
 }
 
-/// gdb's own Python modules are compiled anew at every start where their directory cannot be written, which
-/// is a third of the time that a start takes. This is where Python may keep them; empty where there is no
-/// home.
-static std::string pythonCache() {
-    if (const char* cache = ::getenv("XDG_CACHE_HOME"); cache != nullptr && *cache == '/') {
-        return std::string(cache) + "/stopline/gdb-python";
-    }
-    if (const char* home = ::getenv("HOME"); home != nullptr && *home == '/') {
-        return std::string(home) + "/.cache/stopline/gdb-python";
-    }
-    return {};
-}
-
 std::optional<FaultText> startGdb(const std::string& program, const sigset_t& signalMask, GdbProcess& gdb) {
     const std::string path = findExecutable(program);
     if (path.empty()) {
@@ -323,21 +311,10 @@ std::optional<FaultText> startGdb(const std::string& program, const sigset_t& si
     if (std::filesystem::exists(printers, ignored)) {
         texts.insert(texts.end(), {"-ix", printers});
     }
-    std::vector<std::string> environment;
-    for (char** entry = environ; *entry != nullptr; ++entry) {
-        const std::string_view text = *entry;
-        if (!hasName(text, "LD_PRELOAD") && !hasName(text, kConnectVariable) &&
-            !hasName(text, kTokenVariable) && !hasName(text, "PYTHONDONTWRITEBYTECODE") &&
-            !hasName(text, "PYTHONPYCACHEPREFIX") &&
-            !hasName(text, "PYTHONUNBUFFERED")) { // it makes gdb write its output byte by byte
-            environment.emplace_back(text);
-        }
-    }
-    if (const std::string cache = pythonCache(); !cache.empty()) {
-        environment.push_back("PYTHONPYCACHEPREFIX=" + cache);
-    }
+    const GdbEnvironment environment = gdbEnvironment(path);
+    texts.insert(texts.end(), environment.options.begin(), environment.options.end());
     std::vector<char*> arguments = pointers(texts);
-    std::vector<char*> variables = pointers(environment);
+    std::vector<char*> variables = pointers(environment.variables);
     const pid_t parent = ::getpid();
     const pid_t pid = ::fork();
     if (pid == 0) {

@@ -1,4 +1,7 @@
 #include "gdbmi/gdb/gdb_process.h"
+
+#include "gdbmi/environment/gdb_environment.h"
+
 #include <unistd.h>
 
 namespace stopline::mi {
@@ -57,9 +60,26 @@ QStringList GdbProcess::arguments() {
             QStringLiteral("set auto-solib-add off")};
 }
 
+QStringList GdbProcess::prepare(QProcess& process, const QString& program) {
+    std::vector<std::string> inherited;
+    for (const QString& entry : QProcess::systemEnvironment()) {
+        inherited.push_back(entry.toStdString());
+    }
+    const agent::GdbEnvironment environment = agent::gdbEnvironment(program.toStdString(), inherited);
+    const auto listOf = [](const std::vector<std::string>& texts) {
+        QStringList list;
+        for (const std::string& text : texts) {
+            list << QString::fromStdString(text);
+        }
+        return list;
+    };
+    process.setEnvironment(listOf(environment.variables));
+    return listOf(environment.options);
+}
+
 void GdbProcess::start(const QString& program, const QStringList& arguments) {
     m_process.setChildProcessModifier([] { ::setsid(); }); // the terminal's Ctrl+C is not for gdb
-    m_process.start(program, arguments);
+    m_process.start(program, prepare(m_process, program) + arguments);
 }
 
 void GdbProcess::finish() {

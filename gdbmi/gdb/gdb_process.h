@@ -18,6 +18,8 @@ class GdbProcess : public MiTransport {
 
     /// The options every Stopline gdb is started with.
     [[nodiscard]] static QStringList arguments();
+    /// Gives `process` the environment for that gdb. Returns options that belong on its command line.
+    [[nodiscard]] static QStringList prepare(QProcess& process, const QString& program);
     /// Failure comes as closed().
     void start(const QString& program = QStringLiteral("gdb"),
                const QStringList& arguments = GdbProcess::arguments());

@@ -1,5 +1,7 @@
 #include "gdbmi/seeker/gdb_helper.h"
 
+#include "gdbmi/environment/gdb_environment.h"
+
 #include <algorithm>
 #include <csignal>
 #include <fcntl.h>
@@ -11,12 +13,20 @@ namespace stopline::seek {
 
 namespace {
 
-/// A program whose output is read. It is killed at destruction.
+std::vector<char*> pointersTo(std::vector<std::string>& words) {
+    std::vector<char*> pointers(words.size() + 1);
+    std::ranges::transform(words, pointers.begin(), [](std::string& word) { return word.data(); });
+    return pointers;
+}
+
+/// A gdb whose output is read. It is killed at destruction.
 class ChildProgram {
   public:
     explicit ChildProgram(std::vector<std::string> words) {
-        std::vector<char*> arguments(words.size() + 1);
-        std::ranges::transform(words, arguments.begin(), [](std::string& word) { return word.data(); });
+        agent::GdbEnvironment environment = agent::gdbEnvironment(words.front());
+        words.insert(words.begin() + 1, environment.options.begin(), environment.options.end());
+        const std::vector<char*> arguments = pointersTo(words);
+        const std::vector<char*> variables = pointersTo(environment.variables);
         int ends[2];
         if (::pipe2(ends, O_CLOEXEC) != 0) {
             throw SearchError("cannot start gdb, because it has too many open files");
@@ -29,7 +39,7 @@ class ChildProgram {
             }
             ::dup2(ends[1], STDOUT_FILENO);
             ::dup2(ends[1], STDERR_FILENO);
-            ::execvp(arguments[0], arguments.data());
+            ::execvpe(arguments[0], arguments.data(), variables.data());
             ::_exit(127);
         }
         ::close(ends[1]);

@@ -1,5 +1,6 @@
 #include "replay/job/doctor.h"
 
+#include "gdbmi/gdb/gdb_process.h"
 #include "gdbmi/host/agent_mapping.h"
 #include "gdbmi/host/preload_plan.h"
 #include "gdbmi/launcher/launcher_check.h"
@@ -73,9 +74,8 @@ class Doctor {
     };
 
     /// An empty `input` is a pipe that stays open.
-    static Trial attempt(const QString& program, const QStringList& arguments,
+    static Trial attempt(QProcess& process, const QString& program, const QStringList& arguments,
                          const QString& input = QProcess::nullDevice()) {
-        QProcess process;
         process.setProcessChannelMode(QProcess::MergedChannels);
         process.setStandardInputFile(input);
         agent::startLauncher(process, program, arguments);
@@ -91,9 +91,11 @@ class Doctor {
     }
 
     [[nodiscard]] Trial gdb(const QStringList& arguments) const {
-        return attempt(m_installation.gdb,
-                       QStringList{u"-nx"_s, u"-batch"_s, u"-iex"_s, u"set auto-solib-add off"_s, u"-iex"_s,
-                                   u"set auto-load no"_s} +
+        QProcess process;
+        return attempt(process, m_installation.gdb,
+                       mi::GdbProcess::prepare(process, m_installation.gdb) +
+                           QStringList{u"-nx"_s, u"-batch"_s, u"-iex"_s, u"set auto-solib-add off"_s,
+                                       u"-iex"_s, u"set auto-load no"_s} +
                            arguments);
     }
 
@@ -163,7 +165,8 @@ class Doctor {
             context.program = QStringList{u"env"_s};
         }
         // Hydra can die of SIGPIPE when it passes the end of its input to processes that have exited.
-        Trial trial = attempt(command.launcher, agent::withoutAgent(command).mid(1), QString());
+        QProcess process;
+        Trial trial = attempt(process, command.launcher, agent::withoutAgent(command).mid(1), QString());
         if (trial.code != 0) {
             const auto [text, remedy] = explainLauncherFailure(
                 trial.output.remove(QRegularExpression(uR"((?m)^\w+=.*\n?)"_s)), trial.code);

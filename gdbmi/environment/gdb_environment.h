@@ -1,0 +1,20 @@
+// The environment of a gdb. Environment modules set variables for the program that would break gdb.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace stopline::agent {
+
+struct GdbEnvironment {
+    std::vector<std::string> variables; ///< NAME=VALUE
+    std::vector<std::string> options;   ///< for gdb's command line
+};
+
+/// `gdb` is a path, or a name that is searched in the PATH of `inherited`.
+[[nodiscard]] GdbEnvironment gdbEnvironment(const std::string& gdb,
+                                            const std::vector<std::string>& inherited);
+/// For a gdb that inherits this process's environment.
+[[nodiscard]] GdbEnvironment gdbEnvironment(const std::string& gdb);
+
+} // namespace stopline::agent
