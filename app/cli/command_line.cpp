@@ -109,7 +109,7 @@ bool isLauncherName(const QString& word) {
         QStringLiteral("prterun"),       QStringLiteral("prun"),           QStringLiteral("srun"),
         QStringLiteral("mpiexec.hydra"), QStringLiteral("mpirun.openmpi"), QStringLiteral("mpiexec.openmpi"),
         QStringLiteral("mpirun.mpich"),  QStringLiteral("mpiexec.mpich"),  QStringLiteral("aprun"),
-        QStringLiteral("jsrun"),         QStringLiteral("mpirun_rsh")};
+        QStringLiteral("jsrun"),         QStringLiteral("mpirun_rsh"),     QStringLiteral("flux")};
     return kNames.contains(QFileInfo(word).fileName());
 }
 

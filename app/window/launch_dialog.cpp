@@ -37,7 +37,7 @@ LaunchDialog::LaunchDialog(QWidget* parent)
     m_ranks->setRange(1, 4096);
     m_ranks->setValue(4);
     m_launcher->setEditable(true);
-    m_launcher->addItems({QStringLiteral("mpirun"), QStringLiteral("mpiexec"), QStringLiteral("srun")});
+    m_launcher->addItems({QStringLiteral("mpirun"), QStringLiteral("mpiexec"), QStringLiteral("srun"), QStringLiteral("flux")});
     m_program->setPlaceholderText(tr("./my_app, compiled with mpicc -g; or: mpirun -n 2 ./a : -n 2 ./b"));
     m_directory->setPlaceholderText(QDir::currentPath());
     m_environment->setPlaceholderText(tr("OMP_NUM_THREADS=1, one per line"));

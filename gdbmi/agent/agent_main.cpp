@@ -206,7 +206,10 @@ int main(int argc, char** argv) {
     }
     if (place.rank < 0) {
         return complain(
-            "the launcher gave no rank (OMPI_COMM_WORLD_RANK, PMIX_RANK, PMI_RANK, SLURM_PROCID)");
+            "the launcher gave no rank (OMPI_COMM_WORLD_RANK, PMIX_RANK, PMI_RANK, PALS_RANKID, FLUX_TASK_RANK, SLURM_PROCID)");
+    }
+    if (place.size == 0 && std::getenv("PALS_RANKID") != nullptr) {
+        return complain("PALS does not tell the number of ranks. Give it to mpiexec with -n.");
     }
     std::string problem;
     const std::unique_ptr<Connection> connection = dialDebugger(address, token, problem);

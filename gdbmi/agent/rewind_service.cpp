@@ -23,16 +23,6 @@ const std::uint64_t kJobKey = []() noexcept {
     return std::hash<std::string_view>()(address != nullptr ? address : "");
 }();
 
-/// If the launcher does not tell, all ranks are assumed to share the host.
-std::uint64_t ranksOnThisHost() {
-    for (const char* name : {"OMPI_COMM_WORLD_LOCAL_SIZE", "MPI_LOCALNRANKS", "SLURM_STEP_TASKS_PER_NODE"}) {
-        if (const char* text = std::getenv(name)) {
-            return std::max(std::strtoul(text, nullptr, 10), 1UL);
-        }
-    }
-    return static_cast<std::uint64_t>(std::max(launcherPlace().size, 1));
-}
-
 std::string logDirectory(const Fields& config) {
     const char* temporary = std::getenv("TMPDIR");
     if (std::string chosen = textField(config, "logdir"); !chosen.empty()) {
@@ -99,7 +89,7 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
       m_checkpoints(m_control), m_gdb(textField(config, "gdb"), signalMask),
       m_seeker(m_control.seeker, m_block->descriptor(), textField(config, "gdb")),
       m_verifier(m_control, m_block->descriptor()), m_digest(m_control, m_block->descriptor(), m_use),
-      m_localRanks(m_use == DataUse::Alone ? 1 : ranksOnThisHost()),
+      m_localRanks(m_use == DataUse::Alone ? 1 : static_cast<std::uint64_t>(launcherPlace().localSize)),
       m_budget(unsignedField(config, "memory", 0), m_localRanks),
       m_space(logDirectory(config), unsignedField(config, "disk", 0), m_localRanks) {
     m_control.version = trace::kDataLogVersion;

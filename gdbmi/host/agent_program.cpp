@@ -1,12 +1,15 @@
 #include "gdbmi/host/agent_program.h"
 
 #include "gdbmi/image/elf_file.h"
+#include "gdbmi/protocol/launcher_variables.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <charconv>
 #include <cstdlib>
 #include <cstring>
 #include <fcntl.h>
+#include <span>
 #include <string_view>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -15,7 +18,7 @@ namespace stopline::agent {
 namespace {
 
 /// The first of the variables that holds a whole number.
-int firstNumber(std::initializer_list<const char*> names, int fallback) {
+int firstNumber(std::span<const char* const> names, int fallback) {
     for (const char* name : names) {
         if (const char* text = std::getenv(name)) {
             int value = 0;
@@ -29,6 +32,17 @@ int firstNumber(std::initializer_list<const char*> names, int fallback) {
     return fallback;
 }
 
+int ranksOnHost(int size) {
+    if (const int told = firstNumber(kLocalSizeVariables, 0); told > 0) {
+        return told;
+    }
+    if (const int hosts = firstNumber(std::array{"FLUX_JOB_NNODES"}, 0); hosts > 0) {
+        return (size - 1) / hosts + 1; // Flux spreads the ranks evenly by default
+    }
+    const char* counts = std::getenv("SLURM_STEP_TASKS_PER_NODE"); // such as "4(x2),3"
+    return counts != nullptr ? static_cast<int>(std::strtol(counts, nullptr, 10)) : size;
+}
+
 bool isExecutableFile(const std::string& path) {
     struct stat info {};
     return ::stat(path.c_str(), &info) == 0 && S_ISREG(info.st_mode) && ::access(path.c_str(), X_OK) == 0;
@@ -38,10 +52,10 @@ bool isExecutableFile(const std::string& path) {
 
 LauncherPlace launcherPlace() {
     LauncherPlace place;
-    place.rank = firstNumber({"OMPI_COMM_WORLD_RANK", "PMIX_RANK", "PMI_RANK", "PMI_ID", "SLURM_PROCID"}, -1);
-    place.size = firstNumber({"OMPI_COMM_WORLD_SIZE", "PMI_SIZE", "STOPLINE_SIZE", "SLURM_STEP_NUM_TASKS", "SLURM_NTASKS",
-                              "MPI_LOCALNRANKS"}, 0);
-    place.local = firstNumber({"OMPI_COMM_WORLD_LOCAL_RANK", "MPI_LOCALRANKID", "SLURM_LOCALID"}, -1);
+    place.rank = firstNumber(kRankVariables, -1);
+    place.size = firstNumber(kSizeVariables, 0);
+    place.local = firstNumber(kLocalRankVariables, -1);
+    place.localSize = std::max(ranksOnHost(place.size), 1);
     return place;
 }
 

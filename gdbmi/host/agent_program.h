@@ -14,8 +14,9 @@ struct LauncherPlace {
     int rank = -1;
     int size = 0;
     int local = -1;
+    int localSize = 1; ///< ranks on this host; all of the job if the launcher does not say
 };
-/// From the variables of Open MPI, PMIx, PMI (MPICH) and Slurm, in this order.
+/// From the variables of launcher_variables.h.
 [[nodiscard]] LauncherPlace launcherPlace();
 
 /// Path of an executable as execvp would find it; empty when there is none. A name with a slash is taken as

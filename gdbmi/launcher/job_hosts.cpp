@@ -2,6 +2,7 @@
 
 #include "gdbmi/launcher/launcher_options.h"
 #include "gdbmi/protocol/agent_protocol.h"
+#include "gdbmi/protocol/launcher_variables.h"
 
 #include <QDir>
 #include <QRegularExpression>
@@ -87,23 +88,50 @@ void forwardBySrun(QStringList& options, const QStringList& names, const QProces
     options << u"--export="_s + (entries.isEmpty() ? u"NONE"_s : entries.join(u','));
 }
 
+/// PALS passes on the whole environment, unless options or variables restrict it to a list.
+void forwardByPals(QStringList& options, const QStringList& names, const QProcessEnvironment& environment) {
+    static const QRegularExpression listOption(u"--?g?envlist(=.*)?"_s);
+    static const QRegularExpression noneOption(u"--?g?envnone"_s);
+    if (const qsizetype at = options.lastIndexOf(listOption); at >= 0) {
+        options[options[at].contains(u'=') ? at : std::min(at + 1, options.size() - 1)] +=
+            u',' + names.join(u',');
+    } else if (const QString list = environment.value(u"PALS_ENVLIST"_s);
+               options.indexOf(noneOption) >= 0 || environment.contains(u"PALS_ENVALL"_s) ||
+               !list.isEmpty()) {
+        options << u"--envlist"_s << (list.split(u',', Qt::SkipEmptyParts) + names).join(u',');
+    }
+}
+
+/// Flux applies its rules in order. A rule that is a name restores a variable that an earlier one has
+/// removed.
+void forwardByFlux(QStringList& options, const QStringList& names) {
+    if (std::ranges::any_of(options, [](const QString& word) { return word.startsWith(u"--env"); })) {
+        for (const QString& name : names) {
+            options << u"--env="_s + name;
+        }
+    }
+}
+
 } // namespace
 
 bool usesOtherHosts(const LauncherCommand& command, const QProcessEnvironment& environment,
                     const QString& directory) {
     const QDir base(directory);
-    for (const QString& name :
-         {u"SLURM_JOB_NODELIST"_s, u"SLURM_NODELIST"_s, u"LSB_HOSTS"_s, u"LSB_MCPU_HOSTS"_s}) {
+    for (const QString& name : {u"SLURM_JOB_NODELIST"_s, u"SLURM_NODELIST"_s, u"LSB_HOSTS"_s,
+                                u"LSB_MCPU_HOSTS"_s, u"PALS_HOSTLIST"_s}) {
         if (listsOtherHost(environment.value(name))) {
             return true;
         }
+    }
+    if (command.kind == LauncherKind::Flux) {
+        return true; // only Flux itself knows the hosts of its instance
     }
     if (command.kind == LauncherKind::Srun) {
         return !environment.contains(u"SLURM_JOB_NODELIST"_s);
     }
     for (const QString& name :
          {u"PBS_NODEFILE"_s, u"LSB_DJOB_HOSTFILE"_s, u"PE_HOSTFILE"_s, u"HYDRA_HOST_FILE"_s,
-          u"OMPI_MCA_orte_default_hostfile"_s, u"PRTE_MCA_prte_default_hostfile"_s}) {
+          u"PALS_HOSTFILE"_s, u"OMPI_MCA_orte_default_hostfile"_s, u"PRTE_MCA_prte_default_hostfile"_s}) {
         if (const QString file = environment.value(name);
             !file.isEmpty() && fileListsOtherHost(base.filePath(file))) {
             return true;
@@ -123,6 +151,13 @@ LauncherCommand forwarding(LauncherCommand command, QStringList names,
         for (AppContext& context : command.contexts) {
             forwardBySrun(context.options, names, environment);
         }
+    } else if (command.kind == LauncherKind::Pals) {
+        names << QLatin1StringView(kConnectVariable) << QLatin1StringView(kTokenVariable)
+              << QLatin1StringView(kSizeVariable);
+        forwardByPals(command.contexts.first().options, names, environment);
+    } else if (command.kind == LauncherKind::Flux) {
+        names << QLatin1StringView(kConnectVariable) << QLatin1StringView(kTokenVariable);
+        forwardByFlux(command.contexts.first().options, names);
     }
     return command;
 }

@@ -2,6 +2,7 @@
 
 #include "gdbmi/protocol/agent_protocol.h"
 #include "gdbmi/launcher/launcher_options.h"
+#include "gdbmi/protocol/launcher_variables.h"
 
 #include <QFileInfo>
 #include <QProcess>
@@ -30,14 +31,16 @@ bool isOneOf(const QString& word, std::initializer_list<const char*> options) {
 /// Reads one context from `at` to the next ":" or the end.
 Result<AppContext> parseContext(const QStringList& words, qsizetype& at, LauncherKind kind) {
     AppContext context;
-    const qsizetype end = std::find(words.begin() + at, words.end(), QStringLiteral(":")) - words.begin();
+    const qsizetype end = kind == LauncherKind::Flux // it runs one program
+                              ? words.size()
+                              : std::find(words.begin() + at, words.end(), QStringLiteral(":")) - words.begin();
     while (at < end && words.at(at).startsWith(u'-') && words.at(at).size() > 1) {
         const QString option = words.at(at++);
         if (option == QLatin1StringView("--")) {
             break;
         }
         static const QRegularExpression attachedCount(QStringLiteral("^(-np?)([0-9]+)$"));
-        if (const auto count = attachedCount.match(option); count.hasMatch() && kind != LauncherKind::Srun) {
+        if (const auto count = attachedCount.match(option); count.hasMatch() && !joinsLetters(kind)) {
             context.ranks = count.captured(2).toInt();
             context.options << count.captured(1) << count.captured(2); // not every mpirun takes them as one word
             continue;
@@ -97,7 +100,7 @@ QStringList exportingOptions(const LauncherCommand& command, const AppContext& c
     } else if (command.kind == LauncherKind::Mpich) {
         for (const QString& option : command.contexts.first().options) {
             if (isOneOf(option, {"pmi-port"}) && command.ranks() > 0) { // hydra then sets no PMI_SIZE
-                options << QStringLiteral("-env") << QStringLiteral("STOPLINE_SIZE") << QString::number(command.ranks());
+                options << QStringLiteral("-env") << QLatin1StringView(kSizeVariable) << QString::number(command.ranks());
             }
         }
         bool none = false;
@@ -138,7 +141,7 @@ QStringList exportingOptions(const LauncherCommand& command, const AppContext& c
 }
 
 QStringList assemble(const LauncherCommand& command, const QString& agent, bool exportEnvironment) {
-    QStringList words{command.launcher};
+    QStringList words = leadingWords(command);
     for (qsizetype i = 0; i < command.contexts.size(); ++i) {
         const AppContext& context = command.contexts.at(i);
         if (i > 0) {
@@ -194,6 +197,9 @@ LauncherKind kindFromVersion(const QString& versionText) {
         versionText.contains(QLatin1StringView("MVAPICH"))) {
         return LauncherKind::Mpich;
     }
+    if (versionText.startsWith(QLatin1StringView("mpiexec version ")) && versionText.contains(QLatin1StringView(" revision "))) {
+        return LauncherKind::Pals;
+    }
     return versionText.startsWith(QLatin1StringView("slurm ")) ? LauncherKind::Srun : LauncherKind::Unknown;
 }
 
@@ -202,11 +208,32 @@ LauncherKind kindFromName(const QString& launcher) {
     if (name == QLatin1StringView("srun")) {
         return LauncherKind::Srun;
     }
+    if (name == QLatin1StringView("flux")) {
+        return LauncherKind::Flux;
+    }
     if (name == QLatin1StringView("prterun")) {
         return LauncherKind::OpenMpi5;
     }
     if (name.endsWith(QLatin1StringView(".hydra")) || name.endsWith(QLatin1StringView(".mpich"))) {
         return LauncherKind::Mpich;
+    }
+    return LauncherKind::Unknown;
+}
+
+LauncherKind kindFromWords(const QStringList& command) {
+    const LauncherKind named = kindFromName(command.value(0));
+    const Result<LauncherCommand> asPals = parseCommand(command, LauncherKind::Pals);
+    if (named != LauncherKind::Unknown || !asPals) {
+        return named;
+    }
+    static const QRegularExpression own(QStringLiteral(
+        R"(^(--(depth|cpu-bind|mem-bind|pmi|rlimits|(no-)?(transfer|vni|label|line-buffer|abort-on-failure))\b(?!-)|-d \d+$|--?env[ =]\w+=))"));
+    for (const AppContext& context : asPals.value().contexts) {
+        for (qsizetype i = 0; i < context.options.size(); ++i) {
+            if (own.match(context.options.mid(i, 2).join(u' ')).hasMatch()) {
+                return LauncherKind::Pals;
+            }
+        }
     }
     return LauncherKind::Unknown;
 }
@@ -235,6 +262,15 @@ Result<LauncherCommand> parseCommand(const QStringList& words, LauncherKind kind
     command.launcher = words.first();
     command.kind = kind;
     qsizetype at = 1;
+    if (kind == LauncherKind::Flux) {
+        while (words.value(at).startsWith(u'-')) {
+            command.fluxOptions << words.at(at++);
+        }
+        if (words.value(at++) != QLatin1StringView("run")) {
+            return parseError(QStringLiteral("Stopline starts Flux jobs with `flux run` only. For a batch job, put "
+                                             "`stopline record flux run ...` into the script of `flux batch`."));
+        }
+    }
     while (true) {
         Result<AppContext> context = parseContext(words, at, kind);
         if (!context) {
@@ -265,6 +301,14 @@ Result<LauncherCommand> buildCommand(const QString& launcher, LauncherKind kind,
     context.program = program;
     command.contexts << context;
     return command;
+}
+
+QStringList leadingWords(const LauncherCommand& command) {
+    QStringList words{command.launcher};
+    if (command.kind == LauncherKind::Flux) {
+        words << command.fluxOptions << QStringLiteral("run");
+    }
+    return words;
 }
 
 QStringList withAgent(const LauncherCommand& command, const QString& agent, bool exportEnvironment) {

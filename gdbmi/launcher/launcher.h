@@ -15,6 +15,8 @@ enum class LauncherKind {
     OpenMpi5, ///< prterun behind mpirun
     Mpich,    ///< hydra; Intel MPI and MVAPICH use the same
     Srun,     ///< Slurm
+    Pals,     ///< HPE's mpiexec
+    Flux,     ///< flux run
 };
 
 /// One part of the command line: options, then a program with its arguments. Parts are separated by ":".
@@ -28,6 +30,7 @@ struct LauncherCommand {
     QString launcher; ///< as the user wrote it: a name or a path
     LauncherKind kind = LauncherKind::Unknown;
     QVector<AppContext> contexts; ///< at least one
+    QStringList fluxOptions{};    ///< between `flux` and `run`
     /// Sum of the contexts' ranks, 0 when one of them does not say.
     [[nodiscard]] int ranks() const;
 };
@@ -39,6 +42,8 @@ struct LauncherCommand {
 [[nodiscard]] LauncherKind kindFromVersion(const QString& versionText);
 /// By its name alone where that says enough (srun, mpiexec.hydra, mpirun.openmpi), else Unknown.
 [[nodiscard]] LauncherKind kindFromName(const QString& launcher);
+/// The same, but PALS, whose launcher is called mpiexec too, is told by options that only it has.
+[[nodiscard]] LauncherKind kindFromWords(const QStringList& command);
 /// Asks the launcher itself (blocks, at most 5 s). Unknown when it cannot be run or says nothing known.
 [[nodiscard]] LauncherKind detectLauncher(const QString& launcher);
 
@@ -50,6 +55,8 @@ struct LauncherCommand {
                                                    const QStringList& launcherArguments,
                                                    const QStringList& program);
 
+/// The words before the first option: the launcher, and its subcommand if it has one.
+[[nodiscard]] QStringList leadingWords(const LauncherCommand& command);
 /// The whole command line again, with the agent before every program. Where the launcher would not hand its
 /// environment on (`exportEnvironment`: ranks on other hosts), options that make it do so are added.
 [[nodiscard]] QStringList withAgent(const LauncherCommand& command, const QString& agent,

@@ -143,17 +143,48 @@ const Table& srunLong() {
     return table;
 }
 
-// Letters of srun: with a value, which may follow at once or as the next word; and flags, which may stand
-// together.
-constexpr QLatin1StringView kSrunValueLetters("AbDMCScdmexBGiJLFwNnopqrTtW");
-constexpr QLatin1StringView kSrunFlagLetters("EHhlOQsuvVXZ");
-constexpr QLatin1StringView kSrunOptionalLetters("IKk");
+// mpiexec of HPE's PALS.
+const Table& pals() {
+    static const Table table = makeTable({
+        {1, "n np", OptionRole::Ranks},
+        {1, "host hostfile hostlist hosts", OptionRole::Hosts},
+        {1, "configfile", OptionRole::Programs},
+        {1, "arch cpu-bind d depth env envlist exclude-tasks file genv genvlist gpu-bind include-tasks mem-bind path pmi "
+            "ppn rlimits soft umask wdir"},
+        {0, "abort-on-failure envall envnone exclusive genvall genvnone h help l label line-buffer no-abort-on-failure "
+            "no-label no-line-buffer no-transfer no-vni shared single-node-vni transfer v verbose version"},
+    });
+    return table;
+}
 
-OptionInfo srunInfo(const QString& word) {
+// flux run: long options.
+const Table& fluxLong() {
+    static const Table table = makeTable({
+        {1, "ntasks", OptionRole::Ranks},
+        {1, "add-file bank begin-time cores cores-per-task cwd dependency env env-file env-remove error flags "
+            "gpus-per-node gpus-per-task input job-name nodes output queue requires rlimit setattr setopt signal "
+            "taskmap tasks-per-core tasks-per-node time-limit urgency wait-event"},
+        {0, "debug-emulate dry-run exclusive help label-io list-plugins quiet unbuffered verbose"},
+    });
+    return table;
+}
+
+/// One-letter options. Flags may stand together.
+struct Letters {
+    QLatin1StringView withValue; ///< it follows at once or as the next word
+    QLatin1StringView flags;
+    QLatin1StringView withOptionalValue;
+    QLatin1StringView ofHosts;
+};
+constexpr Letters kSrunLetters{QLatin1StringView("AbDMCScdmexBGiJLFwNnopqrTtW"), QLatin1StringView("EHhlOQsuvVXZ"),
+                               QLatin1StringView("IKk"), QLatin1StringView("wNFx")};
+constexpr Letters kFluxLetters{QLatin1StringView("BNScgnoqt"), QLatin1StringView("hluvx"), {}, {}};
+
+OptionInfo letterInfo(const Table& longOptions, const Letters& letters, const QString& word) {
     if (word.startsWith(QLatin1StringView("--"))) {
         const qsizetype equals = word.indexOf(u'=');
         // Older releases spelled some options with an underscore, as in --cpu_bind, and srun still accepts that.
-        OptionInfo info = srunLong().value(word.mid(2, equals < 0 ? -1 : equals - 2).replace(u'_', u'-'));
+        OptionInfo info = longOptions.value(word.mid(2, equals < 0 ? -1 : equals - 2).replace(u'_', u'-'));
         if (equals >= 0) { // also an unknown option, such as a plugin's, is complete with its value
             info.values = 0;
             info.attached = word.mid(equals + 1);
@@ -162,21 +193,21 @@ OptionInfo srunInfo(const QString& word) {
     }
     for (qsizetype i = 1; i < word.size(); ++i) {
         const QChar letter = word.at(i);
-        if (kSrunValueLetters.contains(letter)) {
+        if (letters.withValue.contains(letter)) {
             OptionInfo info;
             info.values = i + 1 < word.size() ? 0 : 1;
             info.attached = word.mid(i + 1);
             if (letter == u'n') {
                 info.role = OptionRole::Ranks;
-            } else if (letter == u'w' || letter == u'N' || letter == u'F' || letter == u'x') {
+            } else if (letters.ofHosts.contains(letter)) {
                 info.role = OptionRole::Hosts;
             }
             return info;
         }
-        if (kSrunOptionalLetters.contains(letter)) {
+        if (letters.withOptionalValue.contains(letter)) {
             return {0, OptionRole::None, {}}; // the rest of the word, if any, is its value
         }
-        if (!kSrunFlagLetters.contains(letter)) {
+        if (!letters.flags.contains(letter)) {
             return {};
         }
     }
@@ -211,7 +242,11 @@ OptionInfo optionInfo(LauncherKind kind, const QString& word) {
     case LauncherKind::Mpich:
         return wordInfo(mpich(), word);
     case LauncherKind::Srun:
-        return srunInfo(word);
+        return letterInfo(srunLong(), kSrunLetters, word);
+    case LauncherKind::Pals:
+        return wordInfo(pals(), word);
+    case LauncherKind::Flux:
+        return letterInfo(fluxLong(), kFluxLetters, word);
     case LauncherKind::Unknown:
         break;
     }

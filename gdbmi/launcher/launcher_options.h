@@ -19,6 +19,11 @@ struct OptionInfo {
     QString attached; ///< the value where it is part of the word ("-n4", "--ntasks=4")
 };
 
+/// True for a launcher whose one-letter options can share a word with each other and with a value, as in -ln4.
+[[nodiscard]] inline bool joinsLetters(LauncherKind kind) {
+    return kind == LauncherKind::Srun || kind == LauncherKind::Flux;
+}
+
 /// `word` as it stands on the command line, with its dashes.
 [[nodiscard]] OptionInfo optionInfo(LauncherKind kind, const QString& word);
 

@@ -34,7 +34,7 @@ void rewriteOptions(LauncherCommand& command, Rewrite rewrite) {
             if (!info.attached.isEmpty()) {
                 option.values.prepend(info.attached);
             }
-            if (command.kind == LauncherKind::Srun && !word.startsWith(u"--")) {
+            if (joinsLetters(command.kind) && !word.startsWith(u"--")) {
                 const QString letters = word.chopped(info.attached.size());
                 option.name = letters.right(1);
                 option.flagsBefore = letters.size() > 2 ? letters.chopped(1) : QString();
@@ -78,6 +78,7 @@ void takeEnvArguments(QStringList& program, QStringList& taken) {
 
 QStringList takeOutputFiles(LauncherCommand& command) {
     static const QStringList kOfSrun = u"o ou out outp outpu output e er err erro error"_s.split(u' ');
+    static const QStringList kOfFlux{u"output"_s, u"error"_s};
     static const QStringList kOfOthers =
         u"output-filename output-directory xml-file report-pid report-uri outfile errfile outfile-pattern errfile-pattern"_s
             .split(u' ');
@@ -85,7 +86,10 @@ QStringList takeOutputFiles(LauncherCommand& command) {
                                                  QRegularExpression::CaseInsensitiveOption);
     QStringList files;
     rewriteOptions(command, [&](const GivenOption& option) -> std::optional<QStringList> {
-        if ((command.kind == LauncherKind::Srun ? kOfSrun : kOfOthers).contains(option.name) ||
+        if ((command.kind == LauncherKind::Srun   ? kOfSrun
+             : command.kind == LauncherKind::Flux ? kOfFlux
+                                                  : kOfOthers)
+                .contains(option.name) ||
             (option.name.endsWith(u"mca") && option.values.first() == u"orte_output_filename")) {
             files << option.values.last();
         } else if (const auto to = kDestination.match(option.values.first());
@@ -104,7 +108,8 @@ QStringList takeVariables(LauncherCommand& command) {
     QStringList taken;
     rewriteOptions(command, [&](const GivenOption& option) -> std::optional<QStringList> {
         const QString& first = option.values.first();
-        if (kSetters.contains(option.name)) {
+        // Flux's --env also takes patterns, which have no value.
+        if (kSetters.contains(option.name) && (command.kind != LauncherKind::Flux || first.contains(u'='))) {
             taken << option.values.join(u'=');
             return QStringList();
         }
@@ -130,7 +135,8 @@ LauncherCommand withoutBroadcast(LauncherCommand command) {
     static const QRegularExpression kBroadcast(u"^--(bcast|send-libs|compress)(=|$)"_s);
     for (AppContext& context : command.contexts) {
         context.options.removeIf([&](const QString& word) {
-            return command.kind == LauncherKind::Srun && kBroadcast.match(word).hasMatch();
+            return (command.kind == LauncherKind::Srun && kBroadcast.match(word).hasMatch()) ||
+                   (command.kind == LauncherKind::Pals && word == u"--transfer");
         });
     }
     return command;

@@ -11,8 +11,8 @@ QStringList takeOutputFiles(LauncherCommand& command);
 /// Removes the values of environment variables from the options, and from an `env` before the program.
 /// Returns them as NAME=VALUE.
 QStringList takeVariables(LauncherCommand& command);
-/// Removes srun's options that copy the program to the nodes. They would copy the agent instead, away from
-/// the seeker and the other files that it finds beside itself.
+/// Removes the options of srun and PALS that copy the program to the nodes. They would copy the agent
+/// instead, away from the seeker and the other files that it finds beside itself.
 [[nodiscard]] LauncherCommand withoutBroadcast(LauncherCommand command);
 /// Adds -n if the command has one program and leaves the count to an allocation or a host file.
 void supplyRankCount(LauncherCommand& command, int ranks);

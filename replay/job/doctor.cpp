@@ -5,6 +5,7 @@
 #include "gdbmi/host/preload_plan.h"
 #include "gdbmi/launcher/launcher_check.h"
 #include "gdbmi/launcher/launcher_start.h"
+#include "gdbmi/protocol/launcher_variables.h"
 #include "replay/describe/words.h"
 #include "replay/job/launch_plan.h"
 #include "tracelib/format/control/verbs_fork.h"
@@ -161,6 +162,10 @@ class Doctor {
             say(Level::Skipped, u"slots"_s, u"srun would queue a job. Run the check inside an allocation."_s);
             return;
         }
+        if (command.kind == agent::LauncherKind::Flux && !qEnvironmentVariableIsSet("FLUX_URI")) {
+            say(Level::Skipped, u"slots"_s, u"flux would queue a job. Run the check inside an allocation."_s);
+            return;
+        }
         for (agent::AppContext& context : command.contexts) {
             context.program = QStringList{u"env"_s};
         }
@@ -174,11 +179,27 @@ class Doctor {
             return;
         }
         say(Level::Ok, u"slots"_s, u"The launcher starts the requested processes."_s);
+        checkPlaces(command, trial.output);
         // The agent's checks recognise the launcher by these variables.
         const QRegularExpression marks(
-            uR"(\b(OMPI_COMM_WORLD_RANK|OMPI_VERSION|PMI_RANK|HYDI_CONTROL_FD|LD_LIBRARY_PATH)=(.*))"_s);
+            uR"(\b(OMPI_COMM_WORLD_RANK|OMPI_VERSION|PMI_RANK|HYDI_CONTROL_FD|PALS_RANKID|LD_LIBRARY_PATH)=(.*))"_s);
         for (const auto& match : marks.globalMatch(trial.output)) {
             qputenv(qPrintable(match.captured(1)), match.captured(2).toLocal8Bit());
+        }
+    }
+
+    /// `variables` is the output of `env` in the ranks.
+    void checkPlaces(const agent::LauncherCommand& command, const QString& variables) {
+        const auto isSet = [&variables](const char* name) {
+            return variables.contains(QRegularExpression(uR"(\b%1=\d)"_s.arg(QLatin1StringView(name))));
+        };
+        if (std::ranges::none_of(agent::kRankVariables, isSet)) {
+            say(Level::Problem, u"ranks"_s, u"The launcher does not tell its processes their ranks."_s,
+                u"Use the mpirun of Open MPI or MPICH, srun, flux run or the mpiexec of PALS."_s);
+        } else if (command.kind == agent::LauncherKind::Pals && command.ranks() == 0 &&
+                   !isSet("PALS_NRANKS") && std::ranges::none_of(agent::kSizeVariables, isSet)) {
+            say(Level::Problem, u"ranks"_s, u"PALS does not tell the number of ranks."_s,
+                u"Give it to mpiexec with -n."_s);
         }
     }
 

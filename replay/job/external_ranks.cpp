@@ -2,6 +2,7 @@
 
 #include "gdbmi/image/elf_file.h"
 #include "gdbmi/image/process_maps.h"
+#include "gdbmi/protocol/launcher_variables.h"
 
 #include <QDir>
 #include <QFile>
@@ -25,7 +26,7 @@ QByteArray processFile(qint64 pid, const char* name) {
 }
 
 /// -1 if none of the variables is set.
-int environmentNumber(const QByteArray& environment, std::initializer_list<const char*> names) {
+int environmentNumber(const QByteArray& environment, std::span<const char* const> names) {
     for (const char* name : names) {
         const QByteArray key = '\0' + QByteArray(name) + '=';
         const qsizetype at = environment.lastIndexOf(key);
@@ -40,14 +41,11 @@ int environmentNumber(const QByteArray& environment, std::initializer_list<const
 
 /// False if the environment names no rank, or one that is known already.
 bool addByEnvironment(ExternalRanks& job, const QByteArray& environment, const ExternalRanks::Rank& process) {
-    const int rank =
-        environmentNumber(environment, {"OMPI_COMM_WORLD_RANK", "PMIX_RANK", "PMI_RANK", "SLURM_PROCID"});
+    const int rank = environmentNumber(environment, agent::kRankVariables);
     if (rank < 0 || !job.ranks.emplace(rank, process).second) {
         return false;
     }
-    job.size = std::max(
-        {job.size, rank + 1,
-         environmentNumber(environment, {"OMPI_COMM_WORLD_SIZE", "PMI_SIZE", "SLURM_STEP_NUM_TASKS"})});
+    job.size = std::max({job.size, rank + 1, environmentNumber(environment, agent::kSizeVariables)});
     return true;
 }
 

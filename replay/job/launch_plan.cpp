@@ -5,6 +5,7 @@
 #include "gdbmi/launcher/launcher.h"
 #include "gdbmi/launcher/launcher_check.h"
 #include "gdbmi/launcher/launcher_rewrite.h"
+#include "gdbmi/protocol/launcher_variables.h"
 #include "replay/job/signal_relay.h"
 
 #include <QDir>
@@ -46,6 +47,21 @@ QProcessEnvironment jobEnvironment(const LaunchSpec& spec) {
     return environment;
 }
 
+Result<agent::LauncherCommand> commandOf(const LaunchSpec& spec) {
+    return spec.command.isEmpty() ? agent::buildCommand(spec.launcher, kindOf(spec.launcher), spec.ranks,
+                                                        spec.launcherArguments, QStringList(spec.program) + spec.arguments)
+                                  : agent::parseCommand(spec.command, kindOf(spec.command.first()));
+}
+
+/// PALS would copy the agent to the nodes, away from its helpers. With PMIx it does not tell the size of the job.
+void preparePals(const agent::LauncherCommand& command, QProcessEnvironment& environment) {
+    environment.insert(QStringLiteral("PALS_TRANSFER"), QStringLiteral("false"));
+    const bool byDefault = command.ranks() == 0 && command.contexts.size() == 1;
+    if (const int ranks = byDefault ? environment.value(QStringLiteral("PALS_NRANKS")).toInt() : command.ranks(); ranks > 0) {
+        environment.insert(QLatin1StringView(agent::kSizeVariable), QString::number(ranks));
+    }
+}
+
 /// Each rank takes descriptors in this process. Returns the former limit.
 rlimit raiseDescriptorLimit() {
     rlimit before{};
@@ -61,7 +77,8 @@ QStringList launchWords(const LaunchSpec& spec) {
     if (!spec.command.isEmpty()) {
         return spec.command;
     }
-    return QStringList{spec.launcher, QStringLiteral("-n"), QString::number(spec.ranks)} +
+    return agent::leadingWords({spec.launcher, agent::kindFromName(spec.launcher), {}}) +
+           QStringList{QStringLiteral("-n"), QString::number(spec.ranks)} +
            spec.launcherArguments + QStringList(spec.program) + spec.arguments;
 }
 
@@ -72,10 +89,7 @@ LaunchCheck checkLaunch(const LaunchSpec& spec, const Installation& installation
     surroundings.gdb = installation.gdb;
     surroundings.agent = installation.agent;
     surroundings.environment = jobEnvironment(spec);
-    const Result<agent::LauncherCommand> command =
-        spec.command.isEmpty()
-            ? agent::buildCommand(launcher, kind, spec.ranks, spec.launcherArguments, QStringList(spec.program) + spec.arguments)
-            : agent::parseCommand(spec.command, kind);
+    const Result<agent::LauncherCommand> command = commandOf(spec);
     if (command) {
         for (const agent::AppContext& context : command.value().contexts) {
             surroundings.launcherOptions += context.options;
@@ -127,7 +141,8 @@ LaunchPlan planLaunch(const LaunchSpec& spec, const Installation& installation) 
     for (const auto& variable : spec.environment) {
         names << variable.first;
     }
-    const bool forwards = plan.otherHosts || !listen.isEmpty() || command.value().kind == agent::LauncherKind::Srun;
+    const agent::LauncherKind kind = command.value().kind;
+    const bool forwards = plan.otherHosts || !listen.isEmpty() || kind == agent::LauncherKind::Srun || kind == agent::LauncherKind::Pals;
     const QStringList words = agent::withAgent(
         agent::withoutBroadcast(forwards ? agent::forwarding(command.value(), names, environment) : command.value()), installation.agent);
     plan.program = words.first();
@@ -140,6 +155,11 @@ void prepareLauncher(QProcess& launcher, const LaunchSpec& spec, const agent::Ag
     environment.insert(QString::fromLatin1(agent::kConnectVariable), server.connectAddress());
     environment.insert(QString::fromLatin1(agent::kTokenVariable), server.token());
     environment.remove(QStringLiteral("SLURM_BCAST")); // see withoutBroadcast()
+    if (!spec.alone) {
+        if (const auto command = commandOf(spec); command && command.value().kind == agent::LauncherKind::Pals) {
+            preparePals(command.value(), environment);
+        }
+    }
     launcher.setProcessEnvironment(environment);
     if (!spec.workingDirectory.isEmpty()) {
         launcher.setWorkingDirectory(spec.workingDirectory);

@@ -17,14 +17,15 @@ namespace {
 
 /// Returns the variables as NAME=VALUE.
 QStringList takeVariablesFrom(QStringList& words) {
-    const agent::LauncherKind kind = agent::kindFromName(words.value(0));
+    const agent::LauncherKind kind = agent::kindFromWords(words);
     const auto parsed = agent::parseCommand(words, kind);
     // If the program's place is unclear, any word may be an option.
     agent::LauncherCommand command =
         parsed ? parsed.value() : agent::LauncherCommand{words.value(0), kind, {{words.mid(1), {}, 0}}};
     QStringList variables = agent::takeVariables(command);
     if (!variables.isEmpty()) {
-        words = parsed ? agent::commandWords(command) : agent::withoutAgent(command);
+        words = parsed ? agent::commandWords(command)
+                       : QStringList(command.launcher) + command.contexts.first().options;
     }
     return variables;
 }

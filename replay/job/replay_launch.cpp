@@ -18,7 +18,7 @@ Result<agent::LauncherCommand> parseByName(const LaunchSpec& spec) {
     return spec.command.isEmpty()
                ? agent::buildCommand(spec.launcher, agent::kindFromName(spec.launcher), spec.ranks,
                                      spec.launcherArguments, QStringList(spec.program) + spec.arguments)
-               : agent::parseCommand(spec.command, agent::kindFromName(spec.command.first()));
+               : agent::parseCommand(spec.command, agent::kindFromWords(spec.command));
 }
 
 QVector<std::pair<QString, QString>> variablesOfOptions(agent::LauncherCommand command) {
@@ -94,7 +94,7 @@ LaunchSpec withoutLauncherOutput(LaunchSpec spec) {
 }
 
 QStringList launcherOutputFiles(const LaunchSpec& spec) {
-    static const QRegularExpression kPlaceholder(u"%\\d*."_s);
+    static const QRegularExpression kPlaceholder(uR"(%\d*.|\{\{.*?\}\})"_s);
     const auto parsed = parseByName(spec);
     agent::LauncherCommand command = parsed ? parsed.value() : agent::LauncherCommand();
     QStringList patterns;
