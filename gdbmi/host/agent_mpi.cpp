@@ -1,6 +1,7 @@
 #include "gdbmi/host/agent_mpi.h"
 
 #include "gdbmi/image/elf_file.h"
+#include "tracelib/format/control/mpi_family.h"
 
 #include <cstdlib>
 
@@ -26,11 +27,8 @@ std::optional<LinkedMpi> mpiOfLibrary(const std::string& path) {
     if (!file.exports("PMPI_Init")) {
         return std::nullopt;
     }
-    // Each family's mpi.h refers to its symbol. MPICH's library for the MPI 5 ABI has neither.
-    return LinkedMpi{file.exports("ompi_mpi_comm_world") ? "openmpi"
-                     : file.exports("MPIR_Dup_fn")       ? "mpich"
-                                                         : "",
-                     name, false};
+    const auto defines = [&file](const char* symbol) { return file.exports(symbol); };
+    return LinkedMpi{trace::moduleNameOf(trace::familyOf(path, defines)), name, false};
 }
 
 bool launcherImpliesMpi() {
@@ -44,7 +42,7 @@ std::string recordedMpi(const LinkedMpi& mpi) {
     if (isSet("OMPI_COMM_WORLD_RANK")) {
         return "openmpi";
     }
-    return isSet("PMI_RANK") || isSet("PMI_ID") ? "mpich" : "openmpi";
+    return isSet("PMI_RANK") || isSet("PMI_ID") || isSet("PALS_RANKID") || isSet("CRAY_MPICH_DIR") ? "mpich" : "openmpi";
 }
 
 std::optional<FaultText> mpiNotice(const LinkedMpi& mpi, const std::string& program) {
@@ -62,7 +60,8 @@ std::optional<FaultText> mpiNotice(const LinkedMpi& mpi, const std::string& prog
             "\"" + program + "\" is linked with " + mpi.library +
                 ", an MPI that Stopline has no recording library for: its MPI calls are not recorded, so "
                 "there is no diagram and no stopline; breakpoints, steps and pause work.",
-            "Stopline records Open MPI and the MPICH family, which includes Intel MPI and MVAPICH."};
+            "Stopline records Open MPI, the standard ABI of MPI 5, and the MPICH family, which includes Intel MPI, "
+            "MVAPICH and Cray MPICH."};
     }
     const bool byOpenMpi = isSet("OMPI_COMM_WORLD_RANK");
     const bool byHydra = isSet("HYDI_CONTROL_FD");

@@ -15,7 +15,7 @@ struct FaultText {
 
 /// What a binary tells of its MPI.
 struct LinkedMpi {
-    std::string dialect; ///< "openmpi" or "mpich"; empty for another MPI or none
+    std::string dialect; ///< "openmpi", "mpich" or "abi"; empty for another MPI or none
     std::string library; ///< the name of its MPI library, such as "libmpi.so.40"; empty when it has none
     bool isStatic = false; ///< MPI is part of the program itself
 };

@@ -2,7 +2,9 @@
 
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/image/elf_file.h"
+#include "tracelib/format/control/mpi_family.h"
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <fcntl.h>
@@ -76,8 +78,47 @@ std::pair<LinkedMpi, std::string> findMpi(const std::vector<SharedLibrary>& libr
     return {};
 }
 
+/// Where environment modules and Python environments put their MPI.
+std::vector<std::filesystem::path> libraryFolders(const ProgramInfo& program) {
+    std::vector<std::filesystem::path> folders;
+    const auto addList = [&folders](const char* variable) {
+        const char* list = std::getenv(variable);
+        std::istringstream entries(list != nullptr ? list : "");
+        for (std::string folder; std::getline(entries, folder, ':');) {
+            folders.emplace_back(folder);
+        }
+    };
+    addList("LD_LIBRARY_PATH");
+    const std::filesystem::path prefix = std::filesystem::path(program.path).parent_path().parent_path();
+    if (prefix.is_absolute() && prefix != "/usr" && prefix != "/") { // the system may have several MPIs
+        folders.push_back(prefix / "lib");
+    }
+    addList("CRAY_LD_LIBRARY_PATH"); // Cray's modules leave the search to the loader's cache
+    return folders;
+}
+
+/// Empty if the folder has none. Cray's names tell the compiler, as in libmpi_gnu_123.so.12.
+std::string mpiLibraryIn(const std::filesystem::path& folder) {
+    std::vector<std::string> paths;
+    std::error_code error;
+    for (std::filesystem::directory_iterator it(folder, error), end; !error && it != end;
+         it.increment(error)) {
+        if (it->path().filename().string().starts_with("libmpi")) {
+            paths.push_back(it->path());
+        }
+    }
+    // An MPI that also has the standard ABI is usually loaded with its own.
+    const auto order = [](const std::string& path) {
+        return std::pair(path.find("/libmpi_abi") != std::string::npos, path);
+    };
+    std::ranges::sort(paths, {}, order);
+    const auto found =
+        std::ranges::find_if(paths, [](const std::string& path) { return mpiOfLibrary(path).has_value(); });
+    return found != paths.end() ? *found : std::string();
+}
+
 /// The libraries that a wrapper or an interpreter will probably load: those of an MPI program among its
-/// arguments, or else the MPI library that a module has put on LD_LIBRARY_PATH.
+/// arguments, or else the first MPI library in libraryFolders().
 std::vector<SharedLibrary> expectedLibraries(const ProgramInfo& program) {
     const std::string loader = image::ElfFile("/proc/self/exe").interpreter();
     for (const std::string& argument : program.arguments) {
@@ -90,18 +131,21 @@ std::vector<SharedLibrary> expectedLibraries(const ProgramInfo& program) {
             return libraries;
         }
     }
-    const char* searchPath = std::getenv("LD_LIBRARY_PATH");
-    std::istringstream folders(searchPath != nullptr ? searchPath : "");
-    for (std::string folder; std::getline(folders, folder, ':');) {
-        for (const char* name : {"libmpi.so", "libmpich.so"}) {
-            if (const std::string path = folder + '/' + name; mpiOfLibrary(path)) {
-                std::vector<SharedLibrary> libraries = parseLoaderListing(loaderListing(path, loader));
-                libraries.insert(libraries.begin(), {name, path});
-                return libraries;
-            }
+    for (const std::filesystem::path& folder :
+         launcherImpliesMpi() ? std::vector<std::filesystem::path>() : libraryFolders(program)) {
+        if (const std::string path = mpiLibraryIn(folder); !path.empty()) {
+            std::vector<SharedLibrary> libraries = parseLoaderListing(loaderListing(path, loader));
+            libraries.insert(libraries.begin(), {std::filesystem::path(path).filename(), path});
+            return libraries;
         }
     }
     return {};
+}
+
+constexpr std::array<std::string_view, 4> kModuleNames{"openmpi", "openmpi5", "mpich", "abi"};
+
+std::string moduleFile(std::string_view name) {
+    return "/libstopline-mpi-" + std::string(name) + ".so";
 }
 
 std::string addedModulesDirectory() {
@@ -147,26 +191,44 @@ std::optional<FaultText> planPreload(const ProgramInfo& program, const std::stri
     std::tie(plan.mpi, plan.mpiPath) = findMpi(libraries);
     plan.mpi.isStatic = plan.mpiPath.empty() && program.containsMpi;
     LinkedMpi expected = plan.mpi;
-    if (plan.mpiPath.empty() && !launcherImpliesMpi()) {
-        libraries = expectedLibraries(program);
-        expected = findMpi(libraries).first;
+    if (plan.mpiPath.empty()) {
+        if (auto later = expectedLibraries(program); !later.empty() || !launcherImpliesMpi()) {
+            libraries = std::move(later);
+            expected = findMpi(libraries).first;
+        }
     }
     std::string name = recordedMpi(expected);
     if (name == "openmpi" && usesOpenMpi5(libraries)) {
         name = "openmpi5";
     }
-    const std::string file = "/libstopline-mpi-" + name + ".so";
-    for (const std::string& candidate : {directory, addedModulesDirectory()}) {
-        plan.module = candidate + file;
-        if (::access(plan.module.c_str(), R_OK) == 0) {
-            return std::nullopt;
+    if (const char* chosen = std::getenv(trace::kMpiVariable);
+        chosen != nullptr && *chosen != '\0' && plan.mpiPath.empty()) {
+        name = chosen;
+        if (std::ranges::count(kModuleNames, name) == 0) {
+            return FaultText{"mpi-choice",
+                             std::string(trace::kMpiVariable) + " is \"" + name +
+                                 "\", which names no MPI module.",
+                             "Set it to openmpi, openmpi5, mpich or abi."};
         }
     }
-    return FaultText{
-        "library-missing",
-        "The recording library \"" + directory + file +
-            "\" is missing: Stopline has no module for this MPI on this host.",
-        "Build it with `stopline-add-mpi MPICC`, where MPICC is the mpicc of the program's MPI."};
+    std::vector<std::string_view> names{name};
+    if (plan.mpi.dialect.empty() && !plan.mpiPath.empty()) {
+        // Any module serves an unknown MPI: it wraps none of its functions, and only holds the rank for gdb.
+        names.insert(names.end(), kModuleNames.begin(), kModuleNames.end());
+    }
+    for (const std::string_view one : names) {
+        for (const std::string& candidate : {directory, addedModulesDirectory()}) {
+            plan.module = candidate + moduleFile(one);
+            if (::access(plan.module.c_str(), R_OK) == 0) {
+                return std::nullopt;
+            }
+        }
+    }
+    return FaultText{"library-missing",
+                     "The recording library \"" + directory + moduleFile(name) +
+                         "\" is missing: Stopline has no module for this MPI on this host.",
+                     std::string("Build it with `stopline-add-mpi MPICC`, where MPICC is the ") +
+                         (name == "abi" ? "mpicc_abi" : "mpicc") + " of the program's MPI."};
 }
 
 std::string preloadName(const std::string& module) {

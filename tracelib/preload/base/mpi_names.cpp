@@ -51,7 +51,7 @@ bool isMpisOwn(const char* path) {
     base = base == nullptr ? path : base + 1;
     for (const char* prefix :
          {"libmpi", "libopen-", "mca_", "libpmi", "libprrte", "libuc", "libfabric", "libevent", "libhwloc",
-          "libstopline-", "libibverbs", "librdmacm", "libromio"}) {
+          "libstopline-", "libibverbs", "librdmacm", "libromio", "libcxi", "libpals", "libxpmem"}) {
         if (std::strncmp(base, prefix, std::strlen(prefix)) == 0) {
             return true;
         }

@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/mpi_names.h"
 #include "tracelib/preload/features/loader/exported_names.h"
+#include "tracelib/preload/rank/mpi/dialect.h"
 
 namespace stopline::preload {
 
@@ -57,7 +58,7 @@ bool passesOnCall(const LoadedModule& caller, std::string_view name) {
 
 [[gnu::noinline]] Lookup chooseForMpiName(void* handle, const char* name, Word caller) {
     const LibraryScope scope;
-    exportedNames.start(); // the constructor of another library may ask
+    exportedNames.start(kMpiFamily); // the constructor of another library may ask
     const DynamicModule& library = exportedNames.library();
     const Symbol* own = library.find({name});
     if (own == nullptr || library.loaded().segmentAt(caller) != nullptr) {

@@ -6,13 +6,14 @@
 #include "tracelib/preload/features/files/own_writes.h"
 #include "tracelib/preload/features/files/view.h"
 #include "tracelib/preload/features/loader/exported_names.h"
+#include "tracelib/preload/rank/mpi/dialect.h"
 
 namespace stopline::preload {
 
 /// The only constructor. All state is constant-initialised, because other libraries' constructors call the
 /// entry points earlier.
 __attribute__((constructor)) static void load() {
-    exportedNames.start();
+    exportedNames.start(kMpiFamily);
     hookFileStreams();
     resolveNextFunctions();
     findNextMmap();

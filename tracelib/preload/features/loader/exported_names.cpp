@@ -7,6 +7,7 @@
 #include "tracelib/preload/base/pages.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <utility>
 
 // NOLINTNEXTLINE(bugprone-reserved-identifier): libc's, which no header declares outside of its namespace
@@ -30,6 +31,20 @@ auto resolveFinalize() {
     return &finalizeModule;
 }
 
+void reportForeignMpi(const char* path, trace::MpiFamily family, trace::MpiFamily expected) {
+    char line[1024];
+    const int length =
+        family == trace::MpiFamily::Unknown
+            ? std::snprintf(line, sizeof line,
+                            "stopline: %.800s is an unknown MPI; its calls are not recorded\n", path)
+            : std::snprintf(
+                  line, sizeof line,
+                  "stopline: the module for %s was loaded, but the program uses %.800s; its calls are not "
+                  "recorded. Set %s=%s\n",
+                  trace::moduleNameOf(expected), path, trace::kMpiVariable, trace::moduleNameOf(family));
+    kernel(SYS_write, 2, line, length);
+}
+
 bool wrapsFunction(const Symbol& symbol, std::string_view name) {
     return symbol.st_shndx != SHN_UNDEF && ELF64_ST_TYPE(symbol.st_info) == STT_FUNC &&
            !name.starts_with(trace::kExportPrefix);
@@ -37,11 +52,12 @@ bool wrapsFunction(const Symbol& symbol, std::string_view name) {
 
 } // namespace
 
-void ExportedNames::start() {
+void ExportedNames::start(trace::MpiFamily family) {
     if (std::exchange(m_started, true)) {
         return;
     }
     const LibraryScope scope;
+    m_family = family;
     m_library = DynamicModule(moduleAt(toWord(this)));
     listModules(Age::Start);
     for (const Module& module : modules()) {
@@ -122,9 +138,12 @@ bool ExportedNames::markDefiners(std::span<Module> added) const {
 
 /// The modules of the start are searched first. The others may be private to a plug-in, and are searched only
 /// for the modules that were loaded with them or that depend on them.
-bool ExportedNames::deservesExport(const SymbolName& name, std::span<const Module* const> definers) {
+bool ExportedNames::deservesExport(const SymbolName& name, std::span<const Module* const> definers) const {
     // NOLINTNEXTLINE(bugprone-suspicious-stringview-data-usage): names in a string table end with a null
     const bool ofMpi = isMpiName(name.text.data());
+    if (ofMpi && m_foreignMpi) {
+        return false;
+    }
     bool inMpi = false;
     bool inProgram = false;
     for (const Module* module : definers) {
@@ -143,6 +162,27 @@ bool ExportedNames::deservesExport(const SymbolName& name, std::span<const Modul
     return inMpi && !(inProgram && isFortranName(name.text));
 }
 
+/// A profiling layer may define PMPI_Init too, so one library of the right family is enough.
+void ExportedNames::examineMpi(std::span<const Module* const> definers) {
+    const Module* foreign = nullptr;
+    trace::MpiFamily foreignFamily = trace::MpiFamily::Unknown;
+    for (const Module* module : definers) {
+        const auto defines = [module](const char* name) { return module->dynamic.find({name}) != nullptr; };
+        if (defines("PMPI_Init")) {
+            foreign = module;
+            foreignFamily = trace::familyOf(module->dynamic.loaded().path, defines);
+            if (foreignFamily == m_family) {
+                return;
+            }
+        }
+    }
+    // The debugger reports an unknown MPI that the program is linked with.
+    if (foreign != nullptr && !std::exchange(m_foreignMpi, true) &&
+        (foreign->age != Age::Start || foreignFamily != trace::MpiFamily::Unknown)) {
+        reportForeignMpi(foreign->dynamic.loaded().path, foreignFamily, m_family);
+    }
+}
+
 void ExportedNames::decide() {
     constexpr std::size_t kMostDefiners = 64;
     const Module* definers[kMostDefiners];
@@ -152,6 +192,7 @@ void ExportedNames::decide() {
             definers[count++] = &module;
         }
     }
+    examineMpi({definers, count});
     changeSymbols([&] {
         for (Symbol& symbol : m_library.symbols()) {
             if (const SymbolName name(m_library.nameOf(symbol)); wrapsFunction(symbol, name.text)) {

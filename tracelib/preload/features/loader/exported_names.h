@@ -2,6 +2,7 @@
 // plain run, this one exports a name only while the function that it wraps is there.
 #pragma once
 
+#include "tracelib/format/control/mpi_family.h"
 #include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/base/pool.h"
 
@@ -11,8 +12,8 @@ namespace stopline::preload {
 class ExportedNames {
   public:
     /// Decides for the modules that the program started with, and corrects what the loader has bound in them.
-    /// Later calls do nothing.
-    void start();
+    /// Later calls do nothing. `family` is the one that this library was compiled for.
+    void start(trace::MpiFamily family);
     /// Decides again if modules were loaded or unloaded. It runs under the loader's lock, before the new
     /// modules are bound.
     void update();
@@ -40,13 +41,16 @@ class ExportedNames {
     /// Returns true if the change can affect a name.
     bool listModules(Age age);
     bool markDefiners(std::span<Module> added) const;
-    [[nodiscard]] static bool deservesExport(const SymbolName& name, std::span<const Module* const> definers);
+    [[nodiscard]] bool deservesExport(const SymbolName& name, std::span<const Module* const> definers) const;
+    void examineMpi(std::span<const Module* const> definers);
     void decide();
     void rebind(const DynamicModule& module);
     /// `change` may write to the symbols.
     void changeSymbols(Call<> change) const;
 
     bool m_started = false;
+    trace::MpiFamily m_family = trace::MpiFamily::Unknown;
+    bool m_foreignMpi = false; ///< all MPI names stay hidden, because the wrappers would misread its handles
     DynamicModule m_library;
     LoadedModule m_libc;
     Pool<Module, 64> m_modules; ///< in the order of loading

@@ -13,6 +13,7 @@
 #include "tracelib/preload/rank/mpi/mpich_mpi3.h"
 #endif
 
+#include "tracelib/format/control/mpi_family.h"
 #include "tracelib/format/types.h"
 
 #include <cstdint>
@@ -22,6 +23,8 @@
 #define STOPLINE_HAS_MPI4 1
 
 namespace stopline::preload {
+
+inline constexpr trace::MpiFamily kMpiFamily = trace::MpiFamily::Mpich;
 
 /// No MPICH has been seen that could start processes under the debugger.
 inline constexpr bool kSpawnsAgents = false;
@@ -46,11 +49,6 @@ struct Predefined {
 template <typename Lookup>
 bool findPredefined(Predefined&, Lookup lookup) {
     return lookup("ompi_mpi_comm_world") == nullptr;
-}
-
-/// True for the file name of one that is certainly of another MPI: MPI 5's common ABI has handles of its own.
-inline bool isForeignLibrary(const char* name) {
-    return std::strncmp(name, "libmpi_abi", 10) == 0;
 }
 
 inline bool isIgnored(const MPI_Status* status) {

@@ -10,6 +10,7 @@
 #error "this dialect is for Open MPI's mpi.h"
 #endif
 
+#include "tracelib/format/control/mpi_family.h"
 #include "tracelib/format/types.h"
 
 #include <cstdint>
@@ -28,6 +29,8 @@ using MPI_Session = struct ompi_instance_t*;
 #endif
 
 namespace stopline::preload {
+
+inline constexpr trace::MpiFamily kMpiFamily = trace::MpiFamily::OpenMpi;
 
 /// Processes that are spawned have the environment of the launcher, so that agents among them find the window.
 inline constexpr bool kSpawnsAgents = true;
@@ -65,11 +68,6 @@ bool findPredefined(Predefined& p, Lookup lookup) {
     p.errorsReturn = static_cast<MPI_Errhandler>(lookup("ompi_mpi_errors_return"));
     p.noOperation = static_cast<MPI_Op>(lookup("ompi_mpi_op_no_op"));
     return p.world != nullptr && p.self != nullptr && p.requestNull != nullptr;
-}
-
-/// True for the file name of one that is certainly of another MPI.
-inline bool isForeignLibrary(const char* name) {
-    return std::strncmp(name, "libmpich", 8) == 0;
 }
 
 /// Bytes of an element where the handle itself tells them, else -1: MPI has to be asked.

@@ -16,16 +16,6 @@ namespace {
 bool found = false;
 bool rightDialect = false;
 
-/// Other MPIs may have all the names, but other constants behind them.
-bool isOfDialect(decltype(mpi.real.Init) init) {
-    Dl_info info{};
-    if (dladdr(reinterpret_cast<void*>(init), &info) == 0 || info.dli_fname == nullptr) {
-        return true;
-    }
-    const char* base = std::strrchr(info.dli_fname, '/');
-    return !isForeignLibrary(base == nullptr ? info.dli_fname : base + 1);
-}
-
 } // namespace
 
 void* findMpiData(const char* name) {
@@ -54,7 +44,7 @@ bool findReal() {
     mpi.real.name = reinterpret_cast<decltype(mpi.real.name)>(nextDefinition("PMPI_" #name));
     STOPLINE_HELPERS(STOPLINE_HELPER)
 #undef STOPLINE_HELPER
-    rightDialect = mpi.real.Init != nullptr && isOfDialect(mpi.real.Init) && findPredefined(mpi.predefined, findMpiData);
+    rightDialect = mpi.real.Init != nullptr && findPredefined(mpi.predefined, findMpiData);
     // Before MPI is there nothing is settled: a later call looks again.
     found = mpi.real.Init != nullptr;
     errno = savedErrno;
