@@ -29,6 +29,10 @@ class LibraryHeap {
     static std::size_t usableSize(const void* pointer);
     /// An address for a mapping of MPI, away from the program's mappings.
     void* mappingHint(std::size_t bytes);
+    /// True for an address in a mapping of the live rank that has followed such a hint.
+    [[nodiscard]] static bool isMappingOfMpi(std::uintptr_t address) {
+        return address - kMappingsBegin < kRangeBytes;
+    }
 
     /// A replay allocates in a range of its own, which leaves room for claim().
     void startReplay();

@@ -327,7 +327,7 @@ STOPLINE_EXPORT int madvise(void* address, std::size_t bytes, int advice) noexce
         return 0; // no adapter uses this memory, and the checkpoints of the replay need it
     }
     if (advice == MADV_DONTFORK) {
-        rank.forkSafety.note(stopline::trace::ForkHazard::ExcludedMemory);
+        rank.forkSafety.noteExcluded(reinterpret_cast<std::uintptr_t>(address));
     }
     return STOPLINE_NEXT(madvise)(address, bytes, advice);
 }

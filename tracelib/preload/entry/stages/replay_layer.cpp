@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/base/unset_fill.h"
+#include "tracelib/preload/features/checkpoint/shadow_affinity.h"
 #include "tracelib/preload/features/faults/library_fault.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/features/inputs/shared_mappings.h"
@@ -545,6 +546,9 @@ void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointIn
     past.header.eventCount.store(dataLog.state.event);
     past.header.pollOpen.store(dataLog.state.pollOpen ? 1 : 0);
     startReplay(past.replay);
+    if (past.replay.follows != 0) {
+        leaveRanksProcessors(m_control->agent);
+    }
     enterPythonPast(isProbe());
     setInCall(true);
     dataLog.replayer.awaitLog();

@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/base/filter_program.h"
 #include "tracelib/preload/base/pages.h"
+#include "tracelib/preload/features/checkpoint/shadow_affinity.h"
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
@@ -195,7 +196,7 @@ class TrappedCall {
             return integer(0) == 0 ? perform() : 0;
         case SYS_sched_getaffinity: // libc names a thread by its live id, also in pthread_getattr_np
             m_words[0] = rank.programThreads.currentId(integer(0));
-            return perform();
+            return processors();
         case SYS_prlimit64:
             return integer(0) == 0 ? perform() : refuse();
         case SYS_select:
@@ -253,6 +254,13 @@ class TrappedCall {
     [[nodiscard]] int integer(int i) const { return static_cast<int>(m_words[i]); }
     [[nodiscard]] long perform() const {
         return kernel(m_number, m_words[0], m_words[1], m_words[2], m_words[3], m_words[4], m_words[5]);
+    }
+    [[nodiscard]] long processors() const {
+        const long bytes = perform();
+        if (bytes > 0) {
+            showRanksProcessors(fromWord<void*>(m_words[2]), static_cast<std::size_t>(bytes));
+        }
+        return bytes;
     }
     [[nodiscard]] long read() const {
         if (!isDisconnected(integer(0))) {

@@ -324,6 +324,7 @@ void CallLogger::act(const LoggedCall& call) {
         }
         return;
     case Action::Allocate:
+        rank.forkSafety.noteLent(*fromWord<const std::uintptr_t*>(call.words[2]));
         return store(call, 2, 0, sizeof(void*));
     case Action::AttachBuffer:
         return keepPointer(call, 0);

@@ -221,6 +221,9 @@ void WindowLogger::addRegion(const Window& window, WindowRegion region, std::uin
                                       ? MappedRange{{neighbor->mapping, neighbor->mappingBytes}, true, true}
                                       : mappingOf(region.address);
         const AddressRange mapping = found.shared ? found.range : AddressRange{};
+        if (!found.shared) {
+            rank.forkSafety.noteLent(region.address);
+        }
         region.mapping = mapping.begin;
         region.mappingBytes =
             mapping.bytes == 0 ? 0 : std::max(mapping.end(), region.address + region.bytes) - mapping.begin;

@@ -2,6 +2,7 @@
 
 #include "tracelib/format/control/verbs_fork.h"
 #include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/base/library_heap.h"
 
 #include <cstdio>
 #include <cstring>
@@ -53,7 +54,24 @@ void ForkSafety::afterMpiInit() {
     }
 }
 
+void ForkSafety::noteExcluded(std::uintptr_t address) {
+    if (LibraryHeap::isMappingOfMpi(address)) {
+        m_excludesMpiMapping = true;
+    } else {
+        note(ForkHazard::ExcludedMemory);
+    }
+}
+
+void ForkSafety::noteLent(std::uintptr_t address) {
+    if (LibraryHeap::isMappingOfMpi(address)) {
+        m_usesMpiMapping = true;
+    }
+}
+
 ForkHazard ForkSafety::hazard() {
+    if (m_hazard.load() == ForkHazard::None && m_excludesMpiMapping && m_usesMpiMapping) {
+        note(ForkHazard::ExcludedMemory);
+    }
     if (m_hazard.load() == ForkHazard::None && m_pinningIsUnsafe && hasPinnedPages()) {
         note(ForkHazard::PinnedMemory);
     }

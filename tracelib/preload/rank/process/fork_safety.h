@@ -15,11 +15,18 @@ class ForkSafety {
     void afterMpiInit();
     /// Any thread may call this.
     void note(trace::ForkHazard hazard) { m_hazard.store(hazard); }
+    /// The process has asked for MADV_DONTFORK. A replay does not need MPI's own mappings, such as the event
+    /// queues of Slingshot, unless MPI lends such memory to the program.
+    void noteExcluded(std::uintptr_t address);
+    /// The program has got memory from MPI_Alloc_mem, or a window that a checkpoint does not copy.
+    void noteLent(std::uintptr_t address);
     /// Call it before each fork. A hazard lasts for the rest of the run.
     [[nodiscard]] trace::ForkHazard hazard();
 
   private:
     std::atomic<trace::ForkHazard> m_hazard{trace::ForkHazard::None};
+    std::atomic<bool> m_excludesMpiMapping{false};
+    std::atomic<bool> m_usesMpiMapping{false};
     bool m_pinningIsUnsafe = false;
 };
 

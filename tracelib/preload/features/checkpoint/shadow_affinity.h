@@ -1,0 +1,14 @@
+// A shadow inherits the binding of its rank, and would take half of the rank's core. It may run wherever the
+// launcher may. The program in it, and in the replays from its checkpoints, still sees the rank's binding.
+#pragma once
+
+#include <cstddef>
+
+namespace stopline::preload {
+
+/// Call it in a new shadow, before its threads start.
+void leaveRanksProcessors(long agent);
+/// Corrects a mask that sched_getaffinity has returned.
+void showRanksProcessors(void* mask, std::size_t bytes);
+
+} // namespace stopline::preload
