@@ -131,6 +131,12 @@ constexpr std::uint32_t kIgnoredCalls[] = {
     SYS_timer_settime, SYS_timer_delete, SYS_mlockall, SYS_munlockall};
 // clang-format on
 
+/// TCGETS2, with which glibc asks for a terminal since 2.42. The header of its structure conflicts with
+/// libc's.
+constexpr std::uint32_t kGetTerminal2 = _IOR('T', 0x2A, char[44]);
+/// Requests of ioctl that change nothing outside the process.
+constexpr std::uint32_t kPrivateRequests[] = {TCGETS, kGetTerminal2, TIOCGWINSZ, FIOCLEX, FIONCLEX};
+
 constinit std::int64_t unchangedBeforeNs = 0;
 
 /// For reads that the data log does not have.
@@ -188,10 +194,8 @@ class TrappedCall {
         case SYS_fcntl:
             return integer(1) <= F_GETLK || integer(1) == F_DUPFD_CLOEXEC ? perform() : 0; // takes no locks
         case SYS_ioctl:
-            return integer(1) == TCGETS || integer(1) == TIOCGWINSZ || integer(1) == FIOCLEX ||
-                           integer(1) == FIONCLEX
-                       ? perform()
-                       : omit(ENOTTY);
+            return std::ranges::count(kPrivateRequests, std::uint32_t(integer(1))) != 0 ? perform()
+                                                                                        : omit(ENOTTY);
         case SYS_sched_setaffinity: // libomp visits each processor to learn the topology
             return integer(0) == 0 ? perform() : 0;
         case SYS_sched_getaffinity: // libc names a thread by its live id, also in pthread_getattr_np
