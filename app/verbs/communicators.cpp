@@ -98,6 +98,10 @@ Task<CommIndex> predefinedCommunicator(Context& c, RankId rank, CommHandle handl
     if (handle.predefined != kNoComm) {
         co_return handle.predefined;
     }
+    constexpr std::uint64_t kWorldOfAbi = 0x101; // no object of another MPI has such an address
+    if (!handle.fortran && handle.number - kWorldOfAbi <= 1) {
+        co_return handle.number == kWorldOfAbi ? kCommWorld : kCommSelf;
+    }
     // In both, the number of MPI_COMM_SELF follows that of MPI_COMM_WORLD.
     const bool ofOpenMpi = handle.fortran && handle.number <= 1;
     if (!ofOpenMpi && std::uint32_t(handle.number) - kWorldOfMpich > 1) {

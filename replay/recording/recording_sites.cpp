@@ -159,7 +159,7 @@ CallSites::CallSites(RecordingFile& file) : m_notAfter(file.started), m_sites(st
         }
         for (const CodeModule& module : rank.modules) {
             const std::string_view name = std::string_view(module.path).substr(module.path.rfind('/') + 1);
-            if (name.starts_with("libmpi.so") || name.starts_with("libmpich.so")) {
+            if (name.starts_with("libmpi.so") || name.starts_with("libmpich.so") || name.starts_with("libmpi_abi.so")) {
                 add(libraries[{module.path, module.build}], number);
             }
         }

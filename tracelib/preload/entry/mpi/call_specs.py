@@ -255,7 +255,9 @@ def name_table(names: list[str]) -> str:
 
 def write_local_entries(dialect: str, traced: list[str], path: str) -> None:
     functions = read_local_functions("functions_local.def")
-    functions += read_local_functions("functions_local_mpi4.def" if dialect == "mpich" else "functions_handles.def")
+    functions += read_local_functions("functions_handles.def" if dialect == "openmpi" else "functions_local_mpi4.def")
+    if dialect == "abi":
+        functions += read_local_functions("functions_abi.def")
     parts = ["// Made by call_specs.py from functions_local.def and the files beside it.",
              *(f'#include "tracelib/preload/{name}.h"' for name in
                ("base/interpose", "entry/stages/replay_layer", "features/checks/checks", "features/inputs/input_call")),

@@ -9,7 +9,7 @@ Arguments = list[tuple[str, str]]  # type, name
 KINDS = {f"MPI_{kind}": kind for kind in "Comm Datatype Errhandler File Group Info Op Request Win".split()}
 
 # MPI may ignore the handles of these functions, and these arguments.
-LENIENT_FUNCTIONS = r"Abort|Comm_(spawn.*|accept|connect)|Intercomm_create_from_groups|.*_c2f"
+LENIENT_FUNCTIONS = r"Abort|Comm_(spawn.*|accept|connect)|Intercomm_create_from_groups|.*_(c2f|toint)"
 LENIENT_ARGUMENTS = {"bridge_comm", "sendtype", "recvtype", "sendtypes", "recvtypes"}
 # The program need not free what these functions return.
 LENDERS = r"Comm_get_parent|Type_(get_contents.*|match_size|create_f90_.*)|File_get_view"

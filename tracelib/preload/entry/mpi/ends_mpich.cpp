@@ -14,6 +14,24 @@ struct ObjectHead {
     int handle;
 };
 
+#ifdef STOPLINE_DIALECT_ABI
+// In MPICH's library for the standard ABI, the handle of an object that the program has made is its address.
+MPI_Comm handleOfComm(ObjectHead* comm) {
+    constexpr int kWorld = 0x44000000;
+    return comm->handle == kWorld ? MPI_COMM_WORLD : comm->handle == kWorld + 1 ? MPI_COMM_SELF : reinterpret_cast<MPI_Comm>(comm);
+}
+MPI_Win handleOfWindow(ObjectHead* win) {
+    return reinterpret_cast<MPI_Win>(win);
+}
+#else
+MPI_Comm handleOfComm(ObjectHead* comm) {
+    return comm->handle;
+}
+MPI_Win handleOfWindow(ObjectHead* win) {
+    return win->handle;
+}
+#endif
+
 constexpr int kFatalBit = 0x80; ///< of an error code: no handler may go on
 
 template <typename Handle>
@@ -48,7 +66,7 @@ STOPLINE_EXPORT int MPIR_Err_return_comm(ObjectHead* comm, const char* function,
     }
     if (isOurs() && rank.phase != Phase::Finalized) {
         // Errors without a communicator go to the world's handler.
-        stopAtError(endsJob(comm != nullptr ? comm->handle : MPI_COMM_WORLD, code, mpi.real.Comm_get_errhandler),
+        stopAtError(endsJob(comm != nullptr ? handleOfComm(comm) : MPI_COMM_WORLD, code, mpi.real.Comm_get_errhandler),
                     code);
     }
     const auto next =
@@ -61,7 +79,7 @@ STOPLINE_EXPORT int MPIR_Err_return_win(ObjectHead* win, const char* function, i
         return code;
     }
     if (isOurs() && win != nullptr) {
-        stopAtError(endsJob(win->handle, code, mpi.real.Win_get_errhandler), code);
+        stopAtError(endsJob(handleOfWindow(win), code, mpi.real.Win_get_errhandler), code);
     }
     const auto next = reinterpret_cast<decltype(&MPIR_Err_return_win)>(nextDefinition("MPIR_Err_return_win"));
     return next == nullptr ? code : next(win, function, code);

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Makes what exists once for each traced function from functions.def and the files beside it.
 
-usage: generate_entries.py openmpi|mpich TABLE.def... entries.cpp trampolines.S
+usage: generate_entries.py openmpi|mpich|abi TABLE.def... entries.cpp trampolines.S
 
 entries.cpp: the C entry points MPI_X and PMPI_X. trampolines.S: the Fortran entry points under the names that this MPI
 gives them; they note their caller and jump to the next definition.
@@ -228,6 +228,7 @@ F08 = ("_f08_", "_f08_large_", "_f08ts_", "_f08ts_large_")
 FORTRAN = {
     "openmpi": {"mpi_": PLAIN + ("_f08_",), "pmpi_": PLAIN + ("_f08_",)},
     "mpich": {"mpi_": PLAIN + F08, "pmpi_": PLAIN, "pmpir_": F08},
+    "abi": {"mpi_": PLAIN + F08, "pmpi_": PLAIN + F08},  # of a separate Fortran layer
 }
 
 
@@ -294,7 +295,7 @@ def main():
     if dialect == "mpich":
         with open(os.path.join(os.path.dirname(entries), "mpich_mpi4.inc"), "w", encoding="utf-8") as out:
             out.writelines(map(declaration, of_mpi4))
-    else:
+    elif dialect == "openmpi":
         write_open_mpi4(of_mpi4, os.path.dirname(entries))
         rows = [row for row in rows if not row.name.endswith("_c")]  # Open MPI 5 has no large counts
     write_entries(rows, entries)

@@ -16,23 +16,26 @@ constexpr std::uint8_t kUserOperation = 1;
 constexpr std::uint8_t kFirstPredefined = 2;
 constexpr std::uint8_t kReplace = 14; ///< this one and those after it cannot reduce
 
-#ifdef STOPLINE_DIALECT_MPICH
-constexpr MPI_Op kOperations[] = {MPI_MAX,    MPI_MIN,    MPI_SUM,     MPI_PROD,  MPI_LAND,
-                                  MPI_BAND,   MPI_LOR,    MPI_BOR,     MPI_LXOR,  MPI_BXOR,
-                                  MPI_MINLOC, MPI_MAXLOC, MPI_REPLACE, MPI_NO_OP, MPI_OP_NULL};
+constexpr std::size_t kOperationCount = 15;
+
+#if defined(STOPLINE_DIALECT_MPICH) || defined(STOPLINE_DIALECT_ABI)
 MPI_Op lookUpOperation(std::size_t index) {
-    return kOperations[index];
+    const MPI_Op all[kOperationCount] = {MPI_MAX,    MPI_MIN,    MPI_SUM,     MPI_PROD,  MPI_LAND,
+                                         MPI_BAND,   MPI_LOR,    MPI_BOR,     MPI_LXOR,  MPI_BXOR,
+                                         MPI_MINLOC, MPI_MAXLOC, MPI_REPLACE, MPI_NO_OP, MPI_OP_NULL};
+    return all[index];
 }
 #else
-constexpr const char* kOperations[] = {"max",  "min",  "sum",    "prod",   "land",    "band",  "lor", "bor",
-                                       "lxor", "bxor", "minloc", "maxloc", "replace", "no_op", "null"};
+constexpr const char* kOperations[kOperationCount] = {"max",    "min",    "sum",     "prod",  "land",
+                                                      "band",   "lor",    "bor",     "lxor",  "bxor",
+                                                      "minloc", "maxloc", "replace", "no_op", "null"};
 MPI_Op lookUpOperation(std::size_t index) {
     char symbol[32];
     std::snprintf(symbol, sizeof symbol, "ompi_mpi_op_%s", kOperations[index]);
     return static_cast<MPI_Op>(findMpiData(symbol));
 }
 #endif
-MPI_Op operations[std::size(kOperations)];
+MPI_Op operations[kOperationCount];
 
 class ArgumentCheck {
   public:

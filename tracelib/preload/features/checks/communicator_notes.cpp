@@ -24,6 +24,8 @@ void noteNewCommunicator(MPI_Comm comm) {
     }
 #ifdef STOPLINE_DIALECT_MPICH
     const MPI_Fint fortran = comm;
+#elif defined(STOPLINE_DIALECT_ABI)
+    const MPI_Fint fortran = -1; // asking for the number would allocate one
 #else
     const auto convert = STOPLINE_LOCAL_MPI(Comm_c2f);
     const MPI_Fint fortran = convert != nullptr ? convert(comm) : -1;

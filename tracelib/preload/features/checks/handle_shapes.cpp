@@ -27,6 +27,22 @@ bool mayBeHandle(HandleKind kind, HandleKey handle) {
            (handle >> 30U != 0 && (handle >> 26U & 15U) == null >> 26U);
 }
 
+#elif defined(STOPLINE_DIALECT_ABI)
+
+bool isPredefinedHandle(HandleKind, HandleKey handle) {
+    return handle < kFirstUserHandle;
+}
+
+bool mayBeHandle(HandleKind kind, HandleKey handle) {
+    // The ABI gives the predefined handles of each kind a range that starts at its null handle.
+    const std::pair<HandleKey, HandleKey> ranges[] = {
+        {keyOf(MPI_COMM_NULL), 8}, {keyOf(MPI_DATATYPE_NULL), 512}, {keyOf(MPI_ERRHANDLER_NULL), 8},
+        {keyOf(MPI_FILE_NULL), 8}, {keyOf(MPI_GROUP_NULL), 8},      {keyOf(MPI_INFO_NULL), 8},
+        {keyOf(MPI_OP_NULL), 32},  {keyOf(MPI_REQUEST_NULL), 8},    {keyOf(MPI_WIN_NULL), 8}};
+    const auto [null, count] = ranges[std::size_t(kind)];
+    return handle >= kFirstUserHandle || handle - null < count;
+}
+
 #else
 
 namespace {

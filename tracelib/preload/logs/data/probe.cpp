@@ -49,9 +49,13 @@ Movement movementOf(const LoggedCall& call) {
 
 /// A derived type that was made after the checkpoint has no object in this process.
 bool isPredefinedType(Word type) {
+#ifdef STOPLINE_DIALECT_ABI
+    return HandleKey(type) < kFirstUserHandle;
+#else
     constexpr Word kMpichBuiltin = 0x4c;
     return sizeof(MPI_Datatype) == sizeof(Word) ? isPredefinedHandle(encodeHandle(type))
                                                 : type >> 24 == kMpichBuiltin;
+#endif
 }
 
 } // namespace

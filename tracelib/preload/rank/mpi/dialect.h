@@ -5,6 +5,8 @@
 
 #ifdef STOPLINE_DIALECT_MPICH
 #include "tracelib/preload/rank/mpi/dialect_mpich.h"
+#elif defined(STOPLINE_DIALECT_ABI)
+#include "tracelib/preload/rank/mpi/dialect_abi.h"
 #else
 #include "tracelib/preload/rank/mpi/dialect_openmpi.h"
 #endif

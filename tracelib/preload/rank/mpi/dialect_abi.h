@@ -1,0 +1,98 @@
+// What differs between MPI implementations, here for any that has the standard ABI of MPI 5. Predefined
+// handles are small numbers, and the others are pointers.
+#pragma once
+
+#define MPI_ABI 1 // MPICH has one mpi.h for both of its libraries
+#include <mpi.h>
+
+#if !defined(MPI_ABI_VERSION) || MPI_ABI_VERSION != 1
+#error "this dialect is for the mpi.h of version 1 of the standard ABI"
+#endif
+
+#include "tracelib/format/control/mpi_family.h"
+#include "tracelib/format/types.h"
+#include "tracelib/preload/base/mpi_names.h"
+
+#include <cstdint>
+#include <cstring>
+
+// NOLINTNEXTLINE(readability-identifier-naming): MPI's name. The ABI leaves it to a Fortran layer.
+using MPI_Fint = int;
+
+/// Whether functions_mpi4.def is there.
+#define STOPLINE_HAS_MPI4 1
+
+namespace stopline::preload {
+
+inline constexpr trace::MpiFamily kMpiFamily = trace::MpiFamily::StandardAbi;
+
+inline constexpr bool kSpawnsAgents = false;
+
+/// The ABI reserves the numbers below this one for predefined handles.
+inline constexpr std::uintptr_t kFirstUserHandle = 4096;
+
+/// Filled by findPredefined(), because a number is no constant pointer in C++.
+struct Predefined {
+    MPI_Comm world;
+    MPI_Comm self;
+    MPI_Comm commNull;
+    MPI_Request requestNull;
+    MPI_Datatype datatypeNull;
+    MPI_Datatype byte;
+    MPI_Group groupNull;
+    MPI_Message messageNull;
+    MPI_Message messageNoProc;
+    MPI_Info infoNull;
+    MPI_Errhandler errorsReturn;
+    MPI_Op noOperation;
+};
+
+/// The ABI fixes the size of a status, but not where it keeps these.
+struct StatusReaders {
+    decltype(&PMPI_Get_count_c) count;
+    decltype(&PMPI_Test_cancelled) cancelled;
+    decltype(&PMPI_Error_class) errorClass;
+};
+inline constinit StatusReaders statusReaders{};
+
+template <typename Lookup>
+bool findPredefined(Predefined& predefined, Lookup lookup) {
+    predefined = {MPI_COMM_WORLD,      MPI_COMM_SELF, MPI_COMM_NULL,     MPI_REQUEST_NULL,
+                  MPI_DATATYPE_NULL,   MPI_BYTE,      MPI_GROUP_NULL,    MPI_MESSAGE_NULL,
+                  MPI_MESSAGE_NO_PROC, MPI_INFO_NULL, MPI_ERRORS_RETURN, MPI_NO_OP};
+    statusReaders = {
+        reinterpret_cast<decltype(StatusReaders::count)>(nextDefinition("PMPI_Get_count_c")),
+        reinterpret_cast<decltype(StatusReaders::cancelled)>(nextDefinition("PMPI_Test_cancelled")),
+        reinterpret_cast<decltype(StatusReaders::errorClass)>(nextDefinition("PMPI_Error_class"))};
+    return lookup("PMPI_Abi_get_version") != nullptr;
+}
+
+/// Bytes of an element where the handle itself tells them, else -1: MPI has to be asked.
+inline int knownSize(MPI_Datatype) {
+    return -1;
+}
+
+inline bool isIgnored(const MPI_Status* status) {
+    return status == nullptr; // MPI_STATUS_IGNORE and MPI_STATUSES_IGNORE
+}
+inline std::uint64_t statusBytes(const MPI_Status& status) {
+    MPI_Count bytes = 0;
+    statusReaders.count(&status, MPI_BYTE, &bytes);
+    return bytes > 0 ? static_cast<std::uint64_t>(bytes) : 0;
+}
+inline bool statusCancelled(const MPI_Status& status) {
+    int cancelled = 0;
+    statusReaders.cancelled(&status, &cancelled);
+    return cancelled != 0;
+}
+
+/// The part of an error code that is the same each time.
+inline int lastingCode(int code) {
+    int errorClass = code;
+    if (code != MPI_SUCCESS) {
+        statusReaders.errorClass(code, &errorClass);
+    }
+    return errorClass;
+}
+
+} // namespace stopline::preload
