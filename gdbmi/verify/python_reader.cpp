@@ -117,7 +117,7 @@ PythonReader::Items PythonReader::attributesOf(Address object) {
         return offset > 0 ? itemsOf(word(object + Address(offset))) : Items();
     }
     const Address dictionary = word(object - 24);
-    const Address sharedKeys = word(type + (m_layout.minor == 11 ? 872 : 880));
+    const Address sharedKeys = word(type + (m_layout.minor == 11 ? 872 : m_layout.minor < 15 ? 880 : 888));
     if (dictionary != 0 && dictionary % 2 == 0) {
         return itemsOf(dictionary);
     }

@@ -124,7 +124,7 @@ def evaluate(frame: int, text: str) -> str:
 
 def _require_control() -> None:
     if not control.is_present():
-        raise ValueError("This needs a job that Stopline has started, with CPython 3.9 to 3.14.")
+        raise ValueError("This needs a job that Stopline has started, with CPython 3.9 to 3.15.")
 
 
 def _keep(handle: str, kept: _Kept) -> List[Any]:

@@ -157,7 +157,7 @@ def add(number: int, location: str, rule: Dict[str, Any], temporary: bool) -> Op
     place = re.fullmatch(r"(.*\.py|(?:.*/)?[^./]+):(\d+)", location)
     if not control.is_present():
         if place:
-            raise ValueError("Python breakpoints need a job that Stopline has started, with CPython 3.9 to 3.14.")
+            raise ValueError("Python breakpoints need a job that Stopline has started, with CPython 3.9 to 3.15.")
         return None
     found = (place[1], int(place[2])) if place else \
         _find_function(location) if re.fullmatch(r"(\w+\.)?\w+", location) else None

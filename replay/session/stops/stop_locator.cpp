@@ -40,7 +40,7 @@ SourceLocation locationOf(const mi::Frame& frame) {
 QString remedyForLines(bool library, bool python) {
     if (library && python) {
         return QStringLiteral(
-            "Python lines need CPython 3.9 to 3.14 with the global lock. A library of your own "
+            "Python lines need CPython 3.9 to 3.15 with the global lock. A library of your own "
             "needs -g.");
     }
     return library
