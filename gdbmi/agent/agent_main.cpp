@@ -271,6 +271,7 @@ int main(int argc, char** argv) {
     setup.arguments.assign(argv + 1, argv + argc);
     setup.spawned = spawned;
     auto fileStore = joinFileStore(config, window);
+    setup.fileStore = fileStore ? fileStore->settings().root.c_str() : "";
     if (fileStore && !fileStore->settings().host.view().empty()) {
         setup.publishFiles = [&lease = *fileStore] {
             using stopline::files::Publisher;

@@ -1,6 +1,7 @@
 #include "gdbmi/agent/agent_session.h"
 
 #include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/host/container.h"
 #include "gdbmi/host/preload_plan.h"
 #include "tracelib/format/logs/check_log.h"
 
@@ -104,6 +105,9 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
                     unsignedField(config, "randomize", 0) != 0, false, m_setup.signalMask, m_setup.spawned};
     start.path = program.path;
     start.variables = {m_segments.environmentEntry(), sanitizerOptions(unsignedField(config, "record", 0) == 0)};
+    const std::vector<std::string> needed{preload.module.substr(0, preload.module.rfind('/')),
+                                          textField(config, "library"), m_setup.fileStore};
+    std::ranges::move(containerVariables(m_setup.arguments, needed), std::back_inserter(start.variables));
     if (unsignedField(config, "record", 0) != 0) {
         return startRecorded(std::move(start), exitCode);
     }

@@ -40,6 +40,7 @@ struct SessionSetup {
     std::vector<std::string> arguments;
     std::string order;  ///< log that the rank is to follow; empty: none
     std::string values; ///< log that the rank is to be given; empty: none
+    std::string fileStore; ///< its directory; empty: none
     std::function<void()> publishFiles; ///< those of this host alone, once the rank has ended
     std::string spawned; ///< who has spawned the rank, for trace::kSpawnedVariable; empty: the launcher has started it
 };

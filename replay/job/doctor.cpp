@@ -2,6 +2,7 @@
 
 #include "gdbmi/gdb/gdb_process.h"
 #include "gdbmi/host/agent_mapping.h"
+#include "gdbmi/host/container.h"
 #include "gdbmi/host/preload_plan.h"
 #include "gdbmi/launcher/launcher_check.h"
 #include "gdbmi/launcher/launcher_start.h"
@@ -54,7 +55,7 @@ class Doctor {
         }
         if (launch.command && hasProgram) {
             for (const agent::AppContext& context : launch.command.value().contexts) {
-                checkProgram(context.program.first());
+                checkCommand(context.program);
             }
         } else {
             say(Level::Skipped, u"program"_s,
@@ -203,12 +204,49 @@ class Doctor {
         }
     }
 
-    void checkProgram(const QString& name) {
+    void checkCommand(const QStringList& words) {
+        std::vector<std::string> command;
+        for (const QString& word : words) {
+            command.push_back(word.toStdString());
+        }
+        const std::vector<std::string> container = agent::containerPrefix(command);
         agent::ProgramInfo program;
-        if (const auto fault = agent::checkProgram(name.toStdString(), program)) {
+        if (const auto fault = agent::checkProgram(command.at(container.size()), program)) {
             say(u"program"_s, *fault);
             return;
         }
+        program.arguments.assign(command.begin() + std::ssize(container) + 1, command.end());
+        checkProgram(program);
+        if (!container.empty() && !m_module.empty()) {
+            checkContainer(container);
+        }
+    }
+
+    /// Runs a shell in place of the program.
+    void checkContainer(std::vector<std::string> command) {
+        QProcessEnvironment environment = QProcessEnvironment::systemEnvironment();
+        for (const std::string& entry :
+             agent::containerVariables(command, {m_module.substr(0, m_module.rfind('/'))})) {
+            const QString text = QString::fromStdString(entry);
+            environment.insert(text.section(u'=', 0, 0), text.section(u'=', 1));
+        }
+        environment.insert(u"LD_PRELOAD"_s, QString::fromStdString(agent::preloadName(m_module)));
+        std::ranges::move(agent::containerProbe(), std::back_inserter(command));
+        QStringList words;
+        for (const std::string& word : command) {
+            words << QString::fromStdString(word);
+        }
+        QProcess process;
+        process.setProcessEnvironment(environment);
+        const Trial trial = attempt(process, words.first(), words.mid(1));
+        if (const auto fault = agent::containerFault(trial.output.toStdString(), m_module)) {
+            say(u"container"_s, *fault);
+        } else {
+            say(Level::Ok, u"container"_s, u"It loads the module and shares the host's processes."_s);
+        }
+    }
+
+    void checkProgram(const agent::ProgramInfo& program) {
         const QString path = QString::fromStdString(program.path);
         say(Level::Ok, u"program"_s, path);
         checkMpi(program);
@@ -227,8 +265,9 @@ class Doctor {
     void checkMpi(const agent::ProgramInfo& program) {
         agent::PreloadPlan plan;
         const auto fault = agent::planPreload(program, m_installation.libraryDirectory.toStdString(), plan);
+        m_module = fault ? std::string() : plan.module;
         if (fault && plan.module.empty()) {
-            say(u"libraries"_s, *fault);
+            say(fault->code == "mpi-choice" ? u"MPI module"_s : u"libraries"_s, *fault);
             return;
         }
         if (const auto notice = agent::mpiNotice(plan.mpi, program.path)) {
@@ -286,6 +325,7 @@ class Doctor {
     const Installation& m_installation;
     const std::function<void(const Diagnosis&)>& m_report;
     QStringList m_failed;
+    std::string m_module; ///< for the program that was checked last; empty: none
 };
 
 } // namespace
