@@ -106,6 +106,27 @@ std::string withoutParameters(std::string_view demangled) {
     return std::string(withoutReturnType(demangled.substr(0, open)));
 }
 
+/// After "_Q", a capital letter tells the kind of each part: Module, Submodule, a Function around it, Procedure.
+/// Empty for another name.
+static std::string flangProcedure(std::string_view name) {
+    std::string readable;
+    for (name.remove_prefix(2); !name.empty();) {
+        const char kind = name.front();
+        const std::string_view part = name.substr(1, name.find_first_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ", 1) - 1);
+        name.remove_prefix(1 + part.size());
+        if (kind == 'P' && name.empty() && !part.empty()) {
+            return readable.append(part);
+        }
+        if (kind != 'M' && kind != 'S' && kind != 'F') {
+            break;
+        }
+        if (kind != 'S' && !part.empty()) { // the main program has no name here
+            readable.append(part).append("::");
+        }
+    }
+    return {};
+}
+
 std::string readableFunctionName(std::string_view linkageName) {
     if (linkageName.starts_with("_Z")) {
         int status = 0;
@@ -116,6 +137,9 @@ std::string readableFunctionName(std::string_view linkageName) {
             return withoutParameters(text.get());
         }
         return terminated;
+    }
+    if (std::string procedure = linkageName.starts_with("_Q") ? flangProcedure(linkageName) : ""; !procedure.empty()) {
+        return procedure;
     }
     constexpr std::string_view kModule = "_MOD_"; // in capitals, which gfortran's names otherwise never have
     const std::size_t at = linkageName.find(kModule);

@@ -2,6 +2,7 @@
 
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/expression/syntax.h"
+#include "gdbmi/image/function_names.h"
 #include "gdbmi/probe/relocation.h"
 #include "gdbmi/seeker/frame_recorder.h"
 #include "gdbmi/seeker/thread_search.h"
@@ -209,7 +210,7 @@ class FrameHistory {
         const auto loop =
             std::ranges::find_if(loops, [this](const Loop& one) { return one.body.contains(m_later); });
         if (m_frame.function == nullptr ||
-            (m_frame.function->symbol != "main" && m_frame.function->symbol != "MAIN__") ||
+            (m_frame.function->symbol != "main" && !image::isFortranMain(m_frame.function->symbol)) ||
             loop == loops.end() || m_first ||
             std::ranges::any_of(m_trails, [&loop](const Trail& one) { return one.canBeSeenIn(*loop); })) {
             return nullptr;

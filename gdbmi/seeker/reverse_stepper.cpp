@@ -1,5 +1,7 @@
 #include "gdbmi/seeker/reverse_stepper.h"
 
+#include "gdbmi/image/function_names.h"
+
 #include <algorithm>
 #include <span>
 
@@ -211,7 +213,7 @@ Found ReverseStepper::lastLine(std::uint64_t segment) const {
     const Stack earlier = m_search.at({segment}).stack;
     const auto main = std::ranges::find_if(earlier, [](const StackFrame& frame) {
         return frame.function != nullptr &&
-               (frame.function->symbol == "MAIN__" || frame.function->symbol == "main");
+               (image::isFortranMain(frame.function->symbol) || frame.function->symbol == "main");
     });
     // Static destructors run later, but the user's variables are out of their scope.
     if (main != earlier.end() && steppedFrame(m_search.at(end).stack) == nullptr) {
@@ -255,7 +257,7 @@ Found ReverseStepper::finish(const Mark& from) const {
         throw SearchError(
             "is in code without line information; compile the program with -g, and do not strip it");
     }
-    if (frame->function->symbol == "MAIN__" || (caller == nullptr && frame->function->symbol == "main")) {
+    if (image::isFortranMain(frame->function->symbol) || (caller == nullptr && frame->function->symbol == "main")) {
         throw SearchError("is in its outermost function");
     }
     if (caller == nullptr) {

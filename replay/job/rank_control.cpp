@@ -116,9 +116,10 @@ void RankProcess::runToFirst(const QString& function, std::function<void()> othe
             letGo();
             return;
         }
-        const auto next = [this, last = function == plain, plain, otherwise] {
+        const auto next = [this, function, plain, otherwise] {
+            const QString ofFlang = QStringLiteral("_QQmain");
             if (!ended() && !stopped()) {
-                last ? otherwise() : runToFirst(plain, otherwise);
+                function == plain ? otherwise() : runToFirst(function == ofFlang ? plain : ofFlang, otherwise);
             }
         };
         if (bp) {

@@ -393,6 +393,7 @@ void RankProcess::onAttached() {
     // gdb finds a Fortran main program only after reading its file, and caches the failure. Stacks would end at different
     // depths in different gdbs, and going back compares depths.
     m_gdb->console(QStringLiteral("with language c -- info line *MAIN__"), {});
+    m_gdb->console(QStringLiteral("with language c -- info line *_QQmain"), {});
     m_gdb->console(QStringLiteral("maintenance flush symbol-cache"), {});
     if (runsPython(*m_gdb)) {
         m_gdb->loadSymbols(QStringLiteral("libpython"), {});

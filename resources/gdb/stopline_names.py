@@ -307,7 +307,7 @@ def _module_variable(module: str, name: str) -> str:
 def _static_at(address: int) -> Iterator[_Element]:
     found = re.match(r"(.+?)(?: \+ \d+)? in section ", gdb.execute(f"info symbol {address}", to_string=True))
     if found:
-        module = re.fullmatch(r"__(\w+)_MOD_(\w+)", found[1])
+        module = re.fullmatch(r"__(\w+)_MOD_(\w+)", found[1]) or re.fullmatch(r"_QM([^A-Z]+)E([^A-Z]+)", found[1])
         text = _module_variable(module[1], module[2]) if module else found[1]
         with contextlib.suppress(*_UNREADABLE):
             value = evaluate(text)

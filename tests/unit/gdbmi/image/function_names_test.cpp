@@ -22,6 +22,12 @@ TEST(FunctionNames, DemanglesWithoutParameters) {
 TEST(FunctionNames, NamesGfortranModuleProcedures) {
     EXPECT_EQ(readableFunctionName("__heat_MOD_step"), "heat::step");
     EXPECT_EQ(readableFunctionName("__two_words_MOD_a_MOD"), "two_words::a_MOD");
+    EXPECT_EQ(readableFunctionName("_QMheatPstep"), "heat::step");
+    EXPECT_EQ(readableFunctionName("_QMheatSpartFstepPinner"), "heat::step::inner");
+    EXPECT_EQ(readableFunctionName("_QFPinner"), "inner");
+    for (const char* other : {"_Q", "_QP", "_QM", "_QQmain", "_QMheatEgrid", "_QPaPb"}) {
+        EXPECT_EQ(readableFunctionName(other), other);
+    }
     EXPECT_EQ(readableFunctionName("___MOD_"), "___MOD_");
     EXPECT_EQ(readableFunctionName("__x_MOD_"), "__x_MOD_");
     EXPECT_EQ(readableFunctionName("__MOD_x"), "__MOD_x");
