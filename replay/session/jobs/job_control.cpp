@@ -165,7 +165,10 @@ void JobControl::listenTo(Job* started, bool replay) {
         if (m_ranks.job() == started) {
             // Also heard after another job has replaced this one.
             connect(rank->link(), &agent::AgentLink::fault, this,
-                    [this](const QString& code, const QString& text, const QString& remedy) {
+                    [this, id = rank->rank()](const QString& code, const QString& text, const QString& remedy) {
+                        if (code == u"mpi-unknown" || code == u"mpi-static") { // that explains the lack of events
+                            m_notices.firstTime(QStringLiteral("no events %1").arg(id.value()));
+                        }
                         if (agent::isBackgroundNotice(code.toStdString()) && m_notices.firstTime(text)) {
                             m_notices.say(Severity::Warning, text, remedy);
                         }

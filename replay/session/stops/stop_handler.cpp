@@ -85,7 +85,8 @@ void StopHandler::onEnded(RankProcess* rank) {
     }
     const RankView& view = rank->view();
     const bool byItself = view.phase == RankPhase::Exited && view.exitSignal == 0;
-    if (byItself && view.place.event.value() == 0 && !m_rewind.moving()) {
+    if (byItself && view.place.event.value() == 0 && !m_rewind.moving() &&
+        m_notices.firstTime(QStringLiteral("no events %1").arg(rank->rank().value()))) {
         m_notices.say(Severity::Warning,
                       QStringLiteral("Rank %1 %2 without calling MPI_Init.")
                           .arg(rankText(rank->rank()))
