@@ -5,6 +5,7 @@
 #include "tracelib/preload/entry/stages/program_values.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/rank/process/rank.h"
+#include "tracelib/preload/rank/python/collector.h"
 
 #include <bit>
 #include <sys/time.h>
@@ -23,7 +24,7 @@ constexpr std::int64_t kNsPerSecond = 1'000'000'000;
 /// Reads a clock for the code at `caller`.
 template <typename Now>
 std::int64_t clockValue(ValueKind kind, const void* caller, Now now) {
-    if (readingsConcern(caller) && !awaitsInterpreter(caller)) {
+    if (readingsConcern(caller) && !awaitsInterpreter(caller) && !isInTimedCollection(caller)) {
         return valueOf(kind, now);
     }
     // A thread that reads before the first replayed value keeps the system's clock, see toProgramClock().
