@@ -6,8 +6,9 @@
 
 namespace stopline::image {
 
-/// Demangles C++ names and the procedures of gfortran and Flang (`__heat_MOD_step` and `_QMheatPstep` become `heat::step`). Parameters
-/// and, for templates, the return type are left out, as gdb does in a stack. Other names come back unchanged.
+/// Demangles C++ names and the procedures of gfortran and Flang (`__heat_MOD_step` and `_QMheatPstep` become
+/// `heat::step`). Parameters and, for templates, the return type are left out, as gdb does in a stack. Other
+/// names come back unchanged.
 [[nodiscard]] std::string readableFunctionName(std::string_view linkageName);
 
 /// The symbol of a Fortran main program, which `main` calls.

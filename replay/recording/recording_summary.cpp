@@ -206,7 +206,8 @@ class Summary {
 
     [[nodiscard]] bool hasFinalized(RankId rank) const {
         const Call last = m_timeline.call({rank, CallIndex{m_timeline.callCount(rank) - 1}});
-        return m_timeline.details(rank, last.beginDetails).function == trace::FunctionId::Finalize;
+        const trace::FunctionId function = m_timeline.details(rank, last.beginDetails).function;
+        return function == trace::FunctionId::Finalize || function == trace::FunctionId::Session_finalize;
     }
 
     void calls() {

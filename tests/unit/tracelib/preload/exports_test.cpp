@@ -189,6 +189,7 @@ TEST(Exports, OnlyWhatIsDocumented) {
 #include "tracelib/format/functions/functions_handles.def"
 #include "tracelib/format/functions/functions_local.def"
 #include "tracelib/format/functions/functions_local_mpi4.def"
+#include "tracelib/format/functions/functions_local_mpi41.def"
     });
 #undef STOPLINE_LOCAL
     const std::set<std::string> defined = definedIn(STOPLINE_PRELOAD);

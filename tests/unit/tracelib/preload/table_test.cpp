@@ -108,7 +108,7 @@ TEST(Table, EveryFunctionOfMpiHasItsClass) {
         declared.insert((*it)[1].str());
     }
     ASSERT_GT(declared.size(), 400U);
-    // Calls that are new in MPI 4.1 are not recorded. MPICH's conversions of handles change no value.
+    // Calls that are new in MPI 4.1 make no events. MPICH's conversions of handles change no value.
     const std::regex unwrapped(
         "MPI_(Buffer_i?flush|(Comm|Session)_(attach|detach|i?flush)_buffer(_c)?|Get_hw_resource_info|Remove_error_.*|"
         "Request_get_status_.*|Status_[gs]et_(error|source|tag|elements_c)|Type_get_value_index|.*_(c2f|f2c))");

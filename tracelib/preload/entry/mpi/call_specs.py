@@ -26,7 +26,7 @@ ACCESSES = r"r?(put|get|(get_)?accumulate)|fetch_and_op|compare_and_swap"
 # The first pattern that matches a function's name, in lower case and without _c, decides.
 LIMITS = {
     r"comm_(spawn.*|accept|connect|join)": "Processes",
-    r"register_datarep|session_init|request_get_status_.*|(comm|session)_.*_buffer": "Function",
+    r"register_datarep|session_init|request_get_status_.*|buffer_iflush|(comm|session)_.*_buffer": "Function",
 }
 ACTIONS = {
     r"[ip]?[bsr]?send(recv)?(_replace|_init)?|[ip]?m?recv(_init)?": "Message",
@@ -256,6 +256,8 @@ def name_table(names: list[str]) -> str:
 def write_local_entries(dialect: str, traced: list[str], path: str) -> None:
     functions = read_local_functions("functions_local.def")
     functions += read_local_functions("functions_handles.def" if dialect == "openmpi" else "functions_local_mpi4.def")
+    if dialect != "openmpi":
+        functions += read_local_functions("functions_local_mpi41.def")
     if dialect == "abi":
         functions += read_local_functions("functions_abi.def")
     parts = ["// Made by call_specs.py from functions_local.def and the files beside it.",

@@ -27,6 +27,7 @@ ROLES = {
     ("win", "MPI_Win"): "win",
     ("win", "MPI_Win*"): "winPointer",
     ("group", "MPI_Group"): "group",
+    ("session", "MPI_Session*"): "session",
     ("fh", "MPI_File"): "fh",
     ("fh", "MPI_File*"): "fhPointer",
     ("request", "MPI_Request*"): "request",
@@ -71,6 +72,8 @@ REPLACED = {"command": "spawn.commands[0]", "argv": "spawn.argvs[0]",
             "array_of_commands": "spawn.commands", "array_of_argv": "spawn.argvs"}
 # Arguments whose type differs between versions of mpi.h (see real.h).
 VARYING = {"array_of_partitions": "PartitionList"}
+# Functions that are called through another one.
+CALLEES = {"Session_init": "mpiSessions.open", "Session_finalize": "mpiSessions.close"}
 
 
 class Row:
@@ -178,7 +181,7 @@ STOPLINE_EXPORT int MPI_{name}({prototype}) {{
 {check_before} // 3. checks
     Args a; // 4. wrapper: trace, hold, order and sent data, around MPI's function
 {roles}
-    const int returned = traced{call_class}<FunctionId::{name}>(a, site, {head} {{ return mpi.real.{name}({inner}); }});
+    const int returned = traced{call_class}<FunctionId::{name}>(a, site, {head} {{ return {callee}({inner}); }});
 {check_after} // 5. checks
 {log_end} // 6. data log
 }}
@@ -192,11 +195,15 @@ def entry(row, class_roles):
     init = row.call_class == "Init"
     roles = roles_of(row)
     spawns = row.name.startswith("Comm_spawn")
+    callee = CALLEES.get(row.name, f"mpi.real.{row.name}")
+    passes = "thread.depth != 0 || !startRecording()" if init else "passesThrough() && !replayLayer.inCallback()"
+    if row.name in ("Comm_create_from_group", "Intercomm_create_from_groups"):
+        passes += " && !startSessionRecording()"
     blocks = {
         "tables": [call_specs.spec(row.name, row.arguments, events), check_specs.handle_table(row.name, row.arguments)],
-        "outside": ["        noteSession();"] * (row.call_class == "SessionEnd") +
-        check_specs.if_checking(f"checkInitialised(kSpec_{row.name}.name, __builtin_frame_address(0))") * (not init),
-        "untraced": check_specs.nested_call(row.name, row.call_class, row.arguments, f"mpi.real.{row.name}({plain})"),
+        "outside": check_specs.if_checking(f"checkInitialised(kSpec_{row.name}.name, __builtin_frame_address(0))")
+        * (not init and row.name != "Session_init"),
+        "untraced": check_specs.nested_call(row.name, row.call_class, row.arguments, f"{callee}({plain})"),
         "log_begin": call_specs.begin_lines(row.name, row.arguments),
         "check_before": check_specs.before_traced(row.name, row.arguments),
         "roles": [f"    a.{member} = {roles.get(member, '{}')};" for member in sorted(class_roles)],
@@ -204,7 +211,7 @@ def entry(row, class_roles):
         "log_end": call_specs.END_LINES}
     return ENTRY.format(
         name=row.name, prototype=row.prototype(), call_class=row.call_class, status=status or "nullptr",
-        passes="thread.depth != 0 || !startRecording()" if init else "passesThrough() && !replayLayer.inCallback()",
+        passes=passes, callee=callee,
         head="[&](MPI_Status* statusPlace)" if status else "[&](const SpawnWords& spawn)" if spawns else "[&]",
         inner=", ".join("statusPlace" if name == status else REPLACED.get(name, name) if spawns else name
                         for _, name in row.arguments),

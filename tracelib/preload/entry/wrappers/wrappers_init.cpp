@@ -52,10 +52,48 @@ bool startRecording() {
     return true;
 }
 
-void noteSession() {
-    if (thread.depth == 0 && rank.phase == Phase::Outside && rank.header != nullptr) {
-        complain("MPI was used through MPI_Session_init alone, and calls are recorded from MPI_Init on", 0);
+/// The end of both ways to start.
+static void goLive(int number, int size) {
+    rank.header->worldSize.store(size, std::memory_order_relaxed);
+    rank.header->worldRank.store(number, std::memory_order_release);
+    const int savedErrno = errno;
+    on_exit(onExit, nullptr);
+    if (rank.logMode == LogMode::Log && rank.dataControl->interval != 0) {
+        callAtScriptEnd([] { replayLayer.beforeExit(); });
     }
+    if (rank.header->gate.load(std::memory_order_relaxed) == 0) { // a debugger sees the faults itself
+        CrashWatch::watchLibrary();
+    }
+    errno = savedErrno;
+    rank.phase = Phase::Live;
+}
+
+bool startSessionRecording() {
+    constexpr int kLeastTagBound = 32767;
+    if (thread.depth != 0 || !mpiSessions.anyOpen()) {
+        return false;
+    }
+    if (rank.owner && rank.phase == Phase::Finalized) {
+        complain("a session is used after MPI has been finalized", 0);
+    }
+    if (rank.replays() || !startRecording()) {
+        return false;
+    }
+    endDataLog(trace::DataLimit::Function);
+    ++thread.depth; // MPI may call its own functions
+    const CommEntry* world = mpiSessions.adopt() ? mpi.comms.describePredefined(rank.recorder, mpiSessions.predefinedSelf()) : nullptr;
+    --thread.depth;
+    if (world == nullptr) {
+        rank.recording.store(false, std::memory_order_release);
+        complain("the session does not tell the group of all ranks", 0);
+        return false;
+    }
+    rank.multiple = true; // another session may have another level of thread support
+    rank.tagUpperBound = kLeastTagBound;
+    waitAtGate(trace::Gate::Init);
+    goLive(world->rank, world->size);
+    waitAtGate(trace::Gate::InitEnd);
+    return true;
 }
 
 void becomeLive() {
@@ -72,18 +110,7 @@ void becomeLive() {
         ordering.online.start(number, size);
     }
     mpi.comms.addPredefined(rank.recorder);
-    rank.header->worldSize.store(size, std::memory_order_relaxed);
-    rank.header->worldRank.store(number, std::memory_order_release);
-    const int savedErrno = errno;
-    on_exit(onExit, nullptr);
-    if (rank.logMode == LogMode::Log && rank.dataControl->interval != 0) {
-        callAtScriptEnd([] { replayLayer.beforeExit(); });
-    }
-    if (rank.header->gate.load(std::memory_order_relaxed) == 0) { // a debugger sees the faults itself
-        CrashWatch::watchLibrary();
-    }
-    errno = savedErrno;
-    rank.phase = Phase::Live;
+    goLive(number, size);
 }
 
 } // namespace stopline::preload

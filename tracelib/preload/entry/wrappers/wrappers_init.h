@@ -4,6 +4,7 @@
 #include "tracelib/preload/entry/wrappers/wrappers.h"
 #include "tracelib/preload/features/loader/loader_events.h"
 #include "tracelib/preload/logs/values/values.h"
+#include "tracelib/preload/rank/mpi/mpi_sessions.h"
 
 namespace stopline::preload {
 
@@ -56,12 +57,13 @@ int tracedFinalize(const Args&, CodeAddress site, Call call) {
     return code;
 }
 
-/// At MPI_Session_finalize outside of a recording: says why there is none, if MPI_Init has never been called.
-void noteSession();
+/// At a communicator from a group, outside of a recording: starts one for a program that has only sessions.
+bool startSessionRecording();
 
 template <FunctionId F, typename Call>
 int tracedSessionEnd(const Args& a, CodeAddress site, Call call) {
-    return tracedService<F>(a, site, call);
+    return a.session != nullptr && mpiSessions.isLast(*a.session) ? tracedFinalize<F>(a, site, call)
+                                                                  : tracedService<F>(a, site, call);
 }
 
 } // namespace stopline::preload

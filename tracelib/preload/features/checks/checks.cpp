@@ -18,6 +18,7 @@
 #include "tracelib/preload/features/trace/frame.h"
 #include "tracelib/preload/logs/values/values.h"
 #include "tracelib/preload/rank/mpi/fortran.h"
+#include "tracelib/preload/rank/mpi/mpi_sessions.h"
 #include "tracelib/preload/rank/process/library_work.h"
 
 #include <cstdio>
@@ -157,6 +158,10 @@ class RankChecker {
         }
         if (current.valid && succeeded) {
             m_windows.after(call);
+        }
+        if (mpiSessions.carryRecording() && m_threadLevel != MPI_THREAD_MULTIPLE) [[unlikely]] {
+            findOperations();
+            m_threadLevel = MPI_THREAD_MULTIPLE; // the levels of sessions are not checked
         }
         if (action == Action::Init && succeeded) {
             findOperations();
@@ -504,7 +509,8 @@ void checkAfter(int result) {
 }
 
 void checkInitialised(const char* function, const void* frame) {
-    if (rank.owner && thread.depth == 0 && (rank.phase == Phase::Outside || rank.phase == Phase::Finalized)) {
+    if (rank.owner && thread.depth == 0 && (rank.phase == Phase::Outside || rank.phase == Phase::Finalized) &&
+        !mpiSessions.anyOpen()) {
         withMarkOf(frame, [function](const CallMark& mark) {
             rankChecker->reporter().report(RankProblem::OutsideMpi, mark, {}, "%s is called %s.", function,
                                            rank.phase == Phase::Outside ? "before MPI_Init"

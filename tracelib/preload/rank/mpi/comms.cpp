@@ -5,6 +5,7 @@
 #include "tracelib/format/trace/recorder.h"
 
 #include <algorithm>
+#include <numeric>
 #include <utility>
 
 namespace stopline::preload {
@@ -88,6 +89,43 @@ bool CommTable::addPredefined(trace::Recorder& recorder) {
            add(recorder, CommKind::Self, nullptr, mpi.predefined.self) == kCommSelf && addParents(recorder);
 }
 
+void CommTable::freeWorld() {
+    mpi.real.Group_free(&m_worldGroup);
+}
+
+const CommEntry* CommTable::describePredefined(trace::Recorder& recorder, MPI_Comm self) {
+    CommEntry world{};
+    CommEntry own{};
+    std::uint32_t members = 0;
+    world.handle = keyOf(mpi.predefined.world);
+    own.handle = keyOf(self);
+    own.size = 1;
+    if (mpi.real.Group_size(m_worldGroup, &world.size) != MPI_SUCCESS || !readMembers(mpi.predefined.self, false, members, 0)) {
+        return nullptr;
+    }
+    world.rank = m_members[0];
+    const auto size = static_cast<std::size_t>(world.size);
+    if (!m_members.reserve(size) || !m_jobs.reserve(size)) {
+        return nullptr;
+    }
+    std::iota(m_members.data(), m_members.data() + size, 0);
+    std::fill_n(m_jobs.data(), size, m_ownJob);
+    const bool hasWorld = describe(recorder, CommKind::World, nullptr, world, kFirstJob) == kCommWorld && insert(world) != nullptr;
+    m_members[0] = world.rank;
+    return hasWorld && describe(recorder, CommKind::Self, nullptr, own, kFirstJob) == kCommSelf && insert(own) != nullptr
+               ? lookUp(world.handle)
+               : nullptr;
+}
+
+const CommEntry* CommTable::anyWithPeers() {
+    for (std::size_t i = 2; i < m_count; ++i) {
+        if (const CommEntry& entry = m_entries[i]; entry.handle != 0 && entry.isCommunicator && entry.size > 1 && entry.remoteSize == 0) {
+            return &entry;
+        }
+    }
+    return nullptr;
+}
+
 CommEntry* CommTable::lookUp(HandleKey handle) {
     CommEntry* entries = m_entries.data();
     if (m_lastUsed < m_count && entries[m_lastUsed].handle == handle) {
@@ -147,6 +185,7 @@ std::uint32_t CommTable::ordinalOfSet(std::uint64_t set) {
 CommIndex CommTable::describe(trace::Recorder& recorder, CommKind kind, CommEntry* parent, CommEntry& entry, JobKey spawned) {
     CommView view;
     view.kind = kind;
+    entry.isCommunicator = kind != CommKind::Window && kind != CommKind::File;
     view.memberCount = static_cast<std::uint32_t>(entry.size);
     view.remoteCount = static_cast<std::uint32_t>(entry.remoteSize);
     view.members = m_members.data();

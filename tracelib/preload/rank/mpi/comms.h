@@ -21,6 +21,7 @@ struct CommEntry {
     std::int32_t size;          ///< of the local group
     std::int32_t remoteSize;    ///< 0 unless between groups
     std::uint32_t constructors; ///< made from it so far
+    bool isCommunicator;        ///< and no window or file
 };
 
 /// Not thread-safe. Lives in static zeroed memory.
@@ -28,6 +29,13 @@ class CommTable {
   public:
     /// MPI_COMM_WORLD and MPI_COMM_SELF, after MPI_Init. False when MPI does not answer.
     bool addPredefined(trace::Recorder& recorder);
+    /// For a program that has only sessions: the group of all ranks, which the table keeps until freeWorld().
+    void setWorld(MPI_Group group) { m_worldGroup = group; }
+    void freeWorld();
+    /// After setWorld(): describes the two predefined communicators without asking for them. Returns the world.
+    const CommEntry* describePredefined(trace::Recorder& recorder, MPI_Comm self);
+    /// A communicator of the program with other members than this rank; null if there is none.
+    [[nodiscard]] const CommEntry* anyWithPeers();
     /// The entry of a communicator. One that was not made by a traced call is described as Other. Null for
     /// MPI_COMM_NULL, and where memory or the region of the recording is used up.
     CommEntry* find(trace::Recorder& recorder, MPI_Comm comm);

@@ -1,6 +1,7 @@
 #include "tracelib/preload/rank/mpi/real.h"
 
 #include "tracelib/preload/base/mpi_names.h"
+#include "tracelib/preload/rank/mpi/mpi_sessions.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
 
 #include <cerrno>
@@ -59,8 +60,13 @@ void makeProgress() {
     // sends. MPICH serves MPI_COMM_SELF from a queue of its own, without progress.
     int own = 0;
     int flag = 0;
-    mpi.real.Comm_rank(mpi.predefined.world, &own);
-    mpi.real.Iprobe(own, rank.tagUpperBound, mpi.predefined.world, &flag, MPI_STATUS_IGNORE);
+    MPI_Comm comm = mpi.predefined.world;
+    if (mpiSessions.carryRecording()) {
+        const CommEntry* shared = mpi.comms.anyWithPeers();
+        comm = shared != nullptr ? handleOf<MPI_Comm>(shared->handle) : mpi.predefined.self;
+    }
+    mpi.real.Comm_rank(comm, &own);
+    mpi.real.Iprobe(own, rank.tagUpperBound, comm, &flag, MPI_STATUS_IGNORE);
 }
 
 } // namespace stopline::preload

@@ -71,6 +71,7 @@ struct Args {
     MPI_Datatype result_datatype;
     int lock_type;
     MPI_Group group;
+    MPI_Session* session;
     int assertion;
     int amode;
     const char* const* commands; ///< Comm_spawn, Comm_spawn_multiple, as the next two
