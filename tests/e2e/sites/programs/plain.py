@@ -1,9 +1,7 @@
-"""Calls MPICH without mpi4py, which is not built for each new version of Python."""
+"""Calls MPI through binding.c."""
 import ctypes
 
-mpi = ctypes.CDLL("libmpich.so.12", ctypes.RTLD_GLOBAL)
-program = ctypes.CDLL(None)
-WORLD, INT, SUM = 0x44000000, 0x4c000405, 0x58000003
+mpi = ctypes.CDLL("./mpi4py/binding.so")
 
 
 class State:
@@ -12,9 +10,8 @@ class State:
 
 
 def reduce(value: int) -> int:
-    total = ctypes.c_int()
-    program.MPI_Allreduce(ctypes.byref(ctypes.c_int(value)), ctypes.byref(total), 1, INT, SUM, WORLD)  # REDUCE
-    return total.value
+    total = mpi.sum(value)  # REDUCE
+    return int(total)
 
 
 def solve(state: State) -> None:
@@ -23,8 +20,8 @@ def solve(state: State) -> None:
         state.totals.append(reduce(value))  # CALL
 
 
-program.MPI_Init(None, None)
+mpi.start()
 result = State()
 solve(result)  # SOLVE
 print(f"result: {result.totals}\n", end="")  # PRINT
-program.MPI_Finalize()
+mpi.finish()

@@ -84,6 +84,12 @@ const Case kCases[] = {
     {kSlurm, "srun --of-a-plugin 1 ./a", "!--of-a-plugin"},
     {kSlurm, "srun --multi-prog f", "!from a file"},
     {kSlurm, "srun -y ./a", "!-y"},
+    {LauncherKind::Pals, "mpiexec -n 4 -d 2 --env A=1 --ppn 2 --cpu-bind=depth ./a : -n 1 ./b",
+     "mpiexec -n 4 -d 2 --env A=1 --ppn 2 --cpu-bind=depth AGENT ./a : -n 1 AGENT ./b"},
+    {LauncherKind::Flux, "flux -p run -N2 -xn 4 -o mpi=cray --cwd /tmp ./a : b",
+     "flux -p run -N2 -xn 4 -o mpi=cray --cwd /tmp AGENT ./a : b"},
+    {LauncherKind::Flux, "flux submit ./a", "!`flux run` only"},
+    {LauncherKind::Flux, "flux", "!`flux run` only"},
     {kAny, "mpirun -n 2 -mca a b ./a", "mpirun -n 2 -mca a b AGENT ./a"},
     {kAny, "mpiexec -genv A 1 -ppn 2 ./a", "mpiexec -genv A 1 -ppn 2 AGENT ./a"},
     {kAny, "mpirun --runtime-options x ./a", "mpirun --runtime-options x AGENT ./a"},
@@ -106,6 +112,15 @@ TEST(Launcher, Table) {
         EXPECT_EQ(withoutAgent(command.value()), original);
     }
     EXPECT_FALSE(parseCommand({}, k4).ok());
+}
+
+TEST(Launcher, PalsIsToldByItsOptions) {
+    for (const char* line : {"mpiexec -d 2 ./a", "mpiexec --env A=1 ./a", "mpiexec -n 2 --cpu-bind=depth ./a"}) {
+        EXPECT_EQ(kindFromWords(words(line)), LauncherKind::Pals) << line;
+    }
+    for (const char* line : {"mpiexec -d ./a 2", "mpiexec -env A 1 ./a", "mpiexec -n 2 ./a --depth 2", "mpiexec -pmi-port ./a"}) {
+        EXPECT_EQ(kindFromWords(words(line)), kAny) << line;
+    }
 }
 
 TEST(Launcher, Ranks) {
