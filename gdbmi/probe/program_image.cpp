@@ -15,8 +15,9 @@ namespace {
 /// Fortran procedures are named without their module.
 std::string readableName(const std::string& symbol) {
     const std::string name = image::readableFunctionName(symbol.substr(0, symbol.find('@', 1)));
-    const std::size_t module =
-        symbol.starts_with("_Q") ? name.rfind("::") : symbol.find("_MOD_") != std::string::npos ? name.find("::") : std::string::npos;
+    const std::size_t module = symbol.starts_with("_Q")                    ? name.rfind("::")
+                               : symbol.find("_MOD_") != std::string::npos ? name.find("::")
+                                                                           : std::string::npos;
     return module != std::string::npos && !symbol.starts_with("_Z") ? name.substr(module + 2) : name;
 }
 

@@ -434,8 +434,8 @@ bool OriginSearch::explainLibrary(const Found& write, const StackFrame& caller) 
     const bool calledDirectly = &caller == &write.stack[1];
     // Input functions would lead into their own buffers.
     const bool reads = module == Module::Stopline || (module == Module::C && !calledDirectly) ||
-                       name.starts_with("_gfortran_transfer") || name.starts_with("_gfortran_st_") || name.starts_with("_FortranAio") ||
-                       name.find("stream") != std::string::npos;
+                       name.starts_with("_gfortran_transfer") || name.starts_with("_gfortran_st_") ||
+                       name.starts_with("_FortranAio") || name.find("stream") != std::string::npos;
     if (const auto source = reads ? std::nullopt : sourceOfMemoryCopy(write, {m_address, m_value})) {
         m_moment = source->moment;
         m_address = source->cell.address;

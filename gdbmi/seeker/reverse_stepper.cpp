@@ -257,7 +257,8 @@ Found ReverseStepper::finish(const Mark& from) const {
         throw SearchError(
             "is in code without line information; compile the program with -g, and do not strip it");
     }
-    if (image::isFortranMain(frame->function->symbol) || (caller == nullptr && frame->function->symbol == "main")) {
+    if (image::isFortranMain(frame->function->symbol) ||
+        (caller == nullptr && frame->function->symbol == "main")) {
         throw SearchError("is in its outermost function");
     }
     if (caller == nullptr) {

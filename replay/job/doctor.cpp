@@ -192,7 +192,8 @@ class Doctor {
     /// `variables` is the output of `env` in the ranks.
     void checkPlaces(const agent::LauncherCommand& command, const QString& variables) {
         const auto isSet = [&variables](const char* name) {
-            return variables.contains(QRegularExpression(uR"(\b%1=\d)"_s.arg(QLatin1StringView(name))));
+            return variables.contains(
+                QRegularExpression(uR"((?m)^[^=\n]*\b%1=\d)"_s.arg(QLatin1StringView(name))));
         };
         if (std::ranges::none_of(agent::kRankVariables, isSet)) {
             say(Level::Problem, u"ranks"_s, u"The launcher does not tell its processes their ranks."_s,

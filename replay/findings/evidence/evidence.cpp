@@ -31,7 +31,8 @@ MaybeCall Evidence::lastCall(RankId rank) const {
 
 bool Evidence::finalizes(RankId rank) const {
     const MaybeCall last = lastCall(rank);
-    return last && (classOf(*last) == trace::CallClass::Finalize || classOf(*last) == trace::CallClass::SessionEnd);
+    return last &&
+           (classOf(*last) == trace::CallClass::Finalize || classOf(*last) == trace::CallClass::SessionEnd);
 }
 
 const RecordedStacks& Evidence::recordedStacks(RankId rank) const {

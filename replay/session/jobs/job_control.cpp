@@ -164,15 +164,16 @@ void JobControl::listenTo(Job* started, bool replay) {
     connect(started, &Job::rankAdded, this, [this, started](RankProcess* rank) {
         if (m_ranks.job() == started) {
             // Also heard after another job has replaced this one.
-            connect(rank->link(), &agent::AgentLink::fault, this,
-                    [this, id = rank->rank()](const QString& code, const QString& text, const QString& remedy) {
-                        if (code == u"mpi-unknown" || code == u"mpi-static") { // that explains the lack of events
-                            m_notices.firstTime(QStringLiteral("no events %1").arg(id.value()));
-                        }
-                        if (agent::isBackgroundNotice(code.toStdString()) && m_notices.firstTime(text)) {
-                            m_notices.say(Severity::Warning, text, remedy);
-                        }
-                    });
+            connect(
+                rank->link(), &agent::AgentLink::fault, this,
+                [this, id = rank->rank()](const QString& code, const QString& text, const QString& remedy) {
+                    if (code == u"mpi-unknown" || code == u"mpi-static") { // that explains the lack of events
+                        m_notices.firstTime(QStringLiteral("no events %1").arg(id.value()));
+                    }
+                    if (agent::isBackgroundNotice(code.toStdString()) && m_notices.firstTime(text)) {
+                        m_notices.say(Severity::Warning, text, remedy);
+                    }
+                });
             emit rankAdded(rank);
         }
     });

@@ -59,7 +59,7 @@ class Tests(Case):
 
     def test_replay_of_one_rank_in_a_user_namespace(self) -> None:
         self.stopline("record", "--data", "all", *job(*UNSHARE, "./sums"))
-        self.assertIn("result: rank 1 of 2, total 12", self.stopline("replay", "--rank", 1, "--yes", "run.stopline"))
+        self.assertIn("result: rank 1 of 2, total 12", self.stopline("replay", "--rank", 1, "run.stopline"))
 
     def test_pid_namespace(self) -> None:
         for options in ((), ("--mount-proc",)):

@@ -23,7 +23,7 @@ class Tests(Case):
 
     def test_pals_recording_runs_again(self) -> None:
         self.stopline("record", "mpiexec", "-d", 2, "--env", "SECRET=word", "-n", 3, "./app")
-        self.script("open run.stopline; point 0 5 before; stopline past; go; expect print total rank 0 = 3", "--yes")
+        self.script("open run.stopline; point 0 5 before; stopline past; go; expect print total rank 0 = 3")
 
     def test_pals_needs_the_number_of_ranks(self) -> None:
         self.assertIn("Give it to mpiexec with -n", self.stopline("record", "mpiexec", "./app", code=None))

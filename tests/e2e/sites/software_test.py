@@ -27,7 +27,7 @@ class Tests(Case):
         self.load_python_module()
         self.assertRegex(self.stopline("doctor", *job("./sums")), "ok +gdb")
         output = self.script(f"break {line('PRINT')}; run; wait; origin total rank 0", *job("./sums"))
-        self.assertIn(line("VALUE"), output)
+        self.assertIn("12  assigned to total: total += sum;", output)
 
     def test_terminal_request(self) -> None:
         self.debug(*job("./sums", "terminal"))

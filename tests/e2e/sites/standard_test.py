@@ -22,8 +22,8 @@ class Tests(Case):
 
     def check_sessions(self) -> None:
         output = self.script(f"break {line('PRINT', 'sessions.c')}; run; wait; delete all; events 0; point 1 6 after; "
-                             f"stopline past; go; expect print step rank 1 = 1; expect print value rank 1 = 2; {FINISH}",
-                             *job("./sessions"))
+                             f"stopline past; go; expect print step rank 1 = 1; expect print value rank 1 = 2; "
+                             f"{FINISH}", *job("./sessions"))
         self.assertRegex(output, f"1 +begin +MPI_Comm_create_from_group.* {line('CREATE', 'sessions.c')}")
         self.assertEqual(self.results(output), SESSION_RESULTS)
         self.assertNotRegex(output, "warning: (?!Re-executing)|error")
@@ -82,7 +82,8 @@ class Tests(Case):
         output = self.script(f"break {line('FREE', 'handles.c')}; run; wait; delete all; point 0 13 before; "
                              "stopline past; go; expect print received rank 0 = {11, 0, 13}; "
                              "expect print cancelled rank 0 = 1", *NO_RERUN, *job("./handles"))
-        output = self.script(f"run; wait; expect where 0 {line('WRONG', 'handles.c')}; ranks", *job("./handles", "wrong"))
+        output = self.script(f"run; wait; expect where 0 {line('WRONG', 'handles.c')}; ranks",
+                             *job("./handles", "wrong"))
         self.assertIn("MPI_ERR_RANK", output)
 
 

@@ -19,6 +19,9 @@
 // NOLINTNEXTLINE(readability-identifier-naming): MPI's name. The ABI leaves it to a Fortran layer.
 using MPI_Fint = int;
 
+// The other MPIs make this an int, and lambdas return it beside the results of calls.
+#define MPI_SUCCESS static_cast<int>(MPI_SUCCESS)
+
 /// Whether functions_mpi4.def is there.
 #define STOPLINE_HAS_MPI4 1
 
