@@ -7,6 +7,7 @@
 #include "replay/compare/options.h"
 #include "replay/rewind/rewind_settings.h"
 #include "replay/job/external_ranks.h"
+#include "replay/job/flight_options.h"
 #include "replay/job/replay_launch.h"
 
 #include <QString>
@@ -69,6 +70,7 @@ struct CommandLine {
     replay::RewindSettings rewind;
     replay::AloneOptions alone; ///< of open and replay
     replay::LauncherChoice replayLauncher; ///< of open and replay
+    std::optional<replay::FlightOptions> flight; ///< of record: --last
     bool recordData = false;    ///< of record and replay: --data=all
     std::chrono::seconds wait{60}; ///< default bound of every wait in a script
 

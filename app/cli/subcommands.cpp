@@ -2,6 +2,7 @@
 
 #include "app/cli/debug_log_option.h"
 #include "app/cli/diff_options.h"
+#include "app/cli/flight_options.h"
 #include "app/cli/launch_options.h"
 #include "app/cli/rewind_options.h"
 #include "tracelib/format/mapping.h"
@@ -133,7 +134,8 @@ CommandLine parseRecord(const QStringList& arguments) {
     parser.setApplicationDescription(QStringLiteral(
         "Runs a job without gdb and records the MPI calls of all ranks in one file.\n\n"
         "  stopline record -o run.stopline mpirun -n 16 ./app args\n"
-        "  stopline record --until-fail 500 --jitter random -n 4 ./app\n\n"
+        "  stopline record --until-fail 500 --jitter random -n 4 ./app\n"
+        "  stopline record --last 60s srun ./app\n\n"
         "Input, output and exit code are the job's. Ctrl+C ends the job and writes the file."));
     acceptJobCommand(parser);
     const QCommandLineOption untilFail(QStringLiteral("until-fail"),
@@ -142,7 +144,7 @@ CommandLine parseRecord(const QStringList& arguments) {
                                        QStringLiteral("runs"));
     const QCommandLineOption hang(QStringLiteral("hang"),
                                   QStringLiteral("With --until-fail, treat this time without an MPI call as a hang "
-                                                 "(default 60)."),
+                                                 "(default 60). With --last, save such a job and end it."),
                                   QStringLiteral("seconds"), QStringLiteral("60"));
     const QCommandLineOption jitter(QStringLiteral("jitter"),
                                     QStringLiteral("Delay one call in eight by 1 µs to 4 ms (half a millisecond on "
@@ -157,9 +159,10 @@ CommandLine parseRecord(const QStringList& arguments) {
     const QCommandLineOption fixedAddresses(
         QStringLiteral("fixed-addresses"),
         QStringLiteral("Disable address randomisation, as a replay does. Use this if the program's behaviour depends on "
-                       "addresses. --data=all implies it."));
+                       "addresses. --data=all and --last imply it."));
     parser.addOption(output);
     parser.addOptions({untilFail, hang, jitter, order, fixedAddresses, dataOption()});
+    parser.addOptions(flightOptions());
     parser.addOptions(launch.all());
     parser.addPositionalArgument(QStringLiteral("program"),
                                  QStringLiteral("Program to run, or an MPI launcher."));
@@ -179,8 +182,14 @@ CommandLine parseRecord(const QStringList& arguments) {
     if (const QString wrong = readDataOption(parser, result); !wrong.isEmpty()) {
         return only(RunMode::Invalid, wrong);
     }
+    if (const QString wrong = readFlightOptions(parser, result.flight); !wrong.isEmpty()) {
+        return only(RunMode::Invalid, wrong);
+    }
+    if (result.flight && result.recordData) {
+        return only(RunMode::Invalid, QStringLiteral("--last keeps the recent messages, and --data=all stores all: give one of them."));
+    }
     // A rank that runs alone must get the pointers that it has sent, hashed or sorted in the recorded run.
-    result.fixedAddresses = parser.isSet(fixedAddresses) || result.recordData;
+    result.fixedAddresses = parser.isSet(fixedAddresses) || result.recordData || result.flight;
     if (parser.isSet(untilFail)) {
         bool ok = false;
         result.untilFail = parser.value(untilFail).toInt(&ok);
@@ -192,9 +201,12 @@ CommandLine parseRecord(const QStringList& arguments) {
     if (parser.isSet(hang)) {
         bool ok = false;
         result.hangSeconds = parser.value(hang).toInt(&ok);
-        if (!ok || result.hangSeconds < 1 || result.untilFail == 0) {
+        if (!ok || result.hangSeconds < 1 || (result.untilFail == 0 && !result.flight)) {
             return only(RunMode::Invalid,
-                        QStringLiteral("--hang needs a number of seconds, and --until-fail beside it."));
+                        QStringLiteral("--hang needs a number of seconds, and --until-fail or --last beside it."));
+        }
+        if (result.flight) {
+            result.flight->endsHangs = true;
         }
     }
     if (const QString which = parser.value(order); which == QLatin1StringView("racing")) {

@@ -141,7 +141,12 @@ QString CheckRun::keep(const QString& name) {
 }
 
 std::vector<std::vector<FindingSource>> CheckRun::stacks() const {
-    const Evidence evidence = evidenceOf(m_loaded);
+    return lastStacks(m_loaded, m_stacks);
+}
+
+std::vector<std::vector<FindingSource>> lastStacks(const LoadedRecording& loaded,
+                                                   const SampledStacks& samples) {
+    const Evidence evidence = evidenceOf(loaded);
     std::vector<std::vector<FindingSource>> all;
     bool finished = true;
     for (std::int32_t i = 0; i < evidence.timeline.rankCount(); ++i) {
@@ -150,7 +155,7 @@ std::vector<std::vector<FindingSource>> CheckRun::stacks() const {
         finished = finished && evidence.finalizes(rank) && last.after;
         CallStack sampled;
         for (const CodeAddress address :
-             m_stacks.contains(rank) && last.after ? m_stacks.at(rank) : std::vector<CodeAddress>()) {
+             samples.contains(rank) && last.after ? samples.at(rank) : std::vector<CodeAddress>()) {
             sampled.emplace_back().address = address;
         }
         const CallStack frames = sampled.empty() ? last.stack : evidence.resolve(rank, sampled).frames;

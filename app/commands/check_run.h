@@ -9,6 +9,11 @@
 
 namespace stopline::app {
 
+using SampledStacks = std::map<RankId, std::vector<CodeAddress>>;
+/// See CheckReport::stacks. A rank that was outside MPI gets its sample, if it has one.
+[[nodiscard]] std::vector<std::vector<replay::FindingSource>>
+lastStacks(const replay::LoadedRecording& loaded, const SampledStacks& samples);
+
 /// One run under `stopline check`. It ends a job that deadlocks or takes too long, and owns the recording
 /// until that is kept.
 class CheckRun {
@@ -49,7 +54,7 @@ class CheckRun {
     bool m_ending = false;
     bool m_kept = false;
     OutputTail m_output;
-    std::map<RankId, std::vector<CodeAddress>> m_stacks; ///< of the local ranks that were outside MPI
+    SampledStacks m_stacks; ///< of the local ranks that were outside MPI
     replay::LoadedRecording m_loaded;
     std::vector<replay::Finding> m_findings;
     QStringList m_unchecked;

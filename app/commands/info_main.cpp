@@ -1,4 +1,5 @@
 #include "app/batch/exit_codes.h"
+#include "app/commands/flight_report.h"
 #include "app/commands/recording_mains.h"
 
 #include "gdbmi/native/native_text.h"
@@ -18,6 +19,7 @@ int runInfo(const CommandLine& line) {
         return kScriptFailed;
     }
     QStringList lines = replay::summaryLines(loaded);
+    lines << savedRankLines(loaded.file);
     if (const QStringList contents = replay::privateContents(loaded.file); !contents.isEmpty()) {
         lines << QString() << QStringLiteral("Private contents (`stopline export --format stripped` leaves them out)");
         for (const QString& text : contents) {

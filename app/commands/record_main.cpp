@@ -3,7 +3,9 @@
 #include "gdbmi/native/native_text.h"
 #include "replay/files/journal_archive.h"
 #include "app/batch/exit_codes.h"
+#include "app/commands/flight_report.h"
 
+#include "replay/job/flight_recorder.h"
 #include "replay/job/recording_job.h"
 #include "replay/job/signal_relay.h"
 
@@ -27,6 +29,20 @@ void say(const QString& text) {
     std::fprintf(stderr, "stopline: %s\n", toNative(text).c_str());
 }
 
+/// The launcher is stopped while an interrupted job is saved: it may have got the signal too, and would kill the agents.
+static void startFlight(replay::RecordingJob& job, const replay::FlightOptions& options) {
+    job.setFlight(options);
+    onInterrupt(&job, [&job](int number) {
+        job.signalLauncher(SIGSTOP);
+        job.flight()->saveBeforeEnd(QStringLiteral("Stopline got signal %1 (%2)").arg(number).arg(QString::fromLocal8Bit(::strsignal(number))),
+                                    [&job] { job.signalLauncher(SIGCONT); });
+    });
+    replay::SignalRelay& relay = replay::SignalRelay::start(replay::SignalRelay::Scope::All);
+    relay.reserve(options.saveSignal);
+    QObject::connect(&relay, &replay::SignalRelay::reservedSignalCame, &job,
+                     [&job] { job.flight()->saveNow(QStringLiteral("Stopline got the signal of --save-on")); });
+}
+
 RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, const PrepareJob& prepare) {
     RunEnd end;
     replay::RecordingJob job(line.launch, replay::Installation::find(), file);
@@ -46,6 +62,9 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     job.setFindRaces(line.findRaces);
     job.setFixedAddresses(line.fixedAddresses);
     job.setStoreData(line.recordData);
+    if (line.flight) {
+        startFlight(job, *line.flight);
+    }
     if (prepare) {
         prepare(job);
     }
@@ -58,16 +77,19 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     QTimer watch;
     QElapsedTimer still;
     quint64 seen = 0;
-    if (line.untilFail > 0) {
+    if (line.untilFail > 0 || (line.flight && line.flight->endsHangs)) {
         still.start();
         QObject::connect(&watch, &QTimer::timeout, &job, [&] {
-            if (const quint64 now = job.eventsSeen(); now != seen) {
+            if (const quint64 now = job.eventsSeen(); now != seen || (job.flight() != nullptr && job.flight()->saving())) {
                 seen = now;
                 still.start();
             } else if (still.hasExpired(qint64(line.hangSeconds) * 1000)) {
                 job.setEndedBy(QStringLiteral("killed by stopline after %1 s without a new call").arg(line.hangSeconds));
                 // Asked first; a launcher that does not listen is ended.
-                job.signalLauncher(end.hung ? SIGKILL : SIGTERM);
+                const auto endJob = [&job, signal = end.hung ? SIGKILL : SIGTERM] { job.signalLauncher(signal); };
+                job.flight() != nullptr
+                    ? job.flight()->saveBeforeEnd(QStringLiteral("No rank has begun or ended an MPI call for %1 s").arg(line.hangSeconds), endJob)
+                    : endJob();
                 end.hung = true;
                 still.start();
             }
@@ -76,6 +98,7 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     }
     QCoreApplication::exec();
     end.recorded = job.eventsSeen() != 0;
+    end.saved = job.flight() != nullptr && job.flight()->hasSaved();
     end.failure = end.hung ? QStringLiteral("no rank has begun or ended an MPI call for %1 s (polls that find nothing do not count)").arg(line.hangSeconds) : job.failure();
     if (end.failure.isEmpty() && end.code != 0) {
         end.failure = QStringLiteral("the launcher ended with code %1").arg(end.code);
@@ -152,6 +175,9 @@ int runRecord(const CommandLine& line) {
     if (!end.recorded && !existed && QFile::exists(line.recordFile)) {
         say(QStringLiteral("No rank has called MPI_Init, so %1 holds no calls. `stopline doctor` examines the program and its MPI.")
                 .arg(line.recordFile));
+    }
+    if (end.saved) {
+        reportSavedJob(line.recordFile, line.flight->html);
     }
     return end.code;
 }

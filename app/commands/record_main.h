@@ -23,6 +23,7 @@ struct RunEnd {
     bool interrupted = false; ///< by a signal to us
     bool started = false;
     bool recorded = false; ///< a rank has called MPI
+    bool saved = false;    ///< the flight recorder has stored an image
     QString failure;
 };
 

@@ -65,6 +65,9 @@ void Session::fault(const FaultText& fault) {
 std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
     // As a shell does: 127 when there is no such program, 126 when it cannot be executed.
     exitCode = 127;
+    if (static_cast<DataUse>(unsignedField(config, "data", 0)) == DataUse::Restored) {
+        return startRestored(config);
+    }
     ProgramInfo program;
     if (auto problem = checkProgram(m_setup.arguments.front(), program)) {
         exitCode = problem->code == "program-missing" ? 127 : 126;
@@ -139,6 +142,26 @@ std::optional<FaultText> Session::start(const Fields& config, int& exitCode) {
         ::dup2(null, STDIN_FILENO);
         ::close(null);
     }
+    return std::nullopt;
+}
+
+std::optional<FaultText> Session::startRestored(const Fields& config) {
+    if (auto problem = m_mapping.create(textField(config, "mapdir"), m_setup.rank, trace::kLeastBlockBytes)) {
+        return problem;
+    }
+    m_mapping.header().gate.store(static_cast<std::uint32_t>(trace::Gate::Constructor));
+    m_mapping.header().threshold.store(unsignedField(config, "threshold", kNoThreshold.value()));
+    m_gdbProgram = textField(config, "gdb");
+    if (auto problem = startGdb(m_gdbProgram, m_setup.signalMask, m_gdb)) {
+        return problem;
+    }
+    m_rewind = RewindService::create(m_window, m_mapping, config, m_setup.signalMask);
+    auto problem = m_rewind ? m_rewind->restore(config, m_child) : FaultText{"image", "there is no memory for its data log", {}};
+    if (problem) {
+        problem->text = "Rank " + std::to_string(m_setup.rank) + " cannot be restored, because " + problem->text + ".";
+        return problem;
+    }
+    m_childFd = openPidfd(m_child);
     return std::nullopt;
 }
 

@@ -57,6 +57,7 @@ class Session {
 
   private:
     [[nodiscard]] std::optional<FaultText> start(const Fields& config, int& exitCode);
+    [[nodiscard]] std::optional<FaultText> startRestored(const Fields& config);
     void loop();
     [[nodiscard]] int leave();
     [[nodiscard]] bool launcherGone() const;

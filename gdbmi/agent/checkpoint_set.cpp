@@ -156,6 +156,13 @@ void CheckpointSet::startBefore(ReplayProcess& process, std::uint64_t event) {
     process.fail("has no checkpoint before event " + std::to_string(event));
 }
 
+void CheckpointSet::startAt(ReplayProcess& process, const CheckpointInfo& checkpoint) {
+    const auto found = std::ranges::find(m_infos, checkpoint.time, &CheckpointInfo::time);
+    if (found == m_infos.end() || !start(process, static_cast<std::size_t>(found - m_infos.begin()))) {
+        process.fail("has lost its checkpoint at event " + std::to_string(checkpoint.event));
+    }
+}
+
 PastWay CheckpointSet::restore(ReplayProcess& process, std::uint64_t event, std::uint64_t stop) {
     if (const auto inCall = m_stoppedCalls.find(stop); inCall != m_stoppedCalls.end()) {
         process.replay().holdAtCall = inCall->second;

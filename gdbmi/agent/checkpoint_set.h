@@ -31,6 +31,8 @@ class CheckpointSet {
     PastWay restore(ReplayProcess& process, std::uint64_t event, std::uint64_t stop);
     /// Starts a process from the nearest checkpoint before `event`, or fails it.
     void startBefore(ReplayProcess& process, std::uint64_t event);
+    /// Starts a process from this one of all(), or fails it.
+    void startAt(ReplayProcess& process, const trace::CheckpointInfo& checkpoint);
 
   private:
     struct Process {

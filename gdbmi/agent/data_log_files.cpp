@@ -181,13 +181,24 @@ seek::Answer DataLogFiles::answer(const seek::Query& query) {
     const std::uint64_t position = std::min(query.range.position, end);
     seek::Answer result;
     result.address = m_first.bytes[stream];
-    if (query.range.bytes > 0 && (position < result.address || (wraps() && position + m_ringBytes < end))) {
+    if (query.range.bytes > 0 && !stillHas(stream, position)) {
         result.error = "has discarded that part of its data log; pause the job, or raise --log-size";
     } else {
         result.data =
             read(stream, {position, std::min({query.range.bytes, end - position, seek::kMostPayloadBytes})});
     }
     return result;
+}
+
+void DataLogFiles::extend(std::size_t stream, std::uint64_t bytes) {
+    const auto length = static_cast<off_t>(bytes);
+    if (::lseek(m_files[stream], 0, SEEK_END) < length && ::ftruncate(m_files[stream], length) != 0) {
+        fail(errno);
+    }
+}
+
+bool DataLogFiles::stillHas(std::size_t stream, std::uint64_t position) const {
+    return position >= m_first.bytes[stream] && (!wraps() || position + m_ringBytes >= end().bytes[stream]);
 }
 
 void DataLogFiles::discard(std::size_t stream, ContentRange range) {

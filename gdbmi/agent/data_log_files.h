@@ -33,6 +33,10 @@ class DataLogFiles {
     /// To a query of the kind ReadLog.
     [[nodiscard]] seek::Answer answer(const seek::Query& query);
     void write(std::size_t stream, std::uint64_t position, std::string_view bytes);
+    /// Makes the file of a stream at least so long.
+    void extend(std::size_t stream, std::uint64_t bytes);
+    /// False once the bytes from this position on have been discarded or overwritten.
+    [[nodiscard]] bool stillHas(std::size_t stream, std::uint64_t position) const;
     void discard(std::size_t stream, ContentRange range);
     void discardBefore(const trace::LogPosition& position);
     /// Ends the log because of this errno.

@@ -1,5 +1,6 @@
 #include "gdbmi/agent/rewind_service.h"
 
+#include "gdbmi/agent/image_restorer.h"
 #include "gdbmi/host/agent_hold.h"
 #include "gdbmi/protocol/wire.h"
 
@@ -89,12 +90,15 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
       m_checkpoints(m_control), m_gdb(textField(config, "gdb"), signalMask),
       m_seeker(m_control.seeker, m_block->descriptor(), textField(config, "gdb")),
       m_verifier(m_control, m_block->descriptor()), m_digest(m_control, m_block->descriptor(), m_use),
-      m_localRanks(m_use == DataUse::Alone ? 1 : static_cast<std::uint64_t>(launcherPlace().localSize)),
+      m_localRanks(replaysStoredLog() ? std::max<std::uint64_t>(unsignedField(config, "neighbours", 1), 1)
+                                      : static_cast<std::uint64_t>(launcherPlace().localSize)),
       m_budget(unsignedField(config, "memory", 0), m_localRanks),
       m_space(logDirectory(config), unsignedField(config, "disk", 0), m_localRanks) {
     m_control.version = trace::kDataLogVersion;
     m_control.agent = ::getpid();
-    m_control.interval = unsignedField(config, "record", 0) != 0 ? 0 : numberField(config, "interval", 0);
+    m_control.interval = unsignedField(config, "record", 0) != 0 && m_use != DataUse::Recent
+                             ? 0
+                             : numberField(config, "interval", 0);
     m_control.jobKey = kJobKey;
     m_control.everyEvents = unsignedField(config, "every", 0);
     if (m_use == DataUse::Alone) {
@@ -107,6 +111,12 @@ RewindService::RewindService(Connection& window, Mapping& mapping, std::unique_p
     } else {
         m_files.create(m_space.directory());
     }
+    if (m_use == DataUse::Restored) {
+        m_control.alone = m_control.fromImages = 1;
+    } else if (m_use == DataUse::Recent) {
+        m_limits.recentNs = numberField(config, "last", 0);
+        m_flight.emplace(m_window, m_mapping, m_control, m_files, m_checkpoints);
+    }
     setBudgets();
     enforceBudgets();
 }
@@ -116,9 +126,13 @@ RewindService::~RewindService() {
     m_checkpoints.awaitEnds();
 }
 
+std::optional<FaultText> RewindService::restore(const Fields& config, pid_t& rank) {
+    return restoreRank(config, m_control, m_block->descriptor(), m_files, m_mapping, rank);
+}
+
 void RewindService::setBudgets() {
     m_keptLogBytes =
-        m_use == DataUse::Alone || m_use == DataUse::Store ? UINT64_MAX : m_files.fitInto(m_space.share());
+        replaysStoredLog() || m_use == DataUse::Store ? UINT64_MAX : m_files.fitInto(m_space.share());
     m_control.logStep = m_keptLogBytes / 4;
     m_control.logCeiling = UINT64_MAX;
     m_limits.periodic = std::min<std::size_t>(m_limits.periodic, kCheckpointsPerHost / m_localRanks);
@@ -144,7 +158,7 @@ void RewindService::measure() {
 
 /// The program's own files and memory come before the log.
 void RewindService::shareDisk() {
-    if (m_use == DataUse::Alone) {
+    if (replaysStoredLog()) {
         return;
     }
     if (m_space.measurementIsDue()) {
@@ -203,7 +217,8 @@ void RewindService::shareMemory() {
     m_limits.sparesDestination = m_past || m_seeker.busy() || monotonicNs() < m_destinationUntil;
     m_checkpoints.update(m_limits);
     left -= m_verifier.limitCheckpoints(left - std::min(left, checkpointBytes(true)));
-    m_control.spareBytes = m_budget.hasAmpleProcesses() ? left - std::min(left, checkpointBytes()) : 0;
+    m_control.spareBytes =
+        !m_flight && m_budget.hasAmpleProcesses() ? left - std::min(left, checkpointBytes()) : 0;
 }
 
 /// The job comes before the view of its past.
@@ -220,6 +235,10 @@ void RewindService::endReplays(const std::string& reason) {
 }
 
 void RewindService::limitLog() {
+    if (m_flight && !m_checkpoints.all().empty()) {
+        m_limits.firstLogByte =
+            std::max(m_limits.firstLogByte, m_checkpoints.all().front().position.totalBytes());
+    }
     const std::uint64_t length = m_files.end().totalBytes();
     if (length <= m_keptLogBytes || (!m_files.wraps() && m_files.diskBytes() <= m_space.share())) {
         return;
@@ -239,7 +258,8 @@ void RewindService::limitLog() {
 void RewindService::discardLog() {
     const bool ended = !keepsHistory(m_control.limit.load());
     // Below the budget nothing is discarded: a checkpoint that is being forked may still need it.
-    if (m_use == DataUse::Alone || (!ended && m_limits.firstLogByte == 0) || m_past) {
+    if (replaysStoredLog() || (!ended && m_limits.firstLogByte == 0) || m_past ||
+        (m_flight && m_flight->keeps())) {
         return;
     }
     trace::LogPosition first = m_files.end();
@@ -320,7 +340,7 @@ void RewindService::search(std::uint64_t number, std::string_view query, pid_t l
 }
 
 Fields RewindService::progress() const {
-    const auto& inCall = m_use == DataUse::Alone ? m_control.replay.inCall : m_control.inCall;
+    const auto& inCall = replaysStoredLog() ? m_control.replay.inCall : m_control.inCall;
     return {{"calls", std::to_string(m_files.end().calls)}, {"incall", std::to_string(inCall.load())}};
 }
 
@@ -392,6 +412,9 @@ void RewindService::reaped(pid_t pid, int status) {
     m_verifier.reaped(pid);
     m_digest.reaped(pid);
     m_follower.reaped(pid, status);
+    if (m_flight) {
+        m_flight->reaped(pid, status);
+    }
     if (m_gdb.reaped(pid) && m_past) {
         m_past->onGdbEnded(status);
     }
@@ -452,6 +475,9 @@ void RewindService::obey(const Fields& command, pid_t live) {
         } else {
             sendData({DataHeader::Kind::RegenerationEnd, 0}, "has no memory for a replay");
         }
+    } else if (m_flight) {
+        update(); // adopts the newest checkpoint
+        m_flight->obey(command);
     }
 }
 

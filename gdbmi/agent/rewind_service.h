@@ -3,6 +3,7 @@
 
 #include "gdbmi/agent/data_log_files.h"
 #include "gdbmi/agent/digest_taker.h"
+#include "gdbmi/agent/flight_service.h"
 #include "gdbmi/agent/log_space.h"
 #include "gdbmi/agent/past_session.h"
 #include "gdbmi/agent/regenerator.h"
@@ -26,6 +27,8 @@ class RewindService {
     RewindService(const RewindService&) = delete;
     RewindService& operator=(const RewindService&) = delete;
 
+    /// Starts the rank of DataUse::Restored.
+    [[nodiscard]] std::optional<FaultText> restore(const Fields& config, pid_t& rank);
     /// Sees every frame before the session does. `live` is the live rank, or 0 after its end.
     void handle(const Frame& frame, pid_t live);
     void update();
@@ -44,6 +47,9 @@ class RewindService {
     RewindService(Connection& window, Mapping& mapping, std::unique_ptr<Control> control,
                   const Fields& config, const sigset_t& signalMask);
 
+    [[nodiscard]] bool replaysStoredLog() const {
+        return m_use == DataUse::Alone || m_use == DataUse::Restored;
+    }
     void setBudgets();
     void shareDisk();
     void enforceBudgets();
@@ -87,6 +93,7 @@ class RewindService {
     std::unique_ptr<ReplayProcess> m_shadow;
     std::list<Regenerator> m_regenerators;
     ShadowFollower m_follower{m_control, m_files};
+    std::optional<FlightService> m_flight; ///< of DataUse::Recent
 
     std::uint64_t m_localRanks;
     RewindBudget m_budget;

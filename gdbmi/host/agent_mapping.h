@@ -47,6 +47,7 @@ class Mapping {
     /// Value of STOPLINE_MAP. Always of the same length, so that the rank's environment block, and with it
     /// the address of its stack, does not depend on process numbers.
     [[nodiscard]] std::string environmentPath() const;
+    [[nodiscard]] int descriptor() const { return m_fd; }
 
     /// Something that the library wants the user to know, once.
     [[nodiscard]] std::optional<FaultText> takeNotice();

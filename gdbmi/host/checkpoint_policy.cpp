@@ -37,10 +37,35 @@ std::size_t oldestOfWeight(std::span<const CheckpointInfo> all, std::span<const 
                                  [&](std::size_t i) { return all[i].bytes >= bytes / counted.size() / 4; });
 }
 
+/// Keeps the newest checkpoint, the newest one that is `recentNs` older, and its successors at half that
+/// distance. Time in which the rank makes no event does not count, so a hang keeps the history before it.
+std::optional<std::size_t> chooseExpired(std::span<const CheckpointInfo> all, TimeNs recentNs) {
+    constexpr std::uint64_t kEndOfInit = 2;
+    for (std::size_t i = 1; i < all.size(); ++i) {
+        if (all[i].event == all[i - 1].event && all[i].kind == trace::CheckpointKind::BeforeCall &&
+            all[i - 1].kind == trace::CheckpointKind::BeforeCall) {
+            return i; // a polling loop
+        }
+    }
+    if (all.size() >= 2 && (all[0].event < kEndOfInit || all.back().time - all[1].time >= recentNs)) {
+        return 0;
+    }
+    for (std::size_t i = 1; i + 1 < all.size(); ++i) {
+        if (all[i].time - all[i - 1].time < recentNs / 2) {
+            return i;
+        }
+    }
+    return std::nullopt;
+}
+
 } // namespace
 
 std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoints,
                                         const RetentionLimits& limits) {
+    if (const auto expired =
+            limits.recentNs != 0 ? chooseExpired(checkpoints, limits.recentNs) : std::nullopt) {
+        return expired;
+    }
     constexpr std::size_t kMostPinned = 64;
     constexpr std::size_t kMostAssigned = 16;
     constexpr std::size_t kFewest = 4; ///< below this, the oldest history goes instead of being thinned out

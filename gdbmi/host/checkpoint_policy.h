@@ -17,6 +17,7 @@ struct RetentionLimits {
     std::size_t processes = SIZE_MAX;
     /// The newest stop of a replay is the destination of the user's move, which may exceed the budget.
     bool sparesDestination = false;
+    TimeNs recentNs = 0; ///< not 0: only so much of the history before the newest checkpoint is wanted
 };
 
 /// The next checkpoint to end, if a limit is exceeded. `checkpoints` are in the order in which they were

@@ -15,6 +15,9 @@ Fields DataConfig::fields() const {
             {"stream0", toNative(streams[0])},
             {"stream1", toNative(streams[1])},
             {"calls", std::to_string(calls)},
+            {"last", std::to_string(lastNs)},
+            {"images", toNative(images)},
+            {"neighbours", std::to_string(neighbours)},
             {"ignoresends", ignoreSends ? "1" : "0"}};
 }
 

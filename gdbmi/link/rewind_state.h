@@ -20,6 +20,10 @@ struct DataConfig {
     QString streams[trace::kDataStreams];
     quint64 calls = 0;
     bool ignoreSends = false;
+    qint64 lastNs = 0; ///< of DataUse::Recent
+    // Of DataUse::Restored.
+    QString images;
+    quint64 neighbours = 1;
 
     [[nodiscard]] Fields fields() const;
 };

@@ -38,7 +38,7 @@ bool holdsStop(const trace::CheckpointSlot& slot, std::uint64_t stop) {
 
 void Replays::refresh() {
     m_roots.clear();
-    const bool alone = m_inquiry.control.alone != 0; // MPI allocates nothing in any of its processes
+    const bool alone = !m_inquiry.control.descendsFromLive(); // MPI allocates nothing in any of its processes
     for (trace::CheckpointSlot& slot : m_inquiry.control.slots) {
         const trace::CheckpointInfo& info = slot.info;
         if (slot.state.load() == trace::CheckpointSlot::State::Ready &&

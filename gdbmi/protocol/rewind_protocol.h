@@ -1,7 +1,8 @@
 // The part of the agent protocol that concerns data logs, checkpoints and past processes.
 //
 // Config fields: data (DataUse), interval (ns), every (events), memory and disk (bytes per host, 0: default),
-// logdir, and for DataUse::Alone: calls, stream0 and stream1 (paths), ignoresends.
+// logdir, and for DataUse::Alone: calls, stream0 and stream1 (paths), ignoresends. For DataUse::Recent: last
+// (ns). For DataUse::Restored: images (the path of a RestorePlan), neighbours (restored ranks of the host).
 //
 // Commands on Channel::Rewind: stop (number: the rank is about to leave this stop), hold (call), warm (start
 // the gdb), shadow (event), messages (list the new ones, and keep the checkpoints so far), regenerate (from,
@@ -9,6 +10,9 @@
 // agent sends: limit and refusal (trace::DataLimit), error (errno), logdir, logbytes, memory and disk (its
 // budgets), replays (their memory), hazard and shadowfailure (texts), and for a rank that runs alone ended
 // (trace::PastEnd) and why.
+//
+// Commands of a flight recorder: keep (the checkpoints and the log as they are now), save (save, order and
+// age: see CheckpointImage), resume (last: 1 lets failing ranks go on).
 //
 // Channel::Past carries whole frames for one past process, whose number is their incarnation. Its Config has
 // the fields event, stop and defer (1: no gdb until the command gdb comes on its Channel::Rewind). Its State
@@ -28,10 +32,12 @@ namespace stopline::agent {
 
 enum class DataUse : std::uint8_t {
     Off,
-    Rewind, ///< log and checkpoints stay with the agent
-    Domino, ///< the same, and the debugger drops messages that can be regenerated
-    Store,  ///< no checkpoints; each Pull is preceded by the new part of the log
-    Alone,  ///< the rank replays a stored log
+    Rewind,   ///< log and checkpoints stay with the agent
+    Domino,   ///< the same, and the debugger drops messages that can be regenerated
+    Store,    ///< no checkpoints; each Pull is preceded by the new part of the log
+    Alone,    ///< the rank replays a stored log
+    Recent,   ///< only recent checkpoints and their log stay with the agent, until a flight recorder asks
+    Restored, ///< the rank replays the log of its images
 };
 
 /// Where a past process holds first.
@@ -58,6 +64,10 @@ struct DataHeader {
         QueryProgress, ///< agent: a text
         Answer,        ///< agent
         PartialAnswer, ///< agent: one that further ones follow
+        // The agent's answer to the command save; see checkpoint_image.h.
+        ImageData, ///< bytes of the data at position `value`
+        ImageEnd,  ///< the CheckpointImage
+        NoImage,   ///< why it has failed; empty if there is no such checkpoint
     };
     Kind kind;
     std::uint64_t value;

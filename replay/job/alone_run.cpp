@@ -68,7 +68,7 @@ void AloneRun::onAgent(agent::AgentLink* link) {
     config.libraryDirectory = m_installation.libraryDirectory;
     config.record = true;
     config.files = m_files;
-    m_rank->configure(config);
+    m_rank->configureRank(m_rank->rank(), config);
     link->configure(config);
 }
 

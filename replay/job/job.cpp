@@ -2,7 +2,8 @@
 
 #include "gdbmi/launcher/launcher_start.h"
 #include "replay/job/launch_plan.h"
-#include "replay/job/stored_rank.h"
+#include "replay/job/lone_agents.h"
+#include "replay/job/lone_ranks.h"
 #include "replay/describe/words.h"
 
 #include <QCoreApplication>
@@ -151,6 +152,9 @@ void Job::start() {
     prepareLauncher(m_launcher, m_spec, m_server);
     connect(&m_launcher, &QProcess::started, this, [this] { m_launcherPid = m_launcher.processId(); });
     agent::startLauncher(m_launcher, plan.program, plan.arguments);
+    if (m_spec.alone) {
+        startFurtherAgents(*this, *m_spec.alone, m_installation, m_server);
+    }
 }
 
 void Job::writeInput(const QByteArray& bytes) {
@@ -171,6 +175,9 @@ RankProcess* Job::rank(RankId rank) const {
 }
 
 bool Job::all(const JobRanks& job, bool (*holds)(const RankProcess*)) const {
+    if (m_spec.alone && m_connected < std::ssize(m_spec.alone->members())) {
+        return false;
+    }
     for (int i = job.first; i < job.first + job.size; ++i) {
         const RankProcess* one = rank(RankId(i));
         if (one == nullptr ? !m_spec.alone : !holds(one)) {
@@ -229,11 +236,16 @@ void Job::onAgent(agent::AgentLink* link) {
     config.alsoNoted = m_spec.alsoNoted;
     m_configure(row, config);
     if (m_spec.alone) {
-        m_spec.alone->configure(config);
+        m_spec.alone->configureRank(row, config);
     }
     auto* rank = new RankProcess(row, link, config, this);
     m_ranks[std::size_t(row.value())] = rank;
     ++m_connected;
+    if (config.data.use == agent::DataUse::Restored) { // it has the filter of a past process
+        const auto passFilter = [rank] { rank->gdb()->console(QStringLiteral("handle SIGSYS nostop noprint pass"), {}); };
+        connect(rank, &RankProcess::joined, rank, passFilter);
+        connect(rank, &RankProcess::gdbReplaced, rank, passFilter);
+    }
     connect(rank, &RankProcess::ended_, this, [this, row] { rankEnded(row); });
     connect(link, &agent::AgentLink::closed, this, &Job::checkOver);
     connect(link, &agent::AgentLink::closed, this, &Job::checkGone);

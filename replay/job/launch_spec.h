@@ -9,7 +9,7 @@
 
 namespace stopline::replay {
 
-class StoredRank;
+class LoneRanks;
 
 /// Which rank of a recording runs alone, and how.
 struct AloneOptions {
@@ -34,7 +34,7 @@ struct LaunchSpec {
     quint32 alsoNoted = 0; ///< trace::AlsoNoted bits: what is recorded besides, to be given back or compared
     quint64 keepBytes = 0; ///< of compressed events, by each rank, after which the oldest go; 0: 1 GiB
     QString listen{};      ///< ADDRESS[:PORT] for the agents; empty: chosen by the hosts of the job
-    std::shared_ptr<const StoredRank> alone{}; ///< if set, `command` is this rank's, and there is no launcher
+    std::shared_ptr<const LoneRanks> alone{}; ///< if set, `command` is a rank's, and there is no launcher
 };
 
 } // namespace stopline::replay

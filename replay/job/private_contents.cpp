@@ -75,6 +75,11 @@ QStringList privateContents(const RecordingFile& file) {
             lines << u"data log: contents of "_s + printable(path);
         }
     }
+    if (std::ranges::any_of(file.ranks, [](const RecordedRank& rank) {
+            return !rank.images.empty() || !rank.unfinishedImage.empty();
+        })) {
+        lines << u"images: the memory and environment of ranks, and their recent messages and inputs"_s;
+    }
     if (!file.sources.empty()) {
         lines << u"source files of the program (%1)"_s.arg(file.sources.size());
     }

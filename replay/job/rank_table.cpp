@@ -81,6 +81,14 @@ RankProcess* RankTable::live(RankId rank) const {
     return m_job ? m_job->rank(rank) : m_externalProcesses.value(rank).data();
 }
 
+std::optional<RankId> RankTable::alone() const {
+    return m_lone.empty() ? std::nullopt : std::optional(m_lone.front().rank);
+}
+
+bool RankTable::isLone(RankId rank) const {
+    return std::ranges::count(m_lone, rank, &LoneRank::rank) != 0;
+}
+
 void RankTable::setExternal(External kind, const std::vector<RankProcess*>& processes) {
     m_external = kind;
     m_externalProcesses.clear();

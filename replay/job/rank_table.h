@@ -5,6 +5,7 @@
 #include <QPointer>
 
 #include "replay/job/job.h"
+#include "replay/job/lone_ranks.h"
 #include "replay/job/rank_process.h"
 #include "replay/job/rank_view.h"
 
@@ -58,9 +59,14 @@ class RankTable : public QObject {
     void returnAllToLive();
     [[nodiscard]] bool inPast() const;
 
-    /// The only rank that has a process, if one rank of a recording runs alone.
-    [[nodiscard]] std::optional<RankId> alone() const { return m_alone; }
-    void setAlone(std::optional<RankId> rank) { m_alone = rank; }
+    /// If ranks of a recording run without their job: the only ones that have processes.
+    [[nodiscard]] const std::vector<LoneRank>& loneRanks() const { return m_lone; }
+    void setLoneRanks(std::vector<LoneRank> ranks) { m_lone = std::move(ranks); }
+    /// The first of those.
+    [[nodiscard]] std::optional<RankId> alone() const;
+    [[nodiscard]] bool isLone(RankId rank) const;
+    /// They start from the images of a flight recorder.
+    [[nodiscard]] bool restored() const { return !m_lone.empty() && m_lone.front().last != kNoThreshold; }
     /// Ranks that Stopline did not start take the place of a job. The caller owns the processes.
     enum class External { None, Attached, Cores };
     [[nodiscard]] External external() const { return m_external; }
@@ -77,7 +83,7 @@ class RankTable : public QObject {
     void currentChanged(stopline::RankId rank, stopline::replay::RankProcess* previous);
 
   private:
-    std::optional<RankId> m_alone;
+    std::vector<LoneRank> m_lone;
     JobTable m_jobs;
     QPointer<Job> m_job;
     std::map<RankId, QPointer<RankProcess>> m_past;

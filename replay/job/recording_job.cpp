@@ -4,6 +4,7 @@
 #include "gdbmi/launcher/launcher_start.h"
 #include "gdbmi/native/native_text.h"
 #include "replay/files/store_setup.h"
+#include "replay/job/flight_recorder.h"
 #include "replay/job/launch_plan.h"
 #include "replay/job/recording_job_rank.h"
 #include "replay/job/replay_launch.h"
@@ -81,6 +82,25 @@ RecordingJob::~RecordingJob() = default;
 void RecordingJob::setReplay(std::unique_ptr<files::StoreLease> files, Job::Configure configure) {
     m_files = std::move(files);
     m_configureReplay = std::move(configure);
+}
+
+void RecordingJob::setFlight(const FlightOptions& options) {
+    const auto add = [this](ChunkType type, RankId rank, std::string_view bytes, std::uint64_t position) {
+        if (m_flight->jobGoesOn() && crowdsDisk()) {
+            return tr("%1 has taken half of the free space").arg(m_file);
+        }
+        return m_writer.add(type, rank.value(), bytes, position) ? QString()
+                                                                 : tr("%1 cannot be written (%2)").arg(m_file, qt_error_string(m_writer.fault()));
+    };
+    m_flight = std::make_unique<FlightRecorder>(options, FlightFile{add, [this] { return flush(); }});
+    connect(m_flight.get(), &FlightRecorder::said, this, &RecordingJob::said);
+    connect(m_flight.get(), &FlightRecorder::idle, this, &RecordingJob::watchLauncher);
+    connect(m_flight.get(), &FlightRecorder::idle, this, &RecordingJob::checkComplete, Qt::QueuedConnection);
+}
+
+/// The program may need the disk for its results.
+bool RecordingJob::crowdsDisk() const {
+    return files::sys::freeBytes(toNative(QFileInfo(m_file).path()).c_str()) < m_writer.bytesWritten();
 }
 
 void RecordingJob::captureOutput() {
@@ -243,6 +263,9 @@ void RecordingJob::onAgent(agent::AgentLink* link) {
     config.jitter = m_jitter;
     config.findRaces = m_findRaces;
     config.data.use = m_storeData ? agent::DataUse::Store : agent::DataUse::Off;
+    if (m_flight) {
+        m_flight->add(RankId(number), link, config);
+    }
     if (m_configureReplay) {
         m_configureReplay(RankId(number), config);
     }
@@ -256,8 +279,7 @@ void RecordingJob::keepData(Rank& rank, agent::DataHeader header, std::string_vi
     using Kind = agent::DataHeader::Kind;
     if ((header.kind == Kind::Calls || header.kind == Kind::Contents) && !rank.dataLost) {
         const ChunkType type = header.kind == Kind::Calls ? ChunkType::DataCalls : ChunkType::DataContents;
-        // The program may need the disk for its results.
-        const bool crowds = files::sys::freeBytes(toNative(QFileInfo(m_file).path()).c_str()) < m_writer.bytesWritten();
+        const bool crowds = crowdsDisk();
         rank.dataLost = crowds || !m_writer.add(type, rank.number, bytes, header.value);
         if (rank.dataLost) {
             sayFault(tr("%1: %2. The job goes on, but its data log is cut short.")
@@ -351,7 +373,7 @@ void RecordingJob::onEnded(Rank& rank) {
     rank.link->pull([this, &rank](bool ok) {
         if (ok) {
             const int status = rank.link->status().waitStatus;
-            rank.link->finish();
+            m_flight ? m_flight->onEnded(RankId(rank.number)) : rank.link->finish();
             complete(rank, status);
         } // else its closed() follows
     });
@@ -402,10 +424,15 @@ void RecordingJob::complete(Rank& rank, int waitStatus) {
         encodeFileFields({{"status", std::to_string(waitStatus)},
                           {"by", endedBy(rank).toStdString()},
                           {"faults", rank.faults}}));
-    if (!m_launcherDone && std::ranges::all_of(m_ranks, [](const auto& one) { return !one || one->complete; })) {
+    watchLauncher();
+    checkComplete();
+}
+
+void RecordingJob::watchLauncher() {
+    if (!m_launcherDone && !(m_flight && m_flight->holdsRanks()) &&
+        std::ranges::all_of(m_ranks, [](const auto& one) { return !one || one->complete; })) {
         m_launcherWatch.start(m_launcherPid);
     }
-    checkComplete();
 }
 
 void RecordingJob::onLauncherDeadlocked() {
@@ -436,7 +463,7 @@ void RecordingJob::onLauncherFinished() {
 }
 
 void RecordingJob::checkComplete() {
-    if (m_over || !m_launcherDone) {
+    if (m_over || !m_launcherDone || (m_flight && m_flight->saving())) {
         return;
     }
     for (const auto& rank : m_ranks) {

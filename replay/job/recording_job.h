@@ -2,6 +2,7 @@
 #pragma once
 
 #include "gdbmi/link/agent_link.h"
+#include "replay/job/flight_options.h"
 #include "replay/job/input_tee.h"
 #include "replay/job/job.h"
 #include "replay/recording/recording_writer.h"
@@ -21,6 +22,8 @@ class StoreLease;
 }
 
 namespace stopline::replay {
+
+class FlightRecorder;
 
 /// The launcher has our standard input, output and error. What the ranks record is fetched every second, so
 /// that little is left to be fetched when they end, and the rest at their end, however they end.
@@ -43,6 +46,10 @@ class RecordingJob : public QObject {
     void setFixedAddresses(bool fixed) { m_fixedAddresses = fixed; }
     /// Stores each rank's data log too. Before start().
     void setStoreData(bool store) { m_storeData = store; }
+    /// Keeps each rank's recent past, and saves it when the job fails. Before start().
+    void setFlight(const FlightOptions& options);
+    /// Null without setFlight().
+    [[nodiscard]] FlightRecorder* flight() const { return m_flight.get(); }
     /// The job replays a recording, whose file journal is in `files`. Before start().
     void setReplay(std::unique_ptr<files::StoreLease> files, Job::Configure configure);
     /// How often each rank is fetched. Before start().
@@ -86,10 +93,12 @@ class RecordingJob : public QObject {
     void keep(Rank& rank, bool last);
     void add(ChunkType type, std::int32_t rank, std::string bytes);
     void keepData(Rank& rank, agent::DataHeader header, std::string_view bytes);
+    [[nodiscard]] bool crowdsDisk() const;
     void sayNoRoom();
     void complete(Rank& rank, int waitStatus);
     [[nodiscard]] QString endedBy(const Rank& rank) const;
     void sayFault(const QString& text);
+    void watchLauncher();
     void onLauncherDeadlocked();
     void onLauncherFinished();
     void checkComplete();
@@ -125,6 +134,7 @@ class RecordingJob : public QObject {
     quint64 m_jitter = 0;
     bool m_findRaces = false;
     bool m_storeData = false;
+    std::unique_ptr<FlightRecorder> m_flight;
     Job::Configure m_configureReplay;
     bool m_fixedAddresses = false;
     bool m_faultSaid = false;

@@ -54,6 +54,9 @@ std::string computeSeal(const RecordingFile& file) {
     addCommand(file.directory, file.command);
     for (const RecordedRank& rank : file.ranks) {
         addCommand(rank.directory, rank.command);
+        for (const StoredImage& image : rank.images) {
+            add(image.description); // it has the digest of the image's data
+        }
     }
     return code.result().toHex().toStdString();
 }

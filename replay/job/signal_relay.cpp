@@ -151,6 +151,10 @@ void SignalRelay::relay(int signal, bool fromKernel) {
     if (signal == SIGXCPU && fromKernel) {
         return; // the launcher has its own processor time
     }
+    if (signal == m_reserved) {
+        emit reservedSignalCame();
+        return;
+    }
     const pid_t launcher = receivingPid();
     if (endsJob(launcher, signal)) {
         emit interrupted(signal);

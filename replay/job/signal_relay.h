@@ -24,12 +24,15 @@ class SignalRelay : public QObject {
     static SignalRelay& start(Scope scope);
     /// Makes this launcher the receiver.
     static void setLauncher(QProcess& launcher);
+    /// This signal is meant for Stopline, and is not passed on.
+    void reserve(int signal) { m_reserved = signal; }
     /// Gives a forked child the signal actions that Stopline has inherited. Async-signal-safe.
     static void restoreInheritedActions();
 
   signals:
     /// The signal ends the job or asks for that. The launcher has not been sent it yet.
     void interrupted(int signal);
+    void reservedSignalCame();
 
   private:
     explicit SignalRelay(Scope scope);
@@ -37,6 +40,7 @@ class SignalRelay : public QObject {
     void relay(int signal, bool fromKernel);
     void stopIfLauncherHas();
 
+    int m_reserved = 0;
     agent::SignalWitness m_witness;
     QTimer m_stopWatch; ///< runs after SIGTSTP, at which some launchers stop
     QDeadlineTimer m_stopWatchEnd;

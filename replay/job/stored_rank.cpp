@@ -173,7 +173,7 @@ QString StoredRank::unpackStreams(const QString& path, const StoredDataLog& log)
     return {};
 }
 
-LaunchSpec StoredRank::launch() const {
+LaunchSpec StoredRank::launchOf(RankId) const {
     LaunchSpec spec = m_launch;
     spec.alone = shared_from_this();
     if (m_second) {
@@ -182,7 +182,7 @@ LaunchSpec StoredRank::launch() const {
     return spec;
 }
 
-void StoredRank::configure(agent::RankConfig& config) const {
+void StoredRank::configureRank(RankId, agent::RankConfig& config) const {
     config.gate = config.record ? trace::Gate::None : trace::Gate::Constructor;
     config.order.clear();
     config.randomizeAddresses = m_isSecond;

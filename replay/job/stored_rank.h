@@ -1,7 +1,6 @@
 #pragma once
 
-#include "gdbmi/link/agent_link.h"
-#include "replay/job/launch_spec.h"
+#include "replay/job/lone_ranks.h"
 #include "replay/recording/recording_reader.h"
 
 #include <QTemporaryFile>
@@ -13,7 +12,7 @@ namespace stopline::replay {
 class SecondReplay;
 
 /// One rank of a recording with its data log unpacked, ready to run without launcher and peers.
-class StoredRank : public std::enable_shared_from_this<StoredRank> {
+class StoredRank final : public LoneRanks, public std::enable_shared_from_this<StoredRank> {
   public:
     /// Returns null and sets `error` if the recording has no usable log of the rank.
     static std::shared_ptr<const StoredRank> unpack(const QString& path, const RecordingFile& file,
@@ -24,8 +23,9 @@ class StoredRank : public std::enable_shared_from_this<StoredRank> {
 
     [[nodiscard]] RankId rank() const { return RankId(m_options.rank); }
     [[nodiscard]] quint64 calls() const { return m_calls; }
-    [[nodiscard]] LaunchSpec launch() const;
-    void configure(agent::RankConfig& config) const;
+    [[nodiscard]] std::vector<LoneRank> members() const override { return {{rank()}}; }
+    [[nodiscard]] LaunchSpec launchOf(RankId) const override;
+    void configureRank(RankId, agent::RankConfig& config) const override;
     /// Why the log ends before the rank did; empty if it is complete.
     [[nodiscard]] const QString& warning() const { return m_warning; }
 

@@ -81,6 +81,8 @@ enum class ChunkType : std::uint32_t {
     DataEnd = 19,      ///< fields: version, calls, bytes0, bytes1 (how far the streams are written), limit
     DataDigest = 20,   ///< hashes of the rank's memory at MPI_Finalize (gdbmi/protocol/digest_protocol.h)
     Source = 21,       ///< of the job: a path, a zero byte, and the text of that source file
+    ImageData = 22,    ///< a piece of the data of a rank's image (gdbmi/protocol/checkpoint_image.h), as it is
+    ImageEnd = 23,     ///< the description of the image whose pieces precede it
 };
 /// "blocks", "call sites": for messages; "type 99" for an unknown one.
 [[nodiscard]] std::string chunkName(std::uint32_t type);

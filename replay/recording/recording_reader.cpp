@@ -137,6 +137,14 @@ class Parser {
             m_at = begin + header.storedBytes;
             return true;
         }
+        if (header.type == static_cast<std::uint32_t>(ChunkType::ImageData) && header.rank >= 0 && !m_visit &&
+            begin + header.storedBytes <= m_bytes.size()) {
+            std::vector<BlockPiece>& pieces = rank(header.rank).unfinishedImage;
+            pieces.resize(header.position == 0 ? 0 : pieces.size());
+            pieces.push_back({begin, header.storedBytes, header.rawBytes, header.codec});
+            m_at = begin + header.storedBytes;
+            return true;
+        }
         const std::string_view stored = m_bytes.at(begin, header.storedBytes);
         if (stored.size() < header.storedBytes) {
             problem(header.rank, m_number, name(header) + ": it is cut off" + consequence(header));
@@ -212,6 +220,11 @@ class Parser {
         }
         if (type >= ChunkType::DataCalls && type <= ChunkType::DataDigest) {
             takeData(header, bytes);
+            return;
+        }
+        if (type == ChunkType::ImageEnd) {
+            RecordedRank& owner = rank(header.rank);
+            owner.images.push_back({std::string(bytes), std::exchange(owner.unfinishedImage, {})});
             return;
         }
         if ((header.type < static_cast<std::uint32_t>(ChunkType::Rank) ||

@@ -32,6 +32,12 @@ struct StoredDataLog {
     std::string digest;   ///< an encoded verify::Digest; empty: there is none
 };
 
+/// Where an image is in a file. Its data is not read with the file; the description has a digest of it.
+struct StoredImage {
+    std::string description; ///< an encoded agent::CheckpointImage
+    std::vector<BlockPiece> pieces;
+};
+
 /// What a file says of one rank.
 struct RecordedRank {
     std::string host;
@@ -39,6 +45,8 @@ struct RecordedRank {
     std::vector<std::string> command; ///< the program and its arguments; stored with a data log, as the next two
     std::string threads;              ///< its OpenMP thread count
     StoredDataLog data;
+    std::vector<StoredImage> images;
+    std::vector<BlockPiece> unfinishedImage; ///< pieces that no description has followed
     std::string directory;
     JobKey job = kFirstJob;
     std::int32_t rank = 0; ///< in its job

@@ -169,7 +169,8 @@ bool RecordingWriter::add(ChunkType type, std::int32_t rank, std::string_view by
     std::string packed;
     std::string_view stored = bytes;
     // Message contents are large and mostly floating-point numbers: zlib would be slow and gain little.
-    if (type != ChunkType::Blocks && type != ChunkType::DataContents && bytes.size() >= kWorthCompressing) {
+    if (type != ChunkType::Blocks && type != ChunkType::DataContents && type != ChunkType::ImageData &&
+        bytes.size() >= kWorthCompressing) {
         uLongf size = compressBound(static_cast<uLong>(bytes.size()));
         packed.resize(size);
         if (compress2(reinterpret_cast<Bytef*>(packed.data()), &size,

@@ -114,7 +114,9 @@ QString mergedStacks(const CheckReport& report, const QVector<RankId>& ranks, st
 } // namespace
 
 QByteArray htmlReport(const CheckReport& report) {
-    const QString title = u"Stopline check: "_s + findingTotals(report.findings, report.suppressed);
+    const QString title =
+        (report.savedRanks.isEmpty() ? u"Stopline check: "_s : u"Stopline flight recorder: "_s) +
+        findingTotals(report.findings, report.suppressed);
     QString html = u"%1<title>%2</title>%3\n<h1>%2</h1><pre>%4</pre>"_s.arg(
         kPageStart, title, kBodyStart, htmlText(report.command.join(u' ')));
     if (!report.recording.isEmpty()) {
@@ -149,6 +151,9 @@ QByteArray htmlReport(const CheckReport& report) {
         html +=
             u"<section><h2>Merged stacks <small>when the job ended</small></h2><pre>%1</pre></section>\n"_s
                 .arg(mergedStacks(report, ranks, 0));
+    }
+    if (!report.savedRanks.isEmpty()) {
+        html += u"<section><h2>Saved ranks</h2><pre>%1</pre></section>\n"_s.arg(htmlText(report.savedRanks));
     }
     if (!report.output.isEmpty()) {
         html += u"<section><h2>Program output</h2><pre>%1</pre></section>\n"_s.arg(htmlText(report.output));

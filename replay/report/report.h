@@ -4,7 +4,7 @@
 
 namespace stopline::replay {
 
-/// The result of `stopline check`.
+/// The result of `stopline check`, or of a job that a flight recorder has saved.
 struct CheckReport {
     QStringList command;
     const Timeline* timeline = nullptr;
@@ -16,6 +16,7 @@ struct CheckReport {
     QString output;        ///< of the program, both streams
     /// By rank, outermost frame first. Empty unless the job ended early.
     std::vector<std::vector<FindingSource>> stacks;
+    QString savedRanks; ///< their restored stacks and variables; empty in a check
 };
 
 /// A page that needs no other file and no script.

@@ -104,10 +104,8 @@ void Approach::configure(RankId rank, agent::RankConfig& config) const {
     config.gate = early ? trace::Gate::Constructor : trace::Gate::InitEnd;
 }
 
-void Approach::expectOnly(RankId rank) {
-    for (std::size_t i = 0; i < m_travellers.size(); ++i) {
-        m_travellers[i].leg = i == std::size_t(rank.value()) ? Leg::Absent : Leg::There;
-    }
+void Approach::leaveOut(RankId rank) {
+    m_travellers.at(std::size_t(rank.value())).leg = Leg::There;
 }
 
 void Approach::add(RankProcess* rank) {
@@ -201,7 +199,8 @@ void Approach::arrived(RankProcess* rank) {
         traveller.leg != Leg::Absent) {
         return;
     }
-    if (firstThresholdOf(rank->rank()) != thresholdOf(rank->rank()) && !m_released &&
+    const bool logIsOver = rank->link()->rewindState().alone.ended != trace::PastEnd::None; // it holds for good
+    if (firstThresholdOf(rank->rank()) != thresholdOf(rank->rank()) && !m_released && !logIsOver &&
         rank->link()->status().event == targetOf(rank->rank()).place.event) {
         traveller.leg = Leg::Delayed;
         check();

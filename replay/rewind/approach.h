@@ -26,8 +26,8 @@ class Approach : public QObject {
     /// Gate and threshold of a rank of a new job.
     void configure(RankId rank, agent::RankConfig& config) const;
     /// A rank of a new job has been made; it will join.
-    /// No other rank will come.
-    void expectOnly(RankId rank);
+    /// This rank will not come.
+    void leaveOut(RankId rank);
     void add(RankProcess* rank);
     /// Goes on from where the ranks of a live job stand, all stopped, none past its target.
     /// `stays`: those, by rank, that stand between two events just where they are to be.

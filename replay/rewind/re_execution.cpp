@@ -2,6 +2,7 @@
 
 #include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/diagnostics/debug_log.h"
+#include "replay/describe/words.h"
 #include "replay/job/countdown.h"
 #include "replay/rewind/cuts.h"
 
@@ -12,6 +13,14 @@
 namespace stopline::replay {
 
 QString ReExecution::whyNot(const RewindRequest& request) const {
+    for (const LoneRank& one : m_ranks.loneRanks()) {
+        if (request.to.at(std::size_t(one.rank.value())).place.event < one.start) {
+            return tr("rank %1 is restored at event %2, and reaches earlier places only from there (use "
+                      "Replay run first)")
+                .arg(rankText(one.rank))
+                .arg(one.start.value());
+        }
+    }
     return m_services.mayRestart() || canContinue(request) ? QString() : m_services.whyNoRestart();
 }
 
@@ -28,8 +37,10 @@ void ReExecution::start(const RewindRequest& request) {
     const bool continues = canContinue(request);
     STOPLINE_LOG("rewind: ", continues ? "the live ranks run forward" : "the job is executed again");
     m_approach = new Approach(m_services.recording(), request.to, this);
-    if (const auto only = m_ranks.alone()) {
-        m_approach->expectOnly(*only);
+    for (int i = 0; m_ranks.alone() && i < std::ssize(request.to); ++i) {
+        if (!m_ranks.isLone(RankId(i))) {
+            m_approach->leaveOut(RankId(i));
+        }
     }
     connect(m_approach, &Approach::progressed, this, &Rewinder::progressed);
     connect(m_approach, &Approach::silent, this, &Rewinder::silent);

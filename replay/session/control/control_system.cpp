@@ -13,6 +13,9 @@ ControlSystem::ControlSystem(Core& core, RecordSystem& record, StopSystem& stops
       runControl(core, stops, rules, operation, m_pastRunner),
       controlApi(record.opener, rules, operation, jobCommands, runControl), travelApi(travel, undoCommands) {
     addRewinders(core, record, stops, jobs);
+    jobs.setRestorer([this](const std::vector<Target>& ends) {
+        operation.survey([this, ends] { travel.travelTo(Verb::Go, ends); });
+    });
     QObject::connect(&jobCommands, &JobCommands::killing, [&jobs] { jobs.closeExternal(); });
 }
 

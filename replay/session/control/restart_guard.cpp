@@ -130,7 +130,7 @@ void RestartGuard::askToEndJob(const QString& command, const std::function<void(
 }
 
 void RestartGuard::announce(const QString& reason, const std::vector<Target>& targets) {
-    if (m_pasts.settings().mode == RewindMode::Rerun || reason.isEmpty()) {
+    if (m_pasts.settings().mode == RewindMode::Rerun || reason.isEmpty() || m_ranks.restored()) {
         return;
     }
     const TimeNs expected = timeTo(placesOf(targets));

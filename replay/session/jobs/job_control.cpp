@@ -41,12 +41,15 @@ void JobControl::start(const JobStart& how) {
     emit aboutToStart();
     release(how.replay);
     m_importer.prepareReplay();
-    RankView view;
     if (!how.replay) {
-        m_ranks.setAlone(std::nullopt);
+        m_ranks.setLoneRanks({});
     }
-    view.phase = m_ranks.alone() ? RankPhase::NotStarted : RankPhase::Starting;
-    m_ranks.setLastViews(std::vector<RankView>(std::size_t(m_ranks.firstCount()), view));
+    std::vector<RankView> views(std::size_t(m_ranks.firstCount()));
+    for (std::size_t i = 0; i < views.size(); ++i) {
+        const bool absent = m_ranks.alone() && !m_ranks.isLone(RankId(std::int32_t(i)));
+        views[i].phase = absent ? RankPhase::NotStarted : RankPhase::Starting;
+    }
+    m_ranks.setLastViews(std::move(views));
     ++m_launches;
     m_scope.begin(how);
     const auto configure = [this](RankId rank, agent::RankConfig& config) {
@@ -77,7 +80,7 @@ void JobControl::start(const JobStart& how) {
         due.begin();
         connect(old, &Job::ranksGone, job, due);
     }
-    if (how.replay) {
+    if (how.replay && !m_ranks.restored()) {
         due.begin();
         m_order.prepare(how.targets, [ready = how.ready, due] {
             if (ready) {

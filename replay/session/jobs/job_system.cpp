@@ -18,6 +18,10 @@ void JobSystem::shutDown() {
     m_files.close();
 }
 
+void JobSystem::setRestorer(const std::function<void(const std::vector<Target>&)>& goTo) {
+    QObject::connect(&m_importer, &RecordingImporter::restorable, goTo);
+}
+
 void JobSystem::connectJob(Core& core, RecordSystem& record, StopSystem& stops) {
     QObject::connect(&core.job, &JobScope::begun, &m_files, [this, &record] {
         const ExecutionHead& head = record.executions.shown();

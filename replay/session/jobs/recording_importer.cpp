@@ -1,9 +1,11 @@
 #include "replay/session/jobs/recording_importer.h"
 
+#include "replay/describe/words.h"
 #include "replay/job/launch_spec.h"
 #include "replay/job/rank_table.h"
 #include "replay/job/rank_view.h"
 #include "replay/job/recording_seal.h"
+#include "replay/job/saved_ranks.h"
 #include "replay/job/stored_rank.h"
 #include "replay/session/api/session_events.h"
 #include "replay/session/api/session_types.h"
@@ -49,9 +51,7 @@ void RecordingImporter::open(const QString& file) {
         file, m_recording.historyEvents(),
         [this](std::unique_ptr<LoadedRecording> loaded, QString error) {
             const AloneOptions alone = std::exchange(m_nextAlone, {});
-            if (error.isEmpty() && alone.rank >= 0) {
-                m_stored = StoredRank::unpack(loaded->path, loaded->file, alone, error);
-            }
+            error = error.isEmpty() ? chooseLoneRanks(*loaded, alone) : error;
             onOpened(std::move(loaded), error);
         },
         {[this](std::unique_ptr<Recording> start) { onPreview(std::move(start)); },
@@ -59,6 +59,23 @@ void RecordingImporter::open(const QString& file) {
         m_recording.historyBytes());
     emit m_events.operationChanged();
     emit m_events.verbsChanged();
+}
+
+QString RecordingImporter::chooseLoneRanks(LoadedRecording& loaded, const AloneOptions& options) {
+    QStringList problems;
+    m_stored = RestoredRanks::choose(loaded.path, loaded.file, options,
+                                     m_launch.installation().libraryDirectory, problems);
+    if (m_stored || options.rank < 0) {
+        loaded.notes << problems;
+        return {};
+    }
+    QString error = problems.join(u' ');
+    if (const auto stored =
+            error.isEmpty() ? StoredRank::unpack(loaded.path, loaded.file, options, error) : nullptr) {
+        m_stored = stored;
+        loaded.notes << (stored->warning().isEmpty() ? QStringList() : QStringList(stored->warning()));
+    }
+    return error;
 }
 
 void RecordingImporter::leave() {
@@ -79,8 +96,10 @@ void RecordingImporter::confirmCommand(const std::function<void(bool)>& then) {
         then(true);
         return;
     }
-    const QString command = shellLineOf(
-        m_stored ? m_stored->launch() : withoutLauncherOutput(recordedLaunch(loaded->file, m_launcher)));
+    const QString command =
+        shellLineOf(m_stored ? m_stored->launch()
+                             : withoutLauncherOutput(recordedLaunch(loaded->file, m_launcher))) +
+        (m_ranks.restored() ? tr(", with memory and code from the recording") : QString());
     if (!m_notices.canAsk()) {
         m_notices.say(Severity::Info, tr("Running the command stored in the recording: %1").arg(command));
         then(true);
@@ -149,6 +168,41 @@ void RecordingImporter::onPreview(std::unique_ptr<Recording> start) {
     emit m_events.ranksChanged();
 }
 
+void RecordingImporter::announceLoneRanks() {
+    const std::optional<RankId> first = m_ranks.alone();
+    if (!first) {
+        return;
+    }
+    QStringList stretches;
+    for (const LoneRank& one : m_ranks.loneRanks()) {
+        stretches << tr("rank %1 (events %2 to %3)")
+                         .arg(rankText(one.rank))
+                         .arg(one.first.value())
+                         .arg(one.last.value());
+    }
+    m_notices.say(Severity::Info,
+                  m_ranks.restored()
+                      ? tr("The flight recorder has saved %1.").arg(stretches.join(QStringLiteral(", ")))
+                      : tr("Replay and Go run rank %1 alone, from its data log.").arg(first->value()));
+    emit openedAlone(*first);
+}
+
+/// A rank that has failed after its last event runs on into that failure.
+std::vector<Target> RecordingImporter::savedEnds() const {
+    std::vector<Target> ends(std::size_t(m_ranks.count()));
+    for (const LoneRank& one : m_ranks.loneRanks()) {
+        Target& target = ends.at(std::size_t(one.rank.value()));
+        target.place = {one.last, false};
+        const RankEnd* end = m_recording.timeline().endOf(one.rank);
+        if (end != nullptr && end->isFailure() && end->event == one.last &&
+            !m_recording.timeline().isBegin(one.rank, one.last)) {
+            target.mark.kind = end->kind == RankEnd::Kind::Signal ? Mark::Kind::Signal : Mark::Kind::Abort;
+            target.mark.stops.emplace_back(seek::Stop()); // its line is not known yet
+        }
+    }
+    return ends;
+}
+
 void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong) {
     if (!wrong.isEmpty()) {
         leave();
@@ -188,21 +242,24 @@ void RecordingImporter::onOpened(std::unique_ptr<LoadedRecording> loaded, const 
     for (const QString& note : m_opener.opened()->notes) {
         m_notices.say(Severity::Warning, note);
     }
-    m_ranks.setAlone(m_stored ? std::optional(m_stored->rank()) : std::nullopt);
-    if (m_stored) {
-        m_notices.say(
-            Severity::Info,
-            tr("Replay and Go run rank %1 alone, from its data log.").arg(m_stored->rank().value()));
-        if (!m_stored->warning().isEmpty()) {
-            m_notices.say(Severity::Warning, m_stored->warning());
-        }
-        emit openedAlone(m_stored->rank());
-    }
+    m_ranks.setLoneRanks(m_stored ? m_stored->members() : std::vector<LoneRank>());
+    announceLoneRanks();
     emit m_events.timelineReplaced();
     emit m_events.timelineChanged();
     emit m_events.ranksChanged();
     emit m_events.operationChanged();
     emit m_events.verbsChanged();
+    if (m_ranks.restored() && isOwnRecording(m_opener.opened()->path, m_opener.opened()->file)) {
+        m_confirmed = true;
+        emit restorable(savedEnds());
+        return;
+    }
+    if (m_ranks.restored()) {
+        m_notices.say(Severity::Warning,
+                      tr("The saved ranks are not restored yet, because the recording is unfinished or not "
+                         "known as yours."),
+                      tr("Replay run restores them, which runs code from the recording."));
+    }
     emit m_events.operationFinished(
         true, QStringLiteral("%1: %2 %3")
                   .arg(QFileInfo(m_opener.opened()->path).fileName())

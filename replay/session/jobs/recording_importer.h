@@ -3,6 +3,7 @@
 #include <QObject>
 #include <QString>
 
+#include "replay/job/rank_process.h"
 #include "replay/job/replay_launch.h"
 #include "replay/recording/loaded_recording.h"
 
@@ -46,10 +47,16 @@ class RecordingImporter : public QObject {
     void previewing();
     void replayPrepared();
     void openedAlone(stopline::RankId rank);
+    /// The receiver brings the saved ranks to these targets, which completes the opening.
+    void restorable(const std::vector<stopline::replay::Target>& ends);
 
   private:
     void onPreview(std::unique_ptr<Recording> start);
+    /// Returns an error message, or an empty string.
+    [[nodiscard]] QString chooseLoneRanks(LoadedRecording& loaded, const AloneOptions& options);
     void onOpened(std::unique_ptr<LoadedRecording> loaded, const QString& wrong);
+    void announceLoneRanks();
+    [[nodiscard]] std::vector<Target> savedEnds() const;
 
     SessionEvents& m_events;
     RankTable& m_ranks;
@@ -62,7 +69,7 @@ class RecordingImporter : public QObject {
     RecordedValues& m_values;
     RecordingSetup& m_setup;
     AloneOptions m_nextAlone;
-    std::shared_ptr<const StoredRank> m_stored;
+    std::shared_ptr<const LoneRanks> m_stored;
     LauncherChoice m_launcher;
     int m_openings = 0;
     bool m_confirmed = false;

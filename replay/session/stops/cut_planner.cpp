@@ -1,6 +1,7 @@
 #include "replay/session/stops/cut_planner.h"
 
 #include "replay/describe/signals.h"
+#include "replay/describe/words.h"
 #include "replay/job/rank_table.h"
 #include "replay/rewind/cuts.h"
 #include "replay/session/core/core.h"
@@ -60,11 +61,13 @@ std::vector<Target> CutPlanner::present() const {
 }
 
 std::vector<Target> CutPlanner::closed(std::vector<Target> to) const {
-    if (const auto only = m_ranks.alone()) {
-        std::vector<Target> one(to.size());
-        Target& target = one.at(std::size_t(only->value())) = to.at(std::size_t(only->value()));
-        target.alone = false;
-        return one;
+    if (m_ranks.alone()) { // no rank waits for another
+        std::vector<Target> lone(to.size());
+        for (const LoneRank& one : m_ranks.loneRanks()) {
+            const auto index = std::size_t(one.rank.value());
+            (lone.at(index) = to.at(index)).alone = false;
+        }
+        return lone;
     }
     if (std::ranges::any_of(to, &Target::alone)) {
         return to;
@@ -75,6 +78,16 @@ std::vector<Target> CutPlanner::closed(std::vector<Target> to) const {
 }
 
 QString CutPlanner::whyNot(const std::vector<Target>& to) const {
+    for (const LoneRank& one : m_ranks.loneRanks()) {
+        if (const EventIndex event = to.at(std::size_t(one.rank.value())).place.event;
+            event < one.first || event > one.last) {
+            return QObject::tr("rank %1 would go to event %2, but only its events %3 to %4 were saved")
+                .arg(rankText(one.rank))
+                .arg(event.value())
+                .arg(one.first.value())
+                .arg(one.last.value());
+        }
+    }
     return m_ranks.alone() ? QString() : whyUnreachable(m_recording.timeline(), placesOf(closed(to)));
 }
 
@@ -83,17 +96,22 @@ std::optional<Cut> CutPlanner::oneCall(Verb verb, RankId rank) const {
     if (rank.value() >= timeline.rankCount()) {
         return std::nullopt;
     }
-    Cut places = m_views.places();
+    const Cut now = m_views.places();
+    Cut places = now;
     if (const auto only = m_ranks.alone()) {
-        rank = *only;
+        rank = m_ranks.isLone(rank) ? rank : *only;
         for (int i = 0; verb == Verb::Rollback && i < timeline.rankCount(); ++i) {
             if (RankId(i) != rank) { // the data log has all that the absent peers ever sent
                 places[std::size_t(i)] = {timeline.lastEvent(RankId(i)), false};
             }
         }
     }
-    const auto line =
-        verb == Verb::Rollback ? timeline.rollback(places, rank) : timeline.forward(places, rank);
+    auto line = verb == Verb::Rollback ? timeline.rollback(places, rank) : timeline.forward(places, rank);
+    for (const LoneRank& other : m_ranks.loneRanks()) {
+        if (const auto index = std::size_t(other.rank.value()); line && other.rank != rank) {
+            line->cut.at(index) = now.at(index);
+        }
+    }
     return line ? std::optional<Cut>(line->cut) : std::nullopt;
 }
 

@@ -4,6 +4,7 @@
 
 #include "tracelib/format/control/checkpoint_info.h"
 #include "tracelib/format/control/fidelity.h"
+#include "tracelib/format/control/image_control.h"
 #include "tracelib/format/control/probe_control.h"
 #include "tracelib/format/control/verify_control.h"
 #include "tracelib/format/logs/log_output.h"
@@ -60,6 +61,8 @@ struct StreamRing {
 struct CheckpointSlot {
     static constexpr std::uint32_t kFromSeeker = 1U << 30; ///< in `request`: the descriptor is the seeker's
     static constexpr std::uint32_t kFromVerifier = 1U << 29;
+    /// The descriptor is that of the rank's mapping, and the fork stands in for the live rank.
+    static constexpr std::uint32_t kAsLive = 1U << 28;
     enum class State : std::uint32_t { Free, Claimed, Ready };
     std::atomic<State> state; // L claims and fills a slot, A frees it
     std::atomic<std::int32_t> pid;
@@ -104,6 +107,7 @@ struct ReplayControl {
     OutputCursor output[LiveOutput::kStreams]; // L
     ProbeControl probe;
     VerifyControl verify;
+    ImageControl image;
     CheckpointSlot ownSlot; // for a checkpoint that only the seeker knows
 };
 
@@ -119,7 +123,8 @@ struct DataControl {
 
     std::uint32_t version;     // A: kDataLogVersion
     std::int32_t agent;        // A: pid. SIGCHLD wakes it
-    std::uint32_t alone;       // A: 1: the streams hold a stored log, and the rank replays it from its start
+    std::uint32_t alone;       // A: 1: the streams hold a stored log, and the rank replays it
+    std::uint32_t fromImages;  // A: 1: it does so from restored checkpoints, not from the program's start
     TimeNs interval;           // A: shortest time between periodic checkpoints; 0: no checkpoints
     std::uint64_t everyEvents; // A: checkpoints come at this distance in events instead; 0: by time
     std::uint64_t jobKey;      // A: tells this job from others on the host
@@ -135,6 +140,7 @@ struct DataControl {
     std::int32_t seeker;                       // A: pid
     std::int32_t verifier;                     // A: pid
     std::atomic<std::uint64_t> cancelledQuery; // A: the seeker gives up all queries up to this one
+    std::atomic<std::uint32_t> holdsFailure;   // A: futex word, 1: a rank waits before it ends the job
 
     std::atomic<std::uint32_t> claimed;      // L
     std::atomic<std::uint64_t> calls;        // L: stored after the streams' lengths
@@ -153,6 +159,9 @@ struct DataControl {
     CheckpointSlot ends[kEndCheckpoints];
     StreamRing streams[kDataStreams];
     ThreadRing threads[kThreadSlots];
+
+    /// False if the rank's replays run the program anew, without MPI's state and in another environment.
+    [[nodiscard]] bool descendsFromLive() const { return alone == 0 || fromImages != 0; }
 };
 
 } // namespace stopline::trace

@@ -49,7 +49,7 @@ void* loadLogged(const char* name, const char* path, int flags) {
     const View* view = View::instance();
     void* library =
         logged.isKnown() && isPast() ? loadInPast(logged, path, flags)
-        : (logged.isKnown() || logged.wasLoaded()) && rank.dataControl->alone != 0 && view != nullptr
+        : (logged.isKnown() || logged.wasLoaded()) && !rank.dataControl->descendsFromLive() && view != nullptr
             ? loadAlone(logged, *view, name, path, flags)
             : STOPLINE_NEXT(dlopen)(path, flags);
     logged.finish(library);

@@ -1,5 +1,7 @@
 #include "tracelib/preload/entry/stages/fatal_end.h"
 
+#include "tracelib/preload/base/keep_errno.h"
+#include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/checks/checks.h"
 #include "tracelib/preload/features/trace/frame.h"
 #include "tracelib/preload/logs/values/values.h"
@@ -55,6 +57,23 @@ void noteFatalEnd(trace::StopReason reason, std::int32_t code) {
     valueLog.busy = false;
 }
 
+/// MPI is about to have the launcher kill the job, and with it the checkpoints that a flight recorder wants.
+void awaitRecorder(trace::StopReason reason) {
+    trace::DataControl* control = rank.dataControl;
+    if (control == nullptr || rank.replays() || reason == trace::StopReason::ExitNoFinalize ||
+        control->holdsFailure.load() == 0) {
+        return;
+    }
+    const KeepErrno keep;
+    rank.header->stopReason.store(static_cast<std::uint32_t>(reason));
+    setState(trace::RankState::Stopping);
+    while (control->holdsFailure.load() != 0) {
+        futexWait(control->holdsFailure, 1, 1'000'000'000);
+    }
+    rank.header->stopReason.store(static_cast<std::uint32_t>(trace::StopReason::None));
+    setState(trace::RankState::Running);
+}
+
 } // namespace
 
 void stopBeforeEnd(trace::StopReason reason, std::int32_t code) {
@@ -66,6 +85,7 @@ void stopBeforeEnd(trace::StopReason reason, std::int32_t code) {
     if (rankChecker != nullptr) {
         noteEndStack();
     }
+    awaitRecorder(reason);
     stopForDebugger(reason, code);
 }
 

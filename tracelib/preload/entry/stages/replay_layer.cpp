@@ -513,8 +513,9 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     trace::CheckpointSlot* own =
         isProbe() && m_replay->probe.privateCheckpoint != 0 ? &m_replay->ownSlot : end;
-    if (trace::PastControl* past = m_checkpointer.take(*m_control, info, isProbe() || end != nullptr, own)) {
-        becomePast(*past, info);
+    if (const ForkBlocks past = m_checkpointer.take(*m_control, info, isProbe() || end != nullptr, own);
+        past.header != nullptr) {
+        becomePast(*past.header, *past.replay, info);
         return;
     }
     if (!rank.replays() && m_control->refusal.load() == DataLimit::None) {
@@ -541,12 +542,13 @@ void ReplayLayer::startReplay(trace::ReplayControl& control) {
     threadOrder.callsHaveReached(dataLog.state.position.calls);
 }
 
-void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointInfo& info) {
-    rank.header = &past.header;
-    past.header.eventCount.store(dataLog.state.event);
-    past.header.pollOpen.store(dataLog.state.pollOpen ? 1 : 0);
-    startReplay(past.replay);
-    if (past.replay.follows != 0) {
+void ReplayLayer::becomePast(trace::MappingHeader& header, trace::ReplayControl& replay,
+                             const trace::CheckpointInfo& info) {
+    rank.header = &header;
+    header.eventCount.store(dataLog.state.event);
+    header.pollOpen.store(dataLog.state.pollOpen ? 1 : 0);
+    startReplay(replay);
+    if (replay.follows != 0) {
         leaveRanksProcessors(m_control->agent);
     }
     enterPythonPast(isProbe());
@@ -555,18 +557,22 @@ void ReplayLayer::becomePast(trace::PastControl& past, const trace::CheckpointIn
     m_replayOrigin = info.time;
     m_schedule.taken(info, info.time, 0);
     // To show a stop exactly, the other threads must stay where they were until the user goes on.
-    const bool staysHere = past.header.threshold.load() <= dataLog.state.event;
+    const bool staysHere = header.threshold.load() <= dataLog.state.event;
     const bool showsStop = staysHere && info.kind == CheckpointKind::AtStop;
-    m_verification.enterPast(past.replay.verify, info, info.kind == CheckpointKind::AtStop && !showsStop);
-    if (const char* problem = m_checkpointer.resume(showsStop ? &past.replay.interactive : nullptr)) {
+    m_verification.enterPast(replay.verify, info, info.kind == CheckpointKind::AtStop && !showsStop);
+    if (const char* problem = m_checkpointer.resume(showsStop ? &replay.interactive : nullptr)) {
         dataLog.replayer.end(PastEnd::Failed, "%s", problem);
     }
-    m_output.start(*m_control, past.replay);
+    m_output.start(*m_control, replay);
     checkAssignments(info.kind == CheckpointKind::AtStop && !showsStop);
     if (isProbe()) {
-        past.replay.probe.memoryCheck = memoryCheck.controlAddress();
-        startProbe(past.replay);
-        memoryCheck.startIfWanted(past.replay.probe);
+        replay.probe.memoryCheck = memoryCheck.controlAddress();
+        startProbe(replay);
+        memoryCheck.startIfWanted(replay.probe);
+    }
+    if (isLive()) { // restored from an image
+        setState(trace::RankState::Running);
+        waitAtGate(trace::Gate::Constructor);
     }
     holdIfWanted(dataLog.state.event);
 }
@@ -609,7 +615,7 @@ void ReplayLayer::beforeExit() {
         threadLog.flush();
     }
     // MPI's own exit handlers must not run in a past process: they would wait for threads that it lacks.
-    if (rank.replays() && m_control->alone == 0 && dataLog.replayer.atEndOfLog()) {
+    if (rank.replays() && m_control->descendsFromLive() && dataLog.replayer.atEndOfLog()) {
         memoryCheck.flushFiles();
         dataLog.replayer.end(PastEnd::Present, "exits");
     }

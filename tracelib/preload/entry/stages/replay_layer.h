@@ -105,7 +105,8 @@ class ReplayLayer {
     void checkpoint(trace::CheckpointKind kind, trace::CheckpointSlot* end = nullptr);
     void checkpointEnd(trace::EndCheckpoint which);
     void startReplay(trace::ReplayControl& control);
-    void becomePast(trace::PastControl& past, const trace::CheckpointInfo& info);
+    void becomePast(trace::MappingHeader& header, trace::ReplayControl& replay,
+                    const trace::CheckpointInfo& info);
     static void onSignal(int number, siginfo_t* info, void* context);
 
     trace::DataControl* m_control = nullptr;

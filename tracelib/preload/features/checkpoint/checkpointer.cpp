@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/agent_access.h"
 #include "tracelib/preload/base/kernel.h"
 #include "tracelib/preload/features/checkpoint/confinement.h"
+#include "tracelib/preload/features/checkpoint/image_point.h"
 #include "tracelib/preload/features/files/past.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
 #include "tracelib/preload/rank/process/rank.h"
@@ -37,6 +38,13 @@ void becomeExpendable() {
     kernel(SYS_close, file);
     const rlimit noCore{0, 0};
     kernel(SYS_prlimit64, 0, RLIMIT_CORE, &noCore, 0);
+}
+
+void becomeCheckpoint(long agent) {
+    dieWithAgent(agent);
+    kernel(SYS_setpgid, 0, 0); // the launcher's signals are for the live rank
+    kernel(SYS_prctl, PR_SET_NAME, "stopline-ckpt");
+    becomeExpendable();
 }
 
 CheckpointSlot* claimSlot(trace::DataControl& control) {
@@ -106,8 +114,8 @@ long Checkpointer::forkForAgent(long agent) {
     return 0;
 }
 
-trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
-                                       CheckpointSlot* ownSlot) {
+ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
+                              CheckpointSlot* ownSlot) {
     const std::uint64_t all =
         ~(std::uint64_t{1} << (SIGSYS - 1)); // the filter of a past process needs that one
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &all, &m_signalMask, sizeof all);
@@ -129,7 +137,7 @@ trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::Check
         const bool copied = rank.mappedFiles.copy() && (info.replayed != 0 || m_windows.make());
         const long child = copied ? forkForAgent(control.agent) : -ENOMEM;
         if (child == 0) {
-            return serve(control, *slot);
+            return freeze(control, *slot);
         }
         noteSharedDescriptors(child > 0 && info.replayed == 0 ? slot : nullptr);
         if (rank.mappedFiles.hasLibraries()) {
@@ -145,20 +153,28 @@ trace::PastControl* Checkpointer::take(trace::DataControl& control, trace::Check
     control.refusal.store(refusal);
     rank.programThreads.release();
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &m_signalMask, 0, sizeof all);
-    return nullptr;
+    return {};
 }
 
-trace::PastControl* Checkpointer::serve(trace::DataControl& control, CheckpointSlot& slot) {
-    const long agent = control.agent;
-    dieWithAgent(agent);
-    kernel(SYS_setpgid, 0, 0); // the launcher's signals are for the live rank
+ForkBlocks Checkpointer::freeze(trace::DataControl& control, CheckpointSlot& slot) {
     kernel(SYS_prctl, PR_GET_NAME, m_name);
-    kernel(SYS_prctl, PR_SET_NAME, "stopline-ckpt");
-    becomeExpendable();
+    becomeCheckpoint(control.agent);
     if (!rank.mappedFiles.install() || !m_windows.install() || !detachDescriptors()) {
         slot.state.store(CheckpointSlot::State::Free);
         kernel(SYS_exit_group, 1);
     }
+    ForkBlocks blocks = serve(control, slot);
+    while (blocks.replay->image.wanted != 0) {
+        CheckpointSlot& restored = awaitRestoration(control, blocks.replay->image);
+        becomeCheckpoint(control.agent);
+        blocks = serve(control, restored);
+    }
+    return blocks;
+}
+
+/// Returns in each fork.
+ForkBlocks Checkpointer::serve(trace::DataControl& control, CheckpointSlot& slot) {
+    const long agent = control.agent;
     slot.pid.store(static_cast<std::int32_t>(kernel(SYS_getpid)));
     slot.state.store(CheckpointSlot::State::Ready, std::memory_order_release);
     kernel(SYS_kill, agent, SIGCHLD);
@@ -171,23 +187,25 @@ trace::PastControl* Checkpointer::serve(trace::DataControl& control, CheckpointS
         const long owner = (descriptor & CheckpointSlot::kFromSeeker) != 0     ? control.seeker
                            : (descriptor & CheckpointSlot::kFromVerifier) != 0 ? control.verifier
                                                                                : agent;
-        const long file = reopenDescriptor(owner, descriptor % CheckpointSlot::kFromVerifier, O_RDWR);
-        auto* past = static_cast<trace::PastControl*>(
-            file < 0 ? nullptr : mapAside(file, sizeof(trace::PastControl), PROT_READ | PROT_WRITE));
+        const bool asLive = (descriptor & CheckpointSlot::kAsLive) != 0;
+        const std::size_t bytes = asLive ? trace::kBlockOffset : sizeof(trace::PastControl);
+        const long file = reopenDescriptor(owner, descriptor % CheckpointSlot::kAsLive, O_RDWR);
+        void* block = file < 0 ? nullptr : mapAside(file, bytes, PROT_READ | PROT_WRITE);
+        auto* header = static_cast<trace::MappingHeader*>(block); // both kinds begin with it
         kernel(SYS_close, file);
-        const long child = past == nullptr ? -1 : kernel(SYS_clone, CLONE_PARENT | SIGCHLD);
+        const long child = block == nullptr ? -1 : kernel(SYS_clone, CLONE_PARENT | SIGCHLD);
         if (child == 0) {
             dieWithAgent(agent);
             kernel(SYS_prctl, PR_SET_PTRACER, agent);
             kernel(SYS_prctl, PR_SET_NAME, m_name);
-            if (!rank.mappedFiles.restoreLibraries() || !dropSharedMemory(&control, past)) {
+            if (!rank.mappedFiles.restoreLibraries() || !dropSharedMemory(&control, block)) {
                 kernel(SYS_exit_group, 1);
             }
-            return past;
+            return {header, asLive ? &control.replay : &static_cast<trace::PastControl*>(block)->replay};
         }
-        if (past != nullptr) {
-            past->header.pid.store(static_cast<std::int32_t>(child));
-            kernel(SYS_munmap, past, sizeof *past);
+        if (block != nullptr) {
+            header->pid.store(static_cast<std::int32_t>(child));
+            kernel(SYS_munmap, block, bytes);
         }
         slot.request.store(0);
         futexWake(slot.request);

@@ -7,13 +7,19 @@
 
 namespace stopline::preload {
 
+/// The control blocks of a process that has been forked from a checkpoint. Both are null in other processes.
+struct ForkBlocks {
+    trace::MappingHeader* header = nullptr;
+    trace::ReplayControl* replay = nullptr;
+};
+
 class Checkpointer {
   public:
-    /// Returns null in the caller. Returns again, with its control block, in each past process. That process
-    /// has one thread and blocked signals until resume(). `admitted`: the agent has found room for it
+    /// Returns nothing in the caller. Returns again, with its control blocks, in each past process. That
+    /// process has one thread and blocked signals until resume(). `admitted`: the agent has found room for it
     /// outside the budget.
-    trace::PastControl* take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
-                             trace::CheckpointSlot* ownSlot = nullptr);
+    ForkBlocks take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
+                    trace::CheckpointSlot* ownSlot = nullptr);
     /// Returns null, or why the past process cannot run.
     const char* resume(std::atomic<std::uint32_t>* threadGate);
 
@@ -22,7 +28,8 @@ class Checkpointer {
 
   private:
     static long forkForAgent(long agent);
-    trace::PastControl* serve(trace::DataControl& control, trace::CheckpointSlot& slot);
+    ForkBlocks freeze(trace::DataControl& control, trace::CheckpointSlot& slot);
+    ForkBlocks serve(trace::DataControl& control, trace::CheckpointSlot& slot);
 
     WindowCopies m_windows;
     std::uint64_t m_signalMask = 0;

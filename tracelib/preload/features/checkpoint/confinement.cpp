@@ -37,6 +37,8 @@ namespace {
 
 constinit Pool<AddressRange, 64> droppedMemory;
 constinit std::size_t droppedCount = 0;
+constinit bool hasFilter = false;               ///< a fork inherits it
+constinit std::atomic<bool> trapsLoader{false}; ///< the first filter lets it open files
 __thread LoaderInput* loaderInput __attribute__((tls_model("initial-exec")));
 
 /// The library reads its own logs through such mappings, and JIT compilers run their code in them.
@@ -66,7 +68,6 @@ bool dropSharedMemory(const void* control, const void* past) {
 
 LoaderInput::LoaderInput(const char* path, long descriptor)
     : m_path(path), m_descriptor(descriptor), m_outer(std::exchange(loaderInput, this)) {
-    static constinit std::atomic<bool> trapsLoader{false}; // the first filter lets it open files
     if (trapsLoader.exchange(true)) {
         return;
     }
@@ -332,14 +333,20 @@ void onMemoryFault(int, siginfo_t* info, void*) {
 
 } // namespace
 
+void forgetFilters() {
+    hasFilter = false;
+    trapsLoader = false;
+}
+
 bool confineProcess(std::int64_t forkedNs) {
-    static bool confined = false; // a filter is inherited
-    if (confined) {
+    if (hasFilter) {
         return true;
     }
     unchangedBeforeNs = forkedNs;
-    rank.signals.reserve(SIGSYS, onTrappedCall, false);
-    rank.signals.reserve(SIGSEGV, onMemoryFault, false);
+    if (!rank.signals.isReserved(SIGSYS)) {
+        rank.signals.reserve(SIGSYS, onTrappedCall, false);
+        rank.signals.reserve(SIGSEGV, onMemoryFault, false);
+    }
 
     static_assert(2 * (std::size(kPrivateCalls) + std::size(kFileCalls) + std::size(kIgnoredCalls)) + 32 <=
                   FilterProgram::kMostInstructions);
@@ -362,8 +369,8 @@ bool confineProcess(std::int64_t forkedNs) {
     filter.decideByFlags(SYS_open, 1, O_ACCMODE | O_CREAT | O_TRUNC, false);
     filter.decideByFlags(SYS_openat, 2, O_ACCMODE | O_CREAT | O_TRUNC, false);
     filter.answer(SECCOMP_RET_TRAP);
-    confined = filter.install();
-    return confined;
+    hasFilter = filter.install();
+    return hasFilter;
 }
 
 } // namespace stopline::preload

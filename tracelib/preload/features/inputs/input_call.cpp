@@ -231,7 +231,7 @@ void InputCall::log(long result, Filled filled) const {
 void InputCall::reportMissing() const {
     CallReplayer& replayer = dataLog.replayer;
     // A rank that runs alone has another environment, so it may well ask other questions.
-    const bool forked = rank.dataControl->alone == 0;
+    const bool forked = rank.dataControl->descendsFromLive();
     const bool impossible = m_needed >= 0 && (forked || isDisconnected(m_needed));
     if (m_query.sleeps && !m_query.mainThread && (forked || impossible)) {
         while (true) {

@@ -88,7 +88,7 @@ LoggedLibrary::LoggedLibrary(const char* name, const char* path) : m_name(name),
     }
     input.exchange(m_contents.data(), m_file.kept != 0 ? m_contents.size() : 0);
     // On another machine, an installed library has another date.
-    if (m_replayed && !isKnown() && !wasLoaded() && rank.dataControl->alone == 0) {
+    if (m_replayed && !isKnown() && !wasLoaded() && rank.dataControl->descendsFromLive()) {
         if (const File now = examine(); now.bytes != m_file.bytes || now.modifiedNs != m_file.modifiedNs) {
             dataLog.replayer.noteDifference("loads %s, which has changed since", name);
         }

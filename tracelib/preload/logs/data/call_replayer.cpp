@@ -569,7 +569,7 @@ void CallReplayer::checkSent(const LoggedCall& call, const Effect& effect) {
     if (send.hash != hash) {
         // Other ranks need the exact bytes of a regenerated message.
         const bool mustMatch =
-            m_control->sendsDescriptor != 0 || (m_data->alone != 0 && m_control->probe.enabled == 0);
+            m_control->sendsDescriptor != 0 || (!m_data->descendsFromLive() && m_control->probe.enabled == 0);
         if (!mustMatch) {
             noteDifference("sends other data in %s than it did live", call.spec->name);
             return;

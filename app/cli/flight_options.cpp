@@ -1,0 +1,91 @@
+#include "app/cli/flight_options.h"
+
+#include "app/cli/rewind_options.h"
+#include "replay/recording/recording_file.h"
+
+#include <QRegularExpression>
+
+#include <csignal>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+QString readStretch(const QString& text, replay::FlightOptions& options) {
+    const auto parts = QRegularExpression(u"\\A([1-9][0-9]{0,5})(ms|s|m|h)\\z"_s).match(text);
+    const QMap<QString, int> units{{u"ms"_s, 1}, {u"s"_s, 1000}, {u"m"_s, 60'000}, {u"h"_s, 3'600'000}};
+    options.last = std::chrono::milliseconds(parts.captured(1).toLongLong() * units.value(parts.captured(2)));
+    return parts.hasMatch() ? QString()
+                            : u"--last needs a time such as 500ms, 60s, 10m or 1h, not `%1`."_s.arg(text);
+}
+
+QString readSavedRanks(const QString& text, replay::FlightOptions& options) {
+    using Ranks = replay::FlightOptions::Ranks;
+    options.ranks = text == u"suspects" ? Ranks::Suspects : text == u"all" ? Ranks::All : Ranks::Listed;
+    for (const QString& part : options.ranks == Ranks::Listed ? text.split(u',') : QStringList()) {
+        const auto bounds = QRegularExpression(u"\\A([0-9]{1,6})(?:-([0-9]{1,6}))?\\z"_s).match(part);
+        const int first = bounds.captured(1).toInt();
+        const int last = bounds.captured(2).isEmpty() ? first : bounds.captured(2).toInt();
+        if (!bounds.hasMatch() || last < first || last >= replay::kMaxFileRank) {
+            return u"--save needs suspects, all or ranks such as 0-3,7, not `%1`."_s.arg(text);
+        }
+        for (int rank = first; rank <= last; ++rank) {
+            options.listed.push_back(rank);
+        }
+    }
+    return {};
+}
+
+QString readSaveSignal(const QString& text, replay::FlightOptions& options) {
+    const QString name = text.startsWith(u"SIG") ? text.mid(3) : text;
+    options.saveSignal = name == u"USR1" ? SIGUSR1 : name == u"USR2" ? SIGUSR2 : 0;
+    return options.saveSignal != 0 ? QString() : u"--save-on needs USR1 or USR2, not `%1`."_s.arg(text);
+}
+
+} // namespace
+
+QList<QCommandLineOption> flightOptions() {
+    return QList<QCommandLineOption>{
+               {u"last"_s,
+                u"Keep so much of each rank's past, such as 60s, and save it when the job fails or is ended. `stopline open` restores the saved ranks."_s,
+                u"time"_s},
+               {u"save"_s,
+                u"With --last, the ranks to save after the failed one: its recent senders (suspects, the default), all, or a list such as 0-3,7."_s,
+                u"ranks"_s, u"suspects"_s},
+               {u"save-on"_s, u"With --last, save when Stopline gets this signal, and let the job go on."_s,
+                u"USR1|USR2"_s},
+               {u"html"_s,
+                u"With --last, write a report of a saved job, with the variables of the first saved rank."_s,
+                u"file"_s}} +
+           budgetOptions();
+}
+
+QString readFlightOptions(const QCommandLineParser& parser, std::optional<replay::FlightOptions>& options) {
+    if (!parser.isSet(u"last"_s)) {
+        for (const QCommandLineOption& option : flightOptions()) {
+            if (parser.isSet(option)) {
+                return u"--%1 needs --last."_s.arg(option.names().first());
+            }
+        }
+        return {};
+    }
+    replay::FlightOptions& flight = options.emplace();
+    replay::RewindSettings budgets;
+    for (const QString& wrong :
+         {readStretch(parser.value(u"last"_s), flight), readSavedRanks(parser.value(u"save"_s), flight),
+          parser.isSet(u"save-on"_s) ? readSaveSignal(parser.value(u"save-on"_s), flight) : QString(),
+          readBudgetOptions(parser, budgets)}) {
+        if (!wrong.isEmpty()) {
+            return wrong;
+        }
+    }
+    flight.memoryBytes = budgets.memoryBytes;
+    flight.logBytes = budgets.logBytes;
+    flight.logDirectory = budgets.logDirectory;
+    flight.html = parser.value(u"html"_s);
+    return {};
+}
+
+} // namespace stopline::app

@@ -1,0 +1,17 @@
+// The options of `stopline record` for the flight recorder.
+#pragma once
+
+#include "replay/job/flight_options.h"
+
+#include <QCommandLineParser>
+
+#include <optional>
+
+namespace stopline::app {
+
+[[nodiscard]] QList<QCommandLineOption> flightOptions();
+/// Leaves `options` empty without --last. Returns an error message, or an empty string.
+[[nodiscard]] QString readFlightOptions(const QCommandLineParser& parser,
+                                        std::optional<replay::FlightOptions>& options);
+
+} // namespace stopline::app

@@ -1,0 +1,114 @@
+#include "app/commands/flight_report.h"
+
+#include "app/commands/check_run.h"
+#include "app/commands/record_main.h"
+#include "gdbmi/native/native_text.h"
+#include "replay/describe/words.h"
+#include "replay/findings/analysis.h"
+#include "replay/findings/suppressions.h"
+#include "replay/job/private_contents.h"
+#include "replay/job/replay_launch.h"
+#include "replay/job/saved_ranks.h"
+#include "replay/report/report.h"
+
+#include <QCoreApplication>
+#include <QProcess>
+#include <QSaveFile>
+
+namespace stopline::app {
+
+using namespace Qt::StringLiterals;
+
+namespace {
+
+/// Has another Stopline restore the rank, so that a failure there cannot change the job's exit code.
+QString variablesOfSavedRank(const QString& recording, RankId rank) {
+    constexpr int kPatienceMs = 120'000;
+    const QString number = QString::number(rank.value());
+    QProcess debugger;
+    debugger.setProcessChannelMode(QProcess::MergedChannels);
+    debugger.start(
+        QCoreApplication::applicationFilePath(),
+        {u"--batch"_s, u"-"_s, u"--rank"_s, number, u"open"_s, QFileInfo(recording).absoluteFilePath()});
+    debugger.write(u"focus %1\nwhere\nstack\nlocals\n"_s.arg(number).toUtf8());
+    debugger.closeWriteChannel();
+    const bool finished = debugger.waitForFinished(kPatienceMs);
+    const QString text = QString::fromUtf8(debugger.readAll());
+    if (!finished) {
+        debugger.kill();
+        debugger.waitForFinished();
+    }
+    return finished ? text : text + u"Rank %1 was not restored: %2.\n"_s.arg(number, debugger.errorString());
+}
+
+void writeSavedJobPage(const QString& html, const replay::LoadedRecording& loaded,
+                       replay::CheckReport report) {
+    QStringList problems;
+    const std::vector<replay::SavedRank> saved = replay::savedRanksOf(loaded.file, problems);
+    report.command = replay::publicCommand(loaded.file);
+    report.timeline = &loaded.recording->timeline();
+    report.recording = loaded.path;
+    report.stacks = lastStacks(loaded, {});
+    report.savedRanks =
+        savedRankLines(loaded.file).mid(2).join(u'\n') + u"\n\n"_s +
+        (saved.empty() ? QString() : variablesOfSavedRank(loaded.path, saved.front().events.rank));
+    QSaveFile file(html);
+    // The values of variables are as private as the images.
+    const bool written = file.open(QIODevice::WriteOnly) &&
+                         file.setPermissions(QFile::ReadOwner | QFile::WriteOwner) &&
+                         file.write(replay::htmlReport(report)) >= 0 && file.commit();
+    say(written ? u"The report is in %1."_s.arg(html)
+                : u"%1 cannot be written: %2."_s.arg(html, file.errorString()));
+}
+
+} // namespace
+
+QStringList savedRankLines(const replay::RecordingFile& file) {
+    QStringList problems;
+    QStringList lines;
+    for (const replay::SavedRank& rank : replay::savedRanksOf(file, problems)) {
+        std::uint64_t bytes = 0;
+        for (const agent::CheckpointImage& image : rank.images) {
+            bytes += image.dataBytes();
+        }
+        lines << u"  %1  events %2 to %3, %4 %5, %6"_s.arg(rankText(rank.events.rank))
+                     .arg(rank.events.first.value())
+                     .arg(rank.events.last.value())
+                     .arg(rank.images.size())
+                     .arg(rank.images.size() == 1 ? u"image"_s : u"images"_s, bytesText(bytes));
+    }
+    for (const QString& problem : problems) {
+        lines << u"  "_s + problem;
+    }
+    return lines.isEmpty() ? lines
+                           : QStringList{QString(), u"Saved ranks, the most important first"_s} + lines;
+}
+
+void reportSavedJob(const QString& recording, const QString& html) {
+    constexpr std::uint64_t kAnalysedEvents = 2'000'000;
+    constexpr std::size_t kMostPrinted = 3;
+    replay::LoadedRecording loaded;
+    if (const QString wrong = replay::loadRecording(recording, loaded, nullptr, kAnalysedEvents);
+        !wrong.isEmpty()) {
+        say(wrong);
+        return;
+    }
+    replay::CheckReport report;
+    report.findings = replay::findingsOf(loaded);
+    replay::Suppressions suppressions;
+    if (const QString wrong = suppressions.loadDefault(fromNative(loaded.file.directory)); !wrong.isEmpty()) {
+        say(wrong);
+    }
+    report.suppressed = suppressions.apply(report.findings);
+    std::vector<replay::Finding> first = report.findings;
+    first.resize(std::min(first.size(), kMostPrinted));
+    for (const QString& text : replay::findingLines(first, false)) {
+        say(text);
+    }
+    say(u"To debug the saved ranks: stopline open %1"_s.arg(recording));
+    if (!html.isEmpty()) {
+        writeSavedJobPage(html, loaded, std::move(report));
+    }
+}
+
+} // namespace stopline::app

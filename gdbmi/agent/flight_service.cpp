@@ -1,0 +1,184 @@
+#include "gdbmi/agent/flight_service.h"
+
+#include "gdbmi/agent/image_error.h"
+#include "gdbmi/agent/memory_saver.h"
+#include "gdbmi/agent/process_description.h"
+#include "gdbmi/host/agent_hold.h"
+#include "gdbmi/host/agent_process.h"
+#include "gdbmi/processor/restoration.h"
+#include "gdbmi/protocol/sha256.h"
+#include "gdbmi/protocol/wire.h"
+
+namespace stopline::agent {
+
+namespace {
+
+constexpr std::uint64_t kImagePieceBytes = std::uint64_t{1} << 20;
+
+/// Sends an image's data in pieces. The rank does not depend on its agent, so waiting never blocks it.
+class ImageSender {
+  public:
+    explicit ImageSender(Connection& recorder) : m_recorder(recorder) {}
+
+    void add(std::string_view bytes) {
+        m_piece.append(bytes);
+        if (m_piece.size() >= kImagePieceBytes) {
+            sendPiece();
+        }
+    }
+
+    /// Returns the digest.
+    std::string finish() {
+        sendPiece();
+        return m_hash.finish();
+    }
+
+  private:
+    void sendPiece() {
+        constexpr int kPatienceMs = 60'000;
+        m_recorder.flushFor(kPatienceMs);
+        if (!m_recorder.open() || m_recorder.queued() > 0) {
+            throw ImageError("the recorder has stopped reading");
+        }
+        m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::ImageData, m_sent}, m_piece));
+        m_hash.add(m_piece);
+        m_sent += m_piece.size();
+        m_piece.clear();
+    }
+
+    Connection& m_recorder;
+    Sha256 m_hash;
+    std::string m_piece;
+    std::uint64_t m_sent = 0;
+};
+
+void awaitImageEntry(const ReplayProcess& process) {
+    constexpr std::int64_t kPatienceNs = 30'000'000'000;
+    for (const std::int64_t deadline = monotonicNs() + kPatienceNs;
+         process.replay().image.ready.load() == 0;) {
+        if (process.pid() <= 0 || hasEnded(process.pid()) || monotonicNs() > deadline) {
+            throw ImageError("its checkpoint could not be forked: the host is out of memory or processes");
+        }
+        ::usleep(1000);
+    }
+}
+
+} // namespace
+
+FlightService::FlightService(Connection& recorder, Mapping& mapping, trace::DataControl& control,
+                             DataLogFiles& files, CheckpointSet& checkpoints)
+    : m_recorder(recorder), m_mapping(mapping), m_control(control), m_files(files),
+      m_checkpoints(checkpoints) {
+    m_control.holdsFailure = 1;
+}
+
+void FlightService::obey(const Fields& command) {
+    const std::string what = textField(command, "do");
+    if (what == "keep") {
+        keep();
+    } else if (what == "resume") {
+        m_kept.clear();
+        if (unsignedField(command, "last", 0) != 0) {
+            storeAndWake(m_control.holdsFailure, 0);
+        }
+    } else if (what == "save") {
+        CheckpointImage image;
+        image.age = unsignedField(command, "age", 0);
+        image.save = unsignedField(command, "save", 0);
+        image.order = unsignedField(command, "order", 0);
+        try {
+            if (image.age >= m_kept.size()) {
+                throw ImageError("");
+            }
+            save(m_kept[image.age], image);
+        } catch (const ImageError& error) {
+            m_recorder.send(Channel::Data, encodeData({DataHeader::Kind::NoImage, 0}, error.what()));
+        }
+    }
+}
+
+void FlightService::reaped(pid_t pid, int status) {
+    for (const Kept& one : m_kept) {
+        one.process->reaped(pid, status);
+    }
+}
+
+/// The end event of a call is counted a moment before the call is in the log.
+std::uint64_t FlightService::loggedEvent() const {
+    constexpr int kMostLooks = 200;
+    for (int look = 0;; ++look) {
+        m_mapping.guard().look();
+        const trace::MappingHeader& header = m_mapping.guard().header();
+        if (header.insideCall.load() != 0 || header.pollOpen.load() != 0 || m_control.inCall.load() == 0 ||
+            look == kMostLooks) {
+            return header.eventCount.load();
+        }
+        ::usleep(500);
+    }
+}
+
+void FlightService::keep() {
+    m_kept.clear();
+    m_lastEvent = loggedEvent();
+    trace::LogPosition end = m_files.flush();
+    const std::span<const trace::CheckpointInfo> all = m_checkpoints.all();
+    const std::optional<std::size_t> newest = nearestCheckpoint(all, m_lastEvent);
+    if (!newest || m_control.limit.load() != trace::DataLimit::None) {
+        return;
+    }
+    std::vector<trace::CheckpointInfo> chosen{all[*newest]};
+    if (all.front().position.calls < all[*newest].position.calls) {
+        chosen.push_back(all.front());
+    }
+    for (const trace::CheckpointInfo& checkpoint : chosen) {
+        auto process = std::make_unique<ReplayProcess>(m_mapping.guard().header(), end);
+        if (!process->valid()) {
+            return;
+        }
+        process->replay().image.wanted = 1;
+        m_checkpoints.startAt(*process, checkpoint);
+        m_kept.push_back({std::move(process), checkpoint, std::exchange(end, checkpoint.position)});
+    }
+}
+
+void FlightService::save(const Kept& kept, CheckpointImage image) {
+    awaitImageEntry(*kept.process);
+    const trace::MappingHeader& header = kept.process->header();
+    processor::Features features = processor::features();
+    image.checkpoint = kept.checkpoint;
+    image.logEnd = kept.logEnd;
+    image.lastEvent = m_lastEvent;
+    image.instructions = std::move(features.instructions);
+    image.registers = std::move(features.registers);
+    image.controlBytes = sizeof m_control;
+    image.entry = kept.process->replay().image.entry;
+    image.header = {header.stopFunction, header.libraryBase, header.mpiLinked, header.worldRank,
+                    header.worldSize};
+    image.process = describeProcess(kept.process->pid());
+
+    ImageSender sender(m_recorder);
+    for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
+        const std::uint64_t end = kept.logEnd.bytes[stream];
+        for (std::uint64_t at = kept.checkpoint.position.bytes[stream]; at < end; at += kImagePieceBytes) {
+            const ContentRange range{at, std::min(end - at, kImagePieceBytes)};
+            const std::string bytes = m_files.read(stream, range);
+            if (bytes.size() != range.bytes || !m_files.stillHas(stream, at)) {
+                throw ImageError("its data log has been discarded (raise --log-size)");
+            }
+            sender.add(bytes);
+        }
+    }
+    saveMemory(kept.process->pid(), image, [&sender](std::string_view bytes) { sender.add(bytes); });
+    if (hasEnded(kept.process->pid())) {
+        throw ImageError("its checkpoint has ended while it was read");
+    }
+    image.digest = sender.finish();
+    const std::string description =
+        encodeData({DataHeader::Kind::ImageEnd, 0}, wire::encode(std::move(image)));
+    if (description.size() > kMaxFrameBytes) {
+        throw ImageError("its memory is too fragmented");
+    }
+    m_recorder.send(Channel::Data, description);
+}
+
+} // namespace stopline::agent

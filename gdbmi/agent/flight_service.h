@@ -1,0 +1,44 @@
+// The agent's part of the flight recorder: it sends images of the rank's checkpoints, with their logs.
+#pragma once
+
+#include "gdbmi/agent/agent_connection.h"
+#include "gdbmi/agent/checkpoint_set.h"
+#include "gdbmi/agent/data_log_files.h"
+#include "gdbmi/host/agent_mapping.h"
+#include "gdbmi/protocol/checkpoint_image.h"
+
+namespace stopline::agent {
+
+class FlightService {
+  public:
+    FlightService(Connection& recorder, Mapping& mapping, trace::DataControl& control, DataLogFiles& files,
+                  CheckpointSet& checkpoints);
+
+    /// Takes the commands keep, save and resume, and ignores others.
+    void obey(const Fields& command);
+    void reaped(pid_t pid, int status);
+    /// The log must not be discarded meanwhile.
+    [[nodiscard]] bool keeps() const { return !m_kept.empty(); }
+
+  private:
+    /// A sleeping fork of a checkpoint, which outlasts the checkpoint if the rank runs on.
+    struct Kept {
+        std::unique_ptr<ReplayProcess> process;
+        trace::CheckpointInfo checkpoint;
+        trace::LogPosition logEnd;
+    };
+
+    void keep();
+    [[nodiscard]] std::uint64_t loggedEvent() const;
+    void save(const Kept& kept, CheckpointImage image);
+
+    Connection& m_recorder;
+    Mapping& m_mapping;
+    trace::DataControl& m_control;
+    DataLogFiles& m_files;
+    CheckpointSet& m_checkpoints;
+    std::vector<Kept> m_kept; ///< newest first
+    std::uint64_t m_lastEvent = 0;
+};
+
+} // namespace stopline::agent

@@ -1,0 +1,262 @@
+#include "gdbmi/agent/image_restorer.h"
+
+#include "gdbmi/agent/blank_process.h"
+#include "gdbmi/agent/image_error.h"
+#include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/host/agent_hold.h"
+#include "gdbmi/host/agent_process.h"
+#include "gdbmi/host/fork_request.h"
+#include "gdbmi/host/image_needs.h"
+#include "gdbmi/image/elf_file.h"
+#include "gdbmi/protocol/sha256.h"
+#include "gdbmi/protocol/wire.h"
+
+#include <fcntl.h>
+#include <fstream>
+#include <sstream>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+namespace stopline::agent {
+
+namespace {
+
+using processor::Word;
+
+/// Reads an image's data from the recording, from its start to its end.
+class ImageSource {
+  public:
+    ImageSource(int recording, const std::vector<ImageRange>& pieces)
+        : m_recording(recording), m_next(pieces.begin()), m_end(pieces.end()) {}
+
+    /// Passes the next bytes to `put` in parts, each with its position in `range`.
+    void copy(ImageRange range, const std::function<void(Word, std::string_view)>& put) {
+        while (range.begin < range.end) {
+            while (m_rest.empty()) {
+                readPiece();
+            }
+            const std::string_view part = m_rest.substr(0, range.bytes());
+            put(range.begin, part);
+            range.begin += part.size();
+            m_rest.remove_prefix(part.size());
+        }
+    }
+
+    [[nodiscard]] std::string digest() { return m_hash.finish(); }
+
+  private:
+    void readPiece() {
+        m_piece.resize(m_next != m_end ? m_next->bytes() : 0);
+        if (m_next == m_end || ::pread(m_recording, m_piece.data(), m_piece.size(),
+                                       static_cast<off_t>(m_next++->begin)) != std::ssize(m_piece)) {
+            throw ImageError("its image is cut off");
+        }
+        m_hash.add(m_piece);
+        m_rest = m_piece;
+    }
+
+    int m_recording;
+    std::vector<ImageRange>::const_iterator m_next, m_end;
+    std::string m_piece;
+    std::string_view m_rest;
+    Sha256 m_hash;
+};
+
+long openInBlank(BlankProcess& process, const std::string& path, int flags) {
+    const Word name = process.pass({path.c_str(), path.size() + 1});
+    return process.tryCall(SYS_openat, {Word(AT_FDCWD), name, Word(flags)});
+}
+
+void mapInBlank(BlankProcess& process, const std::string& path, int openFlags,
+                std::array<Word, 6> arguments) {
+    const long file = openInBlank(process, path, openFlags);
+    if (file < 0) {
+        throw ImageError::ofSystem(path + " cannot be opened", static_cast<int>(-file));
+    }
+    arguments[4] = Word(file);
+    process.call(path + " cannot be mapped", SYS_mmap, arguments);
+    process.tryCall(SYS_close, {Word(file)});
+}
+
+void restoreMemory(BlankProcess& process, const CheckpointImage& image, ImageSource& source) {
+    auto run = image.runs.begin();
+    const auto isIn = [&](const ImageRegion& region) {
+        return run != image.runs.end() && run->begin < region.range.end;
+    };
+    for (const ImageRegion& region : image.regions) {
+        const auto protection = Word(region.protection);
+        const Word first =
+            isIn(region) && (protection & PROT_WRITE) == 0 ? PROT_READ | PROT_WRITE : protection;
+        const Word flags = Word(MAP_FIXED | MAP_PRIVATE | (region.growsDown ? MAP_GROWSDOWN : 0) |
+                                (region.noReserve ? MAP_NORESERVE : 0));
+        if (region.file != ImageRegion::kNoFile) {
+            mapInBlank(process, image.files[region.file].path, O_RDONLY,
+                       {region.range.begin, region.range.bytes(), first, flags, 0, region.offset});
+        } else {
+            process.call("its memory cannot be mapped", SYS_mmap,
+                         {region.range.begin, region.range.bytes(), first, flags | MAP_ANONYMOUS, ~Word{0}});
+        }
+        for (; isIn(region); ++run) {
+            source.copy(*run, [&](Word address, std::string_view bytes) { process.write(address, bytes); });
+        }
+        if (first != protection) {
+            process.call("its memory cannot be protected", SYS_mprotect,
+                         {region.range.begin, region.range.bytes(), protection});
+        }
+    }
+}
+
+/// malloc needs the program break, and gdb finds the program and its libraries by the auxiliary vector.
+void restoreBounds(BlankProcess& process, const CheckpointImage& image) {
+    const ImageProcess& saved = image.process;
+    prctl_mm_map map{};
+    map.start_code = saved.code.begin;
+    map.end_code = saved.code.end;
+    map.start_data = saved.data.begin;
+    map.end_data = saved.data.end;
+    map.start_brk = saved.heapBegin;
+    map.brk = image.entry.programBreak;
+    map.start_stack = saved.stackBegin;
+    map.arg_start = saved.arguments.begin;
+    map.arg_end = saved.arguments.end;
+    map.env_start = saved.environment.begin;
+    map.env_end = saved.environment.end;
+    map.auxv = reinterpret_cast<decltype(map.auxv)>(process.passedAddress() + sizeof map);
+    map.auxv_size = static_cast<std::uint32_t>(saved.auxiliaryVector.size());
+    map.exe_fd = UINT32_MAX; // only changing that one needs a privilege
+    const Word address =
+        process.pass(std::string(reinterpret_cast<const char*>(&map), sizeof map) + saved.auxiliaryVector);
+    process.call("this kernel refuses PR_SET_MM_MAP, which needs CONFIG_CHECKPOINT_RESTORE", SYS_prctl,
+                 {PR_SET_MM, PR_SET_MM_MAP, address, sizeof map});
+}
+
+/// A file that has gone is disconnected, as in detachDescriptors(). Reading it then ends the replay.
+void restoreDescriptors(BlankProcess& process, const ImageProcess& saved) {
+    for (const ImageDescriptor& one : saved.descriptors) {
+        const int kept = one.path == "/dev/null" || one.path == "/dev/zero" ? O_ACCMODE | O_DSYNC : 0;
+        struct stat status {};
+        long file = ::stat(one.path.c_str(), &status) != 0 || S_ISFIFO(status.st_mode)
+                        ? -ENOENT
+                        : openInBlank(process, one.path, one.flags & (kept | O_PATH));
+        file = file < 0 ? openInBlank(process, "/dev/null", O_RDWR | O_DSYNC) : file;
+        if (file != one.number) {
+            process.call("its descriptor " + std::to_string(one.number) + " cannot be opened", SYS_dup3,
+                         {Word(file), Word(one.number)});
+            process.tryCall(SYS_close, {Word(file)});
+        }
+        process.tryCall(SYS_fcntl,
+                        {Word(one.number), F_SETFD, Word((one.flags & O_CLOEXEC) != 0 ? FD_CLOEXEC : 0)});
+        process.tryCall(SYS_lseek, {Word(one.number), one.offset, SEEK_SET});
+    }
+}
+
+void awaitRestoredCheckpoint(const trace::CheckpointSlot& slot, pid_t process) {
+    constexpr std::int64_t kPatienceNs = 30'000'000'000;
+    for (const std::int64_t deadline = monotonicNs() + kPatienceNs;
+         slot.state.load() != trace::CheckpointSlot::State::Ready; ::usleep(500)) {
+        if (hasEnded(process) || monotonicNs() > deadline) {
+            throw ImageError("its restored checkpoint does not run");
+        }
+    }
+}
+
+class RankRestorer {
+  public:
+    RankRestorer(trace::DataControl& control, int controlDescriptor, DataLogFiles& files)
+        : m_control(control), m_controlPath(descriptorPath(controlDescriptor)), m_files(files) {}
+
+    void restoreCheckpoint(const CheckpointImage& image, ImageSource source, std::size_t slotIndex) {
+        if (image.controlBytes != sizeof m_control) {
+            throw ImageError("it was saved by another build of Stopline");
+        }
+        restoreLog(image, source);
+        BlankProcess process(image);
+        restoreMemory(process, image, source);
+        if (source.digest() != image.digest) {
+            throw ImageError("its image is damaged");
+        }
+        mapInBlank(process, m_controlPath, O_RDWR,
+                   {image.entry.control, sizeof m_control, PROT_READ | PROT_WRITE, MAP_FIXED | MAP_SHARED});
+        restoreBounds(process, image);
+        restoreDescriptors(process, image.process);
+        trace::CheckpointSlot& slot = m_control.slots[slotIndex];
+        slot.info = image.checkpoint;
+        slot.state = trace::CheckpointSlot::State::Claimed;
+        awaitRestoredCheckpoint(slot, process.start(image.entry, slotIndex));
+        STOPLINE_LOG("restored the checkpoint at event ", image.checkpoint.event);
+    }
+
+    pid_t forkRank(const CheckpointImage& newest, Mapping& mapping) {
+        m_control.replay.end = newest.logEnd;
+        m_control.replay.calls = newest.checkpoint.position.calls;
+        trace::MappingHeader& header = mapping.header();
+        header.stopFunction = newest.header.stopFunction;
+        header.libraryBase = newest.header.libraryBase;
+        header.mpiLinked = newest.header.mpiLinked;
+        header.worldRank = newest.header.worldRank;
+        header.worldSize = newest.header.worldSize;
+        header.originNs = monotonicNs();
+        const auto request =
+            static_cast<std::uint32_t>(mapping.descriptor()) | trace::CheckpointSlot::kAsLive;
+        if (!requestFork(m_control.slots[0], request) || header.pid.load() <= 0) {
+            throw ImageError("its restored checkpoint cannot fork: the host is out of memory or processes");
+        }
+        return header.pid.load();
+    }
+
+  private:
+    void restoreLog(const CheckpointImage& image, ImageSource& source) {
+        for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
+            m_files.extend(stream, image.logEnd.bytes[stream]);
+            source.copy(
+                {image.checkpoint.position.bytes[stream], image.logEnd.bytes[stream]},
+                [&](Word position, std::string_view bytes) { m_files.write(stream, position, bytes); });
+        }
+        if (m_control.limit.load() != trace::DataLimit::None) {
+            throw ImageError::ofSystem("its data log cannot be unpacked; choose another --log-directory",
+                                       m_control.diskError.load());
+        }
+    }
+
+    trace::DataControl& m_control;
+    std::string m_controlPath;
+    DataLogFiles& m_files;
+};
+
+} // namespace
+
+std::optional<FaultText> restoreRank(const Fields& config, trace::DataControl& control, int controlDescriptor,
+                                     DataLogFiles& files, Mapping& mapping, pid_t& rank) {
+    std::ostringstream text;
+    text << std::ifstream(textField(config, "images"), std::ios::binary).rdbuf();
+    const RestorePlan plan = wire::decode<RestorePlan>(text.str()).value_or(RestorePlan());
+    const image::FileDescriptor recording(::open(plan.recording.c_str(), O_RDONLY | O_CLOEXEC));
+    try {
+        if (!recording.valid() || plan.images.empty() || plan.images.size() > std::size(control.slots)) {
+            throw ImageError("the agent cannot read the recording");
+        }
+        RankRestorer restorer(control, controlDescriptor, files);
+        std::vector<CheckpointImage> images;
+        for (const RestorePlan::Image& stored : plan.images) {
+            std::string problem;
+            std::optional<CheckpointImage> image = decodeImage(stored.description, problem);
+            if (!image) {
+                throw ImageError("its image " + problem);
+            }
+            if (auto need = findUnmetNeed(*image, textField(config, "library"))) {
+                return need;
+            }
+            restorer.restoreCheckpoint(*image, {recording.get(), stored.pieces}, images.size());
+            images.push_back(std::move(*image));
+        }
+        rank = restorer.forkRank(images.front(), mapping);
+        return std::nullopt;
+    } catch (const ImageError& error) {
+        return FaultText{"image", error.what(), {}};
+    }
+}
+
+} // namespace stopline::agent

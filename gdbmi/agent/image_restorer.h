@@ -1,0 +1,15 @@
+// Turns the images of a rank into checkpoints again.
+#pragma once
+
+#include "gdbmi/agent/data_log_files.h"
+#include "gdbmi/host/agent_mapping.h"
+
+namespace stopline::agent {
+
+/// Fills the log files and the checkpoint slots from the RestorePlan in the file `config` names. The newest
+/// checkpoint then forks `rank`, which waits at its gate and replays the log as a rank that runs alone.
+[[nodiscard]] std::optional<FaultText> restoreRank(const Fields& config, trace::DataControl& control,
+                                                   int controlDescriptor, DataLogFiles& files,
+                                                   Mapping& mapping, pid_t& rank);
+
+} // namespace stopline::agent

@@ -1,0 +1,133 @@
+// The description of a checkpoint that a flight recorder has saved. It is stored in recordings.
+//
+// An image's data is one stream of bytes: its part of the call stream, its part of the content stream, and
+// then the memory of each of its runs.
+#pragma once
+
+#include "tracelib/format/control/checkpoint_info.h"
+#include "tracelib/format/control/image_control.h"
+
+#include <optional>
+#include <string>
+#include <tuple>
+#include <vector>
+
+namespace stopline::agent {
+
+inline constexpr std::uint64_t kImageVersion = 1;
+inline constexpr std::uint64_t kImagePageBytes = 4096;
+
+struct ImageRange {
+    std::uint64_t begin = 0;
+    std::uint64_t end = 0;
+
+    [[nodiscard]] std::uint64_t bytes() const { return end - begin; }
+    auto fields() { return std::tie(begin, end); }
+};
+
+/// A private mapping. Outside the image's runs it has the contents of its file, or zeros.
+struct ImageRegion {
+    static constexpr std::uint64_t kNoFile = UINT64_MAX;
+    ImageRange range;
+    int protection = 0;
+    bool growsDown = false;
+    bool noReserve = false;
+    std::uint64_t file = kNoFile; ///< index into CheckpointImage::files
+    std::uint64_t offset = 0;
+
+    auto fields() { return std::tie(range, protection, growsDown, noReserve, file, offset); }
+};
+
+struct ImageFile {
+    std::string path;
+    std::string identity; ///< see fileIdentity(); empty if the file was replaced while the rank ran
+
+    auto fields() { return std::tie(path, identity); }
+};
+
+/// A checkpoint has only descriptors of files that it reads, and of devices such as /dev/null.
+struct ImageDescriptor {
+    int number = 0;
+    int flags = 0;
+    std::uint64_t offset = 0;
+    std::string path;
+
+    auto fields() { return std::tie(number, flags, offset, path); }
+};
+
+/// What the kernel knows of the process.
+struct ImageProcess {
+    std::string program;
+    std::string directory;
+    std::string auxiliaryVector;
+    std::uint64_t stackLimit = 0;
+    ImageRange code, data, arguments, environment;
+    std::uint64_t heapBegin = 0;
+    std::uint64_t stackBegin = 0;
+    std::vector<ImageDescriptor> descriptors;
+
+    auto fields() {
+        return std::tie(program, directory, auxiliaryVector, stackLimit, code, data, arguments, environment,
+                        heapBegin, stackBegin, descriptors);
+    }
+};
+
+/// The fields of trace::MappingHeader that the library sets only at its start.
+struct ImageHeader {
+    std::uint64_t stopFunction = 0;
+    std::uint64_t libraryBase = 0;
+    std::uint32_t mpiLinked = 0;
+    std::int32_t worldRank = 0;
+    std::int32_t worldSize = 0;
+
+    auto fields() { return std::tie(stopFunction, libraryBase, mpiLinked, worldRank, worldSize); }
+};
+
+struct CheckpointImage {
+    std::uint64_t version = kImageVersion;
+    std::uint64_t save = 0;  ///< counts the saves of a job
+    std::uint64_t order = 0; ///< of the rank in its save; the most important one is 0
+    std::uint64_t age = 0;   ///< counts the rank's images in its save, from the newest
+    trace::CheckpointInfo checkpoint;
+    /// Its part of the log goes from the checkpoint to here: the next image of the save, or the log's end.
+    trace::LogPosition logEnd;
+    std::uint64_t lastEvent = 0;                      ///< that a replay can reach in this save
+    std::vector<std::string> instructions, registers; ///< see processor::Features
+    std::uint64_t controlBytes = 0;                   ///< the size of trace::DataControl
+    trace::ImageEntry entry;
+    ImageHeader header;
+    ImageProcess process;
+    std::vector<ImageFile> files;
+    std::vector<ImageRegion> regions; ///< ascending
+    std::vector<ImageRange> runs;     ///< ascending, each within one region
+    std::string digest;               ///< SHA-256 of the data
+
+    [[nodiscard]] std::uint64_t dataBytes() const;
+    auto fields() {
+        trace::CheckpointInfo& at = checkpoint;
+        return std::tie(version, save, order, age, at.kind, at.replayed, at.event, at.position.calls,
+                        at.position.bytes[0], at.position.bytes[1], at.time, at.bytes, at.inexact,
+                        logEnd.calls, logEnd.bytes[0], logEnd.bytes[1], lastEvent, instructions, registers,
+                        controlBytes, entry.entry, entry.stack, entry.threadPointer, entry.control,
+                        entry.programBreak, header, process, files, regions, runs, digest);
+    }
+};
+
+/// Checks that the description is consistent. Otherwise `problem` completes "the image ...".
+[[nodiscard]] std::optional<CheckpointImage> decodeImage(std::string_view bytes, std::string& problem);
+
+/// What an agent needs to restore its rank.
+struct RestorePlan {
+    struct Image {
+        std::string description;
+        std::vector<ImageRange> pieces; ///< where its data lies in the recording
+
+        auto fields() { return std::tie(description, pieces); }
+    };
+    std::string recording;     ///< a path
+    std::vector<Image> images; ///< of one save, newest first
+
+    auto fields() { return std::tie(recording, images); }
+};
+
+} // namespace stopline::agent

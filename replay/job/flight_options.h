@@ -1,0 +1,28 @@
+#pragma once
+
+#include <QString>
+
+#include <chrono>
+#include <vector>
+
+namespace stopline::replay {
+
+/// What a flight recorder keeps and saves.
+struct FlightOptions {
+    enum class Ranks : std::uint8_t {
+        Suspects, ///< the failed rank or those that a hang waits for, and their recent senders
+        Listed,   ///< the failed rank and `listed`
+        All,
+    };
+    std::chrono::milliseconds last{0};
+    Ranks ranks = Ranks::Suspects;
+    std::vector<int> listed;
+    int saveSignal = 0;      ///< saves without ending the job; 0: none
+    bool endsHangs = false;  ///< a job that makes no call for a while is saved and ended
+    quint64 memoryBytes = 0; ///< as in RewindSettings, as the next two
+    quint64 logBytes = 0;
+    QString logDirectory;
+    QString html; ///< the report's file; empty: none
+};
+
+} // namespace stopline::replay

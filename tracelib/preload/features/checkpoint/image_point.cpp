@@ -1,0 +1,66 @@
+#include "tracelib/preload/features/checkpoint/image_point.h"
+
+#include "tracelib/preload/base/kernel.h"
+#include "tracelib/preload/features/checkpoint/confinement.h"
+#include "tracelib/preload/rank/process/signals.h"
+
+#include <csignal>
+
+namespace stopline::preload {
+
+namespace {
+
+/// What the kernel knows of the process, and the agent cannot read from outside.
+struct KernelState {
+    SignalAction actions[NSIG];
+    stack_t signalStack;
+    unsigned floatState;
+
+    void save() {
+        for (int number = 1; number < NSIG; ++number) {
+            kernelAction(number, nullptr, &actions[number]);
+        }
+        kernel(SYS_sigaltstack, 0, &signalStack);
+        floatState = machine::floatState();
+    }
+
+    void restore() {
+        for (int number = 1; number < NSIG; ++number) {
+            kernelAction(number, &actions[number], nullptr);
+        }
+        signalStack.ss_flags &= ~SS_ONSTACK;
+        kernel(SYS_sigaltstack, &signalStack, 0);
+        machine::setFloatState(floatState);
+    }
+};
+
+constinit KernelState savedKernelState{};
+constinit void* imageJump[5] = {};
+constinit volatile std::size_t restoredSlot = 0;
+alignas(16) constinit char entryStack[256] = {};
+
+[[gnu::noinline]] void enterRestored(std::size_t slot) {
+    restoredSlot = slot;
+    __builtin_longjmp(imageJump, 1);
+}
+
+} // namespace
+
+trace::CheckpointSlot& awaitRestoration(trace::DataControl& control, trace::ImageControl& image) {
+    savedKernelState.save();
+    if (__builtin_setjmp(imageJump) != 0) {
+        savedKernelState.restore();
+        forgetFilters();
+        return control.slots[restoredSlot];
+    }
+    const auto address = [](auto value) { return static_cast<std::uint64_t>(toWord(value)); };
+    image.entry = {address(&enterRestored), address(entryStack + sizeof entryStack),
+                   address(__builtin_thread_pointer()), address(&control), address(kernel(SYS_brk, 0))};
+    image.ready.store(1);
+    futexWake(image.ready);
+    while (true) {
+        kernel(SYS_ppoll, 0, 0, 0, 0);
+    }
+}
+
+} // namespace stopline::preload

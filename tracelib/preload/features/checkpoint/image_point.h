@@ -1,0 +1,12 @@
+// The point at which a copy of a checkpoint is saved, and at which a restored process goes on.
+#pragma once
+
+#include "tracelib/format/control/checkpoint_control.h"
+
+namespace stopline::preload {
+
+/// Sleeps until the agent kills the process. Returns only in a process that has been restored from its
+/// memory. `control` is then the block of the new agent, and the result is the process's slot in it.
+trace::CheckpointSlot& awaitRestoration(trace::DataControl& control, trace::ImageControl& image);
+
+} // namespace stopline::preload
