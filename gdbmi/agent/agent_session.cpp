@@ -158,8 +158,12 @@ std::optional<FaultText> Session::startRestored(const Fields& config) {
     m_rewind = RewindService::create(m_window, m_mapping, config, m_setup.signalMask);
     auto problem = m_rewind ? m_rewind->restore(config, m_child) : FaultText{"image", "there is no memory for its data log", {}};
     if (problem) {
-        problem->text = "Rank " + std::to_string(m_setup.rank) + " cannot be restored, because " + problem->text + ".";
-        return problem;
+        problem->text = "Rank " + std::to_string(m_setup.rank) + (m_child > 0 ? " has only its newest checkpoint" : " cannot be restored") +
+                        ", because " + problem->text + ".";
+        if (m_child <= 0) {
+            return problem;
+        }
+        fault(*problem);
     }
     m_childFd = openPidfd(m_child);
     return std::nullopt;

@@ -234,29 +234,34 @@ std::optional<FaultText> restoreRank(const Fields& config, trace::DataControl& c
     text << std::ifstream(textField(config, "images"), std::ios::binary).rdbuf();
     const RestorePlan plan = wire::decode<RestorePlan>(text.str()).value_or(RestorePlan());
     const image::FileDescriptor recording(::open(plan.recording.c_str(), O_RDONLY | O_CLOEXEC));
+    if (!recording.valid() || plan.images.empty() || plan.images.size() > std::size(control.slots)) {
+        return FaultText{"image", "the agent cannot read the recording", {}};
+    }
+    RankRestorer restorer(control, controlDescriptor, files);
+    std::vector<CheckpointImage> images;
+    std::optional<FaultText> fault;
     try {
-        if (!recording.valid() || plan.images.empty() || plan.images.size() > std::size(control.slots)) {
-            throw ImageError("the agent cannot read the recording");
-        }
-        RankRestorer restorer(control, controlDescriptor, files);
-        std::vector<CheckpointImage> images;
         for (const RestorePlan::Image& stored : plan.images) {
             std::string problem;
             std::optional<CheckpointImage> image = decodeImage(stored.description, problem);
             if (!image) {
                 throw ImageError("its image " + problem);
             }
-            if (auto need = findUnmetNeed(*image, textField(config, "library"))) {
-                return need;
+            if (fault = findUnmetNeed(*image, textField(config, "library")); fault) {
+                break;
             }
             restorer.restoreCheckpoint(*image, {recording.get(), stored.pieces}, images.size());
             images.push_back(std::move(*image));
         }
-        rank = restorer.forkRank(images.front(), mapping);
-        return std::nullopt;
     } catch (const ImageError& error) {
-        return FaultText{"image", error.what(), {}};
+        fault = {"image", error.what(), {}};
     }
+    try {
+        rank = images.empty() ? -1 : restorer.forkRank(images.front(), mapping);
+    } catch (const ImageError& error) {
+        fault = {"image", error.what(), {}};
+    }
+    return fault;
 }
 
 } // namespace stopline::agent

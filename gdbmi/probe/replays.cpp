@@ -4,6 +4,7 @@
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/host/process_census.h"
+#include "gdbmi/probe/history_advice.h"
 
 #include <algorithm>
 #include <chrono>
@@ -80,7 +81,7 @@ const Root& Replays::rootOf(std::uint64_t segment) const {
     const auto later = std::ranges::upper_bound(m_roots, segment, {}, &Root::firstSegment);
     if (later == m_roots.begin()) {
         throw SearchError("has no history before event " + std::to_string(later->info.event) +
-                          " (raise --log-size or --checkpoint-memory)");
+                          historyAdvice(m_inquiry.control));
     }
     return *std::prev(later);
 }

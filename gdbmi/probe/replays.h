@@ -24,6 +24,7 @@ class Replays {
     Replays(Inquiry& inquiry, const Replays& other)
         : m_inquiry(inquiry), m_roots(other.m_roots), m_assignments(other.m_assignments) {}
 
+    [[nodiscard]] const trace::DataControl& control() const { return m_inquiry.control; }
     /// Call it before each query.
     void refresh();
     /// Ends the least recently used snapshots until the others fit. False if none is left.

@@ -2,6 +2,7 @@
 
 #include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/probe/history_advice.h"
 #include "gdbmi/probe/relocation.h"
 
 #include <algorithm>
@@ -257,7 +258,7 @@ SearchError HistorySearch::nothingFound(const std::string& what) const {
                        (oldest.firstSegment == 0
                             ? ""
                             : " in its history, which starts at event " + std::to_string(oldest.info.event) +
-                                  " (raise --log-size or --checkpoint-memory)"));
+                                  historyAdvice(m_replays.control())));
 }
 
 Spot spotOf(const Found& found) {

@@ -1,6 +1,7 @@
 #include "gdbmi/seeker/nan_search.h"
 
 #include "gdbmi/flow/arithmetic.h"
+#include "gdbmi/probe/history_advice.h"
 #include "gdbmi/seeker/python_search.h"
 #include "gdbmi/seeker/thread_search.h"
 
@@ -54,8 +55,8 @@ std::uint64_t NanSearch::firstSuspectSegment() const {
     };
     if (roots.front().firstSegment != 0 && !isClean(roots.front())) {
         m_inquiry.doubts.insert("had raised an exception before event " +
-                                std::to_string(roots.front().info.event) +
-                                ", where its history starts (raise --log-size or --checkpoint-memory)");
+                                std::to_string(roots.front().info.event) + ", where its history starts" +
+                                historyAdvice(m_inquiry.control));
     }
     if (!m_range.trustsFlags || mayClearFlags()) {
         return roots.front().firstSegment;

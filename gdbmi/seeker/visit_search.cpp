@@ -1,6 +1,7 @@
 #include "gdbmi/seeker/visit_search.h"
 
 #include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/probe/history_advice.h"
 #include "gdbmi/protocol/wire.h"
 #include "gdbmi/seeker/stop_resolver.h"
 #include "gdbmi/seeker/visit_replay.h"
@@ -284,7 +285,7 @@ void findVisits(Inquiry& inquiry, const HistorySearch& search, const Query& quer
     if (roots.front().info.event > kEndOfInit) {
         summary.startsLate = true;
         inquiry.doubts.insert("has no history before event " + std::to_string(roots.front().info.event) +
-                              " (raise --log-size or --checkpoint-memory)");
+                              historyAdvice(inquiry.control));
     }
     if (code->optimised) {
         inquiry.doubts.insert(

@@ -264,6 +264,11 @@ void Approach::stopped(RankProcess* rank) {
         there(rank);
     } else if (place && (view.why == StopWhy::Stopline || view.why == StopWhy::Paused)) {
         there(rank);
+    } else if (m_acceptsFailures && stoppedByFailure(view) && view.why != StopWhy::Signal) {
+        m_targets[std::size_t(rank->rank().value())] = {view.place, {}};
+        traveller.approximate = true;
+        rank->link()->setThreshold(kNoThreshold);
+        there(rank);
     } else if (target.mark.kind == Mark::Kind::Inside && view.why == StopWhy::Stopline &&
                view.place.event.value() == target.place.event.value() + 1) {
         // The plan assumes the smallest eager limit. A transport with a larger one completes the send by itself.

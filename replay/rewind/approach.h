@@ -25,9 +25,11 @@ class Approach : public QObject {
 
     /// Gate and threshold of a rank of a new job.
     void configure(RankId rank, agent::RankConfig& config) const;
-    /// A rank of a new job has been made; it will join.
     /// This rank will not come.
     void leaveOut(RankId rank);
+    /// A rank that stops for an uncaught exception or the like counts as arrived. Its recorded run had no debugger to stop it.
+    void acceptFailures() { m_acceptsFailures = true; }
+    /// A rank of a new job has been made; it will join.
     void add(RankProcess* rank);
     /// Goes on from where the ranks of a live job stand, all stopped, none past its target.
     /// `stays`: those, by rank, that stand between two events just where they are to be.
@@ -117,6 +119,7 @@ class Approach : public QObject {
     QTimer m_tick;
     QElapsedTimer m_settling; ///< since all are let into the stop function
     int m_ticks = 0;
+    bool m_acceptsFailures = false;
     bool m_released = false;
     bool m_finished = false;
     bool m_guardFired = false;

@@ -42,6 +42,9 @@ void ReExecution::start(const RewindRequest& request) {
             m_approach->leaveOut(RankId(i));
         }
     }
+    if (m_ranks.restored() && !continues) {
+        m_approach->acceptFailures();
+    }
     connect(m_approach, &Approach::progressed, this, &Rewinder::progressed);
     connect(m_approach, &Approach::silent, this, &Rewinder::silent);
     connect(m_approach, &Approach::finished, this, &ReExecution::onFinished);

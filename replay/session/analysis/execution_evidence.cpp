@@ -45,6 +45,11 @@ CallStack stackFromGdb(const QVector<mi::Frame>& frames) {
     return stack;
 }
 
+/// The file that says how the job has ended, unless a job runs. Restored ranks are only a view of that file.
+const LoadedRecording* endedJob(const RecordingOpener& opener, const RankTable& ranks) {
+    return ranks.restored() ? opener.file() : opener.opened();
+}
+
 } // namespace
 
 ExecutionEvidence::ExecutionEvidence(Core& core, RecordSystem& record)
@@ -202,7 +207,7 @@ CallFacts ExecutionEvidence::factsOf(CallRef call) {
 }
 
 QByteArray ExecutionEvidence::valuesOf(RankId rank) const {
-    if (const LoadedRecording* opened = m_opener.opened()) {
+    if (const LoadedRecording* opened = endedJob(m_opener, m_ranks)) {
         const auto index = std::size_t(rank.value());
         return index < opened->file.ranks.size() ? QByteArray::fromStdString(opened->file.ranks[index].values)
                                                  : QByteArray();
@@ -235,7 +240,7 @@ Evidence ExecutionEvidence::collect() {
         useRecordedSites(evidence, *m_opener.file());
     }
     addLinesOfJob(evidence);
-    const LoadedRecording* opened = m_opener.opened();
+    const LoadedRecording* opened = endedJob(m_opener, m_ranks);
     if (opened != nullptr) {
         addRecordedRanks(evidence, *opened);
     }
@@ -266,8 +271,8 @@ Evidence ExecutionEvidence::collect() {
 
 bool ExecutionEvidence::isInside(CallRef call) const {
     const RankProcess* process = m_ranks.current(call.rank);
-    if (process == nullptr || process->ended()) {
-        return m_opener.opened() != nullptr;
+    if (process == nullptr || process->ended() || m_ranks.restored()) {
+        return endedJob(m_opener, m_ranks) != nullptr;
     }
     const agent::RankStatus status = latestStatus(*process);
     return (status.insideCall || status.pollOpen) && !status.inHold &&
@@ -275,8 +280,9 @@ bool ExecutionEvidence::isInside(CallRef call) const {
 }
 
 QString ExecutionEvidence::directory() const {
-    return m_opener.opened() != nullptr ? fromNative(m_opener.opened()->file.directory)
-                                        : m_recording.execution().spec.workingDirectory;
+    const LoadedRecording* opened = endedJob(m_opener, m_ranks);
+    return opened != nullptr ? fromNative(opened->file.directory)
+                             : m_recording.execution().spec.workingDirectory;
 }
 
 } // namespace stopline::replay

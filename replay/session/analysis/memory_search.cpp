@@ -192,8 +192,12 @@ void MemorySearch::onAnswer(RankMemory& result, const seek::Answer& answer) cons
         return;
     }
     // A re-execution may not have come to the end of the recording yet.
-    if (m_recording.get().replaying(result.rank)) {
-        const EventIndex reached = m_recording.get().executed(result.rank);
+    const auto lone = std::ranges::find(m_ranks.loneRanks(), result.rank, &LoneRank::rank);
+    const RankProcess* live = m_ranks.live(result.rank);
+    const bool restored = m_ranks.restored() && lone != m_ranks.loneRanks().end() && live != nullptr;
+    const EventIndex reached =
+        restored ? live->link()->status().event : m_recording.get().executed(result.rank);
+    if (restored ? reached < lone->last : m_recording.get().replaying(result.rank)) {
         result.summary->complete = false;
         result.summary->gaps.push_back("has repeated the recording only up to event " +
                                        std::to_string(reached.value()) + " (continue, and search again)");

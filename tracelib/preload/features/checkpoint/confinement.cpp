@@ -233,6 +233,11 @@ class TrappedCall {
                 return refuse();
             }
             m_words[0] = kernel(SYS_getpid);
+            if (m_number == SYS_tgkill && integer(2) == SIGABRT) {
+                // It then arrives when this handler has returned, so abort() has the stack that it had live.
+                const SignalMask delayed = SignalMask{1} << (SIGABRT - 1);
+                kernel(SYS_rt_sigprocmask, SIG_BLOCK, &delayed, 0, sizeof delayed);
+            }
             if (m_number == SYS_tgkill) {
                 m_words[1] = rank.programThreads.currentId(integer(1));
             }
