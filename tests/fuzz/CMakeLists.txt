@@ -17,6 +17,7 @@ endfunction()
 
 add_library(fuzz_main OBJECT without_libfuzzer.cpp)
 fuzz_target(expression stopline_expression)
+fuzz_target(image stopline_protocol)
 fuzz_target(maps stopline_image)
 fuzz_target(mi stopline_mi)
 fuzz_target(names stopline_image)

@@ -97,12 +97,13 @@ void MarkBuilder::anchor(const RankProcess& rank, Mark& mark, bool continues) co
     };
     const QString signal = rank.lastStop().signalName;
     const bool signalled = rank.view().why == StopWhy::Signal;
+    const bool logIsOver = rank.link()->rewindState().alone.ended == trace::PastEnd::Present; // at its exit
     seek::Stop& stop = mark.stops.back();
     if (status.inCall) {
         lead(hopsInCall(rank), 0);
     } else if (rank.lastStop().frame.function == u"stopline_python_uncaught") {
         lead(Mark{status.calls}.then(seek::Trigger::code(rank.stopAddress())), 0);
-    } else if (signalled ? isOwnFault(signalOfName(signal)) : stoppedByFailure(rank.view())) {
+    } else if (signalled ? isOwnFault(signalOfName(signal)) : stoppedByFailure(rank.view()) || logIsOver) {
         lead(Mark::endOf(status.calls), 0);
         stop.faulted = signalled && signal != u"SIGABRT";
         stop.pc = rank.stopAddress();

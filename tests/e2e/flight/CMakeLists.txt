@@ -1,0 +1,18 @@
+# The flight recorder: `stopline record --last`, and the ranks that `stopline open` restores.
+include(${CMAKE_SOURCE_DIR}/resources/mpi_programs.cmake)
+include(${CMAKE_SOURCE_DIR}/resources/mpich.cmake)
+include(${CMAKE_SOURCE_DIR}/tests/e2e/case_tests.cmake)
+
+set(built)
+macro(flight_tests mpi compiler launcher all quick)
+    stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${mpi}/late COMPILER ${compiler} SOURCES programs/late.c
+        OPTIONS -fopenmp LIBRARIES -lm)
+    list(APPEND built ${CMAKE_CURRENT_BINARY_DIR}/${mpi}/late)
+    stopline_case_tests(flight flight ${mpi} ${launcher} "${all}" "${quick}")
+endmacro()
+
+flight_tests(openmpi ${STOPLINE_MPICC} ${MPIRUN_OPENMPI} . "crash|abort|changed_program|options")
+if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH)
+    flight_tests(mpich ${STOPLINE_MPICC_MPICH} ${STOPLINE_MPIRUN_MPICH} "crash|abort|mpi_error|hang|openmp|terminated" "")
+endif()
+add_custom_target(flight_programs ALL DEPENDS ${built})

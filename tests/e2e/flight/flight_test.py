@@ -1,0 +1,288 @@
+"""`stopline record --last`, and the ranks that `stopline open` restores after the job has gone."""
+import contextlib
+import os
+import re
+import shutil
+import signal
+import struct
+import subprocess
+import sys
+import time
+import unittest
+from collections.abc import Iterator
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "checkpoints"))
+from checkpoint_case import BUILD, MEANWHILE, MPI, RING, STOPLINE, Case, job  # noqa: E402
+
+SOURCES = Path(__file__).resolve().parent / "programs"
+LATE = BUILD / "tests/e2e/flight" / MPI / "late"
+STEPS = 400
+SPOILED = STEPS << 40
+LAST_EVENT = 2 + 4 * (STEPS + 3) + 2  # the end of rank 2's last receive
+OPEN = ("open", "run.stopline")
+IMAGE_DATA = 22
+
+
+def line(marker: str, source: str = "late.c") -> str:
+    lines = (SOURCES / source).read_text().splitlines()
+    return f"{source}:{next(i for i, text in enumerate(lines, 1) if re.search(rf'[*#] {marker}', text))}"
+
+
+class Tests(Case):
+    def record(self, *arguments: object, code: int | None = None) -> str:
+        output = self.stopline("record", "--last", "100ms", *arguments, code=code)
+        self.wait_until(lambda: not self.processes())
+        return output
+
+    @contextlib.contextmanager
+    def recording(self, *arguments: object) -> Iterator[subprocess.Popen[bytes]]:
+        """Its output is in printed()."""
+        with open(self.gates / "printed", "w") as printed, subprocess.Popen(
+                [STOPLINE, "record", "--last", "100ms", *map(str, arguments)], cwd=self.folder, env=self.environment,
+                stdin=subprocess.DEVNULL, stdout=printed, stderr=printed, start_new_session=True) as process:
+            try:
+                yield process
+                process.wait(120)
+            finally:
+                process.kill()
+
+    def printed(self) -> str:
+        return (self.gates / "printed").read_text()
+
+    def saved(self, name: str = "run.stopline") -> dict[int, range]:
+        """The events of each saved rank, the most important rank first."""
+        found = re.findall(r"^  (\d+)  events (\d+) to (\d+), \d image", self.stopline("info", name), re.M)
+        return {int(rank): range(int(first), int(last) + 1) for rank, first, last in found}
+
+    def image_pieces(self, rank: int) -> list[tuple[int, int]]:
+        """Of each piece of the rank's images: its place in the file, and its position in its image."""
+        data, at, pieces = (self.folder / "run.stopline").read_bytes(), 16, []
+        while at < len(data):
+            _, kind, owner, _, _, stored, position = struct.unpack_from("<IIiIIIQ", data, at)
+            if (kind, owner) == (IMAGE_DATA, rank):
+                pieces.append((at + 40, position))
+            at += 40 + stored
+        return pieces
+
+    def expect_chain(self, output: str) -> None:
+        for link in (f"[2] {line('TAKE')}  {SPOILED}  received by MPI_Recv",
+                     f"[1] {line('FORWARD')}  {SPOILED}  sent by MPI_Send",
+                     f"[0] {line('SPOIL')}  {SPOILED}  assigned to index"):
+            self.assertIn(link, output)
+
+    def expect_failure(self, place: str, *more: str) -> str:
+        """Rank 2 stands at this line, and its index leads back to rank 0."""
+        output = self.script("; ".join([f"expect where 2 {line(place)}", f"expect print index rank 2 = {SPOILED}",
+                                        *more, "origin index rank 2; operand auto"]), *OPEN)
+        self.expect_chain(output)
+        return output
+
+    def test_crash(self) -> None:
+        output = self.record(*job(LATE, STEPS, "crash", ranks=3), code=139 if MPI == "openmpi" else 11)
+        self.assertIn("Rank 2 was killed by SIGSEGV (Segmentation fault). Saving the recent past.", output)
+        self.assertIn("To debug the saved ranks: stopline open run.stopline", output)
+        self.assertEqual((self.folder / "run.stopline").stat().st_mode & 0o777, 0o600)
+        saved = self.saved()
+        self.assertEqual(list(saved), [2, 1, 0])
+        self.assertEqual(saved[2][-1], LAST_EVENT)
+        self.environment["PATH"] = str(self.gates)  # no launcher
+        self.environment["STOPLINE_GDB"] = str(shutil.which("gdb"))
+        self.expect_chain(self.script(
+            f"expect where 2 {line('CRASH')}; expect print step rank 2 = {STEPS + 3}; origin rank 2; operand auto; "
+            f"present; focus 2; break {line('REPLY')}; reverse-continue; expect print step rank 2 = {STEPS + 2}; "
+            f"reverse-continue; reverse-next; expect where 2 {line('CHECK')}; continue; wait; continue; wait; "
+            f"expect print step rank 2 = {STEPS + 2}; continue; wait; expect where 2 {line('CRASH')}", *OPEN))
+
+    def test_abort(self) -> None:
+        output = self.record("--save", 1, *job(LATE, STEPS, "abort", ranks=3), code=7)
+        self.assertIn("Rank 2 called MPI_Abort. Saving the recent past.", output)
+        self.assertEqual(list(self.saved()), [2, 1])
+        output = self.script(f"expect where 2 {line('ABORT')}; expect state 0 not started; origin index rank 2; "
+                             "operand auto", *OPEN)
+        self.assertRegex(output, rf"\[1\] \S+  {SPOILED}  received by MPI_Recv\n\d+\. \[0\] -  {SPOILED}  unknown: rank 0 ")
+
+    def test_mpi_error(self) -> None:
+        self.assertIn("Rank 2 got a fatal MPI error.", self.record(*job(LATE, STEPS, "error", ranks=3)))
+        self.expect_failure("ERROR")
+
+    def test_exit(self) -> None:
+        self.assertIn("Rank 2 exited with code 5 without MPI_Finalize.",
+                      self.record(*job(LATE, STEPS, "exit", ranks=3), code=5))
+        self.expect_failure("EXIT")
+
+    def test_first_nan(self) -> None:
+        self.record(*job(LATE, STEPS, "nan", ranks=3), code=134)
+        self.script(f"expect where 2 {line('NAN_SEEN')}; expect print step rank 2 = {STEPS + 3}; first-nan; "
+                    f"expect where 2 {line('ROOT')}; expect print step rank 2 = {STEPS}", *OPEN)
+
+    def test_memory_search(self) -> None:
+        self.record(*job(LATE, STEPS, "overrun", ranks=3), code=134)
+        output = self.script("check-memory", *OPEN)
+        self.assertIn(f"{line('OVERRUN')}: error: Rank 2 writes outside `block` (32 bytes)", output)
+        self.assertNotIn("has repeated the recording only", output)
+
+    def test_only_the_recent_past_is_kept(self) -> None:
+        steps = 10 * STEPS
+        self.record(*job(LATE, steps, "crash", ranks=3))
+        first = self.saved()[2][0]
+        self.assertGreater(first, 4 * steps // 2)
+        step = (first - 3) // 4
+        output = self.script(f"point 2 {first} before; go alone; expect place 2 before {first}; "
+                             f"expect print step rank 2 = {step}; point 2 5 before; stopline past; -go; "
+                             f"expect place 2 before {first}; focus 2; break {line('FAIL')}; -reverse-continue", *OPEN)
+        self.assertRegex(output, r"would go to event \d+, but only its events \d+ to \d+ were saved")
+        self.assertIn("record with a longer --last", output)
+
+    def test_good_run(self) -> None:
+        output = self.record(*job(LATE, 100, "well", ranks=4), code=0)
+        plain = subprocess.check_output(list(map(str, job(LATE, 100, "well", ranks=4))), env=self.environment, text=True,
+                                        stdin=subprocess.DEVNULL, timeout=60)
+        self.assertEqual(sorted(output.splitlines()), sorted(plain.splitlines()))
+        self.assertEqual(output.count(" total "), 4)
+        self.assertEqual(self.saved(), {})
+        self.assertNotIn("Private contents", self.stopline("info", "run.stopline"))
+
+    def test_all_ranks_and_one_of_them(self) -> None:
+        self.record("--save", "all", *job(LATE, STEPS, "crash", ranks=10))
+        self.assertEqual(list(self.saved()), [2, 1, 0, *range(3, 10)])
+        output = self.script(f"expect where 2 {line('CRASH')}; expect state 9 not started", *OPEN)
+        self.assertIn("At most 8 ranks are restored together. Open one of 8,9 with --rank.", output)
+        self.script("expect state 9 stopped; expect state 2 not started", "--rank", 9, *OPEN)
+
+    def test_hang(self) -> None:
+        output = self.record("--hang", 3, *job(LATE, STEPS, "hang", ranks=3))
+        self.assertIn("No rank has begun or ended an MPI call for 3 s. Saving the recent past.", output)
+        self.assertIn("error: Deadlock", output)
+        self.assertIn("[deadlock]", self.expect_failure("HANG", "findings"))
+
+    def test_polling_hang(self) -> None:
+        self.record("--hang", 3, *job(LATE, STEPS, "poll", ranks=3))
+        self.expect_failure("POLL")
+
+    def test_terminated(self) -> None:
+        """As at a time limit, the launcher gets the signal together with Stopline."""
+        with self.recording(*job(LATE, STEPS, "spin", ranks=3)) as process:
+            self.wait_until(lambda: "spins" in self.printed())
+            os.killpg(process.pid, signal.SIGTERM)
+        self.assertIn("Stopline got signal 15 (Terminated). Saving the recent past.", self.printed())
+        saved = self.saved()
+        self.assertEqual((list(saved), saved[2][-1]), ([2, 1, 0], LAST_EVENT))
+        self.script(f"expect where 0 {line('AWAIT')}; focus 2; break work; continue; wait; "
+                    f"expect print step rank 2 = {STEPS + 3}", *OPEN)
+
+    def test_signal_saves_a_job_that_goes_on(self) -> None:
+        with self.recording("--save-on", "USR1", *job(LATE, 10 * STEPS, "crash", ranks=3)) as process:
+            self.wait_until(lambda: "half way" in self.printed())
+            process.send_signal(signal.SIGUSR1)
+            self.wait_until(lambda: "Saved ranks" in self.printed())
+            shutil.copy(self.folder / "run.stopline.part", self.folder / "early.stopline")
+        self.assertEqual(process.returncode, 139, self.printed())
+        early = self.saved("early.stopline")
+        self.assertEqual(sorted(early), [0, 1, 2])
+        self.assertLess(early[2][-1], self.saved()[2][-1])
+        self.script(f"expect where 2 {line('CRASH')}", *OPEN)
+
+    def test_time_limit(self) -> None:
+        self.environment["SLURM_JOB_END_TIME"] = str(int(time.time()) + 16)
+        with self.recording(*job(LATE, STEPS, "hang", ranks=3)) as process:
+            self.wait_until(lambda: "Saved ranks" in self.printed())
+            process.kill()
+        self.assertRegex(self.printed(), r"The job's time limit is in 4 s. Saving the recent past.")
+        self.assertEqual(self.saved("run.stopline.part")[2][-1], LAST_EVENT + 1)
+
+    def test_killed_recorder(self) -> None:
+        """The file has no signature, so only a command runs its images."""
+        with self.recording("--save", "0,1", *job(LATE, STEPS, "crash", 100, ranks=3)) as process:
+            part = self.folder / "run.stopline.part"
+            self.wait_until(lambda: part.exists() and part.stat().st_size > 120 << 20)
+            process.kill()
+        self.wait_until(lambda: not self.processes())
+        self.assertEqual(next(iter(self.saved(part.name))), 2)
+        output = self.script(f"{MEANWHILE}; replay; wait; expect where 2 {line('CRASH')}", "open", part.name,
+                             meanwhile=lambda: self.assertEqual(list(self.processes().values()), ["stopline"]))
+        self.assertIn("The saved ranks are not restored yet", output)
+
+    def test_full_disk(self) -> None:
+        disk = self.folder / "disk"
+        disk.mkdir()
+        if subprocess.run(["mount", "-t", "tmpfs", "-o", "size=70m", "tmpfs", disk], capture_output=True).returncode:
+            self.skipTest("mounting is not allowed here")
+        self.addCleanup(subprocess.check_call, ["umount", disk])
+        output = self.record("-o", "disk/run.stopline", *job(LATE, STEPS, "crash", 40, ranks=3), code=139)
+        self.assertIn("Saving has stopped, because disk/run.stopline cannot be written (No space left on device).", output)
+        self.assertEqual(list(self.saved("disk/run.stopline")), [2])
+        self.script(f"expect where 2 {line('CRASH')}", "open", "disk/run.stopline")
+
+    def test_changed_program(self) -> None:
+        program = Path(shutil.copy(LATE, self.folder))
+        self.record("--save", 2, *job(program, 20, "abort", ranks=3))
+        shutil.copy(RING, program)
+        output = self.script(f"expect state 2 exited; events 2 97 97", *OPEN)
+        self.assertIn(f"Rank 2 cannot be restored, because {program} has changed since. Put the job's version", output)
+        self.assertIn("MPI_Abort", output)
+        self.assertIn("Rank 0 was not saved; the recording has images of 2.",
+                      self.script("ranks", "--rank", 0, *OPEN, code=1))
+
+    def test_damaged_images(self) -> None:
+        self.record("--save", 2, *job(LATE, 4 * STEPS, "crash", ranks=3))
+        newest, oldest = [at for at, position in self.image_pieces(2) if position == 0]
+        for at, code, text in ((oldest, 0, "has only its newest checkpoint"), (newest, 1, "cannot be restored")):
+            with open(self.folder / "run.stopline", "r+b") as file:
+                file.seek(at + 500_000)
+                file.write(b"damage")
+            self.assertIn(f"Rank 2 {text}, because its image is damaged.",
+                          self.script(f"expect where 2 {line('CRASH')}", *OPEN, code=code))
+
+    def test_private_contents(self) -> None:
+        self.record("--html", "report.html", *job(LATE, STEPS, "crash", ranks=3))
+        self.assertIn("images: the memory and environment of ranks", self.stopline("info", "run.stopline"))
+        report = self.folder / "report.html"
+        self.assertEqual(report.stat().st_mode & 0o777, 0o600)
+        for text in (f"[2] argument index = {SPOILED}", "&quot;crash&quot;", "Merged stacks", "SIGSEGV", "stopline open"):
+            self.assertIn(text, report.read_text())
+        self.stopline("export", "--format", "stripped", "-o", "run.stopline", shutil.move(self.folder / OPEN[1], self.gates))
+        self.assertEqual((self.saved(), self.image_pieces(2)), ({}, []))
+
+    def test_openmp(self) -> None:
+        self.environment.update(OMP_NUM_THREADS="3", OMP_WAIT_POLICY="passive")
+        self.record(*job(LATE, STEPS, "crash", ranks=3))
+        self.assertEqual(len(re.findall(r"^\[2\] [* ] \d ", self.expect_failure("CRASH", "focus 2; threads"), re.M)), 3)
+
+    def test_shadow_checkpoints(self) -> None:
+        self.environment["STOPLINE_SHADOW_CHECKPOINTS"] = "1"
+        self.record(*job(LATE, STEPS, "crash", ranks=3))
+        self.expect_failure("CRASH")
+
+    def test_python(self) -> None:
+        """After an uncaught exception, mpi4py hangs in MPI_Finalize unless it runs the script as a module."""
+        for arguments in (job(self.python(), "-m", "mpi4py"), ("--hang", 5, *job(self.python()))):
+            self.record(*arguments, SOURCES / "late.py", 1500)
+            self.script(f"expect where 0 {line('AWAIT', 'late.py')}; expect print step rank 0 = 1500; focus 1; "
+                        f"break {line('DIVIDE', 'late.py')}; reverse-continue; expect print divisor rank 1 = 0; "
+                        "reverse-continue; expect print divisor rank 1 = 1", *OPEN)
+
+    def test_files_stay(self) -> None:
+        """The ring's rank 0 appends to a file in each step."""
+        self.record("--save", "all", *job(RING, 20, 10, "crash"))
+        (self.folder / "steps.txt").write_text("kept")
+        self.script("expect state 0 stopped; replay; wait", *OPEN)
+        self.assertEqual((self.folder / "steps.txt").read_text(), "kept")
+
+    def test_rank_beyond_its_budget(self) -> None:
+        output = self.record("--checkpoint-memory", "1M", *job(LATE, 20, "crash", ranks=3), code=139)
+        self.assertIn("Rank 2 is not saved, because it is too large for its share of the checkpoint memory", output)
+        self.assertIn("No rank was saved.", output)
+
+    def test_options(self) -> None:
+        for options, text in ((["--last", "60"], "--last needs a time such as"),
+                              (["--last", "0s"], "--last needs a time such as"),
+                              (["--save", "all"], "--save needs --last."),
+                              (["--last", "1s", "--save", "3-1"], "--save needs suspects, all or ranks"),
+                              (["--last", "1s", "--save-on", "KILL"], "--save-on needs USR1 or USR2"),
+                              (["--last", "1s", "--data", "all"], "give one of them")):
+            self.assertIn(text, self.stopline("record", *options, LATE, code=2))
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,99 @@
+/* Ranks 0 to 2 pass an index around a ring. Rank 0 spoils it after STEPS steps, and rank 2 fails three steps
+ * later. Further ranks only compute.
+ * usage: late STEPS crash|abort|error|exit|nan|overrun|hang|spin|poll|well [MEGABYTES] */
+#include <math.h>
+#include <mpi.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+enum { SLOTS = 8, DELAY = 3 };
+
+static double table[SLOTS];
+static double field[SLOTS];
+
+/* Takes about a millisecond of processor time. */
+static long work(int step) {
+    long sum = 0;
+#pragma omp parallel for reduction(+ : sum)
+    for (int i = 0; i < 400000; ++i) {
+        sum += (i + step) % 7;
+    }
+    return sum;
+}
+
+static void fail(const char* how, long index, int step) {
+    int flag = 0;
+    if (strcmp(how, "crash") == 0) {
+        table[index] += 1; /* CRASH */
+    } else if (strcmp(how, "abort") == 0) {
+        MPI_Abort(MPI_COMM_WORLD, 7); /* ABORT */
+    } else if (strcmp(how, "error") == 0) {
+        MPI_Send(&step, 1, MPI_INT, (int)(index >> 20), 0, MPI_COMM_WORLD); /* ERROR */
+    } else if (strcmp(how, "exit") == 0) {
+        exit(5); /* EXIT */
+    } else if (strcmp(how, "nan") == 0) {
+        abort(); /* NAN_SEEN */
+    } else if (strcmp(how, "overrun") == 0) {
+        long* block = malloc(4 * sizeof *block);
+        block[4] = index; /* OVERRUN */
+        abort();
+    } else if (strcmp(how, "hang") == 0) {
+        MPI_Recv(&step, 1, MPI_INT, 1, 9, MPI_COMM_WORLD, MPI_STATUS_IGNORE); /* HANG */
+    }
+    if (strcmp(how, "spin") == 0) {
+        printf("spins\n");
+        fflush(stdout);
+    }
+    while (strcmp(how, "spin") == 0) {
+        work(step);
+    }
+    while (strcmp(how, "poll") == 0 && !flag) {
+        MPI_Iprobe(1, 9, MPI_COMM_WORLD, &flag, MPI_STATUS_IGNORE); /* POLL */
+    }
+}
+
+int main(int argc, char** argv) {
+    const int steps = atoi(argv[1]);
+    const size_t words = (argc > 3 ? (size_t)atoi(argv[3]) << 20 : 8) / sizeof(long);
+    long* ballast = malloc(words * sizeof *ballast);
+    for (size_t i = 0; i < words; ++i) {
+        ballast[i] = (long)i + 1;
+    }
+    int rank = 0;
+    int provided = 0;
+    MPI_Init_thread(&argc, &argv, MPI_THREAD_FUNNELED, &provided);
+    MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+    long pending[DELAY] = {0};
+    long total = 0;
+    for (int step = 0; step <= steps + DELAY; ++step) {
+        long index = step % SLOTS;
+        total += work(step) + (time(NULL) > 0 ? 0 : 1); /* STEP */
+        if (rank == 0) {
+            if (step == steps) {
+                index = (long)step << 40; /* SPOIL */
+            }
+            MPI_Send(&index, 1, MPI_LONG, 1, 0, MPI_COMM_WORLD);
+            MPI_Recv(&index, 1, MPI_LONG, 2, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE); /* AWAIT */
+        } else if (rank == 1) {
+            MPI_Recv(&index, 1, MPI_LONG, 0, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE);
+            MPI_Send(&index, 1, MPI_LONG, 2, 0, MPI_COMM_WORLD); /* FORWARD */
+        } else if (rank == 2) {
+            const long due = pending[step % DELAY];
+            MPI_Recv(&pending[step % DELAY], 1, MPI_LONG, 1, 0, MPI_COMM_WORLD, MPI_STATUS_IGNORE); /* TAKE */
+            field[step % SLOTS] = sqrt(SLOTS - (double)pending[step % DELAY]); /* ROOT */
+            if (due >= SLOTS) { /* CHECK */
+                fail(argv[2], due, step); /* FAIL */
+            }
+            MPI_Send(&index, 1, MPI_LONG, 0, 0, MPI_COMM_WORLD); /* REPLY */
+        }
+        if (rank == 0 && step == steps / 2) {
+            printf("half way\n");
+            fflush(stdout);
+        }
+    }
+    printf("rank %d total %ld\n", rank, total + ballast[0]);
+    MPI_Finalize();
+    return 0;
+}

@@ -1,0 +1,29 @@
+#include "gdbmi/protocol/checkpoint_image.h"
+#include "gdbmi/protocol/wire.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+using namespace stopline;
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    std::string problem;
+    const auto image = agent::decodeImage({reinterpret_cast<const char*>(data), size}, problem);
+    if (image.has_value() != problem.empty()) {
+        std::abort();
+    }
+    if (!image) {
+        return 0;
+    }
+    // The restorer relies on these.
+    const auto isMapped = [&](const agent::ImageRange& run) {
+        return std::ranges::any_of(image->regions, [&](const agent::ImageRegion& region) {
+            return region.range.begin <= run.begin && run.end <= region.range.end;
+        });
+    };
+    if (!std::ranges::all_of(image->runs, isMapped) || image->dataBytes() >> 62 != 0 ||
+        !agent::decodeImage(wire::encode(*image), problem)) {
+        std::abort();
+    }
+    return 0;
+}

@@ -1,0 +1,160 @@
+#include "gdbmi/host/checkpoint_policy.h"
+#include "gdbmi/host/image_needs.h"
+#include "gdbmi/processor/restoration.h"
+#include "gdbmi/protocol/wire.h"
+
+#include <gtest/gtest.h>
+
+#include <QTemporaryDir>
+
+#include <filesystem>
+#include <fstream>
+#include <random>
+
+namespace stopline::agent {
+namespace {
+
+CheckpointImage smallImage() {
+    const processor::Features features = processor::features();
+    CheckpointImage image;
+    image.checkpoint = {.event = 10, .position = {5, {100, 200}}};
+    image.logEnd = {9, {150, 260}};
+    image.lastEvent = 18;
+    image.instructions = features.instructions;
+    image.registers = features.registers;
+    image.regions = {{.range = {0x1000, 0x4000}, .protection = 3}, {.range = {0x4000, 0x5000}}};
+    image.runs = {{0x1000, 0x2000}, {0x3000, 0x4000}, {0x4000, 0x5000}};
+    return image;
+}
+
+std::string problemOfImage(const std::function<void(CheckpointImage&)>& change) {
+    CheckpointImage image = smallImage();
+    change(image);
+    std::string problem;
+    const bool decoded = decodeImage(wire::encode(image), problem).has_value();
+    EXPECT_EQ(decoded, problem.empty());
+    return problem;
+}
+
+std::string needOfImage(const CheckpointImage& image, const std::string& libraries = {}) {
+    return findUnmetNeed(image, libraries).value_or(FaultText()).text;
+}
+
+TEST(CheckpointImage, ItsDataIsTheLogAndTheRuns) {
+    EXPECT_EQ(smallImage().dataBytes(), 50U + 60 + 3 * 4096);
+    EXPECT_EQ(problemOfImage([](auto&) {}), "");
+}
+
+TEST(CheckpointImage, ContradictionsAreDamage) {
+    for (const auto change : std::initializer_list<void (*)(CheckpointImage&)>{
+             [](auto& image) { image.runs[1].end = 0x5000; },
+             [](auto& image) { image.runs[1].begin = 0x1000; },
+             [](auto& image) {
+                 image.runs.push_back({0x8000, 0x9000});
+             },
+             [](auto& image) { image.regions[1].range.begin = 0x3000; },
+             [](auto& image) { image.regions[0].range.begin = 0x0fff; },
+             [](auto& image) { image.regions[0].file = 0; }, [](auto& image) { image.logEnd.bytes[1] = 199; },
+             [](auto& image) { image.lastEvent = 9; },
+             [](auto& image) { image.process.descriptors.emplace_back().number = -1; }}) {
+        EXPECT_EQ(problemOfImage(change), "is damaged");
+    }
+}
+
+TEST(CheckpointImage, AnotherVersionIsNamed) {
+    EXPECT_EQ(problemOfImage([](auto& image) { image.version = 7; }),
+              "has version 7, and this Stopline reads version 1");
+}
+
+TEST(CheckpointImage, RandomDamageIsRefusedOrConsistent) {
+    const std::string sound = wire::encode(smallImage());
+    std::seed_seq seed{1};
+    std::mt19937 random(seed);
+    int refused = 0;
+    for (int round = 0; round < 20'000; ++round) {
+        std::string bytes = sound;
+        bytes[random() % bytes.size()] = char(random());
+        bytes.resize(round % 10 == 0 ? random() % bytes.size() : bytes.size());
+        std::string problem;
+        const auto image = decodeImage(bytes, problem);
+        refused += image ? 0 : 1;
+        ASSERT_TRUE(image ? image->dataBytes() >> 62 == 0 : !problem.empty());
+    }
+    EXPECT_GT(refused, 2000);
+}
+
+TEST(ImageNeeds, TheProcessorHasAllInstructionsAndTheSameRegisters) {
+    CheckpointImage image = smallImage();
+    image.instructions.pop_back();
+    EXPECT_EQ(needOfImage(image), "");
+    image.registers.emplace_back("WIDE");
+    EXPECT_EQ(needOfImage(image), "this processor lacks WIDE, which its libraries may use");
+    image.instructions.insert(image.instructions.end(), {"future1", "future2"});
+    EXPECT_EQ(needOfImage(image), "this processor lacks future1, future2, which its libraries may use");
+    image = smallImage();
+    if (!image.registers.empty()) {
+        const std::string last = image.registers.back();
+        image.registers.pop_back();
+        EXPECT_EQ(needOfImage(image), "this processor has registers (" + last +
+                                          ") for which its libraries have reserved no room");
+    }
+}
+
+TEST(ImageNeeds, AFileWithoutBuildIdIsComparedByItsContents) {
+    const QTemporaryDir folder;
+    const std::string path = folder.filePath(QStringLiteral("data")).toStdString();
+    std::ofstream(path) << "abc";
+    CheckpointImage image = smallImage();
+    image.files = {{path, "SHA-256 ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"}};
+    EXPECT_EQ(needOfImage(image), "");
+    std::ofstream(path) << "abd";
+    EXPECT_EQ(needOfImage(image), path + " has changed since");
+    std::filesystem::remove(path);
+    EXPECT_EQ(needOfImage(image), path + " is missing");
+    image.files[0].identity.clear();
+    EXPECT_EQ(needOfImage(image), path + " was replaced while the job ran");
+}
+
+TEST(ImageNeeds, ThePreloadLibraryIsThatOfThisInstallation) {
+    const QTemporaryDir folder;
+    const std::string path = folder.filePath(QStringLiteral("libstopline-mpi-test.so")).toStdString();
+    std::ofstream(path) << "abc";
+    CheckpointImage image = smallImage();
+    image.files = {{path, fileIdentity(path)}};
+    EXPECT_EQ(needOfImage(image, folder.path().toStdString()), "");
+    EXPECT_EQ(needOfImage(image, "/nonexistent"), "it was saved by another build of Stopline");
+}
+
+constexpr TimeNs kRecentStretch = 100;
+
+void addRecentCheckpoint(std::vector<trace::CheckpointInfo>& all, std::uint64_t event, TimeNs time) {
+    all.push_back({.event = event, .position = {}, .time = time, .bytes = 1});
+    while (const auto victim = chooseVictim(all, {.memoryBytes = 1000, .recentNs = kRecentStretch})) {
+        all.erase(all.begin() + std::ptrdiff_t(*victim));
+    }
+}
+
+TEST(RecentCheckpoints, FewOfThemCoverTheStretch) {
+    for (const TimeNs period : {1, 7, 49, 51, 300}) {
+        std::vector<trace::CheckpointInfo> all;
+        for (TimeNs time = 0; time < 5000; time += period) {
+            addRecentCheckpoint(all, std::uint64_t(time) + 2, time);
+            ASSERT_EQ(all.back().time, time);
+            ASSERT_LE(all.size(), 4U);
+            ASSERT_GE(time - all.front().time, std::min(time, kRecentStretch));
+            ASSERT_LT(time - all.front().time, kRecentStretch * 3 / 2 + period);
+        }
+    }
+}
+
+TEST(RecentCheckpoints, APollingLoopKeepsTheHistoryBeforeIt) {
+    std::vector<trace::CheckpointInfo> all;
+    for (TimeNs time = 0; time < 5000; time += 10) {
+        addRecentCheckpoint(all, std::uint64_t(std::min<TimeNs>(time, 1000)) + 2, time);
+    }
+    EXPECT_EQ(all.front().time, 900);
+    EXPECT_EQ(all.back().time, 1000);
+}
+
+} // namespace
+} // namespace stopline::agent
