@@ -86,7 +86,8 @@ void sendDescriptor(int connection, int descriptor) {
 
 DescriptorService::DescriptorService() : m_listener(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0)) {
     const sockaddr_un address = trace::descriptorServiceOf(::getpid());
-    if (::bind(m_listener, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
+    if (m_listener < 0 ||
+        ::bind(m_listener, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
         ::listen(m_listener, SOMAXCONN) != 0) {
         ::close(std::exchange(m_listener, -1)); // a rank that needs the service reports its absence
     }

@@ -23,7 +23,8 @@ std::set<std::string> unchangedSourcesOf(const std::string& program) {
         std::size_t count = 0;
         for (std::size_t i = 0; dwarf_getsrcfiles(&root, &files, &count) == 0 && i < count; ++i) {
             if (const char* name = dwarf_filesrc(files, i, nullptr, nullptr)) {
-                sources.insert((std::filesystem::path(directory != nullptr ? directory : "") / name).lexically_normal());
+                sources.insert(
+                    (std::filesystem::path(directory != nullptr ? directory : "") / name).lexically_normal());
             }
         }
     }
@@ -31,7 +32,8 @@ std::set<std::string> unchangedSourcesOf(const std::string& program) {
     const auto builtAt = std::filesystem::last_write_time(program, error);
     std::erase_if(sources, [&](const std::string& path) {
         return path.starts_with("/usr/") || path.find("/include/c++/") != std::string::npos ||
-               !std::filesystem::is_regular_file(path, error) || std::filesystem::last_write_time(path, error) > builtAt;
+               !std::filesystem::is_regular_file(path, error) ||
+               std::filesystem::last_write_time(path, error) > builtAt;
     });
     return sources;
 }

@@ -344,6 +344,7 @@ std::vector<LastValue> findLastValues(Inquiry& inquiry, const HistorySearch& sea
     std::vector<expression::FrameVariable> variables;
     variables.reserve(request.parts.size());
     std::vector<Trail> trails;
+    trails.reserve(request.parts.size());
     for (const LocalPart& part : request.parts) {
         trails.emplace_back(code, variables.emplace_back(code.variable(part.variable, part.line)),
                             request.frame.line);

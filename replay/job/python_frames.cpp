@@ -60,27 +60,26 @@ QVector<mi::Frame> withPythonFrames(QVector<mi::Frame> frames, const QJsonArray&
 
 void readSourceStack(RankProcess* process, int thread, int limit,
                      const mi::GdbSession::Handler<QVector<mi::Frame>>& handler) {
-    process->gdb()->stack(
-        thread, limit, [process, thread, handler](Result<QVector<mi::Frame>> native) {
-            if (native) {
-                StatementFrames::of(*process).adjust(native.value());
-            }
-            if (!native || !runsPython(*process->gdb())) {
-                handler(native);
-                return;
-            }
-            mi::callHelper(
-                *process->gdb(), {thread, 0}, "python.stack", {},
-                [process, native, handler](const Result<QJsonValue>& python) {
-                    const QJsonValue found = python ? python.value() : QJsonValue();
-                    if (found[u"exception"].isString()) {
-                        process->setDetail(u"uncaught "_s + found[u"exception"].toString());
-                    }
-                    process->setPythonStop(lineOfRoute(found[u"route"]), found[u"problem"].toString());
-                    const QJsonArray frames = found[u"frames"].toArray();
-                    handler(frames.isEmpty() ? native.value() : withPythonFrames(native.value(), frames));
-                });
-        });
+    process->gdb()->stack(thread, limit, [process, thread, handler](Result<QVector<mi::Frame>> native) {
+        if (native) {
+            StatementFrames::of(*process).adjust(native.value());
+        }
+        if (!native || !runsPython(*process->gdb())) {
+            handler(native);
+            return;
+        }
+        mi::callHelper(*process->gdb(), {thread, 0}, "python.stack", {},
+                       [process, native, handler](const Result<QJsonValue>& python) {
+                           const QJsonValue found = python ? python.value() : QJsonValue();
+                           if (found[u"exception"].isString()) {
+                               process->setDetail(u"uncaught "_s + found[u"exception"].toString());
+                           }
+                           process->setPythonStop(lineOfRoute(found[u"route"]), found[u"problem"].toString());
+                           const QJsonArray frames = found[u"frames"].toArray();
+                           handler(frames.isEmpty() ? native.value()
+                                                    : withPythonFrames(native.value(), frames));
+                       });
+    });
 }
 
 } // namespace stopline::replay

@@ -31,7 +31,8 @@ def _symbols() -> List[Any]:
     with contextlib.suppress(RuntimeError):  # a frame without debug information
         block = gdb.selected_frame().block()
         while block is not None and not block.is_static:
-            found += [one for one in block if (one.is_variable or one.is_argument) and re.fullmatch(r"(?!__)\w+", one.name)]
+            found += [one for one in block if (one.is_variable or one.is_argument)
+                      and re.fullmatch(r"(?!__)\w+", one.name)]
             block = block.superblock if block.function is None else None
     return found
 
@@ -145,7 +146,8 @@ def variables(expression: str, follows: bool) -> Dict[str, Any]:
     return {"frame": [frame.pc(), int(frame.read_register("sp")), depth,
                       0 if visible else gdb.selected_frame().find_sal().line],
             "parts": [{"text": part.text, "variable": part.symbol.name, "line": part.symbol.line, "offset": part.offset,
-                       "size": part.value.type.sizeof, "kind": _kind(part), "hiddenBy": part.hidden_by} for part in parts],
+                       "size": part.value.type.sizeof, "kind": _kind(part), "hiddenBy": part.hidden_by}
+                      for part in parts],
             "merged": _merged(expression)}
 
 
@@ -188,5 +190,6 @@ def describe(expression: str, follows: bool, found: List[Optional[List[Any]]]) -
         elif value.type.strip_typedefs().code not in _REFERENCES:
             pointer = part.text == part.symbol.name and _kind(part) == "pointer"
             results[-1]["changed"] = max((line for line, column in since
-                                          if source.assigns(line, column, part.symbol.name, pointer, in_memory)), default=0)
+                                          if source.assigns(line, column, part.symbol.name, pointer, in_memory)),
+                                         default=0)
     return results

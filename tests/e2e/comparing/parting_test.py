@@ -15,7 +15,8 @@ from checkpoint_case import NO_RERUN, Case, job  # noqa: E402
 SOURCES = Path(__file__).resolve().parent / "programs"
 COMPILERS = {".c": "mpicc", ".f90": "mpif90"}
 # They change the text and move the lines, but not the results.
-HARMLESS = (("#include <mpi.h>\n", "#include <mpi.h>\n\n\n"), ("0.003 * i", "i * 0.003"), ("sum += flux[i]", "sum += (flux[i])"))
+HARMLESS = (("#include <mpi.h>\n", "#include <mpi.h>\n\n\n"), ("0.003 * i", "i * 0.003"),
+            ("sum += flux[i]", "sum += (flux[i])"))
 MISTAKES = {
     "threshold": ("limit = 0.75 * scale;", "limit = 0.25 * scale;", "choose"),
     "comparison": ("if (u[i] > limit)", "if (u[i] < limit)", "clip"),
@@ -72,8 +73,10 @@ class Tests(Case):
         return reply, links
 
     def test_limit_takes_over(self) -> None:
-        links = self.case("limit_takes_over.c", "stable_step", "return 0.5 * width / speed;", "return 0.005 * width / speed;")[1]
-        self.assertEqual([(link["location"]["line"], link["value"]) for link in links if link["what"].startswith("decided")],
+        links = self.case("limit_takes_over.c", "stable_step", "return 0.5 * width / speed;",
+                          "return 0.005 * width / speed;")[1]
+        self.assertEqual([(link["location"]["line"],
+                           link["value"]) for link in links if link["what"].startswith("decided")],
                          [(13, "to line 14")])
 
     def test_store_skipped(self) -> None:
@@ -84,13 +87,15 @@ class Tests(Case):
 
     def test_exchange_deleted(self) -> None:
         reply = self.case("exchange_deleted.c", "correct", "exchange(); // second exchange", "")[0]
-        self.assertEqual(reply["verdict"]["reason"], "the good run calls exchange from correct, and the bad run does not")
+        self.assertEqual(reply["verdict"]["reason"],
+                         "the good run calls exchange from correct, and the bad run does not")
 
     def test_zero_sum(self) -> None:
         self.case("zero_sum_other_term.c", "heat", "energy[i] = amount;", "")
 
     def test_one_contribution(self) -> None:
-        self.case("one_contribution_note.c", "share", "if (rank == 0) part = part + width / 4;", "if (rank == 0) part = part - width / 4;")
+        self.case("one_contribution_note.c", "share", "if (rank == 0) part = part + width / 4;",
+                  "if (rank == 0) part = part - width / 4;")
 
     def mistakes(self, options: str, *names: str) -> None:
         self.record_good("mistakes.c", options)
@@ -117,9 +122,11 @@ class Tests(Case):
         for options in ("-O0", "-O3"):
             with self.subTest(options):
                 self.record_good("mistakes.f90", options)
-                self.expect_verdict(self.follow(("do j = 1, n", "do j = 1, n - 1"))[0], "sweep", "do j = 1, n", "do j = 1, n - 1")
+                self.expect_verdict(self.follow(("do j = 1, n", "do j = 1, n - 1"))[0], "sweep", "do j = 1, n",
+                                    "do j = 1, n - 1")
                 verdict = self.follow(("+ u(i, j-1)", "- u(i, j-1)"))[0]["verdict"]
-                self.assertEqual((verdict["function"], verdict["certain"], verdict["bad"]["location"]["line"]), ("sweep", True, 7))
+                self.assertEqual((verdict["function"], verdict["certain"], verdict["bad"]["location"]["line"]),
+                                 ("sweep", True, 7))
 
     def test_source_edited_in_place(self) -> None:
         """The recording has the text of the good version."""

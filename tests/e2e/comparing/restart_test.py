@@ -72,7 +72,8 @@ class Tests(Case):
         self.record("good", "every=4 stale=1")
         lines = self.diff("from=4 stale=1 every=4")
         self.assertIn(f"but no later data does. The first is from rank 0, {at('RIGHT')}, iteration 1", lines[2])
-        self.assertIn("element 1: good", self.stopline("diff", "--restart", f"{at('RIGHT')}:1=5", "good", "bad", code=1))
+        self.assertIn("element 1: good",
+                      self.stopline("diff", "--restart", f"{at('RIGHT')}:1=5", "good", "bad", code=1))
 
     def test_shorter_run_is_no_restart(self) -> None:
         self.record("good", "")

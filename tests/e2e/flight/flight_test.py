@@ -100,7 +100,8 @@ class Tests(Case):
         self.assertEqual(list(self.saved()), [2, 1])
         output = self.script(f"expect where 2 {line('ABORT')}; expect state 0 not started; origin index rank 2; "
                              "operand auto", *OPEN)
-        self.assertRegex(output, rf"\[1\] \S+  {SPOILED}  received by MPI_Recv\n\d+\. \[0\] -  {SPOILED}  unknown: rank 0 ")
+        self.assertRegex(output,
+                         rf"\[1\] \S+  {SPOILED}  received by MPI_Recv\n\d+\. \[0\] -  {SPOILED}  unknown: rank 0 ")
 
     def test_mpi_error(self) -> None:
         self.assertIn("Rank 2 got a fatal MPI error.", self.record(*job(LATE, STEPS, "error", ranks=3)))
@@ -136,7 +137,8 @@ class Tests(Case):
 
     def test_good_run(self) -> None:
         output = self.record(*job(LATE, 100, "well", ranks=4), code=0)
-        plain = subprocess.check_output(list(map(str, job(LATE, 100, "well", ranks=4))), env=self.environment, text=True,
+        plain = subprocess.check_output(list(map(str, job(LATE, 100, "well", ranks=4))), env=self.environment,
+                                        text=True,
                                         stdin=subprocess.DEVNULL, timeout=60)
         self.assertEqual(sorted(output.splitlines()), sorted(plain.splitlines()))
         self.assertEqual(output.count(" total "), 4)
@@ -210,7 +212,8 @@ class Tests(Case):
             self.skipTest("mounting is not allowed here")
         self.addCleanup(subprocess.check_call, ["umount", disk])
         output = self.record("-o", "disk/run.stopline", *job(LATE, STEPS, "crash", 40, ranks=3), code=139)
-        self.assertIn("Saving has stopped, because disk/run.stopline cannot be written (No space left on device).", output)
+        self.assertIn("Saving has stopped, because disk/run.stopline cannot be written (No space left on device).",
+                      output)
         self.assertEqual(list(self.saved("disk/run.stopline")), [2])
         self.script(f"expect where 2 {line('CRASH')}", "open", "disk/run.stopline")
 
@@ -218,7 +221,7 @@ class Tests(Case):
         program = Path(shutil.copy(LATE, self.folder))
         self.record("--save", 2, *job(program, 20, "abort", ranks=3))
         shutil.copy(RING, program)
-        output = self.script(f"expect state 2 exited; events 2 97 97", *OPEN)
+        output = self.script("expect state 2 exited; events 2 97 97", *OPEN)
         self.assertIn(f"Rank 2 cannot be restored, because {program} has changed since. Put the job's version", output)
         self.assertIn("MPI_Abort", output)
         self.assertIn("Rank 0 was not saved; the recording has images of 2.",
@@ -239,9 +242,11 @@ class Tests(Case):
         self.assertIn("images: the memory and environment of ranks", self.stopline("info", "run.stopline"))
         report = self.folder / "report.html"
         self.assertEqual(report.stat().st_mode & 0o777, 0o600)
-        for text in (f"[2] argument index = {SPOILED}", "&quot;crash&quot;", "Merged stacks", "SIGSEGV", "stopline open"):
+        for text in (f"[2] argument index = {SPOILED}", "&quot;crash&quot;", "Merged stacks", "SIGSEGV",
+                     "stopline open"):
             self.assertIn(text, report.read_text())
-        self.stopline("export", "--format", "stripped", "-o", "run.stopline", shutil.move(self.folder / OPEN[1], self.gates))
+        self.stopline("export", "--format", "stripped", "-o", "run.stopline",
+                      shutil.move(self.folder / OPEN[1], self.gates))
         self.assertEqual((self.saved(), self.image_pieces(2)), ({}, []))
 
     def test_openmp(self) -> None:

@@ -47,7 +47,8 @@ class Tests(RegistersCase):
 
     def test_refusals(self) -> None:
         for verbs, case, reason in (("run; wait; origin", "stack", "The stack has probably overflowed"),
-                                    ("break configure; run; wait; origin", "null", "does not stand at a SIGSEGV or SIGBUS")):
+                                    ("break configure; run; wait; origin", "null",
+                                     "does not stand at a SIGSEGV or SIGBUS")):
             self.assertIn(reason, self.debug(verbs, f"crashes_O3 {case}", code=1)[0]["error"]["message"])
 
     def test_fortran(self) -> None:

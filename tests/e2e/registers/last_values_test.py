@@ -37,7 +37,8 @@ class Tests(RegistersCase):
             f"break {at('STRAIGHT')} ignore 1; break {at('ITERATION')}; break {at('RECURSIVE')}; break {at('MERGED')}; "
             f"run; wait; print product; locals --last; {NEXT}; {NEXT}; continue; wait; print second; up; locals --last",
             f"{program} 2000")
-        self.assertEqual(printed["text"], ["[0] product = <optimized out>", f"[0]     last value 6, at line {line('USED')}"])
+        self.assertEqual(printed["text"],
+                         ["[0] product = <optimized out>", f"[0]     last value 6, at line {line('USED')}"])
         found = last_values(straight)
         self.assertEqual([found[name] for name in ("product", "pair.x", "pair.y")],
                          [(value, line("USED"), False) for value in ("6", "7", "12")])
@@ -70,7 +71,8 @@ class Tests(RegistersCase):
         self.assertEqual(int(values(reply)["block"], 16), int(stored["data"]["values"][0]["value"]))
 
     def test_ranks_across_checkpoints(self) -> None:
-        reply, = self.debug(f"break {at('END')}; run; wait; locals --last", "dropped_O2 1", "--checkpoint-interval", "1000events",
+        reply, = self.debug(f"break {at('END')}; run; wait; locals --last", "dropped_O2 1", "--checkpoint-interval",
+                            "1000events",
                             ranks=2)
         self.assertEqual([last_values(reply, rank)["setting"][0] for rank in (0, 1)], ["0.25", "1.25"])
 
@@ -85,12 +87,14 @@ class Tests(RegistersCase):
         self.assertEqual(derived["text"][-1], "  * operand 1: first (merged with second) = 40")
         for reply in (operand, second):
             self.assertIn(f"{at('FIRST')}  40  computed: int first = passInt(rank + 40);", "\n".join(reply["text"]))
-        self.assertRegex(second["text"][-1], r"^note: second is merged by the compiler: it shares register \w+ with first$")
+        self.assertRegex(second["text"][-1],
+                         r"^note: second is merged by the compiler: it shares register \w+ with first$")
 
     def test_without_checkpoints(self) -> None:
         output = self.script(f"break {at('STRAIGHT')}; run; wait; print product", "--rewind", "rerun", "-n", 1,
                              PROGRAMS / "dropped_O2", 1)
-        self.assertIn("[0] product = <optimized out>\n[0]     no last value: searching the past needs checkpoints", output)
+        self.assertIn("[0] product = <optimized out>\n[0]     no last value: searching the past needs checkpoints",
+                      output)
 
     def check_split(self, program: str) -> None:
         iteration, listed, origin = self.debug(

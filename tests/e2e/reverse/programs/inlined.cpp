@@ -106,7 +106,7 @@ NOINLINE void walk(Domain& domain, std::vector<double>& work, double* cells) {
     MPI_Barrier(MPI_COMM_SELF);                      /* WALK */
     domain.setE(0, work[1] * 3);                     /* SET */
     MPI_Barrier(MPI_COMM_SELF);                      /* SECOND */
-    work.push_back(domain.last());                     /* PUSH */
+    work.push_back(domain.last());                   /* PUSH */
     MPI_Barrier(MPI_COMM_SELF);                      /* THIRD */
     std::sort(work.begin(), work.end(), descending); /* SORT */
     MPI_Barrier(MPI_COMM_SELF);                      /* FOURTH */

@@ -19,6 +19,7 @@ bool isGranted(pid_t owner, int descriptor) {
     const int connection = ::socket(AF_UNIX, SOCK_SEQPACKET, 0);
     trace::DescriptorReply reply;
     const bool granted =
+        connection >= 0 &&
         ::connect(connection, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
         ::send(connection, &request, sizeof request, MSG_NOSIGNAL) > 0 &&
         ::recvmsg(connection, &reply.message, 0) > 0 && reply.message.msg_controllen != 0;

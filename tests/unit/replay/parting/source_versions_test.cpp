@@ -25,10 +25,14 @@ SourceVersions versionsOf(const QString& bad, const std::optional<QString>& good
 }
 
 TEST(SourceText, JoinsTheLinesOfAStatement) {
-    EXPECT_EQ(linesOfStatements(u"a.c"_s, u"for (i = 0;\n i < n; i++)\n x = f(a) // ;\n + \"(\"; /* a\n b; */\n\n#if A\n}\n"_s),
-              (Lines{{1, 2}, {3, 4}, {7, 7}, {8, 8}}));
-    EXPECT_EQ(linesOfStatements(u"a.F90"_s, u"x = a & ! note\n! more\n + b\ny = '!'\n"_s), (Lines{{1, 3}, {4, 4}}));
-    EXPECT_EQ(linesOfStatements(u"a.f"_s, u"      x = a\nc note\n     > + b\n      y = 1\n"_s), (Lines{{1, 3}, {4, 4}}));
+    EXPECT_EQ(
+        linesOfStatements(
+            u"a.c"_s, u"for (i = 0;\n i < n; i++)\n x = f(a) // ;\n + \"(\"; /* a\n b; */\n\n#if A\n}\n"_s),
+        (Lines{{1, 2}, {3, 4}, {7, 7}, {8, 8}}));
+    EXPECT_EQ(linesOfStatements(u"a.F90"_s, u"x = a & ! note\n! more\n + b\ny = '!'\n"_s),
+              (Lines{{1, 3}, {4, 4}}));
+    EXPECT_EQ(linesOfStatements(u"a.f"_s, u"      x = a\nc note\n     > + b\n      y = 1\n"_s),
+              (Lines{{1, 3}, {4, 4}}));
 }
 
 TEST(SourceText, SurvivesAnyText) {
@@ -42,7 +46,8 @@ TEST(SourceText, SurvivesAnyText) {
         for (const QString& name : {u"a.c"_s, u"a.f"_s, u"a.f90"_s}) {
             int before = 0;
             for (const auto& [first, last] : linesOfStatements(name, text)) {
-                ASSERT_TRUE(before < first && first <= last && last <= text.count(u'\n') + 1) << qPrintable(text);
+                ASSERT_TRUE(before < first && first <= last && last <= text.count(u'\n') + 1)
+                    << qPrintable(text);
                 before = last;
             }
         }
@@ -65,7 +70,8 @@ TEST(SourceText, FindsALongestCommonSubsequence) {
         for (const SourceText::Statement& one : own.statements()) {
             const std::vector<int> before = longest;
             for (std::size_t i = 1; i < longest.size(); ++i) {
-                longest[i] = one.code == other.statements()[i - 1].code ? before[i - 1] + 1 : std::max(before[i], longest[i - 1]);
+                longest[i] = one.code == other.statements()[i - 1].code ? before[i - 1] + 1
+                                                                        : std::max(before[i], longest[i - 1]);
             }
         }
         const auto pairs = equalStatements(own, other);
@@ -82,11 +88,14 @@ TEST(SourceText, FindsALongestCommonSubsequence) {
 }
 
 TEST(SourceVersions, TellsMovedEditedAndDeletedStatements) {
-    SourceVersions versions = versionsOf(u"\n\na = 1; // new\ntotal = a - b;\nc();\n"_s, u"a=1;\nreset();\ntotal = a + b;\nc();\n"_s);
+    SourceVersions versions = versionsOf(u"\n\na = 1; // new\ntotal = a - b;\nc();\n"_s,
+                                         u"a=1;\nreset();\ntotal = a + b;\nc();\n"_s);
     const Statement moved = versions.at(parting::Run::Bad, "/new/a.c", 3);
-    EXPECT_EQ(std::tuple(moved.state, moved.other().file, moved.other().first), std::tuple(Statement::State::Same, "/old/a.c", 1));
+    EXPECT_EQ(std::tuple(moved.state, moved.other().file, moved.other().first),
+              std::tuple(Statement::State::Same, "/old/a.c", 1));
     const Statement edited = versions.at(parting::Run::Good, "/old/a.c", 3);
-    EXPECT_EQ(std::tuple(edited.state, edited.other().first, edited.text.bad), std::tuple(Statement::State::Edited, 4, u"total = a - b;"_s));
+    EXPECT_EQ(std::tuple(edited.state, edited.other().first, edited.text.bad),
+              std::tuple(Statement::State::Edited, 4, u"total = a - b;"_s));
     EXPECT_EQ(versions.at(parting::Run::Good, "/old/a.c", 2).state, Statement::State::Alone);
     EXPECT_EQ(versions.changes().size(), 2U);
 }
