@@ -117,7 +117,8 @@ class Tests(Case):
                  "plate.u[0:1000]": "subscript out of bounds", "plate.u[0:2": "a bracket is not closed",
                  "argv[:]": "a pointer has no length", "plate.u[0:2] * 2": "arithmetic needs a counter"}
         verbs = "; ".join(f"-diff-values {section} at {line}" for section in wrong)
-        first, *refused = self.replies(f"break {line} if step == 3; run; wait; diff-values {INTERIOR} at {line}; {verbs}",
+        first, *refused = self.replies(f"break {line} if step == 3; run; wait; "
+                                       f"diff-values {INTERIOR} at {line}; {verbs}",
                                        *job(PROGRAMS / "plate", ranks=3))
         self.assertEqual((first["data"]["difference"], first["data"]["agreeing"]), (None, 2))
         self.assertIn("the bad run has 2 visits, and the good run 4", first["data"]["warnings"])

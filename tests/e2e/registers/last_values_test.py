@@ -66,8 +66,8 @@ class Tests(RegistersCase):
                          f"line {line('UNKEPT')} may have changed it since it last had a location")
 
     def test_pointer_is_that_of_the_shown_process(self) -> None:
-        stored, reply = self.debug(f"break {at('STRAIGHT')} ignore 1; run; wait; print (unsigned long)seen; locals --last",
-                                   "dropped_O2 1")
+        stored, reply = self.debug(f"break {at('STRAIGHT')} ignore 1; run; wait; "
+                                   "print (unsigned long)seen; locals --last", "dropped_O2 1")
         self.assertEqual(int(values(reply)["block"], 16), int(stored["data"]["values"][0]["value"]))
 
     def test_ranks_across_checkpoints(self) -> None:
