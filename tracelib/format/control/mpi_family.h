@@ -16,7 +16,8 @@ inline constexpr const char* kMpiVariable = "STOPLINE_MPI";
 /// except that of the standard ABI.
 template <typename Defines>
 [[nodiscard]] MpiFamily familyOf(std::string_view path, Defines defines) {
-    if (path.substr(path.rfind('/') + 1).starts_with("libmpi_abi")) {
+    path.remove_prefix(path.rfind('/') + 1); // substr() can throw, and the module has no C++ runtime
+    if (path.starts_with("libmpi_abi")) {
         // Drafts of the ABI have other constants, and lack this function of MPI 5.0.
         return defines("PMPI_Abi_get_fortran_booleans") ? MpiFamily::StandardAbi : MpiFamily::Unknown;
     }
