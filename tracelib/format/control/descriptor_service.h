@@ -6,6 +6,7 @@
 
 #include <charconv>
 #include <cstdint>
+#include <cstdio>
 #include <optional>
 #include <string_view>
 #include <sys/socket.h>
@@ -52,10 +53,9 @@ struct DescriptorRequest {
 
 /// The address is abstract, because a container has its own mounts but usually the host's network.
 [[nodiscard]] inline sockaddr_un descriptorServiceOf(std::int32_t agent) {
-    constexpr std::string_view kPrefix = "stopline-agent-";
     sockaddr_un address{AF_UNIX, {}};
-    char* const name = address.sun_path + 1;
-    std::to_chars(name + kPrefix.copy(name, kPrefix.size()), std::end(address.sun_path), agent);
+    // std::to_chars would make the module export a table.
+    std::snprintf(address.sun_path + 1, sizeof address.sun_path - 1, "stopline-agent-%d", agent);
     return address;
 }
 
