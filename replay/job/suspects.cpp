@@ -89,9 +89,13 @@ void addSenders(const Timeline& timeline, CallRef call, SuspectList& suspects) {
 }
 
 void addContributors(const Timeline& timeline, CallRef call, SuspectList& suspects) {
-    if (const auto collective = suspects.isFull() ? std::nullopt : timeline.collectiveOf(call)) {
-        for (const RankId member : timeline.collectives()[collective->value()].members) {
-            suspects.add(member);
+    using trace::FunctionId;
+    constexpr FunctionId kWithoutData[] = {FunctionId::Init, FunctionId::Init_thread, FunctionId::Finalize,
+                                           FunctionId::Barrier, FunctionId::Ibarrier};
+    if (const auto index = suspects.isFull() ? std::nullopt : timeline.collectiveOf(call)) {
+        const Collective collective = timeline.collectives()[index->value()];
+        if (std::ranges::count(kWithoutData, collective.function) == 0) {
+            std::ranges::for_each(collective.members, [&](RankId member) { suspects.add(member); });
         }
     }
 }
