@@ -343,7 +343,7 @@ class FunctionDescriber {
             } else if (tagOf(child) == DW_TAG_namespace ||
                        (isClass(child) && dwarf_hasattr(&child, DW_AT_declaration) == 0)) {
                 const std::string own(nameOf(child).empty() ? "(anonymous namespace)" : nameOf(child));
-                const std::string inner = owner.empty() ? own : owner + "::" + own;
+                const std::string inner = owner.empty() ? own : std::string(owner).append("::").append(own);
                 m_classes.push_back(withoutArguments(inner));
                 addScope(child, inner, depth + 1);
             }
