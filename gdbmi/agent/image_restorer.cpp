@@ -51,9 +51,10 @@ class ImageSource {
     void readPiece() {
         m_piece.resize(m_next != m_end ? m_next->bytes() : 0);
         if (m_next == m_end || ::pread(m_recording, m_piece.data(), m_piece.size(),
-                                       static_cast<off_t>(m_next++->begin)) != std::ssize(m_piece)) {
+                                       static_cast<off_t>(m_next->begin)) != std::ssize(m_piece)) {
             throw ImageError("its image is cut off");
         }
+        ++m_next;
         m_hash.add(m_piece);
         m_rest = m_piece;
     }
