@@ -29,6 +29,10 @@ SIZES = re.compile(r"(?<=Bytes of the recording, and a call\n)(?:  .*\n)+")
 
 # A later release may add lines. Every released line must still be there, in order.
 released = Path(sample).with_suffix(".info").read_text()
+# A note on a missing program, and its heading, hold only while this machine has no file of that name.
+for note, program in re.findall(r"^(  (\S+) is not there any more: .*\n)", released, re.MULTILINE):
+    if Path(program).exists():
+        released = released.replace(note, "").replace("\nNotes\n", "")
 printed = run("info", sample)
 remaining = iter(printed.splitlines())
 for line in SIZES.sub("", released).splitlines():
