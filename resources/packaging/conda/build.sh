@@ -1,0 +1,17 @@
+#!/usr/bin/env bash
+set -euo pipefail
+
+# The preloaded libraries need the project's own options, without conda's stack protector and section removal.
+export CFLAGS="-isystem $PREFIX/include" CXXFLAGS="-isystem $PREFIX/include" LDFLAGS="-Wl,-rpath-link,$PREFIX/lib"
+export PKG_CONFIG_PATH=$PREFIX/lib/pkgconfig
+: "${mpi:?is set by the recipe}"
+cmake --preset bundle -DCMAKE_PREFIX_PATH="$PREFIX" -DCMAKE_INSTALL_PREFIX="$PREFIX" \
+    "-DSTOPLINE_${mpi^^}_INCLUDE=$PREFIX/include"
+cmake --build build/bundle --parallel "$CPU_COUNT"
+cmake --install build/bundle
+# conda's compiler adds its own directory to the search path.
+patchelf --remove-rpath "$PREFIX"/lib/stopline/libstopline-*.so
+
+# An editor starts Stopline without activating the environment.
+mkdir -p "$PREFIX/lib/stopline/runtime/bin"
+ln -s ../../../../bin/gdb "$PREFIX/lib/stopline/runtime/bin/gdb"

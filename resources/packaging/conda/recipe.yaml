@@ -1,0 +1,60 @@
+# Stopline without the window, for rattler-build. conda-forge has no QScintilla for Qt 6.
+package:
+  name: stopline
+  version: 0.2.0
+
+source:
+  path: ../../..
+
+build:
+  string: ${{ mpi }}_h${{ hash }}_0
+  script:
+    file: build.sh
+    env:
+      mpi: ${{ mpi }}
+  dynamic_linking:
+    # A search path in a preloaded library would also apply to the program's calls of dlopen.
+    binary_relocation:
+      - bin/stopline
+      - lib/stopline/stopline-agent
+      - lib/stopline/stopline-seeker
+
+requirements:
+  build:
+    - ${{ compiler('c') }}
+    - ${{ compiler('cxx') }}
+    - ${{ stdlib('c') }}
+    - cmake >=3.25
+    - ninja
+    - patchelf
+    - pkg-config
+    - python
+  host:
+    # Builds whose name starts with "h" hold mpi.h. The others refer to an external MPI.
+    - ${{ mpi }} * h*
+    - bzip2
+    - elfutils >=0.188
+    - libcapstone
+    - liblzma-devel
+    - ncurses
+    - openssl
+    - qt6-main >=6.4
+    - readline
+    - xxhash
+    - zlib
+    - zstd
+  run:
+    - gdb >=13
+  ignore_run_exports:
+    # The module is not linked with MPI. An mpirun in the environment would hide that of the site.
+    from_package:
+      - ${{ mpi }}
+
+tests:
+  - script:
+      - stopline --version
+
+about:
+  summary: Debugger for MPI programs that can go back in time
+  license: GPL-3.0-or-later AND MIT
+  license_file: LICENSE

@@ -1,0 +1,45 @@
+# Spack's modules exist only inside Spack.
+# mypy: ignore-errors
+from pathlib import Path
+
+from spack.package import depends_on, license, requires, version
+from spack_repo.builtin.build_systems.cmake import CMakePackage, generator
+
+
+class Stopline(CMakePackage):
+    """Debugger for MPI programs that can go back in time. This build has no window."""
+
+    # The checkout that holds this recipe.
+    git = Path(__file__).resolve().parents[7].as_uri()
+
+    license("GPL-3.0-or-later AND MIT")
+    version("main", branch="main")
+    generator("ninja")
+    requires("platform=linux target=x86_64:")
+
+    depends_on("c", type="build")
+    depends_on("cxx", type="build")
+    depends_on("cmake@3.25:", type="build")
+    depends_on("pkgconfig", type="build")
+    depends_on("python@3:", type="build")
+    depends_on("capstone@4.0.2:")
+    depends_on("elfutils@0.188:")
+    depends_on("mpi")
+    depends_on("openssl@1.1.1:")
+    depends_on("qt-base@6.4: +gui +network")
+    depends_on("readline")
+    depends_on("xxhash")
+    depends_on("zlib +pic")  # the modules contain its static library
+    depends_on("gdb@13: +python", type="run")
+
+    def cmake_args(self) -> list:
+        mpicc = self.spec["mpi"].mpicc
+        return [
+            self.define("STOPLINE_GUI", False),
+            self.define("STOPLINE_DIAGRAM", True),
+            self.define("STOPLINE_TESTS", False),
+            self.define("STOPLINE_OTF2", False),
+            self.define("STOPLINE_MPI_COMPILERS", mpicc),
+            self.define("STOPLINE_MPICC", mpicc),
+            self.define("STOPLINE_MPIFORT", False),
+        ]

@@ -1,0 +1,3 @@
+repo:
+  namespace: stopline
+  api: v2.0
