@@ -7,7 +7,7 @@ install(TARGETS stopline DESTINATION bin)
 install(TARGETS stopline-agent stopline-seeker DESTINATION ${STOPLINE_PRIVATE_DIR})
 
 configure_file(stopline-add-mpi ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/ @ONLY)
-install(PROGRAMS ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/stopline-add-mpi DESTINATION bin)
+install(PROGRAMS ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/stopline-add-mpi stopline-remote DESTINATION bin)
 install(DIRECTORY module/ ${PROJECT_SOURCE_DIR}/tracelib DESTINATION share/stopline/module PATTERN __pycache__ EXCLUDE)
 # The same layout in the build tree.
 configure_file(module/CMakeLists.txt ${CMAKE_BINARY_DIR}/share/stopline/module/CMakeLists.txt COPYONLY)
