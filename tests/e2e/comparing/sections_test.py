@@ -52,7 +52,7 @@ class Tests(Case):
     def verdict(self, ranks: int, fault: str) -> tuple[str, str, str]:
         self.record("plate", 1, fault)
         verbs = f"diff-values {INTERIOR} at {at('STEPPED')}; -operand auto"
-        verdict = [one["data"]["verdict"] for one in self.debug(verbs, "plate", ranks, fault) if one["ok"]][-1]
+        verdict = [one for one in self.debug(verbs, "plate", ranks, fault) if one["ok"]][-1]["data"]["verdict"]
         return verdict["reason"], *(f"plate.cpp:{verdict[run]['location']['line']}" for run in ("bad", "good"))
 
     def test_verdict_on_a_message(self) -> None:
