@@ -16,6 +16,10 @@ bool isFiniteReal(const std::string& bytes) {
     return std::isfinite(flow::realOf(bytes));
 }
 
+bool isZero(const std::string& bytes) {
+    return bytes.find_first_not_of('\0') == std::string::npos;
+}
+
 /// Collects the last accumulation of a window, and joins it to that of the later windows.
 class TermCollector {
   public:
@@ -23,8 +27,7 @@ class TermCollector {
 
     void add(Term term) {
         const std::string& old = term.carried.value;
-        const bool starts = m_seeksNan ? isFiniteReal(old)
-                                       : m_startsAtZero && old.find_first_not_of('\0') == std::string::npos;
+        const bool starts = m_seeksNan ? isFiniteReal(old) : m_startsAtZero && isZero(old);
         if (starts || (m_window.count != 0 && !continues(old))) {
             restart();
         }
@@ -59,7 +62,11 @@ class TermCollector {
         m_all.isWhole = earlier.isWhole;
         return m_all.isWhole || (!m_seeksNan && m_all.count >= kMostFiniteTerms);
     }
-    [[nodiscard]] const Accumulation& result() const { return m_all; }
+    [[nodiscard]] Accumulation result() && {
+        // Terms before a zero add nothing to the value.
+        m_all.isWhole = m_all.isWhole || (!m_all.terms.empty() && isZero(m_all.terms.front().carried.value));
+        return std::move(m_all);
+    }
 
   private:
     [[nodiscard]] bool continues(const std::string& old) const {
@@ -200,7 +207,7 @@ Accumulation AccumulationSearch::inRegisters(const Cycle& cycle) const {
             break;
         }
     }
-    return terms.result();
+    return std::move(terms).result();
 }
 
 Accumulation AccumulationSearch::inMemory(const Mark& write, const Cell& cell, bool real,
@@ -244,7 +251,7 @@ Accumulation AccumulationSearch::inMemory(const Mark& write, const Cell& cell, b
             break;
         }
     }
-    return terms.result();
+    return std::move(terms).result();
 }
 
 } // namespace stopline::seek
