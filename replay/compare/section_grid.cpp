@@ -79,6 +79,35 @@ class BoxGrid {
     std::vector<std::vector<std::size_t>> m_cuts; ///< for each axis: where its boxes begin, and its end
 };
 
+/// Whether two series rise and fall together, as they do if one is the other times a wrong factor.
+class Correlation {
+  public:
+    void add(double x, double y) {
+        const double dx = x - m_meanX;
+        const double dy = y - m_meanY;
+        ++m_count;
+        m_meanX += dx / m_count;
+        m_meanY += dy / m_count;
+        m_xx += dx * (x - m_meanX);
+        m_yy += dy * (y - m_meanY);
+        m_xy += dx * (y - m_meanY);
+    }
+
+    [[nodiscard]] bool isStrong() const {
+        constexpr double kFewest = 16;
+        constexpr double kLeast = 0.95;
+        return m_count >= kFewest && std::abs(m_xy) > kLeast * std::sqrt(m_xx) * std::sqrt(m_yy);
+    }
+
+  private:
+    double m_count = 0;
+    double m_meanX = 0;
+    double m_meanY = 0;
+    double m_xx = 0;
+    double m_yy = 0;
+    double m_xy = 0;
+};
+
 /// Splits one more axis in every possible way. The axes that have been split hold `stride` boxes.
 void addGrids(const Boxes& boxes, Axes counts, Axes strides, std::size_t stride,
               std::vector<BoxGrid>& grids) {
@@ -128,9 +157,11 @@ std::vector<ElementPair> differencesOnGrids(const SectionPool& good, const Secti
 
     using Misfit = std::pair<std::size_t, double>; // the differing elements, and their relative distances
     std::multimap<double, ElementPair, std::greater<>> largest;
+    Correlation differing;
     const auto measure = [&](const BoxGrid& own, const BoxGrid& other, std::size_t step, std::size_t limit) {
         Misfit misfit;
         largest.clear();
+        differing = {};
         for (std::size_t index = 0; index < bad.size() && misfit.first <= limit; index += step, tick()) {
             const std::size_t partner = other.indexAt(own.pointOf(index));
             if (!equal(good.key(partner), bad.key(index))) {
@@ -139,6 +170,7 @@ std::vector<ElementPair> differencesOnGrids(const SectionPool& good, const Secti
                 const double distance = std::isnan(right - wrong) ? HUGE_VAL : std::abs(right - wrong);
                 misfit = {misfit.first + 1,
                           misfit.second + std::fmin(1, distance / (std::abs(right) + std::abs(wrong)))};
+                differing.add(right, wrong);
                 largest.emplace(distance, ElementPair{index, partner});
                 largest.erase(largest.size() > most ? std::prev(largest.end()) : largest.end(),
                               largest.end());
@@ -165,7 +197,7 @@ std::vector<ElementPair> differencesOnGrids(const SectionPool& good, const Secti
     if (best.first != nullptr) {
         const auto [count, distance] = measure(*best.first, *best.second, 1, kMostPerUnmatched * unmatched);
         if (count <= kMostPerUnmatched * unmatched &&
-            (2 * count <= bad.size() || distance < kNear * double(count))) {
+            (2 * count <= bad.size() || distance < kNear * double(count) || differing.isStrong())) {
             std::ranges::transform(largest, std::back_inserter(pairs),
                                    [](const auto& one) { return one.second; });
         }

@@ -132,6 +132,15 @@ TEST(SectionMatch, PlacesRepeatedValuesOnGrids) {
     }
 }
 
+TEST(SectionMatch, PlacesScaledValuesOnGrids) {
+    const auto wave = [](int j, int i) { return 5 + 0.37 * j * j - 0.11 * i; };
+    const auto scaled = [&wave](int j, int i) { return 3 * wave(j, i); };
+    const auto mismatch = matchSections(plateOf(1, 1, true, wave), plateOf(3, 1, true, scaled), {}, [] {});
+    const UnmatchedValues::Listed& wrong = mismatch.value().bad.listed.at(0);
+    EXPECT_EQ(wrong.element.scalar.expression, u"u[6][0]"_s);
+    EXPECT_EQ(wrong.partner.value().scalar.expression, u"u[6][0]"_s);
+}
+
 TEST(SectionMatch, TellsAWrongZeroFromRightOnes) {
     const auto mismatch = mismatchOf({{0, 0, 0, 7, 8, 9, 0, 0}}, {{0, 0, 0, 7, 0}, {9, 0, 0}});
     ASSERT_TRUE(mismatch);
