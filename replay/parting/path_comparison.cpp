@@ -144,11 +144,13 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
         };
     } else if (index == own.position) {
         const bool hasPartner = requests[other].hasMark;
-        const bool isPartner =
-            hasPartner && theirs.position == index &&
-            (run == Run::Bad ? sources.correspond(place.stack, partner->stack)
-                             : sources.correspond(partner->stack, place.stack)) &&
-            (theirs.ordinal == own.ordinal || partner->instruction != place.instruction || !outcome.sameCode);
+        // An edited statement can have more instructions of the same name.
+        const bool areCountedAlike = hasPartner && partner->instruction == place.instruction &&
+                                     outcome.sameCode && !statements.back().isChanged();
+        const bool isPartner = hasPartner && theirs.position == index &&
+                               (run == Run::Bad ? sources.correspond(place.stack, partner->stack)
+                                                : sources.correspond(partner->stack, place.stack)) &&
+                               (theirs.ordinal == own.ordinal || !areCountedAlike);
         outcome.kind = isPartner ? Kind::Aligned : Kind::Counterpart;
         outcome.followsPartner =
             !hasPartner || std::pair(theirs.position, theirs.ordinal) <= std::pair(index, own.ordinal);
