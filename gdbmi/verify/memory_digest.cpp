@@ -118,8 +118,9 @@ class DigestMaker {
     [[nodiscard]] std::uint64_t keyOf(const Object& object, const std::vector<std::uint64_t>& keys) const {
         const Root& root = m_roots[object.root];
         if (object.parent != Object::kNone) {
-            return keyWith(keys[object.parent], {object.slot - m_objects[object.parent].live,
-                                                 object.entry - object.live, std::bit_width(object.size)});
+            return keyWith(keys[object.parent],
+                           {object.slot - m_objects[object.parent].live, object.entry - object.live,
+                            std::uint64_t(std::bit_width(object.size))});
         }
         // The program may have moved or have another name, so its layout stands for it.
         const LoadedFile* file = root.kind == Root::Kind::Data ? m_process.files.at(root.live) : nullptr;

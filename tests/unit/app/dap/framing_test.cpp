@@ -40,9 +40,8 @@ TEST(DapFraming, CountsBytesAndIgnoresHeadersInTheBody) {
 }
 
 TEST(DapFraming, ResumesAfterABadHeader) {
-    for (const QByteArray& bad :
-         {"Content-Length: x\r\n\r\n{}"_qba, "Content-Length: 99999999999\r\n\r\n"_qba, "\r\n\r\n"_qba,
-          QByteArray(5000, 'x')}) {
+    for (const QByteArray& bad : {"Content-Length: x\r\n\r\n{}"_ba, "Content-Length: 99999999999\r\n\r\n"_ba,
+                                  "\r\n\r\n"_ba, QByteArray(5000, 'x')}) {
         const auto all = readAll(bad + framed(request(7)));
         ASSERT_EQ(all.size(), 2U) << bad.toStdString();
         EXPECT_TRUE(all[0].problem.contains(u"no valid header"));
