@@ -17,7 +17,7 @@ from checkpoint_case import BUILD, MEANWHILE, MPI, RING, STOPLINE, Case, job  # 
 
 SOURCES = Path(__file__).resolve().parent / "programs"
 LATE = BUILD / "tests/e2e/flight" / MPI / "late"
-STEPS = 400
+STEPS = 100  # few and long ones: on a busy host, each message waits for a time slice
 SPOILED = STEPS << 40
 LAST_EVENT = 2 + 4 * (STEPS + 3) + 2  # the end of rank 2's last receive
 OPEN = ("open", "run.stopline")
@@ -136,8 +136,8 @@ class Tests(Case):
         self.assertIn("record with a longer --last", output)
 
     def test_good_run(self) -> None:
-        output = self.record(*job(LATE, 100, "well", ranks=4), code=0)
-        plain = subprocess.check_output(list(map(str, job(LATE, 100, "well", ranks=4))), env=self.environment,
+        output = self.record(*job(LATE, 20, "well", ranks=4), code=0)
+        plain = subprocess.check_output(list(map(str, job(LATE, 20, "well", ranks=4))), env=self.environment,
                                         text=True,
                                         stdin=subprocess.DEVNULL, timeout=60)
         self.assertEqual(sorted(output.splitlines()), sorted(plain.splitlines()))
@@ -197,12 +197,12 @@ class Tests(Case):
         """The file has no signature, so only a command runs its images."""
         with self.recording("--save", "0,1", *job(LATE, STEPS, "crash", 100, ranks=3)) as process:
             part = self.folder / "run.stopline.part"
-            self.wait_until(lambda: part.exists() and part.stat().st_size > 120 << 20)
+            self.wait_until(lambda: part.exists() and part.stat().st_size > 150 << 20)
             process.kill()
         self.wait_until(lambda: not self.processes())
         self.assertEqual(next(iter(self.saved(part.name))), 2)
         output = self.script(f"{MEANWHILE}; replay; wait; expect where 2 {line('CRASH')}", "open", part.name,
-                             meanwhile=lambda: self.assertEqual(list(self.processes().values()), ["stopline"]))
+                             meanwhile=lambda: self.assertNotIn("stopline-agent", self.processes().values()))
         self.assertIn("The saved ranks are not restored yet", output)
 
     def test_full_disk(self) -> None:

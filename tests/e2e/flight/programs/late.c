@@ -13,11 +13,11 @@ enum { SLOTS = 8, DELAY = 3 };
 static double table[SLOTS];
 static double field[SLOTS];
 
-/* Takes about a millisecond of processor time. */
+/* Takes about 4 ms of processor time. */
 static long work(int step) {
     long sum = 0;
 #pragma omp parallel for reduction(+ : sum)
-    for (int i = 0; i < 400000; ++i) {
+    for (int i = 0; i < 1600000; ++i) {
         sum += (i + step) % 7;
     }
     return sum;
