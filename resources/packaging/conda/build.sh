@@ -5,8 +5,9 @@ set -euo pipefail
 export CFLAGS="-isystem $PREFIX/include" CXXFLAGS="-isystem $PREFIX/include" LDFLAGS="-Wl,-rpath-link,$PREFIX/lib"
 export PKG_CONFIG_PATH=$PREFIX/lib/pkgconfig
 : "${mpi:?is set by the recipe}"
+read -ra options <<<"${STOPLINE_CMAKE_OPTIONS:-}"
 cmake --preset bundle -DCMAKE_PREFIX_PATH="$PREFIX" -DCMAKE_INSTALL_PREFIX="$PREFIX" \
-    "-DSTOPLINE_${mpi^^}_INCLUDE=$PREFIX/include"
+    "-DSTOPLINE_${mpi^^}_INCLUDE=$PREFIX/include" "${options[@]}"
 cmake --build build/bundle --parallel "$CPU_COUNT"
 cmake --install build/bundle
 # conda's compiler adds its own directory to the search path.

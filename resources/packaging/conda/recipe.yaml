@@ -12,6 +12,7 @@ build:
     file: build.sh
     env:
       mpi: ${{ mpi }}
+      STOPLINE_CMAKE_OPTIONS: ${{ env.get("STOPLINE_CMAKE_OPTIONS", default="") }}
   dynamic_linking:
     # A search path in a preloaded library would also apply to the program's calls of dlopen.
     binary_relocation:

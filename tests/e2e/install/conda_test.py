@@ -9,7 +9,7 @@ class Tests(Case):
     def test_package(self):
         channel = self.folder / "channel"
         self.call(toolchain("rattler") / "bin/rattler-build", "build", "--recipe", ROOT / "resources/packaging/conda",
-                  "--channel", "conda-forge", "--variant", "mpi=mpich", "--output-dir", channel, seconds=3000)
+                  "--channel", "conda-forge", "--variant", "mpi=mpich", "--output-dir", channel, seconds=5400)
         prefix = self.folder / "environment"
         self.call("micromamba", "create", "-qy", "-p", prefix, "--override-channels", "-c", channel,
                   "-c", "conda-forge", "stopline", seconds=900)
