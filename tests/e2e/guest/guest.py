@@ -12,12 +12,16 @@ from debian_packages import module_files, output, unpacked
 
 PACKAGES = "/opt/packages"  # where the guest sees the unpacked packages
 BOOT_MODULES = ("virtio_pci", "virtio_blk", "9pnet_virtio", "9p", "crc32c_generic", "ext4")
-BOOT_SECONDS = 300
+BOOT_SECONDS = 600
 END = "end of the guest's command:"
 
 
 class Guest:
-    """`folder` takes the guest's disk and console. The guest can read each folder of `shared` under the host's path."""
+    """`folder` takes the guest's disk and console. The guest can read each folder of `shared` under the host's path.
+
+    No test may step over a write to watched memory, as `origin` does. QEMU 7.2 then raises two debug exceptions, the
+    second on entry to the handler of the first, and the guest's kernel hangs.
+    """
 
     def __init__(self, folder: Path, shared: list[Path], modules: tuple[str, ...]) -> None:
         self.console = folder / "console"
@@ -27,7 +31,7 @@ class Guest:
         kernel, = unpacked().glob("boot/vmlinuz-*")
         mounts = "".join(f"{tag} {inside}\n" for tag, (_, inside) in shares.items())
         output("/sbin/mke2fs", "-q", "-t", "ext4", "-E", "lazy_journal_init", folder / "disk", "4G")
-        command = ["qemu-system-x86_64", "-accel", "tcg", "-cpu", "max", "-smp", "2", "-m", "2G", "-nic", "none",
+        command = ["qemu-system-x86_64", "-accel", "tcg", "-cpu", "max", "-m", "2G", "-nic", "none",
                    "-nodefaults", "-display", "none", "-no-reboot", "-kernel", kernel,
                    "-initrd", initramfs(folder, BOOT_MODULES + modules, mounts),
                    "-append", "console=ttyS0 loglevel=5 panic=-1 mitigations=off cryptomgr.notests",

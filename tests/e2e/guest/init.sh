@@ -41,6 +41,7 @@ mount --bind run/hosts etc/hosts
 hostname guest
 ip link set lo up
 
+# shellcheck disable=SC2094 # a terminal, not a file
 exec <dev/ttyS1 >dev/ttyS1 2>&1
 stty raw -echo
 echo ready
