@@ -14,6 +14,8 @@ GO_BACK = ("point 0 7 before; stopline past; go; expect print step rank 0 = 2; e
            "expect print received[65535] rank 0 = 201; ranks")
 STEP_BACK = f"focus 0; reverse-next; reverse-next; expect where 0 {line('FILL')}; expect print sent[65535] = 101"
 FINISH = "focus all; continue; wait exited; expect state all exited with code 0; output"
+# Emulation on a busy host can be slow enough for the notice that a rank is late.
+TROUBLE = r"may differ|warning(?!: Rank \d is not there yet)|not traced|not recorded"
 RESULTS = ["rank 0, total 1215, field 6", "rank 1, total 615, field 6"]
 
 
@@ -23,7 +25,7 @@ class Tests(Case):
         printed = self.script(f"{TO_END}; {GO_BACK}; {STEP_BACK}; checkpoints 0; present; {FINISH}",
                               *NO_RERUN, *MPIRUN, *command)
         self.assertEqual(results(printed), RESULTS)
-        self.assertNotRegex(printed, "may differ|warning|not traced|not recorded")
+        self.assertNotRegex(printed, TROUBLE)
         return printed
 
     def test_yama(self) -> None:
@@ -56,7 +58,7 @@ class Tests(Case):
         self.as_user("sh", "-c", "echo 10 >count.txt")
         printed = self.script(f"{TO_END}; {GO_BACK}; {FINISH}", "--rewind", "rerun", *MPIRUN, self.relay, 6, 0, "file")
         self.assertEqual(results(printed), RESULTS)
-        self.assertNotRegex(printed, "may differ|warning")
+        self.assertNotRegex(printed, TROUBLE)
         self.assertEqual(self.as_root("cd /export; ls -A; cat count.txt totals.txt").split(),
                          ["count.txt", "totals.txt", "16", "200", "401", "603", "806", "1010", "1215"])
 
@@ -95,7 +97,7 @@ class Tests(Case):
         printed = self.script(f"{TO_END}; checkpoints 0; {GO_BACK}; present; {FINISH}",
                               *NO_RERUN, *MPIRUN, self.relay, 6, 0)
         self.assertEqual(results(printed), RESULTS)
-        self.assertNotRegex(printed, "may differ|warning")
+        self.assertNotRegex(printed, TROUBLE)
         received = re.search(r"rcvd_pkts (\d+)", self.as_root("rdma statistic show link rxe0/1"))[1]
         self.assertGreaterEqual(int(received), 12 * 64)  # 12 messages of 256 KiB, in packets of at most 4 KiB
 
