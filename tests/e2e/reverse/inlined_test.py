@@ -38,7 +38,9 @@ class Tests(ReverseCase):
         self.assertEqual(operands(energy), ["work[2] = 7"])
         self.assertRegex(answers(output, "stack")[0], rf"^\[0\] energies\S* {line('ENERGY')}\n")
         self.assertIn(f"{line('FORCE')}  4.75  assigned to force[1].a: force[i] = scaled(stiff, normal[i]);", force)
-        self.assertEqual(operands(force), ["floor = 0.5", "normal[1].a = 0.5", "speed[1] = 3"])
+        # GCC 14 gives the argument no location, so the array is named as in the caller.
+        self.assertEqual(operands(force.replace("speed[1] in main", "speed[1]")),
+                         ["floor = 0.5", "normal[1].a = 0.5", "speed[1] = 3"])
         self.assertRegex(relax, rf"{line('RELAX')}  33  assigned to .*: \*cell = \*cell \* weight \+ 1;")
 
     def test_links(self) -> None:

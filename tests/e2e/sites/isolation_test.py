@@ -1,10 +1,13 @@
 """Ranks behind Yama, which is imitated, and in real user namespaces and containers."""
+import subprocess
 import unittest
 
 from site_case import FINISH, PROGRAMS, Case, job, line
 from toolchains import toolchain
 
 UNSHARE = ("unshare", "--user", "--map-root-user")
+needs_namespaces = unittest.skipIf(subprocess.run([*UNSHARE, "true"], capture_output=True, timeout=60).returncode,
+                                   "user namespaces are not allowed here, as in a chroot")
 
 
 class Tests(Case):
@@ -42,12 +45,15 @@ class Tests(Case):
                              *job("/usr/bin/python3", PROGRAMS / "forks.py"))
         self.assertEqual(self.results(output), ["0", "1"])
 
+    @needs_namespaces
     def test_check_in_a_user_namespace(self) -> None:
         self.expect_mismatch(*job(*UNSHARE, "./sums", "mismatch"))
 
+    @needs_namespaces
     def test_past_in_a_user_namespace(self) -> None:
         self.debug(*job(*UNSHARE, "./sums"))
 
+    @needs_namespaces
     def test_large_log_and_rerun_in_a_user_namespace(self) -> None:
         self.build("window", "window.c")
         for rewind in ("checkpoint", "rerun"):
@@ -57,16 +63,19 @@ class Tests(Case):
             self.assertEqual(self.results(output), ["6", "6"])
             self.assertNotIn("may differ", output)
 
+    @needs_namespaces
     def test_replay_of_one_rank_in_a_user_namespace(self) -> None:
         self.stopline("record", "--data", "all", *job(*UNSHARE, "./sums"))
         self.assertIn("result: rank 1 of 2, total 12", self.stopline("replay", "--rank", 1, "run.stopline"))
 
+    @needs_namespaces
     def test_pid_namespace(self) -> None:
         for options in ((), ("--mount-proc",)):
             output = self.stopline("record", *job(*UNSHARE, "--pid", "--fork", *options, "./sums", ranks=1), code=None)
             self.assertIn("result: rank 0 of 1, total 6", output)
             self.assertIn("The program runs in its own PID namespace", output)
 
+    @needs_namespaces
     def test_doctor(self) -> None:
         self.assertRegex(self.stopline("doctor", *job(*UNSHARE, "./sums")), "ok +container")
         for options, cause in ((("--pid", "--fork"), "own PID namespace"), (("--net",), "own network")):
