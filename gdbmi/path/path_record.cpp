@@ -28,7 +28,9 @@ void PathRecord::add(const std::vector<std::uint16_t>& records) {
             ++m_ordinal;
         } else if (site.kind == Site::Kind::Call) {
             ++m_open[site.inner];
-        } else if (m_open[site.inner] > 0 && --m_open[site.inner] == 0) {
+        } else if (m_open[site.inner] > 1) {
+            --m_open[site.inner];
+        } else if (m_open[site.inner] == 1) {
             // A tail call has no return of its own.
             std::fill(m_open.begin() + std::ptrdiff_t(site.inner), m_open.end(), 0);
         }

@@ -17,6 +17,7 @@ class SectionSide {
 
     void readDigests(const Tolerance& tolerance, const std::function<void()>& tick) {
         std::vector<VisitJob> jobs;
+        jobs.reserve(std::size_t(m_source.run.rankCount()));
         for (int rank = 0; rank < m_source.run.rankCount(); ++rank) {
             jobs.push_back({RankId(rank),
                             {RequestForm::Digests, std::bit_cast<std::uint64_t>(tolerance.relative),

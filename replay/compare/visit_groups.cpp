@@ -58,6 +58,7 @@ std::vector<VisitGroup> groupByCollectives(const std::vector<VisitHistory>& rank
         ++number;
     }
     std::vector<VisitGroup> groups;
+    groups.reserve(byInterval.size());
     for (auto& [interval, group] : byInterval) {
         groups.push_back(std::move(group));
     }

@@ -44,7 +44,10 @@ FlightSave::FlightSave(FlightLinks links, FlightFile file, FlightOptions options
         });
         link->requestRewind({{"do", "keep"}});
         link->pull([self = QPointer(this)](bool) { // so the trace covers what is kept
-            if (self && self->m_fetching > 0 && --self->m_fetching == 0) {
+            if (!self || self->m_fetching <= 0) {
+                return;
+            }
+            if (--self->m_fetching == 0) {
                 self->m_patience.start(0);
             }
         });

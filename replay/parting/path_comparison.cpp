@@ -83,10 +83,11 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
         return outcome;
     }
     requests[other].stretch.event = *event;
-    requests[other].hasMark = partner != nullptr && partner->stretch == requests[other].stretch;
+    const bool hasPartner = partner != nullptr && partner->stretch == requests[other].stretch;
+    requests[other].hasMark = hasPartner;
     Both<seek::Mark> marks;
     marks[run] = place.moment;
-    marks[other] = requests[other].hasMark ? partner->moment : seek::Mark();
+    marks[other] = hasPartner ? partner->moment : seek::Mark();
     Both<seek::Path> paths;
     const seek::Path& own = paths[run] = runs.get<seek::Path>(run, requests[run], marks[run]);
     requests[other].index = own.position;
@@ -143,7 +144,6 @@ PathOutcome comparePaths(RunPair& runs, Run run, const seek::ExecutedPlace& plac
             return inBad && inGood ? std::optional(Both<seek::Mark>{*inBad, *inGood}) : std::nullopt;
         };
     } else if (index == own.position) {
-        const bool hasPartner = requests[other].hasMark;
         // An edited statement can have more instructions of the same name.
         const bool areCountedAlike = hasPartner && partner->instruction == place.instruction &&
                                      outcome.sameCode && !statements.back().isChanged();

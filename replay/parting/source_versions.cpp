@@ -135,7 +135,10 @@ Statement SourceVersions::describe(const File& file, Run run, std::size_t index)
     fill(run, index);
     if (!file.text[other]) {
         found.lines[other] = {file.path[other], found.own().first, found.own().last};
-    } else if ((found.state = file.counterparts[run][index].state) != State::Alone) {
+        return found;
+    }
+    found.state = file.counterparts[run][index].state;
+    if (found.state != State::Alone) {
         fill(other, file.counterparts[run][index].index);
     }
     return found;
