@@ -66,8 +66,10 @@ QJsonObject lastValueJson(const LastValue& last) {
 
 Task<OptimisedByRank> askAboutPrinted(Context& c, QVector<RankId> ranks, QString expression) {
     static const QRegularExpression path(uR"(^[A-Za-z_]\w*(\s*([.%]\s*\w+|\[\d+\]))*$)"_s);
-    return askRanksForLastValues(c, expression.contains(path) ? ranks : QVector<RankId>(), {}, expression,
-                                 std::chrono::seconds(20));
+    if (!expression.contains(path)) {
+        ranks.clear();
+    }
+    return askRanksForLastValues(c, std::move(ranks), {}, std::move(expression), std::chrono::seconds(20));
 }
 
 Task<OptimisedByRank> askAboutLocals(Context& c, QVector<RankId> ranks) {

@@ -4,6 +4,8 @@
 #include <mpi.h>
 #include <string>
 
+// NOLINTBEGIN(clang-analyzer-*): it crashes on purpose
+
 struct Block {
     int id;
     double mass;
@@ -106,3 +108,4 @@ int main(int argc, char** argv) {
     }
     MPI_Finalize();
 }
+// NOLINTEND(clang-analyzer-*)

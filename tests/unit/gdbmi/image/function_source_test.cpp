@@ -59,7 +59,7 @@ TEST(FunctionSource, RefusesWhatIsUncertain) {
 
 TEST(FunctionSource, SurvivesMutations) {
     constexpr std::string_view kNoise = "(){}[]<>;:,=*/#\"'\\\n e1.";
-    std::mt19937 chance(1);
+    std::mt19937 chance(1); // NOLINT(bugprone-random-generator-seed): repeatable
     for (int round = 0; round < 3000; ++round) {
         std::string text = "P(const P& o, int n = 2) : a(o.a), b{n} { assert(n); if (this != &o) c[n] = o.c; "
                            "/* x */ return; }";

@@ -37,7 +37,7 @@ TEST(SourceText, JoinsTheLinesOfAStatement) {
 
 TEST(SourceText, SurvivesAnyText) {
     const QString alphabet = u"\n\n\n   ;{}()\"'\\/*!&#$c0if"_s;
-    std::mt19937 random(1); // NOLINT(cert-msc32-c,cert-msc51-cpp)
+    std::mt19937 random(1); // NOLINT(bugprone-random-generator-seed): repeatable
     for (int round = 0; round < 3000; ++round) {
         QString text;
         for (auto length = random() % 60; length > 0; --length) {
@@ -55,7 +55,7 @@ TEST(SourceText, SurvivesAnyText) {
 }
 
 TEST(SourceText, FindsALongestCommonSubsequence) {
-    std::mt19937 random(2); // NOLINT(cert-msc32-c,cert-msc51-cpp)
+    std::mt19937 random(2); // NOLINT(bugprone-random-generator-seed): repeatable
     const auto anyText = [&random] {
         QString text;
         for (auto length = random() % 12; length > 0; --length) {
