@@ -6,8 +6,6 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <sched.h>
-#include <sys/resource.h>
 #include <utility>
 
 namespace stopline::agent {
@@ -33,16 +31,6 @@ std::string logDirectory(const Fields& config) {
         return temporary;
     }
     return ::access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp"; // /tmp is often in memory
-}
-
-/// A shadow's checkpoints inherit its priority, so it gets the lowest one that this user can undo.
-void lowerPriority(pid_t pid) {
-    constexpr rlim_t kNormalNice = 20;
-    rlimit limit{};
-    ::getrlimit(RLIMIT_NICE, &limit);
-    const sched_param none{};
-    ::sched_setscheduler(pid, ::geteuid() == 0 || limit.rlim_cur >= kNormalNice ? SCHED_IDLE : SCHED_BATCH,
-                         &none);
 }
 
 /// Completes "the rank ...".
@@ -147,10 +135,10 @@ void RewindService::setBudgets() {
     m_limits.stops = std::clamp<std::size_t>(kCheckpointsPerHost / m_localRanks, 2, m_limits.stops);
 }
 
-std::uint64_t RewindService::checkpointBytes(bool onlyHistory) const {
+std::uint64_t RewindService::checkpointBytes(bool (*counts)(const trace::CheckpointInfo&)) const {
     std::uint64_t bytes = 0;
     for (const trace::CheckpointInfo& one : m_checkpoints.all()) {
-        bytes += !onlyHistory || trace::isHistory(one) ? one.bytes : 0;
+        bytes += counts == nullptr || counts(one) ? one.bytes : 0;
     }
     return bytes;
 }
@@ -216,16 +204,16 @@ void RewindService::shareMemory() {
         m_follower.stop();
     }
     left -= m_follower.runs() ? rank : 0;
-    if (checkpointBytes(true) + 2 * rank > left) {
-        m_shadow.reset();
+    if (m_shadow.occupiesMemory() && checkpointBytes(trace::isHistory) + m_shadow.neededCopies() * rank > left) {
+        m_shadow.stop();
     }
-    left -= m_shadow ? rank : 0;
+    left -= m_shadow.occupiesMemory() ? rank : 0;
     m_control.memoryBytes = m_limits.memoryBytes = left;
     m_control.processes = m_limits.processes = m_budget.backgroundProcesses();
     m_limits.sparesDestination = m_past || m_seeker.busy() || monotonicNs() < m_destinationUntil;
     m_limits.currentEvent = m_mapping.guard().header().eventCount.load();
     m_checkpoints.update(m_limits);
-    left -= m_verifier.limitCheckpoints(left - std::min(left, checkpointBytes(true)));
+    left -= m_verifier.limitCheckpoints(left - std::min(left, checkpointBytes(trace::isHistory)));
     m_control.spareBytes =
         !m_flight && m_budget.hasAmpleProcesses() ? left - std::min(left, checkpointBytes()) : 0;
 }
@@ -236,6 +224,7 @@ void RewindService::endReplays(const std::string& reason) {
         m_past->process().fail("lost its past process, because " + reason);
     }
     m_follower.stop();
+    m_shadow.stop();
     m_verifier.cancel();
     m_verifier.limitCheckpoints(0);
     for (const pid_t replay : m_budget.replays()) {
@@ -303,7 +292,7 @@ std::string RewindService::shortageForPast(std::uint64_t event) {
     measure();
     std::uint64_t bytes =
         m_budget.bytesAt(event, m_checkpoints.all()) + (m_gdb.pid() > 0 ? 0 : RewindBudget::kGdbBytes);
-    for (const pid_t replaced : {m_past ? m_past->process().pid() : 0, m_shadow ? m_shadow->pid() : 0}) {
+    for (const pid_t replaced : {m_past ? m_past->process().pid() : 0, m_shadow.process() != nullptr ? m_shadow.process()->pid() : 0}) {
         bytes -= std::min(bytes, ProcessUse::of(replaced).privateBytes);
     }
     return makeRoom(bytes, std::exchange(m_movers, 1));
@@ -331,7 +320,7 @@ void RewindService::search(std::uint64_t number, std::string_view query, pid_t l
         m_verifier.ask({number, m_files.flush(), live}, asked, m_budget, m_control.spareBytes.load());
         return;
     }
-    m_shadow.reset();
+    m_shadow.stop();
     measure();
     const std::uint64_t probes = kind == Kind::ToLive || kind == Kind::ToPast       ? 0
                                  : kind <= Kind::Finish || kind == Kind::Checkpoint ? 2
@@ -398,14 +387,12 @@ void RewindService::update() {
     std::ranges::move(m_verifier.receive(), std::back_inserter(answers));
     follow();
     m_liveProcessorTime = std::max(m_liveProcessorTime, processorTime(m_mapping.guard().header().pid.load()));
-    for (ReplayProcess* replay : {m_past ? &m_past->process() : nullptr, m_shadow.get()}) {
+    for (ReplayProcess* replay : {m_past ? &m_past->process() : nullptr, m_shadow.process()}) {
         if (replay != nullptr) {
             replay->checkForEndlessLoop(m_liveProcessorTime);
         }
     }
-    if (m_shadow && m_shadow->ended() != trace::PastEnd::None) {
-        m_shadow.reset();
-    }
+    advanceShadow();
     m_regenerators.remove_if([this](Regenerator& one) { return !one.forward(m_window); });
     report();
     for (const std::string& answer : answers) {
@@ -433,8 +420,8 @@ void RewindService::reaped(pid_t pid, int status) {
     if (m_past) {
         m_past->process().reaped(pid, status);
     }
-    if (m_shadow) {
-        m_shadow->reaped(pid, status);
+    if (ReplayProcess* shadow = m_shadow.process()) {
+        shadow->reaped(pid, status);
     }
     for (const Regenerator& one : m_regenerators) {
         one.process().reaped(pid, status);
@@ -460,7 +447,7 @@ void RewindService::obey(const Fields& command, pid_t live) {
     const std::string what = textField(command, "do");
     if (what == "stop" && live > 0) {
         m_verifier.cancel();
-        m_shadow.reset();
+        m_shadow.stop();
         const bool inCall = unsignedField(progress(), "incall", 0) != 0;
         m_checkpoints.markStop(unsignedField(command, "number", 0), live,
                                inCall ? m_files.end().calls + 1 : 0);
@@ -471,8 +458,9 @@ void RewindService::obey(const Fields& command, pid_t live) {
         }
     } else if (what == "movers") {
         m_movers = unsignedField(command, "count", 1);
-    } else if (what == "shadow") {
-        startShadow(unsignedField(command, "event", 0));
+    } else if (what == "shadow" && (command.contains("event") || mayHaveLongGaps())) {
+        m_shadow.plan(unsignedField(command, "event", 0));
+        advanceShadow();
     } else if (what == "messages") {
         listMessages();
     } else if (what == "cancel") {
@@ -494,7 +482,7 @@ void RewindService::obey(const Fields& command, pid_t live) {
 }
 
 std::unique_ptr<ReplayProcess> RewindService::prepareReplay() {
-    m_shadow.reset();
+    m_shadow.stop();
     auto process = std::make_unique<ReplayProcess>(m_mapping.guard().header(), m_files.flush());
     if (!process->valid()) {
         return nullptr;
@@ -506,22 +494,26 @@ std::unique_ptr<ReplayProcess> RewindService::prepareReplay() {
     return process;
 }
 
-void RewindService::startShadow(std::uint64_t event) {
-    constexpr std::uint64_t kNearEvents = 4; // a checkpoint this close does not help with the next steps back
-    measure();
-    const std::uint64_t copies = m_follower.runs() ? 3 : 2; // with the shadow and one checkpoint of it
-    const bool fits = m_budget.hasAmpleProcesses() &&
-                      m_budget.shortage(3 * m_budget.rankBytes(), m_localRanks).empty() &&
-                      checkpointBytes(true) + copies * m_budget.rankBytes() <= m_budget.backgroundBytes();
-    m_shadow = event > kNearEvents && fits ? prepareReplay() : nullptr;
-    if (m_shadow) {
-        m_shadow->replay().lastEvent = event;
-        m_shadow->replay().laysCheckpoints = 1;
-        m_checkpoints.startBefore(*m_shadow, event - kNearEvents);
-        if (m_shadow->pid() > 0) {
-            lowerPriority(m_shadow->pid());
-        }
+/// A replay does not repeat the time that the rank has slept or waited for a core.
+bool RewindService::mayHaveLongGaps() const {
+    return m_control.everyEvents == 0 && m_liveProcessorTime > ShadowPlan::kLongGapNs;
+}
+
+void RewindService::advanceShadow() {
+    if (!m_shadow.awaitsTask()) {
+        return;
     }
+    measure();
+    enforceBudgets();
+    ShadowPlan::History history{m_checkpoints.all(), m_mapping.guard().header().eventCount.load(),
+                                mayHaveLongGaps() ? m_control.lastCallTime.load() : 0};
+    const std::uint64_t rank = std::max<std::uint64_t>(m_budget.rankBytes(), 1);
+    const std::uint64_t used = checkpointBytes(isLasting) + (m_follower.runs() ? rank : 0);
+    if (m_budget.hasAmpleProcesses() && m_budget.shortage(3 * rank, m_localRanks).empty()) {
+        history.freeCopies = (std::max(m_budget.backgroundBytes(), used) - used) / rank;
+    }
+    history.freeSlots = m_limits.periodic - std::min(m_limits.periodic, m_checkpoints.all().size());
+    m_shadow.startNext(history, m_mapping.guard().header(), m_files.flush());
 }
 
 /// A process that runs the rank's program. Checkpoints outlive the rank.
@@ -576,7 +568,7 @@ void RewindService::handlePast(std::string_view bytes, pid_t live) {
             m_past->process().fail("cannot start the gdb of its past process (check ulimit -u)");
         }
     } else if (frame.channel() == Channel::Rewind) {
-        m_shadow.reset();
+        m_shadow.stop();
         trace::ReplayControl& replay = m_past->process().replay();
         m_checkpoints.markStop(unsignedField(fields, "number", 0), m_past->process().pid(),
                                replay.inCall.load() != 0 ? replay.calls.load() + 1 : 0);

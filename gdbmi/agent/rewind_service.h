@@ -4,6 +4,7 @@
 #include "gdbmi/agent/data_log_files.h"
 #include "gdbmi/agent/digest_taker.h"
 #include "gdbmi/agent/flight_service.h"
+#include "gdbmi/agent/idle_shadow.h"
 #include "gdbmi/agent/log_space.h"
 #include "gdbmi/agent/past_session.h"
 #include "gdbmi/agent/regenerator.h"
@@ -61,7 +62,7 @@ class RewindService {
     void limitLog();
     void discardLog();
     void follow();
-    [[nodiscard]] std::uint64_t checkpointBytes(bool onlyHistory = false) const;
+    [[nodiscard]] std::uint64_t checkpointBytes(bool (*counts)(const trace::CheckpointInfo&) = nullptr) const;
     [[nodiscard]] std::string shortageForPast(std::uint64_t event);
     [[nodiscard]] std::string makeRoom(std::uint64_t bytes, std::uint64_t ranks);
     void search(std::uint64_t number, std::string_view query, pid_t live);
@@ -72,7 +73,8 @@ class RewindService {
     void handlePast(std::string_view bytes, pid_t live);
     void handleData(std::string_view body, pid_t live);
     std::unique_ptr<ReplayProcess> prepareReplay();
-    void startShadow(std::uint64_t event);
+    [[nodiscard]] bool mayHaveLongGaps() const;
+    void advanceShadow();
     void listMessages();
     void sendLog();
     void sendData(DataHeader header, std::string_view bytes) {
@@ -92,7 +94,7 @@ class RewindService {
     DigestTaker m_digest;
     OutputCopy m_output{m_control};
     std::unique_ptr<PastSession> m_past;
-    std::unique_ptr<ReplayProcess> m_shadow;
+    IdleShadow m_shadow{m_control, m_checkpoints};
     std::list<Regenerator> m_regenerators;
     ShadowFollower m_follower{m_control, m_files};
     std::optional<FlightService> m_flight; ///< of DataUse::Recent

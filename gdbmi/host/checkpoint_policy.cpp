@@ -73,7 +73,7 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
     constexpr std::size_t kMostAssigned = 16;
     constexpr std::size_t kFewest = 4; ///< below this, the oldest history goes instead of being thinned out
     constexpr std::uint64_t kAfterInit = 2;
-    std::vector<std::size_t> periodic, pinned, stops, replayed, assigned, counted;
+    std::vector<std::size_t> periodic, pinned, stops, replayed, filling, assigned, counted;
     const auto destination =
         std::find_if(checkpoints.rbegin(), checkpoints.rend(), [&](const CheckpointInfo& one) {
             return limits.sparesDestination && one.kind == trace::CheckpointKind::AtStop && one.replayed != 0;
@@ -99,7 +99,7 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
         } else if (one.kind == trace::CheckpointKind::AtStop) {
             stops.push_back(i);
         } else if (!trace::isHistory(one)) {
-            replayed.push_back(i);
+            (one.replayed == trace::kFillsGap ? filling : replayed).push_back(i);
         } else if (one.event >= kAfterInit) {
             (one.event < limits.pinnedEvent ? pinned : periodic).push_back(i);
         }
@@ -107,6 +107,9 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
     const bool tooLarge = bytes > limits.memoryBytes || counted.size() > limits.processes;
     if (replayed.size() > (tooLarge ? 0 : limits.replayed)) {
         return replayed.front();
+    }
+    if (!filling.empty() && (tooLarge || filling.size() + periodic.size() + pinned.size() > limits.periodic)) {
+        return filling.front();
     }
     if (stops.size() > (!tooLarge                                                  ? limits.stops
                         : stops.empty() || checkpoints[stops.back()].replayed == 0 ? 1

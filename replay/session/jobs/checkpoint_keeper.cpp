@@ -38,6 +38,7 @@ CheckpointKeeper::CheckpointKeeper(Core& core, RecordSystem& record)
         connect(&core.events, signal, this, [this] { m_idle.start(kIdleMs); });
     }
     connect(&core.events, &SessionEvents::stoplineChanged, this, [this] { m_stoplineIsNew = true; });
+    connect(&core.events, &SessionEvents::stopped, this, [this] { m_stopIsNew = true; });
     connect(&core.job, &JobScope::begun, this, &CheckpointKeeper::beginJob);
 }
 
@@ -142,6 +143,7 @@ void CheckpointKeeper::prepareRewind() {
     }
     const std::optional<Line> line =
         std::exchange(m_stoplineIsNew, false) ? m_stopline.stopline() : std::nullopt;
+    const bool stopIsNew = std::exchange(m_stopIsNew, false);
     for (const RankProcess* rank : m_ranks.processes()) {
         if ((rank->stopped() || m_ranks.retired()) &&
             (m_ranks.count() <= PastProcesses::kMostRanksWithGdb || rank->rank() == m_focus.shown())) {
@@ -153,6 +155,10 @@ void CheckpointKeeper::prepareRewind() {
                                     line->cut[index] < m_ranks.live(rank->rank())->view().place;
                 const Place place = toLine ? line->cut[index] : rank->view().place;
                 link->requestRewind({{"do", "shadow"}, {"event", std::to_string(place.event.value())}});
+            }
+        } else if (stopIsNew && (rank->stopped() || m_ranks.retired()) && !m_job->domino) {
+            if (agent::AgentLink* link = m_ranks.live(rank->rank())->link(); !link->rewindState().checkpoints.empty()) {
+                link->requestRewind({{"do", "shadow"}}); // only for long gaps
             }
         }
     }

@@ -50,6 +50,7 @@ class CheckpointKeeper final : public QObject, public CheckpointApi {
     TraceFollower& m_follower;
     const StoplineSelection& m_stopline;
     bool m_stoplineIsNew = false;
+    bool m_stopIsNew = false;
     bool m_saidGpu = false; ///< once for all re-executions
     QTimer m_idle;
     QTimer m_prune;

@@ -38,6 +38,22 @@ class Tests(Case):
         self.assertLessEqual(max(samples), 64)
         self.assertGreaterEqual(float(re.search(r"memory at most ([\d.]+) MiB", output)[1]), 64)
 
+    def test_idle_time_fills_a_long_gap(self):
+        """The budget holds two copies of the rank: one for the middle, and one for the steps back from the end."""
+        samples = []
+
+        def has_both():
+            samples.append(self.megabytes_of_copies())
+            return list(self.processes().values()).count("stopline-ckpt") == 4
+
+        output = self.script(f"{TO_END}; {MEANWHILE}; expect checkpoints 0 contains events 0 2 42 82 within 20; "
+                             "point 0 45 before; stopline past; go; expect print step rank 0 = 21; "
+                             f"expect print table[99999]+0 rank 0 = 22; verify; present; {FINISH}", *NO_RERUN,
+                             "--checkpoint-memory", "180M", "--checkpoint-interval", "1000s",
+                             *job(BIG, 64, 42, 1, -70, ranks=1), meanwhile=lambda: self.wait_until(has_both))
+        self.assertIn("finished 42 steps", output)
+        self.assertLessEqual(sorted(samples)[len(samples) * 9 // 10], 180)  # a shadow ends just after its fork
+
     def test_move_without_room(self):
         self.environment["SLURM_MEM_PER_NODE"] = "1000"
         output = self.script(f"{TO_END}; -rollback; focus 0; -reverse-step; expect print step = 3; {FINISH}", *NO_RERUN,

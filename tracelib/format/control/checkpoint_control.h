@@ -27,6 +27,8 @@ enum class ForkHazard : std::uint32_t { None, PinnedMemory, ExcludedMemory, Requ
 
 /// CheckpointInfo::replayed of a checkpoint that a shadow has taken in place of such a rank.
 inline constexpr std::uint32_t kStandsInForLive = 2;
+/// The same of a checkpoint that divides a long gap in the history.
+inline constexpr std::uint32_t kFillsGap = 3;
 /// False for the checkpoints that only shorten the way to a place.
 [[nodiscard]] constexpr bool isHistory(const CheckpointInfo& info) {
     return info.replayed == 0 || info.replayed == kStandsInForLive;
@@ -82,13 +84,24 @@ struct Difference {
     char cause[200] = {}; ///< completes "rank N ..."
 };
 
+/// The checkpoints that a background replay takes.
+enum class ShadowKind : std::uint32_t {
+    None,
+    Approaches, ///< ever closer together on the way to its last event
+    // These take one, before the call that may reach their last event, and end there.
+    EndsInCheckpoint,
+    FillsGap,
+};
+/// The end of an open poll, a begin and an end.
+inline constexpr std::uint64_t kMostEventsOfCall = 3;
+
 /// State of one replay.
 struct ReplayControl {
     LogPosition end;                           // A
     std::uint64_t holdAtCall;                  // A: holds in this call; 0: none
     std::uint64_t holdEvent;                   // A: at this event of that call
     std::uint64_t lastEvent;                   // A: a background replay exits at this event; 0: none
-    std::uint32_t laysCheckpoints;             // A: 1: ever closer together on the way to the last event
+    ShadowKind laysCheckpoints;                // A
     std::uint32_t ignoresSends;                // A: 1: a rank that runs alone may send other data
     std::int32_t sendsDescriptor;              // A: file to append each SentMessage to; 0: none
     std::uint32_t awaitsContents;              // A: 1: a missing message is being regenerated
@@ -159,6 +172,7 @@ struct DataControl {
     CheckpointSlot ends[kEndCheckpoints];
     StreamRing streams[kDataStreams];
     ThreadRing threads[kThreadSlots];
+    std::atomic<TimeNs> lastCallTime; // L: execution time
 
     /// False if the rank's replays run the program anew, without MPI's state and in another environment.
     [[nodiscard]] bool descendsFromLive() const { return alone == 0 || fromImages != 0; }

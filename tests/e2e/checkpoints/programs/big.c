@@ -1,9 +1,10 @@
 /* Usage: big MEGABYTES STEPS KILOBYTES [MILLISECONDS]. Each step receives the kilobytes. It rewrites all the
- * megabytes, or else computes for that time. */
+ * megabytes, or else computes for that time. With a negative one, it rewrites them for so much processor time. */
 #include <mpi.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 static int step;
 
@@ -20,7 +21,11 @@ int main(int argc, char** argv) {
     const int steps = atoi(argv[2]), received = atoi(argv[3]) << 10;
     unsigned char* table = malloc(bytes);
     for (step = 0; step < steps; step++) {
-        if (step > 0 && argc > 4) {
+        if (argc > 4 && atoi(argv[4]) < 0) {
+            for (const clock_t end = clock() - atoi(argv[4]) * (CLOCKS_PER_SEC / 1000); clock() < end;) {
+                memset(table, step + 1, bytes);
+            }
+        } else if (step > 0 && argc > 4) {
             compute(atof(argv[4]) / 1000);
         } else {
             memset(table, step + 1, bytes);

@@ -458,16 +458,21 @@ void ReplayLayer::awaitShadow() const {
 }
 
 bool ReplayLayer::checkpointIsDue() {
-    const auto isDue = [this] {
-        return m_schedule.isDue(*m_control, dataLog.state.event, dataLog.state.position.totalBytes(), now());
+    const auto isDue = [this](TimeNs time) {
+        return m_schedule.isDue(*m_control, dataLog.state.event, dataLog.state.position.totalBytes(), time);
     };
     if (!rank.replays()) {
-        return dataLog.state.event > 0 && m_control->forkHazard.load() == trace::ForkHazard::None && isDue();
+        const TimeNs time = now();
+        m_control->lastCallTime.store(time, std::memory_order_relaxed);
+        return dataLog.state.event > 0 && m_control->forkHazard.load() == trace::ForkHazard::None && isDue(time);
     }
-    if (m_replay->laysCheckpoints != 0) {
+    if (endsInCheckpoint()) {
+        return dataLog.state.event + trace::kMostEventsOfCall >= m_replay->lastEvent;
+    }
+    if (m_replay->laysCheckpoints == trace::ShadowKind::Approaches) {
         return m_schedule.isDueBefore(m_replay->lastEvent, dataLog.state.event, now());
     }
-    return (m_control->alone != 0 || m_replay->follows != 0) && !isProbe() && isDue();
+    return (m_control->alone != 0 || m_replay->follows != 0) && !isProbe() && isDue(now());
 }
 
 void ReplayLayer::checkpointEnd(trace::EndCheckpoint which) {
@@ -502,7 +507,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     m_output.beforeCheckpoint(*m_control);
     trace::CheckpointInfo info;
     info.kind = kind;
-    info.replayed = !rank.replays() ? 0 : m_replay->follows != 0 ? trace::kStandsInForLive : 1;
+    info.replayed = !rank.replays() ? 0 : m_replay->follows != 0 ? trace::kStandsInForLive : m_replay->laysCheckpoints == trace::ShadowKind::FillsGap ? trace::kFillsGap : 1;
     info.inexact = dataLog.replayer.differs() ? 1 : 0;
     info.event = dataLog.state.event;
     info.stop = kind != CheckpointKind::AtStop ? 0
@@ -533,10 +538,13 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     trace::CheckpointSlot* own =
         isProbe() && m_replay->probe.privateCheckpoint != 0 ? &m_replay->ownSlot : end;
-    if (const ForkBlocks past = m_checkpointer.take(*m_control, info, isProbe() || end != nullptr, own);
+    if (const ForkBlocks past = m_checkpointer.take(*m_control, info, isProbe() || end != nullptr || endsInCheckpoint(), own);
         past.header != nullptr) {
         becomePast(*past.header, *past.replay, info);
         return;
+    }
+    if (endsInCheckpoint()) {
+        dataLog.replayer.end(PastEnd::Present, "has taken its checkpoint");
     }
     if (!rank.replays() && m_control->refusal.load() == DataLimit::None) {
         dataLog.logger.windows().noteCheckpoint();

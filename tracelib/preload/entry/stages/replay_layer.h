@@ -84,6 +84,9 @@ class ReplayLayer {
   private:
     [[nodiscard]] bool isProbe() const { return rank.replays() && m_replay->probe.enabled != 0; }
     [[nodiscard]] bool isLive() const { return !rank.replays() || m_replay == &m_control->replay; }
+    [[nodiscard]] bool endsInCheckpoint() const {
+        return rank.replays() && m_replay->laysCheckpoints >= trace::ShadowKind::EndsInCheckpoint;
+    }
     /// Marks or ends a past process that comes to an assignment which it lacks. It may be showing a stop.
     void checkAssignments(bool runs);
     /// `call` is null for a clock reading or random bytes.
