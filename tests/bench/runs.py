@@ -1,7 +1,7 @@
 """Runs a job or a script, and notes the time of each line of its output."""
+import math
 import re
 import resource
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -43,12 +43,27 @@ def run(*command: object, codes: tuple[int, ...] = (0,)) -> Run:
     return result
 
 
+def median_interval(values: list[float]) -> tuple[float, float]:
+    """Holds the true median with at least 90% confidence, by the sign test. Below five values it is their range."""
+    ordered, count = sorted(values), len(values)
+    outside = 0
+    while sum(math.comb(count, i) for i in range(outside + 2)) <= 0.05 * 2 ** count:
+        outside += 1
+    return ordered[outside], ordered[-1 - outside]
+
+
 def spread(ratios: list[float]) -> str:
     """Of the ratios of alternating runs."""
-    if len(ratios) < 4:
-        return f"{len(ratios)} pairs, from {min(ratios):.2f} to {max(ratios):.2f}"
-    lower, _, upper = statistics.quantiles(ratios, method="inclusive")
-    return f"{len(ratios)} pairs, quartiles {lower:.2f} and {upper:.2f}"
+    lower, upper = median_interval(ratios)
+    return f"{len(ratios)} pairs, {'90% interval' if len(ratios) >= 5 else 'range'} {lower:.2f} to {upper:.2f}"
+
+
+def is_settled(ratios: list[float]) -> bool:
+    """True once the interval can tell 1.08 from 1.22."""
+    if len(ratios) < 5:
+        return False
+    lower, upper = median_interval(ratios)
+    return upper / lower < 1.22 / 1.08
 
 
 def script(stopline: object, verbs: str, *arguments: object) -> Run:

@@ -1,19 +1,23 @@
 #!/usr/bin/env python3
 """Measures the cost of recording and the time of moves on the release build. See resources/docs/performance.md.
 
-It builds what it needs in build/bench. Without a row's name it prints all rows, which takes about 15 minutes.
+It builds what it needs in build/bench. Without a row's name it prints all rows, which takes about 40 minutes.
 """
 import argparse
 import os
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
+from collections.abc import Callable
+from functools import partial
 from pathlib import Path
+from random import Random
 from statistics import mean, median
 from time import monotonic
 
-from runs import Run, run, script, spread
+from runs import Run, is_settled, run, script, spread
 
 ROOT = Path(__file__).resolve().parents[2]
 SMOOTHING = ROOT / "tests/bench/targets/smoothing.c"
@@ -50,25 +54,43 @@ class Rows:
         print("Floor in ns: {clock} per clock reading; per byte, {copy} to copy, {hash} to hash and {write} to write a "
               "new file".format(**self.floor), flush=True)
 
-    def overhead(self, name: str, *command: object) -> float:
-        """Runs of more than 10 s are not repeated."""
-        pairs: list[tuple[Run, Run]] = []
-        while not pairs or (len(pairs) < self.options.repeat and pairs[0][0].wall < 10):
-            pairs.append((run(*command), script(self.stopline, WHOLE_RUN, *command)))
-        plain, debugged = (median(one.own_time() for one in runs) for runs in zip(*pairs))
-        size, unit = pairs[0][1].find(r"; log ([\d.]+) (\w+)").groups()
+    def alternate(self, *ways: Callable[[], float]) -> tuple[float, list[list[float]]]:
+        """The median time of the first way, and the ratios of the others to it in each round."""
+        plain: list[float] = []
+        ratios: list[list[float]] = [[] for _ in ways[1:]]
+        begin = monotonic()
+        while len(plain) < self.options.repeat or (monotonic() < begin + self.options.patience
+                                                   and not all(map(is_settled, ratios))):
+            order = 1 if len(plain) % 2 == 0 else -1
+            first, *others = [way() for way in ways[::order]][::order]
+            plain.append(first)
+            for column, time in zip(ratios, others):
+                column.append(time / first)
+        return median(plain), ratios
+
+    def overhead(self, name: str, *command: object) -> list[float]:
+        sessions: list[Run] = []
+
+        def debug() -> float:
+            sessions.append(script(self.stopline, WHOLE_RUN, *command))
+            return sessions[-1].own_time()
+
+        plain, (ratios,) = self.alternate(lambda: run(*command).own_time(), debug)
+        size, unit = sessions[0].find(r"; log ([\d.]+) (\w+)").groups()
         floor = 1 + float(size) * UNITS[unit] * (self.floor["copy"] + self.floor["hash"]) * 1e-9 / plain
-        show(f"{name}: debugging run / plain", debugged / plain,
-             f"plain {plain:.2f} s; rank 0 logs {size} {unit}; floor {floor:.2f}; "
-             + spread([second.own_time() / first.own_time() for first, second in pairs]))
-        return debugged / plain
+        show(f"{name}: debugging run / plain", median(ratios),
+             f"plain {plain:.2f} s; rank 0 logs {size} {unit}; floor {floor:.2f}; {spread(ratios)}")
+        return ratios
 
     def npb_job(self, name: str) -> tuple[object, ...]:
         return job(NPB_RANKS[name], self.options.npb / f"{name}.A.x")
 
     def npb(self) -> None:
         ratios = [self.overhead(f"NPB {name.upper()}", *self.npb_job(name)) for name in self.options.only]
-        show(f"NPB: mean of {len(ratios)}", mean(ratios), f"worst {max(ratios):.2f}")
+        draw = Random(1)
+        means = sorted(mean(median(draw.choices(one, k=len(one))) for one in ratios) for _ in range(1000))
+        show(f"NPB: mean of {len(ratios)}", mean(map(median, ratios)),
+             f"90% bootstrap interval {means[50]:.2f} to {means[-51]:.2f}; worst {max(map(median, ratios)):.2f}")
 
     def gromacs(self) -> None:
         Path("topol.top").write_text(WATER_TOPOLOGY)
@@ -83,32 +105,44 @@ class Rows:
                 "record": lambda: run(self.stopline, "record", "-o", "run.stopline", *command),
                 "debugging run": lambda: script(self.stopline, WHOLE_RUN, *command),
                 "check": lambda: run(self.stopline, "check", *command)}
-        rounds = [[float(way().find(r"[\d.]+ ([\d.]+)$")[1]) for way in ways.values()]
-                  for _ in range(2 * self.options.repeat - 1)]
-        plain, *others = map(median, zip(*rounds))
-        for column, (name, time) in enumerate(zip(list(ways)[1:], others), 1):
-            show(f"8-byte wildcard ping-pong: {name} / plain", time / plain,
-                 f"{time:.0f} / {plain:.0f} ns per call; floor {1 + 2 * self.floor['clock'] / plain:.2f}; "
-                 + spread([times[column] / times[0] for times in rounds]))
 
-    def middle(self, name: str, ranks: int, steps: int, cells: int, places: int) -> Run:
-        """A step has two events, so event number `steps` lies in the middle."""
-        moves = "; ".join(f"{go_to(steps + steps * i // 47)}; present" for i in range(places))
-        result = script(self.stopline, f"{TO_END}; {moves}", *job(ranks, "./smoothing", steps, cells))
-        times = result.between("go")
-        show(f"{name}: Go to the middle / run", median(times) / result.own_time(),
-             f"{median(times):.2f} s, longest {max(times):.2f} s; run {result.own_time():.1f} s")
+        def per_call(way: Callable[[], Run]) -> float:
+            return float(way().find(r"[\d.]+ ([\d.]+)$")[1])
+
+        plain, columns = self.alternate(*(partial(per_call, way) for way in ways.values()))
+        for name, ratios in zip(list(ways)[1:], columns):
+            show(f"8-byte wildcard ping-pong: {name} / plain", median(ratios),
+                 f"plain {plain:.0f} ns per call; floor {1 + 2 * self.floor['clock'] / plain:.2f}; {spread(ratios)}")
+
+    def conditions(self) -> None:
+        print(run(sys.executable, "-B", ROOT / "tests/bench/conditions.py", self.options.build,
+                  self.options.repeat).text(), end="", flush=True)
+
+    def moves(self, name: str, ranks: int, steps: int, cells: int, idle: float, places: dict[str, list[float]]) -> Run:
+        """The places are shares of the run. A step has two events."""
+        verbs = "; ".join(f"{go_to(2 + int(2 * steps * share))}; present" for one in places.values() for share in one)
+        result = script(self.stopline, f"{TO_END}; sleep {idle:.0f}; checkpoints 0; {verbs}",
+                        *job(ranks, "./smoothing", steps, cells))
+        rest, whole = iter(result.between("go")), result.own_time()
+        count = len(result.find(r"at events ([\d ]+)")[1].split())
+        for place, shares in places.items():
+            times = [next(rest) for _ in shares]
+            show(f"{name}: Go to {place} / run", median(times) / whole,
+                 f"{median(times):.2f} s; {len(times)} moves, range {min(times) / whole:.3f} to "
+                 f"{max(times) / whole:.3f}; run {whole:.1f} s; {count} checkpoints")
         return result
 
     def long(self) -> None:
         trial = run(*job(4, "./smoothing", 500, 200_000)).own_time()
-        self.middle("4 ranks", 4, int(500 * 27 / trial), 200_000, 5)
+        self.moves("4 ranks", 4, int(500 * 27 / trial), 200_000, 0, {"the middle": [0.5, 0.51, 0.52, 0.53, 0.54]})
 
     def large(self) -> None:
+        """The job first rests for as long as it ran."""
         steps, cells = 40, 1 << 27
         plain = run(*job(2, "./smoothing", steps, cells)).own_time()
-        debugged = self.middle("1 GiB per rank", 2, steps, cells, 1).own_time()
-        show("1 GiB per rank: debugging run / plain", debugged / plain, f"plain {plain:.1f} s")
+        places = {"the middle": [0.5] * 3, "other places": [0.15, 0.4, 0.75]}
+        debugged = self.moves("1 GiB per rank", 2, steps, cells, plain, places).own_time()
+        show("1 GiB per rank: debugging run / plain", debugged / plain, f"plain {plain:.1f} s; one pair")
 
     def many(self) -> None:
         command = job(64, "./smoothing", 100, 100)
@@ -174,7 +208,8 @@ class Rows:
                  f"{sum(int(event) > 2 for event in events)} checkpoints after MPI_Init")
 
 
-ROWS = "npb", "gromacs", "large", "pingpong", "long", "many", "agents", "first", "domino", "restore", "search"
+ROWS = ("npb", "gromacs", "large", "pingpong", "conditions", "long", "many", "agents", "first", "domino", "restore",
+        "search")
 
 
 def main() -> None:
@@ -182,7 +217,8 @@ def main() -> None:
     parser.add_argument("--build", type=lambda text: Path(text).resolve(), help="a finished build to measure instead")
     parser.add_argument("--npb", type=lambda text: Path(text).resolve(), help="the folder of cg.A.x and the others")
     parser.add_argument("--only", type=lambda text: text.split(","), default=list(NPB_RANKS), help="such as cg,is")
-    parser.add_argument("--repeat", type=int, default=3)
+    parser.add_argument("--repeat", type=int, default=5, help="the fewest pairs of runs")
+    parser.add_argument("--patience", type=float, default=120, help="seconds per row in which to narrow its interval")
     parser.add_argument("--events", type=int, default=300_000_000, help="of the long recording for the first Go")
     parser.add_argument("rows", nargs="*", metavar="ROW", help=", ".join(ROWS))
     options = parser.parse_args()
@@ -192,7 +228,7 @@ def main() -> None:
         options.build = ROOT / "build/bench"
         subprocess.run(["cmake", "--preset", "release", "-B", options.build, "-DSTOPLINE_TESTS=ON"], cwd=ROOT,
                        check=True)
-        subprocess.run(["cmake", "--build", options.build, "--target", "bench_targets"], check=True)
+        subprocess.run(["cmake", "--build", options.build, "--target", "all", "bench_targets"], check=True)
     os.environ.update(OMPI_ALLOW_RUN_AS_ROOT="1", OMPI_ALLOW_RUN_AS_ROOT_CONFIRM="1")
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
