@@ -157,7 +157,8 @@ void CheckpointKeeper::prepareRewind() {
                 link->requestRewind({{"do", "shadow"}, {"event", std::to_string(place.event.value())}});
             }
         } else if (stopIsNew && (rank->stopped() || m_ranks.retired()) && !m_job->domino) {
-            if (agent::AgentLink* link = m_ranks.live(rank->rank())->link(); !link->rewindState().checkpoints.empty()) {
+            if (agent::AgentLink* link = m_ranks.live(rank->rank())->link();
+                !link->rewindState().checkpoints.empty()) {
                 link->requestRewind({{"do", "shadow"}}); // only for long gaps
             }
         }

@@ -17,7 +17,8 @@ namespace stopline::replay {
 namespace {
 
 constexpr std::chrono::milliseconds kTurn{10}; ///< of the event loop that reading takes at once
-constexpr int kTellMs = 250;                   ///< between two looks at a timeline that is still being read
+constexpr auto kRest = 4 * kTurn; ///< after a turn that nobody waits for: the ranks may need this core
+constexpr int kTellMs = 250;      ///< between two looks at a timeline that is still being read
 
 } // namespace
 
@@ -26,6 +27,8 @@ TraceFollower::TraceFollower(Core& core, const CurrentRecording& recording, Depa
     : m_events(core.events), m_ranks(core.ranks), m_rewind(core.rewind), m_recording(recording),
       m_departures(departures), m_intake(intake) {
     connect(&m_timer, &QTimer::timeout, this, &TraceFollower::tick);
+    m_rest.setSingleShot(true);
+    connect(&m_rest, &QTimer::timeout, this, &TraceFollower::takeSoon);
 }
 
 void TraceFollower::setOn(bool on) {
@@ -183,10 +186,19 @@ bool TraceFollower::fetch(const std::function<bool(RankProcess*)>& which) {
 }
 
 void TraceFollower::takeSoon() {
+    m_rest.stop();
     if (!m_taking) {
         m_taking = true;
         QTimer::singleShot(0, this, &TraceFollower::takeSome);
     }
+}
+
+bool TraceFollower::onlyFollows() const {
+    return !m_comparing && !m_watching && m_waiting.empty() && m_whenTaken.empty() &&
+           std::ranges::all_of(m_pending, [](const auto& entry) {
+               const Pending& one = entry.second;
+               return one.done.empty() && one.rank && one.rank->view().phase == RankPhase::Running;
+           });
 }
 
 void TraceFollower::takeSome() {
@@ -233,7 +245,7 @@ void TraceFollower::takeSome() {
         emit m_events.timelineChanged();
     }
     if (!m_pending.empty()) {
-        takeSoon();
+        onlyFollows() ? m_rest.start(kRest) : takeSoon();
         return;
     }
     if (m_fetching == 0) {

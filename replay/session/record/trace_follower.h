@@ -68,6 +68,8 @@ class TraceFollower : public QObject {
     /// False when there is nobody to ask.
     bool fetch(const std::function<bool(RankProcess*)>& which);
     void takeSoon();
+    /// True if the pending events are of running ranks, and nobody waits for them.
+    [[nodiscard]] bool onlyFollows() const;
     void takeSome();
     void finished();
 
@@ -91,6 +93,7 @@ class TraceFollower : public QObject {
     std::vector<std::function<void()>> m_whenTaken;
     std::vector<std::function<void()>> m_waiting;
     QTimer m_timer;
+    QTimer m_rest;
     QElapsedTimer m_told;
     bool m_untold = false; ///< the timeline has grown since the last timelineChanged()
 };
