@@ -6,7 +6,6 @@
 #include <cerrno>
 #include <cstdlib>
 #include <fcntl.h>
-#include <map>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -18,15 +17,25 @@ using trace::StreamRing;
 
 namespace {
 
+struct ChunkContents {
+    std::uint64_t position;
+    std::string_view bytes;
+    StreamRing::Chunk* chunk;
+
+    /// In the file and in memory.
+    [[nodiscard]] bool isFollowedBy(const ChunkContents& next) const {
+        return position + bytes.size() == next.position && bytes.data() + bytes.size() == next.bytes.data();
+    }
+};
+
 /// The part of a chunk from position `from` on.
-std::pair<std::uint64_t, std::string_view> chunkContents(const StreamRing& ring, std::size_t number,
-                                                         std::uint64_t from) {
-    const std::uint64_t position = ring.chunks[number].position.load();
-    const std::size_t used = std::min<std::size_t>(ring.chunks[number].used.load(), StreamRing::kChunkBytes);
+ChunkContents chunkContents(const trace::ChunkSet& set, StreamRing::Chunk& chunk, std::uint64_t from) {
+    const std::uint64_t position = chunk.position.load();
+    const std::size_t used = std::min<std::size_t>(chunk.used.load(), set.roomAt(position));
     const std::size_t skipped = std::min<std::uint64_t>(from - std::min(from, position), used);
     return {position + skipped,
-            {reinterpret_cast<const char*>(ring.data[number]) + StreamRing::startOf(position) + skipped,
-             used - skipped}};
+            {reinterpret_cast<const char*>(set.addressOf(chunk, position)) + skipped, used - skipped},
+            &chunk};
 }
 
 constexpr auto kKernel = [](auto... arguments) {
@@ -110,20 +119,53 @@ void DataLogFiles::writeAt(std::size_t stream, std::uint64_t position, std::stri
     }
 }
 
+void DataLogFiles::offerLargeChunks(std::uint64_t bytes) {
+    using trace::LargeChunks;
+    const std::size_t count = std::min<std::uint64_t>(bytes / LargeChunks::kBytes, LargeChunks::kCount);
+    rlimit space{};
+    ::getrlimit(RLIMIT_AS, &space);
+    if (count < LargeChunks::kFewest || wraps() || space.rlim_cur != RLIM_INFINITY) {
+        return;
+    }
+    if (const auto& data = m_largeData.emplace("stopline-chunks"); data.valid()) {
+        m_control.largeChunks.descriptor = data.descriptor();
+        m_control.largeChunks.count = static_cast<std::uint32_t>(count);
+    }
+}
+
+std::array<trace::ChunkSet, 2> DataLogFiles::chunksOf(std::size_t stream) const {
+    std::array<trace::ChunkSet, 2> sets{trace::ChunkSet::smallOf(m_control.streams[stream])};
+    if (m_largeData && m_largeData->valid()) {
+        const auto [first, count] = trace::ChunkSet::largeRange(stream, trace::LargeChunks::kCount);
+        sets[1] = {{m_control.largeChunks.chunks + first, count},
+                   (*m_largeData)->bytes[first],
+                   trace::LargeChunks::kBytes};
+    }
+    return sets;
+}
+
 void DataLogFiles::spill() {
+    constexpr std::size_t kLongestWrite = 8 << 20; // the rank may wait for a chunk
     for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
-        StreamRing& ring = m_control.streams[stream];
-        std::multimap<std::uint64_t, std::size_t>
-            full; // by position, since only writes at the end can be direct
-        for (std::size_t i = 0; i < StreamRing::kChunks; ++i) {
-            if (ring.chunks[i].state.load() == StreamRing::ChunkState::Full) {
-                full.emplace(ring.chunks[i].position.load(), i);
+        std::vector<ChunkContents> full;
+        for (const trace::ChunkSet& set : chunksOf(stream)) {
+            for (StreamRing::Chunk& chunk : set.chunks) {
+                if (chunk.state.load() == StreamRing::ChunkState::Full) {
+                    full.push_back(chunkContents(set, chunk, m_flushed.bytes[stream]));
+                }
             }
         }
-        for (const auto& [start, i] : full) {
-            const auto [position, bytes] = chunkContents(ring, i, m_flushed.bytes[stream]);
-            write(stream, position, bytes);
-            ring.chunks[i].state.store(StreamRing::ChunkState::Free);
+        std::ranges::sort(full, {}, &ChunkContents::position); // only writes at the end can be direct
+        for (auto first = full.begin(), next = first; first != full.end();) {
+            ChunkContents joined = *first;
+            while (++next != full.end() && joined.isFollowedBy(*next) &&
+                   joined.bytes.size() < kLongestWrite) {
+                joined.bytes = {joined.bytes.data(), joined.bytes.size() + next->bytes.size()};
+            }
+            write(stream, joined.position, joined.bytes);
+            for (; first != next; ++first) {
+                first->chunk->state.store(StreamRing::ChunkState::Free);
+            }
         }
     }
 }
@@ -139,18 +181,20 @@ trace::LogPosition DataLogFiles::end() const {
 
 trace::LogPosition DataLogFiles::flush() {
     const trace::LogPosition reached = end();
+    spill();
     for (std::size_t stream = 0; stream < trace::kDataStreams; ++stream) {
-        const StreamRing& ring = m_control.streams[stream];
-        for (std::size_t i = 0; i < StreamRing::kChunks; ++i) {
-            if (ring.chunks[i].state.load() != StreamRing::ChunkState::Filling) {
-                continue;
-            }
-            // If a running rank reuses the chunk meanwhile, it has written the old contents itself.
-            const std::uint64_t before = ring.chunks[i].position.load();
-            const auto [position, bytes] = chunkContents(ring, i, m_flushed.bytes[stream]);
-            const std::string copy(bytes);
-            if (ring.chunks[i].position.load() == before) {
-                write(stream, position, copy);
+        for (const trace::ChunkSet& set : chunksOf(stream)) {
+            for (StreamRing::Chunk& chunk : set.chunks) {
+                if (chunk.state.load() != StreamRing::ChunkState::Filling) {
+                    continue;
+                }
+                // If a running rank reuses the chunk meanwhile, it has written the old contents itself.
+                const std::uint64_t before = chunk.position.load();
+                const ChunkContents contents = chunkContents(set, chunk, m_flushed.bytes[stream]);
+                const std::string copy(contents.bytes);
+                if (chunk.position.load() == before) {
+                    write(stream, contents.position, copy);
+                }
             }
         }
     }

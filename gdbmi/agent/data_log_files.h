@@ -1,9 +1,13 @@
 // The agent's end of a rank's data log: two unnamed, sparse files, filled from the memory rings.
 #pragma once
 
+#include "gdbmi/host/shared_block.h"
 #include "gdbmi/protocol/rewind_protocol.h"
 #include "gdbmi/protocol/seek_protocol.h"
-#include "tracelib/format/control/checkpoint_control.h"
+#include "tracelib/format/control/log_chunks.h"
+
+#include <array>
+#include <optional>
 
 namespace stopline::agent {
 
@@ -19,6 +23,8 @@ class DataLogFiles {
     /// Call it before the rank starts. Returns how many bytes of log the budget can keep: without hole
     /// punching each stream becomes a ring of half its size.
     std::uint64_t fitInto(std::uint64_t budget);
+    /// Lets a rank that logs much use up to so much memory for it. Call it after fitInto().
+    void offerLargeChunks(std::uint64_t bytes);
     [[nodiscard]] bool wraps() const { return m_ringBytes != 0; }
     /// Takes one stream of a stored log instead.
     void openStored(std::size_t stream, const std::string& path);
@@ -52,10 +58,12 @@ class DataLogFiles {
 
   private:
     void adopt(std::size_t stream, int file);
+    [[nodiscard]] std::array<trace::ChunkSet, 2> chunksOf(std::size_t stream) const;
     void writeAt(std::size_t stream, std::uint64_t position, std::string_view bytes);
 
     trace::DataControl& m_control;
     int m_files[trace::kDataStreams] = {-1, -1};
+    std::optional<SharedBlock<trace::LargeChunkData>> m_largeData;
     std::uint64_t m_ringBytes = 0;
     trace::LogPosition m_first;
     /// A flushed part of a chunk is not written again, because its messages may have been dropped since.

@@ -43,6 +43,7 @@ bool RewindBudget::measurementIsDue() const {
 
 void RewindBudget::measure(const Processes& processes) {
     const std::clock_t begin = std::clock();
+    const std::uint64_t rankBytesBefore = m_rankBytes;
     m_host = HostMemory::read();
     m_rankBytes = std::max(m_rankBytes, ProcessUse::of(processes.rank).privateBytes);
     m_checkpointBytes = 0;
@@ -84,6 +85,14 @@ void RewindBudget::measure(const Processes& processes) {
                                    m_replayUse.residentBytes + m_checkpointBytes +
                                    processes.checkpoints.size() * kCheckpointFileBytes;
         m_slurmAvailable = *m_slurmLimit - std::min(*m_slurmLimit, used);
+    }
+    if (processes.onlyRuns && m_replays.empty() && m_rankBytes < rankBytesBefore + rankBytesBefore / 16) {
+        // A measurement delays the rank's peers too. It can wait while the job cannot fill half of the room.
+        constexpr std::uint64_t kMostBytesPerNs = 4;
+        constexpr std::uint64_t kLongestPauseNs = 1'000'000'000;
+        const std::uint64_t safeNs =
+            std::min(roomBytes() / 2 / m_localRanks / kMostBytesPerNs, kLongestPauseNs);
+        m_nextMeasurement = std::max(m_nextMeasurement, monotonicNs() + static_cast<std::int64_t>(safeNs));
     }
 }
 

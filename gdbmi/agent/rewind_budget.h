@@ -21,6 +21,7 @@ class RewindBudget {
         std::vector<pid_t> checkpoints;
         std::span<const trace::CheckpointInfo> infos;
         std::vector<pid_t> tools; ///< the seeker and the gdb for past processes
+        bool onlyRuns = false;    ///< the rank logs calls, and no replay is about to start
     };
 
     /// `hostBytes` is the user's budget for the host; 0: the default.

@@ -129,6 +129,9 @@ void RewindService::notePreloaded(const std::vector<std::string>& paths) {
 void RewindService::setBudgets() {
     m_keptLogBytes =
         replaysStoredLog() || m_use == DataUse::Store ? UINT64_MAX : m_files.fitInto(m_space.share());
+    if (m_use == DataUse::Rewind || m_use == DataUse::Recent) { // the others read their logs back at once
+        m_files.offerLargeChunks(std::min(m_budget.backgroundBytes() / 32, m_keptLogBytes / 4));
+    }
     m_control.logStep = m_keptLogBytes / 4;
     m_control.logCeiling = UINT64_MAX;
     m_limits.periodic = std::min<std::size_t>(m_limits.periodic, kCheckpointsPerHost / m_localRanks);
@@ -143,13 +146,16 @@ std::uint64_t RewindService::checkpointBytes(bool (*counts)(const trace::Checkpo
     return bytes;
 }
 
-void RewindService::measure() {
+void RewindService::measure(bool routine) {
+    const std::uint64_t calls = m_files.end().calls;
+    const bool advances = std::exchange(m_measuredCalls, calls) != calls;
     std::vector<pid_t> checkpoints = m_checkpoints.pids();
     std::ranges::copy(m_verifier.checkpoints(), std::back_inserter(checkpoints));
     m_budget.measure({m_mapping.guard().header().pid.load(),
                       checkpoints,
                       m_checkpoints.all(),
-                      {m_seeker.pid(), m_gdb.pid(), m_verifier.pid()}});
+                      {m_seeker.pid(), m_gdb.pid(), m_verifier.pid()},
+                      routine && advances});
 }
 
 /// The program's own files and memory come before the log.
@@ -183,7 +189,7 @@ void RewindService::enforceBudgets() {
     limitLog();
     shareMemory();
     if (m_budget.measurementIsDue()) {
-        measure();
+        measure(true);
         if (m_budget.exhausted()) {
             endReplays("the job was about to exceed " + m_budget.limitName());
         }
@@ -204,7 +210,8 @@ void RewindService::shareMemory() {
         m_follower.stop();
     }
     left -= m_follower.runs() ? rank : 0;
-    if (m_shadow.occupiesMemory() && checkpointBytes(trace::isHistory) + m_shadow.neededCopies() * rank > left) {
+    if (m_shadow.occupiesMemory() &&
+        checkpointBytes(trace::isHistory) + m_shadow.neededCopies() * rank > left) {
         m_shadow.stop();
     }
     left -= m_shadow.occupiesMemory() ? rank : 0;
@@ -292,7 +299,8 @@ std::string RewindService::shortageForPast(std::uint64_t event) {
     measure();
     std::uint64_t bytes =
         m_budget.bytesAt(event, m_checkpoints.all()) + (m_gdb.pid() > 0 ? 0 : RewindBudget::kGdbBytes);
-    for (const pid_t replaced : {m_past ? m_past->process().pid() : 0, m_shadow.process() != nullptr ? m_shadow.process()->pid() : 0}) {
+    for (const pid_t replaced : {m_past ? m_past->process().pid() : 0,
+                                 m_shadow.process() != nullptr ? m_shadow.process()->pid() : 0}) {
         bytes -= std::min(bytes, ProcessUse::of(replaced).privateBytes);
     }
     return makeRoom(bytes, std::exchange(m_movers, 1));

@@ -56,7 +56,7 @@ class RewindService {
     void setBudgets();
     void shareDisk();
     void enforceBudgets();
-    void measure();
+    void measure(bool routine = false);
     void shareMemory();
     void endReplays(const std::string& reason);
     void limitLog();
@@ -103,6 +103,7 @@ class RewindService {
     RewindBudget m_budget;
     LogSpace m_space;
     std::uint64_t m_keptLogBytes = 0;
+    std::uint64_t m_measuredCalls = 0;
     std::uint64_t m_movers = 1; ///< ranks of this host in the move under way
     std::int64_t m_destinationUntil =
         0; ///< a search has left a checkpoint that a past process is to start from

@@ -108,7 +108,8 @@ std::optional<std::size_t> chooseVictim(std::span<const CheckpointInfo> checkpoi
     if (replayed.size() > (tooLarge ? 0 : limits.replayed)) {
         return replayed.front();
     }
-    if (!filling.empty() && (tooLarge || filling.size() + periodic.size() + pinned.size() > limits.periodic)) {
+    if (!filling.empty() &&
+        (tooLarge || filling.size() + periodic.size() + pinned.size() > limits.periodic)) {
         return filling.front();
     }
     if (stops.size() > (!tooLarge                                                  ? limits.stops

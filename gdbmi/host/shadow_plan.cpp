@@ -70,7 +70,8 @@ bool isFarFromCheckpoints(const ShadowPlan::History& history, const CheckpointGa
     for (const trace::CheckpointInfo& one : history.checkpoints) {
         start = one.event <= event + 1 ? std::max(start, std::min(one.event, event)) : start;
     }
-    return double(gap.duration) * double(event - start) / double(gap.last - gap.first) > double(ShadowPlan::kLongGapNs) / 2;
+    return double(gap.duration) * double(event - start) / double(gap.last - gap.first) >
+           double(ShadowPlan::kLongGapNs) / 2;
 }
 
 } // namespace

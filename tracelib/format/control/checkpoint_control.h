@@ -52,12 +52,17 @@ struct StreamRing {
     Chunk chunks[kChunks];
     WriteRoute route; // L or A
     alignas(kDirectAlignment) std::byte data[kChunks][kChunkBytes + kDirectAlignment];
+};
 
-    /// Where the bytes of a chunk that starts at `position` lie in its `data`, so that they suit a direct
-    /// write.
-    [[nodiscard]] static constexpr std::size_t startOf(std::uint64_t position) {
-        return position % kDirectAlignment;
-    }
+/// Further chunks for busy streams; see log_chunks.h.
+struct LargeChunks {
+    static constexpr std::size_t kBytes = std::size_t{2} << 20;
+    static constexpr std::size_t kFewest = 6;
+    static constexpr std::size_t kCount = 32;
+
+    std::int32_t descriptor; // A: of their LargeChunkData
+    std::uint32_t count;     // A: that the rank may use; 0: none
+    StreamRing::Chunk chunks[kCount];
 };
 
 struct CheckpointSlot {
@@ -173,6 +178,7 @@ struct DataControl {
     StreamRing streams[kDataStreams];
     ThreadRing threads[kThreadSlots];
     std::atomic<TimeNs> lastCallTime; // L: execution time
+    LargeChunks largeChunks;
 
     /// False if the rank's replays run the program anew, without MPI's state and in another environment.
     [[nodiscard]] bool descendsFromLive() const { return alone == 0 || fromImages != 0; }

@@ -39,6 +39,8 @@ class WriteRoute {
             m_lateNs += late;
         }
     }
+    /// For data in huge pages.
+    void preferDirect() { m_slowWrites.store(kSlowWrites); }
     void refuseDirect() { m_lateNs.store(kMostLateNs); }
 
   private:
@@ -98,8 +100,8 @@ class LogOutput {
 
     long writeDirectly(const std::byte* bytes, std::uint64_t size, std::uint64_t offset) {
         // Before the end of the file, a reader may have brought the range into the page cache.
-        if (m_kernel(SYS_lseek, m_file, 0L, SEEK_END) > static_cast<long>(offset)) {
-            return writeCached(bytes, size, offset);
+        if (const long end = m_kernel(SYS_lseek, m_file, 0L, SEEK_END); end > static_cast<long>(offset)) {
+            return writeCached(bytes, std::min(size, static_cast<std::uint64_t>(end) - offset), offset);
         }
         const std::int64_t begin = now(CLOCK_MONOTONIC);
         long written = m_kernel(SYS_fcntl, m_file, F_SETFL, O_DIRECT);

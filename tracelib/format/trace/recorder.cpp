@@ -211,7 +211,7 @@ inline std::uint64_t Recorder::publish() {
     return number;
 }
 
-std::uint64_t Recorder::appendKnown(std::uint32_t id, TimeNs execution) {
+[[gnu::flatten]] std::uint64_t Recorder::appendKnown(std::uint32_t id, TimeNs execution) {
     m_header->busy.store(1, std::memory_order_relaxed);
     std::atomic_signal_fence(std::memory_order_seq_cst);
     if (makeRoom(0)) [[likely]] {
@@ -265,7 +265,7 @@ CommIndex Recorder::addComm(const CommView& comm) {
     return CommIndex{m_comms++};
 }
 
-void Recorder::flush() {
+[[gnu::noinline]] void Recorder::flush() {
     if (m_off || m_ids == 0) {
         return;
     }

@@ -17,12 +17,27 @@ class StackWalker {
     std::size_t walk(const void* frame, std::span<Word> found);
 
   private:
+    /// A whole stack that has been seen.
+    struct Walk {
+        static constexpr std::size_t kFrames = 24;
+        std::size_t count;
+        struct {
+            Word stackPointer;
+            Word returnAddress;
+        } frames[kFrames];
+
+        /// Fills `found` if so.
+        [[nodiscard]] bool repeats(Word stackPointer, std::span<Word> found) const;
+    };
+    static constexpr std::size_t kWalks = 64;
+
     /// 0 if a frame is unknown.
-    std::size_t followKnownFrames(Word stackPointer, std::span<Word> found);
+    std::size_t followKnownFrames(Word stackPointer, std::span<Word> found, Walk& walk);
     std::size_t unwindFrom(Word stackPointer, std::span<Word> found);
     [[nodiscard]] Word& callerStackPointer(Word stackPointer, Word returnAddress);
 
     RecentValues<Word, 8192> m_callerStackPointers;
+    Walk m_walks[kWalks] = {};
 };
 
 } // namespace stopline::preload

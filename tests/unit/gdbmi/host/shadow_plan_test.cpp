@@ -55,7 +55,8 @@ TEST(ShadowPlan, AmpleMemoryLeavesNoGapAboveATenthOfTheRun) {
 }
 
 TEST(ShadowPlan, AShortRunHasNoGaps) {
-    EXPECT_EQ((IdleRun{.perEvent = 1000, .copies = 9}.follow(ShadowPlan(1206))), (ShadowTasks{{Approaches, 1206}}));
+    EXPECT_EQ((IdleRun{.perEvent = 1000, .copies = 9}.follow(ShadowPlan(1206))),
+              (ShadowTasks{{Approaches, 1206}}));
     EXPECT_EQ((IdleRun{.perEvent = 1000, .copies = 1}.follow(ShadowPlan(1206))), ShadowTasks());
 }
 
@@ -64,7 +65,8 @@ TEST(ShadowPlan, NothingRunsWithoutMemory) {
 }
 
 TEST(ShadowPlan, AFailedReplayIsNotRepeated) {
-    EXPECT_EQ((IdleRun{.copies = 5, .replaysFail = true}.follow(ShadowPlan(0))), (ShadowTasks{{FillsGap, 302}}));
+    EXPECT_EQ((IdleRun{.copies = 5, .replaysFail = true}.follow(ShadowPlan(0))),
+              (ShadowTasks{{FillsGap, 302}}));
 }
 
 TEST(ShadowPlan, FilledGapsGiveWayToTheHistory) {

@@ -95,7 +95,7 @@ void ReplayLayer::open(int (*openFile)(std::int32_t number, int flags)) {
     }
 }
 
-void ReplayLayer::setInCall(bool inCall) {
+inline void ReplayLayer::setInCall(bool inCall) {
     // The checkpoint signal can come between any two instructions, and thread.inCall keeps it from switching
     // modes.
     std::atomic_signal_fence(std::memory_order_seq_cst);
@@ -106,7 +106,7 @@ void ReplayLayer::setInCall(bool inCall) {
         (rank.replays() ? m_replay->inCall : m_control->inCall)
             .store(inCall ? 1 : 0, std::memory_order_relaxed);
     }
-    if (!inCall && threadCall.callbacks == 0) {
+    if (!inCall && thread.hasTurn && threadCall.callbacks == 0) {
         callTurn.give();
     }
     std::atomic_signal_fence(std::memory_order_seq_cst);
@@ -181,10 +181,11 @@ void ReplayLayer::leaveCall() {
 }
 
 /// A callback keeps the turn of its call.
-CallTurn::Outcome ReplayLayer::takeTurn(const LoggedCall* call) {
+inline CallTurn::Outcome ReplayLayer::takeTurn(const LoggedCall* call) {
     thread.inCall = true;
     std::atomic_signal_fence(std::memory_order_seq_cst);
-    const auto outcome = threadCall.callbacks == 0 ? callTurn.take(call) : CallTurn::Outcome::Taken;
+    const auto outcome =
+        threadLog.isActive() && threadCall.callbacks == 0 ? callTurn.take(call) : CallTurn::Outcome::Taken;
     thread.inCall = outcome != CallTurn::Outcome::Refused;
     return outcome;
 }
@@ -287,7 +288,7 @@ bool ReplayLayer::beginCall() {
         rank.programThreads.beforeMpiInit();
     }
     CallTurn::Suspension* suspension =
-        threadCall.callbacks == 0 ? callTurn.prepareSuspension(threadCall.call) : nullptr;
+        thread.hasTurn && threadCall.callbacks == 0 ? callTurn.prepareSuspension(threadCall.call) : nullptr;
     if (suspension != nullptr && suspension->entry.save(threadCall.frame)) [[unlikely]] {
         threadCall.call.begun = threadCall.call.resumed = true;
         enterCall(&threadCall.call);
@@ -464,7 +465,8 @@ bool ReplayLayer::checkpointIsDue() {
     if (!rank.replays()) {
         const TimeNs time = now();
         m_control->lastCallTime.store(time, std::memory_order_relaxed);
-        return dataLog.state.event > 0 && m_control->forkHazard.load() == trace::ForkHazard::None && isDue(time);
+        return dataLog.state.event > 0 && m_control->forkHazard.load() == trace::ForkHazard::None &&
+               isDue(time);
     }
     if (endsInCheckpoint()) {
         return dataLog.state.event + trace::kMostEventsOfCall >= m_replay->lastEvent;
@@ -507,7 +509,10 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     m_output.beforeCheckpoint(*m_control);
     trace::CheckpointInfo info;
     info.kind = kind;
-    info.replayed = !rank.replays() ? 0 : m_replay->follows != 0 ? trace::kStandsInForLive : m_replay->laysCheckpoints == trace::ShadowKind::FillsGap ? trace::kFillsGap : 1;
+    info.replayed = !rank.replays()                                            ? 0
+                    : m_replay->follows != 0                                   ? trace::kStandsInForLive
+                    : m_replay->laysCheckpoints == trace::ShadowKind::FillsGap ? trace::kFillsGap
+                                                                               : 1;
     info.inexact = dataLog.replayer.differs() ? 1 : 0;
     info.event = dataLog.state.event;
     info.stop = kind != CheckpointKind::AtStop ? 0
@@ -538,7 +543,8 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
     const TimeNs begin = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     trace::CheckpointSlot* own =
         isProbe() && m_replay->probe.privateCheckpoint != 0 ? &m_replay->ownSlot : end;
-    if (const ForkBlocks past = m_checkpointer.take(*m_control, info, isProbe() || end != nullptr || endsInCheckpoint(), own);
+    if (const ForkBlocks past =
+            m_checkpointer.take(*m_control, info, isProbe() || end != nullptr || endsInCheckpoint(), own);
         past.header != nullptr) {
         becomePast(*past.header, *past.replay, info);
         return;
@@ -551,7 +557,10 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
         sharedMappings.noteCheckpoint();
     }
     if (kind != CheckpointKind::AtStop) {
-        m_schedule.taken(info, now(), kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin);
+        // The rank has also waited for gdb to let the fork go. A longer wait was for a core.
+        constexpr TimeNs kMostWaitForGdb = 3'000'000;
+        const TimeNs worked = kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin;
+        m_schedule.taken(info, now(), std::clamp(now() - info.time, worked, worked + kMostWaitForGdb));
     }
 }
 

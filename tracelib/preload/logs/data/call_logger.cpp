@@ -62,7 +62,7 @@ void CallLogger::open(trace::DataControl& control, LogState& state) {
     m_state = &state;
     m_windows.open(control, m_record, m_streams[trace::kContentStream]);
     for (std::size_t i = 0; i < trace::kDataStreams; ++i) {
-        m_streams[i].open(control.streams[i], control.agent);
+        m_streams[i].open(control, i);
     }
 }
 
@@ -71,7 +71,7 @@ void CallLogger::end(DataLimit limit) {
     m_control->limit.compare_exchange_strong(none, limit);
 }
 
-void CallLogger::beginRecord() {
+inline void CallLogger::beginRecord() {
     const CallRecord header{};
     m_record.clear();
     m_record.append(&header, sizeof header);
@@ -85,7 +85,7 @@ void CallLogger::endOnError(int error) {
     }
 }
 
-void CallLogger::write(std::size_t stream, const std::byte* bytes, std::size_t size) {
+inline void CallLogger::write(std::size_t stream, const std::byte* bytes, std::size_t size) {
     endOnError(m_streams[stream].append(bytes, size));
 }
 
@@ -417,7 +417,8 @@ void CallLogger::remember(const LoggedCall& call, std::uint32_t argument, std::u
     }
 }
 
-void CallLogger::logPayload(const LoggedCall& call, const Effect& described, std::uint64_t receivedBytes) {
+[[gnu::flatten]] void CallLogger::logPayload(const LoggedCall& call, const Effect& described,
+                                             std::uint64_t receivedBytes) {
     const std::uint64_t size =
         described.kind == EffectKind::Received ? std::min(described.value, receivedBytes) : described.value;
     if (size == 0 || ended()) {
@@ -450,7 +451,6 @@ void CallLogger::logPayload(const LoggedCall& call, const Effect& described, std
     auto* payload = reinterpret_cast<trace::Payload*>(effect + 1);
     payload->hash = trace::contentHash(bytes, size);
     if (effect->kind != EffectKind::Sent) {
-        endOnError(m_streams[trace::kContentStream].alignFor(bytes, size));
         payload->position = m_streams[trace::kContentStream].length();
         write(trace::kContentStream, bytes, size);
     } else if (size <= kMostRestoredBroadcastBytes && call.spec->action == Action::Bcast &&
@@ -465,7 +465,7 @@ void CallLogger::logPayload(const LoggedCall& call, const Effect& described, std
 
 /// An invalid buffer is left to MPI, which faults as it does without Stopline. The log goes on until then, so
 /// that the user can go back from the crash.
-void CallLogger::onUnreadable(Word buffer, bool transferred) {
+[[gnu::noinline]] void CallLogger::onUnreadable(Word buffer, bool transferred) {
     if (transferred) {
         rank.gpu.noteDeviceMemory();
     }

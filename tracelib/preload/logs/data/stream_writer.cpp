@@ -2,6 +2,7 @@
 
 #include "tracelib/format/logs/log_file.h"
 #include "tracelib/preload/base/agent_access.h"
+#include "tracelib/preload/base/aside.h"
 #include "tracelib/preload/base/kernel.h"
 
 #include <algorithm>
@@ -9,16 +10,31 @@
 #include <csignal>
 #include <fcntl.h>
 #include <sys/resource.h>
+#include <utility>
 
 namespace stopline::preload {
 
 using trace::StreamRing;
 
-void StreamWriter::open(StreamRing& ring, std::int32_t agent) {
-    m_ring = &ring;
-    m_agent = agent;
-    m_descriptor = ring.descriptor;
-    ring.chunks[0].state.store(StreamRing::ChunkState::Filling, std::memory_order_release);
+namespace {
+
+/// Linux 6.1 does this for shared memory whatever its settings for huge pages are, unless they deny them.
+bool makeHugePage(std::byte* chunk) {
+    constexpr int kCollapse = 25;                  // MADV_COLLAPSE
+    *static_cast<volatile std::byte*>(chunk) = {}; // it needs one present page
+    return kernel(SYS_madvise, chunk, trace::LargeChunks::kBytes, kCollapse) == 0;
+}
+
+} // namespace
+
+void StreamWriter::open(trace::DataControl& control, std::size_t stream) {
+    m_stream = stream;
+    m_ring = &control.streams[stream];
+    m_offer = control.largeChunks.count != 0 ? &control.largeChunks : nullptr;
+    m_agent = control.agent;
+    m_descriptor = m_ring->descriptor;
+    m_set = trace::ChunkSet::smallOf(*m_ring);
+    startChunk(m_set.chunks.front());
 }
 
 int StreamWriter::writeToFile(const std::byte* bytes, std::size_t size, std::uint64_t position) const {
@@ -38,59 +54,105 @@ int StreamWriter::writeToFile(const std::byte* bytes, std::size_t size, std::uin
     return error;
 }
 
-/// Hands the current chunk over and leaves an empty one.
-int StreamWriter::turnChunk() {
-    using State = StreamRing::ChunkState;
-    StreamRing::Chunk& current = m_ring->chunks[m_chunk];
-    // The lowest free chunk is the most likely to be in the cache.
-    auto* next = std::ranges::find_if(m_ring->chunks, [](const StreamRing::Chunk& chunk) {
-        return chunk.state.load(std::memory_order_acquire) == State::Free;
-    });
+void StreamWriter::useLargeChunks() {
+    constexpr std::size_t kBytes = trace::LargeChunks::kBytes;
+    trace::LargeChunks& offer = *std::exchange(m_offer, nullptr);
+    if (rlimit limit{};
+        kernel(SYS_prlimit64, 0, RLIMIT_AS, 0, &limit) != 0 || limit.rlim_cur != RLIM_INFINITY) {
+        return; // the program may need the address space
+    }
+    const auto [first, count] = trace::ChunkSet::largeRange(m_stream, offer.count);
+    const long file = reopenDescriptor(m_agent, offer.descriptor, O_RDWR | O_CLOEXEC);
+    const Word aligned = (toWord(asideAddress((count + 1) * kBytes)) + toWord(kBytes) - 1) & -toWord(kBytes);
+    const long data =
+        kernel(SYS_mmap, aligned, count * kBytes, PROT_READ | PROT_WRITE, MAP_SHARED, file, first * kBytes);
+    kernel(SYS_close, file);
+    if (data > 0) {
+        kernel(SYS_madvise, data, count * kBytes, MADV_DONTDUMP);
+        m_set = {{offer.chunks + first, count}, fromWord<std::byte*>(data), kBytes};
+        m_chunk->state.store(StreamRing::ChunkState::Full, std::memory_order_release);
+        startChunk(m_set.chunks.front());
+    }
+}
+
+/// The lowest one, so that memory is used only for a backlog.
+StreamWriter::Chunk* StreamWriter::freeChunk() {
+    // While the disk is the limit, a write of our own would only break the order of the agent's.
+    constexpr int kMostPauses = 100;
+    constexpr timespec kPause{0, 200'000};
+    for (int pauses = 0;; ++pauses) {
+        for (Chunk& chunk : m_set.chunks) {
+            if (chunk.state.load(std::memory_order_acquire) == StreamRing::ChunkState::Free) {
+                m_agentIsLate = false;
+                return &chunk;
+            }
+        }
+        m_agentIsLate = m_agentIsLate || pauses == kMostPauses;
+        if (m_agentIsLate || !hasLargeChunks() || !m_ring->route.isDirect()) {
+            return nullptr;
+        }
+        if (pauses == 0) {
+            kernel(SYS_kill, m_agent, SIGCHLD);
+        }
+        kernel(SYS_nanosleep, &kPause, 0);
+    }
+}
+
+void StreamWriter::startChunk(Chunk& chunk) {
+    if (hasLargeChunks() && &chunk == m_set.chunks.data() + m_usedLargeChunks) {
+        ++m_usedLargeChunks;
+        if (makeHugePage(m_set.addressOf(chunk, 0))) {
+            m_ring->route.preferDirect();
+        }
+    }
+    m_chunk = &chunk;
+    m_start = m_set.addressOf(chunk, m_length);
+    m_used = 0;
+    m_room = m_set.roomAt(m_length);
+    chunk.used.store(0, std::memory_order_release);
+    chunk.position.store(m_length, std::memory_order_seq_cst);
+    chunk.state.store(StreamRing::ChunkState::Filling, std::memory_order_release);
+}
+
+int StreamWriter::turnChunk(std::size_t skipped) {
+    Chunk* next = m_used != 0 ? freeChunk() : m_chunk;
     int error = 0;
-    if (next == std::end(m_ring->chunks)) {
-        error = writeToFile(m_ring->data[m_chunk] + m_start, m_used, m_length - m_used);
-        next = &current;
-    } else {
-        current.state.store(State::Full, std::memory_order_release);
-        m_chunk = static_cast<std::size_t>(next - m_ring->chunks);
-        if (m_chunk == StreamRing::kChunks / 4) {
+    if (next == nullptr) {
+        error = writeToFile(m_start, m_used, m_length - m_used);
+        next = m_chunk;
+    } else if (next != m_chunk) {
+        m_chunk->state.store(StreamRing::ChunkState::Full, std::memory_order_release);
+        // Each turn of the agent delays this rank and its peers, so a few chunks go together.
+        const auto full = std::ranges::count_if(m_set.chunks, [](const Chunk& chunk) {
+            return chunk.state.load(std::memory_order_relaxed) == StreamRing::ChunkState::Full;
+        });
+        if (hasLargeChunks() ? full >= 2 || m_set.chunks.size() < 4 : full == 4) {
             kernel(SYS_kill, m_agent, SIGCHLD);
         }
     }
-    m_used = 0;
-    next->used.store(0, std::memory_order_release);
-    next->state.store(State::Filling, std::memory_order_release);
+    m_length += skipped;
+    startChunk(*next);
     return error;
 }
 
-int StreamWriter::alignFor(const std::byte* bytes, std::size_t size) {
-    if (size <= StreamRing::kChunkBytes || m_ring->ringBytes != 0) {
-        return 0;
+[[gnu::noinline]] int StreamWriter::appendInPieces(const std::byte* bytes, std::size_t size) {
+    if (m_offer != nullptr && m_length + size > trace::LargeChunks::kBytes) {
+        useLargeChunks();
     }
-    const int error = m_used > 0 ? turnChunk() : 0;
-    m_length += (reinterpret_cast<std::uintptr_t>(bytes) - m_length) % trace::kDirectAlignment;
-    return error;
-}
-
-int StreamWriter::append(const std::byte* bytes, std::size_t size) {
-    if (m_used > 0 && m_used + size > StreamRing::kChunkBytes) [[unlikely]] {
+    if (size > m_set.chunkBytes && !(hasLargeChunks() && m_ring->route.isDirect())) {
+        const int error = writeToFile(bytes, size, m_length); // one copy instead of two
+        return error != 0 ? error : turnChunk(size);
+    }
+    while (size > m_room) {
+        const std::size_t piece = m_room;
+        copy(bytes, piece);
+        bytes += piece;
+        size -= piece;
         if (const int error = turnChunk(); error != 0) {
             return error;
         }
     }
-    const std::uint64_t position = m_length;
-    m_length += size;
-    if (size > StreamRing::kChunkBytes) {
-        return writeToFile(bytes, size, position); // one copy instead of two
-    }
-    StreamRing::Chunk& chunk = m_ring->chunks[m_chunk];
-    if (m_used == 0) {
-        chunk.position.store(position, std::memory_order_seq_cst);
-        m_start = StreamRing::startOf(position);
-    }
-    std::memcpy(m_ring->data[m_chunk] + m_start + m_used, bytes, size);
-    m_used += size;
-    chunk.used.store(static_cast<std::uint32_t>(m_used), std::memory_order_release);
+    copy(bytes, size);
     return 0;
 }
 

@@ -1,31 +1,58 @@
-// The library's end of a StreamRing.
+// The library's end of one stream of the data log.
 #pragma once
 
-#include "tracelib/format/control/checkpoint_control.h"
+#include "tracelib/format/control/log_chunks.h"
 
 namespace stopline::preload {
 
-/// Never waits for the agent.
+/// Does not depend on the agent: if that frees no chunk, the rank writes to the file itself.
 class StreamWriter {
   public:
-    void open(trace::StreamRing& ring, std::int32_t agent);
+    void open(trace::DataControl& control, std::size_t stream);
     /// Returns 0 or an errno.
-    int append(const std::byte* bytes, std::size_t size);
-    /// Leaves a gap before a large piece, so that it suits a direct write. Returns 0 or an errno.
-    int alignFor(const std::byte* bytes, std::size_t size);
+    int append(const std::byte* bytes, std::size_t size) {
+        if (size > m_room) [[unlikely]] {
+            return appendInPieces(bytes, size);
+        }
+        copy(bytes, size);
+        return 0;
+    }
     [[nodiscard]] std::uint64_t length() const { return m_length; }
 
   private:
-    int turnChunk();
+    using Chunk = trace::StreamRing::Chunk;
+
+    void copy(const std::byte* bytes, std::size_t size) {
+        std::memcpy(m_start + m_used, bytes, size);
+        m_used += size;
+        m_room -= size;
+        m_length += size;
+        m_chunk->used.store(static_cast<std::uint32_t>(m_used), std::memory_order_release);
+    }
+    int appendInPieces(const std::byte* bytes, std::size_t size);
+    void useLargeChunks();
+    [[nodiscard]] bool hasLargeChunks() const { return m_set.chunkBytes == trace::LargeChunks::kBytes; }
+    /// Null if there is none.
+    Chunk* freeChunk();
+    /// Hands the current chunk over, and starts an empty one `skipped` bytes after its end.
+    int turnChunk(std::size_t skipped = 0);
+    void startChunk(Chunk& chunk);
     [[nodiscard]] int writeToFile(const std::byte* bytes, std::size_t size, std::uint64_t position) const;
 
+    Chunk* m_chunk = nullptr;
+    std::byte* m_start = nullptr;
+    std::size_t m_used = 0;
+    std::size_t m_room = 0;
+    std::uint64_t m_length = 0;
+
+    trace::ChunkSet m_set;
     trace::StreamRing* m_ring = nullptr;
+    trace::LargeChunks* m_offer = nullptr; ///< null once it has been taken up
+    std::size_t m_stream = 0;
+    std::size_t m_usedLargeChunks = 0;
+    bool m_agentIsLate = false;
     std::int32_t m_agent = 0;
     std::int32_t m_descriptor = 0;
-    std::uint64_t m_length = 0;
-    std::size_t m_chunk = 0;
-    std::size_t m_start = 0;
-    std::size_t m_used = 0;
 };
 
 } // namespace stopline::preload

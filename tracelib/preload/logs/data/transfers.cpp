@@ -1,5 +1,6 @@
 #include "tracelib/preload/logs/data/transfers.h"
 
+#include "tracelib/preload/base/memo.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/datatypes.h"
 #include "tracelib/preload/logs/data/transfer_walk.h"
@@ -11,7 +12,7 @@ namespace stopline::preload {
 
 namespace {
 
-bool describeTransfers(const LoggedCall& call, EffectList& effects) {
+[[gnu::noinline]] bool describeTransfers(const LoggedCall& call, EffectList& effects) {
     bool known = true;
     const auto describe = [&](const Transfer& transfer) {
         const BufferRoles& roles = transfer.roles;
@@ -31,7 +32,6 @@ bool describeTransfers(const LoggedCall& call, EffectList& effects) {
 EffectList* TransferDescriptions::of(const LoggedCall& call) {
     const bool isMessage =
         call.spec->action == Action::Message && !call.has(Role::Partitions) && !replacesItsMessage(call);
-    Description& found = isMessage ? m_messages[std::size_t(call.site) % kSites] : m_other;
     const Key key{call.spec,
                   dataLog.layouts.generation(),
                   call.get(Role::SendCount),
@@ -40,6 +40,11 @@ EffectList* TransferDescriptions::of(const LoggedCall& call) {
                   call.get(Role::RecvType),
                   call.get(Role::Dest) == MPI_PROC_NULL,
                   call.get(Role::Source) == MPI_PROC_NULL};
+    const std::uint64_t hash =
+        mixKey(call.spec->id, (key.sendCount + key.recvCount) ^ (key.sendType + key.recvType) << 12);
+    // Sends and receives have their own halves, so the two sides of an exchange never displace each other.
+    Description& found =
+        isMessage ? m_messages[key.sendType != 0 ? 1 : 0][(hash >> 48) % kMessages] : m_other;
     if (isMessage && found.key == key) [[likely]] {
         return &found.effects;
     }

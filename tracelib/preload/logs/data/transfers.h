@@ -5,7 +5,7 @@
 
 namespace stopline::preload {
 
-/// Describes the memory that calls send and fill. A message is often like the last one of its call site.
+/// Describes the memory that calls send and fill. A message is often like a recent one.
 class TransferDescriptions {
   public:
     /// The Sent, then the Received or Produced effects of a call that succeeded, without hashes and
@@ -26,9 +26,9 @@ class TransferDescriptions {
         Key key;
         EffectList effects;
     };
-    static constexpr std::size_t kSites = 13;
+    static constexpr std::size_t kMessages = 16;
 
-    Description m_messages[kSites];
+    Description m_messages[2][kMessages];
     Description m_other;
 };
 
