@@ -2,6 +2,7 @@
 
 #include "gdbmi/condition/stub.h"
 #include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/expression/argument_filter.h"
 #include "gdbmi/expression/scope.h"
 #include "gdbmi/expression/syntax.h"
 #include "gdbmi/probe/process_memory.h"
@@ -42,6 +43,14 @@ std::string_view codeInFile(Dwfl_Module* module, Address address, std::uint64_t 
     return {};
 }
 
+void addCode(Site& site, Dwfl_Module* module, Address begin, std::uint64_t size) {
+    const std::string& code = site.function[begin] = site.read(begin, size);
+    // A detour for the cycle counter, for example, depends on the bytes that follow it.
+    if (code != codeInFile(module, begin, size)) {
+        throw Unsupported("the function's code has been changed in memory");
+    }
+}
+
 Site siteOf(const expression::CodePoint& point, const decltype(Site::read)& read) {
     Site site{point.address, {}, read};
     Dwarf_Die function = point.function;
@@ -49,13 +58,31 @@ Site siteOf(const expression::CodePoint& point, const decltype(Site::read)& read
     Dwarf_Addr begin = 0;
     Dwarf_Addr end = 0;
     for (std::ptrdiff_t next = 0; (next = dwarf_ranges(&function, next, &base, &begin, &end)) > 0;) {
-        const std::string& code = site.function[begin + point.bias] = read(begin + point.bias, end - begin);
-        // A detour for the cycle counter, for example, depends on the bytes that follow it.
-        if (code != codeInFile(point.module, begin + point.bias, end - begin)) {
-            throw Unsupported("the function's code has been changed in memory");
-        }
+        addCode(site, point.module, begin + point.bias, end - begin);
     }
     return site;
+}
+
+/// Nothing unless an MPI function of the preload library, which has no debug information, begins there.
+std::optional<Site> mpiEntryAt(image::ProcessImage& image, Address address,
+                               const decltype(Site::read)& read) {
+    const std::string file = image.fileAt(address);
+    Dwfl_Module* module =
+        file.find("libstopline-mpi") != std::string::npos ? image.withDebugInformation(file) : nullptr;
+    GElf_Off offset = 0;
+    GElf_Sym symbol{};
+    const char* name = dwfl_module_addrinfo(module, address, &offset, &symbol, nullptr, nullptr, nullptr);
+    if (name == nullptr || offset != 0 || std::string_view(name).find("MPI_") > 1) {
+        return std::nullopt;
+    }
+    Site site{address, {}, read};
+    addCode(site, module, address, symbol.st_size);
+    return site;
+}
+
+Site siteAt(image::ProcessImage& image, Address address, const decltype(Site::read)& read) {
+    const std::optional<Site> entry = mpiEntryAt(image, address, read);
+    return entry ? *entry : siteOf(expression::Scope::ofCondition(image, address).point, read);
 }
 
 void addConstants(expression::Scope& scope, const char* list) {
@@ -96,14 +123,22 @@ std::string compileCondition(std::span<char*> words) {
     std::ostringstream out;
     for (std::size_t at = 3; at + 3 <= words.size(); at += 3) {
         try {
-            expression::Scope scope = expression::Scope::ofCondition(image, numberAt(at));
-            addConstants(scope, words[at + 2]);
             expression::Declarations used;
-            const expression::Term term = expression::compile(words[2], scope, &used).term;
+            expression::Term term;
+            Site site;
+            if (expression::isArgumentFilter(words[2])) {
+                term = expression::compileArgumentFilter(words[2]).term;
+                site = siteAt(image, numberAt(at), read);
+            } else {
+                expression::Scope scope = expression::Scope::ofCondition(image, numberAt(at));
+                addConstants(scope, words[at + 2]);
+                term = expression::compile(words[2], scope, &used).term;
+                site = siteOf(scope.point, read);
+            }
             if (term.isMissing()) {
                 throw Unsupported(term->text);
             }
-            printStub(out, writeStub(siteOf(scope.point, read), term, numberAt(at + 1), numberAt(1)), used);
+            printStub(out, writeStub(site, term, numberAt(at + 1), numberAt(1)), used);
         } catch (const Unsupported& reason) {
             out << "refused " << reason.what() << '\n';
         }
@@ -117,8 +152,7 @@ seek::FilterWriter filterWriterFor(image::ProcessImage& image) {
                const seek::FilterRequest& request) -> std::optional<seek::FilterStub> {
         const std::scoped_lock lock(*reading);
         try {
-            return writeFilterStub(
-                siteOf(expression::Scope::ofCondition(image, request.site).point, request.read), request);
+            return writeFilterStub(siteAt(image, request.site, request.read), request);
         } catch (const Unsupported& reason) {
             STOPLINE_LOG("no stub counts the hits, because ", reason.what());
             return std::nullopt;

@@ -1,6 +1,7 @@
 #include "gdbmi/gdb/gdb_requests.h"
 
 #include "gdbmi/gdb/gdb_values.h"
+#include "gdbmi/gdb/rank_conditions.h"
 
 #include <QJsonDocument>
 
@@ -100,6 +101,9 @@ void insertWatchpoint(GdbSession& gdb, std::optional<Scope> scope, const QString
 
 void insertEntryBreakpoint(GdbSession& gdb, const QString& function, const QString& condition,
                            GdbSession::Handler<Breakpoint> handler) {
+    if (RankConditions* conditions = condition.isEmpty() ? nullptr : RankConditions::of(gdb)) {
+        conditions->noteCandidate();
+    }
     const QByteArray option = condition.isEmpty() ? QByteArray() : " -c" + argument(condition);
     ask(gdb, {.text = "-break-insert --language c" + option + argument(u'*' + function)}, std::move(handler),
         [](const Answer& answer) { return toBreakpoint(answer.record["bkpt"]); });

@@ -1,6 +1,7 @@
 #include "gdbmi/seeker/site_conditions.h"
 
 #include "gdbmi/diagnostics/debug_log.h"
+#include "gdbmi/expression/argument_filter.h"
 #include "gdbmi/expression/scope.h"
 #include "gdbmi/expression/syntax.h"
 
@@ -29,8 +30,11 @@ SiteConditions::SiteConditions(ProgramImage& image, const std::vector<const Site
     }
     try {
         for (const Site* site : sites) {
-            const expression::Evaluator evaluator = expression::compile(
-                site->condition, expression::Scope::ofCondition(image.files(), site->address));
+            const expression::Evaluator evaluator =
+                expression::isArgumentFilter(site->condition)
+                    ? expression::compileArgumentFilter(site->condition)
+                    : expression::compile(site->condition,
+                                          expression::Scope::ofCondition(image.files(), site->address));
             if (evaluator.term.isMissing()) {
                 throw expression::Unsupported(evaluator.term->text);
             }

@@ -1,16 +1,17 @@
 """Logpoints, filters on MPI arguments, and the addresses of watchpoints."""
 import json
 import re
-from typing import Any, Dict, Iterator, Optional, Set, Tuple
+from typing import Any, Dict, List, Optional, Set, Tuple
 
 import gdb  # type: ignore
 
 from stopline_fortran import evaluate, refuse_assignment
-from stopline_processor import RED_ZONE, argument
+from stopline_processor import RED_ZONE, argument, place_of_argument
 
 # An element of the array viewer, in any language.
 PLAIN_MEMORY = re.compile(r"\*\((unsigned )?(char|short|int|long|float|double)\*\)(0x[0-9a-f]+)")
 C_SIZES = {"char": 1, "short": 2, "int": 4, "long": 8, "float": 4, "double": 8}
+ANY_ARGUMENTS = "@"
 _HIT = re.compile(r"\$_stopline_hit\((\d+)")
 _rules: Dict[int, Dict[str, Any]] = {}
 # By gdb's number: Stopline's number, and the hits still to ignore.
@@ -90,9 +91,19 @@ def set_hits_to_ignore(point: Any, count: int) -> None:
         point.ignore_count = count
 
 
-def _arguments(mask: int) -> Iterator[int]:
-    """The int arguments whose bits are set, at the first instruction of a function."""
-    return (argument(index) & 0xFFFFFFFF for index in range(mask.bit_length()) if mask >> index & 1)
+def _filters(rule: Dict[str, Any], peers: int, tags: int) -> List[Tuple[int, List[int]]]:
+    """Each wanted value, with the int arguments that may have it."""
+    return [(wanted, [index for index in range(mask.bit_length()) if mask >> index & 1])
+            for wanted, mask in ((rule.get("peer", -1), peers), (rule.get("tag", -1), tags)) if wanted >= 0]
+
+
+def argument_filter(condition: str) -> str:
+    """The peer and tag of a condition that calls hit(), in the form of gdbmi/expression/argument_filter.h."""
+    number, peers, tags = map(int, re.findall(r"\d+", condition))
+    words: List[int] = []
+    for wanted, indices in _filters(_rules[number], peers, tags):
+        words += [wanted, len(indices), *(word for index in indices for word in place_of_argument(index))]
+    return ANY_ARGUMENTS + " ".join(map(str, words))
 
 
 def _select_program_frame() -> None:
@@ -114,8 +125,8 @@ def _field(match: Any) -> str:
 
 def _decide(rule: Dict[str, Any], peers: int, tags: int) -> Optional[str]:
     """None if the rule does not hold, and otherwise its message."""
-    for wanted, mask in ((rule["peer"], peers), (rule["tag"], tags)):
-        if wanted >= 0 and wanted not in _arguments(mask):
+    for wanted, indices in _filters(rule, peers, tags):
+        if all(argument(index) & 0xFFFFFFFF != wanted for index in indices):
             return None
     if rule["condition"]:
         try:

@@ -111,8 +111,24 @@ class _Meter(gdb.Breakpoint):  # type: ignore
 
         return (original(self.point.condition or "") if self.rule is None else self.rule["condition"]) or "1"
 
-    def sites(self) -> Dict[int, Union[Stub, Refusal]]:
+    def shares_rule(self) -> bool:
+        return self.rule is not None and any(meter.rule is self.rule for meter in _meters.values() if meter is not self)
+
+    def compile(self, sites: List[int]) -> List[Union[Stub, Refusal]]:
         from stopline_compiling import compile_stubs
+
+        is_call = self.point.location.startswith("*PMPI_")
+        text = breakpoints.argument_filter(self.point.condition) if is_call else self.text()
+        if is_call and (self.text() != "1" or self.shares_rule()):  # gdb counts the calls that pass the filters
+            if text == breakpoints.ANY_ARGUMENTS:
+                raise Refusal("the rank can check only the peer and the tag of these calls")
+        elif not self.counter and breakpoints.hits_to_ignore(self.point)[1]:
+            place = next(stubs.free_places(sites[0]), 0)
+            stubs.map_memory(place, stubs.STUB_BYTES, mmap.PROT_READ | mmap.PROT_WRITE)
+            self.counter = place
+        return compile_stubs(text, sites, self.counter)
+
+    def sites(self) -> Dict[int, Union[Stub, Refusal]]:
         from stopline_dwarf import objfile_at
 
         keys = {(one.address, objfile_at(one.address)) for one in self.point.locations if one.enabled}
@@ -120,11 +136,7 @@ class _Meter(gdb.Breakpoint):  # type: ignore
         try:
             if len(keys) > _MOST_SITES:
                 raise Refusal("the line has too many copies")
-            if new and not self.counter and breakpoints.hits_to_ignore(self.point)[1]:
-                place = next(stubs.free_places(new[0][0]), 0)
-                stubs.map_memory(place, stubs.STUB_BYTES, mmap.PROT_READ | mmap.PROT_WRITE)
-                self.counter = place
-            made = compile_stubs(self.text(), [key[0] for key in new], self.counter) if new else []
+            made = self.compile([key[0] for key in new]) if new else []
         except Refusal as refusal:
             made = [refusal] * len(new)
         self.compiled.update(zip(new, made))
@@ -138,8 +150,7 @@ class _Meter(gdb.Breakpoint):  # type: ignore
             raise Refusal("another breakpoint is at the same instructions")
         if stub.is_awaited():
             raise Refusal("a signal handler may return to these instructions")
-        if self.rule is not None and self.rule["ignore"] and any(
-                meter.rule is self.rule for meter in _meters.values() if meter is not self):
+        if self.counter and self.shares_rule() and breakpoints.hits_to_ignore(self.point)[1]:
             raise Refusal("several versions of its loop count its hits")
         others = set(stubs.threads()) - {gdb.selected_thread().ptid[1]}
         if not _STOPS_ALL_THREADS and breakpoints.hits_to_ignore(self.point)[1] and any(
@@ -289,10 +300,10 @@ def _examine(thread_number: int, reason: str, signal_name: str) -> str:
 
 
 def _is_candidate(point: Any) -> bool:
-    """Not the breakpoints for MPI calls and Python lines, which are in the library."""
+    """Not the breakpoints for Python lines, which are in the library."""
     return (point.number > 0 and point.type == gdb.BP_BREAKPOINT and point.enabled
             and bool(point.condition or breakpoints.hits_to_ignore(point)[1])
-            and not (point.location or "stopline").startswith(("*PMPI_", "stopline", "*stopline")))
+            and not (point.location or "stopline").startswith(("stopline", "*stopline")))
 
 
 def stop_at_next_hit() -> None:

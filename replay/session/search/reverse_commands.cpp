@@ -29,10 +29,11 @@ std::string reverseRule(const BreakpointSpec& spec, const QJsonValue& masks) {
     return QJsonDocument(rule).toJson(QJsonDocument::Compact).toStdString();
 }
 
-std::string plainCondition(const BreakpointSpec& spec) {
-    return spec.kind == BreakpointKind::Mpi || qgetenv("STOPLINE_CONDITIONS") == "gdb"
+std::string plainCondition(const BreakpointSpec& spec, const QJsonValue& filter) {
+    const bool isCall = spec.kind == BreakpointKind::Mpi;
+    return (isCall && !spec.condition.isEmpty()) || qgetenv("STOPLINE_CONDITIONS") == "gdb"
                ? std::string()
-               : spec.condition.toStdString();
+               : (isCall ? filter.toString() : spec.condition).toStdString();
 }
 
 } // namespace
@@ -138,9 +139,10 @@ void ReverseCommands::addSites(RankProcess* rank, const seek::Query& query,
                                }
                                for (const QJsonValue address :
                                     *full ? found.value()[u"addresses"].toArray() : QJsonArray()) {
-                                   full->value().sites.push_back({spec.id, quint64(address.toInteger()), 0,
-                                                                  reverseRule(spec, found.value()[u"masks"]),
-                                                                  plainCondition(spec)});
+                                   full->value().sites.push_back(
+                                       {spec.id, quint64(address.toInteger()), 0,
+                                        reverseRule(spec, found.value()[u"masks"]),
+                                        plainCondition(spec, found.value()[u"filter"])});
                                }
                                listed();
                            });

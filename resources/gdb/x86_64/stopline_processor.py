@@ -1,6 +1,6 @@
 """The processor, as the other helpers see it. Registers are those of the newest frame."""
 import re
-from typing import Any, Optional
+from typing import Any, Optional, Tuple
 
 import gdb  # type: ignore
 
@@ -27,12 +27,18 @@ def in_system_call() -> bool:
     return register("orig_rax") < 2 ** 63
 
 
+def place_of_argument(index: int) -> Tuple[int, int]:
+    """At the first instruction of a function: a register's DWARF number, and 0 or the offset from its address."""
+    if index < len(_ARGUMENTS):
+        return DWARF_ARGUMENTS[index], 0
+    return DWARF_REGISTERS.index("rsp"), 8 * (index - len(_ARGUMENTS) + 1)
+
+
 def argument(index: int) -> int:
     """An integer or pointer, at the first instruction of a function."""
-    if index < len(_ARGUMENTS):
-        return register(_ARGUMENTS[index])
-    slot = register("rsp") + 8 * (index - len(_ARGUMENTS) + 1)
-    return int.from_bytes(bytes(gdb.selected_inferior().read_memory(slot, 8)), "little")
+    number, offset = place_of_argument(index)
+    word = register(DWARF_REGISTERS[number])
+    return int.from_bytes(bytes(gdb.selected_inferior().read_memory(word + offset, 8)), "little") if offset else word
 
 
 def is_plain_store(assembly: str) -> bool:
