@@ -38,7 +38,7 @@ bool RankConditions::stopAtNextHit() {
 
 void RankConditions::beforeResume(Resume how) {
     if (m_hasCandidates) { // it fails in a gdb without Python, which then keeps the conditions
-        callHelper(m_gdb, {}, "patches.before_resume", {how == Resume::Continue},
+        callHelper(m_gdb, {}, "patches.before_resume", {m_patches && how == Resume::Continue},
                    [](const Result<QJsonValue>&) {});
     }
 }

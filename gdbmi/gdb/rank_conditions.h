@@ -20,8 +20,8 @@ class RankConditions : public QObject {
         bool resumes = false; ///< it was only for the patches, and the rank is to continue unseen
     };
 
-    /// It ends with this gdb.
-    explicit RankConditions(GdbSession& gdb) : QObject(&gdb), m_gdb(gdb) {}
+    /// It ends with this gdb. Without `patches`, it only serves stopAtNextHit().
+    RankConditions(GdbSession& gdb, bool patches) : QObject(&gdb), m_gdb(gdb), m_patches(patches) {}
     /// Null if there is none.
     [[nodiscard]] static RankConditions* of(const GdbSession& gdb);
 
@@ -48,6 +48,7 @@ class RankConditions : public QObject {
 
   private:
     GdbSession& m_gdb;
+    bool m_patches;
     bool m_hasCandidates = false;
     bool m_examinesStops = false;
 };

@@ -136,10 +136,11 @@ void RankRouter::watchGdb(RankProcess* rank) {
     connect(rank->gdb(), &mi::GdbSession::hitIgnored, this,
             [this, rank](int id) { m_breakpoints.onIgnored(rank->rank(), id); });
     // An attached process would outlive its gdb with the patches in it.
-    if (m_ranks.isExternal() || qgetenv("STOPLINE_CONDITIONS") == "gdb") {
+    const bool patches = !m_ranks.isExternal() && qgetenv("STOPLINE_CONDITIONS") != "gdb";
+    const auto* conditions = new mi::RankConditions(*rank->gdb(), patches);
+    if (!patches) {
         return;
     }
-    const auto* conditions = new mi::RankConditions(*rank->gdb());
     connect(conditions, &mi::RankConditions::hitsIgnored, this,
             [this, rank](int id, int count) { m_breakpoints.onIgnored(rank->rank(), id, count); });
     connect(conditions, &mi::RankConditions::slow, this,

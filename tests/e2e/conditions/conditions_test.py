@@ -2,9 +2,10 @@
 import os
 import re
 import signal
+import subprocess
 import unittest
 
-from condition_case import ADD, FINISH, HOT, MEANWHILE, NO_RERUN, PROGRAMS, ConditionCase, at
+from condition_case import ADD, BUILD, FINISH, HOT, MEANWHILE, NO_RERUN, PROGRAMS, ConditionCase, at, job
 
 SUM = sum(range(3000000))
 START = "break add_up; run; wait; delete 2; continue"
@@ -92,6 +93,23 @@ class Tests(ConditionCase):
                             "wait exited; output", "awkward threads 1000000")
         self.assertEqual(len(re.findall(r"^\[0\] paused", output, re.M)), 10, output)
         self.assertIn(f"total {2 * 1000000 * 999999 + 6}", output)
+
+    def test_pauses_without_patches(self):
+        self.environment["STOPLINE_CONDITIONS"] = "gdb"
+        self.test_pauses_while_gdb_checks_threads()
+
+    def test_pauses_in_an_attached_job(self):
+        command = [str(word) for word in job(PROGRAMS / "awkward", "held", ranks=1)]
+        launcher = self.enterContext(subprocess.Popen(command, env=self.environment, stdout=subprocess.PIPE, text=True))
+        self.addCleanup(launcher.terminate)
+        self.assertEqual(launcher.stdout.readline(), "held\n")
+        pauses = "continue; sleep 0.3; pause; ranks; " * 10
+        verbs = f"break {ADD} if i < 0; set var ticks = 1; {pauses}detach"
+        output = subprocess.run([BUILD / "bin/stopline", "attach", "--batch", "-", str(launcher.pid)], text=True,
+                                input=verbs.replace("; ", "\n"), env=self.environment, stdout=subprocess.PIPE,
+                                stderr=subprocess.STDOUT, timeout=300).stdout
+        self.assertEqual(len(re.findall(r"^\[0\] paused", output, re.M)), 10, output)
+        self.assertEqual(launcher.communicate(timeout=60)[0], f"total {4 * SUM + 6}\n")
 
     def test_bad_pointer(self):
         output = self.debug(f"break {ADD} if *item < 0; run; wait; print i; continue; wait exited; output",

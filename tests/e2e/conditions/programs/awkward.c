@@ -89,6 +89,13 @@ int main(int argc, char** argv) {
     rounds = argc > 2 ? atol(argv[2]) : rounds;
     if (strcmp(argv[1], "threads") == 0) {
         threads();
+    } else if (strcmp(argv[1], "held") == 0) {
+        puts("held");
+        fflush(stdout);
+        while (ticks == 0) { /* until a debugger sets it */
+            usleep(10000);
+        }
+        threads();
     } else if (strcmp(argv[1], "state") == 0) {
         state();
     } else if (strcmp(argv[1], "children") == 0) {
