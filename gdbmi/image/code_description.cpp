@@ -3,6 +3,7 @@
 #include "gdbmi/image/dies.h"
 #include "gdbmi/image/dwarf_lines.h"
 #include "gdbmi/image/elf_file.h"
+#include "gdbmi/image/step_targets.h"
 
 #include <algorithm>
 #include <dwarf.h>
@@ -419,6 +420,20 @@ std::string describeFunctions(const LoadedCode& code, const std::string& name, c
         }
     }
     return jsonList(functions);
+}
+
+std::string describeStepTargets(const LoadedCode& code, std::size_t depth, int line) {
+    const OpenedCode opened(code);
+    if (!opened.function) {
+        return kJsonNull;
+    }
+    DwarfLines lines(opened.dwarf());
+    std::vector<Json> targets;
+    for (const StepTarget& one : findStepTargets(lines, opened.address, depth, line)) {
+        targets.push_back(jsonList(
+            {jsonNumber(one.address + opened.bias), std::to_string(one.line), jsonFlag(one.inCaller)}));
+    }
+    return jsonList(targets);
 }
 
 } // namespace stopline::image

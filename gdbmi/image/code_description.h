@@ -22,5 +22,7 @@ struct LoadedCode {
 /// is searched, unless it lacks the members of the class `owner`.
 [[nodiscard]] std::string describeFunctions(const LoadedCode& code, const std::string& name,
                                             const std::string& owner);
+/// The address, the line and `inCaller` of each result of findStepTargets().
+[[nodiscard]] std::string describeStepTargets(const LoadedCode& code, std::size_t depth, int line);
 
 } // namespace stopline::image

@@ -161,9 +161,12 @@ void serve(trace::DataControl& control, const char* gdb) {
 int describe(std::span<char*> words) {
     const image::LoadedCode code{words[0], words[1], std::strtoull(words[2], nullptr, 10),
                                  std::strtoull(words[3], nullptr, 10)};
-    std::puts(
-        (words.size() == 4 ? image::describeFrame(code) : image::describeFunctions(code, words[4], words[5]))
-            .c_str());
+    std::puts((words.size() == 4 ? image::describeFrame(code)
+               : words.size() == 7
+                   ? image::describeStepTargets(code, std::strtoull(words[5], nullptr, 10),
+                                                static_cast<int>(std::strtol(words[6], nullptr, 10)))
+                   : image::describeFunctions(code, words[4], words[5]))
+                  .c_str());
     return 0;
 }
 
@@ -177,7 +180,7 @@ int servePeek() {
 } // namespace
 
 int main(int argc, char** argv) {
-    if ((argc == 6 || argc == 8) && std::string_view(argv[1]) == "--describe") {
+    if ((argc == 6 || argc == 8 || argc == 9) && std::string_view(argv[1]) == "--describe") {
         return describe({argv + 2, argv + argc});
     }
     if (argc == 2 && std::string_view(argv[1]) == peek::kPeekOption) {

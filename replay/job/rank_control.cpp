@@ -5,6 +5,7 @@
 #include "replay/job/agent_tracer.h"
 #include "replay/job/call_after.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/job/inlined_step.h"
 #include "replay/job/python_frames.h"
 #include "replay/job/python_lines.h"
 #include "replay/job/rank_process.h"
@@ -188,12 +189,16 @@ void RankProcess::finishToUser(Plan then) {
         }
         called =
             called < 0 && user > 0 && StatementFrames::of(*this).finishesInlined(*frame) ? user - 1 : called;
-        if (called >= 0) {
+        const auto run = [this, then](mi::Resume how, int level) {
             m_plan = then;
-            resume(mi::Resume::Finish, called);
-        } else {
-            resume(then == Plan::FinishThenNext ? mi::Resume::Next : mi::Resume::Step);
-        }
+            resume(how, level);
+        };
+        const auto byGdb = [=, this] {
+            called >= 0 ? run(mi::Resume::Finish, called)
+                        : resume(then == Plan::FinishThenNext ? mi::Resume::Next : mi::Resume::Step);
+        };
+        frame != nullptr && then == Plan::FinishThenNext ? InlinedStep::of(*this).begin(*frame, false, run, byGdb)
+                                                         : byGdb();
     });
 }
 
@@ -203,11 +208,16 @@ void RankProcess::step(Verb how) {
     }
     m_waiting = false;
     m_byInstruction = false;
+    InlinedStep::of(*this).reset();
     StatementFrames::of(*this).beginStep(how == Verb::StepOver   ? std::optional(mi::Resume::Next)
                                          : how == Verb::StepInto ? std::optional(mi::Resume::Step)
                                                                  : std::nullopt,
                                          m_view.location.line);
     setPhase(RankPhase::Running);
+    if (how == Verb::StepInto && StatementFrames::of(*this).enterInlinedCall()) {
+        stopHere(m_lastStop);
+        return;
+    }
     if (how == Verb::StepOver || how == Verb::StepInto) {
         // A stop in the library or in MPI: bring the call to its end first, then step in the user's code.
         finishToUser(how == Verb::StepOver ? Plan::FinishThenNext : Plan::FinishThenStep);
@@ -224,7 +234,9 @@ void RankProcess::step(Verb how) {
         }
         const int user = frame != nullptr ? frame->level : 0;
         m_stepDepth = {frames ? int(frames.value().size()) - user : 0, LanguageId::Unknown};
-        resume(mi::Resume::Finish, user);
+        InlinedStep::of(*this).begin(frame != nullptr ? *frame : mi::Frame(), true,
+                                     std::bind_front(&RankProcess::resume, this),
+                                     [this, user] { resume(mi::Resume::Finish, user); });
     });
 }
 
@@ -275,13 +287,13 @@ void RankProcess::finishStepOf(const RankProcess& other, Verb how) {
         }
         if (m_byInstruction) {
             level > 0 ? resume(mi::Resume::Finish, level - 1) : resume(mi::Resume::NextInstruction);
-        } else if (level <= 0) {
+        } else if (level < 0 || (level == 0 && (how != Verb::StepOut || !frames))) {
             finishToUser(Plan::FinishThenNext);
-        } else if (how == Verb::StepOut) {
-            resume(mi::Resume::Finish, level);
         } else {
-            m_plan = Plan::FinishThenNext;
-            resume(mi::Resume::Finish, level - 1);
+            const bool leaves = how == Verb::StepOut;
+            m_plan = leaves ? m_plan : Plan::FinishThenNext;
+            InlinedStep::of(*this).begin(frames.value().value(level), leaves, std::bind_front(&RankProcess::resume, this),
+                                         [=, this] { resume(mi::Resume::Finish, leaves ? level : level - 1); });
         }
     });
 }

@@ -1,4 +1,5 @@
 // Stops of a rank: what gdb says of them, and what they mean to the user.
+#include "replay/job/inlined_step.h"
 #include "replay/job/rank_process.h"
 
 #include "gdbmi/host/agent_guard.h"
@@ -86,12 +87,25 @@ void RankProcess::onStopped(const mi::StopEvent& event) {
         return;
     }
     const bool ourSignal = event.cause == mi::StopCause::SignalReceived && event.signalName == u"SIGSTOP";
-    if (ourSignal && m_stopsSent > 0) {
+    const bool counted = ourSignal && m_stopsSent > 0;
+    if (counted) {
         --m_stopsSent;
         if (!m_pauseWanted && !m_quietWanted) {
             resume(m_lastResume, m_lastFrame); // left over from a pause that another stop has overtaken
             return;
         }
+    }
+    const bool goesOn = (ourSignal && m_quietWanted && !m_pauseWanted) || event.cause == mi::StopCause::SolibEvent ||
+                        event.cause == mi::StopCause::Fork;
+    if (InlinedStep& step = InlinedStep::of(*this); step.hasBreakpoints() && !goesOn) {
+        m_stopsSent += int(counted); // this stop comes here again
+        step.end(event, [this](const mi::StopEvent& stop, bool abandoned) {
+            const Verb how = StatementFrames::of(*this).step() ? Verb::StepOver : Verb::StepOut;
+            m_plan = abandoned ? Plan::None : m_plan;
+            m_thread = abandoned ? stop.threadId : m_thread;
+            abandoned ? finishStepOf(*this, how) : onStopped(stop);
+        });
+        return;
     }
     m_lastStop = event;
     m_view.thread = m_thread = event.threadId > 0 ? event.threadId : 1;
@@ -322,6 +336,9 @@ void RankProcess::afterStop() {
     if (m_stopsSent > 0) {
         // This stop has overtaken a pause, whose signal would abort the first function call in an expression.
         m_gdb->setSignals({{.name = QStringLiteral("SIGSTOP"), .stop = false, .pass = false}}, {});
+    }
+    if (InlinedStep& step = InlinedStep::of(*this); step.hasBreakpoints()) { // a Pause has made a quiet stop visible
+        step.end(event, [](const mi::StopEvent&, bool) {});
     }
     m_pauseWanted = false;
     m_runToBreakpoint = 0;

@@ -62,6 +62,11 @@ int StatementFrames::wantedLine(quint64 address) const {
 const image::CodeLine& StatementFrames::choose(const image::Statements& code, quint64 address) const {
     const int wanted = wantedLine(address);
     const auto start = std::ranges::find(code.starts, wanted, &image::CodeLine::line);
+    const auto call = std::ranges::find(code.own.callers, wanted, &image::CodeLine::line);
+    if (wanted != 0 && wanted != code.own.line && start == code.starts.end() &&
+        call != code.own.callers.end()) {
+        return *call;
+    }
     const mi::StopCause cause = m_process.lastStop().cause;
     // After a signal, the statements that begin here have not been asked for.
     const bool stepped = address == m_process.stopAddress() && cause != mi::StopCause::SignalReceived;
@@ -131,7 +136,6 @@ void StatementFrames::adjust(QVector<mi::Frame>& frames) const {
 }
 
 void StatementFrames::beginStep(std::optional<mi::Resume> how, int line) {
-    m_expected = {};
     m_step = how;
     m_stepLine = line;
     m_repeats = m_repeatsInside = 0;
@@ -139,6 +143,7 @@ void StatementFrames::beginStep(std::optional<mi::Resume> how, int line) {
 
 StatementFrames::Onward StatementFrames::afterStep(const mi::Frame& top) {
     constexpr int kMostRepeats = 200; // a loop on one line would take minutes
+    m_expected = {};
     if (!m_step || top.line == 0 || m_repeats == kMostRepeats) {
         return Onward::Stop;
     }
@@ -159,6 +164,19 @@ StatementFrames::Onward StatementFrames::afterStep(const mi::Frame& top) {
     ++m_repeats;
     m_repeatsInside = code.passedFrames > 0 ? m_repeatsInside + 1 : 0;
     return inLibrary || lingers() ? Onward::Leave : Onward::Repeat;
+}
+
+bool StatementFrames::enterInlinedCall() {
+    const mi::StopEvent& stop = m_process.lastStop();
+    const quint64 address = m_process.stopAddress();
+    if (stop.cause != mi::StopCause::LocationReached || stop.threadId != m_process.thread() ||
+        address != m_expected.first) {
+        return false;
+    }
+    const image::Statements code = m_lookup(address);
+    const auto calls = callsWithin(code, choose(code, address));
+    const int line = calls > 1 ? code.own.callers[std::size_t(calls - 2)].line : code.own.line;
+    return calls > 0 && std::exchange(m_expected.second, line) != line;
 }
 
 bool StatementFrames::finishesInlined(const mi::Frame& user) const {

@@ -43,6 +43,8 @@ class StatementFrames : public QObject {
     void beginStep(std::optional<mi::Resume> how, int line);
     [[nodiscard]] std::optional<mi::Resume> step() const { return m_step; }
     [[nodiscard]] Onward afterStep(const mi::Frame& top);
+    /// After an InlinedStep to the first instruction of an inlined call, shows that call. False elsewhere.
+    bool enterInlinedCall();
     /// The step should first finish the calls that are inlined into the user's frame.
     [[nodiscard]] bool finishesInlined(const mi::Frame& user) const;
 

@@ -62,6 +62,10 @@ def functions_named(address: int, name: str, owner: str) -> List[Description]:
     return _ask(address, name, owner) or []
 
 
+def step_targets(address: int, depth: int, line: int = 0) -> Optional[List[Any]]:
+    return _ask(address, "steps", str(depth), str(line))  # type: ignore
+
+
 def code_of(frame: Any) -> int:
     """An address inside the frame's current instruction."""
     callee = frame.newer()

@@ -5,6 +5,7 @@
 #include "replay/describe/signals.h"
 #include "replay/job/agent_tracer.h"
 #include "replay/job/deferred_gdb.h"
+#include "replay/job/statement_frames.h"
 #include "replay/job/user_frames.h"
 #include "replay/reverse/origin_chain.h"
 #include "replay/rewind/arrival_check.h"
@@ -37,6 +38,13 @@ Mark::Kind markKindOf(const RankProcess& rank) {
     return rank.view().insideMpi && !isOthers ? Inside : rank.stopAddress() != 0 ? Code : Event;
 }
 
+/// Step Into enters an inlined call without executing anything, so its stop is no further visit.
+bool hasEnteredInlinedCall(RankProcess& rank, const seek::Stop& before, const seek::Stop& now) {
+    return rank.view().why == StopWhy::Step && rank.lastStop().breakpoints.isEmpty() &&
+           StatementFrames::of(rank).step() == mi::Resume::Step && !now.python.present &&
+           before.pc == now.pc && before.thread.pointer == now.thread.pointer && before.line != now.line;
+}
+
 } // namespace
 
 Mark MarkBuilder::atStop(RankProcess& rank, const Target& before) const {
@@ -46,6 +54,11 @@ Mark MarkBuilder::atStop(RankProcess& rank, const Target& before) const {
     Mark mark = continues ? before.mark : Mark();
     mark.kind = markKindOf(rank);
     seek::Stop stop = rank.observedStop();
+    if (continues && mark.kind == Mark::Kind::Code && before.mark.kind == mark.kind &&
+        hasEnteredInlinedCall(rank, mark.stops.back(), stop)) {
+        mark.stops.detachBack().line = stop.line;
+        return mark;
+    }
     const mi::StopCause cause = rank.lastStop().cause;
     stop.first =
         !strayed && cause != mi::StopCause::SignalReceived && cause != mi::StopCause::WatchpointScope;

@@ -1,0 +1,38 @@
+#pragma once
+
+#include "gdbmi/gdb/gdb_session.h"
+
+namespace stopline::replay {
+
+class RankProcess;
+
+/// Ends Step Over and Step Out by breakpoints at statements, in a function with inlined calls. gdb would pass
+/// such a call by single instructions, and stop wherever its code mixes with the caller's.
+class InlinedStep : public QObject {
+    Q_OBJECT
+  public:
+    using Resume = std::function<void(mi::Resume how, int frame)>;
+    /// With `abandoned`, other threads or recursive calls have hit the breakpoints too often. The event then
+    /// names the stepping thread, and gdb's own step has to do the rest.
+    using Ended = std::function<void(const mi::StopEvent& event, bool abandoned)>;
+
+    [[nodiscard]] static InlinedStep& of(RankProcess& process);
+
+    /// The user has asked for a new step.
+    void reset() { m_abandoned = false; }
+    /// Calls `resume` when the breakpoints are set, or `otherwise` if gdb's own step is to be used.
+    void begin(const mi::Frame& frame, bool leaves, const Resume& resume,
+               const std::function<void()>& otherwise);
+    [[nodiscard]] bool hasBreakpoints() const { return m_thread != 0; }
+    /// Removes the breakpoints, and turns a hit of one into the end of a step.
+    void end(const mi::StopEvent& event, const Ended& then);
+
+  private:
+    explicit InlinedStep(RankProcess& process);
+
+    RankProcess& m_process;
+    int m_thread = 0;
+    bool m_abandoned = false;
+};
+
+} // namespace stopline::replay
