@@ -32,14 +32,16 @@ class Tests(VsCodeCase):
     def run_to_a_breakpoint(self) -> None:
         code = self.code
         code.click(".explorer-folders-view .monaco-list-row", "membrane.py")
-        code.point_at_source("return fields", "return").click().perform()
+        code.point_at_source("volume = round", "volume").click().perform()
         code.wait_texts(".statusbar-item", "Python")
         code.press(Keys.F9)
         code.find(".editor-instance .codicon-debug-breakpoint")
         code.press(Keys.F5)
         code.find(".quick-input-title", "Number of ranks")
         code.press("2", Keys.ENTER)
-        self.wait_ranks("stopped at breakpoint, membrane.py:18")
+        self.wait_ranks("stopped at breakpoint, membrane.py:17")
+        code.click_tool("Step Over")
+        self.wait_ranks("stopped after step, membrane.py:18")
 
     def look_at_values(self) -> None:
         code = self.code
