@@ -2,6 +2,7 @@
 
 #include "app/batch/json_lines.h"
 #include "app/batch/undo_guard.h"
+#include "app/dispatch/gdb_words.h"
 
 #include <QAbstractEventDispatcher>
 #include <QEventLoop>
@@ -130,6 +131,9 @@ std::optional<int> ScriptRunner::runLine(const ScriptLine& line) {
         endJob();
     } else if (reply.error && !m_aborted) {
         m_options.err(u"%1: %2"_s.arg(line.name, reply.error->text));
+        if (const QString advice = adviceForRefusedLine(line.text); !advice.isEmpty()) {
+            m_options.err(advice);
+        }
     }
     return reply.exitCode;
 }

@@ -1,5 +1,6 @@
 #include "app/dispatch/gdb_words.h"
 
+#include <QRegularExpression>
 #include <QStringList>
 
 #include <array>
@@ -47,14 +48,43 @@ QString adviceForGdbCommand(const QString& word) {
         Advice{u"file attach target core-file",
                u"Name the program on the command line, or use `stopline attach` or `stopline cores`"},
         Advice{u"directory dir", u"Use `sourcemap OLD NEW`"},
+        Advice{u"interrupt", u"Use `pause` or Ctrl+C"},
+        Advice{u"starti", u"Use `start`"},
+        Advice{u"save", u"The prompt restores a program's breakpoints in its next session"},
         Advice{u"inferior", u"Use `focus RANKS` or `show RANK`"},
         Advice{u"tui layout", u"Start Stopline without --cli for the window"},
         Advice{u"define document if while", u"Put verbs in a file and run it with `source FILE`"},
-        Advice{u"python py handle macro dump find sharedlibrary skip apropos maintenance",
-               u"Put `console` before it to pass it to the gdb of each focused rank"}};
+        Advice{
+            u"python py handle macro dump find sharedlibrary skip apropos maintenance search forward-search "
+            "reverse-search pwd gcore generate-core-file",
+            u"Put `console` before it to pass it to the gdb of each focused rank"}};
     for (const Advice& advice : kAdvice) {
         if (advice.commands.split(u' ').contains(QStringView(word))) {
             return advice.text.toString();
+        }
+    }
+    return {};
+}
+
+QString adviceForRefusedLine(const QString& line) {
+    struct Advice {
+        QStringView pattern;
+        QStringView text;
+    };
+    static constexpr std::array kAdvice{
+        Advice{uR"((?:c|cont|continue) +\d+)", u"`ignore ID N` skips the next N hits of a breakpoint."},
+        Advice{u"(?:r|run|start|restart) +(?!within |first).+",
+               u"The program's arguments and input are given on Stopline's command line."},
+        Advice{uR"((?:bt|backtrace|where) +(-\d+))", uR"(`console bt \1` prints the outermost frames.)"},
+        Advice{uR"(output +([^\d\s].*))",
+               uR"(`output` prints the ranks' output. For a value, use `print \1`.)"},
+        Advice{u"show +([a-z].*)", uR"(`show` selects a rank. For a setting of gdb, use `console show \1`.)"},
+        Advice{u"enable +(?:once|delete|count) .*", u"`tbreak` sets a breakpoint that stops once."},
+        Advice{u"(?:delete|disable) +display(.*)", uR"(Use `undisplay\1`.)"}};
+    for (const Advice& advice : kAdvice) {
+        const QRegularExpression pattern(QRegularExpression::anchoredPattern(advice.pattern));
+        if (line.contains(pattern)) {
+            return u"note: "_s + QString(line).replace(pattern, advice.text.toString());
         }
     }
     return {};

@@ -11,5 +11,7 @@ namespace stopline::app {
 [[nodiscard]] bool startsWithGdbShorthand(const QString& line);
 /// Advice for a command of gdb that has no verb. Empty for other words.
 [[nodiscard]] QString adviceForGdbCommand(const QString& word);
+/// For a line that a verb has refused, but that gdb's command of the same name takes. Empty for other lines.
+[[nodiscard]] QString adviceForRefusedLine(const QString& line);
 
 } // namespace stopline::app

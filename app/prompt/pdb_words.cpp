@@ -4,6 +4,8 @@
 #include "app/dispatch/line_spelling.h"
 #include "replay/language/language.h"
 
+#include <QFileInfo>
+
 #include <array>
 
 namespace stopline::app {
@@ -29,6 +31,15 @@ constexpr std::array kPdbVerbs{PdbForm{u"w", u"stack"},
                                PdbForm{u"a|args", u"info args"},
                                PdbForm{u"ll|longlist", u"console list"},
                                PdbForm{uR"((?:l|list) +\.)", u"list"},
+                               PdbForm{u"(?:h|help) +w", u"help stack"},
+                               PdbForm{u"(?:h|help) +u", u"help up"},
+                               PdbForm{u"(?:h|help) +d", u"help down"},
+                               PdbForm{u"(?:h|help) +(?:r|return)", u"help finish"},
+                               PdbForm{u"(?:h|help) +(?:a|args)", u"help locals"},
+                               PdbForm{u"(?:h|help) +(?:ll|longlist)", u"help list"},
+                               PdbForm{u"(?:h|help) +pp", u"help print"},
+                               PdbForm{u"(?:h|help) +cl", u"help delete"},
+                               PdbForm{uR"((?:pp? +)?\$(_exception\b.*))", uR"(print \1)"},
                                PdbForm{u"pp +(.+)", uR"(print \1)"},
                                PdbForm{u"b|break", u"breakpoints"},
                                PdbForm{uR"((b|break|tbreak) +([^\s,(<]+) *, *(.+))", uR"(\1 \2 if \3)"},
@@ -55,7 +66,27 @@ bool isPythonBreakpoint(const QString& line) {
     return line.contains(kBreakpoint);
 }
 
+bool isFramelessPdbLine(const QString& line) {
+    static const QRegularExpression kFrameless(u"^(b|break|tbreak|cl|clear|h|help)( |$)"_s);
+    return line.contains(kFrameless);
+}
+
+qsizetype findPdbSeparator(const QString& line) {
+    static const QRegularExpression kBefore(
+        uR"re(^(?!(?:echo|input|shell) )(?:"(?:\\.|[^"\\])*+"|'(?:\\.|[^'\\])*+'|(?!;;)[^"'])*+(?=;;))re"_s);
+    return kBefore.match(line).capturedEnd();
+}
+
 Result<QString> translatePdbLine(const Registry& registry, const QString& line) {
+    static const QRegularExpression kRange(uR"(^(?:l|list) +(\d{1,8}) *, *(\d{1,8})$)"_s);
+    const QRegularExpressionMatch range = kRange.match(line);
+    if (const int first = range.captured(1).toInt(), count = range.captured(2).toInt(); count < first) {
+        return u"list %1,%2"_s.arg(first).arg(first + count);
+    }
+    static const QRegularExpression kSource(uR"(^source +([\w.]+)$)"_s);
+    if (const QString name = kSource.match(line).captured(1); !name.isEmpty() && !QFileInfo(name).isFile()) {
+        return QString(u"console list "_s + name);
+    }
     if (line.startsWith(u'!')) {
         return verbForPython(line.mid(1).trimmed());
     }
@@ -77,7 +108,7 @@ Result<QString> translatePdbLine(const Registry& registry, const QString& line) 
     // No verb but those with free text goes on with an operator, so `n = 3` and `c + 1` move no rank.
     static const QRegularExpression kOperation(
         uR"(^(?!(?:echo|input|shell|p|print) )\w+ +(?:[-+*/%&|^@<>!=]*=|[-+*/%&|^@<>]+ ))"_s);
-    static const QRegularExpression kGdbLetter(u"^[ixt]$"_s); // these need an argument
+    static const QRegularExpression kGdbLetter(u"^[ijxt]$"_s); // these need an argument
     if (line.contains(kOperation) || line.contains(kGdbLetter)) {
         return verbForPython(line);
     }

@@ -3,6 +3,8 @@
 #include "app/batch/script_runner.h"
 #include "app/cli/program_memory.h"
 #include "app/dispatch/completion.h"
+#include "app/dispatch/gdb_words.h"
+#include "app/prompt/habit_notes.h"
 #include "app/prompt/job_reporter.h"
 #include "app/prompt/line_editor.h"
 #include "app/prompt/pdb_words.h"
@@ -96,6 +98,7 @@ class Prompt : public QObject {
             return;
         }
         const QString program = programPath(m_session.job().launch());
+        m_runsPython = program.endsWith(u".py") || QFileInfo(program).fileName().startsWith(u"python");
         m_index = std::make_unique<SourceIndex>(m_session, program);
         if (const int restored = m_memory.setProgram(program)) {
             print(stdout, u"Breakpoints restored from the last session: %1. `delete all` removes them."_s.arg(
@@ -109,10 +112,59 @@ class Prompt : public QObject {
                m_session.inspector().readable(m_session.ranks().shownRank());
     }
 
-    void perform(const QString& typed) {
-        QString text = typed.trimmed().isEmpty() ? m_repeated : typed.trimmed();
-        m_repeated.clear();
-        const bool inPython = isStoppedInPython() || isPythonBreakpoint(text);
+    [[nodiscard]] bool isForPdb(const QString& text) const {
+        const bool stopped = m_session.inspector().readable(m_session.ranks().shownRank());
+        return isStoppedInPython() || isPythonBreakpoint(text) ||
+               (m_runsPython && !stopped && isFramelessPdbLine(text));
+    }
+
+    void noteHabit(const QString& text) {
+        const RankView view = m_session.ranks().rank(m_session.ranks().shownRank());
+        const auto frame = m_session.inspector().selectedFrame(view.rank);
+        const bool inCaller = frame && FrameId(*frame).number() > std::max(view.userFrame, 0);
+        if (const QString note = m_notes.take(text, {isStoppedInPython(), inCaller}); !note.isEmpty()) {
+            print(stderr, note);
+        }
+    }
+
+    void explainErrors(const Script& script, const QString& text) {
+        for (ScriptError error : script.errors) {
+            print(stderr, error.text.replace(u"stopline --batch --help"_s, u"help"_s));
+        }
+        if (const QString advice = adviceForRefusedLine(text); !advice.isEmpty()) {
+            print(stderr, advice);
+        } else if (script.errors.first().text.contains(u"is not a verb;") &&
+                   m_session.control().whyNot(Verb::Pause).isEmpty()) {
+            print(stderr,
+                  u"note: `input TEXT` sends a line to the running job, and `end-input` ends its input."_s);
+        }
+    }
+
+    /// An empty line repeats a step, and a second `list` goes on.
+    QString takeMeantLine(const QString& typed) {
+        const QString repeated = std::exchange(m_repeated, {});
+        const bool listsOn = m_editor.onTerminal() && m_listedRank == m_session.ranks().shownRank() &&
+                             (typed == u"l" || typed == u"list");
+        return listsOn ? u"list +"_s : typed.isEmpty() ? repeated : typed;
+    }
+
+    void perform(QString typed) {
+        for (bool more = true; more;) {
+            const qsizetype end = isForPdb(typed) ? findPdbSeparator(typed) : -1;
+            m_interrupted = false;
+            if (const auto code = performLine(takeMeantLine(typed.left(end).trimmed()))) {
+                QCoreApplication::exit(*code);
+                return;
+            }
+            typed = end < 0 ? QString() : typed.mid(end + 2).trimmed();
+            more = !typed.isEmpty() && !m_interrupted;
+        }
+        m_block.isEmpty() ? readLine() : m_editor.read(u"> "_s);
+    }
+
+    /// Returns the exit code if the line ends the session.
+    std::optional<int> performLine(QString text) {
+        const bool inPython = isForPdb(text);
         if (inPython && (m_block.isEmpty() || (text != u"end" && text != u"silent"))) {
             const Result<QString> verb = translatePdbLine(m_runner.dispatcher().registry(), text);
             if (!verb) {
@@ -126,36 +178,42 @@ class Prompt : public QObject {
         Script script = m_runner.parse(text);
         if (script.inBlock) {
             m_block = text + u'\n';
-            m_editor.read(u"> "_s);
-            return;
+            return std::nullopt;
         }
         if (!script.errors.isEmpty()) {
             script.lines.clear();
-        }
-        for (ScriptError error : script.errors) {
-            print(stderr, error.text.replace(u"stopline --batch --help"_s, u"help"_s));
+            explainErrors(script, text);
+        } else if (m_editor.onTerminal() && m_session.ranks().rankCount() > 0) {
+            noteHabit(text);
         }
         for (const ScriptLine& line : script.lines) {
             m_leavingLoop = line.name == u"until";
             if (const auto code = m_runner.runLine(line)) {
-                QCoreApplication::exit(*code);
-                return;
+                return code;
+            }
+            const bool selects = line.name == u"up" || line.name == u"down" || line.name == u"frame";
+            if (selects && m_editor.onTerminal() &&
+                m_session.inspector().readable(m_session.ranks().shownRank())) {
+                showStop();
             }
             m_repeated = line.command->repeatable && line.command->repeatable(line.words) ? text : QString();
             if (line.name == u"list" && line.rest != u"-") {
                 m_repeated = u"list +"_s;
+                const bool listedObject = inPython && !line.rest.isEmpty() && line.rest.front().isLetter();
+                m_listedRank = listedObject ? std::nullopt : std::optional(m_session.ranks().shownRank());
             }
         }
         m_leavingLoop = false;
         if (!m_runner.dispatcher().tracker().acting()) {
             m_reporter.flush();
         }
-        readLine();
+        return std::nullopt;
     }
 
     void readLine() { m_editor.read(u"(stopline %1) "_s.arg(focusText(m_session.ranks().focus()))); }
 
     void interrupt() {
+        m_interrupted = true;
         m_repeated.clear();
         if (!std::exchange(m_block, {}).isEmpty()) {
             readLine();
@@ -172,6 +230,7 @@ class Prompt : public QObject {
     }
 
     void showStop() {
+        m_listedRank.reset();
         auto& sources = m_runner.dispatcher().state<SourceLibrary>();
         for (const SourceLibrary::Line& line : sources.excerpt(selectedLocation(m_session), 0)) {
             print(stdout, line.numbered());
@@ -213,11 +272,15 @@ class Prompt : public QObject {
     JobReporter m_reporter;
     ScriptRunner m_runner;
     ProgramMemory m_memory;
+    HabitNotes m_notes;
+    std::optional<RankId> m_listedRank; ///< the shown rank at the last `list`, until it stops again
     std::unique_ptr<SourceIndex> m_index;
     QVector<mi::Variable> m_variables;
     QString m_repeated;         ///< an empty line repeats a step
     QString m_block;            ///< the lines of a `commands` that lacks its `end`
     bool m_leavingLoop = false; ///< the steps of `until` are not reported
+    bool m_interrupted = false; ///< Ctrl+C drops the commands after a `;;`
+    bool m_runsPython = false;
 };
 
 } // namespace

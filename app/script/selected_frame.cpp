@@ -19,6 +19,11 @@ QString selectedFunction(Uses<RankApi, InspectorApi> session) {
 }
 
 int addBreakpointHere(Uses<RankApi, BreakpointApi, InspectorApi> session, BreakpointSpec spec) {
+    // gdb would count `+2` from another line in each process that gets the breakpoint later.
+    if (const int offset = spec.location.toShort(), line = selectedLocation(session).line;
+        offset != 0 && line > 0 && !spec.location.front().isDigit() && spec.kind != BreakpointKind::Watch) {
+        spec.location = QString::number(std::max(1, line + offset));
+    }
     if (const SourceLocation here = selectedLocation(session); here.known() && spec.location.toInt() > 0 &&
                                                                spec.location.front().isDigit() &&
                                                                spec.kind != BreakpointKind::Watch) {

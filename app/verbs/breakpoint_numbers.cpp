@@ -9,6 +9,9 @@ using namespace Qt::StringLiterals;
 using namespace replay;
 
 Result<QVector<UserBreakpoint>> readBreakpoints(Uses<BreakpointApi> session, const QStringList& words) {
+    if (words.value(0) == u"breakpoints") { // as in gdb's `delete breakpoints 2`
+        return readBreakpoints(session, words.mid(1));
+    }
     const QVector<UserBreakpoint> all = session.breakpoints().list();
     if (words.isEmpty() || words == QStringList{u"all"_s}) {
         return all;

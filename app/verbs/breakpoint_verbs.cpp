@@ -1,5 +1,6 @@
 // Breakpoints, watchpoints, logpoints and catchpoints.
 #include "app/script/breakpoint_syntax.h"
+#include "app/script/program_path.h"
 #include "app/script/selected_frame.h"
 #include "app/verbs/breakpoint_numbers.h"
 #include "app/verbs/json_values.h"
@@ -65,7 +66,13 @@ Task<> breakVerb(Context& c) {
         }
         text.prepend(QString::number(here.line) + u' ');
     }
-    const BreakpointSpec spec = co_await parseBreakpoint(c.line.name, text, c.session.groups());
+    BreakpointSpec spec = co_await parseBreakpoint(c.line.name, text, c.session.groups());
+    if (spec.location.toInt() > 0 && spec.kind != BreakpointKind::Watch &&
+        !selectedLocation(c.session).known()) {
+        if (const QString program = programPath(c.session.job().launch()); program.endsWith(u".py")) {
+            spec.location.prepend(program.section(u'/', -1) + u':');
+        }
+    }
     const LastMessage refusal(c);
     const int id = addBreakpointHere(c.session, spec);
     if (id == 0) {

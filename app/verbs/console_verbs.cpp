@@ -61,6 +61,14 @@ Task<> inputVerb(Context& c) {
     co_return Unit{};
 }
 
+Task<> endInputVerb(Context& c) {
+    if (jobIsGone(c.session)) {
+        co_return failure(u"there is no job"_s);
+    }
+    c.session.job().writeInput({});
+    co_return Unit{};
+}
+
 } // namespace
 
 void addConsoleVerbs(Registry& registry) {
@@ -107,6 +115,10 @@ void addConsoleVerbs(Registry& registry) {
                   .arguments = {arg::anyWords(arg::Word)},
                   .spelling = Spelling::FreeText,
                   .handler = inputVerb});
+    registry.add({.usage = u"end-input",
+                  .help = u"close the job's standard input, as Ctrl+D does in a plain run",
+                  .example = u"end-input",
+                  .handler = endInputVerb});
 }
 
 } // namespace stopline::app

@@ -34,6 +34,10 @@ Task<> helpVerb(Context& c) {
         if (!command) {
             co_return failure(u"there is no such verb; `help` lists them"_s);
         }
+        if (command->name() == u"console" && c.line.rest != u"console") {
+            c.print(u"`%1` is gdb's command, which `console help %1` explains. It runs through:"_s.arg(
+                c.line.rest));
+        }
         c.reply.text << command->reference();
         c.reply.set(u"example", command->example.toString());
         c.reply.set(u"usage", command->usage.toString());

@@ -29,7 +29,8 @@ Task<QVector<SourceLocation>> SourceLibrary::search(Context& c, QString pattern)
         m_index = index.entries();
         m_indexedLaunch = m_session.job().launches();
     }
-    if (m_index.isEmpty()) {
+    if (m_index.isEmpty() && !selectedLocation(m_session).file.endsWith(u".py") &&
+        !programPath(m_session.job().launch()).endsWith(u".py")) {
         co_return failure(u"the program has no debug information; compile it with -g"_s);
     }
     const QVector<SourceLocation> found = matchSources(m_index, pattern);

@@ -1,5 +1,6 @@
 // Reading and finding source files.
 #include "app/dispatch/window_link.h"
+#include "app/script/program_path.h"
 #include "app/script/selected_frame.h"
 #include "app/verbs/json_values.h"
 #include "app/verbs/source_library.h"
@@ -32,8 +33,22 @@ Task<SourceLocation> findListed(Context& c, QString name) {
     if (number > 0) {
         name.truncate(std::max<qsizetype>(0, name.lastIndexOf(u':')));
     }
+    const QString script = location.known() ? location.file : programPath(c.session.job().launch());
+    if (script.endsWith(u".py") && (name.isEmpty() ? !location.known() : !QFileInfo(name).isFile())) {
+        const QFileInfo beside(name.isEmpty() ? script : QString(QFileInfo(script).path() + u'/' + name));
+        name = beside.isFile() ? beside.filePath() : name;
+    }
+    static const QRegularExpression kInFile(uR"(^(?:.*/)?([^:/]+\.\w+):([^:].*))"_s);
     if (name.contains(u'.') && QFileInfo(name).isFile()) {
         location = {QFileInfo(name).absoluteFilePath(), 1, {}, {}};
+    } else if (const QRegularExpressionMatch parts = kInFile.match(name); parts.hasMatch()) {
+        QVector<SourceLocation> found = co_await sources.search(c, parts.captured(2));
+        found.removeIf(
+            [&parts](const SourceLocation& one) { return one.file.section(u'/', -1) != parts.captured(1); });
+        if (found.isEmpty()) {
+            co_return failure(u"%1 has no function %2"_s.arg(parts.captured(1), parts.captured(2)));
+        }
+        location = found.first();
     } else if (!name.isEmpty() || !location.known()) {
         const QString pattern = name.isEmpty() ? u"main"_s : name.section(u'/', -1);
         const QVector<SourceLocation> found = co_await sources.search(c, pattern);
@@ -46,6 +61,17 @@ Task<SourceLocation> findListed(Context& c, QString name) {
 Task<> listVerb(Context& c) {
     static const QRegularExpression kRange(uR"(^([^,(<]*?) *, *(\d{0,8})$)"_s);
     constexpr int kPage = 2 * kListedAround;
+    static const QRegularExpression kObject(uR"(^[^\W\d][\w.]*$)"_s);
+    if (c.line.rest.contains(kObject) && !QFileInfo(c.line.rest).isFile() &&
+        &selectedLanguage(c.session) == &pythonLanguage()) {
+        const Pending<QString> text(c.waiter);
+        c.session.inspector().console(c.session.ranks().shownRank(), u"list "_s + c.line.rest, text);
+        co_await c.until([&] { return text.ready(); }, noAnswerFromGdb());
+        if (text.result()) { // otherwise it may be a function of an extension module
+            c.reply.text << text.result().value().split(u'\n');
+            co_return Unit{};
+        }
+    }
     auto& previous = c.dispatcher.state<Listing>();
     Listing wanted = previous;
     int named = 0; // the line for an error

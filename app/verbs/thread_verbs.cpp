@@ -95,7 +95,13 @@ Task<> moveFrame(Context& c, qsizetype distance, bool fromInnermost) {
         stack.frames.removeIf(LibraryFrames(stack.frames));
         const int level = FrameId(inspector.selectedFrame(stack.rank).value_or(mi::Frame{})).number();
         const auto isInner = [level](const mi::Frame& frame) { return FrameId(frame).number() < level; };
-        const qsizetype index = distance + (fromInnermost ? 0 : std::ranges::count_if(stack.frames, isInner));
+        const qsizetype start = fromInnermost ? 0 : std::ranges::count_if(stack.frames, isInner);
+        qsizetype index = start + distance;
+        // As in gdb, `up 99` goes as far as it can. In a script it has been released as an error.
+        const qsizetype nearest = std::max<qsizetype>(0, std::min(index, stack.frames.size() - 1));
+        if (c.options().interactive && !fromInnermost && nearest != start) {
+            index = nearest;
+        }
         if (index < 0 || index >= stack.frames.size()) {
             answers.append(
                 {stack.rank, stack.problem.isEmpty() ? u"there is no such frame"_s : stack.problem, true});
@@ -157,12 +163,14 @@ void addThreadVerbs(Registry& registry) {
                   .example = u"up",
                   .arguments = {arg::optional(arg::Integer)},
                   .waits = true,
+                  .repeatable = alwaysRepeatable,
                   .handler = upVerb});
     registry.add({.usage = u"down [N]",
                   .help = u"select the called frame",
                   .example = u"down 2",
                   .arguments = {arg::optional(arg::Integer)},
                   .waits = true,
+                  .repeatable = alwaysRepeatable,
                   .handler = downVerb});
 }
 

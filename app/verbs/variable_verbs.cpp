@@ -11,6 +11,7 @@
 #include "replay/job/user_frames.h"
 #include "replay/reverse/pointer_target.h"
 
+#include <QJsonDocument>
 #include <QRegularExpression>
 #include <QScopeGuard>
 
@@ -94,6 +95,21 @@ Task<> printBlocks(Context& c, QString expression, QVector<RankId> ranks) {
     co_return Unit{};
 }
 
+/// For `$`. It fails in a gdb without Python, whose history then stays empty.
+Task<> addToValueHistory(Context& c, QString expression, QVector<RankAnswer> printed) {
+    std::vector<Pending<QString>> added;
+    for (const RankAnswer& one : printed) {
+        if (!frameOf(c.session, one.rank).interpreted()) {
+            const QByteArray arguments = QJsonDocument(QJsonArray{expression, one.text}).toJson().toHex();
+            c.session.inspector().console(one.rank,
+                                          u"stopline-call history.add "_s + QString::fromLatin1(arguments),
+                                          added.emplace_back(c.waiter));
+        }
+    }
+    co_await c.until([&] { return std::ranges::all_of(added, &Pending<QString>::ready); }, noAnswerFromGdb());
+    co_return Unit{};
+}
+
 Task<> printVerb(Context& c) {
     QString expression = c.line.rest;
     const QVector<RankId> ranks = co_await readRanks(c.session, takeRankSuffix(expression));
@@ -115,9 +131,11 @@ Task<> printVerb(Context& c) {
     co_await c.until([&] { return std::ranges::all_of(answers, &Pending<QString>::ready); },
                      noAnswerFromGdb());
     QVector<RankId> answered;
+    QVector<RankAnswer> printed;
     for (qsizetype i = 0; i < ranks.size(); ++i) {
         if (answers[std::size_t(i)].result()) {
             answered << ranks[i];
+            printed.append({ranks[i], answers[std::size_t(i)].result().value()});
         }
     }
     const OptimisedByRank optimised = co_await askAboutPrinted(c, answered, expression);
@@ -141,6 +159,9 @@ Task<> printVerb(Context& c) {
             list << QJsonObject{{u"rank"_s, toJson(ranks[i])}, {u"error"_s, answer.error().text}};
             status = failure(u"rank %1: %2"_s.arg(ranks[i].value()).arg(answer.error().text));
         }
+    }
+    if (c.options().interactive) {
+        co_await addToValueHistory(c, expression, printed);
     }
     co_return status;
 }

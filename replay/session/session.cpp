@@ -398,7 +398,9 @@ QByteArray Session::output(RankId rank) const {
 }
 
 void Session::writeInput(const QByteArray& bytes) {
-    api().job.writeInput(bytes);
+    if (!bytes.isEmpty()) {
+        api().job.writeInput(bytes);
+    }
 }
 
 QString raceText(const Session& session, const Race& race) {

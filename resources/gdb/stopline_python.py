@@ -309,12 +309,12 @@ def explain(_frame: int, path: str, line: int, cells: List[Optional[List[int]]])
     return {"statement": _statement(path, line), "names": names}
 
 
-def _listing(frame: Frame) -> str:
+def _listing(finder: str, path: str, line: int, name: str, current: int = 0) -> str:
     try:
-        lines = control.ask_source("scope_lines", frame.file, frame.line, frame.function)
+        lines = control.ask_source(finder, path, line, name)
     except (OSError, SyntaxError) as error:
-        raise ValueError(f"{frame.file} cannot be listed: {error}") from error
-    return "\n".join(f"{'>' if number == frame.line else ' '}{number:4}  {text}" for number, text in lines)
+        raise ValueError(f"{path} cannot be listed: {error}") from error
+    return "\n".join(f"{'>' if number == current else ' '}{number:4}  {text}" for number, text in lines)
 
 
 def console(frame: int, command: str) -> Optional[str]:
@@ -324,7 +324,11 @@ def console(frame: int, command: str) -> Optional[str]:
     if command.split() == ["info", "args"]:
         return "\n".join(f"{row[0]} = {row[2]}" for row in variables(frame) if row[4]) or "No arguments."
     if command.strip() == "list":
-        return _listing(all_frames()[_level(frame)])
+        here = all_frames()[_level(frame)]
+        return _listing("scope_lines", here.file, here.line, here.function, here.line)
+    if listed := re.fullmatch(r"\s*list\s+([^\W\d][\w.]*)", command):
+        path, line, name = control.ask("definition", _level(frame), listed[1])
+        return _listing("definition_lines", absolute(path), line, name)
     if formatted := re.fullmatch(r"\s*printf\s+([^$]+)", command):
         return str(control.ask("printf", _level(frame), formatted[1]))
     known = re.fullmatch(r"\s*(?:(?:p|print|output)\s*/([xotd])|ptype|whatis)\s+([^$]+)", command)

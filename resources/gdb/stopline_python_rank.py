@@ -303,6 +303,19 @@ def console(level: int, letter: str, text: str) -> "Any":
     return _in_format(value, letter) if letter else "type = " + _type_text(value)
 
 
+def definition(level: int, text: str) -> "Tuple[str, int, str]":
+    """The file, the earliest line and the name of a function or a class. A module has no name."""
+    value = _evaluate(level, _parse(text))
+    code = getattr(getattr(value, "__wrapped__", value), "__code__", None)
+    if code is not None:
+        return code.co_filename, code.co_firstlineno, code.co_name
+    is_class = isinstance(value, type)
+    path = getattr(sys.modules.get(value.__module__) if is_class else value, "__file__", None) or ""
+    if not path.endswith(".py"):
+        raise _Refusal(f"{text} is not a function, class or module with Python source.")
+    return path, 0, value.__name__ if is_class else ""
+
+
 def printf(level: int, text: str) -> str:
     form, *values = _evaluate(level, _parse(f"({text},)"))
     return str(form % tuple(values))[:_MOST_CHARACTERS]

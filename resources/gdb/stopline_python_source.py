@@ -81,6 +81,15 @@ def scope_lines(path: str, line: int, function: str) -> "List[Tuple[int, str]]":
     return lines[around[-1].lineno - 1:around[-1].end_lineno] if around else lines
 
 
+def definition_lines(path: str, line: int, name: str) -> "List[Tuple[int, str]]":
+    """The numbered lines of the first function or class of that name from the line on; without a name, all."""
+    lines = scope_lines(path, 0, "")
+    for one in _nodes(_tree(path), "FunctionDef", "AsyncFunctionDef", "ClassDef"):
+        if one.name == name and one.lineno >= line:
+            return lines[(line or one.lineno) - 1:one.end_lineno]
+    return lines[line - 1:line] if name else lines
+
+
 def statement(path: str, line: int) -> str:
     """The simple statement that includes the line, or else the line."""
     lines = _source(path).splitlines()

@@ -87,7 +87,8 @@ std::map<int, QByteArray> ProgramIo::recordedOutput() const {
 void ProgramIo::writeInput(const QByteArray& bytes) {
     if (m_ranks.job() && !m_transcript.inputEnded) {
         m_transcript.input += bytes;
-        m_ranks.job()->writeInput(bytes);
+        m_transcript.inputEnded = bytes.isEmpty();
+        bytes.isEmpty() ? m_ranks.job()->endInput() : m_ranks.job()->writeInput(bytes);
     }
 }
 

@@ -54,7 +54,8 @@ class Tests(InspectCase):
         self.say("d\nb @FRAMED", "breakpoints deleted: 1", "breakpoint 2")
         self.say("run\nwait", *stop("at breakpoint", "FRAMED", "main"))
         self.say("s", *stop("after step", "MARKS", "set_marks"))
-        self.say("bt", "[0] set_marks @MARKS", "[0] main @FRAMED", "[1] set_marks @MARKS", "[1] main @FRAMED")
+        self.say("bt", "note: Unlike in gdb, `bt` omits frame numbers and arguments. `bt full` prints them.",
+                 "[0] set_marks @MARKS", "[0] main @FRAMED", "[1] set_marks @MARKS", "[1] main @FRAMED")
         self.say("n\n", "[0,1] stopped after step  labels.c:22 set_marks", *listed(22, 22, 22),
                  *stop("after step", "SWAPPED", "set_marks"))
         self.say("s", *stop("after step", "LENGTH", "length_of"))
@@ -74,6 +75,30 @@ class Tests(InspectCase):
         self.terminal.send("wait exited\r\x04")
         self.terminal.expect(pexpect.EOF)
         self.assertEqual(self.terminal.wait(), 0)
+
+    def test_frames_and_history(self):
+        self.start_prompt()
+        self.say("b @MARKS\nrun\nwait", "breakpoint 1", *stop("at breakpoint", "MARKS", "set_marks"))
+        self.say("tb +2\ni b", "breakpoint 2", "1 @MARKS hits 2", "2 tbreak @SWAPPED hits 0")
+        self.say("delete breakpoints 1 2\ni b")
+        self.say("p first rank 0\np $[1] rank 0", '[0] first = 0x… "<<<"', "[0] $[1] = 60 '<'")
+        self.say("p ++total rank 0\np $ + $$ + total rank 0", "[0] ++total = 1", "[0] $ + $$ + total = 62")
+        self.say("p add_to_total(2) rank 0\np $ rank 0\np total rank 0", "[0] add_to_total(2) = void", "[0] $ = void",
+                 "[0] total = 3")
+        self.say("l labels.c:length_of\nl", *listed(7, 27, line_of("MARKS")))
+        self.say("up 9", "[0,1] #1 main @FRAMED", *listed(*[line_of("FRAMED")] * 3))
+        self.say("fin", "note: Unlike in gdb, `finish` leaves the innermost frame, not the selected one. "
+                 "`finish N` leaves N frames.", *stop("after step", "LOOP", "main"))
+        self.say("c 3", "usage: continue", "note: `ignore ID N` skips the next N hits of a breakpoint.")
+        self.say("show args", "show: `args` is not a set of ranks like 3 or 0-3,7",
+                 "note: `show` selects a rank. For a setting of gdb, use `console show args`.")
+
+    def test_end_of_input(self):
+        """A replay gets the end too, and a new run has an open input again."""
+        counted = "wait exited; expect output 0 contains lines: "
+        self.script(f"run; input a; input b; end-input; input c; {counted}2; replay; {counted}2; "
+                    f"restart; input d; end-input; {counted}1",
+                    "-n", "1", "/usr/bin/python3", "-c", "import mpi4py.MPI, sys; print('lines:', len([*sys.stdin]))")
 
     def test_breakpoints(self):
         self.dialogue("""

@@ -42,6 +42,21 @@ class Tests(PythonCase):
             ("display factor\nundisplay factor\nn", "[0] 1: factor = 4"),
             ("r\nresult", "[0] result = [4, 5, 1, 0.0, 0, True]"))
 
+    def test_before_the_run_and_source(self) -> None:
+        setter, call = number_of("in the setter")[1], number_of("call mix")[1]
+        method = (f" {setter - 1:4}      def open_to(self, percent):",
+                  f" {setter:4}          self.level = percent // 10  # in the setter")
+        self.prompt(
+            (f"l {setter - 1},{setter}", *method),
+            (f"b mix, factor == 3;; b {call}\nb", "breakpoint 1", "breakpoint 2", "1 mix if factor == 3 pending",
+             "2 @<call mix> pending"),
+            ("cl 2\nrun\nwait",),
+            ("p factor;; ';;';; \"';;\"", "[0] factor = 3", "[0] ';;' = ';;'", "[0] \"';;\" = \"';;\""),
+            ("source Valve.open_to", *("[0] " + text for text in method)),
+            (f"list Valve.open_to\nl {setter - 1}, 1", *method, *method),
+            ("list missing", "list: no file or function matches missing"),
+            ("source factor", "console: [0] factor is not a function, class or module with Python source."))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -40,6 +40,10 @@ class Tests(unittest.TestCase):
         self.assertEqual([SCRIPT.function_lines(self.path, *name) for name in (
             ("", "grow"), ("Box", "grow"), ("Bag", "grow"), ("", "size"))], [[7, 10], [7], [], []])
 
+    def test_definition_lines(self) -> None:
+        found = [SCRIPT.definition_lines(self.path, *one) for one in ((0, "Box"), (3, "grow"), (10, "grow"), (0, ""))]
+        self.assertEqual([(lines[0][0], lines[-1][0]) for lines in found], [(2, 7), (3, 7), (10, 10), (1, 18)])
+
     def test_statement(self) -> None:
         self.assertEqual([SCRIPT.statement(self.path, line) for line in (10, 15, 17, 99)],
                          ["return 1", "except KeyError:", "total = (é + 2)", ""])

@@ -1,0 +1,23 @@
+#pragma once
+
+#include <QStringList>
+
+namespace stopline::app {
+
+/// Tells once where a typed line does something else than in gdb or pdb. It covers the differences that
+/// depend on the stop or the spelling; Command::unlikeGdb has the others.
+class HabitNotes {
+  public:
+    struct Situation {
+        bool inPython = false;
+        bool inCaller = false; ///< the selected frame is not the program's innermost one
+    };
+
+    /// Empty if there is nothing new to say.
+    [[nodiscard]] QString take(const QString& line, Situation situation);
+
+  private:
+    QStringList m_told;
+};
+
+} // namespace stopline::app
