@@ -43,6 +43,7 @@ class JobApi : public Interface {
 
     /// Both streams of a rank in this execution. Rank -1 is the launcher.
     [[nodiscard]] virtual QByteArray output(RankId rank) const = 0;
+    /// No bytes end the input, as in a read.
     virtual void writeInput(const QByteArray& bytes) = 0;
 };
 
