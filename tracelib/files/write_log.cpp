@@ -38,21 +38,29 @@ std::int64_t realTimeNs() {
     return sys::nanoseconds(now);
 }
 
-bool appendToWriteLog(const Store& store, WriteRecord record) {
+sys::File openWriteLog(const Store& store) {
+    return {(store.at(kWriteLogs).descend("host-") << store.settings().host).c_str(),
+            O_WRONLY | O_APPEND | O_CREAT};
+}
+
+bool appendToWriteLog(const Store& store, const WriteRecord& record) {
+    const sys::File log = openWriteLog(store);
+    return log && appendToWriteLog(store, log.fd(), record);
+}
+
+bool appendToWriteLog(const Store& store, int log, WriteRecord record) {
     constexpr std::uint64_t kLargestLog = std::uint64_t{256} << 20U;
-    const sys::File log((store.at(kWriteLogs).descend("host-") << store.settings().host).c_str(),
-                        O_WRONLY | O_APPEND | O_CREAT);
-    if (!log) {
-        return false;
-    }
     record.run = static_cast<std::uint32_t>(store.settings().run);
     record.writer |= hashOf(store.settings().host) << 32U;
     record.check = record.checksum();
-    const auto size = static_cast<std::uint64_t>(syscall(SYS_lseek, log.fd(), 0L, SEEK_END));
+    // The true size can take a request to a server. The end of the last own record is close enough, except
+    // under a size limit.
+    const bool limited = !sys::fitsSizeLimit(4 * kLargestLog);
+    const long known = limited ? 0 : syscall(SYS_lseek, log, 0L, SEEK_CUR);
+    const auto size = static_cast<std::uint64_t>(known > 0 ? known : syscall(SYS_lseek, log, 0L, SEEK_END));
+    const bool fits = !limited || sys::fitsSizeLimit(2 * (size + sizeof record)); // other ranks append too
     errno = ENOSPC;
-    return size < kLargestLog && sys::fitsSizeLimit(2 * (size + sizeof record)) && // other ranks append too
-
-           syscall(SYS_write, log.fd(), &record, sizeof record) == sizeof record;
+    return size < kLargestLog && fits && syscall(SYS_write, log, &record, sizeof record) == sizeof record;
 }
 
 } // namespace stopline::files

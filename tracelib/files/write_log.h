@@ -54,6 +54,9 @@ std::uint16_t hostKey(std::string_view host);
 /// The real time in ns since 1970, also in a replay.
 std::int64_t realTimeNs();
 /// Returns false and sets errno on failure. A write that is missing from the log counts as another program's.
-bool appendToWriteLog(const Store& store, WriteRecord record);
+bool appendToWriteLog(const Store& store, const WriteRecord& record);
+[[nodiscard]] sys::File openWriteLog(const Store& store);
+/// The same with a descriptor from openWriteLog().
+bool appendToWriteLog(const Store& store, int log, WriteRecord record);
 
 } // namespace stopline::files

@@ -347,6 +347,78 @@ TEST_F(FileStore, EachHostHasItsOwnTemporaryFiles) {
     EXPECT_EQ(shell("cat shared " + file), "1\n2\nremote\n");
 }
 
+class SharedFileStore : public FileStore {
+  protected:
+    std::string onOtherHost(const std::string& command) const {
+        EXPECT_TRUE(m_lease->beginRun(0));
+        files::Settings settings = store().settings();
+        settings.host.assign("node2");
+        return shell(command, settings);
+    }
+    void trace(const std::string& command) const {
+        onOtherHost("LD_PRELOAD= strace -E LD_PRELOAD=$LD_PRELOAD -f -y -o calls sh -c '" + command + "'");
+    }
+    [[nodiscard]] int calls(const std::string& pattern) const {
+        return std::stoi(shell("grep -E '" + pattern + "' calls | wc -l"));
+    }
+};
+
+TEST_F(SharedFileStore, WritesToAnOpenFileShareOneOpenOfTheLog) {
+    const std::string appends = "for i in $(seq 100); do echo $i; done >>out";
+    trace(appends);
+    EXPECT_EQ(calls("openat.*/writes/"), 1);
+    EXPECT_EQ(calls("stat.*/writes/|/writes/.*SEEK_END"), 1);
+    EXPECT_EQ(calls(" write.*/writes/"), 200);
+    EXPECT_EQ(calls(" fstat.*/out>"), 201);
+    run(1, appends + "; echo more >>out");
+    EXPECT_EQ(publish(1).warnings, std::vector<std::string>());
+    EXPECT_EQ(shell("cat out"), shell("seq 100; echo more"));
+}
+
+TEST_F(SharedFileStore, OnlyTheFirstReaderOfAnInputCreatesItsEntry) {
+    shell("echo 1 | tee first input");
+    trace("cat first; for i in 1 2 3 4 5 6 7 8; do cat input; done");
+    EXPECT_EQ(calls(" (sym)?linkat.*/input\""), 1);
+    EXPECT_EQ(calls("/inputs/.*/input\""), 9);
+}
+
+TEST_F(SharedFileStore, AKilledWriterLosesNoRecord) {
+    onOtherHost("sh -c 'exec >>out; echo 1; echo 2; kill -9 $$' || true");
+    run(1, "echo 3 >>out");
+    EXPECT_EQ(publish(1).warnings, std::vector<std::string>());
+    EXPECT_EQ(shell("cat out"), "3\n");
+}
+
+TEST_F(SharedFileStore, AnotherProgramsLineBetweenTwoWritesIsKept) {
+    onOtherHost("exec >>out; echo 1; LD_PRELOAD= /bin/echo mine; echo 2");
+    run(1, "seq 3 >>out");
+    EXPECT_EQ(publish(1).warnings.size(), 1U);
+    EXPECT_EQ(shell("cat out out.stopline-replay"), "1\nmine\n2\n1\n2\n3\n");
+}
+
+TEST_F(SharedFileStore, TheProgramCanUseEveryDescriptor) {
+    std::ofstream(path("program.py")) << R"(
+import ctypes, os
+out, other = (os.open(name, os.O_WRONLY | os.O_CREAT | os.O_APPEND) for name in ("out", "other"))
+os.write(out, b"a")
+ctypes.CDLL(None).syscall()" << SYS_dup3
+                                      << R"(, other, 255, 0)
+os.write(out, b"b")
+os.write(255, b"c")
+os.close(255)
+os.write(out, b"d")
+while os.open("/dev/null", os.O_RDONLY) < 255:
+    pass
+os.closerange(other, 256)
+os.write(out, b"e")
+print(os.path.exists("/proc/self/fd/255"))
+os.close(out)
+print(os.path.exists("/proc/self/fd/255"))
+)";
+    EXPECT_EQ(onOtherHost("ulimit -n 256; /usr/bin/python3 -BS program.py; cat out other"),
+              "True\nFalse\nabdec");
+}
+
 TEST_F(FileStore, ALocalFileWithTheSameInodeNumberIsAnotherFile) {
     run(0, "echo first >>out");
     files::FileState local = files::FileState::of(path("out").c_str());

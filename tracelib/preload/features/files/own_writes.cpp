@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/files/own_writes.h"
 
+#include "tracelib/files/kept_write_log.h"
 #include "tracelib/preload/base/lazy_table.h"
 #include "tracelib/preload/features/files/descriptors.h"
 #include "tracelib/preload/features/files/view.h"
@@ -39,6 +40,7 @@ struct UnseenWrites {
 constinit LazyTable<UnseenWrites, 128> unseenWrites;
 constinit std::atomic<int> unseenCount = 0;
 
+constinit KeptWriteLog keptLog;
 constinit std::atomic<bool> hasWriteLog = true;
 constinit std::atomic<bool> exiting = false;
 /// dprintf passes through two hooks.
@@ -53,9 +55,13 @@ const View* loggingView() {
     return hasWriteLog ? View::current() : nullptr;
 }
 
-bool logRecord(const WriteRecord& record) {
+/// When other hosts must see a record. They see the data of a write only after its file is closed, too.
+enum class Visible : std::uint8_t { AtOnce, AtClose };
+
+bool logRecord(const WriteRecord& record, Visible visible = Visible::AtOnce) {
     const View* view = loggingView();
-    if (view == nullptr || appendToWriteLog(view->store(), record)) {
+    if (view == nullptr || (visible == Visible::AtClose ? keptLog.append(view->store(), record)
+                                                        : appendToWriteLog(view->store(), record))) {
         return true;
     }
     hasWriteLog = errno != ENOENT;
@@ -104,7 +110,7 @@ WriteRecord beginRecord(int fd, OwnWrite::Effect effect) {
     record.appends =
         effect == OwnWrite::Effect::Data && (syscall(SYS_fcntl, fd, F_GETFL) & O_APPEND) != 0 ? 1 : 0;
     record.endNs = realTimeNs() + kBurstNs;
-    logRecord(record);
+    logRecord(record, effect == OwnWrite::Effect::Data ? Visible::AtClose : Visible::AtOnce);
     return record;
 }
 
@@ -120,7 +126,7 @@ void endBurst(int fd, WrittenFile& file) {
         file.burst->kind = Kind::Lapsed;
         file.burst->endNs = file.lastWriteNs;
     }
-    logRecord(*file.burst);
+    logRecord(*file.burst, Visible::AtClose);
     file.burst.reset();
 }
 
@@ -180,16 +186,20 @@ void OwnWrite::finish(long result, std::size_t expected) {
 }
 
 void endOwnWrites(int fd) {
+    keptLog.makeWayFor(fd);
     WrittenFile* file = writtenFile(fd);
     if (file == nullptr || file->type == Type::Unknown) {
         return;
     }
-    file->type = Type::Unknown;
+    const bool logged = file->type.exchange(Type::Unknown) != Type::Ignored;
     if (loggingView() != nullptr && !file->busy.exchange(true)) {
         const KeepErrno keep;
         endBurst(fd, *file);
         file->quickWrites = 0;
         file->busy = false;
+    }
+    if (logged) {
+        keptLog.close();
     }
 }
 
