@@ -80,7 +80,9 @@ RunEnd runOnce(const CommandLine& line, const QString& file, quint64 jitter, con
     if (line.untilFail > 0 || (line.flight && line.flight->endsHangs)) {
         still.start();
         QObject::connect(&watch, &QTimer::timeout, &job, [&] {
-            if (const quint64 now = job.eventsSeen(); now != seen || (job.flight() != nullptr && job.flight()->saving())) {
+            const quint64 now = job.eventsSeen();
+            // A batch job's launcher may wait long for its nodes.
+            if (now != seen || (job.flight() != nullptr && (now == 0 || job.flight()->saving()))) {
                 seen = now;
                 still.start();
             } else if (still.hasExpired(qint64(line.hangSeconds) * 1000)) {
