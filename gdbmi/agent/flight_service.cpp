@@ -7,7 +7,7 @@
 #include "gdbmi/host/agent_hold.h"
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/processor/restoration.h"
-#include "gdbmi/protocol/sha256.h"
+#include "gdbmi/protocol/image_sum.h"
 #include "gdbmi/protocol/wire.h"
 #include "tracelib/format/control/crash_slot.h"
 
@@ -17,7 +17,8 @@ namespace stopline::agent {
 
 namespace {
 
-constexpr std::uint64_t kImagePieceBytes = std::uint64_t{1} << 20;
+/// A piece is copied several times on its way. Larger ones leave the processor's cache, and malloc's heap.
+constexpr std::uint64_t kImagePieceBytes = std::uint64_t{256} << 10;
 
 /// Sends an image's data in pieces. The rank does not depend on its agent, so waiting never blocks it.
 class ImageSender {
@@ -51,7 +52,7 @@ class ImageSender {
     }
 
     Connection& m_recorder;
-    Sha256 m_hash;
+    ImageSum m_hash;
     std::string m_piece;
     std::uint64_t m_sent = 0;
 };

@@ -10,6 +10,7 @@
 #include "gdbmi/host/fork_request.h"
 #include "gdbmi/host/image_needs.h"
 #include "gdbmi/image/elf_file.h"
+#include "gdbmi/protocol/image_sum.h"
 #include "gdbmi/protocol/sha256.h"
 #include "gdbmi/protocol/wire.h"
 
@@ -25,6 +26,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+#include <variant>
 
 namespace stopline::agent {
 
@@ -35,8 +37,10 @@ using processor::Word;
 /// Reads an image's data from the recording, from its start to its end.
 class ImageSource {
   public:
-    ImageSource(int recording, const std::vector<ImageRange>& pieces)
-        : m_recording(recording), m_next(pieces.begin()), m_end(pieces.end()) {}
+    ImageSource(int recording, const RestorePlan::Image& stored, const CheckpointImage& image)
+        : m_recording(recording), m_next(stored.pieces.begin()), m_end(stored.pieces.end()),
+          m_hash(image.hasImageSum() ? Hash(ImageSum(stored.key)) : Hash(Sha256())),
+          m_expected(stored.key.empty() ? image.digest : image.signature) {}
 
     /// Passes the next bytes to `put` in parts, each with its position in `range`.
     void copy(ImageRange range, const std::function<void(Word, std::string_view)>& put) {
@@ -51,9 +55,14 @@ class ImageSource {
         }
     }
 
-    [[nodiscard]] std::string digest() { return m_hash.finish(); }
+    /// Call it once, at the end.
+    [[nodiscard]] bool wasIntact() {
+        return std::visit([](auto& hash) { return hash.finish(); }, m_hash) == m_expected;
+    }
 
   private:
+    using Hash = std::variant<ImageSum, Sha256>;
+
     void readPiece() {
         m_piece.resize(m_next != m_end ? m_next->bytes() : 0);
         if (m_next == m_end || ::pread(m_recording, m_piece.data(), m_piece.size(),
@@ -61,7 +70,7 @@ class ImageSource {
             throw ImageError("its image is cut off");
         }
         ++m_next;
-        m_hash.add(m_piece);
+        std::visit([this](auto& hash) { hash.add(m_piece); }, m_hash);
         m_rest = m_piece;
     }
 
@@ -69,7 +78,8 @@ class ImageSource {
     std::vector<ImageRange>::const_iterator m_next, m_end;
     std::string m_piece;
     std::string_view m_rest;
-    Sha256 m_hash;
+    Hash m_hash;
+    std::string m_expected;
 };
 
 long openInBlank(BlankProcess& process, const std::string& path, int flags) {
@@ -196,7 +206,7 @@ class FillingProcess {
             m_source.copy(run,
                           [&](Word address, std::string_view bytes) { m_process.write(address, bytes); });
         }
-        if (m_source.digest() != m_image.digest) {
+        if (!m_source.wasIntact()) {
             throw ImageError("its image is damaged");
         }
     }
@@ -362,7 +372,8 @@ std::optional<FaultText> restoreRank(const Fields& config, trace::DataControl& c
             break;
         }
         if (!attempt(image->isOfCrash(), [&] {
-                processes.push_back(restorer.begin(std::move(*image), {recording.get(), stored.pieces}));
+                ImageSource source(recording.get(), stored, *image);
+                processes.push_back(restorer.begin(std::move(*image), std::move(source)));
             })) {
             break;
         }

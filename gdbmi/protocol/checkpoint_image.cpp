@@ -79,8 +79,8 @@ std::optional<CheckpointImage> decodeImage(std::string_view bytes, std::string& 
                   std::to_string(kImageVersion);
         return std::nullopt;
     }
-    const std::string absent(version == 1 ? 2 * sizeof version : 0,
-                             '\0'); // no protocol, and no carried files
+    const std::size_t laterFields = (version < 2 ? 2U : 0U) + (version < 4 ? 2U : 0U);
+    const std::string absent(laterFields * sizeof version, '\0');
     std::optional<CheckpointImage> image = wire::decode<CheckpointImage>(std::string(bytes) + absent);
     const auto isNegative = [](const ImageDescriptor& one) { return one.number < 0; };
     if (!image || !hasSoundMemory(*image) || !hasSoundLog(*image) || !hasSoundCarriedFiles(*image) ||

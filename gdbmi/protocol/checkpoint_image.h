@@ -14,8 +14,8 @@
 
 namespace stopline::agent {
 
-/// Version 2 has added `protocol` and `carried`, and version 3 the image of a crash.
-inline constexpr std::uint64_t kImageVersion = 3;
+/// Version 2 has added `protocol` and `carried`, version 3 the image of a crash, and version 4 the signature.
+inline constexpr std::uint64_t kImageVersion = 4;
 /// What a restored library and this release's tools expect of each other. Raise it with each addition, and
 /// use an addition only with an image that has it. resources/docs/internals/images.md has the rules.
 inline constexpr std::uint64_t kLibraryProtocol = 1;
@@ -112,10 +112,13 @@ struct CheckpointImage {
     std::vector<ImageFile> files;
     std::vector<ImageRegion> regions;          ///< ascending
     std::vector<ImageRange> runs;              ///< ascending, each within one region
-    std::string digest;                        ///< SHA-256 of the data
+    std::string digest;                        ///< of the data: an ImageSum without a key, or SHA-256
     std::uint64_t protocol = kLibraryProtocol; ///< 0 in version 1, which needs the build that saved it
     std::vector<CarriedFile> carried;
+    std::string keyName;   ///< the recording's user can derive the image's secret key from it
+    std::string signature; ///< the ImageSum of the data with that key
 
+    [[nodiscard]] bool hasImageSum() const { return version >= 4; }
     [[nodiscard]] std::uint64_t dataBytes() const;
     /// Taken at the rank's fatal signal. It comes last in its save, and no other image depends on it.
     [[nodiscard]] bool isOfCrash() const { return checkpoint.kind == trace::CheckpointKind::AtStop; }
@@ -125,7 +128,8 @@ struct CheckpointImage {
                         at.position.bytes[0], at.position.bytes[1], at.time, at.bytes, at.inexact,
                         logEnd.calls, logEnd.bytes[0], logEnd.bytes[1], lastEvent, instructions, registers,
                         controlBytes, entry.entry, entry.stack, entry.threadPointer, entry.control,
-                        entry.programBreak, header, process, files, regions, runs, digest, protocol, carried);
+                        entry.programBreak, header, process, files, regions, runs, digest, protocol, carried,
+                        keyName, signature);
     }
 };
 
@@ -137,8 +141,9 @@ struct RestorePlan {
     struct Image {
         std::string description;
         std::vector<ImageRange> pieces; ///< where its data lies in the recording
+        std::string key;                ///< of its signature; empty if the user does not have it
 
-        auto fields() { return std::tie(description, pieces); }
+        auto fields() { return std::tie(description, pieces, key); }
     };
     std::string recording;     ///< a path
     std::vector<Image> images; ///< of one save, newest first

@@ -2,6 +2,7 @@
 
 #include "gdbmi/native/native_text.h"
 #include "replay/describe/words.h"
+#include "replay/job/image_signer.h"
 #include "replay/job/saved_ranks.h"
 #include "replay/job/suspects.h"
 #include "replay/recording/loaded_recording.h"
@@ -139,6 +140,7 @@ void FlightSave::requestImage() {
                                          {"age", std::to_string(m_age)},
                                          {"save", std::to_string(m_serial)},
                                          {"order", std::to_string(m_rank)}});
+            m_signer = std::make_unique<ImageSigner>();
             m_awaitsImage = true;
             m_patience.start(kImagePatienceMs);
             return;
@@ -163,8 +165,12 @@ void FlightSave::onData(RankId rank, agent::DataHeader header, const QByteArray&
                                : QString());
     } else if (header.kind == Kind::ImageData || header.kind == Kind::ImageEnd) {
         const bool ends = header.kind == Kind::ImageEnd;
+        if (!ends) {
+            m_signer->add(view);
+        }
         if (const QString problem =
-                m_file.add(ends ? ChunkType::ImageEnd : ChunkType::ImageData, rank, view, header.value);
+                ends ? m_file.add(ChunkType::ImageEnd, rank, m_signer->finish(view), header.value)
+                     : m_file.add(ChunkType::ImageData, rank, view, header.value);
             !problem.isEmpty()) {
             stop(problem);
             return;

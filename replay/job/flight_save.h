@@ -14,6 +14,8 @@
 
 namespace stopline::replay {
 
+class ImageSigner;
+
 using FlightLinks = std::map<RankId, QPointer<agent::AgentLink>>;
 
 /// The recording that is being written.
@@ -63,8 +65,9 @@ class FlightSave : public QObject {
     QTimer m_patience; ///< for the agents' traces, and then for each piece of an image
     std::size_t m_fetching = 0;
     std::vector<RankId> m_queue;
-    std::size_t m_rank = 0;  ///< index into m_queue
-    std::uint64_t m_age = 0; ///< of the rank's next image
+    std::size_t m_rank = 0;                ///< index into m_queue
+    std::uint64_t m_age = 0;               ///< of the rank's next image
+    std::unique_ptr<ImageSigner> m_signer; ///< of the awaited image
     bool m_awaitsImage = false;
     bool m_queueIsComplete = false;
     bool m_finished = false;

@@ -1,5 +1,6 @@
 #include "replay/job/recording_seal.h"
 
+#include "gdbmi/protocol/checkpoint_image.h"
 #include "replay/recording/recording_reader.h"
 
 #include <QDir>
@@ -22,7 +23,10 @@ QString sealKeyPath() {
 }
 
 /// If several jobs do this at once, the first rename wins.
-void createSealKey() {
+void ensureSealKey() {
+    if (QFile::exists(sealKeyPath())) {
+        return;
+    }
     SealKey key{};
     QRandomGenerator::system()->generate(key.begin(), key.end());
     QDir().mkpath(QFileInfo(sealKeyPath()).path());
@@ -33,10 +37,32 @@ void createSealKey() {
     }
 }
 
-std::string computeSeal(const RecordingFile& file) {
+QByteArray readSealKey() {
     QFile keyFile(sealKeyPath());
     const QByteArray key = keyFile.open(QIODevice::ReadOnly) ? keyFile.read(sizeof(SealKey)) : QByteArray();
-    if (key.size() != sizeof(SealKey)) {
+    return key.size() == sizeof(SealKey) ? key : QByteArray();
+}
+
+/// The text begins with a letter, and that of a seal with a digit.
+std::string deriveFromSealKey(const QByteArray& key, const std::string& text) {
+    return QMessageAuthenticationCode::hash(QByteArray::fromStdString(text), key, QCryptographicHash::Sha256)
+        .toStdString();
+}
+
+std::string imageKeyName(const QByteArray& key, const std::string& nonce) {
+    return nonce + deriveFromSealKey(key, "image name " + nonce);
+}
+
+/// Anybody can forge data for an ImageSum without a key.
+bool descriptionCoversData(const StoredImage& stored) {
+    std::string problem;
+    const auto image = agent::decodeImage(stored.description, problem);
+    return !image || !image->hasImageSum() || !imageKeyOf(image->keyName).empty();
+}
+
+std::string computeSeal(const RecordingFile& file) {
+    const QByteArray key = readSealKey();
+    if (key.isEmpty()) {
         return {};
     }
     QMessageAuthenticationCode code(QCryptographicHash::Sha256, key);
@@ -55,7 +81,10 @@ std::string computeSeal(const RecordingFile& file) {
     for (const RecordedRank& rank : file.ranks) {
         addCommand(rank.directory, rank.command);
         for (const StoredImage& image : rank.images) {
-            add(image.description); // it has the digest of the image's data
+            if (!descriptionCoversData(image)) {
+                return {};
+            }
+            add(image.description);
         }
     }
     return code.result().toHex().toStdString();
@@ -64,14 +93,27 @@ std::string computeSeal(const RecordingFile& file) {
 } // namespace
 
 std::string sealOf(const RecordingFile& file) {
-    if (!QFile::exists(sealKeyPath())) {
-        createSealKey();
-    }
+    ensureSealKey();
     return computeSeal(file);
 }
 
 bool isOwnRecording(const QString& path, const RecordingFile& file) {
     return !file.seal.empty() && QFileInfo(path).ownerId() == geteuid() && file.seal == computeSeal(file);
+}
+
+std::string newImageKeyName() {
+    ensureSealKey();
+    SealKey nonce{};
+    QRandomGenerator::system()->generate(nonce.begin(), nonce.end());
+    const QByteArray key = readSealKey();
+    return key.isEmpty() ? std::string()
+                         : imageKeyName(key, {reinterpret_cast<const char*>(nonce.data()), sizeof nonce});
+}
+
+std::string imageKeyOf(const std::string& name) {
+    const QByteArray key = readSealKey();
+    const bool isOwn = !key.isEmpty() && name == imageKeyName(key, name.substr(0, sizeof(SealKey)));
+    return isOwn ? deriveFromSealKey(key, "image key " + name) : std::string();
 }
 
 } // namespace stopline::replay

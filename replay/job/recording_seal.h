@@ -15,4 +15,9 @@ struct RecordingFile;
 [[nodiscard]] std::string sealOf(const RecordingFile& file);
 [[nodiscard]] bool isOwnRecording(const QString& path, const RecordingFile& file);
 
+/// Names a new secret key for one image. Empty if the user's key cannot be created.
+[[nodiscard]] std::string newImageKeyName();
+/// Empty unless the name was made with this user's key.
+[[nodiscard]] std::string imageKeyOf(const std::string& name);
+
 } // namespace stopline::replay

@@ -6,6 +6,7 @@
 #include "gdbmi/native/native_text.h"
 #include "gdbmi/protocol/wire.h"
 #include "replay/describe/words.h"
+#include "replay/job/recording_seal.h"
 #include "replay/job/replay_launch.h"
 #include "replay/job/stored_rank.h"
 
@@ -32,7 +33,8 @@ SavedRank latestSaveOf(const RecordedRank& rank, RankId number, QStringList& pro
     for (const StoredImage& stored : rank.images) {
         std::string problem = "is incomplete";
         std::optional<agent::CheckpointImage> image = agent::decodeImage(stored.description, problem);
-        agent::RestorePlan::Image source{stored.description, {}};
+        agent::RestorePlan::Image source{
+            stored.description, {}, image ? imageKeyOf(image->keyName) : std::string()};
         std::uint64_t bytes = 0;
         for (const BlockPiece& piece : stored.pieces) {
             source.pieces.push_back({piece.at, piece.at + piece.storedBytes});

@@ -83,8 +83,11 @@ std::string_view DiskBytes::at(std::uint64_t from, std::uint64_t bytes) {
         std::string().swap(m_large);
     }
     if (from < m_windowFrom || from + bytes > m_windowFrom + m_window.size()) {
+        // A reader that passes over the data of images would otherwise read all of it.
+        constexpr std::uint64_t kPage = 4096;
+        const bool skips = from > m_windowFrom + m_window.size() + kPage;
         m_windowFrom = from;
-        read(m_window, from, std::min(kWindow, m_size - std::min(from, m_size)));
+        read(m_window, from, std::min(skips ? std::max(bytes, kPage) : kWindow, m_size - std::min(from, m_size)));
     }
     const std::uint64_t skip = std::min<std::uint64_t>(from - m_windowFrom, m_window.size());
     return std::string_view(m_window).substr(skip, bytes);

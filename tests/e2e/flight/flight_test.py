@@ -9,6 +9,7 @@ import subprocess
 import sys
 import time
 import unittest
+import zlib
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -22,6 +23,7 @@ SPOILED = STEPS << 40
 LAST_EVENT = 2 + 4 * (STEPS + 3) + 2  # the end of rank 2's last receive
 OPEN = ("open", "run.stopline")
 IMAGE_DATA = 22
+IMAGE_END = 23
 
 
 def line(marker: str, source: str = "late.c") -> str:
@@ -214,6 +216,10 @@ class Tests(Case):
         self.assertIn("error: Deadlock", output)
         self.assertIn("[deadlock]", self.expect_failure("HANG", "findings"))
 
+    def test_slow_start_is_no_hang(self) -> None:
+        output = self.record("--hang", 4, *job("sh", "-c", f"sleep 6; exec {LATE} 5 well", ranks=3), code=0)
+        self.assertEqual(output.count(" total "), 3)
+
     def test_polling_hang(self) -> None:
         self.record("--last", "400ms", "--hang", 3, *job(LATE, STEPS, "poll", ranks=3))
         self.expect_failure("POLL")
@@ -343,6 +349,32 @@ class Tests(Case):
                 file.write(b"damage")
             self.assertIn(f"Rank 2 {text}, because its image is damaged.",
                           self.script(f"expect where 2 {line('CRASH')}", *OPEN, code=code))
+
+    def test_images_of_another_user(self) -> None:
+        """Without the key of their signatures, they run only on request, and damage is still found."""
+        self.record("--save", 2, *job(LATE, 20, "abort", ranks=3))
+        self.environment["XDG_CONFIG_HOME"] = str(self.gates / "other")
+        verbs = f"replay; wait; expect where 2 {line('ABORT')}"
+        self.assertIn("The saved ranks are not restored yet", self.script(verbs, *OPEN))
+        with open(self.folder / "run.stopline", "r+b") as file:
+            file.seek(self.image_pieces(2)[0][0] + 500_000)
+            file.write(b"damage")
+        self.assertIn("its image is damaged", self.script(verbs, *OPEN, code=1))
+
+    def test_image_with_a_wrong_signature(self) -> None:
+        """All checksums that need no key are right. The signature ends the description."""
+        self.record("--save", 2, *job(LATE, 20, "abort", ranks=3))
+        data, at = (self.folder / "run.stopline").read_bytes(), 16
+        while (fields := struct.unpack_from("<IIiIIIQ", data, at))[1] != IMAGE_END:
+            at += 40 + fields[5]
+        end = at + 40 + fields[5]
+        changed = zlib.compress(zlib.decompress(data[at + 40:end])[:-16] + bytes(16))
+        header = struct.pack("<IIiIIIQI", *fields[:5], len(changed), fields[6], zlib.crc32(changed))
+        header += struct.pack("<I", zlib.crc32(header))
+        (self.folder / "run.stopline").write_bytes(data[:at] + header + changed + data[end:])
+        output = self.script(f"replay; wait; expect where 2 {line('ABORT')}", *OPEN, code=1)
+        self.assertIn("The saved ranks are not restored yet", output)
+        self.assertIn("its image is damaged", output)
 
     def test_private_contents(self) -> None:
         self.record("--html", "report.html", *job(LATE, STEPS, "crash", ranks=3))

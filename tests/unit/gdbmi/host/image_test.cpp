@@ -1,6 +1,7 @@
 #include "gdbmi/host/checkpoint_policy.h"
 #include "gdbmi/host/image_needs.h"
 #include "gdbmi/processor/restoration.h"
+#include "gdbmi/protocol/image_sum.h"
 #include "gdbmi/protocol/wire.h"
 
 #include <gtest/gtest.h>
@@ -74,6 +75,29 @@ TEST(CheckpointImage, AStoredOneOfVersion3IsRead) {
               std::tuple(1U, 22U, 22U, 1U));
 }
 
+TEST(CheckpointImage, AStoredOneOfVersion4IsRead) {
+    std::ifstream file(TRANSCRIPTS "/../../../fuzz/seeds/image/version4", std::ios::binary);
+    std::string problem;
+    const CheckpointImage image = decodeImage(std::string(std::istreambuf_iterator<char>(file), {}), problem)
+                                      .value_or(CheckpointImage());
+    ASSERT_EQ(problem, "");
+    EXPECT_EQ(std::tuple(image.lastEvent, image.digest.size(), image.keyName.size(), image.signature.size()),
+              std::tuple(22U, 16U, 64U, 16U));
+}
+
+TEST(ImageSum, ItDependsOnTheKeyAndTheDataButNotOnThePieces) {
+    const auto sumOf = [](const std::string& key, std::initializer_list<std::string_view> pieces) {
+        ImageSum sum(key);
+        std::ranges::for_each(pieces, [&](std::string_view piece) { sum.add(piece); });
+        return QByteArray::fromStdString(sum.finish()).toHex().toStdString();
+    };
+    EXPECT_EQ(sumOf("", {}), "530f8afbc74536b9a963b4f1c4cb738b");
+    const std::string whole = sumOf("", {"more than one block of data"});
+    EXPECT_EQ(sumOf("", {"more ", "", "than one block", " of data"}), whole);
+    EXPECT_NE(sumOf("", {"more than one block of date"}), whole);
+    EXPECT_NE(sumOf(std::string(ImageSum::kKeyBytes, 'k'), {"more than one block of data"}), whole);
+}
+
 TEST(CheckpointImage, ContradictionsAreDamage) {
     for (const auto change : std::initializer_list<void (*)(CheckpointImage&)>{
              [](auto& image) { image.runs[1].end = 0x5000; },
@@ -92,14 +116,14 @@ TEST(CheckpointImage, ContradictionsAreDamage) {
 
 TEST(CheckpointImage, AnotherVersionIsNamed) {
     EXPECT_EQ(problemOfImage([](auto& image) { image.version = 7; }),
-              "has version 7, and this Stopline reads versions 1 to 3");
+              "has version 7, and this Stopline reads versions 1 to 4");
 }
 
 TEST(CheckpointImage, Version1HasNoProtocolAndCarriesNothing) {
     CheckpointImage image = smallImage();
     image.version = 1;
     std::string bytes = wire::encode(image);
-    bytes.resize(bytes.size() - 16);
+    bytes.resize(bytes.size() - 32);
     std::string problem;
     image = decodeImage(bytes, problem).value_or(CheckpointImage());
     EXPECT_EQ(problem, "");
