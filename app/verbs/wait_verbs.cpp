@@ -23,12 +23,18 @@ Task<> waitForEvents(Context& c) {
     const Pending<> read(c.waiter);
     bool reached = false;
     co_await c.until([&] {
-        if (turn++ % 10 == 0) { // running ranks report new events only when asked
-            c.session.recording().refreshTimeline();
-        }
         if (rank.value() >= c.session.ranks().rankCount()) {
             return false;
         }
+        // Running ranks report new events only when asked. A large job would spend its time on answering.
+        constexpr int kTurnsPerLook = 10;
+        constexpr int kRanksPerLook = 4;
+        if (turn % (kTurnsPerLook * std::max(c.session.ranks().rankCount() / kRanksPerLook, 1)) == 0) {
+            c.session.recording().refreshTimeline();
+        } else if (turn % kTurnsPerLook == 0) {
+            c.session.ranks().lookAt(rank);
+        }
+        ++turn;
         view = c.session.ranks().rank(rank);
         if (view.place.event.value() < number) {
             return hasEnded(view.phase);

@@ -1,9 +1,11 @@
 #include "gdbmi/host/host_limits.h"
 
 #include "gdbmi/host/process_census.h"
+#include "gdbmi/image/elf_file.h"
 
 #include <algorithm>
 #include <cstdlib>
+#include <fcntl.h>
 #include <fstream>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -12,13 +14,31 @@ namespace stopline::agent {
 
 namespace {
 
-/// The number after `key` in a file of words, or its first number if `key` is empty.
-std::optional<std::uint64_t> numberInFile(const std::string& path, const std::string& key = {}) {
-    std::ifstream file(path);
-    for (std::string word; word != key && file >> word;) {
+/// A file of /proc or /sys. Every agent reads these several times a second, and the kernel computes them for
+/// each reader.
+class KernelNumbers {
+  public:
+    explicit KernelNumbers(const std::string& path) {
+        const image::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+        char bytes[4096]; // the numbers of interest are near the start
+        m_text.append(bytes, static_cast<std::size_t>(std::max(::read(file.get(), bytes, sizeof bytes), 0L)));
     }
-    std::uint64_t number = 0;
-    return file >> number ? std::optional(number) : std::nullopt;
+
+    /// The number after the first `start` of a line.
+    [[nodiscard]] std::optional<std::uint64_t> after(const std::string& start) const {
+        const std::size_t line = m_text.find('\n' + start);
+        const char* begin = line != std::string::npos ? m_text.c_str() + line + 1 + start.size() : "";
+        char* end = nullptr;
+        const std::uint64_t number = std::strtoull(begin, &end, 10);
+        return end != begin ? std::optional(number) : std::nullopt;
+    }
+
+  private:
+    std::string m_text = "\n";
+};
+
+std::optional<std::uint64_t> numberInFile(const std::string& path) {
+    return KernelNumbers(path).after("");
 }
 
 /// Calls `visit(directory, is version 2)` for this process's cgroup of a controller, and for its ancestors.
@@ -55,15 +75,17 @@ std::uint64_t tasksOfHost() {
 } // namespace
 
 HostMemory HostMemory::read(const std::string& root) {
-    HostMemory memory{numberInFile(root + "/proc/meminfo", "MemTotal:").value_or(0) * 1024,
-                      numberInFile(root + "/proc/meminfo", "MemAvailable:").value_or(0) * 1024};
+    constexpr std::uint64_t kUnlimited = std::uint64_t{1} << 62; // version 1 has no word for it
+    const KernelNumbers host(root + "/proc/meminfo");
+    HostMemory memory{host.after("MemTotal:").value_or(0) * 1024,
+                      host.after("MemAvailable:").value_or(0) * 1024};
     forEachCgroup(root, "memory", [&](const std::string& group, bool unified) {
-        if (const auto limit = numberInFile(group + (unified ? "/memory.max" : "/memory.limit_in_bytes"))) {
+        if (const auto limit = numberInFile(group + (unified ? "/memory.max" : "/memory.limit_in_bytes"));
+            limit && *limit < kUnlimited) {
             // The page cache does not count: the kernel reclaims it.
-            const std::string statistics = group + "/memory.stat";
-            const std::uint64_t used =
-                numberInFile(statistics, unified ? "anon" : "total_rss").value_or(0) +
-                numberInFile(statistics, unified ? "shmem" : "total_shmem").value_or(0);
+            const KernelNumbers statistics(group + "/memory.stat");
+            const std::uint64_t used = statistics.after(unified ? "anon " : "total_rss ").value_or(0) +
+                                       statistics.after(unified ? "shmem " : "total_shmem ").value_or(0);
             memory.total = std::min(memory.total, *limit);
             memory.available = std::min(memory.available, *limit - std::min(used, *limit));
         }

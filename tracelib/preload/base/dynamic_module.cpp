@@ -137,6 +137,28 @@ const Symbol* DynamicModule::findByOldHash(const SymbolName& name) const {
     return nullptr;
 }
 
+/// It walks the shorter table, whose stored hashes rule out most names unread.
+bool DynamicModule::sharesDefinition(const DynamicModule& other,
+                                     bool (*counts)(const Symbol&, std::string_view name)) const {
+    const bool hashed = m_gnuHash != nullptr && other.m_gnuHash != nullptr;
+    const bool otherIsShorter =
+        hashed && GnuHashTable(other.m_gnuHash).buckets.size() < GnuHashTable(m_gnuHash).buckets.size();
+    const DynamicModule& walked = otherIsShorter ? other : *this;
+    return std::ranges::any_of(walked.symbols(), [&](const Symbol& symbol) {
+        if (hashed) {
+            const GnuHashTable searched(otherIsShorter ? m_gnuHash : other.m_gnuHash);
+            const std::uint32_t hash =
+                GnuHashTable(walked.m_gnuHash).chainAt(std::uint32_t(&symbol - walked.m_symbols));
+            if (!searched.mayHave(hash) && !searched.mayHave(hash ^ 1U)) {
+                return false;
+            }
+        }
+        const SymbolName name(walked.nameOf(symbol));
+        const Symbol* own = otherIsShorter ? find(name) : &symbol;
+        return own != nullptr && counts(*own, name.text) && other.find(name) != nullptr;
+    });
+}
+
 std::span<Symbol> DynamicModule::symbols() const {
     if (m_gnuHash == nullptr) {
         return {m_symbols, m_oldHash != nullptr ? m_oldHash[1] : 0};

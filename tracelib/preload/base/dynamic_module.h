@@ -46,6 +46,9 @@ class DynamicModule {
     [[nodiscard]] const LoadedModule& loaded() const { return m_module; }
     /// The module's definition of any version, or null.
     [[nodiscard]] const Symbol* find(const SymbolName& name) const;
+    /// Whether `other` too defines one of this module's symbols for which `counts` returns true.
+    [[nodiscard]] bool sharesDefinition(const DynamicModule& other,
+                                        bool (*counts)(const Symbol&, std::string_view name)) const;
     /// The part of the symbol table that has all definitions.
     [[nodiscard]] std::span<Symbol> symbols() const;
     [[nodiscard]] std::string_view nameOf(const Symbol& symbol) const { return m_strings + symbol.st_name; }

@@ -126,12 +126,8 @@ bool ExportedNames::listModules(Age age) {
 }
 
 bool ExportedNames::markDefiners(std::span<Module> added) const {
-    for (const Symbol& symbol : m_library.symbols()) {
-        if (const SymbolName name(m_library.nameOf(symbol)); wrapsFunction(symbol, name.text)) {
-            for (Module& module : added) {
-                module.definesOurs = module.definesOurs || module.dynamic.find(name) != nullptr;
-            }
-        }
+    for (Module& module : added) {
+        module.definesOurs = m_library.sharesDefinition(module.dynamic, wrapsFunction);
     }
     return std::ranges::any_of(added, &Module::definesOurs);
 }
