@@ -70,7 +70,7 @@ void CommandQueue::defer(std::function<void()> wanted) {
 }
 
 void CommandQueue::endDeferral() {
-    for (Command& command : std::exchange(m_deferred, std::nullopt).value_or(std::deque<Command>())) {
+    for (Command& command : std::exchange(m_deferred, std::nullopt).value_or(std::list<Command>())) {
         post(std::move(command));
     }
 }
@@ -112,7 +112,7 @@ void CommandQueue::failLater(Command command, const Error& error) {
 }
 
 void CommandQueue::dropRefreshes() {
-    std::deque<Command> kept;
+    std::list<Command> kept;
     for (Command& command : m_waiting) {
         if (command.kind == Command::Kind::Refresh) {
             failLater(std::move(command), {ErrorCode::Cancelled, tr("The program was resumed.")});
@@ -336,7 +336,7 @@ void CommandQueue::timeOut(std::size_t index) {
     failLater(std::move(sent.command), error);
     if (!m_silent) {
         m_silent = true;
-        std::deque<Command> waiting;
+        std::list<Command> waiting;
         waiting.swap(m_waiting);
         for (Command& command : waiting) {
             failLater(std::move(command), error);

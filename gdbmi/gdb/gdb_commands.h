@@ -17,8 +17,8 @@
 
 #include <chrono>
 #include <cstdint>
-#include <deque>
 #include <functional>
+#include <list>
 #include <optional>
 #include <vector>
 
@@ -115,8 +115,8 @@ class CommandQueue : public QObject {
     [[nodiscard]] bool mayTransmit(const Command& command) const;
 
     std::function<std::optional<Error>(const Command&)> m_admission;
-    std::deque<Command> m_waiting;
-    std::optional<std::deque<Command>> m_deferred;
+    std::list<Command> m_waiting; ///< an empty deque would allocate, and most ranks of a large job never need gdb
+    std::optional<std::list<Command>> m_deferred;
     std::function<void()> m_wanted; ///< until it has been called
     Deferred m_posting = Deferred::Waking;
     std::vector<Sent> m_sent; ///< one, or two with an urgent one; more only while gdb is silent

@@ -199,14 +199,21 @@ void AgentLink::pull(std::function<void(bool)> handler) {
 }
 
 // One request at a time: each asks for what lies beyond the image as the one before has left it.
-Fields AgentLink::Impl::trace() const {
-    return {{"id", std::to_string(pullId)},
-            {"dictionary", std::to_string(image.dictionary.size())},
-            {"comms", std::to_string(image.comms.size())},
-            {"stops", std::to_string(image.stops.size())},
-            {"blocks", std::to_string(image.blocksFrom + image.blocks.size())},
-            {"values", std::to_string(values.size())},
-            {"former", std::to_string(status.formerProcesses)}};
+std::string AgentLink::Impl::trace() const {
+    const std::pair<std::string_view, std::uint64_t> numbers[] = {
+        {"id ", pullId},
+        {"dictionary ", image.dictionary.size()},
+        {"comms ", image.comms.size()},
+        {"stops ", image.stops.size()},
+        {"blocks ", image.blocksFrom + image.blocks.size()},
+        {"values ", std::uint64_t(values.size())},
+        {"former ", std::uint64_t(status.formerProcesses)}};
+    std::string fields; // without a map, since every refresh asks every rank
+    fields.reserve(128);
+    for (const auto& [field, number] : numbers) {
+        fields.append(field).append(std::to_string(number)).push_back('\n');
+    }
+    return fields;
 }
 
 void AgentLink::Impl::askForTrace() {
@@ -384,7 +391,7 @@ bool AgentLink::Impl::readMapping() {
     }
     bool complete = false;
     while (!complete) {
-        if (!takeTrace(ownMapping->copyForWindow(trace()), complete)) {
+        if (!takeTrace(ownMapping->copyForWindow(decodeFields(trace())), complete)) {
             return false;
         }
     }

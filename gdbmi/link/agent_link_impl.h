@@ -112,7 +112,7 @@ struct AgentLink::Impl {
     bool takeTrace(std::string_view body, bool& complete);
     void readOrphan(int waitedMs, std::function<void(Orphan)> then);
     bool readMapping(); ///< of a dead rank
-    [[nodiscard]] Fields trace() const; ///< of a Pull for what is not in the image yet
+    [[nodiscard]] std::string trace() const; ///< the fields of a Pull for what is not in the image yet
     void askForTrace();
     void end(const QString& why);
 };

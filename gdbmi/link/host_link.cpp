@@ -97,8 +97,15 @@ RelayedAgent::~RelayedAgent() {
 }
 
 void RelayedAgent::send(Channel channel, std::string_view body) {
+    constexpr std::size_t kAskEveryBytes = 2048;
+    const std::size_t before = m_log.unconfirmed().size();
     m_log.keep(channel, body);
     m_host->send(m_number, channel, body);
+    // An agent confirms too rarely by itself for a debugger that has a log for each of 100,000 ranks.
+    if (channel == Channel::Config ||
+        before / kAskEveryBytes != m_log.unconfirmed().size() / kAskEveryBytes) {
+        m_host->send(m_number, kRelayChannel, kRelayAsk);
+    }
 }
 
 void RelayedAgent::take(const Frame& frame) {

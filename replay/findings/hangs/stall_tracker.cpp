@@ -5,7 +5,10 @@ namespace stopline::replay {
 void StallTracker::observe(RankId rank, EventIndex event, bool waits) {
     constexpr qint64 kLongestGapMs =
         400; // a longer one means that the observer was busy, and its news is old
-    Rank& state = m_ranks[rank];
+    const auto index = std::size_t(rank.value());
+    m_ranks.resize(std::max(m_ranks.size(), index + 1));
+    std::optional<Rank>& known = m_ranks[index];
+    Rank& state = known ? *known : known.emplace(Rank{});
     const qint64 now = m_clock.elapsed();
     if (state.event != event) {
         state = {event, -1, 0};
@@ -36,12 +39,14 @@ bool StallTracker::anyPolls() const {
 }
 
 qint64 StallTracker::waitedMs(RankId rank, EventIndex event) const {
-    const auto found = m_ranks.find(rank);
-    return found != m_ranks.end() && found->second.event == event ? found->second.waited : 0;
+    const auto index = std::size_t(rank.value());
+    const std::optional<Rank> found = index < m_ranks.size() ? m_ranks[index] : std::nullopt;
+    return found && found->event == event ? found->waited : 0;
 }
 
 bool StallTracker::allStuck() const {
-    return std::ranges::all_of(m_ranks, [](const auto& entry) { return entry.second.waited >= kStuckMs; });
+    return std::ranges::all_of(m_ranks,
+                               [](const auto& entry) { return !entry || entry->waited >= kStuckMs; });
 }
 
 bool StallTracker::takeNews() {

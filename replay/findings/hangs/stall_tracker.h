@@ -39,7 +39,7 @@ class StallTracker {
     };
     QElapsedTimer m_clock;
     std::map<RankId, Polls> m_polls;
-    std::map<RankId, Rank> m_ranks;
+    std::vector<std::optional<Rank>> m_ranks; ///< by rank; empty until it is observed
     bool m_news = false;
 };
 

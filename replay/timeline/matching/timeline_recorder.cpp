@@ -106,6 +106,14 @@ void Recorder::addEvents(std::int32_t rank, std::span<const NewEvent> events) {
     for (const NewEvent& event : events) {
         append(rank, event.details, event.execution, event.pollFailures);
     }
+    // In a large job with a short history, the ranks' open pages would be most of the memory.
+    constexpr std::int32_t kManyRanks = 1024;
+    constexpr std::uint64_t kFewEvents = 64;
+    if (RankData& own = m_data.rank(rank); m_data.rankCount() >= kManyRanks && own.events.lastEvent() <= kFewEvents) {
+        std::ranges::for_each(own.events.tables(), &PackedPages::packAll);
+        own.links.packAll();
+        own.requests.packAll();
+    }
 }
 
 Request* Recorder::request(std::int32_t rank, trace::RequestRef ref) {

@@ -6,6 +6,10 @@ namespace {
 
 /// A page that is opened more often than this shows that too few pages stay open.
 constexpr std::size_t kMostOpenings = 6;
+/// A page with so few rows is packed as it is, and read in place. Decoded, it would fill a whole page of the
+/// cache.
+constexpr std::size_t kMostPlainRows = 64;
+constexpr PageCache::Key kPlainKey = ~PageCache::Key{0};
 
 } // namespace
 
@@ -22,6 +26,9 @@ std::size_t PackedPages::rowsIn(std::size_t number) const {
 }
 
 const void* PackedPages::decode(const Page& page) const {
+    if (page.key == kPlainKey) {
+        return page.encoded.data();
+    }
     void* rows = PageCache::insert(page.key, pageBytes());
     decodePage(page.encoded, m_width, static_cast<PageWord*>(rows));
     return rows;
@@ -31,7 +38,11 @@ void* PackedPages::open(std::size_t number) {
     Page& page = m_pages[number];
     page.rows.reset(::operator new(pageBytes()));
     if (page.key != 0) {
-        decodePage(page.encoded, m_width, static_cast<PageWord*>(page.rows.get()));
+        if (page.key == kPlainKey) {
+            std::ranges::copy(page.encoded, static_cast<std::uint8_t*>(page.rows.get()));
+        } else {
+            decodePage(page.encoded, m_width, static_cast<PageWord*>(page.rows.get()));
+        }
         m_encodedBytes -= page.encoded.size();
         page.encoded = std::vector<std::uint8_t>();
         page.key = 0;
@@ -47,9 +58,15 @@ void* PackedPages::open(std::size_t number) {
 void PackedPages::packOldest(std::size_t count) {
     for (const std::size_t number : std::span(m_open).first(count)) {
         Page& page = m_pages[number];
-        page.encoded =
-            m_encoder.encode(static_cast<const PageWord*>(page.rows.get()), rowsIn(number), m_width);
-        page.key = PageCache::newKey();
+        if (rowsIn(number) <= kMostPlainRows) {
+            const auto* bytes = static_cast<const std::uint8_t*>(page.rows.get());
+            page.encoded.assign(bytes, bytes + rowsIn(number) * m_width * sizeof(PageWord));
+            page.key = kPlainKey;
+        } else {
+            page.encoded =
+                m_encoder.encode(static_cast<const PageWord*>(page.rows.get()), rowsIn(number), m_width);
+            page.key = PageCache::newKey();
+        }
         page.rows.reset();
         if (number == m_tailNumber) {
             m_tailNumber = kNoPage;

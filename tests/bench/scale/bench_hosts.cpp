@@ -147,6 +147,9 @@ class SimulatedHost : public QObject {
         m_reader.append(agent::bytesView(m_socket.readAll()));
         for (agent::Frame frame; m_reader.next(frame);) {
             for (const std::uint32_t rank : m_splitter.agentsOf(frame)) {
+                if (const std::string confirmed = m_logs[rank].take(frame); !confirmed.empty()) {
+                    m_merger.add(rank, agent::kRelayChannel, confirmed);
+                }
                 answer(int(rank), frame);
             }
         }
@@ -192,6 +195,7 @@ class SimulatedHost : public QObject {
     agent::FrameReader m_reader;
     agent::FrameSplitter m_splitter;
     agent::FrameMerger m_merger;
+    std::map<std::uint32_t, agent::ResendLog> m_logs;
 };
 
 int playHosts(int ranks, const std::string& hang) {

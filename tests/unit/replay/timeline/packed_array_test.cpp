@@ -92,6 +92,19 @@ TEST(PackedArray, BehavesLikeAVector) {
     }
 }
 
+TEST(PackedArray, AShortPageCanBePackedAfterEachRow) {
+    PackedArray<std::uint64_t> array;
+    std::vector<std::uint64_t> expected;
+    for (std::uint64_t i = 0; i < 100; ++i) {
+        array.push_back(i);
+        expected.push_back(i);
+        array.packAll();
+        array[i / 2] = expected[i / 2] = i * i;
+        array.packAll();
+        ASSERT_TRUE(std::ranges::equal(array, expected)) << i;
+    }
+}
+
 TEST(PackedArray, ThreadsReadMoreThanTheirCachesHold) {
     using Row = std::array<std::uint64_t, 8>;
     constexpr std::uint64_t kRows = 400 * kPageRows;
