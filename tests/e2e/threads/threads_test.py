@@ -22,8 +22,8 @@ def line(marker, source):
 
 class Tests(Case):
     def build(self, name, *options, compiler="gcc"):
-        subprocess.run([f"mpicc.{MPI}", "-g", "-O2", "-fopenmp", SOURCES / f"{name}.c", "-o", self.folder / name,
-                        *options],
+        source, = SOURCES.glob(f"{name}.c*")
+        subprocess.run([f"mpicc.{MPI}", "-g", "-O2", "-fopenmp", source, "-o", self.folder / name, *options],
                        env=dict(os.environ, OMPI_CC=compiler, MPICH_CC=compiler), check=True, timeout=120)
         return self.folder / name
 
@@ -66,7 +66,56 @@ class Tests(Case):
         self.assertIn(re.search(r"^hash .*\n", alone, re.M)[0], recorded)
         self.assertIn("it has a thread that takes other locks or work than it did live", alone)
 
+    def expect_tasks(self, program):
+        for interval in RARELY, OFTEN:
+            self.expect_history(line("LATE", "task_graph.c"), [program], [11, 27], *interval)
+            self.expect_history(line("LATE", "task_graph.c"), [program, "calls"], [31, 71], *interval)
+        self.expect_same_alone(program, "calls")
+
+    def test_tasks(self):
+        self.expect_tasks(self.build("task_graph"))
+
+    def test_tasks_of_libomp(self):
+        self.expect_tasks(self.build("task_graph", compiler="clang"))
+
+    def test_tasks_alone(self):
+        self.expect_same_alone(self.build("task_graph"), "calls")
+
+    def expect_steps_in_tasks(self, *command):
+        output = self.script(f"break {line('LATE', 'task_graph.c')}; run; wait; focus 0; verify all 0; "
+                             "print owner[17]; origin owner[17]; expect print i = 17; print 1500 + me; reverse-next; "
+                             f"expect where 0 {line('CELL', 'task_graph.c')}; expect print i = 17; print 1500 + me",
+                             *NO_RERUN, *OFTEN, *job(*command))
+        self.assertEqual(values(output, "1500 + me"), 2 * values(output, "owner[17]"), output)
+        self.assertNotIn("differ", output)
+
+    def test_steps_in_tasks(self):
+        self.expect_steps_in_tasks(self.build("task_graph", "-O0"))
+
+    def test_steps_in_tasks_with_calls(self):
+        self.expect_steps_in_tasks(self.build("task_graph", "-O0"), "calls")
+
+    def test_steps_in_tasks_of_libomp(self):
+        self.expect_steps_in_tasks(self.build("task_graph", "-O0", compiler="clang"))
+
+    def expect_task_clauses(self, compiler, *options):
+        program = self.build("task_clauses", "-DOMPI_SKIP_MPICXX", *options, compiler=compiler)
+        expected = ("wrong 0\nfibonacci 610\ndependences 382\nloops 13019 1 3628800\ninherited 8, nested 10\n"
+                    "seen 350, objects 0\n")
+        self.assertIn(expected, self.stopline("record", "--data=all", "-o", "run.stopline", *job(program, ranks=1)))
+        alone = self.stopline("replay", "run.stopline", "--rank", 0)
+        self.assertIn(expected, alone)
+        self.assertNotIn("differ", alone)
+
+    def test_task_clauses(self):
+        self.expect_task_clauses("g++")
+
+    def test_task_clauses_of_libomp(self):
+        self.expect_task_clauses("clang++")
+        self.expect_task_clauses("g++", "-l:libomp.so.5", "-Wl,--as-needed")
+
     def test_tasks_are_named_as_the_cause(self):
+        self.environment["OMP_MAX_TASK_PRIORITY"] = "1"
         self.stopline("record", "--data=all", "-o", "run.stopline", *job(self.build("tasks"), ranks=1))
         self.environment["SLOW_WORKER"] = "1"
         self.assertIn("; its OpenMP tasks repeat only with --serial-threads",

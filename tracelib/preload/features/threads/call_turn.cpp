@@ -153,7 +153,7 @@ void CallTurn::leaveMpi() {
 
 std::optional<CallTurn::Outcome> CallTurn::decide(const LoggedCall& call, bool stalled) {
     CallReplayer& replayer = dataLog.replayer;
-    const bool byKey = threadOrder.isLost() || threadOrder.hasTasks();
+    const bool byKey = threadOrder.isLost() || threadOrder.hasUnorderedTasks();
     const bool awaitsOthers = byKey && !m_othersOnlySpin;
     while (true) {
         const bool isOwn = replayer.nextCaller() == thread.slot - 1U;
@@ -214,7 +214,7 @@ CallTurn::Outcome CallTurn::awaitLoggedTurn(const LoggedCall* call) {
         lockCalls();
         hold();
         const bool isUnanswered = !outcome && calls == dataLog.replayer.calls() && threadOrder.isLost() &&
-                                  !threadOrder.hasTasks() &&
+                                  !threadOrder.hasUnorderedTasks() &&
                                   dataLog.replayer.nextCaller() == thread.slot - 1U;
         looks = isUnanswered ? looks + 1 : 0;
         m_othersOnlySpin = m_othersOnlySpin || looks == kMostLooks;

@@ -159,6 +159,42 @@ long ThreadOrder::share(const void* caller, Call<> call) {
     return result;
 }
 
+bool ThreadOrder::changeTasksNow(Call<> change, std::uint32_t* turn) {
+    constexpr unsigned kSpins = 2000;
+    for (unsigned spin = 0; m_taskLock.load(std::memory_order_relaxed) || m_taskLock.exchange(true); ++spin) {
+        if (spin >= kSpins) {
+            kernel(SYS_sched_yield);
+        }
+    }
+    const bool changed = change() != 0;
+    if (changed && turn != nullptr) {
+        *turn = m_groups[kSharing].turns++;
+    }
+    m_taskLock.store(false, std::memory_order_release);
+    return changed;
+}
+
+bool ThreadOrder::changeTasks(std::uint16_t site, Call<> change) {
+    const bool isStep = threadLog.servesProgram();
+    if (const StepScope scope; !isStep || !rank.replays()) {
+        std::uint32_t turn = 0;
+        const bool changed = changeTasksNow(change, isStep ? &turn : nullptr);
+        if (changed && isStep) {
+            threadLog.put({Kind::Turn, kSharing, site, turn});
+        }
+        return changed;
+    }
+    const std::optional<ThreadStep> step = awaitTurn(fromWord<const void*>(site), kSharing);
+    const StepScope scope;
+    const bool changed = changeTasksNow(change, nullptr);
+    if (step && changed && step->site == site && step->group == kSharing) {
+        pass(kSharing);
+    } else if (step) {
+        lose(kOtherLocks);
+    }
+    return changed;
+}
+
 // The first thread logs its turn before it lets the others go on. A barrier follows, so their turns precede
 // the next election.
 long ThreadOrder::elect(const void* caller, Call<> call) {
@@ -248,7 +284,7 @@ bool ThreadOrder::tolerateOtherLock() {
 void ThreadOrder::mark(const char* cause) const {
     constexpr const char* kTasks = "; its OpenMP tasks repeat only with --serial-threads";
     if (threadLog.hasOtherThreads()) {
-        dataLog.replayer.noteDifference("%s%s", cause, hasTasks() && !SerialTeam::isEnabled() ? kTasks : "");
+        dataLog.replayer.noteDifference("%s%s", cause, hasUnorderedTasks() && !SerialTeam::isEnabled() ? kTasks : "");
     }
 }
 

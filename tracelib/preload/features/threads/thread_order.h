@@ -29,6 +29,10 @@ class ThreadOrder {
     /// For a call that returns 0 in the first thread, and makes the others wait for that thread.
     long elect(const void* caller, Call<> call);
 
+    /// Calls `change` under the lock of the tasks, in any thread. If it returns 0, it has changed nothing and is
+    /// no step. A replay waits for the attempt that has succeeded.
+    bool changeTasks(std::uint16_t site, Call<> change);
+
     /// In a replay: repeats an attempt that the live thread has won. False if the order is lost first.
     bool poll(Call<> succeeds);
 
@@ -54,9 +58,9 @@ class ThreadOrder {
     /// A thread has polled or slept more often than the log has.
     void noteExtraPoll() { ++m_extraPolls; }
 
-    /// OpenMP tasks run in other threads in each replay, so calls are then told by their site and arguments.
-    void noteTasks() { m_hasTasks.store(true, std::memory_order_relaxed); }
-    [[nodiscard]] bool hasTasks() const { return m_hasTasks.load(std::memory_order_relaxed); }
+    /// Tasks outside a TaskTeam change threads, so calls are then told by their site and arguments.
+    void noteUnorderedTasks() { m_hasUnorderedTasks.store(true, std::memory_order_relaxed); }
+    [[nodiscard]] bool hasUnorderedTasks() const { return m_hasUnorderedTasks.load(std::memory_order_relaxed); }
 
     /// From now on, the threads of this replay run freely. The text completes "rank N ...".
     void lose(const char* cause);
@@ -75,6 +79,8 @@ class ThreadOrder {
         std::atomic<std::uint32_t> sleepers;
     };
 
+    /// Draws a number only if `turn` is given.
+    bool changeTasksNow(Call<> change, std::uint32_t* turn);
     static std::uint8_t groupOf(const void* object);
     bool logTurn(ThreadStep::Kind kind, std::uint8_t group, const void* caller);
     static bool logFailure(int error, std::uint8_t group, const void* caller);
@@ -96,11 +102,12 @@ class ThreadOrder {
 
     Group m_groups[256] = {};
     PatientLock m_sharing;
+    std::atomic<bool> m_taskLock{false};
     StallWatch m_stalls;
     std::atomic<std::uint32_t> m_extraPolls{0};
     std::atomic<std::uint32_t> m_otherLocks{0};
     std::atomic<bool> m_lost{false};
-    std::atomic<bool> m_hasTasks{false};
+    std::atomic<bool> m_hasUnorderedTasks{false};
 };
 extern ThreadOrder threadOrder;
 

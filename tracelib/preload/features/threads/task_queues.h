@@ -1,0 +1,60 @@
+// The unfinished tasks of a team. It hands them out by the rules of the program's own runtime, and its answers
+// depend only on the order of the calls. All calls need the lock of the tasks.
+#pragma once
+
+#include "tracelib/preload/features/threads/task.h"
+
+#include <utility>
+
+namespace stopline::preload {
+
+class TaskQueues {
+  public:
+    enum class Rules : std::uint8_t {
+        Gnu,  ///< one queue, oldest first; a waiting task runs its children, newest first
+        Llvm, ///< a thread takes the newest task of its own queue, or else the oldest of another one
+    };
+    struct Thread {
+        std::uint32_t number;
+        std::uint32_t teamSize;
+    };
+
+    explicit TaskQueues(Rules rules) : m_rules(rules) {}
+
+    /// False if the caller has to run the task, once that has no blockers.
+    bool add(Task& task, Thread by, bool mayDefer);
+    /// For a shared task. It may be freed.
+    void finish(Task& task, Thread by);
+
+    // These return null if no such task is ready.
+    Task* takeAny(Thread by);
+    Task* takeDescendant(const Task& waiting, Thread by);
+    Task* takeForGroup(const Task& waiting, Thread by);
+    /// For the creator of a task that it has to run.
+    Task* takeBefore(const Task& kept, Thread by);
+
+    [[nodiscard]] bool isEmpty() const { return m_unfinished == 0; }
+    /// True if a waiting thread may have become able to go on since the last call.
+    bool takeNews() { return std::exchange(m_hasNews, false); }
+
+  private:
+    static constexpr std::uint32_t kQueues = 64;
+
+    [[nodiscard]] std::uint8_t queueOf(Thread by) const {
+        return static_cast<std::uint8_t>(m_rules == Rules::Gnu ? 0 : by.number % kQueues);
+    }
+    [[nodiscard]] bool isFull(const Task& task, Thread by) const;
+    void makeReady(Task& task, Thread by);
+    /// Any task fits if `ancestor` is null.
+    [[nodiscard]] Task* findInQueues(const Task* ancestor, Thread by) const;
+    Task* take(Task* task);
+    void countDown(std::uint32_t& unfinished);
+
+    Rules m_rules;
+    bool m_hasNews = false;
+    std::uint32_t m_unfinished = 0;
+    std::uint32_t m_running = 0; ///< of those that were queued
+    TaskList<kInQueue> m_queues[kQueues];
+};
+
+} // namespace stopline::preload
