@@ -84,7 +84,8 @@ class Tests(Case):
     def expect_steps_in_tasks(self, *command):
         output = self.script(f"break {line('LATE', 'task_graph.c')}; run; wait; focus 0; verify all 0; "
                              "print owner[17]; origin owner[17]; expect print i = 17; print 1500 + me; reverse-next; "
-                             f"expect where 0 {line('CELL', 'task_graph.c')}; expect print i = 17; print 1500 + me",
+                             f"reverse-next; expect where 0 {line('CELL', 'task_graph.c')}; expect print i = 17; "
+                             "print 1500 + me",
                              *NO_RERUN, *OFTEN, *job(*command))
         self.assertEqual(values(output, "1500 + me"), 2 * values(output, "owner[17]"), output)
         self.assertNotIn("differ", output)
@@ -100,7 +101,7 @@ class Tests(Case):
 
     def expect_task_clauses(self, compiler, *options):
         program = self.build("task_clauses", "-DOMPI_SKIP_MPICXX", *options, compiler=compiler)
-        expected = ("wrong 0\nfibonacci 610\ndependences 382\nloops 13019 1 3628800\ninherited 8, nested 10\n"
+        expected = ("wrong 0\nfibonacci 610\ndependences 382\nloops 13733 4 3628800\ninherited 8, nested 10\n"
                     "seen 350, objects 0\n")
         self.assertIn(expected, self.stopline("record", "--data=all", "-o", "run.stopline", *job(program, ranks=1)))
         alone = self.stopline("replay", "run.stopline", "--rank", 0)

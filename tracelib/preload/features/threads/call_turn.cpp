@@ -1,6 +1,7 @@
 #include "tracelib/preload/features/threads/call_turn.h"
 
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/segment_gate.h"
 
 #include <tuple>
 
@@ -31,6 +32,23 @@ bool lockCalls() {
     return true;
 }
 
+void logCaller(unsigned slot) {
+    dataLog.state.setCaller(slot);
+    rank.programThreads.expectOtherCallers();
+    dataLog.logger.threadInput(trace::kCallerKey, slot);
+}
+
+/// For a wait without the turn. The seeker may need a checkpoint of another thread's place meanwhile, which
+/// the main thread takes only outside its calls.
+template <typename Wait>
+void waitOutsideCall(Wait wait) {
+    const bool inCall = std::exchange(thread.inCall, thread.inCall && !segmentGate.isInProbe());
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    wait();
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    thread.inCall = inCall;
+}
+
 } // namespace
 
 void CallTurn::hold() {
@@ -44,16 +62,18 @@ void CallTurn::hold() {
 void CallTurn::splitSuspended() {
     if (Suspension* other = std::exchange(m_unsplit, nullptr)) {
         other->isSplit = true;
+        if (!dataLog.state.isShared()) { // a replay expects split calls only after a caller's record
+            logCaller(dataLog.state.caller);
+        }
         dataLog.logger.setAside(other->key, other->logged);
     }
 }
 
 void CallTurn::noteCaller() {
     if (const unsigned slot = thread.slot - 1U; dataLog.state.caller != slot) {
-        dataLog.state.setCaller(slot);
-        rank.programThreads.expectOtherCallers();
-        dataLog.logger.threadInput(trace::kCallerKey, slot);
+        logCaller(slot);
     }
+    segmentGate.beginTurn(dataLog.state.position.calls); // a probe may start inside this call
 }
 
 CallTurn::Outcome CallTurn::take(const LoggedCall* call) {
@@ -65,7 +85,26 @@ CallTurn::Outcome CallTurn::take(const LoggedCall* call) {
     }
     hold();
     if (rank.replays()) {
-        return awaitLoggedTurn(call);
+        const Outcome outcome = awaitLoggedTurn(call);
+        if (outcome != Outcome::Taken) {
+            return outcome;
+        }
+        if (const std::uint64_t calls = dataLog.replayer.calls();
+            segmentGate.isClosed(calls) || !segmentGate.isSettled()) {
+            give();
+            waitOutsideCall([calls] {
+                segmentGate.pass(calls);
+                segmentGate.settle();
+            });
+            lockCalls();
+            hold();
+            if (calls != dataLog.replayer.calls()) { // the order is lost, and another thread was faster
+                give();
+                return take(call);
+            }
+        }
+        segmentGate.beginTurn(dataLog.replayer.calls());
+        return outcome;
     }
     if (call == nullptr && dataLog.state.isShared()) {
         give();
@@ -92,6 +131,7 @@ void CallTurn::give() {
         return;
     }
     thread.suspends = thread.suspends && thread.suspended;
+    segmentGate.endTurn(dataLog.state.position.calls);
     if (rank.replays()) {
         threadOrder.callsHaveReached(dataLog.replayer.calls());
     } else {
@@ -209,7 +249,7 @@ CallTurn::Outcome CallTurn::awaitLoggedTurn(const LoggedCall* call) {
         if (polls) {
             threadOrder.noteExtraPoll();
         }
-        stalled = threadOrder.pauseForCall(calls, polls ? kExtraPollNs : StallWatch::kLookNs);
+        waitOutsideCall([&] { stalled = threadOrder.pauseForCall(calls, polls ? kExtraPollNs : StallWatch::kLookNs); });
         paused = polls;
         lockCalls();
         hold();

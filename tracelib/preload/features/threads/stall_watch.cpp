@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/thread_state.h"
 #include "tracelib/preload/rank/python/python_api.h"
+#include "tracelib/preload/logs/data/segment_gate.h"
 
 #include <algorithm>
 #include <cstdio>
@@ -13,6 +14,7 @@ namespace stopline::preload {
 void sleepWhile(std::atomic<std::uint32_t>& word, std::uint32_t value, std::int64_t timeoutNs) {
     const KeepErrno keep;
     void* const interpreter = python.isLockedByThread() ? python.yieldLock() : nullptr;
+    const SegmentGate::Rest rest(word, value);
     futexWait(word, value, timeoutNs);
     if (interpreter != nullptr) {
         python.retakeLock(interpreter);

@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/features/threads/task_memory.h"
 #include "tracelib/preload/features/threads/thread_order.h"
+#include "tracelib/preload/logs/data/segment_gate.h"
 
 #include <linux/futex.h>
 #include <memory>
@@ -24,6 +25,7 @@ void TaskTeam::await(Call<> reached) {
     for (std::uint32_t seen = m_news; reached() == 0; seen = m_news) {
         for (int round = 0; m_news.load() == seen; ++round) {
             if (round >= kSpins + kYields) {
+                const SegmentGate::Rest rest(m_news, seen);
                 m_hasSleepers = true;
                 kernel(SYS_futex, &m_news, FUTEX_WAIT, seen, 0); // endless, which StallWatch takes for blocked
             } else if (round >= kSpins) {
@@ -36,6 +38,9 @@ void TaskTeam::await(Call<> reached) {
 TaskTeam::Member::Member(TaskTeam& team, TaskQueues::Thread self, int level)
     : m_team(team), m_self(self), m_level(level) {
     m_implicit.isShared = true;
+    if (level == 1) {
+        SegmentGate::joinTeam();
+    }
 }
 
 bool TaskTeam::Member::attempt(Step step, Call<> change) {
@@ -84,8 +89,8 @@ void TaskTeam::Member::start(Task& task, bool mayDefer) {
     bool isDeferred = mayDefer && !m_task->isFinal;
     bool isBlocked = false;
     task.group = m_task->group;
-    if (isDeferred && m_team.m_barrierWithTasks.load() != m_barrier) {
-        m_team.m_barrierWithTasks = m_barrier;
+    if (isDeferred && m_team.m_barrierWithTasks.load() != m_barrier && m_team.m_barrierWithTasks.exchange(m_barrier) != m_barrier) {
+        segmentGate.addTaskThreads(m_level == 1 ? static_cast<int>(m_self.teamSize) : 0);
         m_team.announce();
     }
     if (isDeferred || !task.accesses.empty()) {
@@ -187,6 +192,7 @@ void TaskTeam::Member::meet() {
             Step::Barrier, [this] { return m_team.m_idle == m_allIdle && m_team.m_queues.isEmpty(); },
             [this] { return m_team.m_queues.takeAny(m_self); });
         m_meets = false;
+        segmentGate.addTaskThreads(m_level == 1 ? -1 : 0);
     }
     ++m_barrier;
 }

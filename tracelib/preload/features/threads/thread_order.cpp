@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/features/threads/serial_team.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/segment_gate.h"
 
 #include <tuple>
 
@@ -247,6 +248,7 @@ std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller, std
             !await(kCalls, [&] { return dataLog.replayer.calls() >= cursor.calls; })) {
             return std::nullopt;
         }
+        segmentGate.pass(cursor.calls);
         stepCursor = cursor;
         if (fits) {
             return step;
@@ -315,6 +317,7 @@ bool ThreadOrder::followCalls(std::uint64_t calls) {
         rounds = seen != before || callLock.isTaken() ? 0 : rounds + 1;
         runsAhead = rounds == kMostRounds;
     }
+    segmentGate.pass(calls);
     return true;
 }
 

@@ -9,6 +9,7 @@
 #include "tracelib/preload/logs/data/stack_residue.h"
 #include "tracelib/preload/logs/data/transfer_walk.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
+#include "tracelib/preload/logs/data/segment_gate.h"
 
 #include <algorithm>
 #include <cinttypes>
@@ -93,6 +94,7 @@ void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control,
     }
     m_data = &data;
     m_control = &control;
+    segmentGate.attach(control.probe);
     m_state = &state;
     m_next = nullptr;
     m_sendsLength = 0;

@@ -4,6 +4,7 @@
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/datatypes.h"
 #include "tracelib/preload/rank/mpi/mpi_state.h"
+#include "tracelib/preload/logs/data/segment_gate.h"
 
 #include <cstdio>
 #include <cstring>
@@ -61,8 +62,15 @@ bool isPredefinedType(Word type) {
 } // namespace
 
 void trapProbe(trace::ProbeControl& control, trace::ProbeTrap why) {
+    const bool beginsSegment = why == trace::ProbeTrap::AfterCall;
+    if (beginsSegment) {
+        segmentGate.settle(); // a checkpoint may lie inside this call
+    }
     control.trap = why;
     machine::trap();
+    if (beginsSegment) {
+        segmentGate.open();
+    }
 }
 
 void makeStdoutLineBuffered() {
