@@ -124,6 +124,13 @@ void Probe::publishCheckpoint(std::uint64_t stop) {
         throw SearchError("could not take a checkpoint at its destination; the host may be out of memory or "
                           "processes (ulimit -u)");
     }
+    const auto wasTaken = [stop](const CheckpointSlot& slot) { return slot.info.stop == stop; };
+    if (m_tracee->hasThreads() && std::ranges::none_of(m_inquiry.control.slots, wasTaken) &&
+        m_inquiry.control.refusal.load() != trace::DataLimit::Budget) {
+        throw SearchError(
+            "could not take a checkpoint at its destination, because one of its threads did not "
+            "stop in time; try again");
+    }
 }
 
 std::shared_ptr<CheckpointSlot> Probe::snapshot() {

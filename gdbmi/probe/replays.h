@@ -25,6 +25,7 @@ class Replays {
         : m_inquiry(inquiry), m_roots(other.m_roots), m_assignments(other.m_assignments) {}
 
     [[nodiscard]] const trace::DataControl& control() const { return m_inquiry.control; }
+    [[nodiscard]] bool sawThreads() const { return m_inquiry.sawThreads; }
     /// Call it before each query.
     void refresh();
     /// Ends the least recently used snapshots until the others fit. False if none is left.

@@ -350,6 +350,19 @@ void Tracee::resume(const Resumption& how) {
     restartThread(m_request, m_followed);
 }
 
+namespace {
+
+bool sleepsInFutex(int thread) {
+    const std::string folder = "/proc/" + std::to_string(thread) + "/task/" + std::to_string(thread);
+    long call = -1;
+    std::string status;
+    return std::ifstream(folder + "/syscall") >> call && call == SYS_futex &&
+           std::getline(std::ifstream(folder + "/stat"), status) &&
+           status.substr(status.rfind(')') + 1).starts_with(" S");
+}
+
+} // namespace
+
 Trap Tracee::run(const Resumption& how) {
     m_othersExceptions = how.othersExceptions;
     if (!std::exchange(m_running, true)) {
@@ -358,10 +371,15 @@ Trap Tracee::run(const Resumption& how) {
     // How far the followed thread gets before another one crashes differs between replays, so it may go on
     // until it has been silent for some ticks.
     constexpr int kSilentTicks = 5;
+    const auto allWait = [this] {
+        return sleepsInFutex(m_followed) && std::ranges::all_of(otherThreads(), sleepsInFutex) &&
+               sleepsInFutex(m_followed);
+    };
     for (int silent = 0;;) {
         m_tick();
-        if (!m_ended.empty() && (silent >= kSilentTicks || how.anyThread ||
-                                 (how.awaitsEnd && (!followsWorker() || m_ended.back().first == m_pid)))) {
+        if (!m_ended.empty() &&
+            (silent >= kSilentTicks || how.anyThread ||
+             (how.awaitsEnd && (!followsWorker() || m_ended.back().first == m_pid)) || allWait())) {
             return followEnded();
         }
         int status = 0;

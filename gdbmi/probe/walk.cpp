@@ -178,7 +178,11 @@ void Walk::advance() {
         }
     }
     if (const std::uint64_t calls = replay.calls.load(); calls != m_base.passed.calls && calls < m_segment) {
+        const bool keepsThread =
+            !m_base.at.hops.empty() && m_base.at.hops.front().trigger.kind == Trigger::Kind::Thread;
+        const Mark start = keepsThread ? Mark{calls}.then(m_base.at.hops.front().trigger) : Mark{calls};
         rebase({calls});
+        m_base.at = start;
         m_streak.count = 0;
     }
     if (trap.kind == Trap::Kind::Library) {

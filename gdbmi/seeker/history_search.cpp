@@ -183,7 +183,20 @@ std::optional<Found> HistorySearch::lastIn(const Window& window, const Wanted& w
 }
 
 std::optional<Found> HistorySearch::last(const Mark& before, const Wanted& wanted) const {
-    for (const Window& window : windowsBefore(before)) {
+    const auto threadAt = [this](const Mark& moment) {
+        return m_replays.reach(moment)->registers().threadPointer();
+    };
+    // The lines of a frame belong to one thread, whichever threads have made the calls meanwhile.
+    const bool keepsThread = m_replays.sawThreads() && wanted.accepts && wanted.observed.others.empty();
+    const bool isNamed = !before.hops.empty() && before.hops.front().trigger.kind == Trigger::Kind::Thread;
+    Address thread = isNamed ? before.hops.front().trigger.address : 0;
+    for (Window window : windowsBefore(before)) {
+        if (keepsThread && window.from.at.calls < before.calls && window.from.at.hops.empty()) {
+            thread = thread != 0 ? thread : threadAt(before);
+            if (isNamed || threadAt(window.from.at) != thread) {
+                window.from.at = window.from.at.then({Trigger::Kind::Thread, thread});
+            }
+        }
         if (auto found = lastIn(window, wanted)) {
             return found;
         }

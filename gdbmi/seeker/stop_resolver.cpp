@@ -1,12 +1,14 @@
 #include "gdbmi/seeker/stop_resolver.h"
 
 #include "gdbmi/probe/relocation.h"
+#include "gdbmi/processor/restoration.h"
 #include "gdbmi/seeker/closest_visit.h"
 #include "gdbmi/seeker/python_search.h"
 #include "gdbmi/seeker/thread_search.h"
 
 #include <algorithm>
 #include <bit>
+#include <chrono>
 #include <cstring>
 #include <utility>
 
@@ -30,6 +32,36 @@ expression::Term filterOf(const Stop& clue, bool anyDepth) {
                                                                   cell.bytes.substr(0, type.bytes), type))));
     }
     return matches;
+}
+
+/// The start of the system call in which the stop lies, or 0.
+Address systemCallAt(const Stop& stop, const ProcessMemory& memory) {
+    const Address start = stop.pc - processor::kSystemCall.size();
+    return memory.read(start, processor::kSystemCall.size()) == processor::kSystemCall ? start : 0;
+}
+
+/// A thread's last wait need not end in a replay, as when it joins a thread that hangs.
+std::optional<Hit> nextUnlessBlocked(Inquiry& inquiry, Walk& walk) {
+    struct Blocked : std::exception {};
+    struct Restore {
+        ~Restore() { inquiry.tick = tick; }
+        Inquiry& inquiry;
+        std::function<void()> tick;
+    } const before{inquiry, inquiry.tick};
+    inquiry.tick = [&before, deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5)] {
+        before.tick();
+        if (std::chrono::steady_clock::now() > deadline) {
+            throw Blocked();
+        }
+    };
+    try {
+        return walk.next();
+    } catch (const Blocked&) {
+        inquiry.doubts.insert(
+            "stood in a loop or a wait that had not ended after 5 seconds of a replay, so the "
+            "search may have begun in an earlier wait");
+        return std::nullopt;
+    }
 }
 
 class StopResolver {
@@ -72,8 +104,15 @@ class StopResolver {
         ClosestVisit visits(stop, ProcessMemory(m_inquiry.shown()));
         std::optional<Mark> closest;
         const auto probe = m_search.replays().reach(from);
-        Walk walk(*probe, restOfSegment(from).from, restOfSegment(from).to, {{stop.pc}});
-        for (std::uint64_t count = 0; const auto hit = visits.settled() ? std::nullopt : walk.next();) {
+        const bool mayWait = m_inquiry.control.threads[0].length.load() != 0 &&
+                             m_search.image().moduleAt(stop.pc) == Module::C;
+        const Address wait = mayWait ? systemCallAt(stop, probe->memory()) : 0;
+        const Address pc = wait != 0 ? wait : stop.pc;
+        Walk walk(*probe, restOfSegment(from).from, restOfSegment(from).to, {{pc}});
+        const auto next = [&] {
+            return wait != 0 && closest ? nextUnlessBlocked(m_inquiry, walk) : walk.next();
+        };
+        for (std::uint64_t count = 0; const auto hit = visits.settled() ? std::nullopt : next();) {
             if (++count > m_inquiry.mostVisits) {
                 throw SearchError(
                     "stands in a loop with too many iterations to find its place in a replay; run on to a "
@@ -84,7 +123,7 @@ class StopResolver {
             } else if (visits.add(probe->registers().inDwarfOrder(), probe->memory())) {
                 closest = hit->position.at;
             }
-            walk.setFilter(stop.pc, visits.filter());
+            walk.setFilter(pc, visits.filter());
         }
         if (!closest) {
             throw SearchError(
@@ -95,6 +134,19 @@ class StopResolver {
                 "stood in a loop whose iterations look alike, so the search may have begun in another one");
         }
         return *closest;
+    }
+
+    /// A segment starts in the thread that has made its call.
+    [[nodiscard]] Mark inMainThread(const Mark& start) const {
+        if (!start.hops.empty() || m_inquiry.control.threads[0].length.load() == 0) {
+            return start;
+        }
+        const auto probe = m_search.replays().reach(start);
+        Tracee& tracee = probe->tracee();
+        const auto main = std::ranges::count(tracee.otherThreads(), tracee.pid()) != 0
+                              ? tracee.stopOther(tracee.pid())
+                              : std::nullopt;
+        return main ? inThread(start.calls, main->threadPointer()) : start;
     }
 
     /// An overrun of a heap block faults at another index if the block lies elsewhere.
@@ -200,13 +252,14 @@ Mark resolveStop(Inquiry& inquiry, const HistorySearch& search, const Mark& mark
     const bool hasState = !stop.registers.empty();
     if (const Address thread = stop.thread.pointer;
         hasState && !stop.python.present && (thread != 0 || changesThread(counted))) {
-        return resolver.matchState(thread != 0 ? inThread(mark.calls, thread) : Mark{mark.calls}, stop);
+        return resolver.matchState(
+            thread != 0 ? inThread(mark.calls, thread) : resolver.inMainThread({mark.calls}), stop);
     }
     const auto moment = mark.isTraceable() ? resolver.followClues(mark) : std::nullopt;
     if (!moment && !hasState) {
         throw SearchError("does not pass that stop in a replay");
     }
-    return moment ? *moment : resolver.matchState(counted, stop);
+    return moment ? *moment : resolver.matchState(resolver.inMainThread(counted), stop);
 }
 
 std::optional<Address> addressInProbe(const Inquiry& inquiry, const ProgramImage& image, const Probe& probe,

@@ -11,6 +11,7 @@
 #include "gdbmi/verify/variable_names.h"
 
 #include <algorithm>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 namespace stopline::verify {
@@ -88,6 +89,35 @@ std::string privateStateOf(const std::vector<Variable>& variables, const MemoryD
            : isPython                                                  ? "the private state of Python"
            : differences.areCounters() ? "counters of a library without debug information"
                                        : "";
+}
+
+/// A walk ends with the thread that has made the last call, but the interval goes on in the others.
+void passEndOfThread(seek::Probe& probe) {
+    seek::Tracee& tracee = probe.tracee();
+    if (!tracee.followsWorker() || probe.registers().systemCall() != SYS_exit) {
+        return;
+    }
+    if (const auto main = tracee.stopOther(tracee.pid())) {
+        const Mark segment{probe.replay().calls.load()};
+        seek::Walk(probe, seek::Position::on(segment),
+                   segment.then({seek::Trigger::Kind::Thread, main->threadPointer()})
+                       .then({seek::Trigger::Kind::End}))
+            .next();
+    }
+}
+
+void logDifferences(const MemoryDifferences& differences, ProcessView& live) {
+    constexpr int kMostWords = 16;
+    int words = 0;
+    for (const MemoryDifferences::Entry* entry : differences.entries()) {
+        for (const auto& [word, replayed] : entry->samples) {
+            if (entry->masks[word] != 0 && ++words <= kMostWords) {
+                const Address address = differences.objects()[entry->object].live + sizeof(Address) * word;
+                STOPLINE_LOG("the word at ", address, " is ", live.space.word(address), " live and ",
+                             replayed, " in the replay");
+            }
+        }
+    }
 }
 
 } // namespace
@@ -203,6 +233,7 @@ RestingProbe Verifier::replay(const seek::Root& start, const Mark& end, const Fr
             m_pythonModules = PythonComparison::modulesOf(probe->tracee().pid());
         }
         filler.run(*probe, start.firstSegment, end);
+        passEndOfThread(*probe);
         if (control.ended.load() > trace::PastEnd::Present) {
             probe->fail();
         }
@@ -285,6 +316,7 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
             STOPLINE_LOG("with unset memory filled, the replay ", error.what());
         }
     }
+    logDifferences(differences, view);
     verdict.comparedBytes = differences.comparedBytes() + (sides.python ? sides.python->comparedBytes() : 0);
     verdict.variables = sides.python ? sides.python->variables() : std::vector<Variable>();
     std::ranges::move(VariableNames(view, image, differences.roots(), differences.objects())

@@ -64,7 +64,8 @@ class Tests(Case):
         recorded = self.stopline("record", "--data=all", "-o", "run.stopline", *job(self.build("maximum")))
         alone = self.stopline("replay", "run.stopline", "--rank", 0)
         self.assertIn(re.search(r"^hash .*\n", alone, re.M)[0], recorded)
-        self.assertIn("it has a thread that takes other locks or work than it did live", alone)
+        self.assertRegex(alone, r"it has a thread that takes other locks or work than it did live, at maximum\+0x\w+; "
+                                "its threads probably share a variable without a lock")
 
     def expect_tasks(self, program):
         for interval in RARELY, OFTEN:
@@ -184,6 +185,20 @@ class Tests(Case):
         self.script("run; wait exited; point 0 49 before; go alone; focus 0; expect print total = 28; reverse-next; "
                     f"reverse-next; expect where 0 {line('ADD', 'relay.c')}; expect print total = 21",
                     *NO_RERUN, *RARELY, *job(self.build("relay", "-O0")))
+
+    def test_step_back_from_an_endless_join(self):
+        self.script("run; expect output 0 contains endless within 60; pause; wait; focus 0; reverse-next; "
+                    f"expect where 0 {line('JOIN', 'joining.c')}; expect print round = 2",
+                    *NO_RERUN, *job(self.build("joining", "-O0"), ranks=1))
+
+    def test_verify_with_a_progress_thread(self):
+        output = self.script("run; wait exited; verify all 0; output", *NO_RERUN, *job(self.build("progress"), ranks=1))
+        self.assertIn("[0] is verified between event 0 and the exit\n", output)
+        self.assertIn("default 1\n", output)
+
+    def test_verify_after_callers_have_ended(self):
+        self.assertIn("[0] is verified between event 0 and the exit\n",
+                      self.script("run; wait exited; verify all 0", *NO_RERUN, *job(self.build("relay"), ranks=1)))
 
     def expect_serial(self, program):
         alone = self.expect_same_alone(program, options=["--serial-threads"])

@@ -3,6 +3,7 @@
 #include "tracelib/preload/features/faults/crash_watch.h"
 #include "tracelib/preload/features/python/script_start.h"
 #include "tracelib/preload/rank/process/rank.h"
+#include "tracelib/preload/rank/process/trap_guard.h"
 
 #include <cstring>
 
@@ -34,9 +35,12 @@ int setCountedAction(int number, const struct sigaction* action, struct sigactio
         result = STOPLINE_NEXT(sigaction)(number, action != nullptr ? &next : nullptr, &last);
         return last.sa_handler;
     });
+    last.sa_handler = previous;
+    if (restoreTrapGuard(number, previous)) {
+        last = {};
+    }
     if (old != nullptr && result == 0) {
         *old = last;
-        old->sa_handler = previous;
     }
     return result;
 }
@@ -44,7 +48,9 @@ int setCountedAction(int number, const struct sigaction* action, struct sigactio
 sighandler_t setHandler(int number, sighandler_t handler, sighandler_t (*set)(int, sighandler_t)) {
     if (!rank.signals.isReserved(number)) {
         const CrashWatch::Lifted lifted(number);
-        return rank.handlers.install(number, handler, [&](sighandler_t used) { return set(number, used); });
+        const sighandler_t previous =
+            rank.handlers.install(number, handler, [&](sighandler_t used) { return set(number, used); });
+        return restoreTrapGuard(number, previous) ? SIG_DFL : previous;
     }
     const SignalAction next{reinterpret_cast<void*>(handler), SA_RESTART, nullptr, 0};
     SignalAction last{};

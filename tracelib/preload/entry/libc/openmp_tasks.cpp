@@ -63,7 +63,8 @@ bool importsOnlyPlainTasks() {
 
 unsigned countOfLoads() {
     return static_cast<unsigned>(dl_iterate_phdr(
-        [](dl_phdr_info* module, std::size_t, void*) { return static_cast<int>(module->dlpi_adds); }, nullptr));
+        [](dl_phdr_info* module, std::size_t, void*) { return static_cast<int>(module->dlpi_adds); },
+        nullptr));
 }
 
 } // namespace

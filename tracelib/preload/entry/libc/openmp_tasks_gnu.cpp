@@ -113,7 +113,8 @@ void divideLoop(Word (*divide)(STOPLINE_WORDS), STOPLINE_WORDS) {
     }
     Chunk chunk{{}, &pattern, Member::current()};
     callRuntime(divide, startChunk, &chunk, 0L, sizeof chunk, alignof(Chunk),
-                (pattern.flags & ~(kFinal | kLoopMayDefer | kLoopReduces)) | kLoopWithoutGroup, g, h, i, j, k);
+                (pattern.flags & ~(kFinal | kLoopMayDefer | kLoopReduces)) | kLoopWithoutGroup, g, h, i, j,
+                k);
     if (hasGroup) {
         closeGroup();
     }

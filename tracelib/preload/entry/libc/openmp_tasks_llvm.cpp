@@ -57,8 +57,9 @@ Thunk* thunkOf(Task& task) {
 
 void openContext(int threadId, Thunk* thunk) {
     Header& header = headerOf(thunk);
-    header.context = callRuntime(STOPLINE_NEXT(__kmpc_omp_task_alloc), header.place, threadId,
-                                 kTied | (taskOf(thunk).isFinal ? kFinal : 0), sizeof(Thunk), 0L, thunk->routine);
+    header.context =
+        callRuntime(STOPLINE_NEXT(__kmpc_omp_task_alloc), header.place, threadId,
+                    kTied | (taskOf(thunk).isFinal ? kFinal : 0), sizeof(Thunk), 0L, thunk->routine);
     callRuntime(STOPLINE_NEXT(__kmpc_omp_task_begin_if0), header.place, threadId, header.context);
 }
 
@@ -144,12 +145,15 @@ int startChunk(int threadId, const Chunk* chunk) {
     return 0;
 }
 
-/// The runtime divides the loop. `c` is the pattern of the tasks, `d` the if clause, and `h` the nogroup clause.
-/// `e` and `f` point to the bounds in the pattern, and `k` is the function that duplicates it.
+/// The runtime divides the loop. `c` is the pattern of the tasks, `d` the if clause, and `h` the nogroup
+/// clause. `e` and `f` point to the bounds in the pattern, and `k` is the function that duplicates it.
 template <typename... Modifier>
 void divideLoop(Word (*divide)(STOPLINE_WORDS), STOPLINE_WORDS, Modifier... modifier) {
-    const Loop loop{Member::current(), fromWord<Thunk*>(c), {e - c, f - c},
-                    fromWord<decltype(Loop::duplicate)>(k), static_cast<int>(d) != 0};
+    const Loop loop{Member::current(),
+                    fromWord<Thunk*>(c),
+                    {e - c, f - c},
+                    fromWord<decltype(Loop::duplicate)>(k),
+                    static_cast<int>(d) != 0};
     const bool hasGroup = static_cast<int>(h) == 0;
     if (hasGroup) {
         openGroup();

@@ -22,7 +22,7 @@ using RuntimeFunction = Word (*)(STOPLINE_WORDS);
 
 RuntimeFunction runtimeFunction(unsigned number) {
     switch (number) {
-#define STOPLINE_TEAM_FUNCTION(number, name, serial, withTasks)                                                      \
+#define STOPLINE_TEAM_FUNCTION(number, name, serial, withTasks)                                              \
     case number:                                                                                             \
         return STOPLINE_NEXT(name);
 #include "tracelib/preload/entry/libc/openmp_teams.def"
@@ -128,8 +128,8 @@ void forkRegion(Word place, int count, Word function,
         region.variables[i] = va_arg(variables, Word);
     }
     va_end(variables);
-    reinterpret_cast<void (*)(Word, int, ...)>(toWord(runtimeFunction(kNumber)))(place, 1, &runForkedRegion<Team>,
-                                                                                 &region);
+    reinterpret_cast<void (*)(Word, int, ...)>(toWord(runtimeFunction(kNumber)))(
+        place, 1, &runForkedRegion<Team>, &region);
 }
 
 template <unsigned kNumber>
@@ -180,8 +180,8 @@ Word reduceAfterTasks(STOPLINE_WORDS) {
 Word replacementOf(unsigned number, bool isSerial) {
     constexpr Word kOwn = 0;
     switch (number) {
-#define STOPLINE_TEAM_FUNCTION(number, name, serial, withTasks) \
-    case number: \
+#define STOPLINE_TEAM_FUNCTION(number, name, serial, withTasks)                                              \
+    case number:                                                                                             \
         return isSerial ? toWord(serial) : toWord(withTasks);
 #include "tracelib/preload/entry/libc/openmp_teams.def"
 #undef STOPLINE_TEAM_FUNCTION

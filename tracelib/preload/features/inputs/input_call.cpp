@@ -3,6 +3,7 @@
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
 #include "tracelib/preload/features/inputs/logged_descriptors.h"
+#include "tracelib/preload/features/threads/ordered_code.h"
 #include "tracelib/preload/features/threads/thread_inputs.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/stack_residue.h"
@@ -71,6 +72,9 @@ void InputCall::enable() {
     if (inputsEnabled) {
         revisionOfInputs = isCurrentLog() ? static_cast<LogRevision>(first->error) : LogRevision::First;
         loggedDescriptors.start();
+    }
+    if (!logHas(LogRevision::Tasks)) {
+        orderLocksOfGuile();
     }
     if (std::int32_t pid = 0; inputsEnabled && rank.replays() && first->data().size() == sizeof pid) {
         std::memcpy(&pid, first->data().data(), sizeof pid);

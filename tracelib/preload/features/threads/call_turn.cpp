@@ -249,7 +249,8 @@ CallTurn::Outcome CallTurn::awaitLoggedTurn(const LoggedCall* call) {
         if (polls) {
             threadOrder.noteExtraPoll();
         }
-        waitOutsideCall([&] { stalled = threadOrder.pauseForCall(calls, polls ? kExtraPollNs : StallWatch::kLookNs); });
+        waitOutsideCall(
+            [&] { stalled = threadOrder.pauseForCall(calls, polls ? kExtraPollNs : StallWatch::kLookNs); });
         paused = polls;
         lockCalls();
         hold();

@@ -10,6 +10,8 @@ namespace stopline::preload {
 
 namespace {
 
+constinit bool guileIsOrdered = false;
+
 CodeKind findKindOfCode(Word address) {
     const LoadedModule module = moduleAt(address);
     if (module.path == nullptr) {
@@ -18,6 +20,9 @@ CodeKind findKindOfCode(Word address) {
     const DynamicModule dynamic(module);
     if (dynamic.find({"PyEval_SaveThread"}) != nullptr && dynamic.find({"Py_BytesMain"}) != nullptr) {
         return CodeKind::Interpreter;
+    }
+    if (!guileIsOrdered && dynamic.find({"scm_boot_guile"}) != nullptr) {
+        return CodeKind::Interpreter; // its weak tables and finalizers follow the garbage collector
     }
     const char* slash = std::strrchr(module.path, '/');
     if (slash == nullptr) {
@@ -34,6 +39,10 @@ CodeKind findKindOfCode(Word address) {
 }
 
 } // namespace
+
+void orderLocksOfGuile() {
+    guileIsOrdered = true;
+}
 
 CodeKind kindOfCode(const void* address) {
     // An entry is an address and the answer in one word, because several threads ask.

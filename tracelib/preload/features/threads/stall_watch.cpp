@@ -2,8 +2,8 @@
 
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/thread_state.h"
-#include "tracelib/preload/rank/python/python_api.h"
 #include "tracelib/preload/logs/data/segment_gate.h"
+#include "tracelib/preload/rank/python/python_api.h"
 
 #include <algorithm>
 #include <cstdio>

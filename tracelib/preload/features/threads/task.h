@@ -56,7 +56,7 @@ struct alignas(64) Task {
     TaskGroup* group = nullptr;   ///< also one that the running task has opened
     std::span<TaskAccess> accesses;
     bool isFinal = false;
-    bool isUntied = false; ///< it may yield to tasks that do not descend from it
+    bool isUntied = false;    ///< it may yield to tasks that do not descend from it
     bool isShared = false;    ///< other threads may refer to it
     bool hasChildren = false; ///< deferred ones, since its last taskwait
 

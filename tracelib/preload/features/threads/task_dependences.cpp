@@ -48,7 +48,8 @@ void TaskDependences::unlink(const TaskAccess& access) {
     if (access.later != nullptr) {
         access.later->earlier = access.earlier;
     } else {
-        lastOf(*access.task, access.address) = access.earlier != nullptr ? access.earlier : access.nextInBucket;
+        lastOf(*access.task, access.address) =
+            access.earlier != nullptr ? access.earlier : access.nextInBucket;
     }
 }
 

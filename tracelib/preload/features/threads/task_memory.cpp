@@ -62,7 +62,8 @@ void* TaskMemory::take(std::size_t bytes) {
 void TaskMemory::give(void* memory) {
     Block* const block = static_cast<Block*>(memory) - 1;
     const SpinGuard guard(m_lock);
-    block->next = std::exchange(block->owner == this ? m_free[block->order] : block->owner->m_returned, block);
+    block->next =
+        std::exchange(block->owner == this ? m_free[block->order] : block->owner->m_returned, block);
 }
 
 void TaskMemory::collect() {

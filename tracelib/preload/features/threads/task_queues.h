@@ -1,5 +1,5 @@
-// The unfinished tasks of a team. It hands them out by the rules of the program's own runtime, and its answers
-// depend only on the order of the calls. All calls need the lock of the tasks.
+// The unfinished tasks of a team. It hands them out by the rules of the program's own runtime, and its
+// answers depend only on the order of the calls. All calls need the lock of the tasks.
 #pragma once
 
 #include "tracelib/preload/features/threads/task.h"

@@ -7,6 +7,7 @@
 
 #include <linux/futex.h>
 #include <memory>
+#include <unistd.h>
 
 namespace stopline::preload {
 
@@ -19,7 +20,9 @@ void TaskTeam::announce() {
     }
 }
 
+// It waits in libc, because the debugger takes a Pause in this library for one at the last event.
 void TaskTeam::await(Call<> reached) {
+    const KeepErrno keep;
     constexpr int kSpins = 4000;
     constexpr int kYields = 200;
     for (std::uint32_t seen = m_news; reached() == 0; seen = m_news) {
@@ -27,9 +30,10 @@ void TaskTeam::await(Call<> reached) {
             if (round >= kSpins + kYields) {
                 const SegmentGate::Rest rest(m_news, seen);
                 m_hasSleepers = true;
-                kernel(SYS_futex, &m_news, FUTEX_WAIT, seen, 0); // endless, which StallWatch takes for blocked
+                syscall(SYS_futex, &m_news, FUTEX_WAIT, seen,
+                        nullptr); // endless, which StallWatch takes for blocked
             } else if (round >= kSpins) {
-                kernel(SYS_sched_yield);
+                syscall(SYS_sched_yield);
             }
         }
     }
@@ -89,7 +93,8 @@ void TaskTeam::Member::start(Task& task, bool mayDefer) {
     bool isDeferred = mayDefer && !m_task->isFinal;
     bool isBlocked = false;
     task.group = m_task->group;
-    if (isDeferred && m_team.m_barrierWithTasks.load() != m_barrier && m_team.m_barrierWithTasks.exchange(m_barrier) != m_barrier) {
+    if (isDeferred && m_team.m_barrierWithTasks.load() != m_barrier &&
+        m_team.m_barrierWithTasks.exchange(m_barrier) != m_barrier) {
         segmentGate.addTaskThreads(m_level == 1 ? static_cast<int>(m_self.teamSize) : 0);
         m_team.announce();
     }

@@ -1,10 +1,12 @@
 #include "tracelib/preload/features/threads/thread_order.h"
 
+#include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/features/threads/serial_team.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/segment_gate.h"
 
+#include <cstdio>
 #include <tuple>
 
 namespace stopline::preload {
@@ -25,6 +27,9 @@ struct FailureRun {
     std::uint16_t site;
 };
 __thread FailureRun failureRun __attribute__((tls_model("initial-exec")));
+
+/// The caller of the thread's latest lock in a replay.
+__thread const void* expectingCode __attribute__((tls_model("initial-exec")));
 
 /// Passes over the steps that a replay may leave out.
 std::optional<ThreadStep> nextStrictStep(StepCursor& cursor) {
@@ -221,6 +226,7 @@ long ThreadOrder::elect(const void* caller, Call<> call) {
 
 std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller, std::uint8_t group,
                                               bool mayBeExtra) {
+    expectingCode = caller;
     for (;;) {
         std::optional<ThreadStep> step;
         StepCursor cursor{};
@@ -285,9 +291,19 @@ bool ThreadOrder::tolerateOtherLock() {
 
 void ThreadOrder::mark(const char* cause) const {
     constexpr const char* kTasks = "; its OpenMP tasks repeat only with --serial-threads";
-    if (threadLog.hasOtherThreads()) {
-        dataLog.replayer.noteDifference("%s%s", cause, hasUnorderedTasks() && !SerialTeam::isEnabled() ? kTasks : "");
+    constexpr const char* kRaces = "; its threads probably share a variable without a lock";
+    if (!threadLog.hasOtherThreads()) {
+        return;
     }
+    char place[72] = "";
+    if (const LoadedModule module = moduleAt(toWord(expectingCode)); module.path != nullptr) {
+        const char* slash = std::strrchr(module.path, '/');
+        std::snprintf(place, sizeof place, ", at %.48s+%#lx",
+                      slash != nullptr ? slash + 1 : program_invocation_short_name,
+                      static_cast<unsigned long>(toWord(expectingCode) - module.base));
+    }
+    dataLog.replayer.noteDifference("%s%s%s", cause, place,
+                                    hasUnorderedTasks() && !SerialTeam::isEnabled() ? kTasks : kRaces);
 }
 
 bool ThreadOrder::awaitNumber(const ThreadStep& step) {

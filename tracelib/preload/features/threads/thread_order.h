@@ -29,8 +29,8 @@ class ThreadOrder {
     /// For a call that returns 0 in the first thread, and makes the others wait for that thread.
     long elect(const void* caller, Call<> call);
 
-    /// Calls `change` under the lock of the tasks, in any thread. If it returns 0, it has changed nothing and is
-    /// no step. A replay waits for the attempt that has succeeded.
+    /// Calls `change` under the lock of the tasks, in any thread. If it returns 0, it has changed nothing and
+    /// is no step. A replay waits for the attempt that has succeeded.
     bool changeTasks(std::uint16_t site, Call<> change);
 
     /// In a replay: repeats an attempt that the live thread has won. False if the order is lost first.
@@ -60,7 +60,9 @@ class ThreadOrder {
 
     /// Tasks outside a TaskTeam change threads, so calls are then told by their site and arguments.
     void noteUnorderedTasks() { m_hasUnorderedTasks.store(true, std::memory_order_relaxed); }
-    [[nodiscard]] bool hasUnorderedTasks() const { return m_hasUnorderedTasks.load(std::memory_order_relaxed); }
+    [[nodiscard]] bool hasUnorderedTasks() const {
+        return m_hasUnorderedTasks.load(std::memory_order_relaxed);
+    }
 
     /// From now on, the threads of this replay run freely. The text completes "rank N ...".
     void lose(const char* cause);

@@ -5,11 +5,11 @@
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/probe.h"
+#include "tracelib/preload/logs/data/segment_gate.h"
 #include "tracelib/preload/logs/data/send_judge.h"
 #include "tracelib/preload/logs/data/stack_residue.h"
 #include "tracelib/preload/logs/data/transfer_walk.h"
 #include "tracelib/preload/rank/memory/memory_check.h"
-#include "tracelib/preload/logs/data/segment_gate.h"
 
 #include <algorithm>
 #include <cinttypes>

@@ -3,8 +3,8 @@
 #include "tracelib/preload/base/allocator_watch.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/datatypes.h"
-#include "tracelib/preload/rank/mpi/mpi_state.h"
 #include "tracelib/preload/logs/data/segment_gate.h"
+#include "tracelib/preload/rank/mpi/mpi_state.h"
 
 #include <cstdio>
 #include <cstring>

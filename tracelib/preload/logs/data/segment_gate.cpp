@@ -57,8 +57,7 @@ bool SegmentGate::isClosed(std::uint64_t calls) const {
 void SegmentGate::pass(std::uint64_t calls) {
     constexpr std::int64_t kRoundNs = 20'000'000; // a fork of the probe gets no wake-up
     const KeepErrno keep;
-    for (std::uint32_t seen = m_openings;
- isClosed(calls); seen = m_openings) {
+    for (std::uint32_t seen = m_openings; isClosed(calls); seen = m_openings) {
         const Rest rest(m_openings, seen);
         futexWait(m_openings, seen, kRoundNs);
     }

@@ -1,6 +1,6 @@
 // The seeker names a place by its segment, so the work of a thread must fall into the same segment in every
-// probe. Threads that wait for a call therefore also wait for the seeker's trap after it. A call in turn waits
-// until the threads that run OpenMP tasks have got as far as the log lets them.
+// probe. Threads that wait for a call therefore also wait for the seeker's trap after it. A call in turn
+// waits until the threads that run OpenMP tasks have got as far as the log lets them.
 #pragma once
 
 #include "tracelib/format/control/checkpoint_control.h"

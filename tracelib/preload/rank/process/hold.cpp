@@ -1,6 +1,7 @@
 // Holding at a threshold while MPI goes on (DESIGN section 4), and stopping before a rank ends.
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/rank/process/rank.h"
+#include "tracelib/preload/rank/process/trap_guard.h"
 
 #include <cerrno>
 #include <cstring>
@@ -48,21 +49,6 @@ void bookHeld(TimeNs begin, TimeNs heldAtBegin) {
     stops[number].beginNs = begin;
     stops[number].endNs = end;
     stops[number].ready.store(1, std::memory_order_release);
-}
-
-/// Leaves the default action in effect. The handler exists so that the rank survives a breakpoint that it hits
-/// while gdb is dying: the agent finds the thread at the handler's entry, and takes it back.
-void onTrap(int number) {
-    STOPLINE_NEXT(signal)(number, SIG_DFL);
-    raise(number);
-}
-
-void catchTraps() {
-    struct sigaction action {};
-    if (STOPLINE_NEXT(sigaction)(SIGTRAP, nullptr, &action) == 0 && action.sa_handler == SIG_DFL) {
-        action.sa_handler = onTrap;
-        STOPLINE_NEXT(sigaction)(SIGTRAP, &action, nullptr);
-    }
 }
 
 /// Enters the stop function and books the time from `begin` on as held.
