@@ -153,10 +153,12 @@ void Tracee::signalAllThreads(int signal) {
         m_threads[ended.first];
         m_threadStops.emplace_back(ended.first, kInterrupted);
     }
-    for (const auto& thread : m_threads) {
-        ::syscall(SYS_tgkill, m_pid, thread.first, signal);
+    // A new thread is not among ours before its first stop.
+    std::error_code error;
+    for (const auto& entry :
+         std::filesystem::directory_iterator("/proc/" + std::to_string(m_pid) + "/task", error)) {
+        ::syscall(SYS_tgkill, m_pid, std::stoi(entry.path().filename()), signal);
     }
-    ::syscall(SYS_tgkill, m_pid, m_followed, signal);
 }
 
 void Tracee::release() {

@@ -52,6 +52,24 @@ bool RuntimeBlocks::isPythonObject(Range block) const {
     return false;
 }
 
+/// The four words before its aligned part are the address and the size of the block, and those of that part.
+bool RuntimeBlocks::isAlignedByLibomp(Range block) const {
+    constexpr std::uint64_t kHeaderBytes = 32;
+    constexpr std::uint64_t kAlignment = 64;
+    const Address part = (block.begin + kHeaderBytes + kAlignment) / kAlignment * kAlignment;
+    return block.holds(part) && m_space.word(part - kHeaderBytes) == block.begin &&
+           m_space.word(part - kHeaderBytes / 2) == part;
+}
+
+bool RuntimeBlocks::isLikely(Range block) const {
+    if (m_reached.contains(block.begin) || isAlignedByLibomp(block)) {
+        return true;
+    }
+    // A thread's pool starts with the address of that thread.
+    const std::optional<Range> owner = m_space.blockAt(m_space.word(block.begin));
+    return owner && isAlignedByLibomp(*owner);
+}
+
 bool RuntimeBlocks::isCertain(Range block) const {
     constexpr std::uint64_t kFileMagic = 0xfbad;
     constexpr Range kFileBytes{216, 1024};

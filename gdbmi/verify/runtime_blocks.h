@@ -15,10 +15,12 @@ class RuntimeBlocks {
     /// It is a FILE, the handle of a library or a Python object, or libc's data points to it.
     [[nodiscard]] bool isCertain(Range block) const;
     /// It is small, and a runtime's data leads to it through small blocks. An old pointer may be on that way.
-    [[nodiscard]] bool isLikely(Range block) const { return m_reached.contains(block.begin); }
+    /// Or it is from libomp's allocator, which also serves omp_alloc.
+    [[nodiscard]] bool isLikely(Range block) const;
 
   private:
     [[nodiscard]] bool isPythonObject(Range block) const;
+    [[nodiscard]] bool isAlignedByLibomp(Range block) const;
 
     AddressSpace& m_space;
     const LoadedFiles& m_files;

@@ -2,12 +2,32 @@
 
 #include "gdbmi/image/data_layout.h"
 #include "gdbmi/probe/window_regions.h"
+#include "tracelib/format/control/open_calls.h"
 #include "tracelib/format/control/used_locks.h"
 
 #include <algorithm>
 #include <cstring>
 
 namespace stopline::verify {
+
+namespace {
+
+/// 0 if the preloaded library is too old to have it.
+Address variableOfLibrary(const ProcessView& process, std::string_view name) {
+    for (const LoadedFile& file : process.files.all()) {
+        if (!fileNameOf(file.path).starts_with("libstopline-mpi-")) {
+            continue;
+        }
+        const auto variables = image::variablesOf(image::ElfFile(file.path));
+        if (const auto found = std::ranges::find(variables, name, &image::DataLayout::Part::name);
+            found != variables.end()) {
+            return file.extent.begin + found->begin;
+        }
+    }
+    return 0;
+}
+
+} // namespace
 
 UnstableMemory::UnstableMemory(ProcessView& live, const trace::TransferTables& tables,
                                std::uint64_t firstSegment)
@@ -83,22 +103,27 @@ void UnstableMemory::addOutputs(const trace::CallFacts& call, ProcessView& repla
     }
 }
 
+void UnstableMemory::addOpenCalls(ProcessView& replayed, const std::vector<Root>& roots) {
+    const Address table =
+        replayed.threads.size() > 1 ? variableOfLibrary(replayed, trace::kOpenCallsSymbol) : 0;
+    for (std::size_t slot = 0; table != 0 && slot < trace::kThreadSlots; ++slot) {
+        trace::CallFacts call{};
+        replayed.space.read(table + slot * sizeof call, sizeof call)
+            .copy(reinterpret_cast<char*>(&call), sizeof call);
+        if (call.name[0] != '\0') {
+            addOutputs(call, replayed, roots);
+        }
+    }
+}
+
 RangeSet usedLocksOf(ProcessView& replayed) {
     using trace::UsedLocks;
     RangeSet locks;
-    for (const LoadedFile& file : replayed.files.all()) {
-        if (!fileNameOf(file.path).starts_with("libstopline-mpi-")) {
-            continue;
-        }
-        const auto variables = image::variablesOf(image::ElfFile(file.path));
-        const auto table =
-            std::ranges::find(variables, trace::kUsedLocksSymbol, &image::DataLayout::Part::name);
-        for (std::size_t i = 0; table != variables.end() && i < UsedLocks::kEntries; ++i) {
-            const std::uint64_t entry =
-                replayed.space.word(file.extent.begin + table->begin + i * sizeof entry);
-            const Address address = entry % (Address{1} << UsedLocks::kSizeShift);
-            locks.add({address, address + (entry >> UsedLocks::kSizeShift)});
-        }
+    const Address table = variableOfLibrary(replayed, trace::kUsedLocksSymbol);
+    for (std::size_t i = 0; table != 0 && i < UsedLocks::kEntries; ++i) {
+        const std::uint64_t entry = replayed.space.word(table + i * sizeof entry);
+        const Address address = entry % (Address{1} << UsedLocks::kSizeShift);
+        locks.add({address, address + (entry >> UsedLocks::kSizeShift)});
     }
     return locks;
 }

@@ -28,6 +28,8 @@ class UnstableMemory : public RangeSet {
 
     /// The live rank is inside this call. `replayed` is about to make it.
     void addOutputs(const trace::CallFacts& call, ProcessView& replayed, const std::vector<Root>& roots);
+    /// The same for the calls in which other threads are blocked.
+    void addOpenCalls(ProcessView& replayed, const std::vector<Root>& roots);
 
   private:
     void addTransfers(const trace::TransferTables& tables);

@@ -293,6 +293,7 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
     if (truth == nullptr && control.probe.trap == trace::ProbeTrap::BeforeCall) {
         unstable.addOutputs(control.probe.call, *replayed.view, sides.roots);
     }
+    unstable.addOpenCalls(*replayed.view, sides.roots);
     MemoryDifferences differences(view, *replayed.view, std::move(sides.roots), unstable, m_inquiry.tick);
     replayed = {};
     STOPLINE_LOG("segments ", verdict.firstSegment, " to ", verdict.lastSegment, ": ",

@@ -15,10 +15,14 @@ SKIPPED = 77
 EXPECTED = {"ring": ("rank 1 sum 5790\n", 79, "step = 4"), "reader": ("total 104, first 11\n", 26, "total = 63"),
             "seeded": ("rank 1 total 64\n", 18, "total = 48"),
             "threaded": ("rank 1 hash 1646989789\n", 35, "total = 2335414268"),
-            "posting": ("rank 1 total 14\n", 23, "total = 14")}
+            "posting": ("rank 1 total 14\n", 23, "total = 14"),
+            "tasks": ("rank 1 hash 2372329088\n", 23, "total = 2391155873"),
+            "tasks-unordered": ("rank 1 hash 4242196496\n", 23, "total = 3234527256")}
 
-source = Path(sample).with_suffix(".c")
-printed, line, earlier = EXPECTED[source.stem]
+name = Path(sample).stem
+source = Path(sample).with_name(name.partition("-")[0] + ".c")
+options = ["-fopenmp"] if source.stem == "tasks" else []
+printed, line, earlier = EXPECTED[name]
 with tempfile.TemporaryDirectory() as folder:
     def run(*command, script=""):
         done = subprocess.run(command, input=script, cwd=folder, stdout=subprocess.PIPE, text=True, timeout=50)
@@ -26,7 +30,7 @@ with tempfile.TemporaryDirectory() as folder:
         return done.stdout
 
     shutil.copy(source, folder)
-    run(mpicc, "-g", f"-ffile-prefix-map={folder}=/tmp/sample", source.name, "-o", "program")
+    run(mpicc, "-g", *options, f"-ffile-prefix-map={folder}=/tmp/sample", source.name, "-o", "program")
     if re.search(r"Build ID: (\w+)", run("readelf", "-n", "program"))[1] not in run(stopline, "info", sample):
         print("This compiler does not make the recorded program.")
         sys.exit(SKIPPED)

@@ -102,7 +102,7 @@ class Tests(Case):
 
     def expect_task_clauses(self, compiler, *options):
         program = self.build("task_clauses", "-DOMPI_SKIP_MPICXX", *options, compiler=compiler)
-        expected = ("wrong 0\nfibonacci 610\ndependences 382\nloops 13733 4 3628800\ninherited 8, nested 10\n"
+        expected = ("wrong 0\nfibonacci 610\ndependences 382\nloops 13733 103 3628800\ninherited 8, nested 10\n"
                     "seen 350, objects 0\n")
         self.assertIn(expected, self.stopline("record", "--data=all", "-o", "run.stopline", *job(program, ranks=1)))
         alone = self.stopline("replay", "run.stopline", "--rank", 0)
@@ -151,6 +151,11 @@ class Tests(Case):
     def test_calls_in_tasks(self):
         for interval in RARELY, OFTEN:
             self.expect_history(line("LATE", "callers.c"), [PROGRAMS / "callers", "tasks"], [31, 71], *interval)
+
+    def test_verify_beside_blocked_calls(self):
+        output = self.script("run; wait exited; verify all 0", *NO_RERUN, "--checkpoint-interval", "4events",
+                             *job(self.build("task_graph"), "calls"))
+        self.assertIn("[0] is verified between event 0 and the exit\n", output)
 
     def test_undo_beside_a_blocked_call(self):
         output = self.script(f"break {line('STEP', 'callers.c')} if step % 10 == 5; run; wait; print hash rank 0; "

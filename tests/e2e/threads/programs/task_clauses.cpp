@@ -75,7 +75,7 @@ static void loops(unsigned long long top) {
     int last = 0;
     const Counted counted;
 #pragma omp taskloop shared(sum) firstprivate(counted) lastprivate(last) num_tasks(7)
-    for (int i = 103; i > 3; i -= 3) {
+    for (int i = 4; i < 104; i += 3) {
         sum += counted.self == &counted ? i * counted.value : 0;
         last = i;
     }

@@ -1,5 +1,6 @@
 #include "tracelib/preload/entry/libc/openmp_tasks.h"
 
+#include "tracelib/preload/base/aside.h"
 #include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/features/inputs/input_call.h"
 #include "tracelib/preload/features/threads/ordered_code.h"
@@ -43,7 +44,7 @@ bool needsTasksOfRuntime(std::string_view name) {
 
 bool importsOnlyPlainTasks() {
     bool hasTasks = false;
-    bool needsRuntime = false;
+    bool needsRuntime = &threadSanitizerInit != nullptr; // it learns the order of tasks from the runtime
     unsigned runtimes = 0; // two would answer for each other's teams
     forEachModule([&](const LoadedModule& module) {
         const DynamicModule dynamic(module);

@@ -16,6 +16,7 @@
 #include <fcntl.h>
 #include <sched.h>
 #include <sys/prctl.h>
+#include <utility>
 
 namespace stopline::preload {
 
@@ -115,6 +116,11 @@ long Checkpointer::forkForAgent(long agent) {
 
 ForkBlocks Checkpointer::take(trace::DataControl& control, trace::CheckpointInfo info, bool admitted,
                               CheckpointSlot* ownSlot) {
+    // A replay ends at the first exit handler that asks. By the next one, destructors have changed variables.
+    static constinit bool hasTriedAtExit = false;
+    if (ownSlot == &control.ends[trace::kAtExit] && std::exchange(hasTriedAtExit, true)) {
+        return {};
+    }
     const std::uint64_t all =
         ~(std::uint64_t{1} << (SIGSYS - 1)); // the filter of a past process needs that one
     kernel(SYS_rt_sigprocmask, SIG_SETMASK, &all, &m_signalMask, sizeof all);

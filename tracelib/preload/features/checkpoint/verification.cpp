@@ -2,6 +2,7 @@
 
 #include "tracelib/preload/base/unset_fill.h"
 #include "tracelib/preload/features/checkpoint/checkpointer.h"
+#include "tracelib/preload/features/threads/open_call.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
 #include <csignal>
@@ -36,6 +37,7 @@ void Verification::beforeRareCall(trace::DataControl& control, const LoggedCall&
         m_attached.lastCall = dataLog.state.position.calls;
     } else if (action == Action::Init) {
         unsetFill.enterInit();
+        OpenCall::noteInit();
     } else if (control.digest.wanted != 0) {
         control.digest.tables = tables();
         control.digest.waits.store(1);

@@ -1,5 +1,6 @@
 #include "tracelib/preload/features/threads/call_turn.h"
 
+#include "tracelib/preload/features/threads/open_call.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/segment_gate.h"
 
@@ -85,6 +86,7 @@ CallTurn::Outcome CallTurn::take(const LoggedCall* call) {
     }
     hold();
     if (rank.replays()) {
+        const OpenCall open(call);
         const Outcome outcome = awaitLoggedTurn(call);
         if (outcome != Outcome::Taken) {
             return outcome;

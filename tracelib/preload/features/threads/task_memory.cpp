@@ -1,14 +1,16 @@
 #include "tracelib/preload/features/threads/task_memory.h"
 
 #include "tracelib/format/logs/thread_log.h"
+#include "tracelib/machine/machine.h"
 #include "tracelib/preload/base/kernel.h"
-#include "tracelib/preload/base/pool.h"
 #include "tracelib/preload/base/spin_lock.h"
 #include "tracelib/preload/base/thread_state.h"
 
 #include <algorithm>
 #include <bit>
 #include <cstdlib>
+#include <new>
+#include <sys/mman.h>
 #include <unistd.h>
 #include <utility>
 
@@ -36,9 +38,8 @@ TaskMemory::Block* TaskMemory::carve(unsigned order) {
     const std::size_t bytes = std::size_t{1} << order;
     if (bytes > m_freshBytes) {
         m_freshBytes = std::max(bytes, kLeastBytes);
-        const Word pages =
-            kernel(SYS_mmap, &threadSanitizerInit != nullptr ? 0 : taskRangeOfThread() + m_mappedBytes,
-                   m_freshBytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+        const Word pages = kernel(SYS_mmap, taskRangeOfThread() + m_mappedBytes, m_freshBytes,
+                                  PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
         if (pages < 0) {
             constexpr char kText[] = "stopline: there is no memory for an OpenMP task\n";
             kernel(SYS_write, STDERR_FILENO, kText, sizeof kText - 1);

@@ -24,7 +24,8 @@ bool allOtherThreads(const trace::DataControl& control, Test test) {
     const long self = kernel(SYS_gettid);
     NumberedEntries tasks("/proc/self/task");
     for (int tid = tasks.next(); tid >= 0; tid = tasks.next()) {
-        if (tid != self && std::ranges::count(control.mpiThreads, tid) == 0 && !test(tid)) {
+        if (tid != self && std::ranges::count(control.mpiThreads, tid) == 0 && !test(tid) &&
+            !hasLeftProgram(tid)) {
             return false;
         }
     }
