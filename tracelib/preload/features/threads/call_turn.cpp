@@ -1,6 +1,8 @@
 #include "tracelib/preload/features/threads/call_turn.h"
 
+#include "tracelib/preload/features/threads/open_call.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/segment_gate.h"
 
 #include <tuple>
 
@@ -31,6 +33,23 @@ bool lockCalls() {
     return true;
 }
 
+void logCaller(unsigned slot) {
+    dataLog.state.setCaller(slot);
+    rank.programThreads.expectOtherCallers();
+    dataLog.logger.threadInput(trace::kCallerKey, slot);
+}
+
+/// For a wait without the turn. The seeker may need a checkpoint of another thread's place meanwhile, which
+/// the main thread takes only outside its calls.
+template <typename Wait>
+void waitOutsideCall(Wait wait) {
+    const bool inCall = std::exchange(thread.inCall, thread.inCall && !segmentGate.isInProbe());
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    wait();
+    std::atomic_signal_fence(std::memory_order_seq_cst);
+    thread.inCall = inCall;
+}
+
 } // namespace
 
 void CallTurn::hold() {
@@ -44,16 +63,18 @@ void CallTurn::hold() {
 void CallTurn::splitSuspended() {
     if (Suspension* other = std::exchange(m_unsplit, nullptr)) {
         other->isSplit = true;
+        if (!dataLog.state.isShared()) { // a replay expects split calls only after a caller's record
+            logCaller(dataLog.state.caller);
+        }
         dataLog.logger.setAside(other->key, other->logged);
     }
 }
 
 void CallTurn::noteCaller() {
     if (const unsigned slot = thread.slot - 1U; dataLog.state.caller != slot) {
-        dataLog.state.setCaller(slot);
-        rank.programThreads.expectOtherCallers();
-        dataLog.logger.threadInput(trace::kCallerKey, slot);
+        logCaller(slot);
     }
+    segmentGate.beginTurn(dataLog.state.position.calls); // a probe may start inside this call
 }
 
 CallTurn::Outcome CallTurn::take(const LoggedCall* call) {
@@ -65,7 +86,27 @@ CallTurn::Outcome CallTurn::take(const LoggedCall* call) {
     }
     hold();
     if (rank.replays()) {
-        return awaitLoggedTurn(call);
+        const OpenCall open(call);
+        const Outcome outcome = awaitLoggedTurn(call);
+        if (outcome != Outcome::Taken) {
+            return outcome;
+        }
+        if (const std::uint64_t calls = dataLog.replayer.calls();
+            segmentGate.isClosed(calls) || !segmentGate.isSettled()) {
+            give();
+            waitOutsideCall([calls] {
+                segmentGate.pass(calls);
+                segmentGate.settle();
+            });
+            lockCalls();
+            hold();
+            if (calls != dataLog.replayer.calls()) { // the order is lost, and another thread was faster
+                give();
+                return take(call);
+            }
+        }
+        segmentGate.beginTurn(dataLog.replayer.calls());
+        return outcome;
     }
     if (call == nullptr && dataLog.state.isShared()) {
         give();
@@ -92,6 +133,7 @@ void CallTurn::give() {
         return;
     }
     thread.suspends = thread.suspends && thread.suspended;
+    segmentGate.endTurn(dataLog.state.position.calls);
     if (rank.replays()) {
         threadOrder.callsHaveReached(dataLog.replayer.calls());
     } else {
@@ -153,7 +195,7 @@ void CallTurn::leaveMpi() {
 
 std::optional<CallTurn::Outcome> CallTurn::decide(const LoggedCall& call, bool stalled) {
     CallReplayer& replayer = dataLog.replayer;
-    const bool byKey = threadOrder.isLost() || threadOrder.hasTasks();
+    const bool byKey = threadOrder.isLost() || threadOrder.hasUnorderedTasks();
     const bool awaitsOthers = byKey && !m_othersOnlySpin;
     while (true) {
         const bool isOwn = replayer.nextCaller() == thread.slot - 1U;
@@ -209,12 +251,13 @@ CallTurn::Outcome CallTurn::awaitLoggedTurn(const LoggedCall* call) {
         if (polls) {
             threadOrder.noteExtraPoll();
         }
-        stalled = threadOrder.pauseForCall(calls, polls ? kExtraPollNs : StallWatch::kLookNs);
+        waitOutsideCall(
+            [&] { stalled = threadOrder.pauseForCall(calls, polls ? kExtraPollNs : StallWatch::kLookNs); });
         paused = polls;
         lockCalls();
         hold();
         const bool isUnanswered = !outcome && calls == dataLog.replayer.calls() && threadOrder.isLost() &&
-                                  !threadOrder.hasTasks() &&
+                                  !threadOrder.hasUnorderedTasks() &&
                                   dataLog.replayer.nextCaller() == thread.slot - 1U;
         looks = isUnanswered ? looks + 1 : 0;
         m_othersOnlySpin = m_othersOnlySpin || looks == kMostLooks;

@@ -1,9 +1,12 @@
 #include "tracelib/preload/features/threads/thread_order.h"
 
+#include "tracelib/preload/base/dynamic_module.h"
 #include "tracelib/preload/base/interpose.h"
 #include "tracelib/preload/features/threads/serial_team.h"
 #include "tracelib/preload/logs/data/data_log.h"
+#include "tracelib/preload/logs/data/segment_gate.h"
 
+#include <cstdio>
 #include <tuple>
 
 namespace stopline::preload {
@@ -24,6 +27,9 @@ struct FailureRun {
     std::uint16_t site;
 };
 __thread FailureRun failureRun __attribute__((tls_model("initial-exec")));
+
+/// The caller of the thread's latest lock in a replay.
+__thread const void* expectingCode __attribute__((tls_model("initial-exec")));
 
 /// Passes over the steps that a replay may leave out.
 std::optional<ThreadStep> nextStrictStep(StepCursor& cursor) {
@@ -159,6 +165,42 @@ long ThreadOrder::share(const void* caller, Call<> call) {
     return result;
 }
 
+bool ThreadOrder::changeTasksNow(Call<> change, std::uint32_t* turn) {
+    constexpr unsigned kSpins = 2000;
+    for (unsigned spin = 0; m_taskLock.load(std::memory_order_relaxed) || m_taskLock.exchange(true); ++spin) {
+        if (spin >= kSpins) {
+            kernel(SYS_sched_yield);
+        }
+    }
+    const bool changed = change() != 0;
+    if (changed && turn != nullptr) {
+        *turn = m_groups[kSharing].turns++;
+    }
+    m_taskLock.store(false, std::memory_order_release);
+    return changed;
+}
+
+bool ThreadOrder::changeTasks(std::uint16_t site, Call<> change) {
+    const bool isStep = threadLog.servesProgram();
+    if (const StepScope scope; !isStep || !rank.replays()) {
+        std::uint32_t turn = 0;
+        const bool changed = changeTasksNow(change, isStep ? &turn : nullptr);
+        if (changed && isStep) {
+            threadLog.put({Kind::Turn, kSharing, site, turn});
+        }
+        return changed;
+    }
+    const std::optional<ThreadStep> step = awaitTurn(fromWord<const void*>(site), kSharing);
+    const StepScope scope;
+    const bool changed = changeTasksNow(change, nullptr);
+    if (step && changed && step->site == site && step->group == kSharing) {
+        pass(kSharing);
+    } else if (step) {
+        lose(kOtherLocks);
+    }
+    return changed;
+}
+
 // The first thread logs its turn before it lets the others go on. A barrier follows, so their turns precede
 // the next election.
 long ThreadOrder::elect(const void* caller, Call<> call) {
@@ -184,6 +226,7 @@ long ThreadOrder::elect(const void* caller, Call<> call) {
 
 std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller, std::uint8_t group,
                                               bool mayBeExtra) {
+    expectingCode = caller;
     for (;;) {
         std::optional<ThreadStep> step;
         StepCursor cursor{};
@@ -211,6 +254,7 @@ std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller, std
             !await(kCalls, [&] { return dataLog.replayer.calls() >= cursor.calls; })) {
             return std::nullopt;
         }
+        segmentGate.pass(cursor.calls);
         stepCursor = cursor;
         if (fits) {
             return step;
@@ -247,9 +291,19 @@ bool ThreadOrder::tolerateOtherLock() {
 
 void ThreadOrder::mark(const char* cause) const {
     constexpr const char* kTasks = "; its OpenMP tasks repeat only with --serial-threads";
-    if (threadLog.hasOtherThreads()) {
-        dataLog.replayer.noteDifference("%s%s", cause, hasTasks() && !SerialTeam::isEnabled() ? kTasks : "");
+    constexpr const char* kRaces = "; its threads probably share a variable without a lock";
+    if (!threadLog.hasOtherThreads()) {
+        return;
     }
+    char place[72] = "";
+    if (const LoadedModule module = moduleAt(toWord(expectingCode)); module.path != nullptr) {
+        const char* slash = std::strrchr(module.path, '/');
+        std::snprintf(place, sizeof place, ", at %.48s+%#lx",
+                      slash != nullptr ? slash + 1 : program_invocation_short_name,
+                      static_cast<unsigned long>(toWord(expectingCode) - module.base));
+    }
+    dataLog.replayer.noteDifference("%s%s%s", cause, place,
+                                    hasUnorderedTasks() && !SerialTeam::isEnabled() ? kTasks : kRaces);
 }
 
 bool ThreadOrder::awaitNumber(const ThreadStep& step) {
@@ -279,6 +333,7 @@ bool ThreadOrder::followCalls(std::uint64_t calls) {
         rounds = seen != before || callLock.isTaken() ? 0 : rounds + 1;
         runsAhead = rounds == kMostRounds;
     }
+    segmentGate.pass(calls);
     return true;
 }
 

@@ -5,6 +5,7 @@
 #include "tracelib/preload/base/library_heap.h"
 #include "tracelib/preload/logs/data/data_log.h"
 #include "tracelib/preload/logs/data/probe.h"
+#include "tracelib/preload/logs/data/segment_gate.h"
 #include "tracelib/preload/logs/data/send_judge.h"
 #include "tracelib/preload/logs/data/stack_residue.h"
 #include "tracelib/preload/logs/data/transfer_walk.h"
@@ -93,6 +94,7 @@ void CallReplayer::open(trace::DataControl& data, trace::ReplayControl& control,
     }
     m_data = &data;
     m_control = &control;
+    segmentGate.attach(control.probe);
     m_state = &state;
     m_next = nullptr;
     m_sendsLength = 0;
