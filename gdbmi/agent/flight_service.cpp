@@ -4,6 +4,7 @@
 #include "gdbmi/agent/memory_saver.h"
 #include "gdbmi/agent/pmix_connection.h"
 #include "gdbmi/agent/process_description.h"
+#include "gdbmi/agent/thread_rings.h"
 #include "gdbmi/host/agent_hold.h"
 #include "gdbmi/host/agent_process.h"
 #include "gdbmi/processor/restoration.h"
@@ -145,6 +146,7 @@ std::uint64_t FlightService::loggedEvent() const {
 void FlightService::keep() {
     m_kept.clear();
     m_lastEvent = loggedEvent();
+    m_rings = copyThreadRings(m_control); // first, so that the log has all earlier steps
     const trace::LogPosition logEnd = m_files.flush();
     const std::span<const trace::CheckpointInfo> all = m_checkpoints.all();
     const std::optional<std::size_t> newest = nearestCheckpoint(all, m_lastEvent);
@@ -206,6 +208,7 @@ void FlightService::save(const Kept& kept, CheckpointImage image) {
     image.checkpoint = kept.checkpoint;
     image.logEnd = kept.logEnd;
     image.lastEvent = m_lastEvent;
+    image.rings = image.age == 0 ? m_rings : std::vector<ImageRing>();
     image.instructions = std::move(features.instructions);
     image.registers = std::move(features.registers);
     image.controlBytes = sizeof m_control;

@@ -47,6 +47,7 @@ class FlightService {
     OwnLibraries m_libraries;
     std::optional<image::FileDescriptor> m_pmixConnection; ///< looked for once, after MPI_Init
     std::vector<Kept> m_kept;                              ///< newest first, and last that of a crash
+    std::vector<ImageRing> m_rings;
     std::uint64_t m_lastEvent = 0;
 };
 

@@ -3,6 +3,7 @@
 #include "gdbmi/agent/blank_process.h"
 #include "gdbmi/agent/image_error.h"
 #include "gdbmi/agent/loader_names.h"
+#include "gdbmi/agent/thread_rings.h"
 #include "gdbmi/diagnostics/assertion.h"
 #include "gdbmi/diagnostics/debug_log.h"
 #include "gdbmi/host/agent_hold.h"
@@ -234,6 +235,7 @@ class RankRestorer {
         }
         unpackCarriedFiles(image, source);
         restoreLog(image, source);
+        restoreThreadRings(image.rings, m_control);
         std::vector<std::string> paths = findFiles(image);
         const std::string program = m_places.program.empty() ? image.process.program : m_places.program;
         return std::make_unique<FillingProcess>(std::move(image), std::move(source), std::move(paths),

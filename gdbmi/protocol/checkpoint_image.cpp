@@ -79,7 +79,7 @@ std::optional<CheckpointImage> decodeImage(std::string_view bytes, std::string& 
                   std::to_string(kImageVersion);
         return std::nullopt;
     }
-    const std::size_t laterFields = (version < 2 ? 2U : 0U) + (version < 4 ? 2U : 0U);
+    const std::size_t laterFields = (version < 2 ? 2U : 0U) + (version < 4 ? 3U : 0U);
     const std::string absent(laterFields * sizeof version, '\0');
     std::optional<CheckpointImage> image = wire::decode<CheckpointImage>(std::string(bytes) + absent);
     const auto isNegative = [](const ImageDescriptor& one) { return one.number < 0; };

@@ -14,7 +14,8 @@
 
 namespace stopline::agent {
 
-/// Version 2 has added `protocol` and `carried`, version 3 the image of a crash, and version 4 the signature.
+/// Version 2 has added `protocol` and `carried`, version 3 the image of a crash, and version 4 `rings` and
+/// the signature.
 inline constexpr std::uint64_t kImageVersion = 4;
 /// What a restored library and this release's tools expect of each other. Raise it with each addition, and
 /// use an addition only with an image that has it. resources/docs/internals/images.md has the rules.
@@ -95,6 +96,15 @@ struct ImageHeader {
     auto fields() { return std::tie(stopFunction, libraryBase, mpiLinked, worldRank, worldSize); }
 };
 
+/// A trace::ThreadRing at the time of the save.
+struct ImageRing {
+    std::uint64_t slot = 0;
+    std::uint64_t length = 0;
+    std::vector<std::uint64_t> words;
+
+    auto fields() { return std::tie(slot, length, words); }
+};
+
 struct CheckpointImage {
     std::uint64_t version = kImageVersion;
     std::uint64_t save = 0;  ///< counts the saves of a job
@@ -115,8 +125,9 @@ struct CheckpointImage {
     std::string digest;                        ///< of the data: an ImageSum without a key, or SHA-256
     std::uint64_t protocol = kLibraryProtocol; ///< 0 in version 1, which needs the build that saved it
     std::vector<CarriedFile> carried;
-    std::string keyName;   ///< the recording's user can derive the image's secret key from it
-    std::string signature; ///< the ImageSum of the data with that key
+    std::vector<ImageRing> rings; ///< only in the newest image
+    std::string keyName;          ///< the recording's user can derive the image's secret key from it
+    std::string signature;        ///< the ImageSum of the data with that key
 
     [[nodiscard]] bool hasImageSum() const { return version >= 4; }
     [[nodiscard]] std::uint64_t dataBytes() const;
@@ -129,7 +140,7 @@ struct CheckpointImage {
                         logEnd.calls, logEnd.bytes[0], logEnd.bytes[1], lastEvent, instructions, registers,
                         controlBytes, entry.entry, entry.stack, entry.threadPointer, entry.control,
                         entry.programBreak, header, process, files, regions, runs, digest, protocol, carried,
-                        keyName, signature);
+                        rings, keyName, signature);
     }
 };
 

@@ -10,7 +10,9 @@ macro(flight_tests mpi compiler launcher all quick)
     stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${mpi}/chatty COMPILER ${compiler} SOURCES programs/chatty.c)
     stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${mpi}/unrepeatable COMPILER ${compiler}
         SOURCES programs/unrepeatable.c OPTIONS -fopenmp)
-    foreach(program late chatty unrepeatable)
+    stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${mpi}/last_turns COMPILER ${compiler}
+        SOURCES programs/last_turns.c OPTIONS -fopenmp)
+    foreach(program late chatty unrepeatable last_turns)
         list(APPEND built ${CMAKE_CURRENT_BINARY_DIR}/${mpi}/${program})
     endforeach()
     stopline_case_tests(flight flight ${mpi} ${launcher} "${all}" "${quick}")

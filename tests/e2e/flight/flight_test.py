@@ -393,6 +393,11 @@ class Tests(Case):
         self.record(*job(LATE, STEPS, "crash", ranks=3))
         self.assertEqual(len(re.findall(r"^\[2\] [* ] \d ", self.expect_failure("CRASH", "focus 2; threads"), re.M)), 3)
 
+    def test_order_of_threads_after_the_last_call(self) -> None:
+        recorded = self.record("--last", "60s", "--hang", 4, *job(LATE.with_name("last_turns"), ranks=1))
+        order = re.findall(r"^order (\d+)", recorded, re.M)[0]
+        self.assertNotIn("may differ", self.script(f"expect print order rank 0 = {order}", *OPEN))
+
     def test_shadow_checkpoints(self) -> None:
         self.environment["STOPLINE_SHADOW_CHECKPOINTS"] = "1"
         self.record(*job(LATE, STEPS, "crash", ranks=3))

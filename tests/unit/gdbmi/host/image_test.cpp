@@ -123,7 +123,7 @@ TEST(CheckpointImage, Version1HasNoProtocolAndCarriesNothing) {
     CheckpointImage image = smallImage();
     image.version = 1;
     std::string bytes = wire::encode(image);
-    bytes.resize(bytes.size() - 32);
+    bytes.resize(bytes.size() - 40);
     std::string problem;
     image = decodeImage(bytes, problem).value_or(CheckpointImage());
     EXPECT_EQ(problem, "");
