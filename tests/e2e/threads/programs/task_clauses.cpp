@@ -3,9 +3,24 @@
 #include <cstdint>
 #include <cstdio>
 #include <mpi.h>
-#include <omp.h>
 #include <random>
 #include <sched.h>
+
+// NOLINTBEGIN(readability-identifier-naming): the linter lacks omp.h
+extern "C" {
+int omp_get_max_threads();
+int omp_in_final();
+void omp_set_max_active_levels(int);
+void omp_set_num_threads(int);
+}
+#ifdef __clang__
+using omp_depend_t = void*;
+#else
+struct omp_depend_t {
+    void* words[2];
+};
+#endif
+// NOLINTEND(readability-identifier-naming)
 
 static std::atomic<int> objects;
 

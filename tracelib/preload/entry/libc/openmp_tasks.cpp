@@ -45,7 +45,7 @@ bool needsTasksOfRuntime(std::string_view name) {
 bool importsOnlyPlainTasks() {
     bool hasTasks = false;
     bool needsRuntime = &threadSanitizerInit != nullptr; // it learns the order of tasks from the runtime
-    unsigned runtimes = 0; // two would answer for each other's teams
+    unsigned runtimes = 0;                               // two would answer for each other's teams
     forEachModule([&](const LoadedModule& module) {
         const DynamicModule dynamic(module);
         runtimes += dynamic.find({"omp_get_level"}) != nullptr ? 1 : 0;

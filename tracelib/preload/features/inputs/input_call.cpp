@@ -73,13 +73,13 @@ void InputCall::enable() {
         revisionOfInputs = isCurrentLog() ? static_cast<LogRevision>(first->error) : LogRevision::First;
         loggedDescriptors.start();
     }
-    if (!logHas(LogRevision::Tasks)) {
-        orderLocksOfGuile();
-    }
     if (std::int32_t pid = 0; inputsEnabled && rank.replays() && first->data().size() == sizeof pid) {
         std::memcpy(&pid, first->data().data(), sizeof pid);
         // Nothing confines this replay, so it must not get the id of another process.
         rank.recordedPid = pid > 0 && kernel(SYS_kill, pid, 0) == -ESRCH ? pid : 0;
+    }
+    if (!logHas(LogRevision::Tasks)) {
+        orderLocksOfGuile();
     }
 }
 
