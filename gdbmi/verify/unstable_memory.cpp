@@ -107,10 +107,9 @@ void UnstableMemory::addOpenCalls(ProcessView& replayed, const std::vector<Root>
     const Address table =
         replayed.threads.size() > 1 ? variableOfLibrary(replayed, trace::kOpenCallsSymbol) : 0;
     for (std::size_t slot = 0; table != 0 && slot < trace::kThreadSlots; ++slot) {
-        trace::CallFacts call{};
-        replayed.space.read(table + slot * sizeof call, sizeof call)
-            .copy(reinterpret_cast<char*>(&call), sizeof call);
-        if (call.name[0] != '\0') {
+        if (const Address facts = replayed.space.word(table + slot * sizeof(Address))) {
+            trace::CallFacts call{};
+            replayed.space.read(facts, sizeof call).copy(reinterpret_cast<char*>(&call), sizeof call);
             addOutputs(call, replayed, roots);
         }
     }

@@ -7,9 +7,9 @@
 
 namespace stopline::trace {
 
-/// In a probe, by slot: the call in whose middle a thread waits. Other entries have no name. The live rank
+/// In a probe, by slot: the call in whose middle a thread waits. Other entries are null. The live rank
 /// may have received a part of that call's data, which a replay gets only at its end.
-using OpenCalls = std::array<CallFacts, kThreadSlots>;
+using OpenCalls = std::array<const CallFacts*, kThreadSlots>;
 inline constexpr const char* kOpenCallsSymbol = "stopline_open_calls";
 
 } // namespace stopline::trace

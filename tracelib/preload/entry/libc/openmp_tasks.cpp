@@ -6,6 +6,7 @@
 #include "tracelib/preload/features/threads/ordered_code.h"
 
 #include <algorithm>
+#include <cstring>
 
 // NOLINTBEGIN(readability-identifier-naming)
 extern "C" {
@@ -33,7 +34,9 @@ bool needsTasksOfRuntime(std::string_view name) {
 #include "tracelib/preload/entry/libc/openmp_teams.def"
 #undef STOPLINE_TEAM_FUNCTION
         "GOMP_taskyield", "GOMP_taskgroup_reduction_register", "GOMP_taskgroup_reduction_unregister"};
-    const auto has = [name](std::string_view part) { return name.find(part) != std::string_view::npos; };
+    const auto has = [name](std::string_view part) {
+        return memmem(name.data(), name.size(), part.data(), part.size()) != nullptr;
+    };
     if (name.starts_with("omp_")) {
         return has("fulfill_event") || has("_async");
     }

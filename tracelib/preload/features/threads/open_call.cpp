@@ -20,12 +20,13 @@ constinit bool mpiKnowsTypes = false;
 
 OpenCall::OpenCall(const LoggedCall* call) {
     if (call != nullptr && call->begun && segmentGate.isInProbe()) {
-        stopline_open_calls[thread.slot - 1] = describeForProbe(*call, dataLog.state, mpiKnowsTypes);
+        stopline_open_calls[thread.slot - 1] =
+            &m_facts.emplace(describeForProbe(*call, dataLog.state, mpiKnowsTypes));
     }
 }
 
 OpenCall::~OpenCall() {
-    stopline_open_calls[thread.slot - 1].name[0] = '\0';
+    stopline_open_calls[thread.slot - 1] = nullptr;
 }
 
 void OpenCall::noteInit() {

@@ -1,6 +1,9 @@
 #pragma once
 
+#include "tracelib/format/control/checkpoint_control.h"
 #include "tracelib/preload/rank/mpi/call.h"
+
+#include <optional>
 
 namespace stopline::preload {
 
@@ -14,6 +17,9 @@ class OpenCall {
 
     /// The process begins MPI_Init.
     static void noteInit();
+
+  private:
+    std::optional<trace::CallFacts> m_facts;
 };
 
 } // namespace stopline::preload

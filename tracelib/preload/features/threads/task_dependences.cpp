@@ -1,10 +1,17 @@
 #include "tracelib/preload/features/threads/task_dependences.h"
 
+#include "tracelib/preload/features/threads/task_memory.h"
+
 #include <algorithm>
+#include <new>
 
 namespace stopline::preload {
 
 TaskAccess*& TaskDependences::lastOf(const Task& task, std::uintptr_t address) {
+    if (m_buckets == nullptr) {
+        m_buckets =
+            new (TaskMemory::ofThread().take(sizeof(void*) << kBucketBits)) TaskAccess*[1U << kBucketBits]();
+    }
     const std::uint64_t hash =
         (address + 31 * reinterpret_cast<std::uintptr_t>(task.parent)) * 0x9e3779b97f4a7c15ULL;
     TaskAccess** link = &m_buckets[hash >> (64 - kBucketBits)];

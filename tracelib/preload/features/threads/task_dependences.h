@@ -24,7 +24,7 @@ class TaskDependences {
     void append(Task& task, TaskAccess& access);
     void unlink(const TaskAccess& access);
 
-    TaskAccess* m_buckets[1U << kBucketBits] = {};
+    TaskAccess** m_buckets = nullptr; ///< made on first use
 };
 
 } // namespace stopline::preload

@@ -18,7 +18,7 @@ namespace stopline::preload {
 
 namespace {
 
-constinit TaskMemory taskMemories[trace::kThreadSlots + 1];
+constinit std::atomic<TaskMemory*> taskMemories[trace::kThreadSlots + 1] = {};
 
 /// Each thread has a range at the end of those that lie aside. The addresses at their start depend on the
 /// mappings of the logs.
@@ -27,10 +27,25 @@ std::uintptr_t taskRangeOfThread() {
     return machine::kAsideBegin + machine::kAsideBytes - (thread.slot + 1U) * kBytes;
 }
 
+std::byte* mapForTasks(std::size_t offset, std::size_t bytes) {
+    const Word pages = kernel(SYS_mmap, taskRangeOfThread() + offset, bytes, PROT_READ | PROT_WRITE,
+                              MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    if (pages < 0) {
+        constexpr char kText[] = "stopline: there is no memory for an OpenMP task\n";
+        kernel(SYS_write, STDERR_FILENO, kText, sizeof kText - 1);
+        std::exit(EXIT_FAILURE);
+    }
+    return fromWord<std::byte*>(pages);
+}
+
 } // namespace
 
 TaskMemory& TaskMemory::ofThread() {
-    return taskMemories[thread.slot];
+    std::atomic<TaskMemory*>& own = taskMemories[thread.slot];
+    if (TaskMemory* none = own.load(); none == nullptr) [[unlikely]] {
+        own.compare_exchange_strong(none, new (mapForTasks(0, machine::kPageBytes)) TaskMemory);
+    }
+    return *own.load();
 }
 
 TaskMemory::Block* TaskMemory::carve(unsigned order) {
@@ -38,14 +53,7 @@ TaskMemory::Block* TaskMemory::carve(unsigned order) {
     const std::size_t bytes = std::size_t{1} << order;
     if (bytes > m_freshBytes) {
         m_freshBytes = std::max(bytes, kLeastBytes);
-        const Word pages = kernel(SYS_mmap, taskRangeOfThread() + m_mappedBytes, m_freshBytes,
-                                  PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-        if (pages < 0) {
-            constexpr char kText[] = "stopline: there is no memory for an OpenMP task\n";
-            kernel(SYS_write, STDERR_FILENO, kText, sizeof kText - 1);
-            std::exit(EXIT_FAILURE);
-        }
-        m_fresh = fromWord<std::byte*>(pages);
+        m_fresh = mapForTasks(machine::kPageBytes + m_mappedBytes, m_freshBytes);
         m_mappedBytes += m_freshBytes;
     }
     m_freshBytes -= bytes;

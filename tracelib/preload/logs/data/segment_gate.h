@@ -39,7 +39,7 @@ class SegmentGate {
     void settle();
 
   private:
-    struct alignas(64) Wait {
+    struct Wait {
         std::atomic<const std::atomic<std::uint32_t>*> word;
         std::atomic<std::uint32_t> value;
     };
