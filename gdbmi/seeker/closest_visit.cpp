@@ -16,12 +16,15 @@ constexpr std::uint64_t kSkipsPerStop = 1000;
 
 } // namespace
 
-ClosestVisit::ClosestVisit(const Stop& stop, const ProcessMemory& memory)
-    : m_sp(stop.registers.at(processor::kSp)) {
+ClosestVisit::ClosestVisit(const Stop& stop, const ProcessMemory& memory, Address stepCounter)
+    : m_sp(stop.registers.at(processor::kSp)), m_endsWithSteps(stepCounter != 0) {
     constexpr std::size_t kFrameWords = 128;
     m_ranges.emplace_back(m_sp - processor::kRedZone, kFrameWords);
     for (const Cell& cell : stop.variables) {
         m_ranges.emplace_back(cell.address, (cell.bytes.size() + kStateWordBytes - 1) / kStateWordBytes);
+    }
+    if (m_endsWithSteps) {
+        m_ranges.emplace_back(stepCounter, 1);
     }
     m_wanted = stateOf(stop.registers, memory);
 }
@@ -39,6 +42,10 @@ ClosestVisit::State ClosestVisit::stateOf(const std::vector<std::uint64_t>& regi
     return state;
 }
 
+std::int64_t ClosestVisit::weightOf(std::size_t word) const {
+    return m_endsWithSteps && word + 1 == m_wanted.size() ? std::ssize(m_wanted) : 1;
+}
+
 bool ClosestVisit::add(const std::vector<std::uint64_t>& registers, const ProcessMemory& memory) {
     if (registers[processor::kSp] != m_sp) {
         return false;
@@ -47,20 +54,23 @@ bool ClosestVisit::add(const std::vector<std::uint64_t>& registers, const Proces
     const auto before = facts();
     State state = stateOf(registers, memory);
     std::vector<std::size_t> differing;
+    std::int64_t distance = 0;
     for (std::size_t word = 0; word < state.size(); ++word) {
         if (state[word] != m_wanted[word]) {
             m_everDiffering.insert(differing.emplace_back(word));
+            distance += weightOf(word);
         }
     }
-    const bool closer = m_closest.empty() || differing.size() < m_differing.size();
+    const bool closer = m_closest.empty() || distance < m_distance;
     if (closer) {
         m_closest = std::move(state);
         m_differing = std::move(differing);
+        m_distance = distance;
         m_since = 0;
         m_tied = m_unstable = false;
     } else {
         m_since += kSkipsPerStop;
-        m_tied = m_tied || differing.size() == m_differing.size();
+        m_tied = m_tied || distance == m_distance;
         m_unstable = m_unstable || std::ranges::any_of(m_differing, [&](std::size_t word) {
                          return state[word] != m_closest[word];
                      });
@@ -102,9 +112,11 @@ const expression::Term& ClosestVisit::filter() {
     }
     Term distance = Term::word(0); // a lower bound
     for (const std::size_t word : m_everDiffering) {
-        distance = distance.apply("+", differs(word, m_wanted));
+        const Term one = differs(word, m_wanted);
+        distance =
+            distance.apply("+", weightOf(word) == 1 ? one : one.apply("*", Term::word(weightOf(word))));
     }
-    Term matters = distance.apply(m_tied ? "<" : "<=", Term::word(std::ssize(m_differing)));
+    Term matters = distance.apply(m_tied ? "<" : "<=", Term::word(m_distance));
     for (const std::size_t word : m_differing) {
         matters = m_unstable ? matters : matters.apply("||", differs(word, m_closest));
     }

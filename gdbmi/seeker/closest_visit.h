@@ -12,8 +12,8 @@ namespace stopline::seek {
 /// to visit.
 class ClosestVisit {
   public:
-    /// `memory` is that of the stopped process.
-    ClosestVisit(const Stop& stop, const ProcessMemory& memory);
+    /// `memory` is that of the stopped process. The word at `stepCounter`, if any, outweighs all others.
+    ClosestVisit(const Stop& stop, const ProcessMemory& memory, Address stepCounter);
 
     /// True if this visit is the closest so far. The registers are in DWARF's order.
     bool add(const std::vector<std::uint64_t>& registers, const ProcessMemory& memory);
@@ -28,6 +28,7 @@ class ClosestVisit {
     using State = std::vector<std::uint32_t>;
     [[nodiscard]] State stateOf(const std::vector<std::uint64_t>& registers,
                                 const ProcessMemory& memory) const;
+    [[nodiscard]] std::int64_t weightOf(std::size_t word) const;
     /// 1 if a word of the probe's state is not as in `state`.
     [[nodiscard]] expression::Term differs(std::size_t word, const State& state) const;
 
@@ -35,6 +36,8 @@ class ClosestVisit {
     std::vector<std::pair<Address, std::size_t>> m_ranges; ///< with their numbers of words
     State m_wanted;
     State m_closest;
+    bool m_endsWithSteps;
+    std::int64_t m_distance = 0;           ///< the sum of the weights of the next member
     std::vector<std::size_t> m_differing;  ///< words of m_closest
     std::set<std::size_t> m_everDiffering; ///< words of any visit
     std::optional<expression::Term> m_filter;

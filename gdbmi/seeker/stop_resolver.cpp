@@ -4,6 +4,7 @@
 #include "gdbmi/processor/restoration.h"
 #include "gdbmi/seeker/closest_visit.h"
 #include "gdbmi/seeker/python_search.h"
+#include "gdbmi/seeker/step_counter.h"
 #include "gdbmi/seeker/thread_search.h"
 
 #include <algorithm>
@@ -101,11 +102,10 @@ class StopResolver {
         if (m_python.present() && m_search.image().functionAt(stop.pc) == nullptr) {
             throw SearchError("has stopped in the middle of a Python line; step to the next line first");
         }
-        ClosestVisit visits(stop, ProcessMemory(m_inquiry.shown()));
         std::optional<Mark> closest;
         const auto probe = m_search.replays().reach(from);
-        const bool mayWait = m_inquiry.control.threads[0].length.load() != 0 &&
-                             m_search.image().moduleAt(stop.pc) == Module::C;
+        ClosestVisit visits(stop, ProcessMemory(m_inquiry.shown()), hasThreads() ? stepCounterOf(*probe) : 0);
+        const bool mayWait = hasThreads() && m_search.image().moduleAt(stop.pc) == Module::C;
         const Address wait = mayWait ? systemCallAt(stop, probe->memory()) : 0;
         const Address pc = wait != 0 ? wait : stop.pc;
         Walk walk(*probe, restOfSegment(from).from, restOfSegment(from).to, {{pc}});
@@ -138,7 +138,7 @@ class StopResolver {
 
     /// A segment starts in the thread that has made its call.
     [[nodiscard]] Mark inMainThread(const Mark& start) const {
-        if (!start.hops.empty() || m_inquiry.control.threads[0].length.load() == 0) {
+        if (!start.hops.empty() || !hasThreads()) {
             return start;
         }
         const auto probe = m_search.replays().reach(start);
@@ -167,6 +167,9 @@ class StopResolver {
     }
 
   private:
+    /// The live rank has logged the start of one.
+    [[nodiscard]] bool hasThreads() const { return m_inquiry.control.threads[0].length.load() != 0; }
+
     static Window restOfSegment(const Mark& moment) {
         return {{moment, {moment.calls}}, Mark::endOf(moment.calls)};
     }

@@ -100,6 +100,10 @@ class Tests(Case):
     def test_steps_in_tasks_of_libomp(self):
         self.expect_steps_in_tasks(self.build("task_graph", "-O0", compiler="clang"))
 
+    def test_step_back_among_like_tasks(self):
+        self.script(f"break {line('COUNT', 'alike.c')} if done * *&done == 3600; run; wait; focus 0; reverse-finish; "
+                    "expect print done = 60", *NO_RERUN, *job(self.build("alike", "-O0"), ranks=1))
+
     def expect_task_clauses(self, compiler, *options):
         program = self.build("task_clauses", "-DOMPI_SKIP_MPICXX", *options, compiler=compiler)
         expected = ("wrong 0\nfibonacci 610\ndependences 382\nloops 13733 103 3628800\ninherited 8, nested 10\n"

@@ -6,6 +6,11 @@
 #include <algorithm>
 #include <bit>
 
+extern "C" {
+/// For the seeker: the distance from a thread's pointer to its position in its stream.
+__attribute__((used)) std::intptr_t stopline_step_offset; // NOLINT(readability-identifier-naming)
+}
+
 namespace stopline::preload {
 
 using trace::InputRecord;
@@ -31,6 +36,7 @@ bool hasWord(const InputRecord* block, std::uint64_t word) {
 
 void ThreadLog::open(trace::DataControl& control) {
     m_control = &control;
+    stopline_step_offset = toWord(&stepCursor.word) - toWord(__builtin_thread_pointer());
     thread.slot = thread.slot != 0 ? thread.slot : 1;
 }
 

@@ -241,6 +241,9 @@ std::optional<ThreadStep> ThreadOrder::expect(Kind kind, const void* caller, std
             if (isExtra && !(mayBeExtra && tolerateOtherLock())) {
                 lose(kOtherLocks);
             }
+            if (!step && !isExtra && !isLost() && segmentGate.isInProbe()) {
+                stepCursor.word = INT64_MAX; // the seeker must not take a later place for the live thread's
+            }
             return std::nullopt;
         }
         // Optimised code has copies of a call, and a race may decide between them.
