@@ -179,11 +179,23 @@ bool ProgramThreads::capture(const trace::DataControl& control, bool signalled) 
     if (!signalled && !(allOtherThreads(control, canStop) && allOtherThreads(control, signal))) {
         return false;
     }
-    for (const TimeNs deadline = kernelTime() + kCapturePatience; kernelTime() < deadline;) {
+    // A sleeper ignores the debugger's signal, and may have woken before the capture began.
+    const auto remind = [&](int tid) {
+        if (!isParked(tid) && canInterrupt(tid)) {
+            signal(tid);
+        }
+        return true;
+    };
+    bool reminds = signalled && rank.replays();
+    for (TimeNs deadline = kernelTime() + kCapturePatience; kernelTime() < deadline || reminds;) {
         const std::uint32_t arrivals = m_arrivals;
         lock();
         const bool all =
             allOtherThreads(control, [this](int tid) { return isParked(tid) || holdSleeper(tid); });
+        if (!all && kernelTime() > deadline - kCapturePatience / 2 && std::exchange(reminds, false)) {
+            allOtherThreads(control, remind);
+            deadline = kernelTime() + kCapturePatience;
+        }
         m_locked = false;
         if (all) {
             return !m_inInput;
