@@ -1,3 +1,5 @@
+#undef slots // Qt's keyword is a member of DataControl
+
 #include "gdbmi/host/checkpoint_policy.h"
 #include "gdbmi/host/shadow_plan.h"
 
