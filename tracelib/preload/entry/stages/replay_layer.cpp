@@ -557,10 +557,7 @@ void ReplayLayer::checkpoint(CheckpointKind kind, trace::CheckpointSlot* end) {
         sharedMappings.noteCheckpoint();
     }
     if (kind != CheckpointKind::AtStop) {
-        // The rank has also waited for gdb to let the fork go. A longer wait was for a core.
-        constexpr TimeNs kMostWaitForGdb = 3'000'000;
-        const TimeNs worked = kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin;
-        m_schedule.taken(info, now(), std::clamp(now() - info.time, worked, worked + kMostWaitForGdb));
+        m_schedule.taken(info, now(), kernelTime(CLOCK_THREAD_CPUTIME_ID) - begin);
     }
 }
 
