@@ -118,6 +118,32 @@ void HistorySearch::forEach(const Window& window, const Wanted& wanted,
     }
 }
 
+std::optional<Found> HistorySearch::firstIn(Window window, const Wanted& wanted) const {
+    std::optional<Found> first;
+    std::set<Address> shared;
+    {
+        const auto probe = m_replays.reach(window.from.at);
+        FilteredWalk hits(*probe, window, wanted);
+        if (const auto hit = hits.next()) {
+            first = describe(*hit, *probe);
+        }
+        shared.insert(probe->tracee().sharedCode().begin(), probe->tracee().sharedCode().end());
+    }
+    // The walk has stopped observing the code that other threads ran, so an earlier hit may be there.
+    for (const Address address : wanted.observed.code.size() > 1 ? shared : std::set<Address>()) {
+        if (first && !window.from.at.leadsTo(first->moment())) {
+            break;
+        }
+        if (first) {
+            window = {Position::on(window.from.at), first->moment()};
+        }
+        if (auto earlier = firstIn(window, {{{address}}, wanted.accepts})) {
+            first = std::move(earlier);
+        }
+    }
+    return first;
+}
+
 /// Stopping at every line of a loop would be slow. So an address is ignored after a few hits, and the search
 /// starts again from the last hit that was seen. Its address is the rarest, as that of an outer loop, and is
 /// then counted to the end. A loop nest costs the sum of its lengths, not their product.

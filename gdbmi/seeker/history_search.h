@@ -42,6 +42,7 @@ class HistorySearch {
     void forEach(const Window& window, const Wanted& wanted,
                  const std::function<bool(const Hit&, Probe&)>& visit) const;
     [[nodiscard]] std::optional<Found> lastIn(const Window& window, const Wanted& wanted) const;
+    [[nodiscard]] std::optional<Found> firstIn(Window window, const Wanted& wanted) const;
     /// For code only.
     [[nodiscard]] std::optional<Found> last(const Mark& before, const Wanted& wanted) const;
     /// Wants these addresses in one activation of their function.

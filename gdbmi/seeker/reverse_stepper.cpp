@@ -83,12 +83,7 @@ Found ReverseStepper::lineEntry(const Found& other, const Found& last) const {
     const Mark segment{other.moment().calls};
     const Position from{other.moment(), segment};
     const Window window{from, Mark::endOf(last.moment().calls)};
-    std::optional<Found> entry;
-    m_search.forEach(window, m_search.inFrame(frame, code), [&](const Hit& hit, Probe& probe) {
-        entry = m_search.describe(hit, probe);
-        return false;
-    });
-    return entry.value_or(last);
+    return m_search.firstIn(window, m_search.inFrame(frame, code)).value_or(last);
 }
 
 Found ReverseStepper::step(const Mark& from) const {
@@ -197,10 +192,7 @@ Spot ReverseStepper::nextOverInlined(const Mark& from) const {
     // The calling line has no row of its own if it begins with the called function's code.
     if (frame.pc != frame.function->begin && rowOf(first).line != call.line) {
         const Window window{{first.moment(), Mark{first.moment().calls}}, Mark::endOf(found.moment().calls)};
-        m_search.forEach(window, statements(true), [&](const Hit& hit, Probe& probe) {
-            first = m_search.describe(hit, probe);
-            return false;
-        });
+        first = m_search.firstIn(window, statements(true)).value_or(first);
     }
     Spot spot = spotOf(first);
     spot.file = call.file;

@@ -100,6 +100,13 @@ class Tests(Case):
     def test_steps_in_tasks_of_libomp(self):
         self.expect_steps_in_tasks(self.build("task_graph", "-O0", compiler="clang"))
 
+    def test_steps_reach_the_start_of_a_line_that_others_run(self):
+        start = f"break {line('LATE', 'task_graph.c')}; run; wait; focus 0"
+        steps = "".join(f"; origin owner[{i}]; reverse-next; reverse-next; expect print i = {i}; "
+                        f"expect where 0 {line('CELL', 'task_graph.c')}; print $pc; present" for i in range(5, 23, 2))
+        output = self.script(start + steps, *NO_RERUN, *OFTEN, *job(self.build("task_graph", "-O0")))
+        self.assertEqual(len(set(values(output, "$pc"))), 1, output)
+
     def test_step_back_among_like_tasks(self):
         self.script(f"break {line('COUNT', 'alike.c')} if done * *&done == 3600; run; wait; focus 0; reverse-finish; "
                     "expect print done = 60", *NO_RERUN, *job(self.build("alike", "-O0"), ranks=1))
