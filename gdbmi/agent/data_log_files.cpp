@@ -158,8 +158,9 @@ void DataLogFiles::spill() {
         std::ranges::sort(full, {}, &ChunkContents::position); // only writes at the end can be direct
         for (auto first = full.begin(), next = first; first != full.end();) {
             ChunkContents joined = *first;
-            while (++next != full.end() && joined.isFollowedBy(*next) &&
-                   joined.bytes.size() < kLongestWrite) {
+            for (++next;
+                 next != full.end() && joined.isFollowedBy(*next) && joined.bytes.size() < kLongestWrite;
+                 ++next) {
                 joined.bytes = {joined.bytes.data(), joined.bytes.size() + next->bytes.size()};
             }
             write(stream, joined.position, joined.bytes);

@@ -115,12 +115,12 @@ void StreamWriter::startChunk(Chunk& chunk) {
 }
 
 int StreamWriter::turnChunk(std::size_t skipped) {
-    Chunk* next = m_used != 0 ? freeChunk() : m_chunk;
+    Chunk* next = m_used != 0 ? freeChunk() : nullptr;
     int error = 0;
     if (next == nullptr) {
-        error = writeToFile(m_start, m_used, m_length - m_used);
+        error = m_used != 0 ? writeToFile(m_start, m_used, m_length - m_used) : 0;
         next = m_chunk;
-    } else if (next != m_chunk) {
+    } else {
         m_chunk->state.store(StreamRing::ChunkState::Full, std::memory_order_release);
         // Each turn of the agent delays this rank and its peers, so a few chunks go together.
         const auto full = std::ranges::count_if(m_set.chunks, [](const Chunk& chunk) {
