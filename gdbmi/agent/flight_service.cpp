@@ -21,6 +21,19 @@ namespace {
 /// A piece is copied several times on its way. Larger ones leave the processor's cache, and malloc's heap.
 constexpr std::uint64_t kImagePieceBytes = std::uint64_t{256} << 10;
 
+std::uint64_t lastEventInLog(DataLogFiles& files, const trace::CheckpointInfo& since) {
+    const std::uint64_t begin = since.position.bytes[trace::kCallStream];
+    const std::uint64_t end = std::max(files.flush().bytes[trace::kCallStream], begin);
+    const std::string calls = files.read(trace::kCallStream, {begin, end - begin});
+    std::uint64_t event = since.event;
+    for (auto rest = std::as_bytes(std::span(calls));
+         const trace::CallRecord* record = trace::validRecord(rest);) {
+        event = record->event;
+        rest = rest.subspan(record->bytes);
+    }
+    return event;
+}
+
 /// Sends an image's data in pieces. The rank does not depend on its agent, so waiting never blocks it.
 class ImageSender {
   public:
@@ -135,9 +148,15 @@ std::uint64_t FlightService::loggedEvent() const {
     for (int look = 0;; ++look) {
         m_mapping.guard().look();
         const trace::MappingHeader& header = m_mapping.guard().header();
-        if (header.insideCall.load() != 0 || header.pollOpen.load() != 0 || m_control.inCall.load() == 0 ||
-            look == kMostLooks) {
+        if (header.insideCall.load() != 0 || header.pollOpen.load() != 0 || m_control.inCall.load() == 0) {
             return header.eventCount.load();
+        }
+        if (look == kMostLooks) { // a signal may have struck in that moment
+            const std::uint64_t event = header.eventCount.load();
+            const auto newest = nearestCheckpoint(m_checkpoints.all(), event);
+            const bool endIsMissing =
+                event % 2 == 0 && newest && lastEventInLog(m_files, m_checkpoints.all()[*newest]) < event;
+            return endIsMissing ? event - 1 : event;
         }
         ::usleep(500);
     }

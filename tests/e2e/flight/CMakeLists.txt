@@ -12,7 +12,9 @@ macro(flight_tests mpi compiler launcher all quick)
         SOURCES programs/unrepeatable.c OPTIONS -fopenmp)
     stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${mpi}/last_turns COMPILER ${compiler}
         SOURCES programs/last_turns.c OPTIONS -fopenmp)
-    foreach(program late chatty unrepeatable last_turns)
+    stopline_mpi_program(${CMAKE_CURRENT_BINARY_DIR}/${mpi}/struck_while_logged COMPILER ${compiler}
+        SOURCES programs/struck_while_logged.c LIBRARIES -lrt)
+    foreach(program late chatty unrepeatable last_turns struck_while_logged)
         list(APPEND built ${CMAKE_CURRENT_BINARY_DIR}/${mpi}/${program})
     endforeach()
     stopline_case_tests(flight flight ${mpi} ${launcher} "${all}" "${quick}")

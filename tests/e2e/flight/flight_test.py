@@ -398,6 +398,10 @@ class Tests(Case):
         order = re.findall(r"^order (\d+)", recorded, re.M)[0]
         self.assertNotIn("may differ", self.script(f"expect print order rank 0 = {order}", *OPEN))
 
+    def test_signal_while_a_call_is_logged(self) -> None:
+        self.record("--last", "60s", *job(LATE.with_name("struck_while_logged"), ranks=1))
+        self.script("expect where 0 struck_while_logged.c:19; rollback; expect print answer rank 0 = 42", *OPEN)
+
     def test_shadow_checkpoints(self) -> None:
         self.environment["STOPLINE_SHADOW_CHECKPOINTS"] = "1"
         self.record(*job(LATE, STEPS, "crash", ranks=3))
