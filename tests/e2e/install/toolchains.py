@@ -42,7 +42,9 @@ def toolchain(name):
         if not stamp.exists() or stamp.read_text() != wanted:
             need_micromamba()
             shutil.rmtree(prefix, ignore_errors=True)
-            subprocess.run(["micromamba", "create", "-qy", "-p", prefix, "-c", "conda-forge", *PACKAGES[name]],
+            # A further hard link would change the ctime of a library that another test is replaying.
+            subprocess.run(["micromamba", "create", "--always-copy", "-qy", "-p", prefix, "-c", "conda-forge",
+                            *PACKAGES[name]],
                            env=dict(os.environ, CONDA_OVERRIDE_GLIBC="2.28"), stdout=sys.stderr, check=True,
                            timeout=1800)
             stamp.write_text(wanted)
