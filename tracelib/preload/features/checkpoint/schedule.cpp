@@ -18,6 +18,7 @@ constexpr TimeNs kPageCopyCost = 3'000;
 constexpr TimeNs kRunPerCost = 50;
 /// Checkpoints are the only exact places of a rank whose replays differ, so it takes them more often.
 constexpr TimeNs kUnrepeatableFactor = 4;
+constexpr TimeNs kMostWaitPerFork = 3;
 constexpr TimeNs kShortestReplayInterval = 15'000'000;
 
 std::int64_t pageFaults() {
@@ -31,7 +32,9 @@ std::int64_t pageFaults() {
 bool CheckpointSchedule::hasPaidOff(const trace::DataControl& control, TimeNs now) {
     // Pages that were not there at the fork have cost nothing, but they will at the next one.
     const auto pages = static_cast<std::int64_t>(Checkpointer::privateBytes() / machine::kPageBytes);
-    const TimeNs cost = m_cost + std::min(pageFaults() - m_faults, pages) * kPageCopyCost;
+    const TimeNs wait =
+        control.holdsFailure.load() == 0 ? m_recurringWait : 0; // a flight recorder has no gdb
+    const TimeNs cost = m_cost + wait + std::min(pageFaults() - m_faults, pages) * kPageCopyCost;
     // Only processor time counts: a replay does not repeat the time that the rank slept or waited for a core.
     const TimeNs worked = kernelTime(CLOCK_THREAD_CPUTIME_ID) - m_processorTime;
     const TimeNs factor = control.unrepeatable.load() != 0 ? kUnrepeatableFactor : 1;
@@ -61,7 +64,12 @@ void CheckpointSchedule::taken(const trace::CheckpointInfo& info, TimeNs now, Ti
     m_event = info.event;
     m_logBytes = info.position.totalBytes();
     m_time = m_next = now;
+    // gdb holds the rank at each fork. A wait that does not recur, or that far exceeds the fork itself, comes
+    // from a busy host instead.
+    const TimeNs wait = std::clamp<TimeNs>(now - info.time - cost, 0, kMostWaitPerFork * cost);
     m_cost = cost;
+    m_recurringWait = std::min(wait, m_lastWait);
+    m_lastWait = wait;
     m_processorTime = kernelTime(CLOCK_THREAD_CPUTIME_ID);
     m_faults = pageFaults();
 }

@@ -20,7 +20,7 @@ class CheckpointSchedule {
     }
     /// For a replay on its way to `goal`: each time the remaining distance has halved.
     [[nodiscard]] bool isDueBefore(std::uint64_t goal, std::uint64_t event, TimeNs now) const;
-    /// `cost` is the time that the fork took.
+    /// `cost` is the processor time of the fork, which lasted from `info.time` to `now`.
     void taken(const trace::CheckpointInfo& info, TimeNs now, TimeNs cost);
 
   private:
@@ -32,6 +32,8 @@ class CheckpointSchedule {
     TimeNs m_next = 0;
     TimeNs m_ticks = 0; ///< of the time of day, at the last decision
     TimeNs m_cost = 0;
+    TimeNs m_lastWait = 0;
+    TimeNs m_recurringWait = 0;
     TimeNs m_processorTime = 0;
     std::int64_t m_faults = 0;
 };
