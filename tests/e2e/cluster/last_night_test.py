@@ -25,10 +25,11 @@ class Tests(unittest.TestCase):
         for pattern in ("stopline", "stopline-*", "libstopline-*", "*.py"):
             for file in (BUILD / "bin").glob(pattern):
                 shutil.copy(file, SHARED / "bin")
-        shutil.copy(BUILD / "demo/seasons", HOME)
-        shutil.copy(ROOT / "resources/demo/seasons.c", HOME)
         os.chown(HOME, USER.pw_uid, USER.pw_gid)
         os.chdir(HOME)
+        # With twice the demo's work, the run outlasts 20 saved stretches even where forks are slow.
+        Path("seasons.c").write_text((ROOT / "resources/demo/seasons.c").read_text().replace("day < 30", "day < 60"))
+        subprocess.run(["mpicc.openmpi", "-g", "seasons.c", "-lm", "-o", "seasons"], check=True, timeout=120)
         self.environment = {name: value for name, value in os.environ.items() if name.startswith("OMPI_MCA_")}
         self.environment.update(self.cluster.start_slurm(), HOME=str(HOME), PATH=f"{SHARED}/bin:/usr/bin:/bin",
                                 LC_ALL="C.UTF-8", HWLOC_COMPONENTS="-gl", OMPI_MCA_btl_tcp_if_include="cluster")
@@ -85,7 +86,7 @@ class Tests(unittest.TestCase):
         self.follow_the_year("expect where 2 seasons.c:34")
 
     def test_hang_at_the_time_limit(self):
-        """The job needs about 10 s on an idle host to reach its hang, and is saved after 135 s."""
+        """The job needs about 20 s on an idle host to reach its hang, and is saved after 135 s."""
         log = self.run_job(3, "./seasons hang", "TIMEOUT")
         self.assertRegex(log, r"The job's time limit is in \d+ s. Saving the recent past.")
         self.assertIn("DUE TO TIME LIMIT", log)
