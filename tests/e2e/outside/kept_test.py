@@ -1,4 +1,5 @@
 """Libraries, mappings, requests and Fortran attributes: the past has the values of the live run."""
+import subprocess
 import unittest
 
 from outside_case import FROM_MIDDLE, FROM_START, NO_RERUN, OutsideCase, job, values
@@ -38,6 +39,30 @@ class Tests(OutsideCase):
         output = self.script(f"{self.to_end()}; {go_before(9)}; expect print digest rank 0 = 700; ranks", *NO_RERUN,
                              "--checkpoint-interval", "4events", *job("./program", "overwritten"))
         self.assertNotIn("may differ", output)
+
+    def install_libraries(self) -> None:
+        """other.so has the size and the mtime of libinner.so, and neither has a build id."""
+        self.build("installed.c", f"-Wl,-rpath,{self.folder}/lib")
+        subprocess.run("""set -e; mkdir lib; cd lib; link='cc -shared -Wl,--build-id=none,--no-as-needed -x c -'
+            echo 'int inner = 1;' | $link -o libinner.so
+            echo 'int inner = 2;' | $link -o ../other.so
+            echo 'int outer = 40;' | $link -o libouter.so -L. -linner -Wl,-rpath,"$PWD"
+            ln -s libinner.so libalias.so
+            touch -r libinner.so ../other.so""", shell=True, cwd=self.folder, check=True, timeout=60)
+
+    def test_library_with_a_new_link_or_mode(self) -> None:
+        self.install_libraries()
+        for i, options in enumerate((FROM_START, FROM_MIDDLE)):
+            self.exact_digest("", 41, options=options, shown=("digest",),
+                              shell=f"chmod 700 lib/libouter.so && ln lib/libinner.so link{i}")
+        self.assertEqual((self.folder / "lib/libinner.so").stat().st_nlink, 3)
+
+    def test_library_changed_with_its_size_and_date(self) -> None:
+        self.install_libraries()
+        change = "dd if=other.so of=lib/libinner.so conv=notrunc && touch -r other.so lib/libinner.so"
+        output = self.script(f"{self.to_end()}; gdb 0 shell {change} && ln lib/libinner.so link; rollback; ranks",
+                             *NO_RERUN, *FROM_START, *job("./program", ranks=1))
+        self.assertRegex(output, "may differ .* reads .*/libinner.so, which has changed since")
 
     def reads_table(self, kind: str, *options: str) -> None:
         """Event 37 begins the second barrier of step 8."""

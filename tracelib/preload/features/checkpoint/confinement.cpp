@@ -318,7 +318,7 @@ class TrappedCall {
     [[nodiscard]] long read() const {
         if (!isDisconnected(integer(0))) {
             if (!LoaderInput::supplies(integer(0))) {
-                unloggedFiles.noteRead(integer(0));
+                unloggedFiles.noteRead(integer(0), m_code);
             }
             return perform();
         }

@@ -1,6 +1,7 @@
 #include "tracelib/preload/features/checkpoint/unlogged_files.h"
 
 #include "tracelib/preload/features/files/past.h"
+#include "tracelib/preload/features/inputs/library_hashes.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
 #include <algorithm>
@@ -37,6 +38,11 @@ bool isLoader(const void* code) {
                });
 }
 
+/// Other callers may look at a file's mode or links.
+bool loadsSameLibrary(int descriptor, const void* code) {
+    return isLoader(code) && libraryHashes.isUnchanged(descriptor);
+}
+
 /// The nearest directory above a missing file.
 long openAncestor(int directory, const char* path) {
     long found = -ENOENT;
@@ -51,7 +57,7 @@ long openAncestor(int directory, const char* path) {
 
 } // namespace
 
-void UnloggedFiles::noteRead(int descriptor) const {
+void UnloggedFiles::noteRead(int descriptor, const void* code) const {
     struct stat status {};
     kernel(SYS_fstat, descriptor, &status);
     const bool isFile = (S_ISREG(status.st_mode) || S_ISDIR(status.st_mode)) && status.st_size != 0;
@@ -59,7 +65,8 @@ void UnloggedFiles::noteRead(int descriptor) const {
         return;
     }
     const LibraryScope scope;
-    if (const files::Path path = files::pathOfDescriptor(descriptor); isProgramsFile(path)) {
+    if (const files::Path path = files::pathOfDescriptor(descriptor);
+        isProgramsFile(path) && !loadsSameLibrary(descriptor, code)) {
         dataLog.replayer.noteDifference("reads %s, which has changed since", path.c_str());
     }
 }
@@ -78,7 +85,8 @@ void UnloggedFiles::noteLookUp(int directory, const char* path, const void* code
     // A directory changes with its entries, which only a listing shows.
     if (kernel(SYS_fstat, file, &status) == 0 && (isMissing || S_ISREG(status.st_mode)) &&
         files::sys::nanoseconds(status.st_ctim) >= m_unchangedBeforeNs &&
-        isProgramsFile(files::pathOfDescriptor(static_cast<int>(file)))) {
+        isProgramsFile(files::pathOfDescriptor(static_cast<int>(file))) &&
+        !loadsSameLibrary(static_cast<int>(file), code)) {
         dataLog.replayer.noteDifference(isMissing ? "looks for %s, whose directory has changed since"
                                                   : "reads %s, which has changed since",
                                         path);

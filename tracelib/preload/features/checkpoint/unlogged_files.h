@@ -11,7 +11,7 @@ class UnloggedFiles {
     /// Files last changed before this time of day are still as the live rank saw them.
     void start(std::int64_t forkedNs) { m_unchangedBeforeNs = forkedNs; }
 
-    void noteRead(int descriptor) const;
+    void noteRead(int descriptor, const void* code) const;
     /// For a call that opens or examines a path. `code` has made it.
     void noteLookUp(int directory, const char* path, const void* code) const;
     /// For a call that would change the path, and has no effect.

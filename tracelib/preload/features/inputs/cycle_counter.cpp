@@ -3,7 +3,6 @@
 #include "tracelib/preload/base/keep_errno.h"
 #include "tracelib/preload/base/mpi_names.h"
 #include "tracelib/preload/features/inputs/input_call.h"
-#include "tracelib/preload/features/loader/exported_names.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
 #include <algorithm>
@@ -96,45 +95,13 @@ void CycleCounter::start() {
     kernel(SYS_prlimit64, 0, RLIMIT_STACK, 0, &stack);
     m_highestPad =
         toWord(getauxval(AT_RANDOM)) - toWord(std::min(stack.rlim_cur, kMostStackBytes)) - kStackGap;
-    exportedNames.afterLoad = [] { cycleCounter.update(); };
-    const LibraryScope programCode(false);
-    update();
-}
-
-/// The loader appends new modules to its list. Those that MPI loads are missing in a replay.
-void CycleCounter::update() {
-    if (!rank.owner) {
-        return;
-    }
-    const KeepErrno keep;
-    struct Count {
-        unsigned long long loads;
-        unsigned long long modules;
-    } now{};
-    dl_iterate_phdr(
-        [](dl_phdr_info* module, std::size_t, void* given) {
-            auto& count = *static_cast<Count*>(given);
-            count = {module->dlpi_adds, count.modules + 1};
-            return 0;
-        },
-        &now);
-    unsigned long long known =
-        now.modules - std::min(now.modules, now.loads - std::exchange(m_loads, now.loads));
-    if (thread.inLibrary || known == now.modules) {
-        return;
-    }
-    const LibraryScope scope;
-    forEachModule([&](const LoadedModule& module) {
-        if (known > 0) {
-            --known;
-        } else if (!readsForItself(module.path)) {
-            examine(module);
-        }
-        return 0;
-    });
 }
 
 void CycleCounter::examine(const LoadedModule& module) {
+    if (m_highestPad == 0 || readsForItself(module.path)) {
+        return;
+    }
+    const LibraryScope scope;
     for (const ElfW(Phdr) & segment : module.segments) {
         Code rest(fromWord<const std::uint8_t*>(module.base + Word(segment.p_vaddr)), segment.p_filesz);
         if (segment.p_type != PT_LOAD || (segment.p_flags & (PF_X | PF_R)) != (PF_X | PF_R) ||

@@ -12,6 +12,8 @@ class CycleCounter {
   public:
     /// Call it in the main thread, once inputs are logged or replayed.
     void start();
+    /// For each of the program's modules, under the loader's lock.
+    void examine(const LoadedModule& module);
 
   private:
     struct Pad {
@@ -21,18 +23,14 @@ class CycleCounter {
 
     static void onReading(machine::CycleReading& reading, Word resume);
     static bool hasRoom(Word address);
-    /// Examines the modules that have been loaded since. It runs under the loader's lock.
-    void update();
-    void examine(const LoadedModule& module);
     void divert(machine::Code code);
     bool mapPageOf(Word address);
     /// False if the reading is one too many.
     bool pay(std::uint64_t cycles);
     void bypass(Word resume);
 
-    unsigned long long m_loads = 0; ///< of modules, as the loader counts them
     std::uint64_t m_searchedBytes = 0;
-    Word m_highestPad = 0;
+    Word m_highestPad = 0; ///< 0: no reading is logged
     Pool<Word, 64> m_pages;
     std::size_t m_pageCount = 0;
     /// Fixed, because the main thread reads them while another may load a module.

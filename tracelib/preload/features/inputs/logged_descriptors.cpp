@@ -2,9 +2,9 @@
 
 #include "tracelib/preload/base/spin_lock.h"
 #include "tracelib/preload/features/files/past.h"
-#include "tracelib/preload/features/inputs/cycle_counter.h"
 #include "tracelib/preload/features/inputs/descriptors.h"
 #include "tracelib/preload/features/inputs/large_files.h"
+#include "tracelib/preload/features/inputs/new_modules.h"
 #include "tracelib/preload/features/inputs/shared_mappings.h"
 #include "tracelib/preload/logs/data/data_log.h"
 
@@ -55,7 +55,7 @@ bool isSharedMemory(std::string_view path) {
 }
 
 void LoggedDescriptors::start() {
-    cycleCounter.start();
+    followNewModules();
     m_entries = static_cast<Entry*>(mapAside(-1, kEntries * sizeof(Entry), PROT_READ | PROT_WRITE));
     m_startNs = kernelTime(CLOCK_REALTIME_COARSE);
     NumberedEntries open("/proc/self/fd");
