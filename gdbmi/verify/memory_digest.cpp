@@ -170,7 +170,9 @@ class DigestMaker {
     [[nodiscard]] bool mayBePointer(std::uint64_t value) const {
         constexpr std::uint64_t kUsedBytes = std::uint64_t{1} << 36;
         constexpr Address kTop = Address{1} << machine::kAddressBits;
-        if (value >= machine::kReplayHeapBegin && value < machine::kLiveHeapBegin + machine::kHeapBytes) {
+        // The numbers just below the replay's heap are near a mapping in only one of the processes.
+        if (value >= machine::kReplayHeapBegin - kUsedBytes &&
+            value < machine::kLiveHeapBegin + machine::kHeapBytes) {
             return value % machine::kHeapBytes < kUsedBytes;
         }
         return value < kTop && (value >= kTop - kUsedBytes || m_process.space.mappingAt(value) != nullptr ||

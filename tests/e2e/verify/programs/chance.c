@@ -20,6 +20,7 @@ struct grid {
 long total;
 long* pages;
 int pair[2] __attribute__((aligned(8)));
+int indices[1 << 16] __attribute__((aligned(8))); /* pairs of them lie all over the address space */
 
 long chance(void);
 
@@ -49,6 +50,9 @@ __attribute__((noinline)) static long solve(struct grid* grid, const char* where
 int main(int argc, char** argv) {
     MPI_Init(&argc, &argv);
     struct grid* grid = malloc(sizeof *grid);
+    for (int i = 0; i < 1 << 16; ++i) {
+        indices[i] = i / 2;
+    }
     grid->size = 100;
     grid->u = calloc(100, sizeof(long));
     grid->cells = calloc(1, sizeof(struct cell));
@@ -57,7 +61,7 @@ int main(int argc, char** argv) {
     if (solve(grid, argv[1], argc > 2 ? atoi(argv[2]) : 5) == 0) {
         puts("unlikely");
     }
-    MPI_Finalize();
+    MPI_Finalize(); /* FINALIZE */
     total += strcmp(argv[1], "late") == 0 ? chance() : grid->size;
     return 0;
 }
