@@ -258,6 +258,12 @@ bool Verifier::judge(const seek::Root& start, const seek::Root* truth, Verdict& 
         (truth != nullptr ? truth->info.assignments : m_inquiry.control.assignments.count.load())) {
         throw SearchError("got an assignment of yours in that interval, which a replay lacks");
     }
+    // The interval is empty while the live rank is in the call before which it took the checkpoint.
+    if (truth == nullptr && m_present.calls < start.firstSegment) {
+        verdict.state = State::Verified;
+        verdict.lastEvent = verdict.firstEvent;
+        return true;
+    }
     trace::VerifyOrder& order = m_inquiry.order = {::getpid(), !m_request.awaited};
     const Mark end = truth == nullptr ? findPresent() : momentOf(*truth);
     RestingProbe replayed = replay(start, end, {});

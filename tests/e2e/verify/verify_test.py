@@ -192,6 +192,12 @@ class Tests(Case):
         self.expect_names(set(), stop, *NEVER, *job(CHANCE, "stack", 8))
         self.expect_names({"local in solve"}, stop, *NEVER, *job(CHANCE, "stack", 7))
 
+    def test_pause_in_the_call_after_a_checkpoint(self) -> None:
+        stop = f"break {line('FINALIZE')} rank 1; run; wait stopped 1; wait events 0 25; pause"
+        self.assertIn("[0] is verified between events 0 and 24",
+                      self.expect_names(set(), stop, *NEVER, *job(CHANCE, "nowhere")))
+        self.expect_names({"total"}, stop, *NEVER, *job(CHANCE, "global"))
+
     def test_overwritten_difference(self) -> None:
         """Equal ends are all that is compared, but other data in a message keeps a rank from being verified."""
         self.expect_names(set(), TO_EXIT, *NEVER, *job(CHANCE, "overwritten"))
