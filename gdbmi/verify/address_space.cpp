@@ -1,5 +1,6 @@
 #include "gdbmi/verify/address_space.h"
 
+#include "gdbmi/verify/loaded_files.h"
 #include "tracelib/machine/checked_code.h"
 #include "tracelib/machine/machine.h"
 
@@ -9,6 +10,7 @@
 #include <fstream>
 #include <sstream>
 #include <unistd.h>
+#include <unordered_set>
 
 namespace stopline::verify {
 
@@ -21,6 +23,9 @@ constexpr std::uint64_t kPreviousInUse = 1;
 constexpr std::uint64_t kMappedChunk = 2;
 constexpr std::uint64_t kChunkFlags = 7;
 constexpr std::uint64_t kArenaHeapBytes = std::uint64_t{64} << 20; ///< also their alignment
+// An arena has the heads of its fast bins, followed by the address of its last chunk.
+constexpr std::uint64_t kFastBinsOffset = 16;
+constexpr std::uint64_t kFastBins = 10;
 
 Address startOfBreak(int pid) {
     constexpr int kField = 47;
@@ -62,6 +67,46 @@ std::vector<image::Mapping> joinHeaps(const std::vector<image::Mapping>& mapping
 const Range* rangeAt(const std::vector<Range>& ranges, Address address) {
     const auto found = std::ranges::upper_bound(ranges, address, {}, &Range::end);
     return found != ranges.end() && found->holds(address) ? &*found : nullptr;
+}
+
+/// Those of the arena whose heap ends with this chunk, or 0. The main arena lies in libc's data.
+Address findFastBins(AddressSpace& space, Address lastChunk) {
+    if (const image::Mapping* heap = space.mappingAt(lastChunk); heap != nullptr && heap->path != "[heap]") {
+        return space.word(lastChunk - lastChunk % kArenaHeapBytes) + kFastBinsOffset;
+    }
+    for (const image::Mapping& one : space.mappings()) {
+        const std::string name = fileNameOf(one.path);
+        if (!one.writable || !(name.starts_with("libc.so") || name.starts_with("libc-2."))) {
+            continue;
+        }
+        for (Address slot = one.begin; slot < one.end; slot += sizeof slot) {
+            if (space.word(slot) == lastChunk) {
+                return slot - kFastBins * sizeof slot;
+            }
+        }
+    }
+    return 0;
+}
+
+/// These chunks are free, although their flags say otherwise. Since glibc 2.32, a link is mixed with its
+/// page.
+std::unordered_set<Address> chunksInFastBins(AddressSpace& space, Address bins) {
+    // The files of 2.34 and later have no number in their names.
+    const bool mixes = std::ranges::none_of(space.mappings(), [](const image::Mapping& one) {
+        const std::string name = fileNameOf(one.path);
+        return name.starts_with("libc-2.") && name < "libc-2.32";
+    });
+    std::unordered_set<Address> chunks;
+    for (std::uint64_t bin = 0; bins != 0 && bin < kFastBins; ++bin) {
+        const auto fits = [&](Address chunk) {
+            return chunk % 16 == 0 && (space.word(chunk + 8) & ~kChunkFlags) == (bin + 2) * kChunkHeader;
+        };
+        for (Address chunk = space.word(bins + bin * sizeof bins);
+             fits(chunk) && chunks.insert(chunk).second;) {
+            chunk = space.word(chunk + kChunkHeader) ^ (mixes ? (chunk + kChunkHeader) >> 12 : 0);
+        }
+    }
+    return chunks;
 }
 
 } // namespace
@@ -170,6 +215,9 @@ void AddressSpace::walkChunks(Range chunks, Blocks& found) {
         const std::uint64_t size = word(chunk + 8) & ~kChunkFlags;
         if (size < 2 * kChunkHeader || size % 16 != 0 || !chunks.holds(chunk + size + 8) ||
             chunk + size < chunk) {
+            const auto freed = chunksInFastBins(*this, findFastBins(*this, chunk));
+            std::erase_if(found.used,
+                          [&](Range block) { return freed.contains(block.begin - kChunkHeader); });
             return; // the last one is the free rest
         }
         const bool cached = m_cacheKey != 0 && word(chunk + kChunkHeader + 8) == m_cacheKey;

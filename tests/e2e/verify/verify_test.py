@@ -120,6 +120,12 @@ class Tests(Case):
         self.expect_names(set(), TO_EXIT, *NEVER, *job(PROGRAMS / "growing"))
         self.expect_names({"blocks[99][7]"}, TO_EXIT, *NEVER, *job(PROGRAMS / "growing", "chance"))
 
+    def test_small_freed_blocks(self) -> None:
+        self.expect_names(set(), TO_EXIT, *NEVER, *job(PROGRAMS / "freed"))
+        self.verify_recording(PROGRAMS / "freed", code=0)
+        output = self.script(f"{TO_EXIT}; verify all 0", *NEVER, *job(PROGRAMS / "freed", "reuse"), code=1)
+        self.assertEqual([name[-3:] for name in names(output)], ["[5]"], output)
+
     def test_reserved_memory(self) -> None:
         """9 GiB are mapped. With huge pages, 130 MiB of them are in use."""
         launch = job(PROGRAMS / "reserved")
