@@ -105,7 +105,11 @@ class StopResolver {
         std::optional<Mark> closest;
         const auto probe = m_search.replays().reach(from);
         ClosestVisit visits(stop, ProcessMemory(m_inquiry.shown()), hasThreads() ? stepCounterOf(*probe) : 0);
-        const bool mayWait = hasThreads() && m_search.image().moduleAt(stop.pc) == Module::C;
+        const Module module = m_search.image().moduleAt(stop.pc);
+        // libgomp makes its own system calls.
+        const bool mayWait =
+            hasThreads() && (module == Module::C ||
+                             (module == Module::Other && m_search.image().functionAt(stop.pc) == nullptr));
         const Address wait = mayWait ? systemCallAt(stop, probe->memory()) : 0;
         const Address pc = wait != 0 ? wait : stop.pc;
         Walk walk(*probe, restOfSegment(from).from, restOfSegment(from).to, {{pc}});

@@ -106,6 +106,16 @@ void passEndOfThread(seek::Probe& probe) {
     }
 }
 
+/// True if a replay has not found the live rank's place, and that lies in the OpenMP runtime.
+bool missesOpenMpWait(std::string_view error, const Mark& present, int live) {
+    if (present.pending().empty() ||
+        !(error.starts_with("does not pass") || error.ends_with(seek::kUnevenThreads))) {
+        return false;
+    }
+    AddressSpace space(live);
+    return LoadedFiles(live, space).isOpenMp(present.stops.back().pc);
+}
+
 void logDifferences(const MemoryDifferences& differences, ProcessView& live) {
     constexpr int kMostWords = 16;
     int words = 0;
@@ -206,7 +216,10 @@ Verdict Verifier::run() {
             verdict.reason = error.what();
             return verdict;
         } catch (const SearchError& error) {
-            verdict.reason = error.what();
+            verdict.reason = isLive && missesOpenMpWait(error.what(), m_present, m_inquiry.context.live)
+                                 ? "was paused inside the OpenMP runtime, whose waits differ in each replay; "
+                                   "run on to a breakpoint or an MPI call first"
+                                 : error.what();
             return verdict;
         }
     }

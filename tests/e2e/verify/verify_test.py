@@ -109,6 +109,14 @@ class Tests(Case):
         output = self.script(*session, code=1)
         self.assertIn("[0] cannot be verified after event 2: it stands in a loop with too many iterations", output)
 
+    def test_pause_in_an_endless_openmp_barrier(self) -> None:
+        """No event tells when the main thread has gone to sleep."""
+        self.environment["OMP_WAIT_POLICY"] = "passive"
+        output = self.script("run; wait events 0 4; sleep 2; pause; verify all; reverse-step; "
+                             f"expect where 0 {line('REGION', 'waiting.c')}",
+                             *NEVER, *job(PROGRAMS / "waiting", ranks=1))
+        self.assertIn("[0] is verified between events 0 and 4", output)
+
     def test_noise_at_stops(self) -> None:
         """MPI has written to the live rank's buffers, and the log does not have that yet."""
         self.environment["OMP_NUM_THREADS"] = "2"
