@@ -109,6 +109,14 @@ class Tests(Case):
         output = self.script(*session, code=1)
         self.assertIn("[0] cannot be verified after event 2: it stands in a loop with too many iterations", output)
 
+    def test_pause_in_an_endless_openmp_barrier(self) -> None:
+        """No event tells when the main thread has gone to sleep."""
+        self.environment["OMP_WAIT_POLICY"] = "passive"
+        output = self.script("run; wait events 0 4; sleep 2; pause; verify all; reverse-step; "
+                             f"expect where 0 {line('REGION', 'waiting.c')}",
+                             *NEVER, *job(PROGRAMS / "waiting", ranks=1))
+        self.assertIn("[0] is verified between events 0 and 4", output)
+
     def test_noise_at_stops(self) -> None:
         """MPI has written to the live rank's buffers, and the log does not have that yet."""
         self.environment["OMP_NUM_THREADS"] = "2"
@@ -119,6 +127,12 @@ class Tests(Case):
     def test_growing_heap(self) -> None:
         self.expect_names(set(), TO_EXIT, *NEVER, *job(PROGRAMS / "growing"))
         self.expect_names({"blocks[99][7]"}, TO_EXIT, *NEVER, *job(PROGRAMS / "growing", "chance"))
+
+    def test_small_freed_blocks(self) -> None:
+        self.expect_names(set(), TO_EXIT, *NEVER, *job(PROGRAMS / "freed"))
+        self.verify_recording(PROGRAMS / "freed", code=0)
+        output = self.script(f"{TO_EXIT}; verify all 0", *NEVER, *job(PROGRAMS / "freed", "reuse"), code=1)
+        self.assertEqual([name[-3:] for name in names(output)], ["[5]"], output)
 
     def test_reserved_memory(self) -> None:
         """9 GiB are mapped. With huge pages, 130 MiB of them are in use."""
@@ -191,6 +205,12 @@ class Tests(Case):
         stop = f"break {line('STEP')} if step == 7; run; wait"
         self.expect_names(set(), stop, *NEVER, *job(CHANCE, "stack", 8))
         self.expect_names({"local in solve"}, stop, *NEVER, *job(CHANCE, "stack", 7))
+
+    def test_pause_in_the_call_after_a_checkpoint(self) -> None:
+        stop = f"break {line('FINALIZE')} rank 1; run; wait stopped 1; wait events 0 25; pause"
+        self.assertIn("[0] is verified between events 0 and 24",
+                      self.expect_names(set(), stop, *NEVER, *job(CHANCE, "nowhere")))
+        self.expect_names({"total"}, stop, *NEVER, *job(CHANCE, "global"))
 
     def test_overwritten_difference(self) -> None:
         """Equal ends are all that is compared, but other data in a message keeps a rank from being verified."""
