@@ -34,9 +34,12 @@ checkpoint_tests(windows openmpi ${MPIRUN_OPENMPI} "alone|checkpoint_of_a_shared
 checkpoint_tests(budgets openmpi ${MPIRUN_OPENMPI} "rank_larger_than_its_budget|move_without_room|full_log.*|process_limit")
 checkpoint_tests(busy_log openmpi ${MPIRUN_OPENMPI} "large_chunks")
 checkpoint_tests(rdma openmpi ${MPIRUN_OPENMPI} "no_copy_on_fork|memory_excluded_from_forks|doctor")
+# Shadows run only on idle processors, and plan by the time that the run took.
+set_tests_properties(e2e.past.openmpi.shadow e2e.budgets.openmpi.idle_time_fills_a_long_gap PROPERTIES RUN_SERIAL ON)
 if(TARGET stopline_mpi_mpich AND STOPLINE_MPIRUN_MPICH AND STOPLINE_MPIFORT_MPICH)
     ring_programs(mpich ${STOPLINE_MPICC_MPICH} ${STOPLINE_MPIFORT_MPICH})
     checkpoint_tests(past mpich ${STOPLINE_MPIRUN_MPICH} "openmp")
+    set_tests_properties(e2e.past.mpich.shadow PROPERTIES RUN_SERIAL ON)
     checkpoint_tests(present mpich ${STOPLINE_MPIRUN_MPICH} "")
     checkpoint_tests(alone mpich ${STOPLINE_MPIRUN_MPICH} "output")
     checkpoint_tests(windows mpich ${STOPLINE_MPIRUN_MPICH} "")
