@@ -11,7 +11,7 @@ class Tests(ReverseCase):
         return [answer.split()[1] for answer in answers(self.debug(verbs, "versions_O3", exact=False), "where")]
 
     def test_each_version(self) -> None:
-        """The first call has 8 scalar iterations, and the second one stops once in each vectorised column."""
+        """The first call has 8 scalar iterations, and the second one a single vector iteration in each column."""
         verbs = f"break {BLEND}; break {BETWEEN}; run; wait; where; " + "continue; wait; where; " * 10
         self.assertEqual(self.places(verbs + "continue; wait exited"), [BLEND] * 8 + [BETWEEN] + [BLEND] * 2)
 

@@ -24,7 +24,7 @@ program versions
   a = 1; b = 2
   call blend(a(1:8:2*n,1:2*n), b(1:4,1:2*n), c(1:4*n,1:2*n))
   call MPI_Barrier(MPI_COMM_SELF, ierr) ! BETWEEN
-  call blend(a(1:4:n,1:2*n), b(1:4,1:2*n), c(1:4*n,1:2*n))
+  call blend(a(1:2:n,1:2*n), b(1:2,1:2*n), c(1:2*n,1:2*n))
   print *, c(1,1)
   call MPI_Finalize(ierr)
 end program
