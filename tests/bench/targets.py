@@ -27,6 +27,9 @@ TO_END = f"break smoothing.c:{LATE}; run; wait; output 0; echo; sleep 2"
 WHOLE_RUN = "run; wait exited; output; checkpoints 0"
 UNITS = {"B": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}
 NPB_RANKS = {"cg": 2, "mg": 2, "ft": 2, "is": 2, "ep": 2, "lu": 2, "sp": 4, "bt": 4}  # the last two need a square
+# The grids of class A with a fifth of the time steps. LU skips two lines before each one that it reads.
+NPB_FIFTHS = {"inputlu.data": "".join(f"\n\n{line}\n" for line in ("1 50", "50", "2", "1.2", "5*1e-8", "64 64 64")),
+              "inputsp.data": "80\n0.0015\n64 64 64\n", "inputbt.data": "40\n0.0008\n64 64 64\n"}
 WATER_TOPOLOGY = '#include "oplsaa.ff/forcefield.itp"\n#include "oplsaa.ff/spc.itp"\n[ system ]\nwater\n[ molecules ]\n'
 WATER_RUN = "dt = 0.001\nnsteps = 3000\ncoulombtype = PME\nrcoulomb = 0.8\nrvdw = 0.8\n"
 
@@ -86,7 +89,12 @@ class Rows:
         return job(NPB_RANKS[name], self.options.npb / f"{name}.A.x")
 
     def npb(self) -> None:
+        inputs = NPB_FIFTHS if self.options.short else {}
+        for file, text in inputs.items():
+            Path(file).write_text(text)
         ratios = [self.overhead(f"NPB {name.upper()}", *self.npb_job(name)) for name in self.options.only]
+        for file in inputs:
+            Path(file).unlink()
         draw = Random(1)
         means = sorted(mean(median(draw.choices(one, k=len(one))) for one in ratios) for _ in range(1000))
         show(f"NPB: mean of {len(ratios)}", mean(map(median, ratios)),
@@ -100,7 +108,7 @@ class Rows:
         self.overhead("GROMACS", *job(2, "gmx_mpi", "-nobackup", "mdrun", "-ntomp", 1, "-pin", "off"))
 
     def pingpong(self) -> None:
-        command = job(2, self.bin / "bench_calls", "any", 1_000_000)
+        command = job(2, self.bin / "bench_calls", "any", 500_000)
         ways = {"plain": lambda: run(*command),
                 "record": lambda: run(self.stopline, "record", "-o", "run.stopline", *command),
                 "debugging run": lambda: script(self.stopline, WHOLE_RUN, *command),
@@ -217,6 +225,7 @@ def main() -> None:
     parser.add_argument("--build", type=lambda text: Path(text).resolve(), help="a finished build to measure instead")
     parser.add_argument("--npb", type=lambda text: Path(text).resolve(), help="the folder of cg.A.x and the others")
     parser.add_argument("--only", type=lambda text: text.split(","), default=list(NPB_RANKS), help="such as cg,is")
+    parser.add_argument("--short", action="store_true", help="a fifth of the steps of LU, SP and BT, for more pairs")
     parser.add_argument("--repeat", type=int, default=5, help="the fewest pairs of runs")
     parser.add_argument("--patience", type=float, default=120, help="seconds per row in which to narrow its interval")
     parser.add_argument("--events", type=int, default=300_000_000, help="of the long recording for the first Go")
