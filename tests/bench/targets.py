@@ -123,8 +123,8 @@ class Rows:
                  f"plain {plain:.0f} ns per call; floor {1 + 2 * self.floor['clock'] / plain:.2f}; {spread(ratios)}")
 
     def conditions(self) -> None:
-        print(run(sys.executable, "-B", ROOT / "tests/bench/conditions.py", self.options.build,
-                  self.options.repeat).text(), end="", flush=True)
+        result = run(sys.executable, "-B", ROOT / "tests/bench/conditions.py", self.options.build, self.options.repeat)
+        print("".join(text for _, text in result.lines if text.startswith("|")), end="", flush=True)
 
     def moves(self, name: str, ranks: int, steps: int, cells: int, idle: float, places: dict[str, list[float]]) -> Run:
         """The places are shares of the run. A step has two events."""
